@@ -31,6 +31,7 @@ core                       :
 core/spec                  : core
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants internal/fault
 core/coretest              : core core/spec internal/sched
+internal/testsize          :
 internal/sched             :
 internal/invariants        :
 internal/fault             :
