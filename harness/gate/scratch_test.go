@@ -51,20 +51,17 @@ func commit(t *testing.T, dir string) {
 // edit replaces a text that stands once in the file.
 func edit(t *testing.T, file, old, new string) {
 	t.Helper()
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if strings.Count(string(data), old) != 1 {
+	data := read(t, file)
+	if strings.Count(data, old) != 1 {
 		t.Fatalf("%q does not stand once in %s", old, file)
 	}
-	write(t, file, strings.Replace(string(data), old, new, 1))
+	write(t, file, strings.Replace(data, old, new, 1))
 }
 
 func options(dir string) Options {
 	return Options{
 		Dir: dir, Base: "HEAD", Targets: []Target{{Packages: []string{"./..."}, Bench: ".", CPUs: 1}},
-		Slice: 5 * time.Millisecond, Layouts: 1, Seed: 1, Rule: defaultRule(1),
+		Slice: time.Millisecond, Disturbed: true, Layouts: 1, Seed: 1, Rule: defaultRule(1),
 	}
 }
 
@@ -81,31 +78,44 @@ func open(t *testing.T, o Options) (*Experiment, error) {
 	return e, err
 }
 
+func mustOpen(t *testing.T, o Options) *Experiment {
+	t.Helper()
+	e, err := open(t, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return e
+}
+
+func mustStart(t *testing.T, e *Experiment) *State {
+	t.Helper()
+	s, err := e.Start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
 // TestExperiment: both sides are what they should be, are run with the work that
 // they should do, and nothing is left behind.
 func TestExperiment(t *testing.T) {
 	dir := scratch(t)
 	edit(t, filepath.Join(dir, "work.go"), "out := make([]byte, len(text))", "out := append(make([]byte, 0, len(text)+100), text...)")
 	write(t, filepath.Join(dir, "untracked.txt"), "")
-	e, err := open(t, options(dir))
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, options(dir))
 	if e.Dirty != 2 {
 		t.Errorf("%d files are dirty, want 2", e.Dirty)
 	}
 	if n := len(e.Benchmarks); n != 2 || e.Benchmarks[0].Bench != "BenchmarkSum/size=1000" || e.Rule.Benchmarks != 2 {
 		t.Fatalf("%v; want the leaves Sum/size=1000 and Reverse", e.Benchmarks)
 	}
-	s, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	s := mustStart(t, e)
 	bytes := map[Side]float64{}
 	for _, b := range s.Subjects {
-		if b.Iterations < 100 {
+		if b.Iterations != 1000 {
 			t.Errorf("%v: %d iterations in %v", b.Benchmark, b.Iterations, e.Slice)
 		}
+		b.Iterations = 50_000 // the runtime's own allocations round to 0 B/op
 		for _, side := range []Side{A, B} {
 			slice, err := e.measure(t.Context(), b, side, e.First[0])
 			if err != nil || !(slice.Nanoseconds > 0) {
@@ -139,10 +149,7 @@ func TestExperiment(t *testing.T) {
 func TestEqualSides(t *testing.T) {
 	o := options(scratch(t))
 	o.Layouts = 2
-	e, err := open(t, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, o)
 	if !e.Unchanged {
 		t.Error("the working tree is the base, and nobody says so")
 	}
@@ -194,15 +201,8 @@ func BenchmarkPriced(b *testing.B) { b.ReportMetric(1000+1e6/float64(b.N), "ns/o
 `)
 	o := options(dir)
 	o.Base, o.Targets[0].Bench = "", "Priced"
-	e, err := open(t, o)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	b := s.Subjects[0]
+	e := mustOpen(t, o)
+	b := &Subject{Benchmark: e.Benchmarks[0], Iterations: 4000}
 	for _, share := range []float64{0.12, 1} {
 		more, err := e.more(t.Context(), b, share)
 		if err != nil {
@@ -338,10 +338,7 @@ func TestNewBenchmark(t *testing.T) {
 	write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
 	o := options(dir)
 	o.AllowNew = true
-	e, err := open(t, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, o)
 	if len(e.Benchmarks) != 2 || len(e.New) != 1 || e.New[0].Bench != "BenchmarkNew" {
 		t.Errorf("%v and %v", e.Benchmarks, e.New)
 	}
@@ -355,7 +352,7 @@ func TestNewBenchmark(t *testing.T) {
 		t.Fatal(err)
 	}
 	o.Targets[0].Packages = []string{".", "./sub", "./sub/..."}
-	if e, err = open(t, o); err != nil || len(e.Benchmarks) != 2 || len(e.New) != 1 {
+	if e, err := open(t, o); err != nil || len(e.Benchmarks) != 2 || len(e.New) != 1 {
 		t.Errorf("%+v, %v", e, err)
 	}
 }
@@ -376,10 +373,7 @@ func BenchmarkParts(b *testing.B) {
 	write(t, filepath.Join(dir, "skip_test.go"), "\n"+read(t, filepath.Join(dir, "skip_test.go"))) // another line
 	o := options(dir)
 	o.Targets = append(o.Targets, o.Targets[0])
-	e, err := open(t, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, o)
 	got := map[string]string{}
 	for _, s := range e.Skipped {
 		got[s.Benchmark.String()] = s.Reason
@@ -415,20 +409,14 @@ func TestNoTime(t *testing.T) {
 	dir := scratch(t)
 	write(t, filepath.Join(dir, "zero_test.go"), `package scratch
 import "testing"
-func BenchmarkZero(b *testing.B) {}
+func BenchmarkZero(b *testing.B) { b.ReportMetric(200/max(float64(b.N), 1e9), "ns/op") } // as an empty one does
 func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.ReportMetric(0, "ns/op") }
 `)
 	commit(t, dir)
-	e, err := open(t, options(dir))
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, options(dir))
+	s := mustStart(t, e)
 	cfg := e.Config()
-	cfg.Rule.Blocks, cfg.Budget = 7, time.Minute
+	cfg.Rule.Blocks, cfg.Budget = 2, ample
 	if err := Run(t.Context(), cfg, s); err != nil {
 		t.Fatal(err)
 	}
@@ -454,16 +442,10 @@ func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.Rep
 func TestTimeGone(t *testing.T) {
 	dir := scratch(t)
 	edit(t, filepath.Join(dir, "work_test.go"), "sink = total", `sink = total; b.ReportMetric(0, "ns/op")`)
-	e, err := open(t, options(dir))
-	if err != nil {
-		t.Fatal(err)
-	}
-	s, err := e.Start(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, options(dir))
+	s := mustStart(t, e)
 	cfg := e.Config()
-	cfg.Budget = time.Minute
+	cfg.Budget = ample
 	var refused *EnvironmentError
 	if err := Run(t.Context(), cfg, s); err == nil || errors.As(err, &refused) || err.Error() != "the working tree: Sum/size=1000: printed no time: what does not report ns/op cannot be judged" {
 		t.Errorf("got %v", err)
@@ -483,10 +465,7 @@ func TestSame(t *testing.T) {
 	o := options(dir)
 	o.Same = []string{"ruler"}
 	o.Targets[0].Bench = "Ruler"
-	e, err := open(t, o)
-	if err != nil {
-		t.Fatal(err)
-	}
+	e := mustOpen(t, o)
 	if len(e.Benchmarks) != 1 {
 		t.Errorf("%v; want the one that only the working tree has", e.Benchmarks)
 	}

@@ -3,6 +3,7 @@ package record
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"sync/atomic"
 
 	"xidlab/harness/pin"
@@ -27,6 +28,7 @@ type Clock struct {
 	apart  []interval // by index in cpus
 	widen  int64      // in ticks, at either end
 	origin int64      // ticks at the origin of stamps in nanoseconds
+	yields bool
 
 	_     [128]byte
 	count atomic.Int64
@@ -35,6 +37,10 @@ type Clock struct {
 
 // NewCounter returns the clock that counts.
 func NewCounter() *Clock { return &Clock{} }
+
+// NewYieldingCounter returns a counter that yields the processor after every stamp,
+// so that the operations of workers that share one processor overlap.
+func NewYieldingCounter() *Clock { return &Clock{yields: true} }
 
 // NewTSC returns the clock that reads the time stamp counters of the CPUs: all
 // those on which a recorded worker may run. It measures how far these counters
@@ -93,8 +99,12 @@ func (c *Clock) Verify() error {
 }
 
 func (c *Clock) now() int64 {
-	if c.ticks == nil {
-		return c.count.Add(1)
+	if c.ticks != nil {
+		return fencedTSC()
 	}
-	return fencedTSC()
+	stamp := c.count.Add(1)
+	if c.yields {
+		runtime.Gosched()
+	}
+	return stamp
 }

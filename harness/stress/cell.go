@@ -20,14 +20,15 @@ import (
 // A cell is one load on one manager in one mode: a recording, in windows between
 // which all workers pause.
 type cell struct {
-	load     workload.Load
-	mode     Mode
-	clock    *record.Clock
-	manager  func() core.Manager
-	seed     uint64
-	limits   record.Limits
-	window   time.Duration
-	patience time.Duration // with workers that do not come back
+	load    workload.Load
+	mode    Mode
+	clock   *record.Clock
+	manager func() core.Manager
+	seed    uint64
+	limits  record.Limits
+
+	steps      int  // of each worker in a window; 0: windows end by time
+	interleave bool // see Config
 
 	// take gets what a window has recorded; false ends the recording.
 	take func(h *history.History) (on bool)
@@ -84,15 +85,15 @@ func (c *cell) record(ctx context.Context, until time.Time) error {
 	if err := crew.muster(); err != nil {
 		return err
 	}
-	for on := true; on && time.Now().Before(until); {
+	for windows := 0; c.continues(windows, until); windows++ {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := crew.windowed(min(c.window, time.Until(until))); err != nil {
+		if err := crew.windowed(min(window, time.Until(until))); err != nil {
 			c.take(recorder.Take())
 			return err
 		}
-		on = c.take(recorder.Take())
+		on := c.take(recorder.Take())
 		if err := recorder.Err(); err != nil {
 			return &brokenError{err}
 		}
@@ -106,6 +107,14 @@ func (c *cell) record(ctx context.Context, until time.Time) error {
 		err = &brokenError{recorder.Err()}
 	}
 	return err
+}
+
+// continues reports whether another window follows the given number of them.
+func (c *cell) continues(windows int, until time.Time) bool {
+	if c.steps > 0 {
+		return windows < 2
+	}
+	return time.Now().Before(until)
 }
 
 // start starts the load. What it notices while it prepares is a broken promise.
@@ -165,8 +174,10 @@ func (c *crew) dismiss() {
 
 // windowed lets the workers run for a window.
 func (c *crew) windowed(d time.Duration) error {
-	leave := c.mode.enter()
-	defer leave()
+	if !c.interleave {
+		leave := c.mode.enter()
+		defer leave()
+	}
 	c.begun.Store(0)
 	c.stop.Store(false)
 	c.length = d
@@ -175,7 +186,7 @@ func (c *crew) windowed(d time.Duration) error {
 	}
 	var err error
 	const grace = time.Second // for the others, if one blocks or panics
-	timeout := time.NewTimer(d + c.patience)
+	timeout := time.NewTimer(window + patience)
 	defer timeout.Stop()
 	for _, h := range c.workers {
 		select {
@@ -186,9 +197,9 @@ func (c *crew) windowed(d time.Duration) error {
 			err = errors.Join(err, h.err)
 		case <-timeout.C:
 			c.stop.Store(true)
-			err = errors.Join(err, broken("worker %d has not come back for %v: what it is in blocks", h.rec.Number(), c.patience))
+			err = errors.Join(err, broken("worker %d has not come back for %v: what it is in blocks", h.rec.Number(), patience))
 		}
-		timeout.Reset(min(c.patience, grace))
+		timeout.Reset(grace)
 	}
 	return err
 }
@@ -206,8 +217,8 @@ func (h *hand) live(ready chan<- error) {
 	}
 }
 
-// work is a window. All begin it together, or else nothing overlaps; and it is
-// over for all as soon as it is for one.
+// work is a window. All begin it together, or else nothing overlaps; and unless
+// steps are counted, it is over for all as soon as it is for one.
 func (h *hand) work() (err error) {
 	defer h.stop.Store(true)
 	defer caught(fmt.Sprintf("worker %d", h.rec.Number()), &err)
@@ -217,8 +228,11 @@ func (h *hand) work() (err error) {
 			runtime.Gosched()
 		}
 	}
+	for range h.steps {
+		h.w.Step(nil)
+	}
 	deadline := time.Now().Add(h.length) // from when all were there, which may take long
-	for !h.stop.Load() && !h.rec.Full() && time.Now().Before(deadline) {
+	for h.steps == 0 && !h.stop.Load() && !h.rec.Full() && time.Now().Before(deadline) {
 		h.w.Step(nil)
 	}
 	h.rec.Pause()

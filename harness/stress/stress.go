@@ -1,11 +1,11 @@
 package stress
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -33,7 +33,14 @@ type Config struct {
 	// Progress, if not nil, is told of every recording that begins.
 	Progress func(done float64, what string)
 
-	patience time.Duration // with workers that do not come back; 0: long
+	// Rounds, if positive, bounds the run by count, and Budget is ignored. Each load
+	// is recorded Rounds times in each mode. A recording has two windows, and every
+	// worker takes Steps steps of the load in each (at least one).
+	Rounds, Steps int
+	// Interleave runs all workers on one processor and switches between them at
+	// every call and return. Operations then overlap on any machine, but never run in
+	// parallel. Clocks, pinning and collector pressure are ignored. Use it with Rounds.
+	Interleave bool
 }
 
 // A Cell is one recording: a load on a fresh manager, in one mode.
@@ -80,7 +87,7 @@ const (
 	mostTime = 400 * time.Millisecond // for a recording
 	least    = 4 * time.Millisecond
 	window   = 8 * time.Millisecond // at most, between two pauses of the workers
-	patience = time.Minute          // by default, with workers that do not come back: one may be starved
+	patience = time.Minute          // with workers that do not come back: one may be starved
 	grace    = time.Minute          // beyond the budget, if nothing would be proved
 )
 
@@ -98,6 +105,10 @@ func limits(workers int) record.Limits {
 // It sets GOMAXPROCS and the garbage collector for the whole process while it
 // runs.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
+	if cfg.Interleave {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+		cfg.Clocks = []*record.Clock{record.NewYieldingCounter()}
+	}
 	s := &stress{cfg: cfg, until: time.Now().Add(cfg.Budget), began: time.Now(), rep: &Report{}, unsupported: map[string]bool{}}
 	err := s.rounds(ctx)
 	for _, m := range cfg.Modes {
@@ -123,9 +134,22 @@ type pair struct {
 	mode Mode
 }
 
+func (s *stress) counted() bool { return s.cfg.Rounds > 0 }
+
+// done returns the share of the run that is over.
+func (s *stress) done() float64 {
+	if s.counted() {
+		return float64(s.rep.Cells) / float64(s.cfg.Rounds*len(s.cfg.Loads)*len(s.cfg.Modes))
+	}
+	return min(1, time.Since(s.began).Seconds()/s.cfg.Budget.Seconds())
+}
+
 // left returns how much time there is. Where others have the CPUs, the workers may
 // not have met: then there is some more.
 func (s *stress) left() time.Duration {
+	if s.counted() {
+		return mostTime
+	}
 	if d := time.Until(s.until); d > 0 || !s.rep.Idle() {
 		return d
 	}
@@ -135,7 +159,7 @@ func (s *stress) left() time.Duration {
 func (s *stress) rounds(ctx context.Context) error {
 	rng := rand.New(rand.NewPCG(s.cfg.Seed, 0))
 	unsupported := func(p pair) bool { return s.unsupported[p.load.Name()] }
-	for round := 0; s.left() > 0; round++ {
+	for round := 0; s.left() > 0 && (!s.counted() || round < s.cfg.Rounds); round++ {
 		pairs := slices.DeleteFunc(s.pairs(rng), unsupported)
 		if len(pairs) == 0 {
 			return nil
@@ -203,16 +227,23 @@ func (s *stress) note(format string, args ...any) {
 
 // cell makes one recording, and judges each of its windows before the next.
 func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uint64, share time.Duration) error {
+	if s.cfg.Interleave {
+		p.mode = Mode{Workers: p.mode.Workers}
+	}
 	at := Cell{s.cfg.Name, p.load.Name(), p.mode, clock.Name(), seed}
 	if s.cfg.Progress != nil {
-		s.cfg.Progress(min(1, time.Since(s.began).Seconds()/s.cfg.Budget.Seconds()), fmt.Sprintf("%s, %s, %v", at.Manager, at.Load, at.Mode))
+		s.cfg.Progress(s.done(), fmt.Sprintf("%s, %s, %v", at.Manager, at.Load, at.Mode))
 	}
 	all := &history.History{}
 	cover := newCoverer()
 	began := time.Now()
 	c := &cell{
 		load: p.load, mode: p.mode, clock: clock, manager: s.cfg.Manager, seed: seed,
-		limits: limits(p.mode.Workers), window: window, patience: cmp.Or(s.cfg.patience, patience),
+		limits: limits(p.mode.Workers), interleave: s.cfg.Interleave,
+	}
+	if s.counted() {
+		c.steps = max(s.cfg.Steps, 1)
+		c.limits = record.Limits{} // the logs grow as needed
 	}
 	c.take = func(h *history.History) bool {
 		all.Header = h.Header

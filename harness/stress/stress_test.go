@@ -5,8 +5,10 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -16,13 +18,14 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/testsize"
 	"xidlab/variants/rwmutex"
 )
 
 func sound() core.Manager { return rwmutex.New() }
 
 // modes are all kinds of modes that this machine has.
-func modes(t testing.TB) []Mode {
+var modes = sync.OnceValue(func() []Mode {
 	modes := []Mode{{Workers: 2}, {Workers: 2, Pressure: true}, {Workers: 8}}
 	cpus := pin.ReadTopology().Order()
 	if len(cpus) < 2 {
@@ -37,15 +40,15 @@ func modes(t testing.TB) []Mode {
 		modes = append(modes, Mode{Workers: 2, CPUs: cpus})
 	}
 	return modes
-}
+})
 
-func clocks(t testing.TB) []*record.Clock {
+var clocks = sync.OnceValue(func() []*record.Clock {
 	clocks := []*record.Clock{record.NewCounter()}
 	if tsc, err := record.NewTSC(pin.ReadTopology().Order()); err == nil {
 		clocks = append(clocks, tsc)
 	}
 	return clocks
-}
+})
 
 func scripts() (loads []workload.Load) {
 	for _, s := range Scripts() {
@@ -54,44 +57,79 @@ func scripts() (loads []workload.Load) {
 	return loads
 }
 
-// TestEveryKind: one script alone makes every kind of operation.
+// allLoads returns the scripts and the workloads.
+func allLoads() []workload.Load {
+	loads := scripts()
+	for _, m := range workload.All() {
+		loads = append(loads, m)
+	}
+	return loads
+}
+
+// interleaved configures one counted round of two workers that take turns.
+func interleaved(open func() core.Manager, loads ...workload.Load) Config {
+	return Config{Name: "subject", Manager: open, Loads: loads, Modes: []Mode{{Workers: 2}}, Rounds: 1, Steps: 50, Interleave: true}
+}
+
+// parallel changes cfg to real threads, in every mode and with every clock.
+func parallel(cfg Config, steps int) Config {
+	cfg.Modes, cfg.Clocks, cfg.Steps, cfg.Interleave = modes(), clocks(), steps, false
+	return cfg
+}
+
+func run(t *testing.T, cfg Config) *Report {
+	t.Helper()
+	rep, err := Run(t.Context(), cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rep
+}
+
+// runSound requires valid histories and no violation. It counts operations by kind.
+func runSound(t *testing.T, cfg Config) (*Report, map[history.Kind]int) {
+	t.Helper()
+	kinds, progress := map[history.Kind]int{}, 0.0
+	cfg.Recorded = func(_ Cell, h *history.History) error {
+		if h.Manager != cfg.Name || h.Ordered != cfg.Manager().Ordered() {
+			t.Errorf("a history with the header %+v", h.Header)
+		}
+		for _, o := range h.Ops {
+			kinds[o.Kind]++
+		}
+		return h.Validate()
+	}
+	cfg.Progress = func(done float64, _ string) {
+		if done < progress || done > 1 {
+			t.Errorf("progress goes from %v to %v", progress, done)
+		}
+		progress = done
+	}
+	rep := run(t, cfg)
+	if v := rep.Violation; v != nil {
+		t.Fatalf("%v: %s", v.Cell, v.Proof)
+	}
+	return rep, kinds
+}
+
+// TestEveryKind: one script alone makes every kind of operation, and interleaved
+// operations overlap.
 func TestEveryKind(t *testing.T) {
 	all := scripts()
-	kinds := map[history.Kind]int{}
-	missing := func() (ks []history.Kind) {
-		for k := history.Begin; k <= history.ReservesUniqueKey; k++ {
-			if kinds[k] == 0 && k != history.IsActive { // which is Status
-				ks = append(ks, k)
-			}
-		}
-		return ks
-	}
-	for try := 0; try < 20 && len(missing()) > 0; try++ { // others may have the CPUs
-		rep, err := Run(context.Background(), Config{
-			Manager: sound, Loads: all[len(all)-1:], Modes: modes(t), Clocks: clocks(t), Budget: 500 * time.Millisecond,
-			Recorded: func(_ Cell, h *history.History) error {
-				for _, o := range h.Ops {
-					kinds[o.Kind]++
-				}
-				return nil
-			},
-		})
-		if err != nil || rep.Violation != nil {
-			t.Fatalf("%v, %+v", err, rep.Violation)
+	rep, kinds := runSound(t, interleaved(sound, all[len(all)-1]))
+	for k := history.Begin; k <= history.ReservesUniqueKey; k++ {
+		if kinds[k] == 0 && k != history.IsActive { // which is Status
+			t.Errorf("never recorded: %v", k)
 		}
 	}
-	if ks := missing(); len(ks) > 0 {
-		t.Errorf("never recorded: %v", ks)
+	if rep.Overlapped < rep.Ops/4 {
+		t.Errorf("%d of %d operations overlapped", rep.Overlapped, rep.Ops)
 	}
 }
 
 // TestEverything: scripts, workloads and a trace, in all modes, give valid
 // histories and no violation.
 func TestEverything(t *testing.T) {
-	loads := scripts()
-	for _, m := range workload.All() {
-		loads = append(loads, m)
-	}
 	tr, err := trace.Pgbench()
 	if err != nil {
 		t.Fatal(err)
@@ -100,67 +138,65 @@ func TestEverything(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	loads = append(loads, l)
-	seen, progress := map[string]bool{}, 0.0
-	rep, err := Run(context.Background(), Config{
-		Name: "rwmutex", Manager: sound, Loads: loads, Modes: modes(t), Clocks: clocks(t), Budget: 1500 * time.Millisecond, Seed: 1,
-		Recorded: func(c Cell, h *history.History) error {
-			seen[c.Load] = true
-			if h.Manager != "rwmutex" {
-				t.Errorf("a history of %q", h.Manager)
-			}
-			return h.Validate()
-		},
-		Progress: func(done float64, _ string) {
-			if done < progress || done > 1 {
-				t.Errorf("progress goes from %v to %v", progress, done)
-			}
-			progress = done
-		},
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if v := rep.Violation; v != nil {
-		t.Fatalf("%v: %s", v.Cell, v.Proof)
-	}
-	// Where others have the CPUs the time may be over after a load that asks nothing.
-	if rep.Ops == 0 || rep.Answers == 0 && rep.Left == 0 || rep.Recording <= 0 || rep.Judging <= 0 || rep.Memory <= 0 || rep.Cells+rep.Left < len(loads) {
+	cfg := parallel(interleaved(sound, append(allLoads(), l)...), testsize.Pick(1, 20))
+	rep, _ := runSound(t, cfg)
+	if rep.Ops == 0 || rep.Answers == 0 || rep.Left != 0 || rep.Recording <= 0 || rep.Judging <= 0 || rep.Memory <= 0 || rep.Cells+len(rep.Notes)*len(cfg.Modes) != len(cfg.Loads)*len(cfg.Modes) {
 		t.Errorf("report %+v", rep)
 	}
-	t.Logf("%d recordings of %d loads, %d left: %+v", rep.Cells, len(seen), rep.Left, rep.Coverage)
 }
 
-// A blocking manager lets one Commit in a hundred wait for ever.
-type blocking struct {
-	*rwmutex.Manager
-	commits atomic.Int32
-	hung    chan struct{}
+// A slow manager takes a millisecond to begin a transaction.
+type slow struct{ core.Manager }
+
+func (s slow) Begin() core.Xid {
+	time.Sleep(time.Millisecond)
+	return s.Manager.Begin()
 }
 
-func (b *blocking) Commit(x core.Xid) error {
-	if b.commits.Add(1) == 100 {
-		<-b.hung
+// TestBudget: on a fake clock, a run ends with its budget and counts the loads that
+// got no time. It goes on for the grace period if nothing overlaps.
+func TestBudget(t *testing.T) {
+	for _, c := range []struct {
+		workers, left int
+		budget, took  time.Duration
+	}{{2, 0, 40 * least, 40 * least}, {2, 2, least, least}, {1, 0, least, least + grace}} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			rep, _ := runSound(t, Config{
+				Manager: func() core.Manager { return slow{sound()} }, Loads: []workload.Load{noticing{}, noticing{}, noticing{}},
+				Modes: []Mode{{Workers: c.workers}}, Budget: c.budget, Interleave: true,
+			})
+			if took := time.Since(began); took != c.took || rep.Left != c.left || rep.Idle() != (c.workers == 1) {
+				t.Errorf("%+v: took %v, %+v", c, took, rep)
+			}
+		})
 	}
-	return b.Manager.Commit(x)
+}
+
+// A failing manager calls fail in its hundredth Commit.
+type failing struct {
+	core.Manager
+	commits atomic.Int32
+	fail    func()
+}
+
+func (f *failing) Commit(x core.Xid) error {
+	if f.commits.Add(1) == 100 {
+		f.fail()
+	}
+	return f.Manager.Commit(x)
+}
+
+func runFailing(t *testing.T, fail func()) *Violation {
+	t.Helper()
+	return run(t, interleaved(func() core.Manager { return &failing{Manager: sound(), fail: fail} }, scripts()[0])).Violation
 }
 
 // TestBlocks: a worker that does not come back is a violation, which names the
 // operation; the history has it as one that never returned.
 func TestBlocks(t *testing.T) {
 	var v *Violation
-	for try, blocked := 0, false; try < 20 && !blocked; try++ { // others may have the CPUs for as long as we have patience
-		m := &blocking{Manager: rwmutex.New(), hung: make(chan struct{})}
-		defer close(m.hung)
-		rep, err := Run(context.Background(), Config{
-			Manager: func() core.Manager { return m }, Loads: scripts()[:1], Modes: []Mode{{Workers: 2}}, Clocks: clocks(t)[:1],
-			Budget: time.Minute, patience: 300 * time.Millisecond,
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		v, blocked = rep.Violation, m.commits.Load() >= 100
-	}
+	synctest.Test(t, func(t *testing.T) { v = runFailing(t, func() { <-t.Context().Done() }) })
 	if v == nil || len(v.Proof.Ops) == 0 || !strings.Contains(v.Proof.Text, "has not come back") || !strings.Contains(v.Proof.Text, "has not returned from Commit(") {
 		t.Fatalf("got %+v", v)
 	}
@@ -169,44 +205,25 @@ func TestBlocks(t *testing.T) {
 	}
 }
 
-// A panicking manager panics, or loses a lock, once.
-type panicking struct {
-	*rwmutex.Manager
-	commits atomic.Int32
-}
-
-func (p *panicking) Commit(x core.Xid) error {
-	if p.commits.Add(1) == 100 {
-		panic("out of luck")
-	}
-	return p.Manager.Commit(x)
-}
-
 func TestPanics(t *testing.T) {
-	rep, err := Run(context.Background(), Config{
-		Manager: func() core.Manager { return &panicking{Manager: rwmutex.New()} }, Loads: scripts()[:1], Modes: []Mode{{Workers: 2}}, Clocks: clocks(t)[:1],
-		Budget: time.Minute,
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	v := rep.Violation
+	v := runFailing(t, func() { panic("out of luck") })
 	if v == nil || !strings.Contains(v.Proof.Text, "panicked: out of luck") || !strings.Contains(v.Proof.Text, "stress_test.go") || !strings.Contains(v.Proof.Text, "has not returned from Commit(") {
 		t.Fatalf("got %+v", v)
 	}
 }
 
-// A noticing load finds at the end that a promise was broken.
-type noticing struct{ m core.Manager }
+// A noticing load commits transactions, and reports err at the end.
+type noticing struct {
+	m   core.Manager
+	err error
+}
 
 func (noticing) Name() string { return "noticing" }
-func (noticing) Start(m core.Manager, _ int, _ uint64) (workload.Run, error) {
-	return noticing{m}, nil
+func (n noticing) Start(m core.Manager, _ int, _ uint64) (workload.Run, error) {
+	return noticing{m, n.err}, nil
 }
-func (n noticing) Worker(i int) workload.Worker { return noticingWorker{workload.For(n.m, i)} }
-func (noticing) Finish() ([]workload.Metric, error) {
-	return nil, errors.New("a row was lost\nand another one")
-}
+func (n noticing) Worker(i int) workload.Worker       { return noticingWorker{workload.For(n.m, i)} }
+func (n noticing) Finish() ([]workload.Metric, error) { return nil, n.err }
 
 type noticingWorker struct{ core.Manager }
 
@@ -218,13 +235,8 @@ func (w noticingWorker) Step(*workload.Sampler) int {
 // TestLoadNotices: what a load notices itself is a violation, though the history
 // shows none.
 func TestLoadNotices(t *testing.T) {
-	rep, err := Run(context.Background(), Config{
-		Manager: sound, Loads: []workload.Load{noticing{}}, Modes: []Mode{{Workers: 2}}, Clocks: clocks(t)[:1], Budget: 20 * time.Second,
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if v := rep.Violation; v == nil || v.Proof.Text != "a row was lost; and another one" || rep.Ops == 0 {
+	rep := run(t, interleaved(sound, noticing{err: errors.New("a row was lost\nand another one")}))
+	if v := rep.Violation; v == nil || v.Proof.Text != "a row was lost; and another one" || rep.Ops != 2*2*50*2 { // windows, workers, steps, calls
 		t.Errorf("got %+v, %+v", v, rep.Coverage)
 	}
 }
@@ -235,7 +247,7 @@ func TestInterrupt(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	recordings := 0
 	rep, err := Run(ctx, Config{
-		Manager: sound, Loads: scripts(), Modes: modes(t), Clocks: clocks(t)[:1], Budget: time.Hour,
+		Manager: sound, Loads: scripts(), Modes: modes()[:1], Clocks: clocks()[:1], Rounds: 1,
 		Recorded: func(Cell, *history.History) error {
 			if recordings++; recordings == 2 {
 				cancel()
@@ -252,7 +264,7 @@ func TestInterrupt(t *testing.T) {
 func TestSaveFails(t *testing.T) {
 	full := errors.New("the disk is full")
 	_, err := Run(context.Background(), Config{
-		Manager: sound, Loads: scripts(), Modes: modes(t), Clocks: clocks(t)[:1], Budget: time.Hour,
+		Manager: sound, Loads: scripts(), Modes: modes()[:1], Clocks: clocks()[:1], Rounds: 1,
 		Recorded: func(Cell, *history.History) error { return full },
 	})
 	if !errors.Is(err, full) {
@@ -263,36 +275,24 @@ func TestSaveFails(t *testing.T) {
 // TestCapabilitiesMissing: a manager without capabilities is stressed with what it
 // has, and the rest is named.
 func TestCapabilitiesMissing(t *testing.T) {
-	kinds := map[history.Kind]int{}
-	run := func(budget time.Duration, names ...string) *Report {
-		loads := scripts()
-		for _, m := range workload.All() {
-			loads = append(loads, m)
+	plain := func(names ...string) Config {
+		loads := slices.DeleteFunc(allLoads(), func(l workload.Load) bool { return !slices.Contains(names, l.Name()) })
+		if len(loads) != len(names) {
+			t.Fatalf("%d loads for %q", len(loads), names)
 		}
-		loads = slices.DeleteFunc(loads, func(l workload.Load) bool { return !slices.Contains(names, l.Name()) })
-		rep, err := Run(context.Background(), Config{
-			Name: "plain", Manager: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} },
-			Loads: loads, Modes: []Mode{{Workers: 2}}, Clocks: clocks(t), Budget: budget,
-			Recorded: func(_ Cell, h *history.History) error {
-				for _, o := range h.Ops {
-					kinds[o.Kind]++
-				}
-				return nil
-			},
-		})
-		if err != nil || rep.Violation != nil || len(loads) != len(names) {
-			t.Fatalf("%d loads, %v, %+v", len(loads), err, rep.Violation)
-		}
-		return rep
+		return interleaved(func() core.Manager { return struct{ core.Manager }{sound()} }, loads...)
 	}
 	lack := []string{"retain", "stress/pins", "stress/keys"}
-	notes := strings.Join(run(time.Hour, lack...).Notes, "\n") // it ends when nothing is left to do
+	cfg := plain(lack...)
+	cfg.Rounds, cfg.Budget = 0, time.Hour // it ends when nothing is left to do
+	rep, _ := runSound(t, cfg)
+	notes := strings.Join(rep.Notes, "\n")
 	for _, name := range lack {
-		if !strings.Contains(notes, "plain does not run "+name+": ") {
+		if !strings.Contains(notes, "subject does not run "+name+": ") {
 			t.Errorf("notes\n%s\nnot about %s", notes, name)
 		}
 	}
-	if rep := run(300*time.Millisecond, "txn", "stress/everything"); len(rep.Notes) > 0 || kinds[history.Begin] == 0 || kinds[history.Retain] > 0 {
+	if rep, kinds := runSound(t, plain("txn", "stress/everything")); len(rep.Notes) > 0 || kinds[history.Begin] == 0 || kinds[history.Retain] > 0 {
 		t.Errorf("notes %q, recorded %v", rep.Notes, kinds)
 	}
 }

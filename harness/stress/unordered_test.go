@@ -1,16 +1,13 @@
 package stress
 
 import (
-	"context"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/harness/history"
+	"xidlab/internal/testsize"
 )
 
 // A blocks manager hands out xids from blocks that it sets aside, in turn, and
@@ -26,8 +23,6 @@ type blocks struct {
 }
 
 type block struct{ next, end core.Xid }
-
-func newBlocks() *blocks { return &blocks{Manager: spec.New()} }
 
 func (b *blocks) lock() func() { b.mu.Lock(); return b.mu.Unlock }
 
@@ -198,47 +193,16 @@ func (b *blocks) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 // TestUnordered: a manager that is not ordered, and right, raises no alarm; one whose
 // blocks leak into older snapshots is found.
 func TestUnordered(t *testing.T) {
-	for _, c := range []struct {
-		name  string
-		open  func() *blocks
-		wants []string // operations that a proof names; nil: there is none
-	}{
-		{"sound", newBlocks, nil},
-		{"leaks", func() *blocks { b := newBlocks(); b.leaks = true; return b }, []string{"Snapshot(", "Retain("}},
-		{"quiet", func() *blocks { b := newBlocks(); b.quiet = true; return b }, []string{"Snapshot(", "Retain("}},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			budget := 4 * time.Second
-			if c.wants != nil {
-				budget = 2 * time.Minute
-			}
-			var last *history.History
-			rep, err := Run(context.Background(), Config{
-				Name: "blocks", Manager: func() core.Manager { return c.open() },
-				Loads: scripts(), Modes: modes(t), Clocks: clocks(t), Budget: budget, Seed: 5,
-				Recorded: func(_ Cell, h *history.History) error { last = h; return nil },
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			v := rep.Violation
-			t.Logf("%d recordings, %d operations, %d undecided: %+v", rep.Cells, rep.Ops, rep.Undecided, v)
-			if (v != nil) != (c.wants != nil) {
-				t.Fatalf("found %v: %s", v.Cell, v.Proof)
-			}
-			if last.Ordered {
-				t.Error("recorded as ordered")
-			}
-			if v == nil {
-				return
-			}
-			text := ""
-			for _, o := range v.Proof.Ops {
-				text += o.Text + "\n"
-			}
-			if len(v.Proof.Ops) > 8 || !slices.ContainsFunc(c.wants, func(s string) bool { return strings.Contains(text, s) }) {
-				t.Errorf("the proof is %s\n%s", v.Proof.Text, text)
-			}
-		})
-	}
+	t.Run("sound", func(t *testing.T) {
+		cfg := interleaved(func() core.Manager { return &blocks{Manager: spec.New()} }, scripts()...)
+		cfg.Steps = 10
+		runSound(t, cfg)
+		runSound(t, parallel(cfg, testsize.Pick(2, 100)))
+	})
+	t.Run("leaks", func(t *testing.T) {
+		requireProof(t, func() core.Manager { return &blocks{Manager: spec.New(), leaks: true} }, "Snapshot", "Retain")
+	})
+	t.Run("quiet", func(t *testing.T) {
+		requireProof(t, func() core.Manager { return &blocks{Manager: spec.New(), quiet: true} }, "Snapshot", "Retain")
+	})
 }

@@ -1,15 +1,15 @@
 package stress
 
 import (
-	"context"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"xidlab/core"
+	"xidlab/harness/check"
 	"xidlab/harness/history"
+	"xidlab/internal/testsize"
 	"xidlab/variants/rwmutex"
 )
 
@@ -17,7 +17,7 @@ import (
 type wrong struct {
 	*rwmutex.Manager
 	mistakes
-	calls *atomic.Int32 // of all managers of a test: one of a busy machine may see less than fifty
+	calls atomic.Int32
 	last  atomic.Pointer[core.Snapshot]
 }
 
@@ -87,33 +87,34 @@ func TestWrongManagers(t *testing.T) {
 		"guards that end":       {mistakes{releases: true}, nil}, // whatever shows it first
 	} {
 		t.Run(name, func(t *testing.T) {
-			var last *history.History
-			calls := new(atomic.Int32)
-			rep, err := Run(context.Background(), Config{
-				Name:    name,
-				Manager: func() core.Manager { return &wrong{Manager: rwmutex.New(), mistakes: c.mistakes, calls: calls} },
-				Loads:   scripts(), Modes: modes(t), Clocks: clocks(t), Budget: 2 * time.Minute, Seed: 3,
-				Recorded: func(_ Cell, h *history.History) error { last = h; return nil },
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
-			v := rep.Violation
-			if v == nil {
-				t.Fatalf("not found: %+v", rep)
-			}
-			if v.History != last {
-				t.Error("the violation comes with another recording")
-			}
-			text := v.Proof.Text
-			for _, o := range v.Proof.Ops {
-				text += "\n" + o.Text
-			}
-			t.Logf("%v, after %d recordings, %d operations: %s", v.Cell, rep.Cells, rep.Ops, text)
-			named := func(kind string) bool { return strings.Contains(text, kind+"(") }
-			if n := len(v.Proof.Ops); n == 0 || n > 8 || c.names != nil && !slices.ContainsFunc(c.names, named) {
-				t.Errorf("the proof has %d operations", n)
-			}
+			requireProof(t, func() core.Manager { return &wrong{Manager: rwmutex.New(), mistakes: c.mistakes} }, c.names...)
 		})
+	}
+}
+
+// requireProof stresses a wrong manager until it is caught. The proof must have few
+// operations, among them one of the given kinds, if any are given.
+func requireProof(t *testing.T, open func() core.Manager, kinds ...string) {
+	t.Helper()
+	cfg := interleaved(open, scripts()...)
+	if testsize.Long() {
+		cfg = parallel(cfg, 1000)
+	}
+	var last *history.History
+	cfg.Rounds, cfg.Seed = 100, 3
+	cfg.Recorded = func(_ Cell, h *history.History) error { last = h; return nil }
+	rep := run(t, cfg)
+	v := rep.Violation
+	if v == nil {
+		t.Fatalf("not found: %+v", rep)
+	}
+	if v.History != last || last.Ordered != open().Ordered() {
+		t.Errorf("the violation comes with another recording, or the wrong header %+v", last.Header)
+	}
+	named := func(o check.Operation) bool {
+		return slices.ContainsFunc(kinds, func(kind string) bool { return strings.Contains(o.Text, kind+"(") })
+	}
+	if n := len(v.Proof.Ops); n == 0 || n > 8 || kinds != nil && !slices.ContainsFunc(v.Proof.Ops, named) {
+		t.Errorf("%v: the proof has %d operations: %s", v.Cell, n, v.Proof)
 	}
 }
