@@ -17,7 +17,7 @@ import (
 // its rule. It is a statement of policy; change it in a commit of its own, with
 // the reason.
 //
-// harness/explore, cmd: they choose how package sched searches; cmd also runs the
+// harness/explore, cli: they choose how package sched searches; cli also runs the
 // kit, on mutants.
 //
 // harness/mvcc: its latches are those that the explorer schedules, and it has faults
@@ -47,7 +47,11 @@ harness/*                  : core core/spec harness harness/*
 harness                    : core core/spec harness/*
 docs/figures               :
 paper                      : variants harness harness/*
-cmd/*                      : core core/coretest internal/sched variants harness harness/*
+cli/internal/render        : harness harness/*
+cli/internal/search        : core core/coretest internal/sched variants harness/*
+cli/internal/command       : core internal/sched variants harness harness/* cli/internal/*
+cli                        : variants cli/internal/command
+cmd/*                      : variants cli
 `
 
 // TestLayers reads the sources itself, whatever their build tags. (A test that
@@ -93,7 +97,7 @@ func TestLayersComplain(t *testing.T) {
 		{"variants/epoch/x.go", `package epoch; import "sync/atomic"`, "import xidlab/internal/sync/atomic"},
 		{"harness/plot/x.go", `package plot; import "xidlab/variants"`, "harness/plot may not import variants"},
 		{"stray/x.go", `package stray`, "stray is in no layer"},
-		{"cmd/xbench/x.go", `package main; import "xidlab/harness/plot"`, ""},
+		{"cli/internal/command/x.go", `package command; import "xidlab/harness/plot"`, ""},
 	} {
 		got := strings.Join(checkFile(c.name, []byte(c.source)), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {

@@ -6,21 +6,8 @@
 package main
 
 import (
-	"context"
-	"os"
-	"os/signal"
-	"syscall"
+	"xidlab/cli"
+	"xidlab/variants"
 )
 
-func main() {
-	if served() {
-		return
-	}
-	interrupts := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
-		interrupts = append(interrupts, syscall.SIGHUP)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
-	context.AfterFunc(ctx, stop) // a second ^C ends the program at once
-	os.Exit(xbench(ctx, os.Args[1:], os.Stdout, os.Stderr))
-}
+func main() { cli.Main(variants.All) }

@@ -1,0 +1,23 @@
+// Package cli is the xbench command as a library. A program that calls [Main]
+// can measure, check and explore snapshot managers of its own:
+//
+//	func main() {
+//		cli.Main(append(variants.All, variants.Variant{Name: "mine", New: newMine}))
+//	}
+package cli
+
+import (
+	"os"
+
+	"xidlab/cli/internal/command"
+	"xidlab/variants"
+)
+
+// Main runs the xbench command line in os.Args on the given variants and exits
+// the process. Each variant needs a New function and a unique name made of
+// letters, digits, '-', '_' and '.'.
+//
+// The explore and mutants commands start the executable again, without arguments,
+// as worker processes. The program must then call Main with the same list, before
+// it uses standard input or output.
+func Main(list []variants.Variant) { os.Exit(command.Main(list)) }

@@ -1,0 +1,14 @@
+//go:build sim
+
+package cli_test
+
+import (
+	"path/filepath"
+	"testing"
+)
+
+func TestOutsideVariantsInWorkers(t *testing.T) {
+	dir := t.TempDir()
+	expect(t, "explore -program snapshot -progress=false -processes 2 -budget 1h -o "+dir, 1, `1 of 2 searches found something wrong`)
+	expect(t, "explore -replay "+filepath.Join(dir, "lossy-snapshot.json"), 1, `snapshot on lossy: not linearizable`)
+}

@@ -1,0 +1,61 @@
+package cli_test
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xidlab/cli"
+	"xidlab/core"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
+)
+
+// asProgram, set in the environment, makes the test binary a program with two
+// variants of its own. Worker processes inherit it.
+const asProgram = "CLI_TEST_AS_PROGRAM"
+
+// lossy reports success for commits that it rolls back.
+type lossy struct{ core.Manager }
+
+func (m lossy) Commit(x core.Xid) error { return m.Rollback(x) }
+
+func TestMain(m *testing.M) {
+	if os.Getenv(asProgram) != "" {
+		cli.Main([]variants.Variant{
+			{Name: "mine", Summary: "an outside design", New: func() core.Manager { return rwmutex.New() }},
+			{Name: "lossy", New: func() core.Manager { return lossy{rwmutex.New()} }},
+		})
+	}
+	m.Run()
+}
+
+// expect runs the program and checks its exit code and combined output.
+func expect(t *testing.T, args string, code int, want string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), os.Args[0], strings.Fields(args)...)
+	cmd.Env = append(os.Environ(), asProgram+"=1", "GORACE=atexit_sleep_ms=0")
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code || !regexp.MustCompile(want).Match(out) {
+		t.Errorf("%s: %v; want exit code %d and %s in:\n%s", args, err, code, want, out)
+	}
+}
+
+func TestOutsideVariants(t *testing.T) {
+	dir := t.TempDir()
+	expect(t, "list", 0, `^VARIANTS\n  mine +an outside design\n  lossy *\n\n`)
+	expect(t, "run -variant epoch", 2, `known are mine, lossy\n$`)
+	expect(t, "run -variant mine -workload txn -duration 1ms -slices 1 -threads 1 -pinned=false -plots=false -o "+dir, 0, `mine`)
+	expect(t, "check -variant lossy -workload stress/snapshots -clock counter -pinned=false -gc calm -duration 1h -o "+dir, 1, `broken by lossy`)
+	expect(t, "check -isolation -variant lossy -duration 1h -o "+dir, 1, `broken by lossy`)
+	expect(t, "gate -base HEAD", 2, `^xbench gate: variant "mine" is not in xidlab's built-in benchmarks.*-pkg.*\n$`)
+	runs, _ := filepath.Glob(filepath.Join(dir, "*", "*.json"))
+	page := filepath.Join(dir, "report.md")
+	expect(t, "report -o "+page+" "+strings.Join(runs, " "), 0, `report.md`)
+	if text, err := os.ReadFile(page); !strings.Contains(string(text), "an outside design") {
+		t.Errorf("the report lacks the variant's summary (%v):\n%s", err, text)
+	}
+}

@@ -1,0 +1,270 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"xidlab/cli/internal/render"
+	"xidlab/core"
+	"xidlab/harness"
+	"xidlab/harness/atomicfile"
+	"xidlab/harness/evidence"
+	"xidlab/harness/isolation"
+	"xidlab/harness/levels"
+	"xidlab/harness/mvcc"
+	"xidlab/harness/survey"
+	"xidlab/harness/workload"
+	"xidlab/internal/sched"
+)
+
+// isolationVariants shows which anomalies each level shows on each variant.
+func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
+	if f.list {
+		return render.Levels(inv.out)
+	}
+	for _, flag := range []struct {
+		name string
+		set  bool
+	}{{"trace", f.trace != ""}, {"threads", f.threads != ""}, {"cpus", f.cpus != ""}, {"recordings", f.recordings != ""}} {
+		if flag.set {
+			return usageError(fmt.Errorf("-%s has no meaning with -isolation", flag.name))
+		}
+	}
+	if f.duration <= 0 {
+		return usageError(fmt.Errorf("-duration %v checks nothing: give a positive one, such as -duration 30s", f.duration))
+	}
+	loads, err := choose("workload of -isolation", f.workload, levels.Workloads, func(w levels.Workload) string { return w.Name })
+	if err != nil {
+		return usageError(err)
+	}
+	chosen, err := choose("level", f.levels, survey.Levels, func(l mvcc.Level) string { return survey.Judged(l).String() })
+	if err != nil {
+		return usageError(err)
+	}
+	subjects, off, err := checkSubjects(inv, f)
+	if err != nil {
+		return usageError(err)
+	}
+	defer off()
+	save, err := newSaver(inv, f.save, evidence.KindIsolation)
+	if err != nil {
+		return err
+	}
+	defer sched.Perturb(f.seed)() // in a sim build only it does something
+
+	began := time.Now()
+	show := render.NewProgress(inv.log)
+	var reports []*survey.Report
+	var wrong []string
+	var unwritten error
+	for i, s := range subjects {
+		cfg := survey.Config{
+			Name: s.Name, Managers: []func() core.Manager{s.New, s.Small}, Levels: chosen, Workloads: loads, Seed: f.seed,
+			Budget: f.duration / time.Duration(len(subjects)), // however long others took: on a busy machine it is more
+		}
+		cfg.Progress = show.Part(i, len(subjects), cfg.Budget)
+		var r *survey.Report
+		r, err = survey.Run(ctx, cfg)
+		reports = append(reports, r)
+		if v := r.Violation; v != nil {
+			show.Clear()
+			wrong = append(wrong, s.Name)
+			unwritten = join(unwritten, writeSurveyed(inv, f, v))
+		}
+		if err != nil {
+			break
+		}
+	}
+	show.Clear()
+	if werr := render.Survey(inv.out, reports); werr != nil {
+		unwritten = join(unwritten, environmentError(werr))
+	}
+	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Isolation = isolationEvidence(f, loads, reports, time.Since(began)) }))
+	if err != nil {
+		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was recorded and judged by then")}
+	} else {
+		err = blind(reports)
+	}
+	if wrong != nil {
+		err = join(fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(wrong, ", ")), err)
+	}
+	return join(err, unwritten)
+}
+
+// blind is the error of levels that do not show what they have to.
+func blind(reports []*survey.Report) error {
+	var names []string
+	for _, r := range reports {
+		if r.Violation != nil {
+			continue
+		}
+		for _, l := range r.Blind() {
+			names = append(names, fmt.Sprintf("%s at %v", r.Name, survey.Judged(l)))
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return environmentError(fmt.Errorf("%s did not show what it allows, or did not run, so that nothing is proved: give it a longer -duration, or all workloads", strings.Join(names, ", ")))
+}
+
+// writeSurveyed shows a violation, writes its history and picture, and says how to
+// see it again.
+func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
+	fmt.Fprintf(inv.out, "%s at %v, workload %s, seed %d:\n", v.Name, survey.Judged(v.Level), v.Workload, v.Seed)
+	which := "-variant " + v.Name
+	if f.mutant != "" {
+		which = "-mutant " + v.Name
+	}
+	again := fmt.Sprintf("xbench check -isolation %s -level %v -workload %s -seed %d -duration 5s", which, survey.Judged(v.Level), v.Workload, v.Seed)
+	if v.Err != nil {
+		_, err := fmt.Fprintf(inv.out, "  %v\n  %s runs it again\n\n", v.Err, again)
+		if err != nil {
+			return environmentError(err)
+		}
+		return nil
+	}
+	name := strings.NewReplacer("/", "-", " ", "-").Replace(fmt.Sprintf("%s-%v-%s-%d", v.Name, survey.Judged(v.Level), v.Workload, v.Seed))
+	file, err := writeAnomalies(inv.out, f.out, name, v.Verdict, v.Forbidden, true)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(inv.out, "  %s runs it again; xbench check -isolation %s judges this history again\n\n", again, file)
+	if err != nil {
+		return environmentError(err)
+	}
+	return nil
+}
+
+// writeAnomalies shows anomalies in words, and writes them as a page, and the history if
+// it is no file yet.
+func writeAnomalies(out io.Writer, dir, base string, v *isolation.Verdict, anomalies []isolation.Anomaly, history bool) (file string, err error) {
+	for i := range anomalies {
+		a := &anomalies[i]
+		fmt.Fprintf(out, "  %s\n", a.Name())
+		for _, s := range a.Because {
+			fmt.Fprintf(out, "    %s\n", s)
+		}
+	}
+	file = filepath.Join(dir, base)
+	var text, page bytes.Buffer
+	err = errors.Join(v.WriteHTML(&page, anomalies), os.MkdirAll(dir, 0o777))
+	if err == nil {
+		err = atomicfile.Write(file+".html", page.Bytes())
+	}
+	if err == nil && history {
+		if err = v.History.WriteText(&text); err == nil {
+			err = atomicfile.Write(file+".txt", text.Bytes())
+		}
+	}
+	if err != nil {
+		return "", environmentError(fmt.Errorf("what is shown above could not be written: %w", err))
+	}
+	if _, err = fmt.Fprintf(out, "  %s.html shows it\n", file); err != nil {
+		return "", environmentError(err)
+	}
+	return file + ".txt", nil
+}
+
+// isolationFiles judges histories of transactions.
+func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
+	for _, flag := range []struct {
+		name string
+		set  bool
+	}{{"variant", f.variant != ""}, {"mutant", f.mutant != ""}, {"workload", f.workload != ""}, {"recordings", f.recordings != ""}, {"save", f.save != ""}, {"quick", f.quick}, {"trace", f.trace != ""}} {
+		if flag.set {
+			return usageError(fmt.Errorf("-%s is for running transactions; files are what has been run", flag.name))
+		}
+	}
+	by, strict, err := judgeBy(f.levels)
+	if err != nil {
+		return usageError(err)
+	}
+	var wrong []string
+	pages := map[string]int{} // files of several folders may have one name
+	for _, name := range files {
+		if ctx.Err() != nil {
+			return &codedError{exitInterrupted, errors.New("interrupted: the files that are not shown have not been judged")}
+		}
+		h, err := readTransactions(name)
+		if err != nil {
+			return usageError(err)
+		}
+		if by != nil {
+			for i := range h.Txns {
+				h.Txns[i].Level = *by
+			}
+		}
+		began := time.Now()
+		v, err := isolation.Check(h)
+		if err != nil {
+			return usageError(fmt.Errorf("%s: %w", name, err))
+		}
+		took := time.Since(began)
+		if v.Committed == 0 {
+			return usageError(fmt.Errorf("%s: none of %d transactions committed, so there is nothing to judge (of Jepsen's operations those with :f :txn are transactions)", name, len(h.Txns)))
+		}
+		forbidden := v.Forbidden(strict)
+		verdict := "nothing that is forbidden"
+		if forbidden != nil {
+			verdict = "ANOMALIES"
+		}
+		if _, err := fmt.Fprintf(inv.out, "%s: %d transactions (%d committed), %d operations, judged in %v: %s\n  %s\n",
+			name, len(h.Txns), v.Committed, v.Ops, took.Round(100*time.Microsecond), verdict, render.Strongest(v)); err != nil {
+			return environmentError(err)
+		}
+		if v.Partial {
+			fmt.Fprintln(inv.out, "  there is so much that shorter cycles may have been missed")
+		}
+		if forbidden == nil {
+			for _, a := range v.Anomalies {
+				fmt.Fprintf(inv.out, "  allowed: %s: %s\n", a.Name(), strings.Join(a.Because, " "))
+			}
+			continue
+		}
+		wrong = append(wrong, name)
+		base := strings.TrimSuffix(filepath.Base(name), filepath.Ext(name))
+		if pages[base]++; pages[base] > 1 {
+			base = fmt.Sprintf("%s-%d", base, pages[base])
+		}
+		if _, err := writeAnomalies(inv.out, f.out, base, v, forbidden, false); err != nil {
+			return join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
+		}
+	}
+	if wrong != nil {
+		return fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", "))
+	}
+	return nil
+}
+
+func readTransactions(name string) (*isolation.History, error) {
+	r, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer r.Close()
+	return isolation.Read(name, r)
+}
+
+// judgeBy returns the level to judge files by, nil for those that transactions ask
+// for, and whether its strict form.
+func judgeBy(name string) (by *isolation.Level, strict bool, err error) {
+	if name == "" {
+		return nil, false, nil
+	}
+	var known []string
+	for _, l := range isolation.Levels {
+		known = append(known, l.String(), "strict-"+l.String())
+		if name == l.String() || name == "strict-"+l.String() {
+			return &l, name != l.String(), nil
+		}
+	}
+	return nil, false, workload.CheckName("level", name, known)
+}

@@ -1,0 +1,179 @@
+package command
+
+import (
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"xidlab/harness/pin"
+	"xidlab/harness/trace"
+	"xidlab/harness/trace/replay"
+	"xidlab/harness/workload"
+)
+
+func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
+	pace, err := parsePace(f.pace)
+	if err != nil {
+		return nil, err
+	}
+	builtin := func() error {
+		t, err := trace.Pgbench()
+		if err != nil {
+			return err
+		}
+		l, err := replay.NewLoad(builtinTrace, t, pace)
+		loads = append(loads, l)
+		return err
+	}
+	add := func(l workload.Load) {
+		if !slices.ContainsFunc(loads, func(have workload.Load) bool { return have.Name() == l.Name() }) {
+			loads = append(loads, l)
+		}
+	}
+	for _, name := range split(f.workload) {
+		if name == builtinTrace {
+			if err := builtin(); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		found, err := workload.Find(name, builtinTrace)
+		if err != nil {
+			return nil, err
+		}
+		for _, l := range found {
+			add(l)
+		}
+	}
+	if f.workload == "" && f.trace == "" {
+		for _, l := range workload.All() {
+			add(l)
+		}
+		if err := builtin(); err != nil {
+			return nil, err
+		}
+	}
+	if f.trace != "" {
+		t, err := trace.ReadFile(f.trace)
+		if err != nil {
+			return nil, err
+		}
+		l, err := replay.NewLoad(traceName(f.trace), t, pace)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", f.trace, err)
+		}
+		add(l)
+	}
+	if pace > 0 && !slices.ContainsFunc(loads, func(l workload.Load) bool { _, replays := l.(*replay.Load); return replays }) {
+		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", f.pace, builtinTrace)
+	}
+	return loads, nil
+}
+
+// traceName names a workload after the file of its trace, as the name of a
+// benchmark may be, and so that it hides no other.
+func traceName(file string) string {
+	base := filepath.Base(file)
+	name := strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-' || r == '_' || r == '.' {
+			return r
+		}
+		return '-'
+	}, strings.TrimSuffix(base, filepath.Ext(base)))
+	if known, _ := workload.Find(name); known != nil || name == builtinTrace || !strings.ContainsFunc(name, unicode.IsLetter) {
+		name = "trace-" + name
+	}
+	return name
+}
+
+// paceMax is the pace of as fast as possible.
+const paceMax = "max"
+
+// parsePace reads "max" as 0, "1x" and "1" as 1.
+func parsePace(s string) (float64, error) {
+	if s == paceMax {
+		return 0, nil
+	}
+	pace, err := strconv.ParseFloat(strings.TrimSuffix(s, "x"), 64)
+	if err != nil || !(pace > 0) || math.IsInf(pace, 0) {
+		return 0, fmt.Errorf("-pace %q: want max, or a multiple of the recorded pace such as 1x", s)
+	}
+	return pace, nil
+}
+
+// chosenCPUs returns the CPUs of the list, or all, best first.
+func chosenCPUs(list string, top pin.Topology) ([]int, error) {
+	order := top.Order()
+	if list == "" {
+		return order, nil
+	}
+	ids, err := pin.ParseCPUList(list)
+	if err != nil {
+		return nil, fmt.Errorf("-cpus: %w", err)
+	}
+	for _, id := range ids {
+		if !slices.Contains(order, id) {
+			return nil, fmt.Errorf("-cpus %s: CPU %d does not exist or is not allowed to this process, which may use %s", list, id, pin.FormatCPUList(slices.Sorted(slices.Values(order))))
+		}
+	}
+	return slices.DeleteFunc(order, func(id int) bool { return !slices.Contains(ids, id) }), nil
+}
+
+// chosenThreads returns the numbers of the list, ascending; by default 1 to n,
+// only the powers of two of which, and n, if n is large.
+func chosenThreads(list string, n int) (threads []int, err error) {
+	for _, s := range split(list) {
+		t, err := strconv.Atoi(s)
+		if err != nil || t < 1 || t > 1024 {
+			return nil, fmt.Errorf("-threads %s: %q is not a number of threads from 1 to 1024", list, s)
+		}
+		threads = append(threads, t)
+	}
+	if list == "" {
+		for t := 1; t < n; t++ {
+			if n <= 4 || t&(t-1) == 0 {
+				threads = append(threads, t)
+			}
+		}
+		threads = append(threads, n)
+	}
+	slices.Sort(threads)
+	return slices.Compact(threads), nil
+}
+
+// tryPins reports whether a thread can be pinned to each of the CPUs.
+func tryPins(cpus []int) error {
+	for _, cpu := range cpus {
+		failed := make(chan error)
+		go func() { // it stays locked, and its thread ends with it
+			_, err := pin.Thread(cpu)
+			failed <- err
+		}()
+		if err := <-failed; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// choose returns the elements named in a comma-separated list, in the order of all.
+// An empty list selects everything.
+func choose[T any](kind, list string, all []T, name func(T) string) (chosen []T, err error) {
+	var known []string
+	for _, x := range all {
+		known = append(known, name(x))
+		if list == "" || slices.Contains(split(list), name(x)) {
+			chosen = append(chosen, x)
+		}
+	}
+	for _, n := range split(list) {
+		if err := workload.CheckName(kind, n, known); err != nil {
+			return nil, err
+		}
+	}
+	return chosen, nil
+}

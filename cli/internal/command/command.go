@@ -1,0 +1,127 @@
+// Package command parses the xbench command line and runs its subcommands.
+package command
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"os"
+	"os/signal"
+	"strings"
+	"syscall"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/harness/workload"
+	"xidlab/variants"
+)
+
+// An invocation is one run of the command.
+type invocation struct {
+	variants []variants.Variant
+	args     []string     // without the program name
+	out, log io.Writer    // results go to out, everything else to log
+	help     bytes.Buffer // what package flag would print
+}
+
+// Main runs this process's command line on the variants and returns the exit code.
+func Main(list []variants.Variant) int {
+	inv := &invocation{variants: list, args: os.Args[1:], out: os.Stdout, log: os.Stderr}
+	return inv.main()
+}
+
+// main is execute with the duties of a process: worker mode and signals.
+func (inv *invocation) main() int {
+	inv.serveIfWorker()
+	interrupts := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
+		interrupts = append(interrupts, syscall.SIGHUP)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
+	context.AfterFunc(ctx, stop) // a second ^C ends the program at once
+	return inv.execute(ctx)
+}
+
+// execute runs the command and returns its exit code. On an error it writes one
+// line to stderr that says what is wrong, and what to do if that is not obvious.
+func (inv *invocation) execute(ctx context.Context) int {
+	if err := validateVariants(inv.variants); err != nil {
+		fmt.Fprintln(inv.log, "xbench:", err)
+		return exitUsage
+	}
+	args := inv.args
+	root := &ffcli.Command{
+		Name:       "xbench",
+		ShortUsage: "xbench <command> [flags]",
+		ShortHelp:  "Measure and compare MVCC snapshot managers.",
+		LongHelp: `EXAMPLES
+  xbench run                      everything, in two minutes
+  xbench run -quick               a first look, in a quarter of a minute
+  xbench run -variant epoch -workload txn,mixed
+  xbench COMMAND -h               help for a command
+
+` + exitHelp,
+		FlagSet: newFlagSet("xbench", &inv.help),
+	}
+	root.Subcommands = []*ffcli.Command{
+		listCommand(inv), envCommand(inv), runCommand(inv), gateCommand(inv),
+		exploreCommand(inv), mutantsCommand(inv), checkCommand(inv),
+		importCommand(inv), plotCommand(inv), reportCommand(inv), compareCommand(inv), versionCommand(inv),
+	}
+	root.Subcommands = append(root.Subcommands, helpCommand(inv, root))
+	root.Exec = func(_ context.Context, args []string) error {
+		var names []string
+		for _, c := range root.Subcommands {
+			names = append(names, c.Name)
+		}
+		if len(args) == 0 {
+			return usageError(fmt.Errorf("no command: try run, or one of %s", strings.Join(names, ", ")))
+		}
+		return usageError(workload.CheckName("command", args[0], names))
+	}
+	at := "xbench"
+	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+		at += " " + args[0]
+	}
+	err := root.Parse(args)
+	switch {
+	case errors.Is(err, flag.ErrHelp):
+	case err != nil:
+		err = flagError(root, args, err)
+	default:
+		err = root.Run(ctx)
+	}
+	if errors.Is(err, flag.ErrHelp) { // perhaps after a file
+		_, err = inv.help.WriteTo(inv.out)
+	}
+	if err == nil {
+		return exitOK
+	}
+	fmt.Fprintf(inv.log, "%s: %v\n", at, oneLine(err))
+	return exitCode(err)
+}
+
+func helpCommand(inv *invocation, root *ffcli.Command) *ffcli.Command {
+	return &ffcli.Command{
+		Name: "help", ShortUsage: "xbench help [command]", ShortHelp: "Show help for a command.",
+		FlagSet: newFlagSet("help", &inv.help),
+		Exec: func(_ context.Context, args []string) error {
+			if len(args) > 0 {
+				var names []string
+				for _, c := range root.Subcommands {
+					names = append(names, c.Name)
+					if c.Name == args[0] {
+						_, err := io.WriteString(inv.out, ffcli.DefaultUsageFunc(c))
+						return err
+					}
+				}
+				return usageError(workload.CheckName("command", args[0], names))
+			}
+			_, err := io.WriteString(inv.out, ffcli.DefaultUsageFunc(root))
+			return err
+		},
+	}
+}

@@ -1,0 +1,158 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/harness/compare"
+	"xidlab/harness/result"
+)
+
+func compareCommand(inv *invocation) *ffcli.Command {
+	fs := newFlagSet("compare", &inv.help)
+	o := compare.DefaultOptions()
+	in := fs.String("in", "", "compare variants of the run in `FILE` (default: the newest under "+resultsDir+")")
+	rows := fs.String("row", "", "only rows with a name that matches `REGEXP`, such as\n\tTxnSnapshot.*threads=2/pinned=true")
+	margin := fs.Float64("margin", 100*o.Margin, "differences of at most `PERCENT` are none")
+	fs.BoolVar(&o.Across, "across", false, "the runs may be of different machines: compare ratios to "+result.Baseline+"\n\tonly")
+	fs.BoolVar(&o.Disturbed, "disturbed", false, "count slices that other work disturbed too: still fair, but no figures of\n\tcontention")
+	asJSON := fs.Bool("json", false, "write JSON to the standard output instead of a table")
+	c := &ffcli.Command{
+		Name: "compare", ShortUsage: "xbench compare [flags] A B", ShortHelp: "Say whether B is slower than A: two variants in one run, or two runs.",
+		LongHelp: `A and B are two variants, compared inside one run, where their slices are pairs; or
+two result files that xbench run wrote, where they are not, so that only what is
+more than the machine itself moved in the meantime counts.
+
+A run of everything has few slices of each row: measure what you want to compare.
+
+EXAMPLES
+  xbench run -variant rwmutex,epoch -workload txn -slices 25
+  xbench compare rwmutex epoch
+  xbench compare rwmutex epoch -in results/*/20260102T030405Z.json -row threads=2
+  xbench compare before.json after.json
+  xbench compare here.json there.json -across
+
+EXIT CODES
+  0    all rows are decided, and B is slower in none
+  1    B is slower in some row
+  2    a mistake in the command line or in a file that it names, or two machines
+       without -across
+  3    inconclusive: B is slower in no row, but rows are undecided, or only on one side`,
+		FlagSet: fs,
+	}
+	c.Exec = func(_ context.Context, args []string) error {
+		fs.Usage = func() { fmt.Fprintln(&inv.help, ffcli.DefaultUsageFunc(c)) }
+		sides, err := interleaved(fs, args)
+		if err != nil {
+			return err
+		}
+		if len(sides) != 2 {
+			return usageError(fmt.Errorf("%d sides: name two variants, or two result files", len(sides)))
+		}
+		if !(*margin > 0) || *margin > 1000 {
+			return usageError(fmt.Errorf("-margin %v: give a positive number of percent, such as 5", *margin))
+		}
+		o.Margin = *margin / 100
+		if *rows != "" {
+			if o.Rows, err = regexp.Compile(*rows); err != nil {
+				return usageError(fmt.Errorf("-row: %w", err))
+			}
+		}
+		found, err := compared(sides[0], sides[1], *in, o)
+		if err != nil {
+			return usageError(err)
+		}
+		if *asJSON {
+			var raw []byte
+			if raw, err = json.MarshalIndent(found, "", " "); err == nil {
+				_, err = inv.out.Write(append(raw, '\n'))
+			}
+		} else {
+			err = compare.Write(inv.out, found)
+		}
+		if err != nil {
+			return environmentError(err)
+		}
+		return verdict(found)
+	}
+	return c
+}
+
+// compared compares two variants, or two files.
+func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
+	if isFile(a) != isFile(b) {
+		return nil, fmt.Errorf("%s and %s: want two variants, or two result files that are there", a, b)
+	}
+	if isFile(a) {
+		if in != "" {
+			return nil, errors.New("-in is for two variants: leave it out")
+		}
+		ra, err := result.Load(a)
+		if err != nil {
+			return nil, err
+		}
+		rb, err := result.Load(b)
+		if err != nil {
+			return nil, err
+		}
+		c, err := compare.Runs(ra, rb, o)
+		switch {
+		case errors.Is(err, compare.ErrMachines):
+			return nil, fmt.Errorf("%w; -across compares ratios to %s only", err, result.Baseline)
+		case err != nil:
+			return nil, err
+		}
+		c.A.File, c.B.File = a, b
+		return c, nil
+	}
+	if in == "" {
+		newest, err := result.Newest(resultsDir)
+		if err != nil {
+			return nil, err
+		}
+		in = newest
+	}
+	r, err := result.Load(in)
+	if err != nil {
+		return nil, err
+	}
+	if o.Across {
+		return nil, errors.New("-across is for two result files: leave it out")
+	}
+	c, err := compare.Variants(r, a, b, o)
+	if err != nil {
+		return nil, err
+	}
+	c.A.File, c.B.File = in, in
+	return c, nil
+}
+
+// isFile reports whether a side is meant to be a file: it is there, and no folder,
+// which may have the name of a variant; or it is named as results are.
+func isFile(side string) bool {
+	info, err := os.Stat(side)
+	return err == nil && !info.IsDir() || slices.Contains([]string{".json", ".bench"}, filepath.Ext(side))
+}
+
+// verdict chooses the exit code.
+func verdict(c *compare.Comparison) error {
+	if n := c.Count(compare.Slower); n > 0 {
+		return &codedError{exitFailed, fmt.Errorf("%d of %d rows are slower in B", n, len(c.Lines))}
+	}
+	if !c.Complete() {
+		hint := ""
+		if slices.ContainsFunc(c.Lines, func(l compare.Line) bool { return l.Verdict == compare.Undecided && l.Dropped > 0 }) {
+			hint = "; -disturbed counts slices that other work disturbed too"
+		}
+		return &codedError{exitInconclusive, fmt.Errorf("inconclusive: %d of %d rows are undecided, %d are on one side only%s", c.Count(compare.Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint)}
+	}
+	return nil
+}

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/compare"
+	"xidlab/harness/result"
+)
+
+// recorded writes a result file: variants old and new with one row, of so many
+// slices of so many nanoseconds.
+func recorded(t *testing.T, governor string, slices int, oldNs, newNs float64) string {
+	t.Helper()
+	of := func(variant string, ns float64) result.Row {
+		r := result.Row{Workload: "txn", Variant: variant, Threads: 1, Pinned: true, GC: "off"}
+		for i := range slices {
+			r.Slices = append(r.Slices, result.Slice{Seconds: ns * (1 + float64(i%3)/1e4), Ops: 1e9, WorkerOps: []int64{1e9}, Contamination: result.Contamination{CoRun: 1}})
+		}
+		return r
+	}
+	reference := of(result.Reference, 5)
+	reference.Workload = result.FetchAdd
+	rec, err := result.Create(t.TempDir(), result.Run{
+		Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Env: result.Env{Governor: governor},
+		Rows: []result.Row{reference, of(result.Baseline, oldNs), of("old", oldNs), of("new", newNs)},
+	})
+	if err == nil {
+		err = rec.Finish(time.Date(2026, 1, 2, 3, 5, 5, 0, time.UTC))
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rec.JSONPath()
+}
+
+func TestCompare(t *testing.T) {
+	slow, fast := recorded(t, "performance", 20, 100, 130), recorded(t, "performance", 20, 100, 70)
+	few, other := recorded(t, "performance", 3, 100, 70), recorded(t, "powersave", 20, 500, 350)
+	future := filepath.Join(t.TempDir(), "future.json")
+	if err := os.WriteFile(future, []byte(`{"schema":99}`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"old", "new"} { // folders are no result files
+		if err := os.Mkdir(name, 0o777); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, c := range []struct {
+		name      string
+		args      []string
+		code      int
+		out, line string // parts of both; line is all of stderr
+	}{
+		{"slower", []string{"old", "new", "-in", slow}, exitFailed, "  slower\n", "xbench compare: 1 of 1 rows are slower in B\n"},
+		{"faster", []string{"old", "new", "-in", fast}, exitOK, "  faster\n", ""},
+		{"the same", []string{"rwmutex", "old", "-in", fast}, exitOK, "  same\n", ""},
+		{"too few slices", []string{"old", "new", "-in", few}, exitInconclusive, "need at least 6", "inconclusive: 1 of 1 rows are undecided, 0 are on one side only\n"},
+		{"two files", []string{fast, slow}, exitFailed, "1 slower, 0 faster, 2 the same", "1 of 3 rows are slower in B\n"},
+		{"two files, one row", []string{slow, fast, "-row", "variant=new"}, exitOK, "0 slower, 1 faster, 0 the same", ""},
+		{"a file by its other name", []string{strings.TrimSuffix(slow, ".json") + ".bench", fast, "-margin=50"}, exitOK, "0 slower, 1 faster, 2 the same within 50 %", ""},
+		{"two machines", []string{fast, other}, exitUsage, "", "measured on different machines: governor: performance, powersave; -across compares ratios to rwmutex only\n"},
+		{"two machines, asked for", []string{fast, other, "-across"}, exitOK, "÷rwmutex", ""},
+		{"one side", []string{"old", "-in", slow}, exitUsage, "", "1 sides: name two variants, or two result files\n"},
+		{"a file and a variant", []string{"old", slow}, exitUsage, "", "want two variants, or two result files that are there\n"},
+		{"an unknown variant", []string{"old", "none", "-in", slow}, exitUsage, "", "the run has no rows of none; it has rwmutex, old, new\n"},
+		{"no row matches", []string{"old", "new", "-in", slow, "-row", "nothing"}, exitUsage, "", "old and new have no row in common\n"},
+		{"a bad pattern", []string{"old", "new", "-in", slow, "-row", "("}, exitUsage, "", "-row: error parsing regexp: missing closing ): `(`\n"},
+		{"a bad margin", []string{"old", "new", "-in", slow, "-margin", "-1"}, exitUsage, "", "-margin -1: give a positive number of percent, such as 5\n"},
+		{"no such file", []string{"none.json", slow}, exitUsage, "", "none.json"},
+		{"another schema", []string{slow, future}, exitUsage, "", "has schema 99, this xbench reads schema 1"},
+		{"files and -in", []string{slow, fast, "-in", slow}, exitUsage, "", "-in is for two variants: leave it out\n"},
+		{"variants and -across", []string{"old", "new", "-in", slow, "-across"}, exitUsage, "", "-across is for two result files: leave it out\n"},
+	} {
+		code, out, log := command(t, append([]string{"compare"}, c.args...)...)
+		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(log, c.line) || (c.line == "") != (log == "") || strings.Count(log, "\n") > 1 {
+			t.Errorf("%s: exit code %d, want %d with %q and %q; output:\n%s%s", c.name, code, c.code, c.out, c.line, out, log)
+		}
+	}
+	code, out, _ := command(t, "compare", "-json", "old", "new", "-in", slow)
+	var found compare.Comparison
+	if err := json.Unmarshal([]byte(out), &found); err != nil || code != exitFailed || len(found.Lines) != 1 || found.Lines[0].Verdict != compare.Slower || found.A.File != slow {
+		t.Errorf("exit code %d, %v, %+v", code, err, found)
+	}
+}

@@ -1,0 +1,61 @@
+package command
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+)
+
+// TestExplain: the counters are in the output after the tables, and in the files;
+// without the flag they are in neither.
+func TestExplain(t *testing.T) {
+	for _, c := range []struct {
+		name  string
+		flags []string
+		want  bool
+	}{
+		{"tables", brief("", "-workload", "txn-snapshot/active=16", "-explain"), true},
+		{"without", brief("", "-workload", "txn-snapshot/active=16"), false},
+		{"costs", briefCosts("", "-explain"), true},
+		{"json", brief("", "-workload", "txn-snapshot/active=16", "-explain", "-json"), true},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := t.TempDir()
+			code, out, log := command(t, append(c.flags, "-o", dir, "-variant", "rwmutex,epoch")...)
+			if code != exitOK {
+				t.Fatalf("exit code %d: %s", code, log)
+			}
+			r, err := result.Load(resultFile(t, dir))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, row := range r.Rows {
+				found := slices.ContainsFunc(row.Counters, func(k result.Counter) bool { return k.Name == "blocks" && k.Value > 0 && k.Meaning != "" })
+				if want := c.want && row.Workload == "txn-snapshot" && row.Variant == "epoch"; want && !found || !c.want && len(row.Counters) > 0 {
+					t.Errorf("%s: counters %+v", row.Name(), row.Counters)
+				}
+			}
+			if json.Valid([]byte(out)) {
+				if !strings.Contains(out, `"counters"`) {
+					t.Error("the JSON output has no counters")
+				}
+				return
+			}
+			why := strings.Index(out, "\nWhy: ")
+			if (why >= 0) != c.want {
+				t.Fatalf("the output says why: %v, want %v:\n%s", why >= 0, c.want, out)
+			}
+			if c.want {
+				rest := out[why:]
+				for _, s := range []string{"  blocks ", "\nblocks: ", "  = active ", "\nresults "} {
+					if !strings.Contains(rest, s) {
+						t.Errorf("after the tables there is no %q:\n%s", s, rest)
+					}
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,256 @@
+//go:build sim
+
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/signal"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"xidlab/cli/internal/render"
+	"xidlab/cli/internal/search"
+	"xidlab/harness/evidence"
+	"xidlab/harness/explore"
+	"xidlab/harness/workload"
+	"xidlab/internal/sched"
+)
+
+// explorePrograms searches, and reports.
+func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) error {
+	if f.list {
+		w := tabwriter.NewWriter(inv.out, 0, 0, 2, ' ', 0)
+		for _, p := range explore.Programs {
+			size := ""
+			if p.Large {
+				size = " (large)"
+			}
+			fmt.Fprintf(w, "%s%s\t%s\n\t  %s\n", p.Name, size, p.About, p.Text)
+		}
+		return w.Flush()
+	}
+	if f.replay != "" {
+		return replayFile(inv, f.replay)
+	}
+	if f.mistakes {
+		if f.variant != "" || f.mutant != "" || f.program != "" || f.strategy != "" || f.asked {
+			return usageError(errors.New("-mistakes chooses what is searched and how: leave -variant, -mutant, -program, -strategy and -asked out"))
+		}
+		if err := checkPool(f.budget, f.processes); err != nil {
+			return usageError(err)
+		}
+		return showMistakes(ctx, inv, f)
+	}
+	jobs, err := plannedJobs(inv, f)
+	if err != nil {
+		return usageError(err)
+	}
+	kind := evidence.KindExplore
+	if f.mutant != "" {
+		kind = evidence.KindMistakes
+	}
+	save, err := newSaver(inv, f.save, kind)
+	if err != nil {
+		return err
+	}
+	bad := 0
+	p := render.NewProgress(inv.log)
+	seen, waits, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
+		p.Count(len(jobs), j.String())
+		if o.Violation != nil || o.Error != "" {
+			bad++
+			p.Clear()
+			reportViolation(inv, f, j, o)
+		}
+	})
+	p.Clear()
+	if errors.Is(err, context.Canceled) {
+		fmt.Fprintln(inv.log, "interrupted: what follows is what had been searched by then")
+	}
+	seen.Print(inv.out)
+	if len(waits.Subjects) > 0 {
+		explore.WriteProgress(inv.out, waits.Subjects, waits.Ops)
+	}
+	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = seen })
+	if err == nil && bad > 0 {
+		err = &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", bad, len(jobs))}
+	}
+	return join(err, unsaved)
+}
+
+// plannedJobs returns the searches that f asks for.
+func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error) {
+	if err := checkPool(f.budget, f.processes); err != nil {
+		return nil, err
+	}
+	subjects, err := chosenSubjects(inv, f)
+	if err != nil {
+		return nil, err
+	}
+	programs := explore.Programs
+	if f.program == "none" {
+		programs = nil
+	} else if f.program != "" {
+		programs = nil
+		names := split(f.program)
+		if strings.ContainsAny(f.program, " ;|(=") {
+			names = []string{f.program} // a text
+		}
+		for _, name := range names {
+			p, err := explore.Find(name)
+			if err != nil {
+				return nil, err
+			}
+			programs = append(programs, p)
+		}
+	}
+	plan := search.Plan{
+		Subjects: subjects, Programs: programs, Processes: f.processes,
+		Deepen: f.strategy == "" && f.bound == "", Asked: f.asked, Progress: f.progress,
+	}
+	if len(programs) > 0 {
+		if plan.Small, err = chosenSearch(f, false); err != nil {
+			return nil, err
+		}
+		plan.Large, err = chosenSearch(f, true)
+	}
+	return plan.Jobs(), err
+}
+
+// search runs the jobs within the budget and returns what they found.
+func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (*evidence.Explore, search.Waits, error) {
+	started := time.Now()
+	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget, Least: time.Second}.Run(ctx, jobs, done)
+	e := search.Evidence(jobs, outcomes, simCommand())
+	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
+	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
+	return e, search.GatherWaits(jobs, outcomes), err
+}
+
+// checkPool validates -budget and -processes.
+func checkPool(budget time.Duration, processes int) error {
+	if budget <= 0 {
+		return fmt.Errorf("-budget %v is no time at all", budget)
+	}
+	if processes < 1 {
+		return fmt.Errorf("-processes %d: give a positive number", processes)
+	}
+	return nil
+}
+
+// chosenSubjects returns jobs that know what they are about.
+func chosenSubjects(inv *invocation, f *exploreFlags) (subjects []search.Job, err error) {
+	if f.mutant != "" {
+		if f.variant != "" {
+			return nil, errors.New("-variant and -mutant: one of the two")
+		}
+		_, err := search.FindMutant(f.mutant)
+		return []search.Job{{Mutant: f.mutant}}, err
+	}
+	chosen, err := inv.chosenVariants(f.variant)
+	for _, v := range chosen {
+		subjects = append(subjects, search.Job{Variant: v.Name})
+	}
+	return subjects, err
+}
+
+// chosenSearch returns how to search a program.
+func chosenSearch(f *exploreFlags, large bool) (cfg sched.Config, err error) {
+	cfg.Seed = f.seed
+	if large {
+		cfg.Strategy = sched.DFS
+	}
+	if f.strategy != "" {
+		if err := workload.CheckName("strategy", f.strategy, sched.Strategies()); err != nil {
+			return cfg, err
+		}
+		cfg.Strategy, _ = sched.ParseStrategy(f.strategy)
+	}
+	if f.bound == "" {
+		cfg.Bound = map[sched.Strategy]int{sched.DFS: 2, sched.PCT: 3}[cfg.Strategy]
+		return cfg, nil
+	}
+	if cfg.Bound, err = strconv.Atoi(f.bound); err != nil {
+		return cfg, fmt.Errorf("-bound %q: give a number", f.bound)
+	}
+	switch {
+	case f.strategy == "":
+		err = errors.New("-bound is for -strategy dfs and -strategy pct; say which")
+	case cfg.Strategy == sched.DFS && cfg.Bound < -1:
+		err = fmt.Errorf("-bound %d: of dfs it is a number of preemptions, or -1 for any", cfg.Bound)
+	case cfg.Strategy == sched.PCT && cfg.Bound < 1:
+		err = fmt.Errorf("-bound %d: of pct it is at least 1", cfg.Bound)
+	case cfg.Strategy != sched.DFS && cfg.Strategy != sched.PCT:
+		err = fmt.Errorf("-bound is for dfs and pct; %v has none", cfg.Strategy)
+	}
+	return cfg, err
+}
+
+// reportViolation shows what a job has found, and writes it.
+func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.Outcome) {
+	if o.Violation == nil {
+		fmt.Fprintf(inv.out, "%s: %s\n", j, o.Error)
+		return
+	}
+	r, file, err := search.WriteViolation(f.out, simCommand(), j, o)
+	if err := r.WriteText(inv.out); err != nil {
+		fmt.Fprintln(inv.log, "xbench explore:", err)
+	}
+	if err != nil {
+		fmt.Fprintf(inv.log, "xbench explore: the violation could not be written: %v; the schedule is above\n", err)
+		return
+	}
+	fmt.Fprintf(inv.out, "\n%s.html shows it\n\n", file)
+}
+
+// replayFile shows a violation again.
+func replayFile(inv *invocation, name string) error {
+	r, program, err := search.Replay(name, simCommand(), inv.variants)
+	if err != nil {
+		return usageError(err)
+	}
+	if err := r.WriteText(inv.out); err != nil {
+		return err
+	}
+	if r.Failure != "" {
+		return &codedError{exitFailed, fmt.Errorf("%s on %s: %s", cmp.Or(program, "the program"), r.Variant, r.Failure)}
+	}
+	fmt.Fprintf(inv.out, "\nnothing is wrong any more\n")
+	return nil
+}
+
+// showMistakes searches the programs of the mistakes and shows, for each, the
+// interleaving that is found. It is an error if one is not.
+func showMistakes(ctx context.Context, inv *invocation, f *exploreFlags) error {
+	save, err := newSaver(inv, f.save, evidence.KindMistakes)
+	if err != nil {
+		return err
+	}
+	e, _, err := f.search(ctx, search.Mistakes(), func(*search.Job, *search.Outcome) {})
+	missed, unwritten := render.Mistakes(inv.out, e)
+	unsaved := join(unwritten, save.save(inv, err != nil, func(to *evidence.File) { to.Explore = e }))
+	switch {
+	case errors.Is(err, context.Canceled):
+		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was found by then")}
+	case err == nil && missed != nil:
+		err = &codedError{exitFailed, fmt.Errorf("not found: %s", strings.Join(missed, ", "))}
+	}
+	return join(err, unsaved)
+}
+
+// serveIfWorker does not return if this process is a search worker.
+func (inv *invocation) serveIfWorker() {
+	if !search.IsWorker() {
+		return
+	}
+	signal.Ignore(os.Interrupt) // the parent handles it
+	w := search.Worker{Variants: inv.variants, Stress: inv.stressMutant}
+	fmt.Fprintln(inv.log, "xbench:", w.Serve(os.Stdin, inv.out))
+	os.Exit(exitEnvironment)
+}

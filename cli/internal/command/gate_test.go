@@ -1,0 +1,407 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"encoding/xml"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/gate"
+	"xidlab/variants"
+)
+
+// scratchModule is a module of somebody else's with two benchmarks, in a git
+// repository with one commit. It becomes the working folder.
+func scratchModule(t *testing.T) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("../../../harness/gate/testdata/scratch")); err != nil {
+		t.Fatal(err)
+	}
+	gitIn(t, dir, "init", "-q", "-b", "main")
+	commitAll(t, dir)
+	t.Chdir(dir)
+	return dir
+}
+
+func gitIn(t *testing.T, dir string, args ...string) {
+	t.Helper()
+	args = append([]string{"-C", dir, "-c", "user.name=x", "-c", "user.email=x@example.com", "-c", "commit.gpgsign=false"}, args...)
+	if out, err := exec.CommandContext(t.Context(), "git", args...).CombinedOutput(); err != nil {
+		t.Fatalf("git %v: %v\n%s", args, err, out)
+	}
+}
+
+func commitAll(t *testing.T, dir string) {
+	t.Helper()
+	gitIn(t, dir, "add", "-A")
+	gitIn(t, dir, "commit", "-q", "-m", "x")
+}
+
+// replaceIn replaces a text in a file.
+func replaceIn(t *testing.T, file, old, new string) {
+	t.Helper()
+	data, err := os.ReadFile(file)
+	if err != nil || !strings.Contains(string(data), old) {
+		t.Fatalf("%s has no %q: %v", file, old, err)
+	}
+	if err := os.WriteFile(file, []byte(strings.Replace(string(data), old, new, 1)), 0o666); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// sure is an -alpha with which what is equal never fails in a test: by default it may, in
+// one run of a hundred.
+const sure = "1e-9"
+
+// gateArgs are for a gate on the scratch module that decides fast.
+func gateArgs(more ...string) []string {
+	return append([]string{"gate", "-base", "HEAD", "-pkg", "./...", "-slice", "8ms", "-layouts", "1", "-budget", "40s", "-alpha", sure, "-annotate=false", "-summary="}, more...)
+}
+
+// decided skips the test where other work left no undisturbed blocks, of which
+// nothing follows. (That what is equal passes is shown without a clock by TestRun of
+// package gate, and the exit code by TestVerdictError.)
+func decided(t *testing.T, code int, log string) {
+	t.Helper()
+	if code == exitInconclusive {
+		t.Skipf("this machine is too busy to tell:\n%s", log)
+	}
+}
+
+// TestGate judges a module that is not ours, with a slowdown in one of its two
+// benchmarks that is in no commit yet, and reports it in every form.
+func TestGate(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds and measures; run without -short")
+	}
+	dir := scratchModule(t)
+	// Only a value changes, no code: with one link order, which is all that there is time
+	// for, code that is longer moves Reverse, and that alone has made it 18 % slower.
+	replaceIn(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
+	junit, summary := filepath.Join(dir, "junit.xml"), filepath.Join(dir, "summary.md")
+	// Eight times the work shows through anything that others do meanwhile. How long that
+	// takes is their affair: the blocks are counted.
+	code, out, log := command(t, gateArgs("-disturbed", "-budget", "1h", "-blocks", "60", "-alpha", "1e-4", "-junit", junit, "-summary", summary, "-annotate")...)
+	if code != exitFailed || !strings.Contains(log, "note: 1 change in the working tree that no commit has") || !strings.Contains(log, "FAIL: against HEAD (") {
+		t.Errorf("exit code %d, log %s", code, log)
+	}
+	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +(PASS|INCONCLUSIVE)`, `::error title=FAIL%3A Sum/size=1000::`, `seed \d+`} {
+		if !regexp.MustCompile(want).MatchString(out) {
+			t.Errorf("no %s in\n%s", want, out)
+		}
+	}
+	var suite struct {
+		Failures int `xml:"failures,attr"`
+	}
+	if data, err := os.ReadFile(junit); err != nil || xml.Unmarshal(data, &suite) != nil || suite.Failures != 1 {
+		t.Errorf("JUnit: %v, %+v", err, suite)
+	}
+	if data, err := os.ReadFile(summary); err != nil || !strings.Contains(string(data), "| Sum/size=1000 | FAIL |") {
+		t.Errorf("summary: %v, %s", err, data)
+	}
+	if left, _ := filepath.Glob(filepath.Join(dir, ".git/xbench-gate/*")); len(left) > 1 {
+		t.Errorf("left behind: %v", left)
+	}
+}
+
+// TestGatePasses: what has not changed passes, as JSON too.
+func TestGatePasses(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds and measures; run without -short")
+	}
+	scratchModule(t)
+	code, out, log := command(t, gateArgs("-json", "-seed", "7")...)
+	decided(t, code, log)
+	var r gate.Result
+	if err := json.Unmarshal([]byte(out), &r); code != exitOK || err != nil {
+		t.Fatalf("exit code %d, %v: %s", code, err, log)
+	}
+	if r.Verdict != gate.Pass || len(r.Benchmarks) != 2 || r.Seed != 7 || r.Dirty != 0 || strings.Count(log, "note:") != 1 || !strings.Contains(log, "note: the working tree is the base") {
+		t.Errorf("%+v; log %s", r, log)
+	}
+}
+
+// TestGateRefusals: one line that says what is wrong, and the documented code.
+// (What the sources or git may refuse is tested in package gate.)
+func TestGateRefusals(t *testing.T) {
+	here, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	elsewhere := scratchModule(t)
+	for _, c := range []struct {
+		dir, args string
+		code      int
+		want      string
+	}{
+		{here, "", exitUsage, `no base: add -base REF`},
+		{here, "-base HEAD extra", exitUsage, `unexpected "extra"`},
+		{here, "-base HEAD -self-test", exitUsage, `leave -base out`},
+		{here, "-base HEAD -bench X", exitUsage, `name packages`},
+		{here, "-base HEAD -pkg . -variant epoch", exitUsage, `leave them out, or -pkg`},
+		{here, "-base HEAD -variant epch", exitUsage, `did you mean "epoch"`},
+		{here, "-base HEAD -workload tnx", exitUsage, `did you mean "txn"`},
+		{here, "-base HEAD -cpu 9999", exitUsage, `-cpu 9999.* as many as there are`},
+		{here, "-base HEAD -cpu none", exitUsage, `not a number of CPUs`},
+		{here, "-base HEAD -threshold 0", exitUsage, `threshold`},
+		{here, "-base HEAD -alpha 2", exitUsage, `alpha`},
+		{here, "-base HEAD -blocks 0", exitUsage, `blocks`},
+		{here, "-base HEAD -layouts 0", exitUsage, `layouts`},
+		{here, "-base HEAD -budget 0s", exitUsage, `-budget and -slice must be positive`},
+		{here, "-base HEAD -slice 1s -budget 20s", exitUsage, `no verdict takes fewer than 28 slices`},
+		{here, "-base HEAD -pinned=both", exitUsage, `want true or false`},
+		{here, "-base HEAD -o x", exitUsage, `-o is for -self-test`},
+		{here, "-base HEAD -tread 1", exitUsage, `unknown flag "tread"`},
+		{here, "-self-test -runs 0 -slowed 0", exitUsage, `nothing to run`},
+		{here, "-self-test -slowdown 0", exitUsage, `a percentage above 0`},
+		{elsewhere, "-base HEAD", exitUsage, `another module .*add -pkg`},
+		{elsewhere, "-base HEAD -pkg . -bench (", exitUsage, `-bench: error parsing regexp`},
+		{elsewhere, "-base nowhere -pkg .", exitUsage, `there is no commit "nowhere"`},
+		{elsewhere, "-base HEAD -pkg . -bench Nothing", exitUsage, `matches Nothing`},
+	} {
+		t.Chdir(c.dir)
+		code, out, log := command(t, append([]string{"gate"}, strings.Fields(c.args)...)...)
+		if code != c.code || out != "" || strings.Count(log, "\n") != 1 || !regexp.MustCompile(c.want).MatchString(log) {
+			t.Errorf("xbench gate %s: exit code %d, output %q, log %q; want %d and a line with %s", c.args, code, out, log, c.code, c.want)
+		}
+	}
+	t.Chdir(elsewhere)
+	t.Setenv("PATH", t.TempDir())
+	if code, _, log := command(t, "gate", "-base", "HEAD", "-pkg", "."); code != exitEnvironment || !strings.Contains(log, "there is no git") || strings.Count(log, "\n") != 1 {
+		t.Errorf("no git: exit code %d, %s", code, log)
+	}
+}
+
+// TestGateUnpinned: where pinning is not permitted it is done without, and said; or
+// refused, if it was asked for.
+func TestGateUnpinned(t *testing.T) {
+	refuse := func([]int) error { return errors.New("no permission") }
+	for _, c := range []struct {
+		pinned pinnedFlag
+		code   int
+	}{{pinnedAuto, exitOK}, {pinnedTrue, exitEnvironment}, {pinnedFalse, exitOK}} {
+		f := &gateFlags{base: "HEAD", pinned: c.pinned, tryPins: refuse}
+		fs := newFlagSet("gate", nil)
+		f.define(fs)
+		if err := fs.Parse([]string{"-base", "HEAD", "-cpu", "1"}); err != nil { // without -cpu, one CPU has a note of its own
+			t.Fatal(err)
+		}
+		f.pinned = c.pinned
+		o, notes, err := f.options(testInvocation(nil, nil), fs)
+		if exitCode(err) != c.code {
+			t.Errorf("-pinned=%s: %v; want exit code %d", c.pinned, err, c.code)
+		}
+		if c.code == exitOK && (o == nil || o.CPUs != nil || (len(notes) == 1) != (c.pinned == pinnedAuto)) {
+			t.Errorf("-pinned=%s: %+v, notes %q", c.pinned, o, notes)
+		}
+	}
+}
+
+// TestGateTargets: by default a gate knows every variant, and with -variant the
+// others are not run.
+func TestGateTargets(t *testing.T) {
+	for _, c := range []struct {
+		flags gateFlags
+		cpus  int
+		match []string // each a part of the patterns
+		count int
+	}{
+		{gateFlags{}, 4, []string{`^BenchmarkWorkload$/^txn$`, `^txn-snapshot$/^active=256$`}, len(gateLoads) + len(twoThreadLoads)},
+		{gateFlags{}, 1, []string{`^BenchmarkWorkload$/^txn$`}, len(gateLoads)},
+		{gateFlags{quick: true}, 4, []string{`^txn$`}, len(quickGateLoads)},
+		{gateFlags{variant: "epoch,rwmutex"}, 1, []string{`/^variant=(rwmutex|epoch)$`}, len(gateLoads)},
+		{gateFlags{workload: "txn-snapshot,pgbench-mixed", cpu: "1,2"}, 2, []string{`^active=0$`, `^pgbench-mixed$`}, 10},
+		{gateFlags{pkg: "./a,./b", bench: "X"}, 2, []string{"X"}, 1},
+		{gateFlags{pkg: "./...", cpu: "2"}, 2, []string{"."}, 1},
+	} {
+		targets, err := c.flags.targets(testInvocation(nil, nil), c.cpus)
+		if err != nil {
+			t.Errorf("%+v: %v", c.flags, err)
+			continue
+		}
+		var patterns []string
+		for _, target := range targets {
+			patterns = append(patterns, target.Bench)
+		}
+		for _, want := range c.match {
+			if !slices.ContainsFunc(patterns, func(p string) bool { return strings.Contains(p, want) }) {
+				t.Errorf("%+v: no %s in %q", c.flags, want, patterns)
+			}
+		}
+		if len(targets) != c.count {
+			t.Errorf("%+v: %d targets, want %d", c.flags, len(targets), c.count)
+		}
+	}
+}
+
+// TestGateSelfTest is a small real one: it builds the workloads of this tree, and
+// runs the gate on two copies of them.
+func TestGateSelfTest(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds and measures; run without -short")
+	}
+	file := filepath.Join(t.TempDir(), "self.jsonl")
+	args := []string{"gate", "-self-test", "-quick", "-slice", "5ms", "-layouts", "1", "-budget", "3s", "-variant", variants.All[0].Name, "-slowdown", "60", "-alpha", sure, "-o", file} // the seed is in the file
+	code, out, log := command(t, append(args, "-runs", "1", "-slowed", "1")...)
+	if code != exitOK && code != exitInconclusive || !strings.Contains(out, "runs, A against A slowed") {
+		t.Fatalf("exit code %d\n%s%s", code, out, log)
+	}
+	before, err := os.ReadFile(file)
+	if err != nil || strings.Count(string(before), "\n") != 3 {
+		t.Fatalf("%v; the file has a header and two runs:\n%s", err, before)
+	}
+	// A record that was cut off is run again; whole ones are not.
+	if err := os.WriteFile(file, before[:len(before)-20], 0o666); err != nil {
+		t.Fatal(err)
+	}
+	saved := t.TempDir()
+	if code, _, log = command(t, append(args, "-runs", "1", "-slowed", "1", "-save", saved)...); code != exitOK && code != exitInconclusive || strings.Count(log, " of 2 ") != 1 {
+		t.Errorf("resumed: exit code %d, %s; want one run more", code, log)
+	}
+	if f := savedFile(t, saved); f.Partial || f.SelfTest.SameRuns.All() != 1 || f.SelfTest.SlowedRuns.All() != 1 || strings.Contains(strings.Join(f.Command, " "), "-save") {
+		t.Errorf("saved: %+v, %+v; want both runs, and the command that began them", f, f.SelfTest)
+	}
+	after, err := os.ReadFile(file)
+	if err != nil || strings.Count(string(after), "\n") != 3 || !strings.HasPrefix(string(after), string(before[:strings.LastIndexByte(strings.TrimSpace(string(before)), '\n')])) {
+		t.Errorf("%v; resumed:\n%s\nfrom\n%s", err, after, before)
+	}
+	code, _, log = command(t, append(args, "-slowdown", "30")...)
+	if code != exitUsage || !strings.Contains(log, "choose another one with -o") {
+		t.Errorf("the file of another setting: exit code %d, %s", code, log)
+	}
+}
+
+// TestGateDefaultBudget: the benchmarks that a gate has by default, the real ones, are
+// measured for as long as the budget says, and a block more at most; what is undecided
+// by then is inconclusive. (The budget is scaled down: a second, in short slices.)
+func TestGateDefaultBudget(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds and measures; run without -short")
+	}
+	f := &gateFlags{tryPins: tryPins}
+	fs := newFlagSet("gate", nil)
+	f.define(fs)
+	const budget = time.Second
+	if err := fs.Parse([]string{"-self-test", "-slice", "2ms", "-layouts", "1", "-seed", "1", "-budget", budget.String()}); err != nil {
+		t.Fatal(err)
+	}
+	o, _, err := f.options(testInvocation(nil, nil), fs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	e, err := gate.Open(t.Context(), *o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer e.Close(false)
+	if len(e.Benchmarks) < len(gateLoads)*len(variants.All) {
+		t.Fatalf("%d benchmarks; want every variant in %d workloads", len(e.Benchmarks), len(gateLoads))
+	}
+	s, err := e.Start(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg := e.Config()
+	cfg.Budget = f.budget
+	var last, longest time.Duration
+	began := time.Now()
+	cfg.Progress = func(gate.Progress) {
+		now := time.Since(began)
+		last, longest = now, max(longest, now-last)
+	}
+	if err := gate.Run(t.Context(), cfg, s); err != nil {
+		t.Fatal(err)
+	}
+	if took := time.Since(began); took > budget+2*longest { // the last block, and what is after it
+		t.Errorf("a budget of %v took %v; the longest block took %v", budget, took, longest)
+	}
+	undecided := 0
+	for _, b := range s.Subjects {
+		if e.Rule.Report(b).Verdict == gate.Undecided {
+			undecided++
+		}
+	}
+	inconclusive := 0
+	for _, b := range e.Result(s).Benchmarks {
+		switch {
+		case b.Verdict == gate.Undecided:
+			t.Errorf("%v has no verdict", b.Benchmark)
+		case b.Verdict == gate.Inconclusive && strings.HasPrefix(b.Reason, "time up after "):
+			inconclusive++
+		}
+	}
+	if undecided == 0 || inconclusive != undecided {
+		t.Errorf("%d benchmarks were undecided when the time was up, %d are inconclusive", undecided, inconclusive)
+	}
+}
+
+func TestVerdictError(t *testing.T) {
+	for v, want := range map[gate.Verdict]int{gate.Pass: exitOK, gate.Fail: exitFailed, gate.Inconclusive: exitInconclusive} {
+		if got := exitCode(verdictError(v, "x")); got != want {
+			t.Errorf("%s: exit code %d, want %d", v, got, want)
+		}
+	}
+}
+
+// TestGateInterrupted: an interruption while both sides are found and built has one
+// line and its code, and does not cost what an earlier run has saved.
+func TestGateInterrupted(t *testing.T) {
+	scratchModule(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	var out, log bytes.Buffer
+	if code := xbench(ctx, gateArgs(), &out, &log); code != exitInterrupted || log.String() != "xbench gate: interrupted before anything was measured\n" {
+		t.Errorf("exit code %d, %s", code, log.String())
+	}
+}
+
+// TestGateSeed: what an interrupted run left is gone on with by its own seed, unless
+// another one is asked for.
+func TestGateSeed(t *testing.T) {
+	dir := scratchModule(t)
+	if err := os.Mkdir(filepath.Join(dir, ".git/xbench-gate"), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	old := gate.State{Schema: gate.StateSchema, Key: "x", Seed: 5, Subjects: []*gate.Subject{{}}}
+	if err := old.Save(filepath.Join(dir, ".git/xbench-gate/state.json")); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args string
+		want uint64
+	}{{"-base HEAD -pkg .", 5}, {"-base HEAD -pkg . -seed 9", 9}} {
+		f := &gateFlags{tryPins: tryPins}
+		fs := newFlagSet("gate", nil)
+		f.define(fs)
+		if err := fs.Parse(strings.Fields(c.args)); err != nil {
+			t.Fatal(err)
+		}
+		o, _, err := f.options(testInvocation(nil, nil), fs)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if s, o, err := f.resumable(t.Context(), *o); err != nil || s == nil || o.Seed != c.want {
+			t.Errorf("%s: %+v, %v; want seed %d", c.args, o, err, c.want)
+		}
+	}
+}
+
+// TestGateAnnotatesJSON: annotations and JSON do not mix.
+func TestGateAnnotatesJSON(t *testing.T) {
+	r := &gate.Result{Benchmarks: []gate.Report{{Verdict: gate.Fail, Reason: "slow"}}}
+	var out, log bytes.Buffer
+	f := &gateFlags{json: true, annotate: true}
+	if err := f.report(testInvocation(&out, &log), r); err != nil || !json.Valid(out.Bytes()) || !strings.HasPrefix(log.String(), "::error title=FAIL") {
+		t.Errorf("%v\n%s%s", err, out.String(), log.String())
+	}
+}

@@ -1,0 +1,130 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"runtime/debug"
+	"time"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/cli/internal/render"
+	"xidlab/harness/fitness"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+)
+
+func listCommand(inv *invocation) *ffcli.Command {
+	return &ffcli.Command{
+		Name: "list", ShortUsage: "xbench list", ShortHelp: "List variants and workloads.",
+		LongHelp: "EXAMPLES\n  xbench list",
+		FlagSet:  newFlagSet("list", &inv.help),
+		Exec: func(_ context.Context, args []string) error {
+			if err := noArguments(args); err != nil {
+				return err
+			}
+			return render.List(inv.out, measured(inv.variants), builtinTrace)
+		},
+	}
+}
+
+func envCommand(inv *invocation) *ffcli.Command {
+	fs := newFlagSet("env", &inv.help)
+	check := fs.Bool("check", false, "say what is wrong with this machine for measuring, what cannot be known,\n\tand what to do about it")
+	asJSON := fs.Bool("json", false, "with -check: write JSON")
+	return &ffcli.Command{
+		Name: "env", ShortUsage: "xbench env [-check [-json]]", ShortHelp: "Say what this machine is, and how fit it is for measuring.",
+		LongHelp: `EXAMPLES
+  xbench env           what it is, what can be pinned and what cannot be known
+  xbench env -check    what is wrong with it for measuring, and what to do
+
+EXIT CODES
+  0    nothing is wrong, as far as can be known
+  2    a mistake in the command line
+  4    -check found something wrong: figures will be in doubt`,
+		FlagSet: fs,
+		Exec: func(_ context.Context, args []string) error {
+			if err := noArguments(args); err != nil {
+				return err
+			}
+			top := pin.ReadTopology()
+			pinErr := tryPins(top.Order())
+			defer setProcs(top)()
+			clock := pin.NewClock()
+			e := result.ReadEnv(top, clock)
+			if *check {
+				return checkFitness(inv, fitness.Machine{
+					Root: os.DirFS("/"), Env: e, Topology: top, PinErr: pinErr, Pause: func() { time.Sleep(time.Second) },
+				}, *asJSON)
+			}
+			if *asJSON {
+				return usageError(errors.New("-json is for -check: leave it out"))
+			}
+			return render.Env(inv.out, e, top.Order(), pinErr, clock)
+		},
+	}
+}
+
+// checkFitness writes how fit the machine is. Its error says that it is not.
+func checkFitness(inv *invocation, m fitness.Machine, asJSON bool) error {
+	list := fitness.Check(m)
+	var err error
+	if asJSON {
+		var raw []byte
+		if raw, err = json.MarshalIndent(list, "", " "); err == nil {
+			_, err = inv.out.Write(append(raw, '\n'))
+		}
+	} else {
+		err = fitness.Write(inv.out, list)
+	}
+	if n := fitness.Count(list, fitness.Wrong); err == nil && n > 0 {
+		err = fmt.Errorf("%d of %d things are wrong with this machine for measuring", n, len(list))
+	}
+	if err != nil {
+		return environmentError(err)
+	}
+	return nil
+}
+
+func versionCommand(inv *invocation) *ffcli.Command {
+	return &ffcli.Command{
+		Name: "version", ShortUsage: "xbench version", ShortHelp: "Show the version of xbench and of its files.",
+		LongHelp: "EXAMPLES\n  xbench version",
+		FlagSet:  newFlagSet("version", &inv.help),
+		Exec: func(_ context.Context, args []string) error {
+			if err := noArguments(args); err != nil {
+				return err
+			}
+			_, err := fmt.Fprintf(inv.out, "xbench %s, %s, result schema %d\n", version(), runtime.Version(), result.Schema)
+			return err
+		},
+	}
+}
+
+// version is that of the module, or the revision that it was built from.
+func version() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "(unknown)"
+	}
+	if v := info.Main.Version; v != "" && v != "(devel)" {
+		return v
+	}
+	revision, modified := "", ""
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			revision = s.Value[:min(12, len(s.Value))]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			modified = "+"
+		}
+	}
+	if revision == "" {
+		return "(devel)"
+	}
+	return revision + modified
+}

@@ -1,0 +1,93 @@
+package command
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/plot"
+	"xidlab/harness/result"
+	"xidlab/variants"
+)
+
+// TestPlotKinds: pictures one by one, into a folder or a file, and what is refused.
+func TestPlotKinds(t *testing.T) {
+	dir := t.TempDir()
+	if code, _, log := command(t, brief(dir, "-workload", "txn-snapshot/active=0,txn-snapshot/active=16", "-variant", variants.All[0].Name)...); code != exitOK {
+		t.Fatalf("exit code %d: %s", code, log)
+	}
+	file := resultFile(t, dir)
+	r, err := result.Load(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	one := filepath.Join(dir, "one.svg")
+	for _, name := range []string{"cost", "throughput-txn-snapshot", "throughput-txn-snapshot-log"} {
+		if code, out, log := command(t, "plot", "-kind", name, "-o", one, file); code != exitOK || strings.TrimSpace(out) != one {
+			t.Fatalf("%s: exit code %d, output %q, log %q", name, code, out, log)
+		}
+		charts, err := plot.Select(plot.Charts(r), name)
+		if err != nil || len(charts) != 1 {
+			t.Fatalf("%s: %d charts, %v", name, len(charts), err)
+		}
+		want, err := charts[0].Encode("svg")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := os.ReadFile(one); err != nil || !bytes.Equal(got, want) {
+			t.Errorf("%s: another picture, %v", name, err)
+		}
+	}
+
+	folder := filepath.Join(dir, "some")
+	if code, _, log := command(t, "plot", file, "-o", folder, "-kind", "corun, cost"); code != exitOK {
+		t.Fatalf("exit code %d: %s", code, log)
+	}
+	var names []string
+	files, err := filepath.Glob(filepath.Join(folder, "*"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range files {
+		_, name, _ := strings.Cut(filepath.Base(f), "-")
+		names = append(names, name)
+	}
+	if want := []string{"corun.png", "corun.svg", "cost-txn-snapshot.png", "cost-txn-snapshot.svg"}; !slices.Equal(names, want) {
+		t.Errorf("drew %q, want %q", names, want)
+	}
+
+	kept, err := os.ReadFile(one)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		args []string
+		want string
+	}{
+		{[]string{"-kind", "pie", "-o", one, file}, `no kind of picture "pie"; there are throughput, cost,`},
+		{[]string{"-kind", "why", "-o", one, file}, "no figures for a picture of why: measure them with xbench run -explain"},
+		{[]string{"-kind", "throughput,cost", "-o", one, file}, "these are 2 pictures: name a folder"},
+		{[]string{"-o", one, file}, "name the picture too, with -kind"},
+	} {
+		code, out, log := command(t, append([]string{"plot"}, c.args...)...)
+		if code != exitUsage || !strings.Contains(log, c.want) || strings.Count(strings.TrimSpace(log), "\n") > 0 || out != "" {
+			t.Errorf("%q: exit code %d, output %q, log %q; want a line with %q", c.args, code, out, log, c.want)
+		}
+	}
+	if now, err := os.ReadFile(one); err != nil || !bytes.Equal(now, kept) {
+		t.Errorf("what was refused has changed %s (%v)", one, err)
+	}
+}
+
+// TestLooks: the variants of this project look the same in the pictures of every run.
+func TestLooks(t *testing.T) {
+	css := plot.CSS()
+	for _, v := range variants.All {
+		if !strings.Contains(css, "--series-"+v.Name+":") {
+			t.Errorf("no colour of its own for %s: add it to the familiar ones of package plot", v.Name)
+		}
+	}
+}

@@ -1,0 +1,116 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/harness/atomicfile"
+	"xidlab/harness/report"
+	"xidlab/variants"
+)
+
+// paperDir is where the results behind the paper lie.
+const paperDir = resultsDir + "/paper"
+
+func reportCommand(inv *invocation) *ffcli.Command {
+	fs := newFlagSet("report", &inv.help)
+	out := fs.String("o", "report.html", "write the page to `FILE`, in the form that its name ends in: .html or .md")
+	c := &ffcli.Command{
+		Name: "report", ShortUsage: "xbench report [-o FILE] [RESULTS...]", ShortHelp: "Make one page of results: which variant to choose, and why.",
+		LongHelp: `RESULTS are files that xbench run, or another command with -save, wrote, of any kind
+and in any mix, the runs all of one machine; or folders of such, of which the newest
+file of each kind is taken. Without any it is the folder of the newest run under ` + resultsDir + `,
+and if there is none the one under ` + paperDir + `.
+
+The page is one file. It needs no network and no script, prints, and is dark or light
+as the reader likes. As Markdown it is for a pull request.
+
+EXAMPLES
+  xbench run && xbench report
+  xbench report -o report.md results/*/20260102T030405Z.json
+  xbench report results/amd-epyc-2cpu-0123456789
+
+` + exitHelp,
+		FlagSet: fs,
+	}
+	c.Exec = func(_ context.Context, args []string) error {
+		fs.Usage = func() { fmt.Fprintln(&inv.help, ffcli.DefaultUsageFunc(c)) }
+		paths, err := interleaved(fs, args)
+		if err != nil {
+			return err
+		}
+		write := report.WriteHTML
+		switch strings.ToLower(filepath.Ext(*out)) {
+		case ".html", ".htm":
+		case ".md", ".markdown":
+			write = report.WriteMarkdown
+		default:
+			return usageError(fmt.Errorf("-o %s: want a name that ends in .html or .md", *out))
+		}
+		files, err := reportFiles(paths)
+		if err != nil {
+			return usageError(err)
+		}
+		r, err := report.New(files, report.Options{Variants: described(inv.variants)})
+		if err != nil {
+			return usageError(err)
+		}
+		var page bytes.Buffer
+		if err := write(&page, r); err != nil {
+			return environmentError(err)
+		}
+		if err := atomicfile.Write(*out, page.Bytes()); err != nil {
+			return environmentError(err)
+		}
+		for _, a := range r.Answer {
+			fmt.Fprintln(inv.out, a.Plain())
+		}
+		_, err = fmt.Fprintln(inv.out, "\nreport   "+*out)
+		return err
+	}
+	return c
+}
+
+// reportFiles loads the files of the paths, and the newest of each kind in folders.
+func reportFiles(paths []string) (files []report.File, err error) {
+	if len(paths) == 0 {
+		return report.Find(resultsDir, paperDir)
+	}
+	seen := map[string]bool{}
+	for _, path := range paths {
+		var found []report.File
+		if report.IsFolder(path) {
+			found, err = report.Folder(path)
+		} else {
+			var f report.File
+			f, err = report.Load(path)
+			found = []report.File{f}
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range found { // a shell may name both files of a run
+			if base := plotBase(f.Path); !seen[base] {
+				seen[base] = true
+				files = append(files, f)
+			}
+		}
+	}
+	return files, nil
+}
+
+// described are the variants, with what they cost beside time.
+func described(all []variants.Variant) (list []report.Variant) {
+	for _, v := range all {
+		list = append(list, report.Variant{
+			Name: v.Name, Summary: v.Summary,
+			Snapshot: v.Price.Snapshot, Blocks: v.Price.Blocks, Order: v.Price.Order, Memory: v.Price.Memory, Stale: v.Price.Stale, If: v.Price.If,
+		})
+	}
+	return list
+}

@@ -1,0 +1,118 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
+	"xidlab/variants"
+)
+
+// runFile writes a run into the folder of its machine.
+func runFile(t *testing.T, dir string, run *result.Run) string {
+	t.Helper()
+	rec, err := result.Create(dir, *run)
+	if err == nil {
+		err = rec.Finish(run.Finished)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rec.JSONPath()
+}
+
+func TestReport(t *testing.T) {
+	times := map[string]float64{"rwmutex": 40, "epoch": 20}
+	run := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: times}, sample.Work{Workload: "txn", Threads: 2, Times: times})
+	older := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: map[string]float64{"rwmutex": 20, "epoch": 40}})
+	older.Started = older.Started.AddDate(0, 0, -1)
+	elsewhere := sample.Run(sample.Work{Workload: "txn", Threads: 1, Times: times})
+	elsewhere.Env.Kernel = "another"
+
+	t.Chdir(t.TempDir())
+	future := filepath.Join(t.TempDir(), "future.json")
+	if err := os.WriteFile(future, []byte(`{"schema":99}`), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	if code, out, log := command(t, "report"); code != exitUsage || out != "" || log != "xbench report: look for results: none in results: make some with xbench run\n" {
+		t.Errorf("without results: %d, %q, %q", code, out, log)
+	}
+	paper := runFile(t, paperDir, run)
+	if code, out, log := command(t, "report"); code != exitOK || !strings.Contains(out, "epoch is fastest") || log != "" {
+		t.Errorf("only those of the paper: %d, %q, %q", code, out, log)
+	}
+	if err := os.RemoveAll(filepath.Dir(paper)); err != nil {
+		t.Fatal(err)
+	}
+	runFile(t, resultsDir, older)
+	file := runFile(t, resultsDir, run)
+	costs := runFile(t, resultsDir, sample.Costs())
+	foreign := runFile(t, t.TempDir(), elsewhere)
+	evidence, err := sample.Evidence()[0].Write(resultsDir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		name  string
+		args  []string
+		code  int
+		out   string // part of it
+		line  string // part of stderr, which is one line
+		files []string
+		not   string // that the page does not speak of
+	}{
+		{"the newest of each kind", nil, exitOK, "epoch is fastest", "", []string{file, costs, evidence}, "20260101T030405Z"},
+		{"a folder", []string{filepath.Dir(file)}, exitOK, "epoch is fastest", "", []string{file, costs, evidence}, "20260101T030405Z"},
+		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exitOK, "epoch is fastest", "", []string{file, evidence}, filepath.Base(costs)},
+		{"only costs", []string{costs}, exitOK, "nothing is said about which to choose", "", []string{costs}, ""},
+		{"two machines", []string{file, foreign}, exitUsage, "", "of different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
+		{"a future file", []string{file, future}, exitUsage, "", "has schema 99", nil, ""},
+		{"no file", []string{"none.json"}, exitUsage, "", "none.json", nil, ""},
+		{"an empty folder", []string{t.TempDir()}, exitUsage, "", "make some with xbench run", nil, ""},
+		{"no form", []string{"-o", "report.pdf", file}, exitUsage, "", "-o report.pdf: want a name that ends in .html or .md", nil, ""},
+		{"nowhere", []string{"-o", "no/such/report.html", file}, exitEnvironment, "", "no/such", nil, ""},
+	} {
+		for _, name := range []string{"report.html", "report.md"} {
+			os.Remove("report.html")
+			args := append([]string{"report"}, c.args...)
+			if c.code == exitOK {
+				args = append(args, "-o", name)
+			}
+			code, out, log := command(t, args...)
+			if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(log, c.line) || strings.Count(log, "\n") > 1 || (log == "") != (c.code == exitOK) {
+				t.Errorf("%s: %d, %q, %q", c.name, code, out, log)
+			}
+			page, err := os.ReadFile(name)
+			if c.code != exitOK {
+				break
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, f := range c.files {
+				if !strings.Contains(string(page), filepath.Base(f)) {
+					t.Errorf("%s: %s does not speak of %s", c.name, name, f)
+				}
+			}
+			if c.not != "" && strings.Contains(string(page), c.not) {
+				t.Errorf("%s: %s speaks of %s", c.name, name, c.not)
+			}
+		}
+	}
+}
+
+// TestPrices: what is told of a design's order is what the design says.
+func TestPrices(t *testing.T) {
+	for _, v := range variants.All {
+		p := v.Price
+		if p.Snapshot == "" || p.Blocks == "" || p.Memory == "" || p.Stale == "" {
+			t.Errorf("%s: something is not told: %+v", v.Name, p)
+		}
+		if ordered := strings.HasPrefix(p.Order, "real time"); ordered != v.New().Ordered() {
+			t.Errorf("%s: order %q, and Ordered is %v", v.Name, p.Order, !ordered)
+		}
+	}
+}

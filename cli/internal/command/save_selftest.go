@@ -1,0 +1,96 @@
+package command
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/gate"
+)
+
+// summarise saves what the file of -o has, if that is all that was asked for: then
+// nothing needs to be built or run, and it need not be the same build.
+func (f *gateFlags) summarise(inv *invocation, save *saver) (done bool, err error) {
+	if save == nil || f.out == "" {
+		return false, nil
+	}
+	h, records, err := gate.ReadSelfTest(f.out)
+	if err != nil {
+		return false, gateError(err)
+	}
+	if len(records) < f.same+f.slowed {
+		return false, nil
+	}
+	if here := save.file.Env.Fingerprint(); h.Machine != here {
+		return false, usageError(fmt.Errorf("%s was made on %s, and this is %s: save it there", f.out, h.Machine, here))
+	}
+	rates := gate.Count(records)
+	if err := rates.Write(inv.out, h.Slow); err != nil {
+		return false, environmentError(err)
+	}
+	return true, join(selfTestError(rates), f.saveSelfTest(inv, save, &h, records))
+}
+
+// saveSelfTest saves the summary of what the header says and the records have. It
+// is about the command that made them, which may have been an earlier one.
+func (f *gateFlags) saveSelfTest(inv *invocation, save *saver, h *gate.Header, records []gate.Record) error {
+	if save == nil {
+		return nil
+	}
+	wanted := f.same + f.slowed
+	return save.save(inv, len(records) < wanted, func(e *evidence.File) {
+		e.SelfTest = selfTestEvidence(h, records)
+		e.SelfTest.Wanted, e.SelfTest.Records = wanted, filepath.Base(f.out)
+		if f.out == "" {
+			e.SelfTest.Records = ""
+			return
+		}
+		// The file may have been begun by an earlier invocation.
+		if first, all, err := gate.ReadSelfTest(f.out); err == nil && len(all) == len(records) {
+			e.Xbench, e.Command, e.Started = first.Xbench, first.Command, first.Began
+		}
+		if info, err := os.Stat(f.out); err == nil && len(records) >= wanted {
+			e.Finished = info.ModTime() // when the last run was appended
+		}
+	})
+}
+
+// selfTestEvidence is how often the gate was right.
+func selfTestEvidence(h *gate.Header, records []gate.Record) *evidence.SelfTest {
+	rates := gate.Count(records)
+	tally := func(of map[gate.Verdict]int) evidence.Tally {
+		return evidence.Tally{Pass: of[gate.Pass], Fail: of[gate.Fail], Inconclusive: of[gate.Inconclusive]}
+	}
+	e := &evidence.SelfTest{
+		Threshold: h.Rule.Threshold, Alpha: h.Rule.Alpha, Slowdown: h.Slow, BudgetSeconds: h.Budget.Seconds(), SliceSeconds: h.Slice.Seconds(),
+		Seed: h.Seed, MeanSeconds: rates.Took.Seconds(), Verdict: string(rates.Verdict()), MostFalse: gate.MostFalse, MostLost: gate.MostLost,
+		SameRuns: tally(rates.Runs[false]), SlowedRuns: tally(rates.Runs[true]), SlowedBench: tally(rates.Slowed), OtherBench: tally(rates.Same),
+	}
+	type counts struct{ same, slowed map[gate.Verdict]int }
+	each := map[string]*counts{}
+	var names []string
+	blocks, dropped := 0, 0
+	for _, r := range records {
+		for _, b := range r.Benchmarks {
+			c := each[b.Name]
+			if c == nil {
+				c = &counts{map[gate.Verdict]int{}, map[gate.Verdict]int{}}
+				each[b.Name] = c
+				names = append(names, b.Name)
+			}
+			if b.Slowed {
+				c.slowed[b.Verdict]++
+			} else {
+				c.same[b.Verdict]++
+			}
+			blocks, dropped = blocks+b.Blocks, dropped+b.Dropped
+		}
+	}
+	for _, name := range names {
+		e.Benchmarks = append(e.Benchmarks, evidence.Bench{Name: name, Same: tally(each[name].same), Slowed: tally(each[name].slowed)})
+	}
+	e.BlocksPerRun = float64(blocks) / float64(max(len(records), 1))
+	e.DroppedShare = float64(dropped) / float64(max(blocks+dropped, 1))
+	return e
+}

@@ -1,0 +1,163 @@
+//go:build sim
+
+package command
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/cli/internal/render"
+	"xidlab/cli/internal/search"
+	"xidlab/harness/evidence"
+	"xidlab/variants"
+)
+
+func TestSaveExplore(t *testing.T) {
+	dir := t.TempDir()
+	code, text, log := command(t, "explore", "-program", "snapshot,double-finish", "-variant", "epoch,rwmutex", "-progress=false", "-budget", searches, "-save", dir)
+	if code != exitOK {
+		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
+	}
+	// What waits takes whatever time there is, which would be that of the searches.
+	waits := t.TempDir()
+	if code, text, log := command(t, "explore", "-program", "none", "-variant", "epoch,rwmutex", "-budget", "10s", "-save", waits); code != exitOK || len(savedFile(t, waits).Explore.Waits) == 0 {
+		t.Errorf("what waits: exit code %d\n%s\n%s", code, text, log)
+	}
+	f := savedFile(t, dir)
+	if f.Kind != evidence.KindExplore || f.Partial || len(f.Explore.Searches) != 4 || !f.Explore.ProgramsChosen {
+		t.Fatalf("%+v", f.Explore)
+	}
+	for _, s := range f.Explore.Searches {
+		if s.State != evidence.Complete || s.Executions == 0 || s.Steps == 0 || s.Strategy != "dpor" || s.Text == "" || s.About == "" {
+			t.Errorf("%+v", s)
+		}
+	}
+	if s := f.Explore.Find("snapshot", "epoch"); s == nil || !strings.Contains(text, "double-finish") {
+		t.Error("no search of snapshot on epoch")
+	}
+}
+
+// TestSaveBounded: within a bound is less than complete, and cut off is less than that.
+func TestSaveBounded(t *testing.T) {
+	for flags, want := range map[string]string{
+		"-strategy dfs -bound 1 -budget " + searches:  evidence.Bounded,
+		"-strategy dfs -bound -1 -budget " + searches: evidence.Complete,
+		"-strategy random -budget 1s":                 evidence.Cut,
+	} {
+		dir := t.TempDir()
+		command(t, append(strings.Fields("explore -variant epoch -program double-finish -processes 1 -progress=false "+flags), "-save", dir)...)
+		if s := savedFile(t, dir).Explore.Searches[0]; s.State != want || want == evidence.Bounded && s.Bound != 1 {
+			t.Errorf("%s: %+v", flags, s)
+		}
+	}
+}
+
+// TestMistakes: each of the five is found, with nothing to spare, and saved as a table
+// with a column for each of two threads.
+func TestMistakes(t *testing.T) {
+	dir := t.TempDir()
+	code, text, log := command(t, "explore", "-mistakes", "-budget", searches, "-save", dir)
+	if code != exitOK {
+		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
+	}
+	f := savedFile(t, dir)
+	if f.Kind != evidence.KindMistakes || len(f.Explore.Searches) != 5 {
+		t.Fatalf("%+v", f)
+	}
+	page, err := os.ReadFile("../../../docs/verification.md")
+	if err != nil || !strings.Contains(string(page), strings.TrimRight(text[:strings.Index(text, "\nsaved ")], "\n")+"\n```\n") {
+		t.Errorf("%v; docs/verification.md does not have what explore -mistakes prints:\n%s", err, text)
+	}
+	answers := map[string]string{ // those that are wrong
+		"off-by-one": "`Includes(s, x)` → true", "own-ceiling": "**`Includes(s, y)` → false**", "leaky-pool": "`Includes(s, y)` → true",
+		"oldest-active": "**`OldestRequired` → 2**", "check-then-commit": "… `CommitSerializable(y, a[1])` → ok",
+	}
+	for _, m := range search.Mistakes() {
+		v := f.Explore.Find(m.Program.Name, m.Mutant).Violation
+		if v == nil {
+			t.Errorf("%s was not found", m.Program.Name)
+			continue
+		}
+		if v.Text != m.Program.Text {
+			t.Errorf("%s: %s would do", m.Program.Name, v.Text)
+		}
+		if v.Threads() != 2 || v.Mistake == "" || len(v.Why) == 0 || !strings.Contains(v.Markdown(), answers[m.Program.Name]) || !strings.Contains(text, v.String()) {
+			t.Errorf("%s:\n%s", m.Program.Name, v.Markdown())
+		}
+		// The command that the file gives finds it again.
+		words := strings.Fields(strings.TrimPrefix(v.Replay, "go run -tags sim ./cmd/xbench "))
+		from, to := slices.Index(words, "-program")+1, slices.Index(words, "-progress=false")
+		args := slices.Concat(words[:from], []string{strings.Trim(strings.Join(words[from:to], " "), "'")}, words[to:], []string{"-o", filepath.Join(t.TempDir(), "found")})
+		if code, text, log := command(t, args...); code != exitFailed || !strings.Contains(text, v.Kind) {
+			t.Errorf("%q: exit code %d\n%s\n%s", args, code, text, log)
+		}
+	}
+	if code, _, log := command(t, "explore", "-mistakes", "-variant", "epoch"); code != exitUsage || !strings.Contains(log, "-mistakes chooses") {
+		t.Errorf("with a variant: exit code %d, %s", code, log)
+	}
+	if missed, err := render.Mistakes(io.Discard, search.Evidence(search.Mistakes(), make([]*search.Outcome, 5), "")); err != nil || len(missed) != 5 {
+		t.Errorf("of nothing, %q are missing, %v", missed, err)
+	}
+}
+
+func TestSaveMutants(t *testing.T) {
+	dir := t.TempDir()
+	code, text, log := command(t, "mutants", "-mutant", "OwnCeiling,epoch/collect-waits", "-budget", searches, "-save", dir)
+	if code != exitOK {
+		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
+	}
+	f := savedFile(t, dir)
+	if f.Kind != evidence.KindMutants || len(f.Mutants.Mutants) != 2 || !f.Mutants.Chosen || f.Mutants.Full {
+		t.Fatalf("%+v", f.Mutants)
+	}
+	for i := range f.Mutants.Mutants {
+		m := &f.Mutants.Mutants[i]
+		if m.Survived() || m.Mistake == "" {
+			t.Errorf("%+v", m)
+		}
+		for _, l := range m.Layers {
+			if l.Ran != l.Claimed || l.Ran && (l.How == "" || l.Where == "" || l.Cost == 0 || !strings.Contains(text, l.How)) {
+				t.Errorf("%s: %+v", m.Name, l)
+			}
+		}
+	}
+}
+
+// TestSaveInterruptedSearch: what was not searched is in the file, and said to be.
+func TestSaveInterruptedSearch(t *testing.T) {
+	for _, args := range []string{"explore -strategy random -budget 1h -processes 1 -progress=false", "mutants -budget 1h", "explore -mistakes -budget 1h"} {
+		dir := t.TempDir()
+		ctx, cancel := context.WithCancel(context.Background())
+		if strings.HasPrefix(args, "explore -mistakes") {
+			cancel() // it takes no time
+		}
+		time.AfterFunc(500*time.Millisecond, cancel)
+		var out, log bytes.Buffer
+		if code := xbench(ctx, append(strings.Fields(args), "-save", dir), &out, &log); code != exitInterrupted {
+			t.Errorf("%s: exit code %d, %s", args, code, log.String())
+		}
+		f := savedFile(t, dir)
+		if !f.Partial {
+			t.Errorf("%s: not partial", args)
+		}
+		if f.Explore != nil && f.Explore.Searches[len(f.Explore.Searches)-1].State != evidence.NotSearched {
+			t.Errorf("%s: the last search is %+v", args, f.Explore.Searches[len(f.Explore.Searches)-1])
+		}
+		if f.Mutants != nil && len(f.Mutants.Mutants) != len(variants.Mutants()) {
+			t.Errorf("%d mutants", len(f.Mutants.Mutants))
+		}
+	}
+	file := filepath.Join(inDir(t, map[string]string{"a-file": ""}), "a-file")
+	for _, args := range []string{"explore", "mutants", "explore -mistakes"} {
+		if code, out, log := command(t, append(strings.Fields(args), "-save", file)...); code != exitEnvironment || strings.Count(log, "\n") != 1 || out != "" {
+			t.Errorf("%s: exit code %d, %q, %q", args, code, out, log)
+		}
+	}
+}

@@ -1,0 +1,142 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/evidence"
+)
+
+// savedFile returns the one file of evidence under dir.
+func savedFile(t *testing.T, dir string) *evidence.File {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(dir, "*", "*.json"))
+	if err != nil || len(files) != 1 {
+		t.Fatalf("%q, %v; want one file", files, err)
+	}
+	f, err := evidence.Load(files[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	if folder := filepath.Base(filepath.Dir(files[0])); folder != f.Env.Fingerprint() || f.Env != thisMachine() {
+		t.Errorf("the folder is %s, of %+v", folder, f.Env)
+	}
+	return f
+}
+
+func TestSaveCheck(t *testing.T) {
+	dir := t.TempDir()
+	code, stdout, stderr := command(t, "check", "-duration", "600ms", "-variant", "epoch,rwmutex", "-workload", "stress/everything", "-save", dir)
+	if code != exitOK || !strings.Contains(stdout, "\nsaved    "+dir) {
+		t.Fatalf("exit code %d, log %q, output %q", code, stderr, stdout)
+	}
+	f := savedFile(t, dir)
+	if f.Kind != evidence.KindCheck || f.Partial || f.Finished.Before(f.Started) || strings.Join(f.Command[:2], " ") != "xbench check" {
+		t.Errorf("%+v", f)
+	}
+	c := f.Check
+	if len(c.Subjects) != 2 || len(c.Workloads) != 1 || len(c.Modes) == 0 || len(c.Clocks) == 0 {
+		t.Fatalf("%+v", c)
+	}
+	for i, name := range []string{"rwmutex", "epoch"} { // as xbench list has them
+		s := &c.Subjects[i]
+		if s.Subject != name || s.Recordings == 0 || s.Operations == 0 || s.Answers == 0 || s.Idle || s.Violation != "" || s.Rate() == 0 {
+			t.Errorf("%+v", s)
+		}
+	}
+}
+
+// TestSaveInterrupted: what was there is saved, and the file says that it is not all.
+func TestSaveInterrupted(t *testing.T) {
+	for _, args := range [][]string{
+		anywhere("check", "-duration", "1h", "-workload", "stress/snapshots"),
+		{"check", "-isolation", "-duration", "1h"},
+	} {
+		dir := t.TempDir()
+		ctx, cancel := context.WithCancel(context.Background())
+		time.AfterFunc(700*time.Millisecond, cancel)
+		var out, log bytes.Buffer
+		code := xbench(ctx, append(args, "-save", dir), &out, &log)
+		if code != exitInterrupted || !strings.Contains(out.String(), ", as partial\n") || strings.Count(log.String(), "\n") != 1 {
+			t.Errorf("%q: exit code %d, log %q, output %q", args, code, log.String(), out.String())
+		}
+		if f := savedFile(t, dir); !f.Partial || !f.Finished.IsZero() {
+			t.Errorf("%q: partial %v, finished %v", args, f.Partial, f.Finished)
+		}
+	}
+}
+
+func TestSaveIsolation(t *testing.T) {
+	dir := t.TempDir()
+	code, _, stderr := command(t, "check", "-isolation", "-variant", "rwmutex", "-workload", "registers,lists", "-level", "serializable", "-duration", "600ms", "-save", dir)
+	if code != exitOK {
+		t.Fatalf("exit code %d, log %q", code, stderr)
+	}
+	f := savedFile(t, dir)
+	if f.Kind != evidence.KindIsolation || len(f.Isolation.Subjects) != 1 || len(f.Isolation.Workloads) != 2 {
+		t.Fatalf("%+v", f.Isolation)
+	}
+	levels := f.Isolation.Subjects[0].Levels
+	if len(levels) != 1 || levels[0].Name != "serializable" || levels[0].Runs == 0 || levels[0].Committed == 0 || levels[0].Anomalies != nil || levels[0].Blind || !levels[0].Supported {
+		t.Errorf("%+v", levels)
+	}
+}
+
+// TestSaveRefused: a folder that cannot be written is an error before the work, and
+// -save is refused where there is nothing to save.
+func TestSaveRefused(t *testing.T) {
+	dir := inDir(t, map[string]string{"a-file": "", "right.txt": rightHistory})
+	below := filepath.Join(dir, "a-file", "below")
+	for _, c := range []struct {
+		args []string
+		code int
+		want string
+	}{
+		{anywhere("check", "-duration", "1h", "-save", below), exitEnvironment, "choose another one with -save"},
+		{[]string{"check", "-isolation", "-duration", "1h", "-save", below}, exitEnvironment, "choose another one with -save"},
+		{[]string{"check", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
+		{[]string{"check", filepath.Join(dir, "right.txt"), "-save", dir}, exitUsage, "-save is for recording"},
+		{[]string{"check", "-isolation", literature + "elle.edn", "-save", dir}, exitUsage, "-save is for running transactions"},
+		{[]string{"check", "-isolation", literature + "elle.edn", "-recordings", dir}, exitUsage, "-recordings is for running transactions"},
+		{[]string{"gate", "-base", "main", "-save", dir}, exitUsage, "-save is for -self-test"},
+		{[]string{"explore", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
+		{[]string{"explore", "-replay", "x", "-save", dir}, exitUsage, "-save has nothing to write with -replay"},
+		{[]string{"mutants", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
+	} {
+		code, stdout, stderr := command(t, c.args...)
+		if code != c.code || !strings.Contains(stderr, c.want) || strings.Count(stderr, "\n") != 1 || stdout != "" {
+			t.Errorf("%q: exit code %d, output %q, log %q; want %d and one line with %q", c.args, code, stdout, stderr, c.code, c.want)
+		}
+	}
+}
+
+// TestSaveLost: what cannot be saved in the end is said, and costs nothing else.
+func TestSaveLost(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "gone")
+	s, err := newSaver(testInvocation(nil, nil), dir, evidence.KindMutants)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(dir, nil, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	err = s.save(testInvocation(&out, nil), false, func(f *evidence.File) {
+		f.Mutants = &evidence.Mutants{Mutants: []evidence.Mutant{{Name: "x", Layers: []evidence.Layer{{Name: "explore"}, {Name: "progress"}, {Name: "kit"}, {Name: "stress"}}}}}
+	})
+	if exitCode(err) != exitEnvironment || !strings.Contains(err.Error(), "choose another one with -save") || out.Len() > 0 {
+		t.Errorf("%v, output %q", err, out.String())
+	}
+	// A broken promise counts more.
+	if broken := join(&codedError{exitFailed, os.ErrInvalid}, err); exitCode(broken) != exitFailed || !strings.Contains(broken.Error(), "-save") {
+		t.Errorf("%v", broken)
+	}
+}

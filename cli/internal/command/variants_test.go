@@ -1,0 +1,29 @@
+package command
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/variants"
+)
+
+func TestBadVariantList(t *testing.T) {
+	open := variants.All[0].New
+	for want, list := range map[string][]variants.Variant{
+		"list of variants is empty":  nil,
+		`"a" is listed twice`:        {{Name: "a", New: open}, {Name: "a", New: open}},
+		`"a" has no New`:             {{Name: "a"}},
+		`name "": want a letter`:     {{New: open}},
+		`name "a,b": want a letter`:  {{Name: "a,b", New: open}},
+		"is reserved":                {{Name: result.Reference, New: open}},
+		`"epoch" is not in xidlab's`: {{Name: "epoch", New: open}},
+	} {
+		var out strings.Builder
+		inv := testInvocation(&out, &out, "gate", "-base", "HEAD")
+		inv.variants = list
+		if code := inv.execute(t.Context()); code != exitUsage || !strings.Contains(out.String(), want) || strings.Count(out.String(), "\n") != 1 {
+			t.Errorf("exit code %d, %q; want one line with %q", code, out.String(), want)
+		}
+	}
+}

@@ -1,0 +1,2 @@
+// Package render writes the results and progress of xbench commands as text.
+package render

@@ -1,0 +1,74 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"text/tabwriter"
+
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+)
+
+// Env describes the machine. order lists the CPUs as workers get them.
+func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock) error {
+	pinnable := "yes, verified on each of these CPUs"
+	if pinErr != nil {
+		pinnable = "no: " + pinErr.Error()
+	}
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	for _, row := range [][2]string{
+		{"fingerprint", e.Fingerprint()},
+		{"processor", e.CPU},
+		{"CPUs online", e.Online},
+		{"CPUs allowed", e.Allowed},
+		{"order of workers", fmt.Sprint(order)},
+		{"pinning", pinnable},
+		{"SMT", e.SMT},
+		{"NUMA nodes", number(e.Nodes)},
+		{"caches", e.Caches},
+		{"governor", e.Governor},
+		{"turbo", e.Turbo},
+		{"hypervisor", e.Hypervisor},
+		{"kernel", e.OS + " " + e.Kernel + " " + e.Arch},
+		{"mitigations", e.Mitigations},
+		{"CPU quota", e.Quota},
+		{"Go", e.Go},
+		{"GOMAXPROCS", number(e.GOMAXPROCS)},
+		{"clock source", e.ClockSource},
+		{"clock of figures", fmt.Sprintf("%s; a read costs %.1f ns, it advances in steps of %.1f ns", e.Clock, clock.Nanoseconds(clock.Overhead()), clock.Nanoseconds(step(clock)))},
+		{"run delay", known(pin.ThreadUsage().RunDelay != pin.Unknown)},
+		{"steal", known(pin.MachineUsage().Steal != pin.Unknown)},
+		{"pressure (PSI)", known(pin.MachineUsage().Pressure != pin.Unknown)},
+	} {
+		fmt.Fprintf(w, "%s\t%s\n", row[0], row[1])
+	}
+	return w.Flush()
+}
+
+// step returns by how many ticks the clock advances at least.
+func step(clock pin.Clock) int64 {
+	least := int64(1<<63 - 1)
+	last := clock.Now()
+	for range 10000 {
+		now := clock.Now()
+		if now > last {
+			least = min(least, now-last)
+		}
+		last = now
+	}
+	return least
+}
+
+func number(n int) string {
+	if n == pin.Unknown {
+		return "unknown"
+	}
+	return fmt.Sprint(n)
+}
+
+func known(ok bool) string {
+	if ok {
+		return "reported by this system"
+	}
+	return "unknown: this system does not tell"
+}

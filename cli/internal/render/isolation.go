@@ -1,0 +1,96 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"xidlab/harness/isolation"
+	"xidlab/harness/levels"
+	"xidlab/harness/mvcc"
+	"xidlab/harness/survey"
+)
+
+func Levels(out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	for _, l := range levels.Workloads {
+		fmt.Fprintf(w, "%s\t%s\n", l.Name, l.About)
+	}
+	fmt.Fprintln(w)
+	for _, l := range survey.Levels {
+		fmt.Fprintf(w, "%v\t%s\n", survey.Judged(l), Expected(l))
+	}
+	return w.Flush()
+}
+
+// Expected says what a level has to show, and what it must not.
+func Expected(l mvcc.Level) string {
+	p, has := survey.Shows(l)
+	switch {
+	case !has:
+		return "shows none of them"
+	case p == isolation.G2:
+		return "shows G2 (write skew), and nothing worse"
+	}
+	return fmt.Sprintf("shows %v, and no G0, G1a, G1b, G1c", p)
+}
+
+// Survey writes what the levels showed, and what they were expected to.
+func Survey(out io.Writer, reports []*survey.Report) error {
+	var b strings.Builder
+	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "VARIANT\tLEVEL\tRUNS\tCOMMITTED\tCONFLICTS\tREFUSED\tSHOWN, IN SO MANY RUNS")
+	left := 0
+	var shownLevels []mvcc.Level
+	for _, r := range reports {
+		for i := range r.Tallies {
+			t := &r.Tallies[i]
+			if !slices.Contains(shownLevels, t.Level) {
+				shownLevels = append(shownLevels, t.Level)
+			}
+			var shown []string
+			for _, a := range t.Shown {
+				shown = append(shown, fmt.Sprintf("%s %d", a.Name(), a.Count))
+			}
+			what := cmp.Or(strings.Join(shown, "; "), "none")
+			if t.Unsupported && t.Runs == 0 {
+				what = "not supported"
+			}
+			fmt.Fprintf(w, "%s\t%v\t%d\t%s\t%s\t%s\t%s\n", r.Name, survey.Judged(t.Level), t.Runs, readable(t.Committed), readable(t.Conflicts), readable(t.Refused), what)
+		}
+		left += r.Left
+	}
+	if err := w.Flush(); err != nil {
+		return err
+	}
+	b.WriteString("\nexpected\n")
+	for _, l := range shownLevels {
+		fmt.Fprintf(&b, "  %-20s%s\n", survey.Judged(l), Expected(l))
+	}
+	b.WriteString("conflicts are transactions that ended by a write conflict or a duplicate key, refused\nare those that could not be serialized; docs/isolation.md explains the anomalies\n")
+	if left > 0 {
+		fmt.Fprintf(&b, "note: there was no time for %d runs of the first round: give it a longer -duration\n", left)
+	}
+	_, err := io.WriteString(out, b.String())
+	return err
+}
+
+// Strongest says which levels a history is one of.
+func Strongest(v *isolation.Verdict) string {
+	var holds []string
+	for _, l := range isolation.Levels {
+		switch {
+		case v.Holds(l, true):
+			holds = append(holds, "strict-"+l.String())
+		case v.Holds(l, false):
+			holds = append(holds, l.String())
+		}
+	}
+	if holds == nil {
+		return "as a whole it keeps no level"
+	}
+	return "as a whole it keeps " + strings.Join(holds, ", ")
+}

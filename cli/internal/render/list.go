@@ -1,0 +1,34 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"text/tabwriter"
+
+	"xidlab/harness"
+	"xidlab/harness/workload"
+)
+
+// List writes the variants and workloads.
+func List(out io.Writer, variants []harness.Variant, builtinTrace string) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(w, "VARIANTS\n")
+	for _, v := range variants {
+		fmt.Fprintf(w, "  %s\t%s\n", v.Name, v.Summary)
+	}
+	fmt.Fprintf(w, "\nWORKLOADS\n")
+	for _, l := range workload.All() {
+		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
+	}
+	fmt.Fprintf(w, "  %s\t%s\n", builtinTrace, "a recorded PostgreSQL server: pgbench at several isolation levels, savepoints, a long reader")
+	fmt.Fprintf(w, "\nOF ONE OPERATION, for -costs and by name\n")
+	for _, l := range workload.Operations() {
+		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
+	}
+	fmt.Fprintf(w, "\nON A STORE, by name; ssi is all of them\n")
+	for _, l := range workload.Stored() {
+		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
+	}
+	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot is the four above; -trace FILE replays another trace\n")
+	return w.Flush()
+}

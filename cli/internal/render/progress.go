@@ -1,0 +1,112 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"xidlab/harness"
+	"xidlab/harness/gate"
+)
+
+// A Progress shows how far a run has come: on a terminal in one line that it
+// keeps up to date, elsewhere in a plain line now and then.
+type Progress struct {
+	w       io.Writer
+	columns int // of the terminal, 0 if it is none
+	began   time.Time
+	shown   time.Time
+	width   int // of the line on the terminal
+	done    int // calls of Count
+	tenth   int // of the run that a plain line was written for
+}
+
+// defaultColumns is the width of a terminal that does not tell.
+const defaultColumns = 80
+
+// NewProgress returns a Progress that writes to w.
+func NewProgress(w io.Writer) *Progress {
+	p := &Progress{w: w, began: time.Now(), tenth: -1}
+	if f, ok := w.(*os.File); ok && os.Getenv("TERM") != "dumb" {
+		p.columns = columns(f)
+	}
+	return p
+}
+
+// Show is a [harness.Config.Progress].
+func (p *Progress) Show(at harness.Progress) {
+	now := time.Now()
+	if p.columns > 0 {
+		if now.Sub(p.shown) < 100*time.Millisecond {
+			return
+		}
+		p.shown = now
+		p.Say(fmt.Sprintf("%3d%%  %s left  %s", 100*at.Done/at.Total, at.Left.Round(time.Second), at.Row))
+		return
+	}
+	if tenth := 10 * at.Done / at.Total; tenth > p.tenth {
+		p.tenth = tenth
+		fmt.Fprintf(p.w, "%3d%% of %d after %s, about %s left\n", 10*tenth, at.Total, now.Sub(p.began).Round(time.Second), at.Left.Round(time.Second))
+	}
+}
+
+// Part returns the callback for part i of n, each with the given budget. It writes
+// only to a terminal.
+func (p *Progress) Part(i, n int, budget time.Duration) func(done float64, what string) {
+	return func(done float64, what string) {
+		if done += float64(i); p.columns > 0 {
+			p.Show(harness.Progress{Done: int(1000 * done), Total: 1000 * n, Left: time.Duration((float64(n) - done) * float64(budget)), Row: what})
+		}
+	}
+}
+
+// Clear removes the line from a terminal.
+func (p *Progress) Clear() {
+	if p.columns > 0 {
+		fmt.Fprintf(p.w, "\r%s\r", strings.Repeat(" ", p.width))
+		p.width = 0
+	}
+}
+
+// Say shows a line on a terminal.
+func (p *Progress) Say(s string) {
+	if p.columns == 0 {
+		return
+	}
+	line := []rune(s)
+	if most := max(p.columns-2, 1); len(line) > most {
+		line = append(line[:most-1], '…') // a line that wraps could not be replaced
+	}
+	fmt.Fprintf(p.w, "\r%-*s", p.width, string(line))
+	p.width = len(line)
+}
+
+// plainEvery is how often a line is written where there is no terminal.
+const plainEvery = 10 * time.Second
+
+// Gate shows the state of a benchmark. A decided one gets a line of its own.
+func (p *Progress) Gate(at gate.Progress) {
+	line := fmt.Sprintf("%d of %d decided, %v left  %v", at.Decided, at.Total, at.Left.Round(time.Second), at.Report)
+	if at.Report.Verdict != gate.Undecided {
+		p.Clear()
+		fmt.Fprintf(p.w, "%3d of %d  %v\n", at.Decided, at.Total, at.Report)
+		return
+	}
+	if p.columns == 0 {
+		if time.Since(cmp.Or(p.shown, p.began)) >= plainEvery {
+			p.shown = time.Now()
+			fmt.Fprintln(p.w, line)
+		}
+		return
+	}
+	p.Say(line)
+}
+
+// Count shows that one more of total jobs has ended.
+func (p *Progress) Count(total int, name string) {
+	p.done++
+	p.Show(harness.Progress{Done: p.done, Total: total, Row: name, Left: time.Since(p.began) / time.Duration(p.done) * time.Duration(total-p.done)})
+}

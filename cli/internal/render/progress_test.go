@@ -1,0 +1,26 @@
+package render
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"xidlab/harness"
+)
+
+func TestProgressFitsTheTerminal(t *testing.T) {
+	var out bytes.Buffer
+	p := &Progress{w: &out, columns: 40}
+	p.Show(harness.Progress{Done: 1, Total: 2, Left: time.Minute, Row: strings.Repeat("long/", 20)})
+	p.Clear()
+	for _, line := range strings.Split(out.String(), "\r") {
+		if n := utf8.RuneCountInString(line); n >= 40 {
+			t.Errorf("%d columns: %q", n, line)
+		}
+	}
+	if !strings.Contains(out.String(), "50%") {
+		t.Errorf("no progress in %q", out.String())
+	}
+}

@@ -1,0 +1,98 @@
+//go:build sim
+
+package search
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"xidlab/core"
+	"xidlab/core/coretest"
+	"xidlab/harness/explore"
+	"xidlab/harness/workload"
+	"xidlab/internal/sched"
+	"xidlab/variants"
+)
+
+// A Job is one search, for a process of its own: the explorer has a process to
+// itself, and a manager that is wrong may hang it, or end it.
+type Job struct {
+	Layer   string // of the tests: one of the constants below
+	Variant string // or
+	Mutant  string
+	Program explore.Program
+	Any     bool // all small programs, until one finds something
+	Deepen  bool // raise the bound for as long as there is time
+	Config  sched.Config
+	Limit   time.Duration // is handed in when it starts
+}
+
+const (
+	layerExplore  = "explore"
+	layerProgress = "progress"
+	layerKit      = "kit"
+	layerStress   = "stress"
+)
+
+// An Outcome is what a job has found.
+type Outcome struct {
+	Config    sched.Config // of the search that Stats is about
+	Stats     sched.Stats
+	Took      time.Duration
+	Lacks     []string
+	Violation *explore.Violation
+	Progress  []explore.OpProgress
+	Blocked   string // an operation that blocks, against its claim
+	Kit       *coretest.Failure
+	Stress    *stressed
+	Error     string // the process, or the job itself, failed
+}
+
+// open returns the managers that the job is about, and how to end its fault.
+func (j *Job) open(list []variants.Variant) (open opener, off func(), err error) {
+	if j.Mutant != "" {
+		m, err := FindMutant(j.Mutant)
+		if err != nil {
+			return nil, nil, err
+		}
+		return m.New, m.Switch(), nil
+	}
+	var known []string
+	for _, v := range list {
+		known = append(known, v.Name)
+	}
+	if err := workload.CheckName("variant", j.Variant, known); err != nil {
+		return nil, nil, err
+	}
+	v := list[slices.Index(known, j.Variant)]
+	if j.Program.Measures != "" {
+		return v.Roomy, func() {}, nil
+	}
+	return v.Small, func() {}, nil
+}
+
+type opener = func() core.Manager
+
+func (j *Job) subject() string { return cmp.Or(j.Variant, j.Mutant) }
+
+// String names the job in progress lines and errors.
+func (j *Job) String() string {
+	name := j.subject() + " " + cmp.Or(j.Program.Name, j.Program.Text)
+	if j.Layer == layerProgress {
+		name += ", one thread stopped"
+	}
+	return name
+}
+
+// FindMutant returns the named mutant, or an error that suggests a similar name.
+func FindMutant(name string) (*variants.Mutant, error) {
+	var known []string
+	for _, m := range variants.Mutants() {
+		if m.Name == name {
+			return &m, nil
+		}
+		known = append(known, m.Name)
+	}
+	return nil, workload.CheckName("mutant", name, known)
+}

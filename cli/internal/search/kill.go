@@ -1,0 +1,142 @@
+//go:build sim
+
+package search
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+)
+
+// inOrder returns the programs in the order in which a mutant is to meet them:
+// those with serializable transactions first if its mistake is about these, and
+// else last.
+func inOrder(programs []explore.Program, mutant string) []explore.Program {
+	rank := func(p explore.Program) int {
+		if strings.Contains(p.Text, "BeginSerializable") == strings.HasPrefix(mutant, "ssi/") {
+			return 0
+		}
+		return 1
+	}
+	programs = slices.Clone(programs)
+	slices.SortStableFunc(programs, func(p, q explore.Program) int { return rank(p) - rank(q) })
+	return programs
+}
+
+// anyProgram runs the programs until one finds something: a little of each first,
+// then more.
+func anyProgram(ctx context.Context, open opener, programs []explore.Program) (o Outcome) {
+	for _, most := range []int{300, 10_000, 100_000, 0} {
+		for _, p := range programs {
+			if p.Large && most != 0 {
+				continue
+			}
+			r, err := explore.Run(ctx, open, p, sched.Config{MaxExecutions: most})
+			if err != nil {
+				return Outcome{Error: err.Error()}
+			}
+			o.Stats.Executions += r.Stats.Executions
+			if r.Violation != nil {
+				o.Violation = r.Violation
+				return o
+			}
+		}
+	}
+	return o
+}
+
+// anyBlocks stops a thread in the programs until an operation waits for it that
+// does not if the mutant's fault is switched off.
+func anyBlocks(ctx context.Context, name string) (o Outcome) {
+	m, err := FindMutant(name)
+	if err != nil {
+		return Outcome{Error: err.Error()}
+	}
+	blocked := func(p explore.Program, most int) (list []explore.OpProgress) {
+		all, err := explore.Progress(ctx, m.New, p, most)
+		if err != nil && ctx.Err() == nil {
+			o.Error = err.Error()
+		}
+		for _, op := range all {
+			o.Stats.Executions += op.Executions
+			if op.Blocked != "" {
+				list = append(list, op)
+			}
+		}
+		return list
+	}
+	for _, most := range []int{100, explore.ProgressExecutions} { // a little of each first
+		for _, p := range inOrder(slices.Concat(explore.Crossings(), explore.Programs), name) {
+			if p.Large || ctx.Err() != nil {
+				continue
+			}
+			off := m.Switch()
+			wrong := blocked(p, most)
+			off()
+			if len(wrong) == 0 {
+				continue
+			}
+			right := blocked(p, most)
+			for _, op := range wrong {
+				if !slices.ContainsFunc(right, func(r explore.OpProgress) bool { return r.Op == op.Op }) {
+					o.Blocked = op.Op + " waits: " + p.Name
+					return o
+				}
+			}
+		}
+	}
+	return o
+}
+
+// stressLong stresses a mutant that claims to die of it for as long as there is time: how
+// much happens in one stress is the machine's to say. That the time is over is no death.
+func (w *Worker) stressLong(ctx context.Context, name string, open opener) Outcome {
+	m, err := FindMutant(name)
+	if err != nil {
+		return Outcome{Error: err.Error()}
+	}
+	for {
+		o := w.stressMutant(ctx, name, open)
+		switch {
+		case o.Stress == nil && ctx.Err() != nil:
+			return Outcome{}
+		case o.killed() || !claims(m, layerStress):
+			return o
+		}
+	}
+}
+
+// stressed is how a mutant died of a stress.
+type stressed struct {
+	Load string
+	Ops  int // until then
+	Text string
+}
+
+// StressTries is how often a mutant is stressed until it dies. One check misses it one
+// time in ten at most, and of many mutants none may survive by chance.
+const StressTries = 5
+
+// stressMutant does to a mutant what xbench check -quick does, and if that misses it, again.
+func (w *Worker) stressMutant(ctx context.Context, name string, open opener) Outcome {
+	ops := 0
+	for seed := uint64(1); seed <= StressTries; seed++ {
+		deadline, _ := ctx.Deadline()
+		rep, err := w.Stress(ctx, name, open, seed, time.Until(deadline)/time.Duration(StressTries+1-seed))
+		if rep == nil {
+			return Outcome{Error: err.Error()}
+		}
+		ops += rep.Ops
+		if v := rep.Violation; v != nil {
+			return Outcome{Stress: &stressed{v.Load, ops, v.Proof.Text}}
+		}
+		if err != nil {
+			return Outcome{Error: err.Error()}
+		}
+	}
+	return Outcome{}
+}

@@ -1,0 +1,35 @@
+//go:build sim
+
+package search
+
+import (
+	"xidlab/harness/explore"
+)
+
+// mistakes are those that a published implementation of this design made, with
+// programs that let a client see them. Each is as small as can be: the minimiser finds
+// nothing to leave out.
+var mistakes = []struct {
+	mutant  string
+	program explore.Program
+}{
+	{"OffByOne", explore.Program{Name: "off-by-one", Text: "x=Begin || s=Snapshot; Includes(s, x)",
+		About: "the next transaction, still active, is visible to a snapshot taken before it began"}},
+	{"OwnCeiling", explore.Program{Name: "own-ceiling", Text: "x=Begin y=Begin; Commit(y) || s=Snapshot(x) Includes(s, y)",
+		About: "a statement of an older transaction does not see what a younger one had committed before"}},
+	{"LeakyPool", explore.Program{Name: "leaky-pool", Text: "AllocateCommitted; s=Snapshot || y=AllocateCommitted; Includes(s, y)",
+		About: "an xid that was reserved before a snapshot, and born committed after it, is visible to it"}},
+	{"ssi/check-apart", explore.Program{Name: "check-then-commit", Text: "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
+		About: "two transactions pass the check together, and both commit: write skew"}},
+	{"OldestActiveDecides", explore.Program{Name: "oldest-active", Text: "d=Begin r=Begin; g=Retain(r) OldestRequired || Commit(d)",
+		About: "the collector may remove what a live guard still needs"}},
+}
+
+// Mistakes returns the jobs of xbench explore -mistakes.
+func Mistakes() (jobs []Job) {
+	for _, m := range mistakes {
+		m.program.Asked = true
+		jobs = append(jobs, Job{Layer: layerExplore, Mutant: m.mutant, Program: m.program})
+	}
+	return jobs
+}

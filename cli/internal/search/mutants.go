@@ -1,0 +1,103 @@
+//go:build sim
+
+package search
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/explore"
+	"xidlab/variants"
+)
+
+// A MutantRun runs the test layers on mutants.
+type MutantRun struct {
+	Mutants   []variants.Mutant
+	Full      bool // run every layer, not only those that claim a mutant
+	Processes int
+	Budget    time.Duration
+	Ended     func(jobs int, name string) // called after each job
+}
+
+// Run returns the kill matrix and the mutants that survived a layer that claims
+// them. After an error the matrix has what was run until then.
+func (r *MutantRun) Run(ctx context.Context) (matrix *evidence.Mutants, survivors []string, err error) {
+	var jobs []Job
+	for _, layer := range []string{layerExplore, layerProgress, layerKit, layerStress} { // the slowest last
+		for _, m := range r.Mutants {
+			if r.Full || claims(&m, layer) {
+				jobs = append(jobs, Job{Layer: layer, Mutant: m.Name, Any: true})
+			}
+		}
+	}
+	deaths := map[string]map[string]*Outcome{} // by mutant and layer
+	for _, m := range r.Mutants {
+		deaths[m.Name] = map[string]*Outcome{}
+	}
+	started := time.Now()
+	pool := Pool{Processes: r.Processes, Budget: r.Budget, Least: 10 * time.Second}
+	if !r.Full {
+		pool.Least = max(pool.Least, r.Budget/10) // each is to die, and a busy machine takes longer to see it
+	}
+	_, err = pool.Run(ctx, jobs, func(j *Job, o *Outcome) {
+		r.Ended(len(jobs), j.Mutant+", "+j.Layer)
+		deaths[j.Mutant][j.Layer] = o
+	})
+	for _, m := range r.Mutants {
+		for _, layer := range []string{layerKit, layerExplore, layerProgress, layerStress} {
+			if claims(&m, layer) && !deaths[m.Name][layer].killed() {
+				survivors = append(survivors, m.Name+" ("+layer+")")
+			}
+		}
+		if m.Claims == 0 {
+			survivors = append(survivors, m.Name+" (no layer claims it)")
+		}
+	}
+	return r.evidence(deaths, time.Since(started)), survivors, err
+}
+
+// claims reports whether a layer claims to kill m.
+func claims(m *variants.Mutant, layer string) bool {
+	switch layer {
+	case layerKit:
+		return m.Claims.Has(variants.Kit)
+	case layerProgress:
+		return m.Claims.Has(variants.Progress)
+	case layerStress:
+		return m.Claims.Has(variants.Stress)
+	}
+	return m.Claims.Has(variants.Explore) || m.Claims.Has(variants.Race)
+}
+
+// killed reports whether the layer has noticed: that it hangs the process, or
+// ends it, is notice enough.
+func (o *Outcome) killed() bool {
+	return o != nil && (o.Kit != nil || o.Stress != nil || o.Violation != nil || o.Error != "" || o.Blocked != "")
+}
+
+// death says how, in a few words.
+func (o *Outcome) death() string {
+	switch {
+	case o == nil:
+		return ""
+	case o.Kit != nil:
+		layer, _, _ := strings.Cut(o.Kit.Check, "/")
+		return fmt.Sprintf("%s, %d", strings.ToLower(layer), o.Kit.Ops)
+	case o.Stress != nil:
+		return fmt.Sprintf("%s, %d", strings.TrimPrefix(o.Stress.Load, "stress/"), o.Stress.Ops)
+	case o.Violation != nil:
+		kind := ""
+		if o.Violation.Kind != explore.NotLinearizable {
+			kind = o.Violation.Kind + ": "
+		}
+		return fmt.Sprintf("%s%s, %d", kind, o.Violation.Program.Name, o.Stats.Executions)
+	case o.Blocked != "":
+		return o.Blocked
+	case o.Error != "":
+		return o.Error
+	}
+	return "lives"
+}

@@ -1,0 +1,60 @@
+//go:build sim
+
+package search
+
+import (
+	"slices"
+
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+)
+
+// A Plan says which programs to explore on which managers.
+type Plan struct {
+	Subjects     []Job // only Variant or Mutant is set
+	Programs     []explore.Program
+	Small, Large sched.Config // by the size of the program
+	Deepen       bool         // raise the bound of large programs while there is time
+	Asked        bool         // see explore.Program
+	Progress     bool         // also check progress with one thread stopped
+	Processes    int
+}
+
+// Jobs returns the small searches first, so that the large ones get the time left over.
+func (plan *Plan) Jobs() (jobs []Job) {
+	for _, large := range []bool{false, true} {
+		for _, p := range plan.Programs {
+			if p.Large != large {
+				continue
+			}
+			cfg := plan.Small
+			if large {
+				cfg = plan.Large
+			}
+			for _, s := range plan.Subjects {
+				s.Layer, s.Program, s.Config = layerExplore, p, cfg
+				s.Program.Asked = plan.Asked
+				s.Deepen = large && plan.Deepen
+				parts := 1
+				if !s.Deepen && len(plan.Programs)*len(plan.Subjects) < plan.Processes {
+					parts = plan.Processes
+				}
+				for part := range parts {
+					s.Config.Part, s.Config.Parts = part, parts
+					jobs = append(jobs, s)
+				}
+			}
+		}
+	}
+	if plan.Progress {
+		var ladders []Job
+		for _, p := range slices.Concat(explore.Crossings(), explore.Ladders()) {
+			for _, s := range plan.Subjects {
+				s.Layer, s.Program = layerProgress, p
+				ladders = append(ladders, s)
+			}
+		}
+		jobs = append(ladders, jobs...)
+	}
+	return jobs
+}

@@ -1,0 +1,101 @@
+//go:build sim
+
+package search
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"xidlab/harness/atomicfile"
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+	"xidlab/variants"
+)
+
+// A saved violation is the file that -replay reads.
+type saved struct {
+	Variant, Mutant string
+	Program         explore.Program
+	Schedule        string
+	Found           string
+	Seed            uint64
+}
+
+// WriteViolation writes the violation in o to base.json, for [Replay], and to
+// base.html, in dir. It returns the report even if writing fails. xbench is the
+// shell command that runs this program.
+func WriteViolation(dir, xbench string, j *Job, o *Outcome) (r *explore.Report, base string, err error) {
+	v := o.Violation
+	base = filepath.Join(dir, strings.NewReplacer("/", "-", " ", "-").Replace(j.subject())+"-"+cmp.Or(j.Program.Name, "program"))
+	r = v.Report
+	r.Variant, r.Seed = j.subject(), j.Config.Seed
+	r.Found = describeFinding(&o.Config, v)
+	r.Replay = xbench + " explore -replay " + base + ".json"
+	s := saved{Variant: j.Variant, Mutant: j.Mutant, Program: v.Program, Schedule: v.Schedule.String(), Found: r.Found, Seed: r.Seed}
+	text, err := json.MarshalIndent(s, "", "  ")
+	var page bytes.Buffer
+	if err := cmp.Or(err, r.WriteHTML(&page), os.MkdirAll(dir, 0o777)); err != nil {
+		return r, base, err
+	}
+	return r, base, cmp.Or(atomicfile.Write(base+".json", append(text, '\n')), atomicfile.Write(base+".html", page.Bytes()))
+}
+
+// Replay runs the schedule in a violation file again. It returns the report and
+// the name of the program, if that has one.
+func Replay(name, xbench string, list []variants.Variant) (r *explore.Report, program string, err error) {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return nil, "", err
+	}
+	var s saved
+	if err := json.Unmarshal(text, &s); err != nil {
+		return nil, "", fmt.Errorf("%s is no file of a violation: %w", name, err)
+	}
+	schedule, err := sched.ParseSchedule(s.Schedule)
+	if err != nil {
+		return nil, "", fmt.Errorf("%s: %w", name, err)
+	}
+	j := Job{Variant: s.Variant, Mutant: s.Mutant, Program: s.Program}
+	open, off, err := j.open(list)
+	if err != nil {
+		return nil, "", fmt.Errorf("%s: %w", name, err)
+	}
+	defer off()
+	r, err = explore.Replay(open, s.Program, schedule)
+	if err != nil {
+		return nil, "", fmt.Errorf("%s: %w", name, err)
+	}
+	r.Variant, r.Found, r.Seed = j.subject(), s.Found, s.Seed
+	r.Replay = xbench + " explore -replay " + name
+	return r, s.Program.Name, nil
+}
+
+// describeSearch says in words how a search was made.
+func describeSearch(cfg *sched.Config) string {
+	switch cfg.Strategy {
+	case sched.DFS:
+		if cfg.Bound < 0 {
+			return "depth-first search"
+		}
+		return fmt.Sprintf("depth-first search with at most %d preemptions", cfg.Bound)
+	case sched.PCT:
+		return fmt.Sprintf("PCT of depth %d, seed %d", cfg.Bound, cfg.Seed)
+	case sched.Random:
+		return fmt.Sprintf("random walks, seed %d", cfg.Seed)
+	}
+	return "source-DPOR"
+}
+
+// describeFinding says in words how v was found, and whether there may be a smaller one.
+func describeFinding(cfg *sched.Config, v *explore.Violation) string {
+	found := fmt.Sprintf("%s, in execution %d", describeSearch(cfg), v.Executions)
+	if v.Cut {
+		found += "; minimising it was cut short by -budget"
+	}
+	return found
+}

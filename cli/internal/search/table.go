@@ -1,0 +1,110 @@
+//go:build sim
+
+package search
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+)
+
+// A cell is what is known of one program on one manager, its parts together.
+type cell struct {
+	sched.Stats
+	parts, ended int
+	cfg          sched.Config
+	took         time.Duration
+	lacks        bool
+	wrong        bool
+	job          *Job     // one of them
+	worst        *Outcome // the first that lacks something or is wrong
+}
+
+func (c *cell) add(o *Outcome) {
+	if c.ended == 0 {
+		c.Exhausted, c.cfg = true, o.Config
+	}
+	c.ended++
+	c.Executions += o.Stats.Executions
+	c.Redundant += o.Stats.Redundant
+	c.Steps += o.Stats.Steps
+	c.Cut += o.Stats.Cut
+	c.Longest = max(c.Longest, o.Stats.Longest)
+	c.Exhausted = c.Exhausted && o.Stats.Exhausted
+	c.Complete = o.Stats.Complete // of parts none is
+	c.took += o.Took
+	c.lacks = c.lacks || len(o.Lacks) > 0
+	c.wrong = c.wrong || o.Violation != nil || o.Error != ""
+	if c.worst == nil && (c.lacks || c.wrong) {
+		c.worst = o
+	}
+}
+
+// complete reports whether every order of accesses has been seen.
+func (c *cell) complete() bool {
+	return c.Exhausted && c.ended == c.parts && c.Cut == 0 && !c.wrong &&
+		(c.Complete || c.cfg.Strategy == sched.DPOR || c.cfg.Strategy == sched.DFS && c.cfg.Bound < 0)
+}
+
+func (c *cell) bounded() bool {
+	return c.Exhausted && c.ended == c.parts && !c.wrong && !c.complete()
+}
+
+// A searchTable has a cell for each program and subject.
+type searchTable struct {
+	programs, subjects []string // in the order of the jobs
+	cells              map[[2]string]*cell
+}
+
+// gather puts together what belongs together.
+func gather(jobs []Job, outcomes []*Outcome) *searchTable {
+	t := &searchTable{cells: map[[2]string]*cell{}}
+	for i := range jobs {
+		j := &jobs[i]
+		if j.Layer != layerExplore {
+			continue
+		}
+		key := [2]string{cmp.Or(j.Program.Name, "(a text)"), j.subject()}
+		if !slices.Contains(t.programs, key[0]) {
+			t.programs = append(t.programs, key[0])
+		}
+		if !slices.Contains(t.subjects, key[1]) {
+			t.subjects = append(t.subjects, key[1])
+		}
+		c := t.cells[key]
+		if c == nil {
+			c = &cell{job: j}
+			t.cells[key] = c
+		}
+		c.parts++
+		if outcomes[i] != nil {
+			c.add(outcomes[i])
+		}
+	}
+	return t
+}
+
+// Waits holds the results of the progress jobs.
+type Waits struct {
+	Subjects []string                        // in job order
+	Ops      map[string][]explore.OpProgress // by subject
+}
+
+// GatherWaits collects the progress jobs that have ended.
+func GatherWaits(jobs []Job, outcomes []*Outcome) Waits {
+	w := Waits{Ops: map[string][]explore.OpProgress{}}
+	for i, o := range outcomes {
+		if jobs[i].Layer != layerProgress || o == nil {
+			continue
+		}
+		s := jobs[i].subject()
+		if !slices.Contains(w.Subjects, s) {
+			w.Subjects = append(w.Subjects, s)
+		}
+		w.Ops[s] = append(w.Ops[s], o.Progress...)
+	}
+	return w
+}

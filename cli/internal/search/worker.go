@@ -1,0 +1,125 @@
+//go:build sim
+
+package search
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"os"
+	"time"
+
+	"xidlab/core"
+	"xidlab/core/coretest"
+	"xidlab/harness/explore"
+	"xidlab/harness/stress"
+	"xidlab/internal/sched"
+	"xidlab/variants"
+)
+
+// A Worker executes jobs in a process that a [Pool] has started.
+type Worker struct {
+	Variants []variants.Variant
+	// Stress runs xbench check -quick on a manager, for at most limit.
+	Stress func(ctx context.Context, name string, open func() core.Manager, seed uint64, limit time.Duration) (*stress.Report, error)
+}
+
+// isWorker says that this process is to do jobs.
+const isWorker = "XBENCH_WORKER"
+
+// IsWorker reports whether a [Pool] has started this process.
+func IsWorker() bool { return os.Getenv(isWorker) != "" }
+
+// Serve does the jobs that it reads. When there are no more to come it ends the
+// process, whatever it is at: nobody waits for that any more.
+func (w *Worker) Serve(in io.Reader, out io.Writer) error {
+	jobs, outcomes := make(chan Job), json.NewEncoder(out)
+	failed := make(chan error)
+	go func() {
+		for in := json.NewDecoder(in); ; {
+			var j Job
+			if err := in.Decode(&j); err == io.EOF {
+				os.Exit(0)
+			} else if err != nil {
+				failed <- err
+			}
+			jobs <- j
+		}
+	}()
+	for {
+		var j Job
+		select {
+		case err := <-failed:
+			return err
+		case j = <-jobs:
+		}
+		began := time.Now()
+		o := w.do(&j)
+		o.Took = time.Since(began)
+		if err := outcomes.Encode(o); err != nil {
+			return err
+		}
+	}
+}
+
+func (w *Worker) do(j *Job) (o Outcome) {
+	ctx, cancel := context.WithTimeout(context.Background(), j.Limit)
+	defer cancel()
+	if j.Layer == layerProgress && j.Any {
+		return anyBlocks(ctx, j.Mutant)
+	}
+	open, off, err := j.open(w.Variants)
+	if err != nil {
+		return Outcome{Error: err.Error()}
+	}
+	defer off()
+	switch j.Layer {
+	case layerKit:
+		for f := range coretest.Check(open) {
+			return Outcome{Kit: &f}
+		}
+		return Outcome{}
+	case layerStress:
+		return w.stressLong(ctx, j.Mutant, open)
+	case layerProgress:
+		p, err := explore.Progress(ctx, open, j.Program, explore.ProgressExecutions)
+		if err != nil && ctx.Err() == nil {
+			return Outcome{Error: err.Error()}
+		}
+		return Outcome{Progress: p}
+	}
+	if j.Any {
+		return anyProgram(ctx, open, inOrder(explore.Programs, j.Mutant))
+	}
+	if j.Deepen {
+		return deepen(ctx, open, j)
+	}
+	return search(ctx, open, j.Program, j.Config)
+}
+
+func search(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
+	r, err := explore.Run(ctx, open, p, cfg)
+	if err != nil {
+		return Outcome{Error: err.Error()}
+	}
+	return Outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation}
+}
+
+// deepen searches a large program: for a quarter of the time in the hope to
+// complete it, then with a bound that grows.
+func deepen(ctx context.Context, open opener, j *Job) (o Outcome) {
+	hope, cancel := context.WithTimeout(ctx, j.Limit/4)
+	o = search(hope, open, j.Program, sched.Config{})
+	cancel()
+	if o.Violation != nil && o.Violation.Cut { // there is more time than it was given
+		o.Violation.Minimise(ctx, open, o.Config)
+	}
+	for cfg := j.Config; o.Error == "" && o.Violation == nil && !o.Stats.Complete && len(o.Lacks) == 0 && ctx.Err() == nil; cfg.Bound++ {
+		next := search(ctx, open, j.Program, cfg)
+		if next.Error == "" && next.Violation == nil && !next.Stats.Exhausted && o.Stats.Exhausted {
+			break // the last bound is what can be said
+		}
+		o = next
+	}
+	return o
+}
