@@ -1,72 +1,37 @@
 package xidlab
 
 import (
-	"io/fs"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/format"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
-// copied is the folder of the module's copy, "" as long as there is none.
-var copied string
-
-func TestMain(m *testing.M) {
-	code := m.Run()
-	if copied != "" {
-		os.RemoveAll(copied)
-	}
-	os.Exit(code)
-}
-
-// module returns a copy of the module, the same for all tests: what one has built is built
-// for the next, which takes minutes on a busy machine.
-func module(t *testing.T) string {
-	t.Helper()
-	if copied == "" {
-		dir, err := os.MkdirTemp("", "xidlab-docs-")
-		if err != nil {
-			t.Fatal(err)
-		}
-		copied = dir
-		copyModule(t, dir)
-	}
-	return copied
-}
-
-// TestContributing carries out the walk-through of CONTRIBUTING.md in a copy of
+// TestContributing carries out the walk-through of CONTRIBUTING.md in an overlay of
 // the module: the package, the line, and the commands.
 func TestContributing(t *testing.T) {
 	if testing.Short() {
-		t.Skip("builds a copy of the module; run without -short")
+		t.Skip("builds the command; run without -short")
 	}
-	page, err := os.ReadFile("CONTRIBUTING.md")
-	if err != nil {
-		t.Fatal(err)
+	t.Parallel()
+	page := testfile.Read(t, "CONTRIBUTING.md")
+	list := strings.Replace(testfile.Read(t, "variants/variants.go"), "\t\"xidlab/variants/rwmutex\"\n", "\t\"xidlab/variants/plain\"\n\t\"xidlab/variants/rwmutex\"\n", 1)
+	end := strings.LastIndex(list, "}\n")
+	sources := map[string]string{
+		"variants/plain/plain.go": block(t, page, "go", 0),
+		"variants/variants.go":    list[:end] + block(t, page, "go", 1) + list[end:],
 	}
-	source := block(t, string(page), "go", 0)
-	row := block(t, string(page), "go", 1)
-	commands := block(t, string(page), "sh", 0)
-
-	dir := module(t)
-	plain, list := filepath.Join(dir, "variants/plain"), filepath.Join(dir, "variants/variants.go")
-	all, err := os.ReadFile(list)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { // for the next test
-		write(t, list, string(all))
-		os.RemoveAll(plain)
-		os.RemoveAll(filepath.Join(dir, "results"))
-	}()
-	write(t, filepath.Join(plain, "plain.go"), source)
-	text := strings.Replace(string(all), "\t\"xidlab/variants/rwmutex\"\n", "\t\"xidlab/variants/plain\"\n\t\"xidlab/variants/rwmutex\"\n", 1)
-	end := strings.LastIndex(text, "}\n")
-	write(t, list, text[:end]+row+text[end:])
-
-	for command := range strings.Lines(commands) {
+	dir := workDir(t, sources)
+	for command := range strings.Lines(block(t, page, "sh", 0)) {
 		out := run(t, dir, command)
 		if strings.Contains(command, "go test") && !strings.Contains(out, "ok") || strings.Contains(out, "no tests to run") {
 			t.Errorf("%s tested nothing:\n%s", command, out)
@@ -75,27 +40,27 @@ func TestContributing(t *testing.T) {
 			t.Errorf("%s does not know the new variant:\n%s", command, out)
 		}
 	}
-	if out := run(t, dir, "gofmt -l variants/plain variants/variants.go"); out != "" {
-		t.Errorf("the walk-through is not formatted: %s", out)
+	for name, text := range sources {
+		if formatted, err := format.Source([]byte(text)); err != nil || string(formatted) != text {
+			t.Errorf("%s of the walk-through is not formatted (%v)", name, err)
+		}
 	}
 }
 
-// TestReadme runs what README.md says under "More commands" in a copy of the
-// module, and checks that its "Two commands" are those that CI runs.
+// TestReadme runs what README.md says under "More commands", and checks that its
+// "Two commands" are those that CI runs.
 func TestReadme(t *testing.T) {
-	page, err := os.ReadFile("README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if two := block(t, string(page), "sh", 0); two != "go run ./cmd/xbench run\ngo test ./...\n" {
+	t.Parallel()
+	page := testfile.Read(t, "README.md")
+	if two := block(t, page, "sh", 0); two != "go run ./cmd/xbench run\ngo test ./...\n" {
 		t.Errorf("the two commands are:\n%s", two)
 	}
 	if testing.Short() {
-		t.Skip("the rest builds a copy of the module and measures; run without -short")
+		t.Skip("the rest builds the command and measures; run without -short")
 	}
-	dir := module(t)
+	dir := workDir(t, nil)
 	for _, n := range []int{1, 2, 3, 4} {
-		for command := range strings.Lines(block(t, string(page), "sh", n)) {
+		for command := range strings.Lines(block(t, page, "sh", n)) {
 			out := run(t, dir, command)
 			for _, v := range []string{"rwmutex", "epoch"} {
 				if strings.Contains(command, "xbench run ") && strings.Contains(command, "-quick") && !strings.Contains(out, v) {
@@ -122,47 +87,49 @@ func block(t *testing.T, page, language string, n int) string {
 	return blocks[n][1]
 }
 
-// copyModule copies the sources, without what is not needed to build them.
-func copyModule(t *testing.T, to string) {
+// workDir returns a directory in which run starts programs, so that they write nothing
+// into the module. They are built in the module, which keeps the build cache valid, with
+// sources laid over it.
+func workDir(t *testing.T, sources map[string]string) string {
 	t.Helper()
-	err := fs.WalkDir(os.DirFS("."), ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		if d.IsDir() {
-			if name == ".git" || name == "results" {
-				return fs.SkipDir
-			}
-			return os.MkdirAll(filepath.Join(to, name), 0o755)
-		}
-		data, err := os.ReadFile(name)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(filepath.Join(to, name), data, 0o644)
-	})
-	if err != nil {
+	dir, replace := t.TempDir(), map[string]string{}
+	for name, text := range sources {
+		replace[name] = filepath.Join(dir, name)
+		testfile.Write(t, replace[name], text)
+	}
+	overlay, jsonErr := json.Marshal(struct{ Replace map[string]string }{replace})
+	inputs, absErr := filepath.Abs("harness")
+	if err := errors.Join(jsonErr, absErr, os.Symlink(inputs, filepath.Join(dir, "harness"))); err != nil {
 		t.Fatal(err)
 	}
+	testfile.Write(t, filepath.Join(dir, "overlay.json"), string(overlay))
+	testfile.Write(t, filepath.Join(dir, "enter"), `cd "$(dirname "$0")" && exec "$@"`)
+	return dir
 }
 
-func write(t *testing.T, name, text string) {
-	t.Helper()
-	if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+// shorter has the flags that cut a command short, by a part of its line. Long runs
+// take the commands as they are written.
+var shorter = map[string]string{
+	"xbench run ":     " -duration 1ms -slices 1 -threads 1",
+	"xbench explore ": " -program snapshot -budget 1h",
+	" -duration ":     " -duration 100ms",
 }
 
+// run runs a documented go command. See workDir.
 func run(t *testing.T, dir, command string) string {
 	t.Helper()
-	cmd := exec.Command("sh", "-c", command)
-	cmd.Dir = dir
+	line := strings.TrimSpace(command)
+	for part, flags := range shorter {
+		if strings.Contains(command, part) && !testsize.Long() {
+			line += flags
+		}
+	}
+	cmd := exec.Command("sh", "-c", line)
+	// Vet cannot enter a directory that only the overlay has.
+	cmd.Env = append(os.Environ(), fmt.Sprintf(`GOFLAGS=%s -vet=off '-overlay=%s/overlay.json' '-exec=sh "%[2]s/enter"'`, os.Getenv("GOFLAGS"), dir))
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		t.Fatalf("%s: %v\n%s", strings.TrimSpace(command), err, out)
+		t.Fatalf("%s: %v\n%s", line, err, out)
 	}
 	return string(out)
 }

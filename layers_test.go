@@ -27,8 +27,10 @@ import (
 // locks write down under them is the same; it stays free of locks itself.
 const layers = `
 .                          :
+internal/testfile          :
 core                       :
 core/spec                  : core
+internal/spectest          : core core/spec
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants internal/fault
 core/coretest              : core core/spec internal/sched
 internal/testsize          :
