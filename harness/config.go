@@ -45,8 +45,6 @@ type Config struct {
 
 	Clock    pin.Clock      // of windows and latencies
 	Progress func(Progress) // may be nil; called before each slice
-
-	patience time.Duration // see sliceRun; tests have less
 }
 
 // A Mode is how workers run.

@@ -8,14 +8,11 @@ import (
 	"xidlab/harness/result"
 )
 
-// plain is a manager that cannot say why.
-type plain struct{ core.Manager }
-
 // TestExplained: counters are per 1000 ops of all phases, gauges as they stand
 // before the load finishes; who has none is measured all the same.
 func TestExplained(t *testing.T) {
 	silent := good()
-	silent.Name, silent.New = "silent", func() core.Manager { return plain{good().New()} }
+	silent.Name, silent.New = "silent", func() core.Manager { return bare{good().New()} }
 	cfg := small(t, []Variant{good(), silent}, "txn-snapshot/active=3")
 	cfg.Explained = true
 	r, _, err := measure(t, t.Context(), cfg)

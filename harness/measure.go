@@ -48,9 +48,6 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	if cfg.patience == 0 {
-		cfg.patience = time.Minute
-	}
 	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg)}
 	adopt(m.groups, rec.Run().Rows)
 	m.schedule = newSchedule(&cfg, m.groups, time.Now())
@@ -159,7 +156,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind) e
 	window := m.schedule.window
 	for try := 0; ; try++ {
 		r := &sliceRun{
-			load: c.load, threads: c.row.Threads, seed: seed, sample: k.sample, respond: k.respond, rate: k.rate, explain: m.cfg.Explained, room: c.room, clock: m.cfg.Clock, patience: m.cfg.patience,
+			load: c.load, threads: c.row.Threads, seed: seed, sample: k.sample, respond: k.respond, rate: k.rate, explain: m.cfg.Explained, room: c.room, clock: m.cfg.Clock,
 			ramp: m.schedule.ramp(), window: window,
 		}
 		if c.mode.Pinned {

@@ -3,13 +3,14 @@ package harness
 import (
 	"context"
 	"errors"
+	"math"
 	"os"
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -19,12 +20,17 @@ import (
 	"xidlab/variants/rwmutex"
 )
 
-// long is how long workers may be without a CPU before they count as stuck: it tells what
-// hangs from what waits, on any machine.
-const long = 2 * time.Minute
+// A tickClock counts microseconds. It advances by perRead at each read and by what a
+// test adds, so a window is a number of steps on any machine.
+type tickClock struct {
+	now     atomic.Int64
+	perRead int64
+}
 
-// clock is calibrated once for all tests.
-var clock = sync.OnceValue(pin.NewClock)
+func (c *tickClock) Name() string                    { return "ticks" }
+func (c *tickClock) Now() int64                      { return c.now.Add(c.perRead) }
+func (c *tickClock) Nanoseconds(ticks int64) float64 { return 1000 * float64(ticks) }
+func (c *tickClock) Overhead() int64                 { return c.perRead }
 
 func good() Variant {
 	return Variant{"rwmutex", "", func() core.Manager { return rwmutex.New() }}
@@ -48,7 +54,7 @@ func loads(t *testing.T, names ...string) (loads []workload.Load) {
 func small(t *testing.T, variants []Variant, names ...string) Config {
 	return Config{
 		Variants: variants, Loads: loads(t, names...), Threads: []int{1, 2}, Modes: []Mode{{GC: GCOff}},
-		Seed: 1, Budget: time.Millisecond, Slices: 3, Clock: clock(), patience: long,
+		Seed: 1, Budget: time.Millisecond, Slices: 3, Clock: &tickClock{perRead: 250},
 	}
 }
 
@@ -114,7 +120,7 @@ func TestMeasure(t *testing.T) {
 				t.Errorf("%s: the slice of the latencies is %+v", row.Name(), row.Sampled)
 			case row.Sampled == nil && sampled:
 				t.Errorf("%s: latencies of no slice: %v", row.Name(), row.Latencies)
-			case row.Sampled != nil && !sampled && row.Sampled.Ops >= sampleEvery*int64(threads): // fewer, where others have the CPUs
+			case row.Sampled != nil && !sampled:
 				t.Errorf("%s: no latencies of %d operations", row.Name(), row.Sampled.Ops)
 			}
 		}
@@ -137,18 +143,14 @@ func TestMeasure(t *testing.T) {
 
 // TestAllocations: what the harness does itself is not charged to a manager.
 func TestAllocations(t *testing.T) {
-	r, _, err := measure(t, t.Context(), small(t, []Variant{good(), {"leaky", "", func() core.Manager { return &leaky{Manager: rwmutex.New()} }}}, "txn"))
+	cfg := small(t, []Variant{good(), {"leaky", "", func() core.Manager { return &leaky{Manager: rwmutex.New()} }}}, "txn")
+	cfg.Threads, cfg.Clock = []int{1}, &tickClock{perRead: 20}
+	r, _, err := measure(t, t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The runtime allocates some objects in a slice, which show where others have the CPU
-	// and few transactions share them.
-	row, ops := rowOf(r, "txn", "rwmutex", 1), int64(0)
-	for _, s := range row.Slices {
-		ops += s.Ops
-	}
-	if most := 0.01 + float64(8*len(row.Slices))/float64(ops); row.AllocsPerOp > most {
-		t.Errorf("a transaction of rwmutex allocates %v times, of %d", row.AllocsPerOp, ops)
+	if row := rowOf(r, "txn", "rwmutex", 1); row.AllocsPerOp > 0.01 {
+		t.Errorf("a transaction of rwmutex allocates %v times", row.AllocsPerOp)
 	}
 	if row := rowOf(r, "txn", "leaky", 1); row.AllocsPerOp < 0.99 || row.BytesPerOp < 64 {
 		t.Errorf("one allocation of 64 bytes a transaction is reported as %v, %v bytes", row.AllocsPerOp, row.BytesPerOp)
@@ -302,36 +304,34 @@ func TestBrokenLater(t *testing.T) {
 	}
 }
 
-// TestSharedCPUs: workers that take turns on the CPUs do no more, together, than
-// the CPUs can.
+// TestSharedCPUs: workers that take turns on a CPU do no more, together, than the CPU
+// can. Only their steps advance the clock.
 func TestSharedCPUs(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	rate := func(threads int) float64 {
-		ref := references(threads)[0]
-		r := &sliceRun{load: ref, threads: threads, clock: clock(), patience: long, ramp: time.Millisecond, window: 5 * time.Millisecond}
+		clock := new(tickClock)
+		load := &reference{start: func(n int) (all []workload.Worker) {
+			for range n {
+				all = append(all, &stalling{clock: clock})
+			}
+			return all
+		}}
+		r := &sliceRun{load: load, threads: threads, clock: clock, ramp: time.Millisecond, window: time.Second}
 		out, err := r.do(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 		return out.slice.Rate()
 	}
-	one := 0.0
-	for range 5 { // the best: others may have been disturbed
-		one = max(one, rate(1))
-	}
-	procs := runtime.GOMAXPROCS(0)
-	many := rate(16 * procs)
-	for try := 0; try < 500 && many > 3*float64(procs)*one; try++ { // so they were, all of them
-		one = max(one, rate(1))
-	}
-	if many > 3*float64(procs)*one {
-		t.Errorf("%d workers on %d CPUs do %.3g iterations per second, one alone does %.3g", 16*procs, procs, many, one)
+	if one, many := rate(1), rate(16); one <= 0 || math.Abs(many-one) > one/100 {
+		t.Errorf("16 workers on one CPU do %.0f units per second, one alone does %.0f", many, one)
 	}
 }
 
 // TestTurnsEnd: a worker that has left its window makes way for those that wait
 // for a CPU, or a slice would last until each has had its turn among spinners.
 func TestTurnsEnd(t *testing.T) {
-	r := &sliceRun{load: references(1)[0], threads: 8 * runtime.GOMAXPROCS(0), clock: clock(), patience: long, window: 5 * time.Millisecond}
+	r := &sliceRun{load: references(1)[0], threads: 8 * runtime.GOMAXPROCS(0), clock: &tickClock{perRead: 250}, window: 5 * time.Millisecond}
 	out, err := r.do(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -391,18 +391,20 @@ func TestInterrupt(t *testing.T) {
 	}
 }
 
-// stuck never returns from Commit.
-type stuck struct{ *rwmutex.Manager }
+// stuck does not return from Commit until the test ends.
+type stuck struct {
+	*rwmutex.Manager
+	end <-chan struct{}
+}
 
-func (stuck) Commit(core.Xid) error { select {} }
+func (m stuck) Commit(core.Xid) error { <-m.end; return nil }
 
 func TestStuckWorkers(t *testing.T) {
-	cfg := small(t, []Variant{{"stuck", "", func() core.Manager { return stuck{rwmutex.New()} }}}, "txn")
-	cfg.patience = 2 * time.Second
-	_, _, err := measure(t, t.Context(), cfg)
-	for try := 0; try < 10 && errors.Is(err, errStuck) && !errors.Is(err, ErrBroken); try++ {
-		_, _, err = measure(t, t.Context(), cfg) // others kept a reference from the CPUs for so long
-	}
+	var err error
+	synctest.Test(t, func(t *testing.T) {
+		open := func() core.Manager { return stuck{rwmutex.New(), t.Context().Done()} }
+		_, _, err = measure(t, t.Context(), small(t, []Variant{{"stuck", "", open}}, "txn"))
+	})
 	if !errors.Is(err, ErrBroken) || !errors.Is(err, errStuck) || !strings.Contains(err.Error(), "variant=stuck") {
 		t.Errorf("got %v, want that workers of the variant make no progress", err)
 	}

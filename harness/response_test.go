@@ -10,15 +10,6 @@ import (
 	"xidlab/harness/workload"
 )
 
-// tickClock advances by one tick, a microsecond, with each look, and by what steps
-// take.
-type tickClock struct{ now int64 }
-
-func (c *tickClock) Name() string                    { return "ticks" }
-func (c *tickClock) Now() int64                      { c.now++; return c.now }
-func (c *tickClock) Nanoseconds(ticks int64) float64 { return 1000 * float64(ticks) }
-func (c *tickClock) Overhead() int64                 { return 1 }
-
 // stalling takes 100 ticks a step of two units, and once 100000.
 type stalling struct {
 	clock  *tickClock
@@ -28,9 +19,9 @@ type stalling struct {
 
 func (w *stalling) Step(*workload.Sampler) int {
 	w.steps++
-	w.clock.now += 99 // and one for the look at its end
+	w.clock.now.Add(99) // and one for the look at its end
 	if w.stalls && w.steps == 200 {
-		w.clock.now += 100_000
+		w.clock.now.Add(100_000)
 	}
 	return 2
 }
@@ -38,7 +29,7 @@ func (w *stalling) Step(*workload.Sampler) int {
 // served has one worker serve a window of a million ticks at a rate, in units per
 // second.
 func served(rate float64, stalls bool) (*worker, *stalling) {
-	clock := new(tickClock)
+	clock := &tickClock{perRead: 1}
 	step := &stalling{clock: clock, stalls: stalls}
 	r := &sliceRun{threads: 1, respond: true, rate: rate, clock: clock, rampEnd: 1000, windowEnd: 1_001_000}
 	w := &worker{run: r, w: step, responses: newResponses()}
@@ -127,7 +118,7 @@ func TestDisturbedResponses(t *testing.T) {
 
 // TestServeStops: a worker that has nothing to do comes back.
 func TestServeStops(t *testing.T) {
-	clock := new(tickClock)
+	clock := &tickClock{perRead: 1}
 	r := &sliceRun{threads: 1, respond: true, rate: 1, clock: clock, windowEnd: math.MaxInt64 / 4}
 	w := &worker{run: r, w: &stalling{clock: clock}, responses: newResponses()}
 	r.stop.Store(true)

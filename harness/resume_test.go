@@ -70,9 +70,7 @@ func TestResume(t *testing.T) {
 		}
 		if row.Variant != result.Reference {
 			sampled++
-			// Where others have the CPUs there may be no call to time.
-			timed := len(row.Latencies) > 0 || row.Sampled != nil && row.Sampled.Ops < sampleEvery*int64(row.Threads)
-			if row.Sampled == nil || !timed || len(row.Metrics) != len(old.Metrics) || math.IsNaN(row.AllocsPerOp) {
+			if row.Sampled == nil || len(row.Latencies) == 0 || len(row.Metrics) != len(old.Metrics) || math.IsNaN(row.AllocsPerOp) {
 				t.Errorf("%s: %+v", row.Name(), row)
 			}
 		}

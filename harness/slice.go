@@ -37,9 +37,6 @@ type sliceRun struct {
 	explain bool
 	room    int64 // bytes that are mapped before it begins: see makeRoom
 	clock   pin.Clock
-	// patience is how long workers may take beyond their time before they
-	// count as stuck. It is long, as a machine may be suspended.
-	patience time.Duration
 
 	// Written before the barrier opens, then only read.
 	rampEnd, windowEnd int64
@@ -76,6 +73,10 @@ type sliceResult struct {
 	late bool // a worker missed more than half of the window
 }
 
+// patience is how long workers may take beyond their time before they count as
+// stuck. It is long, as a machine may be suspended.
+const patience = time.Minute
+
 // errStuck: workers did not come back. They cannot be ended.
 var errStuck = errors.New("workers make no progress")
 
@@ -110,9 +111,9 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	ready, done := make(chan struct{}), make(chan struct{})  // a value from each worker
-	start, leave := make(chan struct{}), make(chan struct{}) // closed for all
-	left := make(chan struct{}, r.threads)                   // a value from each as it ends
+	ready, done := make(chan struct{}), make(chan struct{}, r.threads) // a value from each worker
+	start, leave := make(chan struct{}), make(chan struct{})           // closed for all
+	left := make(chan struct{}, r.threads)                             // a value from each as it ends
 	workers := make([]*worker, r.threads)
 	for i := range workers {
 		w := &worker{run: r, index: i, w: run.Worker(i), cpu: pin.Unknown}
@@ -128,7 +129,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		workers[i] = w
 		go w.live(ready, start, done, leave, left)
 	}
-	timeout := time.NewTimer(r.patience) // made once: the window has no allocations of ours
+	timeout := time.NewTimer(patience) // made once: the window has no allocations of ours
 	defer timeout.Stop()
 	interrupted := ctx.Done()
 	gather := func(c <-chan struct{}) error {
@@ -140,7 +141,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 				case <-interrupted:
 					r.stop.Store(true)
 					interrupted = nil
-					timeout.Reset(min(r.patience, 5*time.Second))
+					timeout.Reset(min(patience, 5*time.Second))
 				case <-timeout.C:
 					r.stop.Store(true)
 					return errStuck
@@ -152,7 +153,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	if err := gather(ready); err != nil {
 		return nil, err
 	}
-	timeout.Reset(r.ramp + r.window + r.patience)
+	timeout.Reset(r.ramp + r.window + patience)
 
 	counted := r.counters()
 	// The collection is no work of the slice: it is over before usage is read.
@@ -168,6 +169,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	r.windowEnd = r.rampEnd + int64(float64(r.window)*ticks)
 	close(start)
 	if err := gather(done); err != nil {
+		close(leave) // for workers that come back after all
 		return nil, err
 	}
 	wall := time.Duration(r.clock.Nanoseconds(r.clock.Now() - began))

@@ -13,6 +13,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/costs"
 	"xidlab/harness/workload"
+	"xidlab/internal/testsize"
 )
 
 // thrift is what a manager promises about the memory that it asks for once it is
@@ -50,8 +51,12 @@ const segment = 4096
 
 // TestThrift: no operation asks for more memory than its manager promises. A
 // thread that is put off the CPU in the middle of what others need makes them ask
-// for more, so it takes the least of a few runs.
+// for more, so the workers take turns step by step; only long runs let them run in
+// parallel. The count includes the Go runtime's bytes: the least of a few runs is taken.
 func TestThrift(t *testing.T) {
+	if !testsize.Long() {
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	}
 	for _, v := range thrifts {
 		for _, load := range costs.Loads() {
 			for workers := 1; workers <= 2; workers++ {
@@ -115,13 +120,22 @@ func (v thrift) spends(load workload.Load, workers int) (bytes, most float64, er
 // returns how many bytes that took.
 func perform(run workload.Run, workers, units int) (bytes float64) {
 	var wg sync.WaitGroup
+	var turn sync.Mutex
+	parallel := runtime.GOMAXPROCS(0) > 1
 	start := make(chan struct{})
 	for i := range workers {
 		w := run.Worker(i)
 		wg.Go(func() {
 			<-start
 			for did := 0; did < units; {
+				if parallel {
+					did += w.Step(nil)
+					continue
+				}
+				turn.Lock()
 				did += w.Step(nil)
+				turn.Unlock()
+				runtime.Gosched()
 			}
 		})
 	}

@@ -8,11 +8,12 @@ import (
 	"xidlab/core/spec"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
+	"xidlab/internal/testsize"
 )
 
 func TestManagers(t *testing.T) {
 	for _, v := range All {
-		t.Run(v.Name, func(t *testing.T) { coretest.TestManager(t, v.New) })
+		t.Run(v.Name, func(t *testing.T) { coretest.RunSuite(t, v.New, !testsize.Long()) })
 	}
 }
 

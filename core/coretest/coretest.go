@@ -36,10 +36,13 @@ import (
 // which those are. Each call of newManager returns a new manager, unrelated to
 // the others. With -short, and under -race, it does a tenth of the random work.
 func TestManager(t *testing.T, newManager func() core.Manager) {
-	testManager(t, newManager, testing.Short() || raceEnabled)
+	RunSuite(t, newManager, false)
 }
 
-func testManager(t *testing.T, newManager func() core.Manager, short bool) {
+// RunSuite is [TestManager] for tests of many configurations. If short is true, it
+// runs every check with the reduced random work of -short.
+func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
+	short = short || testing.Short() || raceEnabled
 	have := capabilitiesOf(newManager())
 	t.Logf("capabilities: %v", have)
 	for _, layer := range layers {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"xidlab/core"
 )
@@ -124,10 +125,8 @@ func runEach(hs []*history, seed uint64, scripts ...func(*worker)) {
 		wg.Go(func() {
 			for i, h := range hs {
 				h.ready.Add(1)
-				for spins := 0; h.ready.Load() < int32(len(scripts)); spins++ {
-					if spins%1000 == 999 {
-						runtime.Gosched()
-					}
+				for spins := 1; h.ready.Load() < int32(len(scripts)); spins++ {
+					backOff(spins)
 				}
 				workers[i][id].guarded(script)
 			}
@@ -138,6 +137,18 @@ func runEach(hs []*history, seed uint64, scripts ...func(*worker)) {
 		for _, w := range workers[i] {
 			h.events = append(h.events, w.log...)
 		}
+	}
+}
+
+// backOff is called in each turn of a loop that waits for another thread. It yields
+// to other goroutines now and then, and frees the CPU if the wait is long: the
+// system may have descheduled the other thread.
+func backOff(spins int) {
+	switch {
+	case spins%(1<<16) == 0:
+		time.Sleep(time.Microsecond)
+	case spins%(1<<8) == 0:
+		runtime.Gosched()
 	}
 }
 

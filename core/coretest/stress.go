@@ -348,6 +348,7 @@ func tornKeys(t *trial) {
 			for done := false; !done; done = finished.Load() {
 				started.Store(true)
 				asks++
+				backOff(asks)
 				if keys.ReservesUniqueKey(creator, deleter, own) {
 					wrong++
 				}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"xidlab/core"
@@ -81,7 +82,7 @@ func name(x core.Xid) string {
 	case x > core.MaxXid-1000:
 		return fmt.Sprintf("MaxXid-%d", uint64(core.MaxXid-x))
 	}
-	return fmt.Sprint(uint64(x))
+	return strconv.FormatUint(uint64(x), 10)
 }
 
 func nameAll(xs []core.Xid) string {

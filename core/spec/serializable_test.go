@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/testsize"
 )
 
 // A trial is a random history of a few transactions that read and write a few
@@ -187,7 +188,7 @@ func TestSerializable(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			histories := 10_000
-			if c.name == "exact" && !testing.Short() {
+			if c.name == "exact" && testsize.Long() {
 				histories = 100_000
 			}
 			rng := rand.New(rand.NewPCG(6, 35))

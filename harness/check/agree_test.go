@@ -4,21 +4,20 @@ import (
 	"bytes"
 	"flag"
 	"math/rand/v2"
-	"runtime"
 	"slices"
-	"sync"
 	"testing"
 
 	"xidlab/core"
 	"xidlab/harness/history"
+	"xidlab/internal/testsize"
 )
 
-var long = flag.Bool("long", false, "compare with porcupine on 4 million histories instead of 60 000")
+var long = flag.Bool("long", false, "compare with porcupine on 4 million histories")
 
 // TestAgreement: where the checker is exact it agrees with porcupine on every
 // random history, elsewhere it objects to nothing that porcupine allows.
 func TestAgreement(t *testing.T) {
-	each := 6_000
+	each := testsize.Pick(2000, 6000)
 	if *long {
 		each = 400_000
 	}
@@ -27,23 +26,13 @@ func TestAgreement(t *testing.T) {
 	}
 	for _, f := range families {
 		t.Run(f.name, func(t *testing.T) {
-			var mu sync.Mutex
+			t.Parallel()
 			var total tally
-			var wg sync.WaitGroup
-			for w := range runtime.GOMAXPROCS(0) {
-				wg.Go(func() {
-					var mine tally
-					for seed := w; seed < each && !t.Failed(); seed += runtime.GOMAXPROCS(0) {
-						if !mine.compare(t, &f, uint64(seed)) {
-							break
-						}
-					}
-					mu.Lock()
-					total.add(mine)
-					mu.Unlock()
-				})
+			for seed := range uint64(each) {
+				if !total.compare(t, &f, seed) {
+					break
+				}
 			}
-			wg.Wait()
 			t.Logf("%+v", total)
 			if t.Failed() {
 				return
@@ -60,16 +49,6 @@ func TestAgreement(t *testing.T) {
 }
 
 type tally struct{ Legal, Illegal, Pending, Invalid, Undecided, Guesses, Missed int }
-
-func (a *tally) add(b tally) {
-	a.Legal += b.Legal
-	a.Illegal += b.Illegal
-	a.Pending += b.Pending
-	a.Invalid += b.Invalid
-	a.Undecided += b.Undecided
-	a.Guesses += b.Guesses
-	a.Missed += b.Missed
-}
 
 // compare makes the history of the seed and asks both. It reports false after a
 // disagreement.

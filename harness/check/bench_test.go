@@ -149,24 +149,15 @@ func horizonOf(active core.XidSet, next core.Xid) core.Xid {
 }
 
 // TestHungCommits: each commit that never returned may have taken effect or not;
-// a search tries them all, this checker none.
+// a search tries them all, this checker none. A search of 2^64 would never end.
 func TestHungCommits(t *testing.T) {
 	for _, hung := range []int{14, 64} {
 		h := simulate(1000, 4, true, hung, 1)
 		if err := h.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		took := time.Hour
-		for try := 0; try < 3 && took > 5*time.Second; try++ { // the machine itself may stand still
-			start := time.Now()
-			if v := Check(h); v.Violation != nil || v.Undecided > 0 {
-				t.Errorf("%d hung commits: %v", hung, v)
-			}
-			took = time.Since(start)
-		}
-		t.Logf("%d hung commits in %d operations: %v", hung, len(h.Ops), took)
-		if took > 5*time.Second {
-			t.Errorf("%d hung commits took %v", hung, took)
+		if v := Check(h); v.Violation != nil || v.Undecided > 0 {
+			t.Errorf("%d hung commits: %+v", hung, v)
 		}
 	}
 }

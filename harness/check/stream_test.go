@@ -9,6 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
+	"xidlab/internal/testsize"
 )
 
 func stream(h *history.History, limit int) *Verdict {
@@ -22,7 +23,7 @@ func stream(h *history.History, limit int) *Verdict {
 // TestStreamAgrees: whatever the windows, a stream objects to nothing that the
 // check of the whole allows, and to most of what it does not.
 func TestStreamAgrees(t *testing.T) {
-	each := 6000
+	each := testsize.Pick(2000, 6000)
 	if *long {
 		each = 300_000
 	}

@@ -41,12 +41,16 @@ func TestStart(t *testing.T) {
 	}
 }
 
-// TestAwait: two busy processes that share a CPU have waited for it.
+// TestAwait: two busy processes that share a CPU have waited for it. They spin
+// until the kernel has counted a wait, however late the second one starts.
 func TestAwait(t *testing.T) {
+	if pin.ThreadUsage().RunDelay == pin.Unknown {
+		t.Skip("this kernel does not tell")
+	}
 	cpu := pin.ReadTopology().Order()[:1]
 	var both [2]*exec.Cmd
 	for i := range both {
-		both[i] = exec.CommandContext(t.Context(), "sh", "-c", "i=0; while [ $i -lt 50000 ]; do i=$((i+1)); done")
+		both[i] = exec.CommandContext(t.Context(), "sh", "-c", "ulimit -t 30; while read ran waited rest </proc/$$/schedstat && [ $waited = 0 ]; do :; done")
 		if err := start(both[i], cpu); err != nil {
 			t.Skip(err)
 		}
@@ -56,9 +60,6 @@ func TestAwait(t *testing.T) {
 		if err := cmd.Wait(); err != nil { // await leaves that to us
 			t.Error(err)
 		}
-	}
-	if pin.ThreadUsage().RunDelay == pin.Unknown {
-		t.Skip("this kernel does not tell")
 	}
 	if waited <= 0 {
 		t.Errorf("they waited %v", waited)

@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/invariants"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
@@ -58,7 +59,7 @@ func judge(r *levels.Result) (names []string, wrong error) {
 // shows: otherwise the workloads, or their judge, would be blind.
 func TestLevels(t *testing.T) {
 	txns := 600
-	if testing.Short() || invariants.Enabled {
+	if !testsize.Long() || invariants.Enabled {
 		txns = 300
 	}
 	for _, c := range []struct {
@@ -83,7 +84,7 @@ func TestLevels(t *testing.T) {
 						t.Fatalf("%s: %v", v.Name, err)
 					}
 					for _, n := range names {
-						shown[n] = true
+						shown[n] = shown[n] || !parallel // only what the seed decides is required
 					}
 					// A worker that loses its CPU in the middle of a transaction may leave
 					// nothing to the others but conflicts.
@@ -138,8 +139,8 @@ func TestSeed(t *testing.T) {
 // TestLong is the stress: serializable transactions by the million, in histories of
 // a size that people can look at.
 func TestLong(t *testing.T) {
-	if !*long {
-		t.Skip("only with -long")
+	if !*long && !testsize.Long() {
+		t.Skip("only with -long or XIDLAB_LONG=1")
 	}
 	const txns, chunk = 1_000_000, 10_000
 	for _, v := range serializers(t) {

@@ -9,6 +9,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/invariants"
+	"xidlab/internal/testsize"
 )
 
 func read(key uint32, version int64) isolation.Op {
@@ -131,7 +132,7 @@ func TestNeedlessByTheChecker(t *testing.T) {
 // the seed, on any machine.
 func TestRefusals(t *testing.T) {
 	txns := 3000
-	if testing.Short() || invariants.Enabled {
+	if !testsize.Long() || invariants.Enabled {
 		txns = 1000
 	}
 	if *long {

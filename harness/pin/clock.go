@@ -35,7 +35,7 @@ const calibration = 100 * time.Millisecond
 // calibrates, which takes a little more than 100 ms: make one and share it.
 func NewClock() Clock {
 	if tscTrusted(os.DirFS("/sys")) {
-		return newTSC(calibration)
+		return newTSC(new(tsc).Now)
 	}
 	return newMonotonic()
 }
@@ -52,10 +52,11 @@ type tsc struct {
 	overhead     int64
 }
 
-func newTSC(watch time.Duration) *tsc {
-	wall0, ticks0 := readBoth()
-	time.Sleep(watch)
-	wall1, ticks1 := readBoth()
+// newTSC calibrates the counter that read reads.
+func newTSC(read func() int64) *tsc {
+	wall0, ticks0 := readBoth(read)
+	time.Sleep(calibration)
+	wall1, ticks1 := readBoth(read)
 	c := &tsc{nanosPerTick: float64(wall1.Sub(wall0)) / float64(ticks1-ticks0)}
 	c.overhead = readOverhead(c.Now)
 	return c
@@ -63,12 +64,12 @@ func newTSC(watch time.Duration) *tsc {
 
 // readBoth reads the two clocks at one instant: the closest of several tries, as
 // a preemption may fall between the reads.
-func readBoth() (wall time.Time, ticks int64) {
+func readBoth(read func() int64) (wall time.Time, ticks int64) {
 	closest := int64(1<<63 - 1)
 	for range 32 {
-		before := int64(hrtime.TSC())
+		before := read()
 		now := time.Now()
-		after := int64(hrtime.TSC())
+		after := read()
 		if after-before < closest {
 			closest, wall, ticks = after-before, now, before+(after-before)/2
 		}

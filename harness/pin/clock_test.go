@@ -1,31 +1,51 @@
 package pin
 
 import (
+	"math"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	"github.com/loov/hrtime"
 )
 
+// TestCalibration runs on a fake system clock, with a 3 GHz counter whose reads take
+// 10 ns. Now and then a read is preempted.
+func TestCalibration(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		system, reads := newMonotonic(), 0
+		read := func() int64 {
+			time.Sleep(10)
+			if reads++; reads%1000 == 2 {
+				time.Sleep(time.Second)
+			}
+			return 3 * system.Now()
+		}
+		if got := newTSC(read).Nanoseconds(3e9); math.Abs(got-1e9) > 1 {
+			t.Errorf("the ticks of a second are %v ns", got)
+		}
+		if got := readOverhead(read); got != 30 {
+			t.Errorf("a read costs %d ticks, want 30", got)
+		}
+	})
+}
+
+// TestClock: an interval of a real clock lies between two intervals of the system's
+// clock, one inside it and one around it. A delay only widens these bounds.
 func TestClock(t *testing.T) {
 	for _, c := range []Clock{newMonotonic(), NewClock()} {
-		// A preemption between the reads of the two clocks spoils a try.
-		ratio := 0.0
-		for try := 0; try < 20 && (ratio < 0.99 || ratio > 1.01); try++ {
-			start, wall := c.Now(), time.Now()
-			last := start
-			for time.Since(wall) < 10*time.Millisecond {
-				now := c.Now()
-				if now < last {
-					t.Fatalf("%s went from %d back to %d", c.Name(), last, now)
-				}
-				last = now
+		outer, start, inner := time.Now(), c.Now(), time.Now()
+		for i, last := 0, start; i < 100_000; i++ {
+			now := c.Now()
+			if now < last {
+				t.Fatalf("%s went from %d back to %d", c.Name(), last, now)
 			}
-			ratio = c.Nanoseconds(c.Now()-start) / float64(time.Since(wall))
+			last = now
 		}
-		if ratio < 0.99 || ratio > 1.01 {
-			t.Errorf("%s runs at %.3f of the system's clock", c.Name(), ratio)
+		least, got, most := time.Since(inner), c.Nanoseconds(c.Now()-start), time.Since(outer)
+		if got < 0.99*float64(least) || got > 1.01*float64(most) {
+			t.Errorf("%s measured %.0f ns, want %v to %v", c.Name(), got, least, most)
 		}
 		if o := c.Nanoseconds(c.Overhead()); o < 0 || o > 1e6 {
 			t.Errorf("%s: a read costs %v ns", c.Name(), o)

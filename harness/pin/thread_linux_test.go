@@ -125,43 +125,38 @@ func TestVerifyNoticesAMove(t *testing.T) {
 // TestStarvedThread pins two spinning threads to one CPU, until the usage of
 // each has shown it. Neither stops before: the other would have the CPU alone.
 // With GOMAXPROCS=1 they would wait for each other in Go, and not for the CPU.
+// A thread gives up by the CPU time that it has used, which load does not add to.
 func TestStarvedThread(t *testing.T) {
+	if ThreadUsage().RunDelay == Unknown {
+		t.Skip("this kernel keeps no run delay")
+	}
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(max(4, runtime.GOMAXPROCS(0))))
 	cpu := allowed(t)[0]
 	var starved atomic.Int32
 	var wg sync.WaitGroup
-	deadline := time.Now().Add(2 * time.Minute)
 	for i := range 2 {
 		wg.Go(func() {
 			mustPin(t, cpu)
-			before, start := ThreadUsage(), time.Now()
-			if before.RunDelay == Unknown {
-				return
-			}
+			before := ThreadUsage()
 			for seen := false; starved.Load() < 2; {
-				for spin := time.Now(); time.Since(spin) < 10*time.Millisecond; {
-				}
-				share := ThreadUsage().Sub(before).Share(time.Since(start))
-				if !seen && share < 0.8 {
+				used := ThreadUsage().Sub(before)
+				if !seen && used.Share(0) < 0.8 {
 					seen = true
 					starved.Add(1)
 				}
-				if time.Now().After(deadline) {
-					t.Errorf("thread %d of 2 on one CPU got a share of %.2f", i, share)
+				if used.CPU > 30*time.Second {
+					t.Errorf("thread %d of 2 on one CPU got a share of %.2f", i, used.Share(0))
 					return
 				}
 			}
 		})
 	}
 	wg.Wait()
-	if ThreadUsage().RunDelay == Unknown {
-		t.Skip("this kernel keeps no run delay")
-	}
 }
 
 func TestProcessUsageGrows(t *testing.T) {
 	before, machine := ProcessUsage(), MachineUsage()
-	for start := time.Now(); time.Since(start) < 20*time.Millisecond; {
+	for i := 0; i < 10_000 && ProcessUsage().CPU == before.CPU; i++ { // the clock may be coarse
 	}
 	used := ProcessUsage().Sub(before)
 	if used.CPU <= 0 || used.Voluntary < 0 || used.Involuntary < 0 {

@@ -5,8 +5,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"xidlab/harness/pin"
+	"xidlab/internal/testsize"
 )
 
 // twoCPUs returns two CPUs with trusted counters, or skips the test and says why.
@@ -28,13 +30,13 @@ func twoCPUs(t testing.TB) []int {
 // ones never.
 func TestWidening(t *testing.T) {
 	cpus := twoCPUs(t)
-	for _, ahead := range []int64{0, 300, -300, 1e6, -1e6} {
+	same, err := skewBetween(cpus[0], cpus[1], fencedTSC, fencedTSC)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, ahead := range []int64{0, 300, -300, 1e6, -1e6, 1e15, -1e15} {
 		shifted := func() int64 { return fencedTSC() + ahead }
 		apart, err := skewBetween(cpus[0], cpus[1], fencedTSC, shifted)
-		if err != nil {
-			t.Fatal(err)
-		}
-		same, err := skewBetween(cpus[0], cpus[1], fencedTSC, fencedTSC)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -49,7 +51,7 @@ func TestWidening(t *testing.T) {
 		if widened > 0 {
 			t.Errorf("a counter %d ahead: %d times a message comes before it was sent, by stamps widened by %d", ahead, widened, wide)
 		}
-		if abs(ahead) >= 1e6 && bare == 0 {
+		if abs(ahead) == 1e15 && bare == 0 { // no message takes that long
 			t.Errorf("a counter %d ahead: bare stamps are right too, so that this test can see nothing", ahead)
 		}
 	}
@@ -59,7 +61,7 @@ func TestWidening(t *testing.T) {
 // was over before it was sent.
 func inversions(t *testing.T, cpus []int, nowB func() int64, wide int64) (bare, widened int) {
 	type message struct{ sent, seen int64 }
-	const rounds = 2000
+	rounds := testsize.Pick(50, 2000)
 	there, back := make([]message, rounds), make([]message, rounds)
 	var p pingPong
 	var wg sync.WaitGroup
@@ -116,17 +118,18 @@ func TestWideningOfMany(t *testing.T) {
 }
 
 func TestVerify(t *testing.T) {
-	c, err := NewTSC(twoCPUs(t))
+	cpus, began := twoCPUs(t), time.Now()
+	c, err := NewTSC(cpus)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Verify(); err != nil {
 		t.Errorf("nothing has moved: %v", err)
 	}
-	if w := c.Widening(); w <= 0 || w > 1e6 {
+	if w := c.Widening(); w <= 0 || w != c.ticks.Nanoseconds(widening(c.apart)) || w > float64(time.Since(began)) {
 		t.Errorf("widened by %v ns", w)
 	}
-	c.apart[1] = interval{c.apart[1].lo + 1e9, c.apart[1].hi + 1e9} // as before a move
+	c.apart[1] = interval{c.apart[1].lo + 1e15, c.apart[1].hi + 1e15} // as before a move
 	if err := c.Verify(); err == nil || !strings.Contains(err.Error(), "have moved") {
 		t.Errorf("after a move: %v", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/harness/history"
+	"xidlab/harness/pin"
 	"xidlab/harness/workload"
 	"xidlab/variants/rwmutex"
 )
@@ -379,7 +380,7 @@ func TestCapabilities(t *testing.T) {
 // race detector looks on.
 func TestThreads(t *testing.T) {
 	clocks := []*Clock{NewCounter()}
-	if tsc, err := NewTSC(twoCPUs(t)); err == nil {
+	if tsc, err := NewTSC(pin.ReadTopology().Order()); err == nil {
 		clocks = append(clocks, tsc)
 	}
 	for _, clock := range clocks {
@@ -416,7 +417,7 @@ func TestThreads(t *testing.T) {
 			if n := workers * rounds; kinds[history.Begin] != n || kinds[history.Release] != n || kinds[history.Lookup] < n {
 				t.Fatalf("%s: recorded %v", clock.Name(), kinds)
 			}
-			if (h.Clock == history.Nanoseconds) != (clock.ticks != nil) || (h.Skew > 0) != (clock.ticks != nil) {
+			if (h.Clock == history.Nanoseconds) != (clock.ticks != nil) || (h.Skew > 0) != (len(clock.cpus) > 1) {
 				t.Errorf("header %+v", h.Header)
 			}
 		}

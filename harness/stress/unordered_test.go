@@ -2,20 +2,19 @@ package stress
 
 import (
 	"slices"
-	"sync"
 	"testing"
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/spectest"
 	"xidlab/internal/testsize"
 )
 
 // A blocks manager hands out xids from blocks that it sets aside, in turn, and
 // gives up what is left of one now and then: it is not ordered. All else is the
-// specification's, under one lock.
+// specification's.
 type blocks struct {
 	*spec.Manager
-	mu     sync.Mutex
 	blocks [4]block
 	turns  int
 	leaks  bool // what was set aside before a snapshot and committed later is included
@@ -23,8 +22,6 @@ type blocks struct {
 }
 
 type block struct{ next, end core.Xid }
-
-func (b *blocks) lock() func() { b.mu.Lock(); return b.mu.Unlock }
 
 func (b *blocks) Ordered() bool { return false }
 
@@ -45,48 +42,38 @@ func (b *blocks) draw() core.Xid {
 }
 
 func (b *blocks) Begin() core.Xid {
-	defer b.lock()()
 	x := b.draw()
 	b.BeginAs(x)
 	return x
 }
 
 func (b *blocks) AllocateCommitted() core.Xid {
-	defer b.lock()()
 	x := b.draw()
 	b.AllocateCommittedAs(x)
 	return x
 }
 
 func (b *blocks) Snapshot(self core.Xid) core.Snapshot {
-	defer b.lock()()
 	return b.wrap(b.Manager.Snapshot(self))
 }
 
 func (b *blocks) Retain(self core.Xid) core.Guard {
-	defer b.lock()()
 	g := b.Manager.Retain(self)
-	return core.NewGuard(b.wrap(g.Snapshot), &blocksGuard{b, g}, 0)
+	g.Snapshot = b.wrap(g.Snapshot)
+	return g
 }
 
 func (b *blocks) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	defer b.lock()()
 	v, _, _, _, _ := s.Parts()
 	g, err := b.Manager.RetainSnapshot(v.(*blocksView).s)
 	if err != nil {
 		return core.Guard{}, err
 	}
-	return core.NewGuard(s, &blocksGuard{b, g}, 0), nil
+	g.Snapshot = s
+	return g, nil
 }
 
-type blocksGuard struct {
-	b *blocks
-	g core.Guard
-}
-
-func (g *blocksGuard) Release(uint64) bool { defer g.b.lock()(); return g.g.Release() }
-
-// wrap returns a snapshot that takes the lock, and knows what is set aside now.
+// wrap returns a snapshot that knows what is set aside now.
 func (b *blocks) wrap(s core.Snapshot) core.Snapshot {
 	v := &blocksView{b: b, s: s}
 	for _, k := range b.blocks {
@@ -105,7 +92,6 @@ type blocksView struct {
 }
 
 func (v *blocksView) Lookup(x core.Xid, _ uint64) (bool, error) {
-	defer v.b.lock()()
 	if v.b.leaks && slices.Contains(v.aside, x) && v.b.Manager.Status(x) == core.Committed {
 		return true, nil
 	}
@@ -113,13 +99,11 @@ func (v *blocksView) Lookup(x core.Xid, _ uint64) (bool, error) {
 }
 
 func (v *blocksView) RolledBack(x core.Xid, _ uint64) (bool, error) {
-	defer v.b.lock()()
 	in, err := v.s.WithOwner(x).Lookup(x)
 	return !in, err
 }
 
 func (v *blocksView) InProgress(core.Xid, core.Xid, uint64) (core.XidSet, error) {
-	defer v.b.lock()()
 	set, err := v.s.InProgress()
 	if v.b.quiet {
 		return set, err
@@ -127,32 +111,9 @@ func (v *blocksView) InProgress(core.Xid, core.Xid, uint64) (core.XidSet, error)
 	return core.NewXidSet(append(slices.Clone(v.aside), set...)...), err
 }
 
-func (b *blocks) Commit(x core.Xid) error        { defer b.lock()(); return b.Manager.Commit(x) }
-func (b *blocks) Rollback(x core.Xid) error      { defer b.lock()(); return b.Manager.Rollback(x) }
-func (b *blocks) Status(x core.Xid) core.Status  { defer b.lock()(); return b.Manager.Status(x) }
-func (b *blocks) OldestActive() (core.Xid, bool) { defer b.lock()(); return b.Manager.OldestActive() }
-func (b *blocks) PeekNext() core.Xid             { defer b.lock()(); return b.Manager.PeekNext() }
-func (b *blocks) Pin(x core.Xid) error           { defer b.lock()(); return b.Manager.Pin(x) }
-func (b *blocks) Unpin(x core.Xid)               { defer b.lock()(); b.Manager.Unpin(x) }
-func (b *blocks) PinCount(x core.Xid) int        { defer b.lock()(); return b.Manager.PinCount(x) }
-func (b *blocks) PruneAborted(below core.Xid) int {
-	defer b.lock()()
-	return b.Manager.PruneAborted(below)
-}
-
-func (b *blocks) CommitGroup(xs ...core.Xid) error {
-	defer b.lock()()
-	return b.Manager.CommitGroup(xs...)
-}
-
-func (b *blocks) OldestRequired() (core.Xid, bool) {
-	defer b.lock()()
-	return b.required()
-}
-
-// required is no higher than what may still be handed out: a horizon that had passed
+// OldestRequired is no higher than what may still be handed out: a horizon that had passed
 // that would have to move back.
-func (b *blocks) required() (core.Xid, bool) {
+func (b *blocks) OldestRequired() (core.Xid, bool) {
 	h := b.Required()
 	for _, k := range b.blocks {
 		if k.next < k.end {
@@ -163,46 +124,25 @@ func (b *blocks) required() (core.Xid, bool) {
 	return h, h < b.Manager.PeekNext()
 }
 
-func (b *blocks) OldestPinned() (core.Xid, bool) {
-	defer b.lock()()
-	return b.Manager.OldestPinned()
-}
-
-func (b *blocks) ObserveCommitted(x core.Xid) error {
-	defer b.lock()()
-	return b.Manager.ObserveCommitted(x)
-}
-
-func (b *blocks) CheckpointExcluded() (core.Xid, core.XidSet) {
-	defer b.lock()()
-	return b.Manager.CheckpointExcluded()
-}
-
 func (b *blocks) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	defer b.lock()()
 	next, excluded := b.Manager.CheckpointExcluded()
-	cutoff, _ := b.required()
+	cutoff, _ := b.OldestRequired()
 	return next, excluded, cutoff
-}
-
-func (b *blocks) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	defer b.lock()()
-	return b.Manager.ReservesUniqueKey(xmin, xmax, own)
 }
 
 // TestUnordered: a manager that is not ordered, and right, raises no alarm; one whose
 // blocks leak into older snapshots is found.
 func TestUnordered(t *testing.T) {
 	t.Run("sound", func(t *testing.T) {
-		cfg := interleaved(func() core.Manager { return &blocks{Manager: spec.New()} }, scripts()...)
+		cfg := interleaved(func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New()}) }, scripts()...)
 		cfg.Steps = 10
 		runSound(t, cfg)
 		runSound(t, parallel(cfg, testsize.Pick(2, 100)))
 	})
 	t.Run("leaks", func(t *testing.T) {
-		requireProof(t, func() core.Manager { return &blocks{Manager: spec.New(), leaks: true} }, "Snapshot", "Retain")
+		requireProof(t, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), leaks: true}) }, "Snapshot", "Retain")
 	})
 	t.Run("quiet", func(t *testing.T) {
-		requireProof(t, func() core.Manager { return &blocks{Manager: spec.New(), quiet: true} }, "Snapshot", "Retain")
+		requireProof(t, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), quiet: true}) }, "Snapshot", "Retain")
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -14,6 +15,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
+	"xidlab/internal/spectest"
 	"xidlab/variants/rwmutex"
 )
 
@@ -34,20 +36,10 @@ func run(runs int, at []mvcc.Level, managers ...func() core.Manager) (*survey.Re
 
 func right() core.Manager { return rwmutex.New() }
 
-// full is a manager with every capability, to be embedded.
-type full interface {
-	core.Manager
-	core.Retainer
-	core.Pruner
-	core.KeyReserver
-	core.GroupCommitter
-	core.Serializer
-}
-
 // A lenient manager registers nothing and refuses nothing: its serializable
 // transactions are those of snapshot isolation.
 type lenient struct {
-	full
+	spectest.Full
 	guards *sync.Map // by xid
 }
 
@@ -68,7 +60,7 @@ func (l lenient) CommitSerializable(x core.Xid, _ core.Writes, subs ...core.Xid)
 
 func (l lenient) Rollback(x core.Xid) error {
 	l.release(x)
-	return l.full.Rollback(x)
+	return l.Full.Rollback(x)
 }
 
 func (l lenient) release(x core.Xid) {
@@ -79,7 +71,7 @@ func (l lenient) release(x core.Xid) {
 
 // A late manager retains, one time in eight, the snapshot that it retained before.
 type late struct {
-	full
+	spectest.Full
 	mu   sync.Mutex
 	n    int
 	last core.Snapshot
@@ -93,7 +85,7 @@ func (l *late) Retain(self core.Xid) core.Guard {
 			return g
 		}
 	}
-	g := l.full.Retain(self)
+	g := l.Full.Retain(self)
 	l.last = g.Snapshot
 	return g
 }
@@ -138,7 +130,7 @@ func TestSurveyFinds(t *testing.T) {
 		shows isolation.Phenomenon
 	}{
 		{"lenient", newLenient, mvcc.Serializable, isolation.G2},
-		{"late", func() core.Manager { return &late{full: rwmutex.New()} }, mvcc.Snapshot, isolation.GSingle},
+		{"late", func() core.Manager { return &late{Full: rwmutex.New()} }, mvcc.Snapshot, isolation.GSingle},
 	} {
 		r, err := run(60, []mvcc.Level{c.level}, c.open)
 		v := r.Violation
@@ -188,7 +180,7 @@ func TestSurveyAgain(t *testing.T) {
 // TestSurveyBlind: what was given no time has shown nothing.
 func TestSurveyBlind(t *testing.T) {
 	r, err := survey.Run(context.Background(), survey.Config{
-		Name: "subject", Managers: []func() core.Manager{right}, Levels: survey.Levels, Workloads: levels.Workloads, Seed: 1, Budget: 1,
+		Name: "subject", Managers: []func() core.Manager{right}, Levels: survey.Levels, Workloads: levels.Workloads, Seed: 1, Budget: 0,
 	})
 	if err != nil || len(r.Blind()) != len(survey.Levels) || r.Left != 2*3*len(levels.Workloads) {
 		t.Errorf("%v: %d levels are blind, %d runs are left", err, len(r.Blind()), r.Left)
@@ -197,7 +189,9 @@ func TestSurveyBlind(t *testing.T) {
 
 // TestSurveyGoesOn: a machine that is so busy that the time is over after the first run
 // gives the levels more of it, until they have shown what they have to.
-func TestSurveyGoesOn(t *testing.T) {
+func TestSurveyGoesOn(t *testing.T) { synctest.Test(t, surveyGoesOn) }
+
+func surveyGoesOn(t *testing.T) {
 	const budget = time.Second
 	runs := 0
 	r, err := survey.Run(context.Background(), survey.Config{

@@ -9,123 +9,8 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/core/spec"
+	"xidlab/internal/spectest"
 )
-
-// locked is the specification behind one lock: right, slow and safe for
-// concurrent use.
-type locked struct {
-	mu   sync.Mutex
-	spec *spec.Manager
-}
-
-func newLocked() *locked { return &locked{spec: spec.New()} }
-
-func under[T any](l *locked, f func(*spec.Manager) T) T {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return f(l.spec)
-}
-
-func (l *locked) Begin() core.Xid { return under(l, (*spec.Manager).Begin) }
-func (l *locked) Snapshot(self core.Xid) core.Snapshot {
-	return under(l, func(m *spec.Manager) core.Snapshot { return l.wrap(m.Snapshot(self)) })
-}
-func (l *locked) Commit(x core.Xid) error {
-	return under(l, func(m *spec.Manager) error { return m.Commit(x) })
-}
-func (l *locked) Rollback(x core.Xid) error {
-	return under(l, func(m *spec.Manager) error { return m.Rollback(x) })
-}
-func (l *locked) Status(x core.Xid) core.Status {
-	return under(l, func(m *spec.Manager) core.Status { return m.Status(x) })
-}
-func (l *locked) OldestActive() (x core.Xid, ok bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.spec.OldestActive()
-}
-func (l *locked) PeekNext() core.Xid { return under(l, (*spec.Manager).PeekNext) }
-func (l *locked) Ordered() bool      { return true }
-func (l *locked) AllocateCommitted() core.Xid {
-	return under(l, (*spec.Manager).AllocateCommitted)
-}
-func (l *locked) Retain(self core.Xid) core.Guard {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	g := l.spec.Retain(self)
-	return core.NewGuard(l.wrap(g.Snapshot), lockedHolder{l, g}, 0)
-}
-func (l *locked) RetainSnapshot(core.Snapshot) (core.Guard, error) {
-	return core.Guard{}, core.ErrForeign // no mix calls it
-}
-func (l *locked) OldestRequired() (core.Xid, bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.spec.OldestRequired()
-}
-func (l *locked) PruneAborted(below core.Xid) int {
-	return under(l, func(m *spec.Manager) int { return m.PruneAborted(below) })
-}
-
-func (l *locked) BeginSerializable(x core.Xid) (core.Snapshot, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	s, err := l.spec.BeginSerializable(x)
-	return l.wrap(s), err
-}
-func (l *locked) RecordRead(x core.Xid, row core.RowKey) error {
-	return under(l, func(m *spec.Manager) error { return m.RecordRead(x, row) })
-}
-func (l *locked) RecordCollectionRead(x core.Xid, collection string) error {
-	return under(l, func(m *spec.Manager) error { return m.RecordCollectionRead(x, collection) })
-}
-func (l *locked) RecordVaultRead(x core.Xid, key core.VaultKey) error {
-	return under(l, func(m *spec.Manager) error { return m.RecordVaultRead(x, key) })
-}
-func (l *locked) WouldBeDangerous(x core.Xid, w core.Writes) bool {
-	return under(l, func(m *spec.Manager) bool { return m.WouldBeDangerous(x, w) })
-}
-func (l *locked) CommitSerializable(x core.Xid, w core.Writes, subs ...core.Xid) error {
-	return under(l, func(m *spec.Manager) error { return m.CommitSerializable(x, w, subs...) })
-}
-
-func (l *locked) wrap(s core.Snapshot) core.Snapshot {
-	view, owner, low, high, at := s.Parts()
-	return core.NewSnapshot(lockedView{l, view}, owner, low, high, at)
-}
-
-type lockedHolder struct {
-	l *locked
-	g core.Guard
-}
-
-func (h lockedHolder) Release(uint64) bool {
-	h.l.mu.Lock()
-	defer h.l.mu.Unlock()
-	return h.g.Release()
-}
-
-type lockedView struct {
-	l *locked
-	v core.View
-}
-
-func (v lockedView) Lookup(x core.Xid, at uint64) (bool, error) {
-	v.l.mu.Lock()
-	defer v.l.mu.Unlock()
-	return v.v.Lookup(x, at)
-}
-func (v lockedView) RolledBack(x core.Xid, at uint64) (bool, error) {
-	v.l.mu.Lock()
-	defer v.l.mu.Unlock()
-	return v.v.RolledBack(x, at)
-}
-func (v lockedView) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
-	v.l.mu.Lock()
-	defer v.l.mu.Unlock()
-	return v.v.InProgress(low, high, at)
-}
 
 // drive runs l on m with two workers at once, and returns what Finish says.
 func drive(t *testing.T, l Load, m core.Manager, steps int, sampled bool) ([]Metric, error) {
@@ -169,7 +54,7 @@ func TestMixesOnTheSpecification(t *testing.T) {
 		t.Run(l.Name(), func(t *testing.T) {
 			t.Parallel()
 			for _, sampled := range []bool{false, true} {
-				if _, err := drive(t, l, newLocked(), 20, sampled); err != nil {
+				if _, err := drive(t, l, spectest.New(), 20, sampled); err != nil {
 					t.Errorf("sampled=%v: %v", sampled, err)
 				}
 			}
@@ -181,24 +66,24 @@ func TestMixesOnTheSpecification(t *testing.T) {
 }
 
 // wrongCommit refuses nothing and commits nothing.
-type wrongCommit struct{ *locked }
+type wrongCommit struct{ spectest.Full }
 
 func (m wrongCommit) Commit(x core.Xid) error { return nil }
 
 func (m wrongCommit) CommitSerializable(core.Xid, core.Writes, ...core.Xid) error { return nil }
 
 // wrongSnapshot has no owner, so that a transaction misses its own writes.
-type wrongSnapshot struct{ *locked }
+type wrongSnapshot struct{ spectest.Full }
 
-func (m wrongSnapshot) Snapshot(core.Xid) core.Snapshot { return m.locked.Snapshot(core.None) }
+func (m wrongSnapshot) Snapshot(core.Xid) core.Snapshot { return m.Full.Snapshot(core.None) }
 
 // wrongBegin hands out every Xid several times.
-type wrongBegin struct{ *locked }
+type wrongBegin struct{ spectest.Full }
 
 func (m wrongBegin) AllocateCommitted() core.Xid { return 1 }
 
 // wrongHorizon collects by the oldest active transaction.
-type wrongHorizon struct{ *locked }
+type wrongHorizon struct{ spectest.Full }
 
 func (m wrongHorizon) OldestRequired() (core.Xid, bool) {
 	if x, ok := m.OldestActive(); ok {
@@ -208,19 +93,19 @@ func (m wrongHorizon) OldestRequired() (core.Xid, bool) {
 }
 
 // wrongPrune forgets nothing.
-type wrongPrune struct{ *locked }
+type wrongPrune struct{ spectest.Full }
 
 func (m wrongPrune) PruneAborted(core.Xid) int { return 0 }
 
 // lateGuard retains a snapshot that follows what happens.
-type lateGuard struct{ *locked }
+type lateGuard struct{ spectest.Full }
 
 func (m lateGuard) Retain(self core.Xid) core.Guard {
 	return core.NewGuard(core.NewSnapshot(now(m), core.None, 1, core.MaxXid, 0), m, 0)
 }
 func (m lateGuard) Release(uint64) bool { return true }
 
-type now struct{ *locked }
+type now struct{ spectest.Full }
 
 func (v now) Lookup(x core.Xid, _ uint64) (bool, error) { return v.Status(x) == core.Committed, nil }
 func (v now) RolledBack(core.Xid, uint64) (bool, error) { return false, nil }
@@ -229,27 +114,27 @@ func (v now) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) {
 }
 
 // wrongView includes everything.
-type wrongView struct{ *locked }
+type wrongView struct{ spectest.Full }
 
 func (m wrongView) Snapshot(core.Xid) core.Snapshot {
 	return core.NewSnapshot(nil, core.None, core.MaxXid, core.MaxXid, 0)
 }
 
 // wrongStatus knows no rollback.
-type wrongStatus struct{ *locked }
+type wrongStatus struct{ spectest.Full }
 
 func (m wrongStatus) Status(core.Xid) core.Status { return core.Committed }
 
 // wrongOldest names the largest.
-type wrongOldest struct{ *locked }
+type wrongOldest struct{ spectest.Full }
 
 func (m wrongOldest) OldestActive() (core.Xid, bool) { return m.PeekNext() - 1, true }
 
 // wrongRelease ends each guard before its owner does.
-type wrongRelease struct{ *locked }
+type wrongRelease struct{ spectest.Full }
 
 func (m wrongRelease) Retain(self core.Xid) core.Guard {
-	g := m.locked.Retain(self)
+	g := m.Full.Retain(self)
 	g.Release()
 	return g
 }
@@ -260,24 +145,24 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 		m    core.Manager
 		want string
 	}{
-		{"txn", wrongCommit{newLocked()}, "which committed"},
-		{"serializable", wrongCommit{newLocked()}, "which committed"},
-		{"txn-snapshot/active=16", wrongSnapshot{newLocked()}, "own write"},
-		{"autocommit", wrongBegin{newLocked()}, "handed out twice"},
-		{"retain", wrongHorizon{newLocked()}, "though a live guard hides"},
-		{"rollback", wrongPrune{newLocked()}, "were forgotten by PruneAborted"},
-		{"long-readers", lateGuard{newLocked()}, "which committed after it"},
-		{"read-mostly", wrongCommit{newLocked()}, "a snapshot includes"},
-		{"mixed", wrongCommit{newLocked()}, "does not include itself"},
-		{"includes-log", wrongCommit{newLocked()}, "of 256 xids a snapshot includes 0"},
-		{"includes-old", wrongCommit{newLocked()}, "of 256 xids a snapshot includes 0"},
-		{"includes-active", wrongView{newLocked()}, "of 256 xids a snapshot includes 256, not 0"},
-		{"status", wrongStatus{newLocked()}, "are committed by their status"},
-		{"fresh-snapshot/active=4096", wrongView{newLocked()}, "which is active"},
-		{"oldest-active", wrongOldest{newLocked()}, "OldestActive is 4096, true; xid 1 is active"},
-		{"guard", wrongRelease{newLocked()}, "reports that it had ended"},
-		{"writer-reader", wrongCommit{newLocked()}, "which committed"},
-		{"reader-writer", wrongView{newLocked()}, "decided before the run"},
+		{"txn", wrongCommit{spectest.New()}, "which committed"},
+		{"serializable", wrongCommit{spectest.New()}, "which committed"},
+		{"txn-snapshot/active=16", wrongSnapshot{spectest.New()}, "own write"},
+		{"autocommit", wrongBegin{spectest.New()}, "handed out twice"},
+		{"retain", wrongHorizon{spectest.New()}, "though a live guard hides"},
+		{"rollback", wrongPrune{spectest.New()}, "were forgotten by PruneAborted"},
+		{"long-readers", lateGuard{spectest.New()}, "which committed after it"},
+		{"read-mostly", wrongCommit{spectest.New()}, "a snapshot includes"},
+		{"mixed", wrongCommit{spectest.New()}, "does not include itself"},
+		{"includes-log", wrongCommit{spectest.New()}, "of 256 xids a snapshot includes 0"},
+		{"includes-old", wrongCommit{spectest.New()}, "of 256 xids a snapshot includes 0"},
+		{"includes-active", wrongView{spectest.New()}, "of 256 xids a snapshot includes 256, not 0"},
+		{"status", wrongStatus{spectest.New()}, "are committed by their status"},
+		{"fresh-snapshot/active=4096", wrongView{spectest.New()}, "which is active"},
+		{"oldest-active", wrongOldest{spectest.New()}, "OldestActive is 4096, true; xid 1 is active"},
+		{"guard", wrongRelease{spectest.New()}, "reports that it had ended"},
+		{"writer-reader", wrongCommit{spectest.New()}, "which committed"},
+		{"reader-writer", wrongView{spectest.New()}, "decided before the run"},
 	} {
 		found, err := Find(c.mix)
 		if err != nil {
@@ -297,7 +182,7 @@ type poor struct{ core.Manager }
 
 func TestMixesSayWhatTheyNeed(t *testing.T) {
 	for _, l := range slices.Concat(All(), Operations()) {
-		_, err := l.Start(poor{newLocked()}, 1, 1)
+		_, err := l.Start(poor{spectest.New()}, 1, 1)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			t.Errorf("%s: %v", l.Name(), err)
 		}
@@ -305,14 +190,14 @@ func TestMixesSayWhatTheyNeed(t *testing.T) {
 			t.Errorf("%s: got %v", l.Name(), err)
 		}
 	}
-	if _, err := drive(t, autocommit(), poor{newLocked()}, 5, true); err != nil {
+	if _, err := drive(t, autocommit(), poor{spectest.New()}, 5, true); err != nil {
 		t.Errorf("autocommit on a manager without AllocateCommitted: %v", err)
 	}
 }
 
 func TestTapesComeFromTheSeed(t *testing.T) {
 	tape := func(seed uint64) []probe {
-		r, err := readMostly().Start(newLocked(), 2, seed)
+		r, err := readMostly().Start(spectest.New(), 2, seed)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -369,27 +254,27 @@ func TestEditDistance(t *testing.T) {
 
 // counting counts the calls of each method.
 type counting struct {
-	*locked
+	spectest.Full
 	begins, commits, snapshots, statuses, oldest, retains, releases atomic.Int64
 	registered, reads, writes                                       atomic.Int64
 }
 
-func (m *counting) Begin() core.Xid { m.begins.Add(1); return m.locked.Begin() }
+func (m *counting) Begin() core.Xid { m.begins.Add(1); return m.Full.Begin() }
 func (m *counting) Commit(x core.Xid) error {
 	m.commits.Add(1)
-	return m.locked.Commit(x)
+	return m.Full.Commit(x)
 }
 func (m *counting) Snapshot(self core.Xid) core.Snapshot {
 	m.snapshots.Add(1)
-	return m.locked.Snapshot(self)
+	return m.Full.Snapshot(self)
 }
 func (m *counting) Status(x core.Xid) core.Status {
 	m.statuses.Add(1)
-	return m.locked.Status(x)
+	return m.Full.Status(x)
 }
 func (m *counting) OldestActive() (core.Xid, bool) {
 	m.oldest.Add(1)
-	return m.locked.OldestActive()
+	return m.Full.OldestActive()
 }
 func (m *counting) Retain(self core.Xid) core.Guard {
 	m.retains.Add(1)
@@ -398,15 +283,15 @@ func (m *counting) Retain(self core.Xid) core.Guard {
 func (m *counting) Release(uint64) bool { m.releases.Add(1); return true }
 func (m *counting) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	m.registered.Add(1)
-	return m.locked.BeginSerializable(x)
+	return m.Full.BeginSerializable(x)
 }
 func (m *counting) RecordRead(x core.Xid, row core.RowKey) error {
 	m.reads.Add(1)
-	return m.locked.RecordRead(x, row)
+	return m.Full.RecordRead(x, row)
 }
 func (m *counting) CommitSerializable(x core.Xid, w core.Writes, subs ...core.Xid) error {
 	m.writes.Add(int64(len(w.Rows)))
-	return m.locked.CommitSerializable(x, w, subs...)
+	return m.Full.CommitSerializable(x, w, subs...)
 }
 
 func (m *counting) take() (n [10]int64) {
@@ -441,7 +326,7 @@ func TestOperationsDoWhatTheySay(t *testing.T) {
 			t.Fatal(err)
 		}
 		tested[c.mix] = true
-		m := &counting{locked: newLocked()}
+		m := &counting{Full: spectest.New()}
 		r, err := found[0].Start(m, 1, 1)
 		if err != nil {
 			t.Fatal(err)
@@ -482,7 +367,7 @@ func TestWorkingSets(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		m := newLocked()
+		m := spectest.New()
 		r, err := found[0].Start(m, 1, 1)
 		if err != nil {
 			t.Fatal(err)

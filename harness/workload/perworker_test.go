@@ -4,27 +4,28 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/spectest"
 )
 
 // counted counts the begins of each worker.
 type counted struct {
-	*locked
+	spectest.Full
 	begins []int // the last one is for whoever prepares
 	worker int
 }
 
 func (c counted) Begin() core.Xid {
 	c.begins[c.worker]++
-	return c.locked.Begin()
+	return c.Full.Begin()
 }
 
-func (c counted) Worker(i int) core.Manager { return counted{c.locked, c.begins, i} }
+func (c counted) Worker(i int) core.Manager { return counted{c.Full, c.begins, i} }
 
 // TestPerWorker: every mix calls the manager of its worker, and no other's.
 func TestPerWorker(t *testing.T) {
 	for _, l := range All() {
 		const workers = 3
-		m := counted{newLocked(), make([]int, workers+1), workers}
+		m := counted{spectest.New(), make([]int, workers+1), workers}
 		r, err := l.Start(m, workers, 1)
 		if err != nil {
 			t.Fatal(err)
@@ -45,7 +46,7 @@ func TestPerWorker(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if m := newLocked(); For(m, 2) != core.Manager(m) {
+	if m := spectest.New(); For(m, 2) != core.Manager(m) {
 		t.Error("a manager that is the same for all is not itself")
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/coretest"
+	"xidlab/internal/testsize"
 )
 
 // TestSmall runs the kit where the rare paths are common: a segment is made,
@@ -18,7 +19,7 @@ func TestSmall(t *testing.T) {
 		{Segment: 4, Block: 2, Cursors: 1, Fan: 2}, {Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8},
 	} {
 		t.Run(fmt.Sprintf("%d words, blocks of %d, reclaim %d", o.Segment, o.Block, o.Reclaim), func(t *testing.T) {
-			coretest.TestManager(t, func() core.Manager { return With(o) })
+			coretest.RunSuite(t, func() core.Manager { return With(o) }, !testsize.Long())
 		})
 	}
 }

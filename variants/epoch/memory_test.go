@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/testsize"
 )
 
 var xids = flag.Int("xids", 1e7, "transactions of each benchmark of memory")
@@ -115,18 +116,23 @@ func allocated() (asked, live float64) {
 // grows with the square of the history. For a thousand million transactions the
 // figures are those of BenchmarkMemory.
 func TestMemoryIsBounded(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // new threads of the runtime would count as kept
 	for _, c := range []struct {
 		name  string
 		sizes Options
 		n     int
+		quick Reclaim // the other one is for long runs
 	}{
 		// Many segments, each of which has a header for few transactions.
-		{"small", Options{Segment: 256, Block: 16}, 1 << 17},
-		{"usual", Options{}, 1 << 18},
+		{"small", Options{Segment: 256, Block: 16}, 1 << 17, Recycle},
+		{"usual", Options{}, 1 << 18, Collect},
 	} {
 		for _, reclaim := range []Reclaim{Collect, Recycle} {
 			for _, k := range keepers() {
 				t.Run(fmt.Sprintf("%s, %s, %v", c.name, k.name, reclaim), func(t *testing.T) {
+					if reclaim != c.quick && !testsize.Long() {
+						t.Skip("only with XIDLAB_LONG=1")
+					}
 					o := c.sizes
 					o.Reclaim = reclaim
 					most := k.most

@@ -11,16 +11,14 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/invariants"
+	"xidlab/internal/testsize"
 )
 
 // TestOversubscribed: ten thousand goroutines on a few processors do the same work as 2,
 // though most of them are stopped in the middle of something, with transactions
 // open and guards held. Nothing is claimed about time here: see xbench run -threads.
 func TestOversubscribed(t *testing.T) {
-	work := 40_000
-	if testing.Short() {
-		work /= 4
-	}
+	work := testsize.Pick(10_000, 40_000)
 	crowd := 10_000
 	if invariants.Enabled {
 		crowd, work = 1_000, work/4 // the race detector takes 8128 at most, and its time

@@ -49,8 +49,9 @@ func TestTrie(t *testing.T) {
 			versions = append(versions, now)
 		}
 		for n, v := range versions {
-			probes := slices.Sorted(maps.Keys(v.want))
-			for _, i := range slices.Clone(probes) {
+			keys := slices.Sorted(maps.Keys(v.want))
+			probes := slices.Clone(keys)
+			for _, i := range keys {
 				probes = append(probes, i+1, i-min(i, 1))
 			}
 			for _, i := range append(probes, 0, span, span<<5) {
@@ -59,7 +60,7 @@ func TestTrie(t *testing.T) {
 				}
 				for _, live := range []bool{false, true} {
 					at, got := v.trie.next(i, live)
-					wantAt, want := firstFrom(v.want, i, live)
+					wantAt, want := firstFrom(v.want, keys, i, live)
 					if got != want || got != nil && at != wantAt {
 						t.Fatalf("seed %d, version %d: next(%d, %v) = %d, %p, want %d, %p", seed, n, i, live, at, got, wantAt, want)
 					}
@@ -72,8 +73,8 @@ func TestTrie(t *testing.T) {
 	}
 }
 
-func firstFrom(m map[uint64]*segment, i uint64, live bool) (uint64, *segment) {
-	for _, k := range slices.Sorted(maps.Keys(m)) {
+func firstFrom(m map[uint64]*segment, sorted []uint64, i uint64, live bool) (uint64, *segment) {
+	for _, k := range sorted {
 		if k >= i && (m[k].unfinal() || !live) {
 			return k, m[k]
 		}

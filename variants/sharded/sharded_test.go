@@ -4,14 +4,15 @@ import (
 	"fmt"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
 	"unsafe"
 
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/core/ssi"
 	"xidlab/internal/sched"
+	"xidlab/internal/testsize"
 )
 
 func must(err error) {
@@ -26,7 +27,7 @@ func must(err error) {
 func TestNumbersOfShards(t *testing.T) {
 	for n, o := range map[int]ssi.Options{1: {Collide: true, Reads: 2}, 8: {Parts: 4, Buckets: 1, Least: 1}} {
 		t.Run(fmt.Sprintf("%d", n), func(t *testing.T) {
-			coretest.TestManager(t, func() core.Manager { return With(n, o) })
+			coretest.RunSuite(t, func() core.Manager { return With(n, o) }, !testsize.Long())
 		})
 	}
 }
@@ -51,11 +52,12 @@ func TestShardsAreApart(t *testing.T) {
 func TestQuietCut(t *testing.T) {
 	defer sched.Perturb(2)()
 	m := NewShards(2)
-	stop := time.Now().Add(200 * time.Millisecond)
+	var over atomic.Bool
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() {
-		for i := 0; time.Now().Before(stop); i++ {
+		defer over.Store(true)
+		for i := range testsize.Pick(4000, 400_000) {
 			must(m.Commit(m.Begin()))
 			if i%4 == 0 {
 				for range 20 {
@@ -64,7 +66,10 @@ func TestQuietCut(t *testing.T) {
 			}
 		}
 	})
-	for time.Now().Before(stop) {
+	for i := 0; !over.Load(); i++ {
+		if i%16 == 0 {
+			runtime.Gosched() // there may be one processor
+		}
 		s := m.Snapshot(core.None)
 		if open, err := s.InProgress(); err != nil || len(open) > 1 || len(open) == 1 && open[0] != s.Bound()-1 {
 			t.Fatalf("a snapshot with bound %d shows %v in progress (%v)", s.Bound(), open, err)

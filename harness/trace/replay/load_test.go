@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"xidlab/core"
@@ -12,6 +13,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/spectest"
 )
 
 // drive runs a load until its workers have done so many units together.
@@ -113,7 +115,7 @@ func TestLoadNoticesWrongManagers(t *testing.T) {
 		if c.m.splitsGroup {
 			l = load(t, released(), 0)
 		}
-		_, err := drive(t, l, c.m, 1, 3000, noSampler)
+		_, err := drive(t, l, unserializable(c.m), 1, 3000, noSampler)
 		if err == nil || !strings.Contains(err.Error(), c.concurrent) {
 			t.Errorf("%s: got %v, want %q", name, err, c.concurrent)
 		}
@@ -184,7 +186,9 @@ func TestLoadTimesEverything(t *testing.T) {
 
 // TestPace: at a pace nothing starts early, and latency counts from the intended
 // start, so that a stall is charged to what it delays.
-func TestPace(t *testing.T) {
+func TestPace(t *testing.T) { synctest.Test(t, paced) }
+
+func paced(t *testing.T) {
 	tr := &trace.Trace{Sessions: []string{"a"}, Objects: []trace.Object{{Table: "t"}}}
 	for i := range uint32(100) {
 		tr.Ops = append(tr.Ops, trace.Op{Kind: trace.AllocateCommitted, Tx: i, At: time.Duration(i) * time.Millisecond})
@@ -267,21 +271,21 @@ func ExampleLoad() {
 
 // counted counts the begins of each worker.
 type counted struct {
-	*locked
+	spectest.Full
 	begins []int // the last one is for whoever prepares
 	worker int
 }
 
 func (c counted) Begin() core.Xid {
 	c.begins[c.worker]++
-	return c.locked.Begin()
+	return c.Full.Begin()
 }
 
-func (c counted) Worker(i int) core.Manager { return counted{c.locked, c.begins, i} }
+func (c counted) Worker(i int) core.Manager { return counted{c.Full, c.begins, i} }
 
 // TestPerWorker: a worker calls its own manager, if the load is given one for each.
 func TestPerWorker(t *testing.T) {
-	m := counted{newLocked(), make([]int, 3), 2}
+	m := counted{spectest.New(), make([]int, 3), 2}
 	run, err := load(t, part(t), 0).Start(m, 2, 1)
 	if err != nil {
 		t.Fatal(err)

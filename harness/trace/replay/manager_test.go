@@ -1,17 +1,14 @@
 package replay_test
 
 import (
-	"sync"
-
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/spectest"
 )
 
-// A locked is the specification behind one lock, so that workers may share it.
-// Its fields break one promise each.
-type locked struct {
-	mu sync.Mutex
-	m  *spec.Manager
+// A faulty is the specification, but its fields break one promise each.
+type faulty struct {
+	*spec.Manager
 
 	offByOne     bool // snapshots include one xid more than they should
 	changesMind  bool // snapshots are those of the moment when they are asked
@@ -25,138 +22,107 @@ type locked struct {
 	high         core.Xid
 }
 
-var (
-	_ core.Retainer           = (*locked)(nil)
-	_ core.Pruner             = (*locked)(nil)
-	_ core.GroupCommitter     = (*locked)(nil)
-	_ core.CommittedAllocator = (*locked)(nil)
-)
-
-func newLocked() *locked { return &locked{m: spec.New()} }
-
-func (l *locked) lock() func() { l.mu.Lock(); return l.mu.Unlock }
-
-// A lockedView asks the specification under the lock.
-type lockedView struct {
-	l *locked
+type faultyView struct {
+	f *faulty
 	s core.Snapshot
 }
 
-func (v *lockedView) Lookup(x core.Xid, _ uint64) (bool, error) {
-	defer v.l.lock()()
+func (v *faultyView) Lookup(x core.Xid, _ uint64) (bool, error) {
 	_, _, _, high, _ := v.s.Parts()
-	if v.l.offByOne && x+1 == high {
+	if v.f.offByOne && x+1 == high {
 		return true, nil
 	}
-	if v.l.changesMind {
-		return v.l.m.Status(x) == core.Committed, nil
+	if v.f.changesMind {
+		return v.f.Manager.Status(x) == core.Committed, nil
 	}
 	return v.s.Lookup(x)
 }
 
-func (v *lockedView) RolledBack(x core.Xid, _ uint64) (bool, error) {
-	defer v.l.lock()()
-	return v.l.m.Status(x) == core.Aborted, nil
+func (v *faultyView) RolledBack(x core.Xid, _ uint64) (bool, error) {
+	return v.f.Manager.Status(x) == core.Aborted, nil
 }
 
-func (v *lockedView) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
-	defer v.l.lock()()
+func (v *faultyView) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
 	return v.s.InProgress()
 }
 
-func (l *locked) wrap(s core.Snapshot) core.Snapshot {
+func (f *faulty) wrap(s core.Snapshot) core.Snapshot {
 	_, owner, _, high, at := s.Parts()
-	if l.forgetsOwner {
+	if f.forgetsOwner {
 		s, owner = s.WithOwner(core.None), core.None
 	}
-	if l.changesMind {
+	if f.changesMind {
 		high = core.MaxXid
 	}
-	return core.NewSnapshot(&lockedView{l, s}, owner, 1, high, at)
+	return core.NewSnapshot(&faultyView{f, s}, owner, 1, high, at)
 }
 
-func (l *locked) Snapshot(self core.Xid) core.Snapshot {
-	defer l.lock()()
-	return l.wrap(l.m.Snapshot(self))
+func (f *faulty) Snapshot(self core.Xid) core.Snapshot {
+	return f.wrap(f.Manager.Snapshot(self))
 }
 
-func (l *locked) Retain(self core.Xid) core.Guard {
-	defer l.lock()()
-	g := l.m.Retain(self)
-	return core.NewGuard(l.wrap(g.Snapshot), &lockedHolder{l, g}, 0)
+func (f *faulty) Retain(self core.Xid) core.Guard {
+	g := f.Manager.Retain(self)
+	g.Snapshot = f.wrap(g.Snapshot)
+	return g
 }
 
-type lockedHolder struct {
-	l *locked
-	g core.Guard
-}
-
-func (h *lockedHolder) Release(uint64) bool {
-	defer h.l.lock()()
-	return h.g.Release()
-}
-
-func (l *locked) RetainSnapshot(core.Snapshot) (core.Guard, error) {
-	return core.Guard{}, core.ErrForeign // a replay does not
-}
-
-func (l *locked) OldestRequired() (core.Xid, bool) {
-	defer l.lock()()
-	if l.backwards {
-		if l.n++; l.n%2 == 0 {
+func (f *faulty) OldestRequired() (core.Xid, bool) {
+	if f.backwards {
+		if f.n++; f.n%2 == 0 {
 			return 1, true
 		}
 	}
-	if l.byActive {
-		x, ok := l.m.OldestActive()
+	if f.byActive {
+		x, ok := f.Manager.OldestActive()
 		if !ok {
-			x = l.m.PeekNext()
+			x = f.Manager.PeekNext()
 		}
-		l.high = max(l.high, x)
-		return l.high, ok
+		f.high = max(f.high, x)
+		return f.high, ok
 	}
-	return l.m.OldestRequired()
+	return f.Manager.OldestRequired()
 }
 
-func (l *locked) Commit(x core.Xid) error {
-	defer l.lock()()
-	if l.n++; l.losesCommits && l.n%100 == 0 {
-		return l.m.Rollback(x)
+func (f *faulty) Commit(x core.Xid) error {
+	if f.n++; f.losesCommits && f.n%100 == 0 {
+		return f.Manager.Rollback(x)
 	}
-	return l.m.Commit(x)
+	return f.Manager.Commit(x)
 }
 
-func (l *locked) CommitGroup(xs ...core.Xid) error {
-	defer l.lock()()
-	if l.splitsGroup {
+func (f *faulty) CommitGroup(xs ...core.Xid) error {
+	if f.splitsGroup {
 		for _, x := range xs[1:] {
-			if err := l.m.Rollback(x); err != nil {
+			if err := f.Manager.Rollback(x); err != nil {
 				return err
 			}
 		}
-		return l.m.Commit(xs[0])
+		return f.Manager.Commit(xs[0])
 	}
-	return l.m.CommitGroup(xs...)
+	return f.Manager.CommitGroup(xs...)
 }
 
-func (l *locked) Rollback(x core.Xid) error {
-	defer l.lock()()
-	if l.keepsAborted {
-		return l.m.Commit(x)
+func (f *faulty) Rollback(x core.Xid) error {
+	if f.keepsAborted {
+		return f.Manager.Commit(x)
 	}
-	return l.m.Rollback(x)
+	return f.Manager.Rollback(x)
 }
 
-func (l *locked) Begin() core.Xid               { defer l.lock()(); return l.m.Begin() }
-func (l *locked) AllocateCommitted() core.Xid   { defer l.lock()(); return l.m.AllocateCommitted() }
-func (l *locked) Status(x core.Xid) core.Status { defer l.lock()(); return l.m.Status(x) }
-func (l *locked) OldestActive() (core.Xid, bool) {
-	defer l.lock()()
-	return l.m.OldestActive()
+// unserializable hides the Serializer of a manager, so that serializable transactions
+// are replayed through Retain and Commit.
+func unserializable(m spectest.Full) core.Manager {
+	return struct {
+		core.Manager
+		core.Retainer
+		core.Pruner
+		core.GroupCommitter
+		core.CommittedAllocator
+	}{m, m, m, m, m}
 }
-func (l *locked) PeekNext() core.Xid              { defer l.lock()(); return l.m.PeekNext() }
-func (l *locked) Ordered() bool                   { return true }
-func (l *locked) PruneAborted(below core.Xid) int { defer l.lock()(); return l.m.PruneAborted(below) }
+
+func newLocked() core.Manager { return unserializable(spectest.New()) }
 
 // A bare is a manager without any capability.
 type bare struct{ core.Manager }

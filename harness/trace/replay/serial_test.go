@@ -93,15 +93,21 @@ func released() *trace.Trace {
 
 var probes = replay.Probes{PerUse: 8, HorizonEvery: 200, Seed: 1}
 
+func specOutcomes(t *testing.T, tr *trace.Trace, p replay.Probes) *replay.Outcomes {
+	t.Helper()
+	out, err := replay.Serial(spec.New(), tr, p)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
+}
+
 // TestSerialAgrees: the specification, alone and behind a lock, without
 // capabilities (so that savepoints share xids) and by an array, gives the same
 // outcomes.
 func TestSerialAgrees(t *testing.T) {
 	tr := pgbench(t)
-	want, err := replay.Serial(spec.New(), tr, probes)
-	if err != nil {
-		t.Fatal(err)
-	}
+	want := specOutcomes(t, tr, probes)
 	st := tr.Stats()
 	commits, rollbacks, yes, no := want.Count()
 	if commits != st.Commits+st.Allocated || rollbacks != st.Rollbacks {
@@ -125,16 +131,15 @@ func TestSerialAgrees(t *testing.T) {
 // TestSerialNoticesWrongManagers: each broken promise is an error, or a
 // difference from the specification.
 func TestSerialNoticesWrongManagers(t *testing.T) {
+	recorded := part(t)
+	specified := specOutcomes(t, recorded, probes)
 	for name, c := range mutants() {
-		tr := part(t)
+		tr, want := recorded, specified
 		if c.m.splitsGroup {
 			tr = released()
+			want = specOutcomes(t, tr, probes)
 		}
-		want, err := replay.Serial(spec.New(), tr, probes)
-		if err != nil {
-			t.Fatal(err)
-		}
-		got, err := replay.Serial(c.m, tr, probes)
+		got, err := replay.Serial(unserializable(c.m), tr, probes)
 		what := fmt.Sprint(err)
 		if err == nil {
 			what = replay.Diff(got, want)
@@ -146,33 +151,27 @@ func TestSerialNoticesWrongManagers(t *testing.T) {
 }
 
 type mutant struct {
-	m                  *locked
+	m                  *faulty
 	serial, concurrent string // what is said about it
 }
 
 func mutants() map[string]mutant {
 	return map[string]mutant{
-		"off by one":                  {&locked{m: spec.New(), offByOne: true}, "in the snapshot", "a snapshot includes xid"},
-		"the snapshot of the moment":  {&locked{m: spec.New(), changesMind: true}, "is in the snapshot; the other says", "a snapshot"},
-		"no owner":                    {&locked{m: spec.New(), forgetsOwner: true}, "is in its snapshot: false", "does not include its owner"},
-		"half a group":                {&locked{m: spec.New(), splitsGroup: true}, "savepoint's xid", "a snapshot includes xid"},
-		"horizon by active":           {&locked{m: spec.New(), byActive: true}, "OldestRequired = ", "but a snapshot hides xid"},
-		"rollback is commit":          {&locked{m: spec.New(), keepsAborted: true}, "savepoint's xid", "a snapshot includes xid"},
-		"lost commits":                {&locked{m: spec.New(), losesCommits: true}, "is not in the snapshot; the other says", "a snapshot includes xid"},
-		"horizons that move backward": {&locked{m: spec.New(), backwards: true}, "OldestRequired = 1", "moved backwards"},
+		"off by one":                  {&faulty{Manager: spec.New(), offByOne: true}, "in the snapshot", "a snapshot includes xid"},
+		"the snapshot of the moment":  {&faulty{Manager: spec.New(), changesMind: true}, "is in the snapshot; the other says", "a snapshot"},
+		"no owner":                    {&faulty{Manager: spec.New(), forgetsOwner: true}, "is in its snapshot: false", "does not include its owner"},
+		"half a group":                {&faulty{Manager: spec.New(), splitsGroup: true}, "savepoint's xid", "a snapshot includes xid"},
+		"horizon by active":           {&faulty{Manager: spec.New(), byActive: true}, "OldestRequired = ", "but a snapshot hides xid"},
+		"rollback is commit":          {&faulty{Manager: spec.New(), keepsAborted: true}, "savepoint's xid", "a snapshot includes xid"},
+		"lost commits":                {&faulty{Manager: spec.New(), losesCommits: true}, "is not in the snapshot; the other says", "a snapshot includes xid"},
+		"horizons that move backward": {&faulty{Manager: spec.New(), backwards: true}, "OldestRequired = 1", "moved backwards"},
 	}
 }
 
 func TestDiff(t *testing.T) {
 	tr := part(t)
-	a, err := replay.Serial(spec.New(), tr, probes)
-	if err != nil {
-		t.Fatal(err)
-	}
-	b, err := replay.Serial(spec.New(), tr, replay.Probes{PerUse: 1, Seed: 1})
-	if err != nil {
-		t.Fatal(err)
-	}
+	a := specOutcomes(t, tr, probes)
+	b := specOutcomes(t, tr, replay.Probes{PerUse: 1, Seed: 1})
 	if d := replay.Diff(a, a); d != "" {
 		t.Error(d)
 	}

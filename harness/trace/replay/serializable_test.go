@@ -81,7 +81,7 @@ func TestSerializable(t *testing.T) {
 			t.Errorf("%s: serial: %d refused, want %v", c.name, got, c.refused)
 		}
 		const laps = 32 // what a Step does
-		got, err := drive(t, load(t, tr, 0), &refusing{locked: newLocked()}, 1, 2*laps, noSampler)
+		got, err := drive(t, load(t, tr, 0), spec.New(), 1, 2*laps, noSampler)
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 		}
@@ -100,62 +100,38 @@ func TestSerializable(t *testing.T) {
 	}
 }
 
-// A refusing manager is a locked one with the specification's Serializer, with one
-// fault or none.
+// A refusing manager is the specification with a fault in its Serializer.
 type refusing struct {
-	*locked
+	*spec.Manager
 	unregistered bool // begins register nothing
 	fails        bool // commits of registered transactions fail, for no reason
 }
 
 func (r *refusing) BeginSerializable(x core.Xid) (core.Snapshot, error) {
-	defer r.lock()()
 	if r.unregistered {
-		return r.wrap(r.m.Snapshot(x)), nil
+		return r.Snapshot(x), nil
 	}
-	s, err := r.m.BeginSerializable(x)
-	return r.wrap(s), err
-}
-
-func (r *refusing) RecordRead(x core.Xid, row core.RowKey) error {
-	defer r.lock()()
-	return r.m.RecordRead(x, row)
-}
-
-func (r *refusing) RecordCollectionRead(x core.Xid, collection string) error {
-	defer r.lock()()
-	return r.m.RecordCollectionRead(x, collection)
-}
-
-func (r *refusing) RecordVaultRead(x core.Xid, key core.VaultKey) error {
-	defer r.lock()()
-	return r.m.RecordVaultRead(x, key)
-}
-
-func (r *refusing) WouldBeDangerous(x core.Xid, w core.Writes) bool {
-	defer r.lock()()
-	return r.m.WouldBeDangerous(x, w)
+	return r.Manager.BeginSerializable(x)
 }
 
 func (r *refusing) CommitSerializable(x core.Xid, w core.Writes, subs ...core.Xid) error {
-	defer r.lock()()
 	if r.fails {
 		return errors.New("for no reason")
 	}
-	return r.m.CommitSerializable(x, w, subs...)
+	return r.Manager.CommitSerializable(x, w, subs...)
 }
 
 // TestSerializableFaults: what is no refusal is a broken promise.
 func TestSerializableFaults(t *testing.T) {
 	tr := skewed(t, both+"1 read t.x, 2 read t.y, 1 commit, 2 commit")
 	for want, m := range map[string]*refusing{
-		"not registered": {locked: newLocked(), unregistered: true},
-		"for no reason":  {locked: newLocked(), fails: true},
+		"not registered": {Manager: spec.New(), unregistered: true},
+		"for no reason":  {Manager: spec.New(), fails: true},
 	} {
 		if _, err := drive(t, load(t, tr, 0), m, 1, 2, noSampler); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
-		m.locked = newLocked()
+		m.Manager = spec.New()
 		if _, err := replay.Serial(m, tr, replay.Probes{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("serial: got %v, want %q", err, want)
 		}
