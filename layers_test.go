@@ -39,19 +39,20 @@ internal/invariants        :
 internal/fault             :
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
+internal/format            :
 internal/ledger            : core
 variants/internal/mutants  : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/fault variants/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/invariants internal/fault
 variants                   : core core/ssi variants/*
-harness/explore            : core core/spec internal/sched
+harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants internal/fault
-harness/*                  : core core/spec harness harness/*
+harness/*                  : core core/spec harness harness/* internal/format
 harness                    : core core/spec harness/*
 docs/figures               :
-paper                      : variants harness harness/*
-cli/internal/render        : harness harness/*
+paper                      : variants harness harness/* internal/format
+cli/internal/render        : harness harness/* internal/format
 cli/internal/search        : core core/coretest internal/sched variants harness/*
-cli/internal/command       : core internal/sched variants harness harness/* cli/internal/*
+cli/internal/command       : core internal/sched variants harness harness/* cli/internal/* internal/format
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `

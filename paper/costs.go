@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -62,9 +63,9 @@ var costVerbs = map[string]verb{
 		case "lines":
 			return countValue(len(lines), f.path), nil
 		case "missed":
-			return textValue(or(strings.Join(missed, "; "), "none"), f.path), nil
+			return textValue(cmp.Or(strings.Join(missed, "; "), "none"), f.path), nil
 		case "unknown-why":
-			return textValue(or(strings.Join(reasons, "; "), "none"), f.path), nil
+			return textValue(cmp.Or(strings.Join(reasons, "; "), "none"), f.path), nil
 		}
 		return value{}, unknown("count of costs", c.args[0], []string{"pass", "miss", "unknown", "lines", "missed", "unknown-why"})
 	}},
@@ -106,7 +107,7 @@ func costOf(l costs.Line, what string, s style) (v value, err error) {
 	case "rounds":
 		return countValue(l.Rounds), nil
 	case "aim":
-		return textValue(or(l.Aim, "none")), nil
+		return textValue(cmp.Or(l.Aim, "none")), nil
 	case "verdict":
 		return textValue(string(l.Verdict)), nil
 	default:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -123,7 +124,7 @@ func (e *engine) judge(key string) (verdict, error) {
 		found: fmt.Sprintf("%s %s %s", a.text, list[at], b.text),
 		from:  slices.Concat(a.from, b.from),
 	}
-	if doubt := or(a.doubt, b.doubt); doubt != "" {
+	if doubt := cmp.Or(a.doubt, b.doubt); doubt != "" {
 		v.found += ": " + doubt
 	}
 	return v, nil

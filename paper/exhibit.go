@@ -113,7 +113,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 	if err := c.want("a chart", "a caption"); err != nil {
 		return value{}, err
 	}
-	in := or(c.opt("in"), "main")
+	in := cmp.Or(c.opt("in"), "main")
 	f, err := e.store.runOf(in)
 	if err != nil {
 		return value{}, err

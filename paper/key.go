@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -76,7 +77,7 @@ func (c *call) flag(word string) bool {
 // want takes exactly as many arguments as there are names.
 func (c *call) want(names ...string) error {
 	if len(c.args) != len(names) {
-		return fmt.Errorf("%s takes %s; it has %s", c.verb, strings.Join(names, ", "), or(strings.Join(c.args, ", "), "none"))
+		return fmt.Errorf("%s takes %s; it has %s", c.verb, strings.Join(names, ", "), cmp.Or(strings.Join(c.args, ", "), "none"))
 	}
 	return nil
 }
@@ -85,17 +86,10 @@ func (c *call) want(names ...string) error {
 func (c *call) unused() error {
 	for _, name := range slices.Sorted(maps.Keys(c.opts)) {
 		if !c.used[name] {
-			return fmt.Errorf("%s has no use for %s=%s; it knows %s", c.verb, name, c.opts[name], or(strings.Join(slices.Sorted(maps.Keys(c.used)), ", "), "no options"))
+			return fmt.Errorf("%s has no use for %s=%s; it knows %s", c.verb, name, c.opts[name], cmp.Or(strings.Join(slices.Sorted(maps.Keys(c.used)), ", "), "no options"))
 		}
 	}
 	return nil
-}
-
-func or(s, otherwise string) string {
-	if s == "" {
-		return otherwise
-	}
-	return s
 }
 
 // oneOf is an error that names what there is.
@@ -107,5 +101,5 @@ func unknown(what, got string, there []string) error {
 		more = fmt.Sprintf(" and %d more", len(list)-most)
 		list = list[:most]
 	}
-	return fmt.Errorf("no %s %q; there is %s%s", what, got, or(strings.Join(list, ", "), "none"), more)
+	return fmt.Errorf("no %s %q; there is %s%s", what, got, cmp.Or(strings.Join(list, ", "), "none"), more)
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
@@ -12,7 +13,7 @@ var machineVerbs = map[string]verb{
 		if err := c.want("what of the machine"); err != nil {
 			return value{}, err
 		}
-		f, err := e.store.find(or(c.opt("in"), "main"))
+		f, err := e.store.find(cmp.Or(c.opt("in"), "main"))
 		if err != nil {
 			return value{}, err
 		}
@@ -83,7 +84,7 @@ func (e *engine) named(c *call) (*file, error) {
 
 // shareOf is the share of a run's slices.
 func (e *engine) shareOf(c *call, s style, is func(result.Slice) bool) (value, error) {
-	f, err := e.store.runOf(or(c.opt("in"), "main"))
+	f, err := e.store.runOf(cmp.Or(c.opt("in"), "main"))
 	if err != nil {
 		return value{}, err
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // A step is a command whose result the paper needs. What a file holds is told by
@@ -114,24 +116,9 @@ func flagsOf(args []string) map[string]string {
 // shown is a recorded command as a reader would type it: built from this tree, and
 // without the folder, which is ours.
 func shown(command []string) string {
-	var words []string
-	for i := 1; i < len(command); i++ {
-		arg := command[i]
-		if arg == "-o" || arg == "-save" {
-			i++
-			continue
-		}
-		if strings.HasPrefix(arg, "-o=") || strings.HasPrefix(arg, "-save=") {
-			continue
-		}
-		if strings.ContainsAny(arg, " '\"|;&()<>$*") {
-			arg = "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
-		}
-		words = append(words, arg)
-	}
 	build := "go run ./cmd/xbench "
 	if s := match(command); s != nil && s.sim {
 		build = "go run -tags sim ./cmd/xbench "
 	}
-	return build + strings.Join(words, " ")
+	return build + format.Command(command[min(1, len(command)):])
 }

@@ -27,7 +27,7 @@ type filter struct {
 }
 
 func filterOf(c *call) filter {
-	return filter{in: or(c.opt("in"), "main"), threads: c.opt("threads"), pinned: c.opt("pinned"), gc: c.opt("gc")}
+	return filter{in: cmp.Or(c.opt("in"), "main"), threads: c.opt("threads"), pinned: c.opt("pinned"), gc: c.opt("gc")}
 }
 
 // pick returns the one row that the filter describes. Of several modes, that with
@@ -60,7 +60,7 @@ func (f filter) pick(run *result.Run) (*result.Row, error) {
 			f.pinned != "" && strconv.FormatBool(r.Pinned) != f.pinned || f.gc != "" && r.GC != f.gc
 	})
 	if len(fit) == 0 {
-		return nil, unknown("row", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, or(f.threads, "any"), or(f.pinned, "any"), or(f.gc, "any")), names(of, mode))
+		return nil, unknown("row", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), names(of, mode))
 	}
 	for _, better := range []func(*result.Row) bool{
 		func(r *result.Row) bool { return r.Pinned },
@@ -334,7 +334,7 @@ func (e *engine) quotient(c *call, s style, rows func(*engine, *result.Run, filt
 	fa, fb := file.run.Figures(a), file.run.Figures(b)
 	x := of(fa, fb)
 	v := numValue(x, s.number(x), file.path)
-	v.doubt = or(doubtOf(fa), doubtOf(fb))
+	v.doubt = cmp.Or(doubtOf(fa), doubtOf(fb))
 	return v, nil
 }
 

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 	"xidlab/harness/costs"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 	"xidlab/variants"
 )
 
@@ -37,13 +39,6 @@ func names() (list []string) {
 		list = append(list, v.Name)
 	}
 	return list
-}
-
-func codes(list []string) (quoted []string) {
-	for _, s := range list {
-		quoted = append(quoted, "`"+s+"`")
-	}
-	return quoted
 }
 
 // workloadsOf returns the workloads of a run, with their parameters, in its order.
@@ -83,7 +78,7 @@ func (e *engine) activeTable(*call, style) (grid, []string, error) {
 	if err != nil {
 		return grid{}, nil, err
 	}
-	g := grid{head: append([]string{"open", "threads"}, codes(variantsOf(f.run))...)}
+	g := grid{head: append([]string{"open", "threads"}, format.Codes(variantsOf(f.run))...)}
 	c := cells{e: e}
 	for _, threads := range threadsOf(f.run) {
 		for _, w := range workloadsOf(f.run) {
@@ -108,7 +103,7 @@ func (e *engine) workloadTable(*call, style) (grid, []string, error) {
 	if err != nil {
 		return grid{}, nil, err
 	}
-	g := grid{head: append([]string{"workload", "threads"}, codes(variantsOf(f.run))...), left: 1}
+	g := grid{head: append([]string{"workload", "threads"}, format.Codes(variantsOf(f.run))...), left: 1}
 	c := cells{e: e}
 	for _, w := range workloadsOf(f.run) {
 		if strings.HasPrefix(w, "txn-snapshot/") {
@@ -155,12 +150,12 @@ func (e *engine) ratioCell(c *cells, f *file, workload, variant string, threads 
 
 // latencyTable is the distribution of single calls.
 func (e *engine) latencyTable(c *call, _ style) (grid, []string, error) {
-	workload, threads, in := or(c.opt("workload"), "txn-snapshot/active=256"), or(c.opt("threads"), "2"), or(c.opt("in"), "main")
+	workload, threads, in := cmp.Or(c.opt("workload"), "txn-snapshot/active=256"), cmp.Or(c.opt("threads"), "2"), cmp.Or(c.opt("in"), "main")
 	f, err := e.store.runOf(in)
 	if err != nil {
 		return grid{}, nil, err
 	}
-	shown := splitComma(or(c.opt("variants"), "rwmutex,sharded,epoch"))
+	shown := splitComma(cmp.Or(c.opt("variants"), "rwmutex,sharded,epoch"))
 	quantiles := []string{"0.5", "0.99", "0.999", "max"}
 	g := grid{head: []string{"call", "variant", "p50", "p99", "p99.9", "longest"}, left: 2}
 	out := cells{e: e}
@@ -204,14 +199,14 @@ func hasQuantile(l result.Latency, q string) bool {
 // reclaimTable compares a log that the collector frees with one that is used again.
 func (e *engine) reclaimTable(c *call, _ style) (grid, []string, error) {
 	const collected, reused = "epoch", "epoch-recycle"
-	threads := or(c.opt("threads"), "2")
+	threads := cmp.Or(c.opt("threads"), "2")
 	f, err := e.store.runOf("main")
 	if err != nil {
 		return grid{}, nil, err
 	}
 	g := grid{head: []string{"workload", "`" + collected + "`", "`" + reused + "`", "ratio", "allocated: `" + collected + "`", "`" + reused + "`", "kept, B: `" + collected + "`", "`" + reused + "`"}, left: 1}
 	out := cells{e: e}
-	chosen := splitComma(or(c.opt("workloads"), "autocommit,txn,txn-snapshot/active=256,rollback,mixed"))
+	chosen := splitComma(cmp.Or(c.opt("workloads"), "autocommit,txn,txn-snapshot/active=256,rollback,mixed"))
 	for _, w := range workloadsOf(f.run) {
 		if !slices.Contains(chosen, w) {
 			continue
@@ -362,7 +357,7 @@ func (e *engine) costsTable(c *call, s style) (grid, []string, error) {
 			g.rows = append(g.rows, append([]string{name}, slices.Repeat([]string{"–"}, 4*len(threads))...))
 		}
 		cells := g.rows[at[name]][1+4*slices.Index(threads, l.Threads):]
-		cells[2] = or(strings.ReplaceAll(l.Aim, " x ", " × "), "–")
+		cells[2] = cmp.Or(strings.ReplaceAll(l.Aim, " x ", " × "), "–")
 		if l.NsPerOp > 0 {
 			cells[0], cells[1] = s.ns(l.NsPerOp), s.number(l.Multiple)
 		} else if l.Bytes > 0 {
@@ -497,7 +492,7 @@ func (e *engine) isolationTable(*call, style) (grid, []string, error) {
 	c := cells{e: e}
 	for _, l := range levels {
 		slices.Sort(seen[l])
-		g.rows = append(g.rows, []string{strings.ReplaceAll(l, "-", " "), or(strings.Join(seen[l], "; "), "none"), c.at("isolation transactions level=%s", l), c.at("isolation forbidden level=%s", l)})
+		g.rows = append(g.rows, []string{strings.ReplaceAll(l, "-", " "), cmp.Or(strings.Join(seen[l], "; "), "none"), c.at("isolation transactions level=%s", l), c.at("isolation forbidden level=%s", l)})
 	}
 	return g, c.from, c.err
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -87,10 +88,10 @@ func (j *job) build() (*outcome, error) {
 	}
 	for _, f := range results.files { // as the texts call them
 		if in, err := filepath.Rel(dir, f.path); err == nil {
-			f.path = path.Join(or(j.home, filepath.ToSlash(j.results)), filepath.ToSlash(in))
+			f.path = path.Join(cmp.Or(j.home, filepath.ToSlash(j.results)), filepath.ToSlash(in))
 		}
 	}
-	results.dir = or(j.home, filepath.ToSlash(j.results))
+	results.dir = cmp.Or(j.home, filepath.ToSlash(j.results))
 	e := &engine{root: os.DirFS(j.root), store: results, compared: map[string]bool{}, charts: map[string]*drawing{}, counted: map[string]int{}}
 	list, err := j.texts()
 	if err != nil {
@@ -124,7 +125,7 @@ func (j *job) build() (*outcome, error) {
 		}
 	}
 	out.files[claimsText] = claimsPage(out.claims, results)
-	out.files[path.Join(path.Dir(or(j.home, filepath.ToSlash(j.results))), resultsText)] = resultsPage(results, or(j.home, filepath.ToSlash(j.results)))
+	out.files[path.Join(path.Dir(cmp.Or(j.home, filepath.ToSlash(j.results))), resultsText)] = resultsPage(results, cmp.Or(j.home, filepath.ToSlash(j.results)))
 	for _, c := range out.claims {
 		if c.refuted != "" {
 			out.refuted = append(out.refuted, c)

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // A value is what a key stands for.
@@ -54,7 +56,7 @@ func (s style) number(x float64) string {
 		}
 		return text
 	}
-	return group(text)
+	return format.Group(text, ",")
 }
 
 // plain writes what was counted: a whole number as it is.
@@ -63,14 +65,6 @@ func (s style) plain(x float64) string {
 		return grouped(int(x))
 	}
 	return s.number(x)
-}
-
-func (s style) scaled(x float64, units []string) string {
-	at := 0
-	for at+1 < len(units) && math.Abs(x) >= 999.5 {
-		x, at = x/1000, at+1
-	}
-	return s.with(x, units[at])
 }
 
 func (s style) with(x float64, unit string) string {
@@ -85,7 +79,7 @@ func (s style) ns(x float64) string {
 	if s.bare {
 		return s.number(x)
 	}
-	return s.scaled(x, []string{"ns", "µs", "ms", "s"})
+	return s.with(format.Duration(x))
 }
 
 // many writes a count that need not be exact.
@@ -122,25 +116,7 @@ func (s style) percent(share float64) string {
 }
 
 // grouped writes an integer with commas between groups of three digits.
-func grouped(n int) string { return group(strconv.Itoa(n)) }
-
-func group(digits string) string {
-	sign := ""
-	if strings.HasPrefix(digits, "-") {
-		sign, digits = "-", digits[1:]
-	}
-	if len(digits) <= 4 {
-		return sign + digits
-	}
-	var b strings.Builder
-	for i, d := range digits {
-		if i > 0 && (len(digits)-i)%3 == 0 {
-			b.WriteByte(',')
-		}
-		b.WriteRune(d)
-	}
-	return sign + b.String()
-}
+func grouped(n int) string { return format.Group(strconv.Itoa(n), ",") }
 
 // took writes a duration for prose.
 func took(d time.Duration) string {

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
@@ -10,6 +11,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // Options are how to compare. The zero value is of no use; see [DefaultOptions].
@@ -97,7 +99,7 @@ var ErrMachines = errors.New("measured on different machines")
 func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	for _, v := range []string{a, b} {
 		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
-			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, words(variants(r)))
+			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, cmp.Or(format.First(variants(r), 5), "none"))
 		}
 	}
 	c := newComparison(r, r, o)
@@ -287,7 +289,7 @@ func (c *Comparison) warn(runs ...*result.Run) {
 		rows []string
 	}{{"A", c.OnlyA}, {"B", c.OnlyB}} {
 		if len(only.rows) > 0 {
-			c.Warnings = append(c.Warnings, fmt.Sprintf("Only in %s, with nothing to compare with: %s.", only.side, words(only.rows)))
+			c.Warnings = append(c.Warnings, fmt.Sprintf("Only in %s, with nothing to compare with: %s.", only.side, cmp.Or(format.First(only.rows, 5), "none")))
 		}
 	}
 	// Independent ratios correlate by 2 / sqrt(n) at most, as a rule.

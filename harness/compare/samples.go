@@ -1,13 +1,14 @@
 package compare
 
 import (
-	"fmt"
+	"cmp"
 	"math"
 	"slices"
 	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // Pairs are slices of two rows that were measured next to one another.
@@ -116,19 +117,7 @@ func variants(r *result.Run) (names []string) {
 	return names
 }
 
-// words lists a few, and says how many more there are.
-func words(list []string) string {
-	const most = 5
-	if more := len(list) - most; more > 0 {
-		return strings.Join(list[:most], ", ") + fmt.Sprintf(" and %d more", more)
-	}
-	if len(list) == 0 {
-		return "none"
-	}
-	return strings.Join(list, ", ")
-}
-
 // difference says how two machines differ.
 func difference(a, b result.Env) string {
-	return words(a.Differences(b))
+	return cmp.Or(format.First(a.Differences(b), 5), "none")
 }

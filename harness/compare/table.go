@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // Write writes the comparison for people: a table for each mode, with the reasons of
@@ -18,7 +18,13 @@ func Write(w io.Writer, c *Comparison) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "A  %s\nB  %s\n", c.A.title(), c.B.title())
 	allocs := slices.ContainsFunc(c.Lines, func(l Line) bool { return l.AllocsA != l.AllocsB })
-	variants := c.A.Variant == ""
+	align := []byte("lrlrrrrrrrl")
+	if c.A.Variant != "" {
+		align[2] = '-'
+	}
+	if !allocs {
+		align[9] = '-'
+	}
 	var modes, whys []string
 	for _, l := range c.Lines {
 		if !slices.Contains(modes, l.Mode) {
@@ -30,7 +36,8 @@ func Write(w io.Writer, c *Comparison) error {
 		unit = " ÷" + result.Baseline
 	}
 	for _, mode := range modes {
-		rows := [][]string{{"workload", "thr", "variant", "A" + unit, "B" + unit, "B/A", "interval", "n", "lag-1", "allocs/op", ""}}
+		t := format.Table{Align: string(align)}
+		t.Row("workload", "thr", "variant", "A"+unit, "B"+unit, "B/A", "interval", "n", "lag-1", "allocs/op", "")
 		for _, l := range c.Lines {
 			if l.Mode != mode {
 				continue
@@ -52,22 +59,14 @@ func Write(w io.Writer, c *Comparison) error {
 				lag = strconv.FormatFloat(*l.Lag, 'f', 2, 64)
 			}
 			if l.Ratio != 0 {
-				interval = digits(l.Lo) + " to " + digits(l.Hi)
+				interval = format.OrDash(l.Lo, 4) + " to " + format.OrDash(l.Hi, 4)
 			}
-			rows = append(rows, []string{
-				l.Workload, strconv.Itoa(l.Threads), l.Variant, digits(l.A), digits(l.B), digits(l.Ratio), interval, n, lag,
-				counted(l.AllocsA) + " " + counted(l.AllocsB), verdict,
-			})
+			t.Row(
+				l.Workload, strconv.Itoa(l.Threads), l.Variant, format.OrDash(l.A, 4), format.OrDash(l.B, 4), format.OrDash(l.Ratio, 4), interval, n, lag,
+				counted(l.AllocsA)+" "+counted(l.AllocsB), verdict,
+			)
 		}
-		drop := []int{}
-		if !variants {
-			drop = append(drop, 2)
-		}
-		if !allocs {
-			drop = append(drop, 9)
-		}
-		fmt.Fprintf(&b, "\n%s\n", mode)
-		align(&b, rows, drop)
+		fmt.Fprintf(&b, "\n%s\n%s", mode, &t)
 	}
 	for i, why := range whys {
 		fmt.Fprintf(&b, "undecided %d: %s\n", i+1, why)
@@ -85,9 +84,9 @@ func Write(w io.Writer, c *Comparison) error {
 	if allocs {
 		legend += " allocs/op: of A and of B, counted."
 	}
-	wrap(&b, legend)
+	b.WriteString(format.Paragraph("", 0, legend))
 	for _, warning := range c.Warnings {
-		wrap(&b, warning)
+		b.WriteString(format.Paragraph("", 0, warning))
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
@@ -104,70 +103,6 @@ func (s Side) title() string {
 	return strings.Join(append(parts, s.Started.UTC().Format("2006-01-02 15:04:05Z")), ", ")
 }
 
-// align writes rows in columns, all but names and verdicts to the right.
-func align(b *strings.Builder, rows [][]string, drop []int) {
-	widths := make([]int, len(rows[0]))
-	for _, row := range rows {
-		for i, cell := range row {
-			widths[i] = max(widths[i], utf8.RuneCountInString(cell))
-		}
-	}
-	last := len(rows[0]) - 1
-	for _, row := range rows {
-		var line strings.Builder
-		for i, cell := range row {
-			if slices.Contains(drop, i) {
-				continue
-			}
-			pad := strings.Repeat(" ", widths[i]-utf8.RuneCountInString(cell))
-			if i == 0 || i == 2 || i == last {
-				line.WriteString(cell + pad + "  ")
-			} else {
-				line.WriteString(pad + cell + "  ")
-			}
-		}
-		b.WriteString(strings.TrimRight(line.String(), " ") + "\n")
-	}
-}
-
-// wrap writes a paragraph in lines of at most 100 columns.
-func wrap(b *strings.Builder, text string) {
-	at := 0
-	for _, word := range strings.Fields(text) {
-		n := utf8.RuneCountInString(word)
-		switch {
-		case at == 0:
-		case at+1+n > 100:
-			b.WriteString("\n")
-			at = 0
-		default:
-			b.WriteString(" ")
-			at++
-		}
-		b.WriteString(word)
-		at += n
-	}
-	b.WriteString("\n")
-}
-
-// digits writes about three significant digits; a dash for what there is none of.
-func digits(x float64) string {
-	decimals := 0
-	switch {
-	case x == 0:
-		return "-"
-	case x < 0.1:
-		decimals = 4
-	case x < 1:
-		decimals = 3
-	case x < 10:
-		decimals = 2
-	case x < 100:
-		decimals = 1
-	}
-	return strconv.FormatFloat(x, 'f', decimals, 64)
-}
-
 func counted(x float64) string {
 	switch {
 	case x < 0:
@@ -175,5 +110,5 @@ func counted(x float64) string {
 	case x == 0:
 		return "0"
 	}
-	return digits(x)
+	return format.OrDash(x, 4)
 }

@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // Write writes the figures of the machine and the lines, a block for each
@@ -43,7 +44,7 @@ func Write(w io.Writer, r *result.Run, lines []Line) error {
 			verdict += fmt.Sprintf(" %d", at+1)
 		}
 		row := fmt.Sprintf("%-36s %3d %6s %5s %6s %5s  %-15s %5s  %s", name, l.Threads,
-			orDash(l.NsPerOp), spread(l), orDash(l.Multiple), bytes(l.Bytes), l.Aim, orDash(l.OfAim), verdict)
+			format.OrDash(l.NsPerOp, 2), spread(l), format.OrDash(l.Multiple, 2), bytes(l.Bytes), l.Aim, format.OrDash(l.OfAim, 2), verdict)
 		b.WriteString(strings.TrimRight(row, " ") + "\n")
 		if l.Aim != "" {
 			counts[l.Verdict]++
@@ -85,23 +86,8 @@ func machine(b *strings.Builder, r *result.Run) {
 			ns := stats.Summarize(s.values(s.undisturbed()))
 			l.NsPerOp, l.Spread = ns.Median, ns.Spread()
 		}
-		fmt.Fprintf(b, "%-36s %3d %6s %5s\n", ref.name, ref.threads, orDash(l.NsPerOp), spread(l))
+		fmt.Fprintf(b, "%-36s %3d %6s %5s\n", ref.name, ref.threads, format.OrDash(l.NsPerOp, 2), spread(l))
 	}
-}
-
-// orDash writes about three significant digits, and a dash for what there is no
-// figure of.
-func orDash(x float64) string {
-	decimals := 0
-	switch {
-	case x == 0:
-		return "-"
-	case x < 10:
-		decimals = 2
-	case x < 100:
-		decimals = 1
-	}
-	return strconv.FormatFloat(x, 'f', decimals, 64)
 }
 
 func spread(l Line) string {

@@ -6,8 +6,9 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // Print writes the executions of each program on each subject, and what they mean.
@@ -35,7 +36,7 @@ func (e *Explore) Print(w io.Writer) error {
 		seconds += s.Seconds
 	}
 	fmt.Fprintf(w, "EXECUTIONS, one for each order of accesses\n\n")
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
+	t := format.RightColumns(w)
 	fmt.Fprintf(t, "program\t%s\t\n", strings.Join(subjects, "\t"))
 	for _, p := range programs {
 		fmt.Fprintf(t, "%s\t", p)
@@ -95,7 +96,7 @@ stress    xbench check, this workload; operations of real threads until then, wh
           vary
 
 `)
-	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	t := format.Columns(w)
 	fmt.Fprintf(t, "mutant\t%s\n", strings.Join(Layers, "\t"))
 	for i := range ms.Mutants {
 		m := &ms.Mutants[i]

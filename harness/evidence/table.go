@@ -3,7 +3,8 @@ package evidence
 import (
 	"fmt"
 	"strings"
-	"unicode/utf8"
+
+	"xidlab/internal/format"
 )
 
 // A Row is a line of an interleaving's table: what one thread does without another
@@ -149,28 +150,18 @@ func (x *Interleaving) String() string {
 	for _, c := range x.Before {
 		fmt.Fprintf(&b, "before  %s %s\n", c.Text, arrow(c))
 	}
-	rows := x.Rows()
-	widths := make([]int, x.Threads())
-	for _, row := range rows {
-		widths[row.Thread] = max(widths[row.Thread], utf8.RuneCountInString(row.Text+" "+row.Note))
+	table := format.Table{Align: "r" + strings.Repeat("l", x.Threads())}
+	head := []string{"      "} // as wide as "before"
+	for t := range x.Threads() {
+		head = append(head, ThreadName(t))
 	}
-	line := func(number string, cells []string) {
-		text := fmt.Sprintf("%6s", number)
-		for t, c := range cells {
-			text += "  " + c + strings.Repeat(" ", max(widths[t]-utf8.RuneCountInString(c), 0))
-		}
-		b.WriteString(strings.TrimRight(text, " ") + "\n")
+	table.Row(head...)
+	for i, row := range x.Rows() {
+		cells := make([]string, len(head))
+		cells[0], cells[1+row.Thread] = fmt.Sprint(i+1), row.Text+" "+row.Note
+		table.Row(cells...)
 	}
-	head := make([]string, x.Threads())
-	for t := range head {
-		head[t] = ThreadName(t)
-	}
-	line("", head)
-	for i, row := range rows {
-		cells := make([]string, x.Threads())
-		cells[row.Thread] = row.Text + " " + row.Note
-		line(fmt.Sprint(i+1), cells)
-	}
+	b.WriteString(table.String())
 	for _, c := range x.After {
 		fmt.Fprintf(&b, "after   %s %s\n", c.Text, arrow(c))
 	}

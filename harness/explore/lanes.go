@@ -3,9 +3,10 @@ package explore
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/text"
+	"xidlab/internal/format"
 )
 
 const (
@@ -90,7 +91,7 @@ func (r *Report) writeLanes(b *strings.Builder) {
 	line := func(number string) {
 		s := fmt.Sprintf("%*s", numberWidth, number)
 		for _, lane := range rail {
-			s += " " + text.Pad(lane, width, ' ')
+			s += fmt.Sprintf(" %-*s", width, lane)
 		}
 		b.WriteString(strings.TrimRight(s, " ") + "\n")
 	}
@@ -136,8 +137,8 @@ func (r *Report) cell(row row, width int) []string {
 		if place == "" {
 			return lines
 		}
-		if end := len(lines) - 1; text.StringWidthWithoutEscSequences(lines[end]+" "+place) <= width {
-			lines[end] = text.Pad(lines[end], width-len(place), ' ') + place
+		if end := len(lines) - 1; format.Width(lines[end]+" "+place) <= width {
+			lines[end] = fmt.Sprintf("%-*s%s", width-len(place), lines[end], place)
 			return lines
 		}
 		return append(lines, wrap(strings.Repeat(" ", max(0, width-len(place)))+place, width)...)
@@ -152,14 +153,17 @@ func (r *Report) cell(row row, width int) []string {
 	return wrap(r.Ops[row.op].ending(), width)
 }
 
-// wrap returns s as lines of at most width columns.
+// wrap fits s into a lane. It keeps the spacing of a text that fits, and splits
+// words that are wider than the lane.
 func wrap(s string, width int) []string {
-	if text.StringWidthWithoutEscSequences(s) <= width {
+	if format.Width(s) <= width {
 		return []string{s}
 	}
-	var lines []string
-	for line := range strings.Lines(text.WrapSoft(s, width)) {
-		lines = append(lines, strings.TrimSpace(line))
+	var words []string
+	for word := range strings.FieldsSeq(s) {
+		for part := range slices.Chunk([]rune(word), max(width, 1)) {
+			words = append(words, string(part))
+		}
 	}
-	return lines
+	return format.Wrap(strings.Join(words, " "), func(_ int, line string) bool { return format.Width(line) <= width })
 }

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // A Level says how bad a finding is.
@@ -73,35 +73,16 @@ func Count(list []Finding, of Level) (n int) {
 // Write writes the findings for people.
 func Write(w io.Writer, list []Finding) error {
 	var b strings.Builder
+	const indent = 21
 	for _, f := range list {
-		fmt.Fprintf(&b, "%-7s  %-10s ", f.Level, f.Subject)
-		wrap(&b, f.What)
+		b.WriteString(format.Paragraph(fmt.Sprintf("%-7s  %-10s  ", f.Level, f.Subject), indent, f.What))
 		if f.Do != "" {
-			b.WriteString(strings.Repeat(" ", indent-2) + "→")
-			wrap(&b, f.Do)
+			b.WriteString(format.Paragraph(fmt.Sprintf("%*s", indent, "→ "), indent, f.Do))
 		}
 	}
 	fmt.Fprintf(&b, "\n%d wrong, %d unknown, %d good\n", Count(list, Wrong), Count(list, Unknown), Count(list, Good))
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-// The columns of Write: all, and those before the text.
-const columns, indent = 100, 21
-
-// wrap writes a paragraph whose first line is begun.
-func wrap(b *strings.Builder, text string) {
-	at := indent - 1
-	for _, word := range strings.Fields(text) {
-		n := utf8.RuneCountInString(word)
-		if at+1+n > columns {
-			b.WriteString("\n" + strings.Repeat(" ", indent-1))
-			at = indent - 1
-		}
-		b.WriteString(" " + word)
-		at += 1 + n
-	}
-	b.WriteString("\n")
 }
 
 type checker struct {
@@ -164,7 +145,7 @@ func (k *checker) governor() {
 	}
 	switch {
 	case len(others) > 0:
-		k.say("governor", Wrong, "not performance, but "+few(others)+": the frequency follows the load, some milliseconds late", "cpupower frequency-set -g performance")
+		k.say("governor", Wrong, "not performance, but "+format.First(others, 3)+": the frequency follows the load, some milliseconds late", "cpupower frequency-set -g performance")
 	case known < len(k.order):
 		k.say("governor", Unknown, "the system does not tell who sets the frequency"+k.asGuest(), "compare ratios of one run only; the reference rows show how far the frequency moved")
 	default:
@@ -284,12 +265,4 @@ func (k *checker) text(name string) string {
 		return ""
 	}
 	return strings.TrimSpace(string(b))
-}
-
-func few(list []string) string {
-	const most = 3
-	if more := len(list) - most; more > 0 {
-		return strings.Join(list[:most], ", ") + fmt.Sprintf(" and %d more", more)
-	}
-	return strings.Join(list, ", ")
 }

@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
+	"xidlab/internal/format"
 )
 
 // A Result is what a run came to.
@@ -87,11 +87,8 @@ func (r *Result) ordered() []Report {
 	return all
 }
 
-func (r *Result) table() table.Writer {
-	t := table.NewWriter()
-	t.SetStyle(table.StyleDefault)
-	t.Style().Format.Header = text.FormatDefault
-	t.Style().Options = table.Options{SeparateHeader: true}
+func (r *Result) table() *format.Table {
+	t := &format.Table{Align: "llrrrrrrrl", Stroke: "-"}
 	packages := map[string]bool{}
 	for _, b := range r.Benchmarks {
 		packages[b.Package] = true
@@ -102,24 +99,20 @@ func (r *Result) table() table.Writer {
 		}
 		return b.ID()
 	}
-	t.AppendHeader(table.Row{"benchmark", "verdict", "base ns/op", "ns/op", "change", "blocks", "dropped", "slower", "not slower", ""})
-	var right []table.ColumnConfig
-	for n := 3; n <= 9; n++ {
-		right = append(right, table.ColumnConfig{Number: n, Align: text.AlignRight, AlignHeader: text.AlignRight})
-	}
-	t.SetColumnConfigs(right)
+	t.Row("benchmark", "verdict", "base ns/op", "ns/op", "change", "blocks", "dropped", "slower", "not slower", "")
+	t.Rule()
 	for _, b := range r.ordered() {
-		row := table.Row{name(b.Benchmark), string(b.Verdict), "", "", "", b.First.N + b.Confirmed.N, b.Dropped, evidence(b.First.ForFail), evidence(b.First.ForPass), b.words()}
+		row := []string{name(b.Benchmark), string(b.Verdict), "", "", "", strconv.Itoa(b.First.N + b.Confirmed.N), strconv.Itoa(b.Dropped), evidence(b.First.ForFail), evidence(b.First.ForPass), b.words()}
 		if b.First.N > 0 {
 			row[2], row[3], row[4] = number(b.Nanos[A]), number(b.Nanos[B]), signed(b.First.Slowdown)
 		}
-		t.AppendRow(row)
+		t.Row(row...)
 	}
 	for _, b := range r.New {
-		t.AppendRow(table.Row{name(b), "new", "", "", "", "", "", "", "", "the base does not have it"})
+		t.Row(name(b), "new", "", "", "", "", "", "", "", "the base does not have it")
 	}
 	for _, s := range r.Skipped {
-		t.AppendRow(table.Row{name(s.Benchmark), "skipped", "", "", "", "", "", "", "", s.words()})
+		t.Row(name(s.Benchmark), "skipped", "", "", "", "", "", "", "", s.words())
 	}
 	return t
 }
@@ -189,14 +182,13 @@ func evidence(e float64) string {
 // explanation says how to read the table.
 func (r *Result) explanation() string {
 	return fmt.Sprintf("FAIL takes evidence of %.4g for slower and a change of %s, and a confirmation; PASS takes 20 for not slower by %s.",
-		r.Rule.FailAt(), signed(r.Rule.Threshold), percent(2*r.Rule.Threshold))
+		r.Rule.FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
 }
 
 // WriteTable writes the table for people.
 func (r *Result) WriteTable(w io.Writer) error {
 	var b strings.Builder
-	b.WriteString(r.table().Render())
-	fmt.Fprintf(&b, "\n\n%s\n", r.explanation())
+	fmt.Fprintf(&b, "%s\n%s\n", r.table(), r.explanation())
 	for _, n := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", n)
 	}
@@ -208,7 +200,7 @@ func (r *Result) WriteTable(w io.Writer) error {
 // WriteMarkdown writes a summary for a page.
 func (r *Result) WriteMarkdown(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "### %s\n\n%s\n\n%s\n\n", r.Headline(), r.table().RenderMarkdown(), r.explanation())
+	fmt.Fprintf(&b, "### %s\n\n%s\n%s\n\n", r.Headline(), r.table().Markdown(), r.explanation())
 	for _, n := range r.Notes {
 		fmt.Fprintf(&b, "- %s\n", n)
 	}

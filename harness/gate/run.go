@@ -7,6 +7,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // A Config says how a run is done. It is not changed.
@@ -208,11 +210,11 @@ func (r Rule) Report(b *Subject) Report {
 	out.Confirmed = r.Tally(out.clean(b.Confirming))
 	switch v := r.Confirm(out.Confirmed); {
 	case v == Fail:
-		out.Reason = fmt.Sprintf("%s slower, confirmed: %s", percent(out.First.Slowdown), percent(out.Confirmed.Slowdown))
+		out.Reason = fmt.Sprintf("%s slower, confirmed: %s", format.Percent(out.First.Slowdown), format.Percent(out.Confirmed.Slowdown))
 	case v == Pass:
-		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not in blocks of its own: %s", percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
+		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not in blocks of its own: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
 	case v == Inconclusive || len(b.Confirming) >= r.Blocks*(1+mostDropped):
-		out.Reason = fmt.Sprintf("%s slower; %d more blocks neither confirm nor refute it", percent(out.First.Slowdown), out.Confirmed.N)
+		out.Reason = fmt.Sprintf("%s slower; %d more blocks neither confirm nor refute it", format.Percent(out.First.Slowdown), out.Confirmed.N)
 	default:
 		out.Verdict = Undecided
 	}
@@ -227,7 +229,7 @@ func (r Rule) Final(b *Subject) Report {
 	switch {
 	case out.Verdict != Undecided:
 	case out.Confirming:
-		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", percent(out.First.Slowdown))
+		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
 	default:
 		out.Verdict = Inconclusive
 		out.Reason = fmt.Sprintf("time up after %d blocks", out.First.N) + r.disturbed(&out, b)
@@ -285,8 +287,7 @@ func (r *Report) clean(blocks []Block) (xs []float64) {
 	return xs
 }
 
-func percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }
-func signed(share float64) string  { return fmt.Sprintf("%+.1f %%", 100*share) }
+func signed(share float64) string { return fmt.Sprintf("%+.1f %%", 100*share) }
 
 // Overall is the verdict of a run: the worst of its benchmarks'.
 func Overall(reports []Report) Verdict {

@@ -10,8 +10,9 @@ import (
 	"io"
 	"math/rand/v2"
 	"os"
-	"text/tabwriter"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // A SelfTest runs the whole gate many times on two builds of the same sources:
@@ -341,7 +342,7 @@ func (r Rates) Verdict() Verdict {
 
 // Write writes the rates for people.
 func (r Rates) Write(out io.Writer, slowdown float64) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
+	w := format.RightColumns(out)
 	fmt.Fprint(w, "\tPASS\tFAIL\tINCONCLUSIVE\t\n")
 	for _, row := range []struct {
 		name  string

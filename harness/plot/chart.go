@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/internal/format"
+
 	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -301,21 +303,5 @@ func (c *Chart) dataRange() (xmin, xmax, ymin, ymax float64) {
 // wrap breaks a text into lines of at most width.
 func wrap(s string, size, width vg.Length) []string {
 	style := words(size, ink, true) // the widest that it may be drawn in
-	var out []string
-	current := ""
-	for word := range strings.FieldsSeq(s) {
-		longer := word
-		if current != "" {
-			longer = current + " " + word
-		}
-		if current != "" && style.Width(longer) > width {
-			out = append(out, current)
-			longer = word
-		}
-		current = longer
-	}
-	if current != "" {
-		out = append(out, current)
-	}
-	return out
+	return format.Wrap(s, func(_ int, line string) bool { return style.Width(line) <= width })
 }

@@ -13,6 +13,7 @@ import (
 	gonum "gonum.org/v1/plot"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // Charts returns the pictures of a run, of those [Kinds] that it has figures for. Rows
@@ -158,7 +159,9 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 	byThreads := func(a, b *result.Row) int { return cmp.Compare(a.Threads, b.Threads) }
 	few, many := slices.MinFunc(rows, byThreads).Threads, slices.MaxFunc(rows, byThreads).Threads
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return row.Threads != few && row.Threads != many })
-	d.fill(c, rows, func(row *result.Row) string { return join(threads(row.Threads), params(row, active), row.Mode()) },
+	d.fill(c, rows, func(row *result.Row) string {
+		return join(format.Plural(row.Threads, "thread"), params(row, active), row.Mode())
+	},
 		func(row *result.Row, f result.Figures) point {
 			n, _ := activeOf(row)
 			p := point{x: n, y: f.NsPerOp.Median, lo: f.NsPerOp.Lo, hi: f.NsPerOp.Hi}
@@ -349,13 +352,6 @@ func activeOf(row *result.Row) (float64, bool) {
 	v, ok := row.Param(active)
 	n, err := strconv.ParseFloat(v, 64)
 	return n, ok && err == nil && n >= 0
-}
-
-func threads(n int) string {
-	if n == 1 {
-		return "1 thread"
-	}
-	return strconv.Itoa(n) + " threads"
 }
 
 // unit is what one op of the row is.

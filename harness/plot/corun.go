@@ -6,6 +6,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // corun draws which figures can be trusted: of each row the share of a CPU that the
@@ -47,7 +48,7 @@ func (d *drawing) corun() []*Chart {
 		for _, s := range shares {
 			pt.lo, pt.hi = min(pt.lo, s), max(pt.hi, s)
 		}
-		c.dot(threads(row.Threads), row.FullName(), row.Variant, d.looks[row.Variant], pt)
+		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
 	note := fmt.Sprintf("Median of the slices; lines: their range. Below %.0f %% (dashed) a slice is disturbed, unless its threads only waited for one another; with 50 %% or less two threads may have taken turns.", 100*(1-result.Tolerated))
 	if c.hollow() {

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // verdicts are how the points of costs are drawn: by shape as by colour.
@@ -61,7 +62,7 @@ func (d *drawing) costsOf(variant string) []*Chart {
 		}
 		counts[l.Verdict]++
 		if !(l.OfAim > 0) {
-			without = append(without, fmt.Sprintf("%s, %s: %s", l.Operation, threads(l.Threads), l.Verdict))
+			without = append(without, fmt.Sprintf("%s, %s: %s", l.Operation, format.Plural(l.Threads, "thread"), l.Verdict))
 		}
 	}
 	for _, v := range verdicts { // in the order of the legend
@@ -73,7 +74,7 @@ func (d *drawing) costsOf(variant string) []*Chart {
 			if l.Reason != "" {
 				note += "; " + l.Reason
 			}
-			c.dot(threads(l.Threads), l.Operation, string(v.verdict), v.look, single(l.OfAim, v.verdict == costs.Unknown, note))
+			c.dot(format.Plural(l.Threads, "thread"), l.Operation, string(v.verdict), v.look, single(l.OfAim, v.verdict == costs.Unknown, note))
 		}
 	}
 	if len(c.categories) == 0 {

@@ -1,6 +1,9 @@
 package plot
 
-import "xidlab/harness/result"
+import (
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+)
 
 // The metrics that tell how far the horizon was behind the xids that were allocated.
 const (
@@ -40,7 +43,7 @@ func (d *drawing) horizon() []*Chart {
 				pt.hi = max(most, y)
 			}
 		}
-		c.dot(threads(row.Threads), row.FullName(), row.Variant, d.looks[row.Variant], pt)
+		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
 	note := "Mean over the times that the workload asked."
 	if median {

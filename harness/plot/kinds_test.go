@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // TestKindsStructure is TestStructure for the kinds that sampleRun has no figures for.
@@ -146,7 +147,7 @@ func TestCosts(t *testing.T) {
 		}
 		counts[l.Verdict]++
 		if l.OfAim == 0 {
-			if !strings.Contains(c.caption[0], l.Operation+", "+threads(l.Threads)+": "+string(l.Verdict)) {
+			if !strings.Contains(c.caption[0], l.Operation+", "+format.Plural(l.Threads, "thread")+": "+string(l.Verdict)) {
 				t.Errorf("%q with %d threads is neither drawn nor named: %q", l.Operation, l.Threads, c.caption[0])
 			}
 			continue

@@ -8,6 +8,7 @@ import (
 	gonum "gonum.org/v1/plot"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // latency draws the time of manager calls against the percentile, which is
@@ -24,7 +25,7 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 		return cmp.Or(cmp.Compare(a.Threads, b.Threads), boolCompare(a.Pinned, b.Pinned))
 	})
 	best := rows[len(rows)-1]
-	conditions := join(threads(best.Threads), params(best, ""), best.Mode())
+	conditions := join(format.Plural(best.Threads, "thread"), params(best, ""), best.Mode())
 	c := &Chart{
 		Name:     "latency-" + fileName(workload),
 		title:    workload + ": latency of manager calls",
@@ -36,7 +37,7 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 	}
 	var all []distribution
 	for _, row := range rows {
-		if join(threads(row.Threads), params(row, ""), row.Mode()) != conditions {
+		if join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode()) != conditions {
 			continue
 		}
 		for _, l := range row.Latencies {

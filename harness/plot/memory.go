@@ -5,6 +5,7 @@ import (
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // memory draws what is allocated and kept, and what the garbage collector costs where
@@ -30,7 +31,7 @@ func (d *drawing) counted(name, title, what, unit string, floor float64, of func
 	c := &Chart{
 		Name:     name,
 		title:    title,
-		subtitle: what + "; lower is better (" + threads(rows[0].Threads) + ", " + d.mode() + ")",
+		subtitle: what + "; lower is better (" + format.Plural(rows[0].Threads, "thread") + ", " + d.mode() + ")",
 		yLabel:   what,
 		figure:   figure{text: plain, name: what, log: true, fixed: true, order: -1, floor: floor},
 		caption: []string{
@@ -76,7 +77,7 @@ func (d *drawing) pauses() []*Chart {
 			ops += s.Ops
 		}
 		note := fmt.Sprintf("%d cycles in %s %ss", row.GCCycles, plain(float64(ops)), unit(row))
-		c.dot(join(threads(row.Threads), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
+		c.dot(join(format.Plural(row.Threads, "thread"), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
 			single(1000*row.GCPause.Seconds()/seconds, false, note))
 	}
 	return c.dotted("workload")
@@ -104,7 +105,7 @@ func (d *drawing) collected() []*Chart {
 		for _, o := range all {
 			if o.Name() == off.Name() {
 				y := d.run.Figures(row).NsPerOp.Median / d.run.Figures(o).NsPerOp.Median
-				c.dot(join(threads(row.Threads), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
+				c.dot(join(format.Plural(row.Threads, "thread"), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
 					single(y, d.doubtful(row) || d.doubtful(o), ""))
 			}
 		}

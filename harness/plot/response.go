@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // response draws the response times of requests, a panel for the closed loop and for
@@ -17,7 +18,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	best := slices.MaxFunc(rows, func(a, b *result.Row) int {
 		return cmp.Or(cmp.Compare(a.Threads, b.Threads), boolCompare(a.Pinned, b.Pinned))
 	})
-	conditions := join(threads(best.Threads), params(best, ""), best.Mode())
+	conditions := join(format.Plural(best.Threads, "thread"), params(best, ""), best.Mode())
 	c := &Chart{
 		Name:     "response-" + fileName(workload),
 		title:    workload + ": response time of requests",
@@ -30,7 +31,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	var all []distribution
 	saturated := false
 	for _, row := range rows {
-		if join(threads(row.Threads), params(row, ""), row.Mode()) != conditions {
+		if join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode()) != conditions {
 			continue
 		}
 		for _, r := range row.Responses {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // scaling adds the curves of the Universal Scalability Law to a chart of throughput
@@ -40,7 +41,7 @@ func (d *drawing) scaling(c *Chart, workload string) {
 		c.caption[0] += " Thin: the curve of the Universal Scalability Law: " + strings.Join(fits, "; ") + "."
 	}
 	if len(unfit) > 0 {
-		c.caption[0] += " It does not describe the points of " + enumerate(unfit) + "."
+		c.caption[0] += " It does not describe the points of " + format.List(unfit, "and") + "."
 	}
 	if few {
 		c.caption[0] += fmt.Sprintf(" No curve of the Universal Scalability Law is fitted: that takes %d numbers of threads.", stats.MinPoints)

@@ -4,6 +4,8 @@ import (
 	"math"
 	"strconv"
 
+	"xidlab/internal/format"
+
 	gonum "gonum.org/v1/plot"
 )
 
@@ -59,15 +61,8 @@ func (l logTicks) Ticks(lo, hi float64) []gonum.Tick {
 
 // duration writes nanoseconds with the unit that makes them short.
 func duration(ns float64) string {
-	for _, u := range []struct {
-		size float64
-		name string
-	}{{1e9, "s"}, {1e6, "ms"}, {1e3, "µs"}} {
-		if ns >= u.size*(1-1e-9) {
-			return strconv.FormatFloat(ns/u.size, 'g', 3, 64) + " " + u.name
-		}
-	}
-	return strconv.FormatFloat(ns, 'g', 3, 64) + " ns"
+	x, unit := format.Duration(ns)
+	return format.Significant(x, 3) + " " + unit
 }
 
 // apartTicks are those of a logarithmic axis with a place apart for 0.
@@ -96,9 +91,5 @@ func plain(x float64) string {
 	case a >= 100:
 		return strconv.FormatFloat(x, 'f', 0, 64)
 	}
-	short, err := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 3, 64), 64)
-	if err != nil {
-		return strconv.FormatFloat(x, 'g', 3, 64)
-	}
-	return strconv.FormatFloat(short, 'f', -1, 64)
+	return format.Significant(x, 3)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // why draws what the variants counted by which they explain what they cost, under
@@ -17,7 +18,7 @@ func (d *drawing) why(workload string, rows []*result.Row) *Chart {
 	}
 	slices.SortStableFunc(rows, func(a, b *result.Row) int { return cmp.Compare(a.Threads, b.Threads) })
 	best := rows[len(rows)-1]
-	conditions := join(threads(best.Threads), params(best, ""), best.Mode())
+	conditions := join(format.Plural(best.Threads, "thread"), params(best, ""), best.Mode())
 	c := &Chart{
 		Name:     "why-" + fileName(workload),
 		title:    workload + ": why",
@@ -27,7 +28,7 @@ func (d *drawing) why(workload string, rows []*result.Row) *Chart {
 		caption:  []string{"Where a variant has no mark, it does not count that, or it did not happen.", d.machine()},
 	}
 	for _, row := range rows {
-		if join(threads(row.Threads), params(row, ""), row.Mode()) != conditions {
+		if join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode()) != conditions {
 			continue
 		}
 		for _, n := range row.Counters {

@@ -3,8 +3,9 @@ package plot
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // Title says what the chart is of: "txn: throughput".
@@ -40,7 +41,7 @@ func (c *Chart) alt(panels []panel) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s, %s", c.title, c.figure.name)
 	if !c.verdicts {
-		b.WriteString(", of " + enumerate(names))
+		b.WriteString(", of " + format.List(names, "and"))
 	}
 	b.WriteString(".")
 	if c.summary != "" {
@@ -259,19 +260,5 @@ func (p panel) xs() (xs []float64) {
 	return slices.Compact(xs)
 }
 
-// enumerate writes "a, b and c".
-func enumerate(names []string) string {
-	if len(names) < 2 {
-		return strings.Join(names, "")
-	}
-	return strings.Join(names[:len(names)-1], ", ") + " and " + names[len(names)-1]
-}
-
 // plainExact writes a percentile: 99.95.
-func plainExact(x float64) string {
-	short, err := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 9, 64), 64)
-	if err != nil {
-		return strconv.FormatFloat(x, 'g', 9, 64)
-	}
-	return strconv.FormatFloat(short, 'f', -1, 64)
-}
+func plainExact(x float64) string { return format.Significant(x, 9) }

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // answer is the answer in three sentences: what is fastest, where something else is as
@@ -92,10 +93,10 @@ func (m *model) fastest() Text {
 	if h := list[0]; !h.kind.all {
 		about = "For " + h.kind.in + ", "
 	}
-	text := "**Choose " + code(best) + "**"
+	text := "**Choose " + format.Code(best) + "**"
 	alike := m.alike(best)
 	if len(alike) > 1 {
-		text = "**Choose " + joined(codes(alike), "or") + "**, which these files do not tell apart"
+		text = "**Choose " + format.List(format.Codes(alike), "or") + "**, which these files do not tell apart"
 	}
 	if beaten, _ := m.decidedBy(best); len(beaten) > 0 {
 		text += ", if your work is not one of the exceptions below"
@@ -103,7 +104,7 @@ func (m *model) fastest() Text {
 	text += ". " + about + strings.Join(parts, "; ") + "."
 	if c := m.largest(); c != nil {
 		name, l := c.behindMost()
-		text += fmt.Sprintf(" The lead is largest for %s: there, with %s, %s takes %s.", c.kind.in, threads(c.threads), code(name), long(l))
+		text += fmt.Sprintf(" The lead is largest for %s: there, with %s, %s takes %s.", c.kind.in, threads(c.threads), format.Code(name), long(l))
 	}
 	return Text(text + m.reason(best))
 }
@@ -133,7 +134,7 @@ func (m *model) reason(best string) string {
 	if a.Snapshot == "" || b.Snapshot == "" || best == result.Baseline {
 		return ""
 	}
-	text := fmt.Sprintf(" A snapshot costs %s %s. It costs %s %s.", code(best), a.Snapshot, code(result.Baseline), b.Snapshot)
+	text := fmt.Sprintf(" A snapshot costs %s %s. It costs %s %s.", format.Code(best), a.Snapshot, format.Code(result.Baseline), b.Snapshot)
 	var others []string
 	for _, x := range []struct{ what, a, b string }{
 		{"who waits for whom", a.Blocks, b.Blocks}, {"the order of xids", a.Order, b.Order}, {"memory", a.Memory, b.Memory}, {"which snapshots are refused", a.Stale, b.Stale},
@@ -145,14 +146,14 @@ func (m *model) reason(best string) string {
 	var needs []string
 	for _, v := range m.variants {
 		if v.If != "" && v.Name != best {
-			needs = append(needs, code(v.Name)+" if "+v.If)
+			needs = append(needs, format.Code(v.Name)+" if "+v.If)
 		}
 	}
 	if len(needs) > 0 {
 		text += " Whatever the times say, look at " + strings.Join(needs, ", and ") + "."
 	}
 	if len(others) > 0 {
-		text += " " + code(best) + " and " + code(result.Baseline) + " also differ in " + and(others) + ": see “" + pricesTitle + "”."
+		text += " " + format.Code(best) + " and " + format.Code(result.Baseline) + " also differ in " + and(others) + ": see “" + pricesTitle + "”."
 	}
 	return text
 }
@@ -197,7 +198,7 @@ func ahead(list []*choice) string {
 		verb = "are"
 	}
 	name, l := c.behindMost()
-	return fmt.Sprintf("%s %s %s fastest, and %s takes %s times as long%s", and(with), and(codes(c.unbeaten())), verb, code(name), and(behind), l.mark())
+	return fmt.Sprintf("%s %s %s fastest, and %s takes %s times as long%s", and(with), and(format.Codes(c.unbeaten())), verb, format.Code(name), and(behind), l.mark())
 }
 
 // largest is the case in which what everybody knows is the furthest behind; nil if there is only
@@ -221,20 +222,20 @@ func (m *model) others() Text {
 	if best == "" {
 		var names []string
 		for _, c := range m.chosen {
-			if l := code(c.leader()); !slices.Contains(names, l) {
+			if l := format.Code(c.leader()); !slices.Contains(names, l) {
 				names = append(names, l)
 			}
 		}
-		return Text("What leads in the figures as they are, " + joined(names, "or") + ", may lead by chance.")
+		return Text("What leads in the figures as they are, " + format.List(names, "or") + ", may lead by chance.")
 	}
 	beaten, leads := m.decidedBy(best)
 	decided := len(beaten) + len(leads)
 	if decided == 0 {
 		return Text("By kind of work nothing is decided: " + missing(m.cases()) + ".")
 	}
-	text := fmt.Sprintf("**Nothing is shown to be faster** than %s in any of the %s in which a difference of more than %s could be told", code(best), cells(decided), stats.Percent(margin))
+	text := fmt.Sprintf("**Nothing is shown to be faster** than %s in any of the %s in which a difference of more than %s could be told", format.Code(best), cells(decided), stats.Percent(margin))
 	if decided == 1 {
-		text = fmt.Sprintf("**Nothing is shown to be faster** than %s in the one case in which a difference of more than %s could be told", code(best), stats.Percent(margin))
+		text = fmt.Sprintf("**Nothing is shown to be faster** than %s in the one case in which a difference of more than %s could be told", format.Code(best), stats.Percent(margin))
 	}
 	if len(beaten) > 0 {
 		slices.SortStableFunc(beaten, func(a, b *choice) int {
@@ -242,7 +243,7 @@ func (m *model) others() Text {
 		})
 		var where []string
 		for _, c := range beaten[:min(len(beaten), 3)] {
-			where = append(where, fmt.Sprintf("%s for %s, with %s (%s takes %s)", joined(codes(c.unbeaten()), "or"), c.kind.in, threads(c.threads), code(best), long(c.line(best))))
+			where = append(where, fmt.Sprintf("%s for %s, with %s (%s takes %s)", format.List(format.Codes(c.unbeaten()), "or"), c.kind.in, threads(c.threads), format.Code(best), long(c.line(best))))
 		}
 		if more := len(beaten) - len(where); more > 0 {
 			where = append(where, "others in "+number(more)+" more")
@@ -261,7 +262,7 @@ func (m *model) others() Text {
 			of = " of them"
 		}
 		if n > 0 {
-			among = append(among, code(v)+" in "+number(n)+of)
+			among = append(among, format.Code(v)+" in "+number(n)+of)
 		}
 	}
 	if len(among) > 1 {
@@ -343,7 +344,7 @@ func (m *model) gain(design string) string {
 			continue
 		}
 		return fmt.Sprintf(" On %s %s together do %s times the work of one (%s) to %s times (%s).",
-			code(design), threads(most.Threads[len(most.Threads)-1]), digits(last(least)), code(least.Workload), digits(last(most)), code(most.Workload))
+			format.Code(design), threads(most.Threads[len(most.Threads)-1]), digits(last(least)), format.Code(least.Workload), digits(last(most)), format.Code(most.Workload))
 	}
 	return ""
 }
@@ -387,17 +388,7 @@ func missing(list []*choice) string {
 // crowded reports whether threads had to share CPUs.
 func (c *choice) crowded() bool { return c.threads > max(c.run.Env.GOMAXPROCS, 1) }
 
-func threads(n int) string {
-	if n == 1 {
-		return "one thread"
-	}
-	return number(n) + " threads"
-}
+func threads(n int) string { return count(n, "thread", "threads") }
 
 // cells names kinds of work with a number of threads each.
-func cells(n int) string {
-	if n == 1 {
-		return "one case"
-	}
-	return number(n) + " cases"
-}
+func cells(n int) string { return count(n, "case", "cases") }

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // A File is a file of results: a run, or evidence.
@@ -189,7 +190,7 @@ func (f File) finished() time.Time {
 // line is how it was made, for a shell.
 func (f File) line() string {
 	if f.Run != nil {
-		return line(f.Run.Command)
+		return format.Command(f.Run.Command)
 	}
 	return shell(f.Evidence)
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"xidlab/internal/format"
 )
 
 // mostMarkdown is how many characters a comment on GitHub may have, or the text of a pull
@@ -159,7 +161,7 @@ func writeTable(b *strings.Builder, t *Table) {
 
 func writeCommand(b *strings.Builder, c *Command) {
 	if c != nil {
-		fmt.Fprintf(b, "\n<sub>%s: %s</sub>\n", c.Makes, code(c.Text))
+		fmt.Fprintf(b, "\n<sub>%s: %s</sub>\n", c.Makes, format.Code(c.Text))
 	}
 }
 

@@ -2,6 +2,7 @@ package report
 
 import (
 	"xidlab/harness/plot"
+	"xidlab/internal/format"
 )
 
 // A Report is a page, in the order in which it is read.
@@ -116,7 +117,7 @@ func (t *Table) columns(number bool, heads []string) {
 	}
 }
 func (t *Table) variant(name string) {
-	t.Columns = append(t.Columns, Column{Head: Text(code(name)), Number: true, Variant: name})
+	t.Columns = append(t.Columns, Column{Head: Text(format.Code(name)), Number: true, Variant: name})
 }
 
 // plain returns unmarked cells.

@@ -12,6 +12,7 @@ import (
 
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 var known = []Variant{{Name: "rwmutex", Summary: "one lock", Snapshot: "a copy", Order: "real time"}, {Name: "epoch", Summary: "a clock", Snapshot: "one number", Order: "in blocks"},
@@ -512,7 +513,7 @@ func TestLine(t *testing.T) {
 		{[]string{"xbench", "explore", "-save", "results", "-program", "a || b's"}, `xbench explore -program 'a || b'\''s'`},
 		{[]string{"xbench", "run", "-rate", "200k,2M", ""}, "xbench run -rate 200k,2M ''"},
 	} {
-		if got := line(c.args); got != c.want {
+		if got := format.Command(c.args); got != c.want {
 			t.Errorf("%q: %s, want %s", c.args, got, c.want)
 		}
 	}

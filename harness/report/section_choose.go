@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 )
 
 // choose is the table to choose by.
@@ -54,7 +55,7 @@ func (m *model) designs(s *Section) {
 	var list Terms
 	for _, v := range m.variants {
 		if v.Summary != "" {
-			list = append(list, Term{Text(code(v.Name)), Text(v.Summary)})
+			list = append(list, Term{Text(format.Code(v.Name)), Text(v.Summary)})
 		}
 	}
 	if len(list) > 0 {
@@ -72,7 +73,7 @@ func (c *choice) cells() []Cell {
 		// The figures as they are, which may be so by chance.
 		lean := func(i int) Cell {
 			if r := c.lines[i].Ratio; r > 0 {
-				return Cell{Text("(" + times(r) + " · " + code(c.variants[i]) + ")" + c.lines[i].mark()), Doubtful}
+				return Cell{Text("(" + times(r) + " · " + format.Code(c.variants[i]) + ")" + c.lines[i].mark()), Doubtful}
 			}
 			return Cell{}
 		}
@@ -80,7 +81,7 @@ func (c *choice) cells() []Cell {
 		if last := len(c.variants) - 1; last > 1 {
 			slowest = lean(last)
 		}
-		best := "not told (" + code(c.leader()) + " leads)"
+		best := "not told (" + format.Code(c.leader()) + " leads)"
 		next := lean(1)
 		if c.lines[1].Ratio <= 1 { // so it does not
 			best, next = "not told", Cell{}
@@ -90,17 +91,17 @@ func (c *choice) cells() []Cell {
 	var best, perhaps []string
 	for _, v := range c.unbeaten() {
 		if i := slices.Index(c.variants, v); c.close(i) {
-			best = append(best, code(v))
+			best = append(best, format.Code(v))
 		} else {
-			perhaps = append(perhaps, "("+times(c.lines[i].Ratio)+" · "+code(v)+")")
+			perhaps = append(perhaps, "("+times(c.lines[i].Ratio)+" · "+format.Code(v)+")")
 		}
 	}
 	name, l := c.next()
-	next := Cell{Text(interval(l) + " · " + code(name)), Plain}
+	next := Cell{Text(interval(l) + " · " + format.Code(name)), Plain}
 	slowest := Cell{}
 	for i, v := range slices.Backward(c.variants) {
 		if c.behind(i) && v != name {
-			slowest.Text = Text(interval(c.lines[i]) + " · " + code(v))
+			slowest.Text = Text(interval(c.lines[i]) + " · " + format.Code(v))
 			break
 		}
 	}
@@ -121,7 +122,7 @@ func (m *model) advice() []Block {
 	t.column("Kind of work")
 	t.figures("Threads")
 	for _, v := range m.variants {
-		t.figures(code(v.Name))
+		t.figures(format.Code(v.Name))
 	}
 	for i, c := range m.chosen {
 		row := Row{Group: i == 0 || m.chosen[i-1].kind.name != c.kind.name}
@@ -151,7 +152,7 @@ func (m *model) works() *Table {
 			if found, err := workload.Find(name); err == nil {
 				does = found[0].Summary()
 			}
-			t.Rows = append(t.Rows, Row{Group: true, Cells: plain(Text(c.kind.name), Text(code(name)), Text(does))})
+			t.Rows = append(t.Rows, Row{Group: true, Cells: plain(Text(c.kind.name), Text(format.Code(name)), Text(does))})
 		}
 	}
 	return t
@@ -185,7 +186,7 @@ func (m *model) prices(s *Section) {
 		if v.Snapshot+v.Blocks+v.Order+v.Memory+v.Stale == "" {
 			continue
 		}
-		t.Rows = append(t.Rows, Row{Variant: v.Name, Cells: plain(Text(code(v.Name)), Text(v.Snapshot), Text(v.Blocks), Text(v.Order), Text(v.Memory), Text(v.Stale))})
+		t.Rows = append(t.Rows, Row{Variant: v.Name, Cells: plain(Text(format.Code(v.Name)), Text(v.Snapshot), Text(v.Blocks), Text(v.Order), Text(v.Memory), Text(v.Stale))})
 	}
 	if len(t.Rows) > 0 {
 		s.add(Heading{"prices", pricesTitle}, t)
@@ -211,7 +212,7 @@ func (m *model) allocations(s *Section) {
 			if t.Command == nil {
 				t.Command = m.commandOf(c.run, "")
 			}
-			row := Row{Cells: plain(Text(code(g.name)))}
+			row := Row{Cells: plain(Text(format.Code(g.name)))}
 			for _, v := range names {
 				cell := Cell{Text: "–"}
 				for _, r := range g.rows {

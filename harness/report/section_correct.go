@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/format"
 )
 
 // newest returns the newest evidence of a kind, nil if there is none.
@@ -25,7 +26,7 @@ func again(f *evidence.File) *Command {
 
 // shell is its command, in the build that it takes.
 func shell(f *evidence.File) string {
-	text := line(f.Command)
+	text := format.Command(f.Command)
 	if f.Kind == evidence.KindExplore || f.Kind == evidence.KindMutants {
 		text = strings.Replace(text, "xbench ", "go run -tags sim ./cmd/xbench ", 1)
 	}
@@ -76,7 +77,7 @@ func (m *model) explored(s *Section) {
 		t.figures("Complete", "Bounded", "Cut", "Not searched", "Lacks an interface", "Wrong", "Executions", "Longest, steps")
 		for _, name := range names {
 			x := of[name]
-			row := Row{Variant: name, Cells: plain(Text(code(name)))}
+			row := Row{Variant: name, Cells: plain(Text(format.Code(name)))}
 			for _, state := range []string{evidence.Complete, evidence.Bounded, evidence.Cut, evidence.NotSearched, evidence.Lacks, evidence.Wrong} {
 				c := Cell{Text: Text(fmt.Sprint(x.states[state]))}
 				switch {
@@ -109,7 +110,7 @@ func (m *model) explored(s *Section) {
 		if x.Violation != nil {
 			why = x.Violation.Failure
 		}
-		s.note(Text("**" + code(x.Subject) + " is wrong** in " + code(x.Program) + ": " + string(literal(why)) + "."))
+		s.note(Text("**" + format.Code(x.Subject) + " is wrong** in " + format.Code(x.Program) + ": " + string(literal(why)) + "."))
 	}
 	m.waits(s, f)
 }
@@ -144,7 +145,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 		t.variant(v)
 	}
 	for _, op := range operations {
-		row := Row{Cells: plain(Text(code(op)))}
+		row := Row{Cells: plain(Text(format.Code(op)))}
 		for _, v := range subjects {
 			c := Cell{Text: "–"}
 			switch w, ok := known[call{v, op}]; {
@@ -188,7 +189,7 @@ func (m *model) stressed(s *Section) {
 		if x.Operations > 0 {
 			overlapped = percent(float64(x.Overlapped) / float64(x.Operations))
 		}
-		t.Rows = append(t.Rows, Row{Variant: x.Subject, Cells: append(plain(Text(code(x.Subject)), whole(x.Recordings), whole(x.Operations), Text(overlapped), whole(x.Answers), whole(x.Raced), whole(x.TooOld), whole(x.Undecided)), verdict)})
+		t.Rows = append(t.Rows, Row{Variant: x.Subject, Cells: append(plain(Text(format.Code(x.Subject)), whole(x.Recordings), whole(x.Operations), Text(overlapped), whole(x.Answers), whole(x.Raced), whole(x.TooOld), whole(x.Undecided)), verdict)})
 	}
 	t.Command = again(f)
 	s.add(t)
@@ -227,7 +228,7 @@ func (m *model) isolated(s *Section) {
 			if len(seen) == 0 {
 				seen = []string{"none"}
 			}
-			t.Rows = append(t.Rows, Row{Variant: x.Subject, Group: i == 0, Cells: append(plain(Text(code(x.Subject)), literal(l.Name), whole(l.Runs), whole(l.Committed), whole(l.Refused), literal(and(seen))), verdict)})
+			t.Rows = append(t.Rows, Row{Variant: x.Subject, Group: i == 0, Cells: append(plain(Text(format.Code(x.Subject)), literal(l.Name), whole(l.Runs), whole(l.Committed), whole(l.Refused), literal(and(seen))), verdict)})
 		}
 	}
 	t.Command = again(f)
@@ -258,11 +259,11 @@ func (m *model) mutants(s *Section) {
 	for i := range f.Mutants.Mutants {
 		x := &f.Mutants.Mutants[i]
 		if x.Survived() {
-			survived = append(survived, code(x.Name))
+			survived = append(survived, format.Code(x.Name))
 		} else {
 			killed++
 		}
-		row := Row{Cells: plain(Text(code(x.Name)), literal(x.Mistake))}
+		row := Row{Cells: plain(Text(format.Code(x.Name)), literal(x.Mistake))}
 		by := 0
 		for _, l := range x.Layers {
 			if l.Killed {

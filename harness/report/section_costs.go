@@ -8,6 +8,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // costs is the table of what operations cost, with the aims.
@@ -41,7 +42,7 @@ func (m *model) costs() *Section {
 	}
 	s.add(m.references(r))
 	for _, v := range names {
-		t := &Table{Caption: Text("Costs of " + code(v) + ". Time of a thread per operation, and what part of its aim it is.")}
+		t := &Table{Caption: Text("Costs of " + format.Code(v) + ". Time of a thread per operation, and what part of its aim it is.")}
 		t.column("Operation")
 		t.figures("Threads", "ns", "±", "× F1", "B/op")
 		t.column("Aim, at most")
@@ -100,7 +101,7 @@ func (m *model) references(r *result.Run) *Table {
 			ns.Text += " *"
 			ns.Mark = Doubtful
 		}
-		t.Rows = append(t.Rows, Row{Cells: []Cell{{Text: Text(code(row.Workload))}, {Text: Text(fmt.Sprint(row.Threads))}, ns, {Text: Text(percent(f.NsPerOp.Spread()))}}})
+		t.Rows = append(t.Rows, Row{Cells: []Cell{{Text: Text(format.Code(row.Workload))}, {Text: Text(fmt.Sprint(row.Threads))}, ns, {Text: Text(percent(f.NsPerOp.Spread()))}}})
 	}
 	t.Notes = append(t.Notes, Text("±: the far end of the "+stats.Percent(stats.DefaultConfidence)+" interval of the median (the range, of too few slices). * in doubt: half of the slices or more were disturbed."))
 	return t

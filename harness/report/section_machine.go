@@ -7,13 +7,14 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // machine is the machine, and how far its figures may be believed.
 func (m *model) machine() *Section {
 	s := &Section{ID: "machine", Title: "Machine, and how far to trust it"}
 	e := measured(m.files).env()
-	s.say(Text("Machine " + code(e.Fingerprint()) + ". Absolute figures hold for this fingerprint only. This report argues from ratios; those with several threads depend on what the transfer of a cache line costs here, too."))
+	s.say(Text("Machine " + format.Code(e.Fingerprint()) + ". Absolute figures hold for this fingerprint only. This report argues from ratios; those with several threads depend on what the transfer of a cache line costs here, too."))
 	var unknown []string
 	t := &Table{Caption: "The machine, as its kernel tells."}
 	t.column("Property", "Value")
@@ -55,18 +56,18 @@ func (m *model) caveats(s *Section, e result.Env, unknown []string) {
 	for _, f := range m.files {
 		if f.Run == nil {
 			if there := f.env().Fingerprint(); there != e.Fingerprint() {
-				items = append(items, Text(code(base(f.Path))+" is of another machine, "+code(there)+": what it found right or wrong holds here, too; how long it took, and how often it could tell, does not."))
+				items = append(items, Text(format.Code(base(f.Path))+" is of another machine, "+format.Code(there)+": what it found right or wrong holds here, too; how long it took, and how often it could tell, does not."))
 			}
 			continue
 		}
 		for _, w := range result.Warnings(f.Run) {
-			items = append(items, Text(code(base(f.Path))+": "+strings.ReplaceAll(w, "\n", " ")))
+			items = append(items, Text(format.Code(base(f.Path))+": "+strings.ReplaceAll(w, "\n", " ")))
 		}
 		if f.Run.Partial {
-			items = append(items, Text(code(base(f.Path))+" is partial: it was interrupted before everything was measured; `xbench run -resume "+base(f.Path)+"` goes on with it."))
+			items = append(items, Text(format.Code(base(f.Path))+" is partial: it was interrupted before everything was measured; `xbench run -resume "+base(f.Path)+"` goes on with it."))
 		}
 		if f.Run.Xbench != m.files[0].version() {
-			items = append(items, Text(code(base(f.Path))+" is of another version of xbench ("+string(literal(f.Run.Xbench))+") than the newest ("+string(literal(m.files[0].version()))+"): it is shown, but no choice rests on it unless it is newest."))
+			items = append(items, Text(format.Code(base(f.Path))+" is of another version of xbench ("+string(literal(f.Run.Xbench))+") than the newest ("+string(literal(m.files[0].version()))+"): it is shown, but no choice rests on it unless it is newest."))
 		}
 	}
 	s.add(Heading{"caveats", "What cannot be known"}, List{items})
@@ -86,7 +87,7 @@ func (m *model) listFiles(s *Section) {
 		if f.partial() {
 			complete = Cell{"no", Doubtful}
 		}
-		t.Rows = append(t.Rows, Row{Cells: append(plain(Text(code(base(f.Path))), Text(code(f.line())), Text(moment(f.started())), Text(took), literal(f.version())), complete)})
+		t.Rows = append(t.Rows, Row{Cells: append(plain(Text(format.Code(base(f.Path))), Text(format.Code(f.line())), Text(moment(f.started())), Text(took), literal(f.version())), complete)})
 	}
 	s.add(Heading{"files", "Files"}, t)
 }
@@ -119,7 +120,7 @@ func (m *model) disturbances(s *Section) {
 			continue
 		}
 		t.Rows = append(t.Rows, Row{Cells: []Cell{
-			{Text: Text(code(base(f.Path)))}, {Text: Text(fmt.Sprint(slices))},
+			{Text: Text(format.Code(base(f.Path)))}, {Text: Text(fmt.Sprint(slices))},
 			share(contaminated, slices), share(apart, slices),
 			{Text: Text(fmt.Sprint(rows))}, share(doubtful, rows),
 		}})

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // throughput is throughput against threads.
@@ -43,7 +44,7 @@ func (m *model) scaling(s *Section) {
 			if !ok {
 				at = len(rows)
 				index[key] = at
-				row := &Row{Cells: plain(Text(code(x.Workload)), Text(x.Mode))}
+				row := &Row{Cells: plain(Text(format.Code(x.Workload)), Text(x.Mode))}
 				for range names {
 					row.Cells = append(row.Cells, Cell{Text: "–"})
 				}
@@ -120,7 +121,7 @@ func (m *model) percentiles() *Table {
 						if l.Op != op || l.Count == 0 {
 							continue
 						}
-						cells := plain(Text(code(g.name)+" · "+threads(g.threads)), Text(op), Text(code(row.Variant)), Text(thousands(float64(l.Count))))
+						cells := plain(Text(format.Code(g.name)+" · "+threads(g.threads)), Text(op), Text(format.Code(row.Variant)), Text(thousands(float64(l.Count))))
 						for _, q := range []float64{.5, .9, .99, .999} {
 							c := Cell{Text: "–"}
 							if ns, ok := l.At(q); ok {
@@ -169,7 +170,7 @@ func (m *model) responses(s *Section) {
 		for i := range r.Rows {
 			row := &r.Rows[i]
 			for _, x := range row.Responses {
-				cells := plain(Text(code(row.FullName())), Text(code(row.Variant)), Text(x.Loop()), Text(fmt.Sprint(row.Threads)), Text(thousands(float64(x.Requests))))
+				cells := plain(Text(format.Code(row.FullName())), Text(format.Code(row.Variant)), Text(x.Loop()), Text(fmt.Sprint(row.Threads)), Text(thousands(float64(x.Requests))))
 				for _, q := range []float64{.5, .99, .999} {
 					c := Cell{Text: "–"}
 					if ns, ok := x.Latency.At(q); ok {
@@ -230,7 +231,7 @@ func (m *model) byVariant(caption Text, cell func(*result.Run, *result.Row) (Cel
 			t.variant(v)
 		}
 		for _, g := range groups(r) {
-			row := Row{Cells: plain(Text(code(g.name)), Text(fmt.Sprint(g.threads)))}
+			row := Row{Cells: plain(Text(format.Code(g.name)), Text(fmt.Sprint(g.threads)))}
 			any := false
 			for _, v := range names {
 				c := Cell{Text: "–"}
@@ -356,7 +357,7 @@ func (m *model) collections() *Table {
 			if !ok {
 				at = len(t.Rows)
 				index[key] = at
-				x := Row{Cells: plain(Text(code(row.FullName())), Text(row.Mode()), Text(fmt.Sprint(row.Threads)))}
+				x := Row{Cells: plain(Text(format.Code(row.FullName())), Text(row.Mode()), Text(fmt.Sprint(row.Threads)))}
 				for range names {
 					x.Cells = append(x.Cells, Cell{Text: "–"})
 				}

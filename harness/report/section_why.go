@@ -8,6 +8,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 )
 
 // why is what the variants themselves counted.
@@ -68,7 +69,7 @@ func (m *model) counters(s *Section, r *result.Run) bool {
 		}
 		found = true
 		tables = append(tables, Heading{"why-" + v.Name, v.Name})
-		t := &Table{Fold: "What " + v.Name + " counted, by workload", Caption: Text("What " + code(v.Name) + " counted, by workload.")}
+		t := &Table{Fold: "What " + v.Name + " counted, by workload", Caption: Text("What " + format.Code(v.Name) + " counted, by workload.")}
 		t.column("Counted")
 		for _, l := range loads {
 			load, parameters, _ := strings.Cut(l, "/") // in two lines
@@ -94,7 +95,7 @@ func (m *model) counters(s *Section, r *result.Run) bool {
 	if found {
 		s.add(meanings)
 		s.add(tables...)
-		s.say(Text(fmt.Sprintf("How to read these, by example: `docs/measuring.md`, “Why: -explain”. What a transfer costs on this machine is the row %s of the yardsticks.", code(result.PingPong))))
+		s.say(Text(fmt.Sprintf("How to read these, by example: `docs/measuring.md`, “Why: -explain”. What a transfer costs on this machine is the row %s of the yardsticks.", format.Code(result.PingPong))))
 	}
 	return found
 }
@@ -132,7 +133,7 @@ func (m *model) trace() *Section {
 				}
 				return "–"
 			}
-			cells := plain(Text(code(row.FullName())), Text(row.Mode()), Text(fmt.Sprint(row.Threads)), Text(code(row.Variant)),
+			cells := plain(Text(format.Code(row.FullName())), Text(row.Mode()), Text(fmt.Sprint(row.Threads)), Text(format.Code(row.Variant)),
 				Text(digits(f.NsPerOp.Median)), Text(percent(f.NsPerOp.Spread())), Text(ratio), value("horizon-lag-median-xids"), value("serializable-refused-txns"), value("answers-too-old"))
 			if f.Doubtful() || f.NeverTogether() {
 				doubtful = true
@@ -169,7 +170,7 @@ func (m *model) reproduce() *Section {
 			continue
 		}
 		seen[c] = true
-		t.Rows = append(t.Rows, Row{Cells: plain(Text(code(c)), Text(f.makes()))})
+		t.Rows = append(t.Rows, Row{Cells: plain(Text(format.Code(c)), Text(f.makes()))})
 	}
 	t.Rows = append(t.Rows,
 		Row{Cells: plain("`xbench report`", "this page, of the newest file of each kind")},

@@ -6,26 +6,16 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"xidlab/internal/format"
 )
 
-// digits writes about three significant digits without an exponent.
+// digits is format.Digits with grouped thousands.
 func digits(x float64) string {
-	decimals := 0
-	switch a := math.Abs(x); {
-	case x == 0:
-		return "0"
-	case a < 0.0005:
-		return "<0.001"
-	case a < 1:
-		decimals = 3
-	case a < 10:
-		decimals = 2
-	case a < 100:
-		decimals = 1
-	case a >= 1e4:
+	if math.Abs(x) >= 1e4 {
 		return thousands(x)
 	}
-	return strconv.FormatFloat(x, 'f', decimals, 64)
+	return format.Digits(x)
 }
 
 // counted writes a count, or a mean of counts: a whole number has no decimals.
@@ -37,19 +27,7 @@ func counted(x float64) Text {
 }
 
 // thousands writes a whole number, in groups of three if it has more than four digits.
-func thousands(x float64) string {
-	s := strconv.FormatFloat(math.Abs(x), 'f', 0, 64)
-	if len(s) <= 4 {
-		return strconv.FormatFloat(x, 'f', 0, 64)
-	}
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + " " + s[i:] // thin
-	}
-	if x < 0 {
-		s = "−" + s
-	}
-	return s
-}
+func thousands(x float64) string { return format.Group(format.Fixed(x, 0), "\u0020") }
 
 // times writes a ratio.
 func times(x float64) string { return "×" + digits(x) }
@@ -59,51 +37,25 @@ func interval(l versus) string {
 	return fmt.Sprintf("%s [%s, %s]%s", times(l.Ratio), digits(l.Lo), digits(l.Hi), l.mark())
 }
 
-// percent writes a share.
+// percent is format.RoundPercent for prose. An exact whole number has no decimal.
 func percent(share float64) string {
-	if p := 100 * share; p < 10 && p != math.Trunc(p) {
-		return strconv.FormatFloat(p, 'f', 1, 64) + " %"
+	if p := 100 * share; p == math.Trunc(p) {
+		return format.Fixed(p, 0) + " %"
 	}
-	return strconv.FormatFloat(100*share, 'f', 0, 64) + " %"
+	return strings.Replace(format.RoundPercent(share), "%", " %", 1)
 }
 
 // nanoseconds writes a time.
 func nanoseconds(ns float64) string {
-	switch {
-	case ns < 1:
+	if ns < 1 {
 		return "<1 ns"
-	case ns < 1e3:
-		return digits(math.Round(ns*10)/10) + " ns"
-	case ns < 1e6:
-		return digits(ns/1e3) + " µs"
-	case ns < 1e9:
-		return digits(ns/1e6) + " ms"
 	}
-	return digits(ns/1e9) + " s"
-}
-
-func code(s string) string { return "`" + strings.ReplaceAll(s, "`", "'") + "`" }
-
-func codes(names []string) (list []string) {
-	for _, n := range names {
-		list = append(list, code(n))
-	}
-	return list
+	x, unit := format.Duration(math.Round(ns*10) / 10)
+	return digits(x) + " " + unit
 }
 
 // and joins words: "a, b and c".
-func and(words []string) string { return joined(words, "and") }
-
-func joined(words []string, last string) string {
-	switch n := len(words); n {
-	case 0:
-		return ""
-	case 1:
-		return words[0]
-	default:
-		return strings.Join(words[:n-1], ", ") + " " + last + " " + words[n-1]
-	}
-}
+func and(words []string) string { return format.List(words, "and") }
 
 // count writes a number of things, in words up to twelve.
 func count(n int, one, many string) string {

@@ -1,17 +1,15 @@
 package result
 
 import (
+	"cmp"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/jedib0t/go-pretty/v6/table"
-	"github.com/jedib0t/go-pretty/v6/text"
-
 	"xidlab/harness/pin"
+	"xidlab/internal/format"
 )
 
 // Marks of rows with a footnote.
@@ -70,7 +68,7 @@ func (r *Run) workloads() [][]*Row {
 // A column is one of those that a table may have.
 type column struct {
 	head  string
-	align text.Align
+	align string // see format.Table
 	cell  func(row *Row, f Figures) string
 }
 
@@ -78,86 +76,71 @@ func (r *Run) table(rows []*Row) string {
 	reference := rows[0].Variant == Reference
 	slices.SortStableFunc(rows, compareRows)
 	columns := []column{
-		{"thr", text.AlignRight, func(row *Row, _ Figures) string { return strconv.Itoa(row.Threads) }},
+		{"thr", "r", func(row *Row, _ Figures) string { return strconv.Itoa(row.Threads) }},
 	}
 	if varies(rows, (*Row).params) || rows[0].params() != "" {
-		columns = append(columns, column{"params", text.AlignLeft, func(row *Row, _ Figures) string { return row.params() }})
+		columns = append(columns, column{"params", "l", func(row *Row, _ Figures) string { return row.params() }})
 	}
 	title := "machine reference"
 	if !reference {
-		title = rows[0].Workload + " (op: " + or(rows[0].Unit, "op") + ")"
+		title = rows[0].Workload + " (op: " + cmp.Or(rows[0].Unit, "op") + ")"
 	}
 	if varies(rows, (*Row).Mode) {
-		columns = append(columns, column{"mode", text.AlignLeft, func(row *Row, _ Figures) string { return row.Mode() }})
+		columns = append(columns, column{"mode", "l", func(row *Row, _ Figures) string { return row.Mode() }})
 	} else {
 		title += ", " + rows[0].Mode()
 	}
 	if reference {
-		columns = append(columns, column{"workload", text.AlignLeft, func(row *Row, _ Figures) string {
+		columns = append(columns, column{"workload", "l", func(row *Row, _ Figures) string {
 			return strings.TrimPrefix(row.Workload, "ref-")
 		}})
 	} else {
-		columns = append(columns, column{"variant", text.AlignLeft, func(row *Row, _ Figures) string { return row.Variant }})
+		columns = append(columns, column{"variant", "l", func(row *Row, _ Figures) string { return row.Variant }})
 	}
 	columns = append(columns,
-		column{"ns/op", text.AlignRight, func(_ *Row, f Figures) string { return digits(f.NsPerOp.Median) }},
-		column{"±", text.AlignRight, func(_ *Row, f Figures) string { return percent(f.NsPerOp.Spread()) }},
-		column{"Mop/s", text.AlignRight, func(_ *Row, f Figures) string { return digits(f.Rate.Median / 1e6) }},
-		column{"×ref", text.AlignRight, func(_ *Row, f Figures) string { return orDash(f.Multiple) }},
+		column{"ns/op", "r", func(_ *Row, f Figures) string { return format.Digits(f.NsPerOp.Median) }},
+		column{"±", "r", func(_ *Row, f Figures) string { return format.RoundPercent(f.NsPerOp.Spread()) }},
+		column{"Mop/s", "r", func(_ *Row, f Figures) string { return format.Digits(f.Rate.Median / 1e6) }},
+		column{"×ref", "r", func(_ *Row, f Figures) string { return format.OrDash(f.Multiple, 3) }},
 	)
 	if !reference {
 		columns = append(columns,
-			column{"÷" + Baseline, text.AlignRight, func(_ *Row, f Figures) string {
-				return orDash(f.Ratio.Median)
+			column{"÷" + Baseline, "r", func(_ *Row, f Figures) string {
+				return format.OrDash(f.Ratio.Median, 3)
 			}},
-			column{"allocs/op", text.AlignRight, func(row *Row, _ Figures) string {
+			column{"allocs/op", "r", func(row *Row, _ Figures) string {
 				if row.AllocsPerOp == pin.Unknown {
 					return "?"
 				}
-				return digits(row.AllocsPerOp)
+				return format.Digits(row.AllocsPerOp)
 			}},
 		)
 	}
-	columns = append(columns, column{"", text.AlignLeft, func(_ *Row, f Figures) string { return f.marks() }})
+	columns = append(columns, column{"", "l", func(_ *Row, f Figures) string { return f.marks() }})
 
-	t := newTable()
-	head := make(table.Row, len(columns))
-	configs := make([]table.ColumnConfig, len(columns))
-	for i, c := range columns {
-		head[i] = c.head
-		configs[i] = table.ColumnConfig{Number: i + 1, Align: c.align, AlignHeader: c.align}
+	var t format.Table
+	var head []string
+	for _, c := range columns {
+		head = append(head, c.head)
+		t.Align += c.align
 	}
-	t.AppendHeader(head)
-	t.SetColumnConfigs(configs)
+	t.Row(head...)
 	notes := map[string]int{}
 	for i, row := range rows {
-		if i > 0 && !sameGroup(rows[i-1], row, reference) {
-			t.AppendSeparator()
+		if i == 0 || !sameGroup(rows[i-1], row, reference) {
+			t.Rule()
 		}
 		f := r.Figures(row)
-		cells := make(table.Row, len(columns))
+		cells := make([]string, len(columns))
 		for j, c := range columns {
 			cells[j] = c.cell(row, f)
 		}
-		t.AppendRow(cells)
+		t.Row(cells...)
 		for _, mark := range f.marks() {
 			notes[string(mark)]++
 		}
 	}
-	return title + "\n" + t.Render() + "\n" + footnotes(notes, len(rows))
-}
-
-// newTable returns a table with rules between groups of rows only.
-func newTable() table.Writer {
-	t := table.NewWriter()
-	style := table.StyleLight
-	style.Options.DrawBorder = false
-	style.Options.SeparateColumns = false
-	style.Format.Header = text.FormatDefault
-	style.Box.PaddingLeft, style.Box.PaddingRight = "", "  "
-	t.SetStyle(style)
-	t.SuppressTrailingSpaces()
-	return t
+	return title + "\n" + t.String() + footnotes(notes, len(rows))
 }
 
 func footnotes(notes map[string]int, rows int) string {
@@ -203,13 +186,7 @@ func compareNatural(a, b string) int {
 	x, err1 := strconv.ParseFloat(a, 64)
 	y, err2 := strconv.ParseFloat(b, 64)
 	if err1 == nil && err2 == nil {
-		switch {
-		case x < y:
-			return -1
-		case x > y:
-			return 1
-		}
-		return 0
+		return cmp.Compare(x, y)
 	}
 	return strings.Compare(a, b)
 }
@@ -240,47 +217,4 @@ func (r *Row) Mode() string {
 
 func varies(rows []*Row, of func(*Row) string) bool {
 	return slices.ContainsFunc(rows, func(row *Row) bool { return of(row) != of(rows[0]) })
-}
-
-func or(s, otherwise string) string {
-	if s == "" {
-		return otherwise
-	}
-	return s
-}
-
-// digits writes about three significant digits without an exponent; 0 is "0",
-// and what is too small to show says so.
-func digits(x float64) string {
-	decimals := 0
-	switch {
-	case x == 0:
-		return "0"
-	case math.Abs(x) < 0.0005:
-		return "<0.001"
-	case math.Abs(x) < 1:
-		decimals = 3
-	case math.Abs(x) < 10:
-		decimals = 2
-	case math.Abs(x) < 100:
-		decimals = 1
-	}
-	return strconv.FormatFloat(x, 'f', decimals, 64)
-}
-
-// orDash writes the digits of a comparison, or a dash if there was nothing to
-// compare with.
-func orDash(x float64) string {
-	if x == 0 {
-		return "-"
-	}
-	return digits(x)
-}
-
-func percent(share float64) string {
-	p := 100 * share
-	if p < 10 {
-		return strconv.FormatFloat(p, 'f', 1, 64) + "%"
-	}
-	return strconv.FormatFloat(p, 'f', 0, 64) + "%"
 }

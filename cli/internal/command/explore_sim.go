@@ -11,7 +11,6 @@ import (
 	"os/signal"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"xidlab/cli/internal/render"
@@ -19,13 +18,14 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 	"xidlab/internal/sched"
 )
 
 // explorePrograms searches, and reports.
 func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	if f.list {
-		w := tabwriter.NewWriter(inv.out, 0, 0, 2, ' ', 0)
+		w := format.Columns(inv.out)
 		for _, p := range explore.Programs {
 			size := ""
 			if p.Large {

@@ -23,6 +23,7 @@ import (
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 	"xidlab/variants"
 )
 
@@ -389,7 +390,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		fmt.Fprintln(inv.log, "note:", notes[len(notes)-1])
 	}
 	if e.Dirty > 0 {
-		note("%s in the working tree that no commit has: judged as the rest", plural(e.Dirty, "change"))
+		note("%s in the working tree that no commit has: judged as the rest", format.Plural(e.Dirty, "change"))
 	}
 	if e.Unchanged {
 		note("the working tree is the base, %s: both sides are the same; -base HEAD~1 asks about the last commit", e.Commit[:12])
@@ -562,12 +563,4 @@ func selfTestError(rates gate.Rates) error {
 		return verdictError(v, "most runs are inconclusive: this machine is too noisy, or the budget too small")
 	}
 	return nil
-}
-
-// plural counts things.
-func plural(n int, thing string) string {
-	if n != 1 {
-		thing += "s"
-	}
-	return fmt.Sprintf("%d %s", n, thing)
 }

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"xidlab/cli/internal/render"
@@ -17,6 +16,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/pin"
 	"xidlab/harness/stress"
+	"xidlab/internal/format"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -46,7 +46,7 @@ func killMutants(ctx context.Context, inv *invocation, f *mutantsFlags) error {
 		return usageError(err)
 	}
 	if f.list {
-		w := tabwriter.NewWriter(inv.out, 0, 0, 2, ' ', 0)
+		w := format.Columns(inv.out)
 		for _, m := range chosen {
 			fmt.Fprintf(w, "%s\t%s\n", m.Name, m.Mistake)
 		}

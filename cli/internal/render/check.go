@@ -4,25 +4,25 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"xidlab/harness"
 	"xidlab/harness/check"
 	"xidlab/harness/record"
 	"xidlab/harness/stress"
+	"xidlab/internal/format"
 )
 
 // Check writes what was recorded and judged, and what it means.
 func Check(out io.Writer, cfg *stress.Config, subjects []harness.Variant, reports []*stress.Report) error {
 	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
+	w := format.RightColumns(&b)
 	fmt.Fprintf(w, "\trecordings\toperations\tanswers\toverlapped\tsnapshots\thorizons\traced\trefused\ttoo old\toutlasted\tchecked/s\t\n")
 	var left int
 	for i, r := range reports {
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t\n", subjects[i].Name, r.Cells,
-			readable(r.Ops), readable(r.Answers), percent(r.Overlapped, r.Ops), readable(r.MetFinish), readable(r.MetGuard), readable(r.Raced),
-			readable(r.Refused), readable(r.TooOld), readable(r.Outlasted), readable(int(float64(r.Ops)/max(r.Judging.Seconds(), 1e-9))))
+			format.Compact(r.Ops), format.Compact(r.Answers), format.Percent(float64(r.Overlapped)/float64(max(r.Ops, 1))), format.Compact(r.MetFinish), format.Compact(r.MetGuard), format.Compact(r.Raced),
+			format.Compact(r.Refused), format.Compact(r.TooOld), format.Compact(r.Outlasted), format.Compact(int(float64(r.Ops)/max(r.Judging.Seconds(), 1e-9))))
 		left += r.Left
 	}
 	if err := w.Flush(); err != nil {
@@ -66,28 +66,8 @@ checked/s   operations judged in a second of judging
 	return err
 }
 
-// readable is a number to be read: 1.2M.
-func readable(n int) string {
-	switch {
-	case n >= 10_000_000:
-		return fmt.Sprintf("%.0fM", float64(n)/1e6)
-	case n >= 1_000_000:
-		return fmt.Sprintf("%.1fM", float64(n)/1e6)
-	case n >= 100_000:
-		return fmt.Sprintf("%.0fk", float64(n)/1e3)
-	}
-	return fmt.Sprint(n)
-}
-
-func percent(part, all int) string {
-	if all == 0 {
-		return "-"
-	}
-	return fmt.Sprintf("%.1f%%", 100*float64(part)/float64(all))
-}
-
 func Scripts(out io.Writer) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	for _, s := range stress.Scripts() {
 		fmt.Fprintf(w, "%s\t%s\n", s.Name(), s.Summary())
 	}

@@ -6,9 +6,9 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // A group is the rows of a workload at its largest number of threads, in the first
@@ -111,7 +111,7 @@ func writeCollections(out io.Writer, r *result.Run) error {
 	if len(s.whats) == 0 {
 		return nil
 	}
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	fmt.Fprintf(w, "\nGarbage collection, where it ran: cycles per second, and the share of the time that all stood still.\n")
 	s.table(w)
 	return w.Flush()
@@ -121,7 +121,7 @@ func writeCollections(out io.Writer, r *result.Run) error {
 // in doubt marked, and what the runs have to say beside speed. What is 0 for all
 // variants is left out.
 func writeDetails(out io.Writer, r *result.Run) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	groups, variants := largest(r)
 	if len(groups) == 0 {
 		return nil

@@ -3,10 +3,10 @@ package render
 import (
 	"fmt"
 	"io"
-	"text/tabwriter"
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // Env describes the machine. order lists the CPUs as workers get them.
@@ -15,7 +15,7 @@ func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock
 	if pinErr != nil {
 		pinnable = "no: " + pinErr.Error()
 	}
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	for _, row := range [][2]string{
 		{"fingerprint", e.Fingerprint()},
 		{"processor", e.CPU},

@@ -5,15 +5,15 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // Explanation writes what the variants themselves have counted, and at the end
 // what that means. Variants may mean different things by one name.
 func Explanation(out io.Writer, r *result.Run) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	fmt.Fprintf(w, "\nWhy: what the variants counted per 1000 ops, and (=) how many there were at the end.\n")
 	groups, variants := largest(r)
 	type meaning struct {
@@ -56,7 +56,7 @@ func Explanation(out io.Writer, r *result.Run) error {
 		if slices.ContainsFunc(meanings, func(o *meaning) bool { return o != meanings[i] && o.name == m.name }) {
 			of = " (" + strings.Join(m.variants, ", ") + ")"
 		}
-		wrap(&b, m.name+of+": "+m.text, 100)
+		b.WriteString(format.Paragraph("", 4, m.name+of+": "+m.text))
 	}
 	_, err := io.WriteString(out, b.String())
 	return err
@@ -71,24 +71,4 @@ func count(x float64) string {
 		return fmt.Sprintf("%.3g", x)
 	}
 	return fmt.Sprintf("%.0f", x)
-}
-
-// wrap writes a paragraph in lines of at most so many columns, those after the first
-// indented.
-func wrap(b *strings.Builder, text string, columns int) {
-	at := 0
-	for i, word := range strings.Fields(text) {
-		switch n := len([]rune(word)); {
-		case i == 0:
-			at = n
-		case at+1+n > columns:
-			b.WriteString("\n    ")
-			at = 4 + n
-		default:
-			b.WriteString(" ")
-			at += 1 + n
-		}
-		b.WriteString(word)
-	}
-	b.WriteString("\n")
 }

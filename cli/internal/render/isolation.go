@@ -6,16 +6,16 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"xidlab/harness/isolation"
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
+	"xidlab/internal/format"
 )
 
 func Levels(out io.Writer) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	for _, l := range levels.Workloads {
 		fmt.Fprintf(w, "%s\t%s\n", l.Name, l.About)
 	}
@@ -41,7 +41,7 @@ func Expected(l mvcc.Level) string {
 // Survey writes what the levels showed, and what they were expected to.
 func Survey(out io.Writer, reports []*survey.Report) error {
 	var b strings.Builder
-	w := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
+	w := format.Columns(&b)
 	fmt.Fprintln(w, "VARIANT\tLEVEL\tRUNS\tCOMMITTED\tCONFLICTS\tREFUSED\tSHOWN, IN SO MANY RUNS")
 	left := 0
 	var shownLevels []mvcc.Level
@@ -59,7 +59,7 @@ func Survey(out io.Writer, reports []*survey.Report) error {
 			if t.Unsupported && t.Runs == 0 {
 				what = "not supported"
 			}
-			fmt.Fprintf(w, "%s\t%v\t%d\t%s\t%s\t%s\t%s\n", r.Name, survey.Judged(t.Level), t.Runs, readable(t.Committed), readable(t.Conflicts), readable(t.Refused), what)
+			fmt.Fprintf(w, "%s\t%v\t%d\t%s\t%s\t%s\t%s\n", r.Name, survey.Judged(t.Level), t.Runs, format.Compact(t.Committed), format.Compact(t.Conflicts), format.Compact(t.Refused), what)
 		}
 		left += r.Left
 	}

@@ -3,15 +3,15 @@ package render
 import (
 	"fmt"
 	"io"
-	"text/tabwriter"
 
 	"xidlab/harness"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 )
 
 // List writes the variants and workloads.
 func List(out io.Writer, variants []harness.Variant, builtinTrace string) error {
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	fmt.Fprintf(w, "VARIANTS\n")
 	for _, v := range variants {
 		fmt.Fprintf(w, "  %s\t%s\n", v.Name, v.Summary)

@@ -3,18 +3,17 @@ package render
 import (
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // writeResponses writes the response times of requests, if they were measured, the
 // closed loop beside the rates.
 func writeResponses(out io.Writer, r *result.Run) error {
 	groups, variants := largest(r)
-	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	w := format.Columns(out)
 	doubtful, saturated := false, false
 	for _, g := range groups {
 		s := newSheet(g, variants)
@@ -50,20 +49,8 @@ func responseTimes(l result.Latency) string {
 	var parts []string
 	for _, q := range []float64{.5, .99, .999} {
 		if ns, ok := l.At(q); ok {
-			parts = append(parts, micros(ns))
+			parts = append(parts, format.Fixed(ns/1e3, 2))
 		}
 	}
-	return strings.Join(append(parts, "< "+micros(l.Max)), " ")
-}
-
-// micros writes about three digits of microseconds.
-func micros(ns float64) string {
-	switch us := ns / 1e3; {
-	case us < 10:
-		return strconv.FormatFloat(us, 'f', 2, 64)
-	case us < 100:
-		return strconv.FormatFloat(us, 'f', 1, 64)
-	default:
-		return strconv.FormatFloat(us, 'f', 0, 64)
-	}
+	return strings.Join(append(parts, "< "+format.Fixed(l.Max/1e3, 2)), " ")
 }

@@ -1,0 +1,34 @@
+package format
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestFormat(t *testing.T) {
+	table := Table{Align: "l-r"}
+	table.Row("µs", "hidden", "n")
+	table.Rule()
+	table.Row("a|b", "", "10")
+	word := strings.Repeat("é", 48)
+	for _, c := range [][2]string{
+		{Digits(0), "0"}, {Digits(0.0004), "<0.001"}, {Digits(-0.5), "-0.500"}, {Digits(10), "10.0"}, {Digits(12345.6), "12346"},
+		{OrDash(0, 2), "-"}, {OrDash(0.01234, 2), "0.01"}, {OrDash(0.01234, 4), "0.0123"},
+		{Significant(0.1+0.2, 9), "0.3"},
+		{Group("-1234", ","), "-1234"}, {Group("-123456", ","), "-123,456"}, {Group("1234567", "’"), "1’234’567"},
+		{Compact(99_999), "99999"}, {Compact(1_240_000), "1.2M"},
+		{Percent(0.1234), "12.3 %"}, {RoundPercent(0.012), "1.2%"}, {RoundPercent(0.123), "12%"},
+		{fmt.Sprint(Duration(999)), "999ns"}, {fmt.Sprint(Duration(999.5)), "0.9995µs"}, {fmt.Sprint(Duration(2e12)), "2000s"},
+		{Plural(1, "run"), "1 run"}, {Plural(0, "run"), "0 runs"},
+		{List(nil, "or"), ""}, {List([]string{"a", "b", "c"}, "or"), "a, b or c"}, {First([]string{"a", "b", "c"}, 1), "a and 2 more"},
+		{Command([]string{"run", "-o", "dir", "-save=dir", "it's"}), `run 'it'\''s'`},
+		{Paragraph("1. ", 4, strings.Repeat(word+" ", 4)), "1. " + word + " " + word + "\n    " + word + "\n    " + word + "\n"},
+		{table.String(), "µs    n\n─────────\na|b  10\n"},
+		{table.Markdown(), "| µs | n |\n| --- | ---:|\n| a\\|b | 10 |\n"},
+	} {
+		if c[0] != c[1] {
+			t.Errorf("got %q, want %q", c[0], c[1])
+		}
+	}
+}

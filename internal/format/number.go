@@ -1,0 +1,89 @@
+// Package format writes numbers, durations, prose and tables for people to read.
+package format
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+)
+
+// Digits writes about three significant digits without an exponent.
+func Digits(x float64) string {
+	if x == 0 {
+		return "0"
+	}
+	if math.Abs(x) < 0.0005 {
+		return "<0.001"
+	}
+	return Fixed(x, 3)
+}
+
+// Fixed writes three significant digits, but no more than the given decimals and
+// the whole integer part.
+func Fixed(x float64, decimals int) string {
+	for decimals > 0 && math.Abs(x) >= math.Pow10(3-decimals) {
+		decimals--
+	}
+	return strconv.FormatFloat(x, 'f', decimals, 64)
+}
+
+// OrDash is [Fixed] for figures where 0 means that there is none.
+func OrDash(x float64, decimals int) string {
+	if x == 0 {
+		return "-"
+	}
+	return Fixed(x, decimals)
+}
+
+// Significant rounds to n significant digits, without exponent or trailing zeros.
+func Significant(x float64, n int) string {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', n, 64), 64) // always well formed
+	return strconv.FormatFloat(rounded, 'f', -1, 64)
+}
+
+// Group puts sep between the thousands of an integer with more than four digits.
+func Group(integer, sep string) string {
+	digits := len(strings.TrimPrefix(integer, "-"))
+	if digits <= 4 {
+		return integer
+	}
+	sign := len(integer) - digits
+	for i := len(integer) - 3; i > sign; i -= 3 {
+		integer = integer[:i] + sep + integer[i:]
+	}
+	return integer
+}
+
+// Compact abbreviates a large count: "1.2M".
+func Compact(n int) string {
+	switch {
+	case n >= 10_000_000:
+		return fmt.Sprintf("%.0fM", float64(n)/1e6)
+	case n >= 1_000_000:
+		return fmt.Sprintf("%.1fM", float64(n)/1e6)
+	case n >= 100_000:
+		return fmt.Sprintf("%.0fk", float64(n)/1e3)
+	}
+	return fmt.Sprint(n)
+}
+
+// Percent writes a share with one decimal: "12.3 %".
+func Percent(share float64) string { return fmt.Sprintf("%.1f %%", 100*share) }
+
+// RoundPercent writes a share with a decimal only below 10 %: "1.2%", "12%".
+func RoundPercent(share float64) string {
+	if p := 100 * share; p < 10 {
+		return fmt.Sprintf("%.1f%%", p)
+	}
+	return fmt.Sprintf("%.0f%%", 100*share)
+}
+
+// Duration scales nanoseconds to the unit in which three digits suffice.
+func Duration(ns float64) (x float64, unit string) {
+	units := []string{"ns", "µs", "ms", "s"}
+	for len(units) > 1 && math.Abs(ns) >= 999.5 {
+		ns, units = ns/1000, units[1:]
+	}
+	return ns, units[0]
+}

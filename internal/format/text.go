@@ -1,0 +1,95 @@
+package format
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// Width returns the number of columns that s takes, one for each rune.
+func Width(s string) int { return utf8.RuneCountInString(s) }
+
+// Wrap breaks text at spaces into the longest lines that fit. fits gets a line's
+// index and its text. A word that never fits has a line of its own.
+func Wrap(text string, fits func(i int, line string) bool) (lines []string) {
+	for word := range strings.FieldsSeq(text) {
+		if last := len(lines) - 1; last >= 0 && fits(last, lines[last]+" "+word) {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
+
+// Paragraph wraps text at 100 columns. The first line starts with label and the
+// others with indent spaces.
+func Paragraph(label string, indent int, text string) string {
+	margins := [2]int{Width(label), indent}
+	lines := Wrap(text, func(i int, line string) bool { return margins[min(i, 1)]+Width(line) <= 100 })
+	return label + strings.Join(lines, "\n"+strings.Repeat(" ", indent)) + "\n"
+}
+
+// Plural counts things with a regular plural: "1 thread", "2 threads".
+func Plural(n int, thing string) string {
+	if n != 1 {
+		thing += "s"
+	}
+	return fmt.Sprintf("%d %s", n, thing)
+}
+
+// List joins words with commas and a conjunction: "a, b and c".
+func List(words []string, conjunction string) string {
+	last := len(words) - 1
+	if last < 1 {
+		return strings.Join(words, "")
+	}
+	return strings.Join(words[:last], ", ") + " " + conjunction + " " + words[last]
+}
+
+// First lists at most n words and counts the rest: "a, b and 3 more".
+func First(words []string, n int) string {
+	if len(words) > n {
+		return fmt.Sprintf("%s and %d more", strings.Join(words[:n], ", "), len(words)-n)
+	}
+	return strings.Join(words, ", ")
+}
+
+// Code writes s as a Markdown code span.
+func Code(s string) string { return "`" + strings.ReplaceAll(s, "`", "'") + "`" }
+
+// Codes applies [Code] to each name.
+func Codes(names []string) (spans []string) {
+	for _, n := range names {
+		spans = append(spans, Code(n))
+	}
+	return spans
+}
+
+// Command writes a command as for a shell, without the folder of its results, which is
+// nobody else's.
+func Command(args []string) string {
+	var words []string
+	for i := 0; i < len(args); i++ {
+		name, _, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
+		if strings.HasPrefix(args[i], "-") && slices.Contains([]string{"o", "save"}, name) {
+			if !joined {
+				i++
+			}
+			continue
+		}
+		words = append(words, quoted(args[i]))
+	}
+	return strings.Join(words, " ")
+}
+
+// quoted quotes what a shell would not take as it is.
+func quoted(arg string) string {
+	if arg != "" && !strings.ContainsFunc(arg, func(r rune) bool {
+		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_=./,:+@%", r))
+	}) {
+		return arg
+	}
+	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
+}
