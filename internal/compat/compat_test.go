@@ -1,0 +1,129 @@
+// Package compat checks that files written by a released commit are still read whole.
+// The script .ci/apidiff checks the exported API.
+package compat
+
+import (
+	"archive/zip"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/gate"
+	"xidlab/harness/history"
+	"xidlab/harness/result"
+	"xidlab/harness/trace"
+	"xidlab/internal/testfile"
+)
+
+// unpack makes the released files the content of the working directory.
+func unpack(t *testing.T) {
+	archive := load(t, "testdata/8fed4c3.zip", zip.OpenReader)
+	t.Chdir(t.TempDir())
+	if err := errors.Join(os.CopyFS(".", archive), archive.Close()); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func load[T any](t *testing.T, name string, read func(string) (*T, error)) *T {
+	t.Helper()
+	v, err := read(name)
+	if err != nil || v == nil {
+		t.Fatalf("%s was not read: %v", name, err)
+	}
+	return v
+}
+
+// leaves adds the scalars of a JSON value to found, by their paths.
+func leaves(found map[string]string, path string, value []byte) map[string]string {
+	var object map[string]json.RawMessage
+	var array []json.RawMessage
+	if json.Unmarshal(value, &object) != nil && json.Unmarshal(value, &array) != nil {
+		found[path] = string(value)
+	}
+	for key, v := range object {
+		leaves(found, path+"."+key, v)
+	}
+	for i, v := range array {
+		leaves(found, fmt.Sprintf("%s[%d]", path, i), v)
+	}
+	return found
+}
+
+// holds requires that v has every value of the stored JSON. It may have newer fields.
+func holds[T any](t *testing.T, v T, stored string) {
+	t.Helper()
+	again, err := json.Marshal(v)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := leaves(map[string]string{}, "", again)
+	for path, want := range leaves(map[string]string{}, "", []byte(stored)) {
+		if got[path] != want {
+			t.Errorf("%T: %s is %q, the file has %q", v, path, got[path], want)
+		}
+	}
+}
+
+// writes requires that write reproduces the named file.
+func writes(t *testing.T, write func(io.Writer) error, name string) {
+	t.Helper()
+	var got strings.Builder
+	if err := write(&got); err != nil || got.String() != testfile.Read(t, name) {
+		t.Errorf("%s is not reproduced (%v); got\n%s", name, err, &got)
+	}
+}
+
+func TestResult(t *testing.T) {
+	unpack(t)
+	run := load(t, "result.json", result.Load)
+	holds(t, run, testfile.Read(t, "result.json"))
+	writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
+}
+
+func TestEvidence(t *testing.T) {
+	unpack(t)
+	for _, kind := range []string{"explore", "mistakes", "mutants", "check", "isolation", "selftest"} {
+		name := "evidence-" + kind + ".json"
+		t.Run(kind, func(t *testing.T) { holds(t, load(t, name, evidence.Load), testfile.Read(t, name)) })
+	}
+}
+
+func TestTrace(t *testing.T) {
+	unpack(t)
+	tr := load(t, "small.trace", trace.ReadFile)
+	writes(t, tr.Dump, "small.trace.txt")
+	if string(tr.Encode()) != testfile.Read(t, "small.trace") {
+		t.Error("small.trace is not reproduced")
+	}
+}
+
+func TestHistory(t *testing.T) {
+	unpack(t)
+	writes(t, load(t, "every.history", history.ReadFile).WriteText, "every.txt")
+	writes(t, load(t, "every.txt", history.ReadFile).WriteBinary, "every.history")
+}
+
+func TestGate(t *testing.T) {
+	unpack(t)
+	holds(t, load(t, "gate-state.json", gate.LoadState), testfile.Read(t, "gate-state.json"))
+
+	var r gate.Result
+	stored := testfile.Read(t, "gate-result.json")
+	if err := json.Unmarshal([]byte(stored), &r); err != nil || r.Schema != gate.ResultSchema || r.Verdict != gate.Fail {
+		t.Errorf("result %+v, %v", r, err)
+	}
+	holds(t, r, stored)
+
+	header, records, err := gate.ReadSelfTest("gate-selftest.jsonl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := strings.Split(strings.TrimSpace(testfile.Read(t, "gate-selftest.jsonl")), "\n")
+	holds(t, header, lines[0])
+	holds(t, records, "["+strings.Join(lines[1:], ",")+"]")
+}
