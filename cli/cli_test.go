@@ -3,7 +3,6 @@ package cli_test
 import (
 	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -48,14 +47,7 @@ func TestOutsideVariants(t *testing.T) {
 	dir := t.TempDir()
 	expect(t, "list", 0, `^VARIANTS\n  mine +an outside design\n  lossy *\n\n`)
 	expect(t, "run -variant epoch", 2, `known are mine, lossy\n$`)
-	expect(t, "run -variant mine -workload txn -duration 1ms -slices 1 -threads 1 -pinned=false -plots=false -o "+dir, 0, `mine`)
 	expect(t, "check -variant lossy -workload stress/snapshots -clock counter -pinned=false -gc calm -duration 1h -o "+dir, 1, `broken by lossy`)
 	expect(t, "check -isolation -variant lossy -duration 1h -o "+dir, 1, `broken by lossy`)
 	expect(t, "gate -base HEAD", 2, `^xbench gate: variant "mine" is not in xidlab's built-in benchmarks.*-pkg.*\n$`)
-	runs, _ := filepath.Glob(filepath.Join(dir, "*", "*.json"))
-	page := filepath.Join(dir, "report.md")
-	expect(t, "report -o "+page+" "+strings.Join(runs, " "), 0, `report.md`)
-	if text, err := os.ReadFile(page); !strings.Contains(string(text), "an outside design") {
-		t.Errorf("the report lacks the variant's summary (%v):\n%s", err, text)
-	}
 }

@@ -3,6 +3,7 @@ package command
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,6 +29,8 @@ const (
 
 // checkFlags are the flags of xbench check, as typed.
 type checkFlags struct {
+	set *flag.FlagSet
+
 	quick, list, isolation           bool
 	levels                           string
 	variant, mutant, workload, trace string
@@ -40,8 +43,8 @@ type checkFlags struct {
 }
 
 func checkCommand(inv *invocation) *ffcli.Command {
-	f := &checkFlags{}
 	fs := newFlagSet("check", &inv.help)
+	f := &checkFlags{set: fs}
 	fs.BoolVar(&f.quick, "quick", false, "a first look, of "+checkQuickDuration.String())
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.mutant, "mutant", "", "a mutant instead, by its `NAME` (sim build; see xbench mutants -list)")
@@ -104,10 +107,8 @@ EXAMPLES
 			if f.quick && !isSet(fs, "duration") {
 				f.duration = checkQuickDuration
 			}
-			if f.list {
-				if err := savesNothing(f.save, "-list"); err != nil {
-					return err
-				}
+			if err := checkSave(fs, "list"); err != nil {
+				return err
 			}
 			if f.isolation {
 				return isolationVariants(ctx, inv, f)
@@ -126,19 +127,17 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	if f.list {
 		return render.Scripts(inv.out)
 	}
-	top := pin.ReadTopology()
+	top := inv.topology()
 	subjects, off, err := checkSubjects(inv, f)
 	if err != nil {
 		return usageError(err)
 	}
 	defer off()
-	cfg, notes, err := configureCheck(f, top)
+	cfg, notes, err := inv.configureCheck(f, top)
 	if err != nil {
 		return err
 	}
-	for _, n := range notes {
-		fmt.Fprintln(inv.log, "note:", n)
-	}
+	inv.note(notes...)
 	save, err := newSaver(inv, f.save, evidence.KindCheck)
 	if err != nil {
 		return err
@@ -158,7 +157,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 			cfg.Recorded = saveInto(f.recordings)
 		}
 		var rep *stress.Report
-		rep, err = stress.Run(ctx, *cfg)
+		rep, err = inv.stress(ctx, *cfg)
 		reports = append(reports, rep)
 		if rep.Violation != nil {
 			show.Clear()
@@ -169,9 +168,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 		}
 	}
 	show.Clear()
-	if werr := render.Check(inv.out, cfg, measured(subjects), reports); werr != nil {
-		unwritten = join(unwritten, environmentError(werr))
-	}
+	unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports))
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Check = checkEvidence(f, cfg, subjects, reports, time.Since(began)) }))
 	switch {
 	case errors.Is(err, context.Canceled):
@@ -228,7 +225,7 @@ func checkSubjects(inv *invocation, f *checkFlags) (subjects []variants.Variant,
 }
 
 // configureCheck turns flags into what to stress and how.
-func configureCheck(f *checkFlags, top pin.Topology) (cfg *stress.Config, notes []string, err error) {
+func (inv *invocation) configureCheck(f *checkFlags, top pin.Topology) (cfg *stress.Config, notes []string, err error) {
 	if f.duration <= 0 {
 		return nil, nil, usageError(fmt.Errorf("-duration %v checks nothing: give a positive one, such as -duration 30s", f.duration))
 	}
@@ -256,7 +253,7 @@ func configureCheck(f *checkFlags, top pin.Topology) (cfg *stress.Config, notes 
 		pinned = []bool{false}
 	}
 	if pinned[0] {
-		if err := tryPins(cpus); err != nil {
+		if err := inv.tryPins(cpus); err != nil {
 			if f.pinned != pinnedAuto {
 				return nil, nil, environmentError(fmt.Errorf("%w; -pinned=false does without", err))
 			}

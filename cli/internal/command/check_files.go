@@ -1,7 +1,7 @@
 package command
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +13,6 @@ import (
 
 	"xidlab/cli/internal/render"
 	"xidlab/harness"
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
@@ -24,13 +23,8 @@ const historyExt = ".history"
 
 // checkFiles judges histories that have been recorded, or written by hand.
 func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
-	for _, flag := range []struct {
-		name string
-		set  bool
-	}{{"variant", f.variant != ""}, {"mutant", f.mutant != ""}, {"workload", f.workload != ""}, {"recordings", f.recordings != ""}, {"save", f.save != ""}, {"quick", f.quick}} {
-		if flag.set {
-			return usageError(fmt.Errorf("-%s is for recording; files have been recorded", flag.name))
-		}
+	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick"); name != "" {
+		return usageError(fmt.Errorf("-%s is for recording; files have been recorded", name))
 	}
 	var wrong []string
 	for _, name := range files {
@@ -43,15 +37,11 @@ func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []str
 		}
 		v := j.verdict
 		if v.Violation == nil {
-			if _, err := fmt.Fprintf(inv.out, "%s: %v: every answer is right%s\n", name, j, undecided(v.Undecided)); err != nil {
-				return environmentError(err)
-			}
+			fmt.Fprintf(inv.out, "%s: %v: every answer is right%s\n", name, j, undecided(v.Undecided))
 			continue
 		}
 		wrong = append(wrong, name)
-		if _, err := fmt.Fprintf(inv.out, "%s: %v: WRONG\n", name, j); err != nil {
-			return environmentError(err)
-		}
+		fmt.Fprintf(inv.out, "%s: %v: WRONG\n", name, j)
 		if err := writeProof(inv, f.out, strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), v.Violation, nil); err != nil {
 			return join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
 		}
@@ -152,7 +142,7 @@ func saveInto(dir string) func(stress.Cell, *history.History) error {
 	n := 0
 	return func(c stress.Cell, h *history.History) error {
 		n++
-		return saveHistory(filepath.Join(dir, fmt.Sprintf("%s-%04d%s", baseName(c), n, historyExt)), h)
+		return writeFileAll(filepath.Join(dir, fmt.Sprintf("%s-%04d%s", baseName(c), n, historyExt)), h.WriteBinary)
 	}
 }
 
@@ -168,14 +158,10 @@ func writeViolation(inv *invocation, dir string, v *stress.Violation) error {
 func writeProof(inv *invocation, dir, base string, v *check.Violation, h *history.History) error {
 	render.Proof(inv.out, v)
 	file := filepath.Join(dir, base)
-	var text, page bytes.Buffer
-	err := errors.Join(v.WriteJSON(&text), v.WriteHTML(&page), os.MkdirAll(dir, 0o777))
-	if err == nil {
-		err = errors.Join(atomicfile.Write(file+".json", text.Bytes()), atomicfile.Write(file+".html", page.Bytes()))
-	}
+	err := cmp.Or(writeFileAll(file+".json", v.WriteJSON), writeFile(file+".html", v.WriteHTML))
 	written := file + ".html shows it"
 	if err == nil && h != nil {
-		err = saveHistory(file+historyExt, h)
+		err = writeFileAll(file+historyExt, h.WriteBinary)
 		written += fmt.Sprintf("; xbench check %s finds it again", file+historyExt)
 	}
 	if err != nil {
@@ -183,17 +169,6 @@ func writeProof(inv *invocation, dir, base string, v *check.Violation, h *histor
 	}
 	_, err = fmt.Fprintf(inv.out, "  %s\n\n", written)
 	return err
-}
-
-func saveHistory(file string, h *history.History) error {
-	var b bytes.Buffer
-	if err := h.WriteBinary(&b); err != nil {
-		return err
-	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
-		return err
-	}
-	return atomicfile.Write(file, b.Bytes())
 }
 
 // baseName is a cell as the beginning of a file's name.

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +13,6 @@ import (
 	"xidlab/cli/internal/render"
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/evidence"
 	"xidlab/harness/isolation"
 	"xidlab/harness/levels"
@@ -29,13 +27,8 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 	if f.list {
 		return render.Levels(inv.out)
 	}
-	for _, flag := range []struct {
-		name string
-		set  bool
-	}{{"trace", f.trace != ""}, {"threads", f.threads != ""}, {"cpus", f.cpus != ""}, {"recordings", f.recordings != ""}} {
-		if flag.set {
-			return usageError(fmt.Errorf("-%s has no meaning with -isolation", flag.name))
-		}
+	if name := firstChanged(f.set, "trace", "threads", "cpus", "recordings"); name != "" {
+		return usageError(fmt.Errorf("-%s has no meaning with -isolation", name))
 	}
 	if f.duration <= 0 {
 		return usageError(fmt.Errorf("-duration %v checks nothing: give a positive one, such as -duration 30s", f.duration))
@@ -71,7 +64,7 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 		}
 		cfg.Progress = show.Part(i, len(subjects), cfg.Budget)
 		var r *survey.Report
-		r, err = survey.Run(ctx, cfg)
+		r, err = inv.survey(ctx, cfg)
 		reports = append(reports, r)
 		if v := r.Violation; v != nil {
 			show.Clear()
@@ -83,9 +76,7 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 		}
 	}
 	show.Clear()
-	if werr := render.Survey(inv.out, reports); werr != nil {
-		unwritten = join(unwritten, environmentError(werr))
-	}
+	unwritten = join(unwritten, render.Survey(inv.out, reports))
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Isolation = isolationEvidence(f, loads, reports, time.Since(began)) }))
 	if err != nil {
 		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was recorded and judged by then")}
@@ -125,10 +116,7 @@ func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	}
 	again := fmt.Sprintf("xbench check -isolation %s -level %v -workload %s -seed %d -duration 5s", which, survey.Judged(v.Level), v.Workload, v.Seed)
 	if v.Err != nil {
-		_, err := fmt.Fprintf(inv.out, "  %v\n  %s runs it again\n\n", v.Err, again)
-		if err != nil {
-			return environmentError(err)
-		}
+		fmt.Fprintf(inv.out, "  %v\n  %s runs it again\n\n", v.Err, again)
 		return nil
 	}
 	name := strings.NewReplacer("/", "-", " ", "-").Replace(fmt.Sprintf("%s-%v-%s-%d", v.Name, survey.Judged(v.Level), v.Workload, v.Seed))
@@ -136,10 +124,7 @@ func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(inv.out, "  %s runs it again; xbench check -isolation %s judges this history again\n\n", again, file)
-	if err != nil {
-		return environmentError(err)
-	}
+	fmt.Fprintf(inv.out, "  %s runs it again; xbench check -isolation %s judges this history again\n\n", again, file)
 	return nil
 }
 
@@ -154,34 +139,21 @@ func writeAnomalies(out io.Writer, dir, base string, v *isolation.Verdict, anoma
 		}
 	}
 	file = filepath.Join(dir, base)
-	var text, page bytes.Buffer
-	err = errors.Join(v.WriteHTML(&page, anomalies), os.MkdirAll(dir, 0o777))
-	if err == nil {
-		err = atomicfile.Write(file+".html", page.Bytes())
-	}
+	err = writeFileAll(file+".html", func(w io.Writer) error { return v.WriteHTML(w, anomalies) })
 	if err == nil && history {
-		if err = v.History.WriteText(&text); err == nil {
-			err = atomicfile.Write(file+".txt", text.Bytes())
-		}
+		err = writeFile(file+".txt", v.History.WriteText)
 	}
 	if err != nil {
 		return "", environmentError(fmt.Errorf("what is shown above could not be written: %w", err))
 	}
-	if _, err = fmt.Fprintf(out, "  %s.html shows it\n", file); err != nil {
-		return "", environmentError(err)
-	}
+	fmt.Fprintf(out, "  %s.html shows it\n", file)
 	return file + ".txt", nil
 }
 
 // isolationFiles judges histories of transactions.
 func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
-	for _, flag := range []struct {
-		name string
-		set  bool
-	}{{"variant", f.variant != ""}, {"mutant", f.mutant != ""}, {"workload", f.workload != ""}, {"recordings", f.recordings != ""}, {"save", f.save != ""}, {"quick", f.quick}, {"trace", f.trace != ""}} {
-		if flag.set {
-			return usageError(fmt.Errorf("-%s is for running transactions; files are what has been run", flag.name))
-		}
+	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick", "trace"); name != "" {
+		return usageError(fmt.Errorf("-%s is for running transactions; files are what has been run", name))
 	}
 	by, strict, err := judgeBy(f.levels)
 	if err != nil {
@@ -216,10 +188,8 @@ func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files [
 		if forbidden != nil {
 			verdict = "ANOMALIES"
 		}
-		if _, err := fmt.Fprintf(inv.out, "%s: %d transactions (%d committed), %d operations, judged in %v: %s\n  %s\n",
-			name, len(h.Txns), v.Committed, v.Ops, took.Round(100*time.Microsecond), verdict, render.Strongest(v)); err != nil {
-			return environmentError(err)
-		}
+		fmt.Fprintf(inv.out, "%s: %d transactions (%d committed), %d operations, judged in %v: %s\n  %s\n",
+			name, len(h.Txns), v.Committed, v.Ops, took.Round(100*time.Microsecond), verdict, render.Strongest(v))
 		if v.Partial {
 			fmt.Fprintln(inv.out, "  there is so much that shorter cycles may have been missed")
 		}

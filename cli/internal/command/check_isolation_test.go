@@ -29,11 +29,7 @@ func TestCheckIsolationFiles(t *testing.T) {
 		if code != c.code || (code == exitFailed) != strings.Contains(stderr, "in "+c.args[0]) && len(c.args) == 1 {
 			t.Errorf("%v: exit code %d, log %q", c.args, code, stderr)
 		}
-		for _, want := range c.want {
-			if !strings.Contains(stdout, want) {
-				t.Errorf("%v: the output has no %q:\n%s", c.args, want, stdout)
-			}
-		}
+		contains(t, stdout, c.want...)
 	}
 	page, err := os.ReadFile(filepath.Join(out, "write-skew.html"))
 	if err != nil || !strings.Contains(string(page), "rw bob") {
@@ -89,11 +85,7 @@ func TestCheckIsolation(t *testing.T) {
 	if code != exitOK {
 		t.Errorf("exit code %d, log %q", code, stderr)
 	}
-	for _, want := range []string{"VARIANT", "rwmutex  serializable", "none", "shows none of them"} {
-		if !strings.Contains(stdout, want) {
-			t.Errorf("the output has no %q:\n%s", want, stdout)
-		}
-	}
+	contains(t, stdout, "VARIANT", "rwmutex  serializable", "none", "shows none of them")
 	code, stdout, _ = command(t, "check", "-isolation", "-list")
 	if code != exitOK || !strings.Contains(stdout, "savepoints") || !strings.Contains(stdout, "write skew") {
 		t.Errorf("exit code %d:\n%s", code, stdout)

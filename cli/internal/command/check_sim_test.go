@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
-	"math/rand/v2"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -21,13 +21,18 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
 var long = flag.Bool("long", false, "run xbench check on all mutants that it is to kill, ten times each: half an hour")
 
-// soon is how many of these mutants any run of the tests tries.
-const soon = 8
+// sampled maps the mutants that every test run tries to a workload that finds them quickly.
+var sampled = map[string]string{
+	"rwmutex/checkpoint-in-two-holds": "checkpoints", "epoch/includes-unpushed": "snapshots",
+	"sharded/bound-after-versions": "statements", "epoch/cutoff-after": "everything",
+	"CutoffIgnoresGuards": "everything", "AbortedVisible": "everything", "OwnerStays": "everything", "ObservesTooMuch": "everything",
+}
 
 // TestStressKills: a check finds each mutant that the matrix assigns to it, in nine
 // runs of ten, and names the right operations. The short form of this test tries
@@ -44,15 +49,18 @@ func TestStressKills(t *testing.T) {
 	}
 	runs, enough := 10, 9
 	if !*long {
-		rand.New(rand.NewPCG(1, 0)).Shuffle(len(names), func(i, j int) { names[i], names[j] = names[j], names[i] })
-		names, runs, enough = names[:soon], search.StressTries, 1
+		names, runs, enough = slices.Sorted(maps.Keys(sampled)), search.StressTries, 1
 	}
 	for _, name := range names {
+		xbench, flags := command, anywhere("-workload", "stress/"+sampled[name], "-threads", "2,4", "-gc", "calm", "-duration", "1h")
+		if *long || testsize.Long() {
+			xbench, flags = onHost, []string{"-quick"}
+		}
 		killed, longest := 0, time.Duration(0)
 		for run := 0; run < runs && (killed < enough || *long); run++ {
 			dir := filepath.Join(t.TempDir(), "out")
 			began := time.Now()
-			code, stdout, stderr := command(t, "check", "-mutant", name, "-quick", "-seed", fmt.Sprint(run+1), "-o", dir)
+			code, stdout, stderr := xbench(t, append([]string{"check", "-mutant", name, "-seed", fmt.Sprint(run + 1), "-o", dir}, flags...)...)
 			longest = max(longest, time.Since(began))
 			switch {
 			case code == exitFailed && strings.Contains(stdout, ".html shows it"):
@@ -142,11 +150,6 @@ func proves(t *testing.T, mutant, dir string) {
 
 // TestCheckUnknownMutant: its name is corrected.
 func TestCheckUnknownMutant(t *testing.T) {
-	code, _, stderr := command(t, "check", "-mutant", "epoch/finish-overwrite")
-	if code != exitUsage || !strings.Contains(stderr, `did you mean "epoch/finish-overwrites"`) {
-		t.Errorf("exit code %d, log %q", code, stderr)
-	}
-	if code, _, stderr := command(t, "check", "-mutant", "OffByOne", "-variant", "epoch"); code != exitUsage || !strings.Contains(stderr, "one of the two") {
-		t.Errorf("exit code %d, log %q", code, stderr)
-	}
+	refuses(t, exitUsage, `did you mean "epoch/finish-overwrites"`, "check", "-mutant", "epoch/finish-overwrite")
+	refuses(t, exitUsage, "one of the two", "check", "-mutant", "OffByOne", "-variant", "epoch")
 }

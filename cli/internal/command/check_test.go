@@ -11,6 +11,8 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
@@ -32,9 +34,7 @@ func inDir(t *testing.T, files map[string]string) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, name), text)
 	}
 	return dir
 }
@@ -56,11 +56,7 @@ func TestCheckFiles(t *testing.T) {
 	if code != exitFailed || !strings.Contains(stderr, "wrong.txt") || strings.Contains(stderr, "right.txt") || strings.Count(stderr, "\n") != 1 {
 		t.Errorf("exit code %d, log %q", code, stderr)
 	}
-	for _, want := range []string{"right.txt: 3 operations", "wrong.txt: 4 operations", "WRONG", "Commit(1)", "worker 1, 70 to 80 ns  Snapshot(0) = s2", filepath.Join(out, "wrong.html")} {
-		if !strings.Contains(stdout, want) {
-			t.Errorf("the output has no %q:\n%s", want, stdout)
-		}
-	}
+	contains(t, stdout, "right.txt: 3 operations", "wrong.txt: 4 operations", "WRONG", "Commit(1)", "worker 1, 70 to 80 ns  Snapshot(0) = s2", filepath.Join(out, "wrong.html"))
 	raw, err := os.ReadFile(filepath.Join(out, "wrong.json"))
 	if err != nil {
 		t.Fatal(err)
@@ -102,10 +98,7 @@ func TestCheckBadInput(t *testing.T) {
 		"-cpus":                                  {"-cpus", "9999"},
 		`did you mean "variant"`:                 {"-varant", "epoch"},
 	} {
-		code, stdout, stderr := command(t, append([]string{"check"}, args...)...)
-		if code != exitUsage || !strings.Contains(stderr, want) || strings.Count(stderr, "\n") != 1 || stdout != "" {
-			t.Errorf("check %q: exit code %d, output %q, log %q; want one line with %q", args, code, stdout, stderr, want)
-		}
+		refuses(t, exitUsage, want, append([]string{"check"}, args...)...)
 	}
 	if code, _, stderr := command(t, anywhere("check", "-duration", "50ms", "-recordings", filepath.Join(file("a-file"), "below"), "-variant", "rwmutex")...); code != exitEnvironment || strings.Count(stderr, "\n") != 1 {
 		t.Errorf("a folder that cannot be: exit code %d, log %q", code, stderr)
@@ -114,9 +107,9 @@ func TestCheckBadInput(t *testing.T) {
 
 func TestCheckOutputFails(t *testing.T) {
 	dir := inDir(t, map[string]string{"right.txt": rightHistory})
-	for _, args := range [][]string{{filepath.Join(dir, "right.txt")}, {"-duration", "20ms"}} {
+	for _, args := range [][]string{{filepath.Join(dir, "right.txt")}, anywhere("-duration", "20ms", "-variant", "epoch", "-workload", "txn")} {
 		var log bytes.Buffer
-		if code := xbench(t.Context(), append([]string{"check"}, args...), full{}, &log); code != exitEnvironment || !strings.Contains(log.String(), "disk full") {
+		if code := testInvocation(full{}, &log, append([]string{"check"}, args...)...).execute(t.Context()); code != exitEnvironment || !strings.Contains(log.String(), "disk full") {
 			t.Errorf("check %q on a full disk: exit code %d, log %q", args, code, log.String())
 		}
 	}
@@ -126,14 +119,16 @@ func TestCheckOutputFails(t *testing.T) {
 func TestCheck(t *testing.T) {
 	dir := t.TempDir()
 	saved, out := filepath.Join(dir, "saved"), filepath.Join(dir, "out")
-	code, stdout, stderr := command(t, "check", "-duration", "3s", "-workload", "stress/guards,stress/everything,txn,pgbench-mixed", "-recordings", saved, "-o", out)
+	xbench := command
+	if testsize.Long() {
+		xbench = onHost
+	}
+	code, stdout, stderr := xbench(t, "check", "-duration", "3s", "-workload", "stress/guards,stress/everything,txn,pgbench-mixed", "-recordings", saved, "-o", out)
 	if code != exitOK {
 		t.Fatalf("exit code %d, log %q, output %q", code, stderr, stdout)
 	}
 	for _, v := range variants.All {
-		if !strings.Contains(stdout, v.Name+": recorded for") {
-			t.Errorf("the output does not mention %s:\n%s", v.Name, stdout)
-		}
+		contains(t, stdout, v.Name+": recorded for")
 		files, err := filepath.Glob(filepath.Join(saved, v.Name+"-*"+historyExt))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %d recordings, %v", v.Name, len(files), err)
@@ -143,11 +138,7 @@ func TestCheck(t *testing.T) {
 			t.Errorf("exit code %d, log %q, output %q", code, stderr, stdout)
 		}
 	}
-	for _, want := range []string{"overlapped", "checked/s", "an operation takes 64 bytes", "stamps by the counter are exact"} {
-		if !strings.Contains(stdout, want) {
-			t.Errorf("the output has no %q:\n%s", want, stdout)
-		}
-	}
+	contains(t, stdout, "overlapped", "checked/s", "an operation takes 64 bytes", "stamps by the counter are exact")
 	if _, err := os.Stat(out); err == nil {
 		t.Error("violations were written where there are none")
 	}
@@ -156,15 +147,8 @@ func TestCheck(t *testing.T) {
 // TestCheckInterrupted: what was done is shown, and what was kept is whole.
 func TestCheckInterrupted(t *testing.T) {
 	saved := filepath.Join(t.TempDir(), "saved")
-	kept := func() bool {
-		files, _ := filepath.Glob(filepath.Join(saved, "*.history"))
-		return len(files) > 0
-	}
-	var out, log bytes.Buffer
-	code := xbench(until(t, kept), []string{"check", "-duration", "1h", "-workload", "stress/snapshots", "-recordings", saved}, &out, &log)
-	if code != exitInterrupted || !strings.Contains(log.String(), "interrupted") || !strings.Contains(out.String(), "rwmutex") {
-		t.Errorf("exit code %d, log %q, output %q", code, log.String(), out.String())
-	}
+	out, _ := interrupted(t, anywhere("check", "-workload", "stress/snapshots", "-recordings", saved)...)
+	contains(t, out, "rwmutex")
 	files, err := filepath.Glob(filepath.Join(saved, "*"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("%d recordings, %v", len(files), err)

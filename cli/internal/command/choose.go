@@ -145,21 +145,6 @@ func chosenThreads(list string, n int) (threads []int, err error) {
 	return slices.Compact(threads), nil
 }
 
-// tryPins reports whether a thread can be pinned to each of the CPUs.
-func tryPins(cpus []int) error {
-	for _, cpu := range cpus {
-		failed := make(chan error)
-		go func() { // it stays locked, and its thread ends with it
-			_, err := pin.Thread(cpu)
-			failed <- err
-		}()
-		if err := <-failed; err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // choose returns the elements named in a comma-separated list, in the order of all.
 // An empty list selects everything.
 func choose[T any](kind, list string, all []T, name func(T) string) (chosen []T, err error) {

@@ -21,6 +21,7 @@ import (
 
 // An invocation is one run of the command.
 type invocation struct {
+	system
 	variants []variants.Variant
 	args     []string     // without the program name
 	out, log io.Writer    // results go to out, everything else to log
@@ -29,7 +30,7 @@ type invocation struct {
 
 // Main runs this process's command line on the variants and returns the exit code.
 func Main(list []variants.Variant) int {
-	inv := &invocation{variants: list, args: os.Args[1:], out: os.Stdout, log: os.Stderr}
+	inv := &invocation{system: realSystem(), variants: list, args: os.Args[1:], out: os.Stdout, log: os.Stderr}
 	return inv.main()
 }
 
@@ -52,7 +53,8 @@ func (inv *invocation) execute(ctx context.Context) int {
 		fmt.Fprintln(inv.log, "xbench:", err)
 		return exitUsage
 	}
-	args := inv.args
+	args, out := inv.args, &output{w: inv.out}
+	inv.out = out
 	root := &ffcli.Command{
 		Name:       "xbench",
 		ShortUsage: "xbench <command> [flags]",
@@ -96,6 +98,9 @@ func (inv *invocation) execute(ctx context.Context) int {
 	}
 	if errors.Is(err, flag.ErrHelp) { // perhaps after a file
 		_, err = inv.help.WriteTo(inv.out)
+	}
+	if !errors.Is(err, out.err) {
+		err = join(err, out.err)
 	}
 	if err == nil {
 		return exitOK

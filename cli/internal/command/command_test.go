@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 	"unicode/utf8"
 
 	"xidlab/harness"
@@ -22,23 +21,16 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/harness/workload"
+	"xidlab/internal/testfile"
 	"xidlab/variants"
 )
 
 // logFile is a csvlog of some seconds of pgbench.
 const logFile = "../../../harness/trace/testdata/pgbench-mixed.csvlog.gz"
 
-// command runs xbench.
-func command(t *testing.T, args ...string) (code int, stdout, stderr string) {
-	t.Helper()
-	var out, log bytes.Buffer
-	code = xbench(t.Context(), args, &out, &log)
-	return code, out.String(), log.String()
-}
-
 // brief are flags for a run of a fraction of a second.
 func brief(dir string, more ...string) []string {
-	return append([]string{"run", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false", "-threads", "1"}, more...)
+	return append([]string{"run", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false", "-threads", "1", "-plots=false"}, more...)
 }
 
 // resultFile returns the one result under dir.
@@ -51,43 +43,18 @@ func resultFile(t *testing.T, dir string) string {
 	return found[0]
 }
 
-// until returns a context that ends, as by ^C, soon after something has come true: tests
-// that interrupt at a moment of the clock find nothing to look at on a busy machine.
-func until(t *testing.T, happened func() bool) context.Context {
-	ctx, cancel := context.WithCancel(t.Context())
-	go func() {
-		defer cancel()
-		for ctx.Err() == nil && !happened() {
-			time.Sleep(5 * time.Millisecond)
-		}
-	}()
-	return ctx
-}
-
 func TestRun(t *testing.T) {
 	dir := t.TempDir()
-	code, out, log := command(t, brief(dir, "-workload", "txn,txn-snapshot/active=16,txn-snapshot/active=0")...)
-	if code != exitOK {
-		t.Fatalf("exit code %d: %s", code, log)
-	}
+	out, log := succeed(t, brief(dir, "-workload", "txn,txn-snapshot/active=16,txn-snapshot/active=0", "-plots")...)
 	file := resultFile(t, dir)
-	for _, want := range []string{"txn (op: transaction)", "÷rwmutex", "allocs/op", "active=16", "In detail", file, strings.TrimSuffix(file, ".json") + ".bench"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the output has no %q:\n%s", want, out)
-		}
-	}
+	contains(t, out, "txn (op: transaction)", "÷rwmutex", "allocs/op", "active=16", "In detail", file, strings.TrimSuffix(file, ".json")+".bench")
 	for _, v := range variants.All {
-		if !strings.Contains(out, v.Name) {
-			t.Errorf("the output does not mention %s", v.Name)
-		}
+		contains(t, out, v.Name)
 	}
 	if !strings.Contains(log, "100%") && !strings.Contains(log, " after ") {
 		t.Errorf("no progress in the log: %q", log)
 	}
-	r, err := result.Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := loadRun(t, file)
 	if r.Partial || r.Finished.IsZero() || r.Seed != 1 || len(r.Command) == 0 || r.Command[0] != "xbench" {
 		t.Errorf("partial %v, finished %v, seed %d, command %q", r.Partial, r.Finished, r.Seed, r.Command)
 	}
@@ -129,7 +96,7 @@ func (full) Write([]byte) (int, error) { return 0, errors.New("disk full") }
 func TestOutputFails(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
-	code := xbench(t.Context(), brief(dir, "-workload", "autocommit", "-variant", variants.All[0].Name), full{}, &log)
+	code := testInvocation(full{}, &log, brief(dir, "-workload", "autocommit", "-variant", variants.All[0].Name, "-plots")...).execute(t.Context())
 	file := resultFile(t, dir)
 	lines := strings.Split(strings.TrimSpace(log.String()), "\n")
 	if last := lines[len(lines)-1]; code != exitEnvironment || !strings.Contains(last, "disk full") || !strings.Contains(last, file) {
@@ -142,7 +109,7 @@ func TestOutputFails(t *testing.T) {
 		t.Error("the plots are missing")
 	}
 	for _, args := range []string{"list", "env", "version", "help", "run -h", "-h"} {
-		if code := xbench(t.Context(), strings.Fields(args), full{}, &log); code != exitEnvironment {
+		if code := testInvocation(full{}, &log, strings.Fields(args)...).execute(t.Context()); code != exitEnvironment {
 			t.Errorf("xbench %s: exit code %d", args, code)
 		}
 	}
@@ -179,10 +146,7 @@ func TestImportAndReplay(t *testing.T) {
 	if code != exitOK || !strings.Contains(out, "shop (op: transaction)") || strings.Contains(out, "autocommit (op") {
 		t.Errorf("exit code %d, output %s, log %q; want the trace alone", code, out, log)
 	}
-	r, err := result.Load(resultFile(t, results))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := loadRun(t, resultFile(t, results))
 	if want := 3 + len(variants.All); len(r.Rows) != want {
 		t.Errorf("%d rows, want %d", len(r.Rows), want)
 	}
@@ -194,9 +158,7 @@ func TestBadInput(t *testing.T) {
 	dir := t.TempDir()
 	file := func(name, content string) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(content), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, content)
 		return path
 	}
 	inFolder := file("a-file", "")
@@ -314,32 +276,19 @@ func TestFutureTrace(t *testing.T) {
 }
 
 func TestList(t *testing.T) {
-	code, out, _ := command(t, "list")
-	if code != exitOK {
-		t.Fatalf("exit code %d", code)
-	}
+	out, _ := succeed(t, "list")
 	for _, v := range variants.All {
-		if !strings.Contains(out, v.Name) || !strings.Contains(out, v.Summary) {
-			t.Errorf("the list lacks %s", v.Name)
-		}
+		contains(t, out, v.Name, v.Summary)
 	}
 	for _, l := range slices.Concat(workload.All(), workload.Operations(), workload.Stored()) {
-		if !strings.Contains(out, l.Name()) || !strings.Contains(out, l.Summary()) {
-			t.Errorf("the list lacks %s", l.Name())
-		}
+		contains(t, out, l.Name(), l.Summary())
 	}
-	if !strings.Contains(out, builtinTrace) {
-		t.Errorf("the list lacks the built-in trace")
-	}
+	contains(t, out, builtinTrace)
 }
 
 func TestEnvAndVersion(t *testing.T) {
-	code, out, _ := command(t, "env")
-	for _, want := range []string{"fingerprint", "pinning", "governor", "clock of figures"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("env does not tell %s", want)
-		}
-	}
+	code, out, _ := onHost(t, "env")
+	contains(t, out, "fingerprint", "pinning", "governor", "clock of figures")
 	if code != exitOK {
 		t.Errorf("env: exit code %d", code)
 	}
@@ -354,9 +303,7 @@ func TestHelp(t *testing.T) {
 		t.Errorf("help: exit code %d, log %q", code, log)
 	}
 	for _, name := range []string{"list", "env", "run", "import", "plot", "version"} {
-		if !strings.Contains(out, name) {
-			t.Errorf("help does not mention %s", name)
-		}
+		contains(t, out, name)
 		for _, args := range [][]string{{name, "-h"}, {name, "-help"}, {"help", name}} {
 			code, out, log := command(t, args...)
 			if code != exitOK || log != "" || !strings.Contains(out, "EXAMPLES") || !strings.Contains(out, "xbench "+name) {
@@ -435,12 +382,13 @@ func TestConfigure(t *testing.T) {
 		}
 	}
 	// A system that does not permit pinning: there are no such CPUs.
+	inv := &invocation{system: realSystem(), variants: variants.All}
 	far := pin.Topology{CPUs: []pin.CPU{{ID: 900}}}
-	cfg, notes, err = configure(testInvocation(nil, nil), f(func(f *runFlags) { f.pinned = pinnedAuto }), far)
+	cfg, notes, err = configure(inv, f(func(f *runFlags) { f.pinned = pinnedAuto }), far)
 	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "everything is measured unpinned") {
 		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
 	}
-	if _, _, err = configure(testInvocation(nil, nil), f(func(f *runFlags) { f.pinned = pinnedTrue }), far); exitCode(err) != exitEnvironment {
+	if _, _, err = configure(inv, f(func(f *runFlags) { f.pinned = pinnedTrue }), far); exitCode(err) != exitEnvironment {
 		t.Errorf("a pin that was asked for is refused with %v", err)
 	}
 }

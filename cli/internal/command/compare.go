@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -49,7 +48,6 @@ EXIT CODES
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {
-		fs.Usage = func() { fmt.Fprintln(&inv.help, ffcli.DefaultUsageFunc(c)) }
 		sides, err := interleaved(fs, args)
 		if err != nil {
 			return err
@@ -71,10 +69,7 @@ EXIT CODES
 			return usageError(err)
 		}
 		if *asJSON {
-			var raw []byte
-			if raw, err = json.MarshalIndent(found, "", " "); err == nil {
-				_, err = inv.out.Write(append(raw, '\n'))
-			}
+			err = inv.jsonEncoder().Encode(found)
 		} else {
 			err = compare.Write(inv.out, found)
 		}

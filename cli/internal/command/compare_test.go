@@ -10,6 +10,7 @@ import (
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 )
 
 // recorded writes a result file: variants old and new with one row, of so many
@@ -42,9 +43,7 @@ func TestCompare(t *testing.T) {
 	slow, fast := recorded(t, "performance", 20, 100, 130), recorded(t, "performance", 20, 100, 70)
 	few, other := recorded(t, "performance", 3, 100, 70), recorded(t, "powersave", 20, 500, 350)
 	future := filepath.Join(t.TempDir(), "future.json")
-	if err := os.WriteFile(future, []byte(`{"schema":99}`), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, future, `{"schema":99}`)
 	t.Chdir(t.TempDir())
 	for _, name := range []string{"old", "new"} { // folders are no result files
 		if err := os.Mkdir(name, 0o777); err != nil {

@@ -26,15 +26,8 @@ const (
 
 // costsAlone reports flags that say what -costs says itself.
 func costsAlone(f *runFlags) error {
-	for _, c := range []struct {
-		set  bool
-		flag string
-	}{
-		{f.workload != "", "workload"}, {f.trace != "", "trace"}, {f.pace != paceMax, "pace"}, {f.rate != "", "rate"}, {f.threads != "", "threads"},
-	} {
-		if c.set {
-			return errors.New("-costs measures workloads of its own, with 1 and 2 threads: leave out -" + c.flag)
-		}
+	if name := firstChanged(f.set, "workload", "trace", "pace", "rate", "threads"); name != "" {
+		return errors.New("-costs measures workloads of its own, with 1 and 2 threads: leave out -" + name)
 	}
 	if f.pinned == pinnedBoth || strings.Contains(f.gc, ",") {
 		return errors.New("-costs measures in one mode: choose one of -pinned=true and false, and one -gc")

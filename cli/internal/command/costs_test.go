@@ -20,15 +20,8 @@ func briefCosts(dir string, more ...string) []string {
 
 func TestCosts(t *testing.T) {
 	dir := t.TempDir()
-	code, out, log := command(t, briefCosts(dir)...)
-	if code != exitOK {
-		t.Fatalf("exit code %d: %s", code, log)
-	}
-	for _, want := range []string{"F1, fetch-add", "Begin, Snapshot, Commit, 4096 active", "1.25 x 0 active", " unknown ", "repetitions, a verdict takes 5", "lines with an aim", resultFile(t, dir)} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the output has no %q:\n%s", want, out)
-		}
-	}
+	out, _ := succeed(t, briefCosts(dir)...)
+	contains(t, out, "F1, fetch-add", "Begin, Snapshot, Commit, 4096 active", "1.25 x 0 active", " unknown ", "repetitions, a verdict takes 5", "lines with an aim", resultFile(t, dir))
 	for _, not := range []string{"÷rwmutex", "In detail", "plots "} {
 		if strings.Contains(out, not) {
 			t.Errorf("the output has %q:\n%s", not, out)
@@ -37,10 +30,7 @@ func TestCosts(t *testing.T) {
 	if pictures, err := filepath.Glob(filepath.Join(dir, "*", "*.svg")); err != nil || len(pictures) > 0 {
 		t.Errorf("plots: %q, %v", pictures, err)
 	}
-	r, err := result.Load(resultFile(t, dir))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := loadRun(t, resultFile(t, dir))
 	for _, row := range r.Rows {
 		if row.Variant != result.Reference && (!costs.Wanted(row.Variant, row.Workload+param(row), row.Threads) || row.Sampled != nil) {
 			t.Errorf("%s is of no line, or has latencies", row.Name())

@@ -21,9 +21,7 @@ func TestEnvCheck(t *testing.T) {
 		t.Errorf("exit code %d, %q", code, log)
 	}
 	for _, subject := range []string{"CPUs", "pinning", "CPU quota", "load", "steal", "governor", "turbo", "SMT", "NUMA", "clock", "accounting", "PMU"} {
-		if !strings.Contains(out, " "+subject+" ") {
-			t.Errorf("nothing about %s in:\n%s", subject, out)
-		}
+		contains(t, out, " "+subject+" ")
 	}
 	for line := range strings.Lines(out) {
 		if n := len([]rune(line)); n > 101 {

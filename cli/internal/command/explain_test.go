@@ -24,14 +24,8 @@ func TestExplain(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			code, out, log := command(t, append(c.flags, "-o", dir, "-variant", "rwmutex,epoch")...)
-			if code != exitOK {
-				t.Fatalf("exit code %d: %s", code, log)
-			}
-			r, err := result.Load(resultFile(t, dir))
-			if err != nil {
-				t.Fatal(err)
-			}
+			out, _ := succeed(t, append(c.flags, "-o", dir, "-variant", "rwmutex,epoch")...)
+			r := loadRun(t, resultFile(t, dir))
 			for _, row := range r.Rows {
 				found := slices.ContainsFunc(row.Counters, func(k result.Counter) bool { return k.Name == "blocks" && k.Value > 0 && k.Meaning != "" })
 				if want := c.want && row.Workload == "txn-snapshot" && row.Variant == "epoch"; want && !found || !c.want && len(row.Counters) > 0 {
@@ -50,11 +44,7 @@ func TestExplain(t *testing.T) {
 			}
 			if c.want {
 				rest := out[why:]
-				for _, s := range []string{"  blocks ", "\nblocks: ", "  = active ", "\nresults "} {
-					if !strings.Contains(rest, s) {
-						t.Errorf("after the tables there is no %q:\n%s", s, rest)
-					}
-				}
+				contains(t, rest, "  blocks ", "\nblocks: ", "  = active ", "\nresults ")
 			}
 		})
 	}

@@ -62,22 +62,12 @@ EXAMPLES
 
 ` + exitHelp,
 		FlagSet: fs,
-		Exec: func(ctx context.Context, args []string) error {
-			err := noArguments(args)
-			if err != nil {
-				return err
-			}
-			switch {
-			case f.list:
-				err = savesNothing(f.save, "-list")
-			case f.replay != "":
-				err = savesNothing(f.save, "-replay")
-			}
-			if err != nil {
+		Exec: noArguments(func(ctx context.Context) error {
+			if err := checkSave(fs, "list", "replay"); err != nil {
 				return err
 			}
 			return explorePrograms(ctx, inv, f)
-		},
+		}),
 	}
 }
 
@@ -113,17 +103,12 @@ EXAMPLES
 
 ` + exitHelp,
 		FlagSet: fs,
-		Exec: func(ctx context.Context, args []string) error {
-			if err := noArguments(args); err != nil {
+		Exec: noArguments(func(ctx context.Context) error {
+			if err := checkSave(fs, "list"); err != nil {
 				return err
 			}
-			if f.list {
-				if err := savesNothing(f.save, "-list"); err != nil {
-					return err
-				}
-			}
 			return killMutants(ctx, inv, f)
-		},
+		}),
 	}
 }
 

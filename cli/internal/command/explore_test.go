@@ -13,10 +13,7 @@ func TestExploreUsage(t *testing.T) {
 		{"explore -strategi dfs", "strategy"},
 		{"mutants -all", "unknown flag"},
 	} {
-		code, _, log := command(t, strings.Fields(c.line)...)
-		if code != exitUsage || !strings.Contains(log, c.want) || strings.Count(log, "\n") != 1 {
-			t.Errorf("xbench %s: exit code %d, %q; want %q", c.line, code, log, c.want)
-		}
+		refuses(t, exitUsage, c.want, strings.Fields(c.line)...)
 	}
 	code, out, _ := command(t, "help", "explore")
 	if code != exitOK || !strings.Contains(out, "-replay FILE") || !strings.Contains(out, "-tags sim") {

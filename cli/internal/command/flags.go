@@ -1,6 +1,7 @@
 package command
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -119,12 +120,28 @@ func interleaved(fs *flag.FlagSet, args []string) (files []string, err error) {
 	return files, nil
 }
 
-// noArguments refuses what a command has no use for.
-func noArguments(args []string) error {
-	if len(args) > 0 {
-		return usageError(fmt.Errorf("unexpected %q: flags begin with - and take their value as -flag=value", args[0]))
+// An execFunc runs a subcommand on the arguments that follow its flags.
+type execFunc = func(ctx context.Context, args []string) error
+
+// noArguments wraps a subcommand that takes only flags.
+func noArguments(exec func(context.Context) error) execFunc {
+	return func(ctx context.Context, args []string) error {
+		if len(args) > 0 {
+			return usageError(fmt.Errorf("unexpected %q: flags begin with - and take their value as -flag=value", args[0]))
+		}
+		return exec(ctx)
 	}
-	return nil
+}
+
+// firstChanged returns the first of the named flags that does not have its
+// default value, or "".
+func firstChanged(fs *flag.FlagSet, names ...string) string {
+	for _, name := range names {
+		if f := fs.Lookup(name); f.Value.String() != f.DefValue {
+			return name
+		}
+	}
+	return ""
 }
 
 // split splits a list at commas; the empty list has no elements.

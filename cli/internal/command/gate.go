@@ -2,12 +2,12 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"flag"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,10 +18,8 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/render"
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
-	"xidlab/harness/pin"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/variants"
@@ -61,8 +59,7 @@ type gateFlags struct {
 	annotate, disturbed                      bool
 	pinned                                   pinnedFlag
 
-	tryPins func(cpus []int) error // whether pinning is permitted
-	seeded  bool                   // the seed is not drawn
+	seeded bool // the seed is not drawn
 }
 
 func (f *gateFlags) define(fs *flag.FlagSet) {
@@ -97,7 +94,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 }
 
 func gateCommand(inv *invocation) *ffcli.Command {
-	f := &gateFlags{tryPins: tryPins}
+	f := &gateFlags{}
 	fs := newFlagSet("gate", &inv.help)
 	f.define(fs)
 	return &ffcli.Command{
@@ -125,22 +122,17 @@ EXIT CODES
   130  interrupted; the same command goes on
 `,
 		FlagSet: fs,
-		Exec: func(ctx context.Context, args []string) error {
-			if err := noArguments(args); err != nil {
-				return err
-			}
+		Exec: noArguments(func(ctx context.Context) error {
 			o, notes, err := f.options(inv, fs)
 			if err != nil {
 				return err
 			}
-			for _, n := range notes {
-				fmt.Fprintln(inv.log, "note:", n)
-			}
+			inv.note(notes...)
 			if f.selfTest {
 				return f.testSelf(ctx, inv, *o)
 			}
 			return f.gate(ctx, inv, *o, notes)
-		},
+		}),
 	}
 }
 
@@ -164,9 +156,7 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 		}
 	}
 	if !f.seeded {
-		var b [8]byte
-		rand.Read(b[:]) // never fails
-		f.seed = binary.LittleEndian.Uint64(b[:]) >> 1
+		f.seed = rand.Uint64() >> 1
 	}
 	dir, err := os.Getwd()
 	if err != nil {
@@ -184,7 +174,7 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 	if err := f.check(o); err != nil {
 		return nil, nil, usageError(err)
 	}
-	order := pin.ReadTopology().Order()
+	order := inv.topology().Order()
 	if o.Targets, err = f.targets(inv, len(order)); err != nil {
 		return nil, nil, usageError(err)
 	}
@@ -195,7 +185,7 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 		notes = append(notes, "there is one CPU: benchmarks with two threads are left out, and every process shares it with xbench and all else")
 	}
 	if f.pinned != pinnedFalse {
-		if err := f.tryPins(order); err == nil {
+		if err := inv.tryPins(order); err == nil {
 			o.CPUs = order
 		} else if f.pinned == pinnedTrue {
 			return nil, nil, environmentError(fmt.Errorf("%w; without -pinned it is done unpinned", err))
@@ -252,7 +242,7 @@ func (f *gateFlags) check(o *gate.Options) error {
 // targets returns the benchmarks of the flags, on a machine with so many CPUs.
 func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, err error) {
 	var counts []int
-	for _, s := range split(f.cpu) {
+	for _, s := range split(cmp.Or(f.cpu, "1")) {
 		n, err := strconv.Atoi(s)
 		if err != nil || n < 1 || n > cpus {
 			return nil, fmt.Errorf("-cpu %s: %q is not a number of CPUs from 1 to %d, as many as there are", f.cpu, s, cpus)
@@ -260,14 +250,11 @@ func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, e
 		counts = append(counts, n)
 	}
 	if f.pkg != "" {
-		bench := f.bench
-		if bench == "" {
-			bench = "."
-		}
+		bench := cmp.Or(f.bench, ".")
 		if _, err := regexp.Compile(bench); err != nil {
 			return nil, fmt.Errorf("-bench: %w", err)
 		}
-		for _, n := range orOne(counts) {
+		for _, n := range counts {
 			targets = append(targets, gate.Target{Packages: split(f.pkg), Bench: bench, CPUs: n})
 		}
 		return targets, nil
@@ -300,20 +287,13 @@ func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, e
 			targets = append(targets, gate.Target{Packages: []string{gatePackage}, Bench: bench, CPUs: n})
 		}
 	}
-	for _, n := range orOne(counts) {
+	for _, n := range counts {
 		add(loads, n)
 	}
 	if f.cpu == "" && f.workload == "" && !f.quick && cpus > 1 {
 		add(twoThreadLoads, 2)
 	}
 	return targets, nil
-}
-
-func orOne(counts []int) []int {
-	if len(counts) == 0 {
-		return []int{1}
-	}
-	return counts
 }
 
 // loads returns the names of the chosen workloads.
@@ -426,7 +406,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	}
 	cfg.Save = func(s *gate.State) error { return s.Save(e.StatePath()) }
 	cfg.Progress = show.Gate
-	err = gate.Run(ctx, cfg, state)
+	err = inv.gate(ctx, cfg, state)
 	show.Clear()
 	if err != nil {
 		keep, old = true, state
@@ -475,11 +455,7 @@ func (f *gateFlags) resumable(ctx context.Context, o gate.Options) (*gate.State,
 // report writes the result in every form that is asked for.
 func (f *gateFlags) report(inv *invocation, r *gate.Result) error {
 	if f.junit != "" {
-		var b bytes.Buffer
-		if err := r.WriteJUnit(&b); err != nil {
-			return err
-		}
-		if err := atomicfile.Write(f.junit, b.Bytes()); err != nil {
+		if err := writeFile(f.junit, r.WriteJUnit); err != nil {
 			return err
 		}
 	}
@@ -523,7 +499,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Option
 		Same: f.same, Slowed: f.slowed, Slowdown: f.slow / 100, Budget: f.budget, File: f.out,
 		Header: gate.Header{
 			Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Began: time.Now(),
-			Machine: thisMachine().Fingerprint(),
+			Machine: inv.thisMachine().Fingerprint(),
 		},
 		Progress: func(done, total int, r *gate.Record) {
 			show.Clear()

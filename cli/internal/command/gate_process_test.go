@@ -1,23 +1,19 @@
-//go:build linux
+//go:build unix
 
 package command
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
-	"time"
-
-	"golang.org/x/sys/unix"
 
 	"xidlab/harness/gate"
+	"xidlab/harness/pin"
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // TestGateKilled kills a real gate in the middle, first so that it notices and then
@@ -27,70 +23,27 @@ func TestGateKilled(t *testing.T) {
 		t.Skip("builds and measures; run without -short")
 	}
 	dir := scratchModule(t)
-	// With such an alpha nothing fails, and what is slower does not pass: it goes on
-	// until it is killed.
-	replaceIn(t, filepath.Join(dir, "work.go"), "for _, n := range numbers {", "for i := range 3 * len(numbers) {\n\t\tn := numbers[i/3]")
-	file := filepath.Join(dir, ".git/xbench-gate/state.json")
-	blocks := func() (n int) {
-		s, err := gate.LoadState(file)
-		if err != nil {
-			t.Fatal(err)
+	args := gateArgs("-bench", "Sum", "-json")
+	saved := func(blocks int) {
+		t.Helper()
+		if s, err := gate.LoadState(".git/xbench-gate/state.json"); s == nil || len(s.Subjects[0].First) != blocks {
+			t.Fatalf("%+v, %v; want %d blocks", s, err, blocks)
 		}
-		if s != nil {
-			for _, b := range s.Subjects {
-				n += len(b.First)
-			}
-		}
-		return n
 	}
-	args := gateArgs("-bench", "Sum", "-alpha", "1e-290", "-blocks", "1000", "-budget", "1h", "-json")
-	had := 0
-	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
-		cmd := program(t.Context(), t, args...)
-		cmd.Dir = dir
-		var log bytes.Buffer
-		cmd.Stderr = &log
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
-		for deadline := time.Now().Add(patience); blocks() <= had; time.Sleep(50 * time.Millisecond) {
-			if time.Now().After(deadline) {
-				cmd.Process.Kill()
-				t.Fatalf("no block in %v: %s", patience, log.String())
-			}
-		}
-		had = blocks()
-		if err := cmd.Process.Signal(sig); err != nil {
-			t.Fatal(err)
-		}
-		err := cmd.Wait()
-		var exit *exec.ExitError
-		if !errors.As(err, &exit) {
-			t.Fatalf("%v: %v, %s", sig, err, log.String())
-		}
-		if sig == syscall.SIGINT && (exit.ExitCode() != exitInterrupted || !strings.Contains(log.String(), "interrupted: the same command goes on")) {
-			t.Errorf("exit code %d, %s", exit.ExitCode(), log.String())
-		}
-		if sig == syscall.SIGKILL && !strings.Contains(log.String(), "resuming an interrupted run") {
-			t.Errorf("it was not resumed: %s", log.String())
-		}
-		got := blocks()
-		if got < had {
-			t.Errorf("%v: %d blocks were saved, and then %d", sig, had, got)
-		}
-		had = got
-	}
-	cmd := program(t.Context(), t, append(args, "-budget", "1s")...)
-	cmd.Dir = dir
-	out, _ := cmd.Output()
+	_, _, log := signalled(t, syscall.SIGINT, args...)
+	contains(t, log, "interrupted: the same command goes on")
+	saved(1)
+	_, log, _ = signalled(t, syscall.SIGKILL, args...)
+	contains(t, log, "resuming an interrupted run")
+	saved(2)
+	code, out, _ := command(t, append(args, "-budget", "1s")...)
 	var r gate.Result
-	if err := json.Unmarshal(out, &r); err != nil || cmd.ProcessState.ExitCode() != exitInconclusive {
-		t.Fatalf("exit code %d, %v, %s", cmd.ProcessState.ExitCode(), err, out)
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitInconclusive {
+		t.Fatalf("exit code %d, %v, %s", code, err, out)
 	}
-	if !r.Resumed || r.Benchmarks[0].First.N+r.Benchmarks[0].Dropped < had {
-		t.Errorf("resumed %v, %+v; want at least the %d blocks from before", r.Resumed, r.Benchmarks[0], had)
+	if !r.Resumed || r.Benchmarks[0].First.N != 3 {
+		t.Errorf("resumed %v, %+v; want the two blocks from before and one more", r.Resumed, r.Benchmarks[0])
 	}
-	// Other sources: what was left is not used.
 	if left, err := os.ReadDir(filepath.Join(dir, ".git/xbench-gate")); err != nil || len(left) != 1 {
 		t.Errorf("a run that ended left %v (%v)", left, err)
 	}
@@ -101,15 +54,8 @@ func TestGateOtherSources(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds and measures; run without -short")
 	}
-	dir := scratchModule(t)
-	folder := filepath.Join(dir, ".git/xbench-gate")
-	if err := os.Mkdir(folder, 0o777); err != nil {
-		t.Fatal(err)
-	}
-	old := gate.State{Schema: gate.StateSchema, Key: "another", Seed: 5, Subjects: []*gate.Subject{{}}}
-	if err := old.Save(filepath.Join(folder, "state.json")); err != nil {
-		t.Fatal(err)
-	}
+	scratchModule(t)
+	leaveState(t)
 	args := gateArgs("-bench", "Sum", "-budget", "1s")
 	code, _, log := command(t, append(args, "-junit", "no such folder/x.xml")...)
 	if !strings.Contains(log, "it is not used") || strings.Contains(log, "resuming") {
@@ -119,7 +65,7 @@ func TestGateOtherSources(t *testing.T) {
 	if code != exitEnvironment || !strings.Contains(log, "goes on with what was measured\n") {
 		t.Errorf("a report that cannot be written: exit code %d, %s", code, log)
 	}
-	if code, _, log := command(t, args...); code != exitInconclusive && code != exitOK || !strings.Contains(log, "resuming an interrupted run") {
+	if code, _, log := command(t, args...); code != exitInconclusive || !strings.Contains(log, "resuming an interrupted run") {
 		t.Errorf("after that: exit code %d, %s", code, log)
 	}
 }
@@ -129,25 +75,20 @@ func TestGateOneCPU(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds and measures; run without -short")
 	}
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	var was, one unix.CPUSet
-	if err := unix.SchedGetaffinity(0, &was); err != nil {
-		t.Fatal(err)
+	if !testsize.Long() { // a small module stands in for this one
+		dir := scratchModule(t)
+		testfile.Write(t, "go.mod", "module xidlab\ngo 1.26\n")
+		testfile.Write(t, gatePackage+"/w_test.go", `package w
+import "testing"
+func BenchmarkWorkload(b *testing.B) {
+	b.Run("txn/variant=rwmutex", func(b *testing.B) { b.ReportMetric(1000, "ns/op") })
+}`)
+		commitAll(t, dir)
 	}
-	for cpu := 0; one.Count() == 0; cpu++ {
-		if was.IsSet(cpu) {
-			one.Set(cpu)
-		}
-	}
-	if err := unix.SchedSetaffinity(0, &one); err != nil {
-		t.Skipf("this system does not permit a process of one CPU: %v", err)
-	}
-	defer unix.SchedSetaffinity(0, &was)
-	cmd := program(t.Context(), t, "gate", "-base", "HEAD", "-workload", "txn", "-variant", "rwmutex", "-slice", "5ms", "-layouts", "1", "-budget", "3s", "-alpha", sure, "-annotate=false", "-summary=")
-	out, err := cmd.CombinedOutput()
-	code := cmd.ProcessState.ExitCode()
-	if code != exitOK && code != exitInconclusive || strings.Count(string(out), "there is one CPU") != 2 { // in the log, and in the report
-		t.Errorf("exit code %d (%v)\n%s", code, err, out)
+	inv := testInvocation(nil, nil)
+	inv.topology = func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{}}} }
+	code, out, log := inv.capture(t.Context(), gateArgs("-pkg=", "-workload", "txn", "-variant", "rwmutex", "-budget", "1s")...)
+	if code != exitInconclusive || strings.Count(out+log, "there is one CPU") != 2 { // in the log, and in the report
+		t.Errorf("exit code %d\n%s%s", code, out, log)
 	}
 }

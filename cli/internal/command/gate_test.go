@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"xidlab/harness/gate"
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
@@ -54,28 +56,32 @@ func replaceIn(t *testing.T, file, old, new string) {
 	if err != nil || !strings.Contains(string(data), old) {
 		t.Fatalf("%s has no %q: %v", file, old, err)
 	}
-	if err := os.WriteFile(file, []byte(strings.Replace(string(data), old, new, 1)), 0o666); err != nil {
+	testfile.Write(t, file, strings.Replace(string(data), old, new, 1))
+}
+
+// scratchFlags are for the scratch module. Its benchmarks report fixed times, and with
+// -disturbed every block counts, so there is only one possible verdict.
+var scratchFlags = strings.Fields("-pkg ./... -disturbed -pinned=false -slice 1ms -layouts 1 -budget 100h -annotate=false -summary=")
+
+func gateArgs(more ...string) []string {
+	return slices.Concat([]string{"gate", "-base", "HEAD"}, scratchFlags, more)
+}
+
+// parseGate parses the flags of xbench gate.
+func parseGate(t *testing.T, inv *invocation, args string) (*gateFlags, *gate.Options, []string, error) {
+	t.Helper()
+	f, fs := &gateFlags{}, newFlagSet("gate", nil)
+	f.define(fs)
+	if err := fs.Parse(strings.Fields(args)); err != nil {
 		t.Fatal(err)
 	}
+	o, notes, err := f.options(inv, fs)
+	return f, o, notes, err
 }
 
-// sure is an -alpha with which what is equal never fails in a test: by default it may, in
-// one run of a hundred.
-const sure = "1e-9"
-
-// gateArgs are for a gate on the scratch module that decides fast.
-func gateArgs(more ...string) []string {
-	return append([]string{"gate", "-base", "HEAD", "-pkg", "./...", "-slice", "8ms", "-layouts", "1", "-budget", "40s", "-alpha", sure, "-annotate=false", "-summary="}, more...)
-}
-
-// decided skips the test where other work left no undisturbed blocks, of which
-// nothing follows. (That what is equal passes is shown without a clock by TestRun of
-// package gate, and the exit code by TestVerdictError.)
-func decided(t *testing.T, code int, log string) {
-	t.Helper()
-	if code == exitInconclusive {
-		t.Skipf("this machine is too busy to tell:\n%s", log)
-	}
+// leaveState writes the state of an interrupted gate of other sources, with seed 5.
+func leaveState(t *testing.T) {
+	testfile.Write(t, ".git/xbench-gate/state.json", `{"schema": 1, "key": "another", "seed": 5, "benchmarks": [{}]}`)
 }
 
 // TestGate judges a module that is not ours, with a slowdown in one of its two
@@ -85,17 +91,13 @@ func TestGate(t *testing.T) {
 		t.Skip("builds and measures; run without -short")
 	}
 	dir := scratchModule(t)
-	// Only a value changes, no code: with one link order, which is all that there is time
-	// for, code that is longer moves Reverse, and that alone has made it 18 % slower.
 	replaceIn(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
 	junit, summary := filepath.Join(dir, "junit.xml"), filepath.Join(dir, "summary.md")
-	// Eight times the work shows through anything that others do meanwhile. How long that
-	// takes is their affair: the blocks are counted.
-	code, out, log := command(t, gateArgs("-disturbed", "-budget", "1h", "-blocks", "60", "-alpha", "1e-4", "-junit", junit, "-summary", summary, "-annotate")...)
+	code, out, log := command(t, gateArgs("-junit", junit, "-summary", summary, "-annotate")...)
 	if code != exitFailed || !strings.Contains(log, "note: 1 change in the working tree that no commit has") || !strings.Contains(log, "FAIL: against HEAD (") {
 		t.Errorf("exit code %d, log %s", code, log)
 	}
-	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +(PASS|INCONCLUSIVE)`, `::error title=FAIL%3A Sum/size=1000::`, `seed \d+`} {
+	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +PASS`, `::error title=FAIL%3A Sum/size=1000::`, `seed \d+`} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("no %s in\n%s", want, out)
 		}
@@ -121,7 +123,6 @@ func TestGatePasses(t *testing.T) {
 	}
 	scratchModule(t)
 	code, out, log := command(t, gateArgs("-json", "-seed", "7")...)
-	decided(t, code, log)
 	var r gate.Result
 	if err := json.Unmarshal([]byte(out), &r); code != exitOK || err != nil {
 		t.Fatalf("exit code %d, %v: %s", code, err, log)
@@ -177,32 +178,24 @@ func TestGateRefusals(t *testing.T) {
 	}
 	t.Chdir(elsewhere)
 	t.Setenv("PATH", t.TempDir())
-	if code, _, log := command(t, "gate", "-base", "HEAD", "-pkg", "."); code != exitEnvironment || !strings.Contains(log, "there is no git") || strings.Count(log, "\n") != 1 {
-		t.Errorf("no git: exit code %d, %s", code, log)
-	}
+	refuses(t, exitEnvironment, "there is no git", "gate", "-base", "HEAD", "-pkg", ".")
 }
 
 // TestGateUnpinned: where pinning is not permitted it is done without, and said; or
 // refused, if it was asked for.
 func TestGateUnpinned(t *testing.T) {
-	refuse := func([]int) error { return errors.New("no permission") }
+	inv := testInvocation(nil, nil)
+	inv.tryPins = func([]int) error { return errors.New("no permission") }
 	for _, c := range []struct {
-		pinned pinnedFlag
+		pinned string
 		code   int
-	}{{pinnedAuto, exitOK}, {pinnedTrue, exitEnvironment}, {pinnedFalse, exitOK}} {
-		f := &gateFlags{base: "HEAD", pinned: c.pinned, tryPins: refuse}
-		fs := newFlagSet("gate", nil)
-		f.define(fs)
-		if err := fs.Parse([]string{"-base", "HEAD", "-cpu", "1"}); err != nil { // without -cpu, one CPU has a note of its own
-			t.Fatal(err)
-		}
-		f.pinned = c.pinned
-		o, notes, err := f.options(testInvocation(nil, nil), fs)
+	}{{"", exitOK}, {"-pinned=true", exitEnvironment}, {"-pinned=false", exitOK}} {
+		_, o, notes, err := parseGate(t, inv, "-base HEAD "+c.pinned)
 		if exitCode(err) != c.code {
-			t.Errorf("-pinned=%s: %v; want exit code %d", c.pinned, err, c.code)
+			t.Errorf("%q: %v; want exit code %d", c.pinned, err, c.code)
 		}
-		if c.code == exitOK && (o == nil || o.CPUs != nil || (len(notes) == 1) != (c.pinned == pinnedAuto)) {
-			t.Errorf("-pinned=%s: %+v, notes %q", c.pinned, o, notes)
+		if c.code == exitOK && (o == nil || o.CPUs != nil || (len(notes) == 1) != (c.pinned == "")) {
+			t.Errorf("%q: %+v, notes %q", c.pinned, o, notes)
 		}
 	}
 }
@@ -244,16 +237,16 @@ func TestGateTargets(t *testing.T) {
 	}
 }
 
-// TestGateSelfTest is a small real one: it builds the workloads of this tree, and
-// runs the gate on two copies of them.
+// TestGateSelfTest runs the gate on two copies of the scratch module, and resumes it.
 func TestGateSelfTest(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds and measures; run without -short")
 	}
 	file := filepath.Join(t.TempDir(), "self.jsonl")
-	args := []string{"gate", "-self-test", "-quick", "-slice", "5ms", "-layouts", "1", "-budget", "3s", "-variant", variants.All[0].Name, "-slowdown", "60", "-alpha", sure, "-o", file} // the seed is in the file
+	scratchModule(t)
+	args := slices.Concat([]string{"gate", "-self-test", "-bench", "Sum", "-slowdown", "60", "-o", file}, scratchFlags) // the seed is in the file
 	code, out, log := command(t, append(args, "-runs", "1", "-slowed", "1")...)
-	if code != exitOK && code != exitInconclusive || !strings.Contains(out, "runs, A against A slowed") {
+	if code != exitOK || !strings.Contains(out, "runs, A against A slowed") {
 		t.Fatalf("exit code %d\n%s%s", code, out, log)
 	}
 	before, err := os.ReadFile(file)
@@ -265,7 +258,7 @@ func TestGateSelfTest(t *testing.T) {
 		t.Fatal(err)
 	}
 	saved := t.TempDir()
-	if code, _, log = command(t, append(args, "-runs", "1", "-slowed", "1", "-save", saved)...); code != exitOK && code != exitInconclusive || strings.Count(log, " of 2 ") != 1 {
+	if code, _, log = command(t, append(args, "-runs", "1", "-slowed", "1", "-save", saved)...); code != exitOK || strings.Count(log, " of 2 ") != 1 {
 		t.Errorf("resumed: exit code %d, %s; want one run more", code, log)
 	}
 	if f := savedFile(t, saved); f.Partial || f.SelfTest.SameRuns.All() != 1 || f.SelfTest.SlowedRuns.All() != 1 || strings.Contains(strings.Join(f.Command, " "), "-save") {
@@ -275,27 +268,14 @@ func TestGateSelfTest(t *testing.T) {
 	if err != nil || strings.Count(string(after), "\n") != 3 || !strings.HasPrefix(string(after), string(before[:strings.LastIndexByte(strings.TrimSpace(string(before)), '\n')])) {
 		t.Errorf("%v; resumed:\n%s\nfrom\n%s", err, after, before)
 	}
-	code, _, log = command(t, append(args, "-slowdown", "30")...)
-	if code != exitUsage || !strings.Contains(log, "choose another one with -o") {
-		t.Errorf("the file of another setting: exit code %d, %s", code, log)
-	}
+	refuses(t, exitUsage, "choose another one with -o", append(args, "-slowdown", "30")...)
 }
 
-// TestGateDefaultBudget: the benchmarks that a gate has by default, the real ones, are
-// measured for as long as the budget says, and a block more at most; what is undecided
-// by then is inconclusive. (The budget is scaled down: a second, in short slices.)
+// TestGateDefaultBudget: a gate on the built-in benchmarks stops after the block in
+// which the budget ends, and what is undecided by then is inconclusive.
 func TestGateDefaultBudget(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
-	f := &gateFlags{tryPins: tryPins}
-	fs := newFlagSet("gate", nil)
-	f.define(fs)
-	const budget = time.Second
-	if err := fs.Parse([]string{"-self-test", "-slice", "2ms", "-layouts", "1", "-seed", "1", "-budget", budget.String()}); err != nil {
-		t.Fatal(err)
-	}
-	o, _, err := f.options(testInvocation(nil, nil), fs)
+	inv := testInvocation(nil, nil)
+	f, o, _, err := parseGate(t, inv, "-self-test -disturbed -pinned=false -slice 1ms -layouts 1 -seed 1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -307,41 +287,20 @@ func TestGateDefaultBudget(t *testing.T) {
 	if len(e.Benchmarks) < len(gateLoads)*len(variants.All) {
 		t.Fatalf("%d benchmarks; want every variant in %d workloads", len(e.Benchmarks), len(gateLoads))
 	}
+	e.Benchmarks = e.Benchmarks[:testsize.Pick(3, len(e.Benchmarks))] // to calibrate
 	s, err := e.Start(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	cfg := e.Config()
 	cfg.Budget = f.budget
-	var last, longest time.Duration
-	began := time.Now()
-	cfg.Progress = func(gate.Progress) {
-		now := time.Since(began)
-		last, longest = now, max(longest, now-last)
+	if err := inv.gate(t.Context(), cfg, s); err != nil || s.Spent != 8*time.Minute {
+		t.Fatalf("a budget of %v took %v (%v); want two blocks of four minutes", f.budget, s.Spent, err)
 	}
-	if err := gate.Run(t.Context(), cfg, s); err != nil {
-		t.Fatal(err)
-	}
-	if took := time.Since(began); took > budget+2*longest { // the last block, and what is after it
-		t.Errorf("a budget of %v took %v; the longest block took %v", budget, took, longest)
-	}
-	undecided := 0
-	for _, b := range s.Subjects {
-		if e.Rule.Report(b).Verdict == gate.Undecided {
-			undecided++
-		}
-	}
-	inconclusive := 0
 	for _, b := range e.Result(s).Benchmarks {
-		switch {
-		case b.Verdict == gate.Undecided:
-			t.Errorf("%v has no verdict", b.Benchmark)
-		case b.Verdict == gate.Inconclusive && strings.HasPrefix(b.Reason, "time up after "):
-			inconclusive++
+		if b.Verdict != gate.Inconclusive || !strings.HasPrefix(b.Reason, "time up after ") {
+			t.Errorf("%v (%s); want it inconclusive for lack of time", b, b.Reason)
 		}
-	}
-	if undecided == 0 || inconclusive != undecided {
-		t.Errorf("%d benchmarks were undecided when the time was up, %d are inconclusive", undecided, inconclusive)
 	}
 }
 
@@ -360,7 +319,7 @@ func TestGateInterrupted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	var out, log bytes.Buffer
-	if code := xbench(ctx, gateArgs(), &out, &log); code != exitInterrupted || log.String() != "xbench gate: interrupted before anything was measured\n" {
+	if code := testInvocation(&out, &log, gateArgs()...).execute(ctx); code != exitInterrupted || log.String() != "xbench gate: interrupted before anything was measured\n" {
 		t.Errorf("exit code %d, %s", code, log.String())
 	}
 }
@@ -368,25 +327,13 @@ func TestGateInterrupted(t *testing.T) {
 // TestGateSeed: what an interrupted run left is gone on with by its own seed, unless
 // another one is asked for.
 func TestGateSeed(t *testing.T) {
-	dir := scratchModule(t)
-	if err := os.Mkdir(filepath.Join(dir, ".git/xbench-gate"), 0o777); err != nil {
-		t.Fatal(err)
-	}
-	old := gate.State{Schema: gate.StateSchema, Key: "x", Seed: 5, Subjects: []*gate.Subject{{}}}
-	if err := old.Save(filepath.Join(dir, ".git/xbench-gate/state.json")); err != nil {
-		t.Fatal(err)
-	}
+	scratchModule(t)
+	leaveState(t)
 	for _, c := range []struct {
 		args string
 		want uint64
 	}{{"-base HEAD -pkg .", 5}, {"-base HEAD -pkg . -seed 9", 9}} {
-		f := &gateFlags{tryPins: tryPins}
-		fs := newFlagSet("gate", nil)
-		f.define(fs)
-		if err := fs.Parse(strings.Fields(c.args)); err != nil {
-			t.Fatal(err)
-		}
-		o, _, err := f.options(testInvocation(nil, nil), fs)
+		f, o, _, err := parseGate(t, testInvocation(nil, nil), c.args)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate"
+	"xidlab/internal/testfile"
 )
 
 var slowVariant = flag.Bool("slow-variant", false, "in a copy of the repository, make a variant slower and let the gate find it: a minute or two of a quiet machine")
@@ -37,9 +38,7 @@ func TestGateNamesTheVariant(t *testing.T) {
 	begin := 0.15 * txn
 	turns := func(ns float64) int { return int(math.Ceil(ns / each)) }
 	slow := fmt.Sprintf("package sharded\n\nconst beginTurns, snapshotTurns = %d, %d\n%s", turns(begin), turns(0.15*snapshot-begin), spinSource)
-	if err := os.WriteFile(filepath.Join(dir, "variants/sharded/slow.go"), []byte(slow), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(dir, "variants/sharded/slow.go"), slow)
 	insert := func(file, after, text string) {
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -49,16 +48,13 @@ func TestGateNamesTheVariant(t *testing.T) {
 		if at == nil {
 			t.Fatalf("%s has no %s", file, after)
 		}
-		if err := os.WriteFile(file, []byte(string(data[:at[1]])+text+string(data[at[1]:])), 0o666); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, file, string(data[:at[1]])+text+string(data[at[1]:]))
 	}
 	insert("variants/sharded/manager.go", `func \(m \*Manager\) Begin\(\) core\.Xid \{\n`, "\tspin(beginTurns)\n")
 	insert("variants/sharded/snapshot.go", `func \(m \*Manager\) Snapshot\(self core\.Xid\) core\.Snapshot \{\n`, "\tspin(snapshotTurns)\n")
 	commitAll(t, dir)
 
-	code, out, log := command(t, "gate", "-base", "HEAD~1", "-quick", "-budget", "5m", "-json", "-annotate=false", "-summary=")
-	decided(t, code, log)
+	code, out, log := onHost(t, "gate", "-base", "HEAD~1", "-quick", "-budget", "5m", "-json", "-annotate=false", "-summary=")
 	var r gate.Result
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitFailed {
 		t.Fatalf("exit code %d, %v\n%s", code, err, log)

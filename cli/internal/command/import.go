@@ -35,7 +35,6 @@ EXAMPLES
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {
-		fs.Usage = func() { fmt.Fprintln(&inv.help, ffcli.DefaultUsageFunc(c)) }
 		args, err := interleaved(fs, args)
 		switch {
 		case err != nil:

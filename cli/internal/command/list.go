@@ -2,7 +2,6 @@ package command
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -14,7 +13,6 @@ import (
 
 	"xidlab/cli/internal/render"
 	"xidlab/harness/fitness"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 )
 
@@ -23,12 +21,9 @@ func listCommand(inv *invocation) *ffcli.Command {
 		Name: "list", ShortUsage: "xbench list", ShortHelp: "List variants and workloads.",
 		LongHelp: "EXAMPLES\n  xbench list",
 		FlagSet:  newFlagSet("list", &inv.help),
-		Exec: func(_ context.Context, args []string) error {
-			if err := noArguments(args); err != nil {
-				return err
-			}
+		Exec: noArguments(func(context.Context) error {
 			return render.List(inv.out, measured(inv.variants), builtinTrace)
-		},
+		}),
 	}
 }
 
@@ -47,25 +42,22 @@ EXIT CODES
   2    a mistake in the command line
   4    -check found something wrong: figures will be in doubt`,
 		FlagSet: fs,
-		Exec: func(_ context.Context, args []string) error {
-			if err := noArguments(args); err != nil {
-				return err
-			}
-			top := pin.ReadTopology()
-			pinErr := tryPins(top.Order())
+		Exec: noArguments(func(context.Context) error {
+			top := inv.topology()
+			pinErr := inv.tryPins(top.Order())
 			defer setProcs(top)()
-			clock := pin.NewClock()
+			clock := inv.clock()
 			e := result.ReadEnv(top, clock)
 			if *check {
 				return checkFitness(inv, fitness.Machine{
-					Root: os.DirFS("/"), Env: e, Topology: top, PinErr: pinErr, Pause: func() { time.Sleep(time.Second) },
+					Root: os.DirFS("/"), Env: e, Topology: top, PinErr: pinErr, Pause: func() { inv.sleep(time.Second) },
 				}, *asJSON)
 			}
 			if *asJSON {
 				return usageError(errors.New("-json is for -check: leave it out"))
 			}
 			return render.Env(inv.out, e, top.Order(), pinErr, clock)
-		},
+		}),
 	}
 }
 
@@ -74,10 +66,7 @@ func checkFitness(inv *invocation, m fitness.Machine, asJSON bool) error {
 	list := fitness.Check(m)
 	var err error
 	if asJSON {
-		var raw []byte
-		if raw, err = json.MarshalIndent(list, "", " "); err == nil {
-			_, err = inv.out.Write(append(raw, '\n'))
-		}
+		err = inv.jsonEncoder().Encode(list)
 	} else {
 		err = fitness.Write(inv.out, list)
 	}
@@ -95,13 +84,10 @@ func versionCommand(inv *invocation) *ffcli.Command {
 		Name: "version", ShortUsage: "xbench version", ShortHelp: "Show the version of xbench and of its files.",
 		LongHelp: "EXAMPLES\n  xbench version",
 		FlagSet:  newFlagSet("version", &inv.help),
-		Exec: func(_ context.Context, args []string) error {
-			if err := noArguments(args); err != nil {
-				return err
-			}
+		Exec: noArguments(func(context.Context) error {
 			_, err := fmt.Fprintf(inv.out, "xbench %s, %s, result schema %d\n", version(), runtime.Version(), result.Schema)
 			return err
-		},
+		}),
 	}
 }
 

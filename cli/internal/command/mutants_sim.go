@@ -14,7 +14,6 @@ import (
 	"xidlab/cli/internal/search"
 	"xidlab/core"
 	"xidlab/harness/evidence"
-	"xidlab/harness/pin"
 	"xidlab/harness/stress"
 	"xidlab/internal/format"
 	"xidlab/internal/sched"
@@ -80,11 +79,11 @@ func killMutants(ctx context.Context, inv *invocation, f *mutantsFlags) error {
 // stressMutant is a [search.Worker.Stress].
 func (inv *invocation) stressMutant(ctx context.Context, name string, open func() core.Manager, seed uint64, limit time.Duration) (*stress.Report, error) {
 	f := &checkFlags{clock: "both", pressure: "both", duration: checkQuickDuration, seed: seed}
-	cfg, _, err := configureCheck(f, pin.ReadTopology())
+	cfg, _, err := inv.configureCheck(f, inv.topology())
 	if err != nil {
 		return nil, err
 	}
 	cfg.Name, cfg.Manager, cfg.Budget = name, open, min(f.duration, limit)
 	defer sched.Perturb(seed)()
-	return stress.Run(ctx, *cfg)
+	return inv.stress(ctx, *cfg)
 }

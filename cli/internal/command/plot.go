@@ -38,7 +38,6 @@ EXAMPLES
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {
-		fs.Usage = func() { fmt.Fprintln(&inv.help, ffcli.DefaultUsageFunc(c)) }
 		files, err := interleaved(fs, args)
 		if err != nil {
 			return err

@@ -9,21 +9,15 @@ import (
 	"testing"
 
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 	"xidlab/variants"
 )
 
 // TestPlotKinds: pictures one by one, into a folder or a file, and what is refused.
 func TestPlotKinds(t *testing.T) {
 	dir := t.TempDir()
-	if code, _, log := command(t, brief(dir, "-workload", "txn-snapshot/active=0,txn-snapshot/active=16", "-variant", variants.All[0].Name)...); code != exitOK {
-		t.Fatalf("exit code %d: %s", code, log)
-	}
+	succeed(t, brief(dir, "-workload", "txn-snapshot/active=0,txn-snapshot/active=16", "-variant", variants.All[0].Name)...)
 	file := resultFile(t, dir)
-	r, err := result.Load(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := loadRun(t, file)
 	one := filepath.Join(dir, "one.svg")
 	for _, name := range []string{"cost", "throughput-txn-snapshot", "throughput-txn-snapshot-log"} {
 		if code, out, log := command(t, "plot", "-kind", name, "-o", one, file); code != exitOK || strings.TrimSpace(out) != one {
@@ -43,9 +37,7 @@ func TestPlotKinds(t *testing.T) {
 	}
 
 	folder := filepath.Join(dir, "some")
-	if code, _, log := command(t, "plot", file, "-o", folder, "-kind", "corun, cost"); code != exitOK {
-		t.Fatalf("exit code %d: %s", code, log)
-	}
+	succeed(t, "plot", file, "-o", folder, "-kind", "corun, cost")
 	var names []string
 	files, err := filepath.Glob(filepath.Join(folder, "*"))
 	if err != nil {
@@ -72,10 +64,7 @@ func TestPlotKinds(t *testing.T) {
 		{[]string{"-kind", "throughput,cost", "-o", one, file}, "these are 2 pictures: name a folder"},
 		{[]string{"-o", one, file}, "name the picture too, with -kind"},
 	} {
-		code, out, log := command(t, append([]string{"plot"}, c.args...)...)
-		if code != exitUsage || !strings.Contains(log, c.want) || strings.Count(strings.TrimSpace(log), "\n") > 0 || out != "" {
-			t.Errorf("%q: exit code %d, output %q, log %q; want a line with %q", c.args, code, out, log, c.want)
-		}
+		refuses(t, exitUsage, c.want, append([]string{"plot"}, c.args...)...)
 	}
 	if now, err := os.ReadFile(one); err != nil || !bytes.Equal(now, kept) {
 		t.Errorf("what was refused has changed %s (%v)", one, err)

@@ -24,22 +24,12 @@ func TestParseRates(t *testing.T) {
 
 func TestRunRate(t *testing.T) {
 	dir := t.TempDir()
-	code, out, log := command(t, brief(dir, "-workload", "txn", "-variant", "rwmutex,epoch", "-rate", "1M,100k", "-plots=false")...)
-	if code != exitOK {
-		t.Fatalf("exit code %d: %s", code, log)
-	}
-	for _, want := range []string{"txn, requests of 32 transactions, threads 1, unpinned, gc off\n", "\n  closed loop ", "\n  100000/s ", "\n  1 million/s ", " < "} {
-		if !strings.Contains(out, want) {
-			t.Errorf("no %q in:\n%s", want, out)
-		}
-	}
+	out, _ := succeed(t, brief(dir, "-workload", "txn", "-variant", "rwmutex,epoch", "-rate", "1M,100k")...)
+	contains(t, out, "txn, requests of 32 transactions, threads 1, unpinned, gc off\n", "\n  closed loop ", "\n  100000/s ", "\n  1 million/s ", " < ")
 	if drawn, _ := filepath.Glob(filepath.Join(dir, "*", "*.[sp][vn]g")); drawn != nil || strings.Contains(out, "plots ") {
 		t.Errorf("without plots, %q were drawn", drawn)
 	}
-	r, err := result.Load(resultFile(t, dir))
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := loadRun(t, resultFile(t, dir))
 	for _, row := range r.Rows {
 		if want := 3; row.Variant != result.Reference && len(row.Responses) != want {
 			t.Errorf("%s: %d response times, want %d", row.Name(), len(row.Responses), want)
@@ -50,9 +40,6 @@ func TestRunRate(t *testing.T) {
 		{"-rate 1k -workload pgbench-mixed -pace 1x", "-rate and -pace: a trace at its own pace has no other rate; leave out one of them"},
 		{"-rate 1k -costs", "leave out -rate"},
 	} {
-		code, _, log := command(t, append([]string{"run", "-o", t.TempDir()}, strings.Fields(c.args)...)...)
-		if code != exitUsage || !strings.Contains(log, c.want) || strings.Count(log, "\n") != 1 {
-			t.Errorf("%s: exit code %d, %q", c.args, code, log)
-		}
+		refuses(t, exitUsage, c.want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(c.args)...)...)
 	}
 }

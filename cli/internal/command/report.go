@@ -1,15 +1,14 @@
 package command
 
 import (
-	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"path/filepath"
 	"strings"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/harness/atomicfile"
 	"xidlab/harness/report"
 	"xidlab/variants"
 )
@@ -39,7 +38,6 @@ EXAMPLES
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {
-		fs.Usage = func() { fmt.Fprintln(&inv.help, ffcli.DefaultUsageFunc(c)) }
 		paths, err := interleaved(fs, args)
 		if err != nil {
 			return err
@@ -60,11 +58,7 @@ EXAMPLES
 		if err != nil {
 			return usageError(err)
 		}
-		var page bytes.Buffer
-		if err := write(&page, r); err != nil {
-			return environmentError(err)
-		}
-		if err := atomicfile.Write(*out, page.Bytes()); err != nil {
+		if err := writeFile(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
 			return environmentError(err)
 		}
 		for _, a := range r.Answer {

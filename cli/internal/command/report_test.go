@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 	"xidlab/variants"
 )
 
@@ -34,9 +35,7 @@ func TestReport(t *testing.T) {
 
 	t.Chdir(t.TempDir())
 	future := filepath.Join(t.TempDir(), "future.json")
-	if err := os.WriteFile(future, []byte(`{"schema":99}`), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, future, `{"schema":99}`)
 	if code, out, log := command(t, "report"); code != exitUsage || out != "" || log != "xbench report: look for results: none in results: make some with xbench run\n" {
 		t.Errorf("without results: %d, %q, %q", code, out, log)
 	}

@@ -2,12 +2,10 @@ package command
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
 	"io"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -35,6 +33,8 @@ const (
 
 // runFlags are the flags of xbench run, as typed.
 type runFlags struct {
+	set *flag.FlagSet
+
 	quick, json, costs, explain, plots            bool
 	variant, workload, trace, pace, threads, cpus string
 	rate, resume                                  string
@@ -47,8 +47,8 @@ type runFlags struct {
 
 // newRunFlags returns the flags of xbench run, and their set.
 func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
-	f := &runFlags{pinned: pinnedAuto}
 	fs := newFlagSet("run", help)
+	f := &runFlags{set: fs}
 	fs.StringVar(&f.resume, "resume", "", "go on with the interrupted run of the result `FILE`, as it was begun;\n\talone")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: pinned only, and short")
 	fs.BoolVar(&f.costs, "costs", false, "judge what the operations of "+strings.Join(costs.Variants(), ", ")+" cost\n\tby what they are meant to cost; with -variant, show any")
@@ -93,10 +93,7 @@ EXAMPLES
 
 ` + exitHelp,
 		FlagSet: fs,
-		Exec: func(ctx context.Context, args []string) error {
-			if err := noArguments(args); err != nil {
-				return err
-			}
+		Exec: noArguments(func(ctx context.Context) error {
 			var rec *result.Recorder
 			if f.resume != "" {
 				var err error
@@ -107,7 +104,7 @@ EXAMPLES
 				f.duration = defaultDuration(f)
 			}
 			return run(ctx, inv, f, rec)
-		},
+		}),
 	}
 }
 
@@ -153,7 +150,7 @@ func defaultDuration(f *runFlags) time.Duration {
 // run measures and reports. It goes on with rec, if that is not nil.
 func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder) error {
 	started := time.Now()
-	top := pin.ReadTopology()
+	top := inv.topology()
 	cfg, notes, err := configure(inv, f, top)
 	if err != nil {
 		return err
@@ -161,11 +158,9 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	if cfg.Paced {
 		notes = append(notes, "at a pace, ns/op is mostly waiting: read the latencies; -duration says how far into the trace a slice gets")
 	}
-	for _, n := range notes {
-		fmt.Fprintln(inv.log, "note:", n)
-	}
+	inv.note(notes...)
 	defer setProcs(top)()
-	cfg.Clock = pin.NewClock()
+	cfg.Clock = inv.clock()
 	env := result.ReadEnv(top, cfg.Clock)
 	most := slices.Max(cfg.Threads)
 	if quota, err := strconv.ParseFloat(env.Quota, 64); err == nil && quota < float64(most) {
@@ -184,11 +179,9 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	}
 	show := render.NewProgress(inv.log)
 	cfg.Progress = show.Show
-	notes, err = harness.Measure(ctx, *cfg, rec)
+	notes, err = inv.measure(ctx, *cfg, rec)
 	show.Clear()
-	for _, n := range notes {
-		fmt.Fprintln(inv.log, "note:", n)
-	}
+	inv.note(notes...)
 	if err == nil {
 		err = rec.Finish(time.Now())
 	}
@@ -202,13 +195,6 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	// cannot be written there is no place for plots.
 	draw := (err == nil || errors.Is(err, harness.ErrBroken)) && !f.costs && f.plots
 	return join(err, present(inv, f, rec, cfg, draw))
-}
-
-// setProcs makes GOMAXPROCS the number of CPUs, whatever quotas and variables
-// say: it is the same for all rows, and a part of the machine's fingerprint.
-func setProcs(top pin.Topology) (undo func()) {
-	was := runtime.GOMAXPROCS(len(top.Order()))
-	return func() { runtime.GOMAXPROCS(was) }
 }
 
 // present draws the plots and writes what was measured. All files are there before
@@ -230,7 +216,7 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 }
 
 // words writes what was measured, and where it and the plots are.
-func words(inv *invocation, f *runFlags, rec *result.Recorder, r *result.Run, cfg *harness.Config, plots int) error {
+func words(inv *invocation, f *runFlags, rec *result.Recorder, r *result.Run, cfg *harness.Config, plots int) (err error) {
 	paths := inv.out
 	var lines []costs.Line
 	if f.costs {
@@ -244,32 +230,23 @@ func words(inv *invocation, f *runFlags, rec *result.Recorder, r *result.Run, cf
 			Scaling  []result.Scaling `json:"scaling,omitempty"`
 			Warnings []string         `json:"warnings,omitempty"`
 		}{r, lines, r.Scalings(), result.Warnings(r)}
-		raw, err := json.MarshalIndent(out, "", " ")
-		if err != nil {
-			return err
-		}
-		if _, err := inv.out.Write(append(raw, '\n')); err != nil {
-			return err
-		}
+		err = inv.jsonEncoder().Encode(out)
 	} else if f.costs {
-		if err := costs.Write(inv.out, r, lines); err != nil {
-			return err
-		}
+		err = costs.Write(inv.out, r, lines)
 	} else if len(r.Rows) > 0 {
-		if err := render.Run(inv.out, r); err != nil {
-			return err
-		}
+		err = render.Run(inv.out, r)
 	}
-	if f.explain && !f.json {
-		if err := render.Explanation(inv.out, r); err != nil {
-			return err
-		}
+	if err == nil && f.explain && !f.json {
+		err = render.Explanation(inv.out, r)
+	}
+	if err != nil {
+		return err
 	}
 	where := fmt.Sprintf("\nresults  %s  (benchstat -col /variant reads it)\n         %s\n", rec.BenchPath(), rec.JSONPath())
 	if plots > 0 {
 		where += fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", plotBase(rec.JSONPath()), plots)
 	}
-	_, err := io.WriteString(paths, where)
+	_, err = io.WriteString(paths, where)
 	return err
 }
 
@@ -331,7 +308,7 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 		notes = append(notes, note)
 	}
 	if pinned != pinnedFalse {
-		if err := tryPins(cfg.CPUs); err != nil {
+		if err := inv.tryPins(cfg.CPUs); err != nil {
 			if f.pinned != pinnedAuto {
 				return nil, nil, environmentError(fmt.Errorf("%w; -pinned=false does without", err))
 			}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 )
 
@@ -29,7 +28,7 @@ func newSaver(inv *invocation, dir, kind string) (*saver, error) {
 		return nil, nil
 	}
 	s := &saver{dir, evidence.File{
-		Kind: kind, Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Started: time.Now(), Env: thisMachine(),
+		Kind: kind, Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Started: time.Now(), Env: inv.thisMachine(),
 	}}
 	if err := evidence.Prepare(dir, s.file.Env); err != nil {
 		return nil, environmentError(err)
@@ -39,10 +38,10 @@ func newSaver(inv *invocation, dir, kind string) (*saver, error) {
 
 // thisMachine returns the environment as runs have it, so that one machine has one
 // folder.
-func thisMachine() result.Env {
-	top := pin.ReadTopology()
+func (inv *invocation) thisMachine() result.Env {
+	top := inv.topology()
 	defer setProcs(top)()
-	return result.ReadEnv(top, pin.NewClock())
+	return result.ReadEnv(top, inv.clock())
 }
 
 // save writes the file, to which fill adds what its kind is about. It is partial if
@@ -64,16 +63,14 @@ func (s *saver) save(inv *invocation, partial bool, fill func(*evidence.File)) e
 	if partial {
 		how = ", as partial"
 	}
-	if _, err := fmt.Fprintf(inv.out, "\nsaved    %s%s\n", path, how); err != nil {
-		return environmentError(err)
-	}
+	fmt.Fprintf(inv.out, "\nsaved    %s%s\n", path, how)
 	return nil
 }
 
-// savesNothing refuses -save where there is nothing to save.
-func savesNothing(dir, with string) error {
-	if dir == "" {
-		return nil
+// checkSave refuses -save together with a flag that leaves nothing to save.
+func checkSave(fs *flag.FlagSet, others ...string) error {
+	if other := firstChanged(fs, others...); other != "" && firstChanged(fs, "save") != "" {
+		return usageError(fmt.Errorf("-save has nothing to write with -%s: leave one of them out", other))
 	}
-	return usageError(fmt.Errorf("-save has nothing to write with %s: leave one of them out", with))
+	return nil
 }

@@ -35,7 +35,7 @@ func selfTestFile(t *testing.T, machine string) string {
 // TestSaveSelfTest: a file with all the runs that are asked for is summarised, and
 // nothing is built for it.
 func TestSaveSelfTest(t *testing.T) {
-	file, dir := selfTestFile(t, thisMachine().Fingerprint()), t.TempDir()
+	file, dir := selfTestFile(t, testInvocation(nil, nil).thisMachine().Fingerprint()), t.TempDir()
 	t.Chdir("../../..")
 	code, out, log := command(t, "gate", "-self-test", "-runs", "2", "-slowed", "1", "-o", file, "-save", dir)
 	if code != exitOK || !strings.Contains(out, "runs, A against A slowed") || strings.Contains(log, "building") {
@@ -60,8 +60,5 @@ func TestSaveSelfTest(t *testing.T) {
 	if wanted, _ := json.Marshal(want); string(got) != string(wanted) {
 		t.Errorf("got\n%s\nwant\n%s", got, wanted)
 	}
-	code, _, log = command(t, "gate", "-self-test", "-runs", "2", "-slowed", "1", "-cpu", "1", "-o", selfTestFile(t, "elsewhere"), "-save", dir)
-	if code != exitUsage || !strings.Contains(log, "was made on elsewhere, and this is") || strings.Count(log, "\n") != 1 {
-		t.Errorf("of another machine: exit code %d, %s", code, log)
-	}
+	refuses(t, exitUsage, "was made on elsewhere, and this is", "gate", "-self-test", "-runs", "2", "-slowed", "1", "-cpu", "1", "-o", selfTestFile(t, "elsewhere"), "-save", dir)
 }

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/search"
@@ -21,15 +20,7 @@ import (
 
 func TestSaveExplore(t *testing.T) {
 	dir := t.TempDir()
-	code, text, log := command(t, "explore", "-program", "snapshot,double-finish", "-variant", "epoch,rwmutex", "-progress=false", "-budget", searches, "-save", dir)
-	if code != exitOK {
-		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
-	}
-	// What waits takes whatever time there is, which would be that of the searches.
-	waits := t.TempDir()
-	if code, text, log := command(t, "explore", "-program", "none", "-variant", "epoch,rwmutex", "-budget", "10s", "-save", waits); code != exitOK || len(savedFile(t, waits).Explore.Waits) == 0 {
-		t.Errorf("what waits: exit code %d\n%s\n%s", code, text, log)
-	}
+	text, _ := succeed(t, "explore", "-program", "snapshot,double-finish", "-variant", "epoch,rwmutex", "-progress=false", "-budget", searches, "-save", dir)
 	f := savedFile(t, dir)
 	if f.Kind != evidence.KindExplore || f.Partial || len(f.Explore.Searches) != 4 || !f.Explore.ProgramsChosen {
 		t.Fatalf("%+v", f.Explore)
@@ -49,11 +40,12 @@ func TestSaveBounded(t *testing.T) {
 	for flags, want := range map[string]string{
 		"-strategy dfs -bound 1 -budget " + searches:  evidence.Bounded,
 		"-strategy dfs -bound -1 -budget " + searches: evidence.Complete,
-		"-strategy random -budget 1s":                 evidence.Cut,
+		"-strategy pct -budget 1s":                    evidence.Cut,
+		"-strategy random -seed 3 -budget 1s":         evidence.Cut,
 	} {
 		dir := t.TempDir()
-		command(t, append(strings.Fields("explore -variant epoch -program double-finish -processes 1 -progress=false "+flags), "-save", dir)...)
-		if s := savedFile(t, dir).Explore.Searches[0]; s.State != want || want == evidence.Bounded && s.Bound != 1 {
+		text, _ := succeed(t, append(strings.Fields("explore -variant epoch -program double-finish -processes 1 -progress=false "+flags), "-save", dir)...)
+		if s := savedFile(t, dir).Explore.Searches[0]; s.State != want || want == evidence.Bounded && s.Bound != 1 || strings.Contains(text, "1 searches  complete: ") != (want == evidence.Complete) {
 			t.Errorf("%s: %+v", flags, s)
 		}
 	}
@@ -63,10 +55,7 @@ func TestSaveBounded(t *testing.T) {
 // with a column for each of two threads.
 func TestMistakes(t *testing.T) {
 	dir := t.TempDir()
-	code, text, log := command(t, "explore", "-mistakes", "-budget", searches, "-save", dir)
-	if code != exitOK {
-		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
-	}
+	text, _ := succeed(t, "explore", "-mistakes", "-budget", searches, "-save", dir)
 	f := savedFile(t, dir)
 	if f.Kind != evidence.KindMistakes || len(f.Explore.Searches) != 5 {
 		t.Fatalf("%+v", f)
@@ -99,9 +88,7 @@ func TestMistakes(t *testing.T) {
 			t.Errorf("%q: exit code %d\n%s\n%s", args, code, text, log)
 		}
 	}
-	if code, _, log := command(t, "explore", "-mistakes", "-variant", "epoch"); code != exitUsage || !strings.Contains(log, "-mistakes chooses") {
-		t.Errorf("with a variant: exit code %d, %s", code, log)
-	}
+	refuses(t, exitUsage, "-mistakes chooses", "explore", "-mistakes", "-variant", "epoch")
 	if missed, err := render.Mistakes(io.Discard, search.Evidence(search.Mistakes(), make([]*search.Outcome, 5), "")); err != nil || len(missed) != 5 {
 		t.Errorf("of nothing, %q are missing, %v", missed, err)
 	}
@@ -109,10 +96,7 @@ func TestMistakes(t *testing.T) {
 
 func TestSaveMutants(t *testing.T) {
 	dir := t.TempDir()
-	code, text, log := command(t, "mutants", "-mutant", "OwnCeiling,epoch/collect-waits", "-budget", searches, "-save", dir)
-	if code != exitOK {
-		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
-	}
+	text, _ := succeed(t, "mutants", "-mutant", "OwnCeiling,epoch/collect-waits", "-budget", searches, "-save", dir)
 	f := savedFile(t, dir)
 	if f.Kind != evidence.KindMutants || len(f.Mutants.Mutants) != 2 || !f.Mutants.Chosen || f.Mutants.Full {
 		t.Fatalf("%+v", f.Mutants)
@@ -132,15 +116,14 @@ func TestSaveMutants(t *testing.T) {
 
 // TestSaveInterruptedSearch: what was not searched is in the file, and said to be.
 func TestSaveInterruptedSearch(t *testing.T) {
-	for _, args := range []string{"explore -strategy random -budget 1h -processes 1 -progress=false", "mutants -budget 1h", "explore -mistakes -budget 1h"} {
+	for _, args := range []string{"explore -budget 1000h -processes 1 -progress=false", "mutants -budget 1000h -processes 1", "explore -mistakes -budget 1h"} {
 		dir := t.TempDir()
 		ctx, cancel := context.WithCancel(context.Background())
 		if strings.HasPrefix(args, "explore -mistakes") {
-			cancel() // it takes no time
+			cancel() // it reports no progress
 		}
-		time.AfterFunc(500*time.Millisecond, cancel)
-		var out, log bytes.Buffer
-		if code := xbench(ctx, append(strings.Fields(args), "-save", dir), &out, &log); code != exitInterrupted {
+		log := interrupting{word: "%", cancel: cancel} // the progress line after the first job
+		if code := testInvocation(io.Discard, &log, append(strings.Fields(args), "-save", dir)...).execute(ctx); code != exitInterrupted {
 			t.Errorf("%s: exit code %d, %s", args, code, log.String())
 		}
 		f := savedFile(t, dir)
@@ -160,4 +143,18 @@ func TestSaveInterruptedSearch(t *testing.T) {
 			t.Errorf("%s: exit code %d, %q, %q", args, code, out, log)
 		}
 	}
+}
+
+// interrupting is a log that interrupts who writes a word into it.
+type interrupting struct {
+	bytes.Buffer
+	word   string
+	cancel func()
+}
+
+func (i *interrupting) Write(p []byte) (int, error) {
+	if bytes.Contains(p, []byte(i.word)) {
+		i.cancel()
+	}
+	return i.Buffer.Write(p)
 }

@@ -2,14 +2,13 @@ package command
 
 import (
 	"bytes"
-	"context"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"xidlab/harness/evidence"
+	"xidlab/internal/testfile"
 )
 
 // savedFile returns the one file of evidence under dir.
@@ -23,7 +22,7 @@ func savedFile(t *testing.T, dir string) *evidence.File {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if folder := filepath.Base(filepath.Dir(files[0])); folder != f.Env.Fingerprint() || f.Env != thisMachine() {
+	if folder := filepath.Base(filepath.Dir(files[0])); folder != f.Env.Fingerprint() || f.Env != testInvocation(nil, nil).thisMachine() {
 		t.Errorf("the folder is %s, of %+v", folder, f.Env)
 	}
 	return f
@@ -31,7 +30,7 @@ func savedFile(t *testing.T, dir string) *evidence.File {
 
 func TestSaveCheck(t *testing.T) {
 	dir := t.TempDir()
-	code, stdout, stderr := command(t, "check", "-duration", "600ms", "-variant", "epoch,rwmutex", "-workload", "stress/everything", "-save", dir)
+	code, stdout, stderr := command(t, "check", "-clock", "counter", "-duration", "600ms", "-variant", "epoch,rwmutex", "-workload", "stress/everything", "-save", dir)
 	if code != exitOK || !strings.Contains(stdout, "\nsaved    "+dir) {
 		t.Fatalf("exit code %d, log %q, output %q", code, stderr, stdout)
 	}
@@ -58,12 +57,8 @@ func TestSaveInterrupted(t *testing.T) {
 		{"check", "-isolation", "-duration", "1h"},
 	} {
 		dir := t.TempDir()
-		ctx, cancel := context.WithCancel(context.Background())
-		time.AfterFunc(700*time.Millisecond, cancel)
-		var out, log bytes.Buffer
-		code := xbench(ctx, append(args, "-save", dir), &out, &log)
-		if code != exitInterrupted || !strings.Contains(out.String(), ", as partial\n") || strings.Count(log.String(), "\n") != 1 {
-			t.Errorf("%q: exit code %d, log %q, output %q", args, code, log.String(), out.String())
+		if out, log := interrupted(t, append(args, "-save", dir)...); !strings.Contains(out, ", as partial\n") || strings.Count(log, "\n") != 1 {
+			t.Errorf("%q: log %q, output %q", args, log, out)
 		}
 		if f := savedFile(t, dir); !f.Partial || !f.Finished.IsZero() {
 			t.Errorf("%q: partial %v, finished %v", args, f.Partial, f.Finished)
@@ -73,10 +68,7 @@ func TestSaveInterrupted(t *testing.T) {
 
 func TestSaveIsolation(t *testing.T) {
 	dir := t.TempDir()
-	code, _, stderr := command(t, "check", "-isolation", "-variant", "rwmutex", "-workload", "registers,lists", "-level", "serializable", "-duration", "600ms", "-save", dir)
-	if code != exitOK {
-		t.Fatalf("exit code %d, log %q", code, stderr)
-	}
+	succeed(t, "check", "-isolation", "-variant", "rwmutex", "-workload", "registers,lists", "-level", "serializable", "-duration", "600ms", "-save", dir)
 	f := savedFile(t, dir)
 	if f.Kind != evidence.KindIsolation || len(f.Isolation.Subjects) != 1 || len(f.Isolation.Workloads) != 2 {
 		t.Fatalf("%+v", f.Isolation)
@@ -108,10 +100,7 @@ func TestSaveRefused(t *testing.T) {
 		{[]string{"explore", "-replay", "x", "-save", dir}, exitUsage, "-save has nothing to write with -replay"},
 		{[]string{"mutants", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
 	} {
-		code, stdout, stderr := command(t, c.args...)
-		if code != c.code || !strings.Contains(stderr, c.want) || strings.Count(stderr, "\n") != 1 || stdout != "" {
-			t.Errorf("%q: exit code %d, output %q, log %q; want %d and one line with %q", c.args, code, stdout, stderr, c.code, c.want)
-		}
+		refuses(t, c.code, c.want, c.args...)
 	}
 }
 
@@ -125,9 +114,7 @@ func TestSaveLost(t *testing.T) {
 	if err := os.RemoveAll(dir); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(dir, nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, dir, "")
 	var out bytes.Buffer
 	err = s.save(testInvocation(&out, nil), false, func(f *evidence.File) {
 		f.Mutants = &evidence.Mutants{Mutants: []evidence.Mutant{{Name: "x", Layers: []evidence.Layer{{Name: "explore"}, {Name: "progress"}, {Name: "kit"}, {Name: "stress"}}}}}

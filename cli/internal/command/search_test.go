@@ -10,12 +10,14 @@ import (
 	"testing"
 
 	"xidlab/harness/explore"
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
 // searches is a budget for searches that end when they are complete: by then they are, on
 // any machine.
-const searches = "5m"
+const searches = "1000h"
 
 func TestExplore(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "found")
@@ -23,22 +25,18 @@ func TestExplore(t *testing.T) {
 	if code != exitOK || !strings.Contains(text, "double-finish") || !strings.Contains(text, fmt.Sprintf("%d searches  complete: ", 2*len(variants.All))) {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
 	}
-	for _, flags := range []string{"-strategy dfs -bound 1 -budget " + searches, "-strategy dfs -bound -1 -budget " + searches, "-strategy pct -budget 1s", "-strategy random -seed 3 -budget 1s"} {
-		code, text, _ := command(t, append(strings.Fields("explore -variant epoch -program double-finish -processes 1 -progress=false "+flags), "-o", out)...)
-		complete := strings.Contains(text, "1 searches  complete: ")
-		if code != exitOK || complete != strings.Contains(flags, "-bound -1") {
-			t.Errorf("%s: exit code %d, complete: %v\n%s", flags, code, complete, text)
-		}
-	}
 	if _, err := os.Stat(out); err == nil {
 		t.Errorf("%s was made, and nothing found", out)
 	}
 }
 
 func TestExploreProgress(t *testing.T) {
-	code, text, _ := command(t, "explore", "-variant", "rwmutex,sharded", "-program", "none", "-budget", "20s")
-	if code != exitOK || !strings.Contains(text, "wait-free: 1") || !strings.Contains(text, "rwmutex waits for m.mu: Begin, ") {
-		t.Errorf("exit code %d\n%s", code, text)
+	dir := t.TempDir()
+	names := []string{"rwmutex", "sharded", "epoch"}[:testsize.Pick(2, 3)]
+	text, _ := succeed(t, "explore", "-variant", strings.Join(names, ","), "-program", "none", "-budget", searches, "-save", dir)
+	contains(t, text, "wait-free: 1", "rwmutex waits for m.mu: Begin, ")
+	if len(savedFile(t, dir).Explore.Waits) == 0 {
+		t.Error("no progress results were saved")
 	}
 }
 
@@ -46,7 +44,7 @@ func TestExploreProgress(t *testing.T) {
 // and says so when nothing is wrong any more.
 func TestViolation(t *testing.T) {
 	dir := t.TempDir()
-	code, text, log := command(t, "explore", "-o", dir, "-mutant", "epoch/retry-keeps-number", "-program", "x=Begin; Commit(x) || s=Snapshot Includes(s, x)", "-processes", "2", "-progress=false")
+	code, text, log := command(t, "explore", "-o", dir, "-mutant", "epoch/retry-keeps-number", "-program", "x=Begin; Commit(x) || s=Snapshot Includes(s, x)", "-processes", "2", "-progress=false", "-budget", searches)
 	if code != exitFailed || !strings.Contains(text, "FAIL") || !strings.Contains(text, "schedule") || !strings.Contains(log, "found something wrong") {
 		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
 	}
@@ -64,9 +62,7 @@ func TestViolation(t *testing.T) {
 		t.Fatal(err)
 	}
 	mended := strings.Replace(strings.Replace(string(saved), `"Variant": ""`, `"Variant": "epoch"`, 1), "epoch/retry-keeps-number", "", 1)
-	if err := os.WriteFile(file, []byte(mended), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, mended)
 	if code, again, log := command(t, "explore", "-replay", file); code != exitOK || !strings.Contains(again, "nothing is wrong any more") {
 		t.Errorf("mended, and replayed: exit code %d\n%s\n%s", code, again, log)
 	}
@@ -74,10 +70,8 @@ func TestViolation(t *testing.T) {
 
 func TestViolationsFolder(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "a-file")
-	if err := os.WriteFile(file, nil, 0o666); err != nil {
-		t.Fatal(err)
-	}
-	code, text, log := command(t, "explore", "-o", file, "-mutant", "OffByOne", "-program", "snapshot", "-processes", "1", "-progress=false")
+	testfile.Write(t, file, "")
+	code, text, log := command(t, "explore", "-o", file, "-mutant", "OffByOne", "-program", "snapshot", "-processes", "1", "-progress=false", "-budget", searches)
 	if code != exitFailed || !strings.Contains(text, "schedule") || !strings.Contains(log, "could not be written") {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
 	}
@@ -113,9 +107,7 @@ func TestDocs(t *testing.T) {
 
 func TestSearchUsage(t *testing.T) {
 	garbage := filepath.Join(t.TempDir(), "garbage.json")
-	if err := os.WriteFile(garbage, []byte("{"), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, garbage, "{")
 	for _, c := range []struct {
 		args []string
 		want string
@@ -136,17 +128,11 @@ func TestSearchUsage(t *testing.T) {
 		{[]string{"-replay", garbage + "x"}, "no such file"},
 		{[]string{"-replay", garbage}, "no file of a violation"},
 	} {
-		code, _, log := command(t, append([]string{"explore"}, c.args...)...)
-		if code != exitUsage || !strings.Contains(log, c.want) || strings.Count(log, "\n") != 1 {
-			t.Errorf("explore %q: exit code %d, %q; want %q", c.args, code, log, c.want)
-		}
+		refuses(t, exitUsage, c.want, append([]string{"explore"}, c.args...)...)
 	}
 	for _, c := range []struct{ line, want string }{
 		{"-mutant nobody", "no mutant's name"}, {"-budget -1s", "no time"}, {"-processes -1", "positive"},
 	} {
-		code, _, log := command(t, append([]string{"mutants"}, strings.Fields(c.line)...)...)
-		if code != exitUsage || !strings.Contains(log, c.want) {
-			t.Errorf("mutants %s: exit code %d, %q; want %q", c.line, code, log, c.want)
-		}
+		refuses(t, exitUsage, c.want, append([]string{"mutants"}, strings.Fields(c.line)...)...)
 	}
 }

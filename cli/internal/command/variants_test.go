@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 	"xidlab/variants"
 )
 
@@ -26,4 +27,16 @@ func TestBadVariantList(t *testing.T) {
 			t.Errorf("exit code %d, %q; want one line with %q", code, out.String(), want)
 		}
 	}
+}
+
+func TestRunOutsideVariant(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inv := testInvocation(nil, nil)
+	inv.variants = []variants.Variant{{Name: "mine", Summary: "an outside design", New: variants.All[0].New}}
+	for _, args := range [][]string{brief(resultsDir, "-workload", "txn"), briefCosts("costs", "-slices", "1", "-cpus", "0"), {"report"}} {
+		if code, out, log := inv.capture(t.Context(), args...); code != exitOK || strings.Contains(out, "epoch") {
+			t.Fatalf("%q: exit code %d\n%s%s", args, code, out, log)
+		}
+	}
+	contains(t, testfile.Read(t, "report.html"), "mine", "an outside design")
 }

@@ -2,15 +2,12 @@ package render
 
 import (
 	"bytes"
-	"flag"
-	"os"
 	"strings"
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // explained is a run with made-up counters: two variants that mean the same by a
 // name, a third that does not; counters of all sizes; rows that are not shown.
@@ -44,19 +41,7 @@ func TestExplanation(t *testing.T) {
 	if err := Explanation(&out, explained()); err != nil {
 		t.Fatal(err)
 	}
-	const golden = "testdata/explain.txt"
-	if *update {
-		if err := os.WriteFile(golden, out.Bytes(), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if out.String() != string(want) {
-		t.Errorf("got\n%s\nwant\n%s\n(-update rewrites it)", out.String(), want)
-	}
+	testfile.Golden(t, "explain.txt", out.String())
 	for line := range strings.Lines(out.String()) {
 		if n := len([]rune(line)); n > 101 {
 			t.Errorf("%d columns: %s", n, line)

@@ -1,0 +1,56 @@
+package command
+
+import (
+	"context"
+	"runtime"
+	"time"
+
+	"xidlab/harness"
+	"xidlab/harness/gate"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/harness/survey"
+)
+
+// A system is what commands need from the machine, and the runs that end by its
+// clock. Tests substitute a fixed machine and runs that end by count.
+type system struct {
+	topology func() pin.Topology
+	tryPins  func(cpus []int) error
+	clock    func() pin.Clock
+	sleep    func(time.Duration)
+	measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
+	stress   func(context.Context, stress.Config) (*stress.Report, error)
+	survey   func(context.Context, survey.Config) (*survey.Report, error)
+	gate     func(context.Context, *gate.Config, *gate.State) error
+}
+
+func realSystem() system {
+	return system{
+		topology: pin.ReadTopology, tryPins: tryPins, clock: pin.NewClock, sleep: time.Sleep,
+		measure: harness.Measure, stress: stress.Run, survey: survey.Run, gate: gate.Run,
+	}
+}
+
+// tryPins reports whether a thread can be pinned to each of the CPUs.
+func tryPins(cpus []int) error {
+	for _, cpu := range cpus {
+		failed := make(chan error)
+		go func() { // it stays locked, and its thread ends with it
+			_, err := pin.Thread(cpu)
+			failed <- err
+		}()
+		if err := <-failed; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// setProcs makes GOMAXPROCS the number of CPUs, whatever quotas and variables
+// say: it is the same for all rows, and a part of the machine's fingerprint.
+func setProcs(top pin.Topology) (undo func()) {
+	was := runtime.GOMAXPROCS(len(top.Order()))
+	return func() { runtime.GOMAXPROCS(was) }
+}
