@@ -160,8 +160,12 @@ func (m *Manager) completed(r rule, x core.Xid, writes core.Writes, f func(in, p
 		}
 	}
 	for _, pivot := range all {
-		for _, in := range all {
-			if pivot.committed == 0 || in != &would && pivot != &would {
+		ins := all
+		if pivot != &would {
+			ins = []*serial{&would}
+		}
+		for _, in := range ins {
+			if pivot.committed == 0 || !overlap(in, pivot) {
 				continue
 			}
 			for _, out := range all {

@@ -252,7 +252,13 @@ func (m *Manager) observedAt(x core.Xid) uint64 {
 }
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
-	return oldest(m.xids(func(x core.Xid, t *tx) bool { return t.ended == 0 }))
+	least := core.None
+	for x, t := range m.txs {
+		if t.ended == 0 && (least == core.None || x < least) {
+			least = x
+		}
+	}
+	return least, least != core.None
 }
 
 // xids returns the transactions for which keep is true, ascending.
