@@ -111,7 +111,7 @@ func workDir(t *testing.T, sources map[string]string) string {
 // take the commands as they are written.
 var shorter = map[string]string{
 	"xbench run ":     " -duration 1ms -slices 1 -threads 1",
-	"xbench explore ": " -program snapshot -budget 1h",
+	"xbench explore ": " -program snapshot -progress=false",
 	" -duration ":     " -duration 100ms",
 }
 

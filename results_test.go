@@ -16,6 +16,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 )
 
 // The files behind the paper are in the repository, so they have to stay small.
@@ -193,9 +194,7 @@ func TestResultsComplain(t *testing.T) {
 		if err := os.MkdirAll(filepath.Dir(c.file), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(c.file, []byte(c.content), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, c.file, c.content)
 		if complaints, _ := checkResults(dir); len(complaints) != 1 || !strings.Contains(complaints[0], c.want) {
 			t.Errorf("%s: %q; want one with %q", c.file, complaints, c.want)
 		}

@@ -15,10 +15,7 @@ func TestExplained(t *testing.T) {
 	silent.Name, silent.New = "silent", func() core.Manager { return bare{good().New()} }
 	cfg := small(t, []Variant{good(), silent}, "txn-snapshot/active=3")
 	cfg.Explained = true
-	r, _, err := measure(t, t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustMeasure(t, cfg)
 	for _, threads := range cfg.Threads {
 		row := rowOf(r, "txn-snapshot", "rwmutex", threads)
 		value := map[string]float64{}
@@ -36,7 +33,7 @@ func TestExplained(t *testing.T) {
 		}
 	}
 	cfg.Explained = false
-	r, _, err = measure(t, t.Context(), cfg)
+	r, _, err := measure(t, t.Context(), cfg)
 	if err != nil || slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Counters != nil }) {
 		t.Errorf("%v: counters that nobody asked for", err)
 	}

@@ -60,10 +60,7 @@ func small(t *testing.T, variants []Variant, names ...string) Config {
 
 func measure(t *testing.T, ctx context.Context, cfg Config) (*result.Run, []string, error) {
 	t.Helper()
-	rec, err := result.Create(t.TempDir(), result.Run{Env: result.ReadEnv(pin.ReadTopology(), cfg.Clock)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rec := newRecorder(t, t.TempDir(), cfg)
 	notes, err := Measure(ctx, cfg, rec)
 	saved, loadErr := result.Load(rec.JSONPath())
 	if loadErr != nil {
@@ -73,6 +70,27 @@ func measure(t *testing.T, ctx context.Context, cfg Config) (*result.Run, []stri
 		t.Error("Measure finished the file; that is its caller's to do")
 	}
 	return saved, notes, err
+}
+
+func mustMeasure(t *testing.T, cfg Config) *result.Run {
+	t.Helper()
+	r, _, err := measure(t, t.Context(), cfg)
+	if cfg.CPUs != nil && (errors.Is(err, errors.ErrUnsupported) || errors.Is(err, os.ErrPermission)) {
+		t.Skipf("this system does not pin: %v", err)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
+}
+
+func newRecorder(t *testing.T, dir string, cfg Config) *result.Recorder {
+	t.Helper()
+	rec, err := result.Create(dir, result.Run{Env: result.ReadEnv(pin.ReadTopology(), cfg.Clock)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rec
 }
 
 func rowOf(r *result.Run, workload, variant string, threads int) *result.Row {
@@ -145,10 +163,7 @@ func TestMeasure(t *testing.T) {
 func TestAllocations(t *testing.T) {
 	cfg := small(t, []Variant{good(), {"leaky", "", func() core.Manager { return &leaky{Manager: rwmutex.New()} }}}, "txn")
 	cfg.Threads, cfg.Clock = []int{1}, &tickClock{perRead: 20}
-	r, _, err := measure(t, t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustMeasure(t, cfg)
 	if row := rowOf(r, "txn", "rwmutex", 1); row.AllocsPerOp > 0.01 {
 		t.Errorf("a transaction of rwmutex allocates %v times", row.AllocsPerOp)
 	}
@@ -171,13 +186,7 @@ func TestPinnedSlices(t *testing.T) {
 	top := pin.ReadTopology()
 	cfg := small(t, []Variant{good()}, "txn")
 	cfg.CPUs, cfg.Modes = top.Order(), []Mode{{Pinned: true, GC: GCBallast}, {GC: "50"}}
-	r, _, err := measure(t, t.Context(), cfg)
-	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, os.ErrPermission) {
-		t.Skipf("this system does not pin: %v", err)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustMeasure(t, cfg)
 	seen := map[string]int{}
 	for _, row := range r.Rows {
 		seen[row.Mode()] += len(row.Slices)
@@ -213,13 +222,7 @@ func TestMoved(t *testing.T) {
 		t.Skip("there is no other CPU")
 	}
 	cfg.Variants = []Variant{{"wandering", "", func() core.Manager { return wandering{rwmutex.New(), cfg.CPUs[1]} }}}
-	r, _, err := measure(t, t.Context(), cfg)
-	if errors.Is(err, errors.ErrUnsupported) || errors.Is(err, os.ErrPermission) {
-		t.Skipf("this system does not pin: %v", err)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustMeasure(t, cfg)
 	for _, row := range r.Rows {
 		for _, s := range row.Slices {
 			if moved := row.Variant == "wandering"; s.Contamination.Moved != moved || moved && s.Contaminated() == "" {
@@ -346,12 +349,9 @@ func TestTurnsEnd(t *testing.T) {
 func TestUnsaved(t *testing.T) {
 	dir := t.TempDir()
 	cfg := small(t, []Variant{good()}, "txn")
-	rec, err := result.Create(dir, result.Run{Env: result.ReadEnv(pin.ReadTopology(), cfg.Clock)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rec := newRecorder(t, dir, cfg)
 	cfg.Progress = func(Progress) { os.RemoveAll(dir) }
-	_, err = Measure(t.Context(), cfg, rec)
+	_, err := Measure(t.Context(), cfg, rec)
 	if err == nil || strings.Count(err.Error(), "unchanged") != 1 {
 		t.Errorf("got %v, want one complaint", err)
 	}
@@ -434,10 +434,7 @@ func TestNothingFinished(t *testing.T) {
 func TestPaced(t *testing.T) {
 	cfg := small(t, []Variant{good()}, "txn")
 	cfg.Threads, cfg.Slices, cfg.Paced = []int{1}, 0, true
-	r, _, err := measure(t, t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustMeasure(t, cfg)
 	row := rowOf(r, "txn", "rwmutex", 1)
 	if len(row.Slices) != minSlices {
 		t.Errorf("%d slices, want %d", len(row.Slices), minSlices)

@@ -142,10 +142,7 @@ func (panicking) Step(*workload.Sampler) int { panic("no") }
 func TestMeasureResponses(t *testing.T) {
 	cfg := small(t, []Variant{good()}, "txn", "retain")
 	cfg.Rates = []float64{200_000}
-	r, _, err := measure(t, t.Context(), cfg)
-	if err != nil {
-		t.Fatal(err)
-	}
+	r := mustMeasure(t, cfg)
 	rows := 0
 	for _, row := range r.Rows {
 		if row.Variant == result.Reference {

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 )
 
@@ -29,16 +28,13 @@ func TestResume(t *testing.T) {
 			cancel()
 		}
 	}
-	rec, err := result.Create(t.TempDir(), result.Run{Env: result.ReadEnv(pin.ReadTopology(), cfg.Clock)})
-	if err != nil {
-		t.Fatal(err)
-	}
+	rec := newRecorder(t, t.TempDir(), cfg)
 	if _, err := Measure(ctx, cfg, rec); !errors.Is(err, context.Canceled) {
 		t.Fatalf("it was not interrupted: %v", err)
 	}
 	before := rec.Run()
 
-	rec, err = result.Resume(rec.BenchPath())
+	rec, err := result.Resume(rec.BenchPath())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"xidlab/internal/testfile"
 )
 
 // TestLintTexts: no number in the texts was typed by hand.
@@ -18,11 +20,8 @@ func TestLintTexts(t *testing.T) {
 		if strings.HasPrefix(name, "docs/") {
 			continue // what was measured for a design is told there with its date and command
 		}
-		text, err := os.ReadFile(filepath.Join("..", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		found, err := lint(name, string(text))
+		text := testfile.Read(t, filepath.Join("..", name))
+		found, err := lint(name, text)
 		if err != nil {
 			t.Error(err)
 		}

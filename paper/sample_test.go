@@ -10,6 +10,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 )
 
 var sampleEnv = result.Env{
@@ -153,22 +154,12 @@ func sampleModule(t testing.TB, files map[string]string) (root string) {
 
 func put(t testing.TB, root, name, text string) {
 	t.Helper()
-	at := filepath.Join(root, filepath.FromSlash(name))
-	if err := os.MkdirAll(filepath.Dir(at), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(at, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, filepath.Join(root, name), text)
 }
 
 func get(t testing.TB, root, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(name)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(text)
+	return testfile.Read(t, filepath.Join(root, name))
 }
 
 // sampleEngine answers keys from sample results, and from the code of this module.

@@ -6,14 +6,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"xidlab/internal/testfile"
 )
 
 // TestCurrent: what is in docs is what the command draws, is XML, and is shown.
 func TestCurrent(t *testing.T) {
-	page, err := os.ReadFile("../epoch.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	page := testfile.Read(t, "../epoch.md")
 	for name, want := range draw() {
 		got, err := os.ReadFile(filepath.Join("..", name))
 		if err != nil || string(got) != want {
@@ -22,7 +21,7 @@ func TestCurrent(t *testing.T) {
 		if err := xml.Unmarshal([]byte(want), new(struct{})); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if !strings.Contains(string(page), "]("+name+")") {
+		if !strings.Contains(page, "]("+name+")") {
 			t.Errorf("docs/epoch.md does not show %s", name)
 		}
 	}

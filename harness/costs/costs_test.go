@@ -1,17 +1,14 @@
 package costs
 
 import (
-	"flag"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
 
 // made is a run with made-up figures.
 type made struct{ *result.Run }
@@ -286,11 +283,8 @@ func TestTheTable(t *testing.T) {
 			continue
 		}
 		row := strings.Join([]string{"", l.variant, l.label, orNone(l.bounds[0]), orNone(l.bounds[1]), ""}, " | ")
-		page, err := os.ReadFile("../../docs/epoch.md")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !strings.Contains(string(page), strings.TrimSpace(row)) {
+		page := testfile.Read(t, "../../docs/epoch.md")
+		if !strings.Contains(page, strings.TrimSpace(row)) {
 			t.Errorf("docs/epoch.md lacks the row\n%s", strings.TrimSpace(row))
 		}
 		if len(l.label) > 36 || l.bounds == [2]Bound{} {
@@ -348,19 +342,7 @@ func TestWrite(t *testing.T) {
 	if err := Write(&b, m.Run, lines); err != nil {
 		t.Fatal(err)
 	}
-	const golden = "testdata/costs.txt"
-	if *update {
-		if err := os.WriteFile(golden, []byte(b.String()), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(golden)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if b.String() != string(want) {
-		t.Errorf("got\n%s\nwant\n%s\n(-update rewrites it)", b.String(), want)
-	}
+	testfile.Golden(t, "costs.txt", b.String())
 	for line := range strings.Lines(b.String()) {
 		if n := len([]rune(line)); n > 101 {
 			t.Errorf("%d columns: %s", n, line)

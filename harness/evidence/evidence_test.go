@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xidlab/harness/result"
+	"xidlab/internal/testfile"
 )
 
 // sampleEnv is a machine that is made up.
@@ -183,9 +184,7 @@ func TestLoadErrors(t *testing.T) {
 			t.Fatalf("%s: there is no %s in %s", c.name, c.old, content)
 		}
 		path := filepath.Join(t.TempDir(), "x.json")
-		if err := os.WriteFile(path, []byte(content), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, content)
 		_, err := Load(path)
 		if err == nil || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), path) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got %v, want one line with %q", c.name, err, c.want)

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/testsize"
 )
 
 func newSpec() core.Manager { return spec.New() }
@@ -331,10 +332,7 @@ func (h *made) someSequence(precedes [][]bool, alone []bool) bool {
 // every interleaving and every sequence of instants.
 func TestOrdersAgainstBruteForce(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 4))
-	rounds := 3000
-	if testing.Short() {
-		rounds = 500
-	}
+	rounds := testsize.Pick(1000, 3000)
 	right, wrong := 0, 0
 	for i := range rounds {
 		h := makeHistory(t, rng)

@@ -1,17 +1,14 @@
 package explore
 
 import (
-	"flag"
 	"math/rand/v2"
-	"os"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
 	"xidlab/internal/sched"
+	"xidlab/internal/testfile"
 )
-
-var update = flag.Bool("update", false, "write the golden files of the reports anew")
 
 // lateDraw is a report of two threads, one of them interrupted twice.
 func lateDraw() *Report {
@@ -86,30 +83,13 @@ func sound() *Report {
 
 var reports = map[string]func() *Report{"late-draw": lateDraw, "stuck": stuck, "sound": sound}
 
-func golden(t *testing.T, file, got string) {
-	t.Helper()
-	file = "testdata/" + file
-	if *update {
-		if err := os.WriteFile(file, []byte(got), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("%s is not what is written now (look at the difference; go test -update writes it anew):\n%s", file, got)
-	}
-}
-
 func TestReportText(t *testing.T) {
 	for name, report := range reports {
 		var b strings.Builder
 		if err := report().WriteText(&b); err != nil {
 			t.Fatal(err)
 		}
-		golden(t, name+".txt", b.String())
+		testfile.Golden(t, name+".txt", b.String())
 		checkWidth(t, b.String())
 	}
 	for seed := range uint64(200) {
@@ -140,7 +120,7 @@ func TestReportHTML(t *testing.T) {
 		if err := report().WriteHTML(&b); err != nil {
 			t.Fatal(err)
 		}
-		golden(t, name+".html", b.String())
+		testfile.Golden(t, name+".html", b.String())
 		for _, never := range []string{"<script", "src=", "href=", "url(", "@import", "ZgotmplZ"} {
 			if strings.Contains(b.String(), never) {
 				t.Errorf("%s: the page contains %s", name, never)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/internal/testfile"
 )
 
 // steady is a run on a quiet machine: cost says what a slice of that benchmark,
@@ -303,7 +305,7 @@ func TestResume(t *testing.T) {
 func TestLoadState(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range map[string]string{"cut.json": `{"schema": 1, "benchm`, "later.json": `{"schema": 99, "benchmarks": [{}]}`, "empty.json": `{"schema": 1}`} {
-		write(t, filepath.Join(dir, name), content)
+		testfile.Write(t, filepath.Join(dir, name), content)
 		if s, err := LoadState(filepath.Join(dir, name)); s != nil || err != nil {
 			t.Errorf("%s: %+v, %v; want a fresh start", name, s, err)
 		}

@@ -13,14 +13,9 @@ import (
 	"strings"
 	"testing"
 	"time"
-)
 
-func write(t *testing.T, file, content string) {
-	t.Helper()
-	if err := os.WriteFile(file, []byte(content), 0o666); err != nil {
-		t.Fatal(err)
-	}
-}
+	"xidlab/internal/testfile"
+)
 
 // scratch is a repository with the module of testdata/scratch, in one commit.
 func scratch(t *testing.T) (dir string) {
@@ -51,11 +46,11 @@ func commit(t *testing.T, dir string) {
 // edit replaces a text that stands once in the file.
 func edit(t *testing.T, file, old, new string) {
 	t.Helper()
-	data := read(t, file)
+	data := testfile.Read(t, file)
 	if strings.Count(data, old) != 1 {
 		t.Fatalf("%q does not stand once in %s", old, file)
 	}
-	write(t, file, strings.Replace(data, old, new, 1))
+	testfile.Write(t, file, strings.Replace(data, old, new, 1))
 }
 
 func options(dir string) Options {
@@ -101,7 +96,7 @@ func mustStart(t *testing.T, e *Experiment) *State {
 func TestExperiment(t *testing.T) {
 	dir := scratch(t)
 	edit(t, filepath.Join(dir, "work.go"), "out := make([]byte, len(text))", "out := append(make([]byte, 0, len(text)+100), text...)")
-	write(t, filepath.Join(dir, "untracked.txt"), "")
+	testfile.Write(t, filepath.Join(dir, "untracked.txt"), "")
 	e := mustOpen(t, options(dir))
 	if e.Dirty != 2 {
 		t.Errorf("%d files are dirty, want 2", e.Dirty)
@@ -155,7 +150,7 @@ func TestEqualSides(t *testing.T) {
 	}
 	seen := map[string]bool{}
 	for _, layout := range e.First {
-		a, b := read(t, e.binary(A, e.packages[0].path, layout).Path), read(t, e.binary(B, e.packages[0].path, layout).Path)
+		a, b := testfile.Read(t, e.binary(A, e.packages[0].path, layout).Path), testfile.Read(t, e.binary(B, e.packages[0].path, layout).Path)
 		if a != b || seen[a] {
 			t.Errorf("link order %d: equal %v, as another one %v", layout, a == b, seen[a])
 		}
@@ -175,10 +170,10 @@ func TestBase(t *testing.T) {
 		t.Fatal(err)
 	}
 	inGit(t, dir, "checkout", "-q", "-b", "branch")
-	write(t, filepath.Join(dir, "branch.txt"), "")
+	testfile.Write(t, filepath.Join(dir, "branch.txt"), "")
 	commit(t, dir)
 	inGit(t, dir, "checkout", "-q", "main")
-	write(t, filepath.Join(dir, "main.txt"), "")
+	testfile.Write(t, filepath.Join(dir, "main.txt"), "")
 	commit(t, dir)
 	inGit(t, dir, "checkout", "-q", "branch")
 	r, err := findRepo(t.Context(), dir)
@@ -195,7 +190,7 @@ func TestBase(t *testing.T) {
 // and the rest for each iteration.
 func TestInjectedSlowdown(t *testing.T) {
 	dir := scratch(t)
-	write(t, filepath.Join(dir, "priced_test.go"), `package scratch
+	testfile.Write(t, filepath.Join(dir, "priced_test.go"), `package scratch
 import "testing"
 func BenchmarkPriced(b *testing.B) { b.ReportMetric(1000+1e6/float64(b.N), "ns/op") }
 `)
@@ -248,20 +243,18 @@ func TestRefusals(t *testing.T) {
 			edit(t, work(dir), "return sum", "return summ")
 		}, false, "the working tree does not build: .*undefined: summ"},
 		{"a base that does not build with today's ruler", func(t *testing.T, dir string, o *Options) {
-			os.Mkdir(filepath.Join(dir, "ruler"), 0o777)
-			write(t, filepath.Join(dir, "ruler/ruler_test.go"), "package ruler\nimport scratch \"example.com/scratch\"\nvar _ = scratch.New\n")
-			write(t, filepath.Join(dir, "new.go"), "package scratch\nconst New = 1\n")
+			testfile.Write(t, filepath.Join(dir, "ruler/ruler_test.go"), "package ruler\nimport scratch \"example.com/scratch\"\nvar _ = scratch.New\n")
+			testfile.Write(t, filepath.Join(dir, "new.go"), "package scratch\nconst New = 1\n")
 			o.Same = []string{"ruler"}
 		}, false, `the base .* \(with ruler of the working tree\) does not build: .*scratch.New; -pkg PATTERN`},
 		{"a benchmark that is gone", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "size=1000", "n=1000")
 		}, false, "Sum/size=1000 is in the base .*, but not in the working tree.*renamed"},
 		{"a benchmark that is new", func(t *testing.T, dir string, o *Options) {
-			write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
+			testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
 		}, false, "New is in the working tree, but not in the base .*-allow-new"},
 		{"a package that is gone", func(t *testing.T, dir string, o *Options) {
-			os.Mkdir(filepath.Join(dir, "sub"), 0o777)
-			write(t, filepath.Join(dir, "sub/x_test.go"), "package sub\nimport \"testing\"\nfunc BenchmarkX(b *testing.B) {}\n")
+			testfile.Write(t, filepath.Join(dir, "sub/x_test.go"), "package sub\nimport \"testing\"\nfunc BenchmarkX(b *testing.B) {}\n")
 			commit(t, dir)
 			os.RemoveAll(filepath.Join(dir, "sub"))
 		}, false, "X is in the base"},
@@ -288,7 +281,7 @@ func TestRefusals(t *testing.T) {
 		{"no such commit", func(t *testing.T, dir string, o *Options) { o.Base = "nowhere" }, false, `there is no commit "nowhere"`},
 		{"a history of its own", func(t *testing.T, dir string, o *Options) {
 			inGit(t, dir, "checkout", "-q", "--orphan", "other")
-			write(t, filepath.Join(dir, "other.txt"), "")
+			testfile.Write(t, filepath.Join(dir, "other.txt"), "")
 			commit(t, dir)
 			o.Base = "main"
 		}, false, "main and HEAD have no commit in common"},
@@ -307,7 +300,7 @@ func TestRefusals(t *testing.T) {
 		}, true, "there is no go"},
 		{"a full disk", func(t *testing.T, dir string, o *Options) {
 			bin := t.TempDir()
-			write(t, filepath.Join(bin, "go"), "#!/bin/sh\necho '# example.com/scratch' >&2\necho 'write /tmp/x.a: no space left on device' >&2\nexit 1\n")
+			testfile.Write(t, filepath.Join(bin, "go"), "#!/bin/sh\necho '# example.com/scratch' >&2\necho 'write /tmp/x.a: no space left on device' >&2\nexit 1\n")
 			if err := os.Chmod(filepath.Join(bin, "go"), 0o777); err != nil {
 				t.Fatal(err)
 			}
@@ -317,6 +310,9 @@ func TestRefusals(t *testing.T) {
 		{"no module", func(t *testing.T, dir string, o *Options) { os.Remove(filepath.Join(dir, "go.mod")) }, false, "the working tree does not build: .*main module"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
+			if !c.refused { // those change PATH
+				t.Parallel()
+			}
 			dir := scratch(t)
 			o := options(dir)
 			c.change(t, dir, &o)
@@ -335,7 +331,7 @@ func TestRefusals(t *testing.T) {
 // TestNewBenchmark: -allow-new compares the others.
 func TestNewBenchmark(t *testing.T) {
 	dir := scratch(t)
-	write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
+	testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
 	o := options(dir)
 	o.AllowNew = true
 	e := mustOpen(t, o)
@@ -360,7 +356,7 @@ func TestNewBenchmark(t *testing.T) {
 // TestSkipped: what skips itself on both sides is named, and the others are compared.
 func TestSkipped(t *testing.T) {
 	dir := scratch(t)
-	write(t, filepath.Join(dir, "skip_test.go"), `package scratch
+	testfile.Write(t, filepath.Join(dir, "skip_test.go"), `package scratch
 import "testing"
 func BenchmarkPaper(b *testing.B) { b.Skip("no paper") }
 func BenchmarkMute(b *testing.B) { b.SkipNow() }
@@ -370,7 +366,7 @@ func BenchmarkParts(b *testing.B) {
 }
 `)
 	commit(t, dir)
-	write(t, filepath.Join(dir, "skip_test.go"), "\n"+read(t, filepath.Join(dir, "skip_test.go"))) // another line
+	testfile.Write(t, filepath.Join(dir, "skip_test.go"), "\n"+testfile.Read(t, filepath.Join(dir, "skip_test.go"))) // another line
 	o := options(dir)
 	o.Targets = append(o.Targets, o.Targets[0])
 	e := mustOpen(t, o)
@@ -394,20 +390,11 @@ func BenchmarkParts(b *testing.B) {
 	}
 }
 
-func read(t *testing.T, file string) string {
-	t.Helper()
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(data)
-}
-
 // TestNoTime: a benchmark that prints no time is inconclusive, and says why; the
 // others have their verdicts.
 func TestNoTime(t *testing.T) {
 	dir := scratch(t)
-	write(t, filepath.Join(dir, "zero_test.go"), `package scratch
+	testfile.Write(t, filepath.Join(dir, "zero_test.go"), `package scratch
 import "testing"
 func BenchmarkZero(b *testing.B) { b.ReportMetric(200/max(float64(b.N), 1e9), "ns/op") } // as an empty one does
 func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.ReportMetric(0, "ns/op") }
@@ -456,12 +443,11 @@ func TestTimeGone(t *testing.T) {
 func TestSame(t *testing.T) {
 	dir := scratch(t)
 	sub := filepath.Join(dir, "ruler")
-	os.Mkdir(sub, 0o777)
 	old := filepath.Join(sub, "old.go")
-	write(t, old, "package ruler\nvar _ = gone\n")
+	testfile.Write(t, old, "package ruler\nvar _ = gone\n")
 	commit(t, dir)
 	os.Remove(old) // on both sides, or the base does not build
-	write(t, filepath.Join(sub, "ruler_test.go"), "package ruler\nimport (\"testing\"; scratch \"example.com/scratch\")\nfunc BenchmarkRuler(b *testing.B) { for b.Loop() { scratch.Sum(nil) } }\n")
+	testfile.Write(t, filepath.Join(sub, "ruler_test.go"), "package ruler\nimport (\"testing\"; scratch \"example.com/scratch\")\nfunc BenchmarkRuler(b *testing.B) { for b.Loop() { scratch.Sum(nil) } }\n")
 	o := options(dir)
 	o.Same = []string{"ruler"}
 	o.Targets[0].Bench = "Ruler"
@@ -507,12 +493,9 @@ func TestIndexOfHook(t *testing.T) {
 	dir := scratch(t)
 	index := filepath.Join(t.TempDir(), "index")
 	t.Setenv("GIT_INDEX_FILE", index)
-	write(t, filepath.Join(dir, "new.txt"), "x")
+	testfile.Write(t, filepath.Join(dir, "new.txt"), "x")
 	inGit(t, dir, "add", "new.txt")
-	before, err := os.ReadFile(index)
-	if err != nil {
-		t.Fatal(err)
-	}
+	before := testfile.Read(t, index)
 	// It may name its folder too, which is no reason to take another top.
 	t.Setenv("GIT_DIR", filepath.Join(dir, ".git"))
 	os.Mkdir(filepath.Join(dir, "sub"), 0o777)
@@ -520,7 +503,7 @@ func TestIndexOfHook(t *testing.T) {
 		t.Errorf("%+v, %v", r, err)
 	}
 	checkedOut(t, dir)
-	if after, err := os.ReadFile(index); err != nil || string(after) != string(before) {
+	if after, err := os.ReadFile(index); err != nil || string(after) != before {
 		t.Errorf("%v: the index was changed", err)
 	}
 }
@@ -544,10 +527,7 @@ func checkedOut(t *testing.T, dir string) (r *repo, base string) {
 func TestStateSurvives(t *testing.T) {
 	dir := scratch(t)
 	work := filepath.Join(dir, ".git", workFolder)
-	if err := os.Mkdir(work, 0o777); err != nil {
-		t.Fatal(err)
-	}
-	write(t, filepath.Join(work, stateFile), "{}")
+	testfile.Write(t, filepath.Join(work, stateFile), "{}")
 	o := options(dir)
 	o.Targets[0].Packages = []string{"./nowhere"}
 	if _, err := open(t, o); err == nil {
@@ -581,11 +561,7 @@ func TestWorkspace(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, f := range c.files {
-			f = filepath.Join(root, f)
-			if err := os.MkdirAll(filepath.Dir(f), 0o777); err != nil {
-				t.Fatal(err)
-			}
-			write(t, f, "go 1.24\n")
+			testfile.Write(t, filepath.Join(root, f), "go 1.24\n")
 		}
 		workspace := c.workspace
 		if strings.HasSuffix(workspace, "go.work") {
@@ -606,11 +582,8 @@ func TestWorkspace(t *testing.T) {
 func TestKey(t *testing.T) {
 	sides := [2]testPackage{{path: "p", dir: t.TempDir()}, {path: "p", dir: t.TempDir()}}
 	e := &Experiment{Work: t.TempDir(), Commit: "1", First: []uint64{1}, packages: []pair{{"p", sides}}}
-	if err := os.Mkdir(e.bin(), 0o777); err != nil {
-		t.Fatal(err)
-	}
 	for _, side := range []Side{A, B} {
-		write(t, e.binary(side, "p", 1).Path, "binary")
+		testfile.Write(t, e.binary(side, "p", 1).Path, "binary")
 	}
 	seen := map[string]string{}
 	for _, c := range []struct {
@@ -618,7 +591,7 @@ func TestKey(t *testing.T) {
 		change func()
 	}{
 		{"as it is", func() {}},
-		{"binary", func() { write(t, e.binary(B, "p", 1).Path, "another") }},
+		{"binary", func() { testfile.Write(t, e.binary(B, "p", 1).Path, "another") }},
 		{"base", func() { e.Commit = "2" }},
 		{"disturbed", func() { e.Disturbed = true }},
 		{"slice", func() { e.Slice = time.Second }},
@@ -628,10 +601,9 @@ func TestKey(t *testing.T) {
 		{"benchmarks", func() { e.Benchmarks = []Benchmark{{Bench: "BenchmarkX"}} }},
 		{"environment", func() { t.Setenv("GOGC", "17") }},
 		{"test data", func() {
-			os.Mkdir(filepath.Join(sides[B].dir, "testdata"), 0o777)
-			write(t, filepath.Join(sides[B].dir, "testdata/x"), "1")
+			testfile.Write(t, filepath.Join(sides[B].dir, "testdata/x"), "1")
 		}},
-		{"test data changed", func() { write(t, filepath.Join(sides[B].dir, "testdata/x"), "2") }},
+		{"test data changed", func() { testfile.Write(t, filepath.Join(sides[B].dir, "testdata/x"), "2") }},
 	} {
 		c.change()
 		key, err := e.Key()

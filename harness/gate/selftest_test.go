@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/internal/testfile"
 )
 
 // records are so many runs of a kind with a verdict; one of two benchmarks is
@@ -73,7 +75,7 @@ func TestSelfTestFile(t *testing.T) {
 		`{"key": "1"}` + "\n":    "is of another build",
 		`{"key": "2"}` + "\n}\n": "x:2 is damaged",
 	} {
-		write(t, file, content)
+		testfile.Write(t, file, content)
 		test := SelfTest{File: file, Header: Header{Key: "2"}}
 		if out, _, err := test.open(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v, %v; want %s", content, out, err, want)

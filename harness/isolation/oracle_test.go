@@ -253,17 +253,23 @@ func early(h *History, t int, done []bool) bool {
 	return false
 }
 
+// allDone reports whether every committed transaction is done.
+func allDone(h *History, done []bool) bool {
+	for t := range h.Txns {
+		if !done[t] && h.Txns[t].Status == Committed {
+			return false
+		}
+	}
+	return true
+}
+
 // serial reports whether an order of some transactions explains what they saw, among
 // them all that committed.
 func serial(h *History, strict, phantoms bool) bool {
 	done := make([]bool, len(h.Txns))
 	var try func(w world) bool
 	try = func(w world) bool {
-		rest := false
-		for t := range h.Txns {
-			rest = rest || !done[t] && h.Txns[t].Status == Committed
-		}
-		if !rest {
+		if allDone(h, done) {
 			return true
 		}
 		for t := range h.Txns {
@@ -297,11 +303,7 @@ func snapshot(h *History, strict bool) bool {
 	at, after := make([]world, len(h.Txns)), make([]world, len(h.Txns)) // by transaction, at its begin, and with its writes
 	var try func(w world) bool
 	try = func(w world) bool {
-		rest := false
-		for t := range h.Txns {
-			rest = rest || !done[t] && h.Txns[t].Status == Committed
-		}
-		if !rest {
+		if allDone(h, done) {
 			return true
 		}
 		for t := range h.Txns {

@@ -2,10 +2,7 @@ package plot
 
 import (
 	"bytes"
-	"encoding/xml"
-	"errors"
 	"image/png"
-	"io"
 	"math"
 	"os"
 	"path/filepath"
@@ -259,27 +256,12 @@ func TestEncode(t *testing.T) {
 // svgText returns the texts of a drawing, and fails unless it is XML.
 func svgText(t *testing.T, svg []byte) (texts []string) {
 	t.Helper()
-	d := xml.NewDecoder(bytes.NewReader(svg))
-	inText := false
-	for {
-		tok, err := d.Token()
-		if errors.Is(err, io.EOF) {
-			return texts
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		switch tok := tok.(type) {
-		case xml.StartElement:
-			inText = tok.Name.Local == "text"
-		case xml.EndElement:
-			inText = false
-		case xml.CharData:
-			if inText {
-				texts = append(texts, string(tok))
-			}
+	for _, e := range elements(t, string(svg)) {
+		if e.name == "text" && e.text != "" {
+			texts = append(texts, e.text)
 		}
 	}
+	return texts
 }
 
 // TestSmallRuns draws what there is of runs with hardly anything in them.

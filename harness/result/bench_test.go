@@ -2,37 +2,16 @@ package result
 
 import (
 	"bytes"
-	"flag"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
 
+	"xidlab/internal/testfile"
+
 	"golang.org/x/perf/benchfmt"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-// golden compares got with a file under testdata.
-func golden(t *testing.T, name, got string) {
-	t.Helper()
-	path := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	}
-	want, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got != string(want) {
-		t.Errorf("differs from %s (see go test -update); got:\n%s", path, got)
-	}
-}
 
 func TestBenchGolden(t *testing.T) {
 	r := sampleRun()
@@ -40,7 +19,7 @@ func TestBenchGolden(t *testing.T) {
 	if err := WriteBench(&b, &r); err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "run.bench", b.String())
+	testfile.Golden(t, "run.bench", b.String())
 }
 
 // TestMetricsAreUnits: a metric may be a quotient, as benchstat knows them.
@@ -64,7 +43,7 @@ func TestTablesGolden(t *testing.T) {
 	if err := WriteTables(&b, &r); err != nil {
 		t.Fatal(err)
 	}
-	golden(t, "tables.txt", b.String())
+	testfile.Golden(t, "tables.txt", b.String())
 	for line := range strings.Lines(b.String()) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 100 {
 			t.Errorf("%d columns wide: %s", n, line)

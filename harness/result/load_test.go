@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/internal/testfile"
 )
 
 func TestLoadErrors(t *testing.T) {
@@ -34,9 +36,7 @@ func TestLoadErrors(t *testing.T) {
 		{"for the terminal", strings.Replace(string(good), `"variant":"`, `"variant":"\u001b[31m`, 1), "control characters"},
 	} {
 		path := filepath.Join(t.TempDir(), "run.json")
-		if err := os.WriteFile(path, []byte(c.content), 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, path, c.content)
 		_, err := Load(path)
 		if err == nil || !strings.Contains(err.Error(), c.want) || !strings.Contains(err.Error(), path) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("%s: got %v, want one line with %q", c.name, err, c.want)

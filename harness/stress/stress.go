@@ -35,7 +35,8 @@ type Config struct {
 
 	// Rounds, if positive, bounds the run by count, and Budget is ignored. Each load
 	// is recorded Rounds times in each mode. A recording has two windows, and every
-	// worker takes Steps steps of the load in each (at least one).
+	// worker takes Steps steps of the load in each (at least one). A worker that
+	// needs more than a minute for them counts as blocked.
 	Rounds, Steps int
 	// Interleave runs all workers on one processor and switches between them at
 	// every call and return. Operations then overlap on any machine, but never run in

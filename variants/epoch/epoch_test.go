@@ -121,9 +121,7 @@ func TestAbortKeepsItsOutcome(t *testing.T) {
 	m := small()
 	for range 10 {
 		x := m.Begin()
-		if err := m.Rollback(x); err != nil {
-			t.Fatal(err)
-		}
+		rollback(t, m, x)
 		commit(t, m, 1000)
 	}
 	wantSegments(t, m, 3, "with ten aborts")
@@ -223,9 +221,7 @@ func TestJump(t *testing.T) {
 	}
 	status(open, core.Active)
 	status(1<<50+21, core.Unallocated)
-	if err := m.Rollback(open); err != nil {
-		t.Fatal(err)
-	}
+	rollback(t, m, open)
 	m.PruneAborted(m.PeekNext())
 	commit(t, m, 40)
 	wantSegments(t, m, 3, "after the open transaction ended")

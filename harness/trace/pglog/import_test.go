@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"errors"
-	"flag"
 	"io"
 	"os"
 	"path/filepath"
@@ -16,14 +15,13 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/internal/testfile"
 )
 
 const (
 	recorded = "../testdata/pgbench-mixed.csvlog.gz"
 	builtin  = "../testdata/pgbench-mixed.trace"
 )
-
-var update = flag.Bool("update", false, "write "+builtin)
 
 // TestRecordedLog compares with counts of the raw file that were made by other
 // means (a script over the CSV: distinct virtual transaction ids, distinct
@@ -33,7 +31,7 @@ func TestRecordedLog(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if *update {
+	if *testfile.Update {
 		if err := trace.WriteFile(builtin, tr); err != nil {
 			t.Fatal(err)
 		}

@@ -16,9 +16,6 @@ func pgbench(t testing.TB) *trace.Trace {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if testing.Short() {
-		return prefix(t, tr, 4000)
-	}
 	return tr
 }
 
@@ -52,13 +49,7 @@ func prefix(t testing.TB, tr *trace.Trace, n int) *trace.Trace {
 }
 
 // part is enough of the trace to have savepoints and serializable transactions.
-func part(t testing.TB) *trace.Trace {
-	tr, err := trace.Pgbench()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return prefix(t, tr, 12000)
-}
+func part(t testing.TB) *trace.Trace { return prefix(t, pgbench(t), 12000) }
 
 // released is a trace whose savepoints commit: the writer's second object is
 // written under one.
