@@ -20,8 +20,8 @@ import (
 // harness/explore, cli: they choose how package sched searches; cli also runs the
 // kit, on mutants.
 //
-// harness/mvcc: its latches are those that the explorer schedules, and it has faults
-// and invariants of its own: it is what is tested there, as variants are.
+// harness/mvcc: its latches are those that the explorer schedules, and it has
+// invariants of its own: it is what is tested there, as variants are.
 //
 // internal/ledger: variants may not import each other, and what managers with
 // locks write down under them is the same; it stays free of locks itself.
@@ -31,21 +31,23 @@ internal/testfile          :
 core                       :
 core/spec                  : core
 internal/spectest          : core core/spec
-core/ssi                   : core internal/sync internal/sync/atomic internal/invariants internal/fault
+core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
 core/coretest              : core core/spec internal/sched
 internal/testsize          :
 internal/sched             :
 internal/invariants        :
 internal/fault             :
+internal/mutation          :
+internal/mutation/*        : internal/mutation internal/fault
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
 internal/format            :
 internal/ledger            : core
-variants/internal/mutants  : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/fault variants/*
-variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/invariants internal/fault
+variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/invariants internal/fault internal/mutation variants/internal/*
+variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/invariants
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
-harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants internal/fault
+harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/*                  : core core/spec harness harness/* internal/format
 harness                    : core core/spec harness/*
 docs/figures               :

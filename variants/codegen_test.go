@@ -17,10 +17,9 @@ import (
 )
 
 // TestMachineCode: what makes the variants explorable costs a normal build
-// nothing. Every function of every package that imports internal/sync,
-// internal/sync/atomic or internal/fault has the machine code that it would have
-// if the sources used the standard sync and sync/atomic and had no faults built
-// in.
+// nothing. Every function of every package that imports internal/sync or
+// internal/sync/atomic has the machine code that it would have
+// if the sources used the standard sync and sync/atomic.
 //
 // Of Cells less can be said. Plain memory in their place changes the order in
 // which the compiler gives out registers; and a Cell counts a little against
@@ -49,7 +48,6 @@ func TestMachineCode(t *testing.T) {
 const guinea = `package guinea
 
 import (
-	"xidlab/internal/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
@@ -76,34 +74,7 @@ func (m *Manager) Locked() uint64 {
 	return s.a + m.state.Read().b + (*m.more.Read())[3]
 }
 
-func (m *Manager) Hooked(x uint64) uint64 {
-	y := x
-	if HOOK {
-		keep(&y)
-	}
-	return m.inlined(y)
-}
-
-func (m *Manager) inlined(x uint64) uint64 {
-	if HOOK {
-		for i := range x {
-			m.next.Store(i)
-			m.next.Store(i + 1)
-			m.next.Store(i + 2)
-			m.next.Store(i + 3)
-		}
-	}
-	return x
-}
-
-var kept *uint64
-
-//go:noinline
-func keep(x *uint64) { kept = x }
-
 func Wait() int { sync.Yield(); return sync.Local(4) }
-
-var _ = fault.Fault("")
 `
 
 // TestMachineCodeComplains shows that the comparison sees the ways in which it
@@ -129,27 +100,25 @@ func (a *Uint64) Store(v uint64)      { a.v.Store(v) }
 var _ = func(p *Pointer[int]) { p.Load() }
 `
 	)
-	hooked := func(hook string) string { return strings.ReplaceAll(guinea, "HOOK", hook) }
-	plain := hooked(`fault.On == "guinea/pig"`)
 	for _, c := range []struct {
 		name  string
 		files map[string]string
 		want  []string // the functions that differ
 	}{
-		{"as it should be", map[string]string{dir: plain}, nil},
+		{"as it should be", map[string]string{dir: guinea}, nil},
 		{"aliases without the bodies", map[string]string{
-			dir:                                   plain,
+			dir:                                   guinea,
 			"internal/sync/atomic/inline_real.go": "package atomic",
 			"internal/sync/inline_real.go":        "package sync",
 			"internal/sync/tally.go":              "package sync\n\nconst places = 1 // and no operation inlined",
 		}, []string{"Begin", "Locked"}},
 		{"a wrapper instead of an alias", map[string]string{
-			dir:                                   plain,
+			dir:                                   guinea,
 			"internal/sync/atomic/real.go":        wrapped,
 			"internal/sync/atomic/inline_real.go": "package atomic",
 		}, []string{"Begin"}},
 		{"a cell that costs something", map[string]string{
-			dir: plain,
+			dir: guinea,
 			"internal/sync/place.go": `package sync
 
 type Cell[T any] struct{ v T }
@@ -171,14 +140,6 @@ func Yield()                 {}
 func Local(int) int          { return 0 }
 `,
 		}, []string{"Locked"}},
-		{"a fault that is a variable", map[string]string{
-			dir:                     plain,
-			"internal/fault/off.go": "package fault\n\nvar On Fault\n",
-		}, []string{"Hooked"}},
-		{"a fault that is a function", map[string]string{
-			dir:                     hooked(`fault.On("guinea/pig")`),
-			"internal/fault/off.go": "package fault\n\nfunc On(Fault) bool { return false }\n",
-		}, []string{"Hooked"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m := newModule(t)
@@ -254,9 +215,9 @@ func (m *module) packages(patterns ...string) []listed {
 // this machinery itself.
 func (m *module) users(all []listed) []listed {
 	return slices.DeleteFunc(slices.Clone(all), func(p listed) bool {
-		machinery := p.ImportPath == faultPath || standardOf[p.ImportPath] != ""
+		machinery := standardOf[p.ImportPath] != ""
 		return machinery || !slices.ContainsFunc(p.Imports, func(path string) bool {
-			return path == faultPath || standardOf[path] != ""
+			return standardOf[path] != ""
 		})
 	})
 }

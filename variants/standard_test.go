@@ -15,10 +15,7 @@ import (
 	"strings"
 )
 
-const (
-	syncPath  = "xidlab/internal/sync"
-	faultPath = "xidlab/internal/fault"
-)
+const syncPath = "xidlab/internal/sync"
 
 // standardOf says which package of the standard library stands behind ours.
 var standardOf = map[string]string{
@@ -27,12 +24,10 @@ var standardOf = map[string]string{
 }
 
 // standardize returns the files of a package as they would be without
-// internal/sync, internal/sync/atomic and internal/fault:
+// internal/sync and internal/sync/atomic:
 //
 //   - what the standard package has under the same name is taken from there;
 //   - if plain, a Cell[T] is a T, its Read and its Write are its address;
-//   - a comparison with internal/fault's On finds nothing switched on, and
-//     whatever else is a truth value of that package is false;
 //   - what else internal/sync has stays.
 //
 // It edits the text where types tell it to, so that all lines stay in place.
@@ -133,18 +128,7 @@ func (r *rewriting) node(n ast.Node) bool {
 			ast.Inspect(n.Index, r.node)
 			return false
 		}
-	case *ast.BinaryExpr:
-		for _, operand := range []ast.Expr{n.X, n.Y} {
-			if obj := r.object(operand); obj != nil && obj.Pkg().Path() == faultPath && !isBool(obj.Type()) {
-				r.replace(n.Pos(), n.End(), strconv.FormatBool(n.Op == token.NEQ))
-				return false
-			}
-		}
 	case *ast.CallExpr:
-		if obj := r.object(n.Fun); obj != nil && obj.Pkg().Path() == faultPath && isBool(r.info.TypeOf(n)) {
-			r.replace(n.Pos(), n.End(), "false")
-			return false
-		}
 		if fun, ok := n.Fun.(*ast.SelectorExpr); ok && r.plain && isCell(r.info.Selections[fun]) {
 			return r.access(n, fun)
 		}
@@ -152,12 +136,6 @@ func (r *rewriting) node(n ast.Node) bool {
 		obj := r.object(n)
 		switch {
 		case obj == nil:
-		case obj.Pkg().Path() == faultPath:
-			if isBool(obj.Type()) {
-				r.replace(n.Pos(), n.End(), "false")
-			} else {
-				r.kept[faultPath] = true
-			}
 		case r.std[obj.Pkg().Path()].Lookup(obj.Name()) != nil:
 			r.used[obj.Pkg().Path()] = true
 		default:
@@ -196,7 +174,7 @@ func (r *rewriting) object(e ast.Expr) types.Object {
 		return nil
 	}
 	p, ok := r.info.Uses[id].(*types.PkgName)
-	if !ok || p.Imported().Path() != faultPath && standardOf[p.Imported().Path()] == "" {
+	if !ok || standardOf[p.Imported().Path()] == "" {
 		return nil
 	}
 	return r.info.Uses[s.Sel]
@@ -218,11 +196,6 @@ func isCell(s *types.Selection) bool {
 	return m.Pkg() != nil && m.Pkg().Path() == syncPath && (m.Name() == "Read" || m.Name() == "Write")
 }
 
-func isBool(t types.Type) bool {
-	b, ok := t.Underlying().(*types.Basic)
-	return ok && b.Info()&types.IsBoolean != 0
-}
-
 // imports adds the standard packages to a declaration, each behind ours, which
 // stays, though perhaps for nothing.
 func (r *rewriting) imports(d *ast.GenDecl) {
@@ -238,8 +211,7 @@ func (r *rewriting) imports(d *ast.GenDecl) {
 			return
 		}
 		ours := "_"
-		switch to := standardOf[path]; {
-		case to != "":
+		if to := standardOf[path]; to != "" {
 			std := "_"
 			if r.used[path] {
 				std = ""
@@ -251,8 +223,6 @@ func (r *rewriting) imports(d *ast.GenDecl) {
 				ours = ownName(path)
 			}
 			r.replace(s.Pos(), s.End(), fmt.Sprintf("%s %q%s%s %q", ours, path, next, std, to))
-		case path == faultPath && !r.kept[path]:
-			r.replace(s.Pos(), s.End(), ours+" "+s.Path.Value)
 		}
 	}
 }

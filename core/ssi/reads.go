@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-
-	"xidlab/internal/fault"
 )
 
 // reads is what one transaction has read. Nobody else sees it before the
@@ -107,7 +105,7 @@ func (r *reads) shrink() (promoted int) {
 			break
 		}
 		w := r.singles[from].in()
-		if fault.On != "ssi/promotion-forgets" && !r.covers(&w) { // it may have been read after them
+		if !r.covers(&w) { // it may have been read after them
 			r.addWhole(w)
 		}
 		r.keep(slices.Delete(r.singles, from, to))

@@ -2,7 +2,6 @@ package ssi
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 )
 
@@ -25,11 +24,7 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	for i := range t.reads.singles {
 		of := &t.reads.singles[i]
 		s := k.parts[k.part(of)].marks.Read()
-		from := at
-		if fault.On == "ssi/writer-not-concurrent" {
-			from = 0
-		}
-		for m := s.newest(of, writer, from); m != nil; m = s.older(m, from) {
+		for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
 			if !m.at(of, writer) {
 				continue
 			}
@@ -40,14 +35,8 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	}
 	for i := range t.reads.wholes {
 		of := &t.reads.wholes[i]
-		if fault.On == "ssi/collection-ignored" && of.kind == collection || fault.On == "ssi/scope-ignored" && of.kind != collection {
-			continue
-		}
 		n := k.perGroup
 		for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-			if fault.On == "ssi/locks-one-stripe" && s%n != t.stripe {
-				continue
-			}
 			log := k.stripes[s].writers.Read()
 			for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
 				if !m.at(of, writer) {
@@ -89,9 +78,6 @@ func (o *out) add(t *tx, p *mark, of *key, at uint64) *core.SerializationError {
 	dangerous := p.limit != never
 	if dangerous && len(t.writes) == 0 {
 		dangerous = p.limit <= at
-		if fault.On == "ssi/read-only-backwards" {
-			dangerous = !dangerous
-		}
 	}
 	if !dangerous {
 		return nil
@@ -105,23 +91,10 @@ func (o *out) add(t *tx, p *mark, of *key, at uint64) *core.SerializationError {
 // no earlier than o overlaps with t, since o does.)
 func (o *out) pivot(t *tx, s *shelf, of *key) *core.SerializationError {
 	from := o.csn - 1 // who committed before o is no Tin
-	if fault.On == "ssi/reader-not-concurrent" {
-		from = 0
-	}
 	for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
-		if !r.at(of, reader) {
-			continue
-		}
-		if fault.On == "ssi/reader-not-concurrent" {
+		if r.at(of, reader) && o.csn <= r.limit {
 			return o.refusal(t, r, of)
 		}
-		switch {
-		case o.csn > r.limit,
-			fault.On == "ssi/out-is-not-in" && r.xid == o.xid,
-			fault.On == "ssi/pivot-strict" && r.xid != o.xid && o.csn == r.limit:
-			continue
-		}
-		return o.refusal(t, r, of)
 	}
 	return nil
 }
@@ -135,13 +108,10 @@ func (o *out) refusal(t *tx, r *mark, of *key) *core.SerializationError {
 // locks that judge had, since then.
 func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 	r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
-	if (len(t.writes) == 0) != (fault.On == "ssi/read-only-backwards") {
+	if len(t.writes) == 0 {
 		r.limit = t.snapshot()
 	}
 	w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
-	if fault.On == "ssi/tout-strict" && first.csn == csn {
-		w.limit = never
-	}
 	for i := range t.reads.singles {
 		of := &t.reads.singles[i]
 		s := k.parts[k.part(of)].marks.Write()
@@ -192,19 +162,4 @@ func (k *Tracker) oldest(limit uint64, again bool) uint64 {
 		h = k.horizon.Load()
 	}
 	return max(h, limit)
-}
-
-// late reports whether somebody whom t overlaps with has written there. (For a
-// fault: nothing depends on when a read is recorded.)
-func (k *Tracker) late(t *tx, of *key) bool {
-	p := &k.parts[k.part(of)]
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	s := p.marks.Read()
-	for m := s.newest(of, writer, t.snapshot()); m != nil; m = s.older(m, t.snapshot()) {
-		if m.at(of, writer) {
-			return true
-		}
-	}
-	return false
 }

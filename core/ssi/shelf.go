@@ -5,7 +5,6 @@ import (
 	"sort"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // A mark is what is kept of a transaction that has committed, at a key that it
@@ -172,9 +171,6 @@ func (s *shelf) room(k *Tracker) {
 		return // what is overwritten nobody needs
 	}
 	h := k.oldest(s.last, true)
-	if fault.On == "ssi/freed-early" {
-		h = s.last
-	}
 	if need := s.live(h) + 1; 2*need > n || 8*need < n && n > k.least || k.least == 1 {
 		s.resize(k, max(2*need, k.least), h)
 	}

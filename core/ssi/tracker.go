@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
@@ -266,9 +265,7 @@ func (k *Tracker) enter(s *txs, x core.Xid) *tx {
 	t.xid = x
 	t.reads.limit = k.reads
 	s.active = append(s.active, registered{x, t})
-	if fault.On != "ssi/registered-after-capture" {
-		t.at.Store(settingIn)
-	}
+	t.at.Store(settingIn)
 	return t
 }
 
@@ -319,9 +316,6 @@ func (k *Tracker) record(h Host, op string, x core.Xid, what key) error {
 	if err != nil {
 		return err
 	}
-	if fault.On == "ssi/late-read-missed" && k.late(t, &what) {
-		return nil
-	}
 	if n := t.reads.add(what); n > 0 {
 		k.tally.Add(promotions, uint64(n))
 	}
@@ -347,9 +341,6 @@ func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) err
 	b := k.bucket(x)
 	t, err := k.find(h, "serializable commit", b, x)
 	if err == nil {
-		if fault.On == "ssi/released-early" {
-			t.guard.Release()
-		}
 		err = k.commit(h, t, w, subs)
 	}
 	if err != nil {
@@ -374,17 +365,9 @@ func (k *Tracker) commit(h Host, t *tx, w core.Writes, subs []core.Xid) error {
 		k.count(danger)
 		return danger
 	}
-	if fault.On == "ssi/check-apart" {
-		k.unlock(t)
-		k.lock(t)
-	}
 	csn, err := h.Commit(t.xid, subs)
 	if err != nil {
 		return err
-	}
-	if fault.On == "ssi/marks-apart" {
-		k.unlock(t)
-		k.lock(t)
 	}
 	k.leaveMarks(t, csn, first)
 	return nil
@@ -404,9 +387,7 @@ func (k *Tracker) Rollback(h Host, x core.Xid) bool {
 	g := t.guard
 	s.drop(t)
 	k.leave(b)
-	if fault.On != "ssi/rollback-keeps-guard" {
-		g.Release()
-	}
+	g.Release()
 	return true
 }
 
@@ -462,9 +443,6 @@ func (k *Tracker) lock(t *tx) {
 	}
 	for i := range t.reads.wholes {
 		for s := range n {
-			if fault.On == "ssi/locks-one-stripe" && s != t.stripe {
-				continue
-			}
 			t.locks.add(n*k.group(&t.reads.wholes[i]) + s)
 		}
 	}
@@ -473,14 +451,6 @@ func (k *Tracker) lock(t *tx) {
 	}
 	for i := range t.reads.singles {
 		t.locks.add(len(k.stripes) + k.part(&t.reads.singles[i]))
-	}
-	if fault.On == "ssi/locks-descend" && len(t.reads.singles)%2 == 0 {
-		for i := 64*len(t.locks) - 1; i >= 0; i-- {
-			if t.locks[i/64]>>(i%64)&1 != 0 {
-				k.mutex(i).Lock()
-			}
-		}
-		return
 	}
 	for w, word := range t.locks {
 		for ; word != 0; word &= word - 1 {

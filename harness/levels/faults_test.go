@@ -9,11 +9,15 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/fault"
+	"xidlab/internal/mutation/mutationtest"
 	"xidlab/variants"
 )
 
 // TestFaults: the store's mistakes show in its histories, or break it.
 func TestFaults(t *testing.T) {
+	if !mutationtest.Inside(t, "../mvcc", "../mvcc/mvcc.mutants") {
+		return
+	}
 	for _, c := range []struct {
 		fault fault.Fault
 		level mvcc.Level

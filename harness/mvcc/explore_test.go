@@ -12,6 +12,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/fault"
+	"xidlab/internal/mutation/mutationtest"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -313,6 +314,9 @@ func TestExplore(t *testing.T) {
 
 // TestExploreFaults: the programs see what goes wrong.
 func TestExploreFaults(t *testing.T) {
+	if !mutationtest.Inside(t, ".", "mvcc.mutants") {
+		return
+	}
 	for _, p := range programs {
 		for _, name := range p.faults {
 			off := fault.Switch(name)

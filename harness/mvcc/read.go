@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // A Found is what a read found.
@@ -40,7 +39,7 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 // after, as long as t is active.
 func (t *Txn[V]) record(k Key) error {
 	switch {
-	case t.level != Serializable, fault.On == "store/scan-unrecorded" && k.IsScope():
+	case t.level != Serializable:
 		return nil
 	case k.kind == row:
 		return t.s.serial.RecordRead(t.xid, k.row)

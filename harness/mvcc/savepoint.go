@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // A Savepoint is a point that a transaction can go back to. It is a transaction of
@@ -54,15 +53,13 @@ func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	if err != nil {
 		return err
 	}
-	if fault.On != "store/keeps-savepoint" {
-		for _, x := range slices.Backward(t.subs[p.subs:]) {
-			if err := t.s.m.Rollback(x); err != nil {
-				return err
-			}
+	for _, x := range slices.Backward(t.subs[p.subs:]) {
+		if err := t.s.m.Rollback(x); err != nil {
+			return err
 		}
-		t.subs = t.subs[:p.subs]
-		t.writes.Rows, t.writes.Vault = t.writes.Rows[:p.rows], t.writes.Vault[:p.vault]
 	}
+	t.subs = t.subs[:p.subs]
+	t.writes.Rows, t.writes.Vault = t.writes.Rows[:p.rows], t.writes.Vault[:p.vault]
 	t.points = t.points[:i]
 	t.failed = nil
 	return nil

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 )
 
@@ -125,7 +124,7 @@ func (t *Txn[V]) Commit() error {
 	case t.level == Serializable:
 		err = t.s.serial.CommitSerializable(t.xid, t.writes, t.subs...)
 	case t.xid == core.None:
-	case len(t.subs) > 0 && fault.On != "store/savepoints-left-behind":
+	case len(t.subs) > 0:
 		err = t.s.groups.CommitGroup(append([]core.Xid{t.xid}, t.subs...)...)
 	default:
 		err = t.s.m.Commit(t.xid)

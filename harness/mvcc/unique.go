@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // The index of unique keys has a chain for each, whose versions are claims: made
@@ -29,11 +28,6 @@ func (t *Txn[V]) claim(k Key, name string) error {
 	if c != nil {
 		for _, v := range c.versions {
 			held := t.s.reserver.ReservesUniqueKey(v.xmin, v.xmax, own)
-			if fault.On == "store/unique-by-snapshot" {
-				g := t.s.retainer.Retain(t.xid)
-				held = core.Visible(g.Snapshot, v.xmin, v.xmax)
-				g.Release()
-			}
 			if held {
 				return &KeyError{k, v.xmin, fmt.Errorf("%w %q", ErrDuplicate, name)}
 			}

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync"
 )
@@ -35,24 +34,12 @@ func (s *Store[V]) Vacuum() (removed int) {
 	var bound core.Xid // None: nothing is below
 	if s.retainer != nil {
 		bound, _ = s.retainer.OldestRequired()
-		switch fault.On {
-		case "store/vacuum-by-peek-next":
-			bound = s.m.PeekNext()
-		case "store/vacuum-ignores-guards":
-			bound = s.m.PeekNext()
-			if x, ok := s.m.OldestActive(); ok {
-				bound = x
-			}
-		}
 	}
 	for _, t := range s.scopes.Load().all {
 		removed += sweep(&t.rows, s, bound)
 		sweep(&t.claims, s, bound) // they are counted with their rows
 	}
 	if s.retainer != nil && s.pruner != nil {
-		if fault.On == "store/prunes-unswept" {
-			bound = s.m.PeekNext()
-		}
 		s.pruner.PruneAborted(bound)
 	}
 	return removed
@@ -80,9 +67,7 @@ func sweepStripe[V, W any](st *stripe[V], s *Store[W], bound core.Xid) (removed 
 			if v.xmax != core.None {
 				switch s.m.Status(v.xmax) {
 				case core.Aborted:
-					if fault.On != "store/keeps-aborted-deleters" {
-						v.xmax, v.deletion = core.None, 0
-					}
+					v.xmax, v.deletion = core.None, 0
 				case core.Committed:
 					if v.xmax < bound {
 						s.live.mustNotSee(v.xmin, v.xmax)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // A Wrote is what a write did: it installed a version right above another, its own
@@ -35,10 +34,8 @@ func (t *Txn[V]) PutUnique(k Key, value V, name string) (Wrote, error) {
 // Delete takes a key's value away. Where there is none it does nothing, and
 // Version is 0. As it says which it was, it is a read, too. Errors: ErrConflict.
 func (t *Txn[V]) Delete(k Key) (Wrote, error) {
-	if fault.On != "store/deletion-unread" {
-		if err := t.record(k); err != nil {
-			return Wrote{}, err
-		}
+	if err := t.record(k); err != nil {
+		return Wrote{}, err
 	}
 	return t.write(k, nil, "")
 }
@@ -65,7 +62,7 @@ func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
 		t.failed = err
 		return Wrote{}, err
 	}
-	if t.level == Serializable && w.Version != 0 && fault.On != "store/write-undeclared" {
+	if t.level == Serializable && w.Version != 0 {
 		if k.kind == row {
 			t.writes.Rows = append(t.writes.Rows, k.row)
 		} else {
@@ -123,7 +120,7 @@ func (t *Txn[V]) meets(x core.Xid) meeting {
 	case core.Aborted:
 		return void
 	case core.Committed:
-		if t.level == ReadCommitted || fault.On == "store/last-committer-wins" {
+		if t.level == ReadCommitted {
 			return stands
 		}
 	}

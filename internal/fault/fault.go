@@ -1,13 +1,28 @@
-// Package fault names the faults that are built into the variants to be found
-// by their tests: each is one line made wrong where it stands,
-//
-//	if fault.On == "epoch/late-draw" {
-//
-// Only a build with the sim tag can switch one on. In a normal build On is a
-// constant, so the condition is one that the compiler drops before it looks at
-// anything else: neither code nor the decision to inline depends on it.
+// Package fault selects the active mutant in code that package mutation has generated.
+// Shipped code does not import it.
 package fault
 
-// A Fault is the name of one, such as "epoch/late-draw": the variant, and what it
-// does wrong.
+import "os"
+
+// A Fault is the name of a mutant, such as "epoch/push-overwrites".
 type Fault string
+
+// Env is the environment variable that selects a mutant from the start of a process.
+const Env = "XIDLAB_MUTANT"
+
+// On is the active mutant, or "". It must not change while generated code runs.
+var On = Fault(os.Getenv(Env))
+
+// Switch activates f for the whole process, until off is called.
+func Switch(f Fault) (off func()) {
+	On = f
+	return func() { On = "" }
+}
+
+// If returns mutated if f is active, and original otherwise.
+func If[T any](f Fault, mutated, original T) T {
+	if On == f {
+		return mutated
+	}
+	return original
+}

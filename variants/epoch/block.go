@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
@@ -45,7 +44,7 @@ func (m *Manager) first(x core.Xid) bool { return uint64(x)&m.blockMask == 0 || 
 // idle reports whether nobody has x, whose word is w, so that a walk has to seal
 // it before it gets past.
 func (m *Manager) idle(x core.Xid, w word) bool {
-	return w.tag() == reserved && (!m.first(x) || fault.On == "epoch/first-is-sealed")
+	return w.tag() == reserved && !m.first(x)
 }
 
 // local returns the caller's cursor, nil if there are none, and where it is. It is
@@ -64,13 +63,13 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 	for {
 		_, c, w := m.load(x)
 		if w.tag() != reserved {
-			return fault.On == "epoch/begin-trusts-cursor" && w.tag() == inProgress
+			return false
 		}
 		next := w.begun() // I2: with the bound
 		if tag == committed {
 			next = newWord(committed, above(w, m.clock.draw())) // I1
 		}
-		if fault.On == "epoch/begin-unmarked" && tag == inProgress || c.CompareAndSwap(uint64(w), uint64(next)) {
+		if c.CompareAndSwap(uint64(w), uint64(next)) {
 			return true
 		}
 	}
@@ -82,18 +81,12 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, *atomic.Uint64) {
 	start := core.Xid((m.next.Add(m.blockMask+1) - m.blockMask - 1) &^ parity)
 	x := max(start, 1)
-	if fault.On == "epoch/cursor-before-segment" && c != nil {
-		c.CompareAndSwap(uint64(old), uint64(x)+1)
-	}
 	d := m.dir.Load()
 	if !d.covers(x) || m.middle(start) {
 		d = m.roomFor(start)
 	}
 	if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) { // I4: after the segment
 		m.count(blocksLost)
-	}
-	if fault.On == "epoch/allocation-clears" {
-		d.segment(x).cell(x, d.stride).Store(0)
 	}
 	s := d.from(d.index(x))
 	return x, s, s.cell(x, d.stride)
@@ -121,13 +114,6 @@ func (m *Manager) roomFor(start core.Xid) *directory {
 // does nothing.
 func (m *Manager) seal(c *atomic.Uint64, w word) {
 	n := m.clock.draw() // after w was loaded (I1)
-	if fault.On == "epoch/seals-at-nothing" {
-		n = 0
-	}
-	if fault.On == "epoch/seal-overwrites" {
-		c.Store(uint64(newWord(sealed, n)))
-		return
-	}
 	if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 		m.count(seals)
 	}

@@ -1,7 +1,6 @@
 package epoch
 
 import (
-	"xidlab/internal/fault"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -28,13 +27,10 @@ func (c *clock) init() { c.word.Store(firstTick << 1) }
 // capture returns the number of a snapshot taken now.
 func (c *clock) capture() uint64 {
 	w := c.word.Load()
-	if w&1 == 0 && fault.On != "epoch/snapshot-unmarked" {
+	if w&1 == 0 {
 		// I3: once the bit is set, by us or by somebody else, every later
 		// draw is above t. The bit of t is never cleared, only t moves on.
 		c.word.CompareAndSwap(w, w|1)
-	}
-	if fault.On == "epoch/capture-rereads" {
-		w = c.word.Load()
 	}
 	return w >> 1
 }
@@ -43,7 +39,7 @@ func (c *clock) capture() uint64 {
 // before, and reached by every snapshot captured from now on (I3).
 func (c *clock) draw() uint64 {
 	w := c.word.Load()
-	if w&1 == 0 || fault.On == "epoch/draw-unseparated" {
+	if w&1 == 0 {
 		return w >> 1 // no snapshot has t yet; those to come include us
 	}
 	return c.tick(w)
@@ -70,9 +66,6 @@ func (c *clock) now() uint64 { return c.word.Load() >> 1 }
 // clear: a snapshot at t may still come, and would say "not yet" without a push.
 func (c *clock) present() uint64 {
 	w := c.word.Load()
-	if fault.On == "epoch/present-is-now" {
-		return w >> 1
-	}
 	return w>>1 - 1 + w&1
 }
 
@@ -83,8 +76,6 @@ func (c *clock) present() uint64 {
 func (c *clock) fence() uint64 {
 	c.word.CompareAndSwap(0, 0) // it is never 0, but this waits for earlier writes
 	t := c.capture()
-	if fault.On != "epoch/fence-open" {
-		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
-	}
+	c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
 	return t
 }

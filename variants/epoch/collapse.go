@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 )
 
@@ -34,11 +33,7 @@ const (
 // collect is called once in a segment, by the Begin that makes the next one, and
 // collapses what it can.
 func (m *Manager) collect() {
-	if fault.On == "epoch/collect-waits" {
-		m.turn.Lock()
-		defer m.turn.Unlock()
-	}
-	if m.turn.TryLock() || fault.On == "epoch/trylock-ignored" { // whoever has the turn may do it next time
+	if m.turn.TryLock() { // whoever has the turn may do it next time
 		u := m.upkeep.Write()
 		u.untrimmed += 1 << m.shift
 		if slots := m.guards.made(); slots <= fewSlots || slots <= u.untrimmed/slotCost {
@@ -63,16 +58,10 @@ func (m *Manager) trim() {
 	// I7: the clock before the slots, as for a horizon. RetainSnapshot, which
 	// could add an older guard, waits for its turn.
 	n := m.guards.oldest(m.clock.now())
-	if fault.On == "epoch/collapse-slots-then-clock" {
-		n = min(m.guards.oldest(never), m.clock.now())
-	}
-	if fault.On == "epoch/collapse-past-guards" {
-		n = m.clock.now()
-	}
 	u, d := m.upkeep.Write(), m.dir.Load()
 	changes, lost := d.collapse(u, n)
 	lost = max(lost, d.gapsUpTo(n))
-	if lost > m.collapsed.Load() && fault.On != "epoch/collapse-unsaid" {
+	if lost > m.collapsed.Load() {
 		m.collapsed.Store(lost) // before anybody misses it
 	}
 	if invariants.Enabled {
@@ -84,9 +73,6 @@ func (m *Manager) trim() {
 			old = append(old, s)
 		}
 	}
-	if fault.On == "epoch/retires-early" {
-		m.retire(old)
-	}
 	m.update(func(d *directory) {
 		before := d.settled
 		d.replace(changes)
@@ -97,9 +83,7 @@ func (m *Manager) trim() {
 		}
 	})
 	m.countTrim(d, changes)
-	if fault.On != "epoch/retires-early" {
-		m.retire(old)
-	}
+	m.retire(old)
 }
 
 // collapse returns the changes that collapse what can be at number n, ascending, and the
@@ -171,11 +155,10 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	least, most := uint64(never), uint64(0) // codes
 	for place := range uint64(len(s.words)) {
 		w := at(place) // a prune may have written since the scan
-		switch {
-		case w.tag() != aborted:
-			o.min = min(o.min, w.number())
-		case fault.On != "epoch/collapse-forgets-abort":
+		if w.tag() == aborted {
 			aborts.add(place)
+		} else {
+			o.min = min(o.min, w.number())
 		}
 		o.max = max(o.max, w.number())
 		least, most = min(least, w.code()), max(most, w.code())
@@ -230,7 +213,7 @@ func (w word) decided() bool {
 	case committed, aborted, forgotten, sealed:
 		return true
 	}
-	return fault.On == "epoch/collapse-open" && w.tag() == inProgress
+	return false
 }
 
 // firstUnsettled returns the first x in [from, to) that is not committed, or to.
@@ -269,7 +252,7 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 // counts reports whether w counts as committed to every later snapshot: its
 // number is not above the clock.
 func (w word) counts() bool {
-	return w.tag() == committed || w.tag() == forgotten || w.tag() == sealed || fault.On == "epoch/aborts-settle" && w.tag() == aborted
+	return w.tag() == committed || w.tag() == forgotten || w.tag() == sealed
 }
 
 // outlived answers for a snapshot at number at whose word of x has been reused.

@@ -10,11 +10,10 @@ import (
 	"xidlab/core"
 )
 
-// TestCondemnedIsSeen: no snapshot at a prune's number finds an abort as it was before. What
-// the explorer cannot see is in which order a processor's stores and loads reach the other:
-// so one goroutine prunes, and another one moves the clock on and asks about the xid that
-// is condemned last, while the stores before that wait for lines that it has read. With
-// -soak 8s this found the mistake that clock.fence tells of in one run of four.
+// TestCondemnedIsSeen checks on real hardware what the explorer checks with its store
+// buffer: no snapshot at a prune's CSN finds an abort unmarked. One goroutine prunes. The
+// other advances the clock and asks about the xid that is marked last, while the earlier
+// stores wait for cache lines that it has read.
 func TestCondemnedIsSeen(t *testing.T) {
 	const aborts = 40 // in lines of their own, see stride
 	m := With(Options{Block: 1})
@@ -43,7 +42,7 @@ func TestCondemnedIsSeen(t *testing.T) {
 		}
 		changed <- n
 	}()
-	for end, i := time.Now().Add(*soak), 0; i%256 != 0 || time.Now().Before(end); i++ {
+	for end, i := time.Now().Add(*soak), 0; i < 10_000 || time.Now().Before(end); i++ {
 		var x core.Xid
 		for range aborts {
 			x = m.Begin()

@@ -5,7 +5,6 @@ import (
 	"sort"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -85,7 +84,7 @@ func (d *directory) loadRare(x core.Xid, s *segment, c *atomic.Uint64) (*segment
 		return s, c, word(c.Load())
 	case s != nil:
 		return s, nil, s.outcome.word(s.place(x, d.shift))
-	case x >= d.end() && fault.On != "epoch/unmade-is-dropped":
+	case x >= d.end():
 		return nil, nil, 0 // I4
 	}
 	return nil, nil, newWord(committed, 0) // nothing is left of the segment
@@ -96,7 +95,7 @@ func (d *directory) loadRare(x core.Xid, s *segment, c *atomic.Uint64) (*segment
 func (m *Manager) load(x core.Xid) (*segment, *atomic.Uint64, word) {
 	for {
 		s, c, w := m.dir.Load().load(x)
-		if !s.reused() || fault.On == "epoch/load-trusts-reused" {
+		if !s.reused() {
 			return s, c, w
 		}
 	}

@@ -7,7 +7,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/ssi"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
@@ -181,13 +180,17 @@ func (m *Manager) Begin() core.Xid {
 	if uint64(x)&m.blockMask != 0 {
 		d := m.dir.Load()
 		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil && !fault.Any() && c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) || m.take(x, inProgress) {
+		taken := false
+		if c := s.cell(x, d.stride); c != nil { // fast path: nobody has touched the word
+			taken = c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
+		}
+		if taken || m.take(x, inProgress) {
 			write(cursor, uint64(x)+1)
 			return x
 		}
 	}
 	x, s, c := m.newBlock(cursor, x)
-	if c != nil && fault.On != "epoch/begin-unmarked" {
+	if c != nil {
 		c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) // or not: see first
 	}
 	return x
@@ -199,15 +202,20 @@ func (m *Manager) AllocateCommitted() core.Xid {
 	if uint64(x)&m.blockMask != 0 {
 		d := m.dir.Load()
 		s := d.from(d.index(x))
-		// I1: nobody has pushed if the word is fresh still, at the draw or after.
-		if c := s.cell(x, d.stride); c != nil && !fault.Any() && c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, above(s.fresh, m.clock.draw())))) || m.take(x, committed) {
+		taken := false
+		if c := s.cell(x, d.stride); c != nil { // fast path: nobody has touched the word
+			n := above(s.fresh, m.clock.draw())
+			// I1: if the word is still fresh, no reader has pushed since the draw.
+			taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
+		}
+		if taken || m.take(x, committed) {
 			write(cursor, uint64(x)+1)
 			return x
 		}
 	}
 	for {
 		x, s, c := m.newBlock(cursor, x)
-		if c != nil && (m.finish(s, c, word(c.Load()), committed) || fault.On == "epoch/guessed-allocation") {
+		if c != nil && m.finish(s, c, word(c.Load()), committed) {
 			return x
 		}
 		// Somebody has guessed x, and finished it; perhaps so long ago that its word is gone.
@@ -223,14 +231,16 @@ func (m *Manager) Commit(x core.Xid) error { return m.decide("commit", x, commit
 // transactions in progress at an instant could not be told afterwards.
 func (m *Manager) Rollback(x core.Xid) error { return m.decide("rollback", x, aborted) }
 
-// decide is what finish does, in one piece, for what is usual.
+// decide commits or aborts x. Its fast path is one round of finish.
 func (m *Manager) decide(op string, x core.Xid, tag int) error {
 	d := m.dir.Load()
 	s := d.from(d.index(x))
-	if c := s.cell(x, d.stride); c != nil && !fault.Any() {
-		w := word(c.Load())
-		if w.tag() == inProgress && !s.reused() && c.CompareAndSwap(uint64(w), uint64(newWord(tag, above(w, m.clock.draw())))) {
-			return nil // I1: w was loaded before the draw
+	if c := s.cell(x, d.stride); c != nil {
+		if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+			n := above(w, m.clock.draw()) // I1: after w was loaded
+			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return nil
+			}
 		}
 	}
 	return m.decideRare(op, x, tag)
@@ -274,16 +284,13 @@ func (m *Manager) unmarked(op string, x core.Xid) (*segment, *atomic.Uint64, wor
 		if w.tag() != reserved {
 			return s, c, w, nil
 		}
-		if !m.first(x) && fault.On != "epoch/reserved-is-finished" {
+		if !m.first(x) {
 			if is := m.Status(x); is != core.Active {
 				return nil, nil, 0, core.FinishError(op, x, is)
 			}
 			continue
 		}
-		for fault.On == "epoch/finish-awaits-begin" && c == nil && !m.dir.Load().covers(x) {
-			sync.Yield()
-		}
-		if c == nil && fault.On != "epoch/guess-refused" {
+		if c == nil {
 			m.extend(x) // do for that Begin what it was about to do
 			s, c, w = m.load(x)
 		}
@@ -297,9 +304,6 @@ func (m *Manager) unmarked(op string, x core.Xid) (*segment, *atomic.Uint64, wor
 func (m *Manager) current(x core.Xid) (s *segment, c *atomic.Uint64, w word, allocated bool) {
 	allocated = x < m.PeekNext()
 	s, c, w = m.load(x)
-	if fault.On == "epoch/bound-after-word" {
-		allocated = x < m.PeekNext()
-	}
 	return s, c, w, allocated
 }
 
@@ -308,45 +312,23 @@ func (m *Manager) current(x core.Xid) (s *segment, c *atomic.Uint64, w word, all
 // this call that decided it. It leaves a registered one alone.
 func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 	for w.unfinished() {
-		if s.reused() && fault.On != "epoch/finish-trusts-reused" {
+		if s.reused() {
 			return false // w may be another xid's; x has been decided
 		}
-		if w.linked() && fault.On != "epoch/finish-leaves-group" {
+		if w.linked() {
 			m.help(c, w)
 			w = word(c.Load())
 			continue
 		}
-		if w.tag() == registered && fault.On != "epoch/commits-registered" {
+		if w.tag() == registered {
 			return false
 		}
-		var n uint64
-		if fault.On == "epoch/publishes-then-ticks" {
-			n = m.clock.present() + 1
-		} else {
-			n = m.clock.draw() // after w was loaded: every push that w shows is below n
-		}
-		above(w, n)
-		if fault.On == "epoch/draws-before-load" && word(c.Load()).unfinished() {
-			w = word(c.Load())
-		}
-		if fault.On == "epoch/rollback-unnumbered" && tag == aborted {
-			n = 0
-		}
-		if fault.On == "epoch/finish-overwrites" {
-			c.Store(uint64(newWord(tag, n)))
-			return true
-		}
+		n := above(w, m.clock.draw()) // after w was loaded: every push that w shows is below n
 		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-			if fault.On == "epoch/publishes-then-ticks" {
-				m.clock.fence()
-			}
 			return true
 		}
 		if w = word(c.Load()); w.unfinished() {
 			m.count(finishRetries)
-		}
-		if fault.On == "epoch/retry-keeps-number" && w.unfinished() && c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-			return true
 		}
 	}
 	return false
@@ -363,7 +345,7 @@ func above(w word, n uint64) uint64 {
 // raise makes sure that what w shows in progress finishes above n. It reports
 // false if the cell has changed since w was loaded from it.
 func (m *Manager) raise(c *atomic.Uint64, w word, n uint64) bool {
-	return w.number() >= n && !w.linked() && fault.On != "epoch/push-lowers" || // I2: it only grows
+	return w.number() >= n && !w.linked() || // I2: it only grows
 		m.push(c, w, n)
 }
 
@@ -374,10 +356,6 @@ func (m *Manager) push(c *atomic.Uint64, w word, n uint64) bool {
 		return m.pushLink(c, w, n)
 	}
 	raised := newWord(w.tag(), n)
-	if fault.On == "epoch/push-overwrites" {
-		c.Store(uint64(raised))
-		return true
-	}
 	ok := c.CompareAndSwap(uint64(w), uint64(raised))
 	if !ok || pushCounts(n) {
 		m.countPush(ok)
@@ -402,12 +380,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			// Undecided, the prune is pushed as by a snapshot: what rolls back
 			// before this answer, and is seen to, has a number that it reaches.
 			// Decided, it has happened, whether or not a snapshot has its number.
-			var at uint64
-			if fault.On == "epoch/status-pushes-present" {
-				at = m.clock.present()
-			} else {
-				at = m.clock.capture()
-			}
+			at := m.clock.capture()
 			if number, ok := m.sentence(x, s, c, w, at); ok {
 				if number != never {
 					return core.Committed
@@ -424,8 +397,8 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			}
 			// The number is captured after w was loaded. If w's bound has
 			// reached it, no snapshot that would include x existed then.
-			if c == nil || fault.On == "epoch/status-unpushed" || m.raise(c, w, m.clock.present()) {
-				if w.tag() == reserved && !m.first(x) && fault.On != "epoch/reserved-is-active" {
+			if c == nil || m.raise(c, w, m.clock.present()) {
+				if w.tag() == reserved && !m.first(x) {
 					return core.Reserved
 				}
 				return core.Active
@@ -441,8 +414,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 // (it commits; a prune forgets it), and then it stays so: if it does not at the
 // second reading, it did not when the creator was read.
 func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted &&
-		(fault.On == "epoch/key-reads-once" || !m.deletes(xmax, own))
+	return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted && !m.deletes(xmax, own)
 }
 
 func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {

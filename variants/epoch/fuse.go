@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 )
 
@@ -67,7 +66,7 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 		if s == nil {
 			continue
 		}
-		if s.unfinal() && (s.words != nil || fault.On != "epoch/fuses-unfinal") || s.fused != 0 {
+		if s.unfinal() || s.fused != 0 {
 			return nil
 		}
 		fused = append(fused, change{i, s})
@@ -79,9 +78,7 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 	for k, c := range fused {
 		c.s.outcome.aborted.addTo(aborts, (c.index-first)<<d.shift)
 		o.min = min(o.min, c.s.outcome.min)
-		if k == 0 || fault.On != "epoch/fused-max" {
-			o.max = max(o.max, c.s.outcome.max)
-		}
+		o.max = max(o.max, c.s.outcome.max)
 		fused[k].s = one
 	}
 	o.aborted = aborts.set()
@@ -95,7 +92,7 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 // is concerned.
 func (d *directory) apart(s *segment, first core.Xid) outcome {
 	o := *s.outcome
-	if s.fused != 0 && fault.On != "epoch/condemns-fused" {
+	if s.fused != 0 {
 		o.aborted = o.aborted.cut(s.place(first, d.shift), 1<<d.shift)
 	}
 	return o

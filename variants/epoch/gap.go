@@ -5,7 +5,6 @@ import (
 	"sort"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -35,11 +34,8 @@ func (g *gap) jumped(m *Manager) bool {
 	if g.number.Load() != 0 {
 		return true
 	}
-	if fault.On == "epoch/gap-by-bound" {
-		return m.PeekNext() > g.to
-	}
 	if m.next.Load()&parity == g.parity {
-		return fault.On != "epoch/gap-number-once" && g.number.Load() != 0
+		return g.number.Load() != 0
 	}
 	return core.Xid(g.from.Load()) <= g.to
 }
@@ -47,9 +43,6 @@ func (g *gap) jumped(m *Manager) bool {
 // holds reports whether x lies in g and the allocator has jumped over g. From
 // is read after the jump, when it is fixed.
 func (g *gap) holds(m *Manager, x core.Xid) bool {
-	if fault.On == "epoch/gap-from-early" {
-		return x <= g.to && x >= core.Xid(g.from.Load()) && g.jumped(m)
-	}
 	return x <= g.to && g.jumped(m) && x >= core.Xid(g.from.Load())
 }
 
@@ -58,9 +51,6 @@ func (g *gap) holds(m *Manager, x core.Xid) bool {
 // not include g, and before any snapshot that does has returned (I9).
 func (m *Manager) numberOf(g *gap) uint64 {
 	if g.number.Load() == 0 {
-		if fault.On == "epoch/gap-numbered-twice" {
-			g.number.Store(m.clock.draw())
-		}
 		g.number.CompareAndSwap(0, m.clock.draw())
 	}
 	return g.number.Load()
@@ -85,24 +75,17 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 // jumpOver moves the allocator from its bound to x+1, or the first block after x;
 // false if begins have moved it beyond x meanwhile. Caller has the turn.
 func (m *Manager) jumpOver(x core.Xid) bool {
-	if fault.On != "epoch/jump-unaligned" {
-		x |= core.Xid(m.blockMask) // the rest of the block is never handed out
-	}
+	x |= core.Xid(m.blockMask) // the rest of the block is never handed out
 	g := m.announceGap(x)
 	for {
 		next := m.next.Load()
 		from := next &^ parity
 		if core.Xid(from) > x {
-			if fault.On != "epoch/gap-failure-unsaid" {
-				g.from.Store(uint64(x) + 1)
-			}
+			g.from.Store(uint64(x) + 1)
 			m.update(func(d *directory) { d.pending = nil })
 			return false
 		}
 		g.from.Store(from)
-		if fault.On == "epoch/gap-numbered-early" {
-			m.numberOf(g)
-		}
 		if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
 			m.tally.Add(jumped, uint64(x)+1-from)
 			m.numberOf(g)
@@ -135,7 +118,7 @@ func (m *Manager) announceGap(x core.Xid) *gap {
 func (d *directory) addGap(g *gap) {
 	switch a := d.last; {
 	case a == nil:
-	case uint64(a.to)+1 == g.from.Load() && (a.number.Load() == g.number.Load() || fault.On == "epoch/gaps-merged"):
+	case uint64(a.to)+1 == g.from.Load() && a.number.Load() == g.number.Load():
 		g = join(a, g)
 	default:
 		d.gaps = append(d.gaps, a)
@@ -176,9 +159,7 @@ func (d *directory) closeGaps(n uint64) {
 		case g.to < d.end():
 			d.fillIn(g)
 		case k >= 0 && uint64(kept[k].to)+1 == g.from.Load():
-			if fault.On != "epoch/gaps-joined-unfilled" {
-				d.fillIn(kept[k])
-			}
+			d.fillIn(kept[k])
 			kept[k] = join(kept[k], g)
 		default:
 			kept = append(kept, g)

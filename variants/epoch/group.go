@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -55,9 +54,7 @@ type group struct {
 func newGroup(xs []core.Xid) *group {
 	g := new(group)
 	g.members = append(g.few[:0], xs...)
-	if fault.On != "epoch/group-as-given" {
-		slices.Sort(g.members)
-	}
+	slices.Sort(g.members)
 	g.word.Store(uint64(newWord(inProgress, 0)))
 	return g
 }
@@ -100,9 +97,6 @@ func (m *Manager) commitGroup(op string, g *group) (uint64, error) {
 	}
 	place := m.groups.enter(g)
 	outcome := m.settle(g)
-	if fault.On == "epoch/group-leaves-early" {
-		place.Store(nil)
-	}
 	for _, x := range g.members {
 		if _, c, w := m.load(x); w == g.link(x) {
 			c.CompareAndSwap(uint64(w), uint64(memberOf(w, outcome)))
@@ -156,10 +150,7 @@ func memberOf(w, outcome word) word {
 	if outcome.tag() == committed {
 		return outcome
 	}
-	if fault.On == "epoch/group-lowers" {
-		return newWord(inProgress, 0)
-	}
-	if w.tag() == registeredLink && fault.On != "epoch/group-unregisters" {
+	if w.tag() == registeredLink {
 		return newWord(registered, outcome.number())
 	}
 	return newWord(inProgress, outcome.number())
@@ -167,13 +158,6 @@ func memberOf(w, outcome word) word {
 
 // settle brings g to its end, whoever has begun it, and returns its outcome.
 func (m *Manager) settle(g *group) word {
-	if fault.On == "epoch/group-draws-early" {
-		n := m.clock.draw()
-		for _, x := range g.members {
-			m.linkTo(g, x)
-		}
-		g.word.CompareAndSwap(uint64(g.load()), uint64(newWord(committed, n)))
-	}
 	for _, x := range g.members {
 		if !m.linkTo(g, x) {
 			m.abort(g)
@@ -192,14 +176,14 @@ func (m *Manager) linkTo(g *group, x core.Xid) bool {
 		if w == g.link(x) {
 			return true
 		}
-		if !w.unfinished() || w.tag() == registered && x != g.self && fault.On != "epoch/commits-registered" {
+		if !w.unfinished() || w.tag() == registered && x != g.self {
 			return false
 		}
 		// After w was loaded: if g is undecided still, w is older than its end.
-		if fault.On != "epoch/link-unchecked" && !g.load().unfinished() {
+		if !g.load().unfinished() {
 			return false
 		}
-		if w.linked() && fault.On != "epoch/link-overwrites" {
+		if w.linked() {
 			m.help(c, w)
 			continue
 		}
@@ -214,11 +198,8 @@ func (m *Manager) linkTo(g *group, x core.Xid) bool {
 // below whatever is drawn after the capture (I12).
 func (m *Manager) abort(g *group) {
 	for w := g.load(); w.unfinished(); w = g.load() {
-		bound := w.number()
-		if fault.On != "epoch/group-gives-back-same" {
-			m.clock.draw()
-			bound = m.clock.capture()
-		}
+		m.clock.draw()
+		bound := m.clock.capture()
 		if invariants.Enabled && bound <= w.number() {
 			panic("epoch: a group gives its members back with a bound that they had")
 		}
@@ -232,12 +213,6 @@ func (m *Manager) help(c *atomic.Uint64, w word) {
 	g := m.groups.find(w)
 	if g == nil {
 		return // w has been replaced
-	}
-	for fault.On == "epoch/finish-awaits-group" && g.load().unfinished() {
-		sync.Yield()
-	}
-	if fault.On == "epoch/finish-commits-group" {
-		m.finish(nil, &g.word, g.load(), committed)
 	}
 	m.count(groupHelps)
 	m.settle(g)
@@ -262,9 +237,6 @@ func (m *Manager) resolve(c *atomic.Uint64, w word) word {
 		if outcome.unfinished() {
 			return w
 		}
-		if fault.On == "epoch/resolve-overwrites" {
-			c.Store(uint64(memberOf(w, outcome)))
-		}
 		c.CompareAndSwap(uint64(w), uint64(memberOf(w, outcome)))
 	}
 	return word(c.Load())
@@ -277,11 +249,8 @@ func (m *Manager) pushLink(c *atomic.Uint64, w word, n uint64) bool {
 	if g == nil {
 		return false
 	}
-	for fault.On == "epoch/reader-awaits-group" && g.load().unfinished() {
-		sync.Yield()
-	}
 	if v := g.load(); v.unfinished() {
-		return fault.On == "epoch/link-unpushed" || m.raise(&g.word, v, n)
+		return m.raise(&g.word, v, n)
 	}
 	m.resolve(c, w)
 	return false
@@ -322,14 +291,7 @@ func (p *groupPlaces) enter(g *group) *atomic.Pointer[group] {
 				continue
 			}
 			use := place.uses.Add(1)
-			if fault.On == "epoch/group-id-again" {
-				use = 1
-			}
 			g.id = use<<placeBits | first + uint64(at)
-			if fault.On == "epoch/group-place-overwritten" {
-				place.group.Store(g)
-				return &place.group
-			}
 			if use <= maxUses && place.group.CompareAndSwap(nil, g) {
 				return &place.group
 			}

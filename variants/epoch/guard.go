@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
@@ -36,10 +35,6 @@ const (
 
 // take makes s, if it is free, the caller's: setting in.
 func (s *slot) take() bool {
-	if fault.On == "epoch/slot-unclaimed" && s.number.Load() == free {
-		s.number.Store(settingIn)
-		return true
-	}
 	return s.number.Load() == free && s.number.CompareAndSwap(free, settingIn)
 }
 
@@ -137,11 +132,7 @@ func (g *guards) grow(m *Manager, made uint64) *slot {
 	if c.next.Load() == nil {
 		added := new(chunk)
 		added.init(m, made)
-		if fault.On == "epoch/chunk-overwritten" {
-			c.next.Store(added)
-		} else {
-			c.next.CompareAndSwap(nil, added)
-		}
+		c.next.CompareAndSwap(nil, added)
 	}
 	return &c.slots[len(c.slots)-1]
 }
@@ -161,12 +152,6 @@ func (g *guards) oldest(limit uint64) uint64 {
 		for i := range c.slots {
 			s := &c.slots[i]
 			if n := s.number.Load(); n != free {
-				if fault.On == "epoch/setting-in-ignored" && n == settingIn {
-					continue
-				}
-				if fault.On == "epoch/leaving-is-left" && n != settingIn && s.ended(n) {
-					continue
-				}
 				limit = min(limit, n>>1)
 			}
 		}
@@ -191,11 +176,6 @@ func (g *guards) ended() (n uint64) {
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	// I7: the slot is held, at a number below every snapshot, before the
 	// capture. The other way round a horizon could pass in between.
-	if fault.On == "epoch/captures-then-registers" {
-		d, owner, high, at := m.instant(self)
-		s := m.guards.acquire()
-		return core.NewGuard(core.NewSnapshot(d, owner, d.settled, high, at), s, s.announce(at))
-	}
 	s := m.guards.acquire()
 	d, owner, high, at := m.instant(self)
 	core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
@@ -222,10 +202,8 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	defer m.turn.Unlock()
 	s := m.guards.acquire()
 	token := s.announce(at)
-	if m.forgot.Load() > at || m.collapsed.Load() > at && fault.On != "epoch/retains-collapsed" || !m.touchHorizon(at) {
-		if fault.On != "epoch/slot-leaked" {
-			s.number.Store(free)
-		}
+	if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
+		s.number.Store(free)
 		m.count(refusals)
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -235,16 +213,12 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 // Release is a compare-and-swap and a store. It lets the prunes go on that wait for
 // nobody else.
 func (s *slot) Release(token uint64) bool {
-	waiting := fault.On == "epoch/release-looks-early" && s.m.waiting.Load()
 	if !s.uses.CompareAndSwap(token, token+1) {
 		return false // it has ended before
 	}
 	// The guard ends before waiting is read; a prune that goes waiting says so
 	// before it reads the slots once more. One of the two sees the other.
-	if fault.On != "epoch/release-looks-early" {
-		waiting = s.m.waiting.Load()
-	}
-	if waiting {
+	if s.m.waiting.Load() {
 		s.m.turn.Lock()
 		s.m.pruneDeferred()
 		s.m.turn.Unlock()

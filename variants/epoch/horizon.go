@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync/atomic"
 )
@@ -21,8 +20,8 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
 	d := m.dir.Load()
 	s := d.from(d.index(from))
-	if c := s.cell(from, d.stride); c != nil && d.gapless() && !fault.Any() {
-		// What skipFinished does, in one piece, for what is usual.
+	if c := s.cell(from, d.stride); c != nil && d.gapless() {
+		// Fast path: the oldest transaction of the last call is still active.
 		if w := word(c.Load()); w.tag() == inProgress && !s.reused() && m.raise(c, w, m.clock.present()) {
 			return from, true
 		}
@@ -35,7 +34,7 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 	for {
 		if x == next {
 			// Everything below next was seen finished before this load.
-			if next = m.PeekNext(); x == next || fault.On == "epoch/oldest-bound-once" {
+			if next = m.PeekNext(); x == next {
 				m.advanceOldest(from, x)
 				return core.None, false
 			}
@@ -55,29 +54,19 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 // earlier number would not do.
 func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
 	found = next
-	early := uint64(0)
-	if fault.On == "epoch/oldest-pushes-early" {
-		early = m.clock.present()
-	}
 	d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 		for c != nil {
 			w := word(c.Load())
 			if !w.unfinished() {
 				return true // also if it is another xid's: x is decided
 			}
-			if s.reused() && fault.On != "epoch/oldest-trusts-reused" {
+			if s.reused() {
 				found = x
 				return false
 			}
-			if m.idle(x, w) && fault.On != "epoch/oldest-names-reserved" {
-				if fault.On == "epoch/oldest-passes-unsealed" {
-					return true
-				}
+			if m.idle(x, w) {
 				m.seal(c, w)
 				continue
-			}
-			if fault.On == "epoch/oldest-unpushed" || fault.On == "epoch/oldest-pushes-early" && m.raise(c, w, early) {
-				break
 			}
 			if m.raise(c, w, m.clock.present()) {
 				break
@@ -85,7 +74,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		}
 		// Without a cell its Begin has not returned (I4): not when d was
 		// current, but what counts is now, when all below was seen finished.
-		found, active = x, c != nil || fault.On == "epoch/oldest-stale-directory" || !m.dir.Load().covers(x)
+		found, active = x, c != nil || !m.dir.Load().covers(x)
 		return false
 	})
 	return found, active
@@ -107,9 +96,6 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		// I7: the clock before the slots. A guard that is not in its slot yet
 		// captures later, so at this number or above.
 		n := m.guards.oldest(m.clock.now())
-		if fault.On == "epoch/slots-then-clock" {
-			n = min(m.guards.oldest(never), m.clock.now())
-		}
 		next := m.PeekNext()
 		reached := m.walkHorizon(*h, min(pin, next), n)
 		if reached != *h && !m.publish(h, reached) {
@@ -117,9 +103,6 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		}
 		if pin < next {
 			return min(reached.xid, pin), true
-		}
-		if fault.On == "epoch/required-old-bound" {
-			return reached.xid, reached.xid < next
 		}
 		// Everything below next was seen finished before this load, not before
 		// the one of next.
@@ -133,10 +116,6 @@ func (m *Manager) publish(h *horizon, next horizon) bool {
 	if invariants.Enabled && (next.xid < h.xid || next.number < h.number) {
 		panic("epoch: the horizon falls")
 	}
-	if fault.On == "epoch/horizon-overwritten" {
-		m.horizon.Store(&next)
-		return true
-	}
 	return m.horizon.CompareAndSwap(h, &next)
 }
 
@@ -144,7 +123,7 @@ func (m *Manager) publish(h *horizon, next horizon) bool {
 // with number n or more can spare.
 func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 	pass := func(number uint64) bool {
-		if number <= n && fault.On != "epoch/horizon-unnumbered" {
+		if number <= n {
 			h.number = max(h.number, number)
 		}
 		return number <= n
@@ -159,9 +138,6 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			// I8: the walk may have begun inside g, where a pin stopped the last
 			// one, or which has grown since (addGap).
 			h.xid = max(from, core.Xid(g.from.Load()))
-			if fault.On == "epoch/horizon-falls-in-gap" {
-				h.xid = core.Xid(g.from.Load())
-			}
 			return false
 		}
 		return true
@@ -182,14 +158,7 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 				continue
 			}
 			w := m.outcome(c)
-			for m.idle(x, w) && fault.On != "epoch/horizon-stops-at-reserved" {
-				if fault.On == "epoch/horizon-passes-unsealed" {
-					w = newWord(sealed, 0)
-					break
-				}
-				if s.reused() && fault.On != "epoch/horizon-trusts-reused" {
-					break
-				}
+			for m.idle(x, w) && !s.reused() {
 				m.seal(c, w)
 				w = word(c.Load())
 			}
@@ -215,7 +184,7 @@ func (m *Manager) touchHorizon(at uint64) bool {
 		if at < h.number {
 			return false
 		}
-		if fault.On == "epoch/horizon-untouched" || m.publish(h, *h) {
+		if m.publish(h, *h) {
 			return true
 		}
 	}

@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 const noPin = uint64(1<<64 - 1)
@@ -35,9 +34,6 @@ func (m *Manager) publishPins() {
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
-	if fault.On == "epoch/pin-count-unlocked" {
-		return m.upkeep.Read().pins.Count(x)
-	}
 	m.turn.Lock()
 	defer m.turn.Unlock()
 	return m.upkeep.Read().pins.Count(x)

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -56,17 +55,17 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		w := r.prune.word.Load()
 		ended := m.guards.ended()
 		at = m.clock.fence()
-		if fault.On != "epoch/prune-guards-once" && m.guarded(at) {
+		if m.guarded(at) {
 			r.pardon()
 			r.end()
 			return 0, at, false
 		}
-		if m.guards.ended() != ended && fault.On != "epoch/prune-misses-ended-guard" {
+		if m.guards.ended() != ended {
 			continue // it may have lived at the fence, which is the prune's instant
 		}
 		// What aborted before this fence is part of the prune. If more of it
 		// turns up, it has been condemned after the fence: once more.
-		if r.open && fault.On != "epoch/prune-covers-start" && r.condemn(at) {
+		if r.open && r.condemn(at) {
 			continue
 		}
 		if r.execute(w, at) {
@@ -85,12 +84,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 // same guards: a snapshot from between the two may be retained yet.
 func (m *Manager) deferPrune(d deferral) bool {
 	u := m.upkeep.Write()
-	if fault.On == "epoch/deferrals-merged" {
-		u.deferred = nil
-	}
 	u.deferred = append(u.deferred, d)
 	m.waiting.Store(true)
-	if fault.On == "epoch/defer-unchecked" || m.guarded(d.at) { // see slot.Release
+	if m.guarded(d.at) { // see slot.Release
 		return true
 	}
 	u.deferred = u.deferred[:len(u.deferred)-1]
@@ -112,9 +108,6 @@ func (m *Manager) pruneDeferred() {
 	}
 	ready := u.deferred[:n]
 	u.deferred = slices.Clone(u.deferred[n:])
-	if fault.On == "epoch/waiting-cleared-early" {
-		m.waiting.Store(len(u.deferred) > 0)
-	}
 	r := m.roundUp(0)
 	for _, d := range undominated(ready) {
 		r.below = d.below
@@ -151,9 +144,6 @@ func (m *Manager) guarded(number uint64) bool {
 		for i := range c.slots {
 			s := &c.slots[i]
 			n := s.number.Load()
-			if fault.On == "epoch/prune-skips-setting-in" && n == settingIn {
-				continue
-			}
 			for n == settingIn {
 				sync.Yield()
 				n = s.number.Load()
@@ -206,11 +196,9 @@ func (r *roundUp) end() {
 // if more can begin below, or is about to (I4).
 func (r *roundUp) condemn(at uint64) (found bool) {
 	limit := min(r.below, r.m.PeekNext())
-	r.at, r.open = max(r.at, at), limit < r.below && fault.On != "epoch/prune-bound-closed"
+	r.at, r.open = max(r.at, at), limit < r.below
 	d := r.m.dir.Load() // with all gaps: who adds one has the turn
-	if fault.On != "epoch/condemns-collapsed-late" {
-		found = r.condemnCollapsed(d, limit, at)
-	}
+	found = r.condemnCollapsed(d, limit, at)
 	d.spans(d.settled, limit, true, nil, func(s *segment, x, end core.Xid) bool {
 		switch {
 		case s == nil:
@@ -230,14 +218,14 @@ func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
 	w := word(c.Load())
 	for w.unfinished() {
 		r.open = true
-		if fault.On == "epoch/condemn-unpushed" || r.m.raise(c, w, at) {
+		if r.m.raise(c, w, at) {
 			return false
 		}
 		w = word(c.Load())
 	}
 	switch {
 	case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-	case w.number() > at && fault.On != "epoch/deferral-covers-later":
+	case w.number() > at:
 		r.open = true
 	default:
 		write(c, uint64(newWord(condemned, w.number()))) // decided: ours alone to change; before the prune's number
@@ -261,14 +249,11 @@ func (r *roundUp) condemnCollapsed(d *directory, limit core.Xid, at uint64) bool
 		first, found := core.Xid(i<<d.shift), bitmap(nil)
 		o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
 		for place := o.aborted.next(0, end); place < end; place = o.aborted.next(place+1, end) {
-			if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 && fault.On != "epoch/collapsed-unpinned" {
+			if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
 				continue
 			}
-			if f := o.frame; f != nil && f.word(place).number() > at && fault.On != "epoch/frame-covers-later" {
+			if f := o.frame; f != nil && f.word(place).number() > at {
 				r.open = true
-				if fault.On == "epoch/frame-spares-rest" {
-					break
-				}
 				continue
 			}
 			if found == nil {
@@ -287,7 +272,7 @@ func (r *roundUp) condemnCollapsed(d *directory, limit core.Xid, at uint64) bool
 		// condemned at a fence after all that has collapsed, and nothing is found twice.
 		r.before[i] = s
 		var sentences []sentence
-		if o.sentences != nil && fault.On != "epoch/sentences-replaced" {
+		if o.sentences != nil {
 			sentences = slices.Clip(*o.sentences)
 		}
 		sentences = append(sentences, sentence{found, r.prune})
@@ -304,14 +289,8 @@ func (r *roundUp) condemnCollapsed(d *directory, limit core.Xid, at uint64) bool
 // pushed since w was loaded from its word.
 func (r *roundUp) execute(w uint64, at uint64) bool {
 	sentenced := newWord(forgotten, at+1)
-	if fault.On == "epoch/prune-draws-first" {
-		w = r.prune.word.Load()
-	}
 	if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
 		return false
-	}
-	if fault.On == "epoch/condemns-collapsed-late" {
-		r.condemnCollapsed(r.m.dir.Load(), min(r.below, r.m.PeekNext()), at)
 	}
 	if r.forgotten() > 0 {
 		r.m.lost.Store(max(r.at, r.m.lost.Load())) // before they are
@@ -338,7 +317,7 @@ func (r *roundUp) pardon() {
 	for _, i := range slices.Sorted(maps.Keys(r.before)) {
 		changes = append(changes, change{i, r.before[i]})
 	}
-	if len(changes) > 0 && fault.On != "epoch/collapsed-unpardoned" {
+	if len(changes) > 0 {
 		r.m.update(func(d *directory) { d.replace(changes) })
 	}
 }
@@ -362,7 +341,7 @@ func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at 
 	p := m.prune.Load()
 	if c == nil {
 		p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
-	} else if fault.On != "epoch/sentence-unchecked" && (word(c.Load()) != w || fault.On != "epoch/sentence-of-another" && m.prune.Load() != p) {
+	} else if word(c.Load()) != w || m.prune.Load() != p {
 		return 0, false
 	}
 	// p was the current prune when w was there, and the ones before have left no
@@ -371,7 +350,7 @@ func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at 
 	case v.tag() == forgotten:
 		return v.number(), true
 	case v.unfinished():
-		return never, fault.On == "epoch/sentence-unpushed" || m.raise(&p.word, v, at)
+		return never, m.raise(&p.word, v, at)
 	}
 	return never, true // pardoned; if it is condemned again, then by a prune that draws above at
 }

@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync/atomic"
 )
@@ -87,16 +86,8 @@ func (m *Manager) retire(collapsed []*segment) {
 		if invariants.Enabled {
 			s.checkLife(fresh)
 		}
-		if fault.On == "epoch/reuse-unfenced" {
-			fresh = 0
-		}
-		if fault.On != "epoch/retires-late" {
-			s.retired.Store(true)
-		}
+		s.retired.Store(true)
 		fill(s.words, fresh)
-		if fault.On == "epoch/retires-late" {
-			s.retired.Store(true)
-		}
 		m.putSpare(newSegment(s.words, fresh))
 	}
 }
@@ -124,7 +115,7 @@ type stock struct {
 // one with an array of its own: a gap's words get the gap's number in the end,
 // which may be below the fence of an array that is reused, and I13 would not hold.
 func (k *stock) segment(d *directory, first core.Xid) *segment {
-	if g := d.gapFrom(first); g != nil && core.Xid(g.from.Load())>>d.shift <= first>>d.shift && fault.On != "epoch/gap-reuses" {
+	if g := d.gapFrom(first); g != nil && core.Xid(g.from.Load())>>d.shift <= first>>d.shift {
 		k.m.count(segmentsMade)
 		return newSegment(make([]atomic.Uint64, 1<<d.shift), 0)
 	}

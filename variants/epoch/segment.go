@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
@@ -43,9 +42,6 @@ type segment struct {
 
 // place returns the place of x in s, of a log with segments of 1<<shift xids.
 func (s *segment) place(x core.Xid, shift uint) uint64 {
-	if fault.On == "epoch/fused-unplaced" {
-		return uint64(x) & (1<<shift - 1)
-	}
 	return uint64(x) & (1<<(shift+uint(s.fused)) - 1)
 }
 
@@ -82,7 +78,7 @@ func (s *segment) collapsed() bool { return s.outcome != nil }
 
 // passed reports whether every guard has reached what s, which may be nil, holds.
 func (s *segment) passed() bool {
-	return s != nil && s.collapsed() && (s.outcome.frame == nil || fault.On == "epoch/frame-passed")
+	return s != nil && s.collapsed() && s.outcome.frame == nil
 }
 
 // reused reports whether a word that was loaded from s may be another xid's. Then
@@ -156,11 +152,8 @@ func (o *outcome) includes(place, at uint64) (yes, known bool) {
 		p := o.condemnedBy(place)
 		return p != nil && p.number() <= at, true
 	}
-	if o.frame != nil && fault.On != "epoch/frame-outlived" {
+	if o.frame != nil {
 		return o.frame.word(place).number() <= at, true
-	}
-	if fault.On == "epoch/outlived-guesses" {
-		return at >= o.min, true
 	}
 	return at >= o.max, at >= o.max || at < o.min
 }
@@ -181,7 +174,7 @@ func (o *outcome) settles(place, limit uint64) (first uint64) {
 // Also the largest number that is lost by it; o and 0 if nothing changes.
 func (o *outcome) forgetting(n uint64) (left *outcome, lost uint64) {
 	if o.frame != nil {
-		if o.max > n && fault.On != "epoch/frame-dropped-early" {
+		if o.max > n {
 			return o, 0
 		}
 		next := *o
@@ -196,7 +189,7 @@ func (o *outcome) forgetting(n uint64) (left *outcome, lost uint64) {
 	var open []sentence
 	for _, s := range *o.sentences {
 		number := s.prune.number()
-		if number > n && fault.On != "epoch/forgets-past-guards" {
+		if number > n {
 			open = append(open, s)
 			continue
 		}

@@ -2,8 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
-	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -11,10 +9,6 @@ import (
 // been taken since the last commit it marks the clock. It allocates nothing.
 // Lock-free: a retry means that a block of xids was allocated meanwhile.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
-	if fault.On == "epoch/snapshot-takes-turn" {
-		m.turn.Lock()
-		defer m.turn.Unlock()
-	}
 	d, owner, high, at := m.instant(self)
 	core.SetSnapshot(&s, d, owner, d.settled, high, at)
 	return s
@@ -22,7 +16,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 
 // instant returns what a snapshot of self that is taken now consists of. Whoever
 // needs the number too has it in a register: a snapshot would be written to memory
-// and read again. What is usual is in one piece.
+// and read again. This is the fast path of instantRare.
 func (m *Manager) instant(self core.Xid) (d *directory, owner, high core.Xid, at uint64) {
 	d, next := m.dir.Load(), m.next.Load()
 	if self != core.None {
@@ -36,7 +30,7 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, high core.Xid, at
 		m.count(snapshotRetries)
 		return m.instantRare(self)
 	}
-	if d.pending != nil || fault.Any() {
+	if d.pending != nil {
 		return m.instantRare(self)
 	}
 	return d, self, bound(next), at
@@ -47,7 +41,7 @@ func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid
 		handedOut := self == core.None || m.handedOut(self)
 		d, high, at := m.capture()
 		if !handedOut {
-			if m.handedOut(self) && fault.On != "epoch/owner-read-once" {
+			if m.handedOut(self) {
 				continue // it may have begun before or after the capture
 			}
 			self = core.None // a pure reader
@@ -73,13 +67,11 @@ func (m *Manager) capture() (d *directory, high core.Xid, at uint64) {
 	for {
 		at = m.clock.capture()
 		d2, high2 := m.dir.Load(), m.PeekNext()
-		if (d2 == d || fault.On == "epoch/directory-read-once") && (high2 == high || fault.On == "epoch/bound-read-once") {
-			if g := d.pending; g == nil || fault.On == "epoch/jump-unawaited" || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
+		if d2 == d && high2 == high {
+			if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
 				return d, high, at
 			}
-			if fault.On != "epoch/snapshot-awaits-jump" {
-				m.numberOf(d.pending) // I9: help, and capture a number that includes it
-			}
+			m.numberOf(d.pending) // I9: help, and capture a number that includes it
 		}
 		d, high = d2, high2
 		m.count(snapshotRetries)
@@ -92,7 +84,7 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 	s := d.from(d.index(x))
 	if c := s.cell(x, d.stride); c != nil {
 		if w := word(c.Load()); w.tag() == committed && w.number() <= at {
-			return true, nil // what is usual, in one piece
+			return true, nil // fast path
 		}
 	}
 	return d.lookup(x, at)
@@ -108,10 +100,6 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 			}
 		case aborted:
 		case condemned:
-			if fault.On == "epoch/includes-awaits-prune" {
-				sync.Yield()
-				continue
-			}
 			number, ok := d.m.sentence(x, s, c, w, at)
 			if !ok {
 				continue
@@ -122,11 +110,11 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 		default:
 			// Without a cell: Begin had not returned when d was current, so
 			// it draws above at, whatever it draws (I4, I5).
-			if c != nil && fault.On != "epoch/includes-unpushed" && !d.m.raise(c, w, at) {
+			if c != nil && !d.m.raise(c, w, at) {
 				continue
 			}
 		}
-		if s.reused() && fault.On != "epoch/includes-trusts-reused" {
+		if s.reused() {
 			return d.m.outlived(x, at)
 		}
 		return false, nil
@@ -143,16 +131,16 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			on = d.m.dir.Load()
 		}
 		s, c, w := on.load(x)
-		if s.reused() && fault.On != "epoch/owner-trusts-reused" {
+		if s.reused() {
 			own = false
 			continue
 		}
-		if !own && c == nil && w == newWord(committed, 0) && fault.On != "epoch/dropped-owner-guessed" {
+		if !own && c == nil && w == newWord(committed, 0) {
 			// Nothing is left of its word: it has committed, or been forgotten,
 			// and if so, then perhaps after the snapshot; but not if all that is
 			// lost had happened by then, as it had if a guard protects the
 			// snapshot (I14).
-			if d.m.forgot.Load() > at && (d.m.collapsed.Load() > at || fault.On == "epoch/guarded-owner-forgotten") {
+			if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
 				d.m.count(refusals)
 				return false, core.ErrTooOld
 			}
@@ -170,7 +158,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 				return number > at, nil
 			}
 		default:
-			if c == nil || fault.On == "epoch/owner-unpushed" || d.m.raise(c, w, d.m.clock.present()) {
+			if c == nil || d.m.raise(c, w, d.m.clock.present()) {
 				return false, nil
 			}
 		}
@@ -192,9 +180,9 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 				set = append(set, x)
 			}
 		}
-		if s.reused() && fault.On != "epoch/in-progress-trusts-reused" {
+		if s.reused() {
 			set = set[:known]
-			if now := d.m.dir.Load().segment(x); now != nil && now.outcome.frame != nil && fault.On != "epoch/frame-not-in-progress" {
+			if now := d.m.dir.Load().segment(x); now != nil && now.outcome.frame != nil {
 				set = now.outcome.appendInProgress(set, x, end, d.place(x), at)
 			} else {
 				// All had finished, by the number that the snapshot has reached
@@ -206,7 +194,7 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 	})
 	// Of a forgotten xid all that is known is that it had aborted at lost or
 	// before. Asked after the walk, so that no prune can have slipped in.
-	if tooOld || fault.On != "epoch/in-progress-guesses" && d.m.lost.Load() > at {
+	if tooOld || d.m.lost.Load() > at {
 		d.m.count(refusals)
 		return nil, core.ErrTooOld
 	}
@@ -232,7 +220,7 @@ func (m *Manager) unfinishedAt(c *atomic.Uint64, at uint64) bool {
 		if !w.unfinished() {
 			return w.number() > at && w.tag() != forgotten
 		}
-		if fault.On == "epoch/in-progress-unpushed" || m.raise(c, w, at) {
+		if m.raise(c, w, at) {
 			return true
 		}
 	}
@@ -262,9 +250,6 @@ func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err err
 			}
 			var ok bool
 			ok, err = d.Lookup(x, at)
-			if fault.On == "epoch/checkpoint-guesses" {
-				err = nil
-			}
 			if !ok {
 				set = append(set, x)
 			}
@@ -285,12 +270,8 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 		h := m.horizon.Load()
 		cutoff, _ := m.OldestRequired()
 		next, excluded := m.CheckpointExcluded()
-		if m.horizon.Load() != h && fault.On != "epoch/cutoff-unchecked" {
-			continue // I8
+		if m.horizon.Load() == h { // I8
+			return next, excluded, cutoff
 		}
-		if fault.On == "epoch/cutoff-after" {
-			cutoff, _ = m.OldestRequired()
-		}
-		return next, excluded, cutoff
 	}
 }

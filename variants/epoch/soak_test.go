@@ -17,7 +17,10 @@ import (
 	"xidlab/internal/sched"
 )
 
-var soak = flag.Duration("soak", time.Second, "how long TestSoak takes")
+var (
+	soakRounds = flag.Int("rounds", 28, "minimum number of rounds of TestSoak")
+	soak       = flag.Duration("soak", 0, "minimum duration of TestSoak and TestCondemnedIsSeen")
+)
 
 // soaked are sizes at which what is rare happens all the time.
 var soaked = []Options{
@@ -31,7 +34,7 @@ var soaked = []Options{
 }
 
 // TestSoak lets goroutines do everything that a manager offers, at random, for as
-// long as -soak says, and checks what each can know for certain while the others
+// long as -rounds and -soak say, and checks what each can know for certain while the others
 // go on:
 //
 //   - No snapshot changes its mind. One without a guard may become too old.
@@ -48,22 +51,16 @@ var soaked = []Options{
 // With -race, or the invariants tag, the manager's own checks are compiled in; with
 // the sim tag real threads are made to run into each other at each access.
 func TestSoak(t *testing.T) {
-	began := time.Now()
-	for i, o := range soaked {
-		end := began.Add(*soak * time.Duration(i+1) / time.Duration(len(soaked)))
-		t.Run(fmt.Sprintf("%+v", o), func(t *testing.T) {
-			rounds, ops := 0, 0
-			for seed := uint64(i); rounds == 0 || time.Now().Before(end); seed += uint64(len(soaked)) {
-				n, err := soakRound(o, seed, end)
-				if err != nil {
-					t.Fatalf("round %d, seed %d: %v", rounds, seed, err)
-				}
-				ops += n
-				rounds++
-			}
-			t.Logf("%d operations in %d rounds", ops, rounds)
-		})
+	rounds, ops := 0, 0
+	for began := time.Now(); rounds < *soakRounds || time.Since(began) < *soak; rounds++ {
+		o := soaked[rounds%len(soaked)]
+		n, err := soakRound(o, uint64(rounds))
+		if err != nil {
+			t.Fatalf("%+v, seed %d: %v", o, rounds, err)
+		}
+		ops += n
 	}
+	t.Logf("%d operations in %d rounds", ops, rounds)
 }
 
 // soakers is how many goroutines there are: more than the processors that tests
@@ -73,9 +70,9 @@ const soakers = 4
 // soakLeast is how many operations a goroutine does, at least.
 const soakLeast = 200
 
-// soakRound is the life of one manager, cut short at the end of the time. It returns
+// soakRound is the life of one manager. It returns
 // how many operations it had, and the first thing that went wrong.
-func soakRound(o Options, seed uint64, end time.Time) (ops int, err error) {
+func soakRound(o Options, seed uint64) (ops int, err error) {
 	defer sched.Perturb(seed)()
 	rng := rand.New(rand.NewPCG(seed, 1))
 	steps := soakLeast << rng.IntN(6)
@@ -91,7 +88,7 @@ func soakRound(o Options, seed uint64, end time.Time) (ops int, err error) {
 					w.fail("panic: %v\n%s", p, debug.Stack())
 				}
 			}()
-			for w.steps < steps && (w.steps%64 != 0 || w.steps < soakLeast || time.Now().Before(end)) {
+			for w.steps < steps {
 				if all.failure.Load() != nil {
 					return
 				}

@@ -6,7 +6,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/ssi"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
@@ -126,7 +125,7 @@ func (m *Manager) Commit(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state.Write()
-	if m.ssi.Registered(x) && fault.On != "rwmutex/commits-registered" {
+	if m.ssi.Registered(x) {
 		return registered("commit", x)
 	}
 	if !s.active.Remove(x) {
@@ -154,9 +153,7 @@ func (s *state) rollback(x core.Xid) error {
 		return core.FinishError("rollback", x, s.status(x))
 	}
 	s.check(x)
-	if fault.On != "rwmutex/rollback-at-same-instant" {
-		s.now++
-	}
+	s.now++
 	s.aborts.Add(x, s.now)
 	return nil
 }
@@ -177,12 +174,8 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 		s.active.Remove(self)
 	}
 	for i, x := range xs {
-		free := !m.ssi.Registered(x) || fault.On == "rwmutex/commits-registered"
+		free := !m.ssi.Registered(x)
 		if free && s.active.Remove(x) {
-			if fault.On == "rwmutex/group-one-by-one" {
-				m.mu.Unlock()
-				m.mu.Lock()
-			}
 			continue
 		}
 		var refusal error
@@ -238,9 +231,6 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 // PeekNext implements [core.Manager].
 func (m *Manager) PeekNext() core.Xid {
-	if fault.On == "rwmutex/bound-unlocked" {
-		return m.state.Read().next
-	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.state.Read().next
@@ -270,18 +260,11 @@ func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s := m.state.Read()
-	if fault.On == "rwmutex/read-lock-twice" && m.Status(xmin) == core.Aborted {
-		return false
-	}
 	if s.status(xmin) == core.Aborted {
 		return false
 	}
 	if xmax == core.None {
 		return true
-	}
-	if fault.On == "rwmutex/key-in-two-holds" {
-		m.mu.RUnlock()
-		m.mu.RLock()
 	}
 	deleter := s.status(xmax)
 	return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
@@ -301,12 +284,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state.Write()
-	next, set := s.next, s.excluded()
-	if fault.On == "rwmutex/checkpoint-in-two-holds" {
-		m.mu.Unlock()
-		m.mu.Lock()
-	}
-	return next, set, s.answer()
+	return s.next, s.excluded(), s.answer()
 }
 
 func (s *state) excluded() core.XidSet {

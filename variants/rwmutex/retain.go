@@ -2,7 +2,6 @@ package rwmutex
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/ledger"
 )
@@ -83,10 +82,6 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 	defer m.mu.Unlock()
 	s := m.state.Write()
 	snap := m.capture(s, self)
-	if fault.On == "rwmutex/retain-in-two-holds" {
-		m.mu.Unlock()
-		m.mu.Lock()
-	}
 	return s.register(m.guarding(snap), snap)
 }
 
@@ -103,10 +98,6 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		return core.Guard{}, core.ErrForeign
 	case s.forgot > g.At || g.State.floor(s, s.answered) < s.answered: // nothing below answered is active (I4)
 		return core.Guard{}, core.ErrTooOld
-	}
-	if fault.On == "rwmutex/passed-in-two-holds" {
-		m.mu.Unlock()
-		m.mu.Lock()
 	}
 	return s.register(g, snap), nil
 }
@@ -144,12 +135,6 @@ func (g *guard) release() bool {
 // OldestRequired implements [core.Retainer]: exact, and O(1) amortised (see
 // [guard]). It excludes readers, since it moves the oldest guard's walk.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	if fault.On == "rwmutex/required-shared" {
-		m.mu.RLock()
-		defer m.mu.RUnlock()
-		h := m.state.Write().answer()
-		return h, h < m.state.Read().next
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state.Write()

@@ -2,7 +2,6 @@ package rwmutex
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/ledger"
 )
 
@@ -145,9 +144,6 @@ func (*idle) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) { return n
 // committed reports whether x, which had finished by the instant at, counted as
 // committed then. A live guard's snapshot is always answered (I5, I6).
 func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
-	if fault.On == "rwmutex/lookup-unlocked" {
-		return m.state.Read().aborts.Committed(x, at)
-	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.state.Read().aborts.Committed(x, at)

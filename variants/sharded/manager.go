@@ -7,7 +7,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/ssi"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -176,7 +175,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 		ok := !f.isRegistered(x) && m.take(f, x)
 		s.touch()
 		s.mu.Unlock()
-		if ok || fault.On == "sharded/guessed-allocation" {
+		if ok {
 			return x
 		}
 	}
@@ -188,21 +187,13 @@ func (m *Manager) Commit(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
 	f := s.fates.Write()
-	if f.isRegistered(x) && fault.On != "sharded/commits-registered" {
+	if f.isRegistered(x) {
 		s.mu.Unlock()
 		return registered("commit", x)
 	}
 	if !m.take(f, x) {
-		if fault.On == "sharded/lock-leaked" {
-			return m.refusal("commit", f, x)
-		}
 		defer s.mu.Unlock()
 		return m.refusal("commit", f, x)
-	}
-	if fault.On == "sharded/touched-after-unlock" {
-		s.mu.Unlock()
-		s.touch()
-		return nil
 	}
 	s.touch()
 	m.check(f)
@@ -236,9 +227,6 @@ func (m *Manager) rollback(s *shard, x core.Xid) error {
 		return m.refusal("rollback", f, x)
 	}
 	f.aborts.Add(x, m.cuts.Read().now) // I4: before the next prune, after the last
-	if fault.On == "sharded/rollback-untouched" {
-		return nil
-	}
 	s.touch()
 	m.check(f)
 	return nil
@@ -248,7 +236,7 @@ func (m *Manager) rollback(s *shard, x core.Xid) error {
 // hold of the lock.
 func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
 	found := m.status(f, x)
-	if found == core.Active && fault.On != "sharded/refused-as-active" {
+	if found == core.Active {
 		found = core.Unallocated // it has begun since it was refused
 	}
 	return core.FinishError(op, x, found)
@@ -257,7 +245,7 @@ func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
 // CommitGroup implements [core.GroupCommitter], holding the locks of all the
 // shards of its members.
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
-	if len(xs) == 0 && fault.On != "sharded/empty-group" {
+	if len(xs) == 0 {
 		return nil // without a lock the cuts may not be read
 	}
 	_, err := m.commit("group commit", core.None, xs)
@@ -280,7 +268,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 	}
 	for i, x := range xs {
 		f := m.shard(x).fates.Write()
-		free := !f.isRegistered(x) || fault.On == "sharded/commits-registered"
+		free := !f.isRegistered(x)
 		if free && m.take(f, x) {
 			continue
 		}
@@ -321,9 +309,6 @@ func (m *Manager) lockOf(self core.Xid, xs []core.Xid) []int {
 	}
 	slices.Sort(classes)
 	classes = slices.Compact(classes)
-	if fault.On == "sharded/group-descends" {
-		slices.Reverse(classes)
-	}
 	for _, k := range classes {
 		m.shards[k].mu.Lock()
 	}
@@ -354,10 +339,6 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 func (m *Manager) oldestActive(bound core.Xid) core.Xid {
 	oldest := bound
 	for k := range m.shards {
-		if fault.On == "sharded/oldest-shard-by-shard" {
-			m.unlock()
-			m.lock()
-		}
 		oldest = min(oldest, m.shards[k].fates.Read().oldest(bound))
 	}
 	return oldest
@@ -389,18 +370,10 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		// A snapshot without locks that sees the new bound must find that the
 		// versions have moved too, or it hides the gap from those who see that
 		// it has been allocated.
-		if fault.On != "sharded/observe-touches-late" {
-			m.touch()
-		}
+		m.touch()
 		// Begins go on, and take effect before this instant or after it.
-		if fault.On == "sharded/observe-overwrites" {
-			m.next.Store(uint64(bound))
-		}
 		if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
 			m.skip(bound, x+1)
-			if fault.On == "sharded/observe-touches-late" {
-				m.touch()
-			}
 			return nil
 		}
 	}
@@ -424,12 +397,12 @@ func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 		return m.Status(xmin) != core.Aborted
 	}
 	lo, hi := m.class(xmin), m.class(xmax)
-	if lo > hi && fault.On != "sharded/key-locks-unordered" {
+	if lo > hi {
 		lo, hi = hi, lo
 	}
 	m.shards[lo].mu.Lock()
 	defer m.shards[lo].mu.Unlock()
-	if lo != hi && fault.On != "sharded/key-locks-one" {
+	if lo != hi {
 		m.shards[hi].mu.Lock()
 		defer m.shards[hi].mu.Unlock()
 	}
@@ -456,12 +429,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.lock()
 	defer m.unlock()
 	next := m.bound()
-	set := m.excluded(next)
-	if fault.On == "sharded/checkpoint-in-two-holds" {
-		m.unlock()
-		m.lock()
-	}
-	return next, set, m.answer(next)
+	return next, m.excluded(next), m.answer(next)
 }
 
 // excluded needs every lock; next was read under them.

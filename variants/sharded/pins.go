@@ -2,7 +2,6 @@ package sharded
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // Pin implements [core.Pinner] in O(log n) and a memmove of the pins above x.
@@ -21,9 +20,6 @@ func (m *Manager) Unpin(x core.Xid) {
 
 // PinCount implements [core.Pinner].
 func (m *Manager) PinCount(x core.Xid) int {
-	if fault.On == "sharded/pin-count-unlocked" {
-		return m.claims.Read().pins.Count(x)
-	}
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
 	return m.claims.Read().pins.Count(x)

@@ -2,7 +2,6 @@ package sharded
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/ledger"
 )
@@ -119,10 +118,6 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
 	s := m.Snapshot(self)
-	if fault.On == "sharded/retain-in-two-holds" {
-		m.horizon.Unlock()
-		m.horizon.Lock()
-	}
 	return m.register(m.guarding(s), s)
 }
 
@@ -139,10 +134,6 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	defer m.horizon.Unlock()
 	if m.claims.Read().forgot > g.At || m.passed(g) {
 		return core.Guard{}, core.ErrTooOld
-	}
-	if fault.On == "sharded/passed-in-two-holds" {
-		m.horizon.Unlock()
-		m.horizon.Lock()
 	}
 	return m.register(g, s), nil
 }
@@ -241,9 +232,7 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 	defer m.unlock()
 	c := m.claims.Write()
 	p := ledger.Prune{Below: below, At: m.tick()}
-	if fault.On != "sharded/deferral-untouched" {
-		m.touch()
-	}
+	m.touch()
 	if c.guards.Oldest() != nil { // every live guard is older
 		c.deferred = append(c.deferred, p)
 		return 0

@@ -2,7 +2,6 @@ package sharded
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
 )
 
 // BeginSerializable implements [core.Serializer] at the cost of a Retain.
@@ -75,7 +74,7 @@ func (m *Manager) enlist(x core.Xid) error {
 // Commit implements ssi.Host.
 func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 	m := (*Manager)(h)
-	if len(subs) > 0 || fault.Any() {
+	if len(subs) > 0 {
 		return m.commit("serializable commit", x, subs)
 	}
 	s := m.shard(x)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/ledger"
 )
 
@@ -14,10 +13,7 @@ import (
 func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 	if v := m.recent.Load(); v != nil {
 		high := m.bound() // before the versions: this is the instant
-		if m.versions() == v.sum || fault.On == "sharded/stale-cut" {
-			if fault.On == "sharded/bound-after-versions" {
-				high = m.bound()
-			}
+		if m.versions() == v.sum {
 			if self >= high || !v.open(self) {
 				self = core.None
 			}
@@ -44,10 +40,6 @@ func (m *Manager) versions() (sum uint64) {
 // expect another snapshot, and a copy is published for it.
 func (m *Manager) cut(self core.Xid) core.Snapshot {
 	high := m.bound() // after the locks, see [Manager]
-	if fault.On == "sharded/bound-before-locks" {
-		m.unlock()
-		m.lock()
-	}
 	low, listed, implied := high, 0, core.Xid(0)
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
@@ -125,10 +117,6 @@ func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 	}
 	v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
 	for k := range m.shards {
-		if fault.On == "sharded/copied-shard-by-shard" {
-			m.unlock()
-			m.lock()
-		}
 		f := m.shards[k].fates.Read()
 		v.listed = append(v.listed, f.active.All()...)
 		p := &v.parts[k]

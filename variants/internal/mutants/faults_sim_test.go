@@ -3,13 +3,50 @@
 package mutants
 
 import (
+	"cmp"
 	"flag"
+	"slices"
 	"testing"
 
 	"xidlab/core/coretest"
+	"xidlab/harness/explore"
+	"xidlab/internal/mutation"
+	"xidlab/internal/sched"
+	"xidlab/internal/testsize"
 )
 
 var only = flag.String("fault", "", "run the kit on the fault of this name only, whatever it claims")
+
+// TestFaultsAreListed: every file of edits has a manager in Faults, and each known killer
+// is a program of the explorer.
+func TestFaultsAreListed(t *testing.T) {
+	if all, err := mutation.Read(edits, "edits/*"); err != nil || len(all) != len(Faults) {
+		t.Errorf("%d edits (%v), and Faults has %d", len(all), err, len(Faults))
+	}
+	programs := slices.Concat(explore.Programs, explore.Crossings())
+	for _, m := range Faults {
+		for _, name := range m.killers {
+			if name != "" && !slices.ContainsFunc(programs, func(p explore.Program) bool { return p.Name == name }) {
+				t.Errorf("%s: there is no program %q: xbench explore -list names them", m.Name, name)
+			}
+		}
+	}
+}
+
+// TestFaultsAreSound: with no fault switched on, the generated copies pass the programs
+// that kill their mutants.
+func TestFaultsAreSound(t *testing.T) {
+	for _, m := range Faults {
+		p, err := explore.Find(cmp.Or(m.Killer(Explore|Race), "snapshot"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		r, err := explore.Run(t.Context(), m.New, p, sched.Config{MaxExecutions: testsize.Pick(100, 100_000)})
+		if err != nil || r.Violation != nil || r.Stats.Executions == 0 {
+			t.Errorf("%s, switched off, on %s: %v, %+v", m.Name, p.Name, err, r)
+		}
+	}
+}
 
 // Every fault that claims to be killed by the conformance kit is.
 func TestFaultsKilled(t *testing.T) {

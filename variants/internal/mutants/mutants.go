@@ -1,24 +1,33 @@
 package mutants
 
 import (
+	"cmp"
+
 	"xidlab/core"
 	"xidlab/internal/fault"
 )
 
 // A Mutant is a manager with one mistake: either the small manager of this
-// package, or a real variant with one line made wrong, a fault.
+// package, or a copy of a real variant with one edit, a fault.
 type Mutant struct {
 	Name    string // of a fault that of the variant comes first: "epoch/retry-keeps-number"
 	Mistake string // what is wrong, and who made it where that is known
 	New     func() core.Manager
 	Claims  Layers // that kill it
 
-	fault fault.Fault // or ""
+	fault   fault.Fault       // or ""
+	killers map[Layers]string // see Killer
+}
+
+// Killer returns the name of an explorer program that is known to kill m in one of the
+// given layers, or "".
+func (m Mutant) Killer(in Layers) string {
+	return cmp.Or(m.killers[in&Explore], m.killers[in&Race], m.killers[in&Progress])
 }
 
 // Switch makes the managers that New returns wrong, until off is called. They
 // must not be used beyond that. A fault is switched on for the whole process, one
-// at a time, and only in a build with the sim tag; elsewhere Switch panics.
+// at a time.
 func (m Mutant) Switch() (off func()) {
 	if m.fault == "" {
 		return func() {}
@@ -160,7 +169,7 @@ var All = []Mutant{
 
 // of is killed by the kit, and by the layers of also.
 func of(name, mistake string, k mistake, also ...Layers) Mutant {
-	m := Mutant{name, mistake, func() core.Manager { return newManager(k) }, Kit, ""}
+	m := Mutant{name, mistake, func() core.Manager { return newManager(k) }, Kit, "", nil}
 	for _, l := range also {
 		m.Claims |= l
 	}

@@ -1,30 +1,28 @@
 //go:build sim
 
-package epoch
+package mutants
 
 import (
 	"testing"
-	"time"
 
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/mutationtest"
 )
 
-// TestSoakNotices: the soak finds what is wrong often. (What is wrong in few
+// TestSoakNotices: epoch's soak finds what is wrong often. (What is wrong in few
 // interleavings is for the explorer to find.)
 func TestSoakNotices(t *testing.T) {
-	for _, f := range []fault.Fault{
+	const dir, soak = "../../epoch", "^TestSoak$"
+	tests := mutationtest.Mutate(t, dir, "edits/epoch*.mutants", "sim").Build(t, dir)
+	if out := tests.Run(t, "", soak); out != "" {
+		t.Fatalf("the soak fails without a mutant:\n%s", out)
+	}
+	for _, f := range []string{
 		"epoch/draw-unseparated", "epoch/snapshot-unmarked", "epoch/push-overwrites", "epoch/first-is-sealed",
 		"epoch/rollback-unnumbered", "epoch/slot-leaked", "epoch/deferral-covers-later",
 		"epoch/collapse-open", "epoch/collapse-past-guards", "epoch/collapse-unsaid", "epoch/forgets-past-guards",
 		"epoch/collapse-forgets-abort", "epoch/outlived-guesses",
 	} {
-		off := fault.Switch(f)
-		var found error
-		for seed := uint64(0); seed < 2000 && found == nil; seed++ {
-			_, found = soakRound(soaked[seed%uint64(len(soaked))], seed, time.Now())
-		}
-		off()
-		if found == nil {
+		if tests.Run(t, f, soak, "-rounds", "2000") == "" {
 			t.Errorf("%s: nothing noticed", f)
 		}
 	}

@@ -1,0 +1,124 @@
+// Package mutationtest runs Go tests against the mutants of a package. The generated
+// source replaces the package through go's -overlay flag, so nothing is written to the
+// source tree and one build serves all mutants.
+package mutationtest
+
+import (
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xidlab/internal/fault"
+	"xidlab/internal/mutation"
+)
+
+// A Package is a package with its mutants applied.
+type Package struct {
+	Mutants []mutation.Mutant
+	Source  []byte // from mutation.Generate
+
+	files, tags []string
+}
+
+// Mutate applies the files that match the pattern edits to the package in dir. It fails
+// the test if an edit does not apply.
+func Mutate(t *testing.T, dir, edits string, tags ...string) *Package {
+	t.Helper()
+	mutants, err := mutation.Read(os.DirFS(filepath.Dir(edits)), filepath.Base(edits))
+	must(t, err)
+	p, err := mutation.Load(dir, tags...)
+	must(t, err)
+	source, err := mutation.Generate(p, mutants)
+	must(t, err)
+	return &Package{mutants, source, p.Files, tags}
+}
+
+// A Binary is the path of a test executable that contains mutants.
+type Binary string
+
+// Build compiles the tests of the package in dir against p.
+func (p *Package) Build(t *testing.T, dir string) Binary {
+	t.Helper()
+	tmp := t.TempDir()
+	source, overlay, binary := filepath.Join(tmp, "gen.go"), filepath.Join(tmp, "overlay.json"), filepath.Join(tmp, "test.exe")
+	replace := map[string]string{p.files[0]: source}
+	for _, file := range p.files[1:] {
+		replace[file] = "" // deleted
+	}
+	text, err := json.Marshal(map[string]map[string]string{"Replace": replace})
+	must(t, err)
+	must(t, os.WriteFile(source, p.Source, 0o666))
+	must(t, os.WriteFile(overlay, text, 0o666))
+	cmd := exec.Command("go", "test", "-c", "-vet=off", "-tags="+strings.Join(p.tags, ","), "-overlay", overlay, "-o", binary, dir)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		t.Fatalf("the mutants do not build: %v\n%s", err, out)
+	}
+	return Binary(binary)
+}
+
+var failure = regexp.MustCompile(`(?m)^(--- FAIL: \S+|panic: .*|fatal error: .*)`)
+
+// Run runs the tests that match a regular expression, with a mutant active or "" for
+// none. It returns the output if they fail, and "" if they pass. Any other outcome, such
+// as a timeout or no matching test, fails t.
+func (b Binary) Run(t *testing.T, mutant, tests string, flags ...string) (failed string) {
+	t.Helper()
+	cmd := exec.Command(string(b), append([]string{"-test.run", tests, "-test.failfast", "-test.timeout=10m"}, flags...)...)
+	cmd.Env = append(os.Environ(), fault.Env+"="+mutant)
+	text, err := cmd.CombinedOutput()
+	out := string(text)
+	if err == nil && !strings.Contains(out, "no tests to run") {
+		return ""
+	}
+	if !failure.MatchString(out) || strings.Contains(out, "test timed out") {
+		t.Fatalf("%s neither passed nor failed: %v\n%s", tests, err, out)
+	}
+	return out
+}
+
+// Kill checks that the current package's tests that match a regular expression pass
+// without a mutant and fail with each. A mutant's killers, which are among those tests,
+// run first.
+func (p *Package) Kill(t *testing.T, tests string, flags ...string) {
+	b := p.Build(t, ".")
+	if out := b.Run(t, "", tests, flags...); out != "" {
+		t.Fatalf("the tests fail without a mutant:\n%s", out)
+	}
+	for _, m := range p.Mutants {
+		t.Run(m.Name, func(t *testing.T) {
+			t.Parallel()
+			for _, try := range append(m.Killers, tests) {
+				if out := b.Run(t, m.Name, "^("+try+")$", flags...); out != "" {
+					t.Log("killed:", failure.FindString(out))
+					return
+				}
+			}
+			t.Error("the tests do not notice it")
+		})
+	}
+}
+
+// Inside reports whether the calling test runs in a build with the mutants of the package
+// in dir, where it may call fault.Switch. If not, Inside runs the test in such a build with
+// the sim tag, and the caller should return.
+func Inside(t *testing.T, dir, edits string) bool {
+	t.Helper()
+	if _, inside := os.LookupEnv(fault.Env); inside {
+		return true
+	}
+	if out := Mutate(t, dir, edits, "sim").Build(t, ".").Run(t, "", "^"+t.Name()+"$"); out != "" {
+		t.Error(out)
+	}
+	return false
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
