@@ -215,6 +215,8 @@ var plainPrograms = []Program{
 	// Prunes.
 	{Name: "prune", Text: "x=Begin Rollback(x); PruneAborted || s=Snapshot Includes(s, x) Includes(s, x)",
 		About: "a forgotten abort that a snapshot first hides and then includes"},
+	{Name: "prune-buffered", Text: "x=Begin y=Begin Rollback(x); PruneAborted(y) || Snapshot Commit(y) s=Snapshot Includes(s, x); Includes(s, x)",
+		About: "a prune reads the clock while its marks are still in the store buffer"},
 	{Name: "prune-status", Text: "x=Begin y=Begin Rollback(x); PruneAborted(y) || Status(x) Status(x) || Rollback(y); Status(y)",
 		About: "an outcome that flickers while aborts are forgotten"},
 	{Name: "prune-guard", Text: "x=Begin Rollback(x); PruneAborted || g=Retain Includes(g, x) Release(g); Status(x)",

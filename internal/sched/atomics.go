@@ -229,7 +229,7 @@ type Uint64 struct {
 
 func (a *Uint64) Load() uint64 {
 	if x := current(); x != nil {
-		return load(x, &a.header, "Uint64", &a.v)
+		return x.loadBuffered(a)
 	}
 	return a.v.Load()
 }

@@ -28,7 +28,9 @@ type Execution struct {
 	flaws    flaws
 
 	workers []*thread // as many as were ever needed
-	threads []*thread // of this execution
+	threads []*thread // of this execution: those with a body, then their buffers if any
+	bodies  int
+	buffers [MaxThreads]storeBuffer
 	cur     *thread
 	next    *thread
 
@@ -53,15 +55,16 @@ type Execution struct {
 
 // An event is one access, as it happened.
 type event struct {
-	thread int8
-	op     int8
-	kind   kind
-	free   bool // of a lock: it found no writer
-	n      uint16
-	node   int32
-	set    int32 // of an await: in sets
-	obj    *object
-	clk    clock // dependence, the event included
+	thread  int8
+	op      int8
+	kind    kind
+	free    bool // of a lock: it found no writer
+	private bool // it touched only its thread's store buffer
+	n       uint16
+	node    int32
+	set     int32 // of an await: in sets
+	obj     *object
+	clk     clock // dependence, the event included
 }
 
 // A thread is a coroutine that runs one body after the other.
@@ -87,6 +90,8 @@ type thread struct {
 	waits []sighting // what an await waits for
 	spun  bool       // the wait was found out, not declared
 	free  bool       // it was the last that could go on: no more waits for it
+
+	buffer *storeBuffer // nil until the execution's first plain store
 
 	where detail // of the pending access, if details are wanted
 }
@@ -142,12 +147,12 @@ func (x *Execution) run(program Program, s strategy) {
 	for len(x.workers) < len(bodies) {
 		x.workers = append(x.workers, x.worker(len(x.workers)))
 	}
-	x.threads = x.workers[:len(bodies)]
+	x.threads, x.bodies = append(x.threads[:0], x.workers[:len(bodies)]...), len(bodies)
 	s.begin(x)
 	running.Store(x)
 	x.starting = true
 	for i, t := range x.threads {
-		t.body, t.done, t.op, t.on = bodies[i], false, -1, nil
+		t.body, t.done, t.op, t.on, t.buffer = bodies[i], false, -1, nil, nil
 		t.clk, t.sync = clock{}, clock{}
 		t.sync[i] = 1
 		t.seen, t.waits, t.spun, t.free = t.seen[:0], t.waits[:0], false, false
@@ -165,7 +170,7 @@ func (x *Execution) run(program Program, s strategy) {
 		x.cur.resume()
 	}
 	x.unwinding = true
-	for _, t := range x.threads {
+	for _, t := range x.threads[:x.bodies] {
 		if !t.done {
 			x.cur = t
 			t.resume()
@@ -246,7 +251,12 @@ func (x *Execution) decide() {
 		x.over, x.discarded = true, true
 		return
 	}
-	x.decisions = append(x.decisions, Decision{N: t})
+	x.decisions = append(x.decisions, Decision{N: t % x.bodies, Flush: t >= x.bodies})
+	if t >= x.bodies {
+		x.flush(x.threads[t-x.bodies])
+		x.decide()
+		return
+	}
 	x.next = x.threads[t]
 }
 
@@ -265,6 +275,9 @@ func (x *Execution) suspended(t *thread) bool {
 }
 
 func (t *thread) ready() bool {
+	if t.atBarrier() && !t.buffer.done {
+		return false
+	}
 	switch t.pending {
 	case lock, rlock, announce, acquire:
 		return t.on.opens(t.pending)
@@ -287,6 +300,7 @@ func (x *Execution) step(k kind, h *header, what string) *object {
 	}
 	o := x.of(h, what)
 	t.pending, t.on = k, o
+	t.followFlushes()
 	if x.detailed {
 		x.locate(t)
 	}
@@ -332,13 +346,19 @@ func (x *Execution) record(o *object, k kind) {
 		o.version++
 		t.seen = t.seen[:0]
 	} else {
-		o.read.join(&t.clk)
-		o.reads[t.id] = i
+		x.noteRead(o, i)
 		if k == read || k == miss {
 			t.seen = append(t.seen, sighting{o, o.version})
 		}
 	}
 	x.synchronize(t, o, k)
+}
+
+// noteRead makes the next write of o depend on event i.
+func (x *Execution) noteRead(o *object, i int32) {
+	e := &x.events[i]
+	o.read.join(&e.clk)
+	o.reads[e.thread] = i
 }
 
 // synchronize hands on what threads know of plain memory, as the Go memory model

@@ -8,7 +8,7 @@
 // these types under the sim tag, and the standard ones otherwise. Go's atomics
 // are sequentially consistent, so the interleavings of accesses are all that can
 // happen to a program without data races; and those are found too, by vector
-// clocks on plain memory ([Cell]).
+// clocks on plain memory ([Cell]). [StorePlain] is weaker: it goes through a store buffer.
 //
 // [Explore] searches, by one of four strategies, and hands every execution to its
 // caller, who judges it; deadlocks, livelocks, panics, data races, locks held at

@@ -64,7 +64,7 @@ func differ(t testing.TB, p Program, fl flaws) string {
 type step struct{ what, where int }
 
 func (s step) String() string {
-	return fmt.Sprintf("%s%d", [...]string{"load", "store", "add", "cas", "loop", "lock", "try", "rlock", "wlock", "tryr", "tryw", "once", "await", "choose", "cell"}[s.what], s.where)
+	return fmt.Sprintf("%s%d", [...]string{"load", "store", "add", "cas", "loop", "lock", "try", "rlock", "wlock", "tryr", "tryw", "once", "await", "choose", "plain"}[s.what], s.where)
 }
 
 // randomProgram returns a program of a few threads, and its text.
@@ -141,6 +141,8 @@ func programOf(threads [][]step) (Program, string) {
 						for a[0].Load()+a[1].Load() == 0 {
 							Yield()
 						}
+					case plainStep:
+						StorePlain(v, uint64(id))
 					case 13:
 						if Choose(2) == 1 {
 							v.Add(1)
@@ -158,6 +160,7 @@ var families = map[string][]int{
 	"locks":   {0, 1, 5, 6, 11},
 	"rwlocks": {1, 7, 8, 9, 10},
 	"waits":   {0, 1, 2, 12},
+	"buffers": {0, 0, 3, 5, 11, plainStep, plainStep},
 	"mixed":   {0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13},
 }
 

@@ -20,7 +20,7 @@ type object struct {
 	read      clock // all reads since
 	lastWrite int32 // event, or -1
 	lastTaken int32 // event that last took the lock, when it was free
-	reads     [MaxThreads]int32
+	reads     [maxActors]int32
 
 	// Synchronization, as the Go memory model has it: what an access that
 	// observes this object gets to know.
@@ -78,17 +78,18 @@ const (
 	refuse               // a writer's TryLock of an RWMutex that failed
 	miss                 // another try that failed
 	await                // waits until something changes that the thread has read
+	buffered             // a plain store enters its thread's buffer; the flush is a write
 )
 
 var kindNames = [...]string{"read", "write", "update", "compare-and-swap", "lock", "try-lock", "try-lock", "unlock",
-	"read-lock", "try-read-lock", "read-unlock", "lock (announce)", "lock (readers have left)", "try-lock", "try-lock", "change"}
+	"read-lock", "try-read-lock", "read-unlock", "lock (announce)", "lock (readers have left)", "try-lock", "try-lock", "change", "write"}
 
 // writes reports whether k is dependent on every access of its object. The
 // others are dependent only on those that write: reads commute, and so do
 // readers of a lock that come and go.
 func (k kind) writes() bool {
 	switch k {
-	case read, rlock, rtake, runlock, miss, await:
+	case read, rlock, rtake, runlock, miss, await, buffered:
 		return false
 	}
 	return true

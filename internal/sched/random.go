@@ -41,7 +41,8 @@ type pct struct {
 	walk
 	depth    int
 	longest  int // execution so far: the estimate of k
-	priority [MaxThreads]int
+	priority [maxActors]int
+	ranked   int // threads that have a priority
 	changes  []int
 }
 
@@ -53,6 +54,7 @@ func (p *pct) begin(x *Execution) {
 		p.priority[i] = p.priority[j]
 		p.priority[j] = p.depth + i
 	}
+	p.ranked = n
 	p.changes = p.changes[:0]
 	for range p.depth - 1 {
 		p.changes = append(p.changes, p.intN(max(p.longest, 1)))
@@ -60,6 +62,9 @@ func (p *pct) begin(x *Execution) {
 }
 
 func (p *pct) pick(x *Execution, enabled mask) int {
+	for ; p.ranked < len(x.threads); p.ranked++ { // store buffers, when they appear
+		p.priority[p.ranked] = p.depth + p.intN(x.bodies+1)
+	}
 	for i, at := range p.changes {
 		if at == len(x.events) && at > 0 {
 			p.priority[x.events[at-1].thread] = i
@@ -88,14 +93,19 @@ func (r *replay) begin(*Execution) { r.at, r.deviated = 0, false }
 
 func (r *replay) pick(x *Execution, enabled mask) int {
 	for ; r.at < len(r.schedule); r.at++ {
-		if d := r.schedule[r.at]; !d.Choice && d.N < len(x.threads) && enabled&bit(d.N) != 0 {
+		d := r.schedule[r.at]
+		t := d.N
+		if d.Flush {
+			t += x.bodies
+		}
+		if !d.Choice && d.N < x.bodies && enabled&bit(t) != 0 {
 			r.at++
-			return d.N
+			return t
 		}
 		r.deviated = true
 	}
-	if i := len(x.events) - 1; i >= 0 && enabled&bit(int(x.events[i].thread)) != 0 {
-		return int(x.events[i].thread)
+	if t := x.successor(); t >= 0 && enabled&bit(t) != 0 {
+		return t
 	}
 	return int(lowest(enabled))
 }

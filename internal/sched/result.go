@@ -122,7 +122,7 @@ func (x *Execution) Events() []Event {
 	var events []Event
 	for i := range x.events {
 		e := &x.events[i]
-		v := Event{Thread: int(e.thread), Op: int(e.op), Kind: kindNames[e.kind]}
+		v := Event{Thread: int(e.thread) % x.bodies, Op: int(e.op), Kind: kindNames[e.kind]}
 		if i < len(x.details) {
 			d := &x.details[i]
 			v.Detail, v.Where, v.File, v.Line = d.text, d.where, d.file, d.line
@@ -211,7 +211,7 @@ func caller() detail {
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
 	for {
 		f, more := frames.Next()
-		inside := strings.Contains(f.Function, "internal/sched.") && !strings.HasSuffix(f.File, "_test.go")
+		inside := (strings.Contains(f.Function, "internal/sched.") || strings.HasSuffix(f.Function, "atomic.StorePlain")) && !strings.HasSuffix(f.File, "_test.go")
 		if !inside && f.Function != "" {
 			name := f.Function[strings.LastIndexByte(f.Function, '/')+1:]
 			return detail{where: fmt.Sprintf("%s (%s:%d)", name, f.File[strings.LastIndexByte(f.File, '/')+1:], f.Line), file: f.File, line: f.Line}

@@ -10,12 +10,29 @@ import (
 // thread makes the next access, or which alternative a [Choose] took.
 type Decision struct {
 	Choice bool
-	N      int // the thread, or the alternative
+	N      int  // the thread, or the alternative
+	Flush  bool // the thread's oldest buffered store reaches memory
+}
+
+func (d Decision) letter() rune {
+	if d.Flush {
+		return rune('a' + d.N)
+	}
+	return rune('A' + d.N)
+}
+
+// access is the decision of a letter for which isThread holds.
+func access(c byte) Decision {
+	if c >= 'a' {
+		return Decision{N: int(c - 'a'), Flush: true}
+	}
+	return Decision{N: int(c - 'A')}
 }
 
 // A Schedule is all decisions of an execution, in order. Its text is a letter
 // for each access, A for the first thread, and #n for each choice; a number
-// before a letter repeats it: "3A2B#1A".
+// before a letter repeats it: "3A2B#1A". A lower-case letter is a flush of that
+// thread's store buffer.
 type Schedule []Decision
 
 // mostRepeats is the largest number before a letter: a text of some bytes is not to fill
@@ -33,9 +50,9 @@ func (s Schedule) String() string {
 		case s[i].Choice:
 			fmt.Fprintf(&b, "#%d.", s[i].N)
 		case n > 1:
-			fmt.Fprintf(&b, "%d%c", n, 'A'+s[i].N)
+			fmt.Fprintf(&b, "%d%c", n, s[i].letter())
 		default:
-			fmt.Fprintf(&b, "%c", 'A'+s[i].N)
+			fmt.Fprintf(&b, "%c", s[i].letter())
 		}
 		i += n
 	}
@@ -57,7 +74,7 @@ func ParseSchedule(text string) (Schedule, error) {
 			if !ok || err != nil || n < 0 || n >= maxChoices {
 				return bad("a choice is # and a number and a dot")
 			}
-			s = append(s, Decision{true, n})
+			s = append(s, Decision{Choice: true, N: n})
 			i += 2 + len(digits)
 		case '0' <= c && c <= '9':
 			digits := text[i:]
@@ -70,11 +87,11 @@ func ParseSchedule(text string) (Schedule, error) {
 				return bad("a number, at most a million, repeats the letter of a thread that follows it")
 			}
 			for range n {
-				s = append(s, Decision{false, int(text[at] - 'A')})
+				s = append(s, access(text[at]))
 			}
 			i = at + 1
 		case isThread(c):
-			s = append(s, Decision{false, int(c - 'A')})
+			s = append(s, access(c))
 			i++
 		default:
 			return bad(fmt.Sprintf("threads are the letters A to %c", 'A'+MaxThreads-1))
@@ -83,4 +100,4 @@ func ParseSchedule(text string) (Schedule, error) {
 	return s, nil
 }
 
-func isThread(c byte) bool { return 'A' <= c && c < 'A'+MaxThreads }
+func isThread(c byte) bool { return 'A' <= c && c < 'A'+MaxThreads || 'a' <= c && c < 'a'+MaxThreads }

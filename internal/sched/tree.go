@@ -46,7 +46,7 @@ type node struct {
 	sleep       mask  // tried, or known to be tried elsewhere
 	sleepWrites mask  // of these, whose access writes
 	chosen      int8  // the thread
-	last        int8  // whose access came before, or -1
+	last        int8  // who goes on without a preemption, or -1
 	preemptions int16 // on the path to here
 	event       int32 // the index of the event that was chosen
 	choice      int16
@@ -92,7 +92,7 @@ func (t *tree) pick(x *Execution, enabled mask) int {
 	if i := len(x.events) - 1; i >= 0 {
 		last := &x.events[i]
 		parent := &t.nodes[last.node]
-		n.last = last.thread
+		n.last = int8(x.successor())
 		n.preemptions = parent.preemptions
 		if parent.last >= 0 && parent.chosen != parent.last && parent.enabled&bit(int(parent.last)) != 0 {
 			n.preemptions++
@@ -144,6 +144,8 @@ func (t *tree) sleepers(x *Execution, parent *node, e *event) (asleep, writes ma
 // not, are dependent.
 func (x *Execution) dependent(e *event, q *thread, writes bool) bool {
 	switch {
+	case e.private, q.pending == buffered, q.pending == read && x.readsOwn(q, q.on):
+		return false // see storeBuffer
 	case e.kind == await:
 		return q.pending != await && writes && contains(x.sets[e.set], q.on)
 	case q.pending == await:
@@ -198,7 +200,7 @@ func ends(f *event, k kind) bool {
 // races reverses the races between e and earlier accesses of o.
 func (t *tree) races(x *Execution, e *event, o *object, after *clock) {
 	self := x.threads[e.thread]
-	var found [MaxThreads + 1]int32
+	var found [maxActors + 1]int32
 	n := 0
 	add := func(i int32) {
 		if i < 0 {

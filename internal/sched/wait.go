@@ -80,8 +80,7 @@ func (x *Execution) await(t *thread, seen []sighting) {
 	x.strategy.before(x, e, &e.clk)
 	t.clk = e.clk
 	for _, s := range set {
-		s.obj.read.join(&t.clk)
-		s.obj.reads[t.id] = i
+		x.noteRead(s.obj, i)
 	}
 	if x.detailed {
 		x.note("")
@@ -121,7 +120,7 @@ func Choose(n int) int {
 		panic("sched: too many choices")
 	}
 	c := x.strategy.choose(x, n)
-	x.decisions = append(x.decisions, Decision{true, c})
+	x.decisions = append(x.decisions, Decision{Choice: true, N: c})
 	return c
 }
 

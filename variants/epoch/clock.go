@@ -71,10 +71,10 @@ func (c *clock) present() uint64 {
 
 // fence returns a number that separates: whatever was captured or drawn before
 // has at most this number, whatever is captured or drawn after has more, and sees what
-// the caller has written before, also by write. For that the clock must not be read
+// the caller has written before, also plainly. For that the clock must not be read
 // before: if somebody else moves it on, there are snapshots above t by then.
 func (c *clock) fence() uint64 {
-	c.word.CompareAndSwap(0, 0) // it is never 0, but this waits for earlier writes
+	c.word.CompareAndSwap(0, 0) // a barrier for plain stores; the word is never 0
 	t := c.capture()
 	c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
 	return t

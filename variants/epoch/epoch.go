@@ -185,7 +185,7 @@ func (m *Manager) Begin() core.Xid {
 			taken = c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
 		}
 		if taken || m.take(x, inProgress) {
-			write(cursor, uint64(x)+1)
+			atomic.StorePlain(cursor, uint64(x)+1) // I11: a stale cursor is harmless
 			return x
 		}
 	}
@@ -209,7 +209,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 			taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
 		}
 		if taken || m.take(x, committed) {
-			write(cursor, uint64(x)+1)
+			atomic.StorePlain(cursor, uint64(x)+1) // I11: a stale cursor is harmless
 			return x
 		}
 	}

@@ -228,7 +228,9 @@ func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
 	case w.number() > at:
 		r.open = true
 	default:
-		write(c, uint64(newWord(condemned, w.number()))) // decided: ours alone to change; before the prune's number
+		// Only a prune changes a decided word. I10: the fence that gives the prune its
+		// CSN makes this store visible first.
+		atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
 		r.cells = append(r.cells, c)
 		return true
 	}
@@ -300,7 +302,7 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 		if invariants.Enabled && word(c.Load()).tag() != condemned {
 			panic("epoch: a condemned word has changed")
 		}
-		write(c, uint64(sentenced)) // before the next prune
+		atomic.StorePlain(c, uint64(sentenced)) // until it is visible, readers ask the prune
 	}
 	return true
 }
@@ -311,7 +313,7 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 func (r *roundUp) pardon() {
 	r.prune.word.Store(uint64(newWord(aborted, 0)))
 	for _, c := range r.cells {
-		write(c, uint64(newWord(aborted, word(c.Load()).number())))
+		c.Store(uint64(newWord(aborted, word(c.Load()).number())))
 	}
 	var changes []change
 	for _, i := range slices.Sorted(maps.Keys(r.before)) {

@@ -92,6 +92,14 @@ func (m *Manager) retire(collapsed []*segment) {
 	}
 }
 
+// fill stores w in all words. A thread that sees one of these stores also sees the
+// earlier store to retired (I13), and putSpare publishes the array after them.
+func fill(words []atomic.Uint64, w word) {
+	for i := range words {
+		atomic.StorePlain(&words[i], uint64(w))
+	}
+}
+
 // checkLife makes sure that all of a life that ends is decided, above the fence that
 // it began with, and at or below the one that the next begins with (I13).
 func (s *segment) checkLife(fresh word) {

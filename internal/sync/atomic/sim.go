@@ -13,3 +13,6 @@ type (
 	Uint64         = sched.Uint64
 	Pointer[T any] = sched.Pointer[T]
 )
+
+// StorePlain is [sched.StorePlain]; plain_amd64.go has the contract.
+func StorePlain(a *Uint64, v uint64) { sched.StorePlain(a, v) }

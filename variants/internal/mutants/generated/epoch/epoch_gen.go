@@ -246,6 +246,10 @@ func (c *clock) fence() uint64 {
 		c.word.CompareAndSwap(0, 0)
 		t := c.capture()
 		return t
+	case "epoch/fence-without-barrier":
+		t := c.capture()
+		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
+		return t
 	default:
 		c.word.CompareAndSwap(0, 0)
 		t := c.capture()
@@ -1195,7 +1199,7 @@ func (m *Manager) Begin() core.Xid {
 				taken = word(c.Load()) == s.fresh
 			}
 			if taken || m.take(x, inProgress) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1216,7 +1220,7 @@ func (m *Manager) Begin() core.Xid {
 				}
 			}
 			if taken || m.take(x, inProgress) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1235,7 +1239,7 @@ func (m *Manager) Begin() core.Xid {
 				taken = c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
 			}
 			if taken || m.take(x, inProgress) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1262,7 +1266,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 				}
 			}
 			if taken || m.take(x, committed) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1283,7 +1287,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 				taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
 			}
 			if taken || m.take(x, committed) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1304,7 +1308,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 				taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
 			}
 			if taken || m.take(x, committed) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1325,7 +1329,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 				taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
 			}
 			if taken || m.take(x, committed) {
-				write(cursor, uint64(x)+1)
+				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
 		}
@@ -1944,16 +1948,6 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	}
 	s := m.Status(xmax)
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
-}
-
-func fill(words []atomic.Uint64, w word) {
-	for i := range words {
-		words[i].Store(uint64(w))
-	}
-}
-
-func write(c *atomic.Uint64, n uint64) {
-	c.Store(n)
 }
 
 type frame struct {
@@ -4245,7 +4239,7 @@ func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
 		case w.number() > at:
 			r.open = true
 		default:
-			write(c, uint64(newWord(condemned, w.number())))
+			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
 			r.cells = append(r.cells, c)
 			return true
 		}
@@ -4264,7 +4258,7 @@ func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
 		case false:
 			r.open = true
 		default:
-			write(c, uint64(newWord(condemned, w.number())))
+			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
 			r.cells = append(r.cells, c)
 			return true
 		}
@@ -4283,7 +4277,7 @@ func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
 		case w.number() > at:
 			r.open = true
 		default:
-			write(c, uint64(newWord(condemned, w.number())))
+			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
 			r.cells = append(r.cells, c)
 			return true
 		}
@@ -4514,7 +4508,7 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 			if invariants.Enabled && word(c.Load()).tag() != condemned {
 				panic("epoch: a condemned word has changed")
 			}
-			write(c, uint64(sentenced))
+			atomic.StorePlain(c, uint64(sentenced))
 		}
 		return true
 	case "epoch/condemns-collapsed-late":
@@ -4531,7 +4525,7 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 			if invariants.Enabled && word(c.Load()).tag() != condemned {
 				panic("epoch: a condemned word has changed")
 			}
-			write(c, uint64(sentenced))
+			atomic.StorePlain(c, uint64(sentenced))
 		}
 		return true
 	default:
@@ -4547,7 +4541,7 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 			if invariants.Enabled && word(c.Load()).tag() != condemned {
 				panic("epoch: a condemned word has changed")
 			}
-			write(c, uint64(sentenced))
+			atomic.StorePlain(c, uint64(sentenced))
 		}
 		return true
 	}
@@ -4558,7 +4552,7 @@ func (r *roundUp) pardon() {
 	case "epoch/collapsed-unpardoned":
 		r.prune.word.Store(uint64(newWord(aborted, 0)))
 		for _, c := range r.cells {
-			write(c, uint64(newWord(aborted, word(c.Load()).number())))
+			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
 		}
 		var changes []change
 		for _, i := range slices.Sorted(maps.Keys(r.before)) {
@@ -4567,7 +4561,7 @@ func (r *roundUp) pardon() {
 	default:
 		r.prune.word.Store(uint64(newWord(aborted, 0)))
 		for _, c := range r.cells {
-			write(c, uint64(newWord(aborted, word(c.Load()).number())))
+			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
 		}
 		var changes []change
 		for _, i := range slices.Sorted(maps.Keys(r.before)) {
@@ -4754,6 +4748,12 @@ func (m *Manager) retire(collapsed []*segment) {
 			fill(s.words, fresh)
 			m.putSpare(newSegment(s.words, fresh))
 		}
+	}
+}
+
+func fill(words []atomic.Uint64, w word) {
+	for i := range words {
+		atomic.StorePlain(&words[i], uint64(w))
 	}
 }
 
