@@ -38,6 +38,9 @@ const NotLinearizable = "not linearizable"
 // have committed that no serial order explains.
 const NotSerializable = "not serializable"
 
+// ScheduleMismatch is the Failure of a replay whose schedule was recorded on other code.
+const ScheduleMismatch = "the schedule does not fit this program on this manager"
+
 // Run explores a program on managers that open makes, as cfg says, until it
 // finds a violation, which it minimises for as long as ctx lasts. Without the sim tag, managers share no
 // memory that the explorer sees, and there is one execution.
@@ -46,6 +49,16 @@ const NotSerializable = "not serializable"
 // accesses. Its managers have to be alike, and to do the same when used in the
 // same way. One Run at a time: see package sched.
 func Run(ctx context.Context, open func() core.Manager, p Program, cfg sched.Config) (*Result, error) {
+	r, err := Search(ctx, open, p, cfg)
+	if err == nil && r.Violation != nil {
+		r.Violation.Minimise(ctx, open, cfg)
+	}
+	return r, err
+}
+
+// Search is [Run] without minimising: a violation has no Report until [Violation.Minimise]
+// is called.
+func Search(ctx context.Context, open func() core.Manager, p Program, cfg sched.Config) (*Result, error) {
 	s, err := p.parse()
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
@@ -60,7 +73,6 @@ func Run(ctx context.Context, open func() core.Manager, p Program, cfg sched.Con
 	if found != nil {
 		p.Text = s.String()
 		r.Violation = &Violation{Kind: found.kind, Executions: r.Stats.Executions, Program: p, Schedule: found.schedule}
-		r.Violation.Minimise(ctx, open, cfg)
 	}
 	return r, nil
 }
@@ -149,7 +161,7 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 	var after any
 	switch f := x.Failure(); {
 	case x.Deviated():
-		r.Failure = "the schedule does not fit this program on this manager"
+		r.Failure = ScheduleMismatch
 	case f != nil:
 		text, stack, _ := strings.Cut(f.Error(), "\n")
 		r.Failure, failing = text, f.Op

@@ -36,7 +36,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		return w.Flush()
 	}
 	if f.replay != "" {
-		return replayFile(inv, f.replay)
+		return replayFile(ctx, inv, f.replay)
 	}
 	if f.mistakes {
 		if f.variant != "" || f.mutant != "" || f.program != "" || f.strategy != "" || f.asked {
@@ -210,8 +210,8 @@ func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.
 }
 
 // replayFile shows a violation again.
-func replayFile(inv *invocation, name string) error {
-	r, program, err := search.Replay(name, simCommand(), inv.variants)
+func replayFile(ctx context.Context, inv *invocation, name string) error {
+	r, program, err := search.Replay(ctx, name, simCommand(), inv.variants)
 	if err != nil {
 		return usageError(err)
 	}

@@ -4,46 +4,49 @@ package search
 
 import (
 	"context"
+	"iter"
 	"slices"
-	"strings"
 	"time"
 
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
+	"xidlab/variants"
 )
 
-// inOrder returns the programs in the order in which a mutant is to meet them:
-// those with serializable transactions first if its mistake is about these, and
-// else last.
-func inOrder(programs []explore.Program, mutant string) []explore.Program {
-	rank := func(p explore.Program) int {
-		if strings.Contains(p.Text, "BeginSerializable") == strings.HasPrefix(mutant, "ssi/") {
-			return 0
+// attempts yields the programs to try on a mutant, each with a limit of executions (0 is
+// none): its known killer at the first and the last limit, then all programs at each
+// limit in turn. Large programs are tried only without a limit.
+func attempts(programs []explore.Program, killer string, limits ...int) iter.Seq2[explore.Program, int] {
+	return func(yield func(explore.Program, int) bool) {
+		for _, p := range programs {
+			if p.Name == killer && (!yield(p, limits[0]) || !yield(p, limits[len(limits)-1])) {
+				return
+			}
 		}
-		return 1
+		for _, most := range limits {
+			for _, p := range programs {
+				if (!p.Large || most == 0) && !yield(p, most) {
+					return
+				}
+			}
+		}
 	}
-	programs = slices.Clone(programs)
-	slices.SortStableFunc(programs, func(p, q explore.Program) int { return rank(p) - rank(q) })
-	return programs
 }
 
-// anyProgram runs the programs until one finds something: a little of each first,
-// then more.
-func anyProgram(ctx context.Context, open opener, programs []explore.Program) (o Outcome) {
-	for _, most := range []int{300, 10_000, 100_000, 0} {
-		for _, p := range programs {
-			if p.Large && most != 0 {
-				continue
-			}
-			r, err := explore.Run(ctx, open, p, sched.Config{MaxExecutions: most})
-			if err != nil {
-				return Outcome{Error: err.Error()}
-			}
-			o.Stats.Executions += r.Stats.Executions
-			if r.Violation != nil {
-				o.Violation = r.Violation
-				return o
-			}
+// anyProgram runs the programs on an active mutant until one finds a violation.
+func anyProgram(ctx context.Context, name string) (o Outcome) {
+	m, err := FindMutant(name)
+	if err != nil {
+		return Outcome{Error: err.Error()}
+	}
+	for p, most := range attempts(explore.Programs, m.Killer(variants.Explore|variants.Race), 300, 10_000, 100_000, 0) {
+		r, err := explore.Search(ctx, m.New, p, sched.Config{MaxExecutions: most})
+		if err != nil {
+			return Outcome{Error: err.Error()}
+		}
+		o.Stats.Executions += r.Stats.Executions
+		if o.Violation = r.Violation; o.Violation != nil {
+			break
 		}
 	}
 	return o
@@ -69,23 +72,21 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 		}
 		return list
 	}
-	for _, most := range []int{100, explore.ProgressExecutions} { // a little of each first
-		for _, p := range inOrder(slices.Concat(explore.Crossings(), explore.Programs), name) {
-			if p.Large || ctx.Err() != nil {
-				continue
-			}
-			off := m.Switch()
-			wrong := blocked(p, most)
-			off()
-			if len(wrong) == 0 {
-				continue
-			}
-			right := blocked(p, most)
-			for _, op := range wrong {
-				if !slices.ContainsFunc(right, func(r explore.OpProgress) bool { return r.Op == op.Op }) {
-					o.Blocked = op.Op + " waits: " + p.Name
-					return o
-				}
+	for p, most := range attempts(slices.Concat(explore.Crossings(), explore.Programs), m.Killer(variants.Progress), 100, explore.ProgressExecutions) {
+		off := m.Switch()
+		wrong := blocked(p, most)
+		off()
+		if len(wrong) == 0 {
+			continue
+		}
+		right := blocked(p, most)
+		if ctx.Err() != nil {
+			break // right may be incomplete
+		}
+		for _, op := range wrong {
+			if !slices.ContainsFunc(right, func(r explore.OpProgress) bool { return r.Op == op.Op }) {
+				o.Blocked = op.Op + " waits: " + p.Name
+				return o
 			}
 		}
 	}

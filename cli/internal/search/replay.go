@@ -5,6 +5,7 @@ package search
 import (
 	"bytes"
 	"cmp"
+	"context"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -47,7 +48,7 @@ func WriteViolation(dir, xbench string, j *Job, o *Outcome) (r *explore.Report, 
 
 // Replay runs the schedule in a violation file again. It returns the report and
 // the name of the program, if that has one.
-func Replay(name, xbench string, list []variants.Variant) (r *explore.Report, program string, err error) {
+func Replay(ctx context.Context, name, xbench string, list []variants.Variant) (r *explore.Report, program string, err error) {
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, "", err
@@ -70,9 +71,47 @@ func Replay(name, xbench string, list []variants.Variant) (r *explore.Report, pr
 	if err != nil {
 		return nil, "", fmt.Errorf("%s: %w", name, err)
 	}
-	r.Variant, r.Found, r.Seed = j.subject(), s.Found, s.Seed
+	r.Found = s.Found
+	if r.Failure == "" || r.Failure == explore.ScheduleMismatch {
+		if r, err = s.searchAgain(ctx, open, r); err != nil {
+			return nil, "", err
+		}
+	}
+	r.Variant, r.Seed = j.subject(), s.Seed
 	r.Replay = xbench + " explore -replay " + name
-	return r, s.Program.Name, nil
+	return r, r.Program, nil
+}
+
+// replayExecutions limits the search that replaces a stored schedule.
+const replayExecutions = 200_000
+
+// searchAgain is for a schedule that no longer shows its violation. A schedule counts memory
+// accesses, so any change to the manager can outdate it and leave the fault in place.
+// It searches the stored program, and for a mutant also its known killer. If that decides
+// nothing, it returns the replayed report.
+func (s *saved) searchAgain(ctx context.Context, open opener, replayed *explore.Report) (*explore.Report, error) {
+	cfg := sched.Config{MaxExecutions: replayExecutions}
+	r, err := explore.Run(ctx, open, s.Program, cfg)
+	if err != nil {
+		return nil, err
+	}
+	complete, outdated := r.Stats.Complete, "schedule"
+	if m, unknown := FindMutant(s.Mutant); unknown == nil && r.Violation == nil {
+		if killer, unknown := explore.Find(m.Killer(variants.Explore | variants.Race)); unknown == nil {
+			outdated = "program"
+			r, err = explore.Run(ctx, open, killer, cfg)
+		}
+	}
+	switch err := cmp.Or(err, ctx.Err()); {
+	case err != nil:
+		return nil, err
+	case r.Violation != nil:
+		r.Violation.Report.Found = fmt.Sprintf("%s; the stored %s no longer shows it", describeFinding(&cfg, r.Violation), outdated)
+		return r.Violation.Report, nil
+	case complete && replayed.Failure != "":
+		return &explore.Report{Program: s.Program.Name, About: s.Program.About, Text: s.Program.Text}, nil
+	}
+	return replayed, nil
 }
 
 // describeSearch says in words how a search was made.

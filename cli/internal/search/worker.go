@@ -89,7 +89,7 @@ func (w *Worker) do(j *Job) (o Outcome) {
 		return Outcome{Progress: p}
 	}
 	if j.Any {
-		return anyProgram(ctx, open, inOrder(explore.Programs, j.Mutant))
+		return anyProgram(ctx, j.Mutant)
 	}
 	if j.Deepen {
 		return deepen(ctx, open, j)

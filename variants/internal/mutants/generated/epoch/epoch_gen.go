@@ -1352,6 +1352,49 @@ func (m *Manager) Rollback(x core.Xid) error {
 
 func (m *Manager) decide(op string, x core.Xid, tag int) error {
 	switch fault.On {
+	case "epoch/draws-before-load":
+		d := m.dir.Load()
+		s := d.from(d.index(x))
+		if c := s.cell(x, d.stride); c != nil {
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if again := word(c.Load()); again.tag() == inProgress {
+					w = again
+				}
+				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare(op, x, tag)
+	case "epoch/retry-keeps-number":
+		d := m.dir.Load()
+		s := d.from(d.index(x))
+		if c := s.cell(x, d.stride); c != nil {
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+					return nil
+				}
+				if w = word(c.Load()); w.tag() == inProgress && c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare(op, x, tag)
+	case "epoch/publishes-then-ticks":
+		d := m.dir.Load()
+		s := d.from(d.index(x))
+		if c := s.cell(x, d.stride); c != nil {
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := m.clock.present() + 1
+				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+					m.clock.fence()
+					return nil
+				}
+			}
+		}
+		return m.decideRare(op, x, tag)
 	case "epoch/rollback-unnumbered":
 		d := m.dir.Load()
 		s := d.from(d.index(x))
@@ -1362,6 +1405,18 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 					n = 0
 				}
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare(op, x, tag)
+	case "epoch/finish-overwrites":
+		d := m.dir.Load()
+		s := d.from(d.index(x))
+		if c := s.cell(x, d.stride); c != nil {
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.Store(uint64(newWord(tag, n))); true {
 					return nil
 				}
 			}
@@ -5408,6 +5463,40 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, high core.Xid, at
 		}
 		at = m.clock.capture()
 		if m.dir.Load() != d || m.next.Load() != next {
+			m.count(snapshotRetries)
+			return m.instantRare(self)
+		}
+		if d.pending != nil {
+			return m.instantRare(self)
+		}
+		return d, self, bound(next), at
+	case "epoch/directory-read-once":
+		d, next := m.dir.Load(), m.next.Load()
+		if self != core.None {
+			c := d.from(d.index(self)).cell(self, d.stride)
+			if c == nil || word(c.Load()).tag() == reserved {
+				return m.instantRare(self)
+			}
+		}
+		at = m.clock.capture()
+		if m.next.Load() != next {
+			m.count(snapshotRetries)
+			return m.instantRare(self)
+		}
+		if d.pending != nil {
+			return m.instantRare(self)
+		}
+		return d, self, bound(next), at
+	case "epoch/bound-read-once":
+		d, next := m.dir.Load(), m.next.Load()
+		if self != core.None {
+			c := d.from(d.index(self)).cell(self, d.stride)
+			if c == nil || word(c.Load()).tag() == reserved {
+				return m.instantRare(self)
+			}
+		}
+		at = m.clock.capture()
+		if m.dir.Load() != d {
 			m.count(snapshotRetries)
 			return m.instantRare(self)
 		}
