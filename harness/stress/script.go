@@ -110,7 +110,7 @@ func Scripts() []*Script {
 			{"excluded": 3, "projection": 3, "required": 1, "snapshot": 1},
 		}},
 		{"stress/observes", "xids are observed, beyond the bound and below it, beside begins and readers", []role{
-			{"begin": 4, "commit": 3, "rollback": 1, "observe": 1},
+			{"begin": 4, "commit": 3, "rollback": 1, "observe": 1, "status": 3},
 			{"observe": 4, "snapshot": 3, "peek": 1, "status": 1, "allocate": 1},
 		}},
 		{"stress/keys", "unique-key admission while creator and deleter finish", []role{{"finish-pair": 2, "write": 1}, {"key": 1}}},
