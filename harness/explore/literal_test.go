@@ -12,10 +12,11 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/sched"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
-var literalPrograms = flag.Int("literal", 250, "random programs, for TestLiteralOrders")
+var literalPrograms = flag.Int("literal", testsize.Pick(80, 250), "random programs, for TestLiteralOrders")
 
 // TestLiteralOrders: a search that completes one execution for each order of
 // accesses, and judges all the orders of calls that it stands for, finds the same

@@ -341,7 +341,7 @@ var plainPrograms = []Program{
 		About: "a checkpoint walks over words that are reused meanwhile"},
 	{Name: "reuse-finish", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Commit(x) || Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted z=Begin; Status(z)",
 		About: "a finish that stood still finds another xid's word, and finishes that"},
-	{Name: "reuse-oldest-cached", Text: "AllocateCommitted AllocateCommitted AllocateCommitted x=Begin OldestActive Commit(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted Begin || OldestActive",
+	{Name: "reuse-oldest-cached", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted Commit(x); OldestActive || PruneAborted(1) AllocateCommitted AllocateCommitted AllocateCommitted Begin",
 		About: "OldestActive stalls, then finds another transaction in the word of its last answer"},
 	{Name: "reuse-gap", Text: "x=Begin Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted ObserveCommitted(9) s=Snapshot PruneAborted(1); AllocateCommitted || Includes(s, x)",
 		About: "words of a gap, whose number is old, in an array that a snapshot knew before"},

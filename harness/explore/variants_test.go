@@ -8,16 +8,14 @@ import (
 
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
 // TestVariants runs a little of every program on every variant. The whole search
 // is xbench explore's.
 func TestVariants(t *testing.T) {
-	most := 1000
-	if testing.Short() {
-		most = 100
-	}
+	most := testsize.Pick(100, 1000)
 	for _, v := range variants.All {
 		t.Run(v.Name, func(t *testing.T) {
 			executions := 0

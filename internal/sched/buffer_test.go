@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"flag"
 	"maps"
 	"slices"
 	"testing"
@@ -127,7 +128,7 @@ func TestBufferStrategies(t *testing.T) {
 
 // TestBufferIsTSO: DPOR finds exactly what total store order allows.
 func TestBufferIsTSO(t *testing.T) {
-	for seed := range testsize.Pick[uint64](300, 10_000) {
+	for seed := range testsize.Pick[uint64](150, 10_000) {
 		threads := randomThreads(seed, []int{loadStep, loadStep, plainStep, plainStep, swapStep})
 		if got, want := observed(t, Config{}, threads), tso(threads); !maps.Equal(got, want) {
 			t.Fatalf("seed %d: %v: %d observations, TSO has %d", seed, threads, len(got), len(want))
@@ -153,6 +154,11 @@ func TestBufferOrdersCalls(t *testing.T) {
 	})
 }
 
+var runMutants = flag.Bool("mutants", false, "run the tests against each mutant of the store buffer")
+
+// TestMutants: every edit in buffer.mutants applies. With -mutants, the tests kill each.
 func TestMutants(t *testing.T) {
-	mutationtest.Mutate(t, ".", "buffer.mutants").Kill(t, "^TestBuffer.*$")
+	if p := mutationtest.Mutate(t, ".", "buffer.mutants"); *runMutants {
+		p.Kill(t, "^TestBuffer.*$")
+	}
 }

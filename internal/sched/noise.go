@@ -26,5 +26,10 @@ func perturb() {
 	const weyl = 0x9e3779b97f4a7c14 // even, so the state stays odd
 	if z := noise.Add(weyl) * 0xbf58476d1ce4e5b9; z>>61 == 0 {
 		runtime.Gosched()
+		if z>>57 == 0 { // a stall long enough for other threads to complete whole operations
+			for range 8 {
+				runtime.Gosched()
+			}
+		}
 	}
 }

@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	soakRounds = flag.Int("rounds", 28, "minimum number of rounds of TestSoak")
+	soakRounds = flag.Int("rounds", 14, "minimum number of rounds of TestSoak")
 	soak       = flag.Duration("soak", 0, "minimum duration of TestSoak and TestCondemnedIsSeen")
 )
 

@@ -1,0 +1,74 @@
+package mutation
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+const sample = `package p
+
+var limit = 3
+
+func one() int { return 1 }
+
+// Add has a comment.
+func (c *counter[T]) Add() {
+	c.n++ // and here
+
+	c.m++
+	c.n++
+}
+`
+
+// generate returns the sample with the edits, on one line, or the error.
+func generate(t *testing.T, edits string) (string, error) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, "p.go"), []byte(sample), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	p, err := Load(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mutants, err := Read(fstest.MapFS{"f": {Data: []byte(edits)}}, "f")
+	if err != nil {
+		return "", err
+	}
+	text, err := Generate(p, mutants)
+	return normalize(string(text)), err
+}
+
+func TestGenerate(t *testing.T) {
+	for edits, want := range map[string]string{
+		"mutant m\n@ one\n- return 1\n+ return 2":                   `switch fault.On { case "m": return 2 default: return 1 }`,
+		"\ufeffmutant m\r\n@ counter.Add\r\n- c.n++\r\n  c.m++\r\n": `case "m": c.m++ c.n++ default: c.n++ c.m++ c.n++`,
+		"mutant m\n@ limit\n- var limit = 3\n+ var limit = 4":       `var limit = fault.If("m", 4, 3)`,
+	} {
+		if got, err := generate(t, edits); err != nil || !strings.Contains(got, want) {
+			t.Errorf("%q: got %s (%v), want %s", edits, got, err, want)
+		}
+	}
+}
+
+func TestBadEdits(t *testing.T) {
+	for edits, want := range map[string]string{
+		"":                                    "no mutants in f",
+		"@ one":                               "f:1: unexpected",
+		"mutant m\n- return 1":                "f:2: unexpected",
+		"mutant m":                            "m changes nothing",
+		"mutant m\nmutant m":                  "two mutants are named m",
+		"mutant m\n@ one\n  return 1":         "f:2: m: the hunk changes nothing",
+		"mutant m\n@ two\n- return 1":         `f:2: m: package p has no "two"`,
+		"mutant m\n@ one\n- return 2":         "f:2: m: the hunk matches 0 places",
+		"mutant m\n@ counter.Add\n- c.n++":    "matches 2 places",
+		"mutant m\n@ one\n- return 1\n+ if {": "correct the syntax",
+		"mutant m\n@ one\n- func one() int {\n+ func one() uint {": "changes the signature",
+	} {
+		if _, err := generate(t, edits); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %s", edits, err, want)
+		}
+	}
+}
