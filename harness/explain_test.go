@@ -14,6 +14,7 @@ func TestExplained(t *testing.T) {
 	silent := good()
 	silent.Name, silent.New = "silent", func() core.Manager { return bare{good().New()} }
 	cfg := small(t, []Variant{good(), silent}, "txn-snapshot/active=3")
+	setProcs(t, 2) // so that a worker goes on after its window
 	cfg.Explained = true
 	r := mustMeasure(t, cfg)
 	for _, threads := range cfg.Threads {
@@ -32,7 +33,7 @@ func TestExplained(t *testing.T) {
 			t.Errorf("%s: %d slices, counters %v", row.Name(), len(row.Slices), row.Counters)
 		}
 	}
-	cfg.Explained = false
+	cfg.Explained, cfg.Threads = false, []int{1}
 	r, _, err := measure(t, t.Context(), cfg)
 	if err != nil || slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Counters != nil }) {
 		t.Errorf("%v: counters that nobody asked for", err)

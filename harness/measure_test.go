@@ -17,6 +17,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/testsize"
 	"xidlab/variants/rwmutex"
 )
 
@@ -50,8 +51,16 @@ func loads(t *testing.T, names ...string) (loads []workload.Load) {
 	return loads
 }
 
-// small is a configuration that takes a fraction of a second.
+// setProcs sets GOMAXPROCS for the rest of the test.
+func setProcs(t *testing.T, n int) {
+	was := runtime.GOMAXPROCS(n)
+	t.Cleanup(func() { runtime.GOMAXPROCS(was) })
+}
+
+// small is a configuration that takes a fraction of a second. In quick runs its workers
+// share a processor: on two, each would spin while the other waits for a CPU.
 func small(t *testing.T, variants []Variant, names ...string) Config {
+	setProcs(t, testsize.Pick(1, 2))
 	return Config{
 		Variants: variants, Loads: loads(t, names...), Threads: []int{1, 2}, Modes: []Mode{{GC: GCOff}},
 		Seed: 1, Budget: time.Millisecond, Slices: 3, Clock: &tickClock{perRead: 250},
@@ -185,6 +194,7 @@ func (m *leaky) Begin() core.Xid {
 func TestPinnedSlices(t *testing.T) {
 	top := pin.ReadTopology()
 	cfg := small(t, []Variant{good()}, "txn")
+	setProcs(t, 2)
 	cfg.CPUs, cfg.Modes = top.Order(), []Mode{{Pinned: true, GC: GCBallast}, {GC: "50"}}
 	r := mustMeasure(t, cfg)
 	seen := map[string]int{}
@@ -310,7 +320,7 @@ func TestBrokenLater(t *testing.T) {
 // TestSharedCPUs: workers that take turns on a CPU do no more, together, than the CPU
 // can. Only their steps advance the clock.
 func TestSharedCPUs(t *testing.T) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	setProcs(t, 1)
 	rate := func(threads int) float64 {
 		clock := new(tickClock)
 		load := &reference{start: func(n int) (all []workload.Worker) {

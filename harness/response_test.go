@@ -141,6 +141,7 @@ func (panicking) Step(*workload.Sampler) int { panic("no") }
 // TestMeasureResponses measures with real threads.
 func TestMeasureResponses(t *testing.T) {
 	cfg := small(t, []Variant{good()}, "txn", "retain")
+	setProcs(t, 2)
 	cfg.Rates = []float64{200_000}
 	r := mustMeasure(t, cfg)
 	rows := 0

@@ -417,7 +417,7 @@ func TestThreads(t *testing.T) {
 			if n := workers * rounds; kinds[history.Begin] != n || kinds[history.Release] != n || kinds[history.Lookup] < n {
 				t.Fatalf("%s: recorded %v", clock.Name(), kinds)
 			}
-			if (h.Clock == history.Nanoseconds) != (clock.ticks != nil) || (h.Skew > 0) != (len(clock.cpus) > 1) {
+			if (h.Clock == history.Nanoseconds) != (clock.ticks != nil) || (h.Skew > 0) != (clock.ticks != nil) {
 				t.Errorf("header %+v", h.Header)
 			}
 		}
