@@ -38,7 +38,7 @@ func TestLiteralOrders(t *testing.T) {
 		subjects = append(subjects, subject{m.Name, m.New, m.Switch})
 	}
 	compared, wrong := 0, 0
-	for seed := range uint64(*literalPrograms) {
+	for seed := uint64(0); seed < uint64(*literalPrograms) || wrong == 0 && seed < 1000; seed++ {
 		rng := rand.New(rand.NewPCG(seed, 99))
 		i := rng.IntN(len(subjects))
 		if rng.IntN(4) == 0 {

@@ -211,7 +211,7 @@ func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.
 
 // replayFile shows a violation again.
 func replayFile(ctx context.Context, inv *invocation, name string) error {
-	r, program, err := search.Replay(ctx, name, simCommand(), inv.variants)
+	r, err := search.Replay(ctx, name, simCommand(), inv.variants)
 	if err != nil {
 		return usageError(err)
 	}
@@ -219,7 +219,7 @@ func replayFile(ctx context.Context, inv *invocation, name string) error {
 		return err
 	}
 	if r.Failure != "" {
-		return &codedError{exitFailed, fmt.Errorf("%s on %s: %s", cmp.Or(program, "the program"), r.Variant, r.Failure)}
+		return &codedError{exitFailed, fmt.Errorf("%s on %s: %s", cmp.Or(r.Program, "the program"), r.Variant, r.Failure)}
 	}
 	fmt.Fprintf(inv.out, "\nnothing is wrong any more\n")
 	return nil

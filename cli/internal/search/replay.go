@@ -46,40 +46,39 @@ func WriteViolation(dir, xbench string, j *Job, o *Outcome) (r *explore.Report, 
 	return r, base, cmp.Or(atomicfile.Write(base+".json", append(text, '\n')), atomicfile.Write(base+".html", page.Bytes()))
 }
 
-// Replay runs the schedule in a violation file again. It returns the report and
-// the name of the program, if that has one.
-func Replay(ctx context.Context, name, xbench string, list []variants.Variant) (r *explore.Report, program string, err error) {
+// Replay runs the schedule in a violation file again.
+func Replay(ctx context.Context, name, xbench string, list []variants.Variant) (r *explore.Report, err error) {
 	text, err := os.ReadFile(name)
 	if err != nil {
-		return nil, "", err
+		return nil, err
 	}
 	var s saved
 	if err := json.Unmarshal(text, &s); err != nil {
-		return nil, "", fmt.Errorf("%s is no file of a violation: %w", name, err)
+		return nil, fmt.Errorf("%s is no file of a violation: %w", name, err)
 	}
 	schedule, err := sched.ParseSchedule(s.Schedule)
 	if err != nil {
-		return nil, "", fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	j := Job{Variant: s.Variant, Mutant: s.Mutant, Program: s.Program}
 	open, off, err := j.open(list)
 	if err != nil {
-		return nil, "", fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	defer off()
 	r, err = explore.Replay(open, s.Program, schedule)
 	if err != nil {
-		return nil, "", fmt.Errorf("%s: %w", name, err)
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
 	r.Found = s.Found
 	if r.Failure == "" || r.Failure == explore.ScheduleMismatch {
 		if r, err = s.searchAgain(ctx, open, r); err != nil {
-			return nil, "", err
+			return nil, err
 		}
 	}
 	r.Variant, r.Seed = j.subject(), s.Seed
 	r.Replay = xbench + " explore -replay " + name
-	return r, r.Program, nil
+	return r, nil
 }
 
 // replayExecutions limits the search that replaces a stored schedule.
@@ -109,7 +108,10 @@ func (s *saved) searchAgain(ctx context.Context, open opener, replayed *explore.
 		r.Violation.Report.Found = fmt.Sprintf("%s; the stored %s no longer shows it", describeFinding(&cfg, r.Violation), outdated)
 		return r.Violation.Report, nil
 	case complete && replayed.Failure != "":
-		return &explore.Report{Program: s.Program.Name, About: s.Program.About, Text: s.Program.Text}, nil
+		return &explore.Report{
+			Program: s.Program.Name, About: s.Program.About, Text: s.Program.Text, Schedule: s.Schedule,
+			Found: "a complete search of the program, as the stored schedule no longer fits",
+		}, nil
 	}
 	return replayed, nil
 }

@@ -1,0 +1,46 @@
+//go:build sim
+
+package search
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/harness/explore"
+	"xidlab/variants"
+)
+
+// The files were written by xbench explore -mutant NAME -program NAME at commit 8fed4c3.
+const released = "testdata/8fed4c3/"
+
+func TestReleasedReplays(t *testing.T) {
+	for _, c := range []struct{ file, mutant, program, outdated string }{
+		{"rwmutex-group-one-by-one-group.json", "rwmutex/group-one-by-one", "group", ""},
+		{"epoch-retry-keeps-number-snapshot.json", "epoch/retry-keeps-number", "snapshot", "the stored schedule no longer shows it"},
+		{"epoch-oldest-bound-once-always-active.json", "epoch/oldest-bound-once", "oldest-walk-always", "the stored program no longer shows it"},
+	} {
+		r, err := Replay(t.Context(), released+c.file, "xbench", variants.All)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, outdated, _ := strings.Cut(r.Found, "; ")
+		if r.Failure != explore.NotLinearizable || r.Variant != c.mutant || r.Program != c.program || outdated != c.outdated || r.Seed != 1 {
+			t.Errorf("%s: %s on %s: %q, found by %s, seed %d", c.file, r.Program, r.Variant, r.Failure, r.Found, r.Seed)
+		}
+	}
+}
+
+// A correct manager is not blamed for a schedule that was recorded on other code.
+func TestReplayOnOtherCode(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "v.json")
+	text := `{"Variant": "rwmutex", "Program": {"Text": "x=Begin; Commit(x) || Snapshot"}, "Schedule": "5A15B3A"}`
+	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	r, err := Replay(t.Context(), file, "xbench", variants.All)
+	if err != nil || r.Failure != "" || !strings.Contains(r.Found, "complete search") {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
