@@ -220,6 +220,16 @@ func (c *checker) merge(circle []step) []step {
 	if len(circle) == 0 {
 		return nil
 	}
+	// A cut that splits a commit group makes a cycle of a single run. Starting at
+	// the cut would merge the group away.
+	if !slices.ContainsFunc(circle, func(st step) bool { return st.why != circle[0].why }) {
+		isGroup := func(st step) bool {
+			o := c.opOf(st.from)
+			return o != none && c.ops[o].Kind == history.CommitGroup
+		}
+		i := max(slices.IndexFunc(circle, isGroup), 0)
+		circle = slices.Concat(circle[i:], circle[:i])
+	}
 	// Begin where a run begins.
 	for i := range circle {
 		if p := circle[(i+len(circle)-1)%len(circle)]; p.why != circle[i].why || !p.why.chained() {

@@ -199,3 +199,14 @@ func TestCheckList(t *testing.T) {
 		t.Errorf("exit code %d, output %q, log %q", code, stdout, stderr)
 	}
 }
+
+// TestCheckSplitGroup: the proof names the group that a checkpoint has only half of.
+func TestCheckSplitGroup(t *testing.T) {
+	dir := inDir(t, map[string]string{"split.txt": rightHistory + `0 61 62 Begin() = 2
+0 63 64 Begin() = 3
+1 70 99 CheckpointExcluded() = 4 {2}
+0 80 90 CommitGroup(2, 3) = ok
+`})
+	_, out, _ := command(t, "check", "-o", dir, filepath.Join(dir, "split.txt"))
+	contains(t, out, "WRONG", "ns  CommitGroup(2, 3)", "ns  CheckpointExcluded()")
+}
