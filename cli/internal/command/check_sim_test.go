@@ -4,10 +4,10 @@ package command
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"flag"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -27,11 +27,16 @@ import (
 
 var long = flag.Bool("long", false, "run xbench check on all mutants that it is to kill, ten times each: half an hour")
 
-// sampled maps the mutants that every test run tries to a workload that finds them quickly.
-var sampled = map[string]string{
-	"rwmutex/checkpoint-in-two-holds": "checkpoints", "epoch/includes-unpushed": "snapshots",
-	"sharded/bound-after-versions": "statements", "epoch/cutoff-after": "everything",
-	"CutoffIgnoresGuards": "everything", "AbortedVisible": "everything", "OwnerStays": "everything", "ObservesTooMuch": "everything",
+// sampled are the mutants that the short form tries. The last takes thousands of
+// recordings to find, so only long runs try it.
+var sampled = []string{
+	"rwmutex/checkpoint-in-two-holds", "epoch/includes-unpushed", "epoch/cutoff-after", "CutoffIgnoresGuards",
+	"AbortedVisible", "OwnerStays", "ObservesTooMuch", "sharded/bound-after-versions",
+}
+
+// killers names the workload for a sampled mutant, if it is not stress/everything.
+var killers = map[string]string{
+	"rwmutex/checkpoint-in-two-holds": "stress/checkpoints",
 }
 
 // TestStressKills: a check finds each mutant that the matrix assigns to it, in nine
@@ -49,10 +54,10 @@ func TestStressKills(t *testing.T) {
 	}
 	runs, enough := 10, 9
 	if !*long {
-		names, runs, enough = slices.Sorted(maps.Keys(sampled)), search.StressTries, 1
+		names, runs, enough = sampled[:testsize.Pick(7, 8)], search.StressTries, 1
 	}
 	for _, name := range names {
-		xbench, flags := command, anywhere("-workload", "stress/"+sampled[name], "-threads", "2,4", "-gc", "calm", "-duration", "1h")
+		xbench, flags := command, anywhere("-workload", cmp.Or(killers[name], "stress/everything"), "-threads", "2,4", "-gc", "calm", "-duration", "1h")
 		if *long || testsize.Long() {
 			xbench, flags = onHost, []string{"-quick"}
 		}

@@ -64,7 +64,7 @@ func TestRun(t *testing.T) {
 	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "corun"}
 	for _, chart := range plot.Charts(r) {
 		// How many calls are sampled in a millisecond, and what is allocated in it,
-		// depends on the machine, and with it whether there is something to draw.
+		// depends on the variants, and with it whether there is something to draw.
 		if chart.Kind == "latency" || chart.Kind == "memory" {
 			want = append(want, chart.Name)
 		}

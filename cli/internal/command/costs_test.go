@@ -5,17 +5,19 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
+	"xidlab/internal/testsize"
 )
 
-// briefCosts are flags for all lines in about a second. Two slices are too few
-// for a verdict.
+// briefCosts are flags for all lines, with too few slices for a verdict.
 func briefCosts(dir string, more ...string) []string {
-	return append([]string{"run", "-costs", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false"}, more...)
+	slices := strconv.Itoa(testsize.Pick(1, 2))
+	return append([]string{"run", "-costs", "-o", dir, "-duration", "1ms", "-slices", slices, "-pinned=false"}, more...)
 }
 
 func TestCosts(t *testing.T) {

@@ -352,3 +352,15 @@ func TestGateAnnotatesJSON(t *testing.T) {
 		t.Errorf("%v\n%s%s", err, out.String(), log.String())
 	}
 }
+
+// TestGateSelfTestBuiltIn measures the built-in workloads. The machine decides
+// whether that is conclusive; with this alpha, equal sides never fail.
+func TestGateSelfTestBuiltIn(t *testing.T) {
+	if !testsize.Long() {
+		t.Skip("measures real time; runs only with XIDLAB_LONG=1")
+	}
+	code, out, log := onHost(t, strings.Fields("gate -self-test -quick -slice 5ms -layouts 1 -budget 3s -variant rwmutex -slowdown 60 -alpha 1e-9 -runs 1 -slowed 1")...)
+	if code != exitOK && code != exitInconclusive || !strings.Contains(out, "runs, A against A slowed") {
+		t.Errorf("exit code %d\n%s%s", code, out, log)
+	}
+}

@@ -13,11 +13,11 @@ import (
 	"xidlab/harness/survey"
 )
 
-// A stepClock advances by 100 µs on every read, so a slice is a fixed number of steps.
+// A stepClock advances by 250 µs on every read, so a slice is a fixed number of steps.
 type stepClock struct{ ns atomic.Int64 }
 
 func (*stepClock) Name() string                    { return "monotonic" }
-func (c *stepClock) Now() int64                    { return c.ns.Add(100_000) }
+func (c *stepClock) Now() int64                    { return c.ns.Add(250_000) }
 func (*stepClock) Nanoseconds(ticks int64) float64 { return float64(ticks) }
 func (*stepClock) Overhead() int64                 { return 0 }
 

@@ -33,7 +33,7 @@ func TestRunOutsideVariant(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inv := testInvocation(nil, nil)
 	inv.variants = []variants.Variant{{Name: "mine", Summary: "an outside design", New: variants.All[0].New}}
-	for _, args := range [][]string{brief(resultsDir, "-workload", "txn"), briefCosts("costs", "-slices", "1", "-cpus", "0"), {"report"}} {
+	for _, args := range [][]string{brief(resultsDir, "-workload", "txn"), briefCosts("costs", "-cpus", "0"), {"report"}} {
 		if code, out, log := inv.capture(t.Context(), args...); code != exitOK || strings.Contains(out, "epoch") {
 			t.Fatalf("%q: exit code %d\n%s%s", args, code, out, log)
 		}
