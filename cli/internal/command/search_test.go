@@ -32,9 +32,12 @@ func TestExplore(t *testing.T) {
 
 func TestExploreProgress(t *testing.T) {
 	dir := t.TempDir()
-	names := []string{"rwmutex", "sharded", "epoch"}[:testsize.Pick(2, 3)]
-	text, _ := succeed(t, "explore", "-variant", strings.Join(names, ","), "-program", "none", "-budget", searches, "-save", dir)
+	text, _ := succeed(t, "explore", "-variant", "rwmutex,sharded", "-program", "none", "-budget", searches, "-save", dir)
 	contains(t, text, "wait-free: 1", "rwmutex waits for m.mu: Begin, ")
+	if testsize.Long() { // searches that the budget cuts short are saved too
+		dir = t.TempDir()
+		succeed(t, "explore", "-variant", "epoch,rwmutex", "-program", "none", "-budget", "10s", "-save", dir)
+	}
 	if len(savedFile(t, dir).Explore.Waits) == 0 {
 		t.Error("no progress results were saved")
 	}
