@@ -13,6 +13,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/costs"
 	"xidlab/harness/workload"
+	"xidlab/internal/invariants"
 	"xidlab/internal/testsize"
 )
 
@@ -55,6 +56,9 @@ const segment = 4096
 // parallel. The count includes the Go runtime's bytes: the least of a few runs is taken.
 func TestThrift(t *testing.T) {
 	if !testsize.Long() {
+		if invariants.Enabled {
+			t.Skip("with -race or invariants, only with XIDLAB_LONG=1")
+		}
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	}
 	for _, v := range thrifts {

@@ -16,7 +16,7 @@ func TestCalibration(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		system, reads := newMonotonic(), 0
 		read := func() int64 {
-			time.Sleep(10)
+			time.Sleep(10 * time.Nanosecond)
 			if reads++; reads%1000 == 2 {
 				time.Sleep(time.Second)
 			}

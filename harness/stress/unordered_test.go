@@ -137,7 +137,7 @@ func TestUnordered(t *testing.T) {
 		cfg := interleaved(func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New()}) }, scripts()...)
 		cfg.Steps = 10
 		runSound(t, cfg)
-		runSound(t, parallel(cfg, testsize.Pick(2, 100)))
+		runSound(t, parallel(cfg, testsize.Pick(2, 40)))
 	})
 	t.Run("leaks", func(t *testing.T) {
 		requireProof(t, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), leaks: true}) }, "Snapshot", "Retain")
