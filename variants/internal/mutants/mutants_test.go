@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"xidlab/core/coretest"
+	"xidlab/internal/testsize"
 )
 
 // The manager that the mutants are made of is right, or their deaths say
 // nothing.
-func TestSound(t *testing.T) { coretest.TestManager(t, Sound) }
+func TestSound(t *testing.T) { coretest.RunSuite(t, Sound, !testsize.Long()) }
 
 var matrix = flag.Bool("matrix", false, "run every check on every mutant, not only until the first kills it (minutes)")
 

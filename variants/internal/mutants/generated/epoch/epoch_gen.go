@@ -184,6 +184,9 @@ func (c *clock) capture() uint64 {
 	switch fault.On {
 	case "epoch/snapshot-unmarked":
 		w := c.word.Load()
+		if false {
+			c.word.CompareAndSwap(w, w|1)
+		}
 		return w >> 1
 	case "epoch/capture-rereads":
 		w := c.word.Load()
@@ -205,7 +208,10 @@ func (c *clock) draw() uint64 {
 	switch fault.On {
 	case "epoch/draw-unseparated":
 		w := c.word.Load()
-		return w >> 1
+		if true {
+			return w >> 1
+		}
+		return c.tick(w)
 	default:
 		w := c.word.Load()
 		if w&1 == 0 {
@@ -377,6 +383,9 @@ func (m *Manager) trim() {
 		u, d := m.upkeep.Write(), m.dir.Load()
 		changes, lost := d.collapse(u, n)
 		lost = max(lost, d.gapsUpTo(n))
+		if false {
+			m.collapsed.Store(lost)
+		}
 		if invariants.Enabled {
 			m.checkGuards(lost)
 		}
@@ -894,7 +903,9 @@ func (m *Manager) load(x core.Xid) (*segment, *atomic.Uint64, word) {
 	case "epoch/load-trusts-reused":
 		for {
 			s, c, w := m.dir.Load().load(x)
-			return s, c, w
+			if true {
+				return s, c, w
+			}
 		}
 	default:
 		for {
@@ -1520,6 +1531,12 @@ func (m *Manager) unmarked(op string, x core.Xid) (*segment, *atomic.Uint64, wor
 			if w.tag() != reserved {
 				return s, c, w, nil
 			}
+			if false {
+				if is := m.Status(x); is != core.Active {
+					return nil, nil, 0, core.FinishError(op, x, is)
+				}
+				continue
+			}
 			if c == nil {
 				m.extend(x)
 				s, c, w = m.load(x)
@@ -1540,6 +1557,10 @@ func (m *Manager) unmarked(op string, x core.Xid) (*segment, *atomic.Uint64, wor
 					return nil, nil, 0, core.FinishError(op, x, is)
 				}
 				continue
+			}
+			if false {
+				m.extend(x)
+				s, c, w = m.load(x)
 			}
 			return s, c, w, nil
 		}
@@ -1733,6 +1754,9 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 				w = word(c.Load())
 				continue
 			}
+			if false {
+				return false
+			}
 			n := above(w, m.clock.draw())
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
 				return true
@@ -1746,6 +1770,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 		for w.unfinished() {
 			if s.reused() {
 				return false
+			}
+			if false {
+				m.help(c, w)
+				w = word(c.Load())
+				continue
 			}
 			if w.tag() == registered {
 				return false
@@ -1761,6 +1790,9 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 		return false
 	case "epoch/finish-trusts-reused":
 		for w.unfinished() {
+			if false {
+				return false
+			}
 			if w.linked() {
 				m.help(c, w)
 				w = word(c.Load())
@@ -1872,6 +1904,9 @@ func (m *Manager) Status(x core.Xid) core.Status {
 					continue
 				}
 				if c == nil || m.raise(c, w, m.clock.present()) {
+					if false {
+						return core.Reserved
+					}
 					return core.Active
 				}
 			}
@@ -2199,6 +2234,9 @@ func (d *directory) apart(s *segment, first core.Xid) outcome {
 	switch fault.On {
 	case "epoch/condemns-fused":
 		o := *s.outcome
+		if false {
+			o.aborted = o.aborted.cut(s.place(first, d.shift), 1<<d.shift)
+		}
 		return o
 	default:
 		o := *s.outcome
@@ -2640,6 +2678,9 @@ func memberOf(w, outcome word) word {
 		if outcome.tag() == committed {
 			return outcome
 		}
+		if false {
+			return newWord(registered, outcome.number())
+		}
 		return newWord(inProgress, outcome.number())
 	case "epoch/group-lowers":
 		if outcome.tag() == committed {
@@ -2716,6 +2757,9 @@ func (m *Manager) linkTo(g *group, x core.Xid) bool {
 			if !w.unfinished() || w.tag() == registered && x != g.self {
 				return false
 			}
+			if false {
+				return false
+			}
 			if w.linked() {
 				m.help(c, w)
 				continue
@@ -2735,6 +2779,10 @@ func (m *Manager) linkTo(g *group, x core.Xid) bool {
 			}
 			if !g.load().unfinished() {
 				return false
+			}
+			if false {
+				m.help(c, w)
+				continue
 			}
 			if c.CompareAndSwap(uint64(w), uint64(g.link(x))) {
 				return true
@@ -3382,6 +3430,10 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					found = x
 					return false
 				}
+				if false {
+					m.seal(c, w)
+					continue
+				}
 				if m.raise(c, w, m.clock.present()) {
 					break
 				}
@@ -3454,7 +3506,9 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					m.seal(c, w)
 					continue
 				}
-				break
+				if true {
+					break
+				}
 			}
 			found, active = x, c != nil || !m.dir.Load().covers(x)
 			return false
@@ -3491,6 +3545,10 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 				w := word(c.Load())
 				if !w.unfinished() {
 					return true
+				}
+				if false {
+					found = x
+					return false
 				}
 				if m.idle(x, w) {
 					m.seal(c, w)
@@ -3691,6 +3749,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		return h
 	case "epoch/horizon-unnumbered":
 		pass := func(number uint64) bool {
+			if false {
+				h.number = max(h.number, number)
+			}
 			return number <= n
 		}
 		if h.xid >= limit {
@@ -3866,7 +3927,9 @@ func (m *Manager) touchHorizon(at uint64) bool {
 			if at < h.number {
 				return false
 			}
-			return true
+			if true {
+				return true
+			}
 		}
 	default:
 		for {
@@ -4022,6 +4085,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if m.guards.ended() != ended {
 				continue
 			}
+			if false {
+				continue
+			}
 			if r.execute(w, at) {
 				forgotten = r.forgotten()
 				r.end()
@@ -4068,7 +4134,13 @@ func (m *Manager) deferPrune(d deferral) bool {
 		u := m.upkeep.Write()
 		u.deferred = append(u.deferred, d)
 		m.waiting.Store(true)
-		return true
+		if true {
+			return true
+		}
+		u.deferred = u.deferred[:len(u.deferred)-1]
+		m.waiting.Store(len(u.deferred) > 0)
+		m.pruneDeferred()
+		return false
 	case "epoch/deferrals-merged":
 		u := m.upkeep.Write()
 		u.deferred = nil
@@ -4287,7 +4359,10 @@ func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
 		w := word(c.Load())
 		for w.unfinished() {
 			r.open = true
-			return false
+			if true {
+				return false
+			}
+			w = word(c.Load())
 		}
 		switch {
 		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
@@ -4494,6 +4569,9 @@ func (r *roundUp) condemnCollapsed(d *directory, limit core.Xid, at uint64) bool
 			}
 			r.before[i] = s
 			var sentences []sentence
+			if false {
+				sentences = slices.Clip(*o.sentences)
+			}
 			sentences = append(sentences, sentence{found, r.prune})
 			o.sentences = &sentences
 			changes = append(changes, change{i, &segment{outcome: &o}})
@@ -4612,6 +4690,9 @@ func (r *roundUp) pardon() {
 		var changes []change
 		for _, i := range slices.Sorted(maps.Keys(r.before)) {
 			changes = append(changes, change{i, r.before[i]})
+		}
+		if false {
+			r.m.update(func(d *directory) { d.replace(changes) })
 		}
 	default:
 		r.prune.word.Store(uint64(newWord(aborted, 0)))
@@ -4973,6 +5054,9 @@ func (o *outcome) includes(place, at uint64) (yes, known bool) {
 			p := o.condemnedBy(place)
 			return p != nil && p.number() <= at, true
 		}
+		if false {
+			return o.frame.word(place).number() <= at, true
+		}
 		return at >= o.max, at >= o.max || at < o.min
 	case "epoch/outlived-guesses":
 		if o.aborted.has(place) {
@@ -5008,6 +5092,9 @@ func (o *outcome) forgetting(n uint64) (left *outcome, lost uint64) {
 	switch fault.On {
 	case "epoch/frame-dropped-early":
 		if o.frame != nil {
+			if false {
+				return o, 0
+			}
 			next := *o
 			next.frame = nil
 			o, lost = &next, o.max
@@ -5056,6 +5143,10 @@ func (o *outcome) forgetting(n uint64) (left *outcome, lost uint64) {
 		var open []sentence
 		for _, s := range *o.sentences {
 			number := s.prune.number()
+			if false {
+				open = append(open, s)
+				continue
+			}
 			next.min, next.max = min(next.min, number), max(next.max, number)
 			if aborts == nil {
 				aborts = o.aborted.bitmap(64 * len(s.condemned))
@@ -5582,6 +5673,9 @@ func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid
 			handedOut := self == core.None || m.handedOut(self)
 			d, high, at := m.capture()
 			if !handedOut {
+				if false {
+					continue
+				}
 				self = core.None
 			}
 			return d, self, high, at
@@ -5748,6 +5842,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			default:
+				if false {
+					continue
+				}
 			}
 			if s.reused() {
 				return d.m.outlived(x, at)
@@ -5775,6 +5872,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 				if c != nil && !d.m.raise(c, w, at) {
 					continue
 				}
+			}
+			if false {
+				return d.m.outlived(x, at)
 			}
 			return false, nil
 		}
@@ -5841,7 +5941,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 					return number > at, nil
 				}
 			default:
-				return false, nil
+				if true {
+					return false, nil
+				}
 			}
 		}
 	case "epoch/dropped-owner-guessed":
@@ -5855,6 +5957,13 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			if s.reused() {
 				own = false
 				continue
+			}
+			if false {
+				if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
+					d.m.count(refusals)
+					return false, core.ErrTooOld
+				}
+				return false, nil
 			}
 			switch w.tag() {
 			case committed, sealed:
@@ -5917,6 +6026,10 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 				on = d.m.dir.Load()
 			}
 			s, c, w := on.load(x)
+			if false {
+				own = false
+				continue
+			}
 			if !own && c == nil && w == newWord(committed, 0) {
 				if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
 					d.m.count(refusals)
@@ -6114,7 +6227,9 @@ func (m *Manager) unfinishedAt(c *atomic.Uint64, at uint64) bool {
 			if !w.unfinished() {
 				return w.number() > at && w.tag() != forgotten
 			}
-			return true
+			if true {
+				return true
+			}
 		}
 	default:
 		for {

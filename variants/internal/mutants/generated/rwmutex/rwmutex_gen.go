@@ -114,6 +114,9 @@ func (m *Manager) Commit(x core.Xid) error {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		s := m.state.Write()
+		if false {
+			return registered("commit", x)
+		}
 		if !s.active.Remove(x) {
 			return core.FinishError("commit", x, s.status(x))
 		}

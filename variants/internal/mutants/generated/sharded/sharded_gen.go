@@ -186,6 +186,10 @@ func (m *Manager) Commit(x core.Xid) error {
 		s := m.shard(x)
 		s.mu.Lock()
 		f := s.fates.Write()
+		if false {
+			s.mu.Unlock()
+			return registered("commit", x)
+		}
 		if !m.take(f, x) {
 			defer s.mu.Unlock()
 			return m.refusal("commit", f, x)
@@ -283,6 +287,9 @@ func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
 	switch fault.On {
 	case "sharded/refused-as-active":
 		found := m.status(f, x)
+		if false {
+			found = core.Unallocated
+		}
 		return core.FinishError(op, x, found)
 	default:
 		found := m.status(f, x)
@@ -296,6 +303,9 @@ func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
 	switch fault.On {
 	case "sharded/empty-group":
+		if false {
+			return nil
+		}
 		_, err := m.commit("group commit", core.None, xs)
 		return err
 	default:
@@ -557,6 +567,9 @@ func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 			return m.Status(xmin) != core.Aborted
 		}
 		lo, hi := m.class(xmin), m.class(xmax)
+		if false {
+			lo, hi = hi, lo
+		}
 		m.shards[lo].mu.Lock()
 		defer m.shards[lo].mu.Unlock()
 		if lo != hi {
@@ -578,6 +591,10 @@ func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 		}
 		m.shards[lo].mu.Lock()
 		defer m.shards[lo].mu.Unlock()
+		if false {
+			m.shards[hi].mu.Lock()
+			defer m.shards[hi].mu.Unlock()
+		}
 		if m.status(m.shard(xmin).fates.Read(), xmin) == core.Aborted {
 			return false
 		}
@@ -1135,10 +1152,12 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 	case "sharded/stale-cut":
 		if v := m.recent.Load(); v != nil {
 			high := m.bound()
-			if self >= high || !v.open(self) {
-				self = core.None
+			if true {
+				if self >= high || !v.open(self) {
+					self = core.None
+				}
+				return core.NewSnapshot(v, self, v.low, high, v.at)
 			}
-			return core.NewSnapshot(v, self, v.low, high, v.at)
 		}
 		m.lock()
 		defer m.unlock()
