@@ -19,7 +19,6 @@ type engine struct {
 	// intervals hold for together.
 	compared map[string]bool
 	charts   map[string]*drawing // by step and name
-	counted  map[string]int      // what was counted in the code
 	exhibits []exhibit           // figures and tables of the text at hand
 	text     string              // its path
 }

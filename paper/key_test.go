@@ -17,27 +17,16 @@ func TestValues(t *testing.T) {
 		{"ns txn-snapshot/active=256 rwmutex threads=2 digits=2", "890_ns"},
 		{"ns ref-fetch-add-padded reference threads=1 digits=1", "5_ns"},
 		{"ns txn sharded threads=2 digits=2", "59_ns (in doubt)"},
-		{"rate txn epoch threads=2 digits=2", "40 million"},
-		{"multiple txn epoch threads=1 digits=1", "10"},
-		{"slices txn epoch threads=1", "25"},
-		{"allocs txn epoch threads=1", "2"},
 		{"bytes txn epoch threads=1", "2.00_KiB"},
-		{"gc-cycles txn epoch threads=1", "0"},
 		{"latency txn epoch commit 0.99 threads=1", "260_ns"},
 		{"latency txn epoch commit 0.999 threads=1", "1.50_µs"},
 		{"latency txn epoch commit max threads=1", "90.0_µs"},
 		{"response txn epoch 0.5 at=200000 threads=1", "800_ns"},
 		{"metric txn epoch retained-B/op threads=1", "12.5"},
-		{"counter txn epoch pushes threads=1", "7"},
-		{"counter txn epoch ticks threads=1", "0"},
-		{"speedup txn epoch digits=2", "2.0"},
-		{"alone txn epoch digits=2", "1.0"},
 		{"over txn-snapshot/active=256,txn epoch threads=1 digits=1", "6"},
 		{"ratio txn-snapshot/active=256 epoch/rwmutex threads=1 digits=2", "0.33"},
 		{"times txn-snapshot/active=256 epoch/rwmutex threads=1 digits=2", "3.0"},
-		{"percent txn-snapshot/active=256 epoch/rwmutex threads=1 digits=2", "67_%"},
 		{"interval txn-snapshot/active=256 epoch/rwmutex threads=1 digits=1", "0.3 to 0.3"},
-		{"pairs txn epoch/rwmutex threads=1", "25"},
 		{"costs lines", "44"},
 		{"costs pass", "1"},
 		{"machine cpus", "2"},
@@ -47,8 +36,6 @@ func TestValues(t *testing.T) {
 		{"command costs", "`go run ./cmd/xbench run -costs`"},
 		{"command explore", "`go run -tags sim ./cmd/xbench explore`"},
 		{"date main", "2 January 2026"},
-		{"took main", "4_minutes"},
-		{"rows main", "19"},
 		{"explore searches", "4"},
 		{"explore complete variant=epoch", "1"},
 		{"explore executions variant=epoch", "1.20 million"},
@@ -64,16 +51,12 @@ func TestValues(t *testing.T) {
 		{"mutants claimed layer=kit", "1"},
 		{"mutants faults variant=epoch", "2"},
 		{"check operations", "3.00 million"},
-		{"check rate variant=epoch", "5.00 million"},
+		{"check operations variant=epoch", "2.50 million"},
 		{"isolation transactions", "190"},
-		{"isolation anomalies level=read-committed", "3"},
+		{"isolation transactions level=read-committed", "100"},
 		{"isolation forbidden", "0"},
 		{"selftest slowed-found", "38"},
 		{"selftest threshold digits=1", "5_%"},
-		{"mistake epoch/late what", "the mark comes late"},
-		{"mistake epoch/late executions", "3"},
-		{"mistake epoch/late steps", "1"},
-		{"mistake epoch/late threads", "2"},
 		{"number cost-txn-snapshot", "Figure_2"},
 		{"number costs of=table", "Table_1"},
 	} {
@@ -117,9 +100,6 @@ func TestCounts(t *testing.T) {
 	if _, err := e.eval("count lines nowhere"); err == nil {
 		t.Error("the lines of a folder that is not there were counted")
 	}
-	if v, err := e.eval("count promises"); err != nil || v.num < 20 {
-		t.Errorf("count promises: %+v, %v", v, err)
-	}
 }
 
 // TestUnknownKeys: an error says what there is.
@@ -145,8 +125,7 @@ func TestUnknownKeys(t *testing.T) {
 		{"count sheep", "no count of"},
 		{"explore complete variant=epochs", "there is epoch, epoch/late, rwmutex"},
 		{"mutants all layer=magic", "there is explore, kit, progress, stress"},
-		{"mistake none what", "there is epoch/late"},
-		{"mistake epoch/late color", "there is executions"},
+		{`interleaving none "x"`, "there is epoch/late"},
 		{"table nothing \"x\"", "no table"},
 		{"figure nothing \"x\"", "no chart of"},
 		{"diagram docs/none.svg \"x\"", "none.svg"},

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"fmt"
 	"strconv"
 
 	"xidlab/harness/result"
@@ -50,28 +49,6 @@ var machineVerbs = map[string]verb{
 		}
 		started, _ := f.times()
 		return textValue(started.UTC().Format("2 January 2006"), f.path), nil
-	}},
-	"took": {"took RESULT", func(e *engine, c *call, _ style) (value, error) {
-		f, err := e.named(c)
-		if err != nil {
-			return value{}, err
-		}
-		started, finished := f.times()
-		d := finished.Sub(started)
-		return numValue(d.Seconds(), took(d), f.path), nil
-	}},
-	"rows": {"rows RESULT", func(e *engine, c *call, _ style) (value, error) {
-		f, err := e.named(c)
-		if err != nil {
-			return value{}, err
-		}
-		if f.run == nil {
-			return value{}, fmt.Errorf("%s is no run", f.path)
-		}
-		return countValue(len(f.run.Rows), f.path), nil
-	}},
-	"comparisons": {"comparisons: how many pairs of rows the texts compare, whose intervals hold together", func(e *engine, c *call, _ style) (value, error) {
-		return countValue(len(e.compared), "the texts"), c.want()
 	}},
 }
 

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,14 +9,12 @@ import (
 
 // evidenceVerbs are about what the correctness commands found out.
 var evidenceVerbs = map[string]verb{
-	"explore": {"explore searches|programs|complete|bounded|cut|lacks|wrong|not-searched|executions|redundant|steps|longest [variant=NAME] [program=NAME]", (*engine).explored},
-	"mutants": {"mutants all|faults|small|killed|survived|claimed|only [layer=explore|progress|kit|stress] [variant=NAME]", (*engine).mutants},
-	"check":   {"check recordings|operations|answers|overlapped|snapshots|horizons|raced|refused|undecided|violations|subjects|rate [variant=NAME]", (*engine).checked},
-	"isolation": {"isolation runs|transactions|conflicts|refused|operations|anomalies|forbidden|blind|violations|subjects|kinds [level=NAME] [variant=NAME]",
-		(*engine).isolated},
+	"explore":   {"explore searches|programs|complete|bounded|cut|lacks|wrong|not-searched|executions|redundant|steps|longest [variant=NAME] [program=NAME]", (*engine).explored},
+	"mutants":   {"mutants all|faults|small|killed|survived|claimed|only [layer=explore|progress|kit|stress] [variant=NAME]", (*engine).mutants},
+	"check":     {"check recordings|operations|answers|overlapped|raced|violations [variant=NAME]", (*engine).checked},
+	"isolation": {"isolation transactions|forbidden [level=NAME]", (*engine).isolated},
 	"selftest": {"selftest same-runs|same-fail|same-pass|same-inconclusive|slowed-runs|slowed-runs-found|slowed|slowed-found|slowed-lost|slowed-inconclusive|other|other-fail|threshold|slowdown|alpha|dropped|blocks",
 		(*engine).selfTested},
-	"mistake": {"mistake MUTANT what|failure|found|executions|text|threads|steps|program|subject", (*engine).mistake},
 }
 
 // tally adds up what one counts for each of the things that pass.
@@ -149,38 +146,24 @@ func (e *engine) checked(c *call, s style) (value, error) {
 		return value{}, err
 	}
 	variant := c.opt("variant")
-	t := tally{
-		"recordings": 0, "operations": 0, "answers": 0, "overlapped": 0, "snapshots": 0, "horizons": 0, "raced": 0,
-		"refused": 0, "undecided": 0, "violations": 0, "subjects": 0,
-	}
+	t := tally{"violations": 0}
 	var subjects []string
-	var judging float64
 	for i := range f.evidence.Check.Subjects {
 		x := &f.evidence.Check.Subjects[i]
 		if !chosen(variant, x.Subject, &subjects) {
 			continue
 		}
-		t["subjects"]++
-		judging += x.JudgingSeconds
-		for name, n := range map[string]int{
-			"recordings": x.Recordings, "operations": x.Operations, "answers": x.Answers, "overlapped": x.Overlapped,
-			"snapshots": x.Snapshots, "horizons": x.Horizons, "raced": x.Raced, "refused": x.Refused, "undecided": x.Undecided,
-		} {
-			t[name] += n
-		}
+		t["recordings"] += x.Recordings
+		t["operations"] += x.Operations
+		t["answers"] += x.Answers
+		t["overlapped"] += x.Overlapped
+		t["raced"] += x.Raced
 		if x.Violation != "" {
 			t["violations"]++
 		}
 	}
 	if variant != "" && !slices.Contains(subjects, variant) {
 		return value{}, unknown("variant in "+f.path, variant, subjects)
-	}
-	if c.args[0] == "rate" { // operations judged in a second of judging
-		if judging <= 0 {
-			return value{}, fmt.Errorf("%s does not say how long judging took", f.path)
-		}
-		x := float64(t["operations"]) / judging
-		return numValue(x, s.many(x), f.path), nil
 	}
 	return t.value(c.args[0], "check", s, f.path)
 }
@@ -193,47 +176,23 @@ func (e *engine) isolated(c *call, s style) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
-	variant, level := c.opt("variant"), c.opt("level")
-	t := tally{
-		"runs": 0, "transactions": 0, "conflicts": 0, "refused": 0, "operations": 0, "anomalies": 0, "forbidden": 0,
-		"blind": 0, "violations": 0, "subjects": 0, "kinds": 0,
-	}
-	var subjects, levels []string
-	kinds := map[string]bool{}
+	level := c.opt("level")
+	t := tally{"transactions": 0, "forbidden": 0}
+	var levels []string
 	for _, x := range f.evidence.Isolation.Subjects {
-		if !chosen(variant, x.Subject, &subjects) {
-			continue
-		}
-		t["subjects"]++
-		if x.Violation != "" {
-			t["violations"]++
-		}
 		for _, l := range x.Levels {
 			if !chosen(level, l.Name, &levels) || !l.Supported {
 				continue
 			}
-			t["runs"] += l.Runs
 			t["transactions"] += l.Committed
-			t["conflicts"] += l.Conflicts
-			t["refused"] += l.Refused
-			t["operations"] += l.Operations
-			if l.Blind {
-				t["blind"]++
-			}
 			for _, a := range l.Anomalies {
-				t["anomalies"] += a.Runs
-				kinds[a.Name] = true
 				if a.Forbidden {
 					t["forbidden"] += a.Runs
 				}
 			}
 		}
 	}
-	t["kinds"] = len(kinds)
-	switch {
-	case variant != "" && !slices.Contains(subjects, variant):
-		return value{}, unknown("variant in "+f.path, variant, subjects)
-	case level != "" && !slices.Contains(levels, level):
+	if level != "" && !slices.Contains(levels, level) {
 		return value{}, unknown("level in "+f.path, level, levels)
 	}
 	return t.value(c.args[0], "isolation", s, f.path)
@@ -285,41 +244,4 @@ func (e *engine) violation(mutant string) (*evidence.Interleaving, *file, error)
 		}
 	}
 	return nil, nil, unknown("interleaving of the mutant", mutant, there)
-}
-
-func (e *engine) mistake(c *call, s style) (value, error) {
-	if err := c.want("a mutant", "what of it"); err != nil {
-		return value{}, err
-	}
-	x, f, err := e.violation(c.args[0])
-	if err != nil {
-		return value{}, err
-	}
-	switch what := c.args[1]; what {
-	case "what":
-		return textValue(x.Mistake, f.path), nil
-	case "failure":
-		return textValue(x.Failure, f.path), nil
-	case "found":
-		return textValue(x.Found, f.path), nil
-	case "program":
-		return textValue("`"+x.Program+"`", f.path), nil
-	case "text":
-		return textValue("`"+x.Text+"`", f.path), nil
-	case "subject":
-		return textValue(x.Subject, f.path), nil
-	case "executions":
-		return countValue(x.Executions, f.path), nil
-	case "threads":
-		return countValue(x.Threads(), f.path), nil
-	case "steps":
-		n := 0
-		for _, m := range x.Moves {
-			if m.Kind == evidence.MoveAccess {
-				n++
-			}
-		}
-		return countValue(n, f.path), nil
-	}
-	return value{}, unknown("thing about a mistake", c.args[1], []string{"what", "failure", "found", "program", "text", "subject", "executions", "threads", "steps"})
 }

@@ -125,7 +125,7 @@ func rowVerb(name, more string, eval func(r *result.Row, f result.Figures, c *ca
 			if row.DoubtfulLatencies() {
 				v.doubt = "the slice of the latencies was disturbed"
 			}
-		case "response", "allocs", "bytes", "slices", "metric", "gc-cycles": // response says so itself; others are counted
+		case "response", "bytes", "metric": // response says so itself; others are counted
 		default:
 			v.doubt = doubtOf(figures)
 		}
@@ -147,35 +147,11 @@ var rowVerbs = map[string]verb{
 	"ns": rowVerb("ns", "", func(_ *result.Row, f result.Figures, _ *call, s style) (float64, string, error) {
 		return f.NsPerOp.Median, s.ns(f.NsPerOp.Median), nil
 	}),
-	"spread": rowVerb("spread", "", func(_ *result.Row, f result.Figures, _ *call, s style) (float64, string, error) {
-		return f.NsPerOp.Spread(), s.percent(f.NsPerOp.Spread()), nil
-	}),
-	"rate": rowVerb("rate", "", func(_ *result.Row, f result.Figures, _ *call, s style) (float64, string, error) {
-		return f.Rate.Median, s.many(f.Rate.Median), nil
-	}),
-	"multiple": rowVerb("multiple", "", func(_ *result.Row, f result.Figures, _ *call, s style) (float64, string, error) {
-		if f.Multiple == 0 {
-			return 0, "", nil
-		}
-		return f.Multiple, s.number(f.Multiple), nil
-	}),
-	"slices": rowVerb("slices", "", func(r *result.Row, _ result.Figures, _ *call, _ style) (float64, string, error) {
-		return float64(len(r.Slices)), grouped(len(r.Slices)), nil
-	}),
-	"allocs": rowVerb("allocs", "", func(r *result.Row, _ result.Figures, _ *call, s style) (float64, string, error) {
-		if r.AllocsPerOp == pin.Unknown {
-			return 0, "", nil
-		}
-		return r.AllocsPerOp, s.plain(tidy(r.AllocsPerOp)), nil
-	}),
 	"bytes": rowVerb("bytes", "", func(r *result.Row, _ result.Figures, _ *call, s style) (float64, string, error) {
 		if r.BytesPerOp == pin.Unknown {
 			return 0, "", nil
 		}
 		return r.BytesPerOp, s.bytes(tidy(r.BytesPerOp)), nil
-	}),
-	"gc-cycles": rowVerb("gc-cycles", "", func(r *result.Row, _ result.Figures, _ *call, _ style) (float64, string, error) {
-		return float64(r.GCCycles), grouped(int(r.GCCycles)), nil
 	}),
 	"latency": rowVerb("latency", " CALL QUANTILE|max", func(r *result.Row, _ result.Figures, c *call, s style) (float64, string, error) {
 		op, err := c.take("a call, such as commit")
@@ -234,39 +210,13 @@ var rowVerbs = map[string]verb{
 		}
 		return 0, "", unknown("metric of "+r.Name(), name, names)
 	}),
-	"counter": rowVerb("counter", " NAME", func(r *result.Row, _ result.Figures, c *call, s style) (float64, string, error) {
-		name, err := c.take("the name of a counter")
-		if err != nil {
-			return 0, "", err
-		}
-		if len(r.Counters) == 0 {
-			return 0, "", fmt.Errorf("%s has no counters", r.Name())
-		}
-		for _, m := range r.Counters {
-			if m.Name == name {
-				return m.Value, s.plain(tidy(m.Value)), nil
-			}
-		}
-		return 0, "0", nil // what did not happen is left out
-	}),
-	"speedup": {"speedup " + rowUsage, func(e *engine, c *call, s style) (value, error) {
-		return e.quotient(c, s, (*engine).alone, func(one, two result.Figures) float64 { return two.Rate.Median / one.Rate.Median })
-	}},
-	"alone": {"alone " + rowUsage, func(e *engine, c *call, s style) (value, error) {
-		return e.quotient(c, s, (*engine).alone, func(one, two result.Figures) float64 { return two.NsPerOp.Median / one.NsPerOp.Median })
-	}},
 	"over": {"over WORKLOAD,WORKLOAD VARIANT ...: time in the first over that in the second, median of pairs of a round", (*engine).over},
 
 	"ratio": pairVerb("ratio", func(l compare.Line, s style) (float64, string) { return l.Ratio, s.number(l.Ratio) }),
 	"times": pairVerb("times", func(l compare.Line, s style) (float64, string) { return 1 / l.Ratio, s.number(1 / l.Ratio) }),
-	"percent": pairVerb("percent", func(l compare.Line, s style) (float64, string) {
-		share := math.Abs(1 - l.Ratio)
-		return share, s.percent(share)
-	}),
 	"interval": pairVerb("interval", func(l compare.Line, s style) (float64, string) {
 		return l.Ratio, s.number(l.Lo) + " to " + s.number(l.Hi)
 	}),
-	"pairs": pairVerb("pairs", func(l compare.Line, s style) (float64, string) { return float64(l.N), grouped(l.N) }),
 }
 
 // tidy takes what a fresh manager's first segments add to a count for nothing.
@@ -297,45 +247,6 @@ func quantile(l result.Latency, q string, s style) (float64, string, error) {
 		return 0, "", unknown("quantile of "+l.Op, q, there)
 	}
 	return ns, s.ns(ns), nil
-}
-
-// alone returns the rows of one thread and of the most.
-func (e *engine) alone(run *result.Run, f filter) (one, many *result.Row, err error) {
-	most := 0
-	for i := range run.Rows {
-		if r := &run.Rows[i]; r.FullName() == f.workload && r.Variant == f.variant {
-			most = max(most, r.Threads)
-		}
-	}
-	many2 := f
-	many2.threads = cmp.Or(f.threads, strconv.Itoa(most))
-	f.threads = "1"
-	if one, err = f.pick(run); err != nil {
-		return nil, nil, err
-	}
-	many, err = many2.pick(run)
-	return one, many, err
-}
-
-func (e *engine) quotient(c *call, s style, rows func(*engine, *result.Run, filter) (*result.Row, *result.Row, error), of func(a, b result.Figures) float64) (value, error) {
-	f := filterOf(c)
-	if err := c.want("a workload", "a variant"); err != nil {
-		return value{}, err
-	}
-	f.workload, f.variant = c.args[0], c.args[1]
-	file, err := e.store.runOf(f.in)
-	if err != nil {
-		return value{}, err
-	}
-	a, b, err := rows(e, file.run, f)
-	if err != nil {
-		return value{}, fmt.Errorf("%s: %w", file.path, err)
-	}
-	fa, fb := file.run.Figures(a), file.run.Figures(b)
-	x := of(fa, fb)
-	v := numValue(x, s.number(x), file.path)
-	v.doubt = cmp.Or(doubtOf(fa), doubtOf(fb))
-	return v, nil
 }
 
 // over compares two workloads of one variant, by slices of the same round.

@@ -33,8 +33,7 @@ func sampleRun(command ...string) result.Run {
 		row := result.Row{
 			Workload: workload, Variant: variant, Threads: threads, Pinned: true, GC: "ballast", Unit: "transaction",
 			Params: params, AllocsPerOp: 2, BytesPerOp: 2048,
-			Metrics:  []result.Metric{{Name: "retained-B/op", Value: 12.5}},
-			Counters: []result.Counter{{Name: "pushes", Meaning: "m", Value: 7}},
+			Metrics: []result.Metric{{Name: "retained-B/op", Value: 12.5}},
 			Latencies: []result.Latency{{Op: "commit", Count: 1000, Max: 90_000,
 				Quantiles: []result.Quantile{{Q: 0.5, Nanoseconds: 40}, {Q: 0.99, Nanoseconds: 260}, {Q: 0.999, Nanoseconds: 1500}}}},
 			Responses: []result.Response{{Rate: 200_000, Requests: 100, Latency: result.Latency{Op: "request", Count: 100, Max: 5000,
@@ -171,7 +170,7 @@ func sampleEngine(t testing.TB) *engine {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &engine{root: os.DirFS(".."), store: s, compared: map[string]bool{}, charts: map[string]*drawing{}, counted: map[string]int{}, text: paperText}
+	return &engine{root: os.DirFS(".."), store: s, compared: map[string]bool{}, charts: map[string]*drawing{}, text: paperText}
 }
 
 func build1(t testing.TB, root string) *outcome {

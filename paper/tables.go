@@ -21,10 +21,8 @@ func tables() map[string]func(*engine, *call, style) (grid, []string, error) {
 		"workloads": (*engine).workloadTable,
 		"latency":   (*engine).latencyTable,
 		"reclaim":   (*engine).reclaimTable,
-		"gc":        (*engine).gcTable,
 		"ssi":       (*engine).ssiTable,
 		"costs":     (*engine).costsTable,
-		"machine":   (*engine).machineTable,
 		"explore":   (*engine).exploreTable,
 		"mutants":   (*engine).mutantsTable,
 		"check":     (*engine).checkTable,
@@ -238,37 +236,6 @@ func (e *engine) kept(c *cells, f *file, workload, variant, threads string) stri
 	return c.at("metric %s %s %s threads=%s digits=2", workload, variant, metric, threads)
 }
 
-// gcTable is the same transaction under the modes of the collector.
-func (e *engine) gcTable(*call, style) (grid, []string, error) {
-	f, err := e.store.runOf("gc")
-	if err != nil {
-		return grid{}, nil, err
-	}
-	var modes []string
-	for _, r := range f.run.Rows {
-		if r.Variant != result.Reference && !slices.Contains(modes, r.GC) {
-			modes = append(modes, r.GC)
-		}
-	}
-	g := grid{head: []string{"workload", "variant"}, left: 2}
-	for _, m := range modes {
-		g.head = append(g.head, "gc "+m)
-	}
-	g.head = append(g.head, "allocated")
-	c := cells{e: e}
-	for _, w := range workloadsOf(f.run) {
-		for _, v := range variantsOf(f.run) {
-			row := []string{"`" + w + "`", "`" + v + "`"}
-			for _, m := range modes {
-				row = append(row, c.at("ns %s %s threads=1 gc=%s in=gc", w, v, m))
-			}
-			g.rows = append(g.rows, append(row, c.at("bytes %s %s threads=1 gc=%s in=gc", w, v, modes[0])))
-		}
-	}
-	g.note = c.note()
-	return g, c.from, c.err
-}
-
 // ssiTable is what serializable transactions on a store were refused, played in turns
 // from a seed, so that the numbers are no matter of luck: by each variant, and by a rule
 // that refuses every pivot.
@@ -381,33 +348,6 @@ func (e *engine) costsTable(c *call, s style) (grid, []string, error) {
 		g.note += " ?: unknown, because " + strings.Join(reasons, "; ") + "."
 	}
 	return g, []string{f.path}, nil
-}
-
-// machineTable is the machine, and what it can do: the figures that others are
-// multiples of, with the run of the costs.
-func (e *engine) machineTable(*call, style) (grid, []string, error) {
-	c := cells{e: e}
-	all := [][]string{}
-	for _, l := range [][2]string{
-		{"processor", "cpu"}, {"CPUs of the process", "cpus"}, {"hyper-threading", "smt"}, {"caches", "caches"},
-		{"hypervisor", "hypervisor"}, {"frequency, turbo", "governor"}, {"kernel", "kernel"}, {"Go", "go"},
-	} {
-		all = append(all, []string{l[0], c.at("machine %s", l[1])})
-	}
-	for _, l := range []struct {
-		name, workload string
-		threads        int
-	}{
-		{"F1, fetch-add, uncontended", result.FetchAddPadded, 1}, {"F2, fetch-add, contended", result.FetchAdd, 2},
-		{"L, transfer of a line between CPUs", result.PingPong, 2}, {"the loop alone", result.EmptyLoop, 1},
-	} {
-		all = append(all, []string{l.name, c.at("ns %s %s threads=%d in=costs", l.workload, result.Reference, l.threads)})
-	}
-	g := grid{head: []string{"", "", "", ""}, left: 4, note: c.note()}
-	for i := 0; i+1 < len(all); i += 2 {
-		g.rows = append(g.rows, append(all[i], all[i+1]...))
-	}
-	return g, c.from, c.err
 }
 
 // exploreTable sums up the searches of each variant.

@@ -92,7 +92,7 @@ func (j *job) build() (*outcome, error) {
 		}
 	}
 	results.dir = cmp.Or(j.home, filepath.ToSlash(j.results))
-	e := &engine{root: os.DirFS(j.root), store: results, compared: map[string]bool{}, charts: map[string]*drawing{}, counted: map[string]int{}}
+	e := &engine{root: os.DirFS(j.root), store: results, compared: map[string]bool{}, charts: map[string]*drawing{}}
 	list, err := j.texts()
 	if err != nil {
 		return nil, err
