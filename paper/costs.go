@@ -6,24 +6,14 @@ import (
 	"strconv"
 
 	"xidlab/harness/costs"
+	"xidlab/harness/result"
 	"xidlab/internal/format"
 )
 
 // costLines returns the lines of the table of costs.
-func (e *engine) costLines() ([]costs.Line, *file, error) {
-	f, err := e.store.runOf("costs")
-	if err != nil {
-		return nil, nil, err
-	}
-	known := func(variant string) bool {
-		for _, r := range f.run.Rows {
-			if r.Variant == variant {
-				return true
-			}
-		}
-		return false
-	}
-	return costs.Judge(f.run, costs.Variants(), known, f.run.Env.CPUs()), f, nil
+func costLines(run *result.Run) []costs.Line {
+	known := func(variant string) bool { return slices.Contains(run.Variants(), variant) }
+	return costs.Judge(run, costs.Variants(), known, run.Env.CPUs())
 }
 
 var costVerbs = map[string]verb{
@@ -31,12 +21,12 @@ var costVerbs = map[string]verb{
 		if err := c.want("what to count"); err != nil {
 			return value{}, err
 		}
-		lines, f, err := e.costLines()
+		f, err := e.store.runOf("costs")
 		if err != nil {
 			return value{}, err
 		}
 		variant := c.opt("variant")
-		lines = slices.DeleteFunc(lines, func(l costs.Line) bool { return l.Aim == "" || variant != "" && l.Variant != variant })
+		lines := slices.DeleteFunc(costLines(f.run), func(l costs.Line) bool { return l.Aim == "" || variant != "" && l.Variant != variant })
 		counts := map[costs.Verdict]int{}
 		for _, l := range lines {
 			counts[l.Verdict]++
@@ -53,13 +43,13 @@ var costVerbs = map[string]verb{
 		if err := c.want("an operation", "a variant", "what of it"); err != nil {
 			return value{}, err
 		}
-		lines, f, err := e.costLines()
+		f, err := e.store.runOf("costs")
 		if err != nil {
 			return value{}, err
 		}
 		threads := c.opt("threads")
 		var there []string
-		for _, l := range lines {
+		for _, l := range costLines(f.run) {
 			there = append(there, fmt.Sprintf("%q of %s threads=%d", l.Operation, l.Variant, l.Threads))
 			if l.Operation != c.args[0] || l.Variant != c.args[1] || strconv.Itoa(l.Threads) != threads {
 				continue

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
-	"xidlab/harness/result"
 )
 
 // An exhibit is a figure or a table of a text, which others refer to by number.
@@ -120,7 +120,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 	}
 	name := c.args[0]
 	var there []string
-	for _, chart := range e.chartsOf(f.run) {
+	for _, chart := range plot.Charts(f.run) {
 		if there = append(there, chart.Name); chart.Name != name {
 			continue
 		}
@@ -140,9 +140,6 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 	}
 	return value{}, unknown("chart of "+f.path, name, there)
 }
-
-// chartsOf draws nothing yet.
-func (e *engine) chartsOf(run *result.Run) []*plot.Chart { return plot.Charts(run) }
 
 // picture is an image and its caption.
 func (e *engine) picture(file, alt, name, words string) string {
@@ -182,15 +179,7 @@ func (g grid) markdown() string {
 		b.WriteString("\n")
 	}
 	line(g.head)
-	b.WriteString("|")
-	for i := range g.head {
-		if i < g.left {
-			b.WriteString("---|")
-		} else {
-			b.WriteString("--:|")
-		}
-	}
-	b.WriteString("\n")
+	b.WriteString("|" + strings.Repeat("---|", g.left) + strings.Repeat("--:|", len(g.head)-g.left) + "\n")
 	for _, r := range g.rows {
 		line(r)
 	}
@@ -206,32 +195,31 @@ func (e *engine) table(c *call, s style) (value, error) {
 	}
 	name, words := c.args[0], c.args[1]
 	all := tables()
-	make, ok := all[name]
+	t, ok := all[name]
 	if !ok {
-		var there []string
-		for t := range all {
-			there = append(there, t)
-		}
-		return value{}, unknown("table", name, there)
+		return value{}, unknown("table", name, slices.Collect(maps.Keys(all)))
 	}
 	if len(c.args) > 2 {
 		return value{}, fmt.Errorf("table has no use for %q", c.args[2])
 	}
-	g, from, err := make(e, c, s)
+	f, err := e.store.find(t.result)
 	if err != nil {
 		return value{}, err
+	}
+	out := &cells{e: e}
+	g := t.build(out, f, c, s)
+	if out.err != nil {
+		return value{}, out.err
 	}
 	if len(g.rows) == 0 {
 		return value{}, fmt.Errorf("the table %s would be empty", name)
 	}
-	slices.Sort(from)
-	return value{text: e.caption("Table", name, words) + "\n\n" + g.markdown(), block: true, from: slices.Compact(from)}, nil
+	return value{text: e.caption("Table", name, words) + "\n\n" + g.markdown(), block: true, from: []string{f.path}}, nil
 }
 
 // cells evaluates keys for the cells of a table.
 type cells struct {
 	e     *engine
-	from  []string
 	doubt bool
 	err   error
 }
@@ -244,7 +232,6 @@ func (c *cells) at(format string, args ...any) string {
 		c.err = cmp.Or(c.err, err)
 		return "–"
 	}
-	c.from = append(c.from, v.from...)
 	text := v.text
 	if v.doubt != "" {
 		c.doubt = true

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 // A call is a key taken apart: a verb, what it is about, and options.
@@ -92,14 +94,8 @@ func (c *call) unused() error {
 	return nil
 }
 
-// oneOf is an error that names what there is.
+// unknown is an error that names what there is.
 func unknown(what, got string, there []string) error {
-	const most = 40
 	list := slices.Compact(slices.Sorted(slices.Values(there)))
-	more := ""
-	if len(list) > most {
-		more = fmt.Sprintf(" and %d more", len(list)-most)
-		list = list[:most]
-	}
-	return fmt.Errorf("no %s %q; there is %s%s", what, got, cmp.Or(strings.Join(list, ", "), "none"), more)
+	return fmt.Errorf("no %s %q; there is %s", what, got, cmp.Or(format.First(list, 40), "none"))
 }

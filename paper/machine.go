@@ -16,7 +16,7 @@ var machineVerbs = map[string]verb{
 		if err != nil {
 			return value{}, err
 		}
-		about := aboutMachine(f.env())
+		about := aboutMachine(f.Env)
 		var there []string
 		for _, a := range about {
 			if there = append(there, a[0]); a[0] != c.args[0] {
@@ -40,15 +40,14 @@ var machineVerbs = map[string]verb{
 		if err != nil {
 			return value{}, err
 		}
-		return textValue("`"+shown(f.command())+"`", f.path), nil
+		return textValue("`"+shown(f.Command)+"`", f.path), nil
 	}},
 	"date": {"date RESULT", func(e *engine, c *call, _ style) (value, error) {
 		f, err := e.named(c)
 		if err != nil {
 			return value{}, err
 		}
-		started, _ := f.times()
-		return textValue(started.UTC().Format("2 January 2006"), f.path), nil
+		return textValue(f.Started.UTC().Format("2 January 2006"), f.path), nil
 	}},
 }
 

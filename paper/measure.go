@@ -39,7 +39,7 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 		if err != nil {
 			return &coded{exitUsage, err}
 		}
-		if there != nil && !there.partial() && !anew {
+		if there != nil && !there.Partial && !anew {
 			fmt.Fprintf(stdout, "%-10s is there: %s\n", s.name, filepath.Base(there.path))
 			continue
 		}
@@ -60,7 +60,7 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 		switch {
 		case err != nil:
 			return err
-		case done == nil || done.partial():
+		case done == nil || done.Partial:
 			return &coded{exitEnvironment, fmt.Errorf("xbench %s left no complete result in %s", strings.Join(args, " "), staging)}
 		}
 		if err := install(done, there, dir); err != nil {
@@ -100,7 +100,7 @@ func (s *step) lineInto(root, staging string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if old != nil && old.run != nil && old.partial() {
+	if old != nil && old.run != nil && old.Partial {
 		return []string{"run", "-resume", old.path}, nil
 	}
 	if old != nil {

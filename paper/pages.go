@@ -44,7 +44,7 @@ func claimsPage(claims []claim, s *store) []byte {
 	}
 	b.WriteString("\n## Files\n\n| file | command |\n|---|---|\n")
 	for _, f := range s.files {
-		fmt.Fprintf(&b, "| [%s](../%s) | `%s` |\n", path.Base(f.path), f.path, cell(shown(f.command())))
+		fmt.Fprintf(&b, "| [%s](../%s) | `%s` |\n", path.Base(f.path), f.path, cell(shown(f.Command)))
 	}
 	return []byte(b.String())
 }
@@ -61,27 +61,26 @@ func resultsPage(s *store, dir string) []byte {
 		b.WriteString("\nThere are none yet.\n")
 		return []byte(b.String())
 	}
-	env := s.files[0].env()
+	env := s.files[0].Env
 	fmt.Fprintf(&b, "\n## The machine\n\n| | |\n|---|---|\n")
 	for _, a := range aboutMachine(env) {
 		fmt.Fprintf(&b, "| %s | %s |\n", a[0], cell(a[1]))
 	}
 	b.WriteString("\n## The files\n\n| file | what it is | begun | took | command |\n|---|---|---|---|---|\n")
 	for _, f := range s.files {
-		started, finished := f.times()
 		rel := strings.TrimPrefix(f.path, path.Dir(dir)+"/")
 		what := f.step.about
 		if f.run != nil {
 			what += fmt.Sprintf("; the same for benchstat in [.bench](%s)", strings.TrimSuffix(rel, ".json")+".bench")
 		}
-		if there := f.env().Fingerprint(); there != env.Fingerprint() {
+		if there := f.Env.Fingerprint(); there != env.Fingerprint() {
 			what += "; on another machine, `" + there + "`"
 		}
-		if f.partial() {
+		if f.Partial {
 			what += "; **partial**"
 		}
 		fmt.Fprintf(&b, "| [%s](%s) | %s | %s | %s | `%s` |\n", path.Base(f.path), rel, what,
-			started.UTC().Format("2006-01-02 15:04 UTC"), took(finished.Sub(started)), cell(shown(f.command())))
+			f.Started.UTC().Format("2006-01-02 15:04 UTC"), took(f.Finished.Sub(f.Started)), cell(shown(f.Command)))
 	}
 	return []byte(b.String())
 }

@@ -1,8 +1,8 @@
 package main
 
 import (
-	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -160,21 +160,12 @@ func codeSpans(source []byte) (spans []span) {
 
 // fill returns the text with new bodies for some of its parts, by their index.
 func fill(text string, found []part, bodies map[int]string) string {
-	type edit struct {
-		at  span
-		new string
-	}
-	var edits []edit
-	for i, body := range bodies {
-		edits = append(edits, edit{found[i].body, body})
-	}
-	slices.SortFunc(edits, func(a, b edit) int { return cmp.Compare(a.at.from, b.at.from) })
 	var b strings.Builder
 	last := 0
-	for _, e := range edits {
-		b.WriteString(text[last:e.at.from])
-		b.WriteString(e.new)
-		last = e.at.to
+	for _, i := range slices.Sorted(maps.Keys(bodies)) {
+		b.WriteString(text[last:found[i].body.from])
+		b.WriteString(bodies[i])
+		last = found[i].body.to
 	}
 	b.WriteString(text[last:])
 	return b.String()

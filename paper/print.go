@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	_ "embed"
 	"encoding/base64"
@@ -152,19 +153,12 @@ func inlined(content string, file func(string) ([]byte, error)) (string, error) 
 		name := path.Join(path.Dir(paperText), src)
 		data, err := file(name)
 		if err != nil || path.Ext(name) != ".svg" {
-			failed = errors.Join(failed, fmt.Errorf("the picture %s: %w", name, or2(err, errors.New("it is no .svg"))))
+			failed = errors.Join(failed, fmt.Errorf("the picture %s: %w", name, cmp.Or(err, errors.New("it is no .svg"))))
 			return tag
 		}
 		return `<img src="data:image/svg+xml;base64,` + base64.StdEncoding.EncodeToString(data) + `"`
 	})
 	return content, failed
-}
-
-func or2(err, otherwise error) error {
-	if err != nil {
-		return err
-	}
-	return otherwise
 }
 
 // browsers are the names that the browser may have.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -9,12 +10,25 @@ import (
 
 // evidenceVerbs are about what the correctness commands found out.
 var evidenceVerbs = map[string]verb{
-	"explore":   {"explore searches|programs|complete|bounded|cut|lacks|wrong|not-searched|executions|redundant|steps|longest [variant=NAME] [program=NAME]", (*engine).explored},
-	"mutants":   {"mutants all|faults|small|killed|survived|claimed|only [layer=explore|progress|kit|stress] [variant=NAME]", (*engine).mutants},
-	"check":     {"check recordings|operations|answers|overlapped|raced|violations [variant=NAME]", (*engine).checked},
-	"isolation": {"isolation transactions|forbidden [level=NAME]", (*engine).isolated},
-	"selftest": {"selftest same-runs|same-fail|same-pass|same-inconclusive|slowed-runs|slowed-runs-found|slowed|slowed-found|slowed-lost|slowed-inconclusive|other|other-fail|threshold|slowdown|alpha|dropped|blocks",
-		(*engine).selfTested},
+	"explore":   evidenceVerb(explored, "explore searches|programs|complete|bounded|cut|lacks|wrong|not-searched|executions|redundant|steps|longest [variant=NAME] [program=NAME]"),
+	"mutants":   evidenceVerb(mutants, "mutants all|faults|small|killed|survived|claimed|only [layer=explore|progress|kit|stress] [variant=NAME]"),
+	"check":     evidenceVerb(checked, "check recordings|operations|answers|overlapped|raced|violations [variant=NAME]"),
+	"isolation": evidenceVerb(isolated, "isolation transactions|forbidden [level=NAME]"),
+	"selftest":  evidenceVerb(selfTested, "selftest same-runs|same-fail|same-pass|same-inconclusive|slowed-runs|slowed-runs-found|slowed|slowed-found|slowed-lost|slowed-inconclusive|other|other-fail|threshold|slowdown|alpha|dropped|blocks"),
+}
+
+// evidenceVerb is a verb that takes one figure from the evidence of the same name.
+func evidenceVerb(figure func(*file, *call, style) (value, error), usage string) verb {
+	return verb{usage, func(e *engine, c *call, s style) (value, error) {
+		if err := c.want("what to count"); err != nil {
+			return value{}, err
+		}
+		f, err := e.store.evidenceOf(c.verb)
+		if err != nil {
+			return value{}, err
+		}
+		return figure(f, c, s)
+	}}
 }
 
 // tally adds up what one counts for each of the things that pass.
@@ -23,11 +37,7 @@ type tally map[string]int
 func (t tally) value(what, kind string, s style, from string) (value, error) {
 	n, ok := t[what]
 	if !ok {
-		var there []string
-		for name := range t {
-			there = append(there, name)
-		}
-		return value{}, unknown("count of "+kind, what, there)
+		return value{}, unknown("count of "+kind, what, slices.Collect(maps.Keys(t)))
 	}
 	if n >= 1_000_000 && !s.bare {
 		return numValue(float64(n), s.many(float64(n)), from), nil
@@ -41,14 +51,7 @@ func chosen(asked, name string, there *[]string) bool {
 	return asked == "" || asked == name
 }
 
-func (e *engine) explored(c *call, s style) (value, error) {
-	if err := c.want("what to count"); err != nil {
-		return value{}, err
-	}
-	f, err := e.store.evidenceOf("explore")
-	if err != nil {
-		return value{}, err
-	}
+func explored(f *file, c *call, s style) (value, error) {
 	variant, program := c.opt("variant"), c.opt("program")
 	t := tally{
 		"searches": 0, "programs": 0, "complete": 0, "bounded": 0, "cut": 0, "lacks": 0, "wrong": 0, "not-searched": 0,
@@ -81,14 +84,7 @@ func (e *engine) explored(c *call, s style) (value, error) {
 	return t.value(c.args[0], "searches", s, f.path)
 }
 
-func (e *engine) mutants(c *call, s style) (value, error) {
-	if err := c.want("what to count"); err != nil {
-		return value{}, err
-	}
-	f, err := e.store.evidenceOf("mutants")
-	if err != nil {
-		return value{}, err
-	}
+func mutants(f *file, c *call, s style) (value, error) {
 	layer, variant := c.opt("layer"), c.opt("variant")
 	if layer != "" && !slices.Contains(evidence.Layers, layer) {
 		return value{}, unknown("layer", layer, evidence.Layers)
@@ -137,14 +133,7 @@ func (e *engine) mutants(c *call, s style) (value, error) {
 	return t.value(c.args[0], "mutants", s, f.path)
 }
 
-func (e *engine) checked(c *call, s style) (value, error) {
-	if err := c.want("what to count"); err != nil {
-		return value{}, err
-	}
-	f, err := e.store.evidenceOf("check")
-	if err != nil {
-		return value{}, err
-	}
+func checked(f *file, c *call, s style) (value, error) {
 	variant := c.opt("variant")
 	t := tally{"violations": 0}
 	var subjects []string
@@ -168,14 +157,7 @@ func (e *engine) checked(c *call, s style) (value, error) {
 	return t.value(c.args[0], "check", s, f.path)
 }
 
-func (e *engine) isolated(c *call, s style) (value, error) {
-	if err := c.want("what to count"); err != nil {
-		return value{}, err
-	}
-	f, err := e.store.evidenceOf("isolation")
-	if err != nil {
-		return value{}, err
-	}
+func isolated(f *file, c *call, s style) (value, error) {
 	level := c.opt("level")
 	t := tally{"transactions": 0, "forbidden": 0}
 	var levels []string
@@ -198,14 +180,7 @@ func (e *engine) isolated(c *call, s style) (value, error) {
 	return t.value(c.args[0], "isolation", s, f.path)
 }
 
-func (e *engine) selfTested(c *call, s style) (value, error) {
-	if err := c.want("what of it"); err != nil {
-		return value{}, err
-	}
-	f, err := e.store.evidenceOf("selftest")
-	if err != nil {
-		return value{}, err
-	}
+func selfTested(f *file, c *call, s style) (value, error) {
 	x := f.evidence.SelfTest
 	for name, share := range map[string]float64{
 		"threshold": x.Threshold, "slowdown": x.Slowdown, "alpha": x.Alpha, "dropped": x.DroppedShare,

@@ -41,26 +41,20 @@ func (f filter) pick(run *result.Run) (*result.Row, error) {
 		}
 		return list
 	}
-	names := func(list []*result.Row, of func(*result.Row) string) (names []string) {
-		for _, r := range list {
-			names = append(names, of(r))
-		}
-		return names
-	}
 	list := rows(func(r *result.Row) bool { return r.FullName() == f.workload })
 	if len(list) == 0 {
-		return nil, unknown("workload", f.workload, names(rows(func(*result.Row) bool { return true }), (*result.Row).FullName))
+		return nil, unknown("workload", f.workload, distinct(rows(func(*result.Row) bool { return true }), (*result.Row).FullName))
 	}
 	of := slices.DeleteFunc(slices.Clone(list), func(r *result.Row) bool { return r.Variant != f.variant })
 	if len(of) == 0 {
-		return nil, unknown("variant of "+f.workload, f.variant, names(list, func(r *result.Row) string { return r.Variant }))
+		return nil, unknown("variant of "+f.workload, f.variant, distinct(list, func(r *result.Row) string { return r.Variant }))
 	}
 	fit := slices.DeleteFunc(slices.Clone(of), func(r *result.Row) bool {
 		return f.threads != "" && strconv.Itoa(r.Threads) != f.threads ||
 			f.pinned != "" && strconv.FormatBool(r.Pinned) != f.pinned || f.gc != "" && r.GC != f.gc
 	})
 	if len(fit) == 0 {
-		return nil, unknown("row", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), names(of, mode))
+		return nil, unknown("row", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), distinct(of, mode))
 	}
 	for _, better := range []func(*result.Row) bool{
 		func(r *result.Row) bool { return r.Pinned },
@@ -71,7 +65,7 @@ func (f filter) pick(run *result.Run) (*result.Row, error) {
 		}
 	}
 	if len(fit) > 1 {
-		return nil, fmt.Errorf("%s of %s is ambiguous: choose one of %s", f.workload, f.variant, strings.Join(names(fit, mode), "; "))
+		return nil, fmt.Errorf("%s of %s is ambiguous: choose one of %s", f.workload, f.variant, strings.Join(distinct(fit, mode), "; "))
 	}
 	return fit[0], nil
 }
@@ -345,8 +339,7 @@ func (e *engine) pair(file *file, f filter, a, b string) (l compare.Line, err er
 		names[i] = regexp.QuoteMeta(row.Name())
 	}
 	e.compared[min(names[0], names[1])+" "+max(names[0], names[1])+" "+file.path] = true
-	o := compare.DefaultOptions()
-	o.Confidence = 1 - (1-o.Confidence)/float64(len(e.compared))
+	o := compare.DefaultOptions().Share(len(e.compared))
 	o.Rows = regexp.MustCompile("^(?:" + names[0] + "|" + names[1] + ")$")
 	found, err := compare.Variants(file.run, b, a, o)
 	if err != nil {

@@ -9,24 +9,17 @@ import (
 	"time"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/testfile"
 )
-
-var sampleEnv = result.Env{
-	OS: "linux", Arch: "amd64", CPU: "AMD EPYC 7R13 Processor", Online: "0-1", Allowed: "0-1", SMT: "off", Nodes: 1,
-	Caches: "L1d 32K, L2 512K", Governor: "unknown", Turbo: "unknown", Hypervisor: "kvm", Kernel: "6.1.0",
-	Mitigations: "none needed", Quota: "none", Go: "go1.26.0", GOMAXPROCS: 2, ClockSource: "tsc", Clock: "tsc",
-}
-
-var sampleTime = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 // sampleRun is a run with made-up figures: epoch takes a third of the time of rwmutex
 // where others are open, the same where none are, and sharded is in doubt.
 func sampleRun(command ...string) result.Run {
 	r := result.Run{
 		Xbench: "v0.1.0", Command: append([]string{"xbench", "run"}, command...), Seed: 7,
-		Started: sampleTime, Env: sampleEnv,
+		Started: sample.Started, Env: sample.Machine,
 	}
 	rng := rand.New(rand.NewPCG(1, 2))
 	add := func(workload, variant string, threads int, ns float64, corun float64, params ...result.Param) {
@@ -76,18 +69,11 @@ func sampleResults(t testing.TB, dir string) {
 	t.Helper()
 	for _, command := range [][]string{{"-explain", "-pinned=true", "-gc=ballast", "-quick"}, {"-costs"}} {
 		run := sampleRun(command...)
-		rows := run.Rows
-		run.Rows = nil
 		rec, err := result.Create(dir, run)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, row := range rows {
-			if err := rec.Put(row); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if err := rec.Finish(sampleTime.Add(4 * time.Minute)); err != nil {
+		if err := rec.Finish(sample.Started.Add(4 * time.Minute)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -132,7 +118,7 @@ func sampleResults(t testing.TB, dir string) {
 			Threshold: 0.05, SameRuns: evidence.Tally{Pass: 20}, SlowedRuns: evidence.Tally{Fail: 10}, SlowedBench: evidence.Tally{Fail: 38, Inconclusive: 2},
 		}},
 	} {
-		f.Xbench, f.Started, f.Finished, f.Env = "v0.1.0", sampleTime, sampleTime.Add(90*time.Second), sampleEnv
+		f.Xbench, f.Started, f.Finished, f.Env = "v0.1.0", sample.Started, sample.Started.Add(90*time.Second), sample.Machine
 		if _, err := f.Write(dir); err != nil {
 			t.Fatal(err)
 		}

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
@@ -25,6 +24,7 @@ type store struct {
 
 // A file is one result: a run, or evidence.
 type file struct {
+	evidence.Origin
 	path     string // with the folder, by slashes
 	step     *step
 	run      *result.Run
@@ -64,7 +64,7 @@ func openFolder(s *store) (*store, error) {
 			return nil, fmt.Errorf("results: %s and %s are both of %s: take the older one away", a.path, b.path, a.step.name)
 		}
 		a, b := s.files[0], s.files[i] // runs come before evidence
-		if x, y := a.env().Fingerprint(), b.env().Fingerprint(); x != y && b.run != nil && !s.loose {
+		if x, y := a.Env.Fingerprint(), b.Env.Fingerprint(); x != y && b.run != nil && !s.loose {
 			return nil, fmt.Errorf("results: %s and %s were measured on two machines, %s and %s: the texts speak of one", a.path, b.path, x, y)
 		}
 	}
@@ -96,43 +96,15 @@ func (s *store) add(machine, name string) error {
 	if err != nil {
 		return err
 	}
-	f := &file{path: at, run: run, evidence: found}
-	if got := f.env().Fingerprint(); got != machine {
+	f := &file{Origin: evidence.OriginOf(run, found), path: at, run: run, evidence: found}
+	if got := f.Env.Fingerprint(); got != machine {
 		return fmt.Errorf("results: %s is of the machine %s: it lies in the wrong folder", at, got)
 	}
-	if f.step = match(f.command()); f.step == nil {
-		return fmt.Errorf("results: %s was made by %q, which is none of the commands of the paper: see go run ./paper -list", at, strings.Join(f.command(), " "))
+	if f.step = match(f.Command); f.step == nil {
+		return fmt.Errorf("results: %s was made by %q, which is none of the commands of the paper: see go run ./paper -list", at, strings.Join(f.Command, " "))
 	}
 	s.files = append(s.files, f)
 	return nil
-}
-
-func (f *file) env() result.Env {
-	if f.run != nil {
-		return f.run.Env
-	}
-	return f.evidence.Env
-}
-
-func (f *file) command() []string {
-	if f.run != nil {
-		return f.run.Command
-	}
-	return f.evidence.Command
-}
-
-func (f *file) times() (started, finished time.Time) {
-	if f.run != nil {
-		return f.run.Started, f.run.Finished
-	}
-	return f.evidence.Started, f.evidence.Finished
-}
-
-func (f *file) partial() bool {
-	if f.run != nil {
-		return f.run.Partial
-	}
-	return f.evidence.Partial
 }
 
 // find returns the file of a step. The error says how to make one.
@@ -142,7 +114,7 @@ func (s *store) find(name string) (*file, error) {
 	}
 	for _, f := range s.files {
 		if f.step.name == name {
-			if f.partial() {
+			if f.Partial {
 				return nil, fmt.Errorf("%s is partial: finish it with go run ./paper -measure", f.path)
 			}
 			return f, nil

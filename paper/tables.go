@@ -14,70 +14,64 @@ import (
 	"xidlab/variants"
 )
 
+// A table is built from one result. Its cells record the first error.
+type table struct {
+	result string // a step of the plan
+	build  func(out *cells, f *file, c *call, s style) grid
+}
+
 // tables are the tables of the texts, by name.
-func tables() map[string]func(*engine, *call, style) (grid, []string, error) {
-	return map[string]func(*engine, *call, style) (grid, []string, error){
-		"active":    (*engine).activeTable,
-		"workloads": (*engine).workloadTable,
-		"latency":   (*engine).latencyTable,
-		"reclaim":   (*engine).reclaimTable,
-		"ssi":       (*engine).ssiTable,
-		"costs":     (*engine).costsTable,
-		"explore":   (*engine).exploreTable,
-		"mutants":   (*engine).mutantsTable,
-		"check":     (*engine).checkTable,
-		"isolation": (*engine).isolationTable,
-		"selftest":  (*engine).selfTestTable,
+func tables() map[string]table {
+	return map[string]table{
+		"active":    {"main", activeTable},
+		"workloads": {"main", workloadTable},
+		"latency":   {"main", latencyTable},
+		"reclaim":   {"main", reclaimTable},
+		"ssi":       {"ssi", ssiTable},
+		"costs":     {"costs", costsTable},
+		"explore":   {"explore", exploreTable},
+		"mutants":   {"mutants", mutantsTable},
+		"check":     {"check", checkTable},
+		"isolation": {"isolation", isolationTable},
+		"selftest":  {"selftest", selfTestTable},
 	}
 }
 
-// names are those of the variants, in the order in which they are shown.
-func names() (list []string) {
-	for _, v := range variants.All {
-		list = append(list, v.Name)
+// distinct returns the keys of a list, each once, in order of appearance.
+func distinct[T any, K comparable](list []T, key func(T) K) (keys []K) {
+	for _, x := range list {
+		if k := key(x); !slices.Contains(keys, k) {
+			keys = append(keys, k)
+		}
 	}
-	return list
+	return keys
 }
 
 // workloadsOf returns the workloads of a run, with their parameters, in its order.
-func workloadsOf(run *result.Run) (list []string) {
-	for i := range run.Rows {
-		if r := &run.Rows[i]; r.Variant != result.Reference && len(r.Slices) > 0 && !slices.Contains(list, r.FullName()) {
-			list = append(list, r.FullName())
-		}
-	}
-	return list
+func workloadsOf(run *result.Run) []string {
+	return distinct(run.Measured(), (*result.Row).FullName)
 }
 
 // threadsOf returns the numbers of threads of a run, ascending.
-func threadsOf(run *result.Run) (list []int) {
-	for _, r := range run.Rows {
-		if r.Variant != result.Reference && len(r.Slices) > 0 && !slices.Contains(list, r.Threads) {
-			list = append(list, r.Threads)
-		}
-	}
+func threadsOf(run *result.Run) []int {
+	list := distinct(run.Measured(), func(r *result.Row) int { return r.Threads })
 	slices.Sort(list)
 	return list
 }
 
 // variantsOf returns those of the variants that a run has, in their order.
 func variantsOf(run *result.Run) (list []string) {
-	for _, v := range names() {
-		if slices.ContainsFunc(run.Rows, func(r result.Row) bool { return r.Variant == v && len(r.Slices) > 0 }) {
-			list = append(list, v)
+	for _, v := range variants.All {
+		if slices.Contains(run.Variants(), v.Name) {
+			list = append(list, v.Name)
 		}
 	}
 	return list
 }
 
 // activeTable is the cost of a transaction beside others that are open.
-func (e *engine) activeTable(*call, style) (grid, []string, error) {
-	f, err := e.store.runOf("main")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func activeTable(out *cells, f *file, _ *call, _ style) grid {
 	g := grid{head: append([]string{"open", "threads"}, format.Codes(variantsOf(f.run))...)}
-	c := cells{e: e}
 	for _, threads := range threadsOf(f.run) {
 		for _, w := range workloadsOf(f.run) {
 			open, ok := strings.CutPrefix(w, "txn-snapshot/active=")
@@ -86,23 +80,18 @@ func (e *engine) activeTable(*call, style) (grid, []string, error) {
 			}
 			row := []string{open, strconv.Itoa(threads)}
 			for _, v := range variantsOf(f.run) {
-				row = append(row, c.at("ns %s %s threads=%d", w, v, threads))
+				row = append(row, out.at("ns %s %s threads=%d", w, v, threads))
 			}
 			g.rows = append(g.rows, row)
 		}
 	}
-	g.note = c.note()
-	return g, c.from, c.err
+	g.note = out.note()
+	return g
 }
 
 // workloadTable is every workload but those, with ratios to the baseline.
-func (e *engine) workloadTable(*call, style) (grid, []string, error) {
-	f, err := e.store.runOf("main")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func workloadTable(out *cells, f *file, _ *call, _ style) grid {
 	g := grid{head: append([]string{"workload", "threads"}, format.Codes(variantsOf(f.run))...), left: 1}
-	c := cells{e: e}
 	for _, w := range workloadsOf(f.run) {
 		if strings.HasPrefix(w, "txn-snapshot/") {
 			continue
@@ -110,9 +99,9 @@ func (e *engine) workloadTable(*call, style) (grid, []string, error) {
 		for _, threads := range threadsOf(f.run) {
 			row := []string{"`" + w + "`", strconv.Itoa(threads)}
 			for _, v := range variantsOf(f.run) {
-				cell := c.at("ns %s %s threads=%d", w, v, threads)
+				cell := out.at("ns %s %s threads=%d", w, v, threads)
 				if v != result.Baseline {
-					cell += " " + e.ratioCell(&c, f, w, v, threads)
+					cell += " " + out.ratio(f, w, v, threads)
 				}
 				row = append(row, cell)
 			}
@@ -120,19 +109,17 @@ func (e *engine) workloadTable(*call, style) (grid, []string, error) {
 		}
 	}
 	g.note = "In brackets the ratio to `" + result.Baseline + "`, bold where its interval lies below one: the median over pairs of neighbouring slices, which need not be the quotient of the medians."
-	if note := c.note(); note != "" {
+	if note := out.note(); note != "" {
 		g.note += " " + note
 	}
-	return g, c.from, c.err
+	return g
 }
 
-// ratioCell is a ratio to the baseline in brackets.
-func (e *engine) ratioCell(c *cells, f *file, workload, variant string, threads int) string {
-	l, err := e.pair(f, filter{workload: workload, threads: strconv.Itoa(threads)}, variant, result.Baseline)
+// ratio is a ratio to the baseline in brackets.
+func (c *cells) ratio(f *file, workload, variant string, threads int) string {
+	l, err := c.e.pair(f, filter{workload: workload, threads: strconv.Itoa(threads)}, variant, result.Baseline)
 	if err != nil || l.N == 0 {
-		if c.err == nil {
-			c.err = err
-		}
+		c.err = cmp.Or(c.err, err)
 		return "(–)"
 	}
 	text := "(" + style{digits: 2}.number(l.Ratio) + ")"
@@ -147,29 +134,25 @@ func (e *engine) ratioCell(c *cells, f *file, workload, variant string, threads 
 }
 
 // latencyTable is the distribution of single calls.
-func (e *engine) latencyTable(c *call, _ style) (grid, []string, error) {
-	workload, threads, in := cmp.Or(c.opt("workload"), "txn-snapshot/active=256"), cmp.Or(c.opt("threads"), "2"), cmp.Or(c.opt("in"), "main")
-	f, err := e.store.runOf(in)
-	if err != nil {
-		return grid{}, nil, err
-	}
+func latencyTable(out *cells, f *file, c *call, _ style) grid {
+	workload, threads := cmp.Or(c.opt("workload"), "txn-snapshot/active=256"), cmp.Or(c.opt("threads"), "2")
 	shown := splitComma(cmp.Or(c.opt("variants"), "rwmutex,sharded,epoch"))
 	quantiles := []string{"0.5", "0.99", "0.999", "max"}
 	g := grid{head: []string{"call", "variant", "p50", "p99", "p99.9", "longest"}, left: 2}
-	out := cells{e: e}
 	for _, v := range variantsOf(f.run) {
 		if !slices.Contains(shown, v) {
 			continue
 		}
 		row, err := (filter{workload: workload, variant: v, threads: threads}).pick(f.run)
 		if err != nil {
-			return grid{}, nil, err
+			out.err = err
+			return g
 		}
 		for _, l := range row.Latencies {
 			cells := []string{l.Op, "`" + v + "`"}
 			for _, q := range quantiles {
 				if q == "max" || hasQuantile(l, q) {
-					cells = append(cells, out.at("latency %s %s %q %s threads=%s in=%s", workload, v, l.Op, q, threads, in))
+					cells = append(cells, out.at("latency %s %s %q %s threads=%s", workload, v, l.Op, q, threads))
 				} else {
 					cells = append(cells, "–")
 				}
@@ -182,7 +165,7 @@ func (e *engine) latencyTable(c *call, _ style) (grid, []string, error) {
 	if slices.ContainsFunc(g.rows, func(row []string) bool { return slices.Contains(row, "–") }) {
 		g.note = strings.TrimSpace(g.note + " –: too few calls were timed to tell.")
 	}
-	return g, out.from, out.err
+	return g
 }
 
 func hasQuantile(l result.Latency, q string) bool {
@@ -195,15 +178,10 @@ func hasQuantile(l result.Latency, q string) bool {
 }
 
 // reclaimTable compares a log that the collector frees with one that is used again.
-func (e *engine) reclaimTable(c *call, _ style) (grid, []string, error) {
+func reclaimTable(out *cells, f *file, c *call, _ style) grid {
 	const collected, reused = "epoch", "epoch-recycle"
 	threads := cmp.Or(c.opt("threads"), "2")
-	f, err := e.store.runOf("main")
-	if err != nil {
-		return grid{}, nil, err
-	}
 	g := grid{head: []string{"workload", "`" + collected + "`", "`" + reused + "`", "ratio", "allocated: `" + collected + "`", "`" + reused + "`", "kept, B: `" + collected + "`", "`" + reused + "`"}, left: 1}
-	out := cells{e: e}
 	chosen := splitComma(cmp.Or(c.opt("workloads"), "autocommit,txn,txn-snapshot/active=256,rollback,mixed"))
 	for _, w := range workloadsOf(f.run) {
 		if !slices.Contains(chosen, w) {
@@ -218,16 +196,16 @@ func (e *engine) reclaimTable(c *call, _ style) (grid, []string, error) {
 			row = append(row, out.at("bytes %s %s threads=%s", w, v, threads))
 		}
 		for _, v := range []string{collected, reused} {
-			row = append(row, e.kept(&out, f, w, v, threads))
+			row = append(row, out.kept(f, w, v, threads))
 		}
 		g.rows = append(g.rows, row)
 	}
 	g.note = strings.TrimSpace("Ratio: of the times, its interval. Kept: live memory that an operation leaves behind. " + out.note())
-	return g, out.from, out.err
+	return g
 }
 
 // kept is the memory that a manager keeps of a transaction when all have ended.
-func (e *engine) kept(c *cells, f *file, workload, variant, threads string) string {
+func (c *cells) kept(f *file, workload, variant, threads string) string {
 	const metric = "retained-B/op"
 	row, err := (filter{workload: workload, variant: variant, threads: threads}).pick(f.run)
 	if err != nil || !slices.ContainsFunc(row.Metrics, func(m result.Metric) bool { return m.Name == metric }) {
@@ -239,11 +217,7 @@ func (e *engine) kept(c *cells, f *file, workload, variant, threads string) stri
 // ssiTable is what serializable transactions on a store were refused, played in turns
 // from a seed, so that the numbers are no matter of luck: by each variant, and by a rule
 // that refuses every pivot.
-func (e *engine) ssiTable(*call, style) (grid, []string, error) {
-	f, err := e.store.runOf("ssi")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func ssiTable(out *cells, f *file, _ *call, _ style) grid {
 	of := func(prefix string) []string { // the metrics of refused, needless, avoidable
 		refused := prefix + "refused-of-"
 		for _, r := range f.run.Rows {
@@ -263,7 +237,6 @@ func (e *engine) ssiTable(*call, style) (grid, []string, error) {
 		rows = append(rows, []string{"`" + v + "`"})
 	}
 	threads := threadsOf(f.run)
-	c := cells{e: e}
 	for _, w := range workloadsOf(f.run) {
 		keys, ok := strings.CutPrefix(w, "ssi/keys=")
 		if !ok || strings.Contains(keys, "/") {
@@ -276,7 +249,7 @@ func (e *engine) ssiTable(*call, style) (grid, []string, error) {
 				variant, prefix = variants[i-1], ""
 			}
 			for _, m := range of(prefix) {
-				share := c.at("metric %s %s %s threads=%d in=ssi digits=2", w, variant, m, threads[len(threads)-1])
+				share := out.at("metric %s %s %s threads=%d in=ssi digits=2", w, variant, m, threads[len(threads)-1])
 				if len(share) == 1 && share != "0" {
 					share += ".0" // as the others of its column
 				}
@@ -287,26 +260,18 @@ func (e *engine) ssiTable(*call, style) (grid, []string, error) {
 	if len(g.head) > 1 {
 		g.rows = rows
 	}
-	return g, c.from, c.err
+	return g
 }
 
 // costsTable is what the operations cost, beside their aims: a row for each operation,
 // with as many groups of columns as there are numbers of threads.
-func (e *engine) costsTable(c *call, s style) (grid, []string, error) {
+func costsTable(out *cells, f *file, c *call, s style) grid {
 	only, verdict := c.opt("variant"), c.opt("verdict")
-	lines, f, err := e.costLines()
-	if err != nil {
-		return grid{}, nil, err
-	}
+	lines := costLines(f.run)
 	lines = slices.DeleteFunc(lines, func(l costs.Line) bool {
 		return only != "" && l.Variant != only || verdict != "" && string(l.Verdict) != verdict
 	})
-	var threads []int
-	for _, l := range lines {
-		if !slices.Contains(threads, l.Threads) {
-			threads = append(threads, l.Threads)
-		}
-	}
+	threads := distinct(lines, func(l costs.Line) int { return l.Threads })
 	slices.Sort(threads)
 	g := grid{head: []string{"operation"}, left: 1}
 	for _, n := range threads {
@@ -347,70 +312,46 @@ func (e *engine) costsTable(c *call, s style) (grid, []string, error) {
 	if len(reasons) > 0 {
 		g.note += " ?: unknown, because " + strings.Join(reasons, "; ") + "."
 	}
-	return g, []string{f.path}, nil
+	return g
 }
 
 // exploreTable sums up the searches of each variant.
-func (e *engine) exploreTable(*call, style) (grid, []string, error) {
-	f, err := e.store.evidenceOf("explore")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func exploreTable(out *cells, f *file, _ *call, _ style) grid {
 	g := grid{head: []string{"variant", "programs", "complete", "within a bound", "cut off", "wrong", "executions", "redundant", "longest"}, left: 1}
-	c := cells{e: e}
-	for _, v := range subjectsOf(f.evidence.Explore.Searches, func(s evidence.Search) string { return s.Subject }) {
+	for _, v := range distinct(f.evidence.Explore.Searches, func(s evidence.Search) string { return s.Subject }) {
 		row := []string{"`" + v + "`"}
 		for _, what := range []string{"searches", "complete", "bounded", "cut", "wrong", "executions", "redundant", "longest"} {
-			row = append(row, c.at("explore %s variant=%s", what, v))
+			row = append(row, out.at("explore %s variant=%s", what, v))
 		}
 		g.rows = append(g.rows, row)
 	}
-	return g, c.from, c.err
-}
-
-func subjectsOf[T any](list []T, of func(T) string) (names []string) {
-	for _, x := range list {
-		if !slices.Contains(names, of(x)) {
-			names = append(names, of(x))
-		}
-	}
-	return names
+	return g
 }
 
 // mutantsTable sums up what each layer of the tests kills.
-func (e *engine) mutantsTable(*call, style) (grid, []string, error) {
+func mutantsTable(out *cells, f *file, _ *call, _ style) grid {
 	g := grid{head: []string{"layer", "claims", "kills", "alone"}, left: 1}
-	c := cells{e: e}
 	for _, l := range evidence.Layers {
-		g.rows = append(g.rows, []string{l, c.at("mutants claimed layer=%s", l), c.at("mutants killed layer=%s", l), c.at("mutants only layer=%s", l)})
+		g.rows = append(g.rows, []string{l, out.at("mutants claimed layer=%s", l), out.at("mutants killed layer=%s", l), out.at("mutants only layer=%s", l)})
 	}
-	return g, c.from, c.err
+	return g
 }
 
 // checkTable sums up what was recorded of real threads and judged.
-func (e *engine) checkTable(*call, style) (grid, []string, error) {
-	f, err := e.store.evidenceOf("check")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func checkTable(out *cells, f *file, _ *call, _ style) grid {
 	g := grid{head: []string{"variant", "recordings", "operations", "overlapped", "answers", "finishes raced", "violations"}, left: 1}
-	c := cells{e: e}
-	for _, v := range subjectsOf(f.evidence.Check.Subjects, func(s evidence.Checked) string { return s.Subject }) {
+	for _, v := range distinct(f.evidence.Check.Subjects, func(s evidence.Checked) string { return s.Subject }) {
 		row := []string{"`" + v + "`"}
 		for _, what := range []string{"recordings", "operations", "overlapped", "answers", "raced", "violations"} {
-			row = append(row, c.at("check %s variant=%s", what, v))
+			row = append(row, out.at("check %s variant=%s", what, v))
 		}
 		g.rows = append(g.rows, row)
 	}
-	return g, c.from, c.err
+	return g
 }
 
 // isolationTable says which anomalies each level showed, over all variants.
-func (e *engine) isolationTable(*call, style) (grid, []string, error) {
-	f, err := e.store.evidenceOf("isolation")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func isolationTable(out *cells, f *file, _ *call, _ style) grid {
 	var levels []string
 	seen := map[string][]string{}
 	for _, s := range f.evidence.Isolation.Subjects {
@@ -429,20 +370,15 @@ func (e *engine) isolationTable(*call, style) (grid, []string, error) {
 		}
 	}
 	g := grid{head: []string{"level", "anomalies that were seen", "transactions", "forbidden"}, left: 2}
-	c := cells{e: e}
 	for _, l := range levels {
 		slices.Sort(seen[l])
-		g.rows = append(g.rows, []string{strings.ReplaceAll(l, "-", " "), cmp.Or(strings.Join(seen[l], "; "), "none"), c.at("isolation transactions level=%s", l), c.at("isolation forbidden level=%s", l)})
+		g.rows = append(g.rows, []string{strings.ReplaceAll(l, "-", " "), cmp.Or(strings.Join(seen[l], "; "), "none"), out.at("isolation transactions level=%s", l), out.at("isolation forbidden level=%s", l)})
 	}
-	return g, c.from, c.err
+	return g
 }
 
 // selfTestTable says how often the gate was right.
-func (e *engine) selfTestTable(*call, style) (grid, []string, error) {
-	f, err := e.store.evidenceOf("selftest")
-	if err != nil {
-		return grid{}, nil, err
-	}
+func selfTestTable(out *cells, f *file, _ *call, _ style) grid {
 	x := f.evidence.SelfTest
 	g := grid{head: []string{"", "all", "PASS", "FAIL", "INCONCLUSIVE"}, left: 1}
 	for _, r := range []struct {
@@ -454,5 +390,5 @@ func (e *engine) selfTestTable(*call, style) (grid, []string, error) {
 	} {
 		g.rows = append(g.rows, []string{r.name, strconv.Itoa(r.t.All()), strconv.Itoa(r.t.Pass), strconv.Itoa(r.t.Fail), strconv.Itoa(r.t.Inconclusive)})
 	}
-	return g, []string{f.path}, nil
+	return g
 }

@@ -209,7 +209,7 @@ func TestStoreMachines(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		env := f.env()
+		env := f.Env
 		text := strings.Replace(get(t, f.path, ""), env.Kernel, "another", 1)
 		env.Kernel = "another"
 		for _, name := range filesOf(f.path) {

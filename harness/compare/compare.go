@@ -99,7 +99,7 @@ var ErrMachines = errors.New("measured on different machines")
 func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	for _, v := range []string{a, b} {
 		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
-			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, cmp.Or(format.First(variants(r), 5), "none"))
+			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 5), "none"))
 		}
 	}
 	c := newComparison(r, r, o)
@@ -117,14 +117,7 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
 		l.Row, l.Variant = without(m.a), ""
-		p := pairUp(m.a, m.b, o)
-		l.N, l.Dropped = len(p.ratios), p.dropped
-		if l.N > 0 {
-			l.A, l.B = stats.Summarize(p.a).Median, stats.Summarize(p.b).Median
-			s := stats.SummarizeAt(p.ratios, c.Each)
-			l.Ratio, l.Lo, l.Hi, l.Lag = s.Median, s.Lo, s.Hi, lag(p.ratios)
-		}
-		l.judge(c, "pairs")
+		l.judgePairs(c, pairUp(m.a, m.b, o))
 		c.Lines = append(c.Lines, l)
 	}
 	c.warn(r)

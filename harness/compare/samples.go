@@ -3,7 +3,6 @@ package compare
 import (
 	"cmp"
 	"math"
-	"slices"
 	"strings"
 
 	"xidlab/harness/result"
@@ -30,6 +29,17 @@ func pairUp(a, b *result.Row, o Options) (p pairs) {
 		p.ratios = append(p.ratios, y.NsPerOp()/x.NsPerOp())
 	}
 	return p
+}
+
+// judgePairs fills in the figures and the verdict of a paired comparison.
+func (l *Line) judgePairs(c *Comparison, p pairs) {
+	l.N, l.Dropped = len(p.ratios), p.dropped
+	if l.N > 0 {
+		l.A, l.B = stats.Summarize(p.a).Median, stats.Summarize(p.b).Median
+		s := stats.SummarizeAt(p.ratios, c.Each)
+		l.Ratio, l.Lo, l.Hi, l.Lag = s.Median, s.Lo, s.Hi, lag(p.ratios)
+	}
+	l.judge(c, "pairs")
 }
 
 // disturbed does not look at how much was done, so it favours nobody.
@@ -106,15 +116,6 @@ func without(row *result.Row) string {
 	r := *row
 	r.Variant = ""
 	return strings.Replace(r.Name(), "/variant=", "", 1)
-}
-
-func variants(r *result.Run) (names []string) {
-	for _, row := range r.Rows {
-		if row.Variant != result.Reference && len(row.Slices) > 0 && !slices.Contains(names, row.Variant) {
-			names = append(names, row.Variant)
-		}
-	}
-	return names
 }
 
 // difference says how two machines differ.

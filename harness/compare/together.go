@@ -2,7 +2,6 @@ package compare
 
 import (
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
 )
 
 // Together compares two variants of a run, a and b, over several rows at once: those
@@ -33,13 +32,7 @@ func Together(r *result.Run, a, b string, chosen func(*result.Row) bool, o Optio
 		all.dropped += p.dropped
 	}
 	l.AllocsA, l.AllocsB = -1, -1 // there are no common ones
-	l.N, l.Dropped = len(all.ratios), all.dropped
-	if l.N > 0 {
-		l.A, l.B = stats.Summarize(all.a).Median, stats.Summarize(all.b).Median
-		s := stats.SummarizeAt(all.ratios, c.Each)
-		l.Ratio, l.Lo, l.Hi, l.Lag = s.Median, s.Lo, s.Hi, lag(all.ratios)
-	}
-	l.judge(c, "pairs")
+	l.judgePairs(c, all)
 	return l, len(matching)
 }
 

@@ -2,7 +2,6 @@ package costs
 
 import (
 	"fmt"
-	"strings"
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
@@ -182,21 +181,11 @@ type series struct {
 func (j judge) series(variant, load string, threads int, first bool) *series {
 	for i := range j.run.Rows {
 		row := &j.run.Rows[i]
-		if row.Variant == variant && row.Threads == threads && len(row.Slices) > 0 && loadOf(row) == load {
+		if row.Variant == variant && row.Threads == threads && len(row.Slices) > 0 && row.FullName() == load {
 			return &series{row, first}
 		}
 	}
 	return nil
-}
-
-// loadOf is the name of the workload that the row is of.
-func loadOf(row *result.Row) string {
-	var b strings.Builder
-	b.WriteString(row.Workload)
-	for _, p := range row.Params {
-		b.WriteString("/" + p.Key + "=" + p.Value)
-	}
-	return b.String()
 }
 
 // at is the time per op of round i, in nanoseconds.

@@ -3,6 +3,7 @@ package evidence
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // Explore is what a search of the interleavings of small programs has seen.
@@ -85,7 +86,7 @@ func (e *Explore) check() error {
 			return fmt.Errorf("search %d has no subject or no program", i)
 		case seen[key]:
 			return fmt.Errorf("search %d repeats %s on %s", i, s.Program, s.Subject)
-		case !oneOf(s.State, Complete, Bounded, Cut, Lacks, Wrong, NotSearched):
+		case !slices.Contains([]string{Complete, Bounded, Cut, Lacks, Wrong, NotSearched}, s.State):
 			return fmt.Errorf("search %d has the state %q", i, s.State)
 		case s.State != Wrong && (s.Violation != nil || s.Error != ""), s.State == Wrong && s.Violation == nil && s.Error == "":
 			return fmt.Errorf("search %d is %q, which its violation contradicts", i, s.State)
@@ -108,13 +109,4 @@ func (e *Explore) check() error {
 		return errors.New("nothing was searched")
 	}
 	return nil
-}
-
-func oneOf(s string, list ...string) bool {
-	for _, l := range list {
-		if s == l {
-			return true
-		}
-	}
-	return false
 }

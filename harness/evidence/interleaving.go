@@ -1,6 +1,9 @@
 package evidence
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // An Interleaving is an execution of a program that the contract does not allow,
 // minimised: no operation can be left out, and no fewer switches will do.
@@ -78,7 +81,7 @@ func (x *Interleaving) check() error {
 	}
 	for i, m := range x.Moves {
 		switch {
-		case !oneOf(m.Kind, MoveCall, MoveAccess, MoveReturn):
+		case !slices.Contains([]string{MoveCall, MoveAccess, MoveReturn}, m.Kind):
 			return fmt.Errorf("move %d is a %q", i, m.Kind)
 		case m.Call < -1 || m.Call >= len(x.Calls) || m.Call == -1 && m.Kind != MoveAccess:
 			return fmt.Errorf("move %d is of call %d", i, m.Call)

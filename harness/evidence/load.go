@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 	"unicode"
 
 	"xidlab/harness/result"
@@ -37,6 +38,24 @@ func Open(path string) (*result.Run, *File, error) {
 		return run, nil, err
 	}
 	return decode(path, raw)
+}
+
+// An Origin says how, when and where a run or a file of evidence was made. The fields
+// are those of [File].
+type Origin struct {
+	Xbench            string
+	Command           []string
+	Started, Finished time.Time
+	Partial           bool
+	Env               result.Env
+}
+
+// OriginOf returns the origin of what [Open] returned.
+func OriginOf(run *result.Run, f *File) Origin {
+	if run != nil {
+		return Origin{run.Xbench, run.Command, run.Started, run.Finished, run.Partial, run.Env}
+	}
+	return Origin{f.Xbench, f.Command, f.Started, f.Finished, f.Partial, f.Env}
 }
 
 func decode(path string, raw []byte) (*result.Run, *File, error) {

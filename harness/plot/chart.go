@@ -286,13 +286,9 @@ func (c *Chart) ranges() (xmin, xmax, ymin, ymax float64) {
 func (c *Chart) dataRange() (xmin, xmax, ymin, ymax float64) {
 	xmin, ymin = math.Inf(1), math.Inf(1)
 	xmax, ymax = math.Inf(-1), math.Inf(-1)
-	for _, panel := range c.panels {
-		for _, l := range panel.lines {
-			for _, p := range l.points {
-				xmin, xmax = min(xmin, p.x), max(xmax, p.x)
-				ymin, ymax = min(ymin, c.figure.place(p.lo)), max(ymax, c.figure.place(p.hi))
-			}
-		}
+	for _, p := range pointsOf(c.panels...) {
+		xmin, xmax = min(xmin, p.x), max(xmax, p.x)
+		ymin, ymax = min(ymin, c.figure.place(p.lo)), max(ymax, c.figure.place(p.hi))
 	}
 	for _, r := range c.figure.rules {
 		ymin, ymax = min(ymin, r.at), max(ymax, r.at)

@@ -49,11 +49,7 @@ func newDrawing(r *result.Run) *drawing {
 	for i, v := range familiar {
 		d.looks[v] = lookOf(i)
 	}
-	for i := range r.Rows {
-		row := &r.Rows[i]
-		if len(row.Slices) == 0 || row.Variant == result.Reference {
-			continue
-		}
+	for _, row := range r.Measured() {
 		if _, ok := d.looks[row.Variant]; !ok {
 			d.looks[row.Variant] = lookOf(len(d.looks))
 		}
@@ -100,7 +96,7 @@ func (d *drawing) trace(workload string, rows []*result.Row) *Chart {
 
 // replayed reports whether the rows are of a trace.
 func replayed(rows []*result.Row) bool {
-	_, ok := metric(rows[0], "horizon-samples")
+	_, ok := rows[0].Metric("horizon-samples")
 	return ok
 }
 
@@ -156,10 +152,7 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 	}
 	// There is no zero on a logarithmic axis: it stands apart, left of the rest.
 	zero := least / 6
-	byThreads := func(a, b *result.Row) int { return cmp.Compare(a.Threads, b.Threads) }
-	few, many := slices.MinFunc(rows, byThreads).Threads, slices.MaxFunc(rows, byThreads).Threads
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return row.Threads != few && row.Threads != many })
-	d.fill(c, rows, func(row *result.Row) string {
+	d.fill(c, fewAndMany(rows), func(row *result.Row) string {
 		return join(format.Plural(row.Threads, "thread"), params(row, active), row.Mode())
 	},
 		func(row *result.Row, f result.Figures) point {
@@ -189,13 +182,11 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 	slices.SortStableFunc(rows, func(a, b *result.Row) int {
 		return cmp.Or(-boolCompare(a.Pinned, b.Pinned), strings.Compare(a.GC, b.GC))
 	})
-	doubtful := false
 	least, most := 0, 0
 	for _, row := range rows {
 		f := d.run.Figures(row)
 		p := at(row, f)
 		p.hollow = f.Doubtful() || f.NeverTogether()
-		doubtful = doubtful || p.hollow
 		if n := f.NsPerOp.N; least == 0 || n < least {
 			least = n
 		}
@@ -216,11 +207,7 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 	case least < 6:
 		whiskers += ", or the range of fewer than 6"
 	}
-	note := "Median of " + count + " slices; whiskers: " + whiskers + "."
-	if doubtful {
-		note += " Hollow: in doubt, half of the slices or more were disturbed by other work."
-	}
-	c.caption = []string{note, d.machine()}
+	d.caption(c, "Median of "+count+" slices; whiskers: "+whiskers+".")
 }
 
 // line returns the line of a variant in the panel of that title, new if need be.
@@ -291,16 +278,7 @@ func (c *Chart) common() string {
 // there is room.
 func (c *Chart) ticksAtPoints(label func(x float64) string) {
 	c.xText = label
-	var xs []float64
-	for _, p := range c.panels {
-		for _, l := range p.lines {
-			for _, pt := range l.points {
-				xs = append(xs, pt.x)
-			}
-		}
-	}
-	slices.Sort(xs)
-	xs = slices.Compact(xs)
+	xs := xsOf(c.panels...)
 	place := func(x float64) float64 { return (x - xs[0]) / (xs[len(xs)-1] - xs[0]) }
 	if c.xLog {
 		place = func(x float64) float64 { return math.Log(x/xs[0]) / math.Log(xs[len(xs)-1]/xs[0]) }
@@ -335,6 +313,15 @@ const separator = ", "
 
 func join(parts ...string) string {
 	return strings.Join(slices.DeleteFunc(parts, func(s string) bool { return s == "" }), separator)
+}
+
+// alike returns the rows with the threads, parameters and mode of model, and names
+// these conditions.
+func alike(rows []*result.Row, model *result.Row) (same []*result.Row, conditions string) {
+	of := func(row *result.Row) string {
+		return join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode())
+	}
+	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return of(row) != of(model) }), of(model)
 }
 
 // params writes the parameters of a row, less one.

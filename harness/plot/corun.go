@@ -51,9 +51,6 @@ func (d *drawing) corun() []*Chart {
 		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
 	note := fmt.Sprintf("Median of the slices; lines: their range. Below %.0f %% (dashed) a slice is disturbed, unless its threads only waited for one another; with 50 %% or less two threads may have taken turns.", 100*(1-result.Tolerated))
-	if c.hollow() {
-		note += " " + hollowNote
-	}
-	c.caption = []string{note, d.machine()}
+	d.caption(c, note)
 	return c.dotted("workload")
 }

@@ -25,10 +25,7 @@ var verdicts = []struct {
 // for.
 func (d *drawing) costs() (charts []*Chart) {
 	for _, load := range costs.Loads() {
-		measured := slices.ContainsFunc(d.workloads, func(w workload) bool {
-			return slices.ContainsFunc(w.rows, func(row *result.Row) bool { return row.FullName() == load.Name() })
-		})
-		if !measured {
+		if !slices.ContainsFunc(d.rows(), func(row *result.Row) bool { return row.FullName() == load.Name() }) {
 			return nil
 		}
 	}
@@ -39,10 +36,7 @@ func (d *drawing) costs() (charts []*Chart) {
 }
 
 func (d *drawing) costsOf(variant string) []*Chart {
-	measured := slices.ContainsFunc(d.workloads, func(w workload) bool {
-		return slices.ContainsFunc(w.rows, func(row *result.Row) bool { return row.Variant == variant })
-	})
-	if !measured {
+	if !slices.Contains(d.run.Variants(), variant) {
 		return nil
 	}
 	c := &Chart{

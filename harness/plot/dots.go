@@ -115,21 +115,14 @@ type legendEntry struct {
 
 // entries lays the legend out within a width.
 func (c *Chart) entries(width vg.Length) (list []legendEntry, height vg.Length) {
-	seen := map[string]bool{}
 	x, y := vg.Length(0), vg.Length(0)
-	for _, p := range c.panels {
-		for _, l := range p.lines {
-			if seen[l.name] {
-				continue
-			}
-			seen[l.name] = true
-			w := legendMark + words(labelSize, ink, false).Width(l.name)
-			if x > 0 && x+w > width {
-				x, y = 0, y+legendLine
-			}
-			list = append(list, legendEntry{l, x, y})
-			x += w + legendGap
+	for _, l := range firstLines(c.panels) {
+		w := legendMark + words(labelSize, ink, false).Width(l.name)
+		if x > 0 && x+w > width {
+			x, y = 0, y+legendLine
 		}
+		list = append(list, legendEntry{l, x, y})
+		x += w + legendGap
 	}
 	return list, y + legendLine
 }

@@ -25,21 +25,21 @@ func (d *drawing) horizon() []*Chart {
 	median := false
 	var rows []*result.Row
 	for _, row := range d.in(mode) {
-		_, mean := metric(row, lagMean)
-		_, med := metric(row, lagMedian)
+		_, mean := row.Metric(lagMean)
+		_, med := row.Metric(lagMedian)
 		if mean || med {
 			rows = append(rows, row)
 		}
 	}
 	for _, row := range fewAndMany(rows) {
 		var pt point
-		if y, ok := metric(row, lagMean); ok {
+		if y, ok := row.Metric(lagMean); ok {
 			pt = single(y, d.doubtful(row), "mean")
 		} else {
 			median = true
-			y, _ := metric(row, lagMedian)
+			y, _ := row.Metric(lagMedian)
 			pt = single(y, d.doubtful(row), "median, and the greatest")
-			if most, ok := metric(row, lagMax); ok {
+			if most, ok := row.Metric(lagMax); ok {
 				pt.hi = max(most, y)
 			}
 		}
@@ -49,18 +49,6 @@ func (d *drawing) horizon() []*Chart {
 	if median {
 		note += " Of a replayed trace the median, with a line up to the greatest."
 	}
-	if c.hollow() {
-		note += " " + hollowNote
-	}
-	c.caption = []string{note, d.machine()}
+	d.caption(c, note)
 	return c.dotted("workload")
-}
-
-func metric(row *result.Row, name string) (value float64, ok bool) {
-	for _, m := range row.Metrics {
-		if m.Name == name {
-			return m.Value, true
-		}
-	}
-	return 0, false
 }

@@ -8,7 +8,6 @@ import (
 	gonum "gonum.org/v1/plot"
 
 	"xidlab/harness/result"
-	"xidlab/internal/format"
 )
 
 // latency draws the time of manager calls against the percentile, which is
@@ -25,7 +24,7 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 		return cmp.Or(cmp.Compare(a.Threads, b.Threads), boolCompare(a.Pinned, b.Pinned))
 	})
 	best := rows[len(rows)-1]
-	conditions := join(format.Plural(best.Threads, "thread"), params(best, ""), best.Mode())
+	rows, conditions := alike(rows, best)
 	c := &Chart{
 		Name:     "latency-" + fileName(workload),
 		title:    workload + ": latency of manager calls",
@@ -37,9 +36,6 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 	}
 	var all []distribution
 	for _, row := range rows {
-		if join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode()) != conditions {
-			continue
-		}
 		for _, l := range row.Latencies {
 			all = append(all, distribution{l.Op, row.Variant, l, row.DoubtfulLatencies()})
 		}

@@ -35,6 +35,28 @@ type panel struct {
 	lines []line
 }
 
+// firstLines returns the first line of each name in the panels.
+func firstLines(panels []panel) (lines []line) {
+	for _, p := range panels {
+		for _, l := range p.lines {
+			if !slices.ContainsFunc(lines, func(seen line) bool { return seen.name == l.name }) {
+				lines = append(lines, l)
+			}
+		}
+	}
+	return lines
+}
+
+// pointsOf returns the points of all lines in the panels.
+func pointsOf(panels ...panel) (points []point) {
+	for _, p := range panels {
+		for _, l := range p.lines {
+			points = append(points, l.points...)
+		}
+	}
+	return points
+}
+
 const (
 	labelSize = vg.Length(9)
 	labelGap  = vg.Length(10) // from the right end of the data to the labels

@@ -2,6 +2,7 @@ package plot
 
 import (
 	"fmt"
+	"slices"
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
@@ -16,7 +17,7 @@ func (d *drawing) memory() (charts []*Chart) {
 	charts = append(charts, d.counted("memory-allocs", "Allocations", "allocations per op", "", 0.0001,
 		func(row *result.Row) (float64, bool) { return row.AllocsPerOp, row.AllocsPerOp != pin.Unknown })...)
 	charts = append(charts, d.counted("memory-retained", "Memory kept", "bytes of live memory left behind per op", "B", 0.01,
-		func(row *result.Row) (float64, bool) { return metric(row, "retained-B/op") })...)
+		func(row *result.Row) (float64, bool) { return row.Metric("retained-B/op") })...)
 	charts = append(charts, d.pauses()...)
 	return append(charts, d.collected()...)
 }
@@ -62,14 +63,7 @@ func (d *drawing) pauses() []*Chart {
 		figure:   figure{text: plain, name: "pauses in per mille of the time", log: true, fixed: true, order: -1, floor: 0.001},
 		caption:  []string{"Over all slices. Less than 0.001 is drawn as 0, apart.", d.machine()},
 	}
-	var rows []*result.Row
-	for _, w := range d.workloads {
-		for _, row := range w.rows {
-			if row.GCCycles > 0 {
-				rows = append(rows, row)
-			}
-		}
-	}
+	rows := slices.DeleteFunc(d.rows(), func(row *result.Row) bool { return row.GCCycles <= 0 })
 	for _, row := range most(rows) {
 		seconds, ops := 0.0, int64(0)
 		for _, s := range row.Slices {
@@ -92,10 +86,7 @@ func (d *drawing) collected() []*Chart {
 		yLabel:   "multiple of gc off",
 		figure:   figure{text: plain, name: "time per op as a multiple of gc off", log: true, order: -1, rules: []rule{{1, "no cost"}}},
 	}
-	var all []*result.Row
-	for _, w := range d.workloads {
-		all = append(all, w.rows...)
-	}
+	all := d.rows()
 	for _, row := range most(all) {
 		off := *row
 		off.GC = "off"
@@ -111,9 +102,6 @@ func (d *drawing) collected() []*Chart {
 		}
 	}
 	note := "Of the medians. Dashed: no cost."
-	if c.hollow() {
-		note += " " + hollowNote
-	}
-	c.caption = []string{note, d.machine()}
+	d.caption(c, note)
 	return c.dotted("workload")
 }

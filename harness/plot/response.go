@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/harness/result"
-	"xidlab/internal/format"
 )
 
 // response draws the response times of requests, a panel for the closed loop and for
@@ -18,7 +17,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	best := slices.MaxFunc(rows, func(a, b *result.Row) int {
 		return cmp.Or(cmp.Compare(a.Threads, b.Threads), boolCompare(a.Pinned, b.Pinned))
 	})
-	conditions := join(format.Plural(best.Threads, "thread"), params(best, ""), best.Mode())
+	rows, conditions := alike(rows, best)
 	c := &Chart{
 		Name:     "response-" + fileName(workload),
 		title:    workload + ": response time of requests",
@@ -31,9 +30,6 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	var all []distribution
 	saturated := false
 	for _, row := range rows {
-		if join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode()) != conditions {
-			continue
-		}
 		for _, r := range row.Responses {
 			saturated = saturated || r.Saturated()
 			all = append(all, distribution{r.Loop(), row.Variant, r.Latency, r.Doubtful()})

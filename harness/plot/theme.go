@@ -101,14 +101,8 @@ func seriesOf(name string, l look) Series {
 
 // Series returns the variants of the chart, in order.
 func (c *Chart) Series() (list []Series) {
-	seen := map[string]bool{}
-	for _, p := range c.panels {
-		for _, l := range p.lines {
-			if !seen[l.name] {
-				seen[l.name] = true
-				list = append(list, seriesOf(l.name, l.look))
-			}
-		}
+	for _, l := range firstLines(c.panels) {
+		list = append(list, seriesOf(l.name, l.look))
 	}
 	return list
 }

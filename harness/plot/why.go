@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"xidlab/harness/result"
-	"xidlab/internal/format"
 )
 
 // why draws what the variants counted by which they explain what they cost, under
@@ -18,7 +17,7 @@ func (d *drawing) why(workload string, rows []*result.Row) *Chart {
 	}
 	slices.SortStableFunc(rows, func(a, b *result.Row) int { return cmp.Compare(a.Threads, b.Threads) })
 	best := rows[len(rows)-1]
-	conditions := join(format.Plural(best.Threads, "thread"), params(best, ""), best.Mode())
+	rows, conditions := alike(rows, best)
 	c := &Chart{
 		Name:     "why-" + fileName(workload),
 		title:    workload + ": why",
@@ -28,9 +27,6 @@ func (d *drawing) why(workload string, rows []*result.Row) *Chart {
 		caption:  []string{"Where a variant has no mark, it does not count that, or it did not happen.", d.machine()},
 	}
 	for _, row := range rows {
-		if join(format.Plural(row.Threads, "thread"), params(row, ""), row.Mode()) != conditions {
-			continue
-		}
 		for _, n := range row.Counters {
 			if !n.Gauge {
 				c.dot("", n.Name, row.Variant, d.looks[row.Variant], single(n.Value, false, n.Meaning))

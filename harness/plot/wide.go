@@ -14,24 +14,23 @@ import (
 func (d *drawing) mode() string {
 	mode := ""
 	pinned := false
-	for _, w := range d.workloads {
-		for _, row := range w.rows {
-			if mode == "" || row.Pinned && !pinned {
-				mode, pinned = row.Mode(), row.Pinned
-			}
+	for _, row := range d.rows() {
+		if mode == "" || row.Pinned && !pinned {
+			mode, pinned = row.Mode(), row.Pinned
 		}
 	}
 	return mode
 }
 
 // in returns the rows in that mode, in the order of workloads.
-func (d *drawing) in(mode string) (rows []*result.Row) {
+func (d *drawing) in(mode string) []*result.Row {
+	return slices.DeleteFunc(d.rows(), func(row *result.Row) bool { return row.Mode() != mode })
+}
+
+// rows returns a new slice of all rows, in the order of workloads.
+func (d *drawing) rows() (rows []*result.Row) {
 	for _, w := range d.workloads {
-		for _, row := range w.rows {
-			if row.Mode() == mode {
-				rows = append(rows, row)
-			}
-		}
+		rows = append(rows, w.rows...)
 	}
 	return rows
 }
@@ -77,14 +76,14 @@ func (c *Chart) dotted(rows string) []*Chart {
 	c.xLabel = rows
 	c.xText = func(x float64) string { return c.categories[int(x)] }
 	// A line has the same lane in each panel.
-	all := c.Series()
+	all := firstLines(c.panels)
 	for i := range c.panels {
 		p := &c.panels[i]
 		lines := make([]line, 0, len(all))
 		for _, s := range all {
-			at := slices.IndexFunc(p.lines, func(l line) bool { return l.name == s.Name })
+			at := slices.IndexFunc(p.lines, func(l line) bool { return l.name == s.name })
 			if at < 0 {
-				lines = append(lines, line{name: s.Name, look: c.lookOf(s.Name)})
+				lines = append(lines, line{name: s.name, look: s.look})
 				continue
 			}
 			lines = append(lines, p.lines[at])
@@ -95,36 +94,19 @@ func (c *Chart) dotted(rows string) []*Chart {
 	return []*Chart{c}
 }
 
-func (c *Chart) lookOf(name string) look {
-	for _, p := range c.panels {
-		for _, l := range p.lines {
-			if l.name == name {
-				return l.look
-			}
-		}
-	}
-	return look{}
-}
-
 // doubtful reports whether the figures of the row are drawn hollow.
 func (d *drawing) doubtful(row *result.Row) bool {
 	f := d.run.Figures(row)
 	return f.Doubtful() || f.NeverTogether()
 }
 
-// hollowNote is what a caption says where doubtful is.
-const hollowNote = "Hollow: in doubt, half of the slices or more were disturbed by other work."
-
-// hollow reports whether a point of c is.
-func (c *Chart) hollow() bool {
-	for _, p := range c.panels {
-		for _, l := range p.lines {
-			if slices.ContainsFunc(l.points, func(pt point) bool { return pt.hollow }) {
-				return true
-			}
-		}
+// caption sets the caption of c: the note, the meaning of hollow markers if there are
+// any, and the machine.
+func (d *drawing) caption(c *Chart, note string) {
+	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
+		note += " Hollow: in doubt, half of the slices or more were disturbed by other work."
 	}
-	return false
+	c.caption = []string{note, d.machine()}
 }
 
 func single(y float64, hollow bool, note string) point {

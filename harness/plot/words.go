@@ -1,6 +1,7 @@
 package plot
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,18 +25,13 @@ func (c *Chart) Alt() string { return c.alt(c.panels) }
 
 func (c *Chart) alt(panels []panel) string {
 	var names []string
-	points, hollow := 0, 0
-	for _, p := range panels {
-		for _, l := range p.lines {
-			if !slices.Contains(names, l.name) {
-				names = append(names, l.name)
-			}
-			for _, pt := range l.points {
-				points++
-				if pt.hollow {
-					hollow++
-				}
-			}
+	for _, l := range firstLines(panels) {
+		names = append(names, l.name)
+	}
+	points, hollow := pointsOf(panels...), 0
+	for _, pt := range points {
+		if pt.hollow {
+			hollow++
 		}
 	}
 	var b strings.Builder
@@ -53,7 +49,7 @@ func (c *Chart) alt(panels []panel) string {
 		}
 	}
 	if hollow > 0 {
-		fmt.Fprintf(&b, " %d of %d figures are in doubt.", hollow, points)
+		fmt.Fprintf(&b, " %d of %d figures are in doubt.", hollow, len(points))
 	}
 	return b.String()
 }
@@ -73,7 +69,7 @@ func (c *Chart) extremes(p panel) string {
 			}
 		}
 	} else {
-		for _, x := range slices.Backward(p.xs()) {
+		for _, x := range slices.Backward(xsOf(p)) {
 			var here []place
 			for _, l := range p.lines {
 				if i := slices.IndexFunc(l.points, func(pt point) bool { return pt.x == x }); i >= 0 {
@@ -88,15 +84,7 @@ func (c *Chart) extremes(p panel) string {
 	if len(at) == 0 {
 		return ""
 	}
-	byFigure := func(a, b place) int {
-		switch {
-		case a.pt.y < b.pt.y:
-			return -1
-		case a.pt.y > b.pt.y:
-			return 1
-		}
-		return 0
-	}
+	byFigure := func(a, b place) int { return cmp.Compare(a.pt.y, b.pt.y) }
 	low, high := slices.MinFunc(at, byFigure), slices.MaxFunc(at, byFigure)
 	where := ""
 	if p.title != "" && len(c.panels) > 1 {
@@ -182,7 +170,7 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 		head = append(head, "meaning")
 	}
 	for _, p := range c.panels {
-		for _, x := range p.xs() {
+		for _, x := range xsOf(p) {
 			var row []string
 			if titles {
 				row = append(row, p.title)
@@ -239,22 +227,18 @@ func (c *Chart) Twin() *Chart {
 // notes returns the notes of the points at x, each once.
 func (p panel) notes(x float64) string {
 	var notes []string
-	for _, l := range p.lines {
-		for _, pt := range l.points {
-			if pt.x == x && !slices.Contains(notes, pt.note) {
-				notes = append(notes, pt.note)
-			}
+	for _, pt := range pointsOf(p) {
+		if pt.x == x && !slices.Contains(notes, pt.note) {
+			notes = append(notes, pt.note)
 		}
 	}
 	return strings.Join(notes, "; or ")
 }
 
-// xs returns the places of the points of all lines, ascending.
-func (p panel) xs() (xs []float64) {
-	for _, l := range p.lines {
-		for _, pt := range l.points {
-			xs = append(xs, pt.x)
-		}
+// xsOf returns the places of the points of all lines, ascending.
+func xsOf(panels ...panel) (xs []float64) {
+	for _, pt := range pointsOf(panels...) {
+		xs = append(xs, pt.x)
 	}
 	slices.Sort(xs)
 	return slices.Compact(xs)

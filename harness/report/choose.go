@@ -228,9 +228,8 @@ func (m *model) choices() (list []*choice) {
 func (m *model) threadsOf(k kind) (list []int) {
 	single, several, crowded := 0, 0, 0
 	for _, r := range m.runs {
-		for i := range r.Rows {
-			row := &r.Rows[i]
-			if len(row.Slices) == 0 || row.Variant == result.Reference || !k.of(row) {
+		for _, row := range r.Measured() {
+			if !k.of(row) {
 				continue
 			}
 			switch n := row.Threads; {
@@ -264,9 +263,8 @@ func (m *model) candidate(k kind, threads int) *choice {
 		c := &choice{kind: k.measured(r), threads: threads, run: r}
 		conditions := map[string]bool{}
 		n := 0
-		for i := range r.Rows {
-			row := &r.Rows[i]
-			if row.Variant == result.Reference || len(row.Slices) == 0 || !c.has(row) {
+		for _, row := range r.Measured() {
+			if !c.has(row) {
 				continue
 			}
 			conditions[row.FullName()+" "+row.Mode()] = true

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
@@ -141,7 +140,7 @@ func oneMachine(files []File) error {
 	}
 	a := measured(files)
 	for _, b := range files {
-		if d := a.env().Differences(b.env()); d != nil && b.Run != nil {
+		if d := a.origin().Env.Differences(b.origin().Env); d != nil && b.Run != nil {
 			return fmt.Errorf("report: %s and %s are of different machines (%s): make a report for each", a.Path, b.Path, strings.Join(d[:min(len(d), 3)], "; "))
 		}
 	}
@@ -157,35 +156,7 @@ func measured(files []File) File {
 	return files[0]
 }
 
-func (f File) env() result.Env {
-	if f.Run != nil {
-		return f.Run.Env
-	}
-	return f.Evidence.Env
-}
-
-func (f File) started() time.Time {
-	if f.Run != nil {
-		return f.Run.Started
-	}
-	return f.Evidence.Started
-}
-
-// took is how long it took, 0 if that is not known.
-func (f File) took() time.Duration {
-	finished := f.finished()
-	if finished.IsZero() {
-		return 0
-	}
-	return finished.Sub(f.started())
-}
-
-func (f File) finished() time.Time {
-	if f.Run != nil {
-		return f.Run.Finished
-	}
-	return f.Evidence.Finished
-}
+func (f File) origin() evidence.Origin { return evidence.OriginOf(f.Run, f.Evidence) }
 
 // line is how it was made, for a shell.
 func (f File) line() string {
@@ -193,18 +164,4 @@ func (f File) line() string {
 		return format.Command(f.Run.Command)
 	}
 	return shell(f.Evidence)
-}
-
-func (f File) version() string {
-	if f.Run != nil {
-		return f.Run.Xbench
-	}
-	return f.Evidence.Xbench
-}
-
-func (f File) partial() bool {
-	if f.Run != nil {
-		return f.Run.Partial
-	}
-	return f.Evidence.Partial
 }

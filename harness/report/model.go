@@ -33,7 +33,7 @@ func New(files []File, o Options) (*Report, error) {
 		return nil, err
 	}
 	m := &model{files: slices.Clone(files)}
-	slices.SortStableFunc(m.files, func(a, b File) int { return b.started().Compare(a.started()) })
+	slices.SortStableFunc(m.files, func(a, b File) int { return b.origin().Started.Compare(a.origin().Started) })
 	for _, f := range m.files {
 		switch {
 		case f.Run == nil:
@@ -111,8 +111,8 @@ func (m *model) variantNames() (names []string) {
 
 func (m *model) subtitle() string {
 	f := measured(m.files)
-	e := f.env()
-	parts := []string{count(len(m.variants), "design", "designs"), e.CPU + ", " + count(e.CPUs(), "CPU", "CPUs"), moment(f.started())}
+	e := f.origin().Env
+	parts := []string{count(len(m.variants), "design", "designs"), e.CPU + ", " + count(e.CPUs(), "CPU", "CPUs"), moment(f.origin().Started)}
 	return strings.Join(parts, " · ")
 }
 

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"slices"
+
 	"xidlab/harness/plot"
 	"xidlab/internal/format"
 )
@@ -116,8 +118,23 @@ func (t *Table) columns(number bool, heads []string) {
 		t.Columns = append(t.Columns, Column{Head: Text(h), Number: number})
 	}
 }
-func (t *Table) variant(name string) {
-	t.Columns = append(t.Columns, Column{Head: Text(format.Code(name)), Number: true, Variant: name})
+func (t *Table) variant(names ...string) {
+	for _, name := range names {
+		t.Columns = append(t.Columns, Column{Head: Text(format.Code(name)), Number: true, Variant: name})
+	}
+}
+
+// put sets a variant's cell in the row that starts with the given labels. A new row
+// has dashes for the other variants.
+func (t *Table) put(labels []Cell, variant string, cell Cell) {
+	at := slices.IndexFunc(t.Rows, func(r Row) bool { return slices.Equal(r.Cells[:len(labels)], labels) })
+	if at < 0 {
+		at = len(t.Rows)
+		dashes := slices.Repeat(plain("–"), len(t.Columns)-len(labels))
+		t.Rows = append(t.Rows, Row{Cells: slices.Concat(labels, dashes)})
+	}
+	column := slices.IndexFunc(t.Columns, func(c Column) bool { return c.Variant == variant })
+	t.Rows[at].Cells[column] = cell
 }
 
 // plain returns unmarked cells.

@@ -141,10 +141,9 @@ func (m *model) works() *Table {
 	t.column("Kind of work", "Workload", "What it does")
 	seen := map[string]bool{}
 	for _, c := range m.cases() {
-		for i := range c.run.Rows {
-			row := &c.run.Rows[i]
+		for _, row := range c.run.Measured() {
 			name := row.FullName()
-			if seen[name] || row.Variant == result.Reference || len(row.Slices) == 0 || !c.has(row) {
+			if seen[name] || !c.has(row) {
 				continue
 			}
 			seen[name] = true
@@ -197,10 +196,7 @@ func (m *model) prices(s *Section) {
 func (m *model) allocations(s *Section) {
 	t := &Table{Caption: "Bytes allocated per operation, with the most threads that had a CPU each. They are counted, not sampled; they vary with retries."}
 	t.column("Workload")
-	names := m.variantNames()
-	for _, v := range names {
-		t.variant(v)
-	}
+	t.variant(m.variantNames()...)
 	// Each workload once, of the run that the choices for it are from.
 	seen := map[string]bool{}
 	for _, c := range m.cases() {
@@ -212,17 +208,13 @@ func (m *model) allocations(s *Section) {
 			if t.Command == nil {
 				t.Command = m.commandOf(c.run, "")
 			}
-			row := Row{Cells: plain(Text(format.Code(g.name)))}
-			for _, v := range names {
+			for _, r := range g.rows {
 				cell := Cell{Text: "–"}
-				for _, r := range g.rows {
-					if r.Variant == v && r.BytesPerOp != pin.Unknown {
-						cell.Text = Text(digits(r.BytesPerOp))
-					}
+				if r.BytesPerOp != pin.Unknown {
+					cell.Text = Text(digits(r.BytesPerOp))
 				}
-				row.Cells = append(row.Cells, cell)
+				t.put(plain(Text(format.Code(g.name))), r.Variant, cell)
 			}
-			t.Rows = append(t.Rows, row)
 		}
 	}
 	if len(t.Rows) > 0 {
@@ -243,11 +235,7 @@ type group struct {
 // groups returns a group for each workload, in order of appearance.
 func groups(r *result.Run) (list []group) {
 	at := map[string]int{}
-	for i := range r.Rows {
-		row := &r.Rows[i]
-		if row.Variant == result.Reference || len(row.Slices) == 0 {
-			continue
-		}
+	for _, row := range r.Measured() {
 		crowded := row.Threads > max(r.Env.GOMAXPROCS, 1)
 		name := row.FullName()
 		k, ok := at[name]

@@ -141,9 +141,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 	}
 	t := &Table{Caption: "What waits: each thread was stopped for ever at each of its steps. An operation waits for another thread, if only in rare company, or it returns within so many steps of its own."}
 	t.column("Operation")
-	for _, v := range subjects {
-		t.variant(v)
-	}
+	t.variant(subjects...)
 	for _, op := range operations {
 		row := Row{Cells: plain(Text(format.Code(op)))}
 		for _, v := range subjects {
@@ -253,9 +251,7 @@ func (m *model) mutants(s *Section) {
 	layers.figures("Has to", "Notices", "Alone")
 	tally := make([][3]int, len(evidence.Layers))
 	t.column("Mutant", "Mistake")
-	for _, l := range evidence.Layers {
-		t.column(l)
-	}
+	t.column(evidence.Layers...)
 	for i := range f.Mutants.Mutants {
 		x := &f.Mutants.Mutants[i]
 		if x.Survived() {

@@ -13,7 +13,7 @@ import (
 // machine is the machine, and how far its figures may be believed.
 func (m *model) machine() *Section {
 	s := &Section{ID: "machine", Title: "Machine, and how far to trust it"}
-	e := measured(m.files).env()
+	e := measured(m.files).origin().Env
 	s.say(Text("Machine " + format.Code(e.Fingerprint()) + ". Absolute figures hold for this fingerprint only. This report argues from ratios; those with several threads depend on what the transfer of a cache line costs here, too."))
 	var unknown []string
 	t := &Table{Caption: "The machine, as its kernel tells."}
@@ -55,7 +55,7 @@ func (m *model) caveats(s *Section, e result.Env, unknown []string) {
 	}
 	for _, f := range m.files {
 		if f.Run == nil {
-			if there := f.env().Fingerprint(); there != e.Fingerprint() {
+			if there := f.origin().Env.Fingerprint(); there != e.Fingerprint() {
 				items = append(items, Text(format.Code(base(f.Path))+" is of another machine, "+format.Code(there)+": what it found right or wrong holds here, too; how long it took, and how often it could tell, does not."))
 			}
 			continue
@@ -66,8 +66,8 @@ func (m *model) caveats(s *Section, e result.Env, unknown []string) {
 		if f.Run.Partial {
 			items = append(items, Text(format.Code(base(f.Path))+" is partial: it was interrupted before everything was measured; `xbench run -resume "+base(f.Path)+"` goes on with it."))
 		}
-		if f.Run.Xbench != m.files[0].version() {
-			items = append(items, Text(format.Code(base(f.Path))+" is of another version of xbench ("+string(literal(f.Run.Xbench))+") than the newest ("+string(literal(m.files[0].version()))+"): it is shown, but no choice rests on it unless it is newest."))
+		if f.Run.Xbench != m.files[0].origin().Xbench {
+			items = append(items, Text(format.Code(base(f.Path))+" is of another version of xbench ("+string(literal(f.Run.Xbench))+") than the newest ("+string(literal(m.files[0].origin().Xbench))+"): it is shown, but no choice rests on it unless it is newest."))
 		}
 	}
 	s.add(Heading{"caveats", "What cannot be known"}, List{items})
@@ -81,13 +81,13 @@ func (m *model) listFiles(s *Section) {
 	t.column("xbench", "Complete")
 	for _, f := range m.files {
 		took, complete := "–", Cell{Text: "yes"}
-		if d := f.took(); d > 0 {
+		if d := f.origin().Finished.Sub(f.origin().Started); d > 0 {
 			took = d.Round(1e9).String()
 		}
-		if f.partial() {
+		if f.origin().Partial {
 			complete = Cell{"no", Doubtful}
 		}
-		t.Rows = append(t.Rows, Row{Cells: append(plain(Text(format.Code(base(f.Path))), Text(format.Code(f.line())), Text(moment(f.started())), Text(took), literal(f.version())), complete)})
+		t.Rows = append(t.Rows, Row{Cells: append(plain(Text(format.Code(base(f.Path))), Text(format.Code(f.line())), Text(moment(f.origin().Started)), Text(took), literal(f.origin().Xbench)), complete)})
 	}
 	s.add(Heading{"files", "Files"}, t)
 }

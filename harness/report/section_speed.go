@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"xidlab/harness/result"
@@ -28,37 +27,19 @@ func (m *model) scaling(s *Section) {
 		}
 		t := &Table{Caption: "Scaling: throughput as a multiple of that of one thread; where five numbers of threads or more were measured, the fit of the Universal Scalability Law (σ contention, κ coherency)."}
 		t.column("Workload", "Mode")
-		var names []string
 		for _, v := range m.variantNames() {
 			if slices.ContainsFunc(list, func(x result.Scaling) bool { return x.Variant == v }) {
-				names = append(names, v)
 				t.variant(v)
 			}
 		}
-		var rows []*Row
 		doubtful := false
-		index := map[string]int{}
 		for _, x := range list {
-			key := x.Workload + "\n" + x.Mode
-			at, ok := index[key]
-			if !ok {
-				at = len(rows)
-				index[key] = at
-				row := &Row{Cells: plain(Text(format.Code(x.Workload)), Text(x.Mode))}
-				for range names {
-					row.Cells = append(row.Cells, Cell{Text: "–"})
-				}
-				rows = append(rows, row)
-			}
 			cell := Cell{Text: Text(x.String())}
 			if x.Doubtful {
 				doubtful = true
 				cell.Mark = Doubtful
 			}
-			rows[at].Cells[2+slices.Index(names, x.Variant)] = cell
-		}
-		for _, row := range rows {
-			t.Rows = append(t.Rows, *row)
+			t.put(plain(Text(format.Code(x.Workload)), Text(x.Mode)), x.Variant, cell)
 		}
 		if doubtful {
 			t.Notes = append(t.Notes, "* in doubt, see above.")
@@ -122,19 +103,9 @@ func (m *model) percentiles() *Table {
 							continue
 						}
 						cells := plain(Text(format.Code(g.name)+" · "+threads(g.threads)), Text(op), Text(format.Code(row.Variant)), Text(thousands(float64(l.Count))))
-						for _, q := range []float64{.5, .9, .99, .999} {
-							c := Cell{Text: "–"}
-							if ns, ok := l.At(q); ok {
-								c.Text = Text(nanoseconds(ns))
-							}
-							cells = append(cells, c)
-						}
-						cells = append(cells, Cell{Text: Text(nanoseconds(l.Max))})
+						cells = append(cells, quantiles(l, row.DoubtfulLatencies(), .5, .9, .99, .999)...)
 						if row.DoubtfulLatencies() {
 							doubtful = true
-							for i := 4; i < len(cells); i++ {
-								cells[i].Mark = Doubtful
-							}
 							cells[2].Text += " *"
 						}
 						t.Rows = append(t.Rows, Row{Variant: row.Variant, Group: first && k == 0, Cells: cells})
@@ -159,6 +130,22 @@ func (m *model) percentiles() *Table {
 	return t
 }
 
+// quantiles returns a cell for each quantile and one for the maximum.
+func quantiles(l result.Latency, doubtful bool, qs ...float64) (cells []Cell) {
+	mark := Plain
+	if doubtful {
+		mark = Doubtful
+	}
+	for _, q := range qs {
+		c := Cell{"–", mark}
+		if ns, ok := l.At(q); ok {
+			c.Text = Text(nanoseconds(ns))
+		}
+		cells = append(cells, c)
+	}
+	return append(cells, Cell{Text(nanoseconds(l.Max)), mark})
+}
+
 // responses is the table of response times.
 func (m *model) responses(s *Section) {
 	t := &Table{Fold: "All response times", Caption: "Response times of requests. In a closed loop a thread asks for the next when the last has ended, and a stall counts once; at a rate, requests are due whether or not a thread is free, and it counts for each that it delayed."}
@@ -171,21 +158,9 @@ func (m *model) responses(s *Section) {
 			row := &r.Rows[i]
 			for _, x := range row.Responses {
 				cells := plain(Text(format.Code(row.FullName())), Text(format.Code(row.Variant)), Text(x.Loop()), Text(fmt.Sprint(row.Threads)), Text(thousands(float64(x.Requests))))
-				for _, q := range []float64{.5, .99, .999} {
-					c := Cell{Text: "–"}
-					if ns, ok := x.Latency.At(q); ok {
-						c.Text = Text(nanoseconds(ns))
-					}
-					cells = append(cells, c)
-				}
-				cells = append(cells, Cell{Text: Text(nanoseconds(x.Latency.Max))})
+				cells = append(cells, quantiles(x.Latency, x.Doubtful() || x.Saturated(), .5, .99, .999)...)
 				if x.Saturated() {
 					cells[2].Text += " — more than it can do"
-				}
-				if x.Doubtful() || x.Saturated() {
-					for i := 5; i < len(cells); i++ {
-						cells[i].Mark = Doubtful
-					}
 				}
 				if x.Doubtful() {
 					doubtful = true
@@ -209,16 +184,6 @@ func (m *model) responses(s *Section) {
 	s.add(t)
 }
 
-// metric returns a figure of a row.
-func metric(row *result.Row, name string) (float64, bool) {
-	for _, x := range row.Metrics {
-		if x.Name == name {
-			return x.Value, true
-		}
-	}
-	return math.NaN(), false
-}
-
 // byVariant is a table with a row for each workload and a column for each variant, of
 // the broadest run that has what cell looks for; nil if none has.
 func (m *model) byVariant(caption Text, cell func(*result.Run, *result.Row) (Cell, bool)) *Table {
@@ -226,27 +191,12 @@ func (m *model) byVariant(caption Text, cell func(*result.Run, *result.Row) (Cel
 		t := &Table{Caption: caption}
 		t.column("Workload")
 		t.figures("Threads")
-		names := m.variantNames()
-		for _, v := range names {
-			t.variant(v)
-		}
+		t.variant(m.variantNames()...)
 		for _, g := range groups(r) {
-			row := Row{Cells: plain(Text(format.Code(g.name)), Text(fmt.Sprint(g.threads)))}
-			any := false
-			for _, v := range names {
-				c := Cell{Text: "–"}
-				for _, x := range g.rows {
-					if x.Variant != v {
-						continue
-					}
-					if found, ok := cell(r, x); ok {
-						c, any = found, true
-					}
+			for _, row := range g.rows {
+				if c, ok := cell(r, row); ok {
+					t.put(plain(Text(format.Code(g.name)), Text(fmt.Sprint(g.threads))), row.Variant, c)
 				}
-				row.Cells = append(row.Cells, c)
-			}
-			if any {
-				t.Rows = append(t.Rows, row)
 			}
 		}
 		if len(t.Rows) > 0 {
@@ -265,7 +215,7 @@ func (m *model) horizon() *Section {
 	s.add(charts...)
 	t := m.byVariant("Horizon lag, in xids: the mean over the times that it was asked for, median over slices (of a replayed trace the median).", func(_ *result.Run, row *result.Row) (Cell, bool) {
 		for _, name := range []string{"horizon-lag-xids", "horizon-lag-median-xids"} {
-			if x, ok := metric(row, name); ok {
+			if x, ok := row.Metric(name); ok {
 				return Cell{Text: Text(digits(x))}, true
 			}
 		}
@@ -286,7 +236,7 @@ func (m *model) refused() *Section {
 	s.say("A serializable transaction is refused if its commit might leave no serial order, and has to be tried again. Some refusals are needless: there would be a serial order even if that transaction had committed. The rule is the same in every design; how often it strikes depends on what overlaps.")
 	share := func(name string) func(*result.Run, *result.Row) (Cell, bool) {
 		return func(_ *result.Run, row *result.Row) (Cell, bool) {
-			x, ok := metric(row, name)
+			x, ok := row.Metric(name)
 			return Cell{Text: Text(digits(x) + " %")}, ok
 		}
 	}
@@ -314,7 +264,7 @@ func (m *model) memory() *Section {
 	charts := m.figures("memory")
 	s.add(charts...)
 	kept := m.byVariant("Live memory that an operation left behind, in bytes: growth of the heap over a slice, after a collection, by operations; median over slices. A slice is short: what a design gives back later, such as the newest part of a log, counts here, and does not add up.", func(_ *result.Run, row *result.Row) (Cell, bool) {
-		x, ok := metric(row, "retained-B/op")
+		x, ok := row.Metric("retained-B/op")
 		return Cell{Text: Text(digits(x))}, ok
 	})
 	if kept != nil {
@@ -338,36 +288,22 @@ func (m *model) collections() *Table {
 		t := &Table{Caption: "The collector, where it ran: cycles per second of a slice, and the share of the time that all threads stood still for it. What allocates nothing gives it nothing to do."}
 		t.column("Workload", "Mode")
 		t.figures("Threads")
-		names := m.variantNames()
-		for _, v := range names {
-			t.variant(v)
-		}
+		t.variant(m.variantNames()...)
 		most := map[string]int{}
 		for i := range r.Rows {
 			most[r.Rows[i].FullName()] = max(most[r.Rows[i].FullName()], r.Rows[i].Threads)
 		}
-		index := map[string]int{}
 		for i := range r.Rows {
 			row := &r.Rows[i]
 			if row.GCCycles <= 0 || row.Variant == result.Reference || row.Threads < most[row.FullName()] {
 				continue
 			}
-			key := row.FullName() + "\n" + row.Mode()
-			at, ok := index[key]
-			if !ok {
-				at = len(t.Rows)
-				index[key] = at
-				x := Row{Cells: plain(Text(format.Code(row.FullName())), Text(row.Mode()), Text(fmt.Sprint(row.Threads)))}
-				for range names {
-					x.Cells = append(x.Cells, Cell{Text: "–"})
-				}
-				t.Rows = append(t.Rows, x)
-			}
 			wall := 0.0
 			for _, slice := range row.Slices {
 				wall += slice.Seconds
 			}
-			t.Rows[at].Cells[3+slices.Index(names, row.Variant)].Text = Text(digits(float64(row.GCCycles)/wall) + "/s, " + percent(row.GCPause.Seconds()/wall))
+			text := Text(digits(float64(row.GCCycles)/wall) + "/s, " + percent(row.GCPause.Seconds()/wall))
+			t.put(plain(Text(format.Code(row.FullName())), Text(row.Mode()), Text(fmt.Sprint(row.Threads))), row.Variant, Cell{Text: text})
 		}
 		if len(t.Rows) > 0 {
 			t.Command = m.commandOf(r, "")

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -81,11 +82,7 @@ func (m *model) counters(s *Section, r *result.Run) bool {
 		for _, w := range whats {
 			row := Row{Variant: v.Name, Cells: plain(literal(w.name))}
 			for _, l := range loads {
-				c := w.cells[l]
-				if c == "" {
-					c = "–"
-				}
-				row.Cells = append(row.Cells, Cell{Text: c})
+				row.Cells = append(row.Cells, Cell{Text: cmp.Or(w.cells[l], "–")})
 			}
 			t.Rows = append(t.Rows, row)
 		}
@@ -106,12 +103,7 @@ func (m *model) trace() *Section {
 	s.say("The log of a real PostgreSQL server, its sessions replayed on every design, spread over the threads, as fast as possible unless it says otherwise: transactions at several isolation levels, savepoints, a long reader.")
 	s.add(m.figures("trace")...)
 	for _, r := range m.broadest {
-		var rows []*result.Row
-		for i := range r.Rows {
-			if row := &r.Rows[i]; row.Variant != result.Reference && len(row.Slices) > 0 && isTrace(row) {
-				rows = append(rows, row)
-			}
-		}
+		rows := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return !isTrace(row) })
 		if len(rows) == 0 {
 			continue
 		}
@@ -128,7 +120,7 @@ func (m *model) trace() *Section {
 				ratio = fmt.Sprintf("%s [%s, %s]", times(f.Ratio.Median), digits(f.Ratio.Lo), digits(f.Ratio.Hi))
 			}
 			value := func(name string) Text {
-				if x, ok := metric(row, name); ok {
+				if x, ok := row.Metric(name); ok {
 					return counted(x)
 				}
 				return "–"

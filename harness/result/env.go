@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
@@ -156,10 +157,7 @@ func (r reader) text(name string) string {
 
 // line returns the content of a one-line file, or "unknown".
 func (r reader) line(name string) string {
-	if s := r.text(name); s != "" {
-		return s
-	}
-	return unknown
+	return cmp.Or(r.text(name), unknown)
 }
 
 // cpuinfo returns the first value of a key in /proc/cpuinfo.
@@ -196,15 +194,9 @@ func (r reader) caches() string {
 			break
 		}
 		suffix := map[string]string{"Data": "d", "Instruction": "i"}[r.text(dir+"type")]
-		if size == "" {
-			size = unknown
-		}
-		found = append(found, "L"+level+suffix+" "+size)
+		found = append(found, "L"+level+suffix+" "+cmp.Or(size, unknown))
 	}
-	if len(found) == 0 {
-		return unknown
-	}
-	return strings.Join(found, ", ")
+	return cmp.Or(strings.Join(found, ", "), unknown)
 }
 
 func (r reader) turbo() string {

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -40,6 +41,26 @@ type Run struct {
 	Partial  bool      `json:"partial"` // interrupted or still going: rows or slices are missing
 	Env      Env       `json:"env"`
 	Rows     []Row     `json:"rows"`
+}
+
+// Measured returns the rows that have slices, without the reference rows.
+func (r *Run) Measured() (rows []*Row) {
+	for i := range r.Rows {
+		if row := &r.Rows[i]; row.Variant != Reference && len(row.Slices) > 0 {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// Variants returns the variants of the measured rows in order of appearance.
+func (r *Run) Variants() (names []string) {
+	for _, row := range r.Measured() {
+		if !slices.Contains(names, row.Variant) {
+			names = append(names, row.Variant)
+		}
+	}
+	return names
 }
 
 // A Row is one benchmark: a workload on a variant with fixed parameters.
@@ -131,6 +152,16 @@ func (r *Row) Param(key string) (value string, ok bool) {
 		}
 	}
 	return "", false
+}
+
+// Metric returns the value of a metric, and whether the row has it.
+func (r *Row) Metric(name string) (value float64, ok bool) {
+	for _, m := range r.Metrics {
+		if m.Name == name {
+			return m.Value, true
+		}
+	}
+	return 0, false
 }
 
 // Name identifies the row within its run. It is the name of its benchmark, less

@@ -35,9 +35,8 @@ type Scaling struct {
 func (r *Run) Scalings() (list []Scaling) {
 	curves := map[string][]*Row{}
 	var names []string
-	for i := range r.Rows {
-		row := &r.Rows[i]
-		if len(row.Slices) == 0 || row.Variant == Reference || row.Threads > max(r.Env.GOMAXPROCS, 1) {
+	for _, row := range r.Measured() {
+		if row.Threads > max(r.Env.GOMAXPROCS, 1) {
 			continue
 		}
 		name := strings.Join([]string{row.FullName(), row.Variant, row.Mode()}, "\n")

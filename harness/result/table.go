@@ -168,18 +168,8 @@ func (f Figures) marks() string {
 // compareRows sorts by parameters (numbers by value), mode and threads; within
 // one group the order of measurement, which is that of the variants, stays.
 func compareRows(a, b *Row) int {
-	for i := range min(len(a.Params), len(b.Params)) {
-		if c := compareNatural(a.Params[i].Value, b.Params[i].Value); c != 0 {
-			return c
-		}
-	}
-	if c := len(a.Params) - len(b.Params); c != 0 {
-		return c
-	}
-	if c := a.Threads - b.Threads; c != 0 {
-		return c
-	}
-	return strings.Compare(a.Mode(), b.Mode())
+	byValue := func(p, q Param) int { return compareNatural(p.Value, q.Value) }
+	return cmp.Or(slices.CompareFunc(a.Params, b.Params, byValue), a.Threads-b.Threads, strings.Compare(a.Mode(), b.Mode()))
 }
 
 func compareNatural(a, b string) int {

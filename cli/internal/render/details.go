@@ -24,14 +24,7 @@ type group struct {
 // of all variants, likewise.
 func largest(r *result.Run) (groups []group, variants []string) {
 	at := map[string]int{}
-	for i := range r.Rows {
-		row := &r.Rows[i]
-		if row.Variant == result.Reference || len(row.Slices) == 0 {
-			continue
-		}
-		if !slices.Contains(variants, row.Variant) {
-			variants = append(variants, row.Variant)
-		}
+	for _, row := range r.Measured() {
 		name := row.FullName()
 		k, ok := at[name]
 		if !ok {
@@ -46,7 +39,7 @@ func largest(r *result.Run) (groups []group, variants []string) {
 			g.rows = append(g.rows, row)
 		}
 	}
-	return groups, variants
+	return groups, r.Variants()
 }
 
 // A sheet is what is told of a group, a line for each thing with a cell for each
@@ -90,8 +83,7 @@ func (s *sheet) table(w io.Writer) {
 // writeCollections writes what the garbage collector did in rows in which it ran,
 // with the largest number of threads of each workload.
 func writeCollections(out io.Writer, r *result.Run) error {
-	_, variants := largest(r)
-	s := newSheet(group{}, variants)
+	s := newSheet(group{}, r.Variants())
 	most := map[string]int{}
 	for i := range r.Rows {
 		row := &r.Rows[i]

@@ -20,8 +20,7 @@ func writeScaling(out io.Writer, r *result.Run) error {
 	mode := list[0].Mode
 	w := format.Columns(out)
 	fmt.Fprintf(w, "\nScaling, %s: throughput as a multiple of that of %s;\nwhere there is a curve, its fit by the Universal Scalability Law (σ contention, κ coherency).\n", mode, format.Plural(list[0].Threads[0], "thread"))
-	_, variants := largest(r)
-	s := newSheet(group{}, variants)
+	s := newSheet(group{}, r.Variants())
 	doubtful := false
 	var whys []string
 	for _, c := range list {

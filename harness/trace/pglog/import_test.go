@@ -2,7 +2,9 @@ package pglog
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
+	"encoding/csv"
 	"errors"
 	"io"
 	"os"
@@ -105,12 +107,7 @@ func importText(name, text string) (*trace.Trace, *Report, error) {
 
 // TestFiles: plain and compressed files, one log in several, in any order.
 func TestFiles(t *testing.T) {
-	f, err := os.Open(recorded)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	z, err := gzip.NewReader(f)
+	z, err := gzip.NewReader(strings.NewReader(testfile.Read(t, recorded)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,12 +118,8 @@ func TestFiles(t *testing.T) {
 	lines := bytes.SplitAfter(text, []byte("\n"))[:3000]
 	dir := t.TempDir()
 	a, b := filepath.Join(dir, "a.csv"), filepath.Join(dir, "b.csv.gz")
-	if err := os.WriteFile(a, bytes.Join(lines[:1000], nil), 0o666); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(b, compress(t, bytes.Join(lines[1000:], nil)), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, a, string(bytes.Join(lines[:1000], nil)))
+	testfile.Write(t, b, string(compress(t, bytes.Join(lines[1000:], nil))))
 	want, _, err := importText("all.csv", string(bytes.Join(lines, nil)))
 	if err != nil {
 		t.Fatal(err)
@@ -183,38 +176,21 @@ func logOf(columns int, rows ...row) string {
 	var b strings.Builder
 	last := map[string]int{}
 	for _, r := range rows {
-		if r.session == "" {
-			r.session = "a"
-		}
-		if r.line == 0 {
-			r.line = last[r.session] + 1
-		}
+		r.session = cmp.Or(r.session, "a")
+		r.line = cmp.Or(r.line, last[r.session]+1)
 		last[r.session] = r.line
-		if r.tag == "" {
-			r.tag = "idle"
-		}
-		if r.level == "" {
-			r.level = "LOG"
-		}
-		if r.backend == "" {
-			r.backend = "client backend"
-		}
+		r.tag = cmp.Or(r.tag, "idle")
+		r.level = cmp.Or(r.level, "LOG")
+		r.backend = cmp.Or(r.backend, "client backend")
 		at := time.UnixMilli(1_700_000_000_000 + int64(r.ms)).UTC().Format("2006-01-02 15:04:05.000 MST")
 		f := make([]string, columns)
 		copy(f, []string{at, "u", "d", "77", "[local]", "1." + r.session, strconv.Itoa(r.line), r.tag, at, "3/" + strconv.Itoa(r.tx), strconv.Itoa(r.xid), r.level, "00000", r.msg, r.detail})
 		if columns > colBackendType {
 			f[22], f[23] = "psql", r.backend
 		}
-		for i := range f {
-			if i > 0 {
-				b.WriteByte(',')
-			}
-			if strings.ContainsAny(f[i], ",\"\n") {
-				f[i] = `"` + strings.ReplaceAll(f[i], `"`, `""`) + `"`
-			}
-			b.WriteString(f[i])
+		if err := csv.NewWriter(&b).WriteAll([][]string{f}); err != nil {
+			panic(err)
 		}
-		b.WriteByte('\n')
 	}
 	return b.String()
 }
