@@ -10,6 +10,7 @@ import (
 	"math"
 
 	"xidlab/core"
+	"xidlab/harness/internal/wire"
 )
 
 // The binary form, version 1. Integers are unsigned varints of encoding/binary
@@ -90,7 +91,7 @@ func NewWriter(w io.Writer, h Header) (*Writer, error) {
 	}
 	b := &Writer{w: w, check: newValidator(h)}
 	b.write(append([]byte(binaryMagic), binaryVersion))
-	b.block = appendBytes(b.block, h.Manager)
+	b.block = wire.AppendText(b.block, h.Manager)
 	b.block = append(b.block, flag(h.Ordered, 1))
 	b.block = binary.AppendUvarint(b.block, uint64(h.Clock))
 	b.block = binary.AppendUvarint(b.block, uint64(h.Skew))
@@ -170,10 +171,6 @@ func flag(b bool, bit byte) byte {
 	return 0
 }
 
-func appendBytes(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
-}
-
 func (o *Op) encode(b []byte, last int64) []byte {
 	b = append(b, byte(o.Kind), byte(o.Result)|flag(o.Yes, 16)|flag(o.Full, 32)|flag(o.IsPending(), 64))
 	b = binary.AppendUvarint(b, uint64(o.Worker))
@@ -239,8 +236,8 @@ func newBinaryReader(file string, r *bufio.Reader) (*binaryReader, error) {
 		return nil, err
 	}
 	d := &b.d
-	b.head = Header{Manager: d.string(), Ordered: d.bit(), Clock: Clock(d.uvarint(math.MaxUint8)), Skew: int64(d.uvarint(maxSkew))}
-	if d.bad || len(d.data) > 0 {
+	b.head = Header{Manager: d.Text(), Ordered: d.bit(), Clock: Clock(d.Uvarint(math.MaxUint8)), Skew: int64(d.Uvarint(maxSkew))}
+	if d.Bad || d.Left() > 0 {
 		return nil, b.fail(fmt.Errorf("its header: %w", ErrCorrupt))
 	}
 	if err := b.head.validate(); err != nil {
@@ -294,13 +291,13 @@ func (b *binaryReader) nextBlock() error {
 	}
 	b.crc = crc32.Update(b.crc, castagnoli, sum[:])
 	b.offset += int64(len(head)) + int64(length) + 4
-	b.d = decoder{data: b.block}
+	b.d = decoder{wire.Decoder{Data: b.block}}
 	b.last = 0
 	return nil
 }
 
 func (b *binaryReader) next(o *Op) error {
-	for len(b.d.data) == 0 {
+	for b.d.Left() == 0 {
 		if b.done {
 			return io.EOF
 		}
@@ -316,7 +313,7 @@ func (b *binaryReader) next(o *Op) error {
 	}
 	b.d.op(o, b.last)
 	b.last = o.Call
-	if b.d.bad {
+	if b.d.Bad {
 		return b.fail(ErrCorrupt)
 	}
 	if err := b.check.op(o); err != nil {
@@ -325,32 +322,28 @@ func (b *binaryReader) next(o *Op) error {
 	return nil
 }
 
-// A decoder reads a block. After something is wrong it is bad, and everything
-// reads as zero.
-type decoder struct {
-	data []byte
-	bad  bool
-}
+// A decoder reads a block.
+type decoder struct{ wire.Decoder }
 
 func (d *decoder) op(o *Op, last int64) {
-	*o = Op{Kind: Kind(d.byte())}
-	flags := d.byte()
+	*o = Op{Kind: Kind(d.Byte())}
+	flags := d.Byte()
 	o.Result, o.Yes, o.Full = Result(flags&15), flags&16 != 0, flags&32 != 0
-	o.Worker = int32(d.uvarint(math.MaxInt32))
-	o.Call = last + d.varint()
+	o.Worker = int32(d.Uvarint(math.MaxInt32))
+	o.Call = last + d.Varint()
 	if o.Return = Pending; flags&64 == 0 {
-		o.Return = o.Call + int64(d.uvarint(math.MaxInt64))
+		o.Return = o.Call + int64(d.Uvarint(math.MaxInt64))
 	}
-	d.bad = d.bad || flags >= 128 || flags&64 == 0 && o.Return == Pending
-	mask := d.byte()
+	d.Bad = d.Bad || flags >= 128 || flags&64 == 0 && o.Return == Pending
+	mask := d.Byte()
 	if mask&1 != 0 {
-		o.Status = core.Status(d.byte())
+		o.Status = core.Status(d.Byte())
 	}
 	var n [6]uint64
 	for i := range n {
 		if mask&(2<<i) != 0 {
-			n[i] = d.uvarint(math.MaxUint64)
-			d.bad = d.bad || n[i] == 0
+			n[i] = d.Uvarint(math.MaxUint64)
+			d.Bad = d.Bad || n[i] == 0
 		}
 	}
 	o.Xid, o.Other, o.Next, o.Count, o.Snap, o.Of = core.Xid(n[0]), core.Xid(n[1]), core.Xid(n[2]), int(n[3]), n[4], n[5]
@@ -359,70 +352,24 @@ func (d *decoder) op(o *Op, last int64) {
 	}
 	// Every element takes a byte at least, so what is allocated is in
 	// proportion to the file.
-	if k := d.count(1); k > 0 {
+	if k := d.Count(1); k > 0 {
 		o.Set = make(core.XidSet, k)
 		before := core.Xid(0)
 		for i := range o.Set {
-			before += core.Xid(d.varint())
+			before += core.Xid(d.Varint())
 			o.Set[i] = before
 		}
 	}
-	if k := d.count(2); k > 0 {
+	if k := d.Count(2); k > 0 {
 		o.Probes = make([]Probe, k)
 		for i := range o.Probes {
-			o.Probes[i] = Probe{core.Xid(d.uvarint(math.MaxUint64)), d.bit()}
+			o.Probes[i] = Probe{core.Xid(d.Uvarint(math.MaxUint64)), d.bit()}
 		}
 	}
 }
 
-func (d *decoder) byte() byte {
-	if len(d.data) == 0 {
-		d.bad = true
-		return 0
-	}
-	c := d.data[0]
-	d.data = d.data[1:]
-	return c
-}
-
 func (d *decoder) bit() bool {
-	c := d.byte()
-	d.bad = d.bad || c > 1
+	c := d.Byte()
+	d.Bad = d.Bad || c > 1
 	return c == 1
-}
-
-func (d *decoder) uvarint(most uint64) uint64 {
-	n, k := binary.Uvarint(d.data)
-	if k <= 0 || n > most {
-		d.bad = true
-		return 0
-	}
-	d.data = d.data[k:]
-	return n
-}
-
-func (d *decoder) varint() int64 {
-	n, k := binary.Varint(d.data)
-	if k <= 0 {
-		d.bad = true
-		return 0
-	}
-	d.data = d.data[k:]
-	return n
-}
-
-func (d *decoder) count(size int) int {
-	n := d.uvarint(uint64(len(d.data)))
-	if d.bad || n*uint64(size) > uint64(len(d.data)) {
-		d.bad = true
-		return 0
-	}
-	return int(n)
-}
-
-func (d *decoder) string() string {
-	n := d.count(1)
-	s := string(d.data[:n])
-	d.data = d.data[n:]
-	return s
 }

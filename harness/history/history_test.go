@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/harness/internal/wire"
 )
 
 // every returns the history that shows each kind of operation.
@@ -260,13 +261,13 @@ func reseal(data []byte) []byte {
 	w := Writer{w: &b, check: newValidator(Header{})}
 	w.write(data[:len(binaryMagic)+1])
 	for rest := data[len(binaryMagic)+1:]; len(rest) > 0; {
-		d := decoder{data: rest}
-		n := int(d.uvarint(1 << 20))
-		n = min(n, len(d.data))
-		w.block = append(w.block[:0], d.data[:n]...)
+		d := wire.Decoder{Data: rest}
+		n := int(d.Uvarint(1 << 20))
+		n = min(n, d.Left())
+		w.block = append(w.block[:0], rest[d.At:][:n]...)
 		w.flush()
-		rest = d.data[min(n+4, len(d.data)):]
-		if d.bad {
+		rest = rest[min(d.At+n+4, len(rest)):]
+		if d.Bad {
 			break
 		}
 	}

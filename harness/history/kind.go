@@ -1,6 +1,9 @@
 package history
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // A Kind says which operation of a manager an [Op] is. The comments give its
 // arguments, and its answer after the arrow; an error that is not listed is none
@@ -111,15 +114,5 @@ func (k Kind) String() string {
 }
 
 func (k Kind) has(p part) bool {
-	for _, q := range shapes[k].args {
-		if p == q {
-			return true
-		}
-	}
-	for _, q := range shapes[k].answers {
-		if p == q {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(shapes[k].args, p) || slices.Contains(shapes[k].answers, p)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xidlab/harness/atomicfile"
+	"xidlab/harness/internal/wire"
 )
 
 // The file format, version 1. All integers are unsigned varints of
@@ -70,15 +71,15 @@ func (t *Trace) Encode() []byte {
 	b := append(make([]byte, 0, headerSize+64+8*len(t.Ops)), magic...)
 	b = append(b, version)
 	b = binary.LittleEndian.AppendUint64(b, 0) // the length, below
-	b = appendString(b, t.Source)
+	b = wire.AppendText(b, t.Source)
 	b = binary.AppendVarint(b, t.Start.UnixNano())
 	b = binary.AppendUvarint(b, uint64(len(t.Sessions)))
 	for _, s := range t.Sessions {
-		b = appendString(b, s)
+		b = wire.AppendText(b, s)
 	}
 	b = binary.AppendUvarint(b, uint64(len(t.Objects)))
 	for _, o := range t.Objects {
-		b = appendString(appendString(b, o.Table), o.Key)
+		b = wire.AppendText(wire.AppendText(b, o.Table), o.Key)
 	}
 	b = binary.AppendUvarint(b, uint64(len(t.Ops)))
 	now := time.Duration(0)
@@ -96,10 +97,6 @@ func (t *Trace) Encode() []byte {
 	}
 	binary.LittleEndian.PutUint64(b[headerSize-8:], uint64(len(b)-headerSize))
 	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
-}
-
-func appendString(b []byte, s string) []byte {
-	return append(binary.AppendUvarint(b, uint64(len(s))), s...)
 }
 
 // Decode reads the contents of a trace file; name is for errors, each of which
@@ -132,13 +129,13 @@ func Decode(name string, data []byte) (*Trace, error) {
 	if binary.LittleEndian.Uint32(data[end:]) != crc32.Checksum(data[:end], castagnoli) {
 		return fail(end, fmt.Errorf("wrong checksum: %w", ErrCorrupt))
 	}
-	d := decoder{data: data[:end], at: headerSize}
+	d := decoder{wire.Decoder{Data: data[:end], At: headerSize}}
 	t := d.trace()
-	if d.bad {
-		return fail(d.at, ErrCorrupt)
+	if d.Bad {
+		return fail(d.At, ErrCorrupt)
 	}
-	if d.at != end {
-		return fail(d.at, fmt.Errorf("more follows the operations: %w", ErrCorrupt))
+	if d.At != end {
+		return fail(d.At, fmt.Errorf("more follows the operations: %w", ErrCorrupt))
 	}
 	if err := t.Validate(); err != nil {
 		return fail(headerSize, fmt.Errorf("%v: %w", err, ErrCorrupt))
@@ -146,45 +143,40 @@ func Decode(name string, data []byte) (*Trace, error) {
 	return t, nil
 }
 
-// A decoder reads the body. After something is wrong it is bad, at says where,
-// and everything reads as zero.
-type decoder struct {
-	data []byte
-	at   int
-	bad  bool
-}
+// A decoder reads the body.
+type decoder struct{ wire.Decoder }
 
 func (d *decoder) trace() *Trace {
-	t := &Trace{Source: d.string(), Start: time.Unix(0, d.varint()).UTC()}
+	t := &Trace{Source: d.Text(), Start: time.Unix(0, d.Varint()).UTC()}
 	// Every element takes at least as many bytes as count is told, so what is
 	// allocated here is in proportion to the file.
-	t.Sessions = make([]string, d.count(1))
+	t.Sessions = make([]string, d.Count(1))
 	for i := range t.Sessions {
-		t.Sessions[i] = d.string()
+		t.Sessions[i] = d.Text()
 	}
-	t.Objects = make([]Object, d.count(2))
+	t.Objects = make([]Object, d.Count(2))
 	for i := range t.Objects {
-		t.Objects[i] = Object{d.string(), d.string()}
+		t.Objects[i] = Object{d.Text(), d.Text()}
 	}
-	t.Ops = make([]Op, d.count(3))
+	t.Ops = make([]Op, d.Count(3))
 	current := make([]uint32, len(t.Sessions)) // the transaction of each session
 	now, next := uint64(0), uint32(0)
 	for i := range t.Ops {
-		k := d.byte()
+		k := d.Byte()
 		op := Op{Kind: Kind(k & 15), Isolation: Isolation(k >> 4)}
-		now += d.uvarint(1<<63 - 1 - now)
+		now += d.Uvarint(1<<63 - 1 - now)
 		op.At = time.Duration(now)
-		op.Session = uint32(d.uvarint(1<<32 - 1))
+		op.Session = uint32(d.Uvarint(1<<32 - 1))
 		switch {
 		case op.Kind.hasObject():
-			op.Object = uint32(d.uvarint(1<<32 - 1))
+			op.Object = uint32(d.Uvarint(1<<32 - 1))
 		case op.Kind.hasLevel():
-			op.Level = uint16(d.uvarint(1<<16 - 1))
+			op.Level = uint16(d.Uvarint(1<<16 - 1))
 		}
 		if uint64(op.Session) >= uint64(len(current)) {
-			d.bad = true
+			d.Bad = true
 		}
-		if d.bad {
+		if d.Bad {
 			break
 		}
 		if op.Kind.Opens() {
@@ -195,58 +187,6 @@ func (d *decoder) trace() *Trace {
 		t.Ops[i] = op
 	}
 	return t
-}
-
-func (d *decoder) byte() byte {
-	if d.bad || d.at >= len(d.data) {
-		d.bad = true
-		return 0
-	}
-	d.at++
-	return d.data[d.at-1]
-}
-
-func (d *decoder) uvarint(limit uint64) uint64 {
-	if d.bad {
-		return 0
-	}
-	x, n := binary.Uvarint(d.data[d.at:])
-	if n <= 0 || x > limit {
-		d.bad = true
-		return 0
-	}
-	d.at += n
-	return x
-}
-
-func (d *decoder) varint() int64 {
-	if d.bad {
-		return 0
-	}
-	x, n := binary.Varint(d.data[d.at:])
-	if n <= 0 {
-		d.bad = true
-		return 0
-	}
-	d.at += n
-	return x
-}
-
-// count reads the number of elements of at least size bytes each.
-func (d *decoder) count(size int) int {
-	return int(d.uvarint(uint64((len(d.data) - d.at) / size)))
-}
-
-func (d *decoder) string() string {
-	n := d.count(1)
-	if n > len(d.data)-d.at { // count was asked before its own bytes
-		d.bad = true
-	}
-	if d.bad {
-		return ""
-	}
-	d.at += n
-	return string(d.data[d.at-n : d.at])
 }
 
 // ReadFile reads a trace file. What is wrong in it is a [FormatError].
