@@ -163,37 +163,27 @@ func TestResultsComplain(t *testing.T) {
 		t.Fatalf("of good ones, %d files: %q", files, complaints)
 	}
 	folder := filepath.Dir(good)
-	content, err := os.ReadFile(good)
-	if err != nil {
-		t.Fatal(err)
-	}
-	bench, err := os.ReadFile(rec.BenchPath())
-	if err != nil {
-		t.Fatal(err)
-	}
+	content, bench := testfile.Read(t, good), testfile.Read(t, rec.BenchPath())
 	for _, c := range []struct {
 		file, content, want string
 	}{
 		{filepath.Join(folder, "notes.txt"), "hello", "it has no result's name"},
 		{filepath.Join(folder, "20260102T030405Z-throughput.svg"), "<svg/>", "it has no result's name"},
-		{filepath.Join(folder, "20260102T030406Z-selftest.json"), string(content), "its content is that of 20260102T030405Z-selftest"},
-		{filepath.Join(folder, "20260102T030405Z-check.json"), string(content), "its content is that of 20260102T030405Z-selftest"},
-		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), string(content[:len(content)/2]), "damaged"},
-		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), strings.Replace(string(content), `"gate"`, `"/home/gate"`, 1), "names a path of one machine"},
-		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), strings.Replace(string(content), `"partial": false`, `"partial": true`, 1), "it is partial"},
-		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), string(content) + strings.Repeat(" ", mostOfFile), "bytes are too many"},
-		{filepath.Join(dir, "20260102T030405Z-selftest.json"), string(content), "it has to be in the folder of a machine"},
-		{filepath.Join(dir, "elsewhere", "20260102T030405Z-selftest.json"), string(content), "it is of the machine made-up-"},
-		{filepath.Join(folder, "20260102T030405Z-2.bench"), string(bench), "there is no .json file"},
-		{rec.BenchPath(), string(bench) + "BenchmarkX 1 ns/op\n", "parsing measurement"},
+		{filepath.Join(folder, "20260102T030406Z-selftest.json"), content, "its content is that of 20260102T030405Z-selftest"},
+		{filepath.Join(folder, "20260102T030405Z-check.json"), content, "its content is that of 20260102T030405Z-selftest"},
+		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), content[:len(content)/2], "damaged"},
+		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), strings.Replace(content, `"gate"`, `"/home/gate"`, 1), "names a path of one machine"},
+		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), strings.Replace(content, `"partial": false`, `"partial": true`, 1), "it is partial"},
+		{filepath.Join(folder, "20260102T030405Z-selftest-2.json"), content + strings.Repeat(" ", mostOfFile), "bytes are too many"},
+		{filepath.Join(dir, "20260102T030405Z-selftest.json"), content, "it has to be in the folder of a machine"},
+		{filepath.Join(dir, "elsewhere", "20260102T030405Z-selftest.json"), content, "it is of the machine made-up-"},
+		{filepath.Join(folder, "20260102T030405Z-2.bench"), bench, "there is no .json file"},
+		{rec.BenchPath(), bench + "BenchmarkX 1 ns/op\n", "parsing measurement"},
 		{rec.BenchPath(), "", "it has no results"},
-		{rec.BenchPath(), strings.Replace(string(bench), "fingerprint: ", "fingerprint: not-", 1), "line 1 is of the machine not-"},
+		{rec.BenchPath(), strings.Replace(bench, "fingerprint: ", "fingerprint: not-", 1), "line 1 is of the machine not-"},
 		{rec.JSONPath(), "", "damaged"},
 	} {
 		was, _ := os.ReadFile(c.file)
-		if err := os.MkdirAll(filepath.Dir(c.file), 0o777); err != nil {
-			t.Fatal(err)
-		}
 		testfile.Write(t, c.file, c.content)
 		if complaints, _ := checkResults(dir); len(complaints) != 1 || !strings.Contains(complaints[0], c.want) {
 			t.Errorf("%s: %q; want one with %q", c.file, complaints, c.want)
@@ -208,16 +198,14 @@ func TestResultsComplain(t *testing.T) {
 		}
 	}
 	for _, lost := range []string{rec.BenchPath(), rec.JSONPath()} {
-		was, _ := os.ReadFile(lost)
+		was := testfile.Read(t, lost)
 		if err := os.Remove(lost); err != nil {
 			t.Fatal(err)
 		}
 		if complaints, _ := checkResults(dir); len(complaints) != 1 || !strings.Contains(complaints[0], "of this run") {
 			t.Errorf("without %s: %q", lost, complaints)
 		}
-		if err := os.WriteFile(lost, was, 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, lost, was)
 	}
 	if complaints, files := checkResults(filepath.Join(dir, "none")); complaints != nil || files != 0 {
 		t.Errorf("of no folder, %d files: %q", files, complaints)

@@ -65,12 +65,8 @@ func TestPrinted(t *testing.T) {
 	if wide := look(t, made); wide != "" {
 		t.Errorf("wider than the page: %s", wide)
 	}
-	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "paper.html"), made, 0o644); err != nil {
-		t.Fatal(err)
-	}
-	at := filepath.Join(dir, "paper.pdf")
-	if err := printPage(context.Background(), *withBrowser, filepath.Join(dir, "paper.html"), at); err != nil {
+	at := filepath.Join(t.TempDir(), "paper.pdf")
+	if err := printPage(context.Background(), *withBrowser, made, at); err != nil {
 		t.Fatal(err)
 	}
 	pdf, err := os.ReadFile(at)

@@ -205,16 +205,7 @@ func printed(ctx context.Context, out *outcome, root, html, pdf, chromium string
 	if err != nil {
 		return err
 	}
-	folder, err := os.MkdirTemp("", "paper")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(folder)
-	temporary := filepath.Join(folder, "paper.html")
-	if err := os.WriteFile(temporary, content, 0o644); err != nil {
-		return err
-	}
-	return printPage(ctx, with, temporary, pdf)
+	return printPage(ctx, with, content, pdf)
 }
 
 func splitComma(s string) []string {

@@ -182,13 +182,16 @@ func browser(given string) (string, error) {
 }
 
 // printPage prints a page of HTML into a PDF.
-func printPage(ctx context.Context, chromium, page, pdf string) error {
+func printPage(ctx context.Context, chromium string, content []byte, pdf string) error {
 	profile, err := os.MkdirTemp("", "paper")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(profile)
-	page, err = filepath.Abs(page)
+	page, err := filepath.Abs(filepath.Join(profile, "paper.html"))
+	if err == nil {
+		err = os.WriteFile(page, content, 0o644)
+	}
 	if err != nil {
 		return err
 	}

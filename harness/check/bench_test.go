@@ -92,10 +92,7 @@ func simulateSpread(n, workers int, reads bool, hung int, seed uint64, spread in
 }
 
 func readOp(r *rand.Rand, o *history.Op, active, aborted core.XidSet, next core.Xid, w int, guards []uint64, held []core.Xid, snap *uint64) {
-	horizon := next
-	if len(active) > 0 {
-		horizon = active[0]
-	}
+	horizon := horizonOf(active, next)
 	for i, g := range guards {
 		if g != 0 {
 			horizon = min(horizon, held[i])

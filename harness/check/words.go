@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -88,16 +89,9 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 	var because []string
 	var ops []int
 	add := func(n int32) {
-		o := c.opOf(n)
-		if o == none {
-			return
+		if o := c.opOf(n); o != none && !slices.Contains(ops, int(o)) {
+			ops = append(ops, int(o))
 		}
-		for _, have := range ops {
-			if have == int(o) {
-				return
-			}
-		}
-		ops = append(ops, int(o))
 	}
 	var facts []string
 	for _, st := range circle {

@@ -2,7 +2,6 @@ package evidence
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -205,9 +204,7 @@ func TestWriteRefuses(t *testing.T) {
 		t.Errorf("it left %q", left)
 	}
 	file := filepath.Join(dir, "file")
-	if err := os.WriteFile(file, nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, "")
 	if _, err := samples()[KindMutants].Write(file); err == nil || !strings.Contains(err.Error(), "choose another one with -save") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("into a file: %v", err)
 	}

@@ -40,10 +40,7 @@ type uniqueKey struct {
 type version struct{ xmin, xmax core.Xid }
 
 func newClient(s *script, open func() core.Manager) *client {
-	ops := 0
-	for _, t := range s.threads {
-		ops += len(t)
-	}
+	ops := len(s.stepsOfThreads())
 	c := &client{
 		script: s, open: open, traits: traitsOf(open()),
 		xids:   make([]core.Xid, len(s.vars)),

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -42,10 +43,7 @@ func parse(text string) (*script, error) {
 	all := map[string]int{}
 	ops := 0
 	for i, t := range strings.Split(threads, "||") {
-		p.scope = map[string]int{}
-		for name, v := range outer {
-			p.scope[name] = v
-		}
+		p.scope = maps.Clone(outer)
 		steps, err := p.sequence(t, fmt.Sprintf("thread %d", i+1))
 		if err != nil {
 			return nil, err
@@ -54,9 +52,7 @@ func parse(text string) (*script, error) {
 			return nil, fmt.Errorf("thread %d of program %q has no operation", i+1, text)
 		}
 		p.threads = append(p.threads, steps)
-		for name, v := range p.scope {
-			all[name] = v
-		}
+		maps.Copy(all, p.scope)
 		ops += len(steps)
 	}
 	if len(p.threads) > maxThreads || ops > maxOps {

@@ -10,11 +10,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"syscall"
 )
 
@@ -202,33 +200,4 @@ func (t *tree) build(ctx context.Context, pkg testPackage, layout uint64, to str
 	_, err := t.goTool(ctx, "test", "-c", "-vet=off", "-trimpath", "-buildvcs=false",
 		"-ldflags=-s -w -randlayout="+strconv.FormatUint(layout, 10), "-o", to, pkg.path)
 	return err
-}
-
-// inParallel calls do(0) to do(n-1), as many at a time as there are CPUs, and
-// returns the first error in order.
-func inParallel(ctx context.Context, n int, do func(ctx context.Context, i int) error) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	errs := make([]error, n)
-	turn := make(chan struct{}, runtime.NumCPU())
-	var wg sync.WaitGroup
-	for i := range n {
-		wg.Go(func() {
-			turn <- struct{}{}
-			defer func() { <-turn }()
-			if ctx.Err() != nil {
-				return
-			}
-			if errs[i] = do(ctx, i); errs[i] != nil {
-				cancel()
-			}
-		})
-	}
-	wg.Wait()
-	for _, err := range errs {
-		if err != nil && !errors.Is(err, context.Canceled) {
-			return err
-		}
-	}
-	return ctx.Err()
 }

@@ -10,12 +10,14 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/cespare/xxhash/v2"
+	"golang.org/x/sync/errgroup"
 )
 
 // A Target is some benchmarks.
@@ -278,11 +280,14 @@ func (e *Experiment) build(ctx context.Context, layouts []uint64) error {
 			}
 		}
 	}
-	err := inParallel(ctx, len(jobs), func(ctx context.Context, i int) error {
-		j := jobs[i]
-		return e.trees[j.side].build(ctx, j.pkg, j.layout, e.binary(j.side, j.pkg.path, j.layout).Path)
-	})
-	if err != nil || e.Base != "" {
+	builds, ctx := errgroup.WithContext(ctx)
+	builds.SetLimit(runtime.NumCPU())
+	for _, j := range jobs {
+		builds.Go(func() error {
+			return e.trees[j.side].build(ctx, j.pkg, j.layout, e.binary(j.side, j.pkg.path, j.layout).Path)
+		})
+	}
+	if err := builds.Wait(); err != nil || e.Base != "" {
 		return err
 	}
 	for _, j := range jobs { // the same bytes, in a file of their own

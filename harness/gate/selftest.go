@@ -130,11 +130,7 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 		if err != nil {
 			return records, err
 		}
-		line, err := json.Marshal(r)
-		if err == nil {
-			_, err = out.Write(append(line, '\n'))
-		}
-		if err != nil {
+		if err := json.NewEncoder(out).Encode(r); err != nil {
 			return records, &EnvironmentError{err}
 		}
 		records = append(records, *r)
@@ -226,10 +222,7 @@ func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 		_, err = f.Seek(0, io.SeekEnd)
 	}
 	if err == nil && whole == 0 {
-		var line []byte
-		if line, err = json.Marshal(t.Header); err == nil {
-			_, err = f.Write(append(line, '\n'))
-		}
+		err = json.NewEncoder(f).Encode(t.Header)
 	}
 	if err != nil {
 		return nil, nil, &EnvironmentError{err}

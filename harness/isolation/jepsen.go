@@ -25,17 +25,7 @@ import (
 // are of type *SyntaxError.
 func ReadEDN(file string, r io.Reader) (h *History, err error) {
 	e := &ednReader{file: file, r: bufio.NewReader(r), line: 1, col: 1}
-	defer func() {
-		switch x := recover().(type) {
-		case nil:
-		case *SyntaxError:
-			h, err = nil, x
-		case ednIOError:
-			h, err = nil, x.error
-		default:
-			panic(x)
-		}
-	}()
+	defer recoverRead(&err)
 	j := &jepsen{e: e, h: &History{}, open: map[int64]*invocation{}, keys: map[string]uint32{}, list: map[uint32]bool{}}
 	for depth := 0; ; { // a vector around all operations is not read as a whole
 		c, line, col := e.skip(), e.line, e.col

@@ -61,15 +61,7 @@ type linePlace struct{ txn, op, line, column int }
 
 func readText(file string, r io.Reader) (h *History, err error) {
 	t := &textReader{h: &History{}, file: file, keys: map[Key]uint32{}, scopes: map[string]uint32{}}
-	defer func() {
-		switch e := recover().(type) {
-		case nil:
-		case *SyntaxError:
-			h, err = nil, e
-		default:
-			panic(e)
-		}
-	}()
+	defer recoverRead(&err)
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, maxLine)
 	first := true
@@ -110,6 +102,19 @@ func readText(file string, r io.Reader) (h *History, err error) {
 		t.invalid(wrong)
 	}
 	return t.h, nil
+}
+
+// recoverRead turns what a reader throws into its error.
+func recoverRead(err *error) {
+	switch e := recover().(type) {
+	case nil:
+	case *SyntaxError:
+		*err = e
+	case ednIOError:
+		*err = e.error
+	default:
+		panic(e)
+	}
 }
 
 // comment returns where a comment begins, outside quotes, or -1.

@@ -1,6 +1,7 @@
 package levels
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"runtime"
@@ -48,9 +49,9 @@ type Result struct {
 // error is of a store or a manager that broke a promise which needs no history to
 // be seen, or that lacks what the level needs ([errors.ErrUnsupported]).
 func Run(m core.Manager, cfg Config) (*Result, error) {
-	cfg.Workers, cfg.Txns = or(cfg.Workers, 8), or(cfg.Txns, 1000)
+	cfg.Workers, cfg.Txns = cmp.Or(cfg.Workers, 8), cmp.Or(cfg.Txns, 1000)
 	cfg.Handover = cfg.Handover && cfg.Level == mvcc.Snapshot
-	cfg.Keys, cfg.Vacuum = or(cfg.Keys, cfg.Workload.keys), or(cfg.Vacuum, 16)
+	cfg.Keys, cfg.Vacuum = cmp.Or(cfg.Keys, cfg.Workload.keys), cmp.Or(cfg.Vacuum, 16)
 	if cfg.Keys < cfg.Workload.least {
 		return nil, fmt.Errorf("levels: %s needs %d keys, not %d", cfg.Workload.Name, cfg.Workload.least, cfg.Keys)
 	}
@@ -73,13 +74,6 @@ func Run(m core.Manager, cfg Config) (*Result, error) {
 		return nil, fmt.Errorf("levels: %s at %v, seed %d: %w", cfg.Workload.Name, cfg.Level, cfg.Seed, err)
 	}
 	return r.result(), nil
-}
-
-func or(n, otherwise int) int {
-	if n == 0 {
-		return otherwise
-	}
-	return n
 }
 
 // A value is what the store holds: of a list its elements, of a row with a unique
@@ -150,12 +144,7 @@ func (r *run) parallel() error {
 		})
 	}
 	wg.Wait()
-	for _, err := range errs {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(errs...)
 }
 
 // last looks at what is left, with nothing else running: a transaction reads

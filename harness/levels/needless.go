@@ -92,27 +92,19 @@ func newGraph(h *isolation.History) (*graph, error) {
 }
 
 // after returns who must come after i for what i read, or wrote over which.
-func (g *graph) after(i int) (js []int) {
-	for _, o := range g.h.Txns[i].Ops {
-		v := version{o.Key, o.Value}
-		if o.Kind != isolation.ReadRegister {
-			v.value = o.Over
-		}
-		if j, ok := g.next[v]; ok && j != i {
-			js = append(js, j)
-		}
-	}
-	return js
-}
+func (g *graph) after(i int) []int { return g.others(i, g.next) }
 
 // before returns who must come before i for what i read, or wrote over.
-func (g *graph) before(i int) (js []int) {
+func (g *graph) before(i int) []int { return g.others(i, g.writer) }
+
+// others looks up each version that i read or replaced, and leaves out i itself.
+func (g *graph) others(i int, txnOf map[version]int) (js []int) {
 	for _, o := range g.h.Txns[i].Ops {
 		v := version{o.Key, o.Value}
 		if o.Kind != isolation.ReadRegister {
 			v.value = o.Over
 		}
-		if j, ok := g.writer[v]; ok && j != i {
+		if j, ok := txnOf[v]; ok && j != i {
 			js = append(js, j)
 		}
 	}

@@ -2,7 +2,6 @@ package result
 
 import (
 	"encoding/json"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -114,12 +113,7 @@ func TestNames(t *testing.T) {
 		"m/20260102T030405Z.json", "m/20260102T030405Z-2.json", "m/20260102T030405Z-10.json", "m/20250102T030405Z.json",
 		"m/20270102T030405Z-explore.json", "m/20270102T030405Z.json.bak", "m/notes.json", "paper/m/20280102T030405Z.json",
 	} {
-		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, f)), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(filepath.Join(dir, f), nil, 0o644); err != nil {
-			t.Fatal(err)
-		}
+		testfile.Write(t, filepath.Join(dir, f), "")
 	}
 	if got, err := Newest(dir); err != nil || got != filepath.Join(dir, "m", "20260102T030405Z-10.json") {
 		t.Errorf("got %s, %v", got, err)

@@ -1,7 +1,6 @@
 package result
 
 import (
-	"bytes"
 	"errors"
 	"os"
 	"path/filepath"
@@ -10,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"xidlab/internal/testfile"
 )
 
 // record makes the files of the sample run, less its rows, in a new folder.
@@ -163,9 +164,7 @@ func TestRunsOfOneSecond(t *testing.T) {
 
 func TestUnwritable(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
-	if err := os.WriteFile(file, nil, 0o644); err != nil {
-		t.Fatal(err)
-	}
+	testfile.Write(t, file, "")
 	_, err := Create(filepath.Join(file, "results"), sampleRun())
 	if err == nil || !strings.Contains(err.Error(), "-o") || strings.Contains(err.Error(), "\n") {
 		t.Errorf("below a file: %v", err)
@@ -244,15 +243,12 @@ func TestResumedTwice(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	before, err := os.ReadFile(first.JSONPath())
-	if err != nil {
-		t.Fatal(err)
-	}
+	before := testfile.Read(t, first.JSONPath())
 	if err := second.Finish(time.Now()); err == nil || !strings.Contains(err.Error(), "another xbench") {
 		t.Errorf("the second one writes over what the first has saved: %v", err)
 	}
-	if after, err := os.ReadFile(first.JSONPath()); err != nil || !bytes.Equal(after, before) {
-		t.Errorf("%v: the file has changed", err)
+	if testfile.Read(t, first.JSONPath()) != before {
+		t.Error("the file has changed")
 	}
 	if err := first.Save(); err != nil {
 		t.Errorf("the first one is stopped, too: %v", err)
