@@ -311,7 +311,9 @@ func (f *follower) may(rule func(*spec.Manager, core.Snapshot) bool, s core.Snap
 	if f.ordered || answer != tooOld {
 		return false
 	}
-	for _, k := range slices.Concat([]core.Xid{core.None}, f.known, f.taken) {
+	// In ascending order: assuming an xid beyond the bound moves the bound, which the
+	// manager may contradict later.
+	for _, k := range core.NewXidSet(slices.Concat([]core.Xid{core.None}, f.known, f.taken)...) {
 		x := k + 1
 		if !f.nobodys(x) || k != core.None && f.m.Status(k) == core.Unallocated {
 			continue

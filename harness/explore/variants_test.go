@@ -44,6 +44,8 @@ func TestFewPreemptions(t *testing.T) {
 		{1, "a walk stands still, and then finds another transaction in the place of the oldest active one",
 			"AllocateCommitted AllocateCommitted AllocateCommitted x=Begin OldestActive Commit(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; " +
 				"AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted Begin || OldestActive"},
+		{0, "a snapshot is too old for a reserved xid below those of an earlier thread",
+			"AllocateCommitted; Begin Begin Begin Begin || Begin Commit(2) s=Snapshot OldestRequired; Includes(s, 3) PeekNext"},
 		{3, "a prune takes a guard that has ended for one that lives, since another one has come and gone in its place",
 			"x=Begin y=Begin Rollback(x) g=Retain; PruneAborted || Release(g) Status(x) Rollback(y) h=Retain Release(h); Status(y)"},
 		{1, "an xid that is about to be born committed is guessed and finished, and its place in the log is gone",
