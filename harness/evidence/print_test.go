@@ -48,3 +48,14 @@ OffByOne  bound, 7            promises, 6  lives
 		t.Errorf("%v:\n%s", err, b.String())
 	}
 }
+
+func TestFlushDoesNotSplitARow(t *testing.T) {
+	flush := Move{Call: -1, Kind: MoveAccess}
+	x := Interleaving{
+		Calls: []Call{{Text: "Begin", Answer: "1", Called: true, Returned: true}},
+		Moves: []Move{{Kind: MoveCall}, flush, {Kind: MoveReturn}, flush},
+	}
+	if rows := x.Rows(); len(rows) != 1 || rows[0] != (Row{Text: "Begin", Note: "→ 1"}) {
+		t.Errorf("rows %+v", rows)
+	}
+}

@@ -16,6 +16,10 @@ type Row struct {
 	Failing bool   // the answer to look at
 }
 
+// sameCall reports whether next continues the row that first began. A flush of the store
+// buffer belongs to no call, and does not interrupt one.
+func sameCall(first, next Move) bool { return next.Call == first.Call || next.Call < 0 }
+
 // Rows returns the interleaving with a row for each time that another thread has the
 // turn, or another operation: an operation that nothing interrupts is one row with its
 // answer, another has a row where it begins and one where it returns.
@@ -23,7 +27,7 @@ func (x *Interleaving) Rows() (rows []Row) {
 	for i := 0; i < len(x.Moves); {
 		first := x.Moves[i]
 		n := 1
-		for i+n < len(x.Moves) && x.Moves[i+n].Thread == first.Thread && x.Moves[i+n].Call == first.Call {
+		for i+n < len(x.Moves) && x.Moves[i+n-1].Kind != MoveReturn && x.Moves[i+n].Thread == first.Thread && sameCall(first, x.Moves[i+n]) {
 			n++
 		}
 		part := x.Moves[i : i+n]
