@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -25,21 +24,13 @@ import (
 )
 
 var (
-	path = flag.String("browser", "", "the Chromium or Chrome to test with, at `PATH`; without it one in PATH is looked for, and\n\tif there is none the tests are skipped")
+	path = flag.String("browser", "", "the Chromium or Chrome to test with, at `PATH`; without it the tests are skipped")
 	keep = flag.String("keep", "", "keep the page, pictures of it and its PDF in the folder `DIR`")
 )
 
 // TestMain starts one browser for all tests, if there is one.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if *path == "" {
-		for _, name := range []string{"chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome"} {
-			if found, err := exec.LookPath(name); err == nil {
-				*path = found
-				break
-			}
-		}
-	}
 	code := 1
 	func() {
 		if *path == "" {
@@ -104,7 +95,7 @@ type tab struct {
 func open(t *testing.T, width, height int64, before ...chromedp.Action[chromedp.Void]) *tab {
 	t.Helper()
 	if started == nil {
-		t.Skip("no chromium or chrome in PATH: install one, or name it with -browser PATH")
+		t.Skip("needs a browser: give -browser chromium, or run .ci/run browser")
 	}
 	file, err := page()
 	if err != nil {
