@@ -9,11 +9,12 @@ import (
 
 	"xidlab/cli"
 	"xidlab/core"
+	"xidlab/core/spec"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )
 
-// asProgram, set in the environment, makes the test binary a program with two
+// asProgram, set in the environment, makes the test binary a program with
 // variants of its own. Worker processes inherit it.
 const asProgram = "CLI_TEST_AS_PROGRAM"
 
@@ -26,6 +27,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
 		cli.Main([]variants.Variant{
 			{Name: "mine", Summary: "an outside design", New: func() core.Manager { return rwmutex.New() }},
+			{Name: "plain", New: func() core.Manager { return spec.New() }},
 			{Name: "lossy", New: func() core.Manager { return lossy{rwmutex.New()} }},
 		})
 	}
@@ -45,8 +47,8 @@ func expect(t *testing.T, args string, code int, want string) {
 
 func TestOutsideVariants(t *testing.T) {
 	dir := t.TempDir()
-	expect(t, "list", 0, `^VARIANTS\n  mine +an outside design\n  lossy *\n\n`)
-	expect(t, "run -variant epoch", 2, `known are mine, lossy\n$`)
+	expect(t, "list", 0, `^VARIANTS\n  mine +an outside design\n  plain *\n  lossy *\n\n`)
+	expect(t, "run -variant epoch", 2, `known are mine, plain, lossy\n$`)
 	expect(t, "check -variant lossy -workload stress/snapshots -clock counter -pinned=false -gc calm -duration 1h -o "+dir, 1, `broken by lossy`)
 	expect(t, "check -isolation -variant lossy -duration 1h -o "+dir, 1, `broken by lossy`)
 	expect(t, "gate -base HEAD", 2, `^xbench gate: variant "mine" is not in xidlab's built-in benchmarks.*-pkg.*\n$`)

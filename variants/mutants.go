@@ -21,5 +21,9 @@ const (
 )
 
 // Mutants lists those of the small manager, which has most of the mistakes that a
-// contract can be broken by, and the faults that are built into the variants.
+// contract can be broken by, and the edits of the real variants.
 func Mutants() []Mutant { return slices.Concat(mutants.All, mutants.Faults) }
+
+// CheckMutants returns an error if an edit has changed since the mutants were generated.
+// A verdict on them would then be about other code.
+func CheckMutants() error { return mutants.Check() }

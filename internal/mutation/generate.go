@@ -149,7 +149,7 @@ func (p *Package) edit(m Mutant) (map[int][]string, error) {
 	}
 	for i, lines := range edited {
 		d := p.decls[i]
-		if _, err := format.Source([]byte(strings.Join(lines, "\n"))); err != nil {
+		if _, err := parser.ParseFile(token.NewFileSet(), "", "package p; "+strings.Join(lines, "\n"), 0); err != nil {
 			return nil, fmt.Errorf("%s: %s: correct the syntax of the edited %s: %w", m.hunks[0].where, m.Name, d.name, err)
 		}
 		if len(lines) == 0 || d.isFunc() && lines[0] != d.lines[0] {

@@ -21,6 +21,7 @@ package mutation
 
 import (
 	"fmt"
+	"hash/fnv"
 	"io/fs"
 	"slices"
 	"strings"
@@ -105,6 +106,18 @@ func (m *Mutant) parseLine(where, line string) bool {
 	return true
 }
 
+// Fingerprint identifies the names and edits of mutants, so that generated code can record
+// what it was made from.
+func Fingerprint(mutants []Mutant) uint64 {
+	sum := fnv.New64a()
+	for _, m := range mutants {
+		for _, h := range m.hunks {
+			fmt.Fprintf(sum, "%q %q %q %q", m.Name, h.decl, h.old, h.new)
+		}
+	}
+	return sum.Sum64()
+}
+
 // normalize removes indentation and alignment.
 func normalize(line string) string { return strings.Join(strings.Fields(line), " ") }
 
@@ -121,7 +134,7 @@ func (h *hunk) apply(lines []string) ([]string, error) {
 		}
 	}
 	if len(found) != 1 {
-		return nil, fmt.Errorf("the hunk matches %d places in %s: update its lines or add context so that it matches one", len(found), h.decl)
+		return nil, fmt.Errorf("the hunk matches %d places in %s: copy whole lines from the source, without comments, until it matches one", len(found), h.decl)
 	}
 	return slices.Concat(lines[:found[0]], h.new, lines[found[0]+len(h.old):]), nil
 }

@@ -155,6 +155,9 @@ func chosenSubjects(inv *invocation, f *exploreFlags) (subjects []search.Job, er
 	}
 	chosen, err := inv.chosenVariants(f.variant)
 	for _, v := range chosen {
+		if err := search.CheckExplorable(v); err != nil {
+			return nil, err
+		}
 		subjects = append(subjects, search.Job{Variant: v.Name})
 	}
 	return subjects, err

@@ -32,6 +32,9 @@ func openMutant(name string) (open func() core.Manager, off func(), err error) {
 
 // killMutants runs the layers on the mutants, and reports.
 func killMutants(ctx context.Context, inv *invocation, f *mutantsFlags) error {
+	if err := variants.CheckMutants(); err != nil {
+		return usageError(err)
+	}
 	var chosen []variants.Mutant
 	for _, m := range variants.Mutants() {
 		if f.mutant == "" || slices.ContainsFunc(split(f.mutant), func(s string) bool { return strings.Contains(m.Name, s) }) {

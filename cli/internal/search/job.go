@@ -4,6 +4,7 @@ package search
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 
@@ -85,12 +86,25 @@ func (j *Job) String() string {
 	return name
 }
 
+// CheckExplorable refuses a variant whose synchronization is invisible to the explorer,
+// which would take its operations for independent and report false violations.
+func CheckExplorable(v variants.Variant) error {
+	x := sched.Replay(func() []func() {
+		m := v.Small()
+		return []func(){func() { _ = m.Commit(m.Begin()) }}
+	}, nil, nil)
+	if x.Steps() == 0 && x.Failure() == nil {
+		return fmt.Errorf("variant %q does not use xidlab/internal/sync, so the explorer cannot see its synchronization: test it with xbench check, or choose others with -variant", v.Name)
+	}
+	return nil
+}
+
 // FindMutant returns the named mutant, or an error that suggests a similar name.
 func FindMutant(name string) (*variants.Mutant, error) {
 	var known []string
 	for _, m := range variants.Mutants() {
 		if m.Name == name {
-			return &m, nil
+			return &m, variants.CheckMutants()
 		}
 		known = append(known, m.Name)
 	}

@@ -4,6 +4,8 @@ package mutants
 
 import (
 	"embed"
+	"fmt"
+	"io/fs"
 	"slices"
 
 	"xidlab/core"
@@ -29,6 +31,28 @@ var Faults = slices.Concat(
 	faultsOf("ssi", smallEpoch(epoch.Options{Block: 1})), // these need commits that share a CSN
 	faultsOf("rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),
 )
+
+// Check reports edits that this build does not contain.
+func Check() error { return check(edits) }
+
+func check(files fs.FS) error {
+	for name, generated := range map[string]uint64{"epoch": epoch.Edits, "rwmutex": rwmutex.Edits, "sharded": sharded.Edits, "ssi": ssi.Edits} {
+		all, err := mutation.Read(files, "edits/"+name+"*")
+		if err != nil {
+			return err
+		}
+		if mutation.Fingerprint(all) != generated {
+			return fmt.Errorf("the edits of %s differ from its generated copy: run go generate ./variants/... and build again", name)
+		}
+	}
+	all, err := mutation.Read(files, "edits/*")
+	for _, e := range all {
+		if !slices.ContainsFunc(Faults, func(m Mutant) bool { return m.Name == e.Name }) {
+			return fmt.Errorf("mutant %s has no manager: add its file to Faults in variants/internal/mutants/faults.go", e.Name)
+		}
+	}
+	return err
+}
 
 func smallEpoch(o epoch.Options) func() core.Manager {
 	o.Segment, o.Serializable = 4, ssi.Small()

@@ -5,12 +5,14 @@ package mutants
 import (
 	"cmp"
 	"flag"
+	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"xidlab/core/coretest"
 	"xidlab/harness/explore"
-	"xidlab/internal/mutation"
 	"xidlab/internal/sched"
 	"xidlab/internal/testsize"
 )
@@ -20,8 +22,8 @@ var only = flag.String("fault", "", "run the kit on the fault of this name only,
 // TestFaultsAreListed: every file of edits has a manager in Faults, and each known killer
 // is a program of the explorer.
 func TestFaultsAreListed(t *testing.T) {
-	if all, err := mutation.Read(edits, "edits/*"); err != nil || len(all) != len(Faults) {
-		t.Errorf("%d edits (%v), and Faults has %d", len(all), err, len(Faults))
+	if err := Check(); err != nil {
+		t.Error(err)
 	}
 	programs := slices.Concat(explore.Programs, explore.Crossings())
 	for _, m := range Faults {
@@ -29,6 +31,18 @@ func TestFaultsAreListed(t *testing.T) {
 			if name != "" && !slices.ContainsFunc(programs, func(p explore.Program) bool { return p.Name == name }) {
 				t.Errorf("%s: there is no program %q: xbench explore -list names them", m.Name, name)
 			}
+		}
+	}
+}
+
+func TestCheckNoticesNewEdits(t *testing.T) {
+	for file, want := range map[string]string{"ssi.mutants": "run go generate", "new.mutants": "m has no manager"} {
+		dir := t.TempDir()
+		if err := cmp.Or(os.CopyFS(dir, edits), os.WriteFile(filepath.Join(dir, "edits", file), []byte("mutant m\n@ f\n- x"), 0o666)); err != nil {
+			t.Fatal(err)
+		}
+		if err := check(os.DirFS(dir)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", file, err, want)
 		}
 	}
 }

@@ -2,16 +2,19 @@ package mutants
 
 import (
 	"flag"
+	"fmt"
 	"go/format"
 	"os"
 	"path"
 	"strings"
 	"testing"
 
+	"xidlab/internal/mutation"
 	"xidlab/internal/mutation/mutationtest"
 )
 
 //go:generate go test -run TestGenerated -update
+//go:generate go test -tags sim -run TestFaultsAreListed
 
 var update = flag.Bool("update", false, "rewrite the generated copies of the variants")
 
@@ -37,7 +40,7 @@ func TestGenerated(t *testing.T) {
 			}
 		}
 		source := strings.Replace(string(p.Source), "xidlab/core/ssi", "xidlab/variants/internal/mutants/generated/ssi", 1)
-		want, err := format.Source([]byte(generatedHeader + source))
+		want, err := format.Source(fmt.Appendf(nil, "%s%s\nconst Edits = %#x\n", generatedHeader, source, mutation.Fingerprint(p.Mutants)))
 		if err != nil {
 			t.Fatal(err)
 		}

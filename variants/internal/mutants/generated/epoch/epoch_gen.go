@@ -1200,6 +1200,25 @@ func bound(next uint64) core.Xid {
 
 func (m *Manager) Begin() core.Xid {
 	switch fault.On {
+	case "epoch/begin-unmarked":
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			d := m.dir.Load()
+			s := d.from(d.index(x))
+			taken := false
+			if c := s.cell(x, d.stride); c != nil {
+				taken = word(c.Load()) == s.fresh
+			}
+			if taken || m.take(x, inProgress) {
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
+		x, s, c := m.newBlock(cursor, x)
+		if false {
+			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
+		}
+		return x
 	case "epoch/fast-begin-unmarked":
 		cursor, x := m.local()
 		if uint64(x)&m.blockMask != 0 {
@@ -6518,3 +6537,5 @@ func (w word) linked() bool {
 func (w word) begun() word {
 	return w | inProgress
 }
+
+const Edits = 0x64a7cd9f75b2aabd

@@ -826,3 +826,5 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	}
 	return gone, err
 }
+
+const Edits = 0x389fb1745a5f5725

@@ -1434,3 +1434,5 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	}
 	return gone, err
 }
+
+const Edits = 0xb1af03679fa4da70

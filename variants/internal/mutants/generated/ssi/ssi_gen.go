@@ -1512,3 +1512,5 @@ func (k *Tracker) mutex(i int) *sync.Mutex {
 	}
 	return &k.parts[i-len(k.stripes)].mu
 }
+
+const Edits = 0x1e07466a14ccc1be
