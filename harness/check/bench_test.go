@@ -13,6 +13,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
+	"xidlab/internal/testsize"
 )
 
 // simulate returns what so many workers would record of a correct manager: each
@@ -153,8 +154,12 @@ func TestHungCommits(t *testing.T) {
 		if err := h.Validate(); err != nil {
 			t.Fatal(err)
 		}
+		start := time.Now()
 		if v := Check(h); v.Violation != nil || v.Undecided > 0 {
 			t.Errorf("%d hung commits: %+v", hung, v)
+		}
+		if took := time.Since(start); testsize.Long() && took > 5*time.Second { // long runs are on an idle machine
+			t.Errorf("%d hung commits took %v", hung, took)
 		}
 	}
 }

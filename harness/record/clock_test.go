@@ -51,7 +51,7 @@ func TestWidening(t *testing.T) {
 		if widened > 0 {
 			t.Errorf("a counter %d ahead: %d times a message comes before it was sent, by stamps widened by %d", ahead, widened, wide)
 		}
-		if abs(ahead) == 1e15 && bare == 0 { // no message takes that long
+		if abs(ahead) >= testsize.Pick[int64](1e15, 1e6) && bare == 0 { // long runs are on an idle machine
 			t.Errorf("a counter %d ahead: bare stamps are right too, so that this test can see nothing", ahead)
 		}
 	}
@@ -126,7 +126,7 @@ func TestVerify(t *testing.T) {
 	if err := c.Verify(); err != nil {
 		t.Errorf("nothing has moved: %v", err)
 	}
-	if w := c.Widening(); w <= 0 || w != c.ticks.Nanoseconds(widening(c.apart)) || w > float64(time.Since(began)) {
+	if w := c.Widening(); w <= 0 || w != c.ticks.Nanoseconds(widening(c.apart)) || w > float64(time.Since(began)) || testsize.Long() && w > 1e6 {
 		t.Errorf("widened by %v ns", w)
 	}
 	c.apart[1] = interval{c.apart[1].lo + 1e15, c.apart[1].hi + 1e15} // as before a move
