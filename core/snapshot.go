@@ -130,14 +130,6 @@ func (s Snapshot) Parts() (view View, owner, low, high Xid, at uint64) {
 	return s.view, s.owner, s.low, s.high, s.at
 }
 
-// Visible reports whether s sees a version created by xmin and deleted by xmax
-// (None if it is not deleted). That covers the usual rules: rows older than
-// MVCC are visible; future, in-progress and aborted creators hide a row; only
-// a deleter in the snapshot hides it, an in-progress or aborted one does not.
-func Visible(s Snapshot, xmin, xmax Xid) bool {
-	return s.Includes(xmin) && (xmax == None || !s.Includes(xmax))
-}
-
 // A Guard is a snapshot that holds the horizon back until it is released:
 // nothing that the snapshot can tell apart is forgotten, and OldestRequired
 // stays at or below every transaction that it hides and that has committed

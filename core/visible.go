@@ -1,0 +1,68 @@
+package core
+
+import "fmt"
+
+// Visible reports whether s sees a version created by xmin and deleted by xmax
+// (None if it is not deleted). That covers the usual rules: rows older than
+// MVCC are visible; future, in-progress and aborted creators hide a row; only
+// a deleter in the snapshot hides it, an in-progress or aborted one does not.
+// It panics where [Snapshot.Includes] does.
+func Visible(s Snapshot, xmin, xmax Xid) bool {
+	// Includes is written out: each inlined call would copy s through memory.
+	if xmin >= s.low && !s.includes(xmin) {
+		return false
+	}
+	return xmax == None || xmax >= s.low && !s.includes(xmax)
+}
+
+// A Version is the header of a row version: Xmin created it, and Xmax deleted it
+// or is None.
+type Version struct{ Xmin, Xmax Xid }
+
+// A BatchView is a [View] that checks many rows in one call. It is optional:
+// [VisibleBatch] works with any View.
+type BatchView interface {
+	View
+
+	// VisiblePrefix sets visible[i] to what [Visible] says of rows[i] for all i
+	// below some n, and returns n. The slices have the same length, and s is a
+	// snapshot of this view.
+	//
+	// It may stop at any row, such as one that names the snapshot's owner or
+	// whose lookup fails. The caller decides that row and calls again with the
+	// rest.
+	VisiblePrefix(s Snapshot, rows []Version, visible []bool) (n int)
+}
+
+// VisibleBatch sets visible[i] to Visible(s, rows[i].Xmin, rows[i].Xmax) for a page
+// of rows. It allocates nothing, but both slices escape: reuse them between pages.
+//
+// Where Visible would panic with [ErrTooOld] or [ErrForeign], VisibleBatch returns
+// that error, and marks that row and all later ones invisible. If visible is
+// shorter than rows, it returns an error and writes nothing.
+func VisibleBatch(s Snapshot, rows []Version, visible []bool) error {
+	if len(visible) < len(rows) {
+		return fmt.Errorf("visible batch: %d results do not fit in a slice of length %d; pass one as long as rows", len(rows), len(visible))
+	}
+	visible = visible[:len(rows)]
+	batch, _ := s.view.(BatchView)
+	for i := 0; i < len(rows); i++ {
+		if batch != nil {
+			i += batch.VisiblePrefix(s, rows[i:], visible[i:])
+			if i == len(rows) {
+				break
+			}
+		}
+		created, err := s.Lookup(rows[i].Xmin)
+		deleted := false
+		if err == nil && created && rows[i].Xmax != None {
+			deleted, err = s.Lookup(rows[i].Xmax)
+		}
+		if err != nil {
+			clear(visible[i:])
+			return err
+		}
+		visible[i] = created && !deleted
+	}
+	return nil
+}
