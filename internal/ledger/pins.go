@@ -65,3 +65,9 @@ func (p *Pins) Oldest() (core.Xid, bool) {
 	}
 	return p.xids[0], true
 }
+
+// Below returns a new slice of the pinned Xids below x. It only reads.
+func (p *Pins) Below(x core.Xid) core.XidSet {
+	i, _ := slices.BinarySearch(p.xids, x)
+	return slices.Clone(p.xids[:i])
+}
