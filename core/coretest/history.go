@@ -231,10 +231,11 @@ func (w *worker) retain(self core.Xid) (release func()) {
 // probe asks the new snapshot about recent transactions at once: some of them
 // are just now committing.
 func (w *worker) probe(e *event) {
-	for range 2 {
+	lookups := [...]func(core.Snapshot, core.Xid) (bool, error){core.Snapshot.Lookup, scan}
+	for round := range 2 {
 		for i := range w.recent {
 			if x := core.Xid(w.recent[i].Load()); x != core.None {
-				if yes, err := e.snap.Lookup(x); err == nil {
+				if yes, err := lookups[(round+i)%2](e.snap, x); err == nil {
 					e.probes = append(e.probes, probe{x, yes})
 				}
 			}

@@ -336,10 +336,11 @@ func (k *machine) lookupAll(o op) {
 }
 
 func (k *machine) everyLookup(s *kept) {
-	for _, x := range k.known {
-		k.lookup(s, x)
+	xs := slices.Concat(k.known, []core.Xid{core.None, k.next - 1, k.next, k.next + 1, core.MaxXid, core.MaxXid + 1, ^core.Xid(0)})
+	if err := checkPage(s.got, pageOf(xs)); err != nil {
+		k.fail("%s: %v", s.name, err)
 	}
-	for _, x := range []core.Xid{core.None, k.next - 1, k.next, k.next + 1, core.MaxXid, ^core.Xid(0)} {
+	for _, x := range xs {
 		k.lookup(s, x)
 	}
 }

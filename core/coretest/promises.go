@@ -220,6 +220,7 @@ var promises = []check{
 			}
 		}
 	}},
+	{"Visible and VisibleBatch agree with Lookup on every kind of row", 0, everyKindOfRow},
 	{"a snapshot never changes its mind", 0, func(t *trial) {
 		var xs []core.Xid
 		for range 12 {

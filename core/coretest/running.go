@@ -77,6 +77,8 @@ func (r *runner) lookup(s core.Snapshot, x core.Xid, want bool, what string) {
 
 // guarded claims what a guard answers.
 func (r *runner) guarded(g core.Guard, x core.Xid, want bool, what string) {
+	err := checkPage(g.Snapshot, pageOf([]core.Xid{x, x + 1, x - 1, x / 2})) // and other threads' xids
+	r.claim(err == nil, "%s: %v", what, err)
 	got, err := g.Lookup(x)
 	r.claim(err == nil && got == want, "%s: Lookup(%s) = %v, %v, want %v", what, name(x), got, err, want)
 }

@@ -177,6 +177,7 @@ func (t *trial) lookup(s snap, x core.Xid, want bool) {
 	if now := s.Includes(x); now != got {
 		t.fail("%s.Lookup(%s) is %v, but Includes is %v", s.name, name(x), got, now)
 	}
+	t.page(s, []core.Version{{Xmin: x}, {Xmax: x}})
 }
 
 // inProgress claims that s names exactly want, and, if the manager is not

@@ -124,7 +124,7 @@ func (a *answer) text(op opcode) string {
 			return fmt.Sprintf("a snapshot below %s (too old to be asked in the end)", nameXid(a.x))
 		}
 		return fmt.Sprintf("%s below %s", nameXids(a.set), nameXid(a.x))
-	case opIncludes:
+	case opIncludes, opScan:
 		if a.refused.kind != noError {
 			return a.refused.String()
 		}

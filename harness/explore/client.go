@@ -151,6 +151,10 @@ func (c *client) do(st *step, a *answer) {
 	case opIncludes:
 		yes, err := c.snaps[st.args[0].v].Lookup(c.xid(st, c.xids, 1))
 		a.yes, a.refused = yes, refusalOf(err)
+	case opScan:
+		var visible [1]bool
+		err := core.VisibleBatch(c.snaps[st.args[0].v], []core.Version{{Xmin: c.xid(st, c.xids, 1)}}, visible[:])
+		a.yes, a.refused = visible[0], refusalOf(err)
 	case opInProgress:
 		set, err := c.snaps[st.args[0].v].InProgress()
 		a.set, a.refused = append(a.set, set...), refusalOf(err)

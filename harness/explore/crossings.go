@@ -5,7 +5,7 @@ package explore
 // about.
 var forms = []string{
 	"Begin", "AllocateCommitted", "Commit(x)", "Rollback(x)", "CommitGroup(x, y)",
-	"Snapshot", "Includes(s, x)", "Includes(s, z)", "InProgress(s)", "Status(x)", "OldestActive", "PeekNext",
+	"Snapshot", "Includes(s, x)", "Includes(s, z)", "Scan(s, z)", "InProgress(s)", "Status(x)", "OldestActive", "PeekNext",
 	"Retain", "Release(g)", "RetainSnapshot(s)", "OldestRequired", "Pin(2)", "Unpin(1)", "PinCount(1)", "OldestPinned",
 	"PruneAborted", "ObserveCommitted(9)", "CheckpointExcluded", "CheckpointProjection", "ReservesUniqueKey(x, y)",
 }

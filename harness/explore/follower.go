@@ -163,7 +163,7 @@ func (f *follower) step(st *step, a *answer, p phase, alone bool) bool {
 		if want := f.guards[st.args[0].v].Release(); a.yes != want {
 			return f.no("%v", want)
 		}
-	case opIncludes:
+	case opIncludes, opScan:
 		return f.lookup(st.args[0].v, f.xid(st, f.xids, 1), a)
 	case opInProgress:
 		return f.inProgress(f.snaps[st.args[0].v], a)

@@ -28,6 +28,7 @@ var ladders = []ladder{
 	{opCommitGroup, "x=Begin y=Begin", "CommitGroup(x, y)", "s#=Snapshot Includes(s#, x)"},
 	{opSnapshot, "", "Snapshot", "Begin"},
 	{opIncludes, olderSnapshots, "Includes(s, x)", "Includes(s#, x)"},
+	{opScan, olderSnapshots, "Scan(s, x)", "Includes(s#, x)"},
 	{opInProgress, olderSnapshots, "InProgress(s)", "Includes(s#, x)"},
 	{opStatus, "x=Begin", "Status(x)", "y#=Begin Commit(y#) s#=Snapshot Includes(s#, x)"},
 	{opOldestActive, "x=Begin", "OldestActive", "y#=Begin Commit(y#) s#=Snapshot Includes(s#, x)"},

@@ -18,6 +18,7 @@ const (
 	opSnapshot
 	opWithOwner
 	opIncludes
+	opScan
 	opInProgress
 	opStatus
 	opOldestActive
@@ -65,6 +66,7 @@ var operations = [opcodes]operation{
 	opSnapshot:             {"Snapshot", "x?", snapshot, 0},
 	opWithOwner:            {"WithOwner", "sx", snapshot, 0},
 	opIncludes:             {"Includes", "sx", 0, 0},
+	opScan:                 {"Scan", "sx", 0, 0},
 	opInProgress:           {"InProgress", "s", 0, 0},
 	opStatus:               {"Status", "x", 0, 0},
 	opOldestActive:         {"OldestActive", "", 0, 0},

@@ -30,7 +30,7 @@ import (
 // belongs to no tenant, v[t/*] the whole scope:
 //
 //	Begin  AllocateCommitted  Commit(x)  Rollback(x)  CommitGroup(x, y, ...)
-//	Snapshot  Snapshot(x)  WithOwner(s, x)  Includes(s, x)  InProgress(s)
+//	Snapshot  Snapshot(x)  WithOwner(s, x)  Includes(s, x)  Scan(s, x)  InProgress(s)
 //	Status(x)  OldestActive  PeekNext
 //	Retain  Retain(x)  RetainSnapshot(s)  Release(g)  OldestRequired
 //	Pin(x)  Unpin(x)  PinCount(x)  OldestPinned
@@ -41,6 +41,7 @@ import (
 //	RecordVaultRead(x, v[t/*])  WouldBeDangerous(x, a[1], v[t/k], ...)
 //	CommitSerializable(x, a[1], v[t/k], ..., y, ...)
 //
+// Scan is Includes, asked through core.VisibleBatch of a row that x created.
 // PruneAborted without a bound forgets all it may. Insert and Delete are the
 // client's: under a lock of the key, Insert asks ReservesUniqueKey about every
 // version of the key and adds one by x if none reserves it; Delete makes x the

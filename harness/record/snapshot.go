@@ -160,14 +160,14 @@ func (w *Worker) release(g *guard) bool {
 // another has taken its place.
 func (v *view) Lookup(x core.Xid, _ uint64) (bool, error) {
 	if _, was, _, _, _ := v.s.Parts(); x == was {
-		return v.w.ask(v, v.s.WithOwner(core.None), x)
+		return v.w.ask(v, v.s.WithOwner(core.None), x, core.Snapshot.Lookup)
 	}
-	return v.w.ask(v, v.s, x)
+	return v.w.ask(v, v.s, x, core.Snapshot.Lookup)
 }
 
 // RolledBack implements [core.View]: x is the owner, perhaps a new one.
 func (v *view) RolledBack(x core.Xid, _ uint64) (bool, error) {
-	in, err := v.w.ask(v, v.s.WithOwner(x), x)
+	in, err := v.w.ask(v, v.s.WithOwner(x), x, core.Snapshot.Lookup)
 	return !in, err
 }
 
@@ -179,11 +179,27 @@ func (v *view) InProgress(core.Xid, core.Xid, uint64) (core.XidSet, error) {
 // Lookup asks a snapshot that any worker has taken. Of others, the answer is not
 // recorded.
 func (w *Worker) Lookup(s core.Snapshot, x core.Xid) (bool, error) {
+	return w.askAny(s, x, core.Snapshot.Lookup)
+}
+
+// Scan is Lookup through [core.VisibleBatch]. It is recorded as a Lookup.
+func (w *Worker) Scan(s core.Snapshot, x core.Xid) (bool, error) {
+	return w.askAny(s, x, func(s core.Snapshot, x core.Xid) (bool, error) {
+		w.row[0].Xmin = x
+		err := core.VisibleBatch(s, w.row[:], w.visible[:])
+		return w.visible[0], err
+	})
+}
+
+// A lookupFunc is a way to ask the manager's snapshot whether it includes an xid.
+type lookupFunc func(core.Snapshot, core.Xid) (bool, error)
+
+func (w *Worker) askAny(s core.Snapshot, x core.Xid, lookup lookupFunc) (bool, error) {
 	v, inner := inside(s)
 	if v == nil {
-		return s.Lookup(x)
+		return lookup(s, x)
 	}
-	return w.ask(v, inner, x)
+	return w.ask(v, inner, x, lookup)
 }
 
 // InProgress asks a snapshot that any worker has taken. Of others, the answer is
@@ -205,7 +221,7 @@ func (w *Worker) InProgress(s core.Snapshot) (core.XidSet, error) {
 //
 // What a history cannot say is not noted: that a snapshot was given another
 // owner, and, if it is not certain whether self owns it, what it says about self.
-func (w *Worker) ask(v *view, s core.Snapshot, x core.Xid) (bool, error) {
+func (w *Worker) ask(v *view, s core.Snapshot, x core.Xid, lookup lookupFunc) (bool, error) {
 	_, owner, _, _, _ := s.Parts()
 	_, was, _, _, _ := v.s.Parts()
 	_, made := split(v.id)
@@ -213,11 +229,11 @@ func (w *Worker) ask(v *view, s core.Snapshot, x core.Xid) (bool, error) {
 	switch {
 	case x == owner || x == was || x == v.self:
 		if owner != was || !fresh && v.owner == unsure && x == v.self {
-			return s.Lookup(x)
+			return lookup(s, x)
 		}
-		return w.askAlone(v, s, x)
+		return w.askAlone(v, s, x, lookup)
 	case !fresh:
-		return w.askAlone(v, s, x)
+		return w.askAlone(v, s, x, lookup)
 	}
 	last := len(w.log) - 1
 	if !w.asking || w.log[last].of != v.id {
@@ -229,7 +245,7 @@ func (w *Worker) ask(v *view, s core.Snapshot, x core.Xid) (bool, error) {
 	e := &w.log[last]
 	e.x = x // while it is asked
 	w.noted.Store(int64(len(w.log)))
-	in, err := s.Lookup(x)
+	in, err := lookup(s, x)
 	if err != nil { // it ends the entry, as the only answer that has a time
 		w.asking = false
 		w.returned(e)
@@ -245,10 +261,10 @@ func (w *Worker) ask(v *view, s core.Snapshot, x core.Xid) (bool, error) {
 	return in, nil
 }
 
-func (w *Worker) askAlone(v *view, s core.Snapshot, x core.Xid) (bool, error) {
+func (w *Worker) askAlone(v *view, s core.Snapshot, x core.Xid, lookup lookupFunc) (bool, error) {
 	e := w.called(history.Lookup, x)
 	e.of = v.id
-	in, err := s.Lookup(x)
+	in, err := lookup(s, x)
 	w.returned(e)
 	e.ok, e.alone = in, true
 	if err != nil {

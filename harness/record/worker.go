@@ -31,6 +31,9 @@ type Worker struct {
 	room   int      // of the arena
 	asking bool     // the last entry is questions to a snapshot, and may go on
 
+	row     [1]core.Version // the page of Scan, which would escape from its stack
+	visible [1]bool
+
 	views   []view // where snapshots are put; a new one when it is full
 	guards  []guard
 	origins []origin

@@ -126,12 +126,16 @@ func (a *actor) ask(s core.Snapshot) {
 	if a.rng.IntN(4) == 0 {
 		_, _ = a.w.InProgress(s) // its answer is recorded, whatever it is
 	}
+	lookup := a.w.Lookup
+	if a.rng.IntN(3) == 0 {
+		lookup = a.w.Scan
+	}
 	for range questions {
 		if x := a.some(); x != core.None {
-			_, _ = a.w.Lookup(s, x)
+			_, _ = lookup(s, x)
 		}
 	}
 	if n := len(a.open); n > 0 {
-		_, _ = a.w.Lookup(s, a.open[n-1])
+		_, _ = lookup(s, a.open[n-1])
 	}
 }
