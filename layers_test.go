@@ -33,6 +33,7 @@ core/spec                  : core
 internal/spectest          : core core/spec
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
 core/coretest              : core core/spec internal/sched
+core/coretest/starvation   : core internal/sched
 internal/testsize          :
 internal/sched             :
 internal/invariants        :
@@ -53,7 +54,7 @@ harness                    : core core/spec harness/*
 docs/figures               :
 paper                      : variants harness harness/* internal/format
 cli/internal/render        : harness harness/* internal/format
-cli/internal/search        : core core/coretest internal/sched variants harness/*
+cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
 cli/internal/command       : core internal/sched variants harness harness/* cli/internal/* internal/format
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
