@@ -18,6 +18,8 @@ const (
 	Race     = mutants.Race
 	Progress = mutants.Progress
 	Stress   = mutants.Stress
+
+	Starvation = mutants.Starvation
 )
 
 // Mutants lists those of the small manager, which has most of the mistakes that a

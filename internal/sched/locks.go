@@ -8,7 +8,8 @@ func lockable() (x *Execution, leave bool) {
 	x = running.Load()
 	if x == nil {
 		perturb()
-		return nil, false
+		p := pacing.Load()
+		return nil, p != nil && p.aborted
 	}
 	return x, x.unwinding
 }
@@ -17,11 +18,11 @@ func lockable() (x *Execution, leave bool) {
 // is none it does the operation for real; while threads are unwound, not at all.
 func schedules(real func()) *Execution {
 	x, leave := lockable()
-	if x == nil {
-		real()
-	}
 	if leave {
 		return nil
+	}
+	if x == nil {
+		real()
 	}
 	return x
 }
@@ -47,6 +48,9 @@ type Mutex struct {
 }
 
 func (m *Mutex) Lock() {
+	if pacedLock(&m.header, m.mu.TryLock) {
+		return
+	}
 	if x := schedules(m.mu.Lock); x != nil {
 		x.take(x.step(lock, &m.header, "Mutex"), lock)
 		if x.detailed {
@@ -61,7 +65,7 @@ func (m *Mutex) TryLock() bool {
 		return false
 	}
 	if x == nil {
-		return m.mu.TryLock()
+		return !queued(&m.header) && m.mu.TryLock()
 	}
 	o := x.step(try, &m.header, "Mutex")
 	ok := o.writer < 0
@@ -102,6 +106,9 @@ type RWMutex struct {
 // Lock is two accesses: from the first on no reader gets in, the second waits
 // until those inside have left.
 func (m *RWMutex) Lock() {
+	if pacedLock(&m.header, m.mu.TryLock) {
+		return
+	}
 	if x := schedules(m.mu.Lock); x != nil {
 		o := x.step(announce, &m.header, "RWMutex")
 		x.take(o, announce)
@@ -123,7 +130,7 @@ func (m *RWMutex) TryLock() bool {
 		return false
 	}
 	if x == nil {
-		return m.mu.TryLock()
+		return !queued(&m.header) && m.mu.TryLock()
 	}
 	o := x.step(try, &m.header, "RWMutex")
 	ok := o.writer < 0 && o.readers == 0
@@ -154,6 +161,9 @@ func (m *RWMutex) Unlock() {
 }
 
 func (m *RWMutex) RLock() {
+	if pacedLock(&m.header, m.mu.TryRLock) {
+		return
+	}
 	if x := schedules(m.mu.RLock); x != nil {
 		o := x.step(rlock, &m.header, "RWMutex")
 		x.record(o, rlock)
@@ -171,7 +181,7 @@ func (m *RWMutex) TryRLock() bool {
 		return false
 	}
 	if x == nil {
-		return m.mu.TryRLock()
+		return !queued(&m.header) && m.mu.TryRLock()
 	}
 	o := x.step(try, &m.header, "RWMutex")
 	ok := o.writer < 0
@@ -256,7 +266,9 @@ func (p *Pool) Get() any {
 func (p *Pool) Put(v any) {
 	x := current()
 	if x == nil {
-		p.pool.Put(v)
+		if pacing.Load() == nil { // what a sync.Pool keeps does not repeat
+			p.pool.Put(v)
+		}
 		return
 	}
 	p.refresh(x)

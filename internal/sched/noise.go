@@ -19,7 +19,12 @@ func Perturb(seed uint64) (stop func()) {
 	return func() { noise.Store(0) }
 }
 
+// perturb precedes each access outside an exploration.
 func perturb() {
+	if p := pacing.Load(); p != nil {
+		p.step()
+		return
+	}
 	if noise.Load() == 0 {
 		return
 	}

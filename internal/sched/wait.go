@@ -12,7 +12,9 @@ import (
 // exploration it lets other goroutines run.
 func Yield() {
 	x := running.Load()
-	switch {
+	switch p := pacing.Load(); {
+	case p != nil:
+		p.wait()
 	case x == nil:
 		runtime.Gosched()
 	case !x.unwinding && len(x.cur.seen) > 0:
@@ -133,6 +135,9 @@ const maxChoices = 1 << 15
 func Local(n int) int {
 	if explorations.Load() > 0 {
 		return Choose(n)
+	}
+	if p := pacing.Load(); p != nil {
+		return p.thread() & (n - 1)
 	}
 	var here byte
 	return int(uintptr(unsafe.Pointer(&here))>>11*0x9e37>>4) & (n - 1)

@@ -20,6 +20,7 @@ type exploreFlags struct {
 	seed                               uint64
 	processes                          int
 	list, progress, asked, mistakes    bool
+	starvation                         bool
 	replay, out, save                  string
 }
 
@@ -40,6 +41,7 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	fs.BoolVar(&f.asked, "asked", false, "judge only the answers that a program asks for, as a client sees them, and\n\tnot the bounds and all that is asked in the end")
 	fs.BoolVar(&f.mistakes, "mistakes", false, "show five mistakes of a published implementation: each by a mutant, and by\n\tthe smallest program that lets a client see it")
 	fs.BoolVar(&f.progress, "progress", true, "see whether others finish if one thread stops, and in how many steps")
+	fs.BoolVar(&f.starvation, "starvation", false, "instead of searching, check that every operation completes beside\n\tendless writers, readers and vacuums")
 	fs.StringVar(&f.replay, "replay", "", "show the violation of `FILE` again, which a search has written")
 	fs.StringVar(&f.out, "o", "violations", "write what is found into `DIR`")
 	saveFlag(fs, &f.save)
@@ -58,12 +60,13 @@ EXAMPLES
   xbench explore -strategy pct -bound 4 -budget 8h       another one
   xbench explore -replay violations/epoch-snapshot.json
   xbench explore -mistakes                               what can go wrong, in five small tables
+  xbench explore -starvation -variant epoch              the longest call of each operation
   xbench explore -save results                           for xbench report
 
 ` + exitHelp,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {
-			if err := checkSave(fs, "list", "replay"); err != nil {
+			if err := checkSave(fs, "list", "replay", "starvation"); err != nil {
 				return err
 			}
 			return explorePrograms(ctx, inv, f)

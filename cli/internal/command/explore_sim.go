@@ -38,6 +38,9 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if f.replay != "" {
 		return replayFile(ctx, inv, f.replay)
 	}
+	if f.starvation {
+		return checkStarvation(ctx, inv, f)
+	}
 	if f.mistakes {
 		if f.variant != "" || f.mutant != "" || f.program != "" || f.strategy != "" || f.asked {
 			return usageError(errors.New("-mistakes chooses what is searched and how: leave -variant, -mutant, -program, -strategy and -asked out"))
@@ -82,6 +85,32 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		err = &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", bad, len(jobs))}
 	}
 	return join(err, unsaved)
+}
+
+// checkStarvation is explore -starvation.
+func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) error {
+	if f.program != "" || f.strategy != "" || f.bound != "" || f.asked || f.mistakes {
+		return usageError(errors.New("-starvation has its own programs and schedule: leave out -program, -strategy, -bound, -asked and -mistakes"))
+	}
+	subjects, err := chosenSubjects(inv, f)
+	if err != nil {
+		return usageError(err)
+	}
+	starved := 0
+	for _, s := range subjects {
+		n, err := search.Starvation(ctx, inv.out, &s, inv.variants)
+		if errors.Is(err, context.Canceled) {
+			return err
+		}
+		if err != nil {
+			return &codedError{exitFailed, err}
+		}
+		starved += n
+	}
+	if starved > 0 {
+		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
+	}
+	return nil
 }
 
 // plannedJobs returns the searches that f asks for.

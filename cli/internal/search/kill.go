@@ -53,11 +53,16 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 }
 
 // anyBlocks stops a thread in the programs until an operation waits for it that
-// does not if the mutant's fault is switched off.
+// does not if the mutant's fault is switched off. A mutant that claims to starve must starve.
 func anyBlocks(ctx context.Context, name string) (o Outcome) {
 	m, err := FindMutant(name)
 	if err != nil {
 		return Outcome{Error: err.Error()}
+	}
+	if m.Claims.Has(variants.Starvation) {
+		if o := anyStarves(ctx, m); !o.killed() || !m.Claims.Has(variants.Progress) {
+			return o
+		}
 	}
 	blocked := func(p explore.Program, most int) (list []explore.OpProgress) {
 		all, err := explore.Progress(ctx, m.New, p, most)

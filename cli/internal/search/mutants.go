@@ -65,7 +65,7 @@ func claims(m *variants.Mutant, layer string) bool {
 	case layerKit:
 		return m.Claims.Has(variants.Kit)
 	case layerProgress:
-		return m.Claims.Has(variants.Progress)
+		return m.Claims.Has(variants.Progress) || m.Claims.Has(variants.Starvation)
 	case layerStress:
 		return m.Claims.Has(variants.Stress)
 	}

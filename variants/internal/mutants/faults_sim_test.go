@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"xidlab/core/coretest"
+	"xidlab/core/coretest/starvation"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/testsize"
@@ -27,8 +28,12 @@ func TestFaultsAreListed(t *testing.T) {
 	}
 	programs := slices.Concat(explore.Programs, explore.Crossings())
 	for _, m := range Faults {
-		for _, name := range m.killers {
-			if name != "" && !slices.ContainsFunc(programs, func(p explore.Program) bool { return p.Name == name }) {
+		for layer, name := range m.killers {
+			if layer == Starvation {
+				if ops := starvation.Operations(m.New()); name != "" && !slices.Contains(ops, name) {
+					t.Errorf("%s: there is no operation %q: choose from %v", m.Name, name, ops)
+				}
+			} else if name != "" && !slices.ContainsFunc(programs, func(p explore.Program) bool { return p.Name == name }) {
 				t.Errorf("%s: there is no program %q: xbench explore -list names them", m.Name, name)
 			}
 		}

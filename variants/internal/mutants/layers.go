@@ -31,9 +31,13 @@ const (
 	// Stress is recordings of real threads, judged: xbench check -quick finds it
 	// in nine runs of ten, at least, on two CPUs that others use too.
 	Stress
+
+	// Starvation is package starvation: an operation does not complete beside threads
+	// that never stop. Kill matrices show it in the column of Progress.
+	Starvation
 )
 
-var layerNames = []string{"kit", "explore", "race", "progress", "stress"}
+var layerNames = []string{"kit", "explore", "race", "progress", "stress", "starvation"}
 
 // Has reports whether all of which are in l.
 func (l Layers) Has(which Layers) bool { return l&which == which }

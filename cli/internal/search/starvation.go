@@ -1,0 +1,67 @@
+//go:build sim
+
+package search
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"xidlab/core/coretest/starvation"
+	"xidlab/variants"
+)
+
+// Starvation checks every operation of the job's variant or mutant, in this process. It
+// writes a line for each, and returns how many starve.
+func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Variant) (starved int, err error) {
+	open, off, err := j.open(list)
+	if err != nil {
+		return 0, err
+	}
+	defer off()
+	for _, op := range starvation.Operations(open()) {
+		if err := ctx.Err(); err != nil {
+			return starved, err
+		}
+		r, err := starvation.Check(open, op)
+		if err != nil {
+			return starved, fmt.Errorf("%s: %w", j.subject(), err)
+		}
+		if r.Starved {
+			starved++
+		}
+		if _, err := fmt.Fprintf(w, "%s: %v\n", j.subject(), r); err != nil {
+			return starved, err
+		}
+	}
+	return starved, nil
+}
+
+// anyStarves looks for an operation that starves with the mutant's fault and not without
+// it. If the mutant names an operation, only that one counts.
+func anyStarves(ctx context.Context, m *variants.Mutant) (o Outcome) {
+	ops := starvation.Operations(m.New())
+	if op := m.Killer(variants.Starvation); op != "" {
+		ops = []string{op}
+	}
+	for _, op := range ops {
+		if ctx.Err() != nil {
+			break
+		}
+		if right, err := starvation.Check(m.New, op); err != nil || right.Starved {
+			continue
+		}
+		off := m.Switch()
+		wrong, err := starvation.Check(m.New, op)
+		off()
+		if err != nil {
+			return Outcome{Error: err.Error()}
+		}
+		o.Stats.Executions += wrong.Scenarios
+		if wrong.Starved {
+			o.Blocked = wrong.String()
+			break
+		}
+	}
+	return o
+}
