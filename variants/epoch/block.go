@@ -78,8 +78,16 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 // newBlock allocates a block, takes its first xid, and puts the rest at the
 // cursor c, which was at old; if it is there no more the rest is left to be
 // sealed.
+//
+// ObserveCommitted may leave the allocator inside a block. The fetch-add then covers
+// the rest of that block, which stays reserved, and the start of the next: still
+// exactly one first xid (I11).
 func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, *atomic.Uint64) {
-	start := core.Xid((m.next.Add(m.blockMask+1) - m.blockMask - 1) &^ parity)
+	next := m.next.Add(m.blockMask + 1)
+	start := core.Xid((next - 1) &^ m.blockMask &^ parity)
+	if next&m.blockMask != 0 && !m.realign(next) {
+		c = nil // the rest of the block may belong to another gap
+	}
 	x := max(start, 1)
 	d := m.dir.Load()
 	if !d.covers(x) || m.middle(start) {
@@ -92,17 +100,27 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 	return x, s, s.cell(x, d.stride)
 }
 
+// realign moves the allocator from next to the end of that block. It fails if
+// another Begin or ObserveCommitted has moved it first.
+func (m *Manager) realign(next uint64) bool {
+	ok := m.next.CompareAndSwap(next, (next|m.blockMask)+1)
+	if !ok {
+		m.count(blocksLost)
+	}
+	return ok
+}
+
 // roomFor is the rare part of newBlock.
 func (m *Manager) roomFor(start core.Xid) *directory {
+	m.extend(start) // also if it panics: the last xids may be reserved by now
 	if start > core.MaxXid {
 		// next stays above MaxXid and has 2^63 - 2^60 xids to go.
 		panic(core.ErrExhausted)
 	}
-	m.extend(start)
 	// The directory of before the trim: it may drop no segment of an xid that
 	// is in progress, but the reader need not think about it.
 	d := m.dir.Load()
-	if m.middle(start) {
+	if m.middle(start) || d.last != nil { // gaps may cover every middle
 		m.collect()
 	}
 	return d

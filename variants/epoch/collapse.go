@@ -16,9 +16,10 @@ import (
 // A scan is how far a segment has been looked at: so looking again costs nothing
 // much while the same xid is undecided, or the same number too large.
 type scan struct {
-	decided int    // so many of its words are
-	max     uint64 // the largest number among these, but for what prunes have written since
-	aborts  bool   // there are some
+	decided int      // so many of its words are
+	max     uint64   // the largest number among these, but for what prunes have written since
+	aborts  bool     // there are some
+	filled  core.Xid // the words of gaps below it are decided
 }
 
 // effort is what one trim may spend: a unit for each word that it loads, and look
@@ -34,22 +35,14 @@ const (
 // collapses what it can.
 func (m *Manager) collect() {
 	if m.turn.TryLock() { // whoever has the turn may do it next time
-		u := m.upkeep.Write()
-		u.untrimmed += 1 << m.shift
-		if slots := m.guards.made(); slots <= fewSlots || slots <= u.untrimmed/slotCost {
-			u.untrimmed = 0
-			m.trim()
-		}
+		m.guards.age(1 + 1<<m.shift/slotCost)
+		m.trim()
 		m.turn.Unlock()
 	}
 }
 
-// A trim reads all slots: so where they are many there is one for each slotCost xids
-// times as many.
-const (
-	fewSlots = 64
-	slotCost = 4
-)
+// slotCost is how many xids pay for one slot that a rebuild of the guard index reads.
+const slotCost = 8
 
 // trim installs a directory whose settled mark is as far as it can be, with
 // segments collapsed. Caller has the turn. What they were stays reachable from
@@ -78,6 +71,7 @@ func (m *Manager) trim() {
 		d.replace(changes)
 		d.settled = d.firstUnsettled(d.settled, m.PeekNext())
 		d.closeGaps(n)
+		u.gapsLeft = d.gapCount()
 		if invariants.Enabled && d.settled < before {
 			panic("epoch: the settled mark falls")
 		}
@@ -136,6 +130,9 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	if s.collapsed() {
 		o, lost = s.outcome.forgetting(n)
 		return o, lost, again
+	}
+	if !d.gapless() {
+		d.fillGaps(s, first) // or look would take their words for reserved, and seal them
 	}
 	sc := s.scan.Write()
 	from := sc.decided
@@ -275,12 +272,9 @@ func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
 // checkGuards makes sure that no guard could tell the numbers apart that are lost
 // by a collapse. Caller has the turn.
 func (m *Manager) checkGuards(lost uint64) {
-	for c := &m.guards.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			s := &c.slots[i]
-			if n := s.number.Load(); n != free && n != settingIn && n>>1 < lost && !s.ended(n) {
-				panic("epoch: collapses what a guard can tell apart")
-			}
+	for _, s := range m.guards.slots() {
+		if n := s.number.Load(); n > closed && n>>1 < lost && !s.ended(n) {
+			panic("epoch: collapses what a guard can tell apart")
 		}
 	}
 }

@@ -21,7 +21,7 @@ const (
 	segmentsFramed
 	segmentsReused
 	groupHelps
-	jumped   // xids
+	jumped   // xids of the blocks that start in a gap
 	refusals // ErrTooOld
 )
 
@@ -78,7 +78,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "finish-retries", Value: m.tally.Sum(finishRetries), Meaning: "a reader pushed between a finish's draw and its compare-and-swap: it drew again"},
 		{Name: "snapshot-retries", Value: m.tally.Sum(snapshotRetries), Meaning: "a block was allocated, or the directory changed, while a snapshot was captured: it captured again"},
 		{Name: "ticks", Value: m.clock.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
-		{Name: "blocks", Value: (next - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
+		{Name: "blocks", Value: (next + m.blockMask - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
 		{Name: "blocks-lost", Value: m.tally.Sum(blocksLost), Meaning: "a new block found its cursor taken by another goroutine's: all but its first xid are left to be sealed"},
 		{Name: "seals", Value: m.tally.Sum(seals), Meaning: "a walk or a collapse had to get past an xid that was set aside, and gave it up: a compare-and-swap, and a begin there finds another"},
 		{Name: "segments-made", Value: m.tally.Sum(segmentsMade), Meaning: "a segment of the log was allocated: 8 bytes an xid, cleared"},
@@ -92,7 +92,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid, or less"},
 		{Name: "spares", Gauge: true, Value: spares, Meaning: "arrays of collapsed segments that wait to be used again"},
 		{Name: "gaps", Gauge: true, Value: d.gapCount(), Meaning: "observed gaps that the directory lists: every look at an unfinished word searches them"},
-		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards, all of which every horizon reads: at most four times as many, or so, as were ever held at once"},
+		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids between the bound and where OldestActive goes on looking"},
 		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().xid), Meaning: "xids between the bound and the horizon that was last asked for; all of them, if nobody asks"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.settled), Meaning: "xids between the bound and the settled mark: of those above it a snapshot asks the log"},

@@ -39,6 +39,7 @@ func pushesAt(numbers ...uint64) (n uint64) {
 // TestCounters: what one thread does is counted exactly (of pushes, those that are
 // counted at all).
 func TestCounters(t *testing.T) {
+	places := New().guards.made()
 	ordered, blocks := Options{Segment: 8, Block: 1}, Options{Segment: 8, Block: 4, Cursors: 1}
 	finish := func(m *Manager, xs ...core.Xid) {
 		for _, x := range xs {
@@ -53,18 +54,18 @@ func TestCounters(t *testing.T) {
 		do   func(m *Manager)
 		want map[string]uint64
 	}{
-		{"nothing", ordered, func(*Manager) {}, map[string]uint64{"segments-made": 1, "segments-held": 1, "guard-slots": slotsPerChunk}},
+		{"nothing", ordered, func(*Manager) {}, map[string]uint64{"segments-made": 1, "segments-held": 1, "guard-slots": places}},
 		{"begins", ordered, func(m *Manager) {
 			for range 3 {
 				m.Begin()
 			}
-		}, map[string]uint64{"blocks": 3, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 3, "horizon-lag": 3, "settled-lag": 3, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 3, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 3, "horizon-lag": 3, "settled-lag": 3, "guard-slots": places}},
 		{"begins in blocks", blocks, func(m *Manager) {
 			for range 4 { // 1, 2, 3, and a new block's 4
 				m.Begin()
 			}
 			m.OldestActive()
-		}, map[string]uint64{"blocks": 2, "segments-made": 2, "segments-held": 2, "oldest-active-lag": 7, "horizon-lag": 7, "settled-lag": 7, "guard-slots": slotsPerChunk,
+		}, map[string]uint64{"blocks": 2, "segments-made": 2, "segments-held": 2, "oldest-active-lag": 7, "horizon-lag": 7, "settled-lag": 7, "guard-slots": places,
 			"pushes": pushesAt(1)}},
 		{"a push, once a number", ordered, func(m *Manager) {
 			x := m.Begin()
@@ -77,16 +78,16 @@ func TestCounters(t *testing.T) {
 			}
 			finish(m, x)
 			m.OldestActive()
-		}, map[string]uint64{"blocks": 2, "pushes": pushesAt(2, 3), "ticks": 2, "segments-made": 1, "segments-held": 1, "horizon-lag": 2, "settled-lag": 2, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 2, "pushes": pushesAt(2, 3), "ticks": 2, "segments-made": 1, "segments-held": 1, "horizon-lag": 2, "settled-lag": 2, "guard-slots": places}},
 		{"seals", blocks, func(m *Manager) {
 			finish(m, m.Begin())
 			m.OldestRequired()
-		}, map[string]uint64{"blocks": 1, "seals": 2, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 3, "settled-lag": 3, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 1, "seals": 2, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 3, "settled-lag": 3, "guard-slots": places}},
 		{"segments pass", ordered, func(m *Manager) {
 			for range 31 {
 				finish(m, m.Begin())
 			}
-		}, map[string]uint64{"blocks": 31, "segments-made": 5, "segments-collapsed": 3, "segments-held": 2, "oldest-active-lag": 31, "horizon-lag": 31, "settled-lag": 4, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 31, "segments-made": 5, "segments-collapsed": 3, "segments-held": 2, "oldest-active-lag": 31, "horizon-lag": 31, "settled-lag": 4, "guard-slots": places}},
 		{"segments pass, but for an abort", ordered, func(m *Manager) {
 			if err := m.Rollback(m.Begin()); err != nil {
 				t.Error(err)
@@ -94,26 +95,26 @@ func TestCounters(t *testing.T) {
 			for range 30 {
 				finish(m, m.Begin())
 			}
-		}, map[string]uint64{"blocks": 31, "segments-made": 5, "segments-collapsed": 3, "segments-held": 2, "outcomes-held": 1, "oldest-active-lag": 31, "horizon-lag": 31, "settled-lag": 31, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 31, "segments-made": 5, "segments-collapsed": 3, "segments-held": 2, "outcomes-held": 1, "oldest-active-lag": 31, "horizon-lag": 31, "settled-lag": 31, "guard-slots": places}},
 		{"segments are used again", Options{Segment: 8, Block: 1, Reclaim: Recycle}, func(m *Manager) {
 			for range 63 {
 				finish(m, m.Begin())
 			}
-		}, map[string]uint64{"blocks": 63, "ticks": 7, "segments-made": 3, "segments-reused": 6, "segments-collapsed": 7, "segments-held": 2, "spares": 1, "oldest-active-lag": 63, "horizon-lag": 63, "settled-lag": 4, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 63, "ticks": 7, "segments-made": 3, "segments-reused": 6, "segments-collapsed": 7, "segments-held": 2, "spares": 1, "oldest-active-lag": 63, "horizon-lag": 63, "settled-lag": 4, "guard-slots": places}},
 		{"a jump is no block", blocks, func(m *Manager) {
 			x := m.Begin()
 			if err := m.ObserveCommitted(1000); err != nil {
 				t.Error(err)
 			}
 			finish(m, x, m.Begin()) // from the first block
-		}, map[string]uint64{"blocks": 1, "gaps": 1, "ticks": 0, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 1003, "horizon-lag": 1003, "settled-lag": 1003, "guard-slots": slotsPerChunk}},
+		}, map[string]uint64{"blocks": 1, "gaps": 1, "ticks": 0, "segments-made": 1, "segments-held": 1, "oldest-active-lag": 1000, "horizon-lag": 1000, "settled-lag": 1000, "guard-slots": places}},
 		{"guards, and a prune that waits", ordered, func(m *Manager) {
 			x := m.Begin()
 			s := m.Snapshot(core.None)
 			if err := m.Rollback(x); err != nil {
 				t.Error(err)
 			}
-			for range slotsPerChunk + 1 {
+			for range places + 1 {
 				m.Retain(core.None)
 			}
 			m.PruneAborted(m.PeekNext())
@@ -121,7 +122,7 @@ func TestCounters(t *testing.T) {
 			m.RetainSnapshot(s) // granted
 			m.OldestRequired()
 			m.OldestActive()
-		}, map[string]uint64{"blocks": 2, "ticks": 2, "guard-slots": 2 * slotsPerChunk, "prunes-waiting": 1, "segments-made": 1, "segments-held": 1, "horizon-lag": 1, "settled-lag": 2}},
+		}, map[string]uint64{"blocks": 2, "ticks": 2, "guard-slots": 2 * places, "prunes-waiting": 1, "segments-made": 1, "segments-held": 1, "horizon-lag": 1, "settled-lag": 2}},
 		{"too old", ordered, func(m *Manager) {
 			x := m.Begin()
 			s := m.Snapshot(core.None)
@@ -138,7 +139,7 @@ func TestCounters(t *testing.T) {
 			m.OldestActive()
 			m.OldestRequired()
 		}, map[string]uint64{"too-old": 2, "blocks": 1, "ticks": 3, // the prune looks twice
-			"segments-made": 1, "segments-held": 1, "guard-slots": slotsPerChunk}},
+			"segments-made": 1, "segments-held": 1, "guard-slots": places}},
 	} {
 		m := With(c.o)
 		c.do(m)

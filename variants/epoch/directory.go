@@ -34,6 +34,8 @@ type directory struct {
 	// one that is being installed, or nil.
 	gaps          []*gap
 	last, pending *gap
+
+	sweep *sweep // of the prune that is under way, or nil
 }
 
 // end is the first xid that no segment of this directory could hold.
@@ -133,15 +135,15 @@ func (d *directory) gapless() bool { return d.last == nil && d.pending == nil }
 func (d *directory) spans(from, to core.Xid, live bool, onGap func(*gap) bool, yield func(s *segment, x, end core.Xid) bool) {
 	for x := from; x < to; {
 		end := min(to, (x>>d.shift+1)<<d.shift)
-		if !d.gapless() {
-			if g := d.gapAt(x); g != nil {
+		if g := d.gapFrom(x); g != nil {
+			if g.holds(d.m, x) {
 				if onGap != nil && !onGap(g) {
 					return
 				}
 				x = g.to + 1
 				continue
 			}
-			end = x + 1 // the next one may lie in a gap
+			end = min(end, max(x+1, core.Xid(g.from.Load()))) // from only grows
 		}
 		s := d.segment(x)
 		if s == nil && x < d.end() {
@@ -250,17 +252,24 @@ func (d *directory) extended(last uint64, have *stock) *directory {
 	for i := d.base + uint64(len(d.newest)); i <= last; i++ {
 		// Segments that lie inside a gap are never made. The gap below an xid
 		// that has begun is in the directory (I9).
-		if g := d.gapAt(core.Xid(i << d.shift)); g != nil && uint64(g.to)>>d.shift > i {
-			next.age(len(next.newest))
-			i = uint64(g.to) >> d.shift
-			next.base = i
+		if g := d.gapAt(core.Xid(i << d.shift)); g != nil {
+			i = uint64(d.runEnd(g)) >> d.shift
 		}
-		if len(next.newest) == d.m.newest {
-			next.age((d.m.newest + 1) / 2)
-		}
-		next.newest = append(next.newest, have.segment(&next, core.Xid(i<<d.shift)))
+		next.add(i, have.segment(&next, core.Xid(i<<d.shift)))
 	}
 	return &next
+}
+
+// add appends s at an index from the end of d on. The caller has clipped d.newest.
+func (d *directory) add(index uint64, s *segment) {
+	if index > d.base+uint64(len(d.newest)) {
+		d.age(len(d.newest))
+		d.base = index
+	}
+	if len(d.newest) == d.m.newest {
+		d.age((d.m.newest + 1) / 2)
+	}
+	d.newest = append(d.newest, s)
 }
 
 // age moves the first n of the newest segments to the older ones.
@@ -280,15 +289,20 @@ func (m *Manager) middle(x core.Xid) bool {
 	return uint64(x)&(1<<m.shift-1) == 1<<(m.shift-1)
 }
 
-// update installs a changed copy of the directory. The function may be called
-// several times. It must not write to what the old copy's slices hold.
+// update installs a changed copy of the directory. change must not write to what the
+// old copy's slices hold. Caller has the turn.
+//
+// Without the turn, other threads can only append segments. So change, which may take
+// long, runs once, and a retry only appends those segments too.
 func (m *Manager) update(change func(*directory)) {
-	for {
-		d := m.dir.Load()
-		next := *d
-		change(&next)
-		if m.dir.CompareAndSwap(d, &next) {
-			return
+	d := m.dir.Load()
+	next := *d
+	change(&next)
+	for !m.dir.CompareAndSwap(d, &next) {
+		d = m.dir.Load()
+		next.newest = slices.Clip(next.newest)
+		for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+			next.add(i, s)
 		}
 	}
 }

@@ -59,7 +59,7 @@ type Manager struct {
 	prune     atomic.Pointer[prune]   // the current or last prune
 	forgot    atomic.Uint64           // the number at which aborts were last forgotten
 	lost      atomic.Uint64           // up to here the numbers of forgotten aborts are lost
-	waiting   atomic.Bool             // there are deferred prunes
+	waiting   atomic.Bool             // a prune waits for guards: a Release has to take the turn
 	guards    guards
 	groups    groupPlaces
 
@@ -71,12 +71,11 @@ type Manager struct {
 
 // An upkeep is what the rare operations hand on to each other.
 type upkeep struct {
-	pins      ledger.Pins
-	deferred  []deferral
-	round     uint64           // the older segment that trim looks at next
-	gapsLeft  uint64           // by the last trim that was for their sake
-	untrimmed uint64           // xids since the last trim that a Begin ran
-	cells     []*atomic.Uint64 // room for those of a roundUp
+	pins     ledger.Pins
+	deferred []deferral
+	round    uint64           // the older segment that trim looks at next
+	gapsLeft uint64           // by the last trim
+	cells    []*atomic.Uint64 // room for those of a roundUp
 }
 
 var (
@@ -143,8 +142,9 @@ func With(o Options) *Manager {
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
-	m.guards.init(m)
-	m.groups.init(slotsPerChunk / 2)
+	places := placesFor(runtime.GOMAXPROCS(0))
+	m.guards.init(m, places)
+	m.groups.init(places / 2)
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
 	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
@@ -152,6 +152,9 @@ func With(o Options) *Manager {
 	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0))) // finished, for misuse
 	return m
 }
+
+// placesFor returns at how many places guards start to look for a slot.
+func placesFor(cpus int) int { return max(minPlaces, powerOfTwo(placesPerCPU*cpus)) }
 
 // powerOfTwo returns the first one from n on.
 func powerOfTwo(n int) int { return 1 << bits.Len(uint(max(n, 1)-1)) }
@@ -375,7 +378,12 @@ func (m *Manager) Status(x core.Xid) core.Status {
 		case committed, forgotten, sealed:
 			return core.Committed
 		case aborted:
-			return core.Aborted
+			if c == nil {
+				return core.Aborted
+			}
+			if status, ok := m.abortedStatus(x, c, w); ok {
+				return status
+			}
 		case condemned:
 			// Undecided, the prune is pushed as by a snapshot: what rolls back
 			// before this answer, and is seen to, has a number that it reaches.

@@ -20,6 +20,7 @@ type gap struct {
 	to     core.Xid      // inclusive
 	parity uint64        // of next before the jump
 	number atomic.Uint64 // 0 until somebody needs it, after the jump
+	run    uint64        // equal in gaps that touch, and ascending; set by addGap
 }
 
 // parity is the bit of next that every jump turns over. The bound alone does
@@ -72,10 +73,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	return nil
 }
 
-// jumpOver moves the allocator from its bound to x+1, or the first block after x;
-// false if begins have moved it beyond x meanwhile. Caller has the turn.
+// jumpOver moves the allocator from its bound to x+1, which may lie inside a block
+// (see newBlock); false if begins have moved it beyond x meanwhile. Caller has the turn.
 func (m *Manager) jumpOver(x core.Xid) bool {
-	x |= core.Xid(m.blockMask) // the rest of the block is never handed out
 	g := m.announceGap(x)
 	for {
 		next := m.next.Load()
@@ -87,19 +87,19 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 		}
 		g.from.Store(from)
 		if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-			m.tally.Add(jumped, uint64(x)+1-from)
+			m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 			m.numberOf(g)
 			m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-			// Where nothing begins, nobody else trims. Twice as many as were
-			// left last time: so it costs O(1) gaps a jump, amortised.
-			if u := m.upkeep.Write(); m.dir.Load().gapCount() > u.gapsLeft*2+16 {
+			// Where nothing begins, nobody else trims.
+			if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
 				m.trim()
-				u.gapsLeft = m.dir.Load().gapCount()
 			}
 			return true
 		}
 	}
 }
+
+const gapsPerTrim = 16
 
 // announceGap installs the pending gap up to x. Caller has the turn.
 func (m *Manager) announceGap(x core.Xid) *gap {
@@ -116,27 +116,59 @@ func (m *Manager) announceGap(x core.Xid) *gap {
 // to the array that d shares with its predecessors, of which none has it: so a
 // gap costs the same, however many there are. Caller has the turn.
 func (d *directory) addGap(g *gap) {
-	switch a := d.last; {
-	case a == nil:
-	case uint64(a.to)+1 == g.from.Load() && a.number.Load() == g.number.Load():
-		g = join(a, g)
-	default:
-		d.gaps = append(d.gaps, a)
+	if a := d.last; a != nil {
+		g.run = a.run
+		if uint64(a.to)+1 != g.from.Load() {
+			g.run++
+		}
+		if a.run == g.run && a.number.Load() == g.number.Load() {
+			g = join(a, g)
+		} else {
+			d.gaps = append(d.gaps, a)
+		}
 	}
 	d.last = g
 }
 
-// gapsUpTo returns the largest number of a gap that is at most n, or 0. The
-// numbers ascend.
-func (d *directory) gapsUpTo(n uint64) uint64 {
-	if d.last != nil && d.last.number.Load() <= n {
-		return d.last.number.Load()
+// gap returns the i-th gap that is not pending, or nil.
+func (d *directory) gap(i int) *gap {
+	switch {
+	case i == len(d.gaps):
+		return d.last
+	case i < 0 || i > len(d.gaps):
+		return nil
 	}
-	i := sort.Search(len(d.gaps), func(i int) bool { return d.gaps[i].number.Load() > n })
-	if i == 0 {
+	return d.gaps[i]
+}
+
+// searchGaps is sort.Search over the gaps that are not pending. Their xids, numbers
+// and runs ascend.
+func (d *directory) searchGaps(f func(*gap) bool) int {
+	if d.last == nil {
 		return 0
 	}
-	return d.gaps[i-1].number.Load()
+	return sort.Search(len(d.gaps)+1, func(i int) bool { return f(d.gap(i)) })
+}
+
+// gapsReached returns how many gaps have a number of at most n.
+func (d *directory) gapsReached(n uint64) int {
+	return d.searchGaps(func(g *gap) bool { return g.number.Load() > n })
+}
+
+// gapsUpTo returns the largest number of a gap that is at most n, or 0.
+func (d *directory) gapsUpTo(n uint64) uint64 {
+	if g := d.gap(d.gapsReached(n) - 1); g != nil {
+		return g.number.Load()
+	}
+	return 0
+}
+
+// runEnd returns the last xid of g and of the gaps that follow it without a break.
+func (d *directory) runEnd(g *gap) core.Xid {
+	if g == d.pending {
+		return g.to
+	}
+	return d.gap(d.searchGaps(func(h *gap) bool { return h.run > g.run }) - 1).to
 }
 
 // closeGaps drops the gaps that lie inside d's segments and whose numbers every
@@ -148,8 +180,8 @@ func (d *directory) gapsUpTo(n uint64) uint64 {
 // segment that older snapshots have too: these get its own number before. Caller has
 // the turn.
 func (d *directory) closeGaps(n uint64) {
-	if d.gapsUpTo(n) == 0 {
-		return
+	if reached := d.gapsReached(n); 2*reached <= len(d.gaps) {
+		return // too few to pay for copying the list
 	}
 	var kept []*gap
 	for _, g := range append(slices.Clip(d.gaps), d.last) {
@@ -158,7 +190,7 @@ func (d *directory) closeGaps(n uint64) {
 			kept = append(kept, g)
 		case g.to < d.end():
 			d.fillIn(g)
-		case k >= 0 && uint64(kept[k].to)+1 == g.from.Load():
+		case k >= 0 && kept[k].run == g.run:
 			d.fillIn(kept[k])
 			kept[k] = join(kept[k], g)
 		default:
@@ -171,17 +203,30 @@ func (d *directory) closeGaps(n uint64) {
 	}
 }
 
-// fillIn gives the words that g has its number, unless they have one of before g
-// was joined.
+// fillIn calls fillGaps for the segments that g reaches into.
 func (d *directory) fillIn(g *gap) {
 	from := core.Xid(g.from.Load())
 	for i, s := d.next(uint64(from)>>d.shift, true); s != nil && i <= uint64(g.to)>>d.shift; i, s = d.next(i+1, true) {
-		if s.collapsed() {
-			continue
+		if !s.collapsed() {
+			d.fillGaps(s, core.Xid(i<<d.shift))
 		}
-		for x := max(from, core.Xid(i<<d.shift)); x <= g.to && x>>d.shift == core.Xid(i); x++ {
+	}
+}
+
+// fillGaps writes the gaps' numbers to their words in s, which begins at first, once
+// for each word. That changes no answer, and lets s go into a frame while a guard
+// needs the gaps. Caller has the turn, so no gap is pending.
+func (d *directory) fillGaps(s *segment, first core.Xid) {
+	sc, end := s.scan.Write(), first+1<<d.shift
+	for x := max(first, sc.filled); x < end; sc.filled = x {
+		g := d.gapFrom(x)
+		if g == nil {
+			return
+		}
+		w := newWord(committed, g.number.Load())
+		for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
 			if c := s.cell(x, d.stride); word(c.Load()).unfinished() {
-				c.Store(uint64(newWord(committed, g.number.Load())))
+				c.Store(uint64(w))
 			}
 		}
 	}
@@ -189,7 +234,7 @@ func (d *directory) fillIn(g *gap) {
 
 // join returns the gap of a and b, which follows it, at the later number.
 func join(a, b *gap) *gap {
-	both := &gap{to: b.to}
+	both := &gap{to: b.to, run: b.run}
 	both.from.Store(a.from.Load())
 	both.number.Store(max(a.number.Load(), b.number.Load()))
 	return both

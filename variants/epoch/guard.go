@@ -7,7 +7,7 @@ import (
 )
 
 // A slot announces the number that one guard protects. Slots lie on lines of
-// their own and are never freed, only used again.
+// their own.
 //
 // A guard takes a slot that is free, captures, announces its number, and ends in two
 // steps. First it is counted in uses, which only one Release of its copies can do:
@@ -21,16 +21,15 @@ import (
 // it was announced; and finds both the same if it has not.
 type slot struct {
 	m      *Manager
-	chunk  *chunk
-	next   *slot         // in its chunk, or nil
-	number atomic.Uint64 // free, settingIn, or the number of the guard that holds it, doubled, and the parity of uses
+	number atomic.Uint64 // free, settingIn, closed, or the number of the guard that holds it, doubled, and the parity of uses
 	uses   atomic.Uint64 // guards that have ended here: the name of the next one
-	_      [88]byte
+	_      [104]byte
 }
 
 const (
 	free      = 0
 	settingIn = 1 // held by a guard that has not captured yet; protects everything
+	closed    = 2 // dropped from the table, and never taken again
 )
 
 // take makes s, if it is free, the caller's: setting in.
@@ -43,131 +42,38 @@ func (s *slot) take() bool {
 // again, but the number is not: that guard was captured after the prune's fence.
 func (s *slot) ended(n uint64) bool { return (n^s.uses.Load())&1 != 0 || s.number.Load() != n }
 
-// guards is a list of chunks of slots that only grows: each has as many slots as all
-// before it.
-//
-// A goroutine looks for a free slot from where the last one was found that went by
-// its place, most likely on the same processor (next fit: Knuth, The Art of Computer
-// Programming, vol. 1, 2.5). So goroutines tend to keep to slots, and lines, of their
-// own. If half of the slots are tried in vain there are too few, and a chunk is added:
-// so a slot is found after O(1) trials, amortised, and at most four times as many are
-// made, or so, as are held at a time.
-type guards struct {
-	first  chunk
-	places []guardPlace
-}
-
-type chunk struct {
-	slots []slot
-	next  atomic.Pointer[chunk]
-}
-
-type guardPlace struct {
-	last atomic.Pointer[slot]
-	_    [120]byte
-}
-
-func (g *guards) init(m *Manager) {
-	g.first.init(m, slotsPerChunk)
-	g.places = make([]guardPlace, slotsPerChunk)
-	for i := range g.places {
-		g.places[i].last.Store(&g.first.slots[i])
+// announced returns the CSN that s protects from a horizon: 0 while it is setting in,
+// never if nobody holds it.
+func (s *slot) announced() uint64 {
+	n := s.number.Load()
+	if n == free || n == closed {
+		return never
 	}
+	return n >> 1
 }
 
-func (c *chunk) init(m *Manager, n uint64) {
-	c.slots = make([]slot, n)
-	for i := range c.slots {
-		s := &c.slots[i]
-		s.m, s.chunk = m, c
-		if i > 0 {
-			c.slots[i-1].next = s
+// live returns the CSN of the guard in s, or never if there is none that a prune has
+// to wait for. It waits for a Retain that has not announced its CSN yet, but not for
+// the slot's next guard.
+func (s *slot) live() uint64 {
+	n := s.number.Load()
+	if n == settingIn {
+		n = s.await()
+	}
+	if n == free || n == closed || s.ended(n) {
+		return never
+	}
+	return n >> 1
+}
+
+// await returns the number of s once it is announced, or free if the guard has ended.
+func (s *slot) await() uint64 {
+	for uses := s.uses.Load(); s.uses.Load() == uses; sync.Yield() {
+		if n := s.number.Load(); n != settingIn {
+			return n
 		}
 	}
-}
-
-// acquire returns a slot that is setting in. Lock-free: that it finds none, for as
-// long as there are slots, means that others did.
-func (g *guards) acquire() *slot {
-	place := &g.places[sync.Local(len(g.places))].last
-	if s := place.Load(); s.take() {
-		return s
-	}
-	return g.search(place)
-}
-
-// search is the rest of acquire.
-func (g *guards) search(place *atomic.Pointer[slot]) *slot {
-	s := place.Load()
-	for {
-		made := g.made()
-		for range max(min(made, 4*slotsPerChunk), made/2) {
-			if s = g.after(s); s.take() {
-				place.Store(s)
-				return s
-			}
-		}
-		s = g.grow(s.m, made)
-	}
-}
-
-// after returns the slot after s, of all of them in a circle.
-func (g *guards) after(s *slot) *slot {
-	if s.next != nil {
-		return s.next
-	}
-	if c := s.chunk.next.Load(); c != nil {
-		return &c.slots[0]
-	}
-	return &g.first.slots[0]
-}
-
-// grow adds a chunk to so many slots, unless somebody else has, and returns the last
-// of these.
-func (g *guards) grow(m *Manager, made uint64) *slot {
-	c := &g.first
-	for n := uint64(len(c.slots)); n < made; n += uint64(len(c.slots)) {
-		c = c.next.Load()
-	}
-	if c.next.Load() == nil {
-		added := new(chunk)
-		added.init(m, made)
-		c.next.CompareAndSwap(nil, added)
-	}
-	return &c.slots[len(c.slots)-1]
-}
-
-// made returns how many slots there are.
-func (g *guards) made() (n uint64) {
-	for c := &g.first; c != nil; c = c.next.Load() {
-		n += uint64(len(c.slots))
-	}
-	return n
-}
-
-// oldest returns the smallest announced number, or limit if none is smaller. It
-// reads all slots.
-func (g *guards) oldest(limit uint64) uint64 {
-	for c := &g.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			s := &c.slots[i]
-			if n := s.number.Load(); n != free {
-				limit = min(limit, n>>1)
-			}
-		}
-	}
-	return limit
-}
-
-// ended returns how many guards have ended. It is no snapshot of that number, but
-// if two calls return the same, none ended in between.
-func (g *guards) ended() (n uint64) {
-	for c := &g.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			n += c.slots[i].uses.Load()
-		}
-	}
-	return n
+	return free
 }
 
 // Retain holds a slot, captures, and announces: a compare-and-swap and a store
@@ -177,6 +83,9 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	// I7: the slot is held, at a number below every snapshot, before the
 	// capture. The other way round a horizon could pass in between.
 	s := m.guards.acquire()
+	if m.guards.quiet.Load() { // after the slot, before the capture: see blocked
+		m.guards.quiet.Store(false)
+	}
 	d, owner, high, at := m.instant(self)
 	core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
 	core.SetGuard(&g, s, s.announce(at))
@@ -202,6 +111,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	defer m.turn.Unlock()
 	s := m.guards.acquire()
 	token := s.announce(at)
+	m.guards.retained(s, at)
 	if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
 		s.number.Store(free)
 		m.count(refusals)

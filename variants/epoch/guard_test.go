@@ -68,7 +68,7 @@ func BenchmarkGuards(b *testing.B) {
 // x, aborted after b had ended, would be forgotten, and y not.
 func TestEndedGuards(t *testing.T) {
 	m := New()
-	s := &m.guards.first.slots[0]
+	s := m.guards.slots()[0]
 	announce := func() (token uint64) {
 		if !s.take() {
 			t.Fatal("a free slot was not taken")
@@ -109,11 +109,9 @@ func TestFreeSlots(t *testing.T) {
 		t.Errorf("%d slots for %d guards", made, most)
 	}
 	slots := map[*slot]bool{}
-	for c := &m.guards.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			if s := &c.slots[i]; s.number.Load() != free {
-				slots[s] = true
-			}
+	for _, s := range m.guards.slots() {
+		if s.number.Load() != free {
+			slots[s] = true
 		}
 	}
 	if len(slots) != len(held) {

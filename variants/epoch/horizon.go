@@ -41,7 +41,8 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		}
 		var stuck bool
 		d := m.dir.Load() // after next: it has the gaps below (I9)
-		if x, stuck = m.skipFinished(d, x, next); stuck {
+		start, end, _ := d.skip(x, next, never-1)
+		if x, stuck = m.skipFinished(d, start, end); stuck {
 			m.advanceOldest(from, x)
 			return x, true
 		}
@@ -55,6 +56,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
 	found = next
 	d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+		if c == nil && !m.first(x) {
+			m.extend(x) // reserved after a gap: it needs a word to be sealed
+			found = x
+			return false
+		}
 		for c != nil {
 			w := word(c.Load())
 			if !w.unfinished() {
@@ -72,9 +78,9 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 				break
 			}
 		}
-		// Without a cell its Begin has not returned (I4): not when d was
-		// current, but what counts is now, when all below was seen finished.
-		found, active = x, c != nil || !m.dir.Load().covers(x)
+		// Without a cell, its Begin had not returned when d was loaded (I4). All below
+		// had finished by then, since the range ends with a segment that has words.
+		found, active = x, true
 		return false
 	})
 	return found, active
@@ -88,26 +94,31 @@ func (m *Manager) advanceOldest(from, to core.Xid) {
 
 // OldestRequired walks from the published horizon, past what has aborted and
 // what committed at a number that every guard has reached: amortised O(1) per
-// xid, and O(number of guard slots). Lock-free.
+// xid, and O(log n) per guard. It walks once. Lock-free: a retry of the publication
+// means that another thread has published a lower horizon, or retained a snapshot.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	for {
-		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
-		// I7: the clock before the slots. A guard that is not in its slot yet
-		// captures later, so at this number or above.
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.walkHorizon(*h, min(pin, next), n)
-		if reached != *h && !m.publish(h, reached) {
-			continue // I8: somebody published, or retained a snapshot
+	h := m.horizon.Load()
+	pin := core.Xid(m.minPin.Load())
+	// I7: the clock before the slots. A guard that is not in its slot yet
+	// captures later, so at this number or above.
+	n := m.guards.oldest(m.clock.now())
+	next := m.PeekNext()
+	reached := m.advanceHorizon(*h, min(pin, next), n)
+	for reached != *h && !m.publish(h, reached) {
+		h = m.horizon.Load()
+		pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+		// I8: the walk still holds unless a snapshot that it passed has been retained.
+		if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			reached = *h
 		}
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		// Everything below next was seen finished before this load, not before
-		// the one of next.
-		return reached.xid, reached.xid < m.PeekNext()
+		reached.number = max(reached.number, h.number)
 	}
+	if pin < next {
+		return min(reached.xid, pin), true
+	}
+	// Everything below next was seen finished before this load, not before
+	// the one of next.
+	return reached.xid, reached.xid < m.PeekNext()
 }
 
 // publish replaces the horizon h. It copies next, so that a call that finds
@@ -119,21 +130,35 @@ func (m *Manager) publish(h *horizon, next horizon) bool {
 	return m.horizon.CompareAndSwap(h, &next)
 }
 
-// walkHorizon returns h moved on, up to limit, over everything that a guard
+// advanceHorizon returns h moved on, up to limit, over everything that a guard
 // with number n or more can spare.
-func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
+func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
+	if h.xid >= limit {
+		return h
+	}
+	d := m.dir.Load()
+	for {
+		// passed may be the CSN of an abort, or of an xid above limit. RetainSnapshot
+		// then refuses what it would refuse after a collapse at n (I14).
+		from, to, passed := d.skip(h.xid, limit, n)
+		h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
+		if h.xid < to || to == limit {
+			return h
+		}
+	}
+}
+
+// walkHorizon is advanceHorizon, word by word.
+func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64) horizon {
 	pass := func(number uint64) bool {
 		if number <= n {
 			h.number = max(h.number, number)
 		}
 		return number <= n
 	}
-	if h.xid >= limit {
-		return h
-	}
 	from := h.xid
 	h.xid = limit
-	m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+	d.spans(from, limit, true, func(g *gap) bool {
 		if !pass(m.numberOf(g)) {
 			// I8: the walk may have begun inside g, where a pin stopped the last
 			// one, or which has grown since (addGap).

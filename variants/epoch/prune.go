@@ -6,7 +6,6 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/invariants"
-	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -31,68 +30,82 @@ type deferral struct {
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	for {
-		n, at, done := m.pruneNow(below)
-		if done || m.deferPrune(deferral{below, at}) {
-			return n
-		}
-		// The guards in its way have just gone. So its instant is not the fence
-		// that it was to wait with: since then more may have aborted.
+	forgotten, at, done := m.pruneNow(below)
+	if !done {
+		m.deferPrune(deferral{below, at})
 	}
+	return forgotten
 }
 
 // pruneNow prunes, if no guard lives. Otherwise the prune has to wait for those
-// announced at or below at. Caller has the turn.
+// announced at or below at. It walks the words three times at most; a retry is O(1)
+// after a reader's push, and reads the slots after a Retain. Caller has the turn.
 func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
-	at = m.clock.fence()
-	if m.guarded(at) {
+	if at, blocked := m.blocked(); blocked {
 		return 0, at, false
 	}
 	m.pruneDeferred() // the releases of those guards have forgotten this, not we
 	r := m.roundUp(below)
-	r.condemn(at)
-	for {
+	r.condemn(m.clock.fence())
+	for ; ; r.startSweep() {
 		w := r.prune.word.Load()
-		ended := m.guards.ended()
 		at = m.clock.fence()
-		if m.guarded(at) {
-			r.pardon()
-			r.end()
-			return 0, at, false
-		}
-		if m.guards.ended() != ended {
-			continue // it may have lived at the fence, which is the prune's instant
+		if !m.guards.quiet.Load() { // a guard may have lived at the fence, the prune's instant
+			m.waiting.Store(true) // its thread cannot cause another retry after its next Release
+			if at, blocked := m.blocked(); blocked {
+				r.pardon()
+				r.end()
+				return 0, at, false
+			}
+			continue
 		}
 		// What aborted before this fence is part of the prune. If more of it
 		// turns up, it has been condemned after the fence: once more.
-		if r.open && r.condemn(at) {
+		if r.open && !r.sweeping && r.condemn(at) {
 			continue
 		}
 		if r.execute(w, at) {
-			forgotten = r.forgotten()
-			r.end()
-			m.trim()
-			return forgotten, at, true
+			break
+		}
+	}
+	if m.waiting.Load() {
+		m.waiting.Store(false)
+	}
+	forgotten = r.forgotten()
+	r.end()
+	m.trim()
+	return forgotten, at, true
+}
+
+// blocked reports whether a guard lives. If so, one was captured at or below the fence
+// at, and its Release will take the turn. If not, no guard is captured for as long as
+// guards.quiet stays set: a Retain takes its slot before the scan, or sees the flag.
+//
+// A retry means that a guard has ended. Once waiting is set, a Release waits for the
+// caller, so each thread causes two retries at most. Caller has the turn.
+func (m *Manager) blocked() (at uint64, blocked bool) {
+	for {
+		if !m.guards.quiet.Load() {
+			m.guards.quiet.Store(true)
+		}
+		if !m.guarded(never - 1) {
+			return 0, false
+		}
+		m.waiting.Store(true)
+		at = m.clock.fence()
+		if m.guarded(at) { // see slot.Release
+			return at, true
 		}
 	}
 }
 
-// deferPrune makes d wait. It reports false, and d does not, if the guards in its
-// way have gone. Caller has the turn.
+// deferPrune makes d wait. Caller has the turn.
 //
 // An older deferral is not merged into d even if d covers more and waits for the
 // same guards: a snapshot from between the two may be retained yet.
-func (m *Manager) deferPrune(d deferral) bool {
+func (m *Manager) deferPrune(d deferral) {
 	u := m.upkeep.Write()
 	u.deferred = append(u.deferred, d)
-	m.waiting.Store(true)
-	if m.guarded(d.at) { // see slot.Release
-		return true
-	}
-	u.deferred = u.deferred[:len(u.deferred)-1]
-	m.waiting.Store(len(u.deferred) > 0)
-	m.pruneDeferred()
-	return false
 }
 
 // pruneDeferred lets the prunes go on whose guards have gone, all at one number:
@@ -107,7 +120,10 @@ func (m *Manager) pruneDeferred() {
 		return
 	}
 	ready := u.deferred[:n]
-	u.deferred = slices.Clone(u.deferred[n:])
+	u.deferred = u.deferred[n:]
+	if len(u.deferred) <= n {
+		u.deferred = append([]deferral(nil), u.deferred...) // frees the array
+	}
 	r := m.roundUp(0)
 	for _, d := range undominated(ready) {
 		r.below = d.below
@@ -136,36 +152,17 @@ func undominated(ds []deferral) (kept []deferral) {
 	return kept
 }
 
-// guarded reports whether a guard lives that was captured at or below number. A
-// Retain that has not announced its number yet is waited for: it may belong to
-// either side. One that takes a slot after it was looked at is captured above number.
-func (m *Manager) guarded(number uint64) bool {
-	for c := &m.guards.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			s := &c.slots[i]
-			n := s.number.Load()
-			for n == settingIn {
-				sync.Yield()
-				n = s.number.Load()
-			}
-			if n != free && n>>1 <= number && !s.ended(n) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // A roundUp collects the words of one prune, and the aborts in collapsed segments.
 type roundUp struct {
-	m      *Manager
-	prune  *prune // by itself: it is kept until the next one, the cells are not
-	below  core.Xid
-	at     uint64              // what is condemned had aborted at this number or before
-	cells  []*atomic.Uint64    // condemned
-	before map[uint64]*segment // collapsed segments of which some are, as they were
-	places int                 // condemned in these
-	open   bool                // some word below may yet be found aborted by then, see condemn
+	m        *Manager
+	prune    *prune // by itself: it is kept until the next one, the cells are not
+	below    core.Xid
+	at       uint64              // what is condemned had aborted at this number or before
+	cells    []*atomic.Uint64    // condemned
+	before   map[uint64]*segment // collapsed segments of which some are, as they were
+	places   int                 // condemned in these
+	open     bool                // some word below may yet be found aborted by then, see condemn
+	sweeping bool                // its sweep is in the directory
 }
 
 // forgotten returns how many xids the prune forgets.
@@ -182,6 +179,7 @@ func (m *Manager) roundUp(below core.Xid) roundUp {
 // ordinary. Caller has the turn.
 func (r *roundUp) end() {
 	const ordinary = 1 << 14
+	r.endSweep()
 	clear(r.cells) // they would keep what is collected
 	if cap(r.cells) > ordinary {
 		r.cells = nil
@@ -294,6 +292,9 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 	if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
 		return false
 	}
+	if r.sweeping {
+		r.condemn(at) // readers have taken these words for condemned already
+	}
 	if r.forgotten() > 0 {
 		r.m.lost.Store(max(r.at, r.m.lost.Load())) // before they are
 		r.m.forgot.Store(at + 1)
@@ -348,6 +349,11 @@ func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at 
 	}
 	// p was the current prune when w was there, and the ones before have left no
 	// condemned word: so it is p that has condemned it.
+	return m.verdict(p, at)
+}
+
+// verdict is sentence, for what p has condemned.
+func (m *Manager) verdict(p *prune, at uint64) (number uint64, ok bool) {
 	switch v := word(p.word.Load()); {
 	case v.tag() == forgotten:
 		return v.number(), true

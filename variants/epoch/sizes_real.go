@@ -3,6 +3,8 @@
 package epoch
 
 const (
-	slotsPerChunk = 16 // a power of two
-	eagerTicks    = 16 // of the clock
+	minPlaces    = 16   // where guards start their search; a power of two
+	placesPerCPU = 4    // if that is more
+	shrinkAfter  = 4096 // slots read in vain before the table shrinks, so that small bursts reuse it
+	eagerTicks   = 16   // of the clock
 )

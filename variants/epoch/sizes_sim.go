@@ -5,6 +5,8 @@ package epoch
 // With few slots, and half of the clock's ticks clear, the explorer sees what is
 // rare.
 const (
-	slotsPerChunk = 2
-	eagerTicks    = 2
+	minPlaces    = 2
+	placesPerCPU = 0
+	shrinkAfter  = 0
+	eagerTicks   = 2
 )

@@ -99,6 +99,13 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 				return true, nil // of x: see segment
 			}
 		case aborted:
+			number, ok := d.swept(x, w, at)
+			if !ok {
+				continue
+			}
+			if number <= at {
+				return true, nil
+			}
 		case condemned:
 			number, ok := d.m.sentence(x, s, c, w, at)
 			if !ok {
@@ -152,7 +159,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 		case forgotten:
 			return w.number() > at, nil
 		case aborted:
-			return true, nil
+			if number, ok := on.swept(x, w, at); ok {
+				return number > at, nil
+			}
 		case condemned:
 			if number, ok := d.m.sentence(x, s, c, w, at); ok {
 				return number > at, nil
@@ -222,56 +231,6 @@ func (m *Manager) unfinishedAt(c *atomic.Uint64, at uint64) bool {
 		}
 		if m.raise(c, w, at) {
 			return true
-		}
-	}
-}
-
-// CheckpointExcluded is a snapshot and a walk: what the snapshot does not
-// include is excluded. Lock-free: it has to start over if words that it has not
-// come to are reused.
-func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
-	for {
-		d, high, at := m.capture()
-		if excluded, err := d.excluded(high, at); err == nil {
-			return high, excluded
-		}
-	}
-}
-
-// excluded returns what the snapshot with this bound and number does not include.
-func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err error) {
-	d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
-		for ; x < end && err == nil; x++ {
-			if s != nil && s.collapsed() {
-				place := s.place(x, d.shift)
-				if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
-					break
-				}
-			}
-			var ok bool
-			ok, err = d.Lookup(x, at)
-			if !ok {
-				set = append(set, x)
-			}
-		}
-		return err == nil
-	})
-	return set, err
-}
-
-// CheckpointProjection computes the cutoff before the instant of the rest. Until
-// then it can only become too small, since pins wait for their turn; and smaller
-// than what others were told, unless the published horizon has stayed the same.
-// Lock-free: who publishes another one has moved on.
-func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	for {
-		h := m.horizon.Load()
-		cutoff, _ := m.OldestRequired()
-		next, excluded := m.CheckpointExcluded()
-		if m.horizon.Load() == h { // I8
-			return next, excluded, cutoff
 		}
 	}
 }

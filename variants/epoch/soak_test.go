@@ -134,13 +134,9 @@ func soakEnds(m *Manager, guards uint64) error {
 	if _, excluded := m.CheckpointExcluded(); slices.ContainsFunc(excluded, func(x core.Xid) bool { return m.Status(x) != core.Reserved }) {
 		return fmt.Errorf("at the end a checkpoint leaves out %v", excluded)
 	}
-	held := uint64(4)
-	if slots := m.guards.made(); slots > fewSlots {
-		held += slotCost * slots >> m.shift // before a Begin reads them all again
-	}
 	for _, c := range m.Counters() {
 		most, bounded := map[string]uint64{
-			"segments-held": held, "frames-held": 0, "outcomes-held": 4, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*slotsPerChunk,
+			"segments-held": 4, "frames-held": 0, "outcomes-held": 4, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*uint64(len(m.guards.places)),
 		}[c.Name]
 		if bounded && c.Value > most {
 			return fmt.Errorf("at the end %s is %d, want %d at most", c.Name, c.Value, most)

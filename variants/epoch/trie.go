@@ -22,7 +22,8 @@ type node struct {
 	nodes    []*node
 	segments []*segment
 	one      *segment
-	live     int // how many of the segments below are unfinal
+	live     int    // how many of the segments below are unfinal
+	lastCSN  uint64 // the largest of the segments below
 }
 
 // segment returns the i-th segment of n, which is on the lowest level.
@@ -101,7 +102,7 @@ func (t *trie) with(changes []change) trie {
 	}
 	for last := changes[len(changes)-1].index; next.root == nil && next.height == 0 || !next.holds(last); {
 		if next.root != nil {
-			root := &node{nodes: make([]*node, 1<<t.bits), live: next.root.live}
+			root := &node{nodes: make([]*node, 1<<t.bits), live: next.root.live, lastCSN: next.root.lastCSN}
 			root.nodes[0] = next.root
 			next.root = root
 		}
@@ -145,11 +146,13 @@ func (t *trie) changed(n *node, level uint, changes []change) *node {
 		if kid != nil {
 			empty = false
 			next.live += kid.live
+			next.lastCSN = max(next.lastCSN, kid.lastCSN)
 		}
 	}
 	for _, s := range next.segments {
 		if s != nil {
 			empty = false
+			next.lastCSN = max(next.lastCSN, s.lastCSN())
 			if s.unfinal() {
 				next.live++
 			}

@@ -98,7 +98,11 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, *atomic.Uint64) {
 	switch fault.On {
 	case "epoch/cursor-before-segment":
-		start := core.Xid((m.next.Add(m.blockMask+1) - m.blockMask - 1) &^ parity)
+		next := m.next.Add(m.blockMask + 1)
+		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
+		if next&m.blockMask != 0 && !m.realign(next) {
+			c = nil
+		}
 		x := max(start, 1)
 		if c != nil {
 			c.CompareAndSwap(uint64(old), uint64(x)+1)
@@ -112,8 +116,28 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 		}
 		s := d.from(d.index(x))
 		return x, s, s.cell(x, d.stride)
+	case "epoch/jump-unaligned":
+		next := m.next.Add(m.blockMask + 1)
+		start := core.Xid((next - 1 - m.blockMask) &^ parity)
+		if next&m.blockMask != 0 && !m.realign(next) {
+			c = nil
+		}
+		x := max(start, 1)
+		d := m.dir.Load()
+		if !d.covers(x) || m.middle(start) {
+			d = m.roomFor(start)
+		}
+		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
+			m.count(blocksLost)
+		}
+		s := d.from(d.index(x))
+		return x, s, s.cell(x, d.stride)
 	case "epoch/allocation-clears":
-		start := core.Xid((m.next.Add(m.blockMask+1) - m.blockMask - 1) &^ parity)
+		next := m.next.Add(m.blockMask + 1)
+		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
+		if next&m.blockMask != 0 && !m.realign(next) {
+			c = nil
+		}
 		x := max(start, 1)
 		d := m.dir.Load()
 		if !d.covers(x) || m.middle(start) {
@@ -126,7 +150,11 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 		s := d.from(d.index(x))
 		return x, s, s.cell(x, d.stride)
 	default:
-		start := core.Xid((m.next.Add(m.blockMask+1) - m.blockMask - 1) &^ parity)
+		next := m.next.Add(m.blockMask + 1)
+		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
+		if next&m.blockMask != 0 && !m.realign(next) {
+			c = nil
+		}
 		x := max(start, 1)
 		d := m.dir.Load()
 		if !d.covers(x) || m.middle(start) {
@@ -140,13 +168,30 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 	}
 }
 
+func (m *Manager) realign(next uint64) bool {
+	switch fault.On {
+	case "epoch/realign-unchecked":
+		ok := m.next.CompareAndSwap(next, (next|m.blockMask)+1)
+		if !ok {
+			m.count(blocksLost)
+		}
+		return true
+	default:
+		ok := m.next.CompareAndSwap(next, (next|m.blockMask)+1)
+		if !ok {
+			m.count(blocksLost)
+		}
+		return ok
+	}
+}
+
 func (m *Manager) roomFor(start core.Xid) *directory {
+	m.extend(start)
 	if start > core.MaxXid {
 		panic(core.ErrExhausted)
 	}
-	m.extend(start)
 	d := m.dir.Load()
-	if m.middle(start) {
+	if m.middle(start) || d.last != nil {
 		m.collect()
 	}
 	return d
@@ -169,6 +214,131 @@ func (m *Manager) seal(c *atomic.Uint64, w word) {
 		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 			m.count(seals)
 		}
+	}
+}
+
+func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
+	d, high, at := m.capture()
+	if excluded, err := d.excluded(high, at); err == nil {
+		return high, excluded
+	}
+	defer m.keepWords().number.Store(free)
+	d, high, at = m.capture()
+	return high, d.excludedKept(high, at)
+}
+
+func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
+	switch fault.On {
+	case "epoch/cutoff-after":
+		m.OldestRequired()
+		if m.recycle {
+			defer m.keepWords().number.Store(free)
+		}
+		d, high, at, cutoff := m.captureCutoff()
+		cutoff, _ = m.OldestRequired()
+		return high, d.excludedKept(high, at), cutoff
+	case "epoch/checkpoint-unkept":
+		m.OldestRequired()
+		if false {
+			defer m.keepWords().number.Store(free)
+		}
+		d, high, at, cutoff := m.captureCutoff()
+		return high, d.excludedKept(high, at), cutoff
+	default:
+		m.OldestRequired()
+		if m.recycle {
+			defer m.keepWords().number.Store(free)
+		}
+		d, high, at, cutoff := m.captureCutoff()
+		return high, d.excludedKept(high, at), cutoff
+	}
+}
+
+func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutoff core.Xid) {
+	switch fault.On {
+	case "epoch/cutoff-unchecked":
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		for {
+			h := m.horizon.Load()
+			d, high, at = m.capture()
+			if true {
+				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+			}
+		}
+	default:
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		for {
+			h := m.horizon.Load()
+			d, high, at = m.capture()
+			if m.horizon.Load() == h {
+				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+			}
+		}
+	}
+}
+
+func (m *Manager) keepWords() *slot {
+	switch fault.On {
+	case "epoch/checkpoint-defers-prune":
+		s := m.guards.acquire()
+		s.announce(m.clock.now())
+		return s
+	default:
+		s := m.guards.acquire()
+		s.number.Store(m.clock.now()<<1 | ^s.uses.Load()&1)
+		return s
+	}
+}
+
+func (d *directory) excludedKept(high core.Xid, at uint64) core.XidSet {
+	excluded, err := d.excluded(high, at)
+	if err != nil {
+		panic("epoch: a checkpoint has lost words that it keeps")
+	}
+	return excluded
+}
+
+func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err error) {
+	switch fault.On {
+	case "epoch/checkpoint-guesses":
+		d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
+			for ; x < end && err == nil; x++ {
+				if s != nil && s.collapsed() {
+					place := s.place(x, d.shift)
+					if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
+						break
+					}
+				}
+				var ok bool
+				ok, err = d.Lookup(x, at)
+				err = nil
+				if !ok {
+					set = append(set, x)
+				}
+			}
+			return err == nil
+		})
+		return set, err
+	default:
+		d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
+			for ; x < end && err == nil; x++ {
+				if s != nil && s.collapsed() {
+					place := s.place(x, d.shift)
+					if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
+						break
+					}
+				}
+				var ok bool
+				ok, err = d.Lookup(x, at)
+				if !ok {
+					set = append(set, x)
+				}
+			}
+			return err == nil
+		})
+		return set, err
 	}
 }
 
@@ -268,6 +438,7 @@ type scan struct {
 	decided int
 	max     uint64
 	aborts  bool
+	filled  core.Xid
 }
 
 const (
@@ -280,43 +451,28 @@ func (m *Manager) collect() {
 	switch fault.On {
 	case "epoch/trylock-ignored":
 		if m.turn.TryLock() || true {
-			u := m.upkeep.Write()
-			u.untrimmed += 1 << m.shift
-			if slots := m.guards.made(); slots <= fewSlots || slots <= u.untrimmed/slotCost {
-				u.untrimmed = 0
-				m.trim()
-			}
+			m.guards.age(1 + 1<<m.shift/slotCost)
+			m.trim()
 			m.turn.Unlock()
 		}
 	case "epoch/collect-waits":
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		if m.turn.TryLock() {
-			u := m.upkeep.Write()
-			u.untrimmed += 1 << m.shift
-			if slots := m.guards.made(); slots <= fewSlots || slots <= u.untrimmed/slotCost {
-				u.untrimmed = 0
-				m.trim()
-			}
+			m.guards.age(1 + 1<<m.shift/slotCost)
+			m.trim()
 			m.turn.Unlock()
 		}
 	default:
 		if m.turn.TryLock() {
-			u := m.upkeep.Write()
-			u.untrimmed += 1 << m.shift
-			if slots := m.guards.made(); slots <= fewSlots || slots <= u.untrimmed/slotCost {
-				u.untrimmed = 0
-				m.trim()
-			}
+			m.guards.age(1 + 1<<m.shift/slotCost)
+			m.trim()
 			m.turn.Unlock()
 		}
 	}
 }
 
-const (
-	fewSlots = 64
-	slotCost = 4
-)
+const slotCost = 8
 
 func (m *Manager) trim() {
 	switch fault.On {
@@ -343,6 +499,7 @@ func (m *Manager) trim() {
 			d.replace(changes)
 			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
 			d.closeGaps(n)
+			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
 				panic("epoch: the settled mark falls")
 			}
@@ -372,6 +529,7 @@ func (m *Manager) trim() {
 			d.replace(changes)
 			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
 			d.closeGaps(n)
+			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
 				panic("epoch: the settled mark falls")
 			}
@@ -400,6 +558,7 @@ func (m *Manager) trim() {
 			d.replace(changes)
 			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
 			d.closeGaps(n)
+			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
 				panic("epoch: the settled mark falls")
 			}
@@ -429,6 +588,7 @@ func (m *Manager) trim() {
 			d.replace(changes)
 			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
 			d.closeGaps(n)
+			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
 				panic("epoch: the settled mark falls")
 			}
@@ -456,6 +616,7 @@ func (m *Manager) trim() {
 			d.replace(changes)
 			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
 			d.closeGaps(n)
+			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
 				panic("epoch: the settled mark falls")
 			}
@@ -507,10 +668,56 @@ func (d *directory) collapse(u *upkeep, n uint64) (changes []change, lost uint64
 
 func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome, lost uint64, cost int) {
 	switch fault.On {
+	case "epoch/gap-sealed":
+		if s.collapsed() {
+			o, lost = s.outcome.forgetting(n)
+			return o, lost, again
+		}
+		if false {
+			d.fillGaps(s, first)
+		}
+		sc := s.scan.Write()
+		from := sc.decided
+		s.look(d, first, sc)
+		cost = look + sc.decided - from
+		near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
+		if sc.decided < len(s.words) || sc.max > n && near {
+			return nil, 0, cost
+		}
+		if !sc.aborts && sc.max <= n {
+			return &outcome{max: sc.max}, sc.max, cost
+		}
+		o = &outcome{min: never, max: sc.max}
+		cost += len(s.words)
+		at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+		aborts := newBitmap(len(s.words))
+		least, most := uint64(never), uint64(0)
+		for place := range uint64(len(s.words)) {
+			w := at(place)
+			if w.tag() == aborted {
+				aborts.add(place)
+			} else {
+				o.min = min(o.min, w.number())
+			}
+			o.max = max(o.max, w.number())
+			least, most = min(least, w.code()), max(most, w.code())
+		}
+		o.aborted = aborts.set()
+		if sc.max = o.max; o.max <= n {
+			return o, o.max, cost
+		}
+		if near {
+			return nil, 0, cost
+		}
+		o.frame = newFrame(len(s.words), least, most, at)
+		return o, 0, cost + len(s.words)
 	case "epoch/collapse-forgets-abort":
 		if s.collapsed() {
 			o, lost = s.outcome.forgetting(n)
 			return o, lost, again
+		}
+		if !d.gapless() {
+			d.fillGaps(s, first)
 		}
 		sc := s.scan.Write()
 		from := sc.decided
@@ -546,10 +753,55 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 		}
 		o.frame = newFrame(len(s.words), least, most, at)
 		return o, 0, cost + len(s.words)
+	case "epoch/gaps-joined-unfilled":
+		if s.collapsed() {
+			o, lost = s.outcome.forgetting(n)
+			return o, lost, again
+		}
+		if !d.gapless() {
+		}
+		sc := s.scan.Write()
+		from := sc.decided
+		s.look(d, first, sc)
+		cost = look + sc.decided - from
+		near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
+		if sc.decided < len(s.words) || sc.max > n && near {
+			return nil, 0, cost
+		}
+		if !sc.aborts && sc.max <= n {
+			return &outcome{max: sc.max}, sc.max, cost
+		}
+		o = &outcome{min: never, max: sc.max}
+		cost += len(s.words)
+		at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+		aborts := newBitmap(len(s.words))
+		least, most := uint64(never), uint64(0)
+		for place := range uint64(len(s.words)) {
+			w := at(place)
+			if w.tag() == aborted {
+				aborts.add(place)
+			} else {
+				o.min = min(o.min, w.number())
+			}
+			o.max = max(o.max, w.number())
+			least, most = min(least, w.code()), max(most, w.code())
+		}
+		o.aborted = aborts.set()
+		if sc.max = o.max; o.max <= n {
+			return o, o.max, cost
+		}
+		if near {
+			return nil, 0, cost
+		}
+		o.frame = newFrame(len(s.words), least, most, at)
+		return o, 0, cost + len(s.words)
 	default:
 		if s.collapsed() {
 			o, lost = s.outcome.forgetting(n)
 			return o, lost, again
+		}
+		if !d.gapless() {
+			d.fillGaps(s, first)
 		}
 		sc := s.scan.Write()
 		from := sc.decided
@@ -690,12 +942,9 @@ func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
 }
 
 func (m *Manager) checkGuards(lost uint64) {
-	for c := &m.guards.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			s := &c.slots[i]
-			if n := s.number.Load(); n != free && n != settingIn && n>>1 < lost && !s.ended(n) {
-				panic("epoch: collapses what a guard can tell apart")
-			}
+	for _, s := range m.guards.slots() {
+		if n := s.number.Load(); n > closed && n>>1 < lost && !s.ended(n) {
+			panic("epoch: collapses what a guard can tell apart")
 		}
 	}
 }
@@ -761,7 +1010,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "finish-retries", Value: m.tally.Sum(finishRetries), Meaning: "a reader pushed between a finish's draw and its compare-and-swap: it drew again"},
 		{Name: "snapshot-retries", Value: m.tally.Sum(snapshotRetries), Meaning: "a block was allocated, or the directory changed, while a snapshot was captured: it captured again"},
 		{Name: "ticks", Value: m.clock.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
-		{Name: "blocks", Value: (next - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
+		{Name: "blocks", Value: (next + m.blockMask - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
 		{Name: "blocks-lost", Value: m.tally.Sum(blocksLost), Meaning: "a new block found its cursor taken by another goroutine's: all but its first xid are left to be sealed"},
 		{Name: "seals", Value: m.tally.Sum(seals), Meaning: "a walk or a collapse had to get past an xid that was set aside, and gave it up: a compare-and-swap, and a begin there finds another"},
 		{Name: "segments-made", Value: m.tally.Sum(segmentsMade), Meaning: "a segment of the log was allocated: 8 bytes an xid, cleared"},
@@ -775,7 +1024,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid, or less"},
 		{Name: "spares", Gauge: true, Value: spares, Meaning: "arrays of collapsed segments that wait to be used again"},
 		{Name: "gaps", Gauge: true, Value: d.gapCount(), Meaning: "observed gaps that the directory lists: every look at an unfinished word searches them"},
-		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards, all of which every horizon reads: at most four times as many, or so, as were ever held at once"},
+		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids between the bound and where OldestActive goes on looking"},
 		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().xid), Meaning: "xids between the bound and the horizon that was last asked for; all of them, if nobody asks"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.settled), Meaning: "xids between the bound and the settled mark: of those above it a snapshot asks the log"},
@@ -829,6 +1078,7 @@ type directory struct {
 	older         trie
 	gaps          []*gap
 	last, pending *gap
+	sweep         *sweep
 }
 
 func (d *directory) end() core.Xid {
@@ -944,15 +1194,15 @@ func (d *directory) gapless() bool {
 func (d *directory) spans(from, to core.Xid, live bool, onGap func(*gap) bool, yield func(s *segment, x, end core.Xid) bool) {
 	for x := from; x < to; {
 		end := min(to, (x>>d.shift+1)<<d.shift)
-		if !d.gapless() {
-			if g := d.gapAt(x); g != nil {
+		if g := d.gapFrom(x); g != nil {
+			if g.holds(d.m, x) {
 				if onGap != nil && !onGap(g) {
 					return
 				}
 				x = g.to + 1
 				continue
 			}
-			end = x + 1
+			end = min(end, max(x+1, core.Xid(g.from.Load())))
 		}
 		s := d.segment(x)
 		if s == nil && x < d.end() {
@@ -1047,17 +1297,23 @@ func (d *directory) extended(last uint64, have *stock) *directory {
 	next := *d
 	next.newest = slices.Clip(d.newest)
 	for i := d.base + uint64(len(d.newest)); i <= last; i++ {
-		if g := d.gapAt(core.Xid(i << d.shift)); g != nil && uint64(g.to)>>d.shift > i {
-			next.age(len(next.newest))
-			i = uint64(g.to) >> d.shift
-			next.base = i
+		if g := d.gapAt(core.Xid(i << d.shift)); g != nil {
+			i = uint64(d.runEnd(g)) >> d.shift
 		}
-		if len(next.newest) == d.m.newest {
-			next.age((d.m.newest + 1) / 2)
-		}
-		next.newest = append(next.newest, have.segment(&next, core.Xid(i<<d.shift)))
+		next.add(i, have.segment(&next, core.Xid(i<<d.shift)))
 	}
 	return &next
+}
+
+func (d *directory) add(index uint64, s *segment) {
+	if index > d.base+uint64(len(d.newest)) {
+		d.age(len(d.newest))
+		d.base = index
+	}
+	if len(d.newest) == d.m.newest {
+		d.age((d.m.newest + 1) / 2)
+	}
+	d.newest = append(d.newest, s)
 }
 
 func (d *directory) age(n int) {
@@ -1076,12 +1332,27 @@ func (m *Manager) middle(x core.Xid) bool {
 }
 
 func (m *Manager) update(change func(*directory)) {
-	for {
+	switch fault.On {
+	case "epoch/update-drops-segments":
 		d := m.dir.Load()
 		next := *d
 		change(&next)
-		if m.dir.CompareAndSwap(d, &next) {
-			return
+		for !m.dir.CompareAndSwap(d, &next) {
+			d = m.dir.Load()
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+			}
+		}
+	default:
+		d := m.dir.Load()
+		next := *d
+		change(&next)
+		for !m.dir.CompareAndSwap(d, &next) {
+			d = m.dir.Load()
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
+			}
 		}
 	}
 }
@@ -1117,12 +1388,11 @@ type Manager struct {
 }
 
 type upkeep struct {
-	pins      ledger.Pins
-	deferred  []deferral
-	round     uint64
-	gapsLeft  uint64
-	untrimmed uint64
-	cells     []*atomic.Uint64
+	pins     ledger.Pins
+	deferred []deferral
+	round    uint64
+	gapsLeft uint64
+	cells    []*atomic.Uint64
 }
 
 var (
@@ -1168,14 +1438,19 @@ func With(o Options) *Manager {
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
-	m.guards.init(m)
-	m.groups.init(slotsPerChunk / 2)
+	places := placesFor(runtime.GOMAXPROCS(0))
+	m.guards.init(m, places)
+	m.groups.init(places / 2)
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
 	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
 	m.extend(0)
 	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0)))
 	return m
+}
+
+func placesFor(cpus int) int {
+	return max(minPlaces, powerOfTwo(placesPerCPU*cpus))
 }
 
 func powerOfTwo(n int) int {
@@ -1905,7 +2180,12 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				return core.Aborted
+				if c == nil {
+					return core.Aborted
+				}
+				if status, ok := m.abortedStatus(x, c, w); ok {
+					return status
+				}
 			case condemned:
 				at := m.clock.capture()
 				if number, ok := m.sentence(x, s, c, w, at); ok {
@@ -1941,7 +2221,12 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				return core.Aborted
+				if c == nil {
+					return core.Aborted
+				}
+				if status, ok := m.abortedStatus(x, c, w); ok {
+					return status
+				}
 			case condemned:
 				at := m.clock.capture()
 				if number, ok := m.sentence(x, s, c, w, at); ok {
@@ -1977,7 +2262,12 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				return core.Aborted
+				if c == nil {
+					return core.Aborted
+				}
+				if status, ok := m.abortedStatus(x, c, w); ok {
+					return status
+				}
 			case condemned:
 				at := m.clock.present()
 				if number, ok := m.sentence(x, s, c, w, at); ok {
@@ -2013,7 +2303,12 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				return core.Aborted
+				if c == nil {
+					return core.Aborted
+				}
+				if status, ok := m.abortedStatus(x, c, w); ok {
+					return status
+				}
 			case condemned:
 				at := m.clock.capture()
 				if number, ok := m.sentence(x, s, c, w, at); ok {
@@ -2063,6 +2358,7 @@ type frame struct {
 	base  uint64
 	width uint
 	bits  []uint64
+	runs  *[]uint32
 }
 
 const decidedTags = sealed - committed + 1
@@ -2073,6 +2369,13 @@ func (w word) code() uint64 {
 
 func newFrame(n int, least, most uint64, at func(place uint64) word) *frame {
 	f := &frame{base: least, width: uint(bits.Len64(most - least))}
+	if runs := findRuns(n, n*int(f.width)/(2*(32+int(f.width))), at); runs != nil {
+		f.runs, f.bits = &runs, make([]uint64, packedLen(len(runs), f.width))
+		for i, last := range runs {
+			pack(f.bits, f.width, uint64(i), at(uint64(last)).code()-least)
+		}
+		return f
+	}
 	f.bits = make([]uint64, packedLen(n, f.width))
 	for i := range uint64(n) {
 		pack(f.bits, f.width, i, at(i).code()-least)
@@ -2080,7 +2383,26 @@ func newFrame(n int, least, most uint64, at func(place uint64) word) *frame {
 	return f
 }
 
+func findRuns(n, most int, at func(place uint64) word) (runs []uint32) {
+	most = min(most, maxRuns)
+	for i, w := uint64(1), at(0); len(runs) < most; i++ {
+		if i == uint64(n) {
+			return append(runs, uint32(n-1))
+		}
+		if next := at(i); next != w {
+			runs, w = append(runs, uint32(i-1)), next
+		}
+	}
+	return nil
+}
+
+const maxRuns = 32
+
 func (f *frame) word(place uint64) word {
+	if f.runs != nil {
+		run, _ := slices.BinarySearch(*f.runs, uint32(place))
+		place = uint64(run)
+	}
 	code := f.base + unpack(f.bits, f.width, place)
 	return newWord(committed+int(code%decidedTags), code/decidedTags)
 }
@@ -2271,6 +2593,7 @@ type gap struct {
 	to     core.Xid
 	parity uint64
 	number atomic.Uint64
+	run    uint64
 }
 
 const parity = 1 << 63
@@ -2343,7 +2666,8 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 
 func (m *Manager) jumpOver(x core.Xid) bool {
 	switch fault.On {
-	case "epoch/jump-unaligned":
+	case "epoch/jump-rounded-up":
+		x |= core.Xid(m.blockMask)
 		g := m.announceGap(x)
 		for {
 			next := m.next.Load()
@@ -2355,18 +2679,16 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 			}
 			g.from.Store(from)
 			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, uint64(x)+1-from)
+				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if u := m.upkeep.Write(); m.dir.Load().gapCount() > u.gapsLeft*2+16 {
+				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
 					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
 		}
 	case "epoch/gap-failure-unsaid":
-		x |= core.Xid(m.blockMask)
 		g := m.announceGap(x)
 		for {
 			next := m.next.Load()
@@ -2377,18 +2699,16 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 			}
 			g.from.Store(from)
 			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, uint64(x)+1-from)
+				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if u := m.upkeep.Write(); m.dir.Load().gapCount() > u.gapsLeft*2+16 {
+				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
 					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
 		}
 	case "epoch/gap-numbered-early":
-		x |= core.Xid(m.blockMask)
 		g := m.announceGap(x)
 		for {
 			next := m.next.Load()
@@ -2401,18 +2721,16 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 			g.from.Store(from)
 			m.numberOf(g)
 			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, uint64(x)+1-from)
+				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if u := m.upkeep.Write(); m.dir.Load().gapCount() > u.gapsLeft*2+16 {
+				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
 					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
 		}
 	default:
-		x |= core.Xid(m.blockMask)
 		g := m.announceGap(x)
 		for {
 			next := m.next.Load()
@@ -2424,18 +2742,19 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 			}
 			g.from.Store(from)
 			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, uint64(x)+1-from)
+				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if u := m.upkeep.Write(); m.dir.Load().gapCount() > u.gapsLeft*2+16 {
+				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
 					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
 		}
 	}
 }
+
+const gapsPerTrim = 16
 
 func (m *Manager) announceGap(x core.Xid) *gap {
 	next := m.next.Load()
@@ -2448,41 +2767,73 @@ func (m *Manager) announceGap(x core.Xid) *gap {
 func (d *directory) addGap(g *gap) {
 	switch fault.On {
 	case "epoch/gaps-merged":
-		switch a := d.last; {
-		case a == nil:
-		case uint64(a.to)+1 == g.from.Load():
-			g = join(a, g)
-		default:
-			d.gaps = append(d.gaps, a)
+		if a := d.last; a != nil {
+			g.run = a.run
+			if uint64(a.to)+1 != g.from.Load() {
+				g.run++
+			}
+			if a.run == g.run {
+				g = join(a, g)
+			} else {
+				d.gaps = append(d.gaps, a)
+			}
 		}
 		d.last = g
 	default:
-		switch a := d.last; {
-		case a == nil:
-		case uint64(a.to)+1 == g.from.Load() && a.number.Load() == g.number.Load():
-			g = join(a, g)
-		default:
-			d.gaps = append(d.gaps, a)
+		if a := d.last; a != nil {
+			g.run = a.run
+			if uint64(a.to)+1 != g.from.Load() {
+				g.run++
+			}
+			if a.run == g.run && a.number.Load() == g.number.Load() {
+				g = join(a, g)
+			} else {
+				d.gaps = append(d.gaps, a)
+			}
 		}
 		d.last = g
 	}
 }
 
-func (d *directory) gapsUpTo(n uint64) uint64 {
-	if d.last != nil && d.last.number.Load() <= n {
-		return d.last.number.Load()
+func (d *directory) gap(i int) *gap {
+	switch {
+	case i == len(d.gaps):
+		return d.last
+	case i < 0 || i > len(d.gaps):
+		return nil
 	}
-	i := sort.Search(len(d.gaps), func(i int) bool { return d.gaps[i].number.Load() > n })
-	if i == 0 {
+	return d.gaps[i]
+}
+
+func (d *directory) searchGaps(f func(*gap) bool) int {
+	if d.last == nil {
 		return 0
 	}
-	return d.gaps[i-1].number.Load()
+	return sort.Search(len(d.gaps)+1, func(i int) bool { return f(d.gap(i)) })
+}
+
+func (d *directory) gapsReached(n uint64) int {
+	return d.searchGaps(func(g *gap) bool { return g.number.Load() > n })
+}
+
+func (d *directory) gapsUpTo(n uint64) uint64 {
+	if g := d.gap(d.gapsReached(n) - 1); g != nil {
+		return g.number.Load()
+	}
+	return 0
+}
+
+func (d *directory) runEnd(g *gap) core.Xid {
+	if g == d.pending {
+		return g.to
+	}
+	return d.gap(d.searchGaps(func(h *gap) bool { return h.run > g.run }) - 1).to
 }
 
 func (d *directory) closeGaps(n uint64) {
 	switch fault.On {
 	case "epoch/gaps-joined-unfilled":
-		if d.gapsUpTo(n) == 0 {
+		if reached := d.gapsReached(n); 2*reached <= len(d.gaps) {
 			return
 		}
 		var kept []*gap
@@ -2492,7 +2843,7 @@ func (d *directory) closeGaps(n uint64) {
 				kept = append(kept, g)
 			case g.to < d.end():
 				d.fillIn(g)
-			case k >= 0 && uint64(kept[k].to)+1 == g.from.Load():
+			case k >= 0 && kept[k].run == g.run:
 				kept[k] = join(kept[k], g)
 			default:
 				kept = append(kept, g)
@@ -2503,7 +2854,7 @@ func (d *directory) closeGaps(n uint64) {
 			d.gaps, d.last = kept[:k:k], kept[k]
 		}
 	default:
-		if d.gapsUpTo(n) == 0 {
+		if reached := d.gapsReached(n); 2*reached <= len(d.gaps) {
 			return
 		}
 		var kept []*gap
@@ -2513,7 +2864,7 @@ func (d *directory) closeGaps(n uint64) {
 				kept = append(kept, g)
 			case g.to < d.end():
 				d.fillIn(g)
-			case k >= 0 && uint64(kept[k].to)+1 == g.from.Load():
+			case k >= 0 && kept[k].run == g.run:
 				d.fillIn(kept[k])
 				kept[k] = join(kept[k], g)
 			default:
@@ -2530,19 +2881,30 @@ func (d *directory) closeGaps(n uint64) {
 func (d *directory) fillIn(g *gap) {
 	from := core.Xid(g.from.Load())
 	for i, s := d.next(uint64(from)>>d.shift, true); s != nil && i <= uint64(g.to)>>d.shift; i, s = d.next(i+1, true) {
-		if s.collapsed() {
-			continue
+		if !s.collapsed() {
+			d.fillGaps(s, core.Xid(i<<d.shift))
 		}
-		for x := max(from, core.Xid(i<<d.shift)); x <= g.to && x>>d.shift == core.Xid(i); x++ {
+	}
+}
+
+func (d *directory) fillGaps(s *segment, first core.Xid) {
+	sc, end := s.scan.Write(), first+1<<d.shift
+	for x := max(first, sc.filled); x < end; sc.filled = x {
+		g := d.gapFrom(x)
+		if g == nil {
+			return
+		}
+		w := newWord(committed, g.number.Load())
+		for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
 			if c := s.cell(x, d.stride); word(c.Load()).unfinished() {
-				c.Store(uint64(newWord(committed, g.number.Load())))
+				c.Store(uint64(w))
 			}
 		}
 	}
 }
 
 func join(a, b *gap) *gap {
-	both := &gap{to: b.to}
+	both := &gap{to: b.to, run: b.run}
 	both.from.Store(a.from.Load())
 	both.number.Store(max(a.number.Load(), b.number.Load()))
 	return both
@@ -3071,16 +3433,15 @@ func (p *groupPlaces) find(w word) *group {
 
 type slot struct {
 	m      *Manager
-	chunk  *chunk
-	next   *slot
 	number atomic.Uint64
 	uses   atomic.Uint64
-	_      [88]byte
+	_      [104]byte
 }
 
 const (
 	free      = 0
 	settingIn = 1
+	closed    = 2
 )
 
 func (s *slot) take() bool {
@@ -3100,154 +3461,59 @@ func (s *slot) ended(n uint64) bool {
 	return (n^s.uses.Load())&1 != 0 || s.number.Load() != n
 }
 
-type guards struct {
-	first  chunk
-	places []guardPlace
-}
-
-type chunk struct {
-	slots []slot
-	next  atomic.Pointer[chunk]
-}
-
-type guardPlace struct {
-	last atomic.Pointer[slot]
-	_    [120]byte
-}
-
-func (g *guards) init(m *Manager) {
-	g.first.init(m, slotsPerChunk)
-	g.places = make([]guardPlace, slotsPerChunk)
-	for i := range g.places {
-		g.places[i].last.Store(&g.first.slots[i])
-	}
-}
-
-func (c *chunk) init(m *Manager, n uint64) {
-	c.slots = make([]slot, n)
-	for i := range c.slots {
-		s := &c.slots[i]
-		s.m, s.chunk = m, c
-		if i > 0 {
-			c.slots[i-1].next = s
-		}
-	}
-}
-
-func (g *guards) acquire() *slot {
-	place := &g.places[sync.Local(len(g.places))].last
-	if s := place.Load(); s.take() {
-		return s
-	}
-	return g.search(place)
-}
-
-func (g *guards) search(place *atomic.Pointer[slot]) *slot {
-	s := place.Load()
-	for {
-		made := g.made()
-		for range max(min(made, 4*slotsPerChunk), made/2) {
-			if s = g.after(s); s.take() {
-				place.Store(s)
-				return s
-			}
-		}
-		s = g.grow(s.m, made)
-	}
-}
-
-func (g *guards) after(s *slot) *slot {
-	if s.next != nil {
-		return s.next
-	}
-	if c := s.chunk.next.Load(); c != nil {
-		return &c.slots[0]
-	}
-	return &g.first.slots[0]
-}
-
-func (g *guards) grow(m *Manager, made uint64) *slot {
-	switch fault.On {
-	case "epoch/chunk-overwritten":
-		c := &g.first
-		for n := uint64(len(c.slots)); n < made; n += uint64(len(c.slots)) {
-			c = c.next.Load()
-		}
-		if c.next.Load() == nil {
-			added := new(chunk)
-			added.init(m, made)
-			c.next.Store(added)
-		}
-		return &c.slots[len(c.slots)-1]
-	default:
-		c := &g.first
-		for n := uint64(len(c.slots)); n < made; n += uint64(len(c.slots)) {
-			c = c.next.Load()
-		}
-		if c.next.Load() == nil {
-			added := new(chunk)
-			added.init(m, made)
-			c.next.CompareAndSwap(nil, added)
-		}
-		return &c.slots[len(c.slots)-1]
-	}
-}
-
-func (g *guards) made() (n uint64) {
-	for c := &g.first; c != nil; c = c.next.Load() {
-		n += uint64(len(c.slots))
-	}
-	return n
-}
-
-func (g *guards) oldest(limit uint64) uint64 {
+func (s *slot) announced() uint64 {
 	switch fault.On {
 	case "epoch/setting-in-ignored":
-		for c := &g.first; c != nil; c = c.next.Load() {
-			for i := range c.slots {
-				s := &c.slots[i]
-				if n := s.number.Load(); n != free {
-					if n == settingIn {
-						continue
-					}
-					limit = min(limit, n>>1)
-				}
-			}
+		n := s.number.Load()
+		if n <= closed {
+			return never
 		}
-		return limit
+		return n >> 1
 	case "epoch/leaving-is-left":
-		for c := &g.first; c != nil; c = c.next.Load() {
-			for i := range c.slots {
-				s := &c.slots[i]
-				if n := s.number.Load(); n != free {
-					if n != settingIn && s.ended(n) {
-						continue
-					}
-					limit = min(limit, n>>1)
-				}
-			}
+		n := s.number.Load()
+		if n == free || n == closed || n != settingIn && s.ended(n) {
+			return never
 		}
-		return limit
+		return n >> 1
 	default:
-		for c := &g.first; c != nil; c = c.next.Load() {
-			for i := range c.slots {
-				s := &c.slots[i]
-				if n := s.number.Load(); n != free {
-					limit = min(limit, n>>1)
-				}
-			}
+		n := s.number.Load()
+		if n == free || n == closed {
+			return never
 		}
-		return limit
+		return n >> 1
 	}
 }
 
-func (g *guards) ended() (n uint64) {
-	for c := &g.first; c != nil; c = c.next.Load() {
-		for i := range c.slots {
-			n += c.slots[i].uses.Load()
+func (s *slot) live() uint64 {
+	switch fault.On {
+	case "epoch/prune-skips-setting-in":
+		n := s.number.Load()
+		if n == settingIn {
+			n = free
+		}
+		if n == free || n == closed || s.ended(n) {
+			return never
+		}
+		return n >> 1
+	default:
+		n := s.number.Load()
+		if n == settingIn {
+			n = s.await()
+		}
+		if n == free || n == closed || s.ended(n) {
+			return never
+		}
+		return n >> 1
+	}
+}
+
+func (s *slot) await() uint64 {
+	for uses := s.uses.Load(); s.uses.Load() == uses; sync.Yield() {
+		if n := s.number.Load(); n != settingIn {
+			return n
 		}
 	}
-	return n
+	return free
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
@@ -3255,11 +3521,27 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	case "epoch/captures-then-registers":
 		d, owner, high, at := m.instant(self)
 		s := m.guards.acquire()
+		if m.guards.quiet.Load() {
+			m.guards.quiet.Store(false)
+		}
+		core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
+		core.SetGuard(&g, s, s.announce(at))
+		return g
+	case "epoch/quiet-before-slot":
+		quiet := m.guards.quiet.Load()
+		s := m.guards.acquire()
+		if quiet {
+			m.guards.quiet.Store(false)
+		}
+		d, owner, high, at := m.instant(self)
 		core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
 		core.SetGuard(&g, s, s.announce(at))
 		return g
 	default:
 		s := m.guards.acquire()
+		if m.guards.quiet.Load() {
+			m.guards.quiet.Store(false)
+		}
 		d, owner, high, at := m.instant(self)
 		core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
 		core.SetGuard(&g, s, s.announce(at))
@@ -3284,7 +3566,23 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
 		token := s.announce(at)
+		m.guards.retained(s, at)
 		if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
+			m.count(refusals)
+			return core.Guard{}, core.ErrTooOld
+		}
+		return core.NewGuard(snap, s, token), nil
+	case "epoch/index-misses-retained":
+		v, _, _, _, at := snap.Parts()
+		if d, ok := v.(*directory); !ok || d.m != m {
+			return core.Guard{}, core.ErrForeign
+		}
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		s := m.guards.acquire()
+		token := s.announce(at)
+		if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
+			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
@@ -3298,6 +3596,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
 		token := s.announce(at)
+		m.guards.retained(s, at)
 		if m.forgot.Load() > at || !m.touchHorizon(at) {
 			s.number.Store(free)
 			m.count(refusals)
@@ -3313,6 +3612,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
 		token := s.announce(at)
+		m.guards.retained(s, at)
 		if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
 			s.number.Store(free)
 			m.count(refusals)
@@ -3411,7 +3711,26 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 			}
 			var stuck bool
 			d := m.dir.Load()
-			if x, stuck = m.skipFinished(d, x, next); stuck {
+			start, end, _ := d.skip(x, next, never-1)
+			if x, stuck = m.skipFinished(d, start, end); stuck {
+				m.advanceOldest(from, x)
+				return x, true
+			}
+		}
+	case "epoch/oldest-stale-directory":
+		x, next := from, m.PeekNext()
+		for {
+			if x == next {
+				if next = m.PeekNext(); x == next {
+					m.advanceOldest(from, x)
+					return core.None, false
+				}
+			}
+			var stuck bool
+			d := m.dir.Load()
+			start, end, _ := d.skip(x, next, never-1)
+			end = next
+			if x, stuck = m.skipFinished(d, start, end); stuck {
 				m.advanceOldest(from, x)
 				return x, true
 			}
@@ -3427,7 +3746,8 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 			}
 			var stuck bool
 			d := m.dir.Load()
-			if x, stuck = m.skipFinished(d, x, next); stuck {
+			start, end, _ := d.skip(x, next, never-1)
+			if x, stuck = m.skipFinished(d, start, end); stuck {
 				m.advanceOldest(from, x)
 				return x, true
 			}
@@ -3440,6 +3760,11 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 	case "epoch/oldest-names-reserved":
 		found = next
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
 			for c != nil {
 				w := word(c.Load())
 				if !w.unfinished() {
@@ -3457,13 +3782,18 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					break
 				}
 			}
-			found, active = x, c != nil || !m.dir.Load().covers(x)
+			found, active = x, true
 			return false
 		})
 		return found, active
 	case "epoch/oldest-passes-unsealed":
 		found = next
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
 			for c != nil {
 				w := word(c.Load())
 				if !w.unfinished() {
@@ -3480,62 +3810,18 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					break
 				}
 			}
-			found, active = x, c != nil || !m.dir.Load().covers(x)
+			found, active = x, true
 			return false
 		})
 		return found, active
-	case "epoch/oldest-pushes-early":
+	case "epoch/oldest-names-wordless":
 		found = next
-		early := m.clock.present()
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if m.raise(c, w, early) {
-					break
-				}
+			if false {
+				m.extend(x)
+				found = x
+				return false
 			}
-			found, active = x, c != nil || !m.dir.Load().covers(x)
-			return false
-		})
-		return found, active
-	case "epoch/oldest-unpushed":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if true {
-					break
-				}
-			}
-			found, active = x, c != nil || !m.dir.Load().covers(x)
-			return false
-		})
-		return found, active
-	case "epoch/oldest-stale-directory":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			for c != nil {
 				w := word(c.Load())
 				if !w.unfinished() {
@@ -3557,9 +3843,73 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 			return false
 		})
 		return found, active
+	case "epoch/oldest-pushes-early":
+		found = next
+		early := m.clock.present()
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if m.raise(c, w, early) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	case "epoch/oldest-unpushed":
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if true {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
 	case "epoch/oldest-trusts-reused":
 		found = next
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
 			for c != nil {
 				w := word(c.Load())
 				if !w.unfinished() {
@@ -3577,13 +3927,18 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					break
 				}
 			}
-			found, active = x, c != nil || !m.dir.Load().covers(x)
+			found, active = x, true
 			return false
 		})
 		return found, active
 	default:
 		found = next
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
 			for c != nil {
 				w := word(c.Load())
 				if !w.unfinished() {
@@ -3601,7 +3956,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					break
 				}
 			}
-			found, active = x, c != nil || !m.dir.Load().covers(x)
+			found, active = x, true
 			return false
 		})
 		return found, active
@@ -3616,52 +3971,97 @@ func (m *Manager) advanceOldest(from, to core.Xid) {
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	switch fault.On {
+	case "epoch/horizon-republished":
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			if reached.xid <= h.xid {
+				reached = *h
+			}
+			reached.number = max(reached.number, h.number)
+		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
+	case "epoch/horizon-republished-lower":
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			if m.guards.oldest(reached.number) < reached.number {
+				reached = *h
+			}
+			reached.number = max(reached.number, h.number)
+		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/slots-then-clock":
-		for {
-			h := m.horizon.Load()
-			pin := core.Xid(m.minPin.Load())
-			n := m.guards.oldest(m.clock.now())
-			n = min(m.guards.oldest(never), m.clock.now())
-			next := m.PeekNext()
-			reached := m.walkHorizon(*h, min(pin, next), n)
-			if reached != *h && !m.publish(h, reached) {
-				continue
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		n = min(m.guards.oldest(never), m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+				reached = *h
 			}
-			if pin < next {
-				return min(reached.xid, pin), true
-			}
-			return reached.xid, reached.xid < m.PeekNext()
+			reached.number = max(reached.number, h.number)
 		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/required-old-bound":
-		for {
-			h := m.horizon.Load()
-			pin := core.Xid(m.minPin.Load())
-			n := m.guards.oldest(m.clock.now())
-			next := m.PeekNext()
-			reached := m.walkHorizon(*h, min(pin, next), n)
-			if reached != *h && !m.publish(h, reached) {
-				continue
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+				reached = *h
 			}
-			if pin < next {
-				return min(reached.xid, pin), true
-			}
-			return reached.xid, reached.xid < next
+			reached.number = max(reached.number, h.number)
 		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < next
 	default:
-		for {
-			h := m.horizon.Load()
-			pin := core.Xid(m.minPin.Load())
-			n := m.guards.oldest(m.clock.now())
-			next := m.PeekNext()
-			reached := m.walkHorizon(*h, min(pin, next), n)
-			if reached != *h && !m.publish(h, reached) {
-				continue
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+				reached = *h
 			}
-			if pin < next {
-				return min(reached.xid, pin), true
-			}
-			return reached.xid, reached.xid < m.PeekNext()
+			reached.number = max(reached.number, h.number)
 		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
 	}
 }
 
@@ -3681,7 +4081,37 @@ func (m *Manager) publish(h *horizon, next horizon) bool {
 	}
 }
 
-func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
+func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
+	switch fault.On {
+	case "epoch/skip-unnumbered":
+		if h.xid >= limit {
+			return h
+		}
+		d := m.dir.Load()
+		for {
+			from, to, passed := d.skip(h.xid, limit, n)
+			passed = 0
+			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
+			if h.xid < to || to == limit {
+				return h
+			}
+		}
+	default:
+		if h.xid >= limit {
+			return h
+		}
+		d := m.dir.Load()
+		for {
+			from, to, passed := d.skip(h.xid, limit, n)
+			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
+			if h.xid < to || to == limit {
+				return h
+			}
+		}
+	}
+}
+
+func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64) horizon {
 	switch fault.On {
 	case "epoch/horizon-stops-at-reserved":
 		pass := func(number uint64) bool {
@@ -3690,12 +4120,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			}
 			return number <= n
 		}
-		if h.xid >= limit {
-			return h
-		}
 		from := h.xid
 		h.xid = limit
-		m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+		d.spans(from, limit, true, func(g *gap) bool {
 			if !pass(m.numberOf(g)) {
 				h.xid = max(from, core.Xid(g.from.Load()))
 				return false
@@ -3732,12 +4159,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			}
 			return number <= n
 		}
-		if h.xid >= limit {
-			return h
-		}
 		from := h.xid
 		h.xid = limit
-		m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+		d.spans(from, limit, true, func(g *gap) bool {
 			if !pass(m.numberOf(g)) {
 				h.xid = max(from, core.Xid(g.from.Load()))
 				return false
@@ -3773,12 +4197,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			}
 			return number <= n
 		}
-		if h.xid >= limit {
-			return h
-		}
 		from := h.xid
 		h.xid = limit
-		m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+		d.spans(from, limit, true, func(g *gap) bool {
 			if !pass(m.numberOf(g)) {
 				h.xid = max(from, core.Xid(g.from.Load()))
 				return false
@@ -3815,12 +4236,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			}
 			return number <= n
 		}
-		if h.xid >= limit {
-			return h
-		}
 		from := h.xid
 		h.xid = limit
-		m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+		d.spans(from, limit, true, func(g *gap) bool {
 			if !pass(m.numberOf(g)) {
 				h.xid = max(from, core.Xid(g.from.Load()))
 				h.xid = core.Xid(g.from.Load())
@@ -3858,12 +4276,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			}
 			return number <= n
 		}
-		if h.xid >= limit {
-			return h
-		}
 		from := h.xid
 		h.xid = limit
-		m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+		d.spans(from, limit, true, func(g *gap) bool {
 			if !pass(m.numberOf(g)) {
 				h.xid = max(from, core.Xid(g.from.Load()))
 				return false
@@ -3900,12 +4315,9 @@ func (m *Manager) walkHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			}
 			return number <= n
 		}
-		if h.xid >= limit {
-			return h
-		}
 		from := h.xid
 		h.xid = limit
-		m.dir.Load().spans(from, limit, true, func(g *gap) bool {
+		d.spans(from, limit, true, func(g *gap) bool {
 			if !pass(m.numberOf(g)) {
 				h.xid = max(from, core.Xid(g.from.Load()))
 				return false
@@ -3961,6 +4373,214 @@ func (m *Manager) touchHorizon(at uint64) bool {
 			}
 		}
 	}
+}
+
+type guardIndex struct {
+	mu    sync.Mutex
+	state sync.Cell[indexState]
+}
+
+type indexState struct {
+	entries guardHeap
+	built   uint64
+	credit  int
+	wasted  int
+}
+
+type guardEntry struct {
+	key  uint64
+	slot *slot
+}
+
+const sparse = 8
+
+func (g *guards) indexed(read func(*slot) uint64) (uint64, bool) {
+	x := g.index.state.Write()
+	if x.credit--; x.credit > 0 {
+		if n, ok := x.first(read); ok {
+			return n, true
+		}
+	}
+	g.rebuild(x)
+	return x.first(read)
+}
+
+func (x *indexState) first(read func(*slot) uint64) (n uint64, ok bool) {
+	switch fault.On {
+	case "epoch/index-trusts-younger":
+		ending := make([]guardEntry, 0, 4)
+		for !ok && len(x.entries) > 0 {
+			e := x.entries[0]
+			n = read(e.slot)
+			switch {
+			case n <= e.key:
+				ok = true
+			case n != never:
+				x.entries[0].key = n
+				x.entries.down(0)
+			default:
+				x.entries.dropFirst()
+				if e.slot.announced() <= x.built {
+					ending = append(ending, e)
+				}
+			}
+		}
+		for _, e := range ending {
+			x.entries.add(e)
+		}
+		return n, ok
+	case "epoch/index-drops-ending":
+		ending := make([]guardEntry, 0, 4)
+		for !ok && len(x.entries) > 0 {
+			e := x.entries[0]
+			n = read(e.slot)
+			switch {
+			case n <= e.key:
+				ok = true
+			case n <= x.built:
+				x.entries[0].key = n
+				x.entries.down(0)
+			default:
+				x.entries.dropFirst()
+				if e.slot.announced() <= x.built {
+				}
+			}
+		}
+		for _, e := range ending {
+			x.entries.add(e)
+		}
+		return n, ok
+	default:
+		ending := make([]guardEntry, 0, 4)
+		for !ok && len(x.entries) > 0 {
+			e := x.entries[0]
+			n = read(e.slot)
+			switch {
+			case n <= e.key:
+				ok = true
+			case n <= x.built:
+				x.entries[0].key = n
+				x.entries.down(0)
+			default:
+				x.entries.dropFirst()
+				if e.slot.announced() <= x.built {
+					ending = append(ending, e)
+				}
+			}
+		}
+		for _, e := range ending {
+			x.entries.add(e)
+		}
+		return n, ok
+	}
+}
+
+func (g *guards) rebuild(x *indexState) {
+	switch fault.On {
+	case "epoch/index-slots-then-clock":
+		x.built = g.clock.now()
+		table := g.slots()
+		x.entries, x.credit = x.entries[:0], len(table)
+		held := 0
+		for _, s := range table {
+			n := s.announced()
+			if n != never {
+				held++
+			}
+			if n <= x.built {
+				x.entries = append(x.entries, guardEntry{n, s})
+			}
+		}
+		x.built = g.clock.now()
+		x.entries.init()
+		if x.wasted += len(table); held*sparse >= len(table) {
+			x.wasted = 0
+		}
+		if x.wasted > shrinkAfter {
+			g.shrink(max(len(g.places), 2*held))
+			*x = indexState{}
+		}
+		if !g.grown(table) {
+			*x = indexState{}
+		}
+	default:
+		x.built = g.clock.now()
+		table := g.slots()
+		x.entries, x.credit = x.entries[:0], len(table)
+		held := 0
+		for _, s := range table {
+			n := s.announced()
+			if n != never {
+				held++
+			}
+			if n <= x.built {
+				x.entries = append(x.entries, guardEntry{n, s})
+			}
+		}
+		x.entries.init()
+		if x.wasted += len(table); held*sparse >= len(table) {
+			x.wasted = 0
+		}
+		if x.wasted > shrinkAfter {
+			g.shrink(max(len(g.places), 2*held))
+			*x = indexState{}
+		}
+		if !g.grown(table) {
+			*x = indexState{}
+		}
+	}
+}
+
+func (g *guards) retained(s *slot, at uint64) {
+	if !g.grown(g.slots()) {
+		return
+	}
+	g.index.mu.Lock()
+	defer g.index.mu.Unlock()
+	x := g.index.state.Write()
+	if x.credit--; x.credit > 0 && at < x.built {
+		x.entries.add(guardEntry{at, s})
+	}
+}
+
+func (g *guards) age(uses int) {
+	if g.grown(g.slots()) && g.index.mu.TryLock() {
+		g.index.state.Write().credit -= uses
+		g.index.mu.Unlock()
+	}
+}
+
+type guardHeap []guardEntry
+
+func (h guardHeap) init() {
+	for i := len(h)/2 - 1; i >= 0; i-- {
+		h.down(i)
+	}
+}
+
+func (h guardHeap) down(i int) {
+	for child := 2*i + 1; child < len(h); i, child = child, 2*child+1 {
+		if child+1 < len(h) && h[child+1].key < h[child].key {
+			child++
+		}
+		if h[i].key <= h[child].key {
+			return
+		}
+		h[i], h[child] = h[child], h[i]
+	}
+}
+
+func (h *guardHeap) add(e guardEntry) {
+	*h = append(*h, e)
+	for a, i := *h, len(*h)-1; a[i].key < a[(i-1)/2].key; i = (i - 1) / 2 {
+		a[i], a[(i-1)/2] = a[(i-1)/2], a[i]
+	}
+}
+
+func (h *guardHeap) dropFirst() {
+	a, last := *h, len(*h)-1
+	a[0], *h = a[last], a[:last]
+	h.down(0)
 }
 
 const noPin = uint64(1<<64 - 1)
@@ -4019,170 +4639,191 @@ type deferral struct {
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	for {
-		n, at, done := m.pruneNow(below)
-		if done || m.deferPrune(deferral{below, at}) {
-			return n
-		}
+	forgotten, at, done := m.pruneNow(below)
+	if !done {
+		m.deferPrune(deferral{below, at})
 	}
+	return forgotten
 }
 
 func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 	switch fault.On {
 	case "epoch/prune-guards-once":
-		at = m.clock.fence()
-		if m.guarded(at) {
+		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
 		r := m.roundUp(below)
-		r.condemn(at)
-		for {
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
 			w := r.prune.word.Load()
-			ended := m.guards.ended()
 			at = m.clock.fence()
-			if m.guards.ended() != ended {
+			if false {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
 				continue
 			}
-			if r.open && r.condemn(at) {
+			if r.open && !r.sweeping && r.condemn(at) {
 				continue
 			}
 			if r.execute(w, at) {
-				forgotten = r.forgotten()
-				r.end()
-				m.trim()
-				return forgotten, at, true
+				break
 			}
 		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
 	case "epoch/prune-misses-ended-guard":
-		at = m.clock.fence()
-		if m.guarded(at) {
+		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
 		r := m.roundUp(below)
-		r.condemn(at)
-		for {
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
 			w := r.prune.word.Load()
-			ended := m.guards.ended()
 			at = m.clock.fence()
-			if m.guarded(at) {
-				r.pardon()
-				r.end()
-				return 0, at, false
+			if !m.guards.quiet.Load() {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
 			}
-			if _ = ended; false {
-				continue
-			}
-			if r.open && r.condemn(at) {
+			if r.open && !r.sweeping && r.condemn(at) {
 				continue
 			}
 			if r.execute(w, at) {
-				forgotten = r.forgotten()
-				r.end()
-				m.trim()
-				return forgotten, at, true
+				break
 			}
 		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
 	case "epoch/prune-covers-start":
-		at = m.clock.fence()
-		if m.guarded(at) {
+		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
 		r := m.roundUp(below)
-		r.condemn(at)
-		for {
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
 			w := r.prune.word.Load()
-			ended := m.guards.ended()
 			at = m.clock.fence()
-			if m.guarded(at) {
-				r.pardon()
-				r.end()
-				return 0, at, false
-			}
-			if m.guards.ended() != ended {
+			if !m.guards.quiet.Load() {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
 				continue
 			}
 			if false {
 				continue
 			}
 			if r.execute(w, at) {
-				forgotten = r.forgotten()
-				r.end()
-				m.trim()
-				return forgotten, at, true
+				break
 			}
 		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
 	default:
-		at = m.clock.fence()
-		if m.guarded(at) {
+		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
 		r := m.roundUp(below)
-		r.condemn(at)
-		for {
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
 			w := r.prune.word.Load()
-			ended := m.guards.ended()
 			at = m.clock.fence()
-			if m.guarded(at) {
-				r.pardon()
-				r.end()
-				return 0, at, false
-			}
-			if m.guards.ended() != ended {
+			if !m.guards.quiet.Load() {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
 				continue
 			}
-			if r.open && r.condemn(at) {
+			if r.open && !r.sweeping && r.condemn(at) {
 				continue
 			}
 			if r.execute(w, at) {
-				forgotten = r.forgotten()
-				r.end()
-				m.trim()
-				return forgotten, at, true
+				break
+			}
+		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
+	}
+}
+
+func (m *Manager) blocked() (at uint64, blocked bool) {
+	switch fault.On {
+	case "epoch/defer-unchecked":
+		for {
+			if !m.guards.quiet.Load() {
+				m.guards.quiet.Store(true)
+			}
+			if !m.guarded(never - 1) {
+				return 0, false
+			}
+			m.waiting.Store(true)
+			at = m.clock.fence()
+			if true {
+				return at, true
+			}
+		}
+	default:
+		for {
+			if !m.guards.quiet.Load() {
+				m.guards.quiet.Store(true)
+			}
+			if !m.guarded(never - 1) {
+				return 0, false
+			}
+			m.waiting.Store(true)
+			at = m.clock.fence()
+			if m.guarded(at) {
+				return at, true
 			}
 		}
 	}
 }
 
-func (m *Manager) deferPrune(d deferral) bool {
+func (m *Manager) deferPrune(d deferral) {
 	switch fault.On {
-	case "epoch/defer-unchecked":
-		u := m.upkeep.Write()
-		u.deferred = append(u.deferred, d)
-		m.waiting.Store(true)
-		if true {
-			return true
-		}
-		u.deferred = u.deferred[:len(u.deferred)-1]
-		m.waiting.Store(len(u.deferred) > 0)
-		m.pruneDeferred()
-		return false
 	case "epoch/deferrals-merged":
 		u := m.upkeep.Write()
 		u.deferred = nil
 		u.deferred = append(u.deferred, d)
-		m.waiting.Store(true)
-		if m.guarded(d.at) {
-			return true
-		}
-		u.deferred = u.deferred[:len(u.deferred)-1]
-		m.waiting.Store(len(u.deferred) > 0)
-		m.pruneDeferred()
-		return false
 	default:
 		u := m.upkeep.Write()
 		u.deferred = append(u.deferred, d)
-		m.waiting.Store(true)
-		if m.guarded(d.at) {
-			return true
-		}
-		u.deferred = u.deferred[:len(u.deferred)-1]
-		m.waiting.Store(len(u.deferred) > 0)
-		m.pruneDeferred()
-		return false
 	}
 }
 
@@ -4198,8 +4839,11 @@ func (m *Manager) pruneDeferred() {
 			return
 		}
 		ready := u.deferred[:n]
-		u.deferred = slices.Clone(u.deferred[n:])
+		u.deferred = u.deferred[n:]
 		m.waiting.Store(len(u.deferred) > 0)
+		if len(u.deferred) <= n {
+			u.deferred = append([]deferral(nil), u.deferred...)
+		}
 		r := m.roundUp(0)
 		for _, d := range undominated(ready) {
 			r.below = d.below
@@ -4223,7 +4867,10 @@ func (m *Manager) pruneDeferred() {
 			return
 		}
 		ready := u.deferred[:n]
-		u.deferred = slices.Clone(u.deferred[n:])
+		u.deferred = u.deferred[n:]
+		if len(u.deferred) <= n {
+			u.deferred = append([]deferral(nil), u.deferred...)
+		}
 		r := m.roundUp(0)
 		for _, d := range undominated(ready) {
 			r.below = d.below
@@ -4249,53 +4896,16 @@ func undominated(ds []deferral) (kept []deferral) {
 	return kept
 }
 
-func (m *Manager) guarded(number uint64) bool {
-	switch fault.On {
-	case "epoch/prune-skips-setting-in":
-		for c := &m.guards.first; c != nil; c = c.next.Load() {
-			for i := range c.slots {
-				s := &c.slots[i]
-				n := s.number.Load()
-				if n == settingIn {
-					continue
-				}
-				for n == settingIn {
-					sync.Yield()
-					n = s.number.Load()
-				}
-				if n != free && n>>1 <= number && !s.ended(n) {
-					return true
-				}
-			}
-		}
-		return false
-	default:
-		for c := &m.guards.first; c != nil; c = c.next.Load() {
-			for i := range c.slots {
-				s := &c.slots[i]
-				n := s.number.Load()
-				for n == settingIn {
-					sync.Yield()
-					n = s.number.Load()
-				}
-				if n != free && n>>1 <= number && !s.ended(n) {
-					return true
-				}
-			}
-		}
-		return false
-	}
-}
-
 type roundUp struct {
-	m      *Manager
-	prune  *prune
-	below  core.Xid
-	at     uint64
-	cells  []*atomic.Uint64
-	before map[uint64]*segment
-	places int
-	open   bool
+	m        *Manager
+	prune    *prune
+	below    core.Xid
+	at       uint64
+	cells    []*atomic.Uint64
+	before   map[uint64]*segment
+	places   int
+	open     bool
+	sweeping bool
 }
 
 func (r *roundUp) forgotten() int {
@@ -4310,6 +4920,7 @@ func (m *Manager) roundUp(below core.Xid) roundUp {
 
 func (r *roundUp) end() {
 	const ordinary = 1 << 14
+	r.endSweep()
 	clear(r.cells)
 	if cap(r.cells) > ordinary {
 		r.cells = nil
@@ -4652,6 +5263,9 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
 			return false
 		}
+		if r.sweeping {
+			r.condemn(at)
+		}
 		if r.forgotten() > 0 {
 			r.m.lost.Store(max(r.at, r.m.lost.Load()))
 			r.m.forgot.Store(at + 1)
@@ -4668,7 +5282,28 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
 			return false
 		}
+		if r.sweeping {
+			r.condemn(at)
+		}
 		r.condemnCollapsed(r.m.dir.Load(), min(r.below, r.m.PeekNext()), at)
+		if r.forgotten() > 0 {
+			r.m.lost.Store(max(r.at, r.m.lost.Load()))
+			r.m.forgot.Store(at + 1)
+		}
+		for _, c := range r.cells {
+			if invariants.Enabled && word(c.Load()).tag() != condemned {
+				panic("epoch: a condemned word has changed")
+			}
+			atomic.StorePlain(c, uint64(sentenced))
+		}
+		return true
+	case "epoch/sweep-unwalked":
+		sentenced := newWord(forgotten, at+1)
+		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
+			return false
+		}
+		if r.sweeping {
+		}
 		if r.forgotten() > 0 {
 			r.m.lost.Store(max(r.at, r.m.lost.Load()))
 			r.m.forgot.Store(at + 1)
@@ -4684,6 +5319,9 @@ func (r *roundUp) execute(w uint64, at uint64) bool {
 		sentenced := newWord(forgotten, at+1)
 		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
 			return false
+		}
+		if r.sweeping {
+			r.condemn(at)
 		}
 		if r.forgotten() > 0 {
 			r.m.lost.Store(max(r.at, r.m.lost.Load()))
@@ -4744,13 +5382,7 @@ func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at 
 		if c == nil {
 			p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
 		}
-		switch v := word(p.word.Load()); {
-		case v.tag() == forgotten:
-			return v.number(), true
-		case v.unfinished():
-			return never, m.raise(&p.word, v, at)
-		}
-		return never, true
+		return m.verdict(p, at)
 	case "epoch/sentence-of-another":
 		p := m.prune.Load()
 		if c == nil {
@@ -4758,20 +5390,21 @@ func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at 
 		} else if word(c.Load()) != w {
 			return 0, false
 		}
-		switch v := word(p.word.Load()); {
-		case v.tag() == forgotten:
-			return v.number(), true
-		case v.unfinished():
-			return never, m.raise(&p.word, v, at)
-		}
-		return never, true
-	case "epoch/sentence-unpushed":
+		return m.verdict(p, at)
+	default:
 		p := m.prune.Load()
 		if c == nil {
 			p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
 		} else if word(c.Load()) != w || m.prune.Load() != p {
 			return 0, false
 		}
+		return m.verdict(p, at)
+	}
+}
+
+func (m *Manager) verdict(p *prune, at uint64) (number uint64, ok bool) {
+	switch fault.On {
+	case "epoch/sentence-unpushed":
 		switch v := word(p.word.Load()); {
 		case v.tag() == forgotten:
 			return v.number(), true
@@ -4780,12 +5413,6 @@ func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at 
 		}
 		return never, true
 	default:
-		p := m.prune.Load()
-		if c == nil {
-			p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
-		} else if word(c.Load()) != w || m.prune.Load() != p {
-			return 0, false
-		}
 		switch v := word(p.word.Load()); {
 		case v.tag() == forgotten:
 			return v.number(), true
@@ -5542,9 +6169,308 @@ func (s set) bitmap(places int) bitmap {
 }
 
 const (
-	slotsPerChunk = 2
-	eagerTicks    = 2
+	minPlaces    = 2
+	placesPerCPU = 0
+	shrinkAfter  = 0
+	eagerTicks   = 2
 )
+
+func (s *segment) lastCSN() uint64 {
+	switch {
+	case s == nil || s.passed():
+		return 0
+	case s.collapsed():
+		return s.outcome.max
+	}
+	return never
+}
+
+func (d *directory) skip(x, limit core.Xid, n uint64) (from, to core.Xid, passed uint64) {
+	switch fault.On {
+	case "epoch/skip-passes-gap":
+		index, passed := d.firstAbove(uint64(x)>>d.shift, n)
+		from, to = max(x, core.Xid(index<<d.shift)), limit
+		if from < d.end() {
+			to = min(limit, core.Xid((index+1)<<d.shift))
+		}
+		if !d.gapless() {
+			if g := d.gapAt(from); g != nil && from >= d.end() {
+				from = d.runEnd(g) + 1
+			}
+			for _, g := range [...]*gap{d.gap(d.gapsReached(n)), d.pending} {
+				if g != nil {
+				}
+			}
+			passed = max(passed, d.gapsUpTo(n))
+		}
+		if from == x {
+			passed = 0
+		}
+		return min(from, limit), to, passed
+	default:
+		index, passed := d.firstAbove(uint64(x)>>d.shift, n)
+		from, to = max(x, core.Xid(index<<d.shift)), limit
+		if from < d.end() {
+			to = min(limit, core.Xid((index+1)<<d.shift))
+		}
+		if !d.gapless() {
+			if g := d.gapAt(from); g != nil && from >= d.end() {
+				from = d.runEnd(g) + 1
+			}
+			for _, g := range [...]*gap{d.gap(d.gapsReached(n)), d.pending} {
+				if g != nil {
+					from = min(from, max(x, core.Xid(g.from.Load())))
+				}
+			}
+			passed = max(passed, d.gapsUpTo(n))
+		}
+		if from == x {
+			passed = 0
+		}
+		return min(from, limit), to, passed
+	}
+}
+
+func (d *directory) firstAbove(index, n uint64) (found, passed uint64) {
+	if t := &d.older; index < d.base && t.root != nil && t.holds(index) {
+		if found, ok := t.firstAbove(t.root, t.height-1, index, n, &passed); ok {
+			return found, passed
+		}
+	}
+	for index = max(index, d.base); index-d.base < uint64(len(d.newest)); index++ {
+		last := d.newest[index-d.base].lastCSN()
+		if last > n {
+			break
+		}
+		passed = max(passed, last)
+	}
+	return index, passed
+}
+
+func (t *trie) firstAbove(in *node, level uint, index, n uint64, passed *uint64) (uint64, bool) {
+	step := uint64(1) << (level * t.bits)
+	for i := t.place(index, level); i < 1<<t.bits; i, index = i+1, index&^(step-1)+step {
+		var last uint64
+		if level == 0 {
+			last = in.segment(i).lastCSN()
+		} else if in.nodes[i] != nil {
+			last = in.nodes[i].lastCSN
+		}
+		if last <= n {
+			*passed = max(*passed, last)
+		} else if level == 0 {
+			return index, true
+		} else if found, ok := t.firstAbove(in.nodes[i], level-1, index, n, passed); ok {
+			return found, true
+		}
+	}
+	return 0, false
+}
+
+type guards struct {
+	table  atomic.Pointer[[]*slot]
+	places []guardPlace
+	quiet  atomic.Bool
+	clock  *clock
+	_      [80]byte
+	index  guardIndex
+}
+
+type guardPlace struct {
+	last     atomic.Pointer[slot]
+	position atomic.Uint64
+	_        [112]byte
+}
+
+func (g *guards) init(m *Manager, places int) {
+	table := withSlots(m, nil, places)
+	g.table.Store(table)
+	g.places, g.clock = make([]guardPlace, places), &m.clock
+	for i, s := range *table {
+		g.places[i].last.Store(s)
+		g.places[i].position.Store(uint64(i))
+	}
+}
+
+func withSlots(m *Manager, table []*slot, n int) *[]*slot {
+	table = slices.Grow(slices.Clip(table), n)
+	for range n {
+		table = append(table, &slot{m: m})
+	}
+	return &table
+}
+
+func (g *guards) slots() []*slot {
+	return *g.table.Load()
+}
+
+func (g *guards) made() uint64 {
+	return uint64(len(g.slots()))
+}
+
+func (g *guards) grown(table []*slot) bool {
+	return len(table) > len(g.places)
+}
+
+func (g *guards) acquire() *slot {
+	place := &g.places[sync.Local(len(g.places))]
+	if s := place.last.Load(); s.take() {
+		return s
+	}
+	return g.search(place)
+}
+
+func (g *guards) search(place *guardPlace) *slot {
+	i := int(place.position.Load())
+	for {
+		table := g.table.Load()
+		n := len(*table)
+		for range max(min(n, 4*len(g.places)), n/2) {
+			if i++; i >= n {
+				i = 0
+			}
+			if s := (*table)[i]; s.take() {
+				place.last.Store(s)
+				place.position.Store(uint64(i))
+				return s
+			}
+		}
+		g.grow(table)
+		i = n - 1
+	}
+}
+
+func (g *guards) grow(table *[]*slot) {
+	switch fault.On {
+	case "epoch/chunk-overwritten":
+		if g.table.Load() == table {
+			g.table.Store(withSlots((*table)[0].m, *table, len(*table)))
+		}
+	default:
+		if g.table.Load() == table {
+			g.table.CompareAndSwap(table, withSlots((*table)[0].m, *table, len(*table)))
+		}
+	}
+}
+
+func (g *guards) shrink(keep int) {
+	switch fault.On {
+	case "epoch/shrink-closes-held":
+		table := g.table.Load()
+		var kept []*slot
+		for _, s := range *table {
+			if len(kept) >= keep {
+				if s.number.Load() == free {
+					s.number.Store(closed)
+				}
+			}
+			if s.number.Load() != closed {
+				kept = append(kept, s)
+			}
+		}
+		g.table.CompareAndSwap(table, &kept)
+	case "epoch/shrink-overwrites":
+		table := g.table.Load()
+		var kept []*slot
+		for _, s := range *table {
+			if len(kept) >= keep {
+				s.number.CompareAndSwap(free, closed)
+			}
+			if s.number.Load() != closed {
+				kept = append(kept, s)
+			}
+		}
+		g.table.Store(&kept)
+	default:
+		table := g.table.Load()
+		var kept []*slot
+		for _, s := range *table {
+			if len(kept) >= keep {
+				s.number.CompareAndSwap(free, closed)
+			}
+			if s.number.Load() != closed {
+				kept = append(kept, s)
+			}
+		}
+		g.table.CompareAndSwap(table, &kept)
+	}
+}
+
+func (g *guards) oldest(limit uint64) uint64 {
+	switch fault.On {
+	case "epoch/index-busy-is-empty":
+		table := g.slots()
+		if g.grown(table) {
+			if !g.index.mu.TryLock() {
+				return limit
+			}
+			n, ok := g.indexed((*slot).announced)
+			g.index.mu.Unlock()
+			if ok {
+				return min(limit, n)
+			}
+			table = g.slots()
+		}
+		for _, s := range table {
+			limit = min(limit, s.announced())
+		}
+		return limit
+	case "epoch/index-awaited":
+		table := g.slots()
+		if g.grown(table) {
+			if g.index.mu.Lock(); false {
+				return 0
+			}
+			n, ok := g.indexed((*slot).announced)
+			g.index.mu.Unlock()
+			if ok {
+				return min(limit, n)
+			}
+			table = g.slots()
+		}
+		for _, s := range table {
+			limit = min(limit, s.announced())
+		}
+		return limit
+	default:
+		table := g.slots()
+		if g.grown(table) {
+			if !g.index.mu.TryLock() {
+				return 0
+			}
+			n, ok := g.indexed((*slot).announced)
+			g.index.mu.Unlock()
+			if ok {
+				return min(limit, n)
+			}
+			table = g.slots()
+		}
+		for _, s := range table {
+			limit = min(limit, s.announced())
+		}
+		return limit
+	}
+}
+
+func (m *Manager) guarded(number uint64) bool {
+	g := &m.guards
+	table := g.slots()
+	if g.grown(table) {
+		g.index.mu.Lock()
+		n, ok := g.indexed((*slot).live)
+		g.index.mu.Unlock()
+		if ok {
+			return n <= number
+		}
+		table = g.slots()
+	}
+	for _, s := range table {
+		if s.live() <= number {
+			return true
+		}
+	}
+	return false
+}
 
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	switch fault.On {
@@ -5830,9 +6756,50 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
 			case condemned:
 				sync.Yield()
 				continue
+			default:
+				if c != nil && !d.m.raise(c, w, at) {
+					continue
+				}
+			}
+			if s.reused() {
+				return d.m.outlived(x, at)
+			}
+			return false, nil
+		}
+	case "epoch/sweep-unread":
+		for {
+			s, c, w := d.load(x)
+			switch w.tag() {
+			case committed, forgotten, sealed:
+				if w.number() <= at {
+					return true, nil
+				}
+			case aborted:
+				number, ok := uint64(never), true
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			case condemned:
+				number, ok := d.m.sentence(x, s, c, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
 			default:
 				if c != nil && !d.m.raise(c, w, at) {
 					continue
@@ -5852,6 +6819,13 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
 			case condemned:
 				number, ok := d.m.sentence(x, s, c, w, at)
 				if !ok {
@@ -5879,6 +6853,13 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
 			case condemned:
 				number, ok := d.m.sentence(x, s, c, w, at)
 				if !ok {
@@ -5906,6 +6887,13 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
 			case condemned:
 				number, ok := d.m.sentence(x, s, c, w, at)
 				if !ok {
@@ -5954,7 +6942,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				return true, nil
+				if number, ok := on.swept(x, w, at); ok {
+					return number > at, nil
+				}
 			case condemned:
 				if number, ok := d.m.sentence(x, s, c, w, at); ok {
 					return number > at, nil
@@ -5990,7 +6980,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				return true, nil
+				if number, ok := on.swept(x, w, at); ok {
+					return number > at, nil
+				}
 			case condemned:
 				if number, ok := d.m.sentence(x, s, c, w, at); ok {
 					return number > at, nil
@@ -6026,7 +7018,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				return true, nil
+				if number, ok := on.swept(x, w, at); ok {
+					return number > at, nil
+				}
 			case condemned:
 				if number, ok := d.m.sentence(x, s, c, w, at); ok {
 					return number > at, nil
@@ -6062,7 +7056,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				return true, nil
+				if number, ok := on.swept(x, w, at); ok {
+					return number > at, nil
+				}
 			case condemned:
 				if number, ok := d.m.sentence(x, s, c, w, at); ok {
 					return number > at, nil
@@ -6098,7 +7094,9 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				return true, nil
+				if number, ok := on.swept(x, w, at); ok {
+					return number > at, nil
+				}
 			case condemned:
 				if number, ok := d.m.sentence(x, s, c, w, at); ok {
 					return number > at, nil
@@ -6263,93 +7261,90 @@ func (m *Manager) unfinishedAt(c *atomic.Uint64, at uint64) bool {
 	}
 }
 
-func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
-	for {
-		d, high, at := m.capture()
-		if excluded, err := d.excluded(high, at); err == nil {
-			return high, excluded
-		}
+type sweep struct {
+	prune  *prune
+	below  core.Xid
+	pinned core.XidSet
+}
+
+func (s *sweep) covers(x core.Xid) bool {
+	switch fault.On {
+	case "epoch/sweep-covers-pinned":
+		return s != nil && x < s.below
+	default:
+		return s != nil && x < s.below && !s.pinned.Has(x)
 	}
 }
 
-func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err error) {
-	switch fault.On {
-	case "epoch/checkpoint-guesses":
-		d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
-			for ; x < end && err == nil; x++ {
-				if s != nil && s.collapsed() {
-					place := s.place(x, d.shift)
-					if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
-						break
-					}
-				}
-				var ok bool
-				ok, err = d.Lookup(x, at)
-				err = nil
-				if !ok {
-					set = append(set, x)
-				}
-			}
-			return err == nil
-		})
-		return set, err
-	default:
-		d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
-			for ; x < end && err == nil; x++ {
-				if s != nil && s.collapsed() {
-					place := s.place(x, d.shift)
-					if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
-						break
-					}
-				}
-				var ok bool
-				ok, err = d.Lookup(x, at)
-				if !ok {
-					set = append(set, x)
-				}
-			}
-			return err == nil
-		})
-		return set, err
+func (r *roundUp) startSweep() {
+	if r.sweeping || !r.open {
+		return
+	}
+	r.sweeping = true
+	s := &sweep{r.prune, r.below, r.m.upkeep.Read().pins.Below(r.below)}
+	r.m.update(func(d *directory) { d.sweep = s })
+}
+
+func (r *roundUp) endSweep() {
+	if r.sweeping {
+		r.m.update(func(d *directory) { d.sweep = nil })
 	}
 }
 
-func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
+func (d *directory) swept(x core.Xid, w word, at uint64) (number uint64, ok bool) {
 	switch fault.On {
-	case "epoch/cutoff-unchecked":
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		for {
-			h := m.horizon.Load()
-			cutoff, _ := m.OldestRequired()
-			next, excluded := m.CheckpointExcluded()
-			if _ = h; true {
-				return next, excluded, cutoff
-			}
+	case "epoch/sweep-unpushed":
+		if !d.sweep.covers(x) {
+			return never, true
 		}
-	case "epoch/cutoff-after":
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		for {
-			h := m.horizon.Load()
-			cutoff, _ := m.OldestRequired()
-			next, excluded := m.CheckpointExcluded()
-			if m.horizon.Load() == h {
-				cutoff, _ = m.OldestRequired()
-				return next, excluded, cutoff
-			}
+		number, ok = d.sweep.prune.number(), true
+		if w.number() >= number {
+			return never, true
 		}
+		return number, ok
+	case "epoch/sweep-covers-later":
+		if !d.sweep.covers(x) {
+			return never, true
+		}
+		number, ok = d.m.verdict(d.sweep.prune, at)
+		if false {
+			return never, true
+		}
+		return number, ok
 	default:
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		for {
-			h := m.horizon.Load()
-			cutoff, _ := m.OldestRequired()
-			next, excluded := m.CheckpointExcluded()
-			if m.horizon.Load() == h {
-				return next, excluded, cutoff
-			}
+		if !d.sweep.covers(x) {
+			return never, true
 		}
+		number, ok = d.m.verdict(d.sweep.prune, at)
+		if w.number() >= number {
+			return never, true
+		}
+		return number, ok
+	}
+}
+
+func (m *Manager) abortedStatus(x core.Xid, c *atomic.Uint64, w word) (core.Status, bool) {
+	switch fault.On {
+	case "epoch/sweep-missed":
+		d := m.dir.Load()
+		if !d.sweep.covers(x) {
+			return core.Aborted, true
+		}
+		number, ok := d.swept(x, w, m.clock.capture())
+		if number != never {
+			return core.Committed, true
+		}
+		return core.Aborted, ok && word(c.Load()) == w
+	default:
+		d := m.dir.Load()
+		if !d.sweep.covers(x) {
+			return core.Aborted, word(c.Load()) == w
+		}
+		number, ok := d.swept(x, w, m.clock.capture())
+		if number != never {
+			return core.Committed, true
+		}
+		return core.Aborted, ok && word(c.Load()) == w
 	}
 }
 
@@ -6364,6 +7359,7 @@ type node struct {
 	segments []*segment
 	one      *segment
 	live     int
+	lastCSN  uint64
 }
 
 func (n *node) segment(i int) *segment {
@@ -6436,7 +7432,7 @@ func (t *trie) with(changes []change) trie {
 	}
 	for last := changes[len(changes)-1].index; next.root == nil && next.height == 0 || !next.holds(last); {
 		if next.root != nil {
-			root := &node{nodes: make([]*node, 1<<t.bits), live: next.root.live}
+			root := &node{nodes: make([]*node, 1<<t.bits), live: next.root.live, lastCSN: next.root.lastCSN}
 			root.nodes[0] = next.root
 			next.root = root
 		}
@@ -6478,11 +7474,13 @@ func (t *trie) changed(n *node, level uint, changes []change) *node {
 		if kid != nil {
 			empty = false
 			next.live += kid.live
+			next.lastCSN = max(next.lastCSN, kid.lastCSN)
 		}
 	}
 	for _, s := range next.segments {
 		if s != nil {
 			empty = false
+			next.lastCSN = max(next.lastCSN, s.lastCSN())
 			if s.unfinal() {
 				next.live++
 			}
@@ -6538,4 +7536,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x64a7cd9f75b2aabd
+const Edits = 0x581076aba179d88e

@@ -1,0 +1,78 @@
+package epoch
+
+import "xidlab/core"
+
+// CheckpointExcluded is a snapshot and a walk: what the snapshot does not include is
+// excluded. If words are reused during the walk, it walks once more and keeps them.
+func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
+	d, high, at := m.capture()
+	if excluded, err := d.excluded(high, at); err == nil {
+		return high, excluded
+	}
+	defer m.keepWords().number.Store(free)
+	d, high, at = m.capture()
+	return high, d.excludedKept(high, at)
+}
+
+// CheckpointProjection moves the horizon on, captures it together with a snapshot, and
+// walks once, without the turn.
+func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
+	m.OldestRequired()
+	if m.recycle {
+		defer m.keepWords().number.Store(free)
+	}
+	d, high, at, cutoff := m.captureCutoff()
+	return high, d.excludedKept(high, at), cutoff
+}
+
+// captureCutoff is capture, with the published horizon and the pins of the same instant.
+// A retry is O(1), and means that another thread has published a horizon.
+func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutoff core.Xid) {
+	m.turn.Lock() // no pin changes
+	defer m.turn.Unlock()
+	for {
+		h := m.horizon.Load()
+		d, high, at = m.capture()
+		if m.horizon.Load() == h { // I8
+			return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+		}
+	}
+}
+
+// keepWords returns a slot that keeps the words of every later snapshot (I7) until the
+// caller frees it. It announces a guard that has ended, so no prune is deferred for it.
+func (m *Manager) keepWords() *slot {
+	s := m.guards.acquire()
+	s.number.Store(m.clock.now()<<1 | ^s.uses.Load()&1)
+	return s
+}
+
+// excludedKept is excluded, for a snapshot that cannot become too old.
+func (d *directory) excludedKept(high core.Xid, at uint64) core.XidSet {
+	excluded, err := d.excluded(high, at)
+	if err != nil {
+		panic("epoch: a checkpoint has lost words that it keeps")
+	}
+	return excluded
+}
+
+// excluded returns what the snapshot with this bound and number does not include.
+func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err error) {
+	d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
+		for ; x < end && err == nil; x++ {
+			if s != nil && s.collapsed() {
+				place := s.place(x, d.shift)
+				if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
+					break
+				}
+			}
+			var ok bool
+			ok, err = d.Lookup(x, at)
+			if !ok {
+				set = append(set, x)
+			}
+		}
+		return err == nil
+	})
+	return set, err
+}
