@@ -148,6 +148,9 @@ func (e *Experiment) openBase(ctx context.Context) (err error) {
 	}
 	name := "the base " + e.Commit[:12]
 	if len(e.Same) > 0 {
+		if err := backport(top); err != nil {
+			return &EnvironmentError{err}
+		}
 		name += fmt.Sprintf(" (with %s of the working tree)", strings.Join(e.Same, ", "))
 	}
 	e.trees[A], e.trees[B], err = newTrees(ctx, e.repo.top, e.Dir, name, top, filepath.Join(top, e.repo.at))

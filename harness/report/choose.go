@@ -66,6 +66,7 @@ func kinds() []kind {
 		some,
 		many,
 		{name: "mostly reads", in: "mostly reads", of: load("read-mostly")},
+		{name: "table scans", in: "table scans", of: load("scan")},
 		{name: "long readers beside writers", in: "long readers beside writers", of: load("long-readers")},
 		{name: "many aborts", in: "many aborts", of: load("rollback")},
 		{name: "retained snapshots, horizon", in: "retained snapshots", of: load("retain")},

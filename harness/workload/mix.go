@@ -94,6 +94,7 @@ type mixWorker struct {
 	snap   core.Snapshot
 	rows   []core.RowKey // a tape of rows
 	guard  longRead      // of mixes that hold one
+	table  *table        // of mixes that scan
 	stored *storedWorker
 	tick   uint // counts units, where something happens once in many
 

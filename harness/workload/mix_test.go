@@ -157,6 +157,9 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 		{"includes-log", wrongCommit{spectest.New()}, "of 256 xids a snapshot includes 0"},
 		{"includes-old", wrongCommit{spectest.New()}, "of 256 xids a snapshot includes 0"},
 		{"includes-active", wrongView{spectest.New()}, "of 256 xids a snapshot includes 256, not 0"},
+		{"scan", wrongView{spectest.New()}, "visible is"},
+		{"visible/active=256", wrongView{spectest.New()}, "visible is true, want false"},
+		{"visible-batch/active=256", wrongView{spectest.New()}, "visible is true, want false"},
 		{"status", wrongStatus{spectest.New()}, "are committed by their status"},
 		{"fresh-snapshot/active=4096", wrongView{spectest.New()}, "which is active"},
 		{"oldest-active", wrongOldest{spectest.New()}, "OldestActive is 4096, true; xid 1 is active"},
@@ -314,6 +317,10 @@ func TestOperationsDoWhatTheySay(t *testing.T) {
 		{"includes-log", [10]int64{}},
 		{"includes-active", [10]int64{}},
 		{"includes-old", [10]int64{}},
+		{"visible/active=0", [10]int64{}},
+		{"visible/active=256", [10]int64{}},
+		{"visible-batch/active=0", [10]int64{}},
+		{"visible-batch/active=256", [10]int64{}},
 		{"status", [10]int64{3: 1}},
 		{"oldest-active", [10]int64{4: 1}},
 		{"guard", [10]int64{5: 1, 6: 1}},
@@ -339,6 +346,9 @@ func TestOperationsDoWhatTheySay(t *testing.T) {
 		want := c.unit
 		for i := range want {
 			want[i] *= units
+		}
+		if found[0].Unit() == "row" {
+			want[2] = units / (pagesPerScan * pageRows)
 		}
 		if got := m.take(); got != want {
 			t.Errorf("%s: %d units made the calls %v, want %v", c.mix, units, got, want)

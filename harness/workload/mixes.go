@@ -20,7 +20,7 @@ func All() []*Mix {
 	for _, n := range []int{0, 16, 256, 4096} {
 		mixes = append(mixes, txnSnapshot(n))
 	}
-	return append(mixes, readMostly(), longReaders(), rollback(), retain(), everything())
+	return append(mixes, readMostly(), longReaders(), rollback(), retain(), everything(), scan())
 }
 
 // Find returns the mixes of that name, of All, [Operations] and [Stored]: one, or a

@@ -18,6 +18,7 @@ func Operations() []*Mix {
 		oldestActive(), guard(),
 		readerWriter("writer-reader", true), readerWriter("reader-writer", false),
 		serializable(),
+		visible(0), visible(256), visibleBatch(0), visibleBatch(256),
 	}
 }
 

@@ -42,7 +42,7 @@ const (
 // The workloads that are judged by default: with one thread, and, since threads
 // in each other's way are noisy, a few with two.
 var (
-	gateLoads      = []string{"autocommit", "txn", "txn-snapshot/active=16", "txn-snapshot/active=256", "read-mostly", "long-readers"}
+	gateLoads      = []string{"autocommit", "txn", "txn-snapshot/active=16", "txn-snapshot/active=256", "read-mostly", "long-readers", "scan"}
 	quickGateLoads = []string{"txn", "txn-snapshot/active=16"}
 	twoThreadLoads = []string{"txn"}
 )
@@ -305,7 +305,7 @@ func (f *gateFlags) loads() (names []string, err error) {
 		return gateLoads, nil
 	}
 	all := []string{builtinTrace}
-	for _, l := range workload.All() {
+	for _, l := range append(workload.All(), workload.Operations()...) {
 		all = append(all, l.Name())
 	}
 	for _, name := range split(f.workload) {

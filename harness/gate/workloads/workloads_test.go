@@ -14,12 +14,12 @@ import (
 	"xidlab/variants"
 )
 
-// BenchmarkWorkload is every workload that is run by default, on every variant,
-// with as many workers as GOMAXPROCS. An iteration is a unit of work, as in xbench
-// run: most often a transaction.
+// BenchmarkWorkload is every workload that is run by default and every single operation,
+// on every variant, with as many workers as GOMAXPROCS.
+// An iteration is a unit of work, as in xbench run: most often a transaction.
 func BenchmarkWorkload(b *testing.B) {
 	var loads []workload.Load
-	for _, mix := range workload.All() {
+	for _, mix := range slices.Concat(workload.All(), workload.Operations()) {
 		loads = append(loads, mix)
 	}
 	b.Run("pgbench-mixed", func(b *testing.B) {

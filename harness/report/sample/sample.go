@@ -137,7 +137,7 @@ func Full() *result.Run {
 			for _, active := range []int{0, 256, 4096} {
 				work("txn-snapshot", []result.Param{{Key: "active", Value: strconv.Itoa(active)}}, 90+3*float64(active), 100+2*float64(active), 60, 61, 75)
 			}
-			for _, name := range []string{"read-mostly", "long-readers", "rollback", "retain", "mixed", "pgbench-mixed"} {
+			for _, name := range []string{"read-mostly", "scan", "long-readers", "rollback", "retain", "mixed", "pgbench-mixed"} {
 				work(name, nil, 400, 380, 150, 152, 160)
 			}
 		}

@@ -1,0 +1,135 @@
+package workload
+
+import (
+	"fmt"
+	"math/rand/v2"
+
+	"xidlab/core"
+)
+
+const (
+	pageRows     = 256
+	pagesPerScan = 4
+	tablePages   = workingSet / pageRows
+)
+
+// A page is some row headers, and what every snapshot of the run must see of them.
+type page struct {
+	rows [pageRows]core.Version
+	want [pageRows]bool
+}
+
+// A table belongs to one worker.
+type table struct {
+	visible [pageRows]bool // answers for the current page
+	pages   [tablePages]page
+}
+
+func newTable(row func(i int) (v core.Version, visible bool)) *table {
+	t := new(table)
+	for i := range tablePages * pageRows {
+		p := &t.pages[i/pageRows]
+		p.rows[i%pageRows], p.want[i%pageRows] = row(i)
+	}
+	return t
+}
+
+// A pageCheck is core.VisibleBatch or visibleEach.
+type pageCheck func(core.Snapshot, []core.Version, []bool) error
+
+func visibleEach(s core.Snapshot, rows []core.Version, visible []bool) error {
+	visible = visible[:len(rows)]
+	for i, row := range rows {
+		visible[i] = core.Visible(s, row.Xmin, row.Xmax)
+	}
+	return nil
+}
+
+// scan takes a snapshot, checks the next pages and verifies every answer.
+func (w *mixWorker) scan(c *calls, check pageCheck) (rows int) {
+	t, snap := w.table, c.m.Snapshot(core.None)
+	for range pagesPerScan {
+		p := &t.pages[w.at%tablePages]
+		w.at++
+		if err := check(snap, p.rows[:], t.visible[:]); err != nil {
+			w.broken("visibility of rows decided before the run: %w", err)
+		} else if t.visible != p.want {
+			i := 0
+			for t.visible[i] == p.want[i] {
+				i++
+			}
+			w.broken("row with xmin %d and xmax %d: visible is %v, want %v", p.rows[i].Xmin, p.rows[i].Xmax, t.visible[i], p.want[i])
+		}
+	}
+	return pagesPerScan * pageRows
+}
+
+func scan() *Mix {
+	const deletedOneIn = 8
+	return &Mix{
+		name: "scan",
+		summary: fmt.Sprintf("table scans: Begin, Commit, Snapshot, then VisibleBatch on %d pages of %d rows, 1 in %d with an xmax (%d active, %d aborted xids)",
+			pagesPerScan, pageRows, deletedOneIn, youngActive, youngAbort),
+		unit:    "row",
+		prepare: decideSome,
+		equip: func(r *mixRun, w *mixWorker, rng *rand.Rand) {
+			w.table = newTable(func(int) (core.Version, bool) {
+				creator, deleter := r.young[rng.IntN(len(r.young))], decided{}
+				if rng.IntN(2) == 0 {
+					creator = decided{r.old[rng.IntN(len(r.old))], true}
+				}
+				if rng.IntN(deletedOneIn) == 0 {
+					deleter = r.young[rng.IntN(len(r.young))]
+				}
+				return core.Version{Xmin: creator.xid, Xmax: deleter.xid}, creator.committed && !deleter.committed
+			})
+		},
+		step: func(w *mixWorker, c *calls, _ *Sampler) int {
+			x := c.m.Begin() // so that no snapshot is a cached one
+			w.committed(x, c.m.Commit(x))
+			return w.scan(c, core.VisibleBatch)
+		},
+	}
+}
+
+func visible(active int) *Mix { return recentRows("visible", "Visible", visibleEach, active) }
+
+func visibleBatch(active int) *Mix {
+	return recentRows("visible-batch", "VisibleBatch", core.VisibleBatch, active)
+}
+
+// recentRows checks undeleted rows whose creators are the last workingSet transactions.
+func recentRows(family, function string, check pageCheck, active int) *Mix {
+	const history = 10_000 // no multiple of workingSet, so the rows straddle any aligned segment
+	return &Mix{
+		name: fmt.Sprintf("%s/active=%d", family, active),
+		summary: fmt.Sprintf("%s: xmin scattered over the last %d of %d xids, %d of them open; no xmax; a Snapshot every %d rows",
+			function, workingSet, history, active, pagesPerScan*pageRows),
+		unit: "row",
+		prepare: func(r *mixRun, rng *rand.Rand) error {
+			for range history - workingSet {
+				if err := r.m.Commit(r.m.Begin()); err != nil {
+					return err
+				}
+			}
+			for _, rank := range rng.Perm(workingSet) {
+				d := decided{r.m.Begin(), rank >= active}
+				r.young = append(r.young, d)
+				if !d.committed {
+					r.idle = append(r.idle, d.xid)
+				} else if err := r.m.Commit(d.xid); err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+		equip: func(r *mixRun, w *mixWorker, rng *rand.Rand) {
+			order := rng.Perm(workingSet)
+			w.table = newTable(func(i int) (core.Version, bool) {
+				d := r.young[order[i]]
+				return core.Version{Xmin: d.xid}, d.committed
+			})
+		},
+		step: func(w *mixWorker, c *calls, _ *Sampler) int { return w.scan(c, check) },
+	}
+}
