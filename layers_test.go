@@ -43,7 +43,7 @@ internal/mutation/*        : internal/mutation internal/fault
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
 internal/format            :
-internal/ledger            : core
+internal/ledger            : core internal/sync/atomic internal/invariants
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/invariants internal/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/invariants
 variants                   : core core/ssi variants/*
