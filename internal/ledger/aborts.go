@@ -1,72 +1,90 @@
 package ledger
 
 import (
-	"cmp"
-	"slices"
+	"math/bits"
 
 	"xidlab/core"
 )
 
-// Aborts is the set of Xids that have rolled back, in two slices ordered by
-// Xid. Rollbacks come almost in order, so an insertion moves little; the
-// smallest and the largest, which bound what a snapshot must look up, are at
-// the ends; a prune is one pass. The zero value is empty.
+// Aborts is the set of the Xids of one [Class] that have rolled back. Every operation costs
+// O(log n) amortised for each Xid that it adds, forgets or returns.
 //
 // A forgotten Xid counts as committed from then on. It leaves at once, unless a
 // younger guard lives that knew it as aborted: then it stays, marked, until
 // that guard is released. Of what has left, only the last instant and the
 // largest Xid are kept: from these a snapshot knows that it cannot know.
 type Aborts struct {
-	xids  []core.Xid
-	fates []fate
-	stale int // how many are marked as forgotten
+	count   int      // of aborted
+	lo, hi  core.Xid // its bounds
+	class   Class
+	aborted bitset // not forgotten
+	writer  indexWriter
 
-	lostAt  uint64   // the last forgetting of an Xid that has left
-	lostXid core.Xid // the largest Xid that has left
+	// Each aborted Xid is in one of these, so that no prune revisits what it cannot forget.
+	recent   journal // no prune called after the abort has run yet
+	prunable bitset  // every such prune had a lower bound, or the Xid was unpinned since
+	pinned   bitset  // a prune found it pinned
+
+	stale        sortedMap[uint64] // forgotten and kept for a guard: the instant of forgetting
+	expiring     journal           // the same, by that instant
+	maxForgotten core.Xid
+	lost         loss
 }
 
-// A fate is the instant of an abort, and that of its forgetting (0: not yet).
-type fate struct{ ended, forgotten uint64 }
+// A loss summarises the forgotten Xids that have left: the last instant and the largest Xid.
+type loss struct {
+	at  uint64
+	xid core.Xid
+}
 
-// Add enters x, which is not there, as aborted at the instant at. It costs a
-// memmove of what is above x.
-func (a *Aborts) Add(x core.Xid, at uint64) {
-	i, _ := Find(a.xids, x)
-	a.xids = slices.Insert(a.xids, i, x)
-	a.fates = slices.Insert(a.fates, i, fate{ended: at})
+// covers reports whether x may have been forgotten after the instant at and have
+// left, so that a snapshot of that instant cannot know whether it had aborted.
+func (l loss) covers(x core.Xid, at uint64) bool { return at < l.at && x <= l.xid }
+
+// NewAborts returns an empty set that keeps index up to date.
+func NewAborts(class Class, index *Index) Aborts {
+	return Aborts{lo: core.MaxXid + 1, class: class, writer: indexWriter{index: index}}
+}
+
+// Add enters x, which is not there. lastPrune is the instant of the last call of PruneAborted.
+func (a *Aborts) Add(x core.Xid, lastPrune uint64) {
+	w := a.class.word(x)
+	a.count++
+	a.lo, a.hi = min(a.lo, x), max(a.hi, x)
+	a.aborted.add(w)
+	a.recent.push(w, lastPrune)
+	if !a.writer.add(w) {
+		a.reindex()
+	}
 }
 
 // Has reports whether x is there, forgotten or not. It only reads, as do
-// Aborted, Bounds, Len, Stale, AppendTo, Committed and RolledBack.
+// Aborted, Bounds, Len, Stale, Pinned, AppendTo, Committed and RolledBack.
 func (a *Aborts) Has(x core.Xid) bool {
-	_, ok := Find(a.xids, x)
-	return ok
+	return x >= a.lo && a.aborted.intersects(a.class.word(x)) || a.Stale() && a.stale.get(x) != nil
 }
 
 // Aborted reports whether x counts as aborted by now.
 func (a *Aborts) Aborted(x core.Xid) bool {
-	i, ok := Find(a.xids, x)
-	return ok && a.fates[i].forgotten == 0
+	if x < a.lo || x > a.hi || !a.writer.table.has(x) {
+		return false
+	}
+	return x > a.maxForgotten || a.aborted.intersects(a.class.word(x))
 }
 
-// Bounds returns the smallest and the largest element, or an empty range.
-func (a *Aborts) Bounds() (lo, hi core.Xid) {
-	if len(a.xids) == 0 {
-		return core.MaxXid + 1, 0
-	}
-	return a.xids[0], a.xids[len(a.xids)-1]
-}
+// Bounds returns the smallest and the largest Xid that count as aborted, or an empty range.
+func (a *Aborts) Bounds() (lo, hi core.Xid) { return a.lo, a.hi }
 
 // Len returns how many there are, those included that were forgotten.
-func (a *Aborts) Len() int { return len(a.xids) }
+func (a *Aborts) Len() int { return a.count + a.stale.len() }
 
 // Stale reports whether a forgotten one is still there.
-func (a *Aborts) Stale() bool { return a.stale > 0 }
+func (a *Aborts) Stale() bool { return a.stale.len() > 0 }
 
 // AppendTo appends what counts as aborted by now to set, in ascending order.
 func (a *Aborts) AppendTo(set core.XidSet) core.XidSet {
-	for i, x := range a.xids {
-		if a.fates[i].forgotten == 0 {
+	for key, b := range a.aborted.words.all() {
+		for x := range a.class.xids(word{key, b}) {
 			set = append(set, x)
 		}
 	}
@@ -76,15 +94,11 @@ func (a *Aborts) AppendTo(set core.XidSet) core.XidSet {
 // Committed reports whether x, which had finished by the instant at, counted as
 // committed then; or [core.ErrTooOld].
 func (a *Aborts) Committed(x core.Xid, at uint64) (bool, error) {
-	i, ok := Find(a.xids, x)
-	switch {
-	case ok:
-		f := a.fates[i].forgotten
-		return f != 0 && f <= at, nil
-	case a.lost(x, at):
-		return false, core.ErrTooOld
+	if forgotten := a.stale.get(x); forgotten != nil {
+		return *forgotten <= at, nil
 	}
-	return true, nil
+	gone, err := a.RolledBack(x, at)
+	return err == nil && !gone, err
 }
 
 // RolledBack reports whether x, which was active at the instant at, has rolled
@@ -94,54 +108,106 @@ func (a *Aborts) RolledBack(x core.Xid, at uint64) (bool, error) {
 	switch {
 	case a.Has(x):
 		return true, nil // even if it was forgotten since
-	case a.lost(x, at):
+	case a.lost.covers(x, at):
 		return false, core.ErrTooOld
 	}
 	return false, nil
 }
 
-// lost reports whether x may have been forgotten after the instant at and have
-// left, so that a snapshot of that instant cannot know whether it had aborted.
-func (a *Aborts) lost(x core.Xid, at uint64) bool { return at < a.lostAt && x <= a.lostXid }
-
-// Forget marks, at the instant at, what one of the prunes covers: what had
-// aborted before it, below its bound, unpinned. The prunes are one or more, as
-// [Prunes.Take] returns them. It returns how many it marked. O(n log
-// len(prunes)).
-func (a *Aborts) Forget(prunes []Prune, at uint64, pins *Pins) (n int) {
-	for i, x := range a.xids {
-		if x >= prunes[0].Below {
-			break
+// Forget forgets, at the instant at, what one of the prunes covers: what had aborted before
+// it, below its bound, unpinned. It returns how many that were. Prunes come in the order of
+// their instants. If guarded is true, the Xids stay until [Aborts.Drop].
+func (a *Aborts) Forget(prunes []Prune, at uint64, pins *Pins, guarded bool) int {
+	before := a.count
+	for _, p := range prunes {
+		for !a.prunable.empty() {
+			below, _ := a.class.cut(a.prunable.at(a.prunable.words.first()), p.Below)
+			if below.bits == 0 {
+				break
+			}
+			a.prunable.remove(below)
+			a.forget(a.withoutPinned(below, pins), at, guarded)
 		}
-		f := &a.fates[i]
-		if f.forgotten != 0 || pins.Count(x) != 0 {
-			continue
-		}
-		p, _ := slices.BinarySearchFunc(prunes, f.ended+1, func(p Prune, at uint64) int { return cmp.Compare(p.At, at) })
-		if p < len(prunes) && x < prunes[p].Below {
-			f.forgotten = at
-			n++
+		for a.recent.due(p.At - 1) {
+			below, rest := a.class.cut(a.recent.pop().word, p.Below)
+			if rest.bits != 0 {
+				a.prunable.add(rest)
+			}
+			a.forget(a.withoutPinned(below, pins), at, guarded)
 		}
 	}
-	a.stale += n
-	return n
+	if a.count == before {
+		return 0
+	}
+	a.lo, a.hi = core.MaxXid+1, 0
+	if s := &a.aborted; !s.empty() {
+		a.lo, a.hi = a.class.min(s.at(s.words.first())), a.class.max(s.at(s.words.last()))
+	}
+	a.publishForgotten()
+	a.shrinkIndex()
+	return before - a.count
+}
+
+// withoutPinned moves the pinned Xids of w to a.pinned, and returns the others.
+func (a *Aborts) withoutPinned(w word, pins *Pins) word {
+	if pins.distinct == 0 {
+		return w
+	}
+	for x := range a.class.xids(w) {
+		if pins.Count(x) > 0 {
+			one := a.class.word(x)
+			a.pinned.add(one)
+			w.bits &^= one.bits
+		}
+	}
+	return w
+}
+
+func (a *Aborts) forget(w word, at uint64, guarded bool) {
+	if w.bits == 0 {
+		return
+	}
+	a.aborted.remove(w)
+	a.count -= bits.OnesCount64(w.bits)
+	a.maxForgotten = max(a.maxForgotten, a.class.max(w))
+	if !guarded {
+		a.lose(w, at)
+		return
+	}
+	a.expiring.push(w, at)
+	for x := range a.class.xids(w) {
+		a.stale.insert(x, at)
+	}
+}
+
+func (a *Aborts) lose(w word, at uint64) {
+	a.lost = loss{max(a.lost.at, at), max(a.lost.xid, a.class.max(w))}
+}
+
+// Pinned reports whether prunes skip some Xid until [Aborts.Unpin] names it.
+func (a *Aborts) Pinned() bool { return !a.pinned.empty() }
+
+// Unpin makes later prunes consider x again. While [Aborts.Pinned] is true, it must follow
+// each removal of a pin.
+func (a *Aborts) Unpin(x core.Xid) {
+	if w := a.class.word(x); a.pinned.intersects(w) {
+		a.pinned.remove(w)
+		a.prunable.add(w)
+	}
 }
 
 // Drop takes out what was forgotten by the instant until: that of the oldest
-// guard, which knows it as committed. O(n), or O(1) if nothing is marked.
+// guard, which knows it as committed.
 func (a *Aborts) Drop(until uint64) {
-	if a.stale == 0 {
+	if !a.expiring.due(until) {
 		return
 	}
-	n := 0
-	for i, x := range a.xids {
-		if f := a.fates[i]; f.forgotten != 0 && f.forgotten <= until {
-			a.stale--
-			a.lostAt, a.lostXid = max(a.lostAt, f.forgotten), max(a.lostXid, x)
-			continue
+	for a.expiring.due(until) {
+		e := a.expiring.pop()
+		for x := range a.class.xids(e.word) {
+			a.stale.remove(x)
 		}
-		a.xids[n], a.fates[n] = x, a.fates[i]
-		n++
+		a.lose(e.word, e.at)
 	}
-	a.xids, a.fates = a.xids[:n], a.fates[:n]
+	a.shrinkIndex()
 }

@@ -6,61 +6,63 @@ import (
 	"xidlab/core"
 )
 
-// An Ascending is a set of Xids in one slice, in ascending order, so that a
-// copy of the set is one memmove. Elements mostly come at the end and mostly
-// leave near it; thousands of old ones may stay in front. The zero value is
-// empty.
-//
-// It is a deque: the set is buf[head:], and an element that leaves moves the
-// shorter side, so removal costs at most half a memmove of the set, and the
-// newest or the oldest leaves in O(1).
-type Ascending struct {
-	buf  []core.Xid
-	head int
-}
+// An Ascending is an ordered set of Xids. An update costs O(log n) amortised, and O(1) near
+// either end. The zero value is empty.
+type Ascending struct{ set sortedMap[struct{}] }
 
-// All returns the elements. The slice is the set's own: not to be changed, and
-// good until the set changes. It only reads.
-func (s *Ascending) All() []core.Xid { return s.buf[s.head:] }
+// Len returns the number of elements. It only reads, as do Has, Min, Max and AppendTo.
+func (s *Ascending) Len() int { return s.set.len() }
 
-// Push adds x, which is greater than every element: O(1) amortised. The space
-// in front is reclaimed when the end is reached and at least half is unused, so
-// that each element moved is paid for by one that left.
-func (s *Ascending) Push(x core.Xid) {
-	if len(s.buf) == cap(s.buf) && s.head > len(s.buf)/2 {
-		s.buf = s.buf[:copy(s.buf, s.buf[s.head:])]
-		s.head = 0
+// Min returns the smallest element of a set that is not empty.
+func (s *Ascending) Min() core.Xid { return s.set.first() }
+
+// Max returns the largest element of a set that is not empty.
+func (s *Ascending) Max() core.Xid { return s.set.last() }
+
+// AppendTo appends the elements to xs in ascending order.
+func (s *Ascending) AppendTo(xs []core.Xid) []core.Xid {
+	if s.set.below > 0 { // otherwise append alone is faster: it does not zero its memory
+		xs = slices.Grow(xs, s.Len())
+		for k := range s.set.lower {
+			xs = append(xs, s.set.lower[k].live()...)
+		}
 	}
-	s.buf = append(s.buf, x)
+	return append(xs, s.set.top.live()...)
 }
 
-// Insert adds x, which is not an element, wherever it belongs: for the undoing
-// of a removal. It costs a memmove of what is above x.
-func (s *Ascending) Insert(x core.Xid) {
-	i, _ := Find(s.All(), x)
-	s.buf = slices.Insert(s.buf, s.head+i, x)
+// Push adds x, which is greater than every Xid that the set ever had.
+func (s *Ascending) Push(x core.Xid) {
+	c := &s.set.top
+	if len(c.keys) == cap(c.keys) && c.head > len(c.keys)/2 { // chunk.insert, small enough to inline
+		c.keys = c.keys[:copy(c.keys, c.keys[c.head:])]
+		c.head = 0
+	}
+	c.keys = append(c.keys, x)
 }
+
+// Insert adds x, which is not an element.
+func (s *Ascending) Insert(x core.Xid) { s.set.insert(x, struct{}{}) }
 
 // Remove takes x out, and reports whether it was there.
 func (s *Ascending) Remove(x core.Xid) bool {
-	a := s.All()
-	i, ok := Find(a, x)
-	if !ok {
-		return false
+	c := &s.set.top
+	if n := len(c.keys) - 1; n >= c.head && c.keys[n] == x && !oversized(n-c.head, cap(c.keys)) {
+		c.keys = c.keys[:n]
+		return true
 	}
-	if i < len(a)/2 {
-		copy(a[1:i+1], a[:i])
-		s.head++
-	} else {
-		copy(a[i:], a[i+1:])
-		s.buf = s.buf[:len(s.buf)-1]
-	}
-	return true
+	return s.set.remove(x)
 }
 
-// Has reports whether x is an element. It only reads.
+// Has reports whether x is an element.
 func (s *Ascending) Has(x core.Xid) bool {
-	_, ok := Find(s.All(), x)
+	keys := s.set.top.live()
+	if n := len(keys); n > 0 && x >= keys[n-1] {
+		return x == keys[n-1]
+	}
+	if s.set.below > 0 {
+		keys = s.set.chunk(s.set.locate(x)).live()
+	}
+	_, ok := Find(keys, x)
 	return ok
 }
 
@@ -75,19 +77,18 @@ func Find(a []core.Xid, x core.Xid) (int, bool) {
 	if x > a[len(a)-1] {
 		return len(a), false
 	}
-	lo, hi := 0, len(a) // a[lo-1] < x < a[hi]
+	lo, hi := 0, len(a) // a[lo-1] < x <= a[hi-1]
 	if d := x - a[0]; d < core.Xid(hi) {
 		hi = int(d) + 1
 	}
 	if d := a[len(a)-1] - x; d < core.Xid(len(a)) {
 		lo = len(a) - 1 - int(d)
 	}
-	for lo < hi {
-		if mid := int(uint(lo+hi) >> 1); a[mid] < x {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
+	// No branch depends on the data. Xids are below 2^63, so the difference has a sign.
+	for n := hi - lo; n > 1; {
+		half := n >> 1
+		lo += half & int(int64(a[lo+half-1]-x)>>63)
+		n -= half
 	}
 	return lo, a[lo] == x
 }

@@ -5,6 +5,6 @@
 //
 // Nothing here locks: callers hold, for every call, whatever lock they guard
 // the value with; one for reading is enough where a method says that it only
-// reads. An instant is a number that the manager lets grow with its history; 0
-// is before every instant.
+// reads. Only an [Index] is read without a lock. An instant is a number that the
+// manager lets grow with its history; 0 is before every instant.
 package ledger

@@ -1,14 +1,20 @@
 package ledger
 
-import "math"
+import (
+	"container/heap"
+	"math"
+)
 
-// Guards is the list of the live guards of a manager, in order of their
-// instants. The zero value is empty.
+// Guards is the live guards of a manager. Those that arrive in the order of their
+// instants form a list, the others a heap. The zero value is empty.
 //
 // Of all guards, only the oldest matters for the horizon: what a guard holds
 // back is the smallest Xid that its snapshot hides and that has committed since,
 // and a later snapshot hides no more than an earlier one.
-type Guards[S any] struct{ oldest, youngest *Guard[S] }
+type Guards[S any] struct {
+	oldest, youngest *Guard[S]
+	late             guardHeap[S]
+}
 
 // A Guard is one of the list, of which the manager knows a State beside. (The
 // manager defines a type of its own by it, for the methods.)
@@ -17,35 +23,36 @@ type Guard[S any] struct {
 	State S
 
 	retired        bool
+	position       int32 // in the heap, from 1; 0 in the list
 	older, younger *Guard[S]
 }
 
-// Insert enters g, once. It costs O(1) for a new snapshot, otherwise the number
-// of younger guards.
+// Insert enters g, once. It costs O(1) for a new snapshot, otherwise O(log n).
 func (l *Guards[S]) Insert(g *Guard[S]) {
-	g.older = l.youngest
-	for g.older != nil && g.older.At > g.At {
-		g.older, g.younger = g.older.older, g.older
+	if l.youngest != nil && l.youngest.At > g.At {
+		heap.Push(&l.late, g)
+		return
 	}
+	g.older = l.youngest
 	if g.older != nil {
 		g.older.younger = g
 	} else {
 		l.oldest = g
 	}
-	if g.younger != nil {
-		g.younger.older = g
-	} else {
-		l.youngest = g
-	}
+	l.youngest = g
 }
 
-// Remove takes out g, which was entered, in O(1). It reports false if that was
-// done before.
+// Remove takes out g, which was entered, at the cost of Insert. It reports false if
+// that was done before.
 func (l *Guards[S]) Remove(g *Guard[S]) bool {
 	if g.retired {
 		return false
 	}
 	g.retired = true
+	if g.position > 0 {
+		heap.Remove(&l.late, int(g.position)-1)
+		return true
+	}
 	if g.older != nil {
 		g.older.younger = g.younger
 	} else {
@@ -61,12 +68,49 @@ func (l *Guards[S]) Remove(g *Guard[S]) bool {
 }
 
 // Oldest returns the guard of the smallest instant, or nil.
-func (l *Guards[S]) Oldest() *Guard[S] { return l.oldest }
+func (l *Guards[S]) Oldest() *Guard[S] {
+	if len(l.late) > 0 && (l.oldest == nil || l.late[0].At < l.oldest.At) {
+		return l.late[0]
+	}
+	return l.oldest
+}
 
 // Since returns the instant of the oldest guard, or one after everything.
 func (l *Guards[S]) Since() uint64 {
-	if l.oldest == nil {
-		return math.MaxUint64
+	since := uint64(math.MaxUint64)
+	if l.oldest != nil {
+		since = l.oldest.At
 	}
-	return l.oldest.At
+	if len(l.late) > 0 {
+		since = min(since, l.late[0].At)
+	}
+	return since
+}
+
+// A guardHeap implements [heap.Interface], oldest first.
+type guardHeap[S any] []*Guard[S]
+
+func (h guardHeap[S]) Len() int           { return len(h) }
+func (h guardHeap[S]) Less(i, j int) bool { return h[i].At < h[j].At }
+
+func (h guardHeap[S]) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].position, h[j].position = int32(i+1), int32(j+1)
+}
+
+func (h *guardHeap[S]) Push(x any) {
+	g := x.(*Guard[S])
+	*h = append(*h, g)
+	g.position = int32(len(*h))
+}
+
+func (h *guardHeap[S]) Pop() any {
+	n := len(*h) - 1
+	g := (*h)[n]
+	(*h)[n] = nil
+	*h = (*h)[:n]
+	if oversized(n, cap(*h)) {
+		*h = append(guardHeap[S](nil), *h...)
+	}
+	return g
 }

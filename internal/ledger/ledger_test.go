@@ -1,7 +1,9 @@
 package ledger
 
 import (
+	"cmp"
 	"errors"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -55,8 +57,8 @@ func TestAscending(t *testing.T) {
 			s.Insert(x)
 			want = slices.Insert(want, i, x)
 		}
-		if !slices.Equal(s.All(), want) {
-			t.Fatalf("the set is %v, want %v", s.All(), want)
+		if !slices.Equal(s.AppendTo(nil), want) {
+			t.Fatalf("the set is %v, want %v", s.AppendTo(nil), want)
 		}
 	}
 }
@@ -70,8 +72,8 @@ func TestDequeReusesItsSpace(t *testing.T) {
 			t.Fatalf("%d is not there", x-10)
 		}
 	}
-	if len(s.All()) != 10 || cap(s.buf) > 64 {
-		t.Errorf("10 elements take a capacity of %d (%d are there)", cap(s.buf), len(s.All()))
+	if s.Len() != 10 || cap(s.set.top.keys) > 64 {
+		t.Errorf("10 elements take a capacity of %d (%d are there)", cap(s.set.top.keys), s.Len())
 	}
 }
 
@@ -79,12 +81,12 @@ func TestDequeReusesItsSpace(t *testing.T) {
 // prune, below its bound, unpinned; a snapshot knows what it can, and says so
 // when it cannot.
 func TestAborts(t *testing.T) {
-	var a Aborts
+	a := NewAborts(Class{}, new(Index))
 	var pins Pins
-	a.Add(3, 5)
-	a.Add(8, 7)
-	a.Add(1, 6)
 	a.Add(2, 4)
+	a.Add(3, 5)
+	a.Add(1, 6)
+	a.Add(8, 7)
 	pins.Add(2)
 	committed := func(when string, x core.Xid, at uint64, want bool, wantErr error) {
 		t.Helper()
@@ -114,7 +116,7 @@ func TestAborts(t *testing.T) {
 	committed("before", 4, 9, true, nil)
 
 	// 1 aborted at the prune's instant, 8 is not below, 2 is pinned.
-	if n := a.Forget([]Prune{{Below: 8, At: 6}}, 10, &pins); n != 1 {
+	if n := a.Forget([]Prune{{Below: 8, At: 6}}, 10, &pins, true); n != 1 {
 		t.Errorf("Forget marked %d, want 1", n)
 	}
 	current("forgotten", 4, true, 1, 2, 8)
@@ -142,11 +144,12 @@ func TestAborts(t *testing.T) {
 
 	// Of two prunes, each xid is covered by the first after its abort.
 	pins.Remove(2)
-	if n := a.Forget([]Prune{{Below: 9, At: 7}, {Below: 3, At: 8}}, 11, &pins); n != 2 {
+	a.Unpin(2)
+	if n := a.Forget([]Prune{{Below: 9, At: 7}, {Below: 3, At: 8}}, 11, &pins, true); n != 2 {
 		t.Errorf("Forget marked %d, want 1 and 2", n)
 	}
 	current("two prunes", 3, true, 8)
-	if n := a.Forget([]Prune{{Below: 9, At: 8}}, 12, &pins); n != 1 {
+	if n := a.Forget([]Prune{{Below: 9, At: 8}}, 12, &pins, true); n != 1 {
 		t.Errorf("Forget marked %d again, want 8 only", n)
 	}
 	a.Drop(math.MaxUint64)
@@ -196,6 +199,10 @@ func TestPins(t *testing.T) {
 		for y := range want {
 			smallest = min(smallest, y)
 		}
+		below := slices.DeleteFunc(slices.Sorted(maps.Keys(want)), func(y core.Xid) bool { return y >= x })
+		if got := p.Below(x); !slices.Equal(got, below) {
+			t.Fatalf("Below(%d) = %v, want %v", x, got, below)
+		}
 		oldest, ok := p.Oldest()
 		if p.Count(x) != want[x] || ok != (len(want) > 0) || ok && oldest != smallest {
 			t.Fatalf("Count(%d) = %d, Oldest() = %d, %v with %v", x, p.Count(x), oldest, ok, want)
@@ -221,6 +228,7 @@ func TestPinsRefuse(t *testing.T) {
 func TestGuards(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 3))
 	var l Guards[int]
+	byAge := func(a, b *Guard[int]) int { return cmp.Or(cmp.Compare(a.At, b.At), a.State-b.State) }
 	var live, gone []*Guard[int]
 	for step := range 5000 {
 		if len(live) == 0 || rng.IntN(20) < 10 && len(live) < 50 {
@@ -244,7 +252,10 @@ func TestGuards(t *testing.T) {
 		for g := l.oldest; g != nil; g = g.younger {
 			got = append(got, g)
 		}
-		if !slices.Equal(got, live) {
+		ordered := slices.IsSortedFunc(got, byAge)
+		got = append(got, l.late...)
+		slices.SortFunc(got, byAge)
+		if !ordered || !slices.Equal(got, live) {
 			t.Fatalf("step %d: the list is not in order, or not what was entered", step)
 		}
 		switch {
@@ -252,7 +263,7 @@ func TestGuards(t *testing.T) {
 			if l.Oldest() != nil || l.youngest != nil || l.Since() != math.MaxUint64 {
 				t.Fatal("an empty list has guards")
 			}
-		case l.Oldest() != live[0] || l.youngest != live[len(live)-1] || l.Since() != live[0].At:
+		case !slices.Contains(live, l.Oldest()) || l.Oldest().At != live[0].At || l.Since() != live[0].At:
 			t.Fatal("the ends are wrong")
 		}
 	}

@@ -1,20 +1,14 @@
 package ledger
 
-import (
-	"slices"
+import "xidlab/core"
 
-	"xidlab/core"
-)
-
-// Pins counts references to Xids, ordered by Xid: the smallest is first. There
-// are few; an insertion moves those above it. The zero value is empty.
+// Pins counts references to Xids, ordered by Xid. The zero value is empty.
 type Pins struct {
-	xids   []core.Xid
-	counts []int
+	distinct int // counts.len(), so that Count inlines
+	counts   sortedMap[uint64]
 }
 
-// Add pins x, as [core.Pinner] says of Pin: O(log n), and a memmove of the pins
-// above x.
+// Add pins x, as [core.Pinner] says of Pin, in O(log n) amortised.
 func (p *Pins) Add(x core.Xid) error {
 	switch {
 	case x > core.MaxXid:
@@ -22,52 +16,59 @@ func (p *Pins) Add(x core.Xid) error {
 	case x == core.None:
 		return nil
 	}
-	i, ok := slices.BinarySearch(p.xids, x)
-	if !ok {
-		p.xids = slices.Insert(p.xids, i, x)
-		p.counts = slices.Insert(p.counts, i, 0)
+	if n := p.counts.get(x); n != nil {
+		*n++
+		return nil
 	}
-	p.counts[i]++
+	p.counts.insert(x, 1)
+	p.distinct++
 	return nil
 }
 
 // Remove takes one reference to x away, if there is one.
 func (p *Pins) Remove(x core.Xid) {
-	i, ok := slices.BinarySearch(p.xids, x)
-	if !ok {
+	n := p.counts.get(x)
+	if n == nil {
 		return
 	}
-	if p.counts[i]--; p.counts[i] == 0 {
-		p.xids = slices.Delete(p.xids, i, i+1)
-		p.counts = slices.Delete(p.counts, i, i+1)
+	if *n--; *n == 0 {
+		p.counts.remove(x)
+		p.distinct--
 	}
 }
 
 // Count returns how many references to x there are. It only reads.
 func (p *Pins) Count(x core.Xid) int {
-	if len(p.xids) == 0 { // mostly, and then without a call
+	if p.distinct == 0 { // mostly, and then without a call
 		return 0
 	}
 	return p.count(x)
 }
 
+//go:noinline
 func (p *Pins) count(x core.Xid) int {
-	if i, ok := slices.BinarySearch(p.xids, x); ok {
-		return p.counts[i]
+	if n := p.counts.get(x); n != nil {
+		return int(*n)
 	}
 	return 0
 }
 
 // Oldest returns the smallest pinned Xid, if there is one. It only reads.
 func (p *Pins) Oldest() (core.Xid, bool) {
-	if len(p.xids) == 0 {
+	if p.distinct == 0 {
 		return core.None, false
 	}
-	return p.xids[0], true
+	return p.counts.first(), true
 }
 
 // Below returns a new slice of the pinned Xids below x. It only reads.
 func (p *Pins) Below(x core.Xid) core.XidSet {
-	i, _ := slices.BinarySearch(p.xids, x)
-	return slices.Clone(p.xids[:i])
+	var set core.XidSet
+	for y := range p.counts.all() {
+		if y >= x {
+			break
+		}
+		set = append(set, y)
+	}
+	return set
 }

@@ -25,7 +25,10 @@ func (w *Prunes) Take(since uint64) []Prune {
 		return nil
 	}
 	ready := (*w)[:n]
-	*w = append(Prunes(nil), (*w)[n:]...)
+	*w = (*w)[n:]
+	if len(*w) <= max(n, 16) { // frees the array, at O(1) for each prune taken
+		*w = append(Prunes(nil), *w...)
+	}
 	for i := len(ready) - 1; i > 0; i-- {
 		ready[i-1].Below = max(ready[i-1].Below, ready[i].Below)
 	}

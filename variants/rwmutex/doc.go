@@ -38,10 +38,4 @@
 //     takes both locks: an allocation and a snapshot take 48 to 56, against 36
 //     and 41. And what is left of the pool must be hidden, which keeps the bound
 //     of every snapshot low. The increment was kept.
-//   - Tombstones in the active set, instead of a memmove, when one leaves from
-//     the middle: not tried. Any of 4096 leaves in 168, any of 256 in 73
-//     (BenchmarkFinishScattered, at one thread, Begin included): much of that is
-//     the memmove. But the most that tombstones could save is less than what
-//     they would add to each snapshot, which copies them: a turn with one beside
-//     4096 active takes 3500 (BenchmarkBeginSnapshotCommit).
 package rwmutex

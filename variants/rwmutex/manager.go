@@ -27,8 +27,8 @@ import (
 // A snapshot copies the active set: O(active). Nothing is copied, and nothing
 // allocated, if nothing is active, if everything from the oldest unfinished Xid
 // on is, or if nothing has finished since the last copy (see [view]). Whether
-// an Xid had aborted is not copied but looked up, under the lock, and only for
-// an Xid between the bounds of the set of that instant.
+// an Xid had aborted is not copied but looked up, without the lock, in a
+// [ledger.Index].
 //
 // Born-committed Xids need no pool: one increment under the lock is exact, and
 // snapshots have no reserved window to hide (the package comment has the
@@ -40,6 +40,10 @@ type Manager struct {
 	recent atomic.Pointer[view] // the last copy; of use while its instant is now
 
 	ssi *ssi.Tracker // guarded by mu, all of it: it has no locks of its own
+
+	_     [128]byte       // keeps writers off the cache line that every lookup reads
+	index [1]ledger.Index // of aborts; all Xids are of one class
+	_     [128]byte
 }
 
 // A state is what the lock guards. Its methods need the lock: for reading, unless
@@ -48,11 +52,12 @@ type state struct {
 	next   core.Xid // the allocator's bound
 	now    uint64   // the instant, see I3
 	active ledger.Ascending
+	guards ledger.Guards[walk]
 	aborts ledger.Aborts
 	pins   ledger.Pins
-	guards ledger.Guards[walk]
 
 	answered core.Xid      // the largest horizon that was ever answered
+	pruned   uint64        // the instant of the last PruneAborted
 	forgot   uint64        // the instant when something was last forgotten
 	deferred ledger.Prunes // those that wait for older guards
 }
@@ -79,7 +84,8 @@ func With(o ssi.Options) *Manager {
 	o.Least = cmp.Or(o.Least, 512) // all marks are in one place
 	o.Parts, o.Groups, o.Stripes, o.Unlocked = 1, 1, 1, true
 	m := &Manager{ssi: ssi.New(o)}
-	m.state.Write().next = 1
+	s := m.state.Write()
+	s.next, s.aborts = 1, ledger.NewAborts(ledger.Class{}, &m.index[0])
 	return m
 }
 
@@ -119,8 +125,7 @@ func (m *Manager) allocate(s *state) core.Xid {
 	return x
 }
 
-// Commit implements [core.Manager]: O(log n) and a memmove of at most half of
-// the active set, O(1) for the newest or the oldest.
+// Commit implements [core.Manager]: O(log n) amortised, O(1) for the newest or the oldest.
 func (m *Manager) Commit(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -131,30 +136,32 @@ func (m *Manager) Commit(x core.Xid) error {
 	if !s.active.Remove(x) {
 		return core.FinishError("commit", x, s.status(x))
 	}
+	m.dropBigCopy(s)
 	s.now++
 	s.check(x)
 	return nil
 }
 
-// Rollback implements [core.Manager], at the cost of Commit and a memmove of
-// the aborted Xids above x.
+// Rollback implements [core.Manager] in O(log n) amortised.
 func (m *Manager) Rollback(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.ssi.Rollback((*host)(m), x) {
 		return nil
 	}
-	return m.state.Write().rollback(x)
+	return m.rollback(x)
 }
 
 // rollback needs the lock for writing.
-func (s *state) rollback(x core.Xid) error {
+func (m *Manager) rollback(x core.Xid) error {
+	s := m.state.Write()
 	if !s.active.Remove(x) {
 		return core.FinishError("rollback", x, s.status(x))
 	}
+	m.dropBigCopy(s)
 	s.check(x)
 	s.now++
-	s.aborts.Add(x, s.now)
+	s.aborts.Add(x, s.pruned)
 	return nil
 }
 
@@ -172,10 +179,12 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 	s := m.state.Write()
 	if self != core.None {
 		s.active.Remove(self)
+		m.dropBigCopy(s)
 	}
 	for i, x := range xs {
 		free := !m.ssi.Registered(x)
 		if free && s.active.Remove(x) {
+			m.dropBigCopy(s)
 			continue
 		}
 		var refusal error
@@ -202,8 +211,9 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 // Status implements [core.Manager] in O(log n).
 func (m *Manager) Status(x core.Xid) core.Status {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.state.Read().status(x)
+	status := m.state.Read().status(x)
+	m.mu.RUnlock()
+	return status
 }
 
 // status: nothing is ever Reserved, since nothing is set aside.
@@ -223,8 +233,8 @@ func (s *state) status(x core.Xid) core.Status {
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	if a := m.state.Read().active.All(); len(a) > 0 {
-		return a[0], true
+	if a := &m.state.Read().active; a.Len() > 0 {
+		return a.Min(), true
 	}
 	return core.None, false
 }
@@ -288,8 +298,8 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 }
 
 func (s *state) excluded() core.XidSet {
-	set := make(core.XidSet, 0, len(s.active.All())+s.aborts.Len())
-	set = append(set, s.active.All()...)
+	set := make(core.XidSet, 0, s.active.Len()+s.aborts.Len())
+	set = s.active.AppendTo(set)
 	set = s.aborts.AppendTo(set)
 	slices.Sort(set) // two ascending runs
 	return set
@@ -300,9 +310,8 @@ func (s *state) check(x core.Xid) {
 	if !invariants.Enabled {
 		return
 	}
-	a := s.active.All()
-	i, found := slices.BinarySearch(a, x)
-	if found || s.aborts.Has(x) || i > 0 && a[i-1] >= x || i < len(a) && a[i] <= x || len(a) > 0 && a[len(a)-1] >= s.next {
+	a := &s.active
+	if a.Has(x) || s.aborts.Has(x) || a.Len() > 1 && a.Min() >= a.Max() || a.Len() > 0 && a.Max() >= s.next {
 		panic("rwmutex: active is out of order, or an xid is there twice")
 	}
 }

@@ -2,7 +2,7 @@ package rwmutex
 
 import "xidlab/core"
 
-// Pin implements [core.Pinner] in O(log n) and a memmove of the pins above x.
+// Pin implements [core.Pinner] in O(log n) amortised.
 func (m *Manager) Pin(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -13,7 +13,11 @@ func (m *Manager) Pin(x core.Xid) error {
 func (m *Manager) Unpin(x core.Xid) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.state.Write().pins.Remove(x)
+	s := m.state.Write()
+	s.pins.Remove(x)
+	if s.aborts.Pinned() {
+		s.aborts.Unpin(x)
+	}
 }
 
 // PinCount implements [core.Pinner].

@@ -11,37 +11,38 @@ import (
 // What it holds back is the smallest Xid that its snapshot hides and that has
 // committed since. Let F(at) be that Xid for a snapshot of the instant at. A
 // later snapshot hides no more than an earlier one, so F does not decrease, and
-// of all guards only the one with the smallest at counts: the guards are a list
-// in order of at.
+// of all guards only the one with the smallest at counts.
 //
 // F of that guard is found by a walk over what its snapshot hides, ascending:
 // first what was active, then everything from its bound on. An aborted
 // candidate is passed for good (I5); a committed one is the answer for good;
 // the first one that is still active ends the walk, for the horizon is not
-// above it anyway. So a guard's walk costs O(1) amortised over the Xids it
-// hides, and OldestRequired O(1) amortised, however many guards there are. (A
-// walk is repeated by the next guard when the oldest is released.)
+// above it anyway. No horizon that was answered has passed a live guard, so a
+// walk skips what is below the largest: the next guard does not repeat it, and
+// OldestRequired passes each aborted Xid once, however many guards there are.
 type guard ledger.Guard[walk]
 
-// A walk is where a guard's search is.
+// A walk is what a guard's snapshot hides.
 type walk struct {
-	m     *Manager
-	hides []core.Xid // of what was active at the instant: not passed yet
-	rest  core.Xid   // then everything from here on
+	m    *Manager
+	view *view    // what this lists as active, if it is not nil
+	rest core.Xid // then everything from here on
 }
 
-// floor returns the smallest Xid below limit that the guard hides and that has
-// committed since, or limit. Nothing below limit is active. It needs the lock for
-// writing, and s is what that guards.
-func (w *walk) floor(s *state, limit core.Xid) core.Xid {
-	for ; len(w.hides) > 0; w.hides = w.hides[1:] {
-		if x := w.hides[0]; x >= limit || !s.passes(x) {
-			return min(x, limit)
+// floor returns the smallest Xid in [from, limit) that the guard hides and that has
+// committed since, or limit. Nothing below limit is active.
+func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
+	if w.view != nil {
+		i, _ := ledger.Find(w.view.active, from)
+		for _, x := range w.view.active[i:] {
+			if x >= limit || !s.passes(x) {
+				return min(x, limit)
+			}
 		}
 	}
-	for ; w.rest < limit; w.rest++ {
-		if !s.passes(w.rest) {
-			return w.rest
+	for x := max(w.rest, from); x < limit; x++ {
+		if !s.passes(x) {
+			return x
 		}
 	}
 	return limit
@@ -63,7 +64,7 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	w := walk{rest: low}
 	switch v := v.(type) {
 	case *view:
-		w.m, w.hides, w.rest = v.m, v.active, v.high
+		w.m, w.view, w.rest = v.m, v, v.high
 	case *solid:
 		w.m = (*Manager)(v)
 	case *idle:
@@ -87,8 +88,8 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 
 // RetainSnapshot implements [core.Retainer]. It refuses exactly if a horizon
 // that was answered has passed s, or something was forgotten since s was taken.
-// It costs a walk over the aborted Xids that s hides, and over the guards that
-// are younger than s.
+// It costs O(log guards) and, unless a guard as old as s lives, a walk over the
+// aborted Xids that s hides.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -96,10 +97,19 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	switch {
 	case g == nil:
 		return core.Guard{}, core.ErrForeign
-	case s.forgot > g.At || g.State.floor(s, s.answered) < s.answered: // nothing below answered is active (I4)
+	case s.forgot > g.At || s.passed(g):
 		return core.Guard{}, core.ErrTooOld
 	}
 	return s.register(g, snap), nil
+}
+
+// passed reports whether a horizon that was answered is above something that g
+// would protect. Nothing below such a horizon is active (I4).
+func (s *state) passed(g *ledger.Guard[walk]) bool {
+	if s.guards.Since() <= g.At {
+		return false // it would have passed that live guard too
+	}
+	return g.State.floor(s, core.None, s.answered) < s.answered
 }
 
 // register needs the lock for writing. The guard is its own holder, so a token
@@ -123,7 +133,7 @@ func (g *guard) release() bool {
 	if !s.guards.Remove((*ledger.Guard[walk])(g)) {
 		return false
 	}
-	g.State.hides = nil
+	g.State.view = nil
 	since := s.guards.Since()
 	if ready := s.deferred.Take(since); len(ready) > 0 {
 		s.forget(ready)
@@ -133,7 +143,7 @@ func (g *guard) release() bool {
 }
 
 // OldestRequired implements [core.Retainer]: exact, and O(1) amortised (see
-// [guard]). It excludes readers, since it moves the oldest guard's walk.
+// [guard]). It excludes readers, since it records its answer.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -145,40 +155,39 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 // answer needs the lock for writing.
 func (s *state) answer() core.Xid {
 	h := s.next
-	if a := s.active.All(); len(a) > 0 {
-		h = a[0]
+	if s.active.Len() > 0 {
+		h = s.active.Min()
 	}
 	if x, ok := s.pins.Oldest(); ok {
 		h = min(h, x)
 	}
 	if g := s.guards.Oldest(); g != nil {
-		h = g.State.floor(s, h)
+		h = g.State.floor(s, s.answered, h)
 	}
 	s.answered = max(s.answered, h)
 	return h
 }
 
-// PruneAborted implements [core.Pruner] in O(aborted). Under a guard it is put
-// on a list, which is 16 bytes a call.
+// PruneAborted implements [core.Pruner] in O(log n) amortised for each abort. Under
+// a guard it is put on a list, which is 16 bytes a call.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	s := m.state.Write()
 	s.now++
+	s.pruned = s.now
 	p := ledger.Prune{Below: below, At: s.now}
 	if s.guards.Oldest() != nil { // every live guard is older
 		s.deferred = append(s.deferred, p)
 		return 0
 	}
-	n := s.forget([]ledger.Prune{p})
-	s.aborts.Drop(s.now)
-	return n
+	return s.forget([]ledger.Prune{p})
 }
 
 // forget needs the lock for writing.
 func (s *state) forget(prunes []ledger.Prune) int {
 	s.now++
-	n := s.aborts.Forget(prunes, s.now, &s.pins)
+	n := s.aborts.Forget(prunes, s.now, &s.pins, s.guards.Oldest() != nil)
 	if n > 0 {
 		s.forgot = s.now
 	}

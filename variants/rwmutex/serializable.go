@@ -81,7 +81,7 @@ func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 
 // Rollback implements ssi.Host.
 func (h *host) Rollback(x core.Xid) {
-	if err := h.state.Write().rollback(x); err != nil {
+	if err := (*Manager)(h).rollback(x); err != nil {
 		panic(err) // nobody else finishes what is registered
 	}
 }

@@ -19,20 +19,20 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 
 // capture needs mu for reading.
 func (m *Manager) capture(s *state, self core.Xid) core.Snapshot {
-	active := s.active.All()
+	active := s.active.Len()
 	low, _ := s.aborts.Bounds()
 	low = min(low, s.next)
-	if len(active) > 0 {
-		low = min(low, active[0])
+	if active > 0 {
+		low = min(low, s.active.Min())
 	}
 	if self != core.None && !s.active.Has(self) {
 		self = core.None
 	}
 	var v core.View
 	switch {
-	case core.Xid(len(active)) == s.next-low:
+	case core.Xid(active) == s.next-low:
 		v = (*solid)(m)
-	case len(active) == 0:
+	case active == 0:
 		v = (*idle)(m)
 	default:
 		v = m.view(s, active)
@@ -56,20 +56,20 @@ const inlined = 8
 
 // view needs mu for reading. Readers may race to store the copy of one instant:
 // any of them will do.
-func (m *Manager) view(s *state, active []core.Xid) *view {
+func (m *Manager) view(s *state, active int) *view {
 	if v := m.recent.Load(); v != nil && v.at == s.now {
 		return v
 	}
 	var v *view
-	if len(active) <= inlined {
+	if active <= inlined {
 		small := new(struct {
 			view
 			buf [inlined]core.Xid
 		})
 		v = &small.view
-		v.active = small.buf[:copy(small.buf[:], active)]
+		v.active = s.active.AppendTo(small.buf[:0])
 	} else {
-		v = &view{active: append([]core.Xid(nil), active...)}
+		v = &view{active: s.active.AppendTo(nil)}
 	}
 	v.m, v.at, v.high = m, s.now, s.next
 	v.abortedLow, v.abortedHigh = s.aborts.Bounds()
@@ -77,8 +77,7 @@ func (m *Manager) view(s *state, active []core.Xid) *view {
 	return v
 }
 
-// Lookup implements [core.View] in O(log n); it takes the manager's lock for an
-// x between the bounds of what had aborted.
+// Lookup implements [core.View] in O(log n).
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
 	if x >= v.high {
 		return false, nil // begun after the copy, when nothing had finished (I3)
@@ -88,6 +87,9 @@ func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
 	}
 	if x < v.abortedLow || x > v.abortedHigh {
 		return true, nil
+	}
+	if committed, known := v.m.index[0].Committed(x, at); known {
+		return committed, nil
 	}
 	return v.m.committed(x, at)
 }
@@ -131,7 +133,12 @@ func (*solid) InProgress(low, high core.Xid, _ uint64) (core.XidSet, error) {
 type idle Manager
 
 // Lookup implements [core.View].
-func (v *idle) Lookup(x core.Xid, at uint64) (bool, error) { return (*Manager)(v).committed(x, at) }
+func (v *idle) Lookup(x core.Xid, at uint64) (bool, error) {
+	if committed, known := v.index[0].Committed(x, at); known {
+		return committed, nil
+	}
+	return (*Manager)(v).committed(x, at)
+}
 
 // RolledBack implements [core.View].
 func (v *idle) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -140,6 +147,17 @@ func (v *idle) RolledBack(x core.Xid, at uint64) (bool, error) {
 
 // InProgress implements [core.View].
 func (*idle) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) { return nil, nil }
+
+// bigCopy is the number of active Xids above which a copy is worth dropping.
+const bigCopy = 1024
+
+// dropBigCopy follows the removal of each active Xid, with mu held for writing. The cached
+// copy of a burst would otherwise live until some snapshot needs a copy again.
+func (m *Manager) dropBigCopy(s *state) {
+	if s.active.Len() == bigCopy {
+		m.recent.Store(nil)
+	}
+}
 
 // committed reports whether x, which had finished by the instant at, counted as
 // committed then. A live guard's snapshot is always answered (I5, I6).
@@ -152,6 +170,9 @@ func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
 // rolledBack reports whether x, the owner of a snapshot of the instant at, has
 // rolled back by now.
 func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
+	if m.index[0].RulesOut(x, at) {
+		return false, nil
+	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s := m.state.Read()

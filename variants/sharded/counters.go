@@ -17,7 +17,7 @@ func (m *Manager) Counters() []core.Counter {
 	bound := m.bound()
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		active += len(f.active.All())
+		active += f.active.Len()
 		if f.frontier < bound {
 			active += int((bound-1-f.frontier)>>m.shift + 1)
 		}
@@ -28,7 +28,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "copies", Value: c.copied, Meaning: "cuts that copied what the shards list as active"},
 		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, written while nothing can finish"},
 		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids that are not pruned: snapshots look up, under a lock, what lies between the first and the last"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }

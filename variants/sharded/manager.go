@@ -8,6 +8,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/ssi"
 	"xidlab/internal/invariants"
+	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
@@ -63,13 +64,14 @@ import (
 // waits for every shard, and makes all finishes wait for its copy, which is the
 // price of this design; so do the horizons and the checkpoints.
 type Manager struct {
-	_      [line]byte
-	next   atomic.Uint64 // the allocator's bound, or more once it is exhausted
-	_      [line]byte
-	shards []shard
-	shift  uint                 // log2 of their number
-	recent atomic.Pointer[view] // a copy of a quiet phase, or nil
-	_      [line]byte
+	_       [line]byte
+	next    atomic.Uint64 // the allocator's bound, or more once it is exhausted
+	_       [line]byte
+	shards  []shard
+	indexes []ledger.Index       // of the shards' aborts, by class; read without locks
+	shift   uint                 // log2 of their number
+	recent  atomic.Pointer[view] // a copy of a quiet phase, or nil
+	_       [line]byte
 
 	cuts sync.Cell[cuts] // guarded by all shards' locks: written with every one of them held
 
@@ -81,8 +83,9 @@ type Manager struct {
 
 // The cuts so far, as far as they matter to the next.
 type cuts struct {
-	now   uint64 // I4: the instant
-	quiet uint64 // the sum of the versions at the last one
+	now    uint64 // I4: the instant
+	quiet  uint64 // the sum of the versions at the last one
+	pruned uint64 // the instant of the last PruneAborted
 
 	// For Counters.
 	taken, copied, listed uint64
@@ -114,9 +117,12 @@ func NewShards(n int) *Manager { return With(n, ssi.Options{}) }
 func With(n int, o ssi.Options) *Manager {
 	m := &Manager{ssi: ssi.New(o), shift: uint(bits.Len(uint(max(n, 1) - 1)))}
 	m.shards = make([]shard, 1<<m.shift)
+	m.indexes = make([]ledger.Index, len(m.shards), max(len(m.shards), line/8)) // whole cache lines
 	m.next.Store(1)
 	for k := range m.shards {
-		m.shards[k].fates.Write().frontier = m.after(k, 1)
+		f := m.shards[k].fates.Write()
+		f.frontier = m.after(k, 1)
+		f.aborts = ledger.NewAborts(ledger.Class{Shift: m.shift, Rest: core.Xid(k)}, &m.indexes[k])
 	}
 	return m
 }
@@ -182,7 +188,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 }
 
 // Commit implements [core.Manager]: O(log n) among the active Xids of one shard,
-// and a memmove of at most half of them; O(1) if none younger has finished.
+// amortised; O(1) if none younger has finished.
 func (m *Manager) Commit(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
@@ -201,15 +207,15 @@ func (m *Manager) Commit(x core.Xid) error {
 	return nil
 }
 
-// Rollback implements [core.Manager], at the cost of Commit and a memmove of
-// the shard's aborted Xids above x.
+// Rollback implements [core.Manager] in O(log n) amortised.
 func (m *Manager) Rollback(x core.Xid) error {
 	s := m.shard(x)
 	for {
 		s.mu.Lock()
 		if !s.fates.Read().isRegistered(x) {
-			defer s.mu.Unlock()
-			return m.rollback(s, x)
+			err := m.rollback(s, x)
+			s.mu.Unlock() // a defer in a loop would allocate
+			return err
 		}
 		s.mu.Unlock()
 		if m.ssi.Rollback((*host)(m), x) {
@@ -226,7 +232,7 @@ func (m *Manager) rollback(s *shard, x core.Xid) error {
 	if !m.take(f, x) {
 		return m.refusal("rollback", f, x)
 	}
-	f.aborts.Add(x, m.cuts.Read().now) // I4: before the next prune, after the last
+	f.aborts.Add(x, m.cuts.Read().pruned)
 	s.touch()
 	m.check(f)
 	return nil
@@ -319,8 +325,9 @@ func (m *Manager) lockOf(self core.Xid, xs []core.Xid) []int {
 func (m *Manager) Status(x core.Xid) core.Status {
 	s := m.shard(x)
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	return m.status(s.fates.Read(), x)
+	status := m.status(s.fates.Read(), x)
+	s.mu.Unlock()
+	return status
 }
 
 // OldestActive implements [core.Manager]: O(shards), under all locks.
@@ -349,7 +356,9 @@ func (m *Manager) PeekNext() core.Xid { return m.bound() }
 
 // ObserveCommitted implements [core.Recoverer] in O(shards + active), under all
 // locks: a gap is nothing to remember, but the frontiers must pass it, and the
-// active Xids before it are written down.
+// active Xids before it are written down. It retries one compare-and-swap for each
+// Begin that intervenes; nothing can finish meanwhile, so a thread that finishes
+// each transaction before its next causes at most one retry.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	refuse := func(s core.Status, err error) error {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
@@ -359,24 +368,24 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	}
 	m.lock()
 	defer m.unlock()
-	for {
-		bound := m.bound()
-		if x < bound {
-			if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-				return refuse(s, core.ErrNotCommitted)
-			}
-			return nil
-		}
+	bound := m.bound()
+	if x >= bound {
 		// A snapshot without locks that sees the new bound must find that the
 		// versions have moved too, or it hides the gap from those who see that
 		// it has been allocated.
 		m.touch()
+	}
+	for ; x >= bound; bound = m.bound() {
 		// Begins go on, and take effect before this instant or after it.
 		if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
 			m.skip(bound, x+1)
 			return nil
 		}
 	}
+	if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
+		return refuse(s, core.ErrNotCommitted)
+	}
+	return nil
 }
 
 // skip makes the gap from bound to end, which nobody has begun, committed. It
@@ -437,7 +446,7 @@ func (m *Manager) excluded(next core.Xid) core.XidSet {
 	set := core.XidSet{}
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		set = append(set, f.active.All()...)
+		set = f.active.AppendTo(set)
 		for x := f.frontier; x < next; x += m.stride() {
 			set = append(set, x)
 		}
@@ -452,8 +461,8 @@ func (m *Manager) check(f *fates) {
 	if !invariants.Enabled {
 		return
 	}
-	a := f.active.All()
-	if n := len(a); n > 0 && a[n-1] >= f.frontier || n > 1 && a[n-2] >= a[n-1] || f.frontier > m.bound()+m.stride() {
+	a := &f.active
+	if n := a.Len(); n > 0 && a.Max() >= f.frontier || n > 1 && a.Min() >= a.Max() || f.frontier > m.bound()+m.stride() {
 		panic("sharded: a frontier is behind what is active, or beyond the allocator")
 	}
 	if _, hi := f.aborts.Bounds(); hi >= f.frontier {

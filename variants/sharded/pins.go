@@ -4,7 +4,7 @@ import (
 	"xidlab/core"
 )
 
-// Pin implements [core.Pinner] in O(log n) and a memmove of the pins above x.
+// Pin implements [core.Pinner] in O(log n) amortised.
 func (m *Manager) Pin(x core.Xid) error {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
@@ -15,7 +15,14 @@ func (m *Manager) Pin(x core.Xid) error {
 func (m *Manager) Unpin(x core.Xid) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
-	m.claims.Write().pins.Remove(x)
+	c := m.claims.Write()
+	c.pins.Remove(x)
+	if c.spared {
+		s := m.shard(x)
+		s.mu.Lock()
+		s.fates.Write().aborts.Unpin(x)
+		s.mu.Unlock()
+	}
 }
 
 // PinCount implements [core.Pinner].

@@ -15,6 +15,7 @@ type claims struct {
 	forgot   uint64        // the instant when something was last forgotten
 	deferred ledger.Prunes // those that wait for older guards
 	stale    bool          // something forgotten is still in a shard, see [ledger.Aborts]
+	spared   bool          // the last prune left a pinned Xid in a shard, see [ledger.Aborts.Unpin]
 }
 
 // A guard holds the horizon back for one snapshot.
@@ -22,17 +23,16 @@ type claims struct {
 // What it holds back is the smallest Xid that its snapshot hides and that has
 // committed since. Let F(at) be that Xid for a snapshot of the instant at. A
 // later snapshot hides no more than an earlier one, so F does not decrease, and
-// of all guards only the one with the smallest at counts: the guards are a list
-// in order of at.
+// of all guards only the one with the smallest at counts.
 //
 // F of that guard is the smallest over the shards, and in a shard it is found
 // by a walk over what the snapshot hides of the class, ascending: first what was
 // listed, then everything from the frontier on. An aborted candidate is passed
 // for good (I8); a committed one is the answer for good; the first one that is
-// still active ends the walk, for the horizon is not above it anyway. So the
-// walks of a guard cost O(1) amortised over the Xids it hides, and
-// OldestRequired O(shards) amortised, however many guards there are. (A walk is
-// repeated by the next guard when the oldest is released.)
+// still active ends the walk, for the horizon is not above it anyway. No
+// horizon that was answered has passed a live guard, so walks skip what is below
+// the largest: the next guard does not repeat them, and OldestRequired costs
+// O(shards) amortised, however many guards there are.
 type guard ledger.Guard[hidden]
 
 // A hidden is what a guard's snapshot hides.
@@ -50,9 +50,9 @@ type walk struct {
 }
 
 // floor returns the smallest Xid below limit that the guard hides and that has
-// committed since, or limit. Nothing below limit is active. It needs every
-// lock.
-func (h *hidden) floor(limit core.Xid) core.Xid {
+// committed since, or limit. Nothing below limit is active, and the caller knows
+// that there is no such Xid below from. It needs every lock.
+func (h *hidden) floor(from, limit core.Xid) core.Xid {
 	if h.walks == nil {
 		h.walks = make([]walk, len(h.m.shards))
 		for k := range h.walks {
@@ -63,24 +63,34 @@ func (h *hidden) floor(limit core.Xid) core.Xid {
 			}
 		}
 	}
-	for k := range h.walks {
-		limit = h.walks[k].floor(h.m, h.m.shards[k].fates.Read(), limit)
+	// The walks advance in turns: none runs far beyond the commit that another finds.
+	for moved := true; moved; {
+		moved = false
+		for k := range h.walks {
+			w := &h.walks[k]
+			switch x := w.seek(h.m.after(k, from)); {
+			case x >= limit:
+			case h.m.passes(h.m.shards[k].fates.Read(), x):
+				w.seek(x + h.m.stride())
+				moved = true
+			default:
+				limit = x
+			}
+		}
 	}
 	return limit
 }
 
-func (w *walk) floor(m *Manager, f *fates, limit core.Xid) core.Xid {
-	for ; len(w.listed) > 0; w.listed = w.listed[1:] {
-		if x := w.listed[0]; x >= limit || !m.passes(f, x) {
-			return min(x, limit)
+// seek passes the candidates below x, which is of the walk's class, and returns the next.
+func (w *walk) seek(x core.Xid) core.Xid {
+	if len(w.listed) > 0 {
+		i, _ := ledger.Find(w.listed, x)
+		if w.listed = w.listed[i:]; len(w.listed) > 0 {
+			return w.listed[0]
 		}
 	}
-	for ; w.rest < limit; w.rest += m.stride() {
-		if !m.passes(f, w.rest) {
-			return w.rest
-		}
-	}
-	return limit
+	w.rest = max(w.rest, x)
+	return w.rest
 }
 
 // passes reports whether x, which has finished, had aborted.
@@ -123,8 +133,8 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 
 // RetainSnapshot implements [core.Retainer]. It refuses exactly if a horizon
 // that was answered has passed s, or something was forgotten since s was taken.
-// It costs all locks, a walk over the aborted Xids that s hides, and one over
-// the guards that are younger than s.
+// It costs O(log guards) and, unless a guard as old as s lives, all locks and a
+// walk over the aborted Xids that s hides.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	g := m.guarding(s)
 	if g == nil {
@@ -141,10 +151,13 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 // passed reports whether a horizon that was answered is above something that g
 // would protect. Nothing below such a horizon is active (I7).
 func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
+	if m.claims.Read().guards.Since() <= g.At {
+		return false // it would have passed that live guard too
+	}
 	m.lock()
 	defer m.unlock()
 	answered := m.claims.Read().answered
-	return g.State.floor(answered) < answered
+	return g.State.floor(core.None, answered) < answered
 }
 
 // register needs horizon. The guard is its own holder, so a token has nothing
@@ -217,14 +230,14 @@ func (m *Manager) answer(next core.Xid) core.Xid {
 		x = min(x, p)
 	}
 	if g := c.guards.Oldest(); g != nil {
-		x = g.State.floor(x)
+		x = g.State.floor(c.answered, x)
 	}
 	c.answered = max(c.answered, x)
 	return x
 }
 
-// PruneAborted implements [core.Pruner] in O(shards + aborted), under all
-// locks. Under a guard it is put on a list, which is 16 bytes a call.
+// PruneAborted implements [core.Pruner] in O(shards), and O(log n) amortised for
+// each abort, under all locks. Under a guard it is put on a list: 16 bytes a call.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
@@ -232,22 +245,24 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 	defer m.unlock()
 	c := m.claims.Write()
 	p := ledger.Prune{Below: below, At: m.tick()}
+	m.cuts.Write().pruned = p.At
 	m.touch()
 	if c.guards.Oldest() != nil { // every live guard is older
 		c.deferred = append(c.deferred, p)
 		return 0
 	}
-	n := m.forget([]ledger.Prune{p})
-	m.drop(m.cuts.Read().now)
-	return n
+	return m.forget([]ledger.Prune{p})
 }
 
 // forget does what prunes have waited for (see [ledger.Aborts.Forget]). It needs
 // horizon and every lock.
 func (m *Manager) forget(prunes []ledger.Prune) (n int) {
 	at, c := m.tick(), m.claims.Write()
+	c.spared = false
 	for k := range m.shards {
-		n += m.shards[k].fates.Write().aborts.Forget(prunes, at, &c.pins)
+		a := &m.shards[k].fates.Write().aborts
+		n += a.Forget(prunes, at, &c.pins, c.guards.Oldest() != nil)
+		c.spared = c.spared || a.Pinned()
 	}
 	if n > 0 {
 		c.forgot = at

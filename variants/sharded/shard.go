@@ -54,7 +54,7 @@ func (m *Manager) take(f *fates, x core.Xid) bool {
 
 // isRegistered reports whether x is registered as serializable.
 func (f *fates) isRegistered(x core.Xid) bool {
-	return len(f.registered.All()) > 0 && f.registered.Has(x)
+	return f.registered.Len() > 0 && f.registered.Has(x)
 }
 
 // extend writes down that everything of the class between the frontier and end
@@ -88,8 +88,8 @@ func (f *fates) open(x core.Xid) bool {
 // oldest returns the smallest active Xid of the class, or bound: next, read under
 // the lock.
 func (f *fates) oldest(bound core.Xid) core.Xid {
-	if a := f.active.All(); len(a) > 0 {
-		return a[0]
+	if f.active.Len() > 0 {
+		return f.active.Min()
 	}
 	return min(f.frontier, bound)
 }

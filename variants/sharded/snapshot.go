@@ -45,7 +45,7 @@ func (m *Manager) cut(self core.Xid) core.Snapshot {
 		f := m.shards[k].fates.Read()
 		aborted, _ := f.aborts.Bounds()
 		low = min(low, f.oldest(high), aborted)
-		listed += len(f.active.All())
+		listed += f.active.Len()
 		if f.frontier < high {
 			implied += (high-1-f.frontier)>>m.shift + 1
 		}
@@ -118,7 +118,7 @@ func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 	v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		v.listed = append(v.listed, f.active.All()...)
+		v.listed = f.active.AppendTo(v.listed)
 		p := &v.parts[k]
 		p.frontier, p.end = f.frontier, len(v.listed)
 		p.aborted.low, p.aborted.high = f.aborts.Bounds()
@@ -147,14 +147,21 @@ func (v *view) open(x core.Xid) bool {
 	return ok
 }
 
-// Lookup implements [core.View] in O(log n); it takes the lock of x's shard for
-// an x between the bounds of what had aborted there.
+// Lookup implements [core.View] in O(log n).
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
-	if v.open(x) {
+	k := int(x) & (len(v.parts) - 1)
+	p := &v.parts[k]
+	if x >= p.frontier { // open, written out to save a call for each row
 		return false, nil
 	}
-	if a := v.parts[v.m.class(x)].aborted; x < a.low || x > a.high {
+	if _, listed := ledger.Find(v.list(k), x); listed {
+		return false, nil
+	}
+	if x < p.aborted.low || x > p.aborted.high {
 		return true, nil
+	}
+	if committed, known := v.m.indexes[k].Committed(x, at); known {
+		return committed, nil
 	}
 	return v.m.committed(x, at)
 }
@@ -201,7 +208,13 @@ func (*solid) InProgress(low, high core.Xid, _ uint64) (core.XidSet, error) {
 type idle Manager
 
 // Lookup implements [core.View].
-func (v *idle) Lookup(x core.Xid, at uint64) (bool, error) { return (*Manager)(v).committed(x, at) }
+func (v *idle) Lookup(x core.Xid, at uint64) (bool, error) {
+	m := (*Manager)(v)
+	if committed, known := m.indexes[m.class(x)].Committed(x, at); known {
+		return committed, nil
+	}
+	return m.committed(x, at)
+}
 
 // RolledBack implements [core.View].
 func (v *idle) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -223,6 +236,9 @@ func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
 // rolledBack reports whether x, the owner of a snapshot of the instant at, has
 // rolled back by now.
 func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
+	if m.indexes[m.class(x)].RulesOut(x, at) {
+		return false, nil
+	}
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()

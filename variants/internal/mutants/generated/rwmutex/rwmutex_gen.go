@@ -18,6 +18,22 @@ import (
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
+var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
+
+func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
+	return cut.VisiblePrefix(s, rows, visible)
+}
+
+func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	return ledger.Cut{}.VisiblePrefix(s, rows, visible)
+}
+
+func (v *idle) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	cut := ledger.Cut{Listed: s.Bound(), Indexes: v.index[:]}
+	return cut.VisiblePrefix(s, rows, visible)
+}
+
 var _ core.Explainer = (*Manager)(nil)
 
 func (m *Manager) Counters() []core.Counter {
@@ -26,8 +42,8 @@ func (m *Manager) Counters() []core.Counter {
 	s := m.state.Read()
 	return append([]core.Counter{
 		{Name: "instants", Value: s.now, Meaning: "changes of what a snapshot includes, each under the lock for writing: the next snapshot copies the active set again"},
-		{Name: "active", Gauge: true, Value: uint64(len(s.active.All())), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(s.aborts.Len()), Meaning: "aborted xids that are not pruned: snapshots look up, under a lock, what lies between the first and the last"},
+		{Name: "active", Gauge: true, Value: uint64(s.active.Len()), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
+		{Name: "aborted", Gauge: true, Value: uint64(s.aborts.Len()), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(s.deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, m.ssi.Counters()...)
 }
@@ -37,16 +53,20 @@ type Manager struct {
 	state  sync.Cell[state]
 	recent atomic.Pointer[view]
 	ssi    *ssi.Tracker
+	_      [128]byte
+	index  [1]ledger.Index
+	_      [128]byte
 }
 
 type state struct {
 	next     core.Xid
 	now      uint64
 	active   ledger.Ascending
+	guards   ledger.Guards[walk]
 	aborts   ledger.Aborts
 	pins     ledger.Pins
-	guards   ledger.Guards[walk]
 	answered core.Xid
+	pruned   uint64
 	forgot   uint64
 	deferred ledger.Prunes
 }
@@ -72,7 +92,8 @@ func With(o ssi.Options) *Manager {
 	o.Least = cmp.Or(o.Least, 512)
 	o.Parts, o.Groups, o.Stripes, o.Unlocked = 1, 1, 1, true
 	m := &Manager{ssi: ssi.New(o)}
-	m.state.Write().next = 1
+	s := m.state.Write()
+	s.next, s.aborts = 1, ledger.NewAborts(ledger.Class{}, &m.index[0])
 	return m
 }
 
@@ -120,6 +141,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if !s.active.Remove(x) {
 			return core.FinishError("commit", x, s.status(x))
 		}
+		m.dropBigCopy(s)
 		s.now++
 		s.check(x)
 		return nil
@@ -133,6 +155,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if !s.active.Remove(x) {
 			return core.FinishError("commit", x, s.status(x))
 		}
+		m.dropBigCopy(s)
 		s.now++
 		s.check(x)
 		return nil
@@ -145,25 +168,29 @@ func (m *Manager) Rollback(x core.Xid) error {
 	if m.ssi.Rollback((*host)(m), x) {
 		return nil
 	}
-	return m.state.Write().rollback(x)
+	return m.rollback(x)
 }
 
-func (s *state) rollback(x core.Xid) error {
+func (m *Manager) rollback(x core.Xid) error {
 	switch fault.On {
 	case "rwmutex/rollback-at-same-instant":
+		s := m.state.Write()
 		if !s.active.Remove(x) {
 			return core.FinishError("rollback", x, s.status(x))
 		}
+		m.dropBigCopy(s)
 		s.check(x)
-		s.aborts.Add(x, s.now)
+		s.aborts.Add(x, s.pruned)
 		return nil
 	default:
+		s := m.state.Write()
 		if !s.active.Remove(x) {
 			return core.FinishError("rollback", x, s.status(x))
 		}
+		m.dropBigCopy(s)
 		s.check(x)
 		s.now++
-		s.aborts.Add(x, s.now)
+		s.aborts.Add(x, s.pruned)
 		return nil
 	}
 }
@@ -180,10 +207,12 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 		s := m.state.Write()
 		if self != core.None {
 			s.active.Remove(self)
+			m.dropBigCopy(s)
 		}
 		for i, x := range xs {
 			free := true
 			if free && s.active.Remove(x) {
+				m.dropBigCopy(s)
 				continue
 			}
 			var refusal error
@@ -209,12 +238,14 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 		s := m.state.Write()
 		if self != core.None {
 			s.active.Remove(self)
+			m.dropBigCopy(s)
 		}
 		for i, x := range xs {
 			free := !m.ssi.Registered(x)
 			if free && s.active.Remove(x) {
 				m.mu.Unlock()
 				m.mu.Lock()
+				m.dropBigCopy(s)
 				continue
 			}
 			var refusal error
@@ -240,10 +271,12 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 		s := m.state.Write()
 		if self != core.None {
 			s.active.Remove(self)
+			m.dropBigCopy(s)
 		}
 		for i, x := range xs {
 			free := !m.ssi.Registered(x)
 			if free && s.active.Remove(x) {
+				m.dropBigCopy(s)
 				continue
 			}
 			var refusal error
@@ -270,8 +303,9 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 
 func (m *Manager) Status(x core.Xid) core.Status {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.state.Read().status(x)
+	status := m.state.Read().status(x)
+	m.mu.RUnlock()
+	return status
 }
 
 func (s *state) status(x core.Xid) core.Status {
@@ -289,8 +323,8 @@ func (s *state) status(x core.Xid) core.Status {
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	if a := m.state.Read().active.All(); len(a) > 0 {
-		return a[0], true
+	if a := &m.state.Read().active; a.Len() > 0 {
+		return a.Min(), true
 	}
 	return core.None, false
 }
@@ -395,8 +429,8 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 }
 
 func (s *state) excluded() core.XidSet {
-	set := make(core.XidSet, 0, len(s.active.All())+s.aborts.Len())
-	set = append(set, s.active.All()...)
+	set := make(core.XidSet, 0, s.active.Len()+s.aborts.Len())
+	set = s.active.AppendTo(set)
 	set = s.aborts.AppendTo(set)
 	slices.Sort(set)
 	return set
@@ -406,9 +440,8 @@ func (s *state) check(x core.Xid) {
 	if !invariants.Enabled {
 		return
 	}
-	a := s.active.All()
-	i, found := slices.BinarySearch(a, x)
-	if found || s.aborts.Has(x) || i > 0 && a[i-1] >= x || i < len(a) && a[i] <= x || len(a) > 0 && a[len(a)-1] >= s.next {
+	a := &s.active
+	if a.Has(x) || s.aborts.Has(x) || a.Len() > 1 && a.Min() >= a.Max() || a.Len() > 0 && a.Max() >= s.next {
 		panic("rwmutex: active is out of order, or an xid is there twice")
 	}
 }
@@ -420,9 +453,24 @@ func (m *Manager) Pin(x core.Xid) error {
 }
 
 func (m *Manager) Unpin(x core.Xid) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.state.Write().pins.Remove(x)
+	switch fault.On {
+	case "rwmutex/unpin-unnoticed":
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		s := m.state.Write()
+		s.pins.Remove(x)
+		if false {
+			s.aborts.Unpin(x)
+		}
+	default:
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		s := m.state.Write()
+		s.pins.Remove(x)
+		if s.aborts.Pinned() {
+			s.aborts.Unpin(x)
+		}
+	}
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
@@ -440,20 +488,23 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 type guard ledger.Guard[walk]
 
 type walk struct {
-	m     *Manager
-	hides []core.Xid
-	rest  core.Xid
+	m    *Manager
+	view *view
+	rest core.Xid
 }
 
-func (w *walk) floor(s *state, limit core.Xid) core.Xid {
-	for ; len(w.hides) > 0; w.hides = w.hides[1:] {
-		if x := w.hides[0]; x >= limit || !s.passes(x) {
-			return min(x, limit)
+func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
+	if w.view != nil {
+		i, _ := ledger.Find(w.view.active, from)
+		for _, x := range w.view.active[i:] {
+			if x >= limit || !s.passes(x) {
+				return min(x, limit)
+			}
 		}
 	}
-	for ; w.rest < limit; w.rest++ {
-		if !s.passes(w.rest) {
-			return w.rest
+	for x := max(w.rest, from); x < limit; x++ {
+		if !s.passes(x) {
+			return x
 		}
 	}
 	return limit
@@ -472,7 +523,7 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	w := walk{rest: low}
 	switch v := v.(type) {
 	case *view:
-		w.m, w.hides, w.rest = v.m, v.active, v.high
+		w.m, w.view, w.rest = v.m, v, v.high
 	case *solid:
 		w.m = (*Manager)(v)
 	case *idle:
@@ -512,7 +563,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		switch {
 		case g == nil:
 			return core.Guard{}, core.ErrForeign
-		case s.forgot > g.At || g.State.floor(s, s.answered) < s.answered:
+		case s.forgot > g.At || s.passed(g):
 			return core.Guard{}, core.ErrTooOld
 		}
 		m.mu.Unlock()
@@ -525,10 +576,25 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		switch {
 		case g == nil:
 			return core.Guard{}, core.ErrForeign
-		case s.forgot > g.At || g.State.floor(s, s.answered) < s.answered:
+		case s.forgot > g.At || s.passed(g):
 			return core.Guard{}, core.ErrTooOld
 		}
 		return s.register(g, snap), nil
+	}
+}
+
+func (s *state) passed(g *ledger.Guard[walk]) bool {
+	switch fault.On {
+	case "rwmutex/younger-guard-vouches":
+		if s.guards.Oldest() != nil {
+			return false
+		}
+		return g.State.floor(s, core.None, s.answered) < s.answered
+	default:
+		if s.guards.Since() <= g.At {
+			return false
+		}
+		return g.State.floor(s, core.None, s.answered) < s.answered
 	}
 }
 
@@ -549,7 +615,7 @@ func (g *guard) release() bool {
 	if !s.guards.Remove((*ledger.Guard[walk])(g)) {
 		return false
 	}
-	g.State.hides = nil
+	g.State.view = nil
 	since := s.guards.Since()
 	if ready := s.deferred.Take(since); len(ready) > 0 {
 		s.forget(ready)
@@ -576,14 +642,14 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 
 func (s *state) answer() core.Xid {
 	h := s.next
-	if a := s.active.All(); len(a) > 0 {
-		h = a[0]
+	if s.active.Len() > 0 {
+		h = s.active.Min()
 	}
 	if x, ok := s.pins.Oldest(); ok {
 		h = min(h, x)
 	}
 	if g := s.guards.Oldest(); g != nil {
-		h = g.State.floor(s, h)
+		h = g.State.floor(s, s.answered, h)
 	}
 	s.answered = max(s.answered, h)
 	return h
@@ -594,19 +660,18 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 	defer m.mu.Unlock()
 	s := m.state.Write()
 	s.now++
+	s.pruned = s.now
 	p := ledger.Prune{Below: below, At: s.now}
 	if s.guards.Oldest() != nil {
 		s.deferred = append(s.deferred, p)
 		return 0
 	}
-	n := s.forget([]ledger.Prune{p})
-	s.aborts.Drop(s.now)
-	return n
+	return s.forget([]ledger.Prune{p})
 }
 
 func (s *state) forget(prunes []ledger.Prune) int {
 	s.now++
-	n := s.aborts.Forget(prunes, s.now, &s.pins)
+	n := s.aborts.Forget(prunes, s.now, &s.pins, s.guards.Oldest() != nil)
 	if n > 0 {
 		s.forgot = s.now
 	}
@@ -674,7 +739,7 @@ func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 }
 
 func (h *host) Rollback(x core.Xid) {
-	if err := h.state.Write().rollback(x); err != nil {
+	if err := (*Manager)(h).rollback(x); err != nil {
 		panic(err)
 	}
 }
@@ -696,20 +761,20 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 }
 
 func (m *Manager) capture(s *state, self core.Xid) core.Snapshot {
-	active := s.active.All()
+	active := s.active.Len()
 	low, _ := s.aborts.Bounds()
 	low = min(low, s.next)
-	if len(active) > 0 {
-		low = min(low, active[0])
+	if active > 0 {
+		low = min(low, s.active.Min())
 	}
 	if self != core.None && !s.active.Has(self) {
 		self = core.None
 	}
 	var v core.View
 	switch {
-	case core.Xid(len(active)) == s.next-low:
+	case core.Xid(active) == s.next-low:
 		v = (*solid)(m)
-	case len(active) == 0:
+	case active == 0:
 		v = (*idle)(m)
 	default:
 		v = m.view(s, active)
@@ -727,20 +792,20 @@ type view struct {
 
 const inlined = 8
 
-func (m *Manager) view(s *state, active []core.Xid) *view {
+func (m *Manager) view(s *state, active int) *view {
 	if v := m.recent.Load(); v != nil && v.at == s.now {
 		return v
 	}
 	var v *view
-	if len(active) <= inlined {
+	if active <= inlined {
 		small := new(struct {
 			view
 			buf [inlined]core.Xid
 		})
 		v = &small.view
-		v.active = small.buf[:copy(small.buf[:], active)]
+		v.active = s.active.AppendTo(small.buf[:0])
 	} else {
-		v = &view{active: append([]core.Xid(nil), active...)}
+		v = &view{active: s.active.AppendTo(nil)}
 	}
 	v.m, v.at, v.high = m, s.now, s.next
 	v.abortedLow, v.abortedHigh = s.aborts.Bounds()
@@ -749,16 +814,36 @@ func (m *Manager) view(s *state, active []core.Xid) *view {
 }
 
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
-	if x >= v.high {
-		return false, nil
+	switch fault.On {
+	case "rwmutex/index-always-trusted":
+		if x >= v.high {
+			return false, nil
+		}
+		if _, ok := ledger.Find(v.active, x); ok {
+			return false, nil
+		}
+		if x < v.abortedLow || x > v.abortedHigh {
+			return true, nil
+		}
+		if committed, _ := v.m.index[0].Committed(x, at); true {
+			return committed, nil
+		}
+		return v.m.committed(x, at)
+	default:
+		if x >= v.high {
+			return false, nil
+		}
+		if _, ok := ledger.Find(v.active, x); ok {
+			return false, nil
+		}
+		if x < v.abortedLow || x > v.abortedHigh {
+			return true, nil
+		}
+		if committed, known := v.m.index[0].Committed(x, at); known {
+			return committed, nil
+		}
+		return v.m.committed(x, at)
 	}
-	if _, ok := ledger.Find(v.active, x); ok {
-		return false, nil
-	}
-	if x < v.abortedLow || x > v.abortedHigh {
-		return true, nil
-	}
-	return v.m.committed(x, at)
 }
 
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -794,6 +879,9 @@ func (*solid) InProgress(low, high core.Xid, _ uint64) (core.XidSet, error) {
 type idle Manager
 
 func (v *idle) Lookup(x core.Xid, at uint64) (bool, error) {
+	if committed, known := v.index[0].Committed(x, at); known {
+		return committed, nil
+	}
 	return (*Manager)(v).committed(x, at)
 }
 
@@ -803,6 +891,14 @@ func (v *idle) RolledBack(x core.Xid, at uint64) (bool, error) {
 
 func (*idle) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) {
 	return nil, nil
+}
+
+const bigCopy = 1024
+
+func (m *Manager) dropBigCopy(s *state) {
+	if s.active.Len() == bigCopy {
+		m.recent.Store(nil)
+	}
 }
 
 func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
@@ -817,6 +913,9 @@ func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
 }
 
 func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
+	if m.index[0].RulesOut(x, at) {
+		return false, nil
+	}
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s := m.state.Read()
@@ -827,4 +926,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x389fb1745a5f5725
+const Edits = 0xf8ae889c61cad822

@@ -19,6 +19,25 @@ import (
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
+var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
+
+func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
+	for k := range v.parts {
+		cut.Listed = min(cut.Listed, v.parts[k].frontier)
+	}
+	return cut.VisiblePrefix(s, rows, visible)
+}
+
+func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	return ledger.Cut{}.VisiblePrefix(s, rows, visible)
+}
+
+func (v *idle) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	cut := ledger.Cut{Listed: s.Bound(), Indexes: v.indexes}
+	return cut.VisiblePrefix(s, rows, visible)
+}
+
 var _ core.Explainer = (*Manager)(nil)
 
 func (m *Manager) Counters() []core.Counter {
@@ -32,7 +51,7 @@ func (m *Manager) Counters() []core.Counter {
 	bound := m.bound()
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		active += len(f.active.All())
+		active += f.active.Len()
 		if f.frontier < bound {
 			active += int((bound-1-f.frontier)>>m.shift + 1)
 		}
@@ -43,7 +62,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "copies", Value: c.copied, Meaning: "cuts that copied what the shards list as active"},
 		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, written while nothing can finish"},
 		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids that are not pruned: snapshots look up, under a lock, what lies between the first and the last"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }
@@ -53,6 +72,7 @@ type Manager struct {
 	next    atomic.Uint64
 	_       [line]byte
 	shards  []shard
+	indexes []ledger.Index
 	shift   uint
 	recent  atomic.Pointer[view]
 	_       [line]byte
@@ -65,6 +85,7 @@ type Manager struct {
 type cuts struct {
 	now                   uint64
 	quiet                 uint64
+	pruned                uint64
 	taken, copied, listed uint64
 }
 
@@ -92,9 +113,12 @@ func NewShards(n int) *Manager {
 func With(n int, o ssi.Options) *Manager {
 	m := &Manager{ssi: ssi.New(o), shift: uint(bits.Len(uint(max(n, 1) - 1)))}
 	m.shards = make([]shard, 1<<m.shift)
+	m.indexes = make([]ledger.Index, len(m.shards), max(len(m.shards), line/8))
 	m.next.Store(1)
 	for k := range m.shards {
-		m.shards[k].fates.Write().frontier = m.after(k, 1)
+		f := m.shards[k].fates.Write()
+		f.frontier = m.after(k, 1)
+		f.aborts = ledger.NewAborts(ledger.Class{Shift: m.shift, Rest: core.Xid(k)}, &m.indexes[k])
 	}
 	return m
 }
@@ -252,8 +276,9 @@ func (m *Manager) Rollback(x core.Xid) error {
 	for {
 		s.mu.Lock()
 		if !s.fates.Read().isRegistered(x) {
-			defer s.mu.Unlock()
-			return m.rollback(s, x)
+			err := m.rollback(s, x)
+			s.mu.Unlock()
+			return err
 		}
 		s.mu.Unlock()
 		if m.ssi.Rollback((*host)(m), x) {
@@ -269,14 +294,14 @@ func (m *Manager) rollback(s *shard, x core.Xid) error {
 		if !m.take(f, x) {
 			return m.refusal("rollback", f, x)
 		}
-		f.aborts.Add(x, m.cuts.Read().now)
+		f.aborts.Add(x, m.cuts.Read().pruned)
 		return nil
 	default:
 		f := s.fates.Write()
 		if !m.take(f, x) {
 			return m.refusal("rollback", f, x)
 		}
-		f.aborts.Add(x, m.cuts.Read().now)
+		f.aborts.Add(x, m.cuts.Read().pruned)
 		s.touch()
 		m.check(f)
 		return nil
@@ -439,8 +464,9 @@ func (m *Manager) lockOf(self core.Xid, xs []core.Xid) []int {
 func (m *Manager) Status(x core.Xid) core.Status {
 	s := m.shard(x)
 	s.mu.Lock()
-	defer s.mu.Unlock()
-	return m.status(s.fates.Read(), x)
+	status := m.status(s.fates.Read(), x)
+	s.mu.Unlock()
+	return status
 }
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
@@ -487,21 +513,21 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		m.lock()
 		defer m.unlock()
-		for {
-			bound := m.bound()
-			if x < bound {
-				if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-					return refuse(s, core.ErrNotCommitted)
-				}
-				return nil
-			}
+		bound := m.bound()
+		if x >= bound {
 			m.touch()
 			m.next.Store(uint64(bound))
+		}
+		for ; x >= bound; bound = m.bound() {
 			if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
 				m.skip(bound, x+1)
 				return nil
 			}
 		}
+		if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
+			return refuse(s, core.ErrNotCommitted)
+		}
+		return nil
 	case "sharded/observe-touches-late":
 		refuse := func(s core.Status, err error) error {
 			return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
@@ -511,20 +537,20 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		m.lock()
 		defer m.unlock()
-		for {
-			bound := m.bound()
-			if x < bound {
-				if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-					return refuse(s, core.ErrNotCommitted)
-				}
-				return nil
-			}
+		bound := m.bound()
+		if x >= bound {
+		}
+		for ; x >= bound; bound = m.bound() {
 			if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
 				m.skip(bound, x+1)
 				m.touch()
 				return nil
 			}
 		}
+		if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
+			return refuse(s, core.ErrNotCommitted)
+		}
+		return nil
 	default:
 		refuse := func(s core.Status, err error) error {
 			return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
@@ -534,20 +560,20 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		m.lock()
 		defer m.unlock()
-		for {
-			bound := m.bound()
-			if x < bound {
-				if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-					return refuse(s, core.ErrNotCommitted)
-				}
-				return nil
-			}
+		bound := m.bound()
+		if x >= bound {
 			m.touch()
+		}
+		for ; x >= bound; bound = m.bound() {
 			if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
 				m.skip(bound, x+1)
 				return nil
 			}
 		}
+		if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
+			return refuse(s, core.ErrNotCommitted)
+		}
+		return nil
 	}
 }
 
@@ -655,7 +681,7 @@ func (m *Manager) excluded(next core.Xid) core.XidSet {
 	set := core.XidSet{}
 	for k := range m.shards {
 		f := m.shards[k].fates.Read()
-		set = append(set, f.active.All()...)
+		set = f.active.AppendTo(set)
 		for x := f.frontier; x < next; x += m.stride() {
 			set = append(set, x)
 		}
@@ -669,8 +695,8 @@ func (m *Manager) check(f *fates) {
 	if !invariants.Enabled {
 		return
 	}
-	a := f.active.All()
-	if n := len(a); n > 0 && a[n-1] >= f.frontier || n > 1 && a[n-2] >= a[n-1] || f.frontier > m.bound()+m.stride() {
+	a := &f.active
+	if n := a.Len(); n > 0 && a.Max() >= f.frontier || n > 1 && a.Min() >= a.Max() || f.frontier > m.bound()+m.stride() {
 		panic("sharded: a frontier is behind what is active, or beyond the allocator")
 	}
 	if _, hi := f.aborts.Bounds(); hi >= f.frontier {
@@ -685,9 +711,30 @@ func (m *Manager) Pin(x core.Xid) error {
 }
 
 func (m *Manager) Unpin(x core.Xid) {
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	m.claims.Write().pins.Remove(x)
+	switch fault.On {
+	case "sharded/unpin-unnoticed":
+		m.horizon.Lock()
+		defer m.horizon.Unlock()
+		c := m.claims.Write()
+		c.pins.Remove(x)
+		if false {
+			s := m.shard(x)
+			s.mu.Lock()
+			s.fates.Write().aborts.Unpin(x)
+			s.mu.Unlock()
+		}
+	default:
+		m.horizon.Lock()
+		defer m.horizon.Unlock()
+		c := m.claims.Write()
+		c.pins.Remove(x)
+		if c.spared {
+			s := m.shard(x)
+			s.mu.Lock()
+			s.fates.Write().aborts.Unpin(x)
+			s.mu.Unlock()
+		}
+	}
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
@@ -714,6 +761,7 @@ type claims struct {
 	forgot   uint64
 	deferred ledger.Prunes
 	stale    bool
+	spared   bool
 }
 
 type guard ledger.Guard[hidden]
@@ -730,7 +778,7 @@ type walk struct {
 	rest   core.Xid
 }
 
-func (h *hidden) floor(limit core.Xid) core.Xid {
+func (h *hidden) floor(from, limit core.Xid) core.Xid {
 	if h.walks == nil {
 		h.walks = make([]walk, len(h.m.shards))
 		for k := range h.walks {
@@ -741,24 +789,32 @@ func (h *hidden) floor(limit core.Xid) core.Xid {
 			}
 		}
 	}
-	for k := range h.walks {
-		limit = h.walks[k].floor(h.m, h.m.shards[k].fates.Read(), limit)
+	for moved := true; moved; {
+		moved = false
+		for k := range h.walks {
+			w := &h.walks[k]
+			switch x := w.seek(h.m.after(k, from)); {
+			case x >= limit:
+			case h.m.passes(h.m.shards[k].fates.Read(), x):
+				w.seek(x + h.m.stride())
+				moved = true
+			default:
+				limit = x
+			}
+		}
 	}
 	return limit
 }
 
-func (w *walk) floor(m *Manager, f *fates, limit core.Xid) core.Xid {
-	for ; len(w.listed) > 0; w.listed = w.listed[1:] {
-		if x := w.listed[0]; x >= limit || !m.passes(f, x) {
-			return min(x, limit)
+func (w *walk) seek(x core.Xid) core.Xid {
+	if len(w.listed) > 0 {
+		i, _ := ledger.Find(w.listed, x)
+		if w.listed = w.listed[i:]; len(w.listed) > 0 {
+			return w.listed[0]
 		}
 	}
-	for ; w.rest < limit; w.rest += m.stride() {
-		if !m.passes(f, w.rest) {
-			return w.rest
-		}
-	}
-	return limit
+	w.rest = max(w.rest, x)
+	return w.rest
 }
 
 func (m *Manager) passes(f *fates, x core.Xid) bool {
@@ -833,10 +889,24 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 }
 
 func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
-	m.lock()
-	defer m.unlock()
-	answered := m.claims.Read().answered
-	return g.State.floor(answered) < answered
+	switch fault.On {
+	case "sharded/younger-guard-vouches":
+		if m.claims.Read().guards.Oldest() != nil {
+			return false
+		}
+		m.lock()
+		defer m.unlock()
+		answered := m.claims.Read().answered
+		return g.State.floor(core.None, answered) < answered
+	default:
+		if m.claims.Read().guards.Since() <= g.At {
+			return false
+		}
+		m.lock()
+		defer m.unlock()
+		answered := m.claims.Read().answered
+		return g.State.floor(core.None, answered) < answered
+	}
 }
 
 func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard {
@@ -898,7 +968,7 @@ func (m *Manager) answer(next core.Xid) core.Xid {
 		x = min(x, p)
 	}
 	if g := c.guards.Oldest(); g != nil {
-		x = g.State.floor(x)
+		x = g.State.floor(c.answered, x)
 	}
 	c.answered = max(c.answered, x)
 	return x
@@ -913,13 +983,12 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 		defer m.unlock()
 		c := m.claims.Write()
 		p := ledger.Prune{Below: below, At: m.tick()}
+		m.cuts.Write().pruned = p.At
 		if c.guards.Oldest() != nil {
 			c.deferred = append(c.deferred, p)
 			return 0
 		}
-		n := m.forget([]ledger.Prune{p})
-		m.drop(m.cuts.Read().now)
-		return n
+		return m.forget([]ledger.Prune{p})
 	default:
 		m.horizon.Lock()
 		defer m.horizon.Unlock()
@@ -927,21 +996,23 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 		defer m.unlock()
 		c := m.claims.Write()
 		p := ledger.Prune{Below: below, At: m.tick()}
+		m.cuts.Write().pruned = p.At
 		m.touch()
 		if c.guards.Oldest() != nil {
 			c.deferred = append(c.deferred, p)
 			return 0
 		}
-		n := m.forget([]ledger.Prune{p})
-		m.drop(m.cuts.Read().now)
-		return n
+		return m.forget([]ledger.Prune{p})
 	}
 }
 
 func (m *Manager) forget(prunes []ledger.Prune) (n int) {
 	at, c := m.tick(), m.claims.Write()
+	c.spared = false
 	for k := range m.shards {
-		n += m.shards[k].fates.Write().aborts.Forget(prunes, at, &c.pins)
+		a := &m.shards[k].fates.Write().aborts
+		n += a.Forget(prunes, at, &c.pins, c.guards.Oldest() != nil)
+		c.spared = c.spared || a.Pinned()
 	}
 	if n > 0 {
 		c.forgot = at
@@ -1100,7 +1171,7 @@ func (m *Manager) take(f *fates, x core.Xid) bool {
 }
 
 func (f *fates) isRegistered(x core.Xid) bool {
-	return len(f.registered.All()) > 0 && f.registered.Has(x)
+	return f.registered.Len() > 0 && f.registered.Has(x)
 }
 
 func (m *Manager) extend(f *fates, end core.Xid) {
@@ -1127,8 +1198,8 @@ func (f *fates) open(x core.Xid) bool {
 }
 
 func (f *fates) oldest(bound core.Xid) core.Xid {
-	if a := f.active.All(); len(a) > 0 {
-		return a[0]
+	if f.active.Len() > 0 {
+		return f.active.Min()
 	}
 	return min(f.frontier, bound)
 }
@@ -1196,7 +1267,7 @@ func (m *Manager) cut(self core.Xid) core.Snapshot {
 			f := m.shards[k].fates.Read()
 			aborted, _ := f.aborts.Bounds()
 			low = min(low, f.oldest(high), aborted)
-			listed += len(f.active.All())
+			listed += f.active.Len()
 			if f.frontier < high {
 				implied += (high-1-f.frontier)>>m.shift + 1
 			}
@@ -1237,7 +1308,7 @@ func (m *Manager) cut(self core.Xid) core.Snapshot {
 			f := m.shards[k].fates.Read()
 			aborted, _ := f.aborts.Bounds()
 			low = min(low, f.oldest(high), aborted)
-			listed += len(f.active.All())
+			listed += f.active.Len()
 			if f.frontier < high {
 				implied += (high-1-f.frontier)>>m.shift + 1
 			}
@@ -1311,7 +1382,7 @@ func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 			m.unlock()
 			m.lock()
 			f := m.shards[k].fates.Read()
-			v.listed = append(v.listed, f.active.All()...)
+			v.listed = f.active.AppendTo(v.listed)
 			p := &v.parts[k]
 			p.frontier, p.end = f.frontier, len(v.listed)
 			p.aborted.low, p.aborted.high = f.aborts.Bounds()
@@ -1333,7 +1404,7 @@ func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 		v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
 		for k := range m.shards {
 			f := m.shards[k].fates.Read()
-			v.listed = append(v.listed, f.active.All()...)
+			v.listed = f.active.AppendTo(v.listed)
 			p := &v.parts[k]
 			p.frontier, p.end = f.frontier, len(v.listed)
 			p.aborted.low, p.aborted.high = f.aborts.Bounds()
@@ -1360,13 +1431,40 @@ func (v *view) open(x core.Xid) bool {
 }
 
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
-	if v.open(x) {
-		return false, nil
+	switch fault.On {
+	case "sharded/index-always-trusted":
+		k := int(x) & (len(v.parts) - 1)
+		p := &v.parts[k]
+		if x >= p.frontier {
+			return false, nil
+		}
+		if _, listed := ledger.Find(v.list(k), x); listed {
+			return false, nil
+		}
+		if x < p.aborted.low || x > p.aborted.high {
+			return true, nil
+		}
+		if committed, _ := v.m.indexes[k].Committed(x, at); true {
+			return committed, nil
+		}
+		return v.m.committed(x, at)
+	default:
+		k := int(x) & (len(v.parts) - 1)
+		p := &v.parts[k]
+		if x >= p.frontier {
+			return false, nil
+		}
+		if _, listed := ledger.Find(v.list(k), x); listed {
+			return false, nil
+		}
+		if x < p.aborted.low || x > p.aborted.high {
+			return true, nil
+		}
+		if committed, known := v.m.indexes[k].Committed(x, at); known {
+			return committed, nil
+		}
+		return v.m.committed(x, at)
 	}
-	if a := v.parts[v.m.class(x)].aborted; x < a.low || x > a.high {
-		return true, nil
-	}
-	return v.m.committed(x, at)
 }
 
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -1405,7 +1503,11 @@ func (*solid) InProgress(low, high core.Xid, _ uint64) (core.XidSet, error) {
 type idle Manager
 
 func (v *idle) Lookup(x core.Xid, at uint64) (bool, error) {
-	return (*Manager)(v).committed(x, at)
+	m := (*Manager)(v)
+	if committed, known := m.indexes[m.class(x)].Committed(x, at); known {
+		return committed, nil
+	}
+	return m.committed(x, at)
 }
 
 func (v *idle) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -1424,6 +1526,9 @@ func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
 }
 
 func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
+	if m.indexes[m.class(x)].RulesOut(x, at) {
+		return false, nil
+	}
 	s := m.shard(x)
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -1435,4 +1540,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xb1af03679fa4da70
+const Edits = 0x84b944c8d137ca89

@@ -1,0 +1,146 @@
+package ledger
+
+import (
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/internal/testsize"
+)
+
+// TestSortedMap compares with a map over bursts in each order. It counts an update's work as
+// the entries whose address it changes.
+func TestSortedMap(t *testing.T) {
+	const n = 16 * maxMove
+	rng := rand.New(rand.NewPCG(4, 4))
+	up := slices.Sorted(slices.Values(rng.Perm(n)))
+	down := slices.Clone(up)
+	slices.Reverse(down)
+	orders := [][]int{up, down, rng.Perm(n)}
+	for i := range 9 {
+		var m sortedMap[uint64]
+		want := map[core.Xid]uint64{}
+		moved := 0 // estimated from one entry of n in each step
+		for step, key := range slices.Concat(orders[i/3], orders[i%3]) {
+			x, witness := core.Xid(3*key), core.Xid(3*rng.IntN(n))
+			before := m.get(witness)
+			if step < n {
+				want[x] = rng.Uint64()
+				m.insert(x, want[x])
+			} else if delete(want, x); !m.remove(x) || m.remove(x) || m.remove(x+1) {
+				t.Fatalf("orders %d: %d did not leave exactly once", i, x)
+			}
+			after := m.get(witness)
+			if v, ok := want[witness]; ok != (after != nil) || ok && *after != v || m.len() != len(want) {
+				t.Fatalf("orders %d, step %d: wrong length, or value of %d", i, step, witness)
+			}
+			if before != after {
+				moved += n
+			}
+			if len(m.lower) > 1+m.len()/(maxMove/4) {
+				t.Fatalf("orders %d: %d entries in %d chunks", i, m.len(), len(m.lower))
+			}
+			if step%1000 == 0 {
+				var keys []core.Xid
+				for x := range m.all() {
+					keys = append(keys, x)
+				}
+				if !slices.Equal(keys, slices.Sorted(maps.Keys(want))) || m.first() != keys[0] || m.last() != keys[len(keys)-1] {
+					t.Fatalf("orders %d, step %d: wrong keys", i, step)
+				}
+			}
+		}
+		if each := moved / (2 * n); each > maxMove*3/4 {
+			t.Errorf("orders %d: an update moves %d entries", i, each)
+		}
+		if cap(m.top.keys) > minCap || cap(m.lower) >= 8 {
+			t.Errorf("orders %d: an empty map has room for %d entries and %d chunks", i, cap(m.top.keys), cap(m.lower))
+		}
+	}
+}
+
+// An abortsModel is an Aborts beside the plain history of each Xid.
+type abortsModel struct {
+	Aborts
+	index          Index
+	pins           Pins
+	waiting        Prunes
+	ended, forgot  map[core.Xid]uint64
+	dropped, prune uint64 // instants
+}
+
+// release runs the prunes up to the instant since, and returns how many Xids each side forgot.
+func (m *abortsModel) release(since, now uint64) (got, want int) {
+	for _, p := range m.waiting {
+		for x, ended := range m.ended {
+			if p.At <= since && ended < p.At && x < p.Below && m.pins.Count(x) == 0 && m.forgot[x] == 0 {
+				m.forgot[x] = now
+				want++
+			}
+		}
+	}
+	got = m.Forget(m.waiting.Take(since), now, &m.pins, since < now)
+	m.Drop(since)
+	m.dropped = since
+	return got, want
+}
+
+// ask checks what a snapshot of the instant at learns about x.
+func (m *abortsModel) ask(t *testing.T, x core.Xid, at uint64) {
+	ended, forgot := m.ended[x], m.forgot[x]
+	if got := m.Aborted(x); got != (ended != 0 && forgot == 0) {
+		t.Fatalf("Aborted(%d) = %v", x, got)
+	}
+	want := ended == 0 || forgot != 0 && forgot <= at
+	guarded := at >= m.dropped
+	if got, err := m.Committed(x, at); err == nil && got != want || err != nil && guarded {
+		t.Fatalf("Committed(%d, %d) = %v, %v, want %v", x, at, got, err, want)
+	}
+	got, known := m.index.Committed(x, at)
+	if known && got != want || m.index.RulesOut(x, at) && !want {
+		t.Fatalf("the index is wrong about %d at %d", x, at)
+	}
+	if !known && guarded && (ended == 0 || x > m.maxForgotten) {
+		t.Fatalf("%d at %d needs the lock", x, at)
+	}
+}
+
+func TestAbortsModel(t *testing.T) {
+	for seed := range testsize.Pick[uint64](12, 600) {
+		rng := rand.New(rand.NewPCG(seed, 5))
+		class := []Class{{}, {1, 1}, {3, 5}}[seed%3]
+		spread := []uint64{1, 3, 50, 1 << 40}[seed%4]
+		m := &abortsModel{ended: map[core.Xid]uint64{}, forgot: map[core.Xid]uint64{}}
+		m.Aborts = NewAborts(class, &m.index)
+		for now := uint64(1); now < 2000; now++ {
+			x := core.Xid(1+spread*(now/4+rng.Uint64N(100)))<<class.Shift | class.Rest
+			switch op := rng.IntN(32); {
+			case op < 12 && m.ended[x] == 0:
+				m.ended[x] = now
+				m.Add(x, m.prune)
+			case op == 12:
+				m.prune = now
+				m.waiting = append(m.waiting, Prune{x + core.Xid(rng.IntN(3)) - 1, now})
+			case op == 13:
+				if got, want := m.release(min(now, m.dropped+rng.Uint64N(80)), now); got != want {
+					t.Fatalf("seed %d: forgot %d, want %d", seed, got, want)
+				}
+				set := m.AppendTo(nil)
+				if lo, hi := m.Bounds(); len(set) != len(m.ended)-len(m.forgot) || !slices.IsSorted(set) || len(set) > 0 && (lo != set[0] || hi != set[len(set)-1]) {
+					t.Fatalf("seed %d: the set is %v, from %d to %d", seed, set, lo, hi)
+				}
+			case op > 27:
+				if err := m.pins.Add(x); err != nil {
+					t.Fatal(err)
+				}
+			default:
+				m.pins.Remove(x)
+				m.Unpin(x)
+			}
+			m.ask(t, x, now)
+			m.ask(t, x, rng.Uint64N(now))
+		}
+	}
+}
