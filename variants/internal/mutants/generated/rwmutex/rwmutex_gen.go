@@ -21,8 +21,15 @@ import (
 var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
 
 func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
-	return cut.VisiblePrefix(s, rows, visible)
+	switch fault.On {
+	case "rwmutex/batch-beyond-copy":
+		cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
+		cut.Listed = s.Bound()
+		return cut.VisiblePrefix(s, rows, visible)
+	default:
+		cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
+		return cut.VisiblePrefix(s, rows, visible)
+	}
 }
 
 func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
@@ -926,4 +933,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xf8ae889c61cad822
+const Edits = 0xd1d69b210d15ed4c

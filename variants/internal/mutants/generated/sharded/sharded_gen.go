@@ -22,11 +22,21 @@ import (
 var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
 
 func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
-	for k := range v.parts {
-		cut.Listed = min(cut.Listed, v.parts[k].frontier)
+	switch fault.On {
+	case "sharded/batch-beyond-frontier":
+		cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
+		for k := range v.parts {
+			cut.Listed = min(cut.Listed, v.parts[k].frontier)
+		}
+		cut.Listed = v.high
+		return cut.VisiblePrefix(s, rows, visible)
+	default:
+		cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
+		for k := range v.parts {
+			cut.Listed = min(cut.Listed, v.parts[k].frontier)
+		}
+		return cut.VisiblePrefix(s, rows, visible)
 	}
-	return cut.VisiblePrefix(s, rows, visible)
 }
 
 func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
@@ -1540,4 +1550,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x84b944c8d137ca89
+const Edits = 0xe3caf33fd300850c
