@@ -28,6 +28,9 @@ type Config struct {
 	Wanted func(variant, load string, threads int) bool
 	// Untimed: no latencies are sampled.
 	Untimed bool
+
+	// ReadReferences adds the reference rows that reads are judged by, with one thread.
+	ReadReferences bool
 	// Explained: managers that can are asked for their counters, before each slice
 	// and after it.
 	Explained bool

@@ -41,7 +41,11 @@ type group []*cell
 func plan(cfg *Config) (groups []group) {
 	for _, threads := range cfg.Threads {
 		var g group
-		for _, ref := range references(threads) {
+		refs := references(threads)
+		if cfg.ReadReferences && threads == 1 {
+			refs = append(refs, readReferences()...)
+		}
+		for _, ref := range refs {
 			g = append(g, newCell(ref, result.Reference, nil, threads, cfg.Modes[0]))
 		}
 		groups = append(groups, g)

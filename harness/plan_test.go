@@ -196,7 +196,7 @@ func TestPingPong(t *testing.T) {
 }
 
 func TestReferencesCount(t *testing.T) {
-	for _, ref := range references(2) {
+	for _, ref := range append(readReferences(), references(2)...) {
 		run, err := ref.Start(nil, 2, 1)
 		if err != nil {
 			t.Fatal(err)

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"math/rand/v2"
 	"sync/atomic"
 
 	"xidlab/core"
@@ -123,4 +124,85 @@ func (w bounce) Step(*workload.Sampler) (units int) {
 		}
 	}
 	return units
+}
+
+// readReferences returns the loads of [Config.ReadReferences].
+func readReferences() []*reference {
+	return []*reference{{result.InterfaceCall, "call", interfaceCalls}, {result.LoadCompare, "load", plainLoads}}
+}
+
+// referenceWords is the working set of the references for reads, as of the lookup workloads.
+const referenceWords = 4096
+
+// A readTape is the numbers below referenceWords in random order.
+type readTape struct {
+	batches [referenceWords / referenceBatch][referenceBatch]uint64
+	at      uint
+	hits    int // keeps the compiler from dropping the reads
+}
+
+func (t *readTape) fill() {
+	for i, x := range rand.New(rand.NewPCG(1, 1)).Perm(referenceWords) {
+		t.batches[i/referenceBatch][i%referenceBatch] = uint64(x)
+	}
+}
+
+func (t *readTape) next() *[referenceBatch]uint64 {
+	t.at++
+	return &t.batches[t.at%uint(len(t.batches))]
+}
+
+type plainLoad struct{ readTape }
+
+func plainLoads(workers int) (all []workload.Worker) {
+	for range workers {
+		w := new(plainLoad)
+		w.fill()
+		all = append(all, w)
+	}
+	return all
+}
+
+func (w *plainLoad) Step(*workload.Sampler) int {
+	hits := 0
+	for _, x := range w.next() {
+		if x < referenceWords {
+			hits++
+		}
+	}
+	w.hits = hits
+	return referenceBatch
+}
+
+type wordTable [referenceWords]atomic.Uint64
+
+func (t *wordTable) isSet(i uint64) bool { return t[i].Load() != 0 }
+
+type interfaceCall struct {
+	readTape
+	table interface{ isSet(uint64) bool }
+}
+
+func interfaceCalls(workers int) (all []workload.Worker) {
+	table := new(wordTable)
+	for i := range table {
+		table[i].Store(1) // untouched pages would share one frame
+	}
+	for range workers {
+		w := &interfaceCall{table: table}
+		w.fill()
+		all = append(all, w)
+	}
+	return all
+}
+
+func (w *interfaceCall) Step(*workload.Sampler) int {
+	hits := 0
+	for _, x := range w.next() {
+		if w.table.isSet(x) {
+			hits++
+		}
+	}
+	w.hits = hits
+	return referenceBatch
 }

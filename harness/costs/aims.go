@@ -16,6 +16,8 @@ type Bound struct {
 	L     float64 // of the transfer of a cache line between two CPUs: half of a ping-pong
 	Alone float64 // of the same operation with one thread
 	Idle  float64 // of the same operation with as many threads and no other transaction open
+	C     float64 // of an interface call that loads and tests a word
+	R     float64 // of a load and a comparison
 }
 
 // String is such as "8 F1 + 0.5 L"; "" for the zero Bound.
@@ -24,7 +26,7 @@ func (b Bound) String() string {
 	for _, t := range []struct {
 		times float64
 		of    string
-	}{{b.F1, "F1"}, {b.L, "L"}, {b.Alone, "x 1 thread"}, {b.Idle, "x 0 active"}} {
+	}{{b.F1, "F1"}, {b.C, "C"}, {b.R, "R"}, {b.L, "L"}, {b.Alone, "x 1 thread"}, {b.Idle, "x 0 active"}} {
 		if t.times > 0 {
 			terms = append(terms, strconv.FormatFloat(t.times, 'g', -1, 64)+" "+t.of)
 		}
@@ -62,27 +64,27 @@ const serializable = "serializable, 4 reads, 2 writes"
 // rest is left to noise.
 var unchanged = Bound{Alone: 1.25}
 
-// aims is the table of docs/epoch.md, "Costs to aim at", where the reasons are.
+// aims is the table of docs/costs.md, where the reasons are.
 func aims() []aim {
 	lines := []aim{
-		{variant: blocks, label: "Begin, Commit", load: "txn", bounds: [2]Bound{{F1: 5.5}, unchanged}},
+		{variant: blocks, label: "Begin, Commit", load: "txn", bounds: [2]Bound{{F1: 2, C: 6}, unchanged}},
 	}
-	lines = append(lines, beside(blocks, Bound{F1: 7.5}, Bound{F1: 8, L: 0.5})...)
-	lines = append(lines, beside(ordered, Bound{F1: 7.5}, Bound{F1: 6, L: 1.5})...)
+	lines = append(lines, beside(blocks, Bound{F1: 3, C: 11}, Bound{F1: 3, C: 11, L: 0.5})...)
+	lines = append(lines, beside(ordered, Bound{F1: 4, C: 11}, Bound{F1: 4, C: 11, L: 1.5})...)
 	for _, l := range []aim{
-		{label: "fresh Snapshot(None), 0 active", load: "fresh-snapshot/active=0", bounds: [2]Bound{{F1: 0.5}, {Alone: 1.2}}},
-		{label: "fresh Snapshot(None), 4096 active", load: "fresh-snapshot/active=4096", bounds: [2]Bound{{F1: 0.5}, {Alone: 1.2}}},
-		{label: "Includes, on the log, 4096 xids", load: "includes-log", bounds: [2]Bound{{F1: 0.8}, unchanged}},
-		{label: "Includes, in progress, again", load: "includes-active", bounds: [2]Bound{{F1: 0.6}, unchanged}},
-		{label: "Includes, below all unfinished", load: "includes-old", bounds: [2]Bound{{F1: 0.3}, unchanged}},
-		{label: "Status, decided", load: "status", bounds: [2]Bound{{F1: 0.6}, unchanged}},
-		{label: "AllocateCommitted, write-only", load: "autocommit", bounds: [2]Bound{{F1: 3}, unchanged}},
-		{label: "Begin, Rollback, pruned every 1024", load: "rollback", bounds: [2]Bound{{F1: 6}, {Alone: 1.5}}},
+		{label: "fresh Snapshot(None), 0 active", load: "fresh-snapshot/active=0", bounds: [2]Bound{{C: 4}, {Alone: 1.2}}},
+		{label: "fresh Snapshot(None), 4096 active", load: "fresh-snapshot/active=4096", bounds: [2]Bound{{C: 4}, {Alone: 1.2}}},
+		{label: "Includes, on the log, 4096 xids", load: "includes-log", bounds: [2]Bound{{C: 3}, unchanged}},
+		{label: "Includes, in progress, again", load: "includes-active", bounds: [2]Bound{{C: 3}, unchanged}},
+		{label: "Includes, below all unfinished", load: "includes-old", bounds: [2]Bound{{R: 2}, unchanged}},
+		{label: "Status, decided", load: "status", bounds: [2]Bound{{C: 2}, unchanged}},
+		{label: "AllocateCommitted, write-only", load: "autocommit", bounds: [2]Bound{{F1: 1, C: 4}, unchanged}},
+		{label: "Begin, Rollback, pruned every 1024", load: "rollback", bounds: [2]Bound{{F1: 2, C: 8}, {Alone: 1.5}}},
 		{label: "writer beside a reader", load: "writer-reader", first: true, bounds: [2]Bound{{}, {Alone: 2.5}}},
 		{label: "reader beside a writer", load: "reader-writer", first: true, bounds: [2]Bound{{}, {Alone: 2.5}}},
-		{label: "OldestActive, 4096 active", load: "oldest-active", bounds: [2]Bound{{F1: 3}, {F1: 3}}},
-		{label: "Retain, Release", load: "guard", bounds: [2]Bound{{F1: 5}, unchanged}},
-		{label: serializable, load: "serializable", bounds: [2]Bound{{F1: 150}, {F1: 250, L: 8}}},
+		{label: "OldestActive, 4096 active", load: "oldest-active", bounds: [2]Bound{{C: 3}, {C: 3}}},
+		{label: "Retain, Release", load: "guard", bounds: [2]Bound{{F1: 3, C: 8}, unchanged}},
+		{label: serializable, load: "serializable", bounds: [2]Bound{{F1: 52, C: 107}, {F1: 52, C: 107, L: 8}}},
 	} {
 		l.variant = blocks
 		lines = append(lines, l)

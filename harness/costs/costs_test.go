@@ -36,12 +36,14 @@ func (m made) put(variant, load string, threads int, ns ...float64) *result.Row 
 	return &m.Rows[len(m.Rows)-1]
 }
 
-// machine is a run with the rows of a machine with F1 = 4 and L = 100.
+// machine is a run with the rows of a machine with F1 = 4, C = 2, R = 0.75 and L = 100.
 func machineOf(rounds int) made {
 	m := made{new(result.Run)}
 	m.put(result.Reference, result.FetchAddPadded, 1, times(rounds, 4)...)
 	m.put(result.Reference, result.FetchAdd, 2, times(rounds, 12)...)
 	m.put(result.Reference, result.PingPong, 2, times(rounds, 100)...)
+	m.put(result.Reference, result.InterfaceCall, 1, times(rounds, 2)...)
+	m.put(result.Reference, result.LoadCompare, 1, times(rounds, 0.75)...)
 	m.put(result.Reference, result.EmptyLoop, 1, times(rounds, 0.5)...)
 	return m
 }
@@ -80,13 +82,14 @@ func TestThresholds(t *testing.T) {
 		threads         int
 		most            float64 // with F1 = 4, L = 100, 20 with one thread, 30 with none active
 	}{
-		{"Begin, Commit", "txn", 1, 5.5 * 4},
+		{"Begin, Commit", "txn", 1, 2*4 + 6*2},
+		{"Includes, below all unfinished", "includes-old", 1, 2 * 0.75},
 		{"Begin, Commit", "txn", 2, 1.25 * 20},
-		{"Begin, Snapshot, Commit, 0 active", "txn-snapshot/active=0", 2, 8*4 + 0.5*100},
+		{"Begin, Snapshot, Commit, 0 active", "txn-snapshot/active=0", 2, 3*4 + 11*2 + 0.5*100},
 		{"Begin, Snapshot, Commit, 256 active", "txn-snapshot/active=256", 1, 1.25 * 30},
 		{"Begin, Snapshot, Commit, 256 active", "txn-snapshot/active=256", 2, 1.25 * 30},
 		{"Begin, Rollback, pruned every 1024", "rollback", 2, 1.5 * 20},
-		{"OldestActive, 4096 active", "oldest-active", 2, 3 * 4},
+		{"OldestActive, 4096 active", "oldest-active", 2, 3 * 2},
 		{"writer beside a reader", "writer-reader", 2, 2.5 * 20},
 	} {
 		for _, by := range []struct {
@@ -118,6 +121,7 @@ func TestThresholds(t *testing.T) {
 func TestRoundsArePaired(t *testing.T) {
 	m := made{new(result.Run)}
 	m.put(result.Reference, result.FetchAddPadded, 1, 4, 4, 4, 8, 8)
+	m.put(result.Reference, result.InterfaceCall, 1, 2.5, 2.5, 2.5, 5, 5)
 	m.put(blocks, "txn", 1, 20, 20, 41, 41, 41)
 	l := judged(t, m, "Begin, Commit", 1, 2)
 	if l.wants(t, "paired", Pass, ""); l.Multiple < 5.12 || l.Multiple > 5.13 {
@@ -183,6 +187,9 @@ func TestUnknown(t *testing.T) {
 		{"no yardstick", 25, 2, func(m made) {
 			row(m, result.Reference, result.FetchAddPadded, 1).Slices = nil
 		}, Unknown, "F1 was not measured"},
+		{"stored without the call row", 25, 2, func(m made) {
+			row(m, result.Reference, result.InterfaceCall, 1).Slices = nil
+		}, Unknown, "C was not measured"},
 		{"no ping-pong", 25, 2, func(m made) { row(m, result.Reference, result.PingPong, 2).Slices = nil }, Unknown, "L was not measured"},
 		{"interrupted", 25, 2, func(m made) {
 			r := row(m, blocks, load, 2)
@@ -283,9 +290,9 @@ func TestTheTable(t *testing.T) {
 			continue
 		}
 		row := strings.Join([]string{"", l.variant, l.label, orNone(l.bounds[0]), orNone(l.bounds[1]), ""}, " | ")
-		page := testfile.Read(t, "../../docs/epoch.md")
+		page := testfile.Read(t, "../../docs/costs.md")
 		if !strings.Contains(page, strings.TrimSpace(row)) {
-			t.Errorf("docs/epoch.md lacks the row\n%s", strings.TrimSpace(row))
+			t.Errorf("docs/costs.md lacks the row\n%s", strings.TrimSpace(row))
 		}
 		if len(l.label) > 36 || l.bounds == [2]Bound{} {
 			t.Errorf("%q: too long for the table, or without an aim", l.label)

@@ -139,6 +139,8 @@ func (j judge) line(l *Line, a aim, b Bound) {
 		what  string
 	}{
 		{b.F1, func() *series { return f1 }, "F1"},
+		{b.C, func() *series { return j.series(result.Reference, result.InterfaceCall, 1, false) }, "C"},
+		{b.R, func() *series { return j.series(result.Reference, result.LoadCompare, 1, false) }, "R"},
 		{b.L, func() *series { return j.series(result.Reference, result.PingPong, 2, false) }, "L"},
 		{b.Alone, func() *series { return j.series(a.variant, a.load, 1, a.first) }, "the figure with one thread"},
 		{b.Idle, func() *series { return j.series(a.variant, a.idle, l.Threads, a.first) }, "the figure with none active"},

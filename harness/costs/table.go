@@ -22,9 +22,9 @@ func Write(w io.Writer, r *result.Run, lines []Line) error {
 	counts := map[Verdict]int{}
 	for i, l := range lines {
 		if i == 0 || lines[i-1].Variant != l.Variant {
-			head := fmt.Sprintf("%-36s thr     ns     ±    ×F1  B/op", l.Variant)
+			head := fmt.Sprintf("%-34s thr     ns     ±    ×F1  B/op", l.Variant)
 			if slices.Contains(Variants(), l.Variant) {
-				head += "  aim, at most     of it"
+				head += "  aim, at most       of it"
 			}
 			b.WriteString("\n" + head + "\n")
 		}
@@ -43,7 +43,7 @@ func Write(w io.Writer, r *result.Run, lines []Line) error {
 			}
 			verdict += fmt.Sprintf(" %d", at+1)
 		}
-		row := fmt.Sprintf("%-36s %3d %6s %5s %6s %5s  %-15s %5s  %s", name, l.Threads,
+		row := fmt.Sprintf("%-36s %d %6s %5s %6s %5s  %-19s %4s %s", name, l.Threads,
 			format.OrDash(l.NsPerOp, 2), spread(l), format.OrDash(l.Multiple, 2), bytes(l.Bytes), l.Aim, format.OrDash(l.OfAim, 2), verdict)
 		b.WriteString(strings.TrimRight(row, " ") + "\n")
 		if l.Aim != "" {
@@ -70,7 +70,7 @@ F1 and of the aim, medians over repetitions in which both were measured, seconds
 
 // machine writes the figures that aims are multiples of, and two to read them by.
 func machine(b *strings.Builder, r *result.Run) {
-	fmt.Fprintf(b, "%-36s thr     ns     ±\n", "machine")
+	fmt.Fprintf(b, "%-34s thr     ns     ±\n", "machine")
 	j := judge{run: r}
 	for _, ref := range []struct {
 		name, workload string
@@ -79,6 +79,8 @@ func machine(b *strings.Builder, r *result.Run) {
 		{"F1, fetch-add, uncontended", result.FetchAddPadded, 1},
 		{"F2, fetch-add, contended", result.FetchAdd, 2},
 		{"L, transfer of a line between CPUs", result.PingPong, 2},
+		{"C, interface call and load", result.InterfaceCall, 1},
+		{"R, load and comparison", result.LoadCompare, 1},
 		{"the loop alone", result.EmptyLoop, 1},
 	} {
 		l := Line{}
@@ -86,7 +88,7 @@ func machine(b *strings.Builder, r *result.Run) {
 			ns := stats.Summarize(s.values(s.undisturbed()))
 			l.NsPerOp, l.Spread = ns.Median, ns.Spread()
 		}
-		fmt.Fprintf(b, "%-36s %3d %6s %5s\n", ref.name, ref.threads, format.OrDash(l.NsPerOp, 2), spread(l))
+		fmt.Fprintf(b, "%-36s %d %6s %5s\n", ref.name, ref.threads, format.OrDash(l.NsPerOp, 2), spread(l))
 	}
 }
 

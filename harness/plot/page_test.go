@@ -138,7 +138,7 @@ func TestTooltip(t *testing.T) {
 		{"throughput-short-transactions", "; in doubt</title>"},
 		{"horizon", "sharded, shop, 1 thread: 20 (20 to 500); median, and the greatest</title>"},
 		{"why-short-transactions", "rwmutex, ticks: 167; the clock &lt;moved&gt; &amp; went on</title>"},
-		{"costs-epoch", "unknown, Status, decided, 1 thread: 16.7; 40 ns, aim at most 0.6 F1; only 0 of 6 repetitions were undisturbed; in doubt</title>"},
+		{"costs-epoch", "unknown, Status, decided, 1 thread: 10; 40 ns, aim at most 2 C; only 0 of 6 repetitions were undisturbed; in doubt</title>"},
 	} {
 		got, err := only(richCharts(), c.chart)[0].Inline("x")
 		if err != nil {

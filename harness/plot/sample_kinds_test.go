@@ -71,6 +71,8 @@ func costRows() (rows []result.Row) {
 		rows = append(rows, row)
 	}
 	add(result.FetchAddPadded, result.Reference, 1, 4, 1)
+	add(result.InterfaceCall, result.Reference, 1, 2, 1)
+	add(result.LoadCompare, result.Reference, 1, 0.5, 1)
 	add(result.PingPong, result.Reference, 2, 100, 1)
 	for _, load := range costs.Loads() {
 		coRun := 1.0

@@ -37,7 +37,7 @@ func (m *model) costs() *Section {
 		if k := counts[costs.Unknown]; k > 0 {
 			unknown = "; of " + number(k) + " it is unknown"
 		}
-		s.say(Text(fmt.Sprintf("Of %d lines with an aim, **%d pass and %d miss**%s. An aim is a multiple of what this machine itself can do: F1 is an uncontended fetch-add with one thread, L the transfer of a cache line between two CPUs. Each verdict is of ratios within one round, so that the drift of the machine does not decide it. It is a target that the design set itself: a miss says that it falls short of that, not that another design is faster.",
+		s.say(Text(fmt.Sprintf("Of %d lines with an aim, **%d pass and %d miss**%s. An aim is a multiple of what this machine itself can do: F1 is an uncontended fetch-add with one thread, C an interface call that loads a word, R a load and a comparison, L the transfer of a cache line between two CPUs. Each verdict is of ratios within one round, so that the drift of the machine does not decide it. It is a target that the design set itself: a miss says that it falls short of that, not that another design is faster.",
 			n, counts[costs.Pass], counts[costs.Miss], unknown)))
 	}
 	s.add(m.references(r))

@@ -28,6 +28,8 @@ const (
 	FetchAdd       = "ref-fetch-add"        // all workers increment one word
 	PingPong       = "ref-ping-pong"        // a cache line goes back and forth between two workers; one op is one transfer
 	EmptyLoop      = "ref-empty-loop"       // the harness itself
+	InterfaceCall  = "ref-call"             // an interface call that loads and tests a word; with one thread only
+	LoadCompare    = "ref-load"             // a load and a comparison; with one thread only
 )
 
 // A Run is one invocation of the laboratory.

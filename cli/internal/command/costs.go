@@ -49,6 +49,7 @@ func costLoads(*runFlags) ([]workload.Load, error) { return costs.Loads(), nil }
 func measureCosts(f *runFlags, cfg *harness.Config) {
 	cfg.Threads = costs.Threads(len(cfg.CPUs))
 	cfg.Wanted, cfg.Untimed = costs.Wanted, true
+	cfg.ReadReferences = true
 	if cfg.Slices == 0 {
 		cfg.Slices = costsSlices
 		if f.quick {

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -33,6 +34,11 @@ func TestCosts(t *testing.T) {
 		t.Errorf("plots: %q, %v", pictures, err)
 	}
 	r := loadRun(t, resultFile(t, dir))
+	for _, name := range []string{result.InterfaceCall, result.LoadCompare} {
+		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Workload == name }) {
+			t.Errorf("no reference row %s", name)
+		}
+	}
 	for _, row := range r.Rows {
 		if row.Variant != result.Reference && (!costs.Wanted(row.Variant, row.Workload+param(row), row.Threads) || row.Sampled != nil) {
 			t.Errorf("%s is of no line, or has latencies", row.Name())

@@ -198,6 +198,8 @@ func Costs() *result.Run {
 	r.Started, r.Finished = Started.Add(-time.Hour), Started.Add(-time.Hour+3*time.Minute)
 	Add(r,
 		Work{Workload: result.FetchAddPadded, Threads: 1, Times: map[string]float64{result.Reference: 4}},
+		Work{Workload: result.InterfaceCall, Threads: 1, Times: map[string]float64{result.Reference: 2}},
+		Work{Workload: result.LoadCompare, Threads: 1, Times: map[string]float64{result.Reference: 0.5}},
 		Work{Workload: result.PingPong, Threads: 2, Times: map[string]float64{result.Reference: 90}},
 	)
 	for _, l := range costs.Loads() {
