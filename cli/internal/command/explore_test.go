@@ -11,6 +11,7 @@ func TestExploreUsage(t *testing.T) {
 	for _, c := range []struct{ line, want string }{
 		{"explore 7", `unexpected "7"`},
 		{"explore -strategi dfs", "strategy"},
+		{"explore -starvation -save x", "-starvation"},
 		{"mutants -all", "unknown flag"},
 	} {
 		refuses(t, exitUsage, c.want, strings.Fields(c.line)...)

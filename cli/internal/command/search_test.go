@@ -43,6 +43,12 @@ func TestExploreProgress(t *testing.T) {
 	}
 }
 
+func TestExploreStarvation(t *testing.T) {
+	text, _ := succeed(t, "explore", "-starvation", "-variant", "rwmutex")
+	contains(t, text, "rwmutex: Begin takes ", "rwmutex: CommitSerializable takes ")
+	refuses(t, exitUsage, "leave out -program", "explore", "-starvation", "-program", "snapshot")
+}
+
 // TestViolation: a mutant is found, shown and written; the file shows it again,
 // and says so when nothing is wrong any more.
 func TestViolation(t *testing.T) {

@@ -70,11 +70,7 @@ func Operations(m core.Manager) (names []string) {
 // Check runs the named operation in every state beside every background, each time on a new
 // manager, until it starves. An error is an unknown operation, [ErrInvisible], or a valid
 // call that the manager refused.
-func Check(open func() core.Manager, operation string) (Result, error) {
-	return check(open, operation, states, Period, Limit)
-}
-
-func check(open func() core.Manager, name string, states []state, period, limit int) (worst Result, err error) {
+func Check(open func() core.Manager, name string) (worst Result, err error) {
 	m := open()
 	if !slices.Contains(Operations(m), name) {
 		return worst, fmt.Errorf("no operation %q: choose from %s", name, strings.Join(Operations(m), ", "))
@@ -88,7 +84,7 @@ func check(open func() core.Manager, name string, states []state, period, limit 
 			continue
 		}
 		for _, background := range backgrounds(m) {
-			r, err := scenario{op, state, background}.run(open, period, limit)
+			r, err := scenario{op, state, background}.run(open)
 			worst.Scenarios++
 			r.Scenarios = worst.Scenarios
 			if err != nil {
@@ -118,20 +114,26 @@ type scenario struct {
 	background background
 }
 
-func (s scenario) run(open func() core.Manager, period, limit int) (Result, error) {
-	p := sched.NewPacer()
-	defer p.Close()
-	f := newFixture(open())
+// start builds the state on m and adds the background to p.
+func (s scenario) start(p *sched.Pacer, m core.Manager) *fixture {
+	f := newFixture(m)
 	s.state.build(f)
 	for _, t := range s.background.threads {
 		p.Repeat(func() { t.round(f) })
 	}
+	return f
+}
+
+func (s scenario) run(open func() core.Manager) (Result, error) {
+	p := sched.NewPacer()
+	defer p.Close()
+	f := s.start(p, open())
 	r := Result{Operation: s.op.name, State: s.state.name, Background: s.background.name}
 	// The background adds to the state during each call, so long calls are not repeated.
 	for ; f.call < calls && r.Steps < 2*Size && !r.Starved; f.call++ {
-		pace := sched.Pace{First: f.call, Period: period, Limit: limit}
+		pace := sched.Pace{First: f.call, Period: Period, Limit: Limit}
 		if f.call == 0 {
-			pace.First = period // a head start, or a vacuum would clear the state first
+			pace.First = Period // a head start, or a vacuum would clear the state first
 		}
 		steps, ok := p.Call(pace, s.op.prepare(f))
 		r.Steps, r.Starved = max(r.Steps, steps), !ok

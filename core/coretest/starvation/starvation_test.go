@@ -1,0 +1,123 @@
+package starvation
+
+import (
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/core/spec"
+	"xidlab/internal/sched"
+)
+
+// TestOperationsAreComplete compares the list with all interface methods of core, and all its
+// functions and methods that take a manager, a snapshot or a guard.
+func TestOperationsAreComplete(t *testing.T) {
+	listed := []string{
+		"Ordered", "Collapses", "Bound", "Parts", "WithOwner", "NewGuard", // no shared state
+		"IsActive", "IsAborted", "IsPinned", // one call of Status or PinCount
+		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch
+	}
+	for _, op := range operations {
+		listed = append(listed, op.name)
+	}
+	var declared []string
+	takesState := func(fields *ast.FieldList) bool {
+		return fields != nil && slices.ContainsFunc(fields.List, func(f *ast.Field) bool {
+			return slices.Contains([]string{"Manager", "Pinner", "Snapshot", "Guard"}, types.ExprString(f.Type))
+		})
+	}
+	files, err := filepath.Glob("../../*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range files {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for node := range ast.Preorder(file) {
+			switch node := node.(type) {
+			case *ast.InterfaceType:
+				for _, method := range node.Methods.List {
+					for _, name := range method.Names {
+						declared = append(declared, name.Name)
+					}
+				}
+			case *ast.FuncDecl:
+				if node.Name.IsExported() && (takesState(node.Recv) || takesState(node.Type.Params)) {
+					declared = append(declared, node.Name.Name)
+				}
+			}
+		}
+	}
+	for _, name := range declared {
+		if !slices.Contains(listed, name) {
+			t.Errorf("core declares %s: add it to operations", name)
+		}
+	}
+	for _, name := range listed {
+		if !slices.Contains(declared, name) {
+			t.Errorf("core does not declare %s", name)
+		}
+	}
+}
+
+// An optimist has no capabilities. Its OldestActive takes a step for each xid, and starts
+// again if a transaction has begun meanwhile.
+type optimist struct {
+	core.Manager
+	begins sched.Uint64
+}
+
+func newOptimist() core.Manager { return &optimist{Manager: spec.New()} }
+
+func (m *optimist) Begin() core.Xid {
+	m.begins.Add(1)
+	return m.Manager.Begin()
+}
+
+func (m *optimist) OldestActive() (core.Xid, bool) {
+	for {
+		n := m.begins.Load()
+		for range n {
+			m.begins.Load()
+		}
+		if m.begins.Load() == n {
+			return m.Manager.OldestActive()
+		}
+	}
+}
+
+func TestRetriedWalkStarves(t *testing.T) {
+	for _, op := range Operations(newOptimist()) {
+		if r, err := Check(newOptimist, op); err != nil || r.Starved != (op == "OldestActive") {
+			t.Errorf("%v, %v", r, err)
+		}
+	}
+}
+
+type refuser struct{ core.Manager }
+
+func (refuser) Commit(core.Xid) error { return core.ErrNotActive }
+
+func TestVacuousChecksFail(t *testing.T) {
+	if _, err := Check(func() core.Manager { return spec.New() }, "Begin"); !errors.Is(err, ErrInvisible) {
+		t.Errorf("a manager without steps: %v", err)
+	}
+	if _, err := Check(func() core.Manager { return refuser{newOptimist()} }, "Commit"); !errors.Is(err, core.ErrNotActive) {
+		t.Errorf("a manager that refuses: %v", err)
+	}
+	if _, err := Check(newOptimist, "Pin"); err == nil {
+		t.Error("an unsupported operation passes")
+	}
+}
