@@ -32,6 +32,7 @@ type machine struct {
 	seen      core.Xid   // the bound up to which aside is known
 	aside     []core.Xid // Reserved
 	floor     core.Xid   // the horizon must not be answered below, see OldestRequired
+	replayed  bool       // ObserveCommitted has moved the bound, and nothing has allocated since
 	foreign   core.Snapshot
 
 	log []string
@@ -148,6 +149,8 @@ func (k *machine) sync() {
 		k.fail("PeekNext() = %s, above MaxXid+1", name(n))
 	case n < k.want.PeekNext():
 		k.fail("PeekNext() = %s, want at least %s", name(n), name(k.want.PeekNext()))
+	case n > k.want.PeekNext() && k.replayed:
+		k.fail("PeekNext() = %s, want %s, where ObserveCommitted left it", name(n), name(k.want.PeekNext()))
 	}
 	k.next = n
 	k.want.Reserve(n)
@@ -181,6 +184,7 @@ func (k *machine) snap(b byte) *kept {
 }
 
 func (k *machine) begin(op) {
+	k.replayed = false
 	x, ended := exhausted(k.m.Begin)
 	if ended {
 		k.say("Begin() panics: exhausted")
@@ -200,6 +204,7 @@ func (k *machine) begin(op) {
 }
 
 func (k *machine) allocate(op) {
+	k.replayed = false
 	x, ended := exhausted(func() core.Xid { return core.AllocateCommitted(k.m) })
 	if ended {
 		k.say("AllocateCommitted() panics: exhausted")
@@ -514,9 +519,10 @@ func (k *machine) observe(o op) {
 	err := k.m.(core.Recoverer).ObserveCommitted(x)
 	k.say("ObserveCommitted(%s) = %v", name(x), err)
 	k.sameError(err, k.want.ObserveCommitted(x))
-	if n := k.m.PeekNext(); n != k.want.PeekNext() && k.m.Ordered() {
+	if n := k.m.PeekNext(); n != k.want.PeekNext() {
 		k.fail("PeekNext() = %s, want %s", name(n), name(k.want.PeekNext()))
 	}
+	k.replayed = k.replayed || k.want.PeekNext() > k.next
 	k.seen = max(k.seen, k.want.PeekNext()) // nothing is set aside in a gap
 }
 

@@ -546,7 +546,7 @@ var promises = []check{
 		t.is(t.m.PeekNext(), core.Unallocated)
 		t.is(a, core.Active)
 		t.hides(t.snapshot(core.None), a)
-		if n := t.m.PeekNext(); n < h+1001 || n > h+1001 && t.m.Ordered() {
+		if n := t.m.PeekNext(); n != h+1001 {
 			t.fail("PeekNext() = %s, want %s", name(n), name(h+1001))
 		}
 		t.observe(h + 5) // it is committed
@@ -554,6 +554,7 @@ var promises = []check{
 		t.is(x, core.Active)
 		t.oldestActive(min(a, x))
 	}},
+	{"replay shows no commit before it is observed", recovers, replay},
 	{"below the bound only what is committed is observed", recovers, func(t *trial) {
 		active, committed, aborted := t.begin(), t.begin(), t.begin()
 		t.commit(committed)

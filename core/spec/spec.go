@@ -133,6 +133,9 @@ func (m *Manager) AllocateCommittedAs(x core.Xid) bool {
 // Reserve moves the allocator's bound up to next, as a manager does that sets
 // xids aside: those in between are Reserved until BeginAs or
 // AllocateCommittedAs names them. A next below the bound changes nothing.
+//
+// After ObserveCommitted has moved the bound, only a Begin or an AllocateCommitted may
+// reserve xids. The caller checks that, since it knows which calls are under way.
 func (m *Manager) Reserve(next core.Xid) { m.next = max(m.next, next) }
 
 // GiveUp makes x one that nobody will ever have, as a manager may do with what it

@@ -54,6 +54,7 @@ type checker struct {
 	guessed     map[core.Xid]bool // somebody tried to commit what only a pending Begin can have handed out
 	observes    []observed        // granted, or without a return; the largest Xids first
 	splits      []split           // by call
+	replay      replay            // at the end, for the next window
 	gates       gates
 	unless      []alternative
 	oldest      []int32 // answers of OldestActive

@@ -62,6 +62,8 @@
 //     is forgotten in time is not asked.
 //   - ObserveCommitted: an observed xid and its gap count as committed from an
 //     instant after the call of the first observation that can have covered it.
+//     One that surely moved the bound left it at the next xid: nothing beyond is
+//     allocated until a Begin, an AllocateCommitted or a larger observation is called.
 //   - Refusals as too old: something may have finished, or been forgotten, since
 //     the snapshot, and no guard that was captured with it lives.
 //   - Of a manager that is not ordered, an xid that nobody was handed out may count as

@@ -72,6 +72,7 @@ func (c *checker) facts() {
 	c.guards()
 	c.horizons()
 	c.prunes()
+	c.replays()
 }
 
 // programOrder adds the order of one worker's operations where the stamps do not
@@ -248,12 +249,12 @@ func (c *checker) contradicts(o *history.Op, t *txn, yes bool) bool {
 		}
 	}
 	if !o.Full {
-		return false
+		return yes && o.Next != core.None && t.x >= o.Next
 	}
 	if t.x >= o.Next || o.Set.Has(t.x) {
 		return yes
 	}
-	return !yes && t.abort == none && !t.born // see placed
+	return !yes && t.abort == none && !t.born && !t.given // see placed
 }
 
 func (c *checker) pair(a, b int32) []int {

@@ -411,11 +411,22 @@ func (c *checker) passed(hs []horizon) {
 // surely live, hides; or had surely begun, which then was active or is hidden. It
 // is for what passed does not cover: xids that are not from a Begin, or not ordered.
 func (c *checker) surelyGuarded(hs []horizon) {
+	observedBy := map[core.Xid]int64{} // the commit of an observed xid has no return of its own
+	for i := range c.ops {
+		if o := &c.ops[i]; o.Kind == history.ObserveCommitted && o.Granted() {
+			if by, ok := observedBy[o.Xid]; !ok || o.Return < by {
+				observedBy[o.Xid] = o.Return
+			}
+		}
+	}
 	var list []span
 	for i, g := range c.guarded {
 		if g.hidesAny != none && (g.hidesAny != g.hides || !c.h.Ordered) {
 			t := &c.txns[g.hidesAny]
 			list = append(list, span{t.x, c.ret[t.commit], g.ended, int32(i)})
+			if by, ok := observedBy[t.x]; ok {
+				list = append(list, span{t.x, by, g.ended, int32(i)})
+			}
 		}
 		if g.hides != none && !c.h.Ordered && !c.txns[g.hides].named && !c.txns[g.hides].old {
 			t := &c.txns[g.hides]

@@ -30,6 +30,10 @@ type state struct {
 	stale     uint8    // snapshots captured before something was forgotten
 	slots     [4]uint8 // what AllocateCommitted calls that never returned have begun
 	deferred  [2]deferral
+
+	now      int64 // the latest call that has taken effect
+	replayed bool  // an ObserveCommitted has moved the bound,
+	jumpedAt int64 // last at this time or later
 }
 
 // A deferral is a prune that waits for guards.
@@ -49,11 +53,12 @@ type call struct {
 
 // A model is the contract, for one history.
 type model struct {
-	ordered    bool
-	owner      [8]core.Xid
-	base       [8]uint8
-	rolledBack uint16     // by some call, ever
-	unknown    []core.Xid // what pending calls may have handed out
+	ordered     bool
+	owner       [8]core.Xid
+	base        [8]uint8
+	rolledBack  uint16        // by some call, ever
+	unknown     []core.Xid    // what pending calls may have handed out
+	allocations []*history.Op // all Begins and AllocateCommitteds
 }
 
 func bit(x core.Xid) uint16 {
@@ -208,7 +213,33 @@ func mask(set core.XidSet) (m uint16) {
 }
 
 // step returns the states after o, none if its answer is not allowed.
-func (s state) step(o call) []state {
+func (s state) step(o call) (states []state) {
+	if o.Return < s.now {
+		return nil
+	}
+	if !o.IsPending() {
+		s.now = max(s.now, o.Call)
+	}
+	mayReserve := func(a *history.Op) bool { return a.Return >= s.jumpedAt && a.Call <= o.Return }
+	for _, t := range s.effects(o) {
+		switch {
+		case t.next == s.next:
+		case o.Kind == history.ObserveCommitted && o.Result == history.OK:
+			t.replayed, t.jumpedAt = true, s.now
+		case s.replayed:
+			i := slices.IndexFunc(o.m.allocations, mayReserve)
+			if i < 0 {
+				continue
+			}
+			t.now = max(t.now, o.m.allocations[i].Call)
+		}
+		states = append(states, t)
+	}
+	return states
+}
+
+// effects is step for a manager that may raise its bound at any time.
+func (s state) effects(o call) []state {
 	m := o.m
 	if o.IsPending() {
 		return s.pendingStep(o)
@@ -530,7 +561,7 @@ func linearizable(h *history.History) bool {
 	}
 	if !pending {
 		return porcupine.CheckOperations(porcupine.Model{
-			Init: func() any { return state{next: 1} },
+			Init: func() any { return state{next: 1, now: first} },
 			Step: func(s, in, _ any) (bool, any) {
 				if t := s.(state).step(in.(call)); len(t) > 0 {
 					return true, t[0]
@@ -540,7 +571,7 @@ func linearizable(h *history.History) bool {
 		}, ops)
 	}
 	m := porcupine.NondeterministicModel{
-		Init: func() []any { return []any{state{next: 1}} },
+		Init: func() []any { return []any{state{next: 1, now: first}} },
 		Step: func(s, in, _ any) []any { return step(s, in) },
 	}
 	return porcupine.CheckOperations(m.ToModel(), ops)
@@ -578,6 +609,9 @@ func calls(h *history.History) (ops []porcupine.Operation, pending bool) {
 			committed |= bit(o.Xid)
 		case o.Kind == history.CommitGroup && o.Granted():
 			committed |= mask(o.Set)
+		}
+		if o.Kind == history.Begin || o.Kind == history.AllocateCommitted {
+			m.allocations = append(m.allocations, o)
 		}
 		see(o.Xid, o.Other)
 		see(o.Set...)

@@ -16,6 +16,7 @@ const (
 	committedFate
 	bornFate // committed, by an AllocateCommitted
 	abortedFate
+	observedFate // committed, and never handed out
 )
 
 // A past is what is known of everything before a window of a long history. At
@@ -26,6 +27,7 @@ type past struct {
 	bound    core.Xid            // the allocator's bound was at least this
 	horizon  core.Xid            // the largest horizon
 	observed core.Xid            // the largest Xid observed
+	replay   replay              // at the cut
 	pruned   core.Xid            // the largest bound of a prune
 	pinned   bool                // there were pins: horizons may have moved back
 	live     map[uint64]bool     // guards, by number
@@ -42,7 +44,7 @@ type hidesXid struct{ begun, any core.Xid }
 const pageSize = 1 << 12
 
 func newPast() *past {
-	return &past{pages: map[core.Xid]*[pageSize]fate{}, live: map[uint64]bool{}, hides: map[uint64]hidesXid{}}
+	return &past{replay: replay{bound: 1}, pages: map[core.Xid]*[pageSize]fate{}, live: map[uint64]bool{}, hides: map[uint64]hidesXid{}}
 }
 
 func (p *past) fate(x core.Xid) fate {
@@ -81,7 +83,9 @@ func (c *checker) recall() {
 			c.pastNode = node
 		}
 		t := txn{x: x, begin: node, finish: node, commit: none, abort: none, op: none, old: true}
-		if f != abortedFate {
+		if f == observedFate {
+			t.begin, t.commit, t.named, t.vague, t.given = none, node, true, true, true
+		} else if f != abortedFate {
 			t.commit, t.born = node, f == bornFate
 		} else if t.abort = node; x < c.past.pruned {
 			t.commit = c.virtual(roleFinish, first)
@@ -112,6 +116,7 @@ func (c *checker) isPast(i int32) bool { return int(i) < c.past.carried }
 // that are still of interest, with their places in the history.
 func (c *checker) carry(at []int) (p *past, ops []history.Op, places []int) {
 	p = c.past
+	p.replay = c.replay
 	settled := c.settled()
 	keep := make([]bool, len(c.ops))
 	for k := range c.txns {
@@ -143,6 +148,9 @@ func (c *checker) carry(at []int) (p *past, ops []history.Op, places []int) {
 		o, q := &c.ops[i], int32(i)
 		switch {
 		case o.Kind == history.ObserveCommitted && o.Granted():
+			if k := c.find(o.Xid); k != none && c.txns[k].begin == none {
+				p.setFate(o.Xid, observedFate)
+			}
 			p.observed = max(p.observed, o.Xid)
 			p.bound = max(p.bound, o.Xid+1)
 		case o.IsPending():

@@ -47,6 +47,9 @@ var (
 		{name: "unordered, reads", kinds: slices.Concat(reads, borns), loose: true, exact: true},
 		{name: "unordered, guards and horizons", kinds: horizons, loose: true, nearly: true, whole: true},
 		{name: "unordered, everything", kinds: everything, loose: true},
+		{name: "unordered, replay", loose: true, kinds: []history.Kind{
+			history.ObserveCommitted, history.ObserveCommitted, history.Begin, history.Commit, history.Snapshot, history.Lookup, history.Status, history.PeekNext,
+		}},
 	}
 )
 

@@ -26,6 +26,10 @@ type follower struct {
 	taken  core.XidSet // see judge.takenXids
 	asides []aside     // of which something was said
 
+	certainty  certainty
+	allocating bool     // another thread may be inside a Begin or AllocateCommitted
+	replayed   []uint64 // the instants of the snapshots taken at boundReplayed
+
 	explain bool
 	reason  string // why the last answer was not allowed, if explain is on
 }
@@ -100,10 +104,10 @@ func (s *script) phases(op opcode) []phase {
 	return []phase{whole}
 }
 
-// step follows one operation. Alone: nothing else runs, so that horizons are
+// follow follows one operation. Alone: nothing else runs, so that horizons are
 // exact. It reports whether the answer is allowed; if not, the follower is of no
 // further use.
-func (f *follower) step(st *step, a *answer, p phase, alone bool) bool {
+func (f *follower) follow(st *step, a *answer, p phase, alone bool) bool {
 	if p == last && (st.op == opCommitSerializable || st.op == opRollback) {
 		f.m.Leave(f.xid(st, f.xids, 0))
 		return true
@@ -132,7 +136,7 @@ func (f *follower) step(st *step, a *answer, p phase, alone bool) bool {
 		if !f.ordered {
 			// What is handed out from below x afterwards had been set aside.
 			for _, k := range f.known {
-				if k <= f.xid(st, f.xids, 0) && f.m.Status(k) == core.Unallocated {
+				if k <= f.xid(st, f.xids, 0) && f.m.Status(k) == core.Unallocated && f.certainty != boundReplayed {
 					f.m.Reserve(k + 1)
 				}
 			}
@@ -242,6 +246,12 @@ func (f *follower) bound(next core.Xid) bool {
 	if want := f.m.PeekNext(); next < want || next > core.MaxXid+1 {
 		return f.no("a bound of at least %s", nameXid(want))
 	}
+	if f.certainty == boundReplayed && next > f.m.PeekNext() {
+		return f.notBeyond(f.m.PeekNext())
+	}
+	if f.certainty == boundUnknown && !f.allocating {
+		f.certainty = boundKnown
+	}
 	f.m.Reserve(next)
 	return true
 }
@@ -303,7 +313,7 @@ func (f *follower) same(a *answer, want error) bool {
 
 // may reports whether the contract lets a manager call s too old, as rule says, if
 // that is what it does. It may have given up something after s that nobody has seen:
-// what it sets aside follows what it hands out.
+// what it sets aside lies next to what it hands out.
 func (f *follower) may(rule func(*spec.Manager, core.Snapshot) bool, s core.Snapshot, answer errorKind) bool {
 	if rule(f.m, s) {
 		return true
@@ -314,12 +324,13 @@ func (f *follower) may(rule func(*spec.Manager, core.Snapshot) bool, s core.Snap
 	// In ascending order: assuming an xid beyond the bound moves the bound, which the
 	// manager may contradict later.
 	for _, k := range core.NewXidSet(slices.Concat([]core.Xid{core.None}, f.known, f.taken)...) {
-		x := k + 1
-		if !f.nobodys(x) || k != core.None && f.m.Status(k) == core.Unallocated {
+		if k != core.None && f.m.Status(k) == core.Unallocated {
 			continue
 		}
-		if f.m.GaveUp(x, s, f.said(x).not) && rule(f.m, s) {
-			return true
+		for _, x := range [...]core.Xid{k - 1, k + 1} {
+			if f.nobodys(x) && f.m.GaveUp(x, s, f.said(x).not) && rule(f.m, s) {
+				return true
+			}
 		}
 	}
 	return false
@@ -403,7 +414,8 @@ func (f *follower) retainSnapshot(st *step, a *answer) bool {
 func (f *follower) lookup(snap int, x core.Xid, a *answer) bool {
 	s := f.snaps[snap]
 	want, err := s.Lookup(x)
-	if err == nil && a.refused.kind == noError && !want && (f.asked || x < s.Bound()) && f.m.Status(x) != core.Active && f.nobodys(x) {
+	mayBeBelow := x < s.Bound() || f.asked && !slices.Contains(f.replayed, at(s))
+	if err == nil && a.refused.kind == noError && !want && mayBeBelow && f.m.Status(x) != core.Active && f.nobodys(x) {
 		known := f.said(x)
 		switch at := at(s); {
 		case a.yes && at > known.not && (known.had == 0 || at < known.had):
@@ -503,6 +515,12 @@ func (f *follower) checkpoint(op opcode, a *answer, alone bool) bool {
 // state appends to buf what decides about all answers from now on.
 func (f *follower) state(buf []byte) []byte {
 	buf = f.m.Fingerprint(buf, f.snaps...)
+	buf = append(buf, byte(f.certainty))
+	if f.asked {
+		for _, s := range f.snaps {
+			buf = append(buf, byte(truth(slices.Contains(f.replayed, at(s)))))
+		}
+	}
 	for _, a := range f.asides {
 		buf = binary.AppendUvarint(buf, uint64(a.x))
 		for _, s := range f.snaps { // of what can still be asked

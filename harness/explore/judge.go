@@ -158,6 +158,7 @@ func (j *judge) begin(explain bool) (*follower, bool) {
 
 // sequence follows operations that ran alone.
 func (f *follower) sequence(steps []step, answers []answer, nexts []core.Xid) bool {
+	f.allocating = false
 	for i := range steps {
 		for _, p := range f.phases(steps[i].op) {
 			if !f.step(&steps[i], &answers[i], p, true) {
@@ -195,6 +196,7 @@ func (j *judge) apply(f *follower, n *node, mv move) bool {
 			return f.no("%s, which it has begun", nameXid(x))
 		}
 	}
+	f.allocating = j.mayAllocate(n, mv.op)
 	if mv.lost != core.None {
 		return f.begin(mv.lost)
 	}

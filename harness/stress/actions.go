@@ -169,6 +169,14 @@ func observe(a *actor) {
 	}
 }
 
+// observeNext observes the next commit of a log, and has readers ask about the one after it too.
+func observeNext(a *actor) {
+	x := a.w.PeekNext() + core.Xid(a.rng.IntN(3))
+	a.publish(x)
+	a.publish(x + 1)
+	_ = a.w.ObserveCommitted(x)
+}
+
 // finishPair begins a creator and a deleter of a version, and tells the others;
 // when it comes by again, it finishes one right after the other.
 func finishPair(a *actor) {

@@ -60,6 +60,7 @@ var actions = map[string]struct {
 	"pinned":        {pinned, offers[core.Pinner]},
 	"prune":         {prune, offers[core.Pruner]},
 	"observe":       {observe, offers[core.Recoverer]},
+	"replay":        {observeNext, offers[core.Recoverer]},
 	"excluded":      {excluded, offers[core.Checkpointer]},
 	"projection":    {projection, offers[core.Checkpointer]},
 	"finish-pair":   {finishPair, nil},
@@ -112,6 +113,10 @@ func Scripts() []*Script {
 		{"stress/observes", "xids are observed, beyond the bound and below it, beside begins and readers", []role{
 			{"begin": 4, "commit": 3, "rollback": 1, "observe": 1, "status": 3},
 			{"observe": 4, "snapshot": 3, "peek": 1, "status": 1, "allocate": 1},
+		}},
+		{"stress/replay", "a replica observes commits beside readers, and nothing begins", []role{
+			{"replay": 4, "snapshot": 1, "required": 1},
+			{"snapshot": 4, "reread": 1, "status": 2, "retain": 1, "release": 2},
 		}},
 		{"stress/keys", "unique-key admission while creator and deleter finish", []role{{"finish-pair": 2, "write": 1}, {"key": 1}}},
 		{"stress/everything", "a bit of everything, by everybody", []role{{
