@@ -90,7 +90,7 @@ func (ms *Mutants) Print(w io.Writer) error {
 
 explore   a program has an interleaving with wrong answers, or worse; executions of
           all programs until then
-progress  an operation waits for a thread that stands still, and should not
+progress  an operation waits for a thread that stands still, and should not; or it starves
 kit       of the conformance kit, this layer; operations of one of its checks
 stress    xbench check, this workload; operations of real threads until then, which
           vary

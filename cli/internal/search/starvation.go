@@ -23,7 +23,7 @@ func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Varian
 		if err := ctx.Err(); err != nil {
 			return starved, err
 		}
-		r, err := starvation.Check(open, op)
+		r, err := starvation.Check(open, op, starvation.Limit)
 		if err != nil {
 			return starved, fmt.Errorf("%s: %w", j.subject(), err)
 		}
@@ -48,11 +48,11 @@ func anyStarves(ctx context.Context, m *variants.Mutant) (o Outcome) {
 		if ctx.Err() != nil {
 			break
 		}
-		if right, err := starvation.Check(m.New, op); err != nil || right.Starved {
+		if right, err := starvation.Check(m.New, op, starvation.Limit); err != nil || right.Starved {
 			continue
 		}
 		off := m.Switch()
-		wrong, err := starvation.Check(m.New, op)
+		wrong, err := starvation.Check(m.New, op, starvation.Limit)
 		off()
 		if err != nil {
 			return Outcome{Error: err.Error()}

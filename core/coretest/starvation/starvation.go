@@ -28,7 +28,8 @@ const (
 	// Size is the number of aborts, open transactions, guards, gaps or pins in a large state.
 	Size = 4 * Period
 
-	// Limit is the most steps that one call may take.
+	// Limit is the step limit for a manager of small sizes. One that does its maintenance in
+	// batches of thousands of xids needs a higher one.
 	Limit = 128 * Size
 
 	// calls is how often a scenario calls its operation, at most. Later calls reach amortized
@@ -68,9 +69,9 @@ func Operations(m core.Manager) (names []string) {
 }
 
 // Check runs the named operation in every state beside every background, each time on a new
-// manager, until it starves. An error is an unknown operation, [ErrInvisible], or a valid
-// call that the manager refused.
-func Check(open func() core.Manager, name string) (worst Result, err error) {
+// manager, until a call exceeds the limit of steps. An error is an unknown operation,
+// [ErrInvisible], or a valid call that the manager refused.
+func Check(open func() core.Manager, name string, limit int) (worst Result, err error) {
 	m := open()
 	if !slices.Contains(Operations(m), name) {
 		return worst, fmt.Errorf("no operation %q: choose from %s", name, strings.Join(Operations(m), ", "))
@@ -84,7 +85,7 @@ func Check(open func() core.Manager, name string) (worst Result, err error) {
 			continue
 		}
 		for _, background := range backgrounds(m) {
-			r, err := scenario{op, state, background}.run(open)
+			r, err := scenario{op, state, background}.run(open, limit)
 			worst.Scenarios++
 			r.Scenarios = worst.Scenarios
 			if err != nil {
@@ -124,14 +125,14 @@ func (s scenario) start(p *sched.Pacer, m core.Manager) *fixture {
 	return f
 }
 
-func (s scenario) run(open func() core.Manager) (Result, error) {
+func (s scenario) run(open func() core.Manager, limit int) (Result, error) {
 	p := sched.NewPacer()
 	defer p.Close()
 	f := s.start(p, open())
 	r := Result{Operation: s.op.name, State: s.state.name, Background: s.background.name}
 	// The background adds to the state during each call, so long calls are not repeated.
 	for ; f.call < calls && r.Steps < 2*Size && !r.Starved; f.call++ {
-		pace := sched.Pace{First: f.call, Period: Period, Limit: Limit}
+		pace := sched.Pace{First: f.call, Period: Period, Limit: limit}
 		if f.call == 0 {
 			pace.First = Period // a head start, or a vacuum would clear the state first
 		}

@@ -100,7 +100,7 @@ func (m *optimist) OldestActive() (core.Xid, bool) {
 
 func TestRetriedWalkStarves(t *testing.T) {
 	for _, op := range Operations(newOptimist()) {
-		if r, err := Check(newOptimist, op); err != nil || r.Starved != (op == "OldestActive") {
+		if r, err := Check(newOptimist, op, Limit); err != nil || r.Starved != (op == "OldestActive") {
 			t.Errorf("%v, %v", r, err)
 		}
 	}
@@ -111,13 +111,13 @@ type refuser struct{ core.Manager }
 func (refuser) Commit(core.Xid) error { return core.ErrNotActive }
 
 func TestVacuousChecksFail(t *testing.T) {
-	if _, err := Check(func() core.Manager { return spec.New() }, "Begin"); !errors.Is(err, ErrInvisible) {
+	if _, err := Check(func() core.Manager { return spec.New() }, "Begin", Limit); !errors.Is(err, ErrInvisible) {
 		t.Errorf("a manager without steps: %v", err)
 	}
-	if _, err := Check(func() core.Manager { return refuser{newOptimist()} }, "Commit"); !errors.Is(err, core.ErrNotActive) {
+	if _, err := Check(func() core.Manager { return refuser{newOptimist()} }, "Commit", Limit); !errors.Is(err, core.ErrNotActive) {
 		t.Errorf("a manager that refuses: %v", err)
 	}
-	if _, err := Check(newOptimist, "Pin"); err == nil {
+	if _, err := Check(newOptimist, "Pin", Limit); err == nil {
 		t.Error("an unsupported operation passes")
 	}
 }

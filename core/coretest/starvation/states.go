@@ -18,17 +18,9 @@ var states = []state{
 			f.begin()
 		}
 	}},
-	{"many transactions just finished", always, func(f *fixture) {
-		for range Size {
-			f.begin()
-		}
-		abort(f)
-		for _, x := range f.xids[:Size] {
-			f.must(f.Commit(x))
-		}
-	}},
-	{"many guards", has[core.Retainer], guards},
-	{"many released guards", has[core.Retainer], func(f *fixture) { guards(f); release(f) }},
+	{"many transactions just finished", always, justFinished},
+	{"many guards", has[core.Retainer], func(f *fixture) { justFinished(f); guards(f) }},
+	{"many released guards", has[core.Retainer], func(f *fixture) { abort(f); guards(f); release(f) }},
 	{"a history behind a guard", has[core.Retainer], func(f *fixture) { guard(f); aborts(f) }},
 	{"a history behind a released guard", has[core.Retainer], func(f *fixture) { guard(f); aborts(f); release(f) }},
 	{"a prune waiting for a guard", both[core.Retainer, core.Pruner], func(f *fixture) {
@@ -66,10 +58,20 @@ func aborts(f *fixture) {
 	}
 }
 
+// justFinished leaves commits that no later Begin has had a chance to compact.
+func justFinished(f *fixture) {
+	for range Size {
+		f.begin()
+	}
+	abort(f)
+	for _, x := range f.xids[:Size] {
+		f.must(f.Commit(x))
+	}
+}
+
 func guard(f *fixture) { f.guards = append(f.guards, f.Retain(core.None)) }
 
 func guards(f *fixture) {
-	abort(f)
 	for range Size {
 		guard(f)
 	}

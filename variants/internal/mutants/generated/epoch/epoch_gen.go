@@ -218,13 +218,22 @@ func (m *Manager) seal(c *atomic.Uint64, w word) {
 }
 
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
-	d, high, at := m.capture()
-	if excluded, err := d.excluded(high, at); err == nil {
-		return high, excluded
+	switch fault.On {
+	case "epoch/excluded-retries-walk":
+		d, high, at := m.capture()
+		if excluded, err := d.excluded(high, at); err == nil {
+			return high, excluded
+		}
+		return m.CheckpointExcluded()
+	default:
+		d, high, at := m.capture()
+		if excluded, err := d.excluded(high, at); err == nil {
+			return high, excluded
+		}
+		defer m.keepWords().number.Store(free)
+		d, high, at = m.capture()
+		return high, d.excludedKept(high, at)
 	}
-	defer m.keepWords().number.Store(free)
-	d, high, at = m.capture()
-	return high, d.excludedKept(high, at)
 }
 
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
@@ -263,6 +272,18 @@ func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutof
 			h := m.horizon.Load()
 			d, high, at = m.capture()
 			if true {
+				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+			}
+		}
+	case "epoch/projection-retries-walk":
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		for {
+			h := m.horizon.Load()
+			m.OldestRequired()
+			m.CheckpointExcluded()
+			d, high, at = m.capture()
+			if m.horizon.Load() == h {
 				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
 			}
 		}
@@ -1341,6 +1362,19 @@ func (m *Manager) update(change func(*directory)) {
 			d = m.dir.Load()
 			next.newest = slices.Clip(next.newest)
 			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+			}
+		}
+	case "epoch/update-repeats-change":
+		d := m.dir.Load()
+		next := *d
+		change(&next)
+		for !m.dir.CompareAndSwap(d, &next) {
+			d = m.dir.Load()
+			next = *d
+			change(&next)
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
 			}
 		}
 	default:
@@ -4044,6 +4078,46 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < next
+	case "epoch/required-retries-walk":
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			reached = m.advanceHorizon(*h, min(pin, next), m.guards.oldest(m.clock.now()))
+			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+				reached = *h
+			}
+			reached.number = max(reached.number, h.number)
+		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
+	case "epoch/required-rescans-slots":
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			for _, s := range m.guards.slots() {
+				s.announced()
+			}
+			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+				reached = *h
+			}
+			reached.number = max(reached.number, h.number)
+		}
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
 	default:
 		h := m.horizon.Load()
 		pin := core.Xid(m.minPin.Load())
@@ -4503,6 +4577,30 @@ func (g *guards) rebuild(x *indexState) {
 		if !g.grown(table) {
 			*x = indexState{}
 		}
+	case "epoch/prune-chases-guards":
+		x.built = g.clock.now()
+		table := g.slots()
+		x.entries, x.credit = x.entries[:0], len(table)
+		held := 0
+		for _, s := range table {
+			n := s.announced()
+			if n != never {
+				held++
+			}
+			if n <= x.built {
+				x.entries = append(x.entries, guardEntry{n, s})
+			}
+		}
+		x.entries.init()
+		if x.wasted += len(table); held*sparse >= len(table) {
+			x.wasted = 0
+		}
+		if x.wasted > shrinkAfter {
+			*x = indexState{}
+		}
+		if !g.grown(table) {
+			*x = indexState{}
+		}
 	default:
 		x.built = g.clock.now()
 		table := g.slots()
@@ -4733,6 +4831,109 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				continue
 			}
 			if false {
+				continue
+			}
+			if r.execute(w, at) {
+				break
+			}
+		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
+	case "epoch/prune-chases-rollbacks":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
+		}
+		m.pruneDeferred()
+		r := m.roundUp(below)
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
+			for r.open && r.condemn(m.clock.fence()) {
+			}
+			w := r.prune.word.Load()
+			at = m.clock.fence()
+			if !m.guards.quiet.Load() {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
+				continue
+			}
+			if r.open && !r.sweeping && r.condemn(at) {
+				continue
+			}
+			if r.execute(w, at) {
+				break
+			}
+		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
+	case "epoch/prune-walks-after-push":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
+		}
+		m.pruneDeferred()
+		r := m.roundUp(below)
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
+			w := r.prune.word.Load()
+			at = m.clock.fence()
+			if !m.guards.quiet.Load() {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
+				continue
+			}
+			if r.open && !r.sweeping && r.condemn(at) {
+				continue
+			}
+			if r.sweeping {
+				r.condemn(at)
+			}
+			if r.execute(w, at) {
+				break
+			}
+		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
+	case "epoch/prune-chases-guards":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
+		}
+		m.pruneDeferred()
+		r := m.roundUp(below)
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
+			w := r.prune.word.Load()
+			at = m.clock.fence()
+			if !m.guards.quiet.Load() {
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
+				continue
+			}
+			if r.open && !r.sweeping && r.condemn(at) {
 				continue
 			}
 			if r.execute(w, at) {
@@ -7536,4 +7737,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x581076aba179d88e
+const Edits = 0xcda2b755b3279589
