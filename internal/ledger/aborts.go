@@ -22,14 +22,20 @@ type Aborts struct {
 
 	// Each aborted Xid is in one of these, so that no prune revisits what it cannot forget.
 	recent   journal // no prune called after the abort has run yet
-	prunable bitset  // every such prune had a lower bound, or the Xid was unpinned since
+	prunable bitset  // every prune still to run was called after the abort
 	pinned   bitset  // a prune found it pinned
+
+	lastRun uint64 // the instant of the last prune that has run
 
 	stale        sortedMap[uint64] // forgotten and kept for a guard: the instant of forgetting
 	expiring     journal           // the same, by that instant
 	maxForgotten core.Xid
 	lost         loss
 }
+
+// maxRecent bounds Aborts.recent while no prune waits. The journal is quicker than a bitset,
+// but takes an entry for each abort that comes out of order.
+const maxRecent = 32
 
 // A loss summarises the forgotten Xids that have left: the last instant and the largest Xid.
 type loss struct {
@@ -52,7 +58,11 @@ func (a *Aborts) Add(x core.Xid, lastPrune uint64) {
 	a.count++
 	a.lo, a.hi = min(a.lo, x), max(a.hi, x)
 	a.aborted.add(w)
-	a.recent.push(w, lastPrune)
+	if lastPrune == a.lastRun && len(a.recent.entries) >= maxRecent {
+		a.prunable.add(w) // no prune waits, so every prune still to run is later than this abort
+	} else {
+		a.recent.push(w, lastPrune)
+	}
 	if !a.writer.add(w) {
 		a.reindex()
 	}
@@ -120,6 +130,7 @@ func (a *Aborts) RolledBack(x core.Xid, at uint64) (bool, error) {
 func (a *Aborts) Forget(prunes []Prune, at uint64, pins *Pins, guarded bool) int {
 	before := a.count
 	for _, p := range prunes {
+		a.lastRun = p.At
 		for !a.prunable.empty() {
 			below, _ := a.class.cut(a.prunable.at(a.prunable.words.first()), p.Below)
 			if below.bits == 0 {

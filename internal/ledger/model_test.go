@@ -144,3 +144,19 @@ func TestAbortsModel(t *testing.T) {
 		}
 	}
 }
+
+// TestScatteredAborts: the journal grows only while a prune waits, which spares those aborts.
+func TestScatteredAborts(t *testing.T) {
+	a := NewAborts(Class{}, new(Index))
+	for i, x := range rand.New(rand.NewPCG(6, 6)).Perm(2000) {
+		if i == 1000 && len(a.recent.entries) > maxRecent {
+			t.Errorf("%d entries in the journal", len(a.recent.entries))
+		}
+		a.Add(core.Xid(1+x), uint64(i/1000))
+	}
+	for at := uint64(1); at <= 2; at++ {
+		if n := a.Forget([]Prune{{core.MaxXid, at}}, 2+at, new(Pins), false); n != 1000 {
+			t.Errorf("prune %d forgot %d, want 1000", at, n)
+		}
+	}
+}
