@@ -20,5 +20,5 @@ step() {
 }
 
 # The packages that the sim and invariants tags change.
-managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels)
+managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
 explorer=(./harness/explore ./cli/...)

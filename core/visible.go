@@ -8,9 +8,26 @@ import "fmt"
 // a deleter in the snapshot hides it, an in-progress or aborted one does not.
 // It panics where [Snapshot.Includes] does.
 func Visible(s Snapshot, xmin, xmax Xid) bool {
-	// Includes is written out: each inlined call would copy s through memory.
-	if xmin >= s.low && !s.includes(xmin) {
-		return false
+	return xmin < s.low && xmax == None || visibleSlow(&s, xmin, xmax)
+}
+
+// visibleSlow is the rest of Visible, which is inlined. It calls the view itself: most
+// rows then cost one call less.
+func visibleSlow(s *Snapshot, xmin, xmax Xid) bool {
+	if xmin >= s.low {
+		var created bool
+		var err error
+		if xmin != s.owner && xmin < s.high && s.view != nil && xmin != None {
+			created, err = s.view.Lookup(xmin, s.at)
+		} else {
+			created, err = s.Lookup(xmin)
+		}
+		if err != nil {
+			panic(err)
+		}
+		if !created {
+			return false
+		}
 	}
 	return xmax == None || xmax >= s.low && !s.includes(xmax)
 }

@@ -120,6 +120,8 @@ var serialPrograms = []Program{
 		About: "a horizon that passes a snapshot before its transaction ends, or stays there"},
 	{Name: "serial-prune", Text: "w=Begin x=Begin Rollback(w); s=BeginSerializable(x) Includes(s, w) || PruneAborted Status(w)",
 		About: "a prune that forgets what a snapshot hides which is being captured"},
+	{Name: "serial-between-prunes", Text: "x=Begin y=Begin Rollback(x); BeginSerializable(y) Status(x) Status(x) || PruneAborted(2) Pin(x) Rollback(y) Unpin(x) PruneAborted(2)",
+		About: "pin-between-prunes in two threads: the guard is that of a registered transaction"},
 	{Name: "serial-prune-ends", Text: "w=Begin x=Begin Rollback(w) BeginSerializable(x) PruneAborted; CommitSerializable(x, a[1]) || Status(w) Status(x) Status(w)",
 		About: "a prune that waited for a registered transaction, and happens too early, or never"},
 	{Name: "serial-prune-rollback", Text: "w=Begin x=Begin Rollback(w) BeginSerializable(x); Rollback(x) || PruneAborted; Status(w)",

@@ -21,17 +21,17 @@ func TestAccesses(t *testing.T) {
 		want  string
 	}{
 		{"Begin, Commit", 64, func(m *Manager, s core.Snapshot) { _ = m.Commit(m.Begin()) }, "2 updates, 1 stores, 6 reads"},
-		{"Begin, Snapshot, Commit", 64, func(m *Manager, s core.Snapshot) { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }, "4 updates, 1 stores, 12 reads"},
-		{"Begin, Snapshot, Commit", 1, func(m *Manager, s core.Snapshot) { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }, "5 updates, 0 stores, 11 reads"},
-		{"Snapshot", 64, func(m *Manager, s core.Snapshot) { m.Snapshot(core.None) }, "0 updates, 0 stores, 5 reads"},
+		{"Begin, Snapshot, Commit", 64, func(m *Manager, s core.Snapshot) { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }, "4 updates, 1 stores, 15 reads"},
+		{"Begin, Snapshot, Commit", 1, func(m *Manager, s core.Snapshot) { x := m.Begin(); m.Snapshot(x); _ = m.Commit(x) }, "5 updates, 0 stores, 14 reads"},
+		{"Snapshot", 64, func(m *Manager, s core.Snapshot) { m.Snapshot(core.None) }, "0 updates, 0 stores, 7 reads"},
 		{"Includes, on the log", 64, func(m *Manager, s core.Snapshot) { s.Includes(2) }, "0 updates, 0 stores, 1 reads"},
-		{"Includes, in progress", 64, func(m *Manager, s core.Snapshot) { s.Includes(1) }, "0 updates, 0 stores, 3 reads"},
+		{"Includes, in progress", 64, func(m *Manager, s core.Snapshot) { s.Includes(1) }, "0 updates, 0 stores, 2 reads"},
 		{"Includes, below all unfinished", 64, func(m *Manager, s core.Snapshot) { s.Includes(0) }, "0 updates, 0 stores, 0 reads"},
 		{"Status, decided", 64, func(m *Manager, s core.Snapshot) { m.Status(2) }, "0 updates, 0 stores, 3 reads"},
 		{"AllocateCommitted", 64, func(m *Manager, s core.Snapshot) { m.AllocateCommitted() }, "1 updates, 1 stores, 3 reads"},
 		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "2 updates, 1 stores, 6 reads"},
 		{"OldestActive", 64, func(m *Manager, s core.Snapshot) { m.OldestActive() }, "0 updates, 0 stores, 5 reads"},
-		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "2 updates, 2 stores, 9 reads"},
+		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "2 updates, 2 stores, 13 reads"},
 	} {
 		execution := sched.Replay(func() []func() {
 			m := With(Options{Block: c.block})

@@ -5,6 +5,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/invariants"
+	"xidlab/internal/sync/atomic"
 )
 
 // A segment collapses once everything in it is decided, at numbers that every
@@ -64,12 +65,13 @@ func (m *Manager) trim() {
 	for _, c := range changes {
 		if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
 			old = append(old, s)
+			m.cached(s.first).CompareAndSwap(s, nil)
 		}
 	}
 	m.update(func(d *directory) {
 		before := d.settled
 		d.replace(changes)
-		d.settled = d.firstUnsettled(d.settled, m.PeekNext())
+		d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
 		d.closeGaps(n)
 		u.gapsLeft = d.gapCount()
 		if invariants.Enabled && d.settled < before {
@@ -180,6 +182,13 @@ const wordsKept = 4
 func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 	i := sc.decided
 	for last := word(0); i < len(s.words); i++ {
+		if i%8 == 0 {
+			n, newest := committedRun(s.words[i:])
+			i, sc.max = i+n, max(sc.max, newest)
+			if i == len(s.words) {
+				break
+			}
+		}
 		c := &s.words[i]
 		w := word(c.Load())
 		if w == last && w != 0 {
@@ -204,6 +213,25 @@ func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 	sc.decided = i
 }
 
+// committedRun returns how many of the first words are committed, in whole cache
+// lines, and their largest CSN.
+func committedRun(words []atomic.Uint64) (n int, newest uint64) {
+	for last := uint64(committed); n+8 <= len(words); n += 8 {
+		line := (*[8]atomic.Uint64)(words[n:])
+		a, b, c, d := line[0].Load(), line[1].Load(), line[2].Load(), line[3].Load()
+		e, f, g, h := line[4].Load(), line[5].Load(), line[6].Load(), line[7].Load()
+		if a == last && b == last && c == last && d == last && e == last && f == last && g == last && h == last {
+			continue // no snapshot separates these commits
+		}
+		if (a|b|c|d|e|f|g|h)&tagMask != committed || a&b&c&d&e&f&g&h&tagMask != committed {
+			break
+		}
+		last = max(a, b, c, d, e, f, g, h)
+		newest = max(newest, word(last).number())
+	}
+	return n, newest
+}
+
 // decided reports whether w stays as it is, but for a prune.
 func (w word) decided() bool {
 	switch w.tag() {
@@ -211,6 +239,17 @@ func (w word) decided() bool {
 		return true
 	}
 	return false
+}
+
+// afterScanned returns x moved past what look has just found committed, so that a trim
+// reads each word once. Caller has the turn.
+func (d *directory) afterScanned(x core.Xid) core.Xid {
+	if _, s := d.next(uint64(x)>>d.shift, false); s != nil && !s.collapsed() && d.stride == 1 {
+		if sc := s.scan.Read(); !sc.aborts {
+			return max(x, s.first+core.Xid(sc.decided))
+		}
+	}
+	return x
 }
 
 // firstUnsettled returns the first x in [from, to) that is not committed, or to.
@@ -223,6 +262,11 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 			place := s.place(x, d.shift)
 			x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
 		default:
+			start := x
+			if d.stride == 1 {
+				n, _ := committedRun(s.words[d.place(x):][:end-x])
+				x += core.Xid(n)
+			}
 			for last := word(0); x < end; x++ {
 				c := s.cell(x, d.stride)
 				w := word(c.Load())
@@ -236,6 +280,9 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 					break
 				}
 				last = w
+			}
+			if s.reused() { // only a caller without the turn can find that
+				x = start
 			}
 		}
 		if x < end {

@@ -59,6 +59,19 @@ func (d *directory) from(i uint64) *segment {
 	return d.olderSegment(i)
 }
 
+// recent returns the segment and the word of x if they are among the newest; otherwise
+// the word is nil. It makes no call, so a fast path that uses it spills no register.
+func (d *directory) recent(x core.Xid) (*segment, *atomic.Uint64) {
+	if i := uint64(x)>>(d.shift&63) - d.base; i < uint64(len(d.newest)) {
+		if s := d.newest[i]; s != nil {
+			if j := uint64(x) * d.stride & uint64(len(s.words)-1); j < uint64(len(s.words)) {
+				return s, &s.words[j]
+			}
+		}
+	}
+	return nil, nil
+}
+
 //go:noinline
 func (d *directory) olderSegment(i uint64) *segment { return d.older.get(d.base + i) }
 
@@ -238,7 +251,14 @@ func (m *Manager) extend(x core.Xid) {
 	for {
 		d := m.dir.Load()
 		have.used = 0
-		if last < d.base+uint64(len(d.newest)) || m.dir.CompareAndSwap(d, d.extended(last, &have)) {
+		end := d.base + uint64(len(d.newest))
+		if last < end {
+			break
+		}
+		if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) {
+			for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
+				m.cached(s.first).Store(s)
+			}
 			break
 		}
 	}
@@ -255,7 +275,9 @@ func (d *directory) extended(last uint64, have *stock) *directory {
 		if g := d.gapAt(core.Xid(i << d.shift)); g != nil {
 			i = uint64(d.runEnd(g)) >> d.shift
 		}
-		next.add(i, have.segment(&next, core.Xid(i<<d.shift)))
+		s := have.segment(&next, core.Xid(i<<d.shift))
+		s.first = core.Xid(i << d.shift)
+		next.add(i, s)
 	}
 	return &next
 }

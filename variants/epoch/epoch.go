@@ -40,11 +40,13 @@ type Manager struct {
 	recycle   bool        // arrays are used again
 	tally     *sync.Tally // see Counters
 	_         [48]byte
+	cache     segmentCache
 
 	// next is the allocator's bound, the line that every Begin writes; its
 	// highest bit is the parity of jumps (see gap).
 	next atomic.Uint64
-	_    [120]byte
+	low  lowMark // every snapshot reads this cache line anyway
+	_    [104]byte
 
 	// clock is written when commits and snapshots alternate. It has a line of
 	// its own: a phase of begins and commits only reads it.
@@ -139,6 +141,7 @@ func With(o Options) *Manager {
 		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
 	}
 	m.clock.init()
+	m.low.due.Store(m.lowStep())
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
@@ -181,16 +184,19 @@ func bound(next uint64) core.Xid {
 func (m *Manager) Begin() core.Xid {
 	cursor, x := m.local()
 	if uint64(x)&m.blockMask != 0 {
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		taken := false
-		if c := s.cell(x, d.stride); c != nil { // fast path: nobody has touched the word
-			taken = c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		if taken || m.take(x, inProgress) {
+		// Fast path: nobody has touched the word.
+		if s := m.cached(x).Load(); s.has(x) && s.words[x-s.first].CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) {
 			atomic.StorePlain(cursor, uint64(x)+1) // I11: a stale cursor is harmless
 			return x
 		}
+	}
+	return m.beginRare(cursor, x)
+}
+
+func (m *Manager) beginRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
+	if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
+		atomic.StorePlain(cursor, uint64(x)+1)
+		return x
 	}
 	x, s, c := m.newBlock(cursor, x)
 	if c != nil {
@@ -203,32 +209,55 @@ func (m *Manager) Begin() core.Xid {
 func (m *Manager) AllocateCommitted() core.Xid {
 	cursor, x := m.local()
 	if uint64(x)&m.blockMask != 0 {
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		taken := false
-		if c := s.cell(x, d.stride); c != nil { // fast path: nobody has touched the word
+		if s := m.cached(x).Load(); s.has(x) { // fast path: nobody has touched the word
+			c := &s.words[x-s.first]
 			n := above(s.fresh, m.clock.draw())
 			// I1: if the word is still fresh, no reader has pushed since the draw.
-			taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
+			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
+				atomic.StorePlain(cursor, uint64(x)+1) // I11: a stale cursor is harmless
+				return x
+			}
 		}
-		if taken || m.take(x, committed) {
-			atomic.StorePlain(cursor, uint64(x)+1) // I11: a stale cursor is harmless
-			return x
-		}
+	}
+	return m.allocateRare(cursor, x)
+}
+
+func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
+	if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
+		atomic.StorePlain(cursor, uint64(x)+1)
+		return x
 	}
 	for {
 		x, s, c := m.newBlock(cursor, x)
-		if c != nil && m.finish(s, c, word(c.Load()), committed) {
+		if c == nil {
+			continue // somebody has guessed x and finished it, so long ago that its word is gone
+		}
+		n := above(s.fresh, m.clock.draw())
+		if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) { // I1, as on the fast path
 			return x
 		}
-		// Somebody has guessed x, and finished it; perhaps so long ago that its word is gone.
+		if m.finish(s, c, word(c.Load()), committed) { // a reader has pushed, or x is finished
+			return x
+		}
 	}
 }
 
 // Commit is one compare-and-swap on the word, and one on the clock if some
 // snapshot was taken since it last moved. Lock-free: each retry is paid for by
 // one reader's push.
-func (m *Manager) Commit(x core.Xid) error { return m.decide("commit", x, committed) }
+func (m *Manager) Commit(x core.Xid) error {
+	// The fast path of decide, written out to save a call.
+	if s := m.cached(x).Load(); s.has(x) {
+		c := s.word(x, m.stride)
+		if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+			n := above(w, m.clock.draw()) // I1: after w was loaded
+			if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+				return nil
+			}
+		}
+	}
+	return m.decideRare("commit", x, committed)
+}
 
 // Rollback costs as much as Commit: it draws a number too, or the set of
 // transactions in progress at an instant could not be told afterwards.
@@ -236,9 +265,8 @@ func (m *Manager) Rollback(x core.Xid) error { return m.decide("rollback", x, ab
 
 // decide commits or aborts x. Its fast path is one round of finish.
 func (m *Manager) decide(op string, x core.Xid, tag int) error {
-	d := m.dir.Load()
-	s := d.from(d.index(x))
-	if c := s.cell(x, d.stride); c != nil {
+	if s := m.cached(x).Load(); s.has(x) {
+		c := s.word(x, m.stride)
 		if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 			n := above(w, m.clock.draw()) // I1: after w was loaded
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -369,6 +397,22 @@ func (m *Manager) push(c *atomic.Uint64, w word, n uint64) bool {
 // Status is a load for a decided xid. For an active one it is lock-free: a
 // retry means that the transaction finished or another reader pushed.
 func (m *Manager) Status(x core.Xid) core.Status {
+	d := m.dir.Load()
+	if s, c := d.recent(x); c != nil {
+		switch w := word(c.Load()); {
+		case s.retired.Load():
+		case w.tag() == committed:
+			return core.Committed
+		case w.tag() == aborted && d.sweep == nil:
+			return core.Aborted // a prune that sweeps later takes effect after d was loaded
+		}
+	} else if x < d.settled {
+		return core.Committed // I6
+	}
+	return m.statusRare(x)
+}
+
+func (m *Manager) statusRare(x core.Xid) core.Status {
 	if x == core.None {
 		return core.Committed
 	}

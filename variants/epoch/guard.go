@@ -86,8 +86,8 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	if m.guards.quiet.Load() { // after the slot, before the capture: see blocked
 		m.guards.quiet.Store(false)
 	}
-	d, owner, high, at := m.instant(self)
-	core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
+	d, owner, low, high, at := m.instant(self)
+	core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 	core.SetGuard(&g, s, s.announce(at))
 	return g
 }

@@ -3,7 +3,6 @@ package epoch
 import (
 	"xidlab/core"
 	"xidlab/internal/invariants"
-	"xidlab/internal/sync/atomic"
 )
 
 // A horizon is what collectors of old versions have been told: nobody needs
@@ -12,84 +11,6 @@ import (
 type horizon struct {
 	xid    core.Xid
 	number uint64
-}
-
-// OldestActive walks from where the last call stopped: amortised O(1) per xid,
-// and O(1) while the oldest transaction stays the same. Lock-free.
-func (m *Manager) OldestActive() (core.Xid, bool) {
-	from := core.Xid(m.oldest.Load())
-	d := m.dir.Load()
-	s := d.from(d.index(from))
-	if c := s.cell(from, d.stride); c != nil && d.gapless() {
-		// Fast path: the oldest transaction of the last call is still active.
-		if w := word(c.Load()); w.tag() == inProgress && !s.reused() && m.raise(c, w, m.clock.present()) {
-			return from, true
-		}
-	}
-	return m.oldestRare(from)
-}
-
-func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
-	x, next := from, m.PeekNext()
-	for {
-		if x == next {
-			// Everything below next was seen finished before this load.
-			if next = m.PeekNext(); x == next {
-				m.advanceOldest(from, x)
-				return core.None, false
-			}
-		}
-		var stuck bool
-		d := m.dir.Load() // after next: it has the gaps below (I9)
-		start, end, _ := d.skip(x, next, never-1)
-		if x, stuck = m.skipFinished(d, start, end); stuck {
-			m.advanceOldest(from, x)
-			return x, true
-		}
-	}
-}
-
-// skipFinished returns the first x in [x, next) that is active, and true; or
-// the first that has to be looked at again, or next. The active one has been
-// pushed with a number captured after everything below it was seen finished: an
-// earlier number would not do.
-func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
-	found = next
-	d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-		if c == nil && !m.first(x) {
-			m.extend(x) // reserved after a gap: it needs a word to be sealed
-			found = x
-			return false
-		}
-		for c != nil {
-			w := word(c.Load())
-			if !w.unfinished() {
-				return true // also if it is another xid's: x is decided
-			}
-			if s.reused() {
-				found = x
-				return false
-			}
-			if m.idle(x, w) {
-				m.seal(c, w)
-				continue
-			}
-			if m.raise(c, w, m.clock.present()) {
-				break
-			}
-		}
-		// Without a cell, its Begin had not returned when d was loaded (I4). All below
-		// had finished by then, since the range ends with a segment that has words.
-		found, active = x, true
-		return false
-	})
-	return found, active
-}
-
-func (m *Manager) advanceOldest(from, to core.Xid) {
-	for old := uint64(from); old < uint64(to) && !m.oldest.CompareAndSwap(old, uint64(to)); {
-		old = m.oldest.Load()
-	}
 }
 
 // OldestRequired walks from the published horizon, past what has aborted and
@@ -137,6 +58,12 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		return h
 	}
 	d := m.dir.Load()
+	if _, c := d.recent(h.xid); c != nil {
+		// Fast path: what stopped the last walk still does. To stop is always safe.
+		if w := word(c.Load()); w.tag() == inProgress || w.tag() == committed && w.number() > n {
+			return h
+		}
+	}
 	for {
 		// passed may be the CSN of an abort, or of an xid above limit. RetainSnapshot
 		// then refuses what it would refuse after a collapse at n (I14).

@@ -33,6 +33,7 @@ import (
 // that has the header was captured before b was drawn.
 type segment struct {
 	words   []atomic.Uint64  // nil: collapsed
+	first   core.Xid         // of one with words; set before it is installed
 	fresh   word             // of an xid that nobody has touched
 	retired atomic.Bool      // the array has been given to another segment
 	fused   uint8            // logarithm of the number of segments that it stands for, see directory.fuse

@@ -100,3 +100,20 @@ func TestFrame(t *testing.T) {
 		}
 	}
 }
+
+// TestFrameOfRuns reads back runs of equal words, on both sides of maxRuns.
+func TestFrameOfRuns(t *testing.T) {
+	const n = 4096
+	for _, length := range []uint64{100, 127, 128, 1000, n - 1} {
+		at := func(place uint64) word { return newWord(committed, 7+place/length%3) }
+		f := newFrame(n, at(0).code(), newWord(committed, 9).code(), at)
+		if got, want := f.runs != nil, length >= n/maxRuns; got != want {
+			t.Errorf("runs of %d: stored as runs: %v, want %v", length, got, want)
+		}
+		for i := range uint64(n) {
+			if f.word(i) != at(i) {
+				t.Fatalf("runs of %d: word(%d) = %#x, want %#x", length, i, f.word(i), at(i))
+			}
+		}
+	}
+}

@@ -131,7 +131,9 @@ func (g *guards) oldest(limit uint64) uint64 {
 		table = g.slots()
 	}
 	for _, s := range table {
-		limit = min(limit, s.announced())
+		if n := s.announced(); n != never { // a branch, not a chain of conditional moves
+			limit = min(limit, n)
+		}
 	}
 	return limit
 }

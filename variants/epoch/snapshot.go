@@ -8,35 +8,35 @@ import (
 // Snapshot loads the directory, the bound and the clock; if no snapshot has
 // been taken since the last commit it marks the clock. It allocates nothing.
 // Lock-free: a retry means that a block of xids was allocated meanwhile.
-func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
-	d, owner, high, at := m.instant(self)
-	core.SetSnapshot(&s, d, owner, d.settled, high, at)
-	return s
-}
-
-// instant returns what a snapshot of self that is taken now consists of. Whoever
-// needs the number too has it in a register: a snapshot would be written to memory
-// and read again. This is the fast path of instantRare.
-func (m *Manager) instant(self core.Xid) (d *directory, owner, high core.Xid, at uint64) {
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	d, next := m.dir.Load(), m.next.Load()
-	if self != core.None {
-		c := d.from(d.index(self)).cell(self, d.stride)
-		if c == nil || word(c.Load()).tag() == reserved {
-			return m.instantRare(self)
+	high := core.Xid(max(next&^parity, 1)) // as bound: due is at most MaxXid
+	fast := uint64(high) < m.low.due.Load() && d.pending == nil
+	if fast && self != core.None {
+		s := m.cached(self).Load()
+		fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+	}
+	if fast {
+		low := core.Xid(m.low.xid.Load()) // I16: before the clock
+		at := m.clock.capture()
+		if m.dir.Load() == d && m.next.Load() == next { // I5
+			core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+			return snap
 		}
-	}
-	at = m.clock.capture()
-	if m.dir.Load() != d || m.next.Load() != next { // I5
 		m.count(snapshotRetries)
-		return m.instantRare(self)
 	}
-	if d.pending != nil {
-		return m.instantRare(self)
-	}
-	return d, self, bound(next), at
+	d, owner, low, high, at := m.instant(self)
+	core.SetSnapshot(&snap, d, owner, low, high, at)
+	return snap
 }
 
-func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid, at uint64) {
+// instant is the general path of Snapshot. It returns the parts in registers: a caller
+// that needs the number would wait for a copy of the snapshot.
+func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
+	if due := m.low.due.Load(); m.next.Load()&^parity >= due {
+		m.advanceLow(due)
+	}
+	low = core.Xid(m.low.xid.Load()) // I16: before the clock
 	for {
 		handedOut := self == core.None || m.handedOut(self)
 		d, high, at := m.capture()
@@ -49,7 +49,7 @@ func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid
 		// Whether self is still active need not be asked: of a committed self
 		// the log says the same as ownership, and of an aborted one RolledBack
 		// does.
-		return d, self, high, at
+		return d, self, max(low, d.settled), high, at
 	}
 }
 
@@ -75,56 +75,6 @@ func (m *Manager) capture() (d *directory, high core.Xid, at uint64) {
 		}
 		d, high = d2, high2
 		m.count(snapshotRetries)
-	}
-}
-
-// Lookup is a few loads for a decided x. For an x in progress the first asker
-// at a number pays one compare-and-swap; from then on the bound tells.
-func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
-	s := d.from(d.index(x))
-	if c := s.cell(x, d.stride); c != nil {
-		if w := word(c.Load()); w.tag() == committed && w.number() <= at {
-			return true, nil // fast path
-		}
-	}
-	return d.lookup(x, at)
-}
-
-func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
-	for {
-		s, c, w := d.load(x)
-		switch w.tag() {
-		case committed, forgotten, sealed:
-			if w.number() <= at {
-				return true, nil // of x: see segment
-			}
-		case aborted:
-			number, ok := d.swept(x, w, at)
-			if !ok {
-				continue
-			}
-			if number <= at {
-				return true, nil
-			}
-		case condemned:
-			number, ok := d.m.sentence(x, s, c, w, at)
-			if !ok {
-				continue
-			}
-			if number <= at {
-				return true, nil
-			}
-		default:
-			// Without a cell: Begin had not returned when d was current, so
-			// it draws above at, whatever it draws (I4, I5).
-			if c != nil && !d.m.raise(c, w, at) {
-				continue
-			}
-		}
-		if s.reused() {
-			return d.m.outlived(x, at)
-		}
-		return false, nil
 	}
 }
 

@@ -1,5 +1,7 @@
 package epoch
 
+import "math/bits"
+
 // A word of the outcome log is a tag in the low bits and a number above them.
 // The zero word is reserved with bound 0: fresh memory needs no set-up.
 type word uint64
@@ -29,6 +31,12 @@ func (w word) number() uint64 { return uint64(w >> tagBits) }
 // unfinished reports whether w may still come to be committed or aborted, at a
 // number above its bound. (A link has none of its own: see Manager.raise.)
 func (w word) unfinished() bool { return (w+2)&tagMask <= registered+2 } // links are -2 and -1
+
+// committedBy reports whether w is committed at a CSN of at most at, in one comparison:
+// any other tag leaves a high bit set.
+func (w word) committedBy(at uint64) bool {
+	return bits.RotateLeft64(uint64(w^committed), -tagBits) <= at
+}
 
 // linked reports whether w is a link.
 func (w word) linked() bool { return w&tagMask >= registeredLink }

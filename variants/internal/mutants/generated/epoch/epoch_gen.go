@@ -217,6 +217,20 @@ func (m *Manager) seal(c *atomic.Uint64, w word) {
 	}
 }
 
+type segmentCache [cachedSegments]atomic.Pointer[segment]
+
+func (m *Manager) cached(x core.Xid) *atomic.Pointer[segment] {
+	return &m.cache[uint64(x)>>(m.shift&63)%cachedSegments]
+}
+
+func (s *segment) has(x core.Xid) bool {
+	return s != nil && uint64(x-s.first) < uint64(len(s.words))
+}
+
+func (s *segment) word(x core.Xid, stride uint64) *atomic.Uint64 {
+	return &s.words[uint64(x)*stride&uint64(len(s.words)-1)]
+}
+
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 	switch fault.On {
 	case "epoch/excluded-retries-walk":
@@ -513,12 +527,13 @@ func (m *Manager) trim() {
 		for _, c := range changes {
 			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
 				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
 			}
 		}
 		m.update(func(d *directory) {
 			before := d.settled
 			d.replace(changes)
-			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
+			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
 			d.closeGaps(n)
 			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
@@ -543,12 +558,13 @@ func (m *Manager) trim() {
 		for _, c := range changes {
 			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
 				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
 			}
 		}
 		m.update(func(d *directory) {
 			before := d.settled
 			d.replace(changes)
-			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
+			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
 			d.closeGaps(n)
 			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
@@ -572,12 +588,13 @@ func (m *Manager) trim() {
 		for _, c := range changes {
 			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
 				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
 			}
 		}
 		m.update(func(d *directory) {
 			before := d.settled
 			d.replace(changes)
-			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
+			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
 			d.closeGaps(n)
 			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
@@ -601,13 +618,14 @@ func (m *Manager) trim() {
 		for _, c := range changes {
 			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
 				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
 			}
 		}
 		m.retire(old)
 		m.update(func(d *directory) {
 			before := d.settled
 			d.replace(changes)
-			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
+			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
 			d.closeGaps(n)
 			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
@@ -630,12 +648,13 @@ func (m *Manager) trim() {
 		for _, c := range changes {
 			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
 				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
 			}
 		}
 		m.update(func(d *directory) {
 			before := d.settled
 			d.replace(changes)
-			d.settled = d.firstUnsettled(d.settled, m.PeekNext())
+			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
 			d.closeGaps(n)
 			u.gapsLeft = d.gapCount()
 			if invariants.Enabled && d.settled < before {
@@ -867,6 +886,13 @@ const wordsKept = 4
 func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 	i := sc.decided
 	for last := word(0); i < len(s.words); i++ {
+		if i%8 == 0 {
+			n, newest := committedRun(s.words[i:])
+			i, sc.max = i+n, max(sc.max, newest)
+			if i == len(s.words) {
+				break
+			}
+		}
 		c := &s.words[i]
 		w := word(c.Load())
 		if w == last && w != 0 {
@@ -891,6 +917,23 @@ func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 	sc.decided = i
 }
 
+func committedRun(words []atomic.Uint64) (n int, newest uint64) {
+	for last := uint64(committed); n+8 <= len(words); n += 8 {
+		line := (*[8]atomic.Uint64)(words[n:])
+		a, b, c, d := line[0].Load(), line[1].Load(), line[2].Load(), line[3].Load()
+		e, f, g, h := line[4].Load(), line[5].Load(), line[6].Load(), line[7].Load()
+		if a == last && b == last && c == last && d == last && e == last && f == last && g == last && h == last {
+			continue
+		}
+		if (a|b|c|d|e|f|g|h)&tagMask != committed || a&b&c&d&e&f&g&h&tagMask != committed {
+			break
+		}
+		last = max(a, b, c, d, e, f, g, h)
+		newest = max(newest, word(last).number())
+	}
+	return n, newest
+}
+
 func (w word) decided() bool {
 	switch fault.On {
 	case "epoch/collapse-open":
@@ -908,36 +951,94 @@ func (w word) decided() bool {
 	}
 }
 
+func (d *directory) afterScanned(x core.Xid) core.Xid {
+	if _, s := d.next(uint64(x)>>d.shift, false); s != nil && !s.collapsed() && d.stride == 1 {
+		if sc := s.scan.Read(); !sc.aborts {
+			return max(x, s.first+core.Xid(sc.decided))
+		}
+	}
+	return x
+}
+
 func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
-	first := to
-	d.spans(from, to, false, nil, func(s *segment, x, end core.Xid) bool {
-		switch {
-		case s == nil:
-		case s.collapsed():
-			place := s.place(x, d.shift)
-			x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
-		default:
-			for last := word(0); x < end; x++ {
-				c := s.cell(x, d.stride)
-				w := word(c.Load())
-				if w == last && w != 0 {
-					continue
+	switch fault.On {
+	case "epoch/low-trusts-reused":
+		first := to
+		d.spans(from, to, false, nil, func(s *segment, x, end core.Xid) bool {
+			switch {
+			case s == nil:
+			case s.collapsed():
+				place := s.place(x, d.shift)
+				x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
+			default:
+				start := x
+				if d.stride == 1 {
+					n, _ := committedRun(s.words[d.place(x):][:end-x])
+					x += core.Xid(n)
 				}
-				if w.linked() {
-					w = d.m.resolve(c, w)
+				for last := word(0); x < end; x++ {
+					c := s.cell(x, d.stride)
+					w := word(c.Load())
+					if w == last && w != 0 {
+						continue
+					}
+					if w.linked() {
+						w = d.m.resolve(c, w)
+					}
+					if !w.counts() {
+						break
+					}
+					last = w
 				}
-				if !w.counts() {
-					break
+				if false {
+					x = start
 				}
-				last = w
 			}
-		}
-		if x < end {
-			first = x
-		}
-		return x == end
-	})
-	return first
+			if x < end {
+				first = x
+			}
+			return x == end
+		})
+		return first
+	default:
+		first := to
+		d.spans(from, to, false, nil, func(s *segment, x, end core.Xid) bool {
+			switch {
+			case s == nil:
+			case s.collapsed():
+				place := s.place(x, d.shift)
+				x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
+			default:
+				start := x
+				if d.stride == 1 {
+					n, _ := committedRun(s.words[d.place(x):][:end-x])
+					x += core.Xid(n)
+				}
+				for last := word(0); x < end; x++ {
+					c := s.cell(x, d.stride)
+					w := word(c.Load())
+					if w == last && w != 0 {
+						continue
+					}
+					if w.linked() {
+						w = d.m.resolve(c, w)
+					}
+					if !w.counts() {
+						break
+					}
+					last = w
+				}
+				if s.reused() {
+					x = start
+				}
+			}
+			if x < end {
+				first = x
+			}
+			return x == end
+		})
+		return first
+	}
 }
 
 func (w word) counts() bool {
@@ -1119,6 +1220,17 @@ func (d *directory) from(i uint64) *segment {
 		return d.newest[i]
 	}
 	return d.olderSegment(i)
+}
+
+func (d *directory) recent(x core.Xid) (*segment, *atomic.Uint64) {
+	if i := uint64(x)>>(d.shift&63) - d.base; i < uint64(len(d.newest)) {
+		if s := d.newest[i]; s != nil {
+			if j := uint64(x) * d.stride & uint64(len(s.words)-1); j < uint64(len(s.words)) {
+				return s, &s.words[j]
+			}
+		}
+	}
+	return nil, nil
 }
 
 func (d *directory) olderSegment(i uint64) *segment {
@@ -1307,7 +1419,14 @@ func (m *Manager) extend(x core.Xid) {
 	for {
 		d := m.dir.Load()
 		have.used = 0
-		if last < d.base+uint64(len(d.newest)) || m.dir.CompareAndSwap(d, d.extended(last, &have)) {
+		end := d.base + uint64(len(d.newest))
+		if last < end {
+			break
+		}
+		if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) {
+			for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
+				m.cached(s.first).Store(s)
+			}
 			break
 		}
 	}
@@ -1321,7 +1440,9 @@ func (d *directory) extended(last uint64, have *stock) *directory {
 		if g := d.gapAt(core.Xid(i << d.shift)); g != nil {
 			i = uint64(d.runEnd(g)) >> d.shift
 		}
-		next.add(i, have.segment(&next, core.Xid(i<<d.shift)))
+		s := have.segment(&next, core.Xid(i<<d.shift))
+		s.first = core.Xid(i << d.shift)
+		next.add(i, s)
 	}
 	return &next
 }
@@ -1401,8 +1522,10 @@ type Manager struct {
 	recycle   bool
 	tally     *sync.Tally
 	_         [48]byte
+	cache     segmentCache
 	next      atomic.Uint64
-	_         [120]byte
+	low       lowMark
+	_         [104]byte
 	clock     clock
 	_         [120]byte
 	oldest    atomic.Uint64
@@ -1469,6 +1592,7 @@ func With(o Options) *Manager {
 		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
 	}
 	m.clock.init()
+	m.low.due.Store(m.lowStep())
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
@@ -1512,75 +1636,59 @@ func (m *Manager) Begin() core.Xid {
 	case "epoch/begin-unmarked":
 		cursor, x := m.local()
 		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
-				taken = word(c.Load()) == s.fresh
-			}
-			if taken || m.take(x, inProgress) {
+			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
 				atomic.StorePlain(cursor, uint64(x)+1)
 				return x
 			}
+		}
+		return m.beginRare(cursor, x)
+	case "epoch/fast-begin-unmarked":
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
+		return m.beginRare(cursor, x)
+	case "epoch/fast-begin-overwrites":
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
+				s.words[x-s.first].Store(uint64(s.fresh.begun()))
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
+		return m.beginRare(cursor, x)
+	default:
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			if s := m.cached(x).Load(); s.has(x) && s.words[x-s.first].CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) {
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
+		return m.beginRare(cursor, x)
+	}
+}
+
+func (m *Manager) beginRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
+	switch fault.On {
+	case "epoch/begin-unmarked":
+		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
+			atomic.StorePlain(cursor, uint64(x)+1)
+			return x
 		}
 		x, s, c := m.newBlock(cursor, x)
 		if false {
 			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
 		}
 		return x
-	case "epoch/fast-begin-unmarked":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
-				taken = word(c.Load()) == s.fresh
-			}
-			if taken || m.take(x, inProgress) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		return x
-	case "epoch/fast-begin-overwrites":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
-				if taken = word(c.Load()) == s.fresh; taken {
-					c.Store(uint64(s.fresh.begun()))
-				}
-			}
-			if taken || m.take(x, inProgress) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		return x
 	default:
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
-				taken = c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-			}
-			if taken || m.take(x, inProgress) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
+		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
+			atomic.StorePlain(cursor, uint64(x)+1)
+			return x
 		}
 		x, s, c := m.newBlock(cursor, x)
 		if c != nil {
@@ -1595,86 +1703,81 @@ func (m *Manager) AllocateCommitted() core.Xid {
 	case "epoch/fast-allocate-overwrites":
 		cursor, x := m.local()
 		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
+			if s := m.cached(x).Load(); s.has(x) {
+				c := &s.words[x-s.first]
 				n := above(s.fresh, m.clock.draw())
-				if taken = word(c.Load()) == s.fresh; taken {
+				if word(c.Load()) == s.fresh {
 					c.Store(uint64(newWord(committed, n)))
+					atomic.StorePlain(cursor, uint64(x)+1)
+					return x
 				}
 			}
-			if taken || m.take(x, committed) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
 		}
-		for {
-			x, s, c := m.newBlock(cursor, x)
-			if c != nil && m.finish(s, c, word(c.Load()), committed) {
-				return x
-			}
-		}
+		return m.allocateRare(cursor, x)
 	case "epoch/fast-allocate-shares-csn":
 		cursor, x := m.local()
 		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
+			if s := m.cached(x).Load(); s.has(x) {
+				c := &s.words[x-s.first]
 				n := m.clock.now()
-				taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
-			}
-			if taken || m.take(x, committed) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		for {
-			x, s, c := m.newBlock(cursor, x)
-			if c != nil && m.finish(s, c, word(c.Load()), committed) {
-				return x
+				if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
+					atomic.StorePlain(cursor, uint64(x)+1)
+					return x
+				}
 			}
 		}
-	case "epoch/guessed-allocation":
+		return m.allocateRare(cursor, x)
+	default:
 		cursor, x := m.local()
 		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
+			if s := m.cached(x).Load(); s.has(x) {
+				c := &s.words[x-s.first]
 				n := above(s.fresh, m.clock.draw())
-				taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
+				if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
+					atomic.StorePlain(cursor, uint64(x)+1)
+					return x
+				}
 			}
-			if taken || m.take(x, committed) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
+		}
+		return m.allocateRare(cursor, x)
+	}
+}
+
+func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
+	switch fault.On {
+	case "epoch/guessed-allocation":
+		if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
+			atomic.StorePlain(cursor, uint64(x)+1)
+			return x
 		}
 		for {
 			x, s, c := m.newBlock(cursor, x)
-			if c != nil && (m.finish(s, c, word(c.Load()), committed) || true) {
+			if c == nil {
+				continue
+			}
+			n := above(s.fresh, m.clock.draw())
+			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
+				return x
+			}
+			if m.finish(s, c, word(c.Load()), committed) || true {
 				return x
 			}
 		}
 	default:
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			d := m.dir.Load()
-			s := d.from(d.index(x))
-			taken := false
-			if c := s.cell(x, d.stride); c != nil {
-				n := above(s.fresh, m.clock.draw())
-				taken = c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n)))
-			}
-			if taken || m.take(x, committed) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
+		if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
+			atomic.StorePlain(cursor, uint64(x)+1)
+			return x
 		}
 		for {
 			x, s, c := m.newBlock(cursor, x)
-			if c != nil && m.finish(s, c, word(c.Load()), committed) {
+			if c == nil {
+				continue
+			}
+			n := above(s.fresh, m.clock.draw())
+			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
+				return x
+			}
+			if m.finish(s, c, word(c.Load()), committed) {
 				return x
 			}
 		}
@@ -1682,7 +1785,114 @@ func (m *Manager) AllocateCommitted() core.Xid {
 }
 
 func (m *Manager) Commit(x core.Xid) error {
-	return m.decide("commit", x, committed)
+	switch fault.On {
+	case "epoch/draws-before-load":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if again := word(c.Load()); again.tag() == inProgress {
+					w = again
+				}
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/retry-keeps-number":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+				if w = word(c.Load()); w.tag() == inProgress && c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/publishes-then-ticks":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := m.clock.present() + 1
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					m.clock.fence()
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/finish-overwrites":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.Store(uint64(newWord(committed, n))); true {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/fast-finish-overwrites":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.Store(uint64(newWord(committed, n))); true {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/fast-finish-draws-first":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			n := m.clock.draw()
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/fast-finish-registered":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); (w.tag() == inProgress || w.tag() == registered) && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	case "epoch/fast-finish-trusts-reused":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress {
+				n := above(w, m.clock.draw())
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	default:
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
+					return nil
+				}
+			}
+		}
+		return m.decideRare("commit", x, committed)
+	}
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -1692,9 +1902,8 @@ func (m *Manager) Rollback(x core.Xid) error {
 func (m *Manager) decide(op string, x core.Xid, tag int) error {
 	switch fault.On {
 	case "epoch/draws-before-load":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := above(w, m.clock.draw())
 				if again := word(c.Load()); again.tag() == inProgress {
@@ -1707,9 +1916,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/retry-keeps-number":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := above(w, m.clock.draw())
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -1722,9 +1930,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/publishes-then-ticks":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := m.clock.present() + 1
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -1735,9 +1942,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/rollback-unnumbered":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := above(w, m.clock.draw())
 				if tag == aborted {
@@ -1750,9 +1956,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/finish-overwrites":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := above(w, m.clock.draw())
 				if c.Store(uint64(newWord(tag, n))); true {
@@ -1762,9 +1967,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/fast-finish-overwrites":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := above(w, m.clock.draw())
 				if c.Store(uint64(newWord(tag, n))); true {
@@ -1774,9 +1978,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/fast-finish-draws-first":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			n := m.clock.draw()
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -1786,9 +1989,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	case "epoch/fast-finish-registered":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); (w.tag() == inProgress || w.tag() == registered) && !s.reused() {
 				n := above(w, m.clock.draw())
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -1797,10 +1999,20 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 			}
 		}
 		return m.decideRare(op, x, tag)
+	case "epoch/fast-rollback-overwrites":
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				n := above(w, m.clock.draw())
+				if c.Store(uint64(newWord(tag, n))); true {
+					return nil
+				}
+			}
+		}
+		return m.decideRare(op, x, tag)
 	case "epoch/fast-finish-trusts-reused":
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress {
 				n := above(w, m.clock.draw())
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -1810,9 +2022,8 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		}
 		return m.decideRare(op, x, tag)
 	default:
-		d := m.dir.Load()
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
+		if s := m.cached(x).Load(); s.has(x) {
+			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
 				n := above(w, m.clock.draw())
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
@@ -2203,6 +2414,53 @@ func (m *Manager) push(c *atomic.Uint64, w word, n uint64) bool {
 }
 
 func (m *Manager) Status(x core.Xid) core.Status {
+	switch fault.On {
+	case "epoch/fast-status-ignores-sweep":
+		d := m.dir.Load()
+		if s, c := d.recent(x); c != nil {
+			switch w := word(c.Load()); {
+			case s.retired.Load():
+			case w.tag() == committed:
+				return core.Committed
+			case w.tag() == aborted:
+				return core.Aborted
+			}
+		} else if x < d.settled {
+			return core.Committed
+		}
+		return m.statusRare(x)
+	case "epoch/fast-status-trusts-reused":
+		d := m.dir.Load()
+		if s, c := d.recent(x); c != nil {
+			switch w := word(c.Load()); {
+			case s == nil:
+			case w.tag() == committed:
+				return core.Committed
+			case w.tag() == aborted && d.sweep == nil:
+				return core.Aborted
+			}
+		} else if x < d.settled {
+			return core.Committed
+		}
+		return m.statusRare(x)
+	default:
+		d := m.dir.Load()
+		if s, c := d.recent(x); c != nil {
+			switch w := word(c.Load()); {
+			case s.retired.Load():
+			case w.tag() == committed:
+				return core.Committed
+			case w.tag() == aborted && d.sweep == nil:
+				return core.Aborted
+			}
+		} else if x < d.settled {
+			return core.Committed
+		}
+		return m.statusRare(x)
+	}
+}
+
+func (m *Manager) statusRare(x core.Xid) core.Status {
 	switch fault.On {
 	case "epoch/reserved-is-active":
 		if x == core.None {
@@ -3553,12 +3811,12 @@ func (s *slot) await() uint64 {
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	switch fault.On {
 	case "epoch/captures-then-registers":
-		d, owner, high, at := m.instant(self)
+		d, owner, low, high, at := m.instant(self)
 		s := m.guards.acquire()
 		if m.guards.quiet.Load() {
 			m.guards.quiet.Store(false)
 		}
-		core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
+		core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 		core.SetGuard(&g, s, s.announce(at))
 		return g
 	case "epoch/quiet-before-slot":
@@ -3567,8 +3825,8 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		if quiet {
 			m.guards.quiet.Store(false)
 		}
-		d, owner, high, at := m.instant(self)
-		core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 		core.SetGuard(&g, s, s.announce(at))
 		return g
 	default:
@@ -3576,8 +3834,8 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		if m.guards.quiet.Load() {
 			m.guards.quiet.Store(false)
 		}
-		d, owner, high, at := m.instant(self)
-		core.SetSnapshot(&g.Snapshot, d, owner, d.settled, high, at)
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 		core.SetGuard(&g, s, s.announce(at))
 		return g
 	}
@@ -3687,320 +3945,6 @@ func (s *slot) Release(token uint64) bool {
 type horizon struct {
 	xid    core.Xid
 	number uint64
-}
-
-func (m *Manager) OldestActive() (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/fast-oldest-names-reserved":
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.unfinished() && !s.reused() && m.raise(c, w, m.clock.present()) {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	case "epoch/fast-oldest-unpushed":
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	case "epoch/fast-oldest-trusts-reused":
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.tag() == inProgress && m.raise(c, w, m.clock.present()) {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	default:
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() && m.raise(c, w, m.clock.present()) {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	}
-}
-
-func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/oldest-bound-once":
-		x, next := from, m.PeekNext()
-		for {
-			if x == next {
-				m.advanceOldest(from, x)
-				return core.None, false
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				m.advanceOldest(from, x)
-				return x, true
-			}
-		}
-	case "epoch/oldest-stale-directory":
-		x, next := from, m.PeekNext()
-		for {
-			if x == next {
-				if next = m.PeekNext(); x == next {
-					m.advanceOldest(from, x)
-					return core.None, false
-				}
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			end = next
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				m.advanceOldest(from, x)
-				return x, true
-			}
-		}
-	default:
-		x, next := from, m.PeekNext()
-		for {
-			if x == next {
-				if next = m.PeekNext(); x == next {
-					m.advanceOldest(from, x)
-					return core.None, false
-				}
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				m.advanceOldest(from, x)
-				return x, true
-			}
-		}
-	}
-}
-
-func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
-	switch fault.On {
-	case "epoch/oldest-names-reserved":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if false {
-					m.seal(c, w)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-passes-unsealed":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					return true
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-names-wordless":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if false {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-pushes-early":
-		found = next
-		early := m.clock.present()
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if m.raise(c, w, early) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-unpushed":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if true {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-trusts-reused":
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if false {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	default:
-		found = next
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	}
-}
-
-func (m *Manager) advanceOldest(from, to core.Xid) {
-	for old := uint64(from); old < uint64(to) && !m.oldest.CompareAndSwap(old, uint64(to)); {
-		old = m.oldest.Load()
-	}
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
@@ -4162,6 +4106,11 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			return h
 		}
 		d := m.dir.Load()
+		if _, c := d.recent(h.xid); c != nil {
+			if w := word(c.Load()); w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+		}
 		for {
 			from, to, passed := d.skip(h.xid, limit, n)
 			passed = 0
@@ -4175,6 +4124,11 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			return h
 		}
 		d := m.dir.Load()
+		if _, c := d.recent(h.xid); c != nil {
+			if w := word(c.Load()); w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+		}
 		for {
 			from, to, passed := d.skip(h.xid, limit, n)
 			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
@@ -4679,6 +4633,799 @@ func (h *guardHeap) dropFirst() {
 	a, last := *h, len(*h)-1
 	a[0], *h = a[last], a[:last]
 	h.down(0)
+}
+
+var _ core.BatchView = (*directory)(nil)
+
+func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
+	switch fault.On {
+	case "epoch/fast-includes-later":
+		if s, c := d.recent(x); c != nil {
+			w := word(c.Load())
+			if w.tag() == committed {
+				return true, nil
+			}
+			if d.hides(w, at) && !s.retired.Load() {
+				return false, nil
+			}
+		}
+		return d.lookup(x, at)
+	case "epoch/fast-includes-aborted":
+		if s, c := d.recent(x); c != nil {
+			w := word(c.Load())
+			if !w.unfinished() && w.number() <= at {
+				return true, nil
+			}
+			if d.hides(w, at) && !s.retired.Load() {
+				return false, nil
+			}
+		}
+		return d.lookup(x, at)
+	case "epoch/fast-includes-trusts-reused":
+		if s, c := d.recent(x); c != nil {
+			w := word(c.Load())
+			if w.committedBy(at) {
+				return true, nil
+			}
+			if d.hides(w, at) && s != nil {
+				return false, nil
+			}
+		}
+		return d.lookup(x, at)
+	default:
+		if s, c := d.recent(x); c != nil {
+			w := word(c.Load())
+			if w.committedBy(at) {
+				return true, nil
+			}
+			if d.hides(w, at) && !s.retired.Load() {
+				return false, nil
+			}
+		}
+		return d.lookup(x, at)
+	}
+}
+
+func (d *directory) hides(w word, at uint64) bool {
+	switch fault.On {
+	case "epoch/push-lowers":
+		switch w.tag() {
+		case inProgress, registered:
+			return false
+		case aborted:
+			return d.sweep == nil
+		}
+		return w.tag() == committed
+	case "epoch/fast-includes-unpushed":
+		switch w.tag() {
+		case inProgress, registered:
+			return true
+		case aborted:
+			return d.sweep == nil
+		}
+		return w.tag() == committed
+	case "epoch/fast-includes-ignores-sweep":
+		switch w.tag() {
+		case inProgress, registered:
+			return w.number() >= at
+		case aborted:
+			return true
+		}
+		return w.tag() == committed
+	default:
+		switch w.tag() {
+		case inProgress, registered:
+			return w.number() >= at
+		case aborted:
+			return d.sweep == nil
+		}
+		return w.tag() == committed
+	}
+}
+
+func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	_, owner, low, high, at := s.Parts()
+	includes := func(x core.Xid) (yes, known bool) {
+		switch {
+		case x < low:
+			return true, true
+		case x == owner:
+			return false, false
+		case x >= high:
+			return false, true
+		}
+		yes, err := d.Lookup(x, at)
+		return yes, err == nil
+	}
+	for i := 0; ; i++ {
+		if i += d.decidedPrefix(rows[i:], visible[i:], &bounds{owner, low, at}); i == len(rows) {
+			return i
+		}
+		created, known := includes(rows[i].Xmin)
+		deleted := false
+		if created && rows[i].Xmax != core.None {
+			deleted, known = includes(rows[i].Xmax)
+		}
+		if !known {
+			return i
+		}
+		visible[i] = created && !deleted
+	}
+}
+
+func (d *directory) decidedPrefix(rows []core.Version, visible []bool, b *bounds) int {
+	visible = visible[:len(rows)]
+	for i := range rows {
+		if x := rows[i].Xmin; x >= b.low {
+			s, c := d.recent(x)
+			if c == nil {
+				return i
+			}
+			if w := word(c.Load()); !w.committedBy(b.at) {
+				if x == b.owner || !d.hides(w, b.at) || s.retired.Load() {
+					return i
+				}
+				visible[i] = false
+				continue
+			}
+		}
+		x := rows[i].Xmax
+		visible[i] = x == core.None
+		if x >= b.low {
+			s, c := d.recent(x)
+			if c == nil {
+				return i
+			}
+			if w := word(c.Load()); !w.committedBy(b.at) {
+				if x == b.owner || !d.hides(w, b.at) || s.retired.Load() {
+					return i
+				}
+				visible[i] = true
+			}
+		}
+	}
+	return len(rows)
+}
+
+type bounds struct {
+	owner, low core.Xid
+	at         uint64
+}
+
+func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
+	switch fault.On {
+	case "epoch/includes-awaits-prune":
+		for {
+			s, c, w := d.load(x)
+			switch w.tag() {
+			case committed, forgotten, sealed:
+				if w.number() <= at {
+					return true, nil
+				}
+			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			case condemned:
+				sync.Yield()
+				continue
+			default:
+				if c != nil && !d.m.raise(c, w, at) {
+					continue
+				}
+			}
+			if s.reused() {
+				return d.m.outlived(x, at)
+			}
+			return false, nil
+		}
+	case "epoch/sweep-unread":
+		for {
+			s, c, w := d.load(x)
+			switch w.tag() {
+			case committed, forgotten, sealed:
+				if w.number() <= at {
+					return true, nil
+				}
+			case aborted:
+				number, ok := uint64(never), true
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			case condemned:
+				number, ok := d.m.sentence(x, s, c, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			default:
+				if c != nil && !d.m.raise(c, w, at) {
+					continue
+				}
+			}
+			if s.reused() {
+				return d.m.outlived(x, at)
+			}
+			return false, nil
+		}
+	case "epoch/includes-unpushed":
+		for {
+			s, c, w := d.load(x)
+			switch w.tag() {
+			case committed, forgotten, sealed:
+				if w.number() <= at {
+					return true, nil
+				}
+			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			case condemned:
+				number, ok := d.m.sentence(x, s, c, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			default:
+				if false {
+					continue
+				}
+			}
+			if s.reused() {
+				return d.m.outlived(x, at)
+			}
+			return false, nil
+		}
+	case "epoch/includes-trusts-reused":
+		for {
+			s, c, w := d.load(x)
+			switch w.tag() {
+			case committed, forgotten, sealed:
+				if w.number() <= at {
+					return true, nil
+				}
+			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			case condemned:
+				number, ok := d.m.sentence(x, s, c, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			default:
+				if c != nil && !d.m.raise(c, w, at) {
+					continue
+				}
+			}
+			if false {
+				return d.m.outlived(x, at)
+			}
+			return false, nil
+		}
+	default:
+		for {
+			s, c, w := d.load(x)
+			switch w.tag() {
+			case committed, forgotten, sealed:
+				if w.number() <= at {
+					return true, nil
+				}
+			case aborted:
+				number, ok := d.swept(x, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			case condemned:
+				number, ok := d.m.sentence(x, s, c, w, at)
+				if !ok {
+					continue
+				}
+				if number <= at {
+					return true, nil
+				}
+			default:
+				if c != nil && !d.m.raise(c, w, at) {
+					continue
+				}
+			}
+			if s.reused() {
+				return d.m.outlived(x, at)
+			}
+			return false, nil
+		}
+	}
+}
+
+type lowMark struct {
+	xid atomic.Uint64
+	due atomic.Uint64
+}
+
+const (
+	lowSteps   = 16
+	minLowStep = 8
+)
+
+func (m *Manager) advanceLow(due uint64) {
+	high := m.PeekNext()
+	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.lowStep(), uint64(core.MaxXid))) {
+		return
+	}
+	d := m.dir.Load()
+	low := max(core.Xid(m.low.xid.Load()), d.settled)
+	if low < high {
+		m.low.xid.Store(uint64(d.firstUnsettled(low, min(high, low+2<<d.shift))))
+	}
+}
+
+func (m *Manager) lowStep() uint64 {
+	return max(minLowStep, uint64(1)<<m.shift/lowSteps)
+}
+
+func (m *Manager) OldestActive() (core.Xid, bool) {
+	switch fault.On {
+	case "epoch/fast-oldest-names-reserved":
+		from := core.Xid(m.oldest.Load())
+		d := m.dir.Load()
+		s := d.from(d.index(from))
+		if c := s.cell(from, d.stride); c != nil && d.gapless() {
+			if w := word(c.Load()); w.unfinished() && !s.reused() && m.raise(c, w, m.clock.present()) {
+				return from, true
+			}
+		}
+		return m.oldestRare(from)
+	case "epoch/fast-oldest-unpushed":
+		from := core.Xid(m.oldest.Load())
+		d := m.dir.Load()
+		s := d.from(d.index(from))
+		if c := s.cell(from, d.stride); c != nil && d.gapless() {
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
+				return from, true
+			}
+		}
+		return m.oldestRare(from)
+	case "epoch/fast-oldest-trusts-reused":
+		from := core.Xid(m.oldest.Load())
+		d := m.dir.Load()
+		s := d.from(d.index(from))
+		if c := s.cell(from, d.stride); c != nil && d.gapless() {
+			if w := word(c.Load()); w.tag() == inProgress && m.raise(c, w, m.clock.present()) {
+				return from, true
+			}
+		}
+		return m.oldestRare(from)
+	default:
+		from := core.Xid(m.oldest.Load())
+		d := m.dir.Load()
+		s := d.from(d.index(from))
+		if c := s.cell(from, d.stride); c != nil && d.gapless() {
+			if w := word(c.Load()); w.tag() == inProgress && !s.reused() && m.raise(c, w, m.clock.present()) {
+				return from, true
+			}
+		}
+		return m.oldestRare(from)
+	}
+}
+
+func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
+	switch fault.On {
+	case "epoch/oldest-bound-once":
+		x, next := from, m.PeekNext()
+		for {
+			if x == next {
+				m.advanceOldest(from, x)
+				return core.None, false
+				if oldest, active, known := m.oldestSince(x); known {
+					m.advanceOldest(from, oldest)
+					if !active {
+						oldest = core.None
+					}
+					return oldest, active
+				}
+			}
+			var stuck bool
+			d := m.dir.Load()
+			start, end, _ := d.skip(x, next, never-1)
+			if x, stuck = m.skipFinished(d, start, end); stuck {
+				m.advanceOldest(from, x)
+				return x, true
+			}
+		}
+	case "epoch/oldest-stale-directory":
+		x, next := from, m.PeekNext()
+		for {
+			if x == next {
+				if next = m.PeekNext(); x == next {
+					m.advanceOldest(from, x)
+					return core.None, false
+				}
+				if oldest, active, known := m.oldestSince(x); known {
+					m.advanceOldest(from, oldest)
+					if !active {
+						oldest = core.None
+					}
+					return oldest, active
+				}
+			}
+			var stuck bool
+			d := m.dir.Load()
+			start, end, _ := d.skip(x, next, never-1)
+			end = next
+			if x, stuck = m.skipFinished(d, start, end); stuck {
+				m.advanceOldest(from, x)
+				return x, true
+			}
+		}
+	default:
+		x, next := from, m.PeekNext()
+		for {
+			if x == next {
+				if next = m.PeekNext(); x == next {
+					m.advanceOldest(from, x)
+					return core.None, false
+				}
+				if oldest, active, known := m.oldestSince(x); known {
+					m.advanceOldest(from, oldest)
+					if !active {
+						oldest = core.None
+					}
+					return oldest, active
+				}
+			}
+			var stuck bool
+			d := m.dir.Load()
+			start, end, _ := d.skip(x, next, never-1)
+			if x, stuck = m.skipFinished(d, start, end); stuck {
+				m.advanceOldest(from, x)
+				return x, true
+			}
+		}
+	}
+}
+
+func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) {
+	switch fault.On {
+	case "epoch/oldest-since-ignores-csn":
+		d, high, at := m.capture()
+		oldest, known = high, true
+		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil {
+				oldest, active, known = x, true, m.first(x)
+				return false
+			}
+			w := word(c.Load())
+			for w.unfinished() && !s.reused() {
+				if m.idle(x, w) {
+					m.seal(c, w)
+				} else if m.raise(c, w, at) {
+					break
+				}
+				w = word(c.Load())
+			}
+			later := w.unfinished()
+			known = !s.reused() && !(later && w.tag() == forgotten)
+			if later {
+				oldest, active = x, true
+			}
+			return known && !later
+		})
+		return oldest, active, known
+	case "epoch/oldest-since-unpushed":
+		d, high, at := m.capture()
+		oldest, known = high, true
+		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil {
+				oldest, active, known = x, true, m.first(x)
+				return false
+			}
+			w := word(c.Load())
+			for w.unfinished() && !s.reused() {
+				if m.idle(x, w) {
+					m.seal(c, w)
+				} else {
+					break
+				}
+				w = word(c.Load())
+			}
+			later := w.unfinished() || w.tag() != sealed && w.number() > at
+			known = !s.reused() && !(later && w.tag() == forgotten)
+			if later {
+				oldest, active = x, true
+			}
+			return known && !later
+		})
+		return oldest, active, known
+	case "epoch/oldest-since-forgotten":
+		d, high, at := m.capture()
+		oldest, known = high, true
+		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil {
+				oldest, active, known = x, true, m.first(x)
+				return false
+			}
+			w := word(c.Load())
+			for w.unfinished() && !s.reused() {
+				if m.idle(x, w) {
+					m.seal(c, w)
+				} else if m.raise(c, w, at) {
+					break
+				}
+				w = word(c.Load())
+			}
+			later := w.unfinished() || w.tag() != sealed && w.number() > at
+			known = !s.reused()
+			if later {
+				oldest, active = x, true
+			}
+			return known && !later
+		})
+		return oldest, active, known
+	default:
+		d, high, at := m.capture()
+		oldest, known = high, true
+		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil {
+				oldest, active, known = x, true, m.first(x)
+				return false
+			}
+			w := word(c.Load())
+			for w.unfinished() && !s.reused() {
+				if m.idle(x, w) {
+					m.seal(c, w)
+				} else if m.raise(c, w, at) {
+					break
+				}
+				w = word(c.Load())
+			}
+			later := w.unfinished() || w.tag() != sealed && w.number() > at
+			known = !s.reused() && !(later && w.tag() == forgotten)
+			if later {
+				oldest, active = x, true
+			}
+			return known && !later
+		})
+		return oldest, active, known
+	}
+}
+
+func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
+	switch fault.On {
+	case "epoch/oldest-names-reserved":
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if false {
+					m.seal(c, w)
+					continue
+				}
+				if m.raise(c, w, m.clock.present()) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	case "epoch/oldest-passes-unsealed":
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					return true
+				}
+				if m.raise(c, w, m.clock.present()) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	case "epoch/oldest-names-wordless":
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if false {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if m.raise(c, w, m.clock.present()) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	case "epoch/oldest-pushes-early":
+		found = next
+		early := m.clock.present()
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if m.raise(c, w, early) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	case "epoch/oldest-unpushed":
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if true {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	case "epoch/oldest-trusts-reused":
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if false {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if m.raise(c, w, m.clock.present()) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	default:
+		found = next
+		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil && !m.first(x) {
+				m.extend(x)
+				found = x
+				return false
+			}
+			for c != nil {
+				w := word(c.Load())
+				if !w.unfinished() {
+					return true
+				}
+				if s.reused() {
+					found = x
+					return false
+				}
+				if m.idle(x, w) {
+					m.seal(c, w)
+					continue
+				}
+				if m.raise(c, w, m.clock.present()) {
+					break
+				}
+			}
+			found, active = x, true
+			return false
+		})
+		return found, active
+	}
+}
+
+func (m *Manager) advanceOldest(from, to core.Xid) {
+	for old := uint64(from); old < uint64(to) && !m.oldest.CompareAndSwap(old, uint64(to)); {
+		old = m.oldest.Load()
+	}
 }
 
 const noPin = uint64(1<<64 - 1)
@@ -5798,6 +6545,7 @@ func (k *stock) release() {
 
 type segment struct {
 	words   []atomic.Uint64
+	first   core.Xid
 	fresh   word
 	retired atomic.Bool
 	fused   uint8
@@ -6370,10 +7118,11 @@ func (s set) bitmap(places int) bitmap {
 }
 
 const (
-	minPlaces    = 2
-	placesPerCPU = 0
-	shrinkAfter  = 0
-	eagerTicks   = 2
+	minPlaces      = 2
+	placesPerCPU   = 0
+	shrinkAfter    = 0
+	cachedSegments = 2
+	eagerTicks     = 2
 )
 
 func (s *segment) lastCSN() uint64 {
@@ -6613,7 +7362,9 @@ func (g *guards) oldest(limit uint64) uint64 {
 			table = g.slots()
 		}
 		for _, s := range table {
-			limit = min(limit, s.announced())
+			if n := s.announced(); n != never {
+				limit = min(limit, n)
+			}
 		}
 		return limit
 	case "epoch/index-awaited":
@@ -6630,7 +7381,9 @@ func (g *guards) oldest(limit uint64) uint64 {
 			table = g.slots()
 		}
 		for _, s := range table {
-			limit = min(limit, s.announced())
+			if n := s.announced(); n != never {
+				limit = min(limit, n)
+			}
 		}
 		return limit
 	default:
@@ -6647,7 +7400,9 @@ func (g *guards) oldest(limit uint64) uint64 {
 			table = g.slots()
 		}
 		for _, s := range table {
-			limit = min(limit, s.announced())
+			if n := s.announced(); n != never {
+				limit = min(limit, n)
+			}
 		}
 		return limit
 	}
@@ -6673,148 +7428,201 @@ func (m *Manager) guarded(number uint64) bool {
 	return false
 }
 
-func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
-	switch fault.On {
-	case "epoch/snapshot-takes-turn":
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		d, owner, high, at := m.instant(self)
-		core.SetSnapshot(&s, d, owner, d.settled, high, at)
-		return s
-	default:
-		d, owner, high, at := m.instant(self)
-		core.SetSnapshot(&s, d, owner, d.settled, high, at)
-		return s
-	}
-}
-
-func (m *Manager) instant(self core.Xid) (d *directory, owner, high core.Xid, at uint64) {
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	switch fault.On {
 	case "epoch/fast-snapshot-any-owner":
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self)
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.dir.Load() != d || m.next.Load() != next {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if d.pending != nil {
-			return m.instantRare(self)
-		}
-		return d, self, bound(next), at
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	case "epoch/directory-read-once":
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil || word(c.Load()).tag() == reserved {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.next.Load() != next {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if d.pending != nil {
-			return m.instantRare(self)
-		}
-		return d, self, bound(next), at
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	case "epoch/bound-read-once":
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil || word(c.Load()).tag() == reserved {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.dir.Load() == d {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.dir.Load() != d {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if d.pending != nil {
-			return m.instantRare(self)
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
+	case "epoch/snapshot-takes-turn":
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		return d, self, bound(next), at
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
+			}
+			m.count(snapshotRetries)
+		}
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	case "epoch/fast-snapshot-bound-once":
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil || word(c.Load()).tag() == reserved {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.dir.Load() == d {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.dir.Load() != d {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if d.pending != nil {
-			return m.instantRare(self)
-		}
-		return d, self, bound(next), at
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	case "epoch/fast-snapshot-directory-once":
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil || word(c.Load()).tag() == reserved {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.next.Load() != next {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if d.pending != nil {
-			return m.instantRare(self)
-		}
-		return d, self, bound(next), at
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	case "epoch/fast-snapshot-ignores-gap":
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil || word(c.Load()).tag() == reserved {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load()
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.dir.Load() != d || m.next.Load() != next {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if false {
-			return m.instantRare(self)
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
+	case "epoch/fast-low-after-clock":
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		return d, self, bound(next), at
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			low = core.Xid(m.low.xid.Load())
+			if m.dir.Load() == d && m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
+			}
+			m.count(snapshotRetries)
+		}
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	default:
 		d, next := m.dir.Load(), m.next.Load()
-		if self != core.None {
-			c := d.from(d.index(self)).cell(self, d.stride)
-			if c == nil || word(c.Load()).tag() == reserved {
-				return m.instantRare(self)
+		high := core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low := core.Xid(m.low.xid.Load())
+			at := m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
 			}
-		}
-		at = m.clock.capture()
-		if m.dir.Load() != d || m.next.Load() != next {
 			m.count(snapshotRetries)
-			return m.instantRare(self)
 		}
-		if d.pending != nil {
-			return m.instantRare(self)
-		}
-		return d, self, bound(next), at
+		d, owner, low, high, at := m.instant(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	}
 }
 
-func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid, at uint64) {
+func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
 	switch fault.On {
 	case "epoch/owner-read-once":
+		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
+			m.advanceLow(due)
+		}
+		low = core.Xid(m.low.xid.Load())
 		for {
 			handedOut := self == core.None || m.handedOut(self)
 			d, high, at := m.capture()
@@ -6824,9 +7632,30 @@ func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid
 				}
 				self = core.None
 			}
-			return d, self, high, at
+			return d, self, max(low, d.settled), high, at
+		}
+	case "epoch/low-after-clock":
+		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
+			m.advanceLow(due)
+		}
+		low = core.Xid(m.low.xid.Load())
+		for {
+			handedOut := self == core.None || m.handedOut(self)
+			d, high, at := m.capture()
+			low = core.Xid(m.low.xid.Load())
+			if !handedOut {
+				if m.handedOut(self) {
+					continue
+				}
+				self = core.None
+			}
+			return d, self, max(low, d.settled), high, at
 		}
 	default:
+		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
+			m.advanceLow(due)
+		}
+		low = core.Xid(m.low.xid.Load())
 		for {
 			handedOut := self == core.None || m.handedOut(self)
 			d, high, at := m.capture()
@@ -6836,7 +7665,7 @@ func (m *Manager) instantRare(self core.Xid) (d *directory, owner, high core.Xid
 				}
 				self = core.None
 			}
-			return d, self, high, at
+			return d, self, max(low, d.settled), high, at
 		}
 	}
 }
@@ -6913,205 +7742,6 @@ func (m *Manager) capture() (d *directory, high core.Xid, at uint64) {
 			}
 			d, high = d2, high2
 			m.count(snapshotRetries)
-		}
-	}
-}
-
-func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/fast-includes-later":
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
-			if w := word(c.Load()); w.tag() == committed {
-				return true, nil
-			}
-		}
-		return d.lookup(x, at)
-	case "epoch/fast-includes-aborted":
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
-			if w := word(c.Load()); !w.unfinished() && w.number() <= at {
-				return true, nil
-			}
-		}
-		return d.lookup(x, at)
-	default:
-		s := d.from(d.index(x))
-		if c := s.cell(x, d.stride); c != nil {
-			if w := word(c.Load()); w.tag() == committed && w.number() <= at {
-				return true, nil
-			}
-		}
-		return d.lookup(x, at)
-	}
-}
-
-func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/includes-awaits-prune":
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				sync.Yield()
-				continue
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	case "epoch/sweep-unread":
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				number, ok := uint64(never), true
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	case "epoch/includes-unpushed":
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			default:
-				if false {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	case "epoch/includes-trusts-reused":
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if false {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	default:
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
 		}
 	}
 }
@@ -7729,6 +8359,10 @@ func (w word) unfinished() bool {
 	return (w+2)&tagMask <= registered+2
 }
 
+func (w word) committedBy(at uint64) bool {
+	return bits.RotateLeft64(uint64(w^committed), -tagBits) <= at
+}
+
 func (w word) linked() bool {
 	return w&tagMask >= registeredLink
 }
@@ -7737,4 +8371,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xcda2b755b3279589
+const Edits = 0x4f6439f976261f47

@@ -1,0 +1,71 @@
+//go:build sim
+
+package epoch
+
+import (
+	"testing"
+
+	"xidlab/core"
+	"xidlab/internal/sched"
+)
+
+// TestStepsDoNotGrow: on ten times the state, an operation makes at most three times as
+// many shared accesses.
+func TestStepsDoNotGrow(t *testing.T) {
+	hold := func(m *Manager, n int) (held []core.Guard) {
+		for range n {
+			held = append(held, m.Retain(core.None))
+			m.AllocateCommitted()
+		}
+		return held
+	}
+	// Each case builds a state of size n, and returns the operation.
+	for name, prepare := range map[string]func(m *Manager, n int) func(){
+		"Release while a prune waits": func(m *Manager, n int) func() {
+			held := hold(m, n)
+			m.PruneAborted(1)
+			for _, g := range held[:n/2] {
+				g.Release()
+			}
+			return func() { held[n/2].Release() }
+		},
+		"RetainSnapshot, Release and OldestRequired beside guards": func(m *Manager, n int) func() {
+			held := hold(m, n)
+			m.OldestRequired()
+			return func() {
+				if _, err := m.RetainSnapshot(held[1].Snapshot); err != nil {
+					t.Error(err)
+				}
+				held[0].Release()
+				m.OldestRequired()
+			}
+		},
+		"OldestRequired after a burst of guards": func(m *Manager, n int) func() {
+			for _, g := range hold(m, n) {
+				g.Release()
+			}
+			m.OldestRequired()
+			return func() { m.OldestRequired() }
+		},
+		"first OldestRequired after replay behind a guard": func(m *Manager, n int) func() {
+			g := m.Retain(core.None)
+			for range n {
+				observe(t, m, m.PeekNext())
+				m.Snapshot(core.None)
+			}
+			g.Release()
+			return func() { m.OldestRequired() }
+		},
+	} {
+		steps := func(n int) int {
+			execution := sched.Replay(func() []func() { return []func(){prepare(small(), n)} }, nil, nil)
+			if f := execution.Failure(); f != nil {
+				t.Fatal(name, f)
+			}
+			return len(execution.Events())
+		}
+		if few, many := steps(50), steps(500); few == 0 || many > 3*few {
+			t.Errorf("%s: %d accesses at size 50, %d at 500", name, few, many)
+		}
+	}
+}

@@ -1,0 +1,39 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/internal/sync/atomic"
+)
+
+// A lowMark is the low bound of new snapshots. The directory's settled mark moves only
+// once in a segment; this one follows the allocator closely, so that recent rows cost
+// one comparison too. Snapshots move it, so a write-only phase does not pay for it.
+//
+// Every xid below it was seen committed before it was stored, and a snapshot loads it
+// before the clock (I16). Any earlier value is right as well.
+type lowMark struct {
+	xid atomic.Uint64
+	due atomic.Uint64 // the allocator's bound at which the next snapshot moves it
+}
+
+// The low mark moves this many times in a segment, but not more than once in minLowStep xids.
+const (
+	lowSteps   = 16
+	minLowStep = 8
+)
+
+// advanceLow moves the low mark, unless another thread has seen due first. It reads two
+// segments at most, and leaves a longer way to the next trim.
+func (m *Manager) advanceLow(due uint64) {
+	high := m.PeekNext()
+	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.lowStep(), uint64(core.MaxXid))) {
+		return
+	}
+	d := m.dir.Load() // after the bound: it has the gaps below (I9)
+	low := max(core.Xid(m.low.xid.Load()), d.settled)
+	if low < high {
+		m.low.xid.Store(uint64(d.firstUnsettled(low, min(high, low+2<<d.shift))))
+	}
+}
+
+func (m *Manager) lowStep() uint64 { return max(minLowStep, uint64(1)<<m.shift/lowSteps) }
