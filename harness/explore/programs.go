@@ -383,7 +383,7 @@ var plainPrograms = []Program{
 		About: "an owner has rolled back, and his word belongs to another"},
 	{Name: "reuse-status", Text: "x=Begin Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted || Status(x)",
 		About: "an outcome is read from a word that belongs to another xid by now"},
-	{Name: "reuse-status-active", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Rollback(x) AllocateCommitted || Status(x)",
+	{Name: "reuse-status-active", Text: "x=Begin AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted || Status(x)",
 		About: "reuse-status on the slow path"},
 	{Name: "reuse-oldest", Text: "x=Begin Commit(x) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; AllocateCommitted || OldestActive",
 		About: "a walk finds another xid's word, and takes that for the oldest active one's"},
