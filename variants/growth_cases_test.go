@@ -35,7 +35,8 @@ var growthCases = []struct {
 		defer m.Retain(core.None).Release()
 		return timeAfterGC(n, func(int) { abortAndPrune(m) })
 	}},
-	{"prune-oldest-abort", 2000, "ns", func(m fullManager, n int) float64 {
+	// At both sizes epoch has collapsed the abort's segment, which costs a constant factor.
+	{"prune-oldest-abort", 20_000, "ns", func(m fullManager, n int) float64 {
 		xs := collect(n, func() core.Xid { return abortOne(m) })
 		return timeAfterGC(1000, func(i int) { m.PruneAborted(xs[i] + 1) })
 	}},

@@ -14,7 +14,7 @@ import (
 const (
 	maxGrowth     = 3         // cost at size 10n over cost at size n
 	maxAfterBurst = 2         // cost, and live heap, after a burst over the same before it
-	heapSlack     = 128 << 10 // bytes of fixed-size caches that a burst may fill
+	heapSlack     = 256 << 10 // bytes of fixed-size caches that a burst may fill: the 8 spare segments of epoch-recycle
 )
 
 // BenchmarkGrowth reports the median cost of an operation at sizes n and 10n, measured in

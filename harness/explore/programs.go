@@ -265,6 +265,8 @@ var plainPrograms = []Program{
 		About: "a snapshot that forgets who was unfinished, and does not say so"},
 	{Name: "prune-present", Text: "x=Begin y=Begin Rollback(x); PruneAborted(3) || Snapshot Status(x) Rollback(y) Status(x); Status(y)",
 		About: "an answer about the present pushes a prune less far than a snapshot already is"},
+	{Name: "prune-later", Text: "x=Begin; PruneAborted || Rollback(x); PruneAborted Status(x)",
+		About: "a rollback that one prune has missed is never forgotten"},
 	{Name: "prune-again", Text: "x=Begin Rollback(x); PruneAborted PruneAborted || s=Snapshot Includes(s, x); Includes(s, x)",
 		About: "a reader that takes one prune for the next"},
 	{Name: "prune-set", Text: "x=Begin y=Begin Rollback(x) Rollback(y); PruneAborted || Status(x) Status(y)",

@@ -24,7 +24,7 @@ type scan struct {
 }
 
 // effort is what one trim may spend: a unit for each word that it loads, and look
-// for each segment; or again for one that is in a frame, of which thousands may wait
+// for each segment; or again for one that stays in a frame, of which thousands may wait
 // for one guard. What has been kept back for long is given up over several.
 const (
 	effort = 1 << 17
@@ -131,6 +131,9 @@ func (d *directory) collapse(u *upkeep, n uint64) (changes []change, lost uint64
 func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome, lost uint64, cost int) {
 	if s.collapsed() {
 		o, lost = s.outcome.forgetting(n)
+		if o != s.outcome {
+			return o, lost, look
+		}
 		return o, lost, again
 	}
 	if !d.gapless() {

@@ -74,6 +74,7 @@ type Manager struct {
 // An upkeep is what the rare operations hand on to each other.
 type upkeep struct {
 	pins     ledger.Pins
+	pruned   prunedMark
 	deferred []deferral
 	round    uint64           // the older segment that trim looks at next
 	gapsLeft uint64           // by the last trim

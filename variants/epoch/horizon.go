@@ -101,6 +101,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 		// guard has reached its numbers. RetainSnapshot sees to those that come
 		// back, by collapsed. And what is reused meanwhile only stops the walk
 		// early: its numbers are above n.
+		if s != nil && int(end-x) == len(s.words) {
+			if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+				return true
+			}
+		}
 		for ; s != nil && x < end; x++ {
 			c := s.cell(x, m.stride)
 			if c == nil {

@@ -6,7 +6,7 @@ import (
 
 const noPin = uint64(1<<64 - 1)
 
-// Pin is O(number of pinned xids), as is Unpin: pins are few.
+// Pin is O(log n) of the pinned xids, as is Unpin.
 func (m *Manager) Pin(x core.Xid) error {
 	m.turn.Lock()
 	defer m.turn.Unlock()
@@ -20,7 +20,9 @@ func (m *Manager) Pin(x core.Xid) error {
 func (m *Manager) Unpin(x core.Xid) {
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	m.upkeep.Write().pins.Remove(x)
+	u := m.upkeep.Write()
+	u.pins.Remove(x)
+	u.pruned.unpin(x)
 	m.publishPins()
 }
 

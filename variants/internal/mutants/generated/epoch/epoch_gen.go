@@ -711,6 +711,9 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	case "epoch/gap-sealed":
 		if s.collapsed() {
 			o, lost = s.outcome.forgetting(n)
+			if o != s.outcome {
+				return o, lost, look
+			}
 			return o, lost, again
 		}
 		if false {
@@ -754,6 +757,9 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	case "epoch/collapse-forgets-abort":
 		if s.collapsed() {
 			o, lost = s.outcome.forgetting(n)
+			if o != s.outcome {
+				return o, lost, look
+			}
 			return o, lost, again
 		}
 		if !d.gapless() {
@@ -796,6 +802,9 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	case "epoch/gaps-joined-unfilled":
 		if s.collapsed() {
 			o, lost = s.outcome.forgetting(n)
+			if o != s.outcome {
+				return o, lost, look
+			}
 			return o, lost, again
 		}
 		if !d.gapless() {
@@ -838,6 +847,9 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	default:
 		if s.collapsed() {
 			o, lost = s.outcome.forgetting(n)
+			if o != s.outcome {
+				return o, lost, look
+			}
 			return o, lost, again
 		}
 		if !d.gapless() {
@@ -1067,6 +1079,515 @@ func (m *Manager) checkGuards(lost uint64) {
 	for _, s := range m.guards.slots() {
 		if n := s.number.Load(); n > closed && n>>1 < lost && !s.ended(n) {
 			panic("epoch: collapses what a guard can tell apart")
+		}
+	}
+}
+
+type roundUp struct {
+	m         *Manager
+	prune     *prune
+	below     core.Xid
+	at        uint64
+	cells     []*atomic.Uint64
+	before    map[uint64]*segment
+	places    int
+	open      bool
+	sweeping  bool
+	firstOpen core.Xid
+	done      core.Xid
+}
+
+func (r *roundUp) forgotten() int {
+	return len(r.cells) + r.places
+}
+
+func (m *Manager) roundUp(below core.Xid) roundUp {
+	r := roundUp{m: m, prune: new(prune), below: below, cells: m.upkeep.Read().cells}
+	m.prune.Store(r.prune)
+	return r
+}
+
+func (r *roundUp) end() {
+	const ordinary = 1 << 14
+	r.endSweep()
+	clear(r.cells)
+	if cap(r.cells) > ordinary {
+		r.cells = nil
+	}
+	r.m.upkeep.Write().cells = r.cells[:0]
+}
+
+func (r *roundUp) condemn(at uint64) (found bool) {
+	switch fault.On {
+	case "epoch/prune-bound-closed":
+		limit := min(r.below, r.m.PeekNext())
+		r.at, r.open = max(r.at, at), false
+		r.firstOpen = limit
+		p := r.m.upkeep.Read().pruned
+		found = r.condemnRange(p.from, min(p.to, limit), at)
+		found = r.condemnRange(p.below, limit, at) || found
+		r.done = max(r.done, r.firstOpen)
+		return found
+	case "epoch/pruned-passes-open":
+		limit := min(r.below, r.m.PeekNext())
+		r.at, r.open = max(r.at, at), limit < r.below
+		r.firstOpen = limit
+		p := r.m.upkeep.Read().pruned
+		found = r.condemnRange(p.from, min(p.to, limit), at)
+		found = r.condemnRange(p.below, limit, at) || found
+		r.done = max(r.done, limit)
+		return found
+	default:
+		limit := min(r.below, r.m.PeekNext())
+		r.at, r.open = max(r.at, at), limit < r.below
+		r.firstOpen = limit
+		p := r.m.upkeep.Read().pruned
+		found = r.condemnRange(p.from, min(p.to, limit), at)
+		found = r.condemnRange(p.below, limit, at) || found
+		r.done = max(r.done, r.firstOpen)
+		return found
+	}
+}
+
+func (r *roundUp) leaveOpen(x core.Xid) {
+	r.open, r.firstOpen = true, min(r.firstOpen, x)
+}
+
+func (r *roundUp) condemnRange(from, limit core.Xid, at uint64) (found bool) {
+	switch fault.On {
+	case "epoch/condemns-collapsed-late":
+		if from >= limit {
+			return false
+		}
+		d := r.m.dir.Load()
+		from = max(from, d.settled)
+		d.spans(from, limit, true, nil, func(s *segment, x, end core.Xid) bool {
+			switch {
+			case s == nil:
+				r.leaveOpen(x)
+			case !s.collapsed():
+				for ; x < end; x++ {
+					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
+				}
+			}
+			return true
+		})
+		return found
+	default:
+		if from >= limit {
+			return false
+		}
+		d := r.m.dir.Load()
+		from = max(from, d.settled)
+		found = r.condemnCollapsed(d, from, limit, at)
+		d.spans(from, limit, true, nil, func(s *segment, x, end core.Xid) bool {
+			switch {
+			case s == nil:
+				r.leaveOpen(x)
+			case !s.collapsed():
+				for ; x < end; x++ {
+					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
+				}
+			}
+			return true
+		})
+		return found
+	}
+}
+
+func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
+	switch fault.On {
+	case "epoch/condemn-unpushed":
+		w := word(c.Load())
+		for w.unfinished() {
+			r.leaveOpen(x)
+			if true {
+				return false
+			}
+			w = word(c.Load())
+		}
+		switch {
+		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
+		case w.number() > at:
+			r.leaveOpen(x)
+		default:
+			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
+			r.cells = append(r.cells, c)
+			return true
+		}
+		return false
+	case "epoch/deferral-covers-later":
+		w := word(c.Load())
+		for w.unfinished() {
+			r.leaveOpen(x)
+			if r.m.raise(c, w, at) {
+				return false
+			}
+			w = word(c.Load())
+		}
+		switch {
+		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
+		case false:
+			r.leaveOpen(x)
+		default:
+			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
+			r.cells = append(r.cells, c)
+			return true
+		}
+		return false
+	default:
+		w := word(c.Load())
+		for w.unfinished() {
+			r.leaveOpen(x)
+			if r.m.raise(c, w, at) {
+				return false
+			}
+			w = word(c.Load())
+		}
+		switch {
+		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
+		case w.number() > at:
+			r.leaveOpen(x)
+		default:
+			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
+			r.cells = append(r.cells, c)
+			return true
+		}
+		return false
+	}
+}
+
+func (r *roundUp) condemnCollapsed(d *directory, from, limit core.Xid, at uint64) bool {
+	switch fault.On {
+	case "epoch/collapsed-unpinned":
+		var changes []change
+		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
+			if !s.collapsed() {
+				continue
+			}
+			first, found := core.Xid(i<<d.shift), bitmap(nil)
+			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
+			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
+				if o.condemnedBy(place) != nil {
+					continue
+				}
+				if f := o.frame; f != nil && f.word(place).number() > at {
+					r.leaveOpen(first + core.Xid(place))
+					continue
+				}
+				if found == nil {
+					found = newBitmap(1 << d.shift)
+				}
+				found.add(place)
+				r.places++
+			}
+			if found == nil {
+				continue
+			}
+			if r.before == nil {
+				r.before = map[uint64]*segment{}
+			}
+			if r.before[i] == nil {
+				r.before[i] = s
+			}
+			var sentences []sentence
+			if o.sentences != nil {
+				sentences = slices.Clip(*o.sentences)
+			}
+			sentences = append(sentences, sentence{found, r.prune})
+			o.sentences = &sentences
+			changes = append(changes, change{i, &segment{outcome: &o}})
+		}
+		if len(changes) > 0 {
+			r.m.update(func(d *directory) { d.replace(changes) })
+		}
+		return len(changes) > 0
+	case "epoch/frame-covers-later":
+		var changes []change
+		pins := &r.m.upkeep.Read().pins
+		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
+			if !s.collapsed() {
+				continue
+			}
+			first, found := core.Xid(i<<d.shift), bitmap(nil)
+			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
+			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
+				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
+					continue
+				}
+				if found == nil {
+					found = newBitmap(1 << d.shift)
+				}
+				found.add(place)
+				r.places++
+			}
+			if found == nil {
+				continue
+			}
+			if r.before == nil {
+				r.before = map[uint64]*segment{}
+			}
+			if r.before[i] == nil {
+				r.before[i] = s
+			}
+			var sentences []sentence
+			if o.sentences != nil {
+				sentences = slices.Clip(*o.sentences)
+			}
+			sentences = append(sentences, sentence{found, r.prune})
+			o.sentences = &sentences
+			changes = append(changes, change{i, &segment{outcome: &o}})
+		}
+		if len(changes) > 0 {
+			r.m.update(func(d *directory) { d.replace(changes) })
+		}
+		return len(changes) > 0
+	case "epoch/frame-spares-rest":
+		var changes []change
+		pins := &r.m.upkeep.Read().pins
+		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
+			if !s.collapsed() {
+				continue
+			}
+			first, found := core.Xid(i<<d.shift), bitmap(nil)
+			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
+			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
+				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
+					continue
+				}
+				if f := o.frame; f != nil && f.word(place).number() > at {
+					r.leaveOpen(first + core.Xid(place))
+					break
+				}
+				if found == nil {
+					found = newBitmap(1 << d.shift)
+				}
+				found.add(place)
+				r.places++
+			}
+			if found == nil {
+				continue
+			}
+			if r.before == nil {
+				r.before = map[uint64]*segment{}
+			}
+			if r.before[i] == nil {
+				r.before[i] = s
+			}
+			var sentences []sentence
+			if o.sentences != nil {
+				sentences = slices.Clip(*o.sentences)
+			}
+			sentences = append(sentences, sentence{found, r.prune})
+			o.sentences = &sentences
+			changes = append(changes, change{i, &segment{outcome: &o}})
+		}
+		if len(changes) > 0 {
+			r.m.update(func(d *directory) { d.replace(changes) })
+		}
+		return len(changes) > 0
+	case "epoch/sentences-replaced":
+		var changes []change
+		pins := &r.m.upkeep.Read().pins
+		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
+			if !s.collapsed() {
+				continue
+			}
+			first, found := core.Xid(i<<d.shift), bitmap(nil)
+			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
+			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
+				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
+					continue
+				}
+				if f := o.frame; f != nil && f.word(place).number() > at {
+					r.leaveOpen(first + core.Xid(place))
+					continue
+				}
+				if found == nil {
+					found = newBitmap(1 << d.shift)
+				}
+				found.add(place)
+				r.places++
+			}
+			if found == nil {
+				continue
+			}
+			if r.before == nil {
+				r.before = map[uint64]*segment{}
+			}
+			if r.before[i] == nil {
+				r.before[i] = s
+			}
+			var sentences []sentence
+			if false {
+				sentences = slices.Clip(*o.sentences)
+			}
+			sentences = append(sentences, sentence{found, r.prune})
+			o.sentences = &sentences
+			changes = append(changes, change{i, &segment{outcome: &o}})
+		}
+		if len(changes) > 0 {
+			r.m.update(func(d *directory) { d.replace(changes) })
+		}
+		return len(changes) > 0
+	default:
+		var changes []change
+		pins := &r.m.upkeep.Read().pins
+		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
+			if !s.collapsed() {
+				continue
+			}
+			first, found := core.Xid(i<<d.shift), bitmap(nil)
+			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
+			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
+				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
+					continue
+				}
+				if f := o.frame; f != nil && f.word(place).number() > at {
+					r.leaveOpen(first + core.Xid(place))
+					continue
+				}
+				if found == nil {
+					found = newBitmap(1 << d.shift)
+				}
+				found.add(place)
+				r.places++
+			}
+			if found == nil {
+				continue
+			}
+			if r.before == nil {
+				r.before = map[uint64]*segment{}
+			}
+			if r.before[i] == nil {
+				r.before[i] = s
+			}
+			var sentences []sentence
+			if o.sentences != nil {
+				sentences = slices.Clip(*o.sentences)
+			}
+			sentences = append(sentences, sentence{found, r.prune})
+			o.sentences = &sentences
+			changes = append(changes, change{i, &segment{outcome: &o}})
+		}
+		if len(changes) > 0 {
+			r.m.update(func(d *directory) { d.replace(changes) })
+		}
+		return len(changes) > 0
+	}
+}
+
+func (r *roundUp) execute(w uint64, at uint64) bool {
+	switch fault.On {
+	case "epoch/prune-draws-first":
+		sentenced := newWord(forgotten, at+1)
+		w = r.prune.word.Load()
+		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
+			return false
+		}
+		if r.sweeping {
+			r.condemn(at)
+		}
+		r.m.upkeep.Write().pruned.advance(r.done)
+		if r.forgotten() > 0 {
+			r.m.lost.Store(max(r.at, r.m.lost.Load()))
+			r.m.forgot.Store(at + 1)
+		}
+		for _, c := range r.cells {
+			if invariants.Enabled && word(c.Load()).tag() != condemned {
+				panic("epoch: a condemned word has changed")
+			}
+			atomic.StorePlain(c, uint64(sentenced))
+		}
+		return true
+	case "epoch/condemns-collapsed-late":
+		sentenced := newWord(forgotten, at+1)
+		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
+			return false
+		}
+		if r.sweeping {
+			r.condemn(at)
+		}
+		r.m.upkeep.Write().pruned.advance(r.done)
+		r.condemnCollapsed(r.m.dir.Load(), 0, min(r.below, r.m.PeekNext()), at)
+		if r.forgotten() > 0 {
+			r.m.lost.Store(max(r.at, r.m.lost.Load()))
+			r.m.forgot.Store(at + 1)
+		}
+		for _, c := range r.cells {
+			if invariants.Enabled && word(c.Load()).tag() != condemned {
+				panic("epoch: a condemned word has changed")
+			}
+			atomic.StorePlain(c, uint64(sentenced))
+		}
+		return true
+	case "epoch/sweep-unwalked":
+		sentenced := newWord(forgotten, at+1)
+		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
+			return false
+		}
+		if r.sweeping {
+		}
+		r.m.upkeep.Write().pruned.advance(r.done)
+		if r.forgotten() > 0 {
+			r.m.lost.Store(max(r.at, r.m.lost.Load()))
+			r.m.forgot.Store(at + 1)
+		}
+		for _, c := range r.cells {
+			if invariants.Enabled && word(c.Load()).tag() != condemned {
+				panic("epoch: a condemned word has changed")
+			}
+			atomic.StorePlain(c, uint64(sentenced))
+		}
+		return true
+	default:
+		sentenced := newWord(forgotten, at+1)
+		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
+			return false
+		}
+		if r.sweeping {
+			r.condemn(at)
+		}
+		r.m.upkeep.Write().pruned.advance(r.done)
+		if r.forgotten() > 0 {
+			r.m.lost.Store(max(r.at, r.m.lost.Load()))
+			r.m.forgot.Store(at + 1)
+		}
+		for _, c := range r.cells {
+			if invariants.Enabled && word(c.Load()).tag() != condemned {
+				panic("epoch: a condemned word has changed")
+			}
+			atomic.StorePlain(c, uint64(sentenced))
+		}
+		return true
+	}
+}
+
+func (r *roundUp) pardon() {
+	switch fault.On {
+	case "epoch/collapsed-unpardoned":
+		r.prune.word.Store(uint64(newWord(aborted, 0)))
+		for _, c := range r.cells {
+			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
+		}
+		var changes []change
+		for _, i := range slices.Sorted(maps.Keys(r.before)) {
+			changes = append(changes, change{i, r.before[i]})
+		}
+		if false {
+			r.m.update(func(d *directory) { d.replace(changes) })
+		}
+	default:
+		r.prune.word.Store(uint64(newWord(aborted, 0)))
+		for _, c := range r.cells {
+			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
+		}
+		var changes []change
+		for _, i := range slices.Sorted(maps.Keys(r.before)) {
+			changes = append(changes, change{i, r.before[i]})
+		}
+		if len(changes) > 0 {
+			r.m.update(func(d *directory) { d.replace(changes) })
 		}
 	}
 }
@@ -1546,6 +2067,7 @@ type Manager struct {
 
 type upkeep struct {
 	pins     ledger.Pins
+	pruned   prunedMark
 	deferred []deferral
 	round    uint64
 	gapsLeft uint64
@@ -4157,6 +4679,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			return true
 		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -4196,6 +4723,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			return true
 		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -4234,6 +4766,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			return true
 		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -4274,6 +4811,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			return true
 		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -4313,6 +4855,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			return true
 		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -4352,6 +4899,11 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			return true
 		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5441,10 +5993,21 @@ func (m *Manager) Pin(x core.Xid) error {
 }
 
 func (m *Manager) Unpin(x core.Xid) {
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	m.upkeep.Write().pins.Remove(x)
-	m.publishPins()
+	switch fault.On {
+	case "epoch/pruned-misses-unpin":
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		u := m.upkeep.Write()
+		u.pins.Remove(x)
+		m.publishPins()
+	default:
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		u := m.upkeep.Write()
+		u.pins.Remove(x)
+		u.pruned.unpin(x)
+		m.publishPins()
+	}
 }
 
 func (m *Manager) publishPins() {
@@ -5844,476 +6407,6 @@ func undominated(ds []deferral) (kept []deferral) {
 	return kept
 }
 
-type roundUp struct {
-	m        *Manager
-	prune    *prune
-	below    core.Xid
-	at       uint64
-	cells    []*atomic.Uint64
-	before   map[uint64]*segment
-	places   int
-	open     bool
-	sweeping bool
-}
-
-func (r *roundUp) forgotten() int {
-	return len(r.cells) + r.places
-}
-
-func (m *Manager) roundUp(below core.Xid) roundUp {
-	r := roundUp{m: m, prune: new(prune), below: below, cells: m.upkeep.Read().cells}
-	m.prune.Store(r.prune)
-	return r
-}
-
-func (r *roundUp) end() {
-	const ordinary = 1 << 14
-	r.endSweep()
-	clear(r.cells)
-	if cap(r.cells) > ordinary {
-		r.cells = nil
-	}
-	r.m.upkeep.Write().cells = r.cells[:0]
-}
-
-func (r *roundUp) condemn(at uint64) (found bool) {
-	switch fault.On {
-	case "epoch/prune-bound-closed":
-		limit := min(r.below, r.m.PeekNext())
-		r.at, r.open = max(r.at, at), false
-		d := r.m.dir.Load()
-		found = r.condemnCollapsed(d, limit, at)
-		d.spans(d.settled, limit, true, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				r.open = true
-			case !s.collapsed():
-				for ; x < end; x++ {
-					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
-				}
-			}
-			return true
-		})
-		return found
-	case "epoch/condemns-collapsed-late":
-		limit := min(r.below, r.m.PeekNext())
-		r.at, r.open = max(r.at, at), limit < r.below
-		d := r.m.dir.Load()
-		d.spans(d.settled, limit, true, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				r.open = true
-			case !s.collapsed():
-				for ; x < end; x++ {
-					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
-				}
-			}
-			return true
-		})
-		return found
-	default:
-		limit := min(r.below, r.m.PeekNext())
-		r.at, r.open = max(r.at, at), limit < r.below
-		d := r.m.dir.Load()
-		found = r.condemnCollapsed(d, limit, at)
-		d.spans(d.settled, limit, true, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				r.open = true
-			case !s.collapsed():
-				for ; x < end; x++ {
-					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
-				}
-			}
-			return true
-		})
-		return found
-	}
-}
-
-func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
-	switch fault.On {
-	case "epoch/condemn-unpushed":
-		w := word(c.Load())
-		for w.unfinished() {
-			r.open = true
-			if true {
-				return false
-			}
-			w = word(c.Load())
-		}
-		switch {
-		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-		case w.number() > at:
-			r.open = true
-		default:
-			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
-			r.cells = append(r.cells, c)
-			return true
-		}
-		return false
-	case "epoch/deferral-covers-later":
-		w := word(c.Load())
-		for w.unfinished() {
-			r.open = true
-			if r.m.raise(c, w, at) {
-				return false
-			}
-			w = word(c.Load())
-		}
-		switch {
-		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-		case false:
-			r.open = true
-		default:
-			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
-			r.cells = append(r.cells, c)
-			return true
-		}
-		return false
-	default:
-		w := word(c.Load())
-		for w.unfinished() {
-			r.open = true
-			if r.m.raise(c, w, at) {
-				return false
-			}
-			w = word(c.Load())
-		}
-		switch {
-		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-		case w.number() > at:
-			r.open = true
-		default:
-			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
-			r.cells = append(r.cells, c)
-			return true
-		}
-		return false
-	}
-}
-
-func (r *roundUp) condemnCollapsed(d *directory, limit core.Xid, at uint64) bool {
-	switch fault.On {
-	case "epoch/collapsed-unpinned":
-		var changes []change
-		for i, s := d.next(uint64(d.settled)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(0, end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.open = true
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			r.before[i] = s
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	case "epoch/frame-covers-later":
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(d.settled)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(0, end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			r.before[i] = s
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	case "epoch/frame-spares-rest":
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(d.settled)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(0, end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.open = true
-					break
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			r.before[i] = s
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	case "epoch/sentences-replaced":
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(d.settled)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(0, end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.open = true
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			r.before[i] = s
-			var sentences []sentence
-			if false {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	default:
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(d.settled)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(0, end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.open = true
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			r.before[i] = s
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	}
-}
-
-func (r *roundUp) execute(w uint64, at uint64) bool {
-	switch fault.On {
-	case "epoch/prune-draws-first":
-		sentenced := newWord(forgotten, at+1)
-		w = r.prune.word.Load()
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-			r.condemn(at)
-		}
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	case "epoch/condemns-collapsed-late":
-		sentenced := newWord(forgotten, at+1)
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-			r.condemn(at)
-		}
-		r.condemnCollapsed(r.m.dir.Load(), min(r.below, r.m.PeekNext()), at)
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	case "epoch/sweep-unwalked":
-		sentenced := newWord(forgotten, at+1)
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-		}
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	default:
-		sentenced := newWord(forgotten, at+1)
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-			r.condemn(at)
-		}
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	}
-}
-
-func (r *roundUp) pardon() {
-	switch fault.On {
-	case "epoch/collapsed-unpardoned":
-		r.prune.word.Store(uint64(newWord(aborted, 0)))
-		for _, c := range r.cells {
-			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
-		}
-		var changes []change
-		for _, i := range slices.Sorted(maps.Keys(r.before)) {
-			changes = append(changes, change{i, r.before[i]})
-		}
-		if false {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-	default:
-		r.prune.word.Store(uint64(newWord(aborted, 0)))
-		for _, c := range r.cells {
-			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
-		}
-		var changes []change
-		for _, i := range slices.Sorted(maps.Keys(r.before)) {
-			changes = append(changes, change{i, r.before[i]})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-	}
-}
-
 const never = 1<<64 - 1
 
 func (p *prune) number() uint64 {
@@ -6369,6 +6462,25 @@ func (m *Manager) verdict(p *prune, at uint64) (number uint64, ok bool) {
 		}
 		return never, true
 	}
+}
+
+type prunedMark struct {
+	below    core.Xid
+	from, to core.Xid
+}
+
+func (p *prunedMark) unpin(x core.Xid) {
+	switch {
+	case x >= p.below:
+	case p.from >= p.to:
+		p.from, p.to = x, x+1
+	default:
+		p.from, p.to = min(p.from, x), max(p.to, x+1)
+	}
+}
+
+func (p *prunedMark) advance(x core.Xid) {
+	p.below, p.from = max(p.below, x), max(p.from, x)
 }
 
 type Reclaim int
@@ -8371,4 +8483,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x4f6439f976261f47
+const Edits = 0x47e3c7c1341d70fe
