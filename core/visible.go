@@ -8,28 +8,20 @@ import "fmt"
 // a deleter in the snapshot hides it, an in-progress or aborted one does not.
 // It panics where [Snapshot.Includes] does.
 func Visible(s Snapshot, xmin, xmax Xid) bool {
-	return xmin < s.low && xmax == None || visibleSlow(&s, xmin, xmax)
+	return xmin < s.low && xmax == None || visibleAboveLow(&s, xmin, xmax)
 }
 
-// visibleSlow is the rest of Visible, which is inlined. It calls the view itself: most
-// rows then cost one call less.
-func visibleSlow(s *Snapshot, xmin, xmax Xid) bool {
-	if xmin >= s.low {
-		var created bool
-		var err error
-		if xmin != s.owner && xmin < s.high && s.view != nil && xmin != None {
-			created, err = s.view.Lookup(xmin, s.at)
-		} else {
-			created, err = s.Lookup(xmin)
-		}
+// visibleAboveLow is the rest of Visible, which is inlined. For a row that is not deleted
+// it calls the view directly, with no further copy of the snapshot.
+func visibleAboveLow(s *Snapshot, xmin, xmax Xid) bool {
+	if xmax == None && xmin != s.owner && xmin < s.high && xmin != None && s.view != nil {
+		created, err := s.view.Lookup(xmin, s.at)
 		if err != nil {
 			panic(err)
 		}
-		if !created {
-			return false
-		}
+		return created
 	}
-	return xmax == None || xmax >= s.low && !s.includes(xmax)
+	return (xmin < s.low || s.includes(xmin)) && (xmax == None || xmax >= s.low && !s.includes(xmax))
 }
 
 // A Version is the header of a row version: Xmin created it, and Xmax deleted it

@@ -25,6 +25,7 @@ type directory struct {
 	settled core.Xid // I6
 	shift   uint
 	stride  uint64
+	mask    uint64     // 1<<shift - 1
 	base    uint64     // index of newest[0]
 	newest  []*segment // nil: nothing left, or inside a gap
 	older   trie       // of indices below base
@@ -62,15 +63,16 @@ func (d *directory) from(i uint64) *segment {
 // recent returns the segment and the word of x if they are among the newest; otherwise
 // the word is nil. It makes no call, so a fast path that uses it spills no register.
 func (d *directory) recent(x core.Xid) (*segment, *atomic.Uint64) {
-	if i := uint64(x)>>(d.shift&63) - d.base; i < uint64(len(d.newest)) {
-		if s := d.newest[i]; s != nil {
-			if j := uint64(x) * d.stride & uint64(len(s.words)-1); j < uint64(len(s.words)) {
-				return s, &s.words[j]
-			}
+	if i := d.index(x); i < uint64(len(d.newest)) {
+		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+			return s, &s.words[j]
 		}
 	}
 	return nil, nil
 }
+
+// offset returns where the word of x lies in its segment's array.
+func (d *directory) offset(x core.Xid) uint64 { return uint64(x) * d.stride & d.mask }
 
 //go:noinline
 func (d *directory) olderSegment(i uint64) *segment { return d.older.get(d.base + i) }

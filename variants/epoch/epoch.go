@@ -45,8 +45,10 @@ type Manager struct {
 	// next is the allocator's bound, the line that every Begin writes; its
 	// highest bit is the parity of jumps (see gap).
 	next atomic.Uint64
-	low  lowMark // every snapshot reads this cache line anyway
-	_    [104]byte
+	_    [120]byte
+
+	low lowMark // read by every snapshot, written a few times in a segment
+	_   [112]byte
 
 	// clock is written when commits and snapshots alternate. It has a line of
 	// its own: a phase of begins and commits only reads it.
@@ -151,7 +153,7 @@ func With(o Options) *Manager {
 	m.groups.init(places / 2)
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
-	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
+	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
 	m.extend(0)
 	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0))) // finished, for misuse
 	return m

@@ -44,8 +44,10 @@ func (s *slot) ended(n uint64) bool { return (n^s.uses.Load())&1 != 0 || s.numbe
 
 // announced returns the CSN that s protects from a horizon: 0 while it is setting in,
 // never if nobody holds it.
-func (s *slot) announced() uint64 {
-	n := s.number.Load()
+func (s *slot) announced() uint64 { return s.protects(s.number.Load()) }
+
+// protects is announced, of a number that was loaded from s.
+func (s *slot) protects(n uint64) uint64 {
 	if n == free || n == closed {
 		return never
 	}
@@ -82,7 +84,11 @@ func (s *slot) await() uint64 {
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	// I7: the slot is held, at a number below every snapshot, before the
 	// capture. The other way round a horizon could pass in between.
-	s := m.guards.acquire()
+	place := m.guards.place() // acquire, written out to save a call
+	s := place.last.Load()
+	if !s.take() {
+		s = m.guards.search(place)
+	}
 	if m.guards.quiet.Load() { // after the slot, before the capture: see blocked
 		m.guards.quiet.Store(false)
 	}

@@ -63,12 +63,14 @@ func (g *guards) grown(table []*slot) bool { return len(table) > len(g.places) }
 // acquire returns a slot that is setting in. Lock-free: a search fails only if other
 // threads took the slots.
 func (g *guards) acquire() *slot {
-	place := &g.places[sync.Local(len(g.places))]
+	place := g.place()
 	if s := place.last.Load(); s.take() {
 		return s
 	}
 	return g.search(place)
 }
+
+func (g *guards) place() *guardPlace { return &g.places[sync.Local(len(g.places))] }
 
 // search is the slow path of acquire.
 func (g *guards) search(place *guardPlace) *slot {
@@ -131,8 +133,8 @@ func (g *guards) oldest(limit uint64) uint64 {
 		table = g.slots()
 	}
 	for _, s := range table {
-		if n := s.announced(); n != never { // a branch, not a chain of conditional moves
-			limit = min(limit, n)
+		if n := s.number.Load(); n != free {
+			limit = min(limit, s.protects(n))
 		}
 	}
 	return limit

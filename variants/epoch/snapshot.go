@@ -25,14 +25,34 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		}
 		m.count(snapshotRetries)
 	}
-	d, owner, low, high, at := m.instant(self)
+	d, owner, low, high, at := m.instantRare(self)
 	core.SetSnapshot(&snap, d, owner, low, high, at)
 	return snap
 }
 
-// instant is the general path of Snapshot. It returns the parts in registers: a caller
-// that needs the number would wait for a copy of the snapshot.
+// instant is Snapshot for Retain, which needs the CSN too. It repeats the fast path and
+// returns the parts in registers: if either called the other, it would pay for a call or
+// for a copy through memory.
 func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
+	d, next := m.dir.Load(), m.next.Load()
+	high = core.Xid(max(next&^parity, 1)) // as bound: due is at most MaxXid
+	fast := uint64(high) < m.low.due.Load() && d.pending == nil
+	if fast && self != core.None {
+		s := m.cached(self).Load()
+		fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+	}
+	if fast {
+		low = core.Xid(m.low.xid.Load()) // I16: before the clock
+		at = m.clock.capture()
+		if m.dir.Load() == d && m.next.Load() == next { // I5
+			return d, self, max(low, d.settled), high, at
+		}
+		m.count(snapshotRetries)
+	}
+	return m.instantRare(self)
+}
+
+func (m *Manager) instantRare(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
 	if due := m.low.due.Load(); m.next.Load()&^parity >= due {
 		m.advanceLow(due)
 	}
@@ -63,17 +83,18 @@ func (m *Manager) handedOut(x core.Xid) bool {
 // and directory never return to an old value, so if they are the same before
 // and after, they were current when the number was captured.
 func (m *Manager) capture() (d *directory, high core.Xid, at uint64) {
-	d, high = m.dir.Load(), m.PeekNext()
+	d, next := m.dir.Load(), m.next.Load()
 	for {
 		at = m.clock.capture()
-		d2, high2 := m.dir.Load(), m.PeekNext()
-		if d2 == d && high2 == high {
+		d2, next2 := m.dir.Load(), m.next.Load()
+		if d2 == d && next2 == next {
+			high = bound(next)
 			if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
 				return d, high, at
 			}
 			m.numberOf(d.pending) // I9: help, and capture a number that includes it
 		}
-		d, high = d2, high2
+		d, next = d2, next2
 		m.count(snapshotRetries)
 	}
 }

@@ -22,6 +22,215 @@ import (
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
+var _ core.BatchView = (*directory)(nil)
+
+type probe struct {
+	owner, low, high core.Xid
+	at               uint64
+}
+
+func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
+	var p probe
+	_, p.owner, p.low, p.high, p.at = s.Parts()
+	for i := 0; ; i++ {
+		if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
+			return i
+		}
+		created, known := d.includes(&p, rows[i].Xmin)
+		deleted := false
+		if created && rows[i].Xmax != core.None {
+			deleted, known = d.includes(&p, rows[i].Xmax)
+		}
+		if !known {
+			return i
+		}
+		visible[i] = created && !deleted
+	}
+}
+
+func (d *directory) includes(p *probe, x core.Xid) (yes, known bool) {
+	switch {
+	case x < p.low:
+		return true, true
+	case x == p.owner:
+		return false, false
+	case x >= p.high:
+		return false, true
+	}
+	yes, err := d.Lookup(x, p.at)
+	return yes, err == nil
+}
+
+func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool) int {
+	switch fault.On {
+	case "epoch/batch-unpushed":
+		visible = visible[:len(rows)]
+		for n := range rows {
+			if x := rows[n].Xmin; x >= p.low {
+				i := d.index(x)
+				if i >= uint64(len(d.newest)) {
+					return n
+				}
+				s, j := d.newest[i], d.offset(x)
+				if s == nil || j >= uint64(len(s.words)) {
+					return n
+				}
+				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
+					if x == p.owner || w.tag() != inProgress && !d.hides(w, p.at) || s.retired.Load() {
+						return n
+					}
+					visible[n] = false
+					continue
+				}
+			}
+			x := rows[n].Xmax
+			if x == core.None {
+				visible[n] = true
+				continue
+			}
+			if x >= p.low {
+				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
+					return n
+				}
+			}
+			visible[n] = false
+		}
+		return len(rows)
+	case "epoch/batch-hides-owner":
+		visible = visible[:len(rows)]
+		for n := range rows {
+			if x := rows[n].Xmin; x >= p.low {
+				i := d.index(x)
+				if i >= uint64(len(d.newest)) {
+					return n
+				}
+				s, j := d.newest[i], d.offset(x)
+				if s == nil || j >= uint64(len(s.words)) {
+					return n
+				}
+				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
+					if !d.hides(w, p.at) || s.retired.Load() {
+						return n
+					}
+					visible[n] = false
+					continue
+				}
+			}
+			x := rows[n].Xmax
+			if x == core.None {
+				visible[n] = true
+				continue
+			}
+			if x >= p.low {
+				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
+					return n
+				}
+			}
+			visible[n] = false
+		}
+		return len(rows)
+	case "epoch/batch-deletes-early":
+		visible = visible[:len(rows)]
+		for n := range rows {
+			if x := rows[n].Xmin; x >= p.low {
+				i := d.index(x)
+				if i >= uint64(len(d.newest)) {
+					return n
+				}
+				s, j := d.newest[i], d.offset(x)
+				if s == nil || j >= uint64(len(s.words)) {
+					return n
+				}
+				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
+					if x == p.owner || !d.hides(w, p.at) || s.retired.Load() {
+						return n
+					}
+					visible[n] = false
+					continue
+				}
+			}
+			x := rows[n].Xmax
+			if x == core.None {
+				visible[n] = true
+				continue
+			}
+			if x >= p.low {
+				if _, c := d.recent(x); c == nil || word(c.Load()).tag() != committed {
+					return n
+				}
+			}
+			visible[n] = false
+		}
+		return len(rows)
+	case "epoch/batch-trusts-reused":
+		visible = visible[:len(rows)]
+		for n := range rows {
+			if x := rows[n].Xmin; x >= p.low {
+				i := d.index(x)
+				if i >= uint64(len(d.newest)) {
+					return n
+				}
+				s, j := d.newest[i], d.offset(x)
+				if s == nil || j >= uint64(len(s.words)) {
+					return n
+				}
+				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
+					if x == p.owner || !d.hides(w, p.at) {
+						return n
+					}
+					visible[n] = false
+					continue
+				}
+			}
+			x := rows[n].Xmax
+			if x == core.None {
+				visible[n] = true
+				continue
+			}
+			if x >= p.low {
+				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
+					return n
+				}
+			}
+			visible[n] = false
+		}
+		return len(rows)
+	default:
+		visible = visible[:len(rows)]
+		for n := range rows {
+			if x := rows[n].Xmin; x >= p.low {
+				i := d.index(x)
+				if i >= uint64(len(d.newest)) {
+					return n
+				}
+				s, j := d.newest[i], d.offset(x)
+				if s == nil || j >= uint64(len(s.words)) {
+					return n
+				}
+				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
+					if x == p.owner || !d.hides(w, p.at) || s.retired.Load() {
+						return n
+					}
+					visible[n] = false
+					continue
+				}
+			}
+			x := rows[n].Xmax
+			if x == core.None {
+				visible[n] = true
+				continue
+			}
+			if x >= p.low {
+				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
+					return n
+				}
+			}
+			visible[n] = false
+		}
+		return len(rows)
+	}
+}
+
 type cursor struct {
 	next atomic.Uint64
 	_    [120]byte
@@ -1716,6 +1925,7 @@ type directory struct {
 	settled       core.Xid
 	shift         uint
 	stride        uint64
+	mask          uint64
 	base          uint64
 	newest        []*segment
 	older         trie
@@ -1744,14 +1954,16 @@ func (d *directory) from(i uint64) *segment {
 }
 
 func (d *directory) recent(x core.Xid) (*segment, *atomic.Uint64) {
-	if i := uint64(x)>>(d.shift&63) - d.base; i < uint64(len(d.newest)) {
-		if s := d.newest[i]; s != nil {
-			if j := uint64(x) * d.stride & uint64(len(s.words)-1); j < uint64(len(s.words)) {
-				return s, &s.words[j]
-			}
+	if i := d.index(x); i < uint64(len(d.newest)) {
+		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+			return s, &s.words[j]
 		}
 	}
 	return nil, nil
+}
+
+func (d *directory) offset(x core.Xid) uint64 {
+	return uint64(x) * d.stride & d.mask
 }
 
 func (d *directory) olderSegment(i uint64) *segment {
@@ -1931,27 +2143,52 @@ func (d *directory) replace(changes []change) {
 }
 
 func (m *Manager) extend(x core.Xid) {
-	last := uint64(x) >> m.shift
-	if m.middle(x) {
-		last++
-	}
-	last = min(last, uint64(core.MaxXid)>>m.shift)
-	have := stock{m: m}
-	for {
-		d := m.dir.Load()
-		have.used = 0
-		end := d.base + uint64(len(d.newest))
-		if last < end {
-			break
+	switch fault.On {
+	case "epoch/cached-uninstalled":
+		last := uint64(x) >> m.shift
+		if m.middle(x) {
+			last++
 		}
-		if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) {
-			for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
-				m.cached(s.first).Store(s)
+		last = min(last, uint64(core.MaxXid)>>m.shift)
+		have := stock{m: m}
+		for {
+			d := m.dir.Load()
+			have.used = 0
+			end := d.base + uint64(len(d.newest))
+			if last < end {
+				break
 			}
-			break
+			if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) || m.dir.Load().covers(x) {
+				for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
+					m.cached(s.first).Store(s)
+				}
+				break
+			}
 		}
+		have.release()
+	default:
+		last := uint64(x) >> m.shift
+		if m.middle(x) {
+			last++
+		}
+		last = min(last, uint64(core.MaxXid)>>m.shift)
+		have := stock{m: m}
+		for {
+			d := m.dir.Load()
+			have.used = 0
+			end := d.base + uint64(len(d.newest))
+			if last < end {
+				break
+			}
+			if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) {
+				for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
+					m.cached(s.first).Store(s)
+				}
+				break
+			}
+		}
+		have.release()
 	}
-	have.release()
 }
 
 func (d *directory) extended(last uint64, have *stock) *directory {
@@ -2045,8 +2282,9 @@ type Manager struct {
 	_         [48]byte
 	cache     segmentCache
 	next      atomic.Uint64
+	_         [120]byte
 	low       lowMark
-	_         [104]byte
+	_         [112]byte
 	clock     clock
 	_         [120]byte
 	oldest    atomic.Uint64
@@ -2123,7 +2361,7 @@ func With(o Options) *Manager {
 	m.groups.init(places / 2)
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
-	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
+	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
 	m.extend(0)
 	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0)))
 	return m
@@ -4276,21 +4514,22 @@ func (s *slot) ended(n uint64) bool {
 }
 
 func (s *slot) announced() uint64 {
+	return s.protects(s.number.Load())
+}
+
+func (s *slot) protects(n uint64) uint64 {
 	switch fault.On {
 	case "epoch/setting-in-ignored":
-		n := s.number.Load()
 		if n <= closed {
 			return never
 		}
 		return n >> 1
 	case "epoch/leaving-is-left":
-		n := s.number.Load()
 		if n == free || n == closed || n != settingIn && s.ended(n) {
 			return never
 		}
 		return n >> 1
 	default:
-		n := s.number.Load()
 		if n == free || n == closed {
 			return never
 		}
@@ -4334,7 +4573,11 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	switch fault.On {
 	case "epoch/captures-then-registers":
 		d, owner, low, high, at := m.instant(self)
-		s := m.guards.acquire()
+		place := m.guards.place()
+		s := place.last.Load()
+		if !s.take() {
+			s = m.guards.search(place)
+		}
 		if m.guards.quiet.Load() {
 			m.guards.quiet.Store(false)
 		}
@@ -4343,7 +4586,11 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		return g
 	case "epoch/quiet-before-slot":
 		quiet := m.guards.quiet.Load()
-		s := m.guards.acquire()
+		place := m.guards.place()
+		s := place.last.Load()
+		if !s.take() {
+			s = m.guards.search(place)
+		}
 		if quiet {
 			m.guards.quiet.Store(false)
 		}
@@ -4352,7 +4599,11 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		core.SetGuard(&g, s, s.announce(at))
 		return g
 	default:
-		s := m.guards.acquire()
+		place := m.guards.place()
+		s := place.last.Load()
+		if !s.take() {
+			s = m.guards.search(place)
+		}
 		if m.guards.quiet.Load() {
 			m.guards.quiet.Store(false)
 		}
@@ -5187,51 +5438,57 @@ func (h *guardHeap) dropFirst() {
 	h.down(0)
 }
 
-var _ core.BatchView = (*directory)(nil)
-
 func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 	switch fault.On {
 	case "epoch/fast-includes-later":
-		if s, c := d.recent(x); c != nil {
-			w := word(c.Load())
-			if w.tag() == committed {
-				return true, nil
-			}
-			if d.hides(w, at) && !s.retired.Load() {
-				return false, nil
+		if i := d.index(x); i < uint64(len(d.newest)) {
+			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+				w := word(s.words[j].Load())
+				if w.tag() == committed {
+					return true, nil
+				}
+				if d.hides(w, at) && !s.retired.Load() {
+					return false, nil
+				}
 			}
 		}
 		return d.lookup(x, at)
 	case "epoch/fast-includes-aborted":
-		if s, c := d.recent(x); c != nil {
-			w := word(c.Load())
-			if !w.unfinished() && w.number() <= at {
-				return true, nil
-			}
-			if d.hides(w, at) && !s.retired.Load() {
-				return false, nil
+		if i := d.index(x); i < uint64(len(d.newest)) {
+			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+				w := word(s.words[j].Load())
+				if !w.unfinished() && w.number() <= at {
+					return true, nil
+				}
+				if d.hides(w, at) && !s.retired.Load() {
+					return false, nil
+				}
 			}
 		}
 		return d.lookup(x, at)
 	case "epoch/fast-includes-trusts-reused":
-		if s, c := d.recent(x); c != nil {
-			w := word(c.Load())
-			if w.committedBy(at) {
-				return true, nil
-			}
-			if d.hides(w, at) && s != nil {
-				return false, nil
+		if i := d.index(x); i < uint64(len(d.newest)) {
+			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+				w := word(s.words[j].Load())
+				if w.committedBy(at) {
+					return true, nil
+				}
+				if d.hides(w, at) && s != nil {
+					return false, nil
+				}
 			}
 		}
 		return d.lookup(x, at)
 	default:
-		if s, c := d.recent(x); c != nil {
-			w := word(c.Load())
-			if w.committedBy(at) {
-				return true, nil
-			}
-			if d.hides(w, at) && !s.retired.Load() {
-				return false, nil
+		if i := d.index(x); i < uint64(len(d.newest)) {
+			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+				w := word(s.words[j].Load())
+				if w.committedBy(at) {
+					return true, nil
+				}
+				if d.hides(w, at) && !s.retired.Load() {
+					return false, nil
+				}
 			}
 		}
 		return d.lookup(x, at)
@@ -5273,75 +5530,6 @@ func (d *directory) hides(w word, at uint64) bool {
 		}
 		return w.tag() == committed
 	}
-}
-
-func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	_, owner, low, high, at := s.Parts()
-	includes := func(x core.Xid) (yes, known bool) {
-		switch {
-		case x < low:
-			return true, true
-		case x == owner:
-			return false, false
-		case x >= high:
-			return false, true
-		}
-		yes, err := d.Lookup(x, at)
-		return yes, err == nil
-	}
-	for i := 0; ; i++ {
-		if i += d.decidedPrefix(rows[i:], visible[i:], &bounds{owner, low, at}); i == len(rows) {
-			return i
-		}
-		created, known := includes(rows[i].Xmin)
-		deleted := false
-		if created && rows[i].Xmax != core.None {
-			deleted, known = includes(rows[i].Xmax)
-		}
-		if !known {
-			return i
-		}
-		visible[i] = created && !deleted
-	}
-}
-
-func (d *directory) decidedPrefix(rows []core.Version, visible []bool, b *bounds) int {
-	visible = visible[:len(rows)]
-	for i := range rows {
-		if x := rows[i].Xmin; x >= b.low {
-			s, c := d.recent(x)
-			if c == nil {
-				return i
-			}
-			if w := word(c.Load()); !w.committedBy(b.at) {
-				if x == b.owner || !d.hides(w, b.at) || s.retired.Load() {
-					return i
-				}
-				visible[i] = false
-				continue
-			}
-		}
-		x := rows[i].Xmax
-		visible[i] = x == core.None
-		if x >= b.low {
-			s, c := d.recent(x)
-			if c == nil {
-				return i
-			}
-			if w := word(c.Load()); !w.committedBy(b.at) {
-				if x == b.owner || !d.hides(w, b.at) || s.retired.Load() {
-					return i
-				}
-				visible[i] = true
-			}
-		}
-	}
-	return len(rows)
-}
-
-type bounds struct {
-	owner, low core.Xid
-	at         uint64
 }
 
 func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
@@ -5732,6 +5920,31 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			}
 			later := w.unfinished() || w.tag() != sealed && w.number() > at
 			known = !s.reused()
+			if later {
+				oldest, active = x, true
+			}
+			return known && !later
+		})
+		return oldest, active, known
+	case "epoch/oldest-since-trusts-reused":
+		d, high, at := m.capture()
+		oldest, known = high, true
+		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
+			if c == nil {
+				oldest, active, known = x, true, m.first(x)
+				return false
+			}
+			w := word(c.Load())
+			for w.unfinished() && !s.reused() {
+				if m.idle(x, w) {
+					m.seal(c, w)
+				} else if m.raise(c, w, at) {
+					break
+				}
+				w = word(c.Load())
+			}
+			later := w.unfinished() || w.tag() != sealed && w.number() > at
+			known = !(later && w.tag() == forgotten)
 			if later {
 				oldest, active = x, true
 			}
@@ -7375,11 +7588,15 @@ func (g *guards) grown(table []*slot) bool {
 }
 
 func (g *guards) acquire() *slot {
-	place := &g.places[sync.Local(len(g.places))]
+	place := g.place()
 	if s := place.last.Load(); s.take() {
 		return s
 	}
 	return g.search(place)
+}
+
+func (g *guards) place() *guardPlace {
+	return &g.places[sync.Local(len(g.places))]
 }
 
 func (g *guards) search(place *guardPlace) *slot {
@@ -7474,8 +7691,8 @@ func (g *guards) oldest(limit uint64) uint64 {
 			table = g.slots()
 		}
 		for _, s := range table {
-			if n := s.announced(); n != never {
-				limit = min(limit, n)
+			if n := s.number.Load(); n != free {
+				limit = min(limit, s.protects(n))
 			}
 		}
 		return limit
@@ -7493,8 +7710,8 @@ func (g *guards) oldest(limit uint64) uint64 {
 			table = g.slots()
 		}
 		for _, s := range table {
-			if n := s.announced(); n != never {
-				limit = min(limit, n)
+			if n := s.number.Load(); n != free {
+				limit = min(limit, s.protects(n))
 			}
 		}
 		return limit
@@ -7512,8 +7729,8 @@ func (g *guards) oldest(limit uint64) uint64 {
 			table = g.slots()
 		}
 		for _, s := range table {
-			if n := s.announced(); n != never {
-				limit = min(limit, n)
+			if n := s.number.Load(); n != free {
+				limit = min(limit, s.protects(n))
 			}
 		}
 		return limit
@@ -7559,7 +7776,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/directory-read-once":
@@ -7579,7 +7796,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/bound-read-once":
@@ -7599,7 +7816,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/snapshot-takes-turn":
@@ -7621,7 +7838,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-snapshot-bound-once":
@@ -7641,7 +7858,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-snapshot-directory-once":
@@ -7661,7 +7878,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-snapshot-ignores-gap":
@@ -7681,7 +7898,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-low-after-clock":
@@ -7702,7 +7919,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	default:
@@ -7722,13 +7939,121 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 			}
 			m.count(snapshotRetries)
 		}
-		d, owner, low, high, at := m.instant(self)
+		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	}
 }
 
 func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
+	switch fault.On {
+	case "epoch/fast-retain-any-owner":
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self)
+		}
+		if fast {
+			low = core.Xid(m.low.xid.Load())
+			at = m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				return d, self, max(low, d.settled), high, at
+			}
+			m.count(snapshotRetries)
+		}
+		return m.instantRare(self)
+	case "epoch/fast-retain-bound-once":
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low = core.Xid(m.low.xid.Load())
+			at = m.clock.capture()
+			if m.dir.Load() == d {
+				return d, self, max(low, d.settled), high, at
+			}
+			m.count(snapshotRetries)
+		}
+		return m.instantRare(self)
+	case "epoch/fast-retain-directory-once":
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low = core.Xid(m.low.xid.Load())
+			at = m.clock.capture()
+			if m.next.Load() == next {
+				return d, self, max(low, d.settled), high, at
+			}
+			m.count(snapshotRetries)
+		}
+		return m.instantRare(self)
+	case "epoch/fast-retain-ignores-gap":
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load()
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low = core.Xid(m.low.xid.Load())
+			at = m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				return d, self, max(low, d.settled), high, at
+			}
+			m.count(snapshotRetries)
+		}
+		return m.instantRare(self)
+	case "epoch/fast-retain-low-after-clock":
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low = core.Xid(m.low.xid.Load())
+			at = m.clock.capture()
+			low = core.Xid(m.low.xid.Load())
+			if m.dir.Load() == d && m.next.Load() == next {
+				return d, self, max(low, d.settled), high, at
+			}
+			m.count(snapshotRetries)
+		}
+		return m.instantRare(self)
+	default:
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		fast := uint64(high) < m.low.due.Load() && d.pending == nil
+		if fast && self != core.None {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		if fast {
+			low = core.Xid(m.low.xid.Load())
+			at = m.clock.capture()
+			if m.dir.Load() == d && m.next.Load() == next {
+				return d, self, max(low, d.settled), high, at
+			}
+			m.count(snapshotRetries)
+		}
+		return m.instantRare(self)
+	}
+}
+
+func (m *Manager) instantRare(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
 	switch fault.On {
 	case "epoch/owner-read-once":
 		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
@@ -7790,69 +8115,74 @@ func (m *Manager) handedOut(x core.Xid) bool {
 func (m *Manager) capture() (d *directory, high core.Xid, at uint64) {
 	switch fault.On {
 	case "epoch/jump-unawaited":
-		d, high = m.dir.Load(), m.PeekNext()
+		d, next := m.dir.Load(), m.next.Load()
 		for {
 			at = m.clock.capture()
-			d2, high2 := m.dir.Load(), m.PeekNext()
-			if d2 == d && high2 == high {
+			d2, next2 := m.dir.Load(), m.next.Load()
+			if d2 == d && next2 == next {
+				high = bound(next)
 				return d, high, at
 			}
-			d, high = d2, high2
+			d, next = d2, next2
 			m.count(snapshotRetries)
 		}
 	case "epoch/snapshot-awaits-jump":
-		d, high = m.dir.Load(), m.PeekNext()
+		d, next := m.dir.Load(), m.next.Load()
 		for {
 			at = m.clock.capture()
-			d2, high2 := m.dir.Load(), m.PeekNext()
-			if d2 == d && high2 == high {
+			d2, next2 := m.dir.Load(), m.next.Load()
+			if d2 == d && next2 == next {
+				high = bound(next)
 				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
 					return d, high, at
 				}
 			}
-			d, high = d2, high2
+			d, next = d2, next2
 			m.count(snapshotRetries)
 		}
 	case "epoch/directory-read-once":
-		d, high = m.dir.Load(), m.PeekNext()
+		d, next := m.dir.Load(), m.next.Load()
 		for {
 			at = m.clock.capture()
-			d2, high2 := m.dir.Load(), m.PeekNext()
-			if high2 == high {
+			d2, next2 := m.dir.Load(), m.next.Load()
+			if next2 == next {
+				high = bound(next)
 				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
 					return d, high, at
 				}
 				m.numberOf(d.pending)
 			}
-			d, high = d2, high2
+			d, next = d2, next2
 			m.count(snapshotRetries)
 		}
 	case "epoch/bound-read-once":
-		d, high = m.dir.Load(), m.PeekNext()
+		d, next := m.dir.Load(), m.next.Load()
 		for {
 			at = m.clock.capture()
-			d2, high2 := m.dir.Load(), m.PeekNext()
+			d2, next2 := m.dir.Load(), m.next.Load()
 			if d2 == d {
+				high = bound(next)
 				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
 					return d, high, at
 				}
 				m.numberOf(d.pending)
 			}
-			d, high = d2, high2
+			d, next = d2, next2
 			m.count(snapshotRetries)
 		}
 	default:
-		d, high = m.dir.Load(), m.PeekNext()
+		d, next := m.dir.Load(), m.next.Load()
 		for {
 			at = m.clock.capture()
-			d2, high2 := m.dir.Load(), m.PeekNext()
-			if d2 == d && high2 == high {
+			d2, next2 := m.dir.Load(), m.next.Load()
+			if d2 == d && next2 == next {
+				high = bound(next)
 				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
 					return d, high, at
 				}
 				m.numberOf(d.pending)
 			}
-			d, high = d2, high2
+			d, next = d2, next2
 			m.count(snapshotRetries)
 		}
 	}
@@ -8483,4 +8813,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x47e3c7c1341d70fe
+const Edits = 0xd7d8bf482de0fafd
