@@ -28,8 +28,8 @@ type value interface{ struct{} | uint64 }
 // Small neighbours merge, so there are O(n/maxMove) chunks, and their list changes once in
 // about maxMove updates.
 type sortedMap[V value] struct {
+	below  int        // entries in lower; next to the keys of top, which are read with it
 	top    chunk[V]   // keys above every limit; may be empty
-	below  int        // entries in lower
 	lower  []chunk[V] // ascending, none empty
 	limits []core.Xid // lower[i] has the keys in (limits[i-1], limits[i]]
 }

@@ -193,10 +193,6 @@ func (m *Manager) Begin() core.Xid {
 			return x
 		}
 	}
-	return m.beginRare(cursor, x)
-}
-
-func (m *Manager) beginRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 	if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
 		atomic.StorePlain(cursor, uint64(x)+1)
 		return x

@@ -9,14 +9,14 @@ import (
 // been taken since the last commit it marks the clock. It allocates nothing.
 // Lock-free: a retry means that a block of xids was allocated meanwhile.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	d, next := m.dir.Load(), m.next.Load()
-	high := core.Xid(max(next&^parity, 1)) // as bound: due is at most MaxXid
-	fast := uint64(high) < m.low.due.Load() && d.pending == nil
-	if fast && self != core.None {
+	fast := self == core.None
+	if !fast {
 		s := m.cached(self).Load()
 		fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 	}
-	if fast {
+	d, next := m.dir.Load(), m.next.Load()
+	high := core.Xid(max(next&^parity, 1)) // as bound: due is at most MaxXid
+	if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 		low := core.Xid(m.low.xid.Load()) // I16: before the clock
 		at := m.clock.capture()
 		if m.dir.Load() == d && m.next.Load() == next { // I5
@@ -34,14 +34,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 // returns the parts in registers: if either called the other, it would pay for a call or
 // for a copy through memory.
 func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
-	d, next := m.dir.Load(), m.next.Load()
-	high = core.Xid(max(next&^parity, 1)) // as bound: due is at most MaxXid
-	fast := uint64(high) < m.low.due.Load() && d.pending == nil
-	if fast && self != core.None {
+	fast := self == core.None
+	if !fast {
 		s := m.cached(self).Load()
 		fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 	}
-	if fast {
+	d, next := m.dir.Load(), m.next.Load()
+	high = core.Xid(max(next&^parity, 1)) // as bound: due is at most MaxXid
+	if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 		low = core.Xid(m.low.xid.Load()) // I16: before the clock
 		at = m.clock.capture()
 		if m.dir.Load() == d && m.next.Load() == next { // I5

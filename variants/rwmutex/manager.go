@@ -230,13 +230,13 @@ func (s *state) status(x core.Xid) core.Status {
 }
 
 // OldestActive implements [core.Manager] in O(1).
-func (m *Manager) OldestActive() (core.Xid, bool) {
+func (m *Manager) OldestActive() (oldest core.Xid, ok bool) {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
 	if a := &m.state.Read().active; a.Len() > 0 {
-		return a.Min(), true
+		oldest, ok = a.Min(), true
 	}
-	return core.None, false
+	m.mu.RUnlock()
+	return oldest, ok
 }
 
 // PeekNext implements [core.Manager].

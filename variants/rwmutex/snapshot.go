@@ -11,14 +11,21 @@ import (
 // An Xid is above every finished one, and so needs no copy to be known as in
 // progress, if it is at or above the bound of a copy at whose instant the
 // manager still is: since then, Xids have only begun (I3).
-func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.capture(m.state.Read(), self)
+	m.captureInto(&snap, m.state.Read(), self)
+	m.mu.RUnlock()
+	return snap
 }
 
 // capture needs mu for reading.
-func (m *Manager) capture(s *state, self core.Xid) core.Snapshot {
+func (m *Manager) capture(s *state, self core.Xid) (snap core.Snapshot) {
+	m.captureInto(&snap, s, self)
+	return snap
+}
+
+// captureInto is capture without a copy of the result: see [core.SetSnapshot].
+func (m *Manager) captureInto(snap *core.Snapshot, s *state, self core.Xid) {
 	active := s.active.Len()
 	low, _ := s.aborts.Bounds()
 	low = min(low, s.next)
@@ -37,7 +44,7 @@ func (m *Manager) capture(s *state, self core.Xid) core.Snapshot {
 	default:
 		v = m.view(s, active)
 	}
-	return core.NewSnapshot(v, self, low, s.next, s.now)
+	core.SetSnapshot(snap, v, self, low, s.next, s.now)
 }
 
 // A view is a copy of the active set, immutable and shared by all snapshots of

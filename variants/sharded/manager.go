@@ -333,9 +333,10 @@ func (m *Manager) Status(x core.Xid) core.Status {
 // OldestActive implements [core.Manager]: O(shards), under all locks.
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	m.lock()
-	defer m.unlock()
 	bound := m.bound()
-	if x := m.oldestActive(bound); x < bound {
+	x := m.oldestActive(bound)
+	m.unlock()
+	if x < bound {
 		return x, true
 	}
 	return core.None, false

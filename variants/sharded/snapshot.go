@@ -10,19 +10,21 @@ import (
 // Snapshot implements [core.Manager]. If nothing has finished since the last
 // but one, it takes no lock and costs O(shards); otherwise it locks all shards
 // and copies what they list as active. See [Manager] for why both are cuts.
-func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	if v := m.recent.Load(); v != nil {
 		high := m.bound() // before the versions: this is the instant
 		if m.versions() == v.sum {
 			if self >= high || !v.open(self) {
 				self = core.None
 			}
-			return core.NewSnapshot(v, self, v.low, high, v.at)
+			core.SetSnapshot(&snap, v, self, v.low, high, v.at)
+			return snap
 		}
 	}
 	m.lock()
-	defer m.unlock()
-	return m.cut(self)
+	m.cut(&snap, self)
+	m.unlock()
+	return snap
 }
 
 // versions returns the sum of the shards' versions, which may be those of
@@ -38,7 +40,7 @@ func (m *Manager) versions() (sum uint64) {
 // nothing, if nothing is active or everything from the oldest unfinished Xid on
 // is, unless nothing has finished since the last cut: then there is reason to
 // expect another snapshot, and a copy is published for it.
-func (m *Manager) cut(self core.Xid) core.Snapshot {
+func (m *Manager) cut(snap *core.Snapshot, self core.Xid) {
 	high := m.bound() // after the locks, see [Manager]
 	low, listed, implied := high, 0, core.Xid(0)
 	for k := range m.shards {
@@ -78,7 +80,7 @@ func (m *Manager) cut(self core.Xid) core.Snapshot {
 		c.copied++
 		c.listed += uint64(listed)
 	}
-	return core.NewSnapshot(v, self, low, high, at)
+	core.SetSnapshot(snap, v, self, low, high, at)
 }
 
 // A view is a copy of what the shards list as active, immutable.

@@ -2401,41 +2401,6 @@ func (m *Manager) Begin() core.Xid {
 				return x
 			}
 		}
-		return m.beginRare(cursor, x)
-	case "epoch/fast-begin-unmarked":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		return m.beginRare(cursor, x)
-	case "epoch/fast-begin-overwrites":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
-				s.words[x-s.first].Store(uint64(s.fresh.begun()))
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		return m.beginRare(cursor, x)
-	default:
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && s.words[x-s.first].CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		return m.beginRare(cursor, x)
-	}
-}
-
-func (m *Manager) beginRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/begin-unmarked":
 		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
@@ -2445,7 +2410,49 @@ func (m *Manager) beginRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
 		}
 		return x
+	case "epoch/fast-begin-unmarked":
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
+		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
+			atomic.StorePlain(cursor, uint64(x)+1)
+			return x
+		}
+		x, s, c := m.newBlock(cursor, x)
+		if c != nil {
+			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
+		}
+		return x
+	case "epoch/fast-begin-overwrites":
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
+				s.words[x-s.first].Store(uint64(s.fresh.begun()))
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
+		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
+			atomic.StorePlain(cursor, uint64(x)+1)
+			return x
+		}
+		x, s, c := m.newBlock(cursor, x)
+		if c != nil {
+			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
+		}
+		return x
 	default:
+		cursor, x := m.local()
+		if uint64(x)&m.blockMask != 0 {
+			if s := m.cached(x).Load(); s.has(x) && s.words[x-s.first].CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) {
+				atomic.StorePlain(cursor, uint64(x)+1)
+				return x
+			}
+		}
 		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
@@ -7760,14 +7767,14 @@ func (m *Manager) guarded(number uint64) bool {
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	switch fault.On {
 	case "epoch/fast-snapshot-any-owner":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self)
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -7780,14 +7787,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/directory-read-once":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.next.Load() == next {
@@ -7800,14 +7807,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/bound-read-once":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.dir.Load() == d {
@@ -7820,16 +7827,16 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/snapshot-takes-turn":
+		fast := self == core.None
+		if !fast {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		d, next := m.dir.Load(), m.next.Load()
 		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
-		}
-		if fast {
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -7842,14 +7849,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-snapshot-bound-once":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.dir.Load() == d {
@@ -7862,14 +7869,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-snapshot-directory-once":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.next.Load() == next {
@@ -7882,14 +7889,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-snapshot-ignores-gap":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load()
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -7902,14 +7909,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	case "epoch/fast-low-after-clock":
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			low = core.Xid(m.low.xid.Load())
@@ -7923,14 +7930,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
 	default:
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low := core.Xid(m.low.xid.Load())
 			at := m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -7948,14 +7955,14 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
 	switch fault.On {
 	case "epoch/fast-retain-any-owner":
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self)
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low = core.Xid(m.low.xid.Load())
 			at = m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -7965,14 +7972,14 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xi
 		}
 		return m.instantRare(self)
 	case "epoch/fast-retain-bound-once":
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low = core.Xid(m.low.xid.Load())
 			at = m.clock.capture()
 			if m.dir.Load() == d {
@@ -7982,14 +7989,14 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xi
 		}
 		return m.instantRare(self)
 	case "epoch/fast-retain-directory-once":
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low = core.Xid(m.low.xid.Load())
 			at = m.clock.capture()
 			if m.next.Load() == next {
@@ -7999,14 +8006,14 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xi
 		}
 		return m.instantRare(self)
 	case "epoch/fast-retain-ignores-gap":
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load()
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() {
 			low = core.Xid(m.low.xid.Load())
 			at = m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -8016,14 +8023,14 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xi
 		}
 		return m.instantRare(self)
 	case "epoch/fast-retain-low-after-clock":
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low = core.Xid(m.low.xid.Load())
 			at = m.clock.capture()
 			low = core.Xid(m.low.xid.Load())
@@ -8034,14 +8041,14 @@ func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xi
 		}
 		return m.instantRare(self)
 	default:
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		fast := uint64(high) < m.low.due.Load() && d.pending == nil
-		if fast && self != core.None {
+		fast := self == core.None
+		if !fast {
 			s := m.cached(self).Load()
 			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
 		}
-		if fast {
+		d, next := m.dir.Load(), m.next.Load()
+		high = core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
 			low = core.Xid(m.low.xid.Load())
 			at = m.clock.capture()
 			if m.dir.Load() == d && m.next.Load() == next {
@@ -8813,4 +8820,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xd7d8bf482de0fafd
+const Edits = 0x8fa9cd2de6608919

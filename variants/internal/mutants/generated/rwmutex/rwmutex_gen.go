@@ -327,13 +327,13 @@ func (s *state) status(x core.Xid) core.Status {
 	return core.Committed
 }
 
-func (m *Manager) OldestActive() (core.Xid, bool) {
+func (m *Manager) OldestActive() (oldest core.Xid, ok bool) {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
 	if a := &m.state.Read().active; a.Len() > 0 {
-		return a.Min(), true
+		oldest, ok = a.Min(), true
 	}
-	return core.None, false
+	m.mu.RUnlock()
+	return oldest, ok
 }
 
 func (m *Manager) PeekNext() core.Xid {
@@ -761,13 +761,19 @@ func (g *held) Release(uint64) bool {
 	return (*guard)(g).release()
 }
 
-func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	m.mu.RLock()
-	defer m.mu.RUnlock()
-	return m.capture(m.state.Read(), self)
+	m.captureInto(&snap, m.state.Read(), self)
+	m.mu.RUnlock()
+	return snap
 }
 
-func (m *Manager) capture(s *state, self core.Xid) core.Snapshot {
+func (m *Manager) capture(s *state, self core.Xid) (snap core.Snapshot) {
+	m.captureInto(&snap, s, self)
+	return snap
+}
+
+func (m *Manager) captureInto(snap *core.Snapshot, s *state, self core.Xid) {
 	active := s.active.Len()
 	low, _ := s.aborts.Bounds()
 	low = min(low, s.next)
@@ -786,7 +792,7 @@ func (m *Manager) capture(s *state, self core.Xid) core.Snapshot {
 	default:
 		v = m.view(s, active)
 	}
-	return core.NewSnapshot(v, self, low, s.next, s.now)
+	core.SetSnapshot(snap, v, self, low, s.next, s.now)
 }
 
 type view struct {

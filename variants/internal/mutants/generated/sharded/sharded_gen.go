@@ -481,9 +481,10 @@ func (m *Manager) Status(x core.Xid) core.Status {
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	m.lock()
-	defer m.unlock()
 	bound := m.bound()
-	if x := m.oldestActive(bound); x < bound {
+	x := m.oldestActive(bound)
+	m.unlock()
+	if x < bound {
 		return x, true
 	}
 	return core.None, false
@@ -1214,7 +1215,7 @@ func (f *fates) oldest(bound core.Xid) core.Xid {
 	return min(f.frontier, bound)
 }
 
-func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	switch fault.On {
 	case "sharded/bound-after-versions":
 		if v := m.recent.Load(); v != nil {
@@ -1224,12 +1225,14 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 				if self >= high || !v.open(self) {
 					self = core.None
 				}
-				return core.NewSnapshot(v, self, v.low, high, v.at)
+				core.SetSnapshot(&snap, v, self, v.low, high, v.at)
+				return snap
 			}
 		}
 		m.lock()
-		defer m.unlock()
-		return m.cut(self)
+		m.cut(&snap, self)
+		m.unlock()
+		return snap
 	case "sharded/stale-cut":
 		if v := m.recent.Load(); v != nil {
 			high := m.bound()
@@ -1237,12 +1240,14 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 				if self >= high || !v.open(self) {
 					self = core.None
 				}
-				return core.NewSnapshot(v, self, v.low, high, v.at)
+				core.SetSnapshot(&snap, v, self, v.low, high, v.at)
+				return snap
 			}
 		}
 		m.lock()
-		defer m.unlock()
-		return m.cut(self)
+		m.cut(&snap, self)
+		m.unlock()
+		return snap
 	default:
 		if v := m.recent.Load(); v != nil {
 			high := m.bound()
@@ -1250,12 +1255,14 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 				if self >= high || !v.open(self) {
 					self = core.None
 				}
-				return core.NewSnapshot(v, self, v.low, high, v.at)
+				core.SetSnapshot(&snap, v, self, v.low, high, v.at)
+				return snap
 			}
 		}
 		m.lock()
-		defer m.unlock()
-		return m.cut(self)
+		m.cut(&snap, self)
+		m.unlock()
+		return snap
 	}
 }
 
@@ -1266,7 +1273,7 @@ func (m *Manager) versions() (sum uint64) {
 	return sum
 }
 
-func (m *Manager) cut(self core.Xid) core.Snapshot {
+func (m *Manager) cut(snap *core.Snapshot, self core.Xid) {
 	switch fault.On {
 	case "sharded/bound-before-locks":
 		high := m.bound()
@@ -1310,7 +1317,7 @@ func (m *Manager) cut(self core.Xid) core.Snapshot {
 			c.copied++
 			c.listed += uint64(listed)
 		}
-		return core.NewSnapshot(v, self, low, high, at)
+		core.SetSnapshot(snap, v, self, low, high, at)
 	default:
 		high := m.bound()
 		low, listed, implied := high, 0, core.Xid(0)
@@ -1351,7 +1358,7 @@ func (m *Manager) cut(self core.Xid) core.Snapshot {
 			c.copied++
 			c.listed += uint64(listed)
 		}
-		return core.NewSnapshot(v, self, low, high, at)
+		core.SetSnapshot(snap, v, self, low, high, at)
 	}
 }
 
