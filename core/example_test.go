@@ -89,3 +89,19 @@ func ExampleXidError() {
 	// commit of xid 1: not active (it is aborted)
 	// commit of xid 7: not allocated yet (it is unallocated)
 }
+
+// A scan checks the headers of a whole page in one call.
+func ExampleVisibleBatch() {
+	m := spec.New()
+	committed, active := core.AllocateCommitted(m), m.Begin()
+	page := []core.Version{
+		{Xmin: committed},
+		{Xmin: active},
+		{Xmin: committed, Xmax: active},
+		{Xmin: committed, Xmax: committed},
+	}
+	visible := make([]bool, len(page))
+	err := core.VisibleBatch(m.Snapshot(core.None), page, visible)
+	fmt.Println(visible, err)
+	// Output: [true false true false] <nil>
+}

@@ -11,7 +11,7 @@ import (
 )
 
 // TestAccesses counts what the operations in the table of costs do to shared memory,
-// alone and on a warm manager: docs/epoch.md explains the costs by these numbers.
+// alone and on a warm manager.
 // With the clock's rhythm in this build every second tick leaves its mark clear.
 func TestAccesses(t *testing.T) {
 	for _, c := range []struct {

@@ -95,7 +95,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids between the bound and where OldestActive goes on looking"},
 		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().xid), Meaning: "xids between the bound and the horizon that was last asked for; all of them, if nobody asks"},
-		{Name: "settled-lag", Gauge: true, Value: lag(d.settled), Meaning: "xids between the bound and the settled mark: of those above it a snapshot asks the log"},
+		{Name: "settled-lag", Gauge: true, Value: lag(d.settled), Meaning: "xids between the bound and the settled mark: a snapshot asks the log about these at most"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(waiting), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, m.ssi.Counters()...)
 }

@@ -47,7 +47,8 @@
 //	I10 Aborts are forgotten at one number: the words are condemned first, then
 //	    the number is drawn, and readers of a condemned word push on the prune
 //	    as they would on a transaction in progress. A prune whose set may have
-//	    grown by then, or at whose number a guard may have lived, looks again.
+//	    grown by then, or at whose number a guard may have lived, tries again,
+//	    with a sweep if its set can still grow.
 //	I11 Of a block the first xid belongs to whoever allocates it, and is active
 //	    from then on. Every other xid is reserved until one compare-and-swap of
 //	    its word makes it begun, committed or sealed. See block.go.
@@ -59,6 +60,10 @@
 //	I14 What has collapsed, and is in no frame, was decided at numbers that
 //	    every guard has reached, and every snapshot with a directory in which
 //	    it has. Whoever retains an older snapshot is refused.
+//	I15 Every guard below the CSN at which the guard index was built has an
+//	    entry in it, with a key that is not above the guard's CSN.
+//	I16 Everything below the low mark was seen committed before the mark was
+//	    stored, and a snapshot loads the mark before the clock.
 //
 // # What waits for what
 //
@@ -68,6 +73,6 @@
 // by a reader's push, of Snapshot by a Begin or a new directory. Whoever cannot
 // go on without the end of a group brings it about. The rare
 // operations (Pin, Unpin, PinCount, PruneAborted, ObserveCommitted,
-// RetainSnapshot, CheckpointProjection, and a Release that lets a waiting prune
-// go on) take turns under one mutex.
+// RetainSnapshot, CheckpointProjection, and a Release while a prune waits
+// for guards) take turns under one mutex.
 package epoch

@@ -74,7 +74,7 @@ func keepers() []keeper {
 				}
 			}
 			finish(m, true)
-		}, func(m *Manager) { guard.Release(); m.PruneAborted(m.PeekNext()) }, 17, 0.75}, // of a gap 550: the words of the block that it ends in
+		}, func(m *Manager) { guard.Release(); m.PruneAborted(m.PeekNext()) }, 2.2, 1.5}, // a gap leaves the rest of its block unused, so there are twice as many segments
 	}
 }
 

@@ -50,7 +50,8 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 // oldestSince ends a walk that a writer keeps ahead of. All below x has finished. It
 // captures a snapshot and looks for the first transaction that had not finished then:
 // that one was the oldest active at some instant since. If there is none, none was active
-// at the capture, and it returns the bound. It does not know if a CSN that it needs is lost to a prune or to reuse.
+// at the capture, and it returns the bound. known is false if a prune or reuse has lost a
+// CSN that it needs.
 func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) {
 	d, high, at := m.capture()
 	oldest, known = high, true
