@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"fmt"
 	"runtime"
 	"runtime/debug"
 	"strings"
@@ -68,6 +69,9 @@ EXAMPLES
 		Exec: noArguments(func(ctx context.Context) error {
 			if err := checkSave(fs, "list", "replay", "starvation"); err != nil {
 				return err
+			}
+			if other := firstChanged(fs, "program", "strategy", "bound", "asked", "mistakes", "budget", "seed", "list", "replay"); f.starvation && other != "" {
+				return usageError(fmt.Errorf("-starvation runs a fixed set of scenarios: leave out -%s", other))
 			}
 			return explorePrograms(ctx, inv, f)
 		}),

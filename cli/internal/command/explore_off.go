@@ -9,7 +9,10 @@ import (
 	"xidlab/core"
 )
 
-func explorePrograms(context.Context, *invocation, *exploreFlags) error {
+func explorePrograms(_ context.Context, _ *invocation, f *exploreFlags) error {
+	if f.starvation {
+		return needsSim("explore -starvation")
+	}
 	return needsSim("explore")
 }
 

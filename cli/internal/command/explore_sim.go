@@ -15,6 +15,7 @@ import (
 
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/search"
+	"xidlab/core/coretest/starvation"
 	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
 	"xidlab/harness/workload"
@@ -89,9 +90,6 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 
 // checkStarvation is explore -starvation.
 func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) error {
-	if f.program != "" || f.strategy != "" || f.bound != "" || f.asked || f.mistakes {
-		return usageError(errors.New("-starvation has its own programs and schedule: leave out -program, -strategy, -bound, -asked and -mistakes"))
-	}
 	subjects, err := chosenSubjects(inv, f)
 	if err != nil {
 		return usageError(err)
@@ -100,7 +98,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	for _, s := range subjects {
 		n, err := search.Starvation(ctx, inv.out, &s, inv.variants)
 		if errors.Is(err, context.Canceled) {
-			return err
+			return &codedError{exitInterrupted, errors.New("interrupted: only the operations shown were checked")}
 		}
 		if err != nil {
 			return &codedError{exitFailed, err}
@@ -110,7 +108,8 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if starved > 0 {
 		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
 	}
-	return nil
+	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n", starvation.Limit)
+	return err
 }
 
 // plannedJobs returns the searches that f asks for.

@@ -45,7 +45,8 @@ func TestExploreProgress(t *testing.T) {
 
 func TestExploreStarvation(t *testing.T) {
 	text, _ := succeed(t, "explore", "-starvation", "-variant", "rwmutex")
-	contains(t, text, "rwmutex: Begin takes ", "rwmutex: CommitSerializable takes ")
+	contains(t, text, "rwmutex: Begin takes ", "rwmutex: CommitSerializable takes ", "no operation starves")
+	refuses(t, exitUsage, "leave out -budget", "explore", "-starvation", "-budget", "1s")
 	refuses(t, exitUsage, "leave out -program", "explore", "-starvation", "-program", "snapshot")
 }
 

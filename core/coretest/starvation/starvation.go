@@ -52,6 +52,9 @@ type Result struct {
 
 func (r Result) String() string {
 	verdict := fmt.Sprintf("takes %d steps", r.Steps)
+	if r.Steps == 1 {
+		verdict = "takes 1 step"
+	}
 	if r.Starved {
 		verdict = "starves"
 	}
