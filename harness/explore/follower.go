@@ -27,6 +27,7 @@ type follower struct {
 	asides []aside     // of which something was said
 
 	certainty  certainty
+	vagueGap   bool     // a gap began at an unknown bound, so its first xids may have been reserved
 	allocating bool     // another thread may be inside a Begin or AllocateCommitted
 	replayed   []uint64 // the instants of the snapshots taken at boundReplayed
 
@@ -476,12 +477,8 @@ func (f *follower) required(h core.Xid, ok, alone bool) bool {
 	want := f.m.Required()
 	if want == f.m.PeekNext() && h > want { // nothing is required, so it is the bound
 		f.m.Reserve(min(h, core.MaxXid+1))
-		want = f.m.Required()
 	}
-	if !f.ordered && h > want {
-		f.m.HadReserved(h)
-		want = f.m.Required()
-	}
+	want = f.reservedBelow(h)
 	if ok && h == f.m.PeekNext() {
 		if !alone {
 			ok = false // it may have come to be required before the return
@@ -496,6 +493,15 @@ func (f *follower) required(h core.Xid, ok, alone bool) bool {
 		return f.no("at most %s, and not below an earlier answer", nameXid(want))
 	}
 	return true
+}
+
+// reservedBelow explains a horizon inside a gap by xids that were reserved before the gap
+// was observed, and returns the specification's horizon after that.
+func (f *follower) reservedBelow(h core.Xid) core.Xid {
+	if !f.ordered && h > f.m.Required() {
+		f.m.HadReserved(h)
+	}
+	return f.m.Required()
 }
 
 func (f *follower) checkpoint(op opcode, a *answer, alone bool) bool {
@@ -515,7 +521,7 @@ func (f *follower) checkpoint(op opcode, a *answer, alone bool) bool {
 // state appends to buf what decides about all answers from now on.
 func (f *follower) state(buf []byte) []byte {
 	buf = f.m.Fingerprint(buf, f.snaps...)
-	buf = append(buf, byte(f.certainty))
+	buf = append(buf, byte(f.certainty), byte(truth(f.vagueGap)))
 	if f.asked {
 		for _, s := range f.snaps {
 			buf = append(buf, byte(truth(slices.Contains(f.replayed, at(s)))))
@@ -547,6 +553,9 @@ func (f *follower) ends(got []uint64) bool {
 		return false
 	}
 	q := questions{follow: got, may: f.mayForget, explain: f.explain}
+	if f.vagueGap {
+		q.horizon = func(h core.Xid) { f.reservedBelow(h) }
+	}
 	q.ask(f.m, f.traits, f.vars, f.snaps, f.guards, f.known)
 	if slices.Equal(q.words, got) {
 		return true

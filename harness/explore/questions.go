@@ -17,8 +17,9 @@ type questions struct {
 	words []uint64
 
 	// For the specification, which follows where a manager may choose.
-	follow []uint64
-	may    func(core.Snapshot) bool // whether it may no longer know
+	follow  []uint64
+	may     func(core.Snapshot) bool // whether it may no longer know
+	horizon func(core.Xid)           // if not nil, is told the manager's horizon before it is asked for its own
 
 	explain bool
 	names   []string // of the words, if explain is on
@@ -231,6 +232,9 @@ func wordText(name string, word uint64) string {
 
 func (q *questions) required(m core.Manager, of traits) {
 	if of.have&retains != 0 {
+		if i := len(q.words); q.horizon != nil && i < len(q.follow) {
+			q.horizon(core.Xid(q.follow[i]))
+		}
 		h, ok := m.(core.Retainer).OldestRequired()
 		q.put(uint64(h), "OldestRequired")
 		q.put(truth(ok), "OldestRequired, whether something is")

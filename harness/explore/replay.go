@@ -26,6 +26,7 @@ func (f *follower) step(st *step, a *answer, p phase, alone bool) bool {
 	if !f.follow(st, a, p, alone) {
 		return false
 	}
+	f.vagueGap = f.vagueGap || st.op == opObserveCommitted && was == boundUnknown
 	switch {
 	case f.m.PeekNext() == before || was == boundUnknown:
 	case st.op == opObserveCommitted && a.refused.kind == noError:

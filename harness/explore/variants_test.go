@@ -79,6 +79,7 @@ func TestNobodys(t *testing.T) {
 		{"what lies between an observed xid and the bound", "ObserveCommitted(2) || Status(3)"},
 		{"what was set aside before an observed gap", "Begin Begin; Begin ObserveCommitted(8) || Status(5)"},
 		{"a horizon at an observed gap that begins later than was seen", "ObserveCommitted(9) || ObserveCommitted(4) Retain CheckpointProjection"},
+		{"the same, in the final questions", "AllocateCommitted; g=Retain x=Begin Rollback(x) ObserveCommitted(10)"},
 		{"a pin between an observed xid and the bound", "Pin(9) ObserveCommitted(8); OldestRequired"},
 		{"a pin, and then a bound, that came during the answer", "x=AllocateCommitted; OldestRequired || Pin(x) Begin"},
 		{"an xid is guessed, in a block, that is about to be born committed", "Begin Begin; AllocateCommitted || CommitGroup(4)"},
