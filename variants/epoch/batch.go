@@ -8,20 +8,27 @@ var _ core.BatchView = (*directory)(nil)
 type probe struct {
 	owner, low, high core.Xid
 	at               uint64
+
+	// The last answer of the slow path: the rows of a page often share a transaction.
+	last     core.Xid
+	included bool
 }
 
-// VisiblePrefix implements [core.BatchView]. It stops only at a row that names the
-// owner, or for which the snapshot is too old.
+// VisiblePrefix implements [core.BatchView]. It stops only at a row for which the
+// snapshot is too old.
 func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
 	var p probe
 	_, p.owner, p.low, p.high, p.at = s.Parts()
-	for i := 0; ; i++ {
-		if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
-			return i
+	for i := 0; i < len(rows); i++ {
+		// Try the fast path unless it would stop at once.
+		if x := rows[i].Xmin; x < p.low || x != p.last && d.index(x) < uint64(len(d.newest)) {
+			if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
+				break
+			}
 		}
 		created, known := d.includes(&p, rows[i].Xmin)
 		deleted := false
-		if created && rows[i].Xmax != core.None {
+		if known && created && rows[i].Xmax != core.None {
 			deleted, known = d.includes(&p, rows[i].Xmax)
 		}
 		if !known {
@@ -29,18 +36,26 @@ func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible 
 		}
 		visible[i] = created && !deleted
 	}
+	return len(rows)
 }
 
+// includes is [core.Snapshot.Lookup]. None is below every low bound.
 func (d *directory) includes(p *probe, x core.Xid) (yes, known bool) {
+	var err error
 	switch {
 	case x < p.low:
 		return true, true
+	case x == p.last:
+		return p.included, true
 	case x == p.owner:
-		return false, false
-	case x >= p.high:
-		return false, true
+		yes, err = d.RolledBack(x, p.at)
+		yes = !yes
+	case x < p.high:
+		if yes, known = d.compacted(x); !known {
+			yes, err = d.Lookup(x, p.at)
+		}
 	}
-	yes, err := d.Lookup(x, p.at)
+	p.last, p.included = x, yes
 	return yes, err == nil
 }
 

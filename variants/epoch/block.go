@@ -26,7 +26,7 @@ import (
 // before he moved a cursor on moves it back, to an xid that somebody has: the next
 // Begin there allocates a block.
 //
-// What is sealed, and what is left of a block that lost its place at a cursor,
+// What is sealed, and what is left of a block that has no place at a cursor,
 // is never handed out. It comes to count as committed: nobody has it, so nobody
 // can tell, and walks and the log's memory get past it.
 

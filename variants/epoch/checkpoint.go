@@ -43,7 +43,8 @@ func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutof
 // caller frees it. It announces a guard that has ended, so no prune is deferred for it.
 func (m *Manager) keepWords() *slot {
 	s := m.guards.acquire()
-	s.number.Store(m.clock.now()<<1 | ^s.uses.Load()&1)
+	ended := s.uses.Add(1) - 1
+	s.number.Store(m.clock.now()<<1 | ended&1)
 	return s
 }
 

@@ -152,11 +152,16 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 	}
 	o = &outcome{min: never, max: sc.max}
 	cost += len(s.words)
-	at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+	at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
 	aborts := newBitmap(len(s.words))
 	least, most := uint64(never), uint64(0) // codes
+	last := word(0)
 	for place := range uint64(len(s.words)) {
-		w := at(place) // a prune may have written since the scan
+		w := word(s.words[d.offset(core.Xid(place))].Load()) // a prune may have written since the scan
+		if w == last && w.tag() != aborted {
+			continue
+		}
+		last = w
 		if w.tag() == aborted {
 			aborts.add(place)
 		} else {

@@ -74,5 +74,6 @@
 // go on without the end of a group brings it about. The rare
 // operations (Pin, Unpin, PinCount, PruneAborted, ObserveCommitted,
 // RetainSnapshot, CheckpointProjection, and a Release while a prune waits
-// for guards) take turns under one mutex.
+// for guards) take turns under one mutex. They also wait for the guard index,
+// whose lock the other operations only try.
 package epoch

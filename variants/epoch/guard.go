@@ -129,16 +129,17 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 // Release is a compare-and-swap and a store. It lets the prunes go on that wait for
 // nobody else.
 func (s *slot) Release(token uint64) bool {
-	if !s.uses.CompareAndSwap(token, token+1) {
-		return false // it has ended before
-	}
+	won := s.uses.CompareAndSwap(token, token+1)
 	// The guard ends before waiting is read; a prune that goes waiting says so
-	// before it reads the slots once more. One of the two sees the other.
+	// before it reads the slots once more. One of the two sees the other. A
+	// Release that has lost shows the guard's end too, so it does the same.
 	if s.m.waiting.Load() {
 		s.m.turn.Lock()
 		s.m.pruneDeferred()
 		s.m.turn.Unlock()
 	}
-	s.number.Store(free)
-	return true
+	if won {
+		s.number.Store(free)
+	}
+	return won
 }

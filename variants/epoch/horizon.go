@@ -34,6 +34,9 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		}
 		reached.number = max(reached.number, h.number)
 	}
+	// The walk may have passed an xid that was pinned just before it finished, or before
+	// its guard ended.
+	pin = min(pin, core.Xid(m.minPin.Load()))
 	if pin < next {
 		return min(reached.xid, pin), true
 	}
@@ -99,8 +102,8 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 		//
 		// What has collapsed is passed without a look, if it is in no frame: every
 		// guard has reached its numbers. RetainSnapshot sees to those that come
-		// back, by collapsed. And what is reused meanwhile only stops the walk
-		// early: its numbers are above n.
+		// back, by collapsed. A word that is reused meanwhile stops the walk: if
+		// committed, by its number, which is above n; otherwise by the segment's mark.
 		if s != nil && int(end-x) == len(s.words) {
 			if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
 				return true
@@ -119,7 +122,10 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				m.seal(c, w)
 				w = word(c.Load())
 			}
-			if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+			if w.unfinished() || w.tag() != committed && s.reused() {
+				break
+			}
+			if w.tag() == committed && !pass(w.number()) {
 				break
 			}
 		}

@@ -31,8 +31,24 @@ func (d *directory) hides(w word, at uint64) bool {
 	return w.tag() == committed
 }
 
+// compacted answers for an xid whose segment has no words in d. It finished before d was
+// installed, so every snapshot with d has reached its CSN, and only an abort hides it.
+func (d *directory) compacted(x core.Xid) (committed, known bool) {
+	s := d.from(d.index(x))
+	if s == nil {
+		return true, x < d.end() // I4
+	}
+	if o := s.outcome; o != nil && o.sentences == nil {
+		return !o.aborted.has(s.place(x, d.shift)), true
+	}
+	return false, false
+}
+
 // lookup is the slow path of Lookup.
 func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
+	if committed, known := d.compacted(x); known {
+		return committed, nil
+	}
 	for {
 		s, c, w := d.load(x)
 		switch w.tag() {

@@ -12,8 +12,9 @@ import (
 // with a bound, then forgotten with that number; or aborted, if a guard turned
 // up that is older, and the condemned words are pardoned.
 //
-// The words of the set are condemned before the number is drawn. A reader at
-// S >= the number that still saw "aborted" would otherwise say no, and then yes.
+// The words of the set are condemned, by a mark or by a sweep, before the number is
+// drawn. A reader at S >= the number that still saw "aborted" would otherwise say
+// no, and then yes.
 type prune struct{ word atomic.Uint64 }
 
 // A deferral is a prune that waits for the guards announced at or below at. It
@@ -23,8 +24,9 @@ type deferral struct {
 	at    uint64
 }
 
-// PruneAborted walks the words below the bound, from where the last prune
-// stopped. Under a guard it is put on a list, which is 16 bytes a call.
+// PruneAborted walks the words below the bound, from the first that the last
+// prune found unfinished or did not reach.
+// Under a guard it is put on a list, which is 16 bytes a call.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.turn.Lock()
 	defer m.turn.Unlock()

@@ -27,18 +27,22 @@ var _ core.BatchView = (*directory)(nil)
 type probe struct {
 	owner, low, high core.Xid
 	at               uint64
+	last             core.Xid
+	included         bool
 }
 
 func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
 	var p probe
 	_, p.owner, p.low, p.high, p.at = s.Parts()
-	for i := 0; ; i++ {
-		if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
-			return i
+	for i := 0; i < len(rows); i++ {
+		if x := rows[i].Xmin; x < p.low || x != p.last && d.index(x) < uint64(len(d.newest)) {
+			if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
+				break
+			}
 		}
 		created, known := d.includes(&p, rows[i].Xmin)
 		deleted := false
-		if created && rows[i].Xmax != core.None {
+		if known && created && rows[i].Xmax != core.None {
 			deleted, known = d.includes(&p, rows[i].Xmax)
 		}
 		if !known {
@@ -46,18 +50,25 @@ func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible 
 		}
 		visible[i] = created && !deleted
 	}
+	return len(rows)
 }
 
 func (d *directory) includes(p *probe, x core.Xid) (yes, known bool) {
+	var err error
 	switch {
 	case x < p.low:
 		return true, true
+	case x == p.last:
+		return p.included, true
 	case x == p.owner:
-		return false, false
-	case x >= p.high:
-		return false, true
+		yes, err = d.RolledBack(x, p.at)
+		yes = !yes
+	case x < p.high:
+		if yes, known = d.compacted(x); !known {
+			yes, err = d.Lookup(x, p.at)
+		}
 	}
-	yes, err := d.Lookup(x, p.at)
+	p.last, p.included = x, yes
 	return yes, err == nil
 }
 
@@ -527,11 +538,14 @@ func (m *Manager) keepWords() *slot {
 	switch fault.On {
 	case "epoch/checkpoint-defers-prune":
 		s := m.guards.acquire()
-		s.announce(m.clock.now())
+		ended := s.uses.Add(1) - 1
+		ended++
+		s.number.Store(m.clock.now()<<1 | ended&1)
 		return s
 	default:
 		s := m.guards.acquire()
-		s.number.Store(m.clock.now()<<1 | ^s.uses.Load()&1)
+		ended := s.uses.Add(1) - 1
+		s.number.Store(m.clock.now()<<1 | ended&1)
 		return s
 	}
 }
@@ -941,11 +955,16 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 		}
 		o = &outcome{min: never, max: sc.max}
 		cost += len(s.words)
-		at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
 		aborts := newBitmap(len(s.words))
 		least, most := uint64(never), uint64(0)
+		last := word(0)
 		for place := range uint64(len(s.words)) {
-			w := at(place)
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			if w == last && w.tag() != aborted {
+				continue
+			}
+			last = w
 			if w.tag() == aborted {
 				aborts.add(place)
 			} else {
@@ -987,11 +1006,16 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 		}
 		o = &outcome{min: never, max: sc.max}
 		cost += len(s.words)
-		at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
 		aborts := newBitmap(len(s.words))
 		least, most := uint64(never), uint64(0)
+		last := word(0)
 		for place := range uint64(len(s.words)) {
-			w := at(place)
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			if w == last && w.tag() != aborted {
+				continue
+			}
+			last = w
 			if w.tag() == aborted {
 			} else {
 				o.min = min(o.min, w.number())
@@ -1031,11 +1055,16 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 		}
 		o = &outcome{min: never, max: sc.max}
 		cost += len(s.words)
-		at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
 		aborts := newBitmap(len(s.words))
 		least, most := uint64(never), uint64(0)
+		last := word(0)
 		for place := range uint64(len(s.words)) {
-			w := at(place)
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			if w == last && w.tag() != aborted {
+				continue
+			}
+			last = w
 			if w.tag() == aborted {
 				aborts.add(place)
 			} else {
@@ -1077,11 +1106,16 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 		}
 		o = &outcome{min: never, max: sc.max}
 		cost += len(s.words)
-		at := func(place uint64) word { return word(s.cell(first+core.Xid(place), d.stride).Load()) }
+		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
 		aborts := newBitmap(len(s.words))
 		least, most := uint64(never), uint64(0)
+		last := word(0)
 		for place := range uint64(len(s.words)) {
-			w := at(place)
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			if w == last && w.tag() != aborted {
+				continue
+			}
+			last = w
 			if w.tag() == aborted {
 				aborts.add(place)
 			} else {
@@ -4698,27 +4732,38 @@ func (s *slot) Release(token uint64) bool {
 	switch fault.On {
 	case "epoch/release-looks-early":
 		waiting := s.m.waiting.Load()
-		if !s.uses.CompareAndSwap(token, token+1) {
-			return false
-		}
+		won := s.uses.CompareAndSwap(token, token+1)
 		if waiting {
 			s.m.turn.Lock()
 			s.m.pruneDeferred()
 			s.m.turn.Unlock()
 		}
-		s.number.Store(free)
-		return true
-	default:
-		if !s.uses.CompareAndSwap(token, token+1) {
-			return false
+		if won {
+			s.number.Store(free)
 		}
+		return won
+	case "epoch/release-loser-returns":
+		won := s.uses.CompareAndSwap(token, token+1)
+		if won && s.m.waiting.Load() {
+			s.m.turn.Lock()
+			s.m.pruneDeferred()
+			s.m.turn.Unlock()
+		}
+		if won {
+			s.number.Store(free)
+		}
+		return won
+	default:
+		won := s.uses.CompareAndSwap(token, token+1)
 		if s.m.waiting.Load() {
 			s.m.turn.Lock()
 			s.m.pruneDeferred()
 			s.m.turn.Unlock()
 		}
-		s.number.Store(free)
-		return true
+		if won {
+			s.number.Store(free)
+		}
+		return won
 	}
 }
 
@@ -4743,6 +4788,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -4757,6 +4803,25 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
 			if m.guards.oldest(reached.number) < reached.number {
+				reached = *h
+			}
+			reached.number = max(reached.number, h.number)
+		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
+		if pin < next {
+			return min(reached.xid, pin), true
+		}
+		return reached.xid, reached.xid < m.PeekNext()
+	case "epoch/pins-read-once":
+		h := m.horizon.Load()
+		pin := core.Xid(m.minPin.Load())
+		n := m.guards.oldest(m.clock.now())
+		next := m.PeekNext()
+		reached := m.advanceHorizon(*h, min(pin, next), n)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -4780,6 +4845,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -4798,6 +4864,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -4817,6 +4884,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -4838,6 +4906,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -4856,6 +4925,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
+		pin = min(pin, core.Xid(m.minPin.Load()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -4955,7 +5025,10 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					m.seal(c, w)
 					w = word(c.Load())
 				}
-				if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+				if w.unfinished() || w.tag() != committed && s.reused() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
 					break
 				}
 			}
@@ -4998,7 +5071,10 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				for m.idle(x, w) && !s.reused() {
 					w = newWord(sealed, 0)
 				}
-				if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+				if w.unfinished() || w.tag() != committed && s.reused() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
 					break
 				}
 			}
@@ -5042,7 +5118,10 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					m.seal(c, w)
 					w = word(c.Load())
 				}
-				if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+				if w.unfinished() || w.tag() != committed && s.reused() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
 					break
 				}
 			}
@@ -5087,7 +5166,10 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					m.seal(c, w)
 					w = word(c.Load())
 				}
-				if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+				if w.unfinished() || w.tag() != committed && s.reused() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
 					break
 				}
 			}
@@ -5131,7 +5213,57 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					m.seal(c, w)
 					w = word(c.Load())
 				}
-				if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+				if w.unfinished() || w.tag() != committed && s.reused() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
+					break
+				}
+			}
+			if x < end {
+				h.xid = x
+			}
+			return x == end
+		})
+		return h
+	case "epoch/horizon-passes-reused":
+		pass := func(number uint64) bool {
+			if number <= n {
+				h.number = max(h.number, number)
+			}
+			return number <= n
+		}
+		from := h.xid
+		h.xid = limit
+		d.spans(from, limit, true, func(g *gap) bool {
+			if !pass(m.numberOf(g)) {
+				h.xid = max(from, core.Xid(g.from.Load()))
+				return false
+			}
+			return true
+		}, func(s *segment, x, end core.Xid) bool {
+			if s != nil && int(end-x) == len(s.words) {
+				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
+					return true
+				}
+			}
+			for ; s != nil && x < end; x++ {
+				c := s.cell(x, m.stride)
+				if c == nil {
+					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
+						break
+					}
+					continue
+				}
+				w := m.outcome(c)
+				for m.idle(x, w) && !s.reused() {
+					m.seal(c, w)
+					w = word(c.Load())
+				}
+				if w.unfinished() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
 					break
 				}
 			}
@@ -5175,7 +5307,10 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					m.seal(c, w)
 					w = word(c.Load())
 				}
-				if w.unfinished() || w.tag() == committed && !pass(w.number()) {
+				if w.unfinished() || w.tag() != committed && s.reused() {
+					break
+				}
+				if w.tag() == committed && !pass(w.number()) {
 					break
 				}
 			}
@@ -5539,9 +5674,44 @@ func (d *directory) hides(w word, at uint64) bool {
 	}
 }
 
+func (d *directory) compacted(x core.Xid) (committed, known bool) {
+	switch fault.On {
+	case "epoch/compacted-ignores-prune":
+		s := d.from(d.index(x))
+		if s == nil {
+			return true, x < d.end()
+		}
+		if o := s.outcome; o != nil {
+			return !o.aborted.has(s.place(x, d.shift)), true
+		}
+		return false, false
+	case "epoch/compacted-beyond-end":
+		s := d.from(d.index(x))
+		if s == nil {
+			return true, true
+		}
+		if o := s.outcome; o != nil && o.sentences == nil {
+			return !o.aborted.has(s.place(x, d.shift)), true
+		}
+		return false, false
+	default:
+		s := d.from(d.index(x))
+		if s == nil {
+			return true, x < d.end()
+		}
+		if o := s.outcome; o != nil && o.sentences == nil {
+			return !o.aborted.has(s.place(x, d.shift)), true
+		}
+		return false, false
+	}
+}
+
 func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 	switch fault.On {
 	case "epoch/includes-awaits-prune":
+		if committed, known := d.compacted(x); known {
+			return committed, nil
+		}
 		for {
 			s, c, w := d.load(x)
 			switch w.tag() {
@@ -5571,6 +5741,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 			return false, nil
 		}
 	case "epoch/sweep-unread":
+		if committed, known := d.compacted(x); known {
+			return committed, nil
+		}
 		for {
 			s, c, w := d.load(x)
 			switch w.tag() {
@@ -5605,6 +5778,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 			return false, nil
 		}
 	case "epoch/includes-unpushed":
+		if committed, known := d.compacted(x); known {
+			return committed, nil
+		}
 		for {
 			s, c, w := d.load(x)
 			switch w.tag() {
@@ -5639,6 +5815,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 			return false, nil
 		}
 	case "epoch/includes-trusts-reused":
+		if committed, known := d.compacted(x); known {
+			return committed, nil
+		}
 		for {
 			s, c, w := d.load(x)
 			switch w.tag() {
@@ -5673,6 +5852,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 			return false, nil
 		}
 	default:
+		if committed, known := d.compacted(x); known {
+			return committed, nil
+		}
 		for {
 			s, c, w := d.load(x)
 			switch w.tag() {
@@ -8820,4 +9002,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x8fa9cd2de6608919
+const Edits = 0xa57941dbbbb31b3a
