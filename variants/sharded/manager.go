@@ -193,7 +193,7 @@ func (m *Manager) Commit(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
 	f := s.fates.Write()
-	if f.isRegistered(x) {
+	if f.registered.Len() > 0 && f.registered.Has(x) { // isRegistered, without a call under the lock
 		s.mu.Unlock()
 		return registered("commit", x)
 	}

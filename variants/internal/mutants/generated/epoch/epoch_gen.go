@@ -5968,8 +5968,10 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		x, next := from, m.PeekNext()
 		for {
 			if x == next {
-				m.advanceOldest(from, x)
-				return core.None, false
+				if true {
+					m.advanceOldest(from, x)
+					return core.None, false
+				}
 				if oldest, active, known := m.oldestSince(x); known {
 					m.advanceOldest(from, oldest)
 					if !active {
@@ -9002,4 +9004,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xa57941dbbbb31b3a
+const Edits = 0xe3672dcf6433b64b

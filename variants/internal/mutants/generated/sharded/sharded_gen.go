@@ -236,7 +236,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		s := m.shard(x)
 		s.mu.Lock()
 		f := s.fates.Write()
-		if f.isRegistered(x) {
+		if f.registered.Len() > 0 && f.registered.Has(x) {
 			s.mu.Unlock()
 			return registered("commit", x)
 		}
@@ -251,7 +251,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		s := m.shard(x)
 		s.mu.Lock()
 		f := s.fates.Write()
-		if f.isRegistered(x) {
+		if f.registered.Len() > 0 && f.registered.Has(x) {
 			s.mu.Unlock()
 			return registered("commit", x)
 		}
@@ -266,7 +266,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		s := m.shard(x)
 		s.mu.Lock()
 		f := s.fates.Write()
-		if f.isRegistered(x) {
+		if f.registered.Len() > 0 && f.registered.Has(x) {
 			s.mu.Unlock()
 			return registered("commit", x)
 		}
@@ -1557,4 +1557,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xe3caf33fd300850c
+const Edits = 0x108549396637f706
