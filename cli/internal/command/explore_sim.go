@@ -15,7 +15,6 @@ import (
 
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/search"
-	"xidlab/core/coretest/starvation"
 	"xidlab/harness/evidence"
 	"xidlab/harness/explore"
 	"xidlab/harness/workload"
@@ -108,7 +107,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if starved > 0 {
 		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
 	}
-	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n", starvation.Limit)
+	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n", search.StarvationLimit)
 	return err
 }
 

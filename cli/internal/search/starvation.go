@@ -11,6 +11,9 @@ import (
 	"xidlab/variants"
 )
 
+// StarvationLimit is the number of steps after which a call counts as starved.
+const StarvationLimit = starvation.Limit
+
 // Starvation checks every operation of the job's variant or mutant, in this process. It
 // writes a line for each, and returns how many starve.
 func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Variant) (starved int, err error) {
