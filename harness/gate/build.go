@@ -167,7 +167,11 @@ func complaint(log string, err error) string {
 }
 
 // A testPackage has tests.
-type testPackage struct{ path, dir string }
+type testPackage struct {
+	path, dir  string
+	benchmarks []string // the benchmark functions that its test files declare
+	broken     error    // why it does not load or build, or nil
+}
 
 // packages returns those of the patterns that have tests, by import path. In a folder
 // that is not there are none: it is new, or gone.
@@ -188,7 +192,7 @@ func (t *tree) packages(ctx context.Context, patterns []string) (found []testPac
 	}
 	for line := range strings.Lines(out) {
 		if path, dir, ok := strings.Cut(strings.TrimSpace(line), "\t"); ok {
-			found = append(found, testPackage{path, dir})
+			found = append(found, testPackage{path: path, dir: dir})
 		}
 	}
 	return found, nil

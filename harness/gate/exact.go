@@ -13,6 +13,8 @@ type Exact struct {
 	Exact  bool    `json:"exact"`
 	Grew   bool    `json:"grew"`   // every slice of B has more than every slice of A
 	Shrank bool    `json:"shrank"` // every slice of B has less
+	// Tolerated is set if it grew by no more than [Options.AllocTolerance].
+	Tolerated bool `json:"tolerated,omitempty"`
 }
 
 // exactBlocks is how many blocks it takes to compare counts. With 14 slices a

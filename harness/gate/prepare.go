@@ -31,6 +31,11 @@ type Options struct {
 	Same []string
 	// AllowNew: a benchmark that only the working tree has is no error.
 	AllowNew bool
+	// AllowRemoved permits benchmarks that only the base has.
+	AllowRemoved bool
+
+	Tags  string // build tags of both sides, as for go test -tags
+	Setup string // a shell command that runs in Dir on each side before it is built
 
 	// Disturbed: what other work disturbed counts too.
 	Disturbed bool
@@ -52,6 +57,8 @@ type Experiment struct {
 	Benchmarks []Benchmark
 	New        []Benchmark // only the working tree has these
 	Skipped    []Skipped   // these skip themselves, on both sides
+	Removed    []Benchmark // only the base has these
+	Notes      []string    // limits of the comparison, for the reports
 	First      []uint64    // link orders
 	Confirm    []uint64
 
@@ -106,6 +113,13 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 		return e, err
 	}
 	return e, e.build(ctx, e.First[1:])
+}
+
+// note records a limit of the comparison, once.
+func (e *Experiment) note(text string) {
+	if !slices.Contains(e.Notes, text) {
+		e.Notes = append(e.Notes, text)
+	}
 }
 
 // Close gives back what the experiment holds. What a later run could resume is

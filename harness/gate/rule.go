@@ -96,6 +96,7 @@ const (
 	Pass         Verdict = "PASS"
 	Fail         Verdict = "FAIL"
 	Inconclusive Verdict = "INCONCLUSIVE" // neither, and no more blocks
+	Error        Verdict = "ERROR"        // it could not be compared; the reason names the cause
 )
 
 // Judge says what t means in the first phase of a run. A FAIL takes evidence and
