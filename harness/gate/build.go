@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"go/build"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -125,12 +124,17 @@ func (t *tree) goTool(ctx context.Context, args ...string) (string, error) {
 		if errors.Is(err, exec.ErrNotFound) {
 			return "", err
 		}
-		if line := refusal(log.String()); line != "" {
-			return "", &EnvironmentError{fmt.Errorf("cannot build %s here: %s", t.name, line)}
-		}
-		return "", fmt.Errorf("%s does not build: %s%s", t.name, complaint(log.String(), err), t.hint)
+		return "", t.failure(log.String(), err)
 	}
 	return strings.TrimSpace(out.String()), nil
+}
+
+// failure turns the go tool's log into a one-line error.
+func (t *tree) failure(log string, err error) error {
+	if line := refusal(log); line != "" {
+		return &EnvironmentError{fmt.Errorf("cannot build %s here: %s", t.name, line)}
+	}
+	return fmt.Errorf("%s does not build: %s%s", t.name, complaint(log, err), t.hint)
 }
 
 // refusal returns the line in which the go tool says that the system refuses it room or
@@ -164,38 +168,6 @@ func complaint(log string, err error) string {
 		}
 	}
 	return cmp.Or(said, err.Error())
-}
-
-// A testPackage has tests.
-type testPackage struct {
-	path, dir  string
-	benchmarks []string // the benchmark functions that its test files declare
-	broken     error    // why it does not load or build, or nil
-}
-
-// packages returns those of the patterns that have tests, by import path. In a folder
-// that is not there are none: it is new, or gone.
-func (t *tree) packages(ctx context.Context, patterns []string) (found []testPackage, err error) {
-	patterns = slices.DeleteFunc(slices.Clone(patterns), func(p string) bool {
-		if start, _, ok := strings.Cut(p, "..."); ok {
-			p = start[:strings.LastIndex(start, "/")+1]
-		}
-		return build.IsLocalImport(p) && !exists(filepath.Join(t.dir, p))
-	})
-	if len(patterns) == 0 || !exists(t.dir) {
-		return nil, nil
-	}
-	args := append([]string{"list", "-f", "{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}\t{{.Dir}}{{end}}"}, patterns...)
-	out, err := t.goTool(ctx, args...)
-	if err != nil {
-		return nil, err
-	}
-	for line := range strings.Lines(out) {
-		if path, dir, ok := strings.Cut(strings.TrimSpace(line), "\t"); ok {
-			found = append(found, testPackage{path: path, dir: dir})
-		}
-	}
-	return found, nil
 }
 
 // build builds the test binary of the package. Paths and debugging data, which
