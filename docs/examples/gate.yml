@@ -1,8 +1,8 @@
 # The regression gate on pull requests. Copy this file to .github/workflows/.
 #
-# A pull request that makes a benchmark slower fails, with an annotation for each
-# and a table on the page of the run. One that cannot be decided on this runner, at
-# this time, is neutral: the step succeeds, and the table says so.
+# The job fails if a benchmark is slower (exit code 1) or cannot be compared (2).
+# An INCONCLUSIVE run (3) succeeds with a warning; remove "exit 0" to make it fail.
+# The table of results is on the summary page of the run.
 name: gate
 on: pull_request
 permissions:
@@ -15,10 +15,10 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the base must be there
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
       - name: gate
@@ -29,11 +29,11 @@ jobs:
           go build -o "$RUNNER_TEMP/xbench" ./cmd/xbench
           "$RUNNER_TEMP/xbench" gate -base "$BASE" -allow-new -junit gate.xml || code=$?
           if [ "$code" -eq 3 ]; then
-            echo "::notice title=gate::inconclusive on this runner: see the summary"
+            echo "::warning title=gate is INCONCLUSIVE::A regression was not ruled out. See the summary; rerun, or raise -budget."
             exit 0
           fi
           exit "$code"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: gate
