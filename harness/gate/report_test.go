@@ -70,7 +70,9 @@ func TestAnnotations(t *testing.T) {
 	if err := sample().WriteAnnotations(&b); err != nil {
 		t.Fatal(err)
 	}
-	want := "::error title=FAIL%3A Bad/size=1::12.3 %25 slower, confirmed: 100%25, surely\n::notice title=INCONCLUSIVE%3A Ugly::the time was up\n"
+	want := "::error title=FAIL%3A Bad/size=1::12.3 %25 slower, confirmed: 100%25, surely (in example.com/p)\n" +
+		"::notice title=INCONCLUSIVE%3A Ugly::the time was up (in example.com/p)\n" +
+		"::notice title=new%3A New-2::the base does not have it (in example.com/p)\n"
 	if b.String() != want {
 		t.Errorf("got\n%swant\n%s", b.String(), want)
 	}
@@ -85,7 +87,7 @@ func TestJUnit(t *testing.T) {
 	if err := xml.Unmarshal(b.Bytes(), &s); err != nil {
 		t.Fatal(err)
 	}
-	if s.Tests != 4 || s.Failures != 1 || s.Skipped != 1 || len(s.Cases) != 4 {
+	if s.Tests != 5 || s.Failures != 1 || s.Skipped != 2 || len(s.Cases) != 5 || !strings.Contains(b.String(), `errors="0"`) {
 		t.Errorf("%+v", s)
 	}
 	if c := s.Cases[1]; c.Class != "example.com/p" || c.Name != "BenchmarkBad/size=1" || c.Failure == nil || !strings.Contains(c.Failure.Message, "confirmed") {
