@@ -27,7 +27,7 @@ func (e *Experiment) Key() (string, error) {
 	}
 	for _, p := range e.packages {
 		for side, pkg := range p.sides {
-			if pkg.path == "" {
+			if pkg.path == "" || pkg.broken != nil {
 				continue
 			}
 			f, err := os.Open(e.binary(Side(side), p.path, e.First[0]).Path)

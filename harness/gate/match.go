@@ -1,115 +1,181 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
-// list finds the benchmarks of both sides, and keeps the packages that have some.
+// A candidate is a benchmark that at least one side has.
+type candidate struct {
+	Benchmark
+	sides      [2]entry
+	concurrent bool // it runs goroutines in parallel
+	// shadowed is set for X/a/b beside a sibling X/a, which package testing runs too.
+	shadowed bool
+	waits    waitLog
+}
+
+func (c *candidate) is(a, b status) bool { return c.sides[A].status == a && c.sides[B].status == b }
+func (c *candidate) has(s status) bool   { return c.sides[A].status == s || c.sides[B].status == s }
+
+// A group is the candidates of one target in one package.
+type group struct {
+	target     Target
+	pkg        pair
+	candidates []*candidate
+}
+
+// list gives every benchmark of either side its place in the experiment.
 func (e *Experiment) list(ctx context.Context) error {
-	var found [2][]Benchmark
-	var skipped [2][]Skipped
-	for side := range found {
-		if side == int(B) && e.Base == "" {
-			found[B], skipped[B] = found[A], skipped[A]
-			break
-		}
-		for _, t := range e.Targets {
-			for _, p := range e.packages {
-				if p.sides[side].path == "" {
-					continue
-				}
-				list, skips, err := e.binary(Side(side), p.path, e.First[0]).List(ctx, p.path, t.Bench, t.CPUs)
-				if err != nil {
-					return fmt.Errorf("%s: %s: %w", e.trees[side].name, p.path, err)
-				}
-				for _, b := range list {
-					if !slices.Contains(found[side], b) {
-						found[side] = append(found[side], b)
-					}
-				}
-				for _, s := range skips {
-					if !hasSkipped(skipped[side], s.Benchmark) {
-						skipped[side] = append(skipped[side], s)
-					}
+	var groups []*group
+	var round time.Duration
+	for _, t := range e.Targets {
+		for _, p := range e.packages {
+			g, err := e.listGroup(ctx, t, p, nil)
+			if err != nil {
+				return err
+			}
+			groups = append(groups, g)
+			for _, c := range g.candidates {
+				if c.is(works, works) || c.has(unlisted) {
+					round += e.blockCost(c)
 				}
 			}
 		}
 	}
-	var gone []Benchmark
-	e.Benchmarks, e.New, gone = match(found[A], found[B])
-	for _, s := range skipped[B] {
-		if hasSkipped(skipped[A], s.Benchmark) {
-			e.Skipped = append(e.Skipped, s)
+	e.advise(round)
+	e.candidates = map[Benchmark]*candidate{}
+	for _, g := range groups {
+		if err := e.addConcurrent(ctx, g); err != nil {
+			return err
+		}
+		for _, c := range g.candidates {
+			if e.candidates[c.Benchmark] == nil {
+				e.candidates[c.Benchmark] = c
+				e.place(c)
+			}
 		}
 	}
-	for _, b := range gone {
-		if hasSkipped(skipped[B], b) {
-			return fmt.Errorf("%v skips itself in the working tree, but not in %s: -bench with a pattern that leaves it out compares the others", b, e.trees[A].name)
-		}
+	if len(e.unjudged) > 0 && !e.KeepGoing {
+		return fmt.Errorf("%v: %s", e.unjudged[0].Benchmark, e.unjudged[0].Reason)
 	}
-	hint := "if it was renamed, -bench with a pattern that leaves it out compares the others"
-	if len(gone) > 0 {
-		return fmt.Errorf("%s in %s, but not in the working tree: %s", are(gone), e.trees[A].name, hint)
-	}
-	if len(e.New) > 0 && !e.AllowNew {
-		return fmt.Errorf("%s in the working tree, but not in %s: %s; if it is new, -allow-new does", are(e.New), e.trees[A].name, hint)
-	}
-	if len(e.Benchmarks) == 0 {
-		var patterns []string
-		for _, t := range e.Targets {
-			patterns = append(patterns, t.Bench)
-		}
-		text := "no benchmark of both sides matches " + strings.Join(slices.Compact(patterns), " or ")
-		if n := len(e.Skipped); n > 0 {
-			text += fmt.Sprintf(", but for %d that skip themselves, as %v does", n, e.Skipped[0].Benchmark)
-		}
-		return errors.New(text)
-	}
-	used := map[string]bool{}
-	for _, b := range e.Benchmarks {
-		used[b.Package] = true
+	if len(e.candidates) == 0 || len(e.Benchmarks) == 0 && !e.KeepGoing {
+		return e.nothingMatches()
 	}
 	for i, p := range e.packages {
-		if !used[p.path] {
+		if !slices.ContainsFunc(slices.Concat(e.Benchmarks, e.New), func(b Benchmark) bool { return b.Package == p.path }) {
 			e.packages[i].sides = [2]testPackage{} // keeps its number
 		}
 	}
 	return nil
 }
 
-func hasSkipped(list []Skipped, b Benchmark) bool {
-	return slices.ContainsFunc(list, func(s Skipped) bool { return s.Benchmark == b })
+func (e *Experiment) nothingMatches() error {
+	var patterns []string
+	for _, t := range e.Targets {
+		patterns = append(patterns, t.Bench)
+	}
+	text := "no benchmark of both sides matches " + strings.Join(slices.Compact(patterns), " or ")
+	if n := len(e.Skipped); n > 0 {
+		text += fmt.Sprintf(", but for %d that skip themselves, as %v does", n, e.Skipped[0].Benchmark)
+	}
+	return errors.New(text + ": check -pkg, -bench, -skip and -tags")
 }
 
-// match returns what both have, in the order of b, and what only one has.
-func match(a, b []Benchmark) (both, onlyB, onlyA []Benchmark) {
-	for _, x := range b {
-		if slices.Contains(a, x) {
-			both = append(both, x)
-		} else {
-			onlyB = append(onlyB, x)
-		}
-	}
-	for _, x := range a {
-		if !slices.Contains(b, x) {
-			onlyA = append(onlyA, x)
-		}
-	}
-	return both, onlyB, onlyA
+// blockCost estimates the duration of a block before calibration.
+func (e *Experiment) blockCost(c *candidate) time.Duration {
+	a, b := c.sides[A].cost, c.sides[B].cost
+	return 2*(cmp.Or(a, b)+cmp.Or(b, a)) + sliceCount*e.Slice
 }
 
-// are begins a sentence about some benchmarks.
-func are(list []Benchmark) string {
-	switch n := len(list); n {
-	case 1:
-		return list[0].String() + " is"
-	case 2:
-		return fmt.Sprintf("%v and %v are", list[0], list[1])
+// listGroup lists both sides, leaving out some names, and pairs their entries.
+func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []string) (*group, error) {
+	var sides [2]listing
+	for _, side := range []Side{B, A} {
+		pkg := p.sides[side]
+		functions, err := selected(pkg.benchmarks, t.Bench, e.Skip)
+		switch {
+		case pkg.broken != nil:
+			if len(pkg.benchmarks) == 0 {
+				functions = []string{""}
+			}
+			for _, name := range functions {
+				sides[side] = append(sides[side], entry{name: name, status: fails, reason: pkg.broken.Error()})
+			}
+		case side == A && e.Base == "":
+			sides[A] = sides[B]
+		case len(functions) > 0:
+			r := e.runner(side, Benchmark{Package: p.path, CPUs: t.CPUs}, e.First[0])
+			sides[side], err = r.list(ctx, query{t.Bench, e.Skip, functions, without}, e.budget)
+			for i, x := range sides[side] {
+				if x.status == fails {
+					sides[side][i].reason = e.trees[side].name + ": " + x.reason
+				}
+			}
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return &group{t, p, match(Benchmark{Package: p.path, CPUs: t.CPUs}, sides)}, nil
+}
+
+// match returns one candidate for each name, with the package and CPUs of b.
+func match(b Benchmark, sides [2]listing) (all []*candidate) {
+	seen := map[string]bool{}
+	for _, side := range []Side{A, B} {
+		own, other := sides[side], sides[1-side]
+		for _, x := range own {
+			// A parent that fails or skips is reported by the sub-benchmarks that it covers.
+			covers := x.status != works && slices.ContainsFunc(other, func(y entry) bool { return y.name != x.name && within(y.name, x.name) && own.find(y.name) == x })
+			if seen[x.name] || covers {
+				continue
+			}
+			b.Bench, seen[x.name] = x.name, true
+			c := &candidate{Benchmark: b, sides: [2]entry{sides[A].find(x.name), sides[B].find(x.name)}}
+			shadows := func(y entry) bool { return y.status == works && y.name != x.name && within(x.name, y.name) }
+			c.shadowed = slices.ContainsFunc(own, shadows) || slices.ContainsFunc(other, shadows)
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// place puts a candidate into exactly one of the experiment's lists.
+func (e *Experiment) place(c *candidate) {
+	a, b, base := c.sides[A], c.sides[B], e.trees[A].name
+	report := func(v Verdict, reason string) {
+		e.unjudged = append(e.unjudged, Report{Benchmark: c.Benchmark, Verdict: v, Reason: reason})
+	}
+	switch {
+	case c.is(works, works):
+		e.Benchmarks = append(e.Benchmarks, c.Benchmark)
+	case c.is(skips, skips):
+		e.Skipped = append(e.Skipped, Skipped{c.Benchmark, b.reason})
+	case c.is(skips, absent), b.status == absent && e.AllowRemoved:
+		e.Removed = append(e.Removed, c.Benchmark)
+	case c.is(absent, skips), c.is(absent, works) && e.AllowNew:
+		e.New = append(e.New, c.Benchmark)
+	case b.status == absent:
+		report(Error, fmt.Sprintf("it is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))
+	case b.status == fails:
+		report(Error, b.reason+skipHint)
+	case a.status == fails:
+		report(Error, a.reason+skipHint)
+	case c.has(unlisted):
+		report(Inconclusive, errTimeUp.Error())
+	case a.status == absent:
+		report(Error, fmt.Sprintf("it is in the working tree, but not in %s: if it is new, add -allow-new", base))
+	case a.status == skips:
+		report(Error, fmt.Sprintf("it skips itself in %s, but not in the working tree (%s): -setup can give the base files that git ignores%s", base, cmp.Or(a.reason, "no reason given"), skipHint))
 	default:
-		return fmt.Sprintf("%v and %d others are", list[0], n-1)
+		report(Error, fmt.Sprintf("it skips itself in the working tree, but not in %s (%s)%s", base, cmp.Or(b.reason, "no reason given"), skipHint))
 	}
 }
+
+const skipHint = "; -skip leaves it out"

@@ -1,10 +1,10 @@
 package gate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"time"
 )
 
 // cpus are those that a benchmark is pinned to: the last ones. On the first of a
@@ -14,65 +14,81 @@ func (e *Experiment) cpus(b Benchmark) []int {
 	return e.CPUs[max(len(e.CPUs)-b.CPUs, 0):]
 }
 
-// Start returns a state with no blocks: every benchmark with as many iterations as
-// take one slice on the base. One that prints no time there has no verdict but
-// Inconclusive, and does not keep the others from theirs.
-func (e *Experiment) Start(ctx context.Context) (*State, error) {
-	s := &State{Schema: StateSchema, Seed: e.Seed}
-	if err := e.warmUp(ctx); err != nil {
-		return nil, err
-	}
-	for _, b := range e.Benchmarks {
-		base := e.binary(A, b.Package, e.First[0])
-		n, usual, err := base.Calibrate(ctx, b, e.cpus(b), e.Slice)
-		if without := new(noTimeError); errors.As(err, &without) {
-			s.Subjects = append(s.Subjects, &Subject{Benchmark: b, Untimed: noTime})
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		s.Subjects = append(s.Subjects, &Subject{Benchmark: b, Iterations: n, Usual: usual})
-	}
-	return s, nil
+// candidate returns what the listing found out about b.
+func (e *Experiment) candidate(b Benchmark) *candidate {
+	return cmp.Or(e.candidates[b], &candidate{Benchmark: b})
 }
 
-// warmUp starts every binary of the first phase once, so that none pays for a cold
-// file in its first block.
-func (e *Experiment) warmUp(ctx context.Context) error {
-	for _, layout := range e.First {
-		for _, p := range e.packages {
-			for side, pkg := range p.sides {
-				if pkg.path == "" {
-					continue
-				}
-				if _, _, err := e.binary(Side(side), p.path, layout).run(ctx, nil, 1, "^$", "1x", patience); err != nil {
-					return fmt.Errorf("%s: %s: %w", e.trees[side].name, p.path, err)
-				}
-			}
-		}
+func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
+	return runner{e.binary(side, b.Package, layout), e.cpus(b), b.CPUs, cmp.Or(e.Timeout, patience), e.Now}
+}
+
+// sample runs n iterations, or as many as fill a slice if the subject is run by time.
+func (e *Experiment) sample(ctx context.Context, b *Subject, side Side, layout uint64, n int) (measurement, error) {
+	r := e.runner(side, b.Benchmark, layout)
+	r.timeout += e.blockCost(e.candidate(b.Benchmark)) // TestMain, set-up and the slice are known to end
+	if b.ByTime {
+		return r.sample(ctx, b.Benchmark, e.Slice.String())
 	}
-	return nil
+	return r.sample(ctx, b.Benchmark, iterations(n))
+}
+
+// A sideError is an error in running one side.
+type sideError struct {
+	side Side
+	error
+}
+
+func (e sideError) Unwrap() error { return e.error }
+
+// blame adds the side and the benchmark to an error. With KeepGoing, a failure of the
+// benchmark itself also becomes the subject's Error.
+func (e *Experiment) blame(b *Subject, err error) error {
+	at, ok := errors.AsType[sideError](err)
+	if !ok {
+		return err
+	}
+	side := e.trees[at.side].name
+	if failure, ok := errors.AsType[*failedError](err); ok && e.KeepGoing {
+		b.Error = side + ": " + failure.why + skipHint
+	}
+	return fmt.Errorf("%s: %v: %w", side, b.Benchmark, at.error)
 }
 
 // measure does a slice; it is a [Config.Slice].
 func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error) {
+	// Without Config.Prepare, a confirmation links only the package that needs it.
+	if err := e.buildPackages(ctx, []uint64{layout}, func(p pair) bool { return p.path == b.Package }); err != nil {
+		return Slice{}, err
+	}
 	n, more := b.Iterations, e.Slow[b.ID()]
 	if side == B {
 		n += more
 	}
-	s, err := e.binary(side, b.Package, layout).Slice(ctx, b.Benchmark, e.cpus(b.Benchmark), n, b.Usual, e.Slice)
+	s, err := e.sample(ctx, b, side, layout, n)
 	if err != nil {
-		return s, fmt.Errorf("%s: %w", e.trees[side].name, err)
+		return Slice{}, e.blame(b, sideError{side, err})
 	}
-	s.Nanoseconds *= float64(n) / float64(b.Iterations)
-	if e.Disturbed {
-		s.Disturbed = ""
+	if n != b.Iterations && !b.ByTime {
+		s.Nanoseconds *= float64(n) / float64(b.Iterations)
 	}
+	s.Disturbed = e.disturbance(b, s.footprint)
 	if more > 0 {
 		s.Allocs, s.Bytes = Unknown, Unknown
 	}
-	return s, nil
+	return s.Slice, nil
+}
+
+// disturbance returns why a sample of b does not count, or "".
+func (e *Experiment) disturbance(b *Subject, used footprint) string {
+	if e.Disturbed || b.Gross {
+		return ""
+	}
+	why := Disturbance(used.Usage, b.Usual, max(e.Slice, b.Cost/sliceCount))
+	if e.candidate(b.Benchmark).waits.selfInflicted(why != "", used.load) {
+		return ""
+	}
+	return why
 }
 
 // Config is how the experiment is run, but for its budget, saving and progress.
@@ -80,6 +96,6 @@ func (e *Experiment) Config() *Config {
 	return &Config{
 		Rule: e.Rule, Seed: e.Seed, Layouts: e.First, Confirm: e.Confirm,
 		Slice: e.measure, Prepare: func(ctx context.Context) error { return e.build(ctx, e.Confirm) },
-		Now: time.Now,
+		Now: e.Now,
 	}
 }

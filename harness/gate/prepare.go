@@ -3,15 +3,11 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 )
 
 // A Target is some benchmarks.
@@ -33,6 +29,21 @@ type Options struct {
 	AllowNew bool
 	// AllowRemoved permits benchmarks that only the base has.
 	AllowRemoved bool
+	// KeepGoing gives a benchmark that cannot be compared the verdict Error, and judges
+	// the others. Without it, the first such benchmark is an error of Open, Start or Run.
+	KeepGoing bool
+	// Skip leaves benchmarks out, as go test -skip does.
+	Skip string
+	// AllocTolerance is the share by which B/op and allocs/op may grow.
+	AllocTolerance float64
+	// ContentionCPUs is the number of CPUs on which concurrent benchmarks are measured in
+	// addition to their targets. With 1 they are only detected; with 0 not even that.
+	ContentionCPUs int
+
+	Budget  time.Duration     // from the call of Open, see [Experiment.Left]; 0: no limit
+	Timeout time.Duration     // after which a benchmark counts as hung; 0: two minutes
+	Now     func() time.Time  // the clock of both, safe for concurrent use; nil: time.Now
+	OnNote  func(text string) // if set, receives each note at once
 
 	Tags  string // build tags of both sides, as for go test -tags
 	Setup string // a shell command that runs in Dir on each side before it is built
@@ -70,13 +81,23 @@ type Experiment struct {
 	trees    [2]*tree
 	packages []pair
 	unlock   func()
+
+	built      map[string]bool // paths of binaries
+	candidates map[Benchmark]*candidate
+	unjudged   []Report // outcomes that need no blocks
+	newNanos   map[string]float64
+	budget     *budget
+	advised    time.Duration // the budget that a note has named
 }
 
 // Open finds out what is compared, builds it as the first phase needs it, and
 // lists the benchmarks. Its errors are of the command line or of the sources,
 // unless they are an [EnvironmentError]. Close it.
 func Open(ctx context.Context, o Options) (e *Experiment, err error) {
-	e = &Experiment{Options: o}
+	if o.Now == nil {
+		o.Now = time.Now
+	}
+	e = &Experiment{Options: o, built: map[string]bool{}, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}}
 	defer func() {
 		if err != nil {
 			// What an interrupted run has left is as good as it was.
@@ -102,23 +123,35 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if err := e.findPackages(ctx); err != nil {
 		return e, err
 	}
+	if err := e.dropUnselected(); err != nil {
+		return e, err
+	}
 	if err := e.build(ctx, e.First[:1]); err != nil {
 		return e, err
 	}
+	e.budget.building.Store(int64(e.budget.spent()))
 	if err := e.list(ctx); err != nil {
 		return e, err
 	}
-	e.Rule.Benchmarks = len(e.Benchmarks)
+	e.Rule.Benchmarks = max(len(e.Benchmarks), 1)
 	if err := e.Rule.Check(); err != nil {
 		return e, err
 	}
-	return e, e.build(ctx, e.First[1:])
+	listed := e.budget.spent()
+	err = e.buildPackages(ctx, e.First[1:], func(p pair) bool {
+		return slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == p.path && e.affordable(e.blockCost(e.candidate(b))) })
+	})
+	e.budget.building.Add(int64(e.budget.spent() - listed))
+	return e, err
 }
 
 // note records a limit of the comparison, once.
 func (e *Experiment) note(text string) {
 	if !slices.Contains(e.Notes, text) {
 		e.Notes = append(e.Notes, text)
+		if e.OnNote != nil {
+			e.OnNote(text)
+		}
 	}
 }
 
@@ -177,52 +210,4 @@ func (e *Experiment) layouts() {
 	for range e.Layouts {
 		e.Confirm = append(e.Confirm, 1+rng.Uint64N(1<<31))
 	}
-}
-
-// binary is the file of a side. All names are equally long.
-func (e *Experiment) binary(side Side, pkg string, layout uint64) Binary {
-	i := slices.IndexFunc(e.packages, func(p pair) bool { return p.path == pkg })
-	return Binary{
-		Path: filepath.Join(e.bin(), fmt.Sprintf("%c%04d-%010d", "ab"[side], i, layout)),
-		Dir:  e.packages[i].sides[side].dir,
-	}
-}
-
-// build builds every package in these link orders.
-func (e *Experiment) build(ctx context.Context, layouts []uint64) error {
-	type job struct {
-		side   Side
-		pkg    testPackage
-		layout uint64
-	}
-	var jobs []job
-	for _, layout := range layouts {
-		for _, p := range e.packages {
-			for side, pkg := range p.sides {
-				if pkg.path != "" && !(side == int(B) && e.Base == "") {
-					jobs = append(jobs, job{Side(side), pkg, layout})
-				}
-			}
-		}
-	}
-	builds, ctx := errgroup.WithContext(ctx)
-	builds.SetLimit(runtime.NumCPU())
-	for _, j := range jobs {
-		builds.Go(func() error {
-			return e.trees[j.side].build(ctx, j.pkg, j.layout, e.binary(j.side, j.pkg.path, j.layout).Path)
-		})
-	}
-	if err := builds.Wait(); err != nil || e.Base != "" {
-		return err
-	}
-	for _, j := range jobs { // the same bytes, in a file of their own
-		data, err := os.ReadFile(e.binary(A, j.pkg.path, j.layout).Path)
-		if err == nil {
-			err = os.WriteFile(e.binary(B, j.pkg.path, j.layout).Path, data, 0o777)
-		}
-		if err != nil {
-			return &EnvironmentError{err}
-		}
-	}
-	return nil
 }

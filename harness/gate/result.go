@@ -1,6 +1,10 @@
 package gate
 
-import "time"
+import (
+	"slices"
+	"strings"
+	"time"
+)
 
 // A Result is what a run came to.
 type Result struct {
@@ -34,10 +38,40 @@ func (e *Experiment) Result(s *State) *Result {
 	r := &Result{
 		Schema: ResultSchema, Base: e.Base, Commit: e.Commit, Dirty: e.Dirty, Rule: e.Rule, Seed: e.Seed,
 		Layouts: e.First, CPUs: e.CPUs, Slice: e.Slice, New: e.New, Skipped: e.Skipped,
+		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Notes: slices.Clone(e.Notes),
 	}
+	oneCPU := e.ContentionCPUs == 1 && !slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 })
 	for _, b := range s.Subjects {
-		r.Benchmarks = append(r.Benchmarks, e.Rule.Final(b))
+		report := e.Rule.final(b, e.AllocTolerance)
+		if oneCPU && e.candidate(b.Benchmark).concurrent {
+			report.Reason = strings.TrimPrefix(report.Reason+"; "+noContention, "; ")
+		}
+		r.Benchmarks = append(r.Benchmarks, report)
 	}
+	r.Benchmarks = append(r.Benchmarks, e.unjudged...)
 	r.Verdict = Overall(r.Benchmarks)
+	if len(r.Benchmarks) == 0 && e.allSkip() {
+		r.Verdict = Error
+	}
 	return r
+}
+
+// allSkip reports whether every benchmark skips itself on each side that has it.
+func (e *Experiment) allSkip() bool {
+	for _, c := range e.candidates {
+		if !c.has(skips) {
+			return false
+		}
+	}
+	return true
+}
+
+// Cause returns the first reason for a verdict of Error.
+func (r *Result) Cause() string {
+	for _, b := range r.Benchmarks {
+		if b.Verdict == Error {
+			return b.Benchmark.String() + ": " + b.Reason
+		}
+	}
+	return "every benchmark skips itself: provide what they need, or select others with -bench"
 }

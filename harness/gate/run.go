@@ -3,12 +3,9 @@ package gate
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
-
-	"xidlab/internal/format"
 )
 
 // A Config says how a run is done. It is not changed.
@@ -21,7 +18,8 @@ type Config struct {
 	// that comes with a link order is none of the code's.
 	Layouts, Confirm []uint64
 	// Slice does the work of the benchmark once, in a process of its own, as that
-	// side does it when it is linked in that order. An error ends the run.
+	// side does it when it is linked in that order. An error ends the run,
+	// unless Slice has set the Error of b.
 	Slice func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
 	// Prepare, if it is not nil, is called before the first block of a
 	// confirmation.
@@ -54,6 +52,16 @@ type Subject struct {
 	Untimed    string  `json:"untimed,omitempty"` // why its time cannot be measured, or ""
 	First      []Block `json:"first"`             // in the order of time
 	Confirming []Block `json:"confirming,omitempty"`
+
+	Error        string        `json:"error,omitempty"`        // why it cannot be compared, or ""
+	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small for it
+	Cost         time.Duration `json:"block_ns,omitempty"`     // expected duration of a block
+	// ByTime lets package testing choose the iterations of each process. RunParallel
+	// needs that to size its batches, and a sibling that runs too may be far slower.
+	ByTime bool `json:"by_time,omitempty"`
+	// Gross is set if the working tree took three times as long in calibration. No block
+	// is dropped then: external load does not hide such a difference.
+	Gross bool `json:"gross,omitempty"`
 }
 
 // A Progress is the last block, and how far the run has come.
@@ -112,6 +120,11 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 		}
 	}
 	for decided < len(s.Subjects) {
+		left, err := check()
+		due := cfg.due(s.Subjects, reports, left)
+		if err != nil || !slices.Contains(due, true) {
+			return err
+		}
 		blocks := 0
 		for _, b := range s.Subjects {
 			blocks += len(b.First) + len(b.Confirming)
@@ -119,12 +132,15 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 		rng := rand.New(rand.NewPCG(cfg.Seed, uint64(blocks)))
 		for _, at := range rng.Perm(len(s.Subjects)) {
 			b, r := s.Subjects[at], &reports[at]
-			if r.Verdict != Undecided {
+			if !due[at] {
 				continue
 			}
 			left, err := check()
 			if err != nil || left <= 0 {
 				return err
+			}
+			if b.Cost > left {
+				continue
 			}
 			if r.Confirming && !prepared && cfg.Prepare != nil {
 				if err := cfg.Prepare(ctx); err != nil {
@@ -161,6 +177,9 @@ func (cfg *Config) block(ctx context.Context, b *Subject, confirming bool) error
 			if ctx.Err() != nil {
 				return ctx.Err()
 			}
+			if b.Error != "" {
+				return nil
+			}
 			return err
 		}
 		block.Slices = append(block.Slices, slice)
@@ -170,135 +189,4 @@ func (cfg *Config) block(ctx context.Context, b *Subject, confirming bool) error
 	}
 	*blocks = append(*blocks, block)
 	return nil
-}
-
-// A Report is what the blocks of a subject say.
-type Report struct {
-	Benchmark  `json:"benchmark"`
-	Verdict    Verdict    `json:"verdict"`
-	Reason     string     `json:"reason,omitempty"`
-	First      Tally      `json:"first"`
-	Confirming bool       `json:"confirming,omitempty"` // there is a second phase
-	Confirmed  Tally      `json:"confirmed,omitzero"`
-	Nanos      [2]float64 `json:"ns"`            // medians of the sides, of undisturbed blocks
-	Dropped    int        `json:"dropped"`       // blocks
-	DroppedB   int        `json:"dropped_b"`     // of these, those where a slice of B was disturbed
-	Why        string     `json:"why,omitempty"` // the last one was dropped
-	Exact      []Exact    `json:"exact,omitempty"`
-}
-
-// Report judges the blocks of b as far as there are any. Undecided is what could
-// still be decided; see [Rule.Final].
-func (r Rule) Report(b *Subject) Report {
-	out := Report{Benchmark: b.Benchmark}
-	if b.Untimed != "" {
-		out.Verdict, out.Reason = Inconclusive, b.Untimed
-		return out
-	}
-	out.First = r.Tally(out.clean(b.First))
-	out.Verdict = r.Judge(out.First)
-	if len(b.First) >= r.Blocks*(1+mostDropped) && out.Verdict == Undecided {
-		out.Verdict = Inconclusive
-	}
-	if out.Verdict == Inconclusive {
-		out.Reason = fmt.Sprintf("neither conclusion after %d blocks", out.First.N) + r.disturbed(&out, b)
-	}
-	if out.Verdict != Fail {
-		return out
-	}
-	out.Confirming = true
-	out.Confirmed = r.Tally(out.clean(b.Confirming))
-	switch v := r.Confirm(out.Confirmed); {
-	case v == Fail:
-		out.Reason = fmt.Sprintf("%s slower, confirmed: %s", format.Percent(out.First.Slowdown), format.Percent(out.Confirmed.Slowdown))
-	case v == Pass:
-		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not in blocks of its own: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
-	case v == Inconclusive || len(b.Confirming) >= r.Blocks*(1+mostDropped):
-		out.Reason = fmt.Sprintf("%s slower; %d more blocks neither confirm nor refute it", format.Percent(out.First.Slowdown), out.Confirmed.N)
-	default:
-		out.Verdict = Undecided
-	}
-	return out
-}
-
-// Final is Report when there will be no more blocks. What is undecided is
-// inconclusive; a FAIL that was not confirmed in time stands, as the confirmation
-// may only refute it. What allocates more fails, whatever its time.
-func (r Rule) Final(b *Subject) Report {
-	out := r.Report(b)
-	switch {
-	case out.Verdict != Undecided:
-	case out.Confirming:
-		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
-	default:
-		out.Verdict = Inconclusive
-		out.Reason = fmt.Sprintf("time up after %d blocks", out.First.N) + r.disturbed(&out, b)
-	}
-	out.Exact = Exacts(slices.Concat(b.First, b.Confirming))
-	for _, e := range out.Exact {
-		if e.Grew {
-			if out.Verdict != Fail {
-				out.Reason = ""
-			} else if out.Reason != "" {
-				out.Reason += "; "
-			}
-			out.Verdict = Fail
-			out.Reason += e.String()
-		}
-	}
-	return out
-}
-
-// disturbed says why there are so few blocks, if most were dropped. Other work
-// disturbs both sides alike: which of them it was is a fair coin, thrown with that of
-// the block. If it nearly always was B, what B does is what disturbs it.
-func (r Rule) disturbed(out *Report, b *Subject) string {
-	if 2*out.Dropped <= len(b.First) {
-		return ""
-	}
-	text := fmt.Sprintf(", %d disturbed (%s)", out.Dropped, out.Why)
-	if Evidence(out.DroppedB, out.Dropped) >= r.FailAt() {
-		text += fmt.Sprintf(", %d of them in the working tree's turn: it may do so itself, look at it", out.DroppedB)
-	}
-	return text
-}
-
-// clean returns the x of undisturbed blocks, and notes what it sees.
-func (r *Report) clean(blocks []Block) (xs []float64) {
-	var times [2][]float64
-	for i := range blocks {
-		b := &blocks[i]
-		if why := b.Disturbed(); why != "" {
-			r.Dropped++
-			r.Why = why
-			if b.Side(slices.IndexFunc(b.Slices, func(s Slice) bool { return s.Disturbed != "" })) == B {
-				r.DroppedB++
-			}
-			continue
-		}
-		xs = append(xs, b.X())
-		for k, s := range b.Slices {
-			times[b.Side(k)] = append(times[b.Side(k)], s.Nanoseconds)
-		}
-	}
-	if len(xs) > 0 {
-		r.Nanos = [2]float64{median(times[A]), median(times[B])}
-	}
-	return xs
-}
-
-func signed(share float64) string { return fmt.Sprintf("%+.1f %%", 100*share) }
-
-// Overall is the verdict of a run: the worst of its benchmarks'.
-func Overall(reports []Report) Verdict {
-	worst := Pass
-	for _, r := range reports {
-		switch {
-		case r.Verdict == Fail:
-			return Fail
-		case r.Verdict != Pass:
-			worst = Inconclusive
-		}
-	}
-	return worst
 }

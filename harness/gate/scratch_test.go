@@ -57,6 +57,7 @@ func options(dir string) Options {
 	return Options{
 		Dir: dir, Base: "HEAD", Targets: []Target{{Packages: []string{"./..."}, Bench: ".", CPUs: 1}},
 		Slice: time.Millisecond, Disturbed: true, Layouts: 1, Seed: 1, Rule: defaultRule(1),
+		Now: func() time.Time { return time.Time{} },
 	}
 }
 
@@ -243,21 +244,21 @@ func TestRefusals(t *testing.T) {
 			edit(t, work(dir), "return sum", "return summ")
 		}, false, "the working tree does not build: .*undefined: summ"},
 		{"a base that does not build with today's ruler", func(t *testing.T, dir string, o *Options) {
-			testfile.Write(t, filepath.Join(dir, "ruler/ruler_test.go"), "package ruler\nimport scratch \"example.com/scratch\"\nvar _ = scratch.New\n")
+			testfile.Write(t, filepath.Join(dir, "ruler/ruler_test.go"), "package ruler\nimport scratch \"example.com/scratch\"\nimport \"testing\"\nfunc BenchmarkX(*testing.B) { _ = scratch.New }\n")
 			testfile.Write(t, filepath.Join(dir, "new.go"), "package scratch\nconst New = 1\n")
 			o.Same = []string{"ruler"}
 		}, false, `the base .* \(with ruler of the working tree\) does not build: .*scratch.New; -pkg PATTERN`},
 		{"a benchmark that is gone", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "size=1000", "n=1000")
-		}, false, "Sum/size=1000 is in the base .*, but not in the working tree.*renamed"},
+		}, false, "Sum/size=1000: it is in the base .*, but not in the working tree.*renamed"},
 		{"a benchmark that is new", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
-		}, false, "New is in the working tree, but not in the base .*-allow-new"},
+		}, false, "New: it is in the working tree, but not in the base .*-allow-new"},
 		{"a package that is gone", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "sub/x_test.go"), "package sub\nimport \"testing\"\nfunc BenchmarkX(b *testing.B) {}\n")
 			commit(t, dir)
 			os.RemoveAll(filepath.Join(dir, "sub"))
-		}, false, "X is in the base"},
+		}, false, "X: it is in the base"},
 		{"a benchmark that fails", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "sink = total", `b.Fatal("out of paper")`)
 		}, false, "out of paper"},
@@ -266,12 +267,12 @@ func TestRefusals(t *testing.T) {
 		}, false, "panic: out of paper"},
 		{"a benchmark that is skipped now", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
-		}, false, "Sum/size=1000 skips itself in the working tree, but not in the base"},
+		}, false, "Sum/size=1000: it skips itself in the working tree, but not in the base"},
 		{"a benchmark that is not skipped any more", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			commit(t, dir)
 			edit(t, tests(dir), `b.Skip("no paper"); total := 0`, "total := 0")
-		}, false, "Sum/size=1000 is in the working tree, but not in the base"},
+		}, false, `Sum/size=1000: it skips itself in the base .*\(no paper\)`},
 		{"nothing but what is skipped", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			commit(t, dir)
@@ -430,11 +431,8 @@ func TestTimeGone(t *testing.T) {
 	dir := scratch(t)
 	edit(t, filepath.Join(dir, "work_test.go"), "sink = total", `sink = total; b.ReportMetric(0, "ns/op")`)
 	e := mustOpen(t, options(dir))
-	s := mustStart(t, e)
-	cfg := e.Config()
-	cfg.Budget = ample
 	var refused *EnvironmentError
-	if err := Run(t.Context(), cfg, s); err == nil || errors.As(err, &refused) || err.Error() != "the working tree: Sum/size=1000: printed no time: what does not report ns/op cannot be judged" {
+	if _, err := e.Start(t.Context()); err == nil || errors.As(err, &refused) || err.Error() != "the working tree: Sum/size=1000: printed no time: what does not report ns/op cannot be judged" {
 		t.Errorf("got %v", err)
 	}
 }

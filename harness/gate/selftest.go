@@ -115,7 +115,7 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 	}
 	more := map[string]int{}
 	for _, b := range start.Subjects {
-		if b.Untimed != "" {
+		if b.Iterations == 0 {
 			continue
 		}
 		if more[b.ID()], err = e.more(ctx, b, t.Slowdown); err != nil {
@@ -170,7 +170,7 @@ func (e *Experiment) more(ctx context.Context, b *Subject, share float64) (int, 
 func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more map[string]int, i int, slowed bool) (*Record, error) {
 	s := &State{Schema: StateSchema, Seed: e.Seed + uint64(i)}
 	for _, b := range start.Subjects {
-		s.Subjects = append(s.Subjects, &Subject{Benchmark: b.Benchmark, Iterations: b.Iterations, Usual: b.Usual, Untimed: b.Untimed})
+		s.Subjects = append(s.Subjects, new(*b))
 	}
 	e.Slow = map[string]int{}
 	if slowed { // a third of them, drawn
@@ -188,7 +188,7 @@ func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more ma
 	r := &Record{Run: i, Slowed: slowed, Seed: s.Seed, Took: s.Spent}
 	var reports []Report
 	for _, b := range s.Subjects {
-		f := e.Rule.Final(b)
+		f := e.Rule.final(b, e.AllocTolerance)
 		reports = append(reports, f)
 		name := b.Benchmark.String()
 		r.Benchmarks = append(r.Benchmarks, RecordedBench{

@@ -15,13 +15,13 @@ type Usage struct {
 
 // A Usual is what a process of a benchmark loses by itself: its own threads (the
 // runtime's monitor, the collector) take turns on the CPUs that it is pinned to.
-// It is known before the first block, from some runs of the base.
+// It is known before the first block, from some runs of each side.
 type Usual struct {
 	RunDelay time.Duration `json:"run_delay_ns"` // the least of these runs, or Unknown
 	CoRun    float64       `json:"co_run"`       // the largest, or Unknown
 }
 
-// learn takes another run of the base into u.
+// learn takes another run into u.
 func (u *Usual) learn(use Usage) {
 	if use.RunDelay != Unknown && (u.RunDelay == Unknown || use.RunDelay < u.RunDelay) {
 		u.RunDelay = use.RunDelay
@@ -45,7 +45,7 @@ const (
 // be the regression.)
 func Disturbance(u Usage, usual Usual, meant time.Duration) string {
 	switch {
-	case u.Steal != Unknown && u.Steal > 0:
+	case u.Steal != Unknown && u.Steal > time.Duration(tolerated*float64(meant)):
 		return fmt.Sprintf("the hypervisor took %v", u.Steal.Round(time.Millisecond))
 	case u.CoRun != Unknown && usual.CoRun != Unknown:
 		if lost := usual.CoRun - u.CoRun; lost > tolerated {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os/exec"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/prometheus/procfs"
@@ -64,23 +65,27 @@ func await(pid int) (runDelay time.Duration) {
 	return time.Duration(s.WaitingNanoseconds)
 }
 
-// steal reads what the hypervisor has taken from the CPUs so far, or from all if
-// there are none.
-func steal(cpus []int) time.Duration {
+// readCounters reads the totals of the CPUs, or of all if there are none.
+func readCounters(cpus []int) counters {
 	fs, err := procfs.NewDefaultFS()
 	if err != nil {
-		return Unknown
+		return counters{}
 	}
 	s, err := fs.Stat()
 	if err != nil {
-		return Unknown
+		return counters{}
 	}
-	sum := s.CPUTotal.Steal
-	if len(cpus) > 0 {
-		sum = 0
-		for _, cpu := range cpus {
-			sum += s.CPU[int64(cpu)].Steal
+	var self unix.Rusage
+	if err := unix.Getrusage(unix.RUSAGE_SELF, &self); err != nil {
+		return counters{}
+	}
+	c := counters{at: time.Now(), gate: time.Duration(self.Utime.Nano() + self.Stime.Nano())}
+	for id, cpu := range s.CPU {
+		if len(cpus) == 0 || slices.Contains(cpus, int(id)) {
+			c.cpus++
+			c.idle += time.Duration((cpu.Idle + cpu.Iowait) * float64(time.Second))
+			c.steal += time.Duration(cpu.Steal * float64(time.Second))
 		}
 	}
-	return time.Duration(sum * float64(time.Second))
+	return c
 }

@@ -19,5 +19,5 @@ func start(cmd *exec.Cmd, cpus []int) error {
 // await is Unknown on this system.
 func await(pid int) (runDelay time.Duration) { return Unknown }
 
-// steal is Unknown on this system.
-func steal(cpus []int) time.Duration { return Unknown }
+// readCounters knows nothing on this system.
+func readCounters([]int) counters { return counters{} }

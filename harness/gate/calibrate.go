@@ -1,0 +1,193 @@
+package gate
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"math"
+	"slices"
+	"time"
+)
+
+const (
+	mostIterations = 1_000_000_000 // the limit of package testing
+	calibrations   = 2             // samples of each side that make its baseline
+	grossSlowdown  = 3             // see [Subject.Gross]
+)
+
+// A sampler runs one side of one benchmark for n iterations.
+type sampler func(n int) (measurement, error)
+
+// ramp returns how many iterations, up to most, make a sample of about one slice. It
+// raises the count in steps, because the side may be slower than the other by any factor.
+func ramp(run sampler, slice time.Duration, most int) (int, error) {
+	shortest, startup := math.Inf(1), math.Inf(1) // of the timed part and of the rest of a process
+	for n := 1; ; {
+		s, err := run(n)
+		if err != nil {
+			return 0, err
+		}
+		if s.Nanoseconds < 1e-4 { // too few digits are printed: the body ignores b.N
+			return 0, errNoTime
+		}
+		timed := s.Nanoseconds * float64(n)
+		untimed := max(float64(s.wall)-timed, 0)
+		shortest, startup = min(shortest, timed), min(startup, untimed)
+
+		// Set-up inside the timer would hide the loop. Until the time proves proportional
+		// to n, aim at five times the shortest run, up to the second that go test takes.
+		goal := float64(slice)
+		if n == 1 || s.Nanoseconds < 0.7*shortest {
+			goal = max(goal, min(5*shortest, float64(time.Second)))
+		}
+		factor := goal / timed
+
+		// Work under StopTimer also grows with n. A small increase may be noise.
+		limit := max(8*float64(slice), float64(250*time.Millisecond), 2*startup)
+		if extra := untimed - startup; extra > limit/8 {
+			factor = min(factor, limit/extra)
+		}
+		next := max(int(min(float64(n)*min(factor, 100)+0.5, float64(most))), 1)
+		if factor < 1.5 || next == n {
+			return next, nil
+		}
+		n = next
+	}
+}
+
+// A baseline is the best of some samples of one side.
+type baseline struct {
+	usual Usual
+	nanos float64
+	wall  time.Duration
+}
+
+func takeBaseline(run sampler, n int) (baseline, error) {
+	b := baseline{Usual{RunDelay: Unknown, CoRun: Unknown}, math.Inf(1), math.MaxInt64}
+	for range calibrations {
+		s, err := run(n)
+		if err != nil {
+			return b, err
+		}
+		b.usual.learn(s.Usage)
+		b.nanos, b.wall = min(b.nanos, s.Nanoseconds), min(b.wall, s.wall)
+	}
+	return b, nil
+}
+
+// calibrate chooses the work and the disturbance limits of a subject from both sides. It
+// gives both the same, before the first coin is thrown, so it cannot favour one.
+func (b *Subject) calibrate(run [2]sampler, slice time.Duration) error {
+	n := 0
+	if !b.ByTime {
+		base, err := ramp(run[A], slice, mostIterations)
+		if err != nil {
+			return sideError{A, err}
+		}
+		work, err := ramp(run[B], slice, base)
+		if err != nil {
+			return sideError{B, err}
+		}
+		n = min(base, 2*work-1) // a sample of the working tree takes less than two slices, or one iteration
+	}
+	var best [2]baseline
+	for side := range best {
+		var err error
+		if best[side], err = takeBaseline(run[side], n); err != nil {
+			return sideError{Side(side), err}
+		}
+	}
+	b.Iterations = n
+	b.Usual = Usual{RunDelay: max(best[A].usual.RunDelay, best[B].usual.RunDelay), CoRun: min(best[A].usual.CoRun, best[B].usual.CoRun)}
+	b.Cost = 2 * (best[A].wall + best[B].wall)
+	b.Gross = best[B].nanos >= grossSlowdown*best[A].nanos
+	return nil
+}
+
+// Start returns a calibrated state with no blocks. A benchmark that prints no time on the
+// base, or for which the budget is too small, is inconclusive.
+func (e *Experiment) Start(ctx context.Context) (*State, error) {
+	s := &State{Schema: StateSchema, Seed: e.Seed}
+	for _, b := range e.Benchmarks {
+		c := e.candidate(b)
+		// A self-test injects iterations, so it needs a count.
+		byTime := e.Base != "" && (c.shadowed || c.concurrent && b.CPUs > 1)
+		s.Subjects = append(s.Subjects, &Subject{Benchmark: b, Uncalibrated: true, ByTime: byTime})
+	}
+	if err := e.Calibrate(ctx, s); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// Calibrate calibrates the subjects that still need it, cheapest first, and times the new
+// benchmarks. It leaves a third of the remaining budget for blocks. Start calls it; call it
+// for a resumed state.
+func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
+	reserve := e.Left() / 3
+	estimate := func(b *Subject) time.Duration { return cmp.Or(b.Cost, e.blockCost(e.candidate(b.Benchmark))) }
+	var round time.Duration
+	for _, b := range slices.SortedStableFunc(slices.Values(s.Subjects), func(x, y *Subject) int { return cmp.Compare(estimate(x), estimate(y)) }) {
+		if b.Uncalibrated && e.affordable(estimate(b)) {
+			err := b.calibrate([2]sampler{e.sampler(ctx, b, A, reserve), e.sampler(ctx, b, B, reserve)}, e.Slice)
+			b.Uncalibrated = errors.Is(err, errTimeUp)
+			if err == (sideError{A, errNoTime}) {
+				b.Untimed = noTime
+			} else if !b.Uncalibrated {
+				if err := e.blame(b, err); err != nil && b.Error == "" {
+					return err
+				}
+			}
+		}
+		if b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
+			round += estimate(b)
+		}
+	}
+	e.advise(round)
+	return e.timeNew(ctx, max(reserve, leastBlocks*round))
+}
+
+// sampler returns a sampler that stops when only reserve is left of the budget.
+func (e *Experiment) sampler(ctx context.Context, b *Subject, side Side, reserve time.Duration) sampler {
+	return func(n int) (measurement, error) {
+		if e.Left() <= reserve {
+			return measurement{}, errTimeUp
+		}
+		s, err := e.sample(ctx, b, side, e.First[0], n)
+		e.budget.excuse(err)
+		return s, err
+	}
+}
+
+// timeNew takes one sample of each new benchmark. One that fails becomes an error, because
+// it would break the base of the next change.
+func (e *Experiment) timeNew(ctx context.Context, reserve time.Duration) error {
+	if !e.KeepGoing {
+		return nil
+	}
+	e.newNanos = map[string]float64{}
+	for _, name := range slices.Clone(e.New) {
+		if e.candidate(name).has(skips) {
+			continue
+		}
+		b := &Subject{Benchmark: name}
+		run := e.sampler(ctx, b, B, reserve)
+		var s measurement
+		n, err := ramp(run, e.Slice, mostIterations)
+		if err == nil {
+			s, err = run(n)
+		}
+		switch err {
+		case nil:
+			e.newNanos[name.ID()] = s.Nanoseconds
+		case errTimeUp, errNoTime:
+		default:
+			if err := e.blame(b, sideError{B, err}); b.Error == "" {
+				return err
+			}
+			e.New = slices.DeleteFunc(e.New, func(x Benchmark) bool { return x == name })
+			e.unjudged = append(e.unjudged, e.Rule.Report(b))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,206 @@
+package gate
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/pin"
+	"xidlab/internal/testfile"
+)
+
+// casesOptions compares the two sides of testdata/cases. Time passes only when that
+// module says so.
+func casesOptions(t *testing.T, bench string) Options {
+	t.Helper()
+	dir, clock := t.TempDir(), filepath.Join(t.TempDir(), "clock")
+	if err := os.CopyFS(dir, os.DirFS("testdata/cases")); err != nil {
+		t.Fatal(err)
+	}
+	testfile.Write(t, filepath.Join(dir, ".gitignore"), "data.bin\n")
+	testfile.Write(t, filepath.Join(dir, "data.bin"), "")
+	inGit(t, dir, "init", "-q", "-b", "main")
+	commit(t, dir)
+	testfile.Write(t, clock, "")
+	t.Setenv("CASES_CLOCK", clock)
+	o := options(dir)
+	o.Targets[0].Bench, o.KeepGoing, o.Timeout, o.Rule.Alpha = bench, true, 10*time.Second, 0.5
+	o.Now = func() time.Time {
+		info, err := os.Stat(clock)
+		if err != nil {
+			t.Error(err)
+			return time.Time{}
+		}
+		return time.Unix(info.Size(), 0)
+	}
+	return o
+}
+
+// judge runs a whole gate.
+func judge(t *testing.T, o Options) *Result {
+	t.Helper()
+	e := mustOpen(t, o)
+	s := mustStart(t, e)
+	cfg := e.Config()
+	cfg.Budget, cfg.Prepare = e.Left(), nil
+	if err := Run(t.Context(), cfg, s); err != nil {
+		t.Fatal(err)
+	}
+	if err := e.Close(false); err != nil {
+		t.Fatal(err)
+	}
+	return e.Result(s)
+}
+
+// wantOutcomes checks that the result has each benchmark once, and no other. The values
+// are expressions for the start of "OUTCOME: reason".
+func wantOutcomes(t *testing.T, r *Result, verdict Verdict, want map[string]string) {
+	t.Helper()
+	check := func(b Benchmark, got string) {
+		t.Helper()
+		if pattern, ok := want[b.String()]; !ok || !regexp.MustCompile("^"+pattern).MatchString(got) {
+			t.Errorf("%v is %q; want %q", b, got, pattern)
+		}
+		delete(want, b.String())
+	}
+	for _, b := range r.Benchmarks {
+		check(b.Benchmark, string(b.Verdict)+": "+b.Reason)
+	}
+	for _, b := range r.New {
+		check(b, "new")
+	}
+	for _, b := range r.Removed {
+		check(b, "removed")
+	}
+	for _, s := range r.Skipped {
+		check(s.Benchmark, "skipped: "+s.Reason)
+	}
+	if len(want) > 0 || r.Verdict != verdict {
+		t.Errorf("verdict %s, want %s; without an outcome: %q", r.Verdict, verdict, want)
+	}
+}
+
+func TestOrdinaryBenchmarks(t *testing.T) {
+	o := casesOptions(t, ".")
+	o.Skip, o.AllowNew, o.AllocTolerance, o.ContentionCPUs = "NumCPU", true, 0.01, 2
+	wantOutcomes(t, judge(t, o), Fail, map[string]string{
+		"Healthy":         "PASS",
+		"Print":           "FAIL: 300.0 % slower, confirmed",
+		"Println":         "PASS",
+		"Sleep":           "FAIL",
+		"Route//users":    "PASS",
+		"Route//users/1":  "FAIL: 100.0 % slower",
+		"Bytes":           "PASS",
+		"Data/small":      `ERROR: it skips itself in the base .*\(no data.bin\): -setup`,
+		"Skips":           "skipped: no GPU$",
+		"Renamed/false":   "ERROR: .*-allow-removed",
+		"Renamed/true":    "new",
+		"Broken/panics":   "ERROR: the working tree: panic: no route",
+		"Broken/base":     "ERROR: the base .*bad checksum",
+		"Broken/hangs":    "ERROR: the working tree: it did not end within 10s.*-timeout",
+		"Broken/exits":    "ERROR: .*exit status 0",
+		"Broken/late":     "ERROR: the working tree: panic: second iteration",
+		"Broken/sound":    "PASS",
+		"Procs/procs=1":   "PASS",
+		"Procs/procs=2-2": "PASS",
+		"Mutex":           "PASS: $",
+		"Mutex-2":         "FAIL: 100.0 % slower",
+	})
+}
+
+func TestOneCPU(t *testing.T) {
+	o := casesOptions(t, "Mutex|NumCPU|Renamed|Bytes")
+	o.AllowRemoved, o.ContentionCPUs = true, 1
+	cpus := runtime.NumCPU()
+	one, probe := pin.ReadTopology().Order()[:1], exec.CommandContext(t.Context(), "git", "version")
+	if start(probe, one) == nil && probe.Wait() == nil {
+		o.CPUs, cpus = one, 1
+	} else {
+		t.Log("pinning is not permitted: the name is checked unpinned")
+	}
+	wantOutcomes(t, judge(t, o), Fail, map[string]string{
+		"Mutex":                          "PASS: contention was not measured",
+		fmt.Sprint("NumCPU/cpus=", cpus): "PASS: $",
+		"Renamed/false":                  "removed",
+		"Renamed/true":                   "ERROR: .*-allow-new",
+		"Bytes":                          "FAIL: 8208 → 8216 B/op", // no tolerance
+	})
+}
+
+func TestFailingTestMain(t *testing.T) {
+	o := casesOptions(t, "Healthy")
+	for main, want := range map[string]string{
+		"fails":   "ERROR: the working tree: exit status 1: no database",
+		"returns": "ERROR: it skips itself in the working tree.*TestMain did not run it: no docker",
+	} {
+		t.Setenv("CASES_MAIN", main)
+		wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": want})
+	}
+}
+
+// A budget holds with a slow TestMain, and the budget that the note names is enough.
+func TestSlowTestMain(t *testing.T) {
+	o := casesOptions(t, "Print$")
+	t.Setenv("CASES_MAIN", "slow")
+	o.Budget, o.ContentionCPUs = 10*time.Second, 2
+	r := judge(t, o)
+	wantOutcomes(t, r, Inconclusive, map[string]string{"Print": "INCONCLUSIVE: not measured: -budget"})
+	advice := regexp.MustCompile(`-budget (\S+) should do`).FindStringSubmatch(strings.Join(r.Notes, "\n"))
+	if took := o.Now().Unix(); took != 6 || advice == nil {
+		t.Fatalf("%d s, notes %q; want one process of each side, and a budget", took, r.Notes)
+	}
+	var err error
+	if o.Budget, err = time.ParseDuration(advice[1]); err != nil {
+		t.Fatal(err)
+	}
+	wantOutcomes(t, judge(t, o), Fail, map[string]string{"Print": "FAIL: .*confirmed"})
+}
+
+func TestBrokenPackage(t *testing.T) {
+	o := casesOptions(t, "Healthy|Other")
+	testfile.Write(t, filepath.Join(o.Dir, "other/o_test.go"), "package other\nimport \"testing\"\nfunc BenchmarkOther(*testing.B) { missing() }\n")
+	testfile.Write(t, filepath.Join(o.Dir, "unit/u_test.go"), "package unit\nfunc init() { panic(\"has no benchmarks\") }\n")
+	commit(t, o.Dir)
+	wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": "PASS", "Other": "ERROR: the working tree does not build: .*undefined: missing"})
+}
+
+func TestFirstBenchmark(t *testing.T) {
+	o := casesOptions(t, "Healthy")
+	inGit(t, o.Dir, "rm", "-q", "--cached", "*_test.go")
+	inGit(t, o.Dir, "commit", "-q", "-m", "x")
+	o.AllowNew = true
+	r := judge(t, o)
+	wantOutcomes(t, r, Pass, map[string]string{"Healthy": "new"})
+	if ns := r.NewNanos["example.com/cases.Healthy"]; ns != 1e4 {
+		t.Errorf("%v ns/op, want 10000", ns)
+	}
+	o.Targets[0].Bench = "Broken/late"
+	wantOutcomes(t, judge(t, o), Error, map[string]string{"Broken/late": "ERROR: .*second iteration"})
+	o.Targets[0].Bench = "Skips"
+	wantOutcomes(t, judge(t, o), Error, map[string]string{"Skips": "new"})
+}
+
+func TestBinaryMethods(t *testing.T) {
+	e := mustOpen(t, casesOptions(t, "Healthy"))
+	binary := e.binary(B, e.Benchmarks[0].Package, e.First[0])
+	found, skipped, err := binary.List(t.Context(), "p", "Print$|Skips", 2)
+	if err != nil || len(found) != 1 || found[0].ID() != "p.Print-2" || len(skipped) != 1 || skipped[0].Reason != "no GPU" {
+		t.Fatalf("%v, %v, %v", found, skipped, err)
+	}
+	if _, _, err := binary.List(t.Context(), "p", "Broken/panics", 1); err == nil || !strings.Contains(err.Error(), "panic: no route") {
+		t.Errorf("a panic: %v", err)
+	}
+	n, usual, err := binary.Calibrate(t.Context(), found[0], nil, 20*time.Microsecond)
+	if err != nil || n != 1 {
+		t.Fatalf("%d iterations, %v", n, err)
+	}
+	if s, err := binary.Slice(t.Context(), found[0], nil, n, usual, time.Second); err != nil || s.Nanoseconds != 4e4 {
+		t.Errorf("%+v, %v", s, err)
+	}
+}

@@ -1,0 +1,63 @@
+package gate
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+)
+
+func transcribe(t *testing.T, stdout, stderr string) *transcript {
+	t.Helper()
+	out := &transcript{}
+	for w, text := range map[*lineWriter]string{{each: out.stdout}: stdout, {each: out.stderr}: stderr} {
+		if _, err := io.Copy(w, iotest.OneByteReader(strings.NewReader(text))); err != nil || len(w.partial) > longestLine {
+			t.Fatalf("%v, %d bytes kept", err, len(w.partial))
+		}
+		w.flush()
+	}
+	return out
+}
+
+func TestResultAmidOutput(t *testing.T) {
+	const fake = "       1\t 9 ns/op\t 9 B/op\t 9 allocs/op\n"
+	for _, printed := range []string{"", ".", "42", "a\tb 7", "line\n", "\r50%", "\xff\x16", fake, "    x.go:1: text\n", "    x.go:1: ", strings.Repeat(".", 3*longestLine)} {
+		out := transcribe(t, "BenchmarkX \t"+printed+"12345678\t  2.5 ns/op\t 8.00 MB/s\t 16 B/op\t 1 allocs/op\n--- BENCH: BenchmarkX\n    x.go:3: "+fake+"PASS\n", "")
+		if m := out.result; m["ns/op"] != 2.5 || m["B/op"] != 16 || m["allocs/op"] != 1 {
+			t.Errorf("after %.20q: %v", printed, m)
+		}
+	}
+}
+
+func TestCrashCause(t *testing.T) {
+	for _, c := range []struct {
+		stdout, stderr string
+		code           int
+		want           string
+	}{
+		{"", "starting\n...panic: boom\n\tpanic: again\n\ngoroutine 1:\n", 2, "panic: boom"},
+		{"", "recovered panic: old\nfatal error: concurrent map writes\n\ngoroutine 1:\n", 2, "fatal error: concurrent map writes"},
+		{"", "recovered panic: old\nno such table\n", 1, "exit: no such table"},
+		{"--- FAIL: BenchmarkX\n    x.go:1: \n        Error: not equal\nFAIL\n", "", 1, "exit: x.go:1: Error: not equal"},
+		{"goos: linux\ncannot listen\n", "", 1, "exit: cannot listen"},
+		{"goos: linux\nBenchmarkX \t", "", -1, "exit"},
+	} {
+		if got := transcribe(t, c.stdout, c.stderr).cause(c.code, "exit"); got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
+func TestSelectedFunctions(t *testing.T) {
+	for _, c := range []struct{ bench, skip, want string }{
+		{".", "", "X Y Z"}, {"X/a|Z", "", "X Z"}, {"(X|Y)/Z", "", "X Y"}, {"[/X]", "", "X"}, {`X\|Y`, "", ""},
+		{"/a", "X|Y/a", "Y Z"},
+	} {
+		if got, err := selected([]string{"X", "Y", "Z"}, c.bench, c.skip); err != nil || strings.Join(got, " ") != c.want {
+			t.Errorf("%+v: %v, %v", c, got, err)
+		}
+	}
+	if _, err := selected(nil, ".", "X/("); err == nil || !strings.HasPrefix(err.Error(), "-skip: ") {
+		t.Errorf("a bad pattern: %v", err)
+	}
+}

@@ -1,0 +1,140 @@
+package gate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// A runner starts processes of one test binary.
+type runner struct {
+	Binary
+	cpus    []int // to pin to; none: unpinned
+	procs   int   // GOMAXPROCS
+	timeout time.Duration
+	now     func() time.Time
+}
+
+// A failedError is a failure of the code under test, as opposed to the gate or the machine.
+type failedError struct {
+	why  string
+	hung time.Duration // the timeout, if it was killed for that
+}
+
+func (e *failedError) Error() string { return e.why }
+
+func timedOut(what string, limit time.Duration) error {
+	return &failedError{fmt.Sprintf("%s did not end within %v; if it is only slow, raise -timeout", what, limit.Round(time.Second/10)), limit}
+}
+
+// A footprint is what one process used.
+type footprint struct {
+	Usage
+	wall time.Duration
+	load load
+}
+
+// watchEvery is longer than most samples, so that watching does not disturb them.
+const watchEvery = 200 * time.Millisecond
+
+// run runs the benchmarks that args select. It calls watch periodically, on another
+// goroutine; an error from it kills the process and is returned.
+func (r runner) run(ctx context.Context, out *transcript, watch func() error, args ...string) (used footprint, err error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	procs := strconv.Itoa(r.procs)
+	stdout, stderr := &lineWriter{each: out.stdout}, &lineWriter{each: out.stderr}
+	cmd := exec.CommandContext(ctx, r.Path, append([]string{"-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args...)...)
+	// -test.cpu alone takes effect after package initialization and TestMain.
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.Dir, append(environment(), "GOMAXPROCS="+procs), stdout, stderr
+	cmd.WaitDelay = time.Second
+	apart(cmd)
+	before, began := readCounters(r.cpus), r.now()
+	if err := start(cmd, r.cpus); err != nil {
+		return used, err
+	}
+	go func() {
+		for tick := time.Tick(watchEvery); ; {
+			select {
+			case <-ctx.Done():
+				return
+			case <-tick:
+				if err := watch(); err != nil {
+					cancel(err)
+				}
+			}
+		}
+	}()
+	used.RunDelay, used.CoRun = await(cmd.Process.Pid), Unknown
+	err = cmd.Wait()
+	if cmd.ProcessState == nil {
+		return used, &EnvironmentError{err}
+	}
+	used.wall = r.now().Sub(began)
+	used.Steal, used.load = readCounters(r.cpus).since(before, cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
+	stdout.flush()
+	stderr.flush()
+	switch {
+	case ctx.Err() != nil:
+		return used, context.Cause(ctx)
+	case err != nil && !errors.Is(err, exec.ErrWaitDelay): // a child of the benchmark may keep the pipes open
+		return used, &failedError{why: out.cause(cmd.ProcessState.ExitCode(), err.Error())}
+	}
+	return used, nil
+}
+
+// environment is the same for both sides: PWD would tell them apart.
+func environment() []string {
+	return slices.DeleteFunc(os.Environ(), func(s string) bool {
+		return strings.HasPrefix(s, "PWD=") || strings.HasPrefix(s, "GOMAXPROCS=")
+	})
+}
+
+// A measurement is the result of one process that ran one benchmark.
+type measurement struct {
+	Slice
+	footprint
+}
+
+const noTime = "printed no time: what does not report ns/op cannot be judged"
+
+var (
+	errNoTime   = &failedError{why: noTime}
+	errNoResult = &failedError{why: "it printed no result when run alone: it must not skip, exit, or change its name between runs"}
+)
+
+// iterations is the -test.benchtime of n iterations.
+func iterations(n int) string { return strconv.Itoa(n) + "x" }
+
+// sample runs one benchmark.
+func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args ...string) (measurement, error) {
+	var out transcript
+	began := r.now()
+	watch := func() error {
+		if r.now().Sub(began) > r.timeout {
+			return timedOut("it", r.timeout)
+		}
+		return nil
+	}
+	// The pattern for X/users also matches its sibling X/users/1, which -test.skip excludes.
+	used, err := r.run(ctx, &out, watch, append(args, "-test.bench="+b.pattern(), "-test.skip="+b.pattern()+"/^", "-test.benchtime="+benchtime)...)
+	switch {
+	case err != nil:
+		return measurement{}, err
+	case out.result == nil:
+		return measurement{}, errNoResult
+	case !(out.result["ns/op"] > 0) || math.IsInf(out.result["ns/op"], 0):
+		return measurement{}, errNoTime
+	}
+	if share, ok := out.result["co-run"]; ok && share >= 0 && share <= 1 {
+		used.CoRun = share
+	}
+	return measurement{Slice{Nanoseconds: out.result["ns/op"], Allocs: out.result["allocs/op"], Bytes: out.result["B/op"]}, used}, nil
+}
