@@ -7,6 +7,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -17,11 +18,8 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/render"
-	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/workload"
-	"xidlab/internal/format"
 	"xidlab/variants"
 )
 
@@ -30,6 +28,8 @@ const (
 	gateBudget, quickGateBudget = 5 * time.Minute, 25 * time.Second
 	gateSlice, quickGateSlice   = 30 * time.Millisecond, 20 * time.Millisecond
 	gateLayouts, quickLayouts   = 4, 2
+
+	leastTimeout = 5 * time.Second
 
 	// leastSlices are those of the seven blocks that a PASS takes.
 	leastSlices = 7 * 4
@@ -59,19 +59,30 @@ type gateFlags struct {
 	annotate, disturbed                      bool
 	pinned                                   pinnedFlag
 
+	skip, tags, setup string
+	allowRemoved      bool
+	allocTolerance    float64
+	timeout           time.Duration
+
 	seeded bool // the seed is not drawn
 }
 
 func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.StringVar(&f.base, "base", "", "compare with the commit where HEAD and `REF` part")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: fewer benchmarks, shorter slices, and "+quickGateBudget.String())
-	fs.DurationVar(&f.budget, "budget", gateBudget, "about how long it may take; what is undecided by then is INCONCLUSIVE")
+	fs.DurationVar(&f.budget, "budget", gateBudget, "about how long it may take, calibration included; what is undecided by\n\tthen is INCONCLUSIVE")
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.pkg, "pkg", "", "judge the Go benchmarks of these packages, `PATTERN,...`, of any module")
 	fs.StringVar(&f.bench, "bench", "", "of these packages the benchmarks that match `REGEXP`, as go test has it\n\t(default: all)")
-	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for a few workloads)")
+	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for concurrent benchmarks and a few workloads)")
 	fs.BoolVar(&f.allowNew, "allow-new", false, "benchmarks that the base does not have are no error")
+	fs.BoolVar(&f.allowRemoved, "allow-removed", false, "benchmarks that only the base has are no error")
+	fs.StringVar(&f.skip, "skip", "", "leave out the benchmarks that match `REGEXP`, as go test -skip does")
+	fs.StringVar(&f.tags, "tags", "", "build both sides with these tags, `TAG,...`")
+	fs.StringVar(&f.setup, "setup", "", "run this shell `COMMAND` on each side before building, such as\n\t'go generate ./...'")
+	fs.DurationVar(&f.timeout, "timeout", 0, "a benchmark that runs this long counts as hung (default: a tenth of\n\t-budget, at least "+leastTimeout.String()+")")
+	fs.Float64Var(&f.allocTolerance, "alloc-tolerance", 1, "B/op and allocs/op may grow by this `PERCENT`")
 	fs.Float64Var(&f.threshold, "threshold", 100*gate.DefaultThreshold, "the slowdown from which a benchmark may FAIL, in `PERCENT`; of twice\n\tthat, one in twenty passes")
 	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "the chance of a false FAIL, of the whole run, is at most this")
 	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "a benchmark gets at most `N` blocks that count")
@@ -114,8 +125,8 @@ EXAMPLES
 EXIT CODES
   0    pass: nothing is slower by twice the threshold
   1    regression: see the lines that FAIL
-  2    a mistake in the command line, or a side that does not build, or a
-       benchmark that only one side has
+  2    a mistake in the command line, or nothing fails and a line says ERROR:
+       a benchmark does not build, crashes, hangs, or is on one side only
   3    inconclusive: nothing fails, and not everything passes
   4    this machine refuses: no git, no room, no writing, no pinning that was
        asked for
@@ -170,6 +181,9 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 	o = &gate.Options{
 		Dir: dir, Base: f.base, AllowNew: f.allowNew, Slice: f.slice, Layouts: f.layouts, Seed: f.seed, Disturbed: f.disturbed,
 		Rule: gate.Rule{Threshold: f.threshold / 100, Alpha: f.alpha, Blocks: f.blocks, Benchmarks: 1},
+
+		AllowRemoved: f.allowRemoved, Skip: f.skip, Tags: f.tags, Setup: f.setup, AllocTolerance: f.allocTolerance / 100,
+		Timeout: cmp.Or(f.timeout, max(f.budget/10, leastTimeout)), Now: inv.now,
 	}
 	if err := f.check(o); err != nil {
 		return nil, nil, usageError(err)
@@ -180,6 +194,18 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 	}
 	if f.pkg == "" && f.base != "" {
 		o.Same = []string{gateSame}
+	}
+	if f.pkg != "" && f.base != "" {
+		o.ContentionCPUs = 1
+		if f.cpu == "" {
+			o.ContentionCPUs = min(2, len(order))
+		}
+	}
+	if f.skip != "" {
+		if _, err := regexp.Compile(f.skip); err != nil {
+			return nil, nil, usageError(fmt.Errorf("-skip: %w", err))
+		}
+		notes = append(notes, fmt.Sprintf("benchmarks that match -skip %s are left out", f.skip))
 	}
 	if f.pkg == "" && len(order) == 1 && f.cpu == "" {
 		notes = append(notes, "there is one CPU: benchmarks with two threads are left out, and every process shares it with xbench and all else")
@@ -219,6 +245,10 @@ func (f *gateFlags) check(o *gate.Options) error {
 		return errors.New("-budget and -slice must be positive, such as 5m and 30ms")
 	case f.slice > f.budget/leastSlices:
 		return fmt.Errorf("-slice %v: no verdict takes fewer than %d slices, for which a budget of %v is too small", f.slice, leastSlices, f.budget)
+	case f.timeout < 0:
+		return fmt.Errorf("-timeout %v: want a positive duration, such as 1m", f.timeout)
+	case !(f.allocTolerance >= 0) || math.IsInf(f.allocTolerance, 0):
+		return fmt.Errorf("-alloc-tolerance %v: want a percentage of 0 or more", f.allocTolerance)
 	case f.layouts < 1 || f.layouts > 64:
 		return fmt.Errorf("-layouts %d: want 1 to 64", f.layouts)
 	case f.bench != "" && f.pkg == "":
@@ -320,223 +350,4 @@ func (f *gateFlags) loads() (names []string, err error) {
 		}
 	}
 	return names, nil
-}
-
-// gateError chooses the exit code of what went wrong.
-func gateError(err error) error {
-	var refused *gate.EnvironmentError
-	switch {
-	case err == nil, errors.Is(err, context.Canceled):
-		return err
-	case errors.As(err, &refused):
-		return environmentError(err)
-	}
-	return usageError(err)
-}
-
-// gate compares.
-func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, notes []string) (err error) {
-	began := time.Now()
-	show := render.NewProgress(inv.log)
-	var old *gate.State
-	// What is known so far is saved, and of use if old is.
-	failed := func(err error) error {
-		show.Clear()
-		switch {
-		case ctx.Err() == nil:
-			return gateError(err)
-		case old == nil:
-			return &codedError{exitInterrupted, errors.New("interrupted before anything was measured")}
-		}
-		return &codedError{exitInterrupted, errors.New("interrupted: the same command goes on")}
-	}
-	if old, o, err = f.resumable(ctx, o); err != nil {
-		return failed(err)
-	}
-	show.Say("building both sides")
-	e, err := gate.Open(ctx, o)
-	if err != nil {
-		return failed(err)
-	}
-	keep := false
-	defer func() { err = join(err, gateError(e.Close(keep))) }()
-	key, err := e.Key()
-	if err != nil {
-		return gateError(err)
-	}
-	note := func(format string, args ...any) {
-		notes = append(notes, fmt.Sprintf(format, args...))
-		show.Clear()
-		fmt.Fprintln(inv.log, "note:", notes[len(notes)-1])
-	}
-	if e.Dirty > 0 {
-		note("%s in the working tree that no commit has: judged as the rest", format.Plural(e.Dirty, "change"))
-	}
-	if e.Unchanged {
-		note("the working tree is the base, %s: both sides are the same; -base HEAD~1 asks about the last commit", e.Commit[:12])
-	}
-	for _, b := range e.New {
-		note("%v is new: there is nothing to compare it with", b)
-	}
-	for _, s := range e.Skipped {
-		note("%v skips itself on both sides: it is not compared", s.Benchmark)
-	}
-	state := old
-	switch {
-	case old != nil && old.Key == key:
-		show.Clear()
-		fmt.Fprintf(inv.log, "resuming an interrupted run after %v of measuring\n", old.Spent.Round(time.Second/10))
-	default:
-		if old != nil {
-			note("what an interrupted run left is of other sources or settings: it is not used")
-		}
-		old = nil
-		show.Say("calibrating")
-		if state, err = e.Start(ctx); err != nil {
-			return failed(err)
-		}
-		state.Key = key
-	}
-	cfg := e.Config()
-	// Building may take long where nothing is cached. Half of the budget is
-	// for measuring in any case.
-	cfg.Budget = max(f.budget-time.Since(began), f.budget/2)
-	if old != nil {
-		cfg.Budget = max(f.budget-time.Since(began), old.Spent+time.Second)
-	}
-	cfg.Save = func(s *gate.State) error { return s.Save(e.StatePath()) }
-	cfg.Progress = show.Gate
-	err = inv.gate(ctx, cfg, state)
-	show.Clear()
-	if err != nil {
-		keep, old = true, state
-		return failed(err)
-	}
-	r := e.Result(state)
-	r.Took, r.Notes, r.Resumed = time.Since(began), notes, old != nil
-	if err := f.report(inv, r); err != nil {
-		keep = true
-		return environmentError(fmt.Errorf("%w; the same command, with an output that can be written, goes on with what was measured", err))
-	}
-	return verdictError(r.Verdict, r.Headline())
-}
-
-// verdictError is the exit code of a verdict.
-func verdictError(v gate.Verdict, line string) error {
-	switch v {
-	case gate.Pass:
-		return nil
-	case gate.Fail:
-		return &codedError{exitFailed, errors.New(line)}
-	}
-	return &codedError{exitInconclusive, errors.New(line)}
-}
-
-// resumable returns what an interrupted run has left, and o with its seed.
-func (f *gateFlags) resumable(ctx context.Context, o gate.Options) (*gate.State, gate.Options, error) {
-	if f.fresh {
-		return nil, o, nil
-	}
-	file, err := gate.FindState(ctx, o.Dir)
-	if err != nil {
-		return nil, o, err
-	}
-	s, err := gate.LoadState(file)
-	if err != nil || s == nil {
-		return nil, o, err
-	}
-	if f.seeded && f.seed != s.Seed {
-		return s, o, nil // it will be found out to be of another setting
-	}
-	o.Seed = s.Seed
-	return s, o, nil
-}
-
-// report writes the result in every form that is asked for.
-func (f *gateFlags) report(inv *invocation, r *gate.Result) error {
-	if f.junit != "" {
-		if err := writeFile(f.junit, r.WriteJUnit); err != nil {
-			return err
-		}
-	}
-	if f.summary != "" {
-		file, err := os.OpenFile(f.summary, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o666)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(r.WriteMarkdown(file), file.Close()); err != nil {
-			return err
-		}
-	}
-	write, rest := r.WriteTable, inv.out
-	if f.json {
-		write, rest = r.WriteJSON, inv.log // JSON and nothing else; GitHub reads both
-	}
-	if err := write(inv.out); err != nil || !f.annotate {
-		return err
-	}
-	return r.WriteAnnotations(rest)
-}
-
-// testSelf runs the self-test.
-func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Options) (err error) {
-	save, err := newSaver(inv, f.save, evidence.KindSelfTest)
-	if err != nil {
-		return err
-	}
-	if done, err := f.summarise(inv, save); done || err != nil {
-		return err
-	}
-	show := render.NewProgress(inv.log)
-	show.Say("building")
-	e, err := gate.Open(ctx, o)
-	if err != nil {
-		show.Clear()
-		return gateError(err)
-	}
-	defer func() { err = join(err, gateError(e.Close(false))) }()
-	t := gate.SelfTest{
-		Same: f.same, Slowed: f.slowed, Slowdown: f.slow / 100, Budget: f.budget, File: f.out,
-		Header: gate.Header{
-			Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Began: time.Now(),
-			Machine: inv.thisMachine().Fingerprint(),
-		},
-		Progress: func(done, total int, r *gate.Record) {
-			show.Clear()
-			fmt.Fprintf(inv.log, "%*d of %d  %s\n", len(strconv.Itoa(total)), done, total, r)
-		},
-	}
-	records, err := t.Run(ctx, e)
-	show.Clear()
-	rates := gate.Count(records)
-	if len(records) > 0 {
-		if err := rates.Write(inv.out, t.Slowdown); err != nil {
-			return environmentError(err)
-		}
-		if unsaved := f.saveSelfTest(inv, save, &t.Header, records); unsaved != nil {
-			defer func() { err = join(err, unsaved) }()
-		}
-	}
-	if err != nil {
-		if ctx.Err() != nil {
-			hint := ""
-			if f.out != "" {
-				hint = ": the same command goes on"
-			}
-			return &codedError{exitInterrupted, fmt.Errorf("interrupted after %d runs%s", len(records), hint)}
-		}
-		return gateError(err)
-	}
-	return selfTestError(rates)
-}
-
-// selfTestError is the exit code of a self-test.
-func selfTestError(rates gate.Rates) error {
-	switch v := rates.Verdict(); v {
-	case gate.Fail:
-		return verdictError(v, "the gate is wrong more often than it promises")
-	case gate.Inconclusive:
-		return verdictError(v, "most runs are inconclusive: this machine is too noisy, or the budget too small")
-	}
-	return nil
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate"
+	"xidlab/harness/pin"
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
 	"xidlab/variants"
@@ -132,6 +133,39 @@ func TestGatePasses(t *testing.T) {
 	}
 }
 
+// An error row has exit code 2. The other benchmarks are judged and the reports written.
+func TestGateErrorRow(t *testing.T) {
+	scratchModule(t)
+	replaceIn(t, "work_test.go", "sink = Reverse(text)", `panic("no route")`)
+	code, out, log := command(t, gateArgs("-json", "-junit", "gate.xml", "-summary", "gate.md")...)
+	var r gate.Result
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitUsage || r.Verdict != gate.Error || r.Benchmarks[0].Verdict != gate.Pass {
+		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
+	}
+	for _, report := range []string{out, log, testfile.Read(t, "gate.xml"), testfile.Read(t, "gate.md")} {
+		contains(t, report, "no route")
+	}
+}
+
+func TestGateOptions(t *testing.T) {
+	for _, c := range []struct {
+		args       string
+		cpus, want int
+	}{{"", 8, 2}, {"", 1, 1}, {"-cpu 1", 8, 1}} {
+		inv := testInvocation(nil, nil)
+		inv.topology = func() (top pin.Topology) {
+			for i := range c.cpus {
+				top.CPUs = append(top.CPUs, pin.CPU{ID: i, Core: i})
+			}
+			return top
+		}
+		_, o, _, err := parseGate(t, inv, "-base HEAD -pkg . -allow-removed -skip X -tags a,b -setup make "+c.args)
+		if err != nil || o.ContentionCPUs != c.want || !o.AllowRemoved || o.Skip != "X" || o.Tags != "a,b" || o.Setup != "make" || o.AllocTolerance != 0.01 || o.Timeout != 30*time.Second {
+			t.Errorf("%+v: %+v, %v", c, o, err)
+		}
+	}
+}
+
 // TestGateRefusals: one line that says what is wrong, and the documented code.
 // (What the sources or git may refuse is tested in package gate.)
 func TestGateRefusals(t *testing.T) {
@@ -160,6 +194,9 @@ func TestGateRefusals(t *testing.T) {
 		{here, "-base HEAD -layouts 0", exitUsage, `layouts`},
 		{here, "-base HEAD -budget 0s", exitUsage, `-budget and -slice must be positive`},
 		{here, "-base HEAD -slice 1s -budget 20s", exitUsage, `no verdict takes fewer than 28 slices`},
+		{here, "-base HEAD -timeout -1s", exitUsage, `-timeout -1s: want`},
+		{here, "-base HEAD -alloc-tolerance NaN", exitUsage, `-alloc-tolerance NaN: want`},
+		{elsewhere, "-base HEAD -pkg . -skip (", exitUsage, `-skip: error parsing regexp`},
 		{here, "-base HEAD -pinned=both", exitUsage, `want true or false`},
 		{here, "-base HEAD -o x", exitUsage, `-o is for -self-test`},
 		{here, "-base HEAD -tread 1", exitUsage, `unknown flag "tread"`},

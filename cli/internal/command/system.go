@@ -19,6 +19,7 @@ type system struct {
 	topology func() pin.Topology
 	tryPins  func(cpus []int) error
 	clock    func() pin.Clock
+	now      func() time.Time
 	sleep    func(time.Duration)
 	measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
 	stress   func(context.Context, stress.Config) (*stress.Report, error)
@@ -28,7 +29,7 @@ type system struct {
 
 func realSystem() system {
 	return system{
-		topology: pin.ReadTopology, tryPins: tryPins, clock: pin.NewClock, sleep: time.Sleep,
+		topology: pin.ReadTopology, tryPins: tryPins, clock: pin.NewClock, now: time.Now, sleep: time.Sleep,
 		measure: harness.Measure, stress: stress.Run, survey: survey.Run, gate: gate.Run,
 	}
 }

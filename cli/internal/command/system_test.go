@@ -29,6 +29,7 @@ func testSystem(midway func(context.Context)) system {
 		topology: func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{ID: 0}, {ID: 1, Core: 1}}} },
 		tryPins:  func([]int) error { return nil },
 		clock:    func() pin.Clock { return new(stepClock) },
+		now:      func() time.Time { return time.Time{} },
 		sleep:    func(time.Duration) {},
 		measure: func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
 			show := cfg.Progress

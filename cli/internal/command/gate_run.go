@@ -1,0 +1,242 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"time"
+
+	"xidlab/cli/internal/render"
+	"xidlab/harness/evidence"
+	"xidlab/harness/gate"
+	"xidlab/internal/format"
+)
+
+// gateError chooses the exit code of what went wrong.
+func gateError(err error) error {
+	var refused *gate.EnvironmentError
+	switch {
+	case err == nil, errors.Is(err, context.Canceled):
+		return err
+	case errors.As(err, &refused):
+		return environmentError(err)
+	}
+	return usageError(err)
+}
+
+// gate compares.
+func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, notes []string) (err error) {
+	began := time.Now()
+	show := render.NewProgress(inv.log)
+	var old *gate.State
+	// What is known so far is saved, and of use if old is.
+	failed := func(err error) error {
+		show.Clear()
+		switch {
+		case ctx.Err() == nil:
+			return gateError(err)
+		case old == nil:
+			return &codedError{exitInterrupted, errors.New("interrupted before anything was measured")}
+		}
+		return &codedError{exitInterrupted, errors.New("interrupted: the same command goes on")}
+	}
+	if old, o, err = f.resumable(ctx, o); err != nil {
+		return failed(err)
+	}
+	show.Say("building both sides")
+	o.KeepGoing, o.Budget = true, f.budget
+	o.OnNote = func(text string) {
+		notes = append(notes, text)
+		show.Clear()
+		inv.note(text)
+	}
+	e, err := gate.Open(ctx, o)
+	if err != nil {
+		return failed(err)
+	}
+	keep := false
+	defer func() { err = join(err, gateError(e.Close(keep))) }()
+	key, err := e.Key()
+	if err != nil {
+		return gateError(err)
+	}
+	note := func(format string, args ...any) { o.OnNote(fmt.Sprintf(format, args...)) }
+	if e.Dirty > 0 {
+		note("%s in the working tree that no commit has: judged as the rest", format.Plural(e.Dirty, "change"))
+	}
+	if e.Unchanged {
+		note("the working tree is the base, %s: both sides are the same; -base HEAD~1 asks about the last commit", e.Commit[:12])
+	}
+	for _, b := range e.New {
+		note("%v is new: there is nothing to compare it with", b)
+	}
+	for _, s := range e.Skipped {
+		note("%v skips itself on both sides: it is not compared", s.Benchmark)
+	}
+	state := old
+	switch {
+	case old != nil && old.Key == key:
+		show.Clear()
+		fmt.Fprintf(inv.log, "resuming an interrupted run after %v of measuring\n", old.Spent.Round(time.Second/10))
+		if err := e.Calibrate(ctx, state); err != nil {
+			keep = true
+			return failed(err)
+		}
+	default:
+		if old != nil {
+			note("what an interrupted run left is of other sources or settings: it is not used")
+		}
+		old = nil
+		show.Say("calibrating")
+		if state, err = e.Start(ctx); err != nil {
+			return failed(err)
+		}
+		state.Key = key
+	}
+	cfg := e.Config()
+	cfg.Budget, cfg.Prepare = e.Left(), nil // a confirmation links only its own package
+	if old != nil {
+		cfg.Budget = max(cfg.Budget, old.Spent+time.Second)
+	}
+	cfg.Save = func(s *gate.State) error { return s.Save(e.StatePath()) }
+	cfg.Progress = show.Gate
+	err = inv.gate(ctx, cfg, state)
+	show.Clear()
+	if err != nil {
+		keep, old = true, state
+		return failed(err)
+	}
+	r := e.Result(state)
+	r.Took, r.Notes, r.Resumed = time.Since(began), notes, old != nil
+	if err := f.report(inv, r); err != nil {
+		keep = true
+		return environmentError(fmt.Errorf("%w; the same command, with an output that can be written, goes on with what was measured", err))
+	}
+	if r.Verdict == gate.Error {
+		return usageError(fmt.Errorf("%s; %s", r.Headline(), r.Cause()))
+	}
+	return verdictError(r.Verdict, r.Headline())
+}
+
+// verdictError is the exit code of a verdict.
+func verdictError(v gate.Verdict, line string) error {
+	switch v {
+	case gate.Pass:
+		return nil
+	case gate.Fail:
+		return &codedError{exitFailed, errors.New(line)}
+	}
+	return &codedError{exitInconclusive, errors.New(line)}
+}
+
+// resumable returns what an interrupted run has left, and o with its seed.
+func (f *gateFlags) resumable(ctx context.Context, o gate.Options) (*gate.State, gate.Options, error) {
+	if f.fresh {
+		return nil, o, nil
+	}
+	file, err := gate.FindState(ctx, o.Dir)
+	if err != nil {
+		return nil, o, err
+	}
+	s, err := gate.LoadState(file)
+	if err != nil || s == nil {
+		return nil, o, err
+	}
+	if f.seeded && f.seed != s.Seed {
+		return s, o, nil // it will be found out to be of another setting
+	}
+	o.Seed = s.Seed
+	return s, o, nil
+}
+
+// report writes the result in every form that is asked for.
+func (f *gateFlags) report(inv *invocation, r *gate.Result) error {
+	if f.junit != "" {
+		if err := writeFile(f.junit, r.WriteJUnit); err != nil {
+			return err
+		}
+	}
+	if f.summary != "" {
+		file, err := os.OpenFile(f.summary, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o666)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(r.WriteMarkdown(file), file.Close()); err != nil {
+			return err
+		}
+	}
+	write, rest := r.WriteTable, inv.out
+	if f.json {
+		write, rest = r.WriteJSON, inv.log // JSON and nothing else; GitHub reads both
+	}
+	if err := write(inv.out); err != nil || !f.annotate {
+		return err
+	}
+	return r.WriteAnnotations(rest)
+}
+
+// testSelf runs the self-test.
+func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Options) (err error) {
+	save, err := newSaver(inv, f.save, evidence.KindSelfTest)
+	if err != nil {
+		return err
+	}
+	if done, err := f.summarise(inv, save); done || err != nil {
+		return err
+	}
+	show := render.NewProgress(inv.log)
+	show.Say("building")
+	o.OnNote = func(text string) { show.Clear(); inv.note(text) }
+	e, err := gate.Open(ctx, o)
+	if err != nil {
+		show.Clear()
+		return gateError(err)
+	}
+	defer func() { err = join(err, gateError(e.Close(false))) }()
+	t := gate.SelfTest{
+		Same: f.same, Slowed: f.slowed, Slowdown: f.slow / 100, Budget: f.budget, File: f.out,
+		Header: gate.Header{
+			Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Began: time.Now(),
+			Machine: inv.thisMachine().Fingerprint(),
+		},
+		Progress: func(done, total int, r *gate.Record) {
+			show.Clear()
+			fmt.Fprintf(inv.log, "%*d of %d  %s\n", len(strconv.Itoa(total)), done, total, r)
+		},
+	}
+	records, err := t.Run(ctx, e)
+	show.Clear()
+	rates := gate.Count(records)
+	if len(records) > 0 {
+		if err := rates.Write(inv.out, t.Slowdown); err != nil {
+			return environmentError(err)
+		}
+		if unsaved := f.saveSelfTest(inv, save, &t.Header, records); unsaved != nil {
+			defer func() { err = join(err, unsaved) }()
+		}
+	}
+	if err != nil {
+		if ctx.Err() != nil {
+			hint := ""
+			if f.out != "" {
+				hint = ": the same command goes on"
+			}
+			return &codedError{exitInterrupted, fmt.Errorf("interrupted after %d runs%s", len(records), hint)}
+		}
+		return gateError(err)
+	}
+	return selfTestError(rates)
+}
+
+// selfTestError is the exit code of a self-test.
+func selfTestError(rates gate.Rates) error {
+	switch v := rates.Verdict(); v {
+	case gate.Fail:
+		return verdictError(v, "the gate is wrong more often than it promises")
+	case gate.Inconclusive:
+		return verdictError(v, "most runs are inconclusive: this machine is too noisy, or the budget too small")
+	}
+	return nil
+}
