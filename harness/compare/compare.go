@@ -63,6 +63,9 @@ type Comparison struct {
 	OnlyA      []string `json:"only_a,omitempty"` // rows with nothing to compare with
 	OnlyB      []string `json:"only_b,omitempty"`
 	Warnings   []string `json:"warnings,omitempty"`
+
+	GoTest   bool     `json:"go_test,omitempty"`  // made by [Outputs]
+	Problems []string `json:"problems,omitempty"` // failures and damage in the output of go test
 }
 
 // A Line compares a row with its counterpart.
@@ -87,6 +90,10 @@ type Line struct {
 	AllocsB float64 `json:"allocs_b"`
 	Verdict Verdict `json:"verdict"`
 	Why     string  `json:"why,omitempty"` // it is undecided
+
+	// Set by [Outputs], which leaves Threads and Mode empty, and Lo and Hi 0 if there is no interval.
+	Package string      `json:"package,omitempty"`
+	Bytes   *[2]float64 `json:"bytes,omitempty"` // median B/op of A and B; -1 if unknown
 }
 
 // ErrNothing is wrapped by the error for sides without a row in common.
@@ -265,10 +272,10 @@ func (c *Comparison) Count(v Verdict) (n int) {
 	return n
 }
 
-// Complete reports whether all rows were decided, and none was without a
-// counterpart.
+// Complete reports whether all rows were decided, none was without a
+// counterpart, and there are no Problems.
 func (c *Comparison) Complete() bool {
-	return c.Count(Undecided) == 0 && len(c.OnlyA)+len(c.OnlyB) == 0
+	return c.Count(Undecided) == 0 && len(c.OnlyA)+len(c.OnlyB)+len(c.Problems) == 0
 }
 
 func (c *Comparison) warn(runs ...*result.Run) {
@@ -285,6 +292,10 @@ func (c *Comparison) warn(runs ...*result.Run) {
 			c.Warnings = append(c.Warnings, fmt.Sprintf("Only in %s, with nothing to compare with: %s.", only.side, cmp.Or(format.First(only.rows, 5), "none")))
 		}
 	}
+	c.warnDependent()
+}
+
+func (c *Comparison) warnDependent() {
 	// Independent ratios correlate by 2 / sqrt(n) at most, as a rule.
 	dependent := 0
 	for _, l := range c.Lines {

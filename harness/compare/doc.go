@@ -1,5 +1,6 @@
 // Package compare says whether one side of a measurement is slower than another:
-// two variants inside one run ([Variants]), or two runs ([Runs]).
+// two variants inside one run ([Variants]), two runs ([Runs]), or two outputs of
+// go test -bench ([Outputs], which has its own rule for the verdict).
 //
 // # What is compared
 //

@@ -3,6 +3,7 @@ package compare
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strings"
 
 	"xidlab/harness/result"
@@ -98,6 +99,9 @@ func median(row *result.Row) float64 {
 
 // lag returns the autocorrelation of the logarithms, nil if there are too few.
 func lag(values []float64) *float64 {
+	if !slices.ContainsFunc(values, func(v float64) bool { return v != values[0] }) {
+		return nil // the rounding error of their mean would look like correlation
+	}
 	if l := stats.Lag1(stats.Logs(values)); !math.IsNaN(l) {
 		return &l
 	}

@@ -15,6 +15,9 @@ import (
 // Write writes the comparison for people: a table for each mode, with the reasons of
 // what is undecided below, and at the end what the columns mean.
 func Write(w io.Writer, c *Comparison) error {
+	if c.GoTest {
+		return writeOutputs(w, c)
+	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "A  %s\nB  %s\n", c.A.title(), c.B.title())
 	allocs := slices.ContainsFunc(c.Lines, func(l Line) bool { return l.AllocsA != l.AllocsB })
@@ -25,7 +28,8 @@ func Write(w io.Writer, c *Comparison) error {
 	if !allocs {
 		align[9] = '-'
 	}
-	var modes, whys []string
+	var modes []string
+	var whys footnotes
 	for _, l := range c.Lines {
 		if !slices.Contains(modes, l.Mode) {
 			modes = append(modes, l.Mode)
@@ -42,14 +46,6 @@ func Write(w io.Writer, c *Comparison) error {
 			if l.Mode != mode {
 				continue
 			}
-			verdict := string(l.Verdict)
-			if l.Why != "" {
-				at := slices.Index(whys, l.Why)
-				if at < 0 {
-					at, whys = len(whys), append(whys, l.Why)
-				}
-				verdict += fmt.Sprintf(" %d", at+1)
-			}
 			n := strconv.Itoa(l.N)
 			if l.Dropped > 0 {
 				n += "/" + strconv.Itoa(l.N+l.Dropped)
@@ -63,15 +59,12 @@ func Write(w io.Writer, c *Comparison) error {
 			}
 			t.Row(
 				l.Workload, strconv.Itoa(l.Threads), l.Variant, format.OrDash(l.A, 4), format.OrDash(l.B, 4), format.OrDash(l.Ratio, 4), interval, n, lag,
-				counted(l.AllocsA)+" "+counted(l.AllocsB), verdict,
+				counted(l.AllocsA)+" "+counted(l.AllocsB), whys.verdict(l),
 			)
 		}
 		fmt.Fprintf(&b, "\n%s\n%s", mode, &t)
 	}
-	for i, why := range whys {
-		fmt.Fprintf(&b, "undecided %d: %s\n", i+1, why)
-	}
-	fmt.Fprintf(&b, "\nB against A: %d slower, %d faster, %d the same within %g %%, %d undecided.\n", c.Count(Slower), c.Count(Faster), c.Count(Same), 100*c.Margin, c.Count(Undecided))
+	writeTotals(&b, c, whys)
 	what, sample := "time of a worker per op, median over slices", "slices"
 	if c.Relative {
 		what = "time per op over that of " + result.Baseline + " on the same machine, median over pairs of slices"
@@ -90,6 +83,79 @@ func Write(w io.Writer, c *Comparison) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// writeOutputs is Write for the outputs of go test.
+func writeOutputs(w io.Writer, c *Comparison) error {
+	var b strings.Builder
+	fmt.Fprintf(&b, "A  %s\nB  %s\n\n", format.Line(c.A.File), format.Line(c.B.File))
+	t := format.Table{Align: "lrrrrr--l"}
+	t.Row("benchmark", "A ns/op", "B ns/op", "B/A", "interval", "n", "B/op", "allocs/op", "")
+	var whys footnotes
+	for _, l := range c.Lines {
+		interval, bytes, allocs := "-", "", ""
+		if l.Hi > 0 {
+			interval = format.Fixed(l.Lo, 4) + " to " + format.Fixed(l.Hi, 4)
+		}
+		if l.Bytes != nil && max(l.Bytes[0], l.Bytes[1], l.AllocsA, l.AllocsB) >= 0 {
+			t.Align = "lrrrrrrrl"
+			bytes, allocs = countChange(l.Bytes[0], l.Bytes[1]), countChange(l.AllocsA, l.AllocsB)
+		}
+		t.Row(format.Line(l.Row), format.OrDash(l.A, 4), format.OrDash(l.B, 4), format.OrDash(l.Ratio, 4), interval, strconv.Itoa(l.N), bytes, allocs, whys.verdict(l))
+	}
+	for i, names := range [][]string{c.OnlyA, c.OnlyB} {
+		for _, name := range names {
+			t.Row(format.Line(name), "", "", "", "", "", "", "", fmt.Sprintf("only in %c", "AB"[i]))
+		}
+	}
+	b.WriteString(t.String())
+	writeTotals(&b, c, whys)
+	for _, problem := range c.Problems {
+		fmt.Fprintf(&b, "Problem in %s\n", format.Line(problem))
+	}
+	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: medians. n: samples of the side with fewer. The intervals of B/A all hold together with %s, each with %s, if the samples are independent.",
+		stats.Percent(c.Confidence), stats.Percent(c.Each))))
+	for _, warning := range c.Warnings {
+		for line := range strings.Lines(format.Paragraph("", 0, warning)) {
+			fmt.Fprintln(&b, format.Line(line))
+		}
+	}
+	_, err := io.WriteString(w, b.String())
+	return err
+}
+
+func countChange(a, b float64) string {
+	text := func(x float64) string {
+		if x < 0 {
+			return "?"
+		}
+		return format.Significant(x, 12)
+	}
+	if a == b {
+		return text(a)
+	}
+	return text(a) + " → " + text(b)
+}
+
+// footnotes are the distinct reasons of undecided lines.
+type footnotes []string
+
+// verdict returns the line's verdict with the number of its reason, which it adds if new.
+func (f *footnotes) verdict(l Line) string {
+	if l.Why == "" {
+		return string(l.Verdict)
+	}
+	if !slices.Contains(*f, l.Why) {
+		*f = append(*f, l.Why)
+	}
+	return fmt.Sprintf("%s %d", l.Verdict, slices.Index(*f, l.Why)+1)
+}
+
+func writeTotals(b *strings.Builder, c *Comparison, whys footnotes) {
+	for i, why := range whys {
+		fmt.Fprintf(b, "undecided %d: %s\n", i+1, why)
+	}
+	fmt.Fprintf(b, "\nB against A: %d slower, %d faster, %d the same within %.6g %%, %d undecided.\n", c.Count(Slower), c.Count(Faster), c.Count(Same), 100*c.Margin, c.Count(Undecided))
 }
 
 func (s Side) title() string {

@@ -8,11 +8,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 func compareCommand(inv *invocation) *ffcli.Command {
@@ -32,19 +34,25 @@ more than the machine itself moved in the meantime counts.
 
 A run of everything has few slices of each row: measure what you want to compare.
 
+A and B may also be two outputs of go test -bench (plain, -v or -json), best with
+-count 10. Such runs are unpaired: a row is slower or faster only if its whole interval
+lies beyond the margin. Only ns/op is judged. Files are recognised by their content.
+
 EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn -slices 25
   xbench compare rwmutex epoch
   xbench compare rwmutex epoch -in results/*/20260102T030405Z.json -row threads=2
   xbench compare before.json after.json
   xbench compare here.json there.json -across
+  xbench compare old.txt new.txt
 
 EXIT CODES
   0    all rows are decided, and B is slower in none
   1    B is slower in some row
   2    a mistake in the command line or in a file that it names, or two machines
        without -across
-  3    inconclusive: B is slower in no row, but rows are undecided, or only on one side`,
+  3    inconclusive: B is slower in no row, but rows are undecided, or only on one side,
+       or the output of go test shows a failure or is truncated`,
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {
@@ -90,24 +98,16 @@ func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 		if in != "" {
 			return nil, errors.New("-in is for two variants: leave it out")
 		}
-		ra, err := result.Load(a)
-		if err != nil {
-			return nil, err
-		}
-		rb, err := result.Load(b)
-		if err != nil {
-			return nil, err
-		}
-		c, err := compare.Runs(ra, rb, o)
-		switch {
-		case errors.Is(err, compare.ErrMachines):
-			return nil, fmt.Errorf("%w; -across compares ratios to %s only", err, result.Baseline)
-		case err != nil:
-			return nil, err
-		}
-		c.A.File, c.B.File = a, b
-		return c, nil
+		return compareFiles(a, b, o)
 	}
+	c, err := compareVariants(a, b, in, o)
+	if err != nil && in == "" && strings.ContainsAny(a, "./") {
+		return nil, fmt.Errorf("%s and %s are not files; as variants: %w", a, b, err)
+	}
+	return c, err
+}
+
+func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 	if in == "" {
 		newest, err := result.Newest(resultsDir)
 		if err != nil {
@@ -146,6 +146,9 @@ func verdict(c *compare.Comparison) error {
 		hint := ""
 		if slices.ContainsFunc(c.Lines, func(l compare.Line) bool { return l.Verdict == compare.Undecided && l.Dropped > 0 }) {
 			hint = "; -disturbed counts slices that other work disturbed too"
+		}
+		if len(c.Problems) > 0 {
+			hint = "; problem in " + format.Line(format.First(c.Problems, 1))
 		}
 		return &codedError{exitInconclusive, fmt.Errorf("inconclusive: %d of %d rows are undecided, %d are on one side only%s", c.Count(compare.Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint)}
 	}

@@ -1,0 +1,147 @@
+package command
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding/unicode"
+
+	"xidlab/harness/compare"
+	"xidlab/internal/testfile"
+)
+
+func goTestLines(name string, count, ns int) string {
+	return strings.Repeat(fmt.Sprintf("Benchmark%s-2   \t    1000\t   %d ns/op\n", name, ns), count)
+}
+
+func goTestOutput(pkg, body string) string {
+	return "goos: linux\ngoarch: amd64\npkg: " + pkg + "\ncpu: Zen\n" + body + "PASS\nok  \t" + pkg + "\t0.1s\n"
+}
+
+func TestCompareGoTest(t *testing.T) {
+	t.Chdir(t.TempDir())
+	x, y, sub := goTestLines("X", 10, 100), goTestLines("Y", 10, 100), strings.ReplaceAll
+	p := func(body string) string { return goTestOutput("p", body) }
+	base, slow := p(x), p(goTestLines("X", 10, 400))
+	utf16, err := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(sub(slow, "\n", "\r\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	events := ""
+	for i, piece := range strings.SplitAfter(slow, "\t") {
+		const event = `{"Action":"output","Package":%q,"Output":%q}` + "\n"
+		events += fmt.Sprintf(event+event, "p", piece, "q", strings.SplitAfter(goTestOutput("q", x), "\t")[i])
+	}
+	const slower, twoPackages = `(?s)X-2 +100 +400 +4.00 +4.00 to 4.00 +10 +slower.*unpaired`, `p.X-2 .* slower\nq.X-2 .* same`
+	for _, c := range []struct {
+		name, a, b, flags string
+		code              int
+		want              string
+	}{
+		{"slower", base, slow, "", 1, slower},
+		{"faster", slow, base, "", 0, ` faster\n`},
+		{"within the margin", base, p(goTestLines("X", 10, 104)), "", 0, ` same\n`},
+		{"-margin", base, p(goTestLines("X", 10, 104)), "-margin 2", 1, ` slower\n`},
+		{"across the margin", base, p(goTestLines("X", 5, 102) + goTestLines("X", 5, 108)), "", 3, `higher -count`},
+		{"one sample", base, p(goTestLines("X", 1, 400)), "", 3, `have 1; run go test with -count 10`},
+		{"more rows need more samples", p(x + y), p(goTestLines("X", 4, 400) + y), "", 3, `need at least 5`},
+		{"-row", p(x + y), p(goTestLines("X", 4, 400) + y), "-row ^X", 1, `1 of 1 rows`},
+		{"-row without a match", base, base, "-row Z", 2, `no benchmark matches -row`},
+		{"UTF-16 and CRLF", base, utf16, "", 1, slower},
+		{"BOM and no header", "\ufeff" + x, slow, "", 1, slower + `.*machines may differ`},
+		{"spaces", base, regexp.MustCompile(`[ \t]+`).ReplaceAllString(slow, " "), "", 1, slower},
+		{"Print", base, "." + sub(slow, "-2   \t", "-2   \t.7"), "", 1, slower},
+		{"Println", base, sub(slow, "-2   \t", "-2   \t1 2 x\ncpu: 5\npkg: z\n"), "", 1, slower},
+		{"Print with -v", base, sub(slow, "BenchmarkX", "BenchmarkX\n..BenchmarkX"), "", 1, slower},
+		{"printed # with -v", base, sub(slow, "BenchmarkX", "BenchmarkX\n#BenchmarkX"), "", 1, slower},
+		{"comment", base, p(x + "# " + goTestLines("Y", 1, 5)), "", 0, ` same\n`},
+		{"printed figures", base, sub(slow, "-2   \t", "-2   \t1 100 ns/op\n"), "", 3, `result without a name in B`},
+		{"long line", base, strings.Repeat("x", 70000) + "\n" + slow, "", 1, slower},
+		{"packages", goTestOutput("p", x) + goTestOutput("q", x), goTestOutput("q", x) + slow, "", 1, twoPackages},
+		{"go test -json", base + goTestOutput("q", x), events, "", 1, twoPackages},
+		{"truncated JSON", events, events + `{"Act`, "", 3, `B: damaged JSON event`},
+		{"one side", p(x + y), p(x + sub(y, "Y", "Z\x1b")), "", 3, `Y-2 +only in A\nZ\\x1b-2 +only in B`},
+		{"failure", base, p(x + "BenchmarkX-2 \t--- FAIL: BenchmarkX-2\n"), "", 3, `it failed in B`},
+		{"failure before the header", base, "--- FAIL: BenchmarkY\n" + base, "", 3, `(?s)Y +only in B.*BenchmarkY failed`},
+		{"skip", p(x + "--- SKIP: BenchmarkY\n"), p(x + "--- SKIP: BenchmarkY\n"), "", 3, `skipped in A`},
+		{"panic", base, x + "BenchmarkX-2 \t0\tNaN ns/op\npanic: boom\n", "", 3, `(?s)no readable ns/op in B.*panic: boom`},
+		{"build failure", base, base + "FAIL\tq [build failed]\n", "", 3, `q \[build failed`},
+		{"truncated line", base, x + "BenchmarkX-2 \t1000\t10", "", 3, `no readable ns/op in B`},
+		{"truncated run", base, strings.Split(base, "PASS")[0], "", 3, `may be truncated`},
+		{"started only", base, x + "BenchmarkY\n", "", 3, `Y +only in B`},
+		{"no time", base, p(goTestLines("X", 10, 0)), "", 3, `no readable ns/op in B`},
+		{"allocations", sub(base, "op\n", "op\t0 B/op\t0 allocs/op\n"), sub(base, "op\n", "op\t8 B/op\t1 allocs/op\n"), "", 0, `(?s)0 → 8 +0 → 1.*Not judged: B/op, allocs/op`},
+		{"other CPU", base, sub(base, "Zen", "M1"), "", 2, `cpu is "Zen" in A and "M1" in B; measure both`},
+		{"two machines in a file", base, base + sub(base, "amd64", "arm64"), "", 2, `goarch`},
+		{"other GOMAXPROCS", base, sub(base, "-2", "-8"), "", 2, `A has X-2, B has X-8.*-cpu`},
+		{"-across", base, base, "-across", 2, `do not apply`},
+		{"equal samples are not correlated", p(x + y), p(x + y), "", 0, `gate -pkg.\n$`},
+		{"JSON array", base, "[" + sub(events, "}\n{", "},\n{") + "]", "", 2, `one JSON document`},
+		{"empty", base, "", "", 2, `new.json: no benchmark results`},
+	} {
+		testfile.Write(t, "old.bench", c.a)
+		testfile.Write(t, "new.json", c.b)
+		args := append([]string{"compare", "old.bench", "new.json"}, strings.Fields(c.flags)...)
+		code, out, log := command(t, args...)
+		if code != c.code || !regexp.MustCompile(c.want).MatchString(out+log) || strings.Count(log, "\n") > 1 {
+			t.Errorf("%s: exit code %d, want %d with %q:\n%s%s", c.name, code, c.code, c.want, out, log)
+		}
+		if c.code == exitUsage {
+			continue
+		}
+		var found compare.Comparison
+		code, out, _ = command(t, append(args, "-json")...)
+		if err := json.Unmarshal([]byte(out), &found); err != nil || code != c.code || !found.GoTest || found.Paired || found.Lines[0].Package != "p" {
+			t.Errorf("%s with -json: exit code %d, %v:\n%s", c.name, code, err, out)
+		}
+	}
+}
+
+func TestCompareRecognisesContent(t *testing.T) {
+	run := recorded(t, "performance", 20, 100, 130)
+	raw, err := os.ReadFile(run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := goTestOutput("p", goTestLines("X", 10, 100))
+	pipe := func(content string) string {
+		r, w, err := os.Pipe()
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { r.Close() })
+		go func() {
+			defer w.Close()
+			w.WriteString(content)
+		}()
+		return fmt.Sprintf("/dev/fd/%d", r.Fd())
+	}
+	t.Chdir(t.TempDir())
+	for name, content := range map[string]string{
+		"run.txt": string(raw), "old.txt": text, "old.txt.json": string(raw), "stem": "", "stem.json": string(raw),
+		"cut": string(raw[:100]), "alone.bench": "# xbench v1\n" + text,
+	} {
+		testfile.Write(t, name, content)
+	}
+	for _, c := range []struct {
+		a, b string
+		code int
+		want string
+	}{
+		{"run.txt", pipe(string(raw)), exitOK, "3 the same"},
+		{"old.txt", pipe(text), exitOK, "1 the same"},
+		{"stem", "stem.bench", exitOK, "3 the same"},
+		{"old.txt", run, exitUsage, "two files of one kind"},
+		{"cut", run, exitUsage, "cut is damaged"},
+		{"alone.bench", run, exitUsage, ".json file beside it"},
+		{"a.txt", "b.txt", exitUsage, "a.txt and b.txt are not files"},
+	} {
+		if code, out, log := command(t, "compare", c.a, c.b); code != c.code || !strings.Contains(out+log, c.want) {
+			t.Errorf("%+v: exit code %d:\n%s%s", c, code, out, log)
+		}
+	}
+}

@@ -1,0 +1,245 @@
+package compare
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math"
+	"regexp"
+	"strings"
+
+	"golang.org/x/perf/benchfmt"
+)
+
+// Output is the parsed output of go test -bench.
+type Output struct {
+	samples  []sample
+	problems []string // failures and damage that may have cost whole benchmarks
+}
+
+// A sample is one result line, or the reason why it is missing.
+type sample struct {
+	pkg, name string
+	machine   [len(machineKeys)]string
+	values    map[string]float64 // by unit, as printed
+	problem   string
+}
+
+var machineKeys = [...]string{"goos", "goarch", "cpu"}
+
+// Text that a benchmark prints lands before its name (with -v) or between its name and
+// its figures. benchfmt drops such lines, so the parser finds the two halves first.
+const benchName = `(Benchmark(?:[^\s\p{Ll}]\S*)?)`
+
+var (
+	resultStart  = regexp.MustCompile(benchName + `( ?\t.*|  .*| \d+ .* ns/op.*)$`)
+	resultEnd    = regexp.MustCompile(`\d\t *\S+ ns/op.*`)
+	announcement = regexp.MustCompile(`^(Benchmark[^\s\p{Ll}]\S*)$|^(Benchmark\S+) \d`)
+	statusLine   = regexp.MustCompile(`--- (FAIL|SKIP): (\S+)`)
+	headerLine   = regexp.MustCompile(`(goos|^goarch|^pkg|^cpu):\s+(.*)`)
+	packageEnd   = regexp.MustCompile(`^(ok|FAIL)\s+(\S+)\s+(?:[\d.]+s|\(cached\)|\[.* failed\])`)
+	crashLine    = regexp.MustCompile(`(?:^|\t)((?:panic: |fatal error: |signal: |exit status \d).*)`)
+	logLine      = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
+	procsSuffix  = regexp.MustCompile(`-(\d+)$`)
+)
+
+// ParseOutput reads the output of go test -bench, with or without -v or -json.
+// It returns an error if the text names no benchmark.
+func ParseOutput(text string) (*Output, error) {
+	if strings.Contains(strings.TrimSpace(text), "\n") && json.Valid([]byte(text)) {
+		return nil, errors.New("one JSON document, but go test -json writes an event on each line")
+	}
+	var p outputParser
+	for _, stream := range p.streams(text) {
+		for line := range strings.FieldsFuncSeq(stream.String(), isLineEnd) {
+			p.line(line)
+		}
+		p.endPackage()
+	}
+	switch {
+	case len(p.samples) > 0:
+		return &p.Output, nil
+	case len(p.problems) > 0:
+		return nil, fmt.Errorf("no benchmark results (%s)", p.problems[0])
+	}
+	return nil, errors.New("no benchmark results")
+}
+
+func isLineEnd(r rune) bool { return r == '\n' || r == '\r' }
+
+type outputParser struct {
+	Output
+	reader    benchfmt.Reader
+	machine   [len(machineKeys)]string
+	pkg       string
+	current   []sample // of this package, whose name may come later
+	announced []string // names that -v printed on starting them
+	pending   bool     // the last sample has no figures yet
+	running   bool     // between a header and PASS or FAIL
+	inHeader  bool
+}
+
+func (p *outputParser) complain(text string) {
+	p.problems = append(p.problems, fmt.Sprintf("%.200s", strings.Join(strings.Fields(text), " ")))
+}
+
+// streams unwraps go test -json, whose events split lines and interleave packages.
+// The first stream has the lines that are not events.
+func (p *outputParser) streams(text string) []*strings.Builder {
+	all := []*strings.Builder{{}}
+	byPackage := map[string]*strings.Builder{}
+	for line := range strings.FieldsFuncSeq(text, isLineEnd) {
+		line = strings.TrimPrefix(line, "\ufeff")
+		var event struct{ Action, Package, Output string }
+		if strings.HasPrefix(strings.TrimSpace(line), "{") && json.Unmarshal([]byte(line), &event) != nil && len(byPackage) > 0 {
+			p.complain("damaged JSON event: " + line)
+			continue
+		}
+		if event.Action == "" {
+			all[0].WriteString(line + "\n")
+			continue
+		}
+		if byPackage[event.Package] == nil {
+			all = append(all, new(strings.Builder))
+			byPackage[event.Package] = all[len(all)-1]
+		}
+		byPackage[event.Package].WriteString(event.Output)
+	}
+	return all
+}
+
+func (p *outputParser) line(line string) {
+	text := strings.TrimSpace(line)
+	if text == "" || logLine.MatchString(line) || strings.HasPrefix(text, "=== ") || strings.HasPrefix(text, "--- BENCH") {
+		return
+	}
+	if p.inHeader = p.header(text); p.inHeader || p.status(text) {
+		return
+	}
+	if m := announcement.FindStringSubmatch(text); m != nil && !strings.Contains(line, "\t") && !strings.Contains(line, "ns/op") {
+		p.announced = append(p.announced, m[1]+m[2])
+		return
+	}
+	if m := resultStart.FindStringSubmatch(line); m != nil {
+		if strings.HasPrefix(text, "#") && len(p.announced) == 0 { // commented out; with -v, printed text
+			return
+		}
+		p.add(m[1], "has no readable ns/op")
+		p.pending, text = true, m[2]
+	}
+	if p.pending {
+		p.pending = !p.figures(text) && !p.figures(resultEnd.FindString(text))
+	} else if resultEnd.MatchString(text) {
+		p.complain("result without a benchmark name: " + text)
+		if len(p.current) > 0 { // what was read as its figures may be printed text
+			p.current[len(p.current)-1].problem = "is followed by a result without a name"
+		}
+	}
+}
+
+func (p *outputParser) add(name, problem string) {
+	p.current, p.pending = append(p.current, sample{name: name, machine: p.machine, problem: problem}), false
+}
+
+// header consumes a configuration line. Outside go test's header, such a line is printed text.
+func (p *outputParser) header(text string) bool {
+	m := headerLine.FindStringSubmatch(text)
+	if m == nil || m[1] != "goos" && !p.inHeader && (p.pending || p.running && m[1] != "pkg") {
+		return false
+	}
+	key, value := m[1], m[2]
+	if key == "goos" && p.running || (key == "goos" || key == "pkg") && p.pkg != "" {
+		p.endPackage()
+	}
+	p.running = p.running || key == "goos"
+	if key == "pkg" {
+		p.pkg = value
+	}
+	for i := range machineKeys {
+		if key == machineKeys[i] {
+			p.machine[i] = strings.Join(strings.Fields(value), " ")
+		}
+	}
+	return true
+}
+
+// status records how a benchmark or a package ended, and reports whether that was all the line says.
+func (p *outputParser) status(text string) bool {
+	if m := statusLine.FindStringSubmatch(text); m != nil {
+		problem := "was skipped"
+		if m[1] == "FAIL" {
+			problem = "failed"
+			p.complain(m[2] + " failed")
+		}
+		if strings.HasPrefix(m[2], "Benchmark") {
+			p.add(m[2], problem)
+		}
+		return true
+	}
+	if m := packageEnd.FindStringSubmatch(text); m != nil {
+		if m[1] == "FAIL" {
+			p.complain(text)
+		}
+		p.pkg, p.running = cmp.Or(p.pkg, m[2]), false
+		p.endPackage()
+		return true
+	}
+	if m := crashLine.FindStringSubmatch(text); m != nil {
+		p.complain(m[1])
+	}
+	if text == "FAIL" && len(p.problems) == 0 {
+		p.complain("go test printed FAIL")
+	}
+	p.running = p.running && text != "PASS" && text != "FAIL"
+	return false
+}
+
+// figures completes the pending sample if text is an iteration count and measurements with a time.
+func (p *outputParser) figures(text string) bool {
+	p.reader.Reset(strings.NewReader("Benchmark "+text), "")
+	if !p.reader.Scan() {
+		return false
+	}
+	r, ok := p.reader.Result().(*benchfmt.Result)
+	if !ok {
+		return false
+	}
+	values := map[string]float64{}
+	for _, v := range r.Values {
+		if x := cmp.Or(v.OrigValue, v.Value); math.Abs(x) < 1e100 { // not NaN, and ratios stay finite
+			values[cmp.Or(v.OrigUnit, v.Unit)] = x
+		}
+	}
+	if values["ns/op"] < 1e-100 {
+		return false
+	}
+	s := &p.current[len(p.current)-1]
+	s.values, s.problem = values, ""
+	return true
+}
+
+func (p *outputParser) endPackage() {
+	if p.running {
+		p.complain("the output of " + cmp.Or(p.pkg, "go test") + " ends without PASS and may be truncated")
+	}
+	seen := map[string]bool{}
+	for _, s := range p.current {
+		seen[s.name], seen[procsSuffix.ReplaceAllString(s.name, "")] = true, true
+		for i, r := range s.name {
+			if r == '/' {
+				seen[s.name[:i]] = true
+			}
+		}
+	}
+	for _, name := range p.announced {
+		if !seen[name] {
+			p.add(name, "started but has no result")
+		}
+	}
+	for _, s := range p.current {
+		s.pkg = p.pkg
+		p.samples = append(p.samples, s)
+	}
+	p.pkg, p.current, p.announced, p.pending, p.running = "", nil, nil, false, false
+}
