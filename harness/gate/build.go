@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,38 +23,51 @@ type tree struct {
 	hint string   // what to do if it does not build
 	dir  string   // where patterns are relative to
 	env  []string // beside ours
+
+	goEnv       goEnv
+	flags       goFlags           // GOFLAGS of this side
+	overlay     map[string]string // the replacements of -overlay, by absolute path
+	fixedLayout bool              // the linker has no -randlayout
+	checkout    *checkout         // nil for the working tree
 }
+
+// goEnv holds settings from go env, so it includes those of go env -w.
+type goEnv struct{ GOVERSION, GOWORK, GOMOD, GOFLAGS, GOMODCACHE string }
 
 // workingTree returns the tree that is judged, and the file of its workspace: "" if
 // it has none, "off" if it is to have none.
 func workingTree(ctx context.Context, dir string) (b *tree, workspace string, err error) {
+	if dir, err = filepath.Abs(dir); err != nil {
+		return nil, "", &EnvironmentError{err}
+	}
 	b = &tree{name: "the working tree", dir: dir}
-	version, err := b.goTool(ctx, "env", "GOVERSION", "GOWORK")
+	out, err := b.goTool(ctx, "env", "-json", "GOVERSION", "GOWORK", "GOMOD", "GOFLAGS", "GOMODCACHE")
 	if err != nil {
 		if errors.Is(err, exec.ErrNotFound) {
 			return nil, "", &EnvironmentError{errors.New("there is no go here, which both sides are built with: install it")}
 		}
 		return nil, "", err
 	}
-	goVersion, workspace, _ := strings.Cut(version, "\n")
-	b.env = []string{"GOTOOLCHAIN=" + toolchain(goVersion)}
-	return b, workspace, nil
+	if err := json.Unmarshal([]byte(out), &b.goEnv); err != nil {
+		return nil, "", &EnvironmentError{fmt.Errorf("cannot read the output of go env: %w", err)}
+	}
+	release, _, _ := strings.Cut(b.goEnv.GOVERSION, " ")
+	if release == "" || version.IsValid(release) && version.Compare(release, "go1.20") < 0 {
+		return nil, "", &EnvironmentError{fmt.Errorf("%s is too old for the gate: put Go 1.20 or later first in PATH", cmp.Or(release, "this go"))}
+	}
+	b.env = []string{"GOTOOLCHAIN=" + toolchain(b.goEnv.GOVERSION)}
+	b.flags = parseGoFlags(b.goEnv.GOFLAGS)
+	return b, b.goEnv.GOWORK, nil
 }
 
-// newTrees returns both sides, which share the toolchain that the working tree
-// asks for. Each has the workspace that is in its own sources. dir and baseDir are
-// the same folder below top and baseTop.
-func newTrees(ctx context.Context, top, dir, baseName, baseTop, baseDir string) (a, b *tree, err error) {
-	b, workspace, err := workingTree(ctx, dir)
-	if err != nil {
-		return nil, nil, err
+// probeLinker sets fixedLayout.
+func (t *tree) probeLinker(ctx context.Context) error {
+	_, err := t.goTool(ctx, "tool", "link", "-randlayout=1", "-V")
+	if err != nil && strings.Contains(err.Error(), "not defined: -randlayout") {
+		t.fixedLayout = true
+		return nil
 	}
-	work, err := baseWorkspace(workspace, top, dir, baseTop, baseDir)
-	if err != nil {
-		return nil, nil, err
-	}
-	a = &tree{name: baseName, dir: baseDir, env: append(slices.Clone(b.env), "GOWORK="+work)}
-	return a, b, nil
+	return err
 }
 
 // baseWorkspace returns GOWORK of the base, if that of the working tree is
@@ -67,17 +82,17 @@ func baseWorkspace(workspace, top, dir, baseTop, baseDir string) (string, error)
 		if err != nil || !filepath.IsLocal(at) {
 			return "", fmt.Errorf("the workspace %s lies outside of the repository, so the base is not in it: set GOWORK=off to build both sides without it", workspace)
 		}
-		if resolved(findWorkspace(dir, top)) != resolved(workspace) { // it was asked for by name
+		if resolved(findUp("go.work", dir, top)) != resolved(workspace) { // it was asked for by name
 			return filepath.Join(baseTop, at), nil
 		}
 	}
-	return cmp.Or(findWorkspace(baseDir, baseTop), "off"), nil
+	return cmp.Or(findUp("go.work", baseDir, baseTop), "off"), nil
 }
 
-// findWorkspace returns the file that Go would find from dir upward to top, or "".
-func findWorkspace(dir, top string) string {
+// findUp returns the named file that Go would find from dir upward to top, or "".
+func findUp(name, dir, top string) string {
 	for {
-		if file := filepath.Join(dir, "go.work"); exists(file) {
+		if file := filepath.Join(dir, name); exists(file) {
 			return file
 		}
 		if parent := filepath.Dir(dir); resolved(dir) == resolved(top) || parent == dir {
@@ -110,10 +125,22 @@ func exists(file string) bool {
 	return err == nil
 }
 
+// environ is the environment of commands that run in the tree.
+func (t *tree) environ() []string {
+	env := append(append(os.Environ(), t.env...), "PWD="+t.dir)
+	if len(t.flags) > 0 {
+		env = append(env, "GOFLAGS="+t.flags.String())
+	}
+	if t.checkout != nil {
+		env = slices.DeleteFunc(env, selectsRepository)
+	}
+	return env
+}
+
 // goTool runs the go tool in the tree and returns what it says.
 func (t *tree) goTool(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.Env = t.dir, append(os.Environ(), t.env...)
+	cmd.Dir, cmd.Env = t.dir, t.environ()
 	var out, log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &log
 	apart(cmd)
@@ -134,7 +161,11 @@ func (t *tree) failure(log string, err error) error {
 	if line := refusal(log); line != "" {
 		return &EnvironmentError{fmt.Errorf("cannot build %s here: %s", t.name, line)}
 	}
-	return fmt.Errorf("%s does not build: %s%s", t.name, complaint(log, err), t.hint)
+	why, hint := complaint(log, err), t.hint
+	if hint == "" && t.checkout != nil && (missingPackage.MatchString(why) || missingCode.MatchString(why)) {
+		hint = "; if it needs generated or git-ignored files, create them with -setup COMMAND"
+	}
+	return fmt.Errorf("%s does not build: %s%s", t.name, why, hint)
 }
 
 // refusal returns the line in which the go tool says that the system refuses it room or
@@ -151,29 +182,22 @@ func refusal(log string) string {
 	return ""
 }
 
-// complaint returns the line of the go tool's that says what is wrong, with the next one
-// if it ends in a colon: that is what to do.
-func complaint(log string, err error) string {
-	said := ""
-	for line := range strings.Lines(log) {
-		line = strings.TrimSpace(line)
-		switch {
-		case line == "" || strings.HasPrefix(line, "#") || strings.HasPrefix(line, "go: downloading"):
-		case said != "":
-			return said + " " + line
-		case strings.HasSuffix(line, ":"):
-			said = line
-		default:
-			return line
-		}
-	}
-	return cmp.Or(said, err.Error())
-}
-
-// build builds the test binary of the package. Paths and debugging data, which
-// would tell the sides apart, are left out.
+// build builds the test binary of the package. Debugging data and, unless the package
+// needs them, paths are left out: they would tell the sides apart.
 func (t *tree) build(ctx context.Context, pkg testPackage, layout uint64, to string) error {
-	_, err := t.goTool(ctx, "test", "-c", "-vet=off", "-trimpath", "-buildvcs=false",
-		"-ldflags=-s -w -randlayout="+strconv.FormatUint(layout, 10), "-o", to, pkg.path)
+	args := []string{"test", "-c", "-vet=off", "-buildvcs=false", "-o", to}
+	if !pkg.needsPaths {
+		args = append(args, "-trimpath")
+	}
+	link := "-s -w"
+	if !t.fixedLayout {
+		link += " -randlayout=" + strconv.FormatUint(layout, 10)
+	}
+	args = append(args, "-ldflags="+link)
+	// Only the last -ldflags whose pattern matches applies, so each one carries ours.
+	for _, value := range t.flags.values("ldflags") {
+		args = append(args, "-ldflags="+value+" "+link)
+	}
+	_, err := t.goTool(ctx, append(args, pkg.path)...)
 	return err
 }

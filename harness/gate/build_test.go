@@ -20,3 +20,30 @@ func TestComplaint(t *testing.T) {
 		}
 	}
 }
+
+func TestComplaintAmongOtherLines(t *testing.T) {
+	for _, c := range []struct{ log, want string }{
+		{"warning: GOPATH set to GOROOT\ngo: finding module for package p\ngo: bad\n", "go: bad"},
+		{"package a\n\timports b\n\timports a: import cycle not allowed\nFAIL\n", "package a imports b imports a: import cycle not allowed"},
+		{"go: a@v1 requires\n\tb@v1: missing go.sum entry; to add it:\n\tgo mod download b\n", "go: a@v1 requires b@v1: missing go.sum entry; to add it: go mod download b"},
+		{"x.c: In function 'f':\nx.c:1:2: warning: unused\n    1 | int a;\n      | ^\nx.c:2:2: error: no b\n", "x.c:2:2: error: no b"},
+		{"/go/link: running gcc failed: exit status 1\ngcc -m64 -lz\nld: cannot find -lz\ncollect2: error: ld returned 1\n", "ld: cannot find -lz"},
+	} {
+		if got := complaint(c.log, errors.New("exit status 1")); got != c.want {
+			t.Errorf("of %q: %q, want %q", c.log, got, c.want)
+		}
+	}
+}
+
+func TestFailureLine(t *testing.T) {
+	for _, c := range []struct{ log, want string }{
+		{"", ""},
+		{"warning: old\nUpdating files: 5%\rerror: disk\nfatal: could not reset\nhint: retry\n", "error: disk"},
+		{"start\nbad schema\nmake: *** [gen] Error 1\n", "bad schema (make: *** [gen] Error 1)"},
+		{"start\npanic: boom\n\ngoroutine 1:\n\tx.go:3 +0x1\nexit status 2\n", "panic: boom (exit status 2)"},
+	} {
+		if got := failureLine(c.log); got != c.want {
+			t.Errorf("of %q: %q, want %q", c.log, got, c.want)
+		}
+	}
+}

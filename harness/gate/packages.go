@@ -4,11 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"go/build"
+	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+
+	"golang.org/x/mod/modfile"
 )
 
 // A testPackage has tests.
@@ -16,17 +20,24 @@ type testPackage struct {
 	path, dir  string
 	benchmarks []string // the benchmark functions that its test files declare
 	broken     error    // why it does not load or build, or nil
+	needsPaths bool     // it is built without -trimpath
 }
 
 // A listedPackage is a package as go list describes it.
 type listedPackage struct {
-	ImportPath, Dir                                              string
+	ImportPath, Dir string
+	Standard        bool
+	Module          struct{ Dir string }
+	Match, Deps     []string
+	Error           *loadError
+	DepsErrors      []*loadError
+
 	GoFiles, CgoFiles, TestGoFiles, XTestGoFiles, InvalidGoFiles []string
-	Error                                                        *loadError
-	DepsErrors                                                   []*loadError
+	CFiles, CXXFiles, HFiles, SFiles, SysoFiles                  []string
 }
 
-const listedFields = "ImportPath,Dir,GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,InvalidGoFiles,Error,DepsErrors"
+const listedFields = "ImportPath,Dir,Standard,Module,Match,Deps,Error,DepsErrors," +
+	"GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,InvalidGoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles"
 
 type loadError struct{ Pos, Err string }
 
@@ -43,7 +54,7 @@ func (p *listedPackage) files() []string {
 
 // goList runs go list. Errors of single packages and patterns are in the result.
 func (t *tree) goList(ctx context.Context, args ...string) (listed []*listedPackage, err error) {
-	out, err := t.goTool(ctx, append([]string{"list", "-e", "-json=" + listedFields}, args...)...)
+	out, err := t.goTool(ctx, append([]string{"list", "-e", "-buildvcs=false", "-json=" + listedFields}, args...)...)
 	if err != nil {
 		return nil, err
 	}
@@ -57,32 +68,97 @@ func (t *tree) goList(ctx context.Context, args ...string) (listed []*listedPack
 	return listed, nil
 }
 
-// packages returns those of the patterns that have tests, by import path. In a folder
-// that is not there are none: it is new, or gone.
-func (t *tree) packages(ctx context.Context, patterns []string) (found []testPackage, err error) {
-	patterns = slices.DeleteFunc(slices.Clone(patterns), func(p string) bool {
-		if start, _, ok := strings.Cut(p, "..."); ok {
-			p = start[:strings.LastIndex(start, "/")+1]
+// A selection is what some patterns match on one side. Its maps are keyed by cleaned patterns.
+type selection struct {
+	packages []testPackage
+	modules  []string // the folders of the modules that were reached
+	matched  map[string]bool
+	missing  map[string]error // what the pattern names is new, removed or mistyped
+}
+
+// packages returns the packages of the patterns that have tests.
+func (t *tree) packages(ctx context.Context, patterns []string) (selection, error) {
+	s := selection{matched: map[string]bool{}, missing: map[string]error{}}
+	var present []string
+	for _, pattern := range patterns {
+		if dir := t.patternRoot(pattern); dir != "" && !exists(dir) {
+			s.missing[path.Clean(pattern)] = fmt.Errorf("no package of %s has tests: there is no folder %s", pattern, dir)
+		} else if dir == "" || t.checkout == nil || !t.checkout.lacksModule(dir) {
+			present = append(present, pattern)
 		}
-		return build.IsLocalImport(p) && !exists(filepath.Join(t.dir, p))
-	})
-	if len(patterns) == 0 || !exists(t.dir) {
-		return nil, nil
 	}
-	listed, err := t.goList(ctx, patterns...)
+	if len(present) == 0 {
+		return s, nil
+	}
+	listed, err := t.goList(ctx, present...)
 	if err != nil {
-		return nil, err
+		return s, err
 	}
 	for _, p := range listed {
 		if p.Error != nil && len(p.files()) == 0 {
-			return nil, t.failure(p.Error.Error(), p.Error)
+			err := t.failure(p.Error.Error(), p.Error)
+			if !missingPackage.MatchString(p.Error.Err) || len(p.Match) == 0 {
+				return s, err
+			}
+			for _, pattern := range p.Match {
+				s.missing[path.Clean(pattern)] = err
+			}
+			continue
+		}
+		for _, pattern := range p.Match {
+			s.matched[path.Clean(pattern)] = true
+		}
+		if !slices.Contains(s.modules, p.Module.Dir) {
+			s.modules = append(s.modules, p.Module.Dir)
 		}
 		if slices.ContainsFunc(p.files(), isTestFile) {
-			found = append(found, t.inspect(ctx, p))
+			s.packages = append(s.packages, t.inspect(ctx, p))
 		}
 	}
-	return found, ctx.Err()
+	return s, ctx.Err()
 }
+
+// patternRoot returns the folder where a pattern starts, or "" for an import path.
+func (t *tree) patternRoot(pattern string) string {
+	if start, _, ok := strings.Cut(pattern, "..."); ok {
+		pattern = start[:strings.LastIndex(start, "/")+1]
+	}
+	if !modfile.IsDirectoryPath(pattern) {
+		return ""
+	}
+	return absoluteIn(t.dir, pattern)
+}
+
+// nestedModules returns the modules with benchmarks that lie below a pattern such as
+// ./... and are not among those reached.
+func (t *tree) nestedModules(pattern string, reached []string) (nested []string) {
+	root := t.patternRoot(pattern)
+	if root == "" || !strings.HasSuffix(pattern, "/...") {
+		return nil
+	}
+	// The walk returns no error: an unreadable folder has nothing to report.
+	_ = fs.WalkDir(os.DirFS(root), ".", func(name string, entry fs.DirEntry, err error) error {
+		file := filepath.Join(root, name)
+		switch {
+		case err != nil || name == ".":
+		case entry.IsDir() && (unsearchedFolder.MatchString(entry.Name()) || file == t.goEnv.GOMODCACHE):
+			return fs.SkipDir
+		case isTestFile(name):
+			module := filepath.Dir(findUp("go.mod", filepath.Dir(file), root))
+			at, err := filepath.Rel(t.dir, module)
+			if err != nil || slices.Contains(reached, module) || slices.Contains(nested, at) || at == "." {
+				break
+			}
+			if names, _ := declaredBenchmarks(file); len(names) > 0 {
+				nested = append(nested, at)
+			}
+		}
+		return nil
+	})
+	return nested
+}
+
+var unsearchedFolder = regexp.MustCompile(`^([._].*|testdata|vendor)$`)
 
 func isTestFile(name string) bool { return strings.HasSuffix(name, "_test.go") }
 
@@ -94,7 +170,7 @@ func (t *tree) inspect(ctx context.Context, p *listedPackage) testPackage {
 		if !isTestFile(file) {
 			continue
 		}
-		names, err := declaredBenchmarks(filepath.Join(p.Dir, file))
+		names, err := declaredBenchmarks(t.source(p.Dir, file))
 		parsed = parsed && err == nil
 		for _, name := range names {
 			if !slices.Contains(pkg.benchmarks, name) {

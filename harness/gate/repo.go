@@ -2,6 +2,7 @@ package gate
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // An EnvironmentError says what this machine lacks, or does not permit.
@@ -31,6 +33,9 @@ func findRepo(ctx context.Context, dir string) (*repo, error) {
 		return nil, &EnvironmentError{errors.New("there is no git here, which the base is checked out with: install it")}
 	}
 	top, err := git(ctx, dir, "rev-parse", "--show-toplevel")
+	if err != nil && strings.Contains(err.Error(), "dubious ownership") {
+		return nil, fmt.Errorf("%w; if you trust it, add it to git's safe.directory", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s is in no git repository, so there is no base to compare with: %w", dir, err)
 	}
@@ -48,6 +53,9 @@ func findRepo(ctx context.Context, dir string) (*repo, error) {
 // base returns the commit where HEAD and ref part.
 func (r *repo) base(ctx context.Context, ref string) (string, error) {
 	if _, err := git(ctx, r.top, "rev-parse", "--verify", "--quiet", "--end-of-options", ref+"^{commit}"); err != nil {
+		if !strings.Contains(err.Error(), ": exit status ") { // git gave a reason
+			return "", fmt.Errorf("cannot read the commit %q: %w", ref, err)
+		}
 		hint := ""
 		if r.shallow(ctx) {
 			hint = "; this clone is shallow: fetch more of the history (actions/checkout: fetch-depth: 0)"
@@ -55,6 +63,9 @@ func (r *repo) base(ctx context.Context, ref string) (string, error) {
 		return "", fmt.Errorf("there is no commit %q: git branch -a lists what there is%s", ref, hint)
 	}
 	commit, err := git(ctx, r.top, "merge-base", ref, "HEAD")
+	if err != nil && !strings.HasSuffix(err.Error(), "exit status 1") { // git gave a reason
+		return "", fmt.Errorf("cannot find the merge base of %s and HEAD: %w", ref, err)
+	}
 	if err != nil {
 		hint := "are they of one history?"
 		if r.shallow(ctx) {
@@ -79,13 +90,19 @@ func (r *repo) dirty(ctx context.Context) (int, error) {
 	return strings.Count(out, "\n") + 1, nil
 }
 
+const withoutHooks = "GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=core.hooksPath GIT_CONFIG_VALUE_0=/dev/null"
+
 // checkOut makes dir a working tree of the commit, and same in it (folders below
 // top) what they are in the tree that is judged, untracked files included.
 func (r *repo) checkOut(ctx context.Context, dir, commit string, same []string) error {
 	if err := r.remove(ctx, dir); err != nil {
 		return err
 	}
-	if _, err := git(ctx, r.top, "worktree", "add", "--force", "--detach", dir, commit); err != nil {
+	if _, err := git(ctx, r.top, "worktree", "add", "--quiet", "--force", "--detach", dir, commit); err != nil {
+		// Git removes a checkout that failed, and keeps one whose hook failed.
+		if ctx.Err() == nil && exists(filepath.Join(dir, ".git")) {
+			err = fmt.Errorf("the post-checkout hook failed: %w; fix the hook, or disable hooks with %s", err, withoutHooks)
+		}
 		return &EnvironmentError{fmt.Errorf("cannot check the base out: %w", err)}
 	}
 	for _, folder := range same {
@@ -139,25 +156,41 @@ func (r *repo) copyFolder(ctx context.Context, dir, folder string) error {
 
 // git runs git in the folder and returns what it says, without the last newline.
 func git(ctx context.Context, dir string, args ...string) (string, error) {
-	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", dir}, args...)...)
 	// In a hook git names the index of the commit that is being made: what is checked out
 	// elsewhere would be written into it. And it may name its folder: then it would take
 	// any folder that we are in for the top of the working tree.
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(s string) bool {
+	env := slices.DeleteFunc(os.Environ(), func(s string) bool {
 		return strings.HasPrefix(s, "GIT_INDEX_FILE=") || strings.HasPrefix(s, "GIT_DIR=") && os.Getenv("GIT_WORK_TREE") == ""
 	})
+	return runGit(ctx, dir, env, args)
+}
+
+// otherGit is git for a repository other than the user's, whichever one the environment
+// selects. It asks for no password.
+func otherGit(ctx context.Context, dir string, args ...string) (string, error) {
+	return runGit(ctx, dir, append(slices.DeleteFunc(os.Environ(), selectsRepository), "GIT_TERMINAL_PROMPT=0"), args)
+}
+
+func selectsRepository(variable string) bool {
+	name, _, _ := strings.Cut(variable, "=")
+	return slices.Contains([]string{"GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_COMMON_DIR", "GIT_OBJECT_DIRECTORY", "GIT_CONFIG"}, name)
+}
+
+// pipeDelay limits the wait for output that a command's background children keep open.
+const pipeDelay = 5 * time.Second
+
+func runGit(ctx context.Context, dir string, env, args []string) (string, error) {
+	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", dir}, args...)...)
+	cmd.Env = append(env, "GIT_OPTIONAL_LOCKS=0") // git status leaves the user's indexes alone
+	cmd.WaitDelay = pipeDelay
 	var out, log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &log
 	apart(cmd)
-	if err := cmd.Run(); err != nil {
+	if err := cmd.Run(); err != nil && !errors.Is(err, exec.ErrWaitDelay) {
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
-		why, _, _ := strings.Cut(strings.TrimSpace(log.String()), "\n")
-		if why == "" {
-			why = err.Error()
-		}
-		return "", fmt.Errorf("git %s: %s", args[0], why)
+		return "", fmt.Errorf("git %s: %s", args[0], cmp.Or(failureLine(log.String()), err.Error()))
 	}
 	return strings.TrimSuffix(out.String(), "\n"), nil
 }
