@@ -90,7 +90,7 @@ func (t *tree) packages(ctx context.Context, patterns []string) (selection, erro
 	if len(present) == 0 {
 		return s, nil
 	}
-	listed, err := t.goList(ctx, present...)
+	listed, err := t.goList(ctx, append([]string{"--"}, present...)...)
 	if err != nil {
 		return s, err
 	}

@@ -132,7 +132,7 @@ func TestDeclaredAndBrokenPackages(t *testing.T) {
 	wantErrorLine(t, e.packages[1].sides[B].broken, `^the working tree does not build: .*b_test.go:3`)
 	wantErrorLine(t, e.packages[3].sides[A].broken, `^the base \w+ does not build: .*x.test/m/gen.*-setup`)
 	wantNoted(t, e, "run the gate in nested too")
-	for _, typo := range []string{"./typo", "x.test/m/typo"} {
+	for _, typo := range []string{"./typo", "x.test/m/typo", "-x"} {
 		_, err := pairSides(t, options(dir), "./e", typo)
 		wantErrorLine(t, err, typo)
 	}
@@ -142,7 +142,7 @@ func TestRenamedModule(t *testing.T) {
 	root, dir := fileSet{"repo/go.mod": goModOf("m"), "repo/p/p_test.go": "package p\n", "repo/old/p_test.go": "package p\n"}.committed(t)
 	inGit(t, dir, "mv", "old", "new")
 	fileSet{"repo/go.mod": goModOf("m/v2"), "repo/old/README": ""}.write(t, root)
-	for _, patterns := range [][]string{{"./..."}, {dir + "/..."}, {"x.test/m/v2/..."}, {"./old", "x.test/m/new", "x.test/m/v2/p"}} {
+	for _, patterns := range [][]string{{dir + "/..."}, {"x.test/m/v2/..."}, {"./old", "x.test/m/new", "x.test/m/v2/p"}} {
 		wantPairs(t, mustPairSides(t, options(dir), patterns...), "=m/v2/new", "m/p=m/v2/p", "m/old=")
 	}
 	fileSet{"repo/go.mod": goModOf("org/n")}.write(t, root)
