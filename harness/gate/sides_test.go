@@ -76,6 +76,17 @@ func mustPairSides(t *testing.T, o Options, patterns ...string) *Experiment {
 	return e
 }
 
+// checkedOutSides only checks the base out.
+func checkedOutSides(t *testing.T, dir string) *Experiment {
+	t.Helper()
+	e := &Experiment{Options: options(dir)}
+	if err := e.openBase(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	e.unlock()
+	return e
+}
+
 func wantErrorLine(t *testing.T, err error, pattern string) {
 	t.Helper()
 	if err == nil || strings.Contains(err.Error(), "\n") || !regexp.MustCompile(pattern).MatchString(err.Error()) {
@@ -201,7 +212,11 @@ func TestRelocation(t *testing.T) {
 			maps.Copy(files, c.files)
 			root, dir := files.committed(t)
 			t.Setenv("GOFLAGS", strings.ReplaceAll(c.flags, "$ROOT", root))
-			base := mustPairSides(t, options(dir)).trees[A]
+			e := checkedOutSides(t, dir)
+			if ok, err := e.setUpBase(t.Context()); !ok || err != nil {
+				t.Fatalf("the base has a module: %v, %v", ok, err)
+			}
+			base := e.trees[A]
 			lib, err := base.goTool(t.Context(), "list", "-f={{.Dir}}", "x.test/lib")
 			if got := resolved(base.source(lib, "lib.go")); err != nil || got != filepath.Join(root, c.want) {
 				t.Errorf("the base compiles %s (%v), want %s", got, err, c.want)
@@ -336,7 +351,7 @@ func TestCheckoutFailures(t *testing.T) {
 		name, value, _ := strings.Cut(setting, "=")
 		t.Setenv(name, value)
 	}
-	mustPairSides(t, options(dir))
+	checkedOutSides(t, dir)
 
 	for key, value := range map[string]string{"required": "true", "clean": "cat", "smudge": "echo over quota >&2; false"} {
 		inGit(t, dir, "config", "filter.x."+key, value)
@@ -372,7 +387,7 @@ func TestSubmodules(t *testing.T) {
 			return files.String() + testfile.Read(t, filepath.Join(dir, ".git/config"))
 		}
 		before := state()
-		e := mustPairSides(t, options(dir))
+		e := checkedOutSides(t, dir)
 		if got, err := os.ReadFile(filepath.Join(e.trees[A].dir, "sub/inner/data")); string(got) != "old" {
 			t.Errorf("%s: the base has %q, %v; notes: %q", situation, got, err, e.Notes)
 		}
@@ -391,11 +406,11 @@ func TestSubmodules(t *testing.T) {
 	check("removed")
 
 	move(filepath.Join(dir, ".git/modules"), filepath.Join(root, "modules"))
-	wantNoted(t, mustPairSides(t, options(dir)), "the base lacks its submodule sub")
+	wantNoted(t, checkedOutSides(t, dir), "the base lacks its submodule sub")
 	if err := os.Mkdir(filepath.Join(dir, "sub"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if e := mustPairSides(t, options(dir)); len(e.Notes) > 0 {
+	if e := checkedOutSides(t, dir); len(e.Notes) > 0 {
 		t.Errorf("a submodule that is not initialized: %q", e.Notes)
 	}
 
