@@ -47,6 +47,15 @@ func TestCalibration(t *testing.T) {
 	}
 }
 
+// A case on two CPUs counts only while two are free, whatever calibration saw.
+func TestContentionNeedsFreeCPUs(t *testing.T) {
+	for l, counts := range map[load]bool{{100, 10, 2}: true, {100, 50, 2}: false, {100, 50, 8}: true, {}: true} {
+		if why := new(Experiment).disturbance(&Subject{Benchmark: Benchmark{CPUs: 2}}, footprint{load: l}); (why == "") != counts {
+			t.Errorf("%+v: %q", l, why)
+		}
+	}
+}
+
 func TestOwnWaits(t *testing.T) {
 	const ms = time.Millisecond
 	for _, c := range []struct {
@@ -56,11 +65,11 @@ func TestOwnWaits(t *testing.T) {
 		gross   bool
 		dropped int // of 200
 	}{
-		{"idle machine", 2, load{40 * ms, ms}, false, 7},
-		{"busy machine", 2, load{40 * ms, 15 * ms}, false, 100},
+		{"idle machine", 2, load{40 * ms, ms, 1}, false, 7},
+		{"busy machine", 2, load{40 * ms, 15 * ms, 1}, false, 100},
 		{"unknown load", 2, load{}, false, 100},
-		{"rare short bursts", 10, load{40 * ms, 3 * ms}, false, 20},
-		{"gross slowdown on a busy machine", 2, load{40 * ms, 15 * ms}, true, 0},
+		{"rare short bursts", 10, load{40 * ms, 3 * ms, 1}, false, 20},
+		{"gross slowdown on a busy machine", 2, load{40 * ms, 15 * ms, 1}, true, 0},
 	} {
 		e := &Experiment{Options: Options{Slice: 30 * ms}, candidates: map[Benchmark]*candidate{{}: {}}}
 		dropped := 0
@@ -79,7 +88,7 @@ func TestOwnWaits(t *testing.T) {
 	}
 	before := counters{cpus: 2}
 	after := counters{at: before.at.Add(50 * ms), cpus: 2, idle: 20 * ms, steal: 10 * ms, gate: 5 * ms}
-	if steal, l := after.since(before, 60*ms); steal != 10*ms || l != (load{100 * ms, 15 * ms}) {
+	if steal, l := after.since(before, 60*ms); steal != 10*ms || l != (load{100 * ms, 15 * ms, 2}) {
 		t.Errorf("steal %v, %+v", steal, l)
 	}
 }

@@ -12,13 +12,22 @@ type counters struct {
 
 // A load is the CPU time that was available during samples, and how much of it went to
 // other programs or to the hypervisor.
-type load struct{ available, external time.Duration }
+type load struct {
+	available, external time.Duration
+	cpus                int
+}
+
+// crowds reports whether external load left less than the needed CPUs, by half a CPU.
+func (l load) crowds(needed int) bool {
+	return l.available > 0 && float64(l.cpus)*(1-float64(l.external)/float64(l.available)) < float64(needed)-0.5
+}
 
 // since returns what happened beside a benchmark process that used own CPU time.
 func (c counters) since(before counters, own time.Duration) (steal time.Duration, l load) {
 	if c.cpus == 0 || before.cpus == 0 {
 		return Unknown, load{}
 	}
+	l.cpus = c.cpus
 	l.available = c.at.Sub(before.at) * time.Duration(c.cpus)
 	l.external = l.available - (c.idle - before.idle) - (c.gate - before.gate) - own
 	return max(c.steal-before.steal, 0), l // steal may step backwards after a migration of the guest

@@ -84,6 +84,10 @@ func (e *Experiment) disturbance(b *Subject, used footprint) string {
 	if e.Disturbed || b.Gross {
 		return ""
 	}
+	// Steady load is in the baseline too, but threads that take turns do not contend.
+	if b.CPUs > 1 && used.load.crowds(b.CPUs) {
+		return "other programs used its CPUs"
+	}
 	why := Disturbance(used.Usage, b.Usual, max(e.Slice, b.Cost/sliceCount))
 	if e.candidate(b.Benchmark).waits.selfInflicted(why != "", used.load) {
 		return ""

@@ -50,7 +50,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	o.OnNote = func(text string) {
 		notes = append(notes, text)
 		show.Clear()
-		inv.note(text)
+		inv.note(format.Line(text))
 	}
 	e, err := gate.Open(ctx, o)
 	if err != nil {
@@ -115,7 +115,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		return environmentError(fmt.Errorf("%w; the same command, with an output that can be written, goes on with what was measured", err))
 	}
 	if r.Verdict == gate.Error {
-		return usageError(fmt.Errorf("%s; %s", r.Headline(), r.Cause()))
+		return usageError(fmt.Errorf("%s; %s", r.Headline(), format.Line(r.Cause())))
 	}
 	return verdictError(r.Verdict, r.Headline())
 }
@@ -188,7 +188,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Option
 	}
 	show := render.NewProgress(inv.log)
 	show.Say("building")
-	o.OnNote = func(text string) { show.Clear(); inv.note(text) }
+	o.OnNote = func(text string) { show.Clear(); inv.note(format.Line(text)) }
 	e, err := gate.Open(ctx, o)
 	if err != nil {
 		show.Clear()
