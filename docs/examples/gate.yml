@@ -3,6 +3,9 @@
 # The job fails if a benchmark is slower (exit code 1) or cannot be compared (2).
 # An INCONCLUSIVE run (3) succeeds with a warning; remove "exit 0" to make it fail.
 # The table of results is on the summary page of the run.
+#
+# As it stands it gates xidlab. For your own module, clone xidlab to "$RUNNER_TEMP/xidlab",
+# build with go build -C "$RUNNER_TEMP/xidlab" and GOTOOLCHAIN=auto, and add -pkg ./... below.
 name: gate
 on: pull_request
 permissions:

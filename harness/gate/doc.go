@@ -18,6 +18,6 @@
 // that a FAIL rests on. How often a real slowdown is found depends on the noise,
 // and is measured: see [SelfTest].
 //
-// The measuring is done by Go test binaries with fixed iteration counts, whose
+// The measuring is done by Go test binaries with equal settings, whose
 // output and resource usage are all that is read: any module can be judged.
 package gate

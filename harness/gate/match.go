@@ -114,7 +114,7 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []
 			sides[side], err = r.list(ctx, query{t.Bench, e.Skip, functions, without}, e.budget)
 			for i, x := range sides[side] {
 				if x.status == fails {
-					sides[side][i].reason = e.trees[side].name + ": " + x.reason
+					sides[side][i].reason = e.trees[side].name + ": " + x.reason + skipHint
 				}
 			}
 		}
@@ -164,9 +164,9 @@ func (e *Experiment) place(c *candidate) {
 	case b.status == absent:
 		report(Error, fmt.Sprintf("it is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))
 	case b.status == fails:
-		report(Error, b.reason+skipHint)
+		report(Error, b.reason)
 	case a.status == fails:
-		report(Error, a.reason+skipHint)
+		report(Error, a.reason)
 	case c.has(unlisted):
 		report(Inconclusive, errTimeUp.Error())
 	case a.status == absent:
