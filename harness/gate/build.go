@@ -186,7 +186,9 @@ func refusal(log string) string {
 // needs them, paths are left out: they would tell the sides apart.
 func (t *tree) build(ctx context.Context, pkg testPackage, layout uint64, to string) error {
 	args := []string{"test", "-c", "-vet=off", "-buildvcs=false", "-o", to}
-	if !pkg.needsPaths {
+	if pkg.needsPaths {
+		t = t.aliased()
+	} else {
 		args = append(args, "-trimpath")
 	}
 	link := "-s -w"

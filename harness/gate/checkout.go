@@ -12,8 +12,9 @@ import (
 
 // A checkout is the base's copy of the repository.
 type checkout struct {
-	top  string // without symbolic links
-	work string // the top of the working tree, as the go tool spells it
+	top   string // without symbolic links
+	work  string // the top of the working tree, as the go tool spells it
+	alias string // a path of top that is as long as work, or ""
 
 	goMods      []string    // its go.mod files
 	modulePaths [][2]string // by side, of each module that both sides have in the same folder

@@ -157,8 +157,9 @@ func (e *Experiment) note(text string) {
 
 // Close gives back what the experiment holds. What a later run could resume is
 // kept if keep is true.
-func (e *Experiment) Close(keep bool) error {
+func (e *Experiment) Close(keep bool) (err error) {
 	defer func() {
+		err = errors.Join(err, e.trees[A].removeAlias())
 		if e.unlock != nil {
 			e.unlock()
 		}

@@ -266,10 +266,11 @@ func Read(name string) string {
 		"repo/p_test.go": `//go:build one && two
 
 package p
-import ("testing"; "x.test/lib")
+import ("runtime"; "testing"; "x.test/lib")
+var _, file, _, _ = runtime.Caller(0)
 var linked string
 func BenchmarkX(b *testing.B) {}
-func TestMain(*testing.M) { println(side, lib.Version, lib.Read("data"), lib.Read("ignored"), linked) }`,
+func TestMain(*testing.M) { println(len(file), side, lib.Version, lib.Read("data"), lib.Read("ignored"), linked) }`,
 	}.committed(t)
 	fileSet{"repo/go.mod": goModOf("m/v2") + requires, "repo/data": "new", "repo/lib/version.go": "package lib\nconst Version = 2\n"}.write(t, root)
 	t.Setenv("GOFLAGS", "")
@@ -279,6 +280,7 @@ func TestMain(*testing.M) { println(side, lib.Version, lib.Read("data"), lib.Rea
 	o.Setup = `echo "package p; const side = \"$XBENCH_SIDE\"" >gen.go; [ $XBENCH_SIDE = work ] || cp "$XBENCH_WORKTREE/ignored" .`
 	e := mustPairSides(t, o)
 	for side, want := range []string{A: "base 1 old copied a b\n", B: "work 2 new copied a b\n"} {
+		want = fmt.Sprint(len(filepath.Join(dir, "p_test.go")), " ", want)
 		binary := filepath.Join(t.TempDir(), "test")
 		if err := e.trees[side].build(t.Context(), e.packages[0].sides[side], 1, binary); err != nil {
 			t.Fatal(err)
@@ -287,6 +289,12 @@ func TestMain(*testing.M) { println(side, lib.Version, lib.Read("data"), lib.Rea
 			t.Errorf("%q, %v; want %q", out, err, want)
 		}
 	}
+	link := filepath.Dir(e.trees[A].checkout.alias)
+	if err := e.Close(true); err != nil || exists(link) {
+		t.Errorf("%v; is %s left?", err, link)
+	}
+	e.trees[A].checkout.work = "/src" // too short for an alias
+	e.applyFacts(&e.packages[0], sourceFacts{readsPaths: true})
 	wantNoted(t, e, "GOFLAGS=-trimpath")
 }
 

@@ -58,8 +58,9 @@ func (e *Experiment) applyFacts(p *pair, f sourceFacts) {
 	}
 	if f.readsPaths && !e.trees[B].flags.trimsPaths() {
 		p.sides[A].needsPaths, p.sides[B].needsPaths = true, true
-		if e.trees[A] != e.trees[B] {
-			e.note("packages that link a use of runtime.Caller keep their source paths, which differ between the sides; if a benchmark formats them and finds no files by them, set GOFLAGS=-trimpath")
+		// An overlay names files by their real paths.
+		if a := e.trees[A]; a != e.trees[B] && (len(a.overlay) > 0 || !a.checkout.makeAlias()) {
+			e.note("packages that link a use of runtime.Caller keep their source paths, which differ in length between the sides; if a benchmark formats them and finds no files by them, set GOFLAGS=-trimpath")
 		}
 	}
 }
