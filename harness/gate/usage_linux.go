@@ -54,6 +54,9 @@ func await(pid int) (runDelay time.Duration) {
 		}
 		break
 	}
+	// Children that it left would disturb later samples and keep its pipes open. The group
+	// is still this process's, because the process has not been collected.
+	_ = unix.Kill(-pid, unix.SIGKILL)
 	proc, err := procfs.NewProc(pid)
 	if err != nil {
 		return Unknown

@@ -65,3 +65,17 @@ func TestAwait(t *testing.T) {
 		t.Errorf("they waited %v", waited)
 	}
 }
+
+func TestAwaitEndsChildren(t *testing.T) {
+	var out strings.Builder
+	cmd := exec.CommandContext(t.Context(), "sh", "-c", "(sleep 300; echo survived) &")
+	cmd.Stdout = &out
+	apart(cmd)
+	if err := start(cmd, nil); err != nil {
+		t.Fatal(err)
+	}
+	await(cmd.Process.Pid)
+	if err := cmd.Wait(); err != nil || out.Len() > 0 {
+		t.Errorf("%v, %s", err, &out)
+	}
+}
