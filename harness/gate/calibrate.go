@@ -13,6 +13,7 @@ const (
 	mostIterations = 1_000_000_000 // the limit of package testing
 	calibrations   = 2             // samples of each side that make its baseline
 	grossSlowdown  = 3             // see [Subject.Gross]
+	byTime         = 0             // as an iteration count: as many as fill a slice
 )
 
 // A sampler runs one side of one benchmark for n iterations.
@@ -42,10 +43,11 @@ func ramp(run sampler, slice time.Duration, most int) (int, error) {
 		}
 		factor := goal / timed
 
-		// Work under StopTimer also grows with n. A small increase may be noise.
+		// Untimed work may grow with n too: under StopTimer, or in a sibling X/a that runs
+		// before X/a/b. It limits n, but at least 20 µs are timed. A small increase may be noise.
 		limit := max(8*float64(slice), float64(250*time.Millisecond), 2*startup)
 		if extra := untimed - startup; extra > limit/8 {
-			factor = min(factor, limit/extra)
+			factor = min(factor, max(limit/extra, 20e3/timed))
 		}
 		next := max(int(min(float64(n)*min(factor, 100)+0.5, float64(most))), 1)
 		if factor < 1.5 || next == n {
@@ -57,44 +59,64 @@ func ramp(run sampler, slice time.Duration, most int) (int, error) {
 
 // A baseline is the best of some samples of one side.
 type baseline struct {
-	usual Usual
-	nanos float64
-	wall  time.Duration
+	usual        Usual
+	nanos, bytes float64
+	wall         time.Duration
 }
 
 func takeBaseline(run sampler, n int) (baseline, error) {
-	b := baseline{Usual{RunDelay: Unknown, CoRun: Unknown}, math.Inf(1), math.MaxInt64}
+	b := baseline{Usual{RunDelay: Unknown, CoRun: Unknown}, math.Inf(1), math.Inf(1), math.MaxInt64}
 	for range calibrations {
 		s, err := run(n)
 		if err != nil {
 			return b, err
 		}
 		b.usual.learn(s.Usage)
-		b.nanos, b.wall = min(b.nanos, s.Nanoseconds), min(b.wall, s.wall)
+		b.nanos, b.bytes, b.wall = min(b.nanos, s.Nanoseconds), min(b.bytes, s.Bytes), min(b.wall, s.wall)
 	}
 	return b, nil
 }
 
+func takeBaselines(run [2]sampler, n int) (best [2]baseline, err error) {
+	for side := range best {
+		if best[side], err = takeBaseline(run[side], n); err != nil {
+			return best, sideError{Side(side), err}
+		}
+	}
+	return best, nil
+}
+
 // calibrate chooses the work and the disturbance limits of a subject from both sides. It
 // gives both the same, before the first coin is thrown, so it cannot favour one.
-func (b *Subject) calibrate(run [2]sampler, slice time.Duration) error {
-	n := 0
-	if !b.ByTime {
-		base, err := ramp(run[A], slice, mostIterations)
-		if err != nil {
-			return sideError{A, err}
-		}
-		work, err := ramp(run[B], slice, base)
-		if err != nil {
-			return sideError{B, err}
-		}
-		n = min(base, 2*work-1) // a sample of the working tree takes less than two slices, or one iteration
+func (b *Subject) calibrate(run [2]sampler, slice time.Duration, parallel bool) error {
+	base, err := ramp(run[A], slice, mostIterations)
+	if err != nil {
+		return sideError{A, err}
 	}
-	var best [2]baseline
-	for side := range best {
-		var err error
-		if best[side], err = takeBaseline(run[side], n); err != nil {
-			return sideError{Side(side), err}
+	work, err := ramp(run[B], slice, base)
+	if err == errNoTime && base == mostIterations { // the base ignores b.N too
+		return sideError{A, err}
+	}
+	if err != nil {
+		return sideError{B, err}
+	}
+	n := min(base, 2*work-1) // a sample of the working tree takes less than two slices, or one iteration
+	best, err := takeBaselines(run, n)
+	if err != nil {
+		return err
+	}
+	// Unequal counts would distort allocations, and untimed work has no bound by time.
+	tiny := func(side Side) bool {
+		return best[side].nanos < 1000 && best[side].bytes == 0 && best[side].nanos*float64(n) > float64(slice/8)
+	}
+	if parallel && tiny(A) && tiny(B) {
+		timed, err := takeBaselines(run, byTime)
+		if err != nil {
+			return err
+		}
+		// After a slow first iteration, package testing would stop before the loop counts.
+		if timed[A].nanos < 1.5*best[A].nanos && timed[B].nanos < 1.5*best[B].nanos {
+			b.ByTime, best = true, timed
 		}
 	}
 	b.Iterations = n
@@ -109,10 +131,7 @@ func (b *Subject) calibrate(run [2]sampler, slice time.Duration) error {
 func (e *Experiment) Start(ctx context.Context) (*State, error) {
 	s := &State{Schema: StateSchema, Seed: e.Seed}
 	for _, b := range e.Benchmarks {
-		c := e.candidate(b)
-		// A self-test injects iterations, so it needs a count.
-		byTime := e.Base != "" && (c.shadowed || c.concurrent && b.CPUs > 1)
-		s.Subjects = append(s.Subjects, &Subject{Benchmark: b, Uncalibrated: true, ByTime: byTime})
+		s.Subjects = append(s.Subjects, &Subject{Benchmark: b, Uncalibrated: true})
 	}
 	if err := e.Calibrate(ctx, s); err != nil {
 		return nil, err
@@ -128,8 +147,13 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 	estimate := func(b *Subject) time.Duration { return cmp.Or(b.Cost, e.blockCost(e.candidate(b.Benchmark))) }
 	var round time.Duration
 	for _, b := range slices.SortedStableFunc(slices.Values(s.Subjects), func(x, y *Subject) int { return cmp.Compare(estimate(x), estimate(y)) }) {
+		if b.Error != "" { // its cause may be gone, or the timeout longer
+			b.Error, b.Uncalibrated = "", b.Iterations == 0
+		}
 		if b.Uncalibrated && e.affordable(estimate(b)) {
-			err := b.calibrate([2]sampler{e.sampler(ctx, b, A, reserve), e.sampler(ctx, b, B, reserve)}, e.Slice)
+			// A self-test injects iterations, so it needs a fixed count.
+			parallel := e.Base != "" && b.CPUs > 1 && e.candidate(b.Benchmark).runParallel
+			err := b.calibrate([2]sampler{e.sampler(ctx, b, A, reserve), e.sampler(ctx, b, B, reserve)}, e.Slice, parallel)
 			b.Uncalibrated = errors.Is(err, errTimeUp)
 			if err == (sideError{A, errNoTime}) {
 				b.Untimed = noTime

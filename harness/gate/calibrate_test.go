@@ -7,10 +7,17 @@ import (
 )
 
 // A costModel is a benchmark: a timed cost once, and a timed and an untimed one per iteration.
-type costModel struct{ once, each, untimed time.Duration }
+type costModel struct {
+	once, each, untimed time.Duration
+	bytes               float64
+}
 
 func (m costModel) sampler(spent *time.Duration) sampler {
 	return func(n int) (s measurement, err error) {
+		if n == byTime {
+			n = max(int((30*time.Millisecond-m.once)/m.each), 1)
+		}
+		s.Bytes = m.bytes
 		timed := m.once + time.Duration(n)*m.each
 		s.Nanoseconds, s.wall = float64(timed)/float64(n), timed+time.Duration(n)*m.untimed+time.Millisecond
 		*spent += s.wall
@@ -37,13 +44,29 @@ func TestCalibration(t *testing.T) {
 	} {
 		var b Subject
 		var spent time.Duration
-		err := b.calibrate([2]sampler{c.base.sampler(&spent), c.work.sampler(&spent)}, 30*ms)
+		err := b.calibrate([2]sampler{c.base.sampler(&spent), c.work.sampler(&spent)}, 30*ms, false)
 		if err != nil || b.Iterations < c.least || b.Iterations > c.most || b.Gross != c.gross || spent > c.within {
 			t.Errorf("%s: %+v in %v, %v", c.name, b, spent, err)
 		}
 	}
 	if n, err := ramp(costModel{once: 200}.sampler(new(time.Duration)), 30*ms, mostIterations); !errors.Is(err, errNoTime) {
 		t.Errorf("an empty benchmark: %d iterations, %v", n, err)
+	}
+}
+
+func TestRunByTime(t *testing.T) {
+	for m, want := range map[costModel]bool{
+		{each: 5}:                              true,
+		{each: 5000}:                           false,
+		{each: 5, bytes: 8}:                    false,
+		{each: 5, once: 40 * time.Millisecond}: false,
+		{each: 100, untimed: time.Millisecond}: false,
+	} {
+		var b Subject
+		run := m.sampler(new(time.Duration))
+		if err := b.calibrate([2]sampler{run, run}, 30*time.Millisecond, true); err != nil || b.ByTime != want {
+			t.Errorf("%+v: %+v, %v", m, b, err)
+		}
 	}
 }
 

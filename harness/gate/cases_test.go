@@ -90,27 +90,30 @@ func TestOrdinaryBenchmarks(t *testing.T) {
 	o := casesOptions(t, ".")
 	o.Skip, o.AllowNew, o.AllocTolerance, o.ContentionCPUs = "NumCPU", true, 0.01, 2
 	wantOutcomes(t, judge(t, o), Fail, map[string]string{
-		"Healthy":         "PASS",
-		"Print":           "FAIL: 300.0 % slower, confirmed",
-		"Println":         "PASS",
-		"Sleep":           "FAIL",
-		"Route//users":    "PASS",
-		"Route//users/1":  "FAIL: 100.0 % slower",
-		"Bytes":           "PASS",
-		"Data/small":      `ERROR: it skips itself in the base .*\(no data.bin\): -setup`,
-		"Skips":           "skipped: no GPU$",
-		"Renamed/false":   "ERROR: .*-allow-removed",
-		"Renamed/true":    "new",
-		"Broken/panics":   "ERROR: the working tree: panic: no route",
-		"Broken/base":     "ERROR: the base .*bad checksum",
-		"Broken/hangs":    "ERROR: the working tree: it did not end within 10s.*-timeout",
-		"Broken/exits":    "ERROR: .*exit status 0",
-		"Broken/late":     "ERROR: the working tree: panic: second iteration",
-		"Broken/sound":    "PASS",
-		"Procs/procs=1":   "PASS",
-		"Procs/procs=2-2": "PASS",
-		"Mutex":           "PASS: $",
-		"Mutex-2":         "FAIL: 100.0 % slower",
+		"Healthy":            "PASS",
+		"Print":              "FAIL: 300.0 % slower, confirmed",
+		"Println":            "PASS",
+		"Sleep":              "FAIL",
+		"Route//users":       "PASS",
+		"Route//users/1":     "FAIL: 100.0 % slower",
+		"Bytes":              "PASS",
+		"Data/small":         `ERROR: it skips itself in the base .*\(no data.bin\): -setup`,
+		"Twin":               "ERROR: .*another benchmark has its name",
+		"Glob/empty":         "PASS",
+		"Glob/file=data.bin": "ERROR: .*named after data.bin.*-setup",
+		"Skips":              "skipped: no GPU$",
+		"Renamed/false":      "ERROR: .*-allow-removed",
+		"Renamed/true":       "new",
+		"Broken/panics":      "ERROR: the working tree: panic: no route",
+		"Broken/base":        "ERROR: the base .*bad checksum",
+		"Broken/hangs":       "ERROR: the working tree: it did not end within 10s.*-timeout",
+		"Broken/exits":       "ERROR: .*exit status 0",
+		"Broken/late":        "ERROR: the working tree: panic: second iteration",
+		"Broken/sound":       "PASS",
+		"Procs/procs=1":      "PASS",
+		"Procs/procs=2-2":    "PASS",
+		"Mutex":              "PASS: $",
+		"Mutex-2":            "FAIL: 100.0 % slower",
 	})
 }
 
@@ -184,6 +187,18 @@ func TestFirstBenchmark(t *testing.T) {
 	wantOutcomes(t, judge(t, o), Error, map[string]string{"Broken/late": "ERROR: .*second iteration"})
 	o.Targets[0].Bench = "Skips"
 	wantOutcomes(t, judge(t, o), Error, map[string]string{"Skips": "new"})
+}
+
+// A resumed run tries a failed benchmark again.
+func TestResumeAfterError(t *testing.T) {
+	e := mustOpen(t, casesOptions(t, "Healthy"))
+	t.Setenv("CASES_MAIN", "fails")
+	s := mustStart(t, e)
+	wantOutcomes(t, e.Result(s), Error, map[string]string{"Healthy": "ERROR: .*no database"})
+	t.Setenv("CASES_MAIN", "")
+	if err := e.Calibrate(t.Context(), s); err != nil || s.Subjects[0].Error != "" || s.Subjects[0].Iterations != 100 {
+		t.Errorf("%+v, %v", s.Subjects[0], err)
+	}
 }
 
 func TestBinaryMethods(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,24 +19,30 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 	if e.ContentionCPUs == 0 {
 		return nil
 	}
-	var usable []*candidate
-	var unusable []string
+	// What is unaffordable now stays so, and cannot pass without its second case.
+	unfit := func(c *candidate) bool { return c.has(fails) || c.has(unlisted) || !e.affordable(e.blockCost(c)) }
 	known := map[string]*candidate{}
+	usable := map[string][]*candidate{} // by function
 	for _, c := range g.candidates {
 		known[c.Bench] = c
-		// What is unaffordable now stays so, and cannot pass without its second case.
-		if c.has(fails) || c.has(unlisted) || !e.affordable(e.blockCost(c)) {
-			unusable = append(unusable, c.Bench, c.sides[A].name, c.sides[B].name)
-		} else {
-			usable = append(usable, c)
+		if !unfit(c) {
+			usable[function(c.Bench)] = append(usable[function(c.Bench)], c)
 		}
 	}
 	if len(usable) == 0 {
 		return nil
 	}
-	unusable = slices.DeleteFunc(slices.Compact(unusable), func(name string) bool {
-		return slices.ContainsFunc(usable, func(c *candidate) bool { return within(c.Bench, name) })
-	})
+	var unusable []string // only saves time, so the list may be cut to fit a command line
+	for _, c := range g.candidates {
+		name, siblings := c.Bench, usable[function(c.Bench)]
+		if siblings == nil {
+			name = function(name)
+		}
+		needed := func(s *candidate) bool { return within(s.Bench, name) }
+		if unfit(c) && len(unusable) < mostRestarts && !slices.Contains(unusable, name) && !slices.ContainsFunc(siblings, needed) {
+			unusable = append(unusable, name)
+		}
+	}
 	e.markConcurrent(ctx, g, usable, unusable)
 	if g.target.CPUs >= e.ContentionCPUs {
 		return ctx.Err()
@@ -50,53 +57,80 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 	for _, c := range wider.candidates {
 		single := known[c.Bench]
 		if single == nil || single.concurrent || single.is(skips, skips) && !c.is(skips, skips) || single.is(works, works) && c.has(fails) {
-			c.concurrent = true
+			c.concurrent, c.runParallel = true, single != nil && single.runParallel
 			g.candidates = append(g.candidates, c)
 		}
 	}
 	return nil
 }
 
-// markConcurrent takes an execution trace of one iteration: first of the whole package,
-// and of each benchmark only if that shows concurrency.
-func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable []*candidate, unusable []string) {
-	file := filepath.Join(e.bin(), "trace")
-	for _, side := range []Side{B, A} {
-		open := slices.DeleteFunc(slices.Clone(usable), func(c *candidate) bool { return c.concurrent || !c.is(works, works) })
-		if len(open) == 0 {
+// mostTraced is the most sub-benchmarks of one function that are traced one by one.
+const mostTraced = 16
+
+// markConcurrent takes execution traces of one iteration. It halves the set of functions
+// while that shows concurrency, and then traces their sub-benchmarks. After a tenth of the
+// remaining budget, whatever has not been cleared counts as concurrent.
+func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[string][]*candidate, unusable []string) {
+	file, reserve := filepath.Join(e.bin(), "trace"), e.Left()/10*9
+	runParallel := false // in the last trace
+	shows := func(q query) bool {
+		runParallel = false
+		return slices.ContainsFunc([]Side{B, A}, func(side Side) bool {
+			if e.Left() < reserve {
+				return true
+			}
+			_, err := e.runner(side, Benchmark{Package: g.pkg.path, CPUs: g.target.CPUs}, e.First[0]).pass(ctx, q, e.budget, "-test.trace="+file)
+			if err != nil {
+				return true
+			}
+			if runParallel, err = traceHas(file, "testing.(*B).RunParallel"); runParallel || err != nil {
+				return true
+			}
+			waits, err := traceHas(file, "sync.(*WaitGroup).Wait")
+			return waits || err != nil
+		})
+	}
+	compared := func(c *candidate) bool { return c.is(works, works) }
+	var search func(functions, others []string)
+	search = func(functions, others []string) {
+		wanted := slices.ContainsFunc(functions, func(name string) bool { return slices.ContainsFunc(usable[name], compared) })
+		if !wanted || !shows(query{bench: g.target.Bench, skip: e.Skip, without: others}) {
 			return
 		}
-		_, err := e.runner(side, open[0].Benchmark, e.First[0]).pass(ctx, query{bench: g.target.Bench, skip: e.Skip, without: unusable}, e.budget, "-test.trace="+file)
-		if err == nil && !showsConcurrency(file) {
-			continue
+		if half := len(functions) / 2; half > 0 {
+			search(functions[:half], slices.Concat(others, functions[half:]))
+			search(functions[half:], slices.Concat(others, functions[:half]))
+			return
 		}
-		for _, c := range open {
-			if e.affordable(e.blockCost(c)) {
-				_, err := e.runner(side, c.Benchmark, e.First[0]).sample(ctx, c.Benchmark, iterations(1), "-test.trace="+file)
-				c.concurrent = err != nil && err != errNoTime || showsConcurrency(file)
+		leaves := usable[functions[0]]
+		for _, c := range leaves {
+			c.concurrent = compared(c)
+			if c.concurrent && len(leaves) > 1 && len(leaves) <= mostTraced {
+				c.concurrent = shows(query{bench: c.pattern(), skip: c.pattern() + "/^"})
 			}
+			c.runParallel = c.concurrent && runParallel
 		}
 	}
+	search(slices.Sorted(maps.Keys(usable)), unusable)
 }
 
-// showsConcurrency reports whether a stack in the execution trace has RunParallel or a wait
-// for a WaitGroup. Every version of the format stores function names as plain text. An
-// unreadable trace counts as concurrent, which costs only time.
-func showsConcurrency(file string) bool {
+// traceHas reports whether a stack in an execution trace has the function. Every version of
+// the format stores function names as plain text.
+func traceHas(file, function string) (bool, error) {
 	f, err := os.Open(file)
 	if err != nil {
-		return true
+		return false, err
 	}
 	defer f.Close()
-	const chunk, overlap = 64 << 10, 64
+	const chunk = 64 << 10
 	for r := bufio.NewReaderSize(f, chunk); ; {
 		data, err := r.Peek(chunk)
-		if bytes.Contains(data, []byte("testing.(*B).RunParallel")) || bytes.Contains(data, []byte("sync.(*WaitGroup).Wait")) {
-			return true
+		if found := bytes.Contains(data, []byte(function)); found || err == io.EOF {
+			return found, nil
 		}
 		if err != nil {
-			return err != io.EOF
+			return false, err
 		}
-		_, _ = r.Discard(chunk - overlap) // these bytes are buffered
+		_, _ = r.Discard(chunk - len(function)) // these bytes are buffered
 	}
 }

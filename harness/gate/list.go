@@ -1,12 +1,10 @@
 package gate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 )
 
@@ -46,143 +44,41 @@ func function(name string) string {
 	return top
 }
 
-// find returns the entry of that name, or the one that covers it.
-func (l listing) find(name string) (found entry) {
+// An index is a listing by name.
+type index map[string]entry
+
+func (l listing) index() index {
+	byName := make(index, len(l))
 	for _, x := range l {
-		if x.name == name {
-			return x
-		}
-		if x.status != works && within(name, x.name) && len(x.name) >= len(found.name) {
-			found = x
+		byName[x.name] = x
+	}
+	return byName
+}
+
+// find returns the entry of that name, or the one that covers it.
+func (byName index) find(name string) entry {
+	x := byName[name]
+	for x.status == absent && name != "" {
+		name = name[:max(strings.LastIndex(name, "/"), 0)]
+		if parent := byName[name]; parent.status != works {
+			x = parent
 		}
 	}
-	return found
+	return x
 }
 
 var errTimeUp = errors.New("not measured: -budget is too small for it")
 
-// A pass is one process that runs each selected benchmark for one iteration.
-type pass struct {
-	runner
-	out transcript
-
-	mu        sync.Mutex // watch reads what event writes
-	entries   listing
-	functions []string      // that were started
-	open      listing       // started and not known to have ended, outermost first; cost is that of the set-up
-	running   bool          // the last of open is executing
-	ended     bool          // all benchmarks have run
-	last      time.Time     // of the last event
-	overhead  time.Duration // before the first benchmark and after the last
-}
-
-func (p *pass) event(kind, name string) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	now := p.now()
-	if p.running {
-		p.open[len(p.open)-1].cost += now.Sub(p.last)
-	} else if len(p.functions) == 0 {
-		p.overhead += now.Sub(p.last)
-	}
-	p.last = now
-	switch kind {
-	case "=== RUN":
-		p.open = slices.DeleteFunc(p.open, func(x entry) bool { return !within(name, x.name) })
-		p.open, p.running = append(p.open, entry{name: name}), true
-		if name == function(name) {
-			p.functions = append(p.functions, name)
-		}
-	case "=== NAME": // without a name, it follows a result
-		if name == "" && p.running && p.out.result != nil {
-			p.end(entry{name: p.open[len(p.open)-1].name, status: works})
-		}
-	case "--- SKIP":
-		p.end(entry{name: name, status: skips, reason: p.out.skipReason()})
-	case "--- FAIL":
-		inherited := slices.ContainsFunc(p.entries, func(x entry) bool { return x.status == fails && within(x.name, name) })
-		if !inherited || p.running || len(p.out.logged) > 0 {
-			p.end(entry{name: name, status: fails, reason: cmp.Or(p.out.messages(), "it failed without a message")})
-		}
-	case "PASS", "FAIL":
-		p.open, p.running, p.ended = nil, false, true
-	}
-}
-
-func (p *pass) end(x entry) {
-	for _, parent := range p.open {
-		x.cost += parent.cost
-	}
-	p.entries = append(p.entries, x)
-	p.open, p.running = slices.DeleteFunc(p.open, func(o entry) bool { return within(o.name, x.name) }), false
-}
-
-// mainTimeouts is how many timeouts TestMain may take: it starts servers and loads data.
-const mainTimeouts = 3
-
-// watch applies the timeout to each benchmark, not to the whole process.
-func (p *pass) watch() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	what, limit := "it", p.timeout
-	if len(p.functions) == 0 || p.ended {
-		what, limit = "TestMain or package initialization", mainTimeouts*p.timeout
-	}
-	if p.now().Sub(p.last) > limit {
-		return timedOut(what, limit)
-	}
-	return nil
-}
-
-// A query selects benchmarks of one binary.
-type query struct {
-	bench, skip string
-	functions   []string // that the patterns select, according to the sources
-	without     []string // names to leave out too
-}
-
-func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string) (*pass, error) {
-	p := &pass{runner: r, last: r.now()}
-	if limit.left() <= 0 {
-		return p, errTimeUp
-	}
-	p.out.event = p.event
-	// Package testing uses the first alternative that matches, even in part. Sorting puts
-	// a parent before its sub-benchmarks.
-	var skip []string
-	for _, name := range slices.Sorted(slices.Values(q.without)) {
-		skip = append(skip, Benchmark{Bench: name}.pattern())
-	}
-	if q.skip != "" {
-		skip = append(skip, q.skip)
-	}
-	watch := func() error {
-		err := p.watch()
-		// A benchmark that may be hanging gets its whole timeout.
-		if err == nil && limit.left() <= -r.timeout {
-			return errTimeUp
-		}
-		return err
-	}
-	_, err := r.run(ctx, &p.out, watch, append(args, "-test.v=test2json", "-test.benchtime=1x", "-test.bench="+q.bench, "-test.skip="+strings.Join(skip, "|"))...)
-	limit.excuse(err)
-	if p.ended {
-		p.overhead += r.now().Sub(p.last)
-	}
-	for i := range p.entries {
-		p.entries[i].cost += p.overhead
-	}
-	return p, err
-}
-
 // list returns an entry for every selected benchmark. When one hangs or ends the process,
 // another process continues without it.
 func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, err error) {
-	seen := map[string]bool{}
+	at := map[string]int{}
 	add := func(entries ...entry) {
 		for _, x := range entries {
-			if !seen[x.name] {
-				all, seen[x.name] = append(all, x), true
+			if i, seen := at[x.name]; !seen {
+				at[x.name], all = len(all), append(all, x)
+			} else if x.reason == sameName {
+				all[i] = x
 			}
 		}
 	}
@@ -196,14 +92,14 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		return all
 	}
 	q.without = slices.Clone(q.without)
-	for {
+	for restarts := 0; ; restarts++ {
 		p, err := r.pass(ctx, q, limit)
 		failure, failed := errors.AsType[*failedError](err)
 		if err != nil && !failed && err != errTimeUp {
 			return nil, err
 		}
 		add(p.entries...)
-		completed := p.functions[:len(p.functions)-min(len(p.open), 1)]
+		completed := p.completed(q.functions)
 		repeated := slices.ContainsFunc(p.functions, func(name string) bool { return slices.Contains(q.without, name) })
 		q.without = append(q.without, completed...)
 		switch {
@@ -217,7 +113,7 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		case !failed:
 			failure = &failedError{why: p.out.cause(0, "it ended the process with exit status 0")}
 		}
-		if repeated || len(q.without) > len(q.functions)+mostRestarts {
+		if repeated || restarts == mostRestarts {
 			return rest(fails, failure.why), nil
 		}
 		if len(completed) > 0 && failure.hung == 0 || len(p.open) == 0 {

@@ -13,11 +13,10 @@ import (
 // A candidate is a benchmark that at least one side has.
 type candidate struct {
 	Benchmark
-	sides      [2]entry
-	concurrent bool // it runs goroutines in parallel
-	// shadowed is set for X/a/b beside a sibling X/a, which package testing runs too.
-	shadowed bool
-	waits    waitLog
+	sides       [2]entry
+	concurrent  bool // it runs goroutines in parallel
+	runParallel bool // by testing.B.RunParallel
+	waits       waitLog
 }
 
 func (c *candidate) is(a, b status) bool { return c.sides[A].status == a && c.sides[B].status == b }
@@ -122,25 +121,27 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []
 			return nil, err
 		}
 	}
-	return &group{t, p, match(Benchmark{Package: p.path, CPUs: t.CPUs}, sides)}, nil
+	g := &group{t, p, match(Benchmark{Package: p.path, CPUs: t.CPUs}, sides)}
+	return g, e.markMissingData(ctx, g)
 }
 
 // match returns one candidate for each name, with the package and CPUs of b.
 func match(b Benchmark, sides [2]listing) (all []*candidate) {
-	seen := map[string]bool{}
-	for _, side := range []Side{A, B} {
-		own, other := sides[side], sides[1-side]
+	indexes := [2]index{sides[A].index(), sides[B].index()}
+	// A parent that fails or skips is reported by the sub-benchmarks that it covers.
+	omit := map[string]bool{}
+	for side, own := range sides {
 		for _, x := range own {
-			// A parent that fails or skips is reported by the sub-benchmarks that it covers.
-			covers := x.status != works && slices.ContainsFunc(other, func(y entry) bool { return y.name != x.name && within(y.name, x.name) && own.find(y.name) == x })
-			if seen[x.name] || covers {
-				continue
+			if y := indexes[1-side].find(x.name); y.status != absent && y.name != x.name {
+				_, both := indexes[side][y.name]
+				omit[y.name] = !both
 			}
-			b.Bench, seen[x.name] = x.name, true
-			c := &candidate{Benchmark: b, sides: [2]entry{sides[A].find(x.name), sides[B].find(x.name)}}
-			shadows := func(y entry) bool { return y.status == works && y.name != x.name && within(x.name, y.name) }
-			c.shadowed = slices.ContainsFunc(own, shadows) || slices.ContainsFunc(other, shadows)
-			all = append(all, c)
+		}
+	}
+	for _, x := range slices.Concat(sides[A], sides[B]) {
+		if !omit[x.name] {
+			b.Bench, omit[x.name] = x.name, true
+			all = append(all, &candidate{Benchmark: b, sides: [2]entry{indexes[A].find(x.name), indexes[B].find(x.name)}})
 		}
 	}
 	return all
@@ -157,18 +158,22 @@ func (e *Experiment) place(c *candidate) {
 		e.Benchmarks = append(e.Benchmarks, c.Benchmark)
 	case c.is(skips, skips):
 		e.Skipped = append(e.Skipped, Skipped{c.Benchmark, b.reason})
+	case c.has(unlisted) && !c.has(fails):
+		report(Inconclusive, errTimeUp.Error())
 	case c.is(skips, absent), b.status == absent && e.AllowRemoved:
 		e.Removed = append(e.Removed, c.Benchmark)
 	case c.is(absent, skips), c.is(absent, works) && e.AllowNew:
 		e.New = append(e.New, c.Benchmark)
-	case b.status == absent:
+	case c.is(works, absent):
 		report(Error, fmt.Sprintf("it is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))
+	case c.is(fails, absent):
+		report(Error, a.reason+"; if it was removed, add -allow-removed")
+	case c.is(fails, fails):
+		report(Error, fmt.Sprintf("%s (both sides fail, with -cpu %d)", b.reason, c.CPUs))
 	case b.status == fails:
 		report(Error, b.reason)
 	case a.status == fails:
 		report(Error, a.reason)
-	case c.has(unlisted):
-		report(Inconclusive, errTimeUp.Error())
 	case a.status == absent:
 		report(Error, fmt.Sprintf("it is in the working tree, but not in %s: if it is new, add -allow-new", base))
 	case a.status == skips:

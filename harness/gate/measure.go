@@ -23,11 +23,11 @@ func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
 	return runner{e.binary(side, b.Package, layout), e.cpus(b), b.CPUs, cmp.Or(e.Timeout, patience), e.Now}
 }
 
-// sample runs n iterations, or as many as fill a slice if the subject is run by time.
+// sample runs n iterations of one side.
 func (e *Experiment) sample(ctx context.Context, b *Subject, side Side, layout uint64, n int) (measurement, error) {
 	r := e.runner(side, b.Benchmark, layout)
 	r.timeout += e.blockCost(e.candidate(b.Benchmark)) // TestMain, set-up and the slice are known to end
-	if b.ByTime {
+	if n == byTime {
 		return r.sample(ctx, b.Benchmark, e.Slice.String())
 	}
 	return r.sample(ctx, b.Benchmark, iterations(n))
@@ -65,6 +65,9 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 	if side == B {
 		n += more
 	}
+	if b.ByTime {
+		n = byTime
+	}
 	s, err := e.sample(ctx, b, side, layout, n)
 	if err != nil {
 		return Slice{}, e.blame(b, sideError{side, err})
@@ -73,7 +76,7 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 		s.Nanoseconds *= float64(n) / float64(b.Iterations)
 	}
 	s.Disturbed = e.disturbance(b, s.footprint)
-	if more > 0 {
+	if more > 0 || b.ByTime {
 		s.Allocs, s.Bytes = Unknown, Unknown
 	}
 	return s.Slice, nil

@@ -172,11 +172,7 @@ func (t *tree) inspect(ctx context.Context, p *listedPackage) testPackage {
 		}
 		names, err := declaredBenchmarks(t.source(p.Dir, file))
 		parsed = parsed && err == nil
-		for _, name := range names {
-			if !slices.Contains(pkg.benchmarks, name) {
-				pkg.benchmarks = append(pkg.benchmarks, name)
-			}
-		}
+		pkg.benchmarks = append(pkg.benchmarks, names...)
 	}
 	switch {
 	case p.Error != nil:

@@ -114,7 +114,7 @@ var (
 func iterations(n int) string { return strconv.Itoa(n) + "x" }
 
 // sample runs one benchmark.
-func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args ...string) (measurement, error) {
+func (r runner) sample(ctx context.Context, b Benchmark, benchtime string) (measurement, error) {
 	var out transcript
 	began := r.now()
 	watch := func() error {
@@ -124,7 +124,7 @@ func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args 
 		return nil
 	}
 	// The pattern for X/users also matches its sibling X/users/1, which -test.skip excludes.
-	used, err := r.run(ctx, &out, watch, append(args, "-test.bench="+b.pattern(), "-test.skip="+b.pattern()+"/^", "-test.benchtime="+benchtime)...)
+	used, err := r.run(ctx, &out, watch, "-test.bench="+b.pattern(), "-test.skip="+b.pattern()+"/^", "-test.benchtime="+benchtime)
 	switch {
 	case err != nil:
 		return measurement{}, err

@@ -57,7 +57,7 @@ type Subject struct {
 	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small for it
 	Cost         time.Duration `json:"block_ns,omitempty"`     // expected duration of a block
 	// ByTime lets package testing choose the iterations of each process. RunParallel
-	// needs that to size its batches, and a sibling that runs too may be far slower.
+	// needs that to size its batches; otherwise its shared counter outweighs a tiny body.
 	ByTime bool `json:"by_time,omitempty"`
 	// Gross is set if the working tree took three times as long in calibration. No block
 	// is dropped then: external load does not hide such a difference.

@@ -7,7 +7,7 @@ import (
 
 // due returns which subjects get a block in the next round. Undecided subjects share the
 // time equally, so a slow one cannot starve the rest. One that has so far always been much
-// slower gets eight shares: a budget too small for all should still find the regression.
+// slower gets more: a budget too small for all should still find the regression.
 //
 // The choice depends only on completed blocks, so the error bounds hold.
 func (cfg *Config) due(subjects []*Subject, reports []Report, left time.Duration) []bool {
@@ -20,7 +20,11 @@ func (cfg *Config) due(subjects []*Subject, reports []Report, left time.Duration
 			continue
 		}
 		due[i], charges[i] = true, b.Cost*time.Duration(1+len(b.First)+len(b.Confirming))
-		if !r.Confirming && r.First.Slower == r.First.N && (b.Gross || r.First.Slowdown > 2*cfg.Rule.Threshold) {
+		switch {
+		case r.Confirming || r.First.Slower < r.First.N:
+		case b.Gross:
+			charges[i] /= 64
+		case r.First.Slowdown > 2*cfg.Rule.Threshold:
 			charges[i] /= 8
 		}
 		least = min(least, charges[i])

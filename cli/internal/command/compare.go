@@ -92,7 +92,10 @@ EXIT CODES
 // compared compares two variants, or two files.
 func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 	if isFile(a) != isFile(b) {
-		return nil, fmt.Errorf("%s and %s: want two variants, or two result files that are there", a, b)
+		if isFile(a) {
+			a, b = b, a
+		}
+		return nil, fmt.Errorf("%s is not a file, unlike %s: want two variants, or two result files that are there", a, b)
 	}
 	if isFile(a) {
 		if in != "" {

@@ -75,7 +75,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.pkg, "pkg", "", "judge the Go benchmarks of these packages, `PATTERN,...`, of any module")
 	fs.StringVar(&f.bench, "bench", "", "of these packages the benchmarks that match `REGEXP`, as go test has it\n\t(default: all)")
-	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for concurrent benchmarks and a few workloads)")
+	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for a few workloads and for benchmarks that use\n\tRunParallel or a WaitGroup)")
 	fs.BoolVar(&f.allowNew, "allow-new", false, "benchmarks that the base does not have are no error")
 	fs.BoolVar(&f.allowRemoved, "allow-removed", false, "benchmarks that only the base has are no error")
 	fs.StringVar(&f.skip, "skip", "", "leave out the benchmarks that match `REGEXP`, as go test -skip does")

@@ -49,6 +49,15 @@ func BenchmarkData(b *testing.B) {
 	b.Run("small", same)
 }
 
+func BenchmarkTwin(b *testing.B) { takes(b, 1e4, 4e4) }
+
+func BenchmarkGlob(b *testing.B) {
+	b.Run("empty", same)
+	if changed {
+		b.Run("file=data.bin", same)
+	}
+}
+
 func BenchmarkSkips(b *testing.B) { b.Skip("no GPU") }
 
 func BenchmarkRenamed(b *testing.B) { b.Run(fmt.Sprint(changed), same) }
