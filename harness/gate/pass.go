@@ -3,6 +3,7 @@ package gate
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"sync"
@@ -134,6 +135,9 @@ func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string
 	}
 	_, err := r.run(ctx, &p.out, watch, append(args, "-test.v=test2json", "-test.benchtime=1x", "-test.bench="+q.bench, "-test.skip="+strings.Join(skip, "|"))...)
 	limit.excuse(err)
+	if failure, ok := errors.AsType[*failedError](err); ok && failure.hung > 0 && p.running {
+		err = timedOut("it", r.timeout) // watch may have been ahead of the output
+	}
 	if p.ended {
 		p.overhead += r.now().Sub(p.last)
 	}
