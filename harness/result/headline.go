@@ -1,0 +1,27 @@
+package result
+
+import "slices"
+
+// ModeRank orders modes by how well they represent a server: the Go GC on before
+// off, then pinned before unpinned. The first mode of the highest rank in a run is
+// its headline mode.
+func ModeRank(pinned bool, gc string) int {
+	rank := 0
+	if gc != "off" {
+		rank += 2
+	}
+	if pinned {
+		rank++
+	}
+	return rank
+}
+
+// Headline returns the measured rows of the headline mode; see [ModeRank].
+func (r *Run) Headline() []*Row {
+	rows := r.Measured()
+	if len(rows) == 0 {
+		return nil
+	}
+	best := slices.MaxFunc(rows, func(a, b *Row) int { return ModeRank(a.Pinned, a.GC) - ModeRank(b.Pinned, b.GC) })
+	return slices.DeleteFunc(rows, func(row *Row) bool { return row.Pinned != best.Pinned || row.GC != best.GC })
+}

@@ -1,0 +1,179 @@
+package summary
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/harness/stats"
+	"xidlab/internal/format"
+)
+
+// Recommendation returns one to three sentences of plain text: the winner or the
+// tie, its lead, and where it loses.
+func (s *Summary) Recommendation() []string {
+	most, winners := s.Panels[len(s.Panels)-1], s.Winners()
+	switch {
+	case s.Run.Partial:
+		return []string{"No recommendation: the run was interrupted, or a variant failed a correctness check."}
+	case len(s.Variants) == 1:
+		return []string{fmt.Sprintf("No comparison: only %s was measured.", s.Baseline)}
+	case s.paced():
+		return []string{"No recommendation: the trace's pace sets the throughput, so compare the latencies."}
+	case most.Common == 0:
+		return []string{"No recommendation: no workload ran on every variant."}
+	case len(winners) == 0:
+		return append([]string{s.noWinner(most)}, s.exception(nil)...)
+	}
+	choice := fmt.Sprintf("Choose %s: it is the fastest", winners[0])
+	if len(winners) > 1 {
+		choice = fmt.Sprintf("Choose %s: they tie for fastest", format.List(winners, "or"))
+		if !s.close(most.Overall) {
+			choice = fmt.Sprintf("%s lead, but this run is too imprecise to rank them", format.List(winners, "and"))
+		}
+	}
+	choice += " with " + format.Plural(most.Threads, "thread")
+	if slices.ContainsFunc(most.Overall.Cells, func(c Cell) bool { return c.Unreliable }) {
+		choice += ", though the machine was busy"
+	}
+	return append([]string{choice + ".", s.lead(most)}, s.exception(winners)...)
+}
+
+// close reports whether the contenders of c, which are the fastest variants or
+// else all, are within twice the margin of each other by their 95 % intervals.
+func (s *Summary) close(c Case) bool {
+	contenders := c.Cells
+	if len(s.Fastest(c)) > 0 {
+		contenders = slices.DeleteFunc(slices.Clone(c.Cells), func(cell Cell) bool { return !cell.Fastest })
+	}
+	for _, a := range contenders {
+		for _, b := range contenders {
+			if r := stats.Summarize(ratios(a, b)); r.Short() || r.Hi > 1+2*Margin {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+func (s *Summary) noWinner(p Panel) string {
+	threads := format.Plural(p.Threads, "thread")
+	if s.close(p.Overall) {
+		return fmt.Sprintf("No winner: the variants tie overall with %s.", threads)
+	}
+	return fmt.Sprintf("No winner: this run is too imprecise to rank the variants with %s; use a longer -duration or more -slices.", threads)
+}
+
+// lead gives the overall speed-up of the best variant other than the baseline.
+func (s *Summary) lead(most Panel) string {
+	best := -1
+	for v, cell := range most.Overall.Cells {
+		if s.Variants[v] != s.Baseline && (best < 0 || cell.Speedup.Median > most.Overall.Cells[best].Speedup.Median) {
+			best = v
+		}
+	}
+	text := fmt.Sprintf("%s has %s× the throughput of %s", s.Variants[best], Factor(most.Overall.Cells[best].Speedup.Median), s.Baseline)
+	if few := s.Panels[0]; len(s.Panels) > 1 && few.Common == most.Common {
+		text += fmt.Sprintf(", and %s× with %s", Factor(few.Overall.Cells[best].Speedup.Median), format.Plural(few.Threads, "thread"))
+	}
+	if most.Common == 1 {
+		return fmt.Sprintf("On %s, %s.", most.common()[0].Workload, text)
+	}
+	return fmt.Sprintf("Over %d workloads (geometric mean), %s.", most.Common, text)
+}
+
+// exception describes the cases in which another variant beats one of the winners.
+// Without winners it describes the cases in which any two variants differ.
+func (s *Summary) exception(winners []string) []string {
+	confidence, _ := s.confidence()
+	cases, lost, largest, example := 0, 0, 0.0, ""
+	for _, p := range s.Panels {
+		for _, c := range p.Cases {
+			cases++
+			found := false
+			for a, name := range s.Variants {
+				for b, loser := range s.Variants {
+					if len(winners) > 0 && !slices.Contains(winners, loser) || !c.faster(a, b, confidence) {
+						continue
+					}
+					found = true
+					if gap := stats.Summarize(ratios(c.Cells[a], c.Cells[b])).Median; gap > largest {
+						largest = gap
+						example = fmt.Sprintf("on %s with %s, %s is %s× as fast as %s", c.Workload, format.Plural(p.Threads, "thread"), name, Factor(gap), loser)
+					}
+				}
+			}
+			if found {
+				lost++
+			}
+		}
+	}
+	switch lost {
+	case 0:
+		return nil
+	case 1:
+		return []string{fmt.Sprintf("One exception: %s.", example)}
+	}
+	return []string{fmt.Sprintf("%d of %d cases are exceptions, the largest: %s.", lost, cases, example)}
+}
+
+// paced reports whether the run replayed a trace at a set pace. Only its command
+// line records that.
+func (s *Summary) paced() bool {
+	pace := "max"
+	for i, arg := range s.Run.Command {
+		name, value, inline := strings.Cut(arg, "=")
+		if name != "-pace" && name != "--pace" {
+			continue
+		}
+		if pace = value; !inline && i+1 < len(s.Run.Command) {
+			pace = s.Run.Command[i+1]
+		}
+	}
+	return pace != "max"
+}
+
+// Caveats returns what limits the figures, one short sentence of plain text each.
+func (s *Summary) Caveats() (caveats []string) {
+	cells := s.compared()
+	confidence, _ := s.confidence()
+	unreliable, short, unranked := 0, 0, 0
+	for _, c := range cells {
+		if c.Unreliable {
+			unreliable++
+		}
+		if c.Speedup.Short() {
+			short++
+		}
+		if c.Speedup.N < stats.Need(confidence) {
+			unranked++
+		}
+	}
+	if unreliable > 0 {
+		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups are unreliable: external load, or threads that did not overlap.", unreliable, len(cells)))
+	}
+	if short > 0 {
+		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups have no interval, which needs %d samples.", short, len(cells), stats.Need(stats.DefaultConfidence)))
+	} else if unranked > 0 {
+		caveats = append(caveats, fmt.Sprintf("Ranking the variants on each workload needs %d samples.", stats.Need(confidence)))
+	}
+	most := s.Panels[len(s.Panels)-1]
+	if missing := len(most.Cases) - most.Common; missing > 0 {
+		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that not every variant ran.", format.Plural(missing, "workload")))
+	}
+	if s.Run.Headline()[0].GC == "off" {
+		caveats = append(caveats, "The Go GC was off, which favours variants that allocate.")
+	}
+	if s.oversubscribed(most.Threads) {
+		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include the scheduler.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))
+	}
+	return append(caveats, fmt.Sprintf("Nothing was measured beyond %s.", format.Plural(most.Threads, "thread")))
+}
+
+// Factor formats a speed-up in about four characters: "0.85", "12.3", "168".
+func Factor(x float64) string {
+	if x < 0.1 {
+		return format.Significant(x, 2)
+	}
+	return format.Fixed(x, 2)
+}

@@ -1,0 +1,86 @@
+package summary
+
+import (
+	"slices"
+
+	"xidlab/harness/stats"
+)
+
+// Margin is the difference in throughput up to which two variants tie.
+const Margin = 0.05
+
+// confidence returns that of one comparison in a single case, and in a geometric
+// mean. Each of the two families gets half of the error rate.
+func (s *Summary) confidence() (single, overall float64) {
+	cases := 0
+	for _, p := range s.Panels {
+		cases += len(p.Cases)
+	}
+	pairs := max(len(s.Variants)*(len(s.Variants)-1)/2, 1)
+	alpha := (1 - stats.DefaultConfidence) / 2 / float64(pairs)
+	return 1 - alpha/float64(cases), 1 - alpha/float64(len(s.Panels))
+}
+
+// rank sets [Cell.Fastest].
+func (s *Summary) rank() {
+	single, overall := s.confidence()
+	for _, p := range s.Panels {
+		for _, c := range p.Cases {
+			c.markFastest(func(a, b int) bool { return c.faster(a, b, single) })
+		}
+		p.Overall.markFastest(func(a, b int) bool { return p.faster(a, b, overall) })
+	}
+}
+
+// faster reports whether variant a is shown to be faster than b in c.
+func (c Case) faster(a, b int, confidence float64) bool {
+	return exceedsOne(ratios(c.Cells[a], c.Cells[b]), confidence)
+}
+
+// faster reports whether variant a is shown to be faster than b overall. With too
+// few rounds for an interval, a must lead in every round and win a sign test on
+// the pairs of all workloads together.
+func (p Panel) faster(a, b int, confidence float64) bool {
+	rounds := ratios(p.Overall.Cells[a], p.Overall.Cells[b])
+	if len(rounds) >= stats.Need(confidence) {
+		return exceedsOne(rounds, confidence)
+	}
+	var pooled []float64
+	for _, c := range p.common() {
+		pooled = append(pooled, ratios(c.Cells[a], c.Cells[b])...)
+	}
+	return exceedsOne(pooled, confidence) && slices.Min(rounds) > 1+Margin
+}
+
+func exceedsOne(ratios []float64, confidence float64) bool {
+	if len(ratios) < stats.Need(confidence) {
+		return false
+	}
+	r := stats.SummarizeAt(ratios, confidence)
+	return r.Lo > 1 && r.Median > 1+Margin
+}
+
+func (c Case) markFastest(faster func(a, b int) bool) {
+	beaten := make([]bool, len(c.Cells))
+	for a := range c.Cells {
+		for b := range c.Cells {
+			beaten[b] = beaten[b] || a != b && faster(a, b)
+		}
+	}
+	for v := range c.Cells {
+		c.Cells[v].Fastest = slices.Contains(beaten, true) && !beaten[v] && len(c.Cells[v].rates) > 0
+	}
+}
+
+// Fastest returns the variants that are [Cell.Fastest] in c.
+func (s *Summary) Fastest(c Case) (names []string) {
+	for v, cell := range c.Cells {
+		if cell.Fastest {
+			names = append(names, s.Variants[v])
+		}
+	}
+	return names
+}
+
+// Winners returns the variants that are fastest overall with the most threads.
+func (s *Summary) Winners() []string { return s.Fastest(s.Panels[len(s.Panels)-1].Overall) }

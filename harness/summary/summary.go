@@ -1,0 +1,195 @@
+// Package summary reduces a run to its conclusion: the speed-up of each variant
+// over a baseline in the headline mode, and which variants are fastest. The
+// terminal summary, the overview plot and the report all use it.
+//
+// A speed-up is the median ratio of samples that were taken next to each other in
+// random order. Each has its own 95 % interval. The claims that one variant is
+// faster than another hold together with 95 % confidence (Bonferroni).
+package summary
+
+import (
+	"math"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+)
+
+// A Summary covers the headline mode of one run.
+type Summary struct {
+	Run      *result.Run
+	Mode     string   // as [result.Row.Mode]
+	Baseline string   // [result.Baseline] if it was measured, else the first variant
+	Variants []string // in the order of the run, with the baseline
+	Panels   []Panel  // for the fewest and the most threads; one if they are equal
+}
+
+// A Panel holds the cases of one thread count.
+type Panel struct {
+	Threads int
+	Cases   []Case
+	// Overall is the geometric mean over the Common cases that every variant ran.
+	Overall Case
+	Common  int
+}
+
+// A Case compares the variants on one workload.
+type Case struct {
+	Workload string // with its parameters
+	Cells    []Cell // one for each of [Summary.Variants]
+}
+
+// A Cell is the result of one variant in one case.
+type Cell struct {
+	Row *result.Row // nil in [Panel.Overall], and if the variant did not run the case
+	// Speedup is throughput over the baseline's. N is 0 if either is missing.
+	// If it is Short, Lo and Hi are a range and not a 95 % interval.
+	Speedup stats.Summary
+	// Fastest: no variant is shown to be faster than this one, and at least one
+	// variant of the case is shown to be slower than another.
+	Fastest bool
+	// Unreliable: in half of this variant's or the baseline's samples, external load
+	// interfered or the threads may not have overlapped.
+	Unreliable bool
+
+	rates []float64 // by round
+}
+
+// New summarizes r. It returns nil if r has no samples of any variant.
+func New(r *result.Run) *Summary {
+	rows := r.Headline()
+	if len(rows) == 0 {
+		return nil
+	}
+	s := &Summary{Run: r, Mode: rows[0].Mode(), Baseline: rows[0].Variant, Variants: r.Variants()}
+	var threads []int
+	for _, row := range rows {
+		threads = append(threads, row.Threads)
+		if row.Variant == result.Baseline {
+			s.Baseline = result.Baseline
+		}
+	}
+	for _, n := range slices.Compact([]int{slices.Min(threads), slices.Max(threads)}) {
+		s.Panels = append(s.Panels, s.panel(n, rows))
+	}
+	s.rank()
+	return s
+}
+
+func (s *Summary) panel(threads int, rows []*result.Row) Panel {
+	p := Panel{Threads: threads}
+	for _, row := range rows {
+		if row.Threads != threads {
+			continue
+		}
+		name := row.FullName()
+		i := slices.IndexFunc(p.Cases, func(c Case) bool { return c.Workload == name })
+		if i < 0 {
+			i = len(p.Cases)
+			p.Cases = append(p.Cases, Case{name, make([]Cell, len(s.Variants))})
+		}
+		f := s.Run.Figures(row)
+		// Oversubscribed threads wait for a CPU by design; Caveats says so instead.
+		cell := Cell{Row: row, Unreliable: !s.oversubscribed(threads) && (f.Doubtful() || f.NeverTogether())}
+		for _, sample := range row.Slices {
+			cell.rates = append(cell.rates, sample.Rate())
+		}
+		p.Cases[i].Cells[slices.Index(s.Variants, row.Variant)] = cell
+	}
+	for _, c := range p.Cases {
+		s.relate(c)
+	}
+	common := p.common()
+	p.Overall, p.Common = geometricMean(common, len(s.Variants)), len(common)
+	s.relate(p.Overall)
+	return p
+}
+
+func (s *Summary) oversubscribed(threads int) bool {
+	cpus := s.Run.Env.CPUs()
+	return cpus > 0 && threads > cpus
+}
+
+// relate sets the speed-ups of c.
+func (s *Summary) relate(c Case) {
+	base := c.Cells[slices.Index(s.Variants, s.Baseline)]
+	for i := range c.Cells {
+		cell := &c.Cells[i]
+		if pairs := ratios(*cell, base); len(pairs) > 0 {
+			cell.Speedup = stats.Summarize(pairs)
+			cell.Unreliable = cell.Unreliable || base.Unreliable
+		}
+	}
+}
+
+// common returns the cases that every variant ran.
+func (p Panel) common() []Case {
+	return slices.DeleteFunc(slices.Clone(p.Cases), func(c Case) bool {
+		return slices.ContainsFunc(c.Cells, func(cell Cell) bool { return cell.Row == nil })
+	})
+}
+
+// geometricMean combines cases round by round, so its samples are still paired.
+func geometricMean(cases []Case, variants int) Case {
+	mean := Case{"geometric mean", make([]Cell, variants)}
+	if len(cases) == 0 {
+		return mean
+	}
+	for v := range mean.Cells {
+		rounds, unreliable := math.MaxInt, 0
+		for _, c := range cases {
+			rounds = min(rounds, len(c.Cells[v].rates))
+			if c.Cells[v].Unreliable {
+				unreliable++
+			}
+		}
+		rates := make([]float64, rounds)
+		for i := range rates {
+			sum := 0.0
+			for _, c := range cases {
+				sum += math.Log(c.Cells[v].rates[i])
+			}
+			rates[i] = math.Exp(sum / float64(len(cases)))
+		}
+		mean.Cells[v] = Cell{rates: rates, Unreliable: 2*unreliable >= len(cases)}
+	}
+	return mean
+}
+
+// ratios returns a's throughput over b's for each round that both have.
+func ratios(a, b Cell) []float64 {
+	pairs := make([]float64, min(len(a.rates), len(b.rates)))
+	for i := range pairs {
+		pairs[i] = a.rates[i] / b.rates[i]
+	}
+	return pairs
+}
+
+// compared returns the cells that have a speed-up, without the baseline's own.
+func (s *Summary) compared() (cells []Cell) {
+	for _, p := range s.Panels {
+		for _, c := range p.Cases {
+			for v, cell := range c.Cells {
+				if cell.Speedup.N > 0 && s.Variants[v] != s.Baseline {
+					cells = append(cells, cell)
+				}
+			}
+		}
+	}
+	return cells
+}
+
+// HalfWidth returns the median [stats.Summary.Spread] of the speed-ups that have
+// an interval, and whether any has.
+func (s *Summary) HalfWidth() (share float64, ok bool) {
+	var spreads []float64
+	for _, cell := range s.compared() {
+		if !cell.Speedup.Short() {
+			spreads = append(spreads, cell.Speedup.Spread())
+		}
+	}
+	if len(spreads) == 0 {
+		return 0, false
+	}
+	return stats.Summarize(spreads).Median, true
+}
