@@ -35,6 +35,8 @@ type Chart struct {
 	xText           func(x float64) string
 	xLog            bool
 	categories      []string // of a dot plot, where x is the index; see dots
+	grouped         bool     // a dot plot in landscape format; see drawGrouped
+	total           string   // the category that summarizes the others, or ""
 	verdicts        bool     // lines are verdicts, not variants
 	panels          []panel
 	columns         int
@@ -99,6 +101,9 @@ func (c *Chart) size() (w, h vg.Length) {
 		w = 60 + 230*vg.Length(c.columns)
 	}
 	switch {
+	case c.grouped:
+		w, h = c.groupedSize()
+		return w + 2*margin, 1.15*h + 2*margin + c.textHeight(w)
 	case c.categories != nil:
 		// The texts, and below each panel's rows its axis, above them its title.
 		h = 2*margin + c.textHeight(w-2*margin) + c.legendHeight(w-2*margin) + vg.Length(c.rows())*(c.dotsHeight()+46)
@@ -154,6 +159,10 @@ func (c *Chart) draw(dc draw.Canvas) {
 		bottom += style.FontExtents().Height
 	}
 	dc = draw.Crop(dc, 0, 0, bottom+4-dc.Min.Y, y-8-dc.Max.Y)
+	if c.grouped {
+		c.drawGrouped(dc, nil)
+		return
+	}
 	if c.categories != nil {
 		dc = c.legend(dc, func(l line) pens { return pensOf(l.look) })
 	}

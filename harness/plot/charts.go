@@ -45,14 +45,8 @@ type workload struct {
 }
 
 func newDrawing(r *result.Run) *drawing {
-	d := &drawing{run: r, looks: map[string]look{}, scalings: sync.OnceValue(r.Scalings)}
-	for i, v := range familiar {
-		d.looks[v] = lookOf(i)
-	}
+	d := &drawing{run: r, looks: assignLooks(r.Variants()), scalings: sync.OnceValue(r.Scalings)}
 	for _, row := range r.Measured() {
-		if _, ok := d.looks[row.Variant]; !ok {
-			d.looks[row.Variant] = lookOf(len(d.looks))
-		}
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
 		if at < 0 {
 			at = len(d.workloads)
@@ -143,9 +137,9 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 	}
 	c := &Chart{
 		Name:     "cost-" + fileName(workload),
-		title:    workload + ": cost against active transactions",
-		subtitle: "time of a thread per " + unit(rows[0]) + "; lower is better",
-		xLabel:   "idle active transactions",
+		title:    workload + ": cost against open transactions",
+		subtitle: "thread time per " + unit(rows[0]) + "; lower is better",
+		xLabel:   "idle open transactions",
 		yLabel:   "time per " + unit(rows[0]),
 		xLog:     true,
 		figure:   figure{text: duration, name: "time per " + unit(rows[0]), log: true, order: -1},
@@ -164,7 +158,7 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 			return p
 		})
 	if seen["0"] {
-		c.caption[0] += " 0 has no place on a logarithmic axis and stands apart."
+		c.caption[0] += " 0 is drawn left of the log axis."
 	}
 	c.ticksAtPoints(func(x float64) string {
 		if x == zero {
@@ -180,7 +174,7 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row) string, at func(*result.Row, result.Figures) point) {
 	rows = slices.Clone(rows)
 	slices.SortStableFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(-boolCompare(a.Pinned, b.Pinned), strings.Compare(a.GC, b.GC))
+		return cmp.Or(byMode(b, a), strings.Compare(a.GC, b.GC))
 	})
 	least, most := 0, 0
 	for _, row := range rows {
@@ -196,18 +190,23 @@ func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row)
 		l.workload, l.mode = row.FullName(), row.Mode()
 	}
 	c.arrange()
+	d.caption(c, medianOf(least, most, "samples"))
+}
+
+// medianOf explains points that have between least and most samples.
+func medianOf(least, most int, samples string) string {
 	count := strconv.Itoa(most)
 	if least < most {
 		count = fmt.Sprintf("%d to %d", least, most)
 	}
-	whiskers := "its 95 % interval"
+	whiskers := "95 % confidence interval"
 	switch {
 	case most < 6:
 		whiskers = "their range"
 	case least < 6:
 		whiskers += ", or the range of fewer than 6"
 	}
-	d.caption(c, "Median of "+count+" slices; whiskers: "+whiskers+".")
+	return "Median of " + count + " " + samples + "; whiskers: " + whiskers + "."
 }
 
 // line returns the line of a variant in the panel of that title, new if need be.
@@ -352,14 +351,4 @@ func fileName(workload string) string {
 		}
 		return '-'
 	}, workload)
-}
-
-func boolCompare(a, b bool) int {
-	switch {
-	case a == b:
-		return 0
-	case a:
-		return 1
-	}
-	return -1
 }

@@ -12,18 +12,19 @@ import (
 // corun draws which figures can be trusted: of each row the share of a CPU that the
 // worst-off thread got.
 func (d *drawing) corun() []*Chart {
-	mode := d.mode()
+	rows, mode := inOneMode(d.rows())
 	c := &Chart{
 		Name:     "corun",
-		title:    "Co-run and contamination",
-		subtitle: "share of a CPU that the thread with the least got while it was measured; 100 % is undisturbed (" + mode + ")",
+		title:    "CPU share of the benchmark threads",
+		subtitle: "smallest CPU share of any thread; higher is better (" + mode + ")",
 		yLabel:   "per cent of a CPU",
+		grouped:  true,
 		figure: figure{
 			text: func(y float64) string { return plain(y) + " %" }, name: "smallest share of a CPU", fixed: true, order: 1,
 			rules: []rule{{100 * (1 - result.Tolerated), "in doubt"}, {50, "apart"}},
 		},
 	}
-	for _, row := range fewAndMany(d.in(mode)) {
+	for _, row := range fewAndMany(rows) {
 		var shares []float64
 		disturbed, apart := 0, 0
 		for _, s := range row.Slices {
@@ -40,9 +41,9 @@ func (d *drawing) corun() []*Chart {
 		if len(shares) == 0 {
 			continue
 		}
-		note := fmt.Sprintf("%d of %d slices disturbed", disturbed, len(row.Slices))
+		note := fmt.Sprintf("%d of %d samples under external load", disturbed, len(row.Slices))
 		if apart > 0 {
-			note += fmt.Sprintf(", in %d the threads may have taken turns", apart)
+			note += fmt.Sprintf(", in %d the threads may not have overlapped", apart)
 		}
 		pt := single(stats.Summarize(shares).Median, d.doubtful(row), note)
 		for _, s := range shares {
@@ -50,7 +51,7 @@ func (d *drawing) corun() []*Chart {
 		}
 		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
-	note := fmt.Sprintf("Median of the slices; lines: their range. Below %.0f %% (dashed) a slice is disturbed, unless its threads only waited for one another; with 50 %% or less two threads may have taken turns.", 100*(1-result.Tolerated))
+	note := fmt.Sprintf("Median and range of the samples. Below %.0f %% (dashed) external load interfered, unless the threads blocked each other; at 50 %% or less they may not have overlapped.", 100*(1-result.Tolerated))
 	d.caption(c, note)
 	return c.dotted("workload")
 }

@@ -42,10 +42,10 @@ func (d *drawing) costsOf(variant string) []*Chart {
 	c := &Chart{
 		Name:     "costs-" + fileName(variant),
 		title:    variant + ": costs",
-		subtitle: "time per operation as a multiple of the aim; to pass, at most 1 (dashed)",
-		yLabel:   "multiple of the aim",
+		subtitle: "time per operation as a multiple of the target; to pass, at most 1 (dashed)",
+		yLabel:   "multiple of the target",
 		verdicts: true,
-		figure:   figure{text: plain, name: "time per operation as a multiple of the aim", log: true, fixed: true, order: -1, rules: []rule{{1, "aim"}}},
+		figure:   figure{text: plain, name: "time per operation as a multiple of the target", log: true, fixed: true, order: -1, rules: []rule{{1, "aim"}}},
 	}
 	lines := costs.Judge(d.run, []string{variant}, func(string) bool { return true }, d.run.Env.CPUs())
 	counts := map[costs.Verdict]int{}
@@ -64,7 +64,7 @@ func (d *drawing) costsOf(variant string) []*Chart {
 			if l.Aim == "" || !(l.OfAim > 0) || l.Verdict != v.verdict {
 				continue
 			}
-			note := fmt.Sprintf("%s, aim at most %s", duration(l.NsPerOp), l.Aim)
+			note := fmt.Sprintf("%s, target at most %s", duration(l.NsPerOp), l.Aim)
 			if l.Reason != "" {
 				note += "; " + l.Reason
 			}
@@ -79,7 +79,7 @@ func (d *drawing) costsOf(variant string) []*Chart {
 	note := "Medians over repetitions."
 	if n := counts[costs.Unknown]; n > 0 {
 		c.summary = fmt.Sprintf("%d pass, %d miss, %d are unknown.", counts[costs.Pass], counts[costs.Miss], n)
-		note += " Hollow: unknown, as too few of these were undisturbed."
+		note += " Hollow: unknown, as too few were free of external load."
 	}
 	if len(without) > 0 {
 		note += " Not drawn: " + strings.Join(without, "; ") + "."

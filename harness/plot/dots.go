@@ -17,6 +17,8 @@ const (
 	rowSpace = vg.Length(7)
 )
 
+var ruleStyle = draw.LineStyle{Color: faint, Width: vg.Points(0.9), Dashes: []vg.Length{3, 2}}
+
 // lanes are the lines that have a point in that row, in any panel: by their indexes,
 // which are the same in all panels.
 func (c *Chart) lanes(row int) (lines []int) {
@@ -62,7 +64,7 @@ func (pn plotter) dots(c draw.Canvas, p *gonum.Plot, toX func(float64) vg.Length
 	f := pn.chart.figure
 	for _, r := range f.rules {
 		x := toX(r.at)
-		c.StrokeLine2(draw.LineStyle{Color: faint, Width: vg.Points(0.9), Dashes: []vg.Length{3, 2}}, x, c.Min.Y, x, c.Max.Y)
+		c.StrokeLine2(ruleStyle, x, c.Min.Y, x, c.Max.Y)
 	}
 	name := words(labelSize, ink, false)
 	name.YAlign = draw.YTop
@@ -116,7 +118,11 @@ type legendEntry struct {
 // entries lays the legend out within a width.
 func (c *Chart) entries(width vg.Length) (list []legendEntry, height vg.Length) {
 	x, y := vg.Length(0), vg.Length(0)
-	for _, l := range firstLines(c.panels) {
+	lines := firstLines(c.panels)
+	if c.grouped && len(c.figure.rules) == 1 {
+		lines = append(lines, line{name: c.figure.rules[0].label}) // no marker: it stands for the rule
+	}
+	for _, l := range lines {
 		w := legendMark + words(labelSize, ink, false).Width(l.name)
 		if x > 0 && x+w > width {
 			x, y = 0, y+legendLine
@@ -138,8 +144,14 @@ func (c *Chart) legend(dc draw.Canvas, of func(line) pens) draw.Canvas {
 	style := words(labelSize, ink, false)
 	style.YAlign = draw.YCenter
 	for _, e := range list {
-		pens := of(e.line)
 		y := dc.Max.Y - e.y - legendLine/2
+		if e.look.marker == nil {
+			style.Color = ink
+			dc.StrokeLine2(ruleStyle, dc.Min.X+e.x, y, dc.Min.X+e.x+legendMark-3, y)
+			dc.FillText(style, vg.Point{X: dc.Min.X + e.x + legendMark, Y: y}, e.name)
+			continue
+		}
+		pens := of(e.line)
 		hollow := c.verdicts && !slices.ContainsFunc(e.points, func(pt point) bool { return !pt.hollow })
 		e.look.marker.draw(dc, vg.Point{X: dc.Min.X + e.x + radius + 1, Y: y}, radius, pens, hollow)
 		style.Color = pens.label

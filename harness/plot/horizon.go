@@ -14,17 +14,17 @@ const (
 
 // horizon draws how far the horizon was behind, a row for each workload that asks.
 func (d *drawing) horizon() []*Chart {
-	mode := d.mode()
+	all, mode := inOneMode(d.rows())
 	c := &Chart{
 		Name:     "horizon",
 		title:    "Horizon lag",
-		subtitle: "xids between the newest and the horizon when it was asked for: versions in between cannot be collected; lower is better (" + mode + ")",
+		subtitle: "xids from the horizon to the newest xid, whose versions vacuum must keep; lower is better (" + mode + ")",
 		yLabel:   "xids",
 		figure:   figure{text: plain, name: "xids that the horizon is behind", log: true, fixed: true, order: -1, floor: 0.5},
 	}
 	median := false
 	var rows []*result.Row
-	for _, row := range d.in(mode) {
+	for _, row := range all {
 		_, mean := row.Metric(lagMean)
 		_, med := row.Metric(lagMedian)
 		if mean || med {
@@ -38,16 +38,16 @@ func (d *drawing) horizon() []*Chart {
 		} else {
 			median = true
 			y, _ := row.Metric(lagMedian)
-			pt = single(y, d.doubtful(row), "median, and the greatest")
+			pt = single(y, d.doubtful(row), "median and maximum")
 			if most, ok := row.Metric(lagMax); ok {
 				pt.hi = max(most, y)
 			}
 		}
 		c.dot(format.Plural(row.Threads, "thread"), row.FullName(), row.Variant, d.looks[row.Variant], pt)
 	}
-	note := "Mean over the times that the workload asked."
+	note := "Mean over the workload's horizon queries."
 	if median {
-		note += " Of a replayed trace the median, with a line up to the greatest."
+		note += " For a replayed trace: the median, with a line to the maximum."
 	}
 	d.caption(c, note)
 	return c.dotted("workload")

@@ -18,16 +18,17 @@ type Kind struct {
 // Kinds returns all kinds, in the order in which [Charts] draws them.
 func Kinds() []Kind {
 	return []Kind{
-		{"throughput", "ops per second against threads, and how it scales", each((*drawing).throughput)},
-		{"cost", "time per op against the number of active transactions", each((*drawing).cost)},
-		{"latency", "time of manager calls against the percentile", each((*drawing).latency)},
+		{"throughput", "throughput against threads", each((*drawing).throughput)},
+		{"cost", "time per op against open transactions", each((*drawing).cost)},
+		{"latency", "latency of manager calls by percentile", each((*drawing).latency)},
 		{"response", "response time of requests against the percentile", each((*drawing).response)},
 		{"trace", "a replayed trace: its transactions per second against threads", each((*drawing).trace)},
-		{"why", "what the variants counted, with -explain: pushes, retries, ticks and the like", each((*drawing).why)},
-		{"horizon", "how far the horizon is behind", (*drawing).horizon},
-		{"memory", "bytes and allocations per op, memory kept, and what the garbage collector costs", (*drawing).memory},
-		{"corun", "which figures can be trusted: the share of a CPU that threads got", (*drawing).corun},
-		{"costs", "costs as multiples of their aims, of a run with -costs", (*drawing).costs},
+		{"why", "event counters from a run with -explain, such as pushes and retries", each((*drawing).why)},
+		{"horizon", "horizon lag in xids", (*drawing).horizon},
+		{"memory", "bytes and allocations per op, retained memory, Go GC overhead", (*drawing).memory},
+		{"corun", "CPU share of the threads, which reveals external load", (*drawing).corun},
+		{"costs", "costs as multiples of their performance targets, from a run with -costs", (*drawing).costs},
+		{"overview", "speed-up of every variant over the baseline on every workload", (*drawing).overview},
 	}
 }
 
@@ -74,9 +75,9 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 		switch {
 		case used[name]:
 		case slices.Contains(kinds, name):
-			return nil, fmt.Errorf("no figures for a picture of %s%s", name, wanting[name])
+			return nil, fmt.Errorf("no data for a plot of %s%s", name, wanting[name])
 		default:
-			return nil, fmt.Errorf("there is no kind of picture %q; there are %s", name, strings.Join(kinds, ", "))
+			return nil, fmt.Errorf("there is no kind of plot %q; there are %s", name, strings.Join(kinds, ", "))
 		}
 	}
 	return list, nil
@@ -84,6 +85,7 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 
 // wanting says how to get figures of kinds that not every run has.
 var wanting = map[string]string{
+	"overview": ": measure two variants or more",
 	"response": ": measure them with xbench run -rate",
 	"why":      ": measure them with xbench run -explain",
 	"costs":    ": measure them with xbench run -costs",

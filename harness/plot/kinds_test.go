@@ -13,26 +13,26 @@ import (
 
 // TestKindsStructure is TestStructure for the kinds that sampleRun has no figures for.
 func TestKindsStructure(t *testing.T) {
-	const want = `response-short-transactions: time within which that share of the requests was served, at a rate since each was due; lower is better (6 threads, pinned, gc off) (closed loop)
+	const want = `response-short-transactions: response time by percentile, at a fixed rate measured from the scheduled start; lower is better (6 threads, pinned, gc off) (closed loop)
   [closed loop] rwmutex:xxxxxxxxx sharded:xxxxxxxxx epoch-ordered:xxxxxxxxx
 trace-shop: million transactions per second, all threads together; higher is better (pinned, gc off)
   [pinned, gc off] rwmutex:xxxxx sharded:xoxxx epoch-ordered:xxxxx
-why-short-transactions: what the variants counted per 1000 transactions (6 threads, pinned, gc off)
+why-short-transactions: events per 1000 transactions (6 threads, pinned, gc ballast)
   [] rwmutex:xx sharded:xx epoch-ordered:xx
-horizon: xids between the newest and the horizon when it was asked for: versions in between cannot be collected; lower is better (pinned, gc off)
+horizon: xids from the horizon to the newest xid, whose versions vacuum must keep; lower is better (pinned, gc off)
   [1 thread] rwmutex:xx sharded:xx epoch-ordered:xx
   [6 threads] rwmutex:xx sharded:xx epoch-ordered:xx
 memory-bytes: bytes allocated per op; lower is better (6 threads, pinned, gc off)
   [] rwmutex:xxxx sharded:xxxx epoch-ordered:xxxx
 memory-allocs: allocations per op; lower is better (6 threads, pinned, gc off)
   [] rwmutex:xxxx sharded:xxxx epoch-ordered:xxxx
-memory-retained: bytes of live memory left behind per op; lower is better (6 threads, pinned, gc off)
+memory-retained: live heap growth in bytes per op; lower is better (6 threads, pinned, gc ballast)
   [] rwmutex:x sharded:x epoch-ordered:x
-memory-pauses: per mille of the measured time for which everything stood still; lower is better (6 threads, pinned, gc ballast)
+memory-pauses: stop-the-world time in per mille of the measured time; lower is better (6 threads, pinned, gc ballast)
   [6 threads, pinned, gc ballast] rwmutex:x sharded:x epoch-ordered:x
-memory-collected: time per op with the collector running, as a multiple of that with it off; lower is better (6 threads, pinned, gc ballast)
+memory-collected: time per op with the Go GC on, relative to GC off; lower is better (6 threads, pinned, gc ballast)
   [6 threads, pinned, gc ballast] rwmutex:x sharded:x epoch-ordered:x
-costs-epoch: time per operation as a multiple of the aim; to pass, at most 1 (dashed)
+costs-epoch: time per operation as a multiple of the target; to pass, at most 1 (dashed)
   [1 thread] pass:xxxx miss:xxxxxxxxxxx unknown:o
   [2 threads] pass:xxxxxxxxxxxxxx miss:xxx unknown:o
 `
@@ -128,7 +128,7 @@ func TestDotsAreTheFigures(t *testing.T) {
 			t.Errorf("%s of %s, %s: %+v, want %+v", c.chart, c.name, c.category, got, c.want)
 		}
 	}
-	if note := at(t, chart("corun"), 0, "rwmutex", short).note; note != "1 of 7 slices disturbed" {
+	if note := at(t, chart("corun"), 0, "rwmutex", short).note; note != "1 of 7 samples under external load" {
 		t.Errorf("co-run: %q", note)
 	}
 	if why := chart("why-" + short); slices.Contains(why.categories, "held") {
@@ -206,7 +206,7 @@ func TestScaling(t *testing.T) {
 		t.Error("no curve in the sample")
 	}
 	few := sampleRun(1, 2)
-	if c := Charts(few)[0]; !strings.Contains(c.caption[0], "that takes 5 numbers of threads") || c.panels[0].lines[0].curve != nil {
+	if c := Charts(few)[0]; !strings.Contains(c.caption[0], "needs 5 thread counts") || c.panels[0].lines[0].curve != nil {
 		t.Errorf("with two numbers of threads: %q", c.caption[0])
 	}
 	if c := Charts(sampleRun(1))[0]; strings.Contains(c.caption[0], "Scalability") {
@@ -224,8 +224,8 @@ func TestSelect(t *testing.T) {
 		{[]string{"horizon", "trace"}, "trace-shop horizon", ""},
 		{[]string{"trace", "trace-shop"}, "trace-shop", ""},
 		{[]string{"trace-shop-log"}, "trace-shop-log", ""},
-		{[]string{"pie"}, "", `no kind of picture "pie"; there are throughput, cost, latency, response, trace, why, horizon, memory, corun, costs`},
-		{[]string{"horizon", ""}, "", `no kind of picture ""`},
+		{[]string{"pie"}, "", `no kind of plot "pie"; there are throughput, cost, latency, response, trace, why, horizon, memory, corun, costs`},
+		{[]string{"horizon", ""}, "", `no kind of plot ""`},
 	} {
 		got, err := Select(charts, c.names...)
 		var names []string

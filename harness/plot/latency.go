@@ -12,7 +12,7 @@ import (
 
 // latency draws the time of manager calls against the percentile, which is
 // spaced by its number of nines, a panel for each kind of call. It shows the
-// most threads, pinned if they were, and of the parameters the last; nil if
+// most threads, in the headline mode if sampled there, and of the parameters the last; nil if
 // nothing was sampled often enough.
 func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 	rows = slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Latencies) == 0 })
@@ -21,18 +21,18 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 	}
 	// One set of conditions, the same for all variants.
 	slices.SortStableFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(cmp.Compare(a.Threads, b.Threads), boolCompare(a.Pinned, b.Pinned))
+		return cmp.Or(cmp.Compare(a.Threads, b.Threads), byMode(a, b))
 	})
 	best := rows[len(rows)-1]
 	rows, conditions := alike(rows, best)
 	c := &Chart{
 		Name:     "latency-" + fileName(workload),
 		title:    workload + ": latency of manager calls",
-		subtitle: "time within which that share of the calls returned; lower is better (" + conditions + ")",
+		subtitle: "latency by percentile; lower is better (" + conditions + ")",
 		xLabel:   "percentile",
-		yLabel:   "time of a call",
+		yLabel:   "latency",
 		xLog:     true,
-		figure:   figure{text: duration, name: "time of a call", log: true, order: -1},
+		figure:   figure{text: duration, name: "latency", log: true, order: -1},
 	}
 	var all []distribution
 	for _, row := range rows {
@@ -44,7 +44,7 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 	if len(c.panels) == 0 {
 		return nil
 	}
-	c.caption = []string{"From a sample of the calls, less the cost of reading the clock." + told, d.machine()}
+	c.caption = []string{"Sampled calls, with the timer's overhead subtracted." + told, d.machine()}
 	return c
 }
 
@@ -106,13 +106,13 @@ func (d *drawing) distributions(c *Chart, all []distribution) (told string) {
 		}
 	}
 	if short {
-		told += " 1 ns stands for what is too short to tell."
+		told += " 1 ns stands for times below the timer's resolution."
 	}
 	if len(rare) > 0 {
 		told += " Sampled too rarely: " + strings.Join(rare, ", ") + "."
 	}
 	if hollow {
-		told += " Hollow: in doubt, other work disturbed the slice that they were sampled in."
+		told += " Hollow: unreliable (sampled under external load)."
 	}
 	return told
 }

@@ -160,7 +160,7 @@ func (pn plotter) smooth(l line, toX, toY func(float64) vg.Length) (path []vg.Po
 func (pn plotter) dodge(i int) vg.Length {
 	for _, l := range pn.lines {
 		if slices.ContainsFunc(l.points, func(pt point) bool { return pt.hi > pt.lo }) {
-			return 3 * (vg.Length(i) - vg.Length(len(pn.lines)-1)/2)
+			return min(3, 10/vg.Length(len(pn.lines))) * (vg.Length(i) - vg.Length(len(pn.lines)-1)/2)
 		}
 	}
 	return 0

@@ -3,6 +3,7 @@ package plot
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
@@ -16,7 +17,7 @@ func (d *drawing) memory() (charts []*Chart) {
 		func(row *result.Row) (float64, bool) { return row.BytesPerOp, row.BytesPerOp != pin.Unknown })...)
 	charts = append(charts, d.counted("memory-allocs", "Allocations", "allocations per op", "", 0.0001,
 		func(row *result.Row) (float64, bool) { return row.AllocsPerOp, row.AllocsPerOp != pin.Unknown })...)
-	charts = append(charts, d.counted("memory-retained", "Memory kept", "bytes of live memory left behind per op", "B", 0.01,
+	charts = append(charts, d.counted("memory-retained", "Memory retained", "live heap growth in bytes per op", "B", 0.01,
 		func(row *result.Row) (float64, bool) { return row.Metric("retained-B/op") })...)
 	charts = append(charts, d.pauses()...)
 	return append(charts, d.collected()...)
@@ -25,18 +26,23 @@ func (d *drawing) memory() (charts []*Chart) {
 // counted draws what was counted, with the most threads: whoever disturbs the timing
 // does not disturb it.
 func (d *drawing) counted(name, title, what, unit string, floor float64, of func(*result.Row) (float64, bool)) []*Chart {
-	rows := most(d.in(d.mode()))
+	rows, mode := inOneMode(slices.DeleteFunc(d.rows(), func(row *result.Row) bool {
+		_, ok := of(row)
+		return !ok
+	}))
+	rows = most(rows)
 	if len(rows) == 0 {
 		return nil
 	}
 	c := &Chart{
 		Name:     name,
 		title:    title,
-		subtitle: what + "; lower is better (" + format.Plural(rows[0].Threads, "thread") + ", " + d.mode() + ")",
+		subtitle: what + "; lower is better (" + format.Plural(rows[0].Threads, "thread") + ", " + mode + ")",
 		yLabel:   what,
+		grouped:  true,
 		figure:   figure{text: plain, name: what, log: true, fixed: true, order: -1, floor: floor},
 		caption: []string{
-			fmt.Sprintf("Over all slices. What is less than %s is drawn as 0, apart.", join(plain(floor)+" "+unit)), d.machine(),
+			fmt.Sprintf("Over all samples. Values below %s are drawn as 0.", strings.TrimSpace(plain(floor)+" "+unit)), d.machine(),
 		},
 	}
 	some := false
@@ -57,11 +63,12 @@ func (d *drawing) counted(name, title, what, unit string, floor float64, of func
 func (d *drawing) pauses() []*Chart {
 	c := &Chart{
 		Name:     "memory-pauses",
-		title:    "Garbage collection: pauses",
-		subtitle: "per mille of the measured time for which everything stood still; lower is better",
+		title:    "Go GC pauses",
+		subtitle: "stop-the-world time in per mille of the measured time; lower is better",
 		yLabel:   "per mille of the time",
+		grouped:  true,
 		figure:   figure{text: plain, name: "pauses in per mille of the time", log: true, fixed: true, order: -1, floor: 0.001},
-		caption:  []string{"Over all slices. Less than 0.001 is drawn as 0, apart.", d.machine()},
+		caption:  []string{"Over all samples. Values below 0.001 are drawn as 0.", d.machine()},
 	}
 	rows := slices.DeleteFunc(d.rows(), func(row *result.Row) bool { return row.GCCycles <= 0 })
 	for _, row := range most(rows) {
@@ -81,10 +88,11 @@ func (d *drawing) pauses() []*Chart {
 func (d *drawing) collected() []*Chart {
 	c := &Chart{
 		Name:     "memory-collected",
-		title:    "What the garbage collector costs",
-		subtitle: "time per op with the collector running, as a multiple of that with it off; lower is better",
+		title:    "Go GC overhead",
+		subtitle: "time per op with the Go GC on, relative to GC off; lower is better",
 		yLabel:   "multiple of gc off",
-		figure:   figure{text: plain, name: "time per op as a multiple of gc off", log: true, order: -1, rules: []rule{{1, "no cost"}}},
+		grouped:  true,
+		figure:   figure{text: plain, name: "time per op as a multiple of gc off", log: true, order: -1, rules: []rule{{1, "no overhead"}}},
 	}
 	all := d.rows()
 	for _, row := range most(all) {
@@ -101,7 +109,7 @@ func (d *drawing) collected() []*Chart {
 			}
 		}
 	}
-	note := "Of the medians. Dashed: no cost."
+	note := "Ratio of the medians."
 	d.caption(c, note)
 	return c.dotted("workload")
 }

@@ -135,10 +135,10 @@ func TestInline(t *testing.T) {
 func TestTooltip(t *testing.T) {
 	for _, c := range []struct{ chart, want string }{
 		{"throughput-short-transactions", `<circle class="pt pt-sharded"`},
-		{"throughput-short-transactions", "; in doubt</title>"},
-		{"horizon", "sharded, shop, 1 thread: 20 (20 to 500); median, and the greatest</title>"},
+		{"throughput-short-transactions", "; unreliable</title>"},
+		{"horizon", "sharded, shop, 1 thread: 20 (20 to 500); median and maximum</title>"},
 		{"why-short-transactions", "rwmutex, ticks: 167; the clock &lt;moved&gt; &amp; went on</title>"},
-		{"costs-epoch", "unknown, Status, decided, 1 thread: 10; 40 ns, aim at most 2 C; only 0 of 6 repetitions were undisturbed; in doubt</title>"},
+		{"costs-epoch", "unknown, Status, decided, 1 thread: 10; 40 ns, target at most 2 C; only 0 of 6 repetitions were undisturbed; unreliable</title>"},
 	} {
 		got, err := only(richCharts(), c.chart)[0].Inline("x")
 		if err != nil {
@@ -154,7 +154,7 @@ func TestTooltip(t *testing.T) {
 		t.Fatal(err)
 	}
 	pt := at(t, c, 0, "sharded", 2.0)
-	want := fmt.Sprintf("sharded, 2 threads: %s (%s to %s); in doubt<", plain(pt.y), plain(pt.lo), plain(pt.hi))
+	want := fmt.Sprintf("sharded, 2 threads: %s (%s to %s); unreliable<", plain(pt.y), plain(pt.lo), plain(pt.hi))
 	if !strings.Contains(svg, want) {
 		t.Errorf("no %q in %s", want, svg)
 	}
@@ -397,7 +397,7 @@ func TestAlt(t *testing.T) {
 		}
 		want += fmt.Sprintf(" %s: 6 threads: lowest %s %s, highest %s %s.", p.title, low.name, plain(least.y), high.name, plain(most.y))
 	}
-	want += " 2 of 30 figures are in doubt."
+	want += " 2 of 30 measurements are unreliable."
 	if got := c.Alt(); got != want {
 		t.Errorf("%q, want %q", got, want)
 	}

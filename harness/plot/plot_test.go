@@ -45,7 +45,7 @@ func outline(charts []*Chart) string {
 func TestStructure(t *testing.T) {
 	const want = `throughput-short-transactions: million transactions per second, all threads together; higher is better (pinned, gc off)
   [pinned, gc off] rwmutex:xxx sharded:xox epoch-ordered:xxx
-latency-short-transactions: time within which that share of the calls returned; lower is better (4 threads, pinned, gc off)
+latency-short-transactions: latency by percentile; lower is better (4 threads, pinned, gc off)
   [begin] rwmutex:xxxxxxxxx sharded:xxxxxxxxx epoch-ordered:ooooooooo
   [snapshot] rwmutex:xxxxxxxxx sharded:xxxxxxxxx epoch-ordered:ooooooooo
   [commit] rwmutex:xxxxxxxxx sharded:xxxxxxxxx epoch-ordered:ooooooooo
@@ -58,14 +58,17 @@ throughput-idle-active: million transactions per second, all threads together; h
   [active=16, unpinned] rwmutex:xxx sharded:xxx epoch-ordered:xxx
   [active=256, unpinned] rwmutex:xxx sharded:xxx epoch-ordered:xxx
   [active=4096, unpinned] rwmutex:xxx sharded:xxx epoch-ordered:xxx
-cost-idle-active: time of a thread per transaction; lower is better (gc off)
+cost-idle-active: thread time per transaction; lower is better (gc off)
   [1 thread, pinned] rwmutex:x|xxx sharded:x|xxx epoch-ordered:x|xxx
   [4 threads, pinned] rwmutex:x|xxx sharded:x|xxx epoch-ordered:x|xxx
   [1 thread, unpinned] rwmutex:x|xxx sharded:x|xxx epoch-ordered:x|xxx
   [4 threads, unpinned] rwmutex:x|xxx sharded:x|xxx epoch-ordered:x|xxx
-corun: share of a CPU that the thread with the least got while it was measured; 100 % is undisturbed (pinned, gc off)
+corun: smallest CPU share of any thread; higher is better (pinned, gc off)
   [1 thread] rwmutex:xxxxx sharded:xxxxx epoch-ordered:xxxxx
   [4 threads] rwmutex:xxxxx sharded:xxxxx epoch-ordered:xxxxx
+overview: throughput ratio, log scale; higher is better (pinned, gc off)
+  [1 thread] sharded:xxxxxx epoch-ordered:xxxxxx
+  [4 threads] sharded:xxxxxx epoch-ordered:xxxxxx
 `
 	if got := outline(Charts(sampleRun(1, 2, 4))); got != want {
 		t.Errorf("got:\n%s", got)
@@ -94,17 +97,17 @@ func TestCaption(t *testing.T) {
 	r := sampleRun(1, 2)
 	r.Partial = true
 	caption := strings.Join(Charts(r)[0].caption, " ")
-	for _, want := range []string{r.Env.CPU, "2 CPUs", r.Env.Go, "2026-01-02", r.Env.Fingerprint(), "partial run", "Median of 7 slices", "Hollow"} {
+	for _, want := range []string{r.Env.CPU, "2 CPUs", r.Env.Go, "2026-01-02", r.Env.Fingerprint(), "partial run", "Median of 7 samples", "Hollow"} {
 		if !strings.Contains(caption, want) {
 			t.Errorf("no %q in the caption %q", want, caption)
 		}
 	}
 	for threads, hollow := range map[int]bool{2: false, 4: true} { // by the sampled slice, not by the others
-		if c := Charts(sampleRun(threads))[1]; strings.Contains(c.caption[0], "slice that they were sampled in") != hollow {
+		if c := Charts(sampleRun(threads))[1]; strings.Contains(c.caption[0], "sampled under external load") != hollow {
 			t.Errorf("%d threads: caption %q of %s", threads, c.caption[0], c.Name)
 		}
 	}
-	if cost := Charts(r)[3]; !strings.Contains(cost.caption[0], "0 has no place") || strings.Contains(cost.caption[0], "Hollow") {
+	if cost := Charts(r)[3]; !strings.Contains(cost.caption[0], "0 is drawn left") || strings.Contains(cost.caption[0], "Hollow") {
 		t.Errorf("caption %q of %s", cost.caption[0], cost.Name)
 	}
 }
@@ -143,9 +146,9 @@ func TestCaptionFitsTheSlices(t *testing.T) {
 		slices [2]int // of the first row, of the others
 		want   string
 	}{
-		{[2]int{3, 3}, "Median of 3 slices; whiskers: their range."},
-		{[2]int{3, 7}, "Median of 3 to 7 slices; whiskers: its 95 % interval, or the range of fewer than 6."},
-		{[2]int{7, 7}, "Median of 7 slices; whiskers: its 95 % interval."},
+		{[2]int{3, 3}, "Median of 3 samples; whiskers: their range."},
+		{[2]int{3, 7}, "Median of 3 to 7 samples; whiskers: 95 % confidence interval, or the range of fewer than 6."},
+		{[2]int{7, 7}, "Median of 7 samples; whiskers: 95 % confidence interval."},
 	} {
 		r := sampleRun(1)
 		first := true
@@ -192,7 +195,7 @@ func TestLooksDiffer(t *testing.T) {
 	same := func(a, b look) (color, dash, marker bool) {
 		return a.color == b.color, slices.Equal(a.dashes, b.dashes), slices.Equal(a.marker, b.marker)
 	}
-	for i := range 49 {
+	for i := range 100 {
 		for j := range i {
 			color, dash, marker := same(lookOf(i), lookOf(j))
 			if color && (dash || marker) {
@@ -222,7 +225,10 @@ func TestEncode(t *testing.T) {
 		text := svgText(t, svg)
 		want := []string{c.title, "rwmutex", "sharded", "epoch-ordered", c.yLabel, c.xLabel}
 		if c.categories != nil {
-			want = append(want[:5], c.categories...)
+			want = append(want[:5], strings.Split(strings.Join(c.categories, "/"), "/")...)
+		}
+		if c.Kind == "overview" {
+			want[1] += " (baseline)"
 		}
 		for _, want := range want {
 			if !slices.Contains(text, want) {
@@ -275,7 +281,7 @@ func TestSmallRuns(t *testing.T) {
 		r.Rows[i].Unit, r.Rows[i].GC = "", ""
 	}
 	charts := Charts(r)
-	if len(charts) != 5 {
+	if len(charts) != 6 {
 		t.Fatalf("%d charts", len(charts))
 	}
 	for _, c := range charts {
@@ -402,7 +408,7 @@ func TestWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := []string{"run-throughput-short-transactions.svg", "run-throughput-short-transactions.png"}
-	if len(paths) != 4 || filepath.Base(paths[0]) != want[0] || filepath.Base(paths[1]) != want[1] {
+	if len(paths) != 6 || filepath.Base(paths[0]) != want[0] || filepath.Base(paths[1]) != want[1] {
 		t.Errorf("wrote %v", paths)
 	}
 	for _, path := range paths {
@@ -458,7 +464,7 @@ func TestResponse(t *testing.T) {
 	if !slices.Equal(titles, []string{"closed loop", "200000/s", "2 million/s"}) || !strings.Contains(c.subtitle, "2 threads, pinned, gc off") {
 		t.Errorf("panels %q of %q", titles, c.subtitle)
 	}
-	for _, want := range []string{"Hollow", "beyond what can be done"} {
+	for _, want := range []string{"Hollow", "beyond saturation"} {
 		if !strings.Contains(c.caption[0], want) {
 			t.Errorf("no %q in %q", want, c.caption[0])
 		}

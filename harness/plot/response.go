@@ -15,13 +15,13 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 		return nil
 	}
 	best := slices.MaxFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(cmp.Compare(a.Threads, b.Threads), boolCompare(a.Pinned, b.Pinned))
+		return cmp.Or(cmp.Compare(a.Threads, b.Threads), byMode(a, b))
 	})
 	rows, conditions := alike(rows, best)
 	c := &Chart{
 		Name:     "response-" + fileName(workload),
 		title:    workload + ": response time of requests",
-		subtitle: "time within which that share of the requests was served, at a rate since each was due; lower is better (" + conditions + ")",
+		subtitle: "response time by percentile, at a fixed rate measured from the scheduled start; lower is better (" + conditions + ")",
 		xLabel:   "percentile",
 		yLabel:   "response time",
 		xLog:     true,
@@ -41,7 +41,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	}
 	note := "A request is a batch of the workload." + told
 	if saturated {
-		note += " Where a rate is beyond what can be done, times grow for as long as it lasts."
+		note += " At a rate beyond saturation, response times grow with the length of the run."
 	}
 	c.caption = []string{note, d.machine()}
 	return c

@@ -38,13 +38,13 @@ func (d *drawing) scaling(c *Chart, workload string) {
 		}
 	}
 	if len(fits) > 0 {
-		c.caption[0] += " Thin: the curve of the Universal Scalability Law: " + strings.Join(fits, "; ") + "."
+		c.caption[0] += " Thin lines: Universal Scalability Law fit: " + strings.Join(fits, "; ") + "."
 	}
 	if len(unfit) > 0 {
-		c.caption[0] += " It does not describe the points of " + format.List(unfit, "and") + "."
+		c.caption[0] += " The Universal Scalability Law does not fit " + format.List(unfit, "and") + "."
 	}
 	if few {
-		c.caption[0] += fmt.Sprintf(" No curve of the Universal Scalability Law is fitted: that takes %d numbers of threads.", stats.MinPoints)
+		c.caption[0] += fmt.Sprintf(" A Universal Scalability Law fit needs %d thread counts.", stats.MinPoints)
 	}
 }
 

@@ -3,6 +3,7 @@ package plot
 import (
 	"image/color"
 	"math"
+	"slices"
 
 	xfont "golang.org/x/image/font"
 	"gonum.org/v1/plot/font"
@@ -19,7 +20,7 @@ type look struct {
 	marker marker
 }
 
-// looks are assigned to the variants in order. The hues are those of Okabe and Ito,
+// looks are assigned to the variants in order. The first seven hues are those of Okabe and Ito,
 // "Color Universal Design" (2008), less yellow, dark enough for lines on white;
 // neighbours in the list differ in lightness, too.
 var looks = []look{
@@ -30,10 +31,13 @@ var looks = []look{
 	{4, rgb(0xC4659B), []vg.Length{12, 4}, nabla},
 	{5, rgb(0x2E9CCB), []vg.Length{4, 2, 1, 2, 1, 2}, pentagon},
 	{6, rgb(0xB03A00), []vg.Length{1, 3}, hexagon},
+	{7, rgb(0x8A5CF5), []vg.Length{4, 4}, star(5, math.Pi/2)},
+	{8, rgb(0x6B1040), []vg.Length{10, 2, 4, 2}, polygon(3, 0, 1.25)},
+	{9, rgb(0x808A38), []vg.Length{5, 1.5}, star(4, math.Pi/4)},
 }
 
 // lookOf returns the look of the i'th variant. Beyond the list colours repeat
-// with other dashes, so that no two of the first 49 are alike.
+// with other dashes, so that no two of the first 100 are alike.
 func lookOf(i int) look {
 	l := looks[i%len(looks)]
 	other := looks[(i+i/len(looks))%len(looks)]
@@ -44,6 +48,30 @@ func lookOf(i int) look {
 // familiar are the variants that look the same in the pictures of all runs, also of
 // those that lack some. The looks of others follow, as they come.
 var familiar = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered"}
+
+// assignLooks gives each variant a look. Unfamiliar variants borrow the looks of absent
+// familiar ones before any colour repeats.
+func assignLooks(variants []string) map[string]look {
+	of := map[string]look{}
+	free := slices.Clone(looks[len(familiar):])
+	for i, v := range familiar {
+		if slices.Contains(variants, v) {
+			of[v] = looks[i]
+		} else {
+			free = append(free, looks[i])
+		}
+	}
+	for _, v := range variants {
+		switch {
+		case slices.Contains(familiar, v):
+		case len(free) > 0:
+			of[v], free = free[0], free[1:]
+		default:
+			of[v] = lookOf(len(of))
+		}
+	}
+	return of
+}
 
 // The roles of colours that are not a variant's.
 var (
@@ -89,6 +117,14 @@ func polygon(corners int, turn, size float64) marker {
 	return m
 }
 
+func star(tips int, turn float64) marker {
+	m := polygon(2*tips, turn, 1.35)
+	for i := 1; i < len(m); i += 2 {
+		m[i] = m[i].Scale(0.48)
+	}
+	return m
+}
+
 // draw draws the marker around a point, hollow or filled.
 func (m marker) draw(c draw.Canvas, at vg.Point, radius vg.Length, p pens, hollow bool) {
 	outline := make([]vg.Point, 0, len(m)+1)
@@ -101,7 +137,7 @@ func (m marker) draw(c draw.Canvas, at vg.Point, radius vg.Length, p pens, hollo
 		fill = p.hollow
 	}
 	c.FillPolygon(fill, outline)
-	c.StrokeLines(draw.LineStyle{Color: p.series, Width: vg.Points(1.1)}, outline)
+	c.StrokeLines(draw.LineStyle{Color: p.series, Width: radius * 11 / 32}, outline)
 }
 
 // pens are the colours that a line of a chart is drawn in.

@@ -39,9 +39,12 @@ func niceStep(x float64) float64 {
 // those, every second or third power where there are many.
 type logTicks struct{ text func(float64) string }
 
+// denseDecades is the range below which 2 and 5 are labelled too.
+const denseDecades = 2.2
+
 func (l logTicks) Ticks(lo, hi float64) []gonum.Tick {
 	decades := math.Log10(hi / lo)
-	dense, step := decades < 2.2, int(decades/7)+1
+	dense, step := decades < denseDecades, int(decades/7)+1
 	var ticks []gonum.Tick
 	for e := int(math.Floor(math.Log10(lo))); e <= int(math.Ceil(math.Log10(hi))); e++ {
 		for m := 1; m <= 9; m++ {

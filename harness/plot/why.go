@@ -10,8 +10,7 @@ import (
 // why draws what the variants counted by which they explain what they cost, under
 // the most threads, and of the parameters the last, in one mode; nil if nothing was.
 func (d *drawing) why(workload string, rows []*result.Row) *Chart {
-	mode := d.mode()
-	rows = slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Counters) == 0 || row.Mode() != mode })
+	rows, _ = inOneMode(slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Counters) == 0 }))
 	if len(rows) == 0 {
 		return nil
 	}
@@ -20,11 +19,11 @@ func (d *drawing) why(workload string, rows []*result.Row) *Chart {
 	rows, conditions := alike(rows, best)
 	c := &Chart{
 		Name:     "why-" + fileName(workload),
-		title:    workload + ": why",
-		subtitle: "what the variants counted per 1000 " + unit(best) + "s (" + conditions + ")",
+		title:    workload + ": event counters",
+		subtitle: "events per 1000 " + unit(best) + "s (" + conditions + ")",
 		yLabel:   "per 1000 " + unit(best) + "s",
 		figure:   figure{text: plain, name: "counted per 1000 " + unit(best) + "s", log: true, fixed: true},
-		caption:  []string{"Where a variant has no mark, it does not count that, or it did not happen.", d.machine()},
+		caption:  []string{"No marker: the variant has no such counter, or it stayed at zero.", d.machine()},
 	}
 	for _, row := range rows {
 		for _, n := range row.Counters {

@@ -7,24 +7,27 @@ import (
 	"xidlab/harness/result"
 )
 
-// Charts of several workloads are dot plots, of the rows in one mode: pinned if some
-// were, and with the garbage collector as it was set first.
-
-// mode returns that mode.
-func (d *drawing) mode() string {
-	mode := ""
-	pinned := false
-	for _, row := range d.rows() {
-		if mode == "" || row.Pinned && !pinned {
-			mode, pinned = row.Mode(), row.Pinned
-		}
-	}
-	return mode
+// byMode orders rows by their mode, with the headline mode last.
+func byMode(a, b *result.Row) int {
+	return cmp.Compare(result.ModeRank(a.Pinned, a.GC), result.ModeRank(b.Pinned, b.GC))
 }
 
-// in returns the rows in that mode, in the order of workloads.
-func (d *drawing) in(mode string) []*result.Row {
-	return slices.DeleteFunc(d.rows(), func(row *result.Row) bool { return row.Mode() != mode })
+// inOneMode returns the rows of the mode that covers the most workloads. Among equals
+// it prefers the headline mode.
+func inOneMode(rows []*result.Row) (same []*result.Row, mode string) {
+	if len(rows) == 0 {
+		return nil, ""
+	}
+	covered := map[string][]string{}
+	for _, row := range rows {
+		if m, name := row.Mode(), row.FullName(); !slices.Contains(covered[m], name) {
+			covered[m] = append(covered[m], name)
+		}
+	}
+	mode = slices.MaxFunc(rows, func(a, b *result.Row) int {
+		return cmp.Or(len(covered[a.Mode()])-len(covered[b.Mode()]), byMode(a, b))
+	}).Mode()
+	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return row.Mode() != mode }), mode
 }
 
 // rows returns a new slice of all rows, in the order of workloads.
@@ -104,7 +107,7 @@ func (d *drawing) doubtful(row *result.Row) bool {
 // any, and the machine.
 func (d *drawing) caption(c *Chart, note string) {
 	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
-		note += " Hollow: in doubt, half of the slices or more were disturbed by other work."
+		note += " Hollow: unreliable (external load, or threads that did not overlap)."
 	}
 	c.caption = []string{note, d.machine()}
 }

@@ -49,7 +49,7 @@ func (c *Chart) alt(panels []panel) string {
 		}
 	}
 	if hollow > 0 {
-		fmt.Fprintf(&b, " %d of %d figures are in doubt.", hollow, len(points))
+		fmt.Fprintf(&b, " %d of %d measurements are unreliable.", hollow, len(points))
 	}
 	return b.String()
 }
@@ -137,7 +137,7 @@ func (c *Chart) tell(p panel, l line, pt point) string {
 		s += "; " + pt.note
 	}
 	if pt.hollow {
-		s += "; in doubt"
+		s += "; unreliable"
 	}
 	return s
 }

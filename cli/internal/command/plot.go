@@ -19,10 +19,10 @@ const resultsDir = "results"
 
 func plotCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("plot", &inv.help)
-	out := fs.String("o", "", "write the pictures into the folder `DIR`, or a single one into a file\n\twhose name ends in .svg or .png (default: beside the results)")
-	kinds := fs.String("kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of pictures such as\n\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
+	out := fs.String("o", "", "write the plots into the folder `DIR`, or a single one into a file\n\twhose name ends in .svg or .png (default: beside the results)")
+	kinds := fs.String("kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
 	c := &ffcli.Command{
-		Name: "plot", ShortUsage: "xbench plot [-kind NAMES] [-o DIR|FILE] [RESULT...]", ShortHelp: "Draw the plots and print the tables of results again.",
+		Name: "plot", ShortUsage: "xbench plot [-kind NAMES] [-o DIR|FILE] [RESULT...]", ShortHelp: "Draw the plots and print the tables of stored results.",
 		LongHelp: `RESULT is a .json or .bench file that xbench run wrote; without one it is the
 newest in the folder ` + resultsDir + `.
 
@@ -30,8 +30,8 @@ KINDS
 ` + kindHelp() + `
 EXAMPLES
   xbench plot
-  xbench plot results/*/20260102T030405Z.json -o pictures
-  xbench plot -kind horizon,memory -o pictures
+  xbench plot results/*/20260102T030405Z.json -o plots
+  xbench plot -kind horizon,memory -o plots
   xbench plot -kind throughput-txn -o txn.svg
 
 ` + exitHelp,
@@ -53,7 +53,7 @@ EXAMPLES
 			return drawSome(inv, files, strings.Split(*kinds, ","), *out)
 		}
 		if plot.IsFile(*out) {
-			return usageError(fmt.Errorf("-o %s: name the picture too, with -kind; or a folder for all of them", *out))
+			return usageError(fmt.Errorf("-o %s: name the plot too, with -kind; or a folder for all of them", *out))
 		}
 		return drawAll(inv, files, *out)
 	}
@@ -119,7 +119,7 @@ func drawSome(inv *invocation, files, names []string, out string) error {
 	}
 	if plot.IsFile(out) {
 		if len(titles) != 1 {
-			return usageError(fmt.Errorf("-o %s: these are %d pictures: name a folder, or one of them with -kind: %s", out, len(titles), strings.Join(titles, ", ")))
+			return usageError(fmt.Errorf("-o %s: these are %d plots: name a folder, or one of them with -kind: %s", out, len(titles), strings.Join(titles, ", ")))
 		}
 		if err := all[0][0].WriteFile(out); err != nil {
 			return environmentError(err)

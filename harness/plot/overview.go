@@ -1,0 +1,60 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+)
+
+// overview draws the speed-ups of package summary. It needs two variants.
+func (d *drawing) overview() []*Chart {
+	s := summary.New(d.run)
+	if s == nil {
+		return nil
+	}
+	name := "speed-up over " + s.Baseline
+	c := &Chart{
+		Name:     "overview",
+		title:    "Speed-up over " + s.Baseline,
+		subtitle: "throughput ratio, log scale; higher is better (" + s.Mode + ")",
+		yLabel:   name,
+		grouped:  true,
+		figure: figure{
+			text: func(y float64) string { return plain(y) + "×" }, name: name, log: true, fixed: true, order: 1,
+			rules: []rule{{1, s.Baseline + " (baseline)"}},
+		},
+	}
+	var samples []int
+	add := func(p summary.Panel, of summary.Case) {
+		for v, cell := range of.Cells {
+			if x, variant := cell.Speedup, s.Variants[v]; x.N > 0 && variant != s.Baseline {
+				samples = append(samples, x.N)
+				c.dot(format.Plural(p.Threads, "thread"), of.Workload, variant, d.looks[variant],
+					point{y: x.Median, lo: x.Lo, hi: x.Hi, hollow: cell.Unreliable})
+			}
+		}
+	}
+	for _, p := range s.Panels {
+		for _, of := range p.Cases {
+			add(p, of)
+		}
+	}
+	if len(samples) == 0 {
+		return nil
+	}
+	omitted := ""
+	for _, p := range s.Panels {
+		if p.Common < 2 {
+			continue
+		}
+		add(p, p.Overall)
+		c.total = p.Overall.Workload
+		if p.Common < len(p.Cases) {
+			omitted += fmt.Sprintf(" With %s, the mean covers the %d workloads that every variant ran.", format.Plural(p.Threads, "thread"), p.Common)
+		}
+	}
+	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+omitted)
+	return c.dotted("workload")
+}

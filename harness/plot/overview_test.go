@@ -1,0 +1,46 @@
+package plot
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+)
+
+func TestOverviewShowsTheSummary(t *testing.T) {
+	r := sampleRun(1, 2)
+	c, s := only(Charts(r), "overview")[0], summary.New(r)
+	for i, p := range s.Panels {
+		for _, of := range append(p.Cases, p.Overall) {
+			for v := 1; v < len(s.Variants); v++ {
+				got, want := at(t, c, i, s.Variants[v], of.Workload), of.Cells[v].Speedup
+				if got.y != want.Median || got.lo != want.Lo || got.hi != want.Hi || got.hollow != of.Cells[v].Unreliable {
+					t.Errorf("%s on %s: %+v, want %+v", s.Variants[v], of.Workload, got, want)
+				}
+			}
+		}
+	}
+	if !at(t, c, 1, "sharded", "short-transactions").hollow || !strings.Contains(c.caption[0], "Hollow: unreliable") {
+		t.Errorf("the unreliable point is not marked and explained: %q", c.caption)
+	}
+	r.Rows = slices.DeleteFunc(r.Rows, func(row result.Row) bool { return row.Variant != "sharded" })
+	if _, err := Select(Charts(r), "overview"); err == nil || !strings.Contains(err.Error(), "two variants") {
+		t.Errorf("overview of one variant: %v", err)
+	}
+}
+
+func TestTenVariantsShareNoColourOrMarker(t *testing.T) {
+	for known := range len(familiar) + 1 {
+		names := append(strings.Fields("a b c d e f g h i j")[known:], familiar[:known]...)
+		colours, markers := map[string]bool{}, map[string]bool{}
+		for _, l := range assignLooks(names) {
+			colours[hex(l.color)], markers[fmt.Sprint(l.marker)] = true, true
+		}
+		if len(colours) != 10 || len(markers) != 10 {
+			t.Errorf("%q: %d colours, %d markers", names, len(colours), len(markers))
+		}
+	}
+}
