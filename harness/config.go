@@ -16,12 +16,13 @@ type Config struct {
 	Loads    []workload.Load // those that a variant does not support are left out
 	Threads  []int           // numbers of workers, each at least 1
 	CPUs     []int           // for pinned workers, best first; worker i is on CPUs[i % len(CPUs)]
-	Modes    []Mode          // reference rows and latencies are measured in the first only
+	Modes    []Mode          // reference rows are measured in the first; latencies in it and in the headline mode
 	Seed     uint64          // of everything random: loads, and the order of slices
 
 	// Budget is about how long it all may take. It decides on the number of
 	// slices of a row and on their length, within limits: a few rows take less,
-	// too many take more.
+	// too many take more. Most of it goes to the headline mode (see
+	// [result.ModeRank]) at the fewest and the most threads.
 	Budget time.Duration
 	// Wanted, if it is not nil, says whether there is to be a row of that variant
 	// and load at that number of threads. (Reference rows there always are.)
@@ -42,8 +43,8 @@ type Config struct {
 	Paced bool
 
 	// Rates are numbers of units that all workers together are to do in a second: at
-	// each, and without one, the response times of requests are measured, where
-	// latencies are sampled. See [result.Response].
+	// each, and without one, the response times of requests are measured, in the
+	// first mode. See [result.Response].
 	Rates []float64
 
 	Clock    pin.Clock      // of windows and latencies

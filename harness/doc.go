@@ -13,8 +13,8 @@
 //     that the seed draws anew each time. What the machine itself can do, the
 //     reference rows, is measured among them.
 //   - Nothing else is on the clock. Random choices are on tapes before it
-//     starts, every slice has a fresh manager, garbage is collected between
-//     slices, and latencies are sampled in slices of their own.
+//     starts, every slice has a fresh manager, and latencies are sampled in
+//     slices of their own.
 //
 // What disturbed a slice is recorded with it.
 package harness

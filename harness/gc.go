@@ -2,18 +2,12 @@ package harness
 
 import (
 	"fmt"
-	"math"
-	"os"
 	"runtime"
 	"runtime/debug"
 	"strconv"
-	"strings"
-
-	"github.com/prometheus/procfs"
 )
 
-// A GC is what Go's garbage collector does while a slice is measured. (Between
-// slices it always runs.)
+// A GC is what Go's garbage collector does while a slice is measured.
 type GC string
 
 const (
@@ -21,7 +15,9 @@ const (
 	// happens to be measured; unless memory becomes short.
 	GCOff GC = "off"
 	// GCBallast: it runs as usual in a program with a live heap of some size,
-	// not after every few megabytes as in a program without.
+	// not after every few megabytes as in a program without. The heap carries
+	// over from one slice to the next, so a slice meets collections in proportion
+	// to what it allocates, however short it is.
 	GCBallast GC = "ballast"
 )
 
@@ -37,7 +33,7 @@ func ParseGC(s string) (GC, error) {
 }
 
 // apply switches the collector to g. The result undoes it.
-func (g GC) apply() (undo func()) {
+func (g GC) apply(limits memoryLimits) (undo func()) {
 	percent := 100
 	var ballast []byte
 	switch g {
@@ -49,9 +45,14 @@ func (g GC) apply() (undo func()) {
 		percent, _ = strconv.Atoi(string(g)) // as ParseGC saw it
 	}
 	was := debug.SetGCPercent(percent)
-	limit := debug.SetMemoryLimit(math.MaxInt64)
-	if g == GCOff {
-		debug.SetMemoryLimit(min(limit, memoryLimit()))
+	limit := debug.SetMemoryLimit(limits.always)
+	switch g {
+	case GCOff:
+		debug.SetMemoryLimit(limits.gcOff)
+	case GCBallast:
+		runtime.GC()
+		makeRoom(ballastBytes) // maps the pages of one GC cycle
+		runtime.GC()
 	}
 	return func() {
 		debug.SetGCPercent(was)
@@ -65,17 +66,14 @@ func (g GC) apply() (undo func()) {
 // has what it needs. So a slice finds mapped what it will allocate.
 //
 // leastRoom is what it may allocate beyond that; mostRoom, with g applied, what helps: with
-// the collector off all of it, within the limit, and beside a ballast what it fills between
-// two collections. What a percentage costs is the runtime's affair, with all that it maps
-// and gives back.
+// the collector off all of it, within the limit. Beside a ballast the pages stay mapped
+// from one slice to the next. What a percentage costs is the runtime's affair, with all that
+// it maps and gives back.
 const leastRoom = 1 << 20
 
 func (g GC) mostRoom() int64 {
-	switch g {
-	case GCOff:
+	if g == GCOff {
 		return debug.SetMemoryLimit(-1) / 2
-	case GCBallast:
-		return ballastBytes
 	}
 	return 0
 }
@@ -91,21 +89,4 @@ func makeRoom(bytes int64) {
 			room[i][k] = 1
 		}
 	}
-}
-
-// memoryLimit returns how large the heap may grow with the collector off: half
-// of what is free, and 2 GiB at most.
-func memoryLimit() int64 {
-	limit := int64(2 << 30)
-	if proc, err := procfs.NewDefaultFS(); err == nil {
-		if m, err := proc.Meminfo(); err == nil && m.MemAvailableBytes != nil {
-			limit = min(limit, int64(*m.MemAvailableBytes/2))
-		}
-	}
-	if b, err := os.ReadFile("/sys/fs/cgroup/memory.max"); err == nil {
-		if most, err := strconv.ParseInt(strings.TrimSpace(string(b)), 10, 64); err == nil {
-			limit = min(limit, most/2)
-		}
-	}
-	return limit
 }

@@ -15,7 +15,7 @@ func TestMakeRoom(t *testing.T) {
 	if pin.ThreadUsage().Faults == pin.Unknown {
 		t.Skip("this system does not count page faults")
 	}
-	defer GCOff.apply()()
+	defer GCOff.apply(readMemoryLimits())()
 	const size, pages = 32 << 20, 32 << 20 / 4096
 	for range 10 { // a process that stands still for long has returned memory by then
 		debug.FreeOSMemory()
@@ -35,7 +35,7 @@ func TestMakeRoom(t *testing.T) {
 // TestLacksRoom: a slice that allocated more than it had room for does not count, as long
 // as more can be given.
 func TestLacksRoom(t *testing.T) {
-	defer GCOff.apply()()
+	defer GCOff.apply(readMemoryLimits())()
 	for _, c := range []struct {
 		gc          GC
 		room, bytes int64
@@ -47,8 +47,7 @@ func TestLacksRoom(t *testing.T) {
 		{GCOff, 32 << 20, 32 << 20, false, 32 << 20},
 		{GCOff, 32 << 20, 1 << 40, true, GCOff.mostRoom()},
 		{GCOff, GCOff.mostRoom(), 1 << 40, false, GCOff.mostRoom()},
-		{GCBallast, 0, 1 << 40, true, ballastBytes},
-		{GCBallast, ballastBytes, 1 << 40, false, ballastBytes},
+		{GCBallast, 0, 1 << 40, false, 0},
 		{"100", 0, 1 << 40, false, 0},
 	} {
 		cell := &cell{mode: Mode{GC: c.gc}, room: c.room}

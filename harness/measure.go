@@ -9,8 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -30,6 +28,10 @@ const maxTries = 5
 // retainedMetric is the live memory that a unit of work left behind.
 const retainedMetric = "retained-B/op"
 
+// retainedEvery: beside a ballast, only one slice in so many measures live memory.
+// That takes forced collections, which relieve the slice of the GC's cost.
+const retainedEvery = 16
+
 // Measure measures what cfg says and puts the rows into rec, which it saves
 // after every round and leaves partial: the caller finishes it. notes says in
 // words what was not measured as asked, and why.
@@ -48,7 +50,11 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
-	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg)}
+	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg), limits: readMemoryLimits(), restoreGC: func() {}}
+	defer func() { m.restoreGC() }()
+	if m.limits.tight() {
+		m.note("the heap is limited to %d MiB, so the Go GC runs more often than usual; allow 1 GB for comparable figures", m.limits.always>>20)
+	}
 	adopt(m.groups, rec.Run().Rows)
 	m.schedule = newSchedule(&cfg, m.groups, time.Now())
 	err = m.all(ctx)
@@ -71,33 +77,36 @@ type measurement struct {
 	notes    []string
 	broken   []error
 	unsaved  bool // saving failed
+
+	limits    memoryLimits
+	gc        GC // in effect
+	restoreGC func()
 }
 
 func (m *measurement) all(ctx context.Context) error {
-	for round := 0; round < m.schedule.rounds; round++ {
-		m.schedule.trim(time.Now(), round)
-		if err := m.round(ctx, uint64(round), kind{}); err != nil {
+	s, round := m.schedule, 0
+	for ; s.unfinished(); round++ {
+		before := s.done
+		if err := m.round(ctx, round, kind{}); err != nil {
 			return err
+		}
+		if s.done == before {
+			continue // nothing was due
 		}
 		if err := m.save(); err != nil {
 			m.unsaved = true
 			return err
 		}
-	}
-	sample := sampleEvery
-	if m.cfg.Paced {
-		sample = 1
-	}
-	next := uint64(m.schedule.rounds)
-	err := m.round(ctx, next, kind{sample: sample})
-	for i := 0; i < responseRounds && len(m.cfg.Rates) > 0; i++ {
-		for _, rate := range append([]float64{closed}, m.cfg.Rates...) {
-			if next++; err == nil {
-				err = m.round(ctx, next, kind{respond: true, rate: rate})
-			}
+		if s.unfinished() {
+			s.plan(time.Now())
 		}
 	}
-	return err
+	for i, k := range m.cfg.extras() {
+		if err := m.round(ctx, round+i, k); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // A kind says what slices of a round are for: the throughput, if it is the zero
@@ -110,54 +119,56 @@ type kind struct {
 
 func (k kind) special() bool { return k != kind{} }
 
-// round gives each cell one slice, or, if it is special, each cell whose latencies
-// are wanted.
-func (m *measurement) round(ctx context.Context, round uint64, k kind) error {
-	rng := rand.New(rand.NewPCG(m.cfg.Seed, round))
-	for _, g := range shuffled(m.groups, rng) {
-		if k.special() && !g.sampled(m.cfg) {
+// round gives one slice to each cell that is due, or, if it is special, to each cell
+// whose latencies are wanted.
+func (m *measurement) round(ctx context.Context, round int, k kind) error {
+	s := m.schedule
+	rng := rand.New(rand.NewPCG(m.cfg.Seed, uint64(round)))
+	for _, t := range ordered(s.tasks, rng) {
+		if k.special() && len(t.extras) == 0 || !k.special() && !s.due(t, round) {
 			continue
 		}
+		m.setGC(t.group[0].mode.GC)
 		seed := rng.Uint64() // the same for all variants
-		for _, c := range g {
-			if !k.special() && int(round) < c.rounds {
+		samples, left := s.left()
+		began := time.Now()
+		for i, c := range shuffled(t.group, rng) {
+			if !k.special() && t.taken < c.rounds {
 				continue // it was measured before an interruption
 			}
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			began := time.Now()
-			m.schedule.plan(began, m.cfg.Paced && c.manager != nil)
-			m.progress(c)
-			err := m.slice(ctx, c, seed, k)
-			m.schedule.did(time.Since(began))
-			if err != nil {
+			if m.cfg.Progress != nil {
+				m.cfg.Progress(Progress{Done: s.done + i, Total: s.done + samples, Left: left, Row: c.row.Name()})
+			}
+			if err := m.slice(ctx, c, seed, k, s.window(t, k)); err != nil {
 				return err
 			}
 		}
+		s.did(t, k, time.Since(began))
 	}
 	return nil
 }
 
-func (m *measurement) progress(c *cell) {
-	if m.cfg.Progress != nil {
-		m.cfg.Progress(Progress{Done: m.schedule.done, Total: m.schedule.total, Left: m.schedule.left(), Row: c.row.Name()})
+func (m *measurement) setGC(gc GC) {
+	if gc != m.gc {
+		m.restoreGC()
+		m.gc, m.restoreGC = gc, gc.apply(m.limits)
 	}
 }
 
 // slice measures one slice of c. Its error ends the measurement.
-func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind) error {
+func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, window time.Duration) error {
 	if c.dropped {
 		return nil
 	}
-	undo := c.mode.GC.apply()
-	defer undo()
+	steady := c.mode.GC == GCBallast && (k.special() || len(c.row.Slices)%retainedEvery != 0)
 	// A load may be so slow, or paced so, that no unit ends within the window.
-	window := m.schedule.window
 	for try := 0; ; try++ {
 		r := &sliceRun{
 			load: c.load, threads: c.row.Threads, seed: seed, sample: k.sample, respond: k.respond, rate: k.rate, explain: m.cfg.Explained, room: c.room, clock: m.cfg.Clock,
-			ramp: m.schedule.ramp(), window: window,
+			ramp: ramp(window), window: window, steady: steady,
 		}
 		if c.mode.Pinned {
 			r.cpus = m.cfg.CPUs
@@ -191,7 +202,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind) e
 			// always late.
 		case out.slice.Ops > 0 && try < maxTries && c.lacksRoom(out):
 		case out.slice.Ops > 0:
-			c.add(out, k)
+			c.add(out, k, m.cfg.Clock)
 			return nil
 		case try == maxTries && k.special():
 			m.note("%s: nothing was timed within %v", c.row.Name(), window)
@@ -225,7 +236,7 @@ func (m *measurement) note(format string, args ...any) {
 
 // add takes a slice into the row. One in which something was timed is slower than it
 // would be, and gives nothing else.
-func (c *cell) add(out *sliceResult, k kind) {
+func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) {
 	if k.respond {
 		c.respond(k.rate, out)
 		return
@@ -233,13 +244,14 @@ func (c *cell) add(out *sliceResult, k kind) {
 	if k.sample > 0 {
 		slice := out.slice // on its own: out holds the histograms of all workers
 		c.row.Sampled = &slice
-		for _, s := range out.samplers {
-			for op := range workload.NumOps {
-				if h := s.Histogram(op); c.hists[op] == nil {
-					c.hists[op] = h
-				} else {
-					c.hists[op].Merge(h)
-				}
+		c.row.Latencies = nil
+		for op := range workload.NumOps {
+			h := out.samplers[0].Histogram(op)
+			for _, s := range out.samplers[1:] {
+				h.Merge(s.Histogram(op))
+			}
+			if h.TotalCount() > 0 {
+				c.row.Latencies = append(c.row.Latencies, result.NewLatency(op.String(), h, clock.Nanoseconds))
 			}
 		}
 		return
@@ -254,7 +266,7 @@ func (c *cell) add(out *sliceResult, k kind) {
 		return
 	}
 	c.explained.add(out.counters)
-	for _, metric := range append(out.metrics, workload.Metric{Name: retainedMetric, Value: max(out.retained, 0)}) {
+	for _, metric := range out.metrics {
 		if _, ok := c.metrics[metric.Name]; !ok {
 			c.names = append(c.names, metric.Name)
 		}
@@ -275,14 +287,6 @@ func (c *cell) finished(clock pin.Clock) result.Row {
 	}
 	row.Counters = c.explained.counters(units)
 	c.blend(&row)
-	if slices.ContainsFunc(c.hists[:], func(h *hdrhistogram.Histogram) bool { return h != nil }) {
-		row.Latencies = nil
-	}
-	for op, h := range c.hists {
-		if h != nil && h.TotalCount() > 0 {
-			row.Latencies = append(row.Latencies, result.NewLatency(workload.Op(op).String(), h, clock.Nanoseconds))
-		}
-	}
 	if len(c.responding) > 0 {
 		row.Responses = nil
 	}

@@ -460,11 +460,11 @@ func TestPaced(t *testing.T) {
 	now := time.Unix(0, 0)
 	cfg.Budget = time.Hour
 	s := newSchedule(&cfg, plan(&cfg), now)
-	if s.plan(now, true); s.window < time.Minute {
-		t.Errorf("a window of %v: a pace needs all there is", s.window)
+	if window := s.window(s.tasks[1], kind{}); window < time.Minute {
+		t.Errorf("a window of %v: a pace needs all there is", window)
 	}
-	if s.plan(now, false); s.window != maxWindow {
-		t.Errorf("a window of %v for a reference, want %v", s.window, maxWindow)
+	if window := s.window(s.tasks[0], kind{}); window != maxWindow {
+		t.Errorf("a window of %v for a reference, want %v", window, maxWindow)
 	}
 }
 

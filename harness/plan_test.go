@@ -15,7 +15,9 @@ func TestSlicesOfARowAreNeighbours(t *testing.T) {
 	cfg := small(t, []Variant{good(), second}, "txn", "mixed")
 	groups := plan(&cfg)
 	order := func(seed, round uint64) (names []string) {
-		for _, g := range shuffled(groups, rand.New(rand.NewPCG(seed, round))) {
+		rng := rand.New(rand.NewPCG(seed, round))
+		for _, task := range ordered(newSchedule(&cfg, groups, time.Time{}).tasks, rng) {
+			g := shuffled(task.group, rng)
 			for _, c := range g {
 				names = append(names, c.row.Name())
 				if c.load != g[0].load && c.manager != nil || c.row.Threads != g[0].row.Threads || c.mode != g[0].mode {
@@ -82,102 +84,6 @@ func TestOnlyWhatIsWanted(t *testing.T) {
 	}
 	if !slices.Equal(names, want) {
 		t.Errorf("the rows are %q, want %q", names, want)
-	}
-}
-
-func TestScheduleKeepsToTheBudget(t *testing.T) {
-	cfg := small(t, []Variant{good(), good(), good()}, "txn", "mixed", "rollback", "retain")
-	cfg.Slices = 0
-	groups := plan(&cfg)
-	for _, c := range []struct {
-		budget, overhead time.Duration
-		over             bool // it cannot be kept
-	}{
-		{20 * time.Second, 3 * time.Millisecond, false},
-		{20 * time.Second, 40 * time.Millisecond, false},
-		{10 * time.Minute, 10 * time.Millisecond, false},
-		{time.Second, 10 * time.Millisecond, true},
-	} {
-		cfg.Budget = c.budget
-		now := time.Unix(0, 0)
-		s := newSchedule(&cfg, groups, now)
-		if s.rounds < minSlices || s.rounds > maxSlices {
-			t.Errorf("%+v: %d slices of a row", c, s.rounds)
-		}
-		for s.done < s.total {
-			s.plan(now, false)
-			if s.window < minWindow || s.window > maxWindow {
-				t.Fatalf("%+v: a window of %v", c, s.window)
-			}
-			took := s.ramp() + s.window + c.overhead
-			now = now.Add(took)
-			s.did(took)
-		}
-		took := now.Sub(time.Unix(0, 0))
-		if over := took > c.budget+c.budget/20; over != c.over {
-			t.Errorf("%+v: took %v in %d slices", c, took, s.total)
-		}
-		if s.left() != 0 {
-			t.Errorf("%+v: %v left at the end", c, s.left())
-		}
-	}
-}
-
-// TestScheduleTakesAnInterval: six slices have one, three do not.
-func TestScheduleTakesAnInterval(t *testing.T) {
-	cfg := small(t, []Variant{good(), good(), good()}, "txn", "mixed", "rollback", "retain")
-	cfg.Slices = 0
-	groups := plan(&cfg)
-	cells, sampled := 0, 0
-	for _, g := range groups {
-		cells += len(g)
-		if g.sampled(&cfg) {
-			sampled += len(g)
-		}
-	}
-	for _, c := range []struct {
-		each   time.Duration // of the slices, if there are six of a row
-		rounds int
-	}{{shortSlice, 6}, {shortSlice - time.Millisecond, minSlices}, {usualSlice, 6}} {
-		cfg.Budget = c.each * time.Duration(6*cells+sampled)
-		if s := newSchedule(&cfg, groups, time.Unix(0, 0)); s.rounds != c.rounds {
-			t.Errorf("with %v for each, %d slices of a row, want %d", c.each, s.rounds, c.rounds)
-		}
-	}
-}
-
-// TestScheduleGivesUp: on a machine on which slices take ten times as long as planned,
-// there are fewer, and never fewer than the least.
-func TestScheduleGivesUp(t *testing.T) {
-	cfg := small(t, []Variant{good(), good(), good()}, "txn", "mixed", "rollback", "retain")
-	cfg.Slices = 0
-	cfg.Budget = 15 * time.Second
-	for _, c := range []struct {
-		overhead    time.Duration
-		slices      int // as asked for
-		least, most int // rounds
-	}{{time.Millisecond, 0, 6, 6}, {70 * time.Millisecond, 0, 4, 5}, {time.Second, 0, minSlices, minSlices}, {time.Second, 6, 6, 6}} {
-		cfg.Slices = c.slices
-		now := time.Unix(0, 0)
-		s := newSchedule(&cfg, plan(&cfg), now)
-		if s.rounds != 6 {
-			t.Fatalf("%d rounds to begin with, want 6", s.rounds)
-		}
-		for round := 0; round < s.rounds; round++ {
-			s.trim(now, round)
-			for range s.cells {
-				s.plan(now, false)
-				took := s.ramp() + s.window + c.overhead
-				now = now.Add(took)
-				s.did(took)
-			}
-		}
-		if s.rounds < c.least || s.rounds > c.most {
-			t.Errorf("%+v: %d rounds", c, s.rounds)
-		}
-		if latencies := s.total - s.done; latencies < 0 || latencies >= s.total {
-			t.Errorf("%+v: %d of %d slices are left for latencies", c, latencies, s.total)
-		}
 	}
 }
 

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -111,7 +112,7 @@ func (c *cell) respond(rate float64, out *sliceResult) {
 	for _, h := range out.responses[1:] {
 		out.responses[0].Merge(h)
 	}
-	kept := &sliceResult{slice: out.slice, responses: out.responses[:1], requests: out.requests, unserved: out.unserved}
+	kept := &sliceResult{slice: out.slice, responses: slices.Clone(out.responses[:1]), requests: out.requests, unserved: out.unserved}
 	for _, r := range c.responding {
 		if r.rate == rate {
 			r.slices = append(r.slices, kept)

@@ -36,6 +36,7 @@ type sliceRun struct {
 	rate    float64 // of requests, if their response times are measured; or closed
 	explain bool
 	room    int64 // bytes that are mapped before it begins: see makeRoom
+	steady  bool  // force no collection, and so measure no live memory
 	clock   pin.Clock
 
 	// Written before the barrier opens, then only read.
@@ -62,7 +63,6 @@ type sliceResult struct {
 	bytes    uint64
 	cycles   uint32
 	pause    time.Duration
-	retained float64 // bytes of live heap added per unit
 	metrics  []workload.Metric
 	counters []core.Counter // what they grew by; of gauges, the value before the run is finished
 	samplers []*workload.Sampler
@@ -159,7 +159,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	// The collection is no work of the slice: it is over before usage is read.
 	// And reading usage allocates, so what is allocated is counted from there.
 	makeRoom(r.room)
-	live := readMemory().HeapAlloc
+	live := r.liveHeap()
 	process, machine := pin.ProcessUsage(), pin.MachineUsage()
 	var before runtime.MemStats
 	runtime.ReadMemStats(&before)
@@ -230,12 +230,15 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	out.slice.Contamination.Moved = moved
 	out.counters = grown(counted, r.counters())
 	if broken == nil { // a run that panicked need not be in a state to finish
-		out.retained = (float64(readMemory().HeapAlloc) - float64(live)) / float64(max(out.units, 1))
+		retained := (r.liveHeap() - live) / float64(max(out.units, 1))
 		metrics, err := finish(run)
 		if err != nil {
 			broken = append(broken, err)
 		}
 		out.metrics = metrics
+		if !r.steady {
+			out.metrics = append(metrics, workload.Metric{Name: retainedMetric, Value: max(retained, 0)})
+		}
 	}
 	runtime.KeepAlive(run)
 	if err := errors.Join(broken...); err != nil {
@@ -258,6 +261,14 @@ func readMemory() (m runtime.MemStats) {
 	return m
 }
 
+// liveHeap returns the bytes in use, or 0 in a steady slice.
+func (r *sliceRun) liveHeap() float64 {
+	if r.steady {
+		return 0
+	}
+	return float64(readMemory().HeapAlloc)
+}
+
 // startLoad prepares the manager. One that refuses what it must not is broken.
 func startLoad(r *sliceRun) (run workload.Run, err error) {
 	defer func() {
@@ -265,7 +276,11 @@ func startLoad(r *sliceRun) (run workload.Run, err error) {
 			err = &brokenError{panicError(p)}
 		}
 	}()
-	run, err = r.load.Start(r.manager, r.threads, r.seed)
+	load := r.load
+	if l, ok := load.(interface{ WithoutHeapGrowth() workload.Load }); ok && r.steady {
+		load = l.WithoutHeapGrowth()
+	}
+	run, err = load.Start(r.manager, r.threads, r.seed)
 	if err != nil && !errors.Is(err, workload.ErrUnsupported) {
 		err = &brokenError{err}
 	}

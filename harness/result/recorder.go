@@ -84,7 +84,7 @@ func (r *Recorder) Put(row Row) error {
 	defer r.mu.Unlock()
 	name := row.Name()
 	for i := range r.run.Rows {
-		if r.run.Rows[i].Name() == name {
+		if old := &r.run.Rows[i]; old.Threads == row.Threads && old.Pinned == row.Pinned && old.GC == row.GC && old.Name() == name {
 			r.run.Rows[i] = row
 			return nil
 		}

@@ -47,7 +47,7 @@ func NewSampler(every int, clock func() int64, overhead int64) *Sampler {
 	s := &Sampler{every: uint32(max(every, 1)), clock: clock, overhead: overhead}
 	s.left = s.every
 	for i := range s.hists {
-		s.hists[i] = hdrhistogram.New(1, 1<<40, 3)
+		s.hists[i] = hdrhistogram.New(1, 1<<40, 2) // within 1 %; three digits take 3 MB per worker
 	}
 	return s
 }

@@ -32,6 +32,16 @@ type Load struct {
 	busiest []uint32 // sessions that do something, by falling number of operations
 	weight  []int    // operations, by session
 	stats   trace.Stats
+
+	skipHeap bool
+	last     *atomic.Pointer[compiled]
+}
+
+// compiled holds the read-only tapes of one seed. Variants are measured one after
+// another with the same seed, and compiling takes longer than a sample.
+type compiled struct {
+	seed  uint64
+	tapes []tape // by worker
 }
 
 var _ workload.Load = (*Load)(nil)
@@ -50,7 +60,7 @@ func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 	if !(pace >= 0 && pace <= 1e6) {
 		return nil, fmt.Errorf("replay: a pace of %v: want 0 (as fast as possible) or a factor up to 1e6", pace)
 	}
-	l := &Load{name: name, trace: t, pace: pace, weight: make([]int, len(t.Sessions)), stats: t.Stats()}
+	l := &Load{name: name, trace: t, pace: pace, weight: make([]int, len(t.Sessions)), stats: t.Stats(), last: new(atomic.Pointer[compiled])}
 	for _, op := range t.Ops {
 		l.weight[op.Session]++
 	}
@@ -74,11 +84,34 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 		return nil, fmt.Errorf("replay: %d workers: want at least 1", workers)
 	}
 	r := &run{load: l, m: m}
-	for i, sessions := range l.spread(workers, seed) {
-		r.workers = append(r.workers, newWorker(r, workload.For(m, i), sessions))
+	for i, tp := range l.tapes(workers, seed) {
+		r.workers = append(r.workers, newWorker(r, workload.For(m, i), tp))
 	}
-	r.heap = liveHeap()
+	if !l.skipHeap {
+		r.heap = liveHeap()
+	}
 	return r, nil
+}
+
+// WithoutHeapGrowth returns the load without the metric heap-growth-B, for which
+// Start and Finish each force a garbage collection.
+func (l *Load) WithoutHeapGrowth() workload.Load {
+	without := *l
+	without.skipHeap = true
+	return &without
+}
+
+func (l *Load) tapes(workers int, seed uint64) []tape {
+	if c := l.last.Load(); c != nil && c.seed == seed && len(c.tapes) == workers {
+		return c.tapes
+	}
+	l.last.Store(nil) // the old tapes may be large
+	c := &compiled{seed: seed}
+	for _, sessions := range l.spread(workers, seed) {
+		c.tapes = append(c.tapes, compile(l.trace, sessions))
+	}
+	l.last.Store(c)
+	return c.tapes
 }
 
 // spread returns the sessions of each worker: the longest first, each to the
@@ -139,7 +172,10 @@ func (r *run) Worker(i int) workload.Worker { return r.workers[i] }
 //   - heap-growth-B: live heap after the run less before it, of the process
 //   - behind-max-ns: at a pace, the largest delay of an operation's start
 func (r *run) Finish() ([]workload.Metric, error) {
-	heap := liveHeap()
+	var growth []workload.Metric
+	if !r.load.skipHeap {
+		growth = []workload.Metric{{Name: "heap-growth-B", Value: max(float64(liveHeap())-float64(r.heap), 0)}}
+	}
 	lag := hdrhistogram.New(1, int64(core.MaxXid), 3)
 	var sum counts
 	var behind int64
@@ -173,8 +209,8 @@ func (r *run) Finish() ([]workload.Metric, error) {
 		{Name: "answers-too-old", Value: float64(sum.tooOld)},
 		{Name: "visibility-checks", Value: float64(sum.checks)},
 		{Name: "pruned-xids", Value: float64(sum.forgotten)},
-		{Name: "heap-growth-B", Value: max(float64(heap)-float64(r.heap), 0)},
 	}
+	metrics = append(metrics, growth...)
 	if r.load.pace > 0 {
 		metrics = append(metrics, workload.Metric{Name: "behind-max-ns", Value: float64(behind)})
 	}

@@ -74,8 +74,8 @@ type held struct {
 	level  uint16
 }
 
-func newWorker(r *run, m core.Manager, sessions []uint32) *worker {
-	w := &worker{run: r, m: m, tape: compile(r.load.trace, sessions), lag: hdrhistogram.New(1, int64(core.MaxXid), 3)}
+func newWorker(r *run, m core.Manager, tp tape) *worker {
+	w := &worker{run: r, m: m, tape: tp, lag: hdrhistogram.New(1, int64(core.MaxXid), 3)}
 	w.allocator, _ = m.(core.CommittedAllocator)
 	w.grouper, _ = m.(core.GroupCommitter)
 	w.retainer, _ = m.(core.Retainer)
