@@ -162,7 +162,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that not every variant ran.", format.Plural(missing, "workload")))
 	}
 	if s.Run.Headline()[0].GC == "off" {
-		caveats = append(caveats, "The Go GC was off, which favours variants that allocate.")
+		caveats = append(caveats, "The Go GC was off, which favours variants that allocate; -gc ballast turns it on.")
 	}
 	if s.oversubscribed(most.Threads) {
 		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include the scheduler.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))

@@ -45,7 +45,7 @@ func resultFile(t *testing.T, dir string) string {
 
 func TestRun(t *testing.T) {
 	dir := t.TempDir()
-	out, log := succeed(t, brief(dir, "-workload", "txn,txn-snapshot/active=16,txn-snapshot/active=0", "-plots")...)
+	out, log := succeed(t, brief(dir, "-workload", "txn,txn-snapshot/active=16,txn-snapshot/active=0", "-plots", "-details")...)
 	file := resultFile(t, dir)
 	contains(t, out, "txn (op: transaction)", "÷rwmutex", "allocs/op", "active=16", "In detail", file, strings.TrimSuffix(file, ".json")+".bench")
 	for _, v := range variants.All {
@@ -142,7 +142,7 @@ func TestImportAndReplay(t *testing.T) {
 		t.Errorf("exit code %d, %d lines for %d operations, log %q; want the trace, and the report in the log", code, lines, len(tr.Ops), log)
 	}
 	results := filepath.Join(dir, "results")
-	code, out, log = command(t, brief(results, "-trace", file)...)
+	code, out, log = command(t, brief(results, "-trace", file, "-details")...)
 	if code != exitOK || !strings.Contains(out, "shop (op: transaction)") || strings.Contains(out, "autocommit (op") {
 		t.Errorf("exit code %d, output %s, log %q; want the trace alone", code, out, log)
 	}
@@ -332,7 +332,7 @@ func TestConfigure(t *testing.T) {
 		{ID: 0, Core: 0}, {ID: 1, Core: 0}, {ID: 2, Core: 1}, {ID: 3, Core: 1}, {ID: 4, Core: 2}, {ID: 5, Core: 3},
 	}}
 	f := func(change func(*runFlags)) *runFlags {
-		f := &runFlags{pace: "max", duration: 1, gc: "off", pinned: pinnedFalse, workload: "txn"}
+		f := &runFlags{set: newFlagSet("run", nil), pace: "max", duration: 1, gc: "off", pinned: pinnedFalse, workload: "txn"}
 		change(f)
 		return f
 	}

@@ -17,7 +17,6 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/costs"
 	"xidlab/harness/pin"
-	"xidlab/harness/plot"
 	"xidlab/harness/result"
 )
 
@@ -27,15 +26,17 @@ const (
 
 	// What a run may take. The plots, and what the shell and the compiler add,
 	// come on top.
-	usualDuration = 100 * time.Second
-	quickDuration = 8 * time.Second
+	usualDuration       = 140 * time.Second
+	threadCountDuration = 30 * time.Second // for each beyond two
+	pacedDuration       = 100 * time.Second
+	quickDuration       = 8 * time.Second
 )
 
 // runFlags are the flags of xbench run, as typed.
 type runFlags struct {
 	set *flag.FlagSet
 
-	quick, json, costs, explain, plots            bool
+	quick, json, costs, explain, details, plots   bool
 	variant, workload, trace, pace, threads, cpus string
 	rate, resume                                  string
 	duration                                      time.Duration
@@ -49,47 +50,49 @@ type runFlags struct {
 func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs := newFlagSet("run", help)
 	f := &runFlags{set: fs}
-	fs.StringVar(&f.resume, "resume", "", "go on with the interrupted run of the result `FILE`, as it was begun;\n\talone")
-	fs.BoolVar(&f.quick, "quick", false, "a first look: pinned only, and short")
-	fs.BoolVar(&f.costs, "costs", false, "judge what the operations of "+strings.Join(costs.Variants(), ", ")+" cost\n\tby what they are meant to cost; with -variant, show any")
-	fs.BoolVar(&f.explain, "explain", false, "say why: what the variants themselves counted, such as retries and\n\tsegments of the log")
+	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
+	fs.BoolVar(&f.quick, "quick", false, "a first look: few samples, pinned, Go GC off")
+	fs.BoolVar(&f.details, "details", false, "print the tables of every mode, latencies and metrics before the summary")
+	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
+	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.trace, "trace", "", "replay the trace of `FILE`, made by xbench import; alone unless\n\t-workload is given too")
-	fs.StringVar(&f.pace, "pace", paceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x)")
-	fs.StringVar(&f.rate, "rate", "", "measure response times of requests too, at so many ops per second of\n\tall threads together, `N,...` (such as 200k or 1.5M), and in a closed loop")
-	fs.StringVar(&f.threads, "threads", "", "only these numbers of threads, `N,...` (default: 1 to all CPUs)")
-	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all that are allowed)")
-	fs.DurationVar(&f.duration, "duration", usualDuration, "about how long to measure; many rows take longer; with -quick the\n\tdefault is "+quickDuration.String()+", with -costs "+costsDuration.String()+", with both "+quickCostsDuration.String())
-	fs.IntVar(&f.slices, "slices", 0, "measure each row in `N` slices (default: as fits the duration)")
-	fs.Uint64Var(&f.seed, "seed", 1, "of everything random")
-	fs.BoolVar(&f.json, "json", false, "write the results as JSON to the standard output instead of tables")
-	fs.StringVar(&f.out, "o", resultsDir, "write the results into a folder of this machine's under `DIR`")
-	fs.BoolVar(&f.plots, "plots", true, "draw plots beside the results (xbench plot does so later)")
-	fs.StringVar(&f.gc, "gc", "", "garbage collector while measuring: off, ballast (a live heap of\n\t64 MiB), a GOGC percentage, or several, `MODE,...` (default: off,\n\tand without -quick, pinned, ballast too)")
-	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; with\n\t-quick true; false where the system does not permit it)")
+	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
+	fs.StringVar(&f.pace, "pace", paceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
+	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M)")
+	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: from 1 to the number of CPUs)")
+	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
+	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget; exceeded if the minimum of samples does not fit\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per thread count beyond two;\n\t-quick "+quickDuration.String()+", -costs "+costsDuration.String()+", both "+quickCostsDuration.String()+", -pace "+pacedDuration.String()+")")
+	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every row (default: as many as fit)")
+	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
+	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
+	fs.StringVar(&f.out, "o", resultsDir, "write the results into this machine's folder under `DIR`")
+	fs.BoolVar(&f.plots, "plots", true, "write the report and the plots beside the results")
+	fs.StringVar(&f.gc, "gc", "", "Go GC settings, `MODE,...`: ballast (on, with a live heap of 64 MiB),\n\toff, or a GOGC percentage (default: off and ballast; only off\n\twith -quick, -costs or -pinned=false)")
+	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; true with\n\t-quick; false if the system does not permit pinning)")
 	return f, fs
 }
 
 func runCommand(inv *invocation) *ffcli.Command {
 	f, fs := newRunFlags(&inv.help)
 	return &ffcli.Command{
-		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Measure variants, and write tables, plots and result files.",
-		LongHelp: `Every variant runs every workload with 1 thread to as many as there are CPUs,
-pinned and not, in short slices that are interleaved with those of the others.
-^C ends it within a moment; what was measured is kept, and -resume goes on with it.
+		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Measure the variants, print a summary and write a report.",
+		LongHelp: `Runs every variant on every workload in short, interleaved samples. The summary gives
+speed-ups over rwmutex in the headline mode (by default pinned, with the Go GC on).
+^C keeps what was measured; -resume continues.
 
 EXAMPLES
-  xbench run                                       everything: two minutes
-  xbench run -quick                                a first look: a quarter of a minute
+  xbench run                                       everything: under three minutes on two CPUs
+  xbench run -quick                                a first look
+  xbench run -details                              with the tables of every mode
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
-  xbench run -workload txn-snapshot/active=1000    any number of idle transactions
-  xbench run -trace shop.trace -pace 1x            a recorded workload, as recorded
+  xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
+  xbench run -trace shop.trace -pace 1x            a trace at its recorded pace
   xbench run -threads 2 -cpus 0,2 -duration 10m    longer, on chosen CPUs
   xbench run -rate 200k,2M -workload txn           response times at these rates
-  xbench run -explain -workload txn-snapshot       with counters that say why
-  xbench run -costs                                what each operation costs: under three minutes
-  xbench run -quick -json | jq '.rows[].variant'   for machines
+  xbench run -explain -workload txn-snapshot       with internal counters
+  xbench run -costs                                the cost of each operation
+  xbench run -quick -json | jq '.rows[].variant'   machine-readable output
 
 ` + exitHelp,
 		FlagSet: fs,
@@ -97,11 +100,9 @@ EXAMPLES
 			var rec *result.Recorder
 			if f.resume != "" {
 				var err error
-				if rec, f, err = resumed(fs, f.resume); err != nil {
+				if rec, f, err = resumed(f); err != nil {
 					return usageError(err)
 				}
-			} else if !isSet(fs, "duration") {
-				f.duration = defaultDuration(f)
 			}
 			return run(ctx, inv, f, rec)
 		}),
@@ -110,10 +111,10 @@ EXAMPLES
 
 // resumed returns the recorder of a partial run, and the flags that it was begun
 // with.
-func resumed(fs *flag.FlagSet, path string) (*result.Recorder, *runFlags, error) {
-	others := ""
-	fs.Visit(func(set *flag.Flag) {
-		if set.Name != "resume" {
+func resumed(now *runFlags) (*result.Recorder, *runFlags, error) {
+	path, others := now.resume, ""
+	now.set.Visit(func(set *flag.Flag) {
+		if set.Name != "resume" && set.Name != "details" {
 			others += " -" + set.Name
 		}
 	})
@@ -129,13 +130,13 @@ func resumed(fs *flag.FlagSet, path string) (*result.Recorder, *runFlags, error)
 	if len(line) < 2 || line[0] != "xbench" || line[1] != "run" || began.Parse(line[2:]) != nil || f.resume != "" {
 		return nil, nil, fmt.Errorf("resume: %s was begun with %q, which is no xbench run: start a new one", path, strings.Join(line, " "))
 	}
-	if !isSet(began, "duration") {
-		f.duration = defaultDuration(f)
-	}
+	f.details = f.details || now.details
 	return rec, f, nil
 }
 
-func defaultDuration(f *runFlags) time.Duration {
+// defaultDuration is the budget of a run without -duration. It grows with the
+// number of thread counts, and shrinks when few rows are chosen.
+func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
 	switch {
 	case f.quick && f.costs:
 		return quickCostsDuration
@@ -143,8 +144,10 @@ func defaultDuration(f *runFlags) time.Duration {
 		return costsDuration
 	case f.quick:
 		return quickDuration
+	case cfg.Paced:
+		return pacedDuration
 	}
-	return usualDuration
+	return min(usualDuration+time.Duration(max(len(cfg.Threads)-2, 0))*threadCountDuration, harness.FullBudget(*cfg)*5/4)
 }
 
 // run measures and reports. It goes on with rec, if that is not nil.
@@ -178,7 +181,7 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 		return environmentError(fmt.Errorf("resume: %s was begun on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
 	}
 	show := render.NewProgress(inv.log)
-	cfg.Progress = show.Show
+	cfg.Progress = show.Run
 	notes, err = inv.measure(ctx, *cfg, rec)
 	show.Clear()
 	inv.note(notes...)
@@ -195,59 +198,6 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	// cannot be written there is no place for plots.
 	draw := (err == nil || errors.Is(err, harness.ErrBroken)) && !f.costs && f.plots
 	return join(err, present(inv, f, rec, cfg, draw))
-}
-
-// present draws the plots and writes what was measured. All files are there before
-// the first word is: whoever reads the output slowly, or stops, costs none.
-func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Config, draw bool) (err error) {
-	r := rec.Run()
-	plots := 0
-	if draw && len(r.Rows) > 0 {
-		files, plotErr := plot.Write(plot.Charts(r), plotBase(rec.JSONPath()))
-		plots = len(files)
-		if plotErr != nil {
-			defer func() { err = join(environmentError(plotErr), err) }()
-		}
-	}
-	if err := words(inv, f, rec, r, cfg, plots); err != nil {
-		return environmentError(fmt.Errorf("%w; the results are in %s", err, rec.JSONPath()))
-	}
-	return nil
-}
-
-// words writes what was measured, and where it and the plots are.
-func words(inv *invocation, f *runFlags, rec *result.Recorder, r *result.Run, cfg *harness.Config, plots int) (err error) {
-	paths := inv.out
-	var lines []costs.Line
-	if f.costs {
-		lines = judgeCosts(inv, f, r, cfg)
-	}
-	if f.json {
-		paths = inv.log
-		out := struct {
-			*result.Run
-			Costs    []costs.Line     `json:"costs,omitempty"`
-			Scaling  []result.Scaling `json:"scaling,omitempty"`
-			Warnings []string         `json:"warnings,omitempty"`
-		}{r, lines, r.Scalings(), result.Warnings(r)}
-		err = inv.jsonEncoder().Encode(out)
-	} else if f.costs {
-		err = costs.Write(inv.out, r, lines)
-	} else if len(r.Rows) > 0 {
-		err = render.Run(inv.out, r)
-	}
-	if err == nil && f.explain && !f.json {
-		err = render.Explanation(inv.out, r)
-	}
-	if err != nil {
-		return err
-	}
-	where := fmt.Sprintf("\nresults  %s  (benchstat -col /variant reads it)\n         %s\n", rec.BenchPath(), rec.JSONPath())
-	if plots > 0 {
-		where += fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", plotBase(rec.JSONPath()), plots)
-	}
-	_, err = io.WriteString(paths, where)
-	return err
 }
 
 // configure turns flags into what to measure. Its notes say what will be
@@ -319,13 +269,14 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
 		return nil, nil, usageError(err)
 	}
+	if !isSet(f.set, "duration") {
+		cfg.Budget = defaultDuration(f, cfg)
+	}
 	return cfg, notes, nil
 }
 
-// chosenModes returns the modes of the list of collectors, each once. By default
-// the collector is off, so that nobody is charged for its work; but then nobody
-// gets memory back from it either, and what allocates pays for fresh pages. So
-// there are pinned rows with a ballast too, as far as there is time.
+// chosenModes returns each mode once. By default the first has the Go GC off, because
+// result files have their reference rows in that mode; the headline mode comes last.
 func chosenModes(f *runFlags, pinned pinnedFlag) (modes []harness.Mode, err error) {
 	add := func(pinned bool, gc harness.GC) {
 		if m := (harness.Mode{Pinned: pinned, GC: gc}); !slices.Contains(modes, m) {
@@ -348,8 +299,8 @@ func chosenModes(f *runFlags, pinned pinnedFlag) (modes []harness.Mode, err erro
 			add(false, gc)
 		}
 	}
-	if f.gc == "" && !f.quick && !f.costs && pinned != pinnedFalse {
-		add(true, harness.GCBallast)
+	if f.gc == "" && !f.quick && !f.costs && f.pinned != pinnedFalse {
+		add(pinned != pinnedFalse, harness.GCBallast)
 	}
 	return modes, nil
 }

@@ -22,6 +22,8 @@ type Progress struct {
 	width   int // of the line on the terminal
 	done    int // calls of Count
 	tenth   int // of the run that a plain line was written for
+
+	quarters int // lines written by Run
 }
 
 // defaultColumns is the width of a terminal that does not tell.
@@ -50,6 +52,21 @@ func (p *Progress) Show(at harness.Progress) {
 	if tenth := 10 * at.Done / at.Total; tenth > p.tenth {
 		p.tenth = tenth
 		fmt.Fprintf(p.w, "%3d%% of %d after %s, about %s left\n", 10*tenth, at.Total, now.Sub(p.began).Round(time.Second), at.Left.Round(time.Second))
+	}
+}
+
+// Run is Show for xbench run. It starts with the expected duration, and without a
+// terminal writes only three more lines.
+func (p *Progress) Run(at harness.Progress) {
+	if p.quarters == 0 {
+		p.quarters++
+		fmt.Fprintf(p.w, "Expected duration: %s (about %d samples)\n", max(at.Left.Round(time.Second), time.Second), at.Total)
+	}
+	if p.columns > 0 {
+		p.Show(at)
+	} else if 4*at.Done/at.Total >= p.quarters {
+		fmt.Fprintf(p.w, "%d%% after %s, about %s left\n", 25*p.quarters, time.Since(p.began).Round(time.Second), at.Left.Round(time.Second))
+		p.quarters++
 	}
 }
 

@@ -9,9 +9,9 @@ import (
 	"xidlab/internal/format"
 )
 
-// writeResponses writes the response times of requests, if they were measured, the
+// Responses writes the response times of requests, if they were measured, the
 // closed loop beside the rates.
-func writeResponses(out io.Writer, r *result.Run) error {
+func Responses(out io.Writer, r *result.Run) error {
 	groups, variants := largest(r)
 	w := format.Columns(out)
 	doubtful, saturated := false, false

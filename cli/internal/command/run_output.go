@@ -1,0 +1,126 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"xidlab/cli/internal/render"
+	"xidlab/harness"
+	"xidlab/harness/costs"
+	"xidlab/harness/plot"
+	"xidlab/harness/report"
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+)
+
+// present writes the report and the plots if draw is set, and then prints the run.
+// Files come first, so a slow or closed standard output loses none of them.
+func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Config, draw bool) error {
+	r, base := rec.Run(), plotBase(rec.JSONPath())
+	paths := fmt.Sprintf("results  %s  (for benchstat -col /variant)\n         %s\n", rec.BenchPath(), rec.JSONPath())
+	var answer []string
+	var fileErr error
+	if !f.costs && len(r.Measured()) > 0 {
+		files := append(savedEvidence(inv, filepath.Dir(base)), report.File{Path: rec.JSONPath(), Run: r})
+		page, err := report.New(files, report.Options{Variants: described(inv.variants)})
+		if fileErr = err; err == nil {
+			for _, sentence := range page.Answer {
+				answer = append(answer, sentence.Plain())
+			}
+		}
+		if err == nil && draw {
+			var written string
+			written, fileErr = writeDrawings(page, r, base)
+			paths += written
+		}
+	}
+	if fileErr != nil {
+		fileErr = environmentError(fileErr)
+	}
+	err := printRun(inv, f, r, cfg, answer)
+	if err == nil {
+		w := inv.out
+		if f.json {
+			w = inv.log
+		}
+		_, err = io.WriteString(w, "\n"+paths)
+	}
+	if err != nil {
+		err = environmentError(fmt.Errorf("%w; the results are in %s", err, rec.JSONPath()))
+	}
+	return join(fileErr, err)
+}
+
+// savedEvidence loads the newest file of each kind that -save wrote into dir.
+// A file that cannot be read gets a note, and must not cost the run its report.
+func savedEvidence(inv *invocation, dir string) (files []report.File) {
+	entries, _ := os.ReadDir(dir) // saving the run has reported any error
+	var names []result.Name
+	for _, e := range entries {
+		if name, ok := result.ParseName(e.Name()); ok && name.Kind != "" && filepath.Ext(e.Name()) == ".json" {
+			names = append(names, name)
+		}
+	}
+	slices.SortFunc(names, result.Name.Compare)
+	seen := map[string]bool{}
+	for _, name := range slices.Backward(names) {
+		if seen[name.Kind] {
+			continue
+		}
+		seen[name.Kind] = true
+		if file, err := report.Load(filepath.Join(dir, name.String()+".json")); err != nil {
+			inv.note("left out of the report: " + err.Error())
+		} else if file.Evidence != nil {
+			files = append(files, file)
+		}
+	}
+	return files
+}
+
+// writeDrawings writes the plots and the report, and returns the lines that name them.
+func writeDrawings(page *report.Report, r *result.Run, base string) (paths string, err error) {
+	plots, plotErr := plot.Write(plot.Charts(r), base)
+	if len(plots) > 0 {
+		paths = fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", base, len(plots))
+	}
+	err = writeFile(base+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
+	if err == nil {
+		paths += "report   " + base + ".html\n"
+	}
+	return paths, cmp.Or(err, plotErr)
+}
+
+// printRun prints what the flags ask for. The summary comes last, so it stays on the screen.
+func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, answer []string) (err error) {
+	var lines []costs.Line
+	if f.costs {
+		lines = judgeCosts(inv, f, r, cfg)
+	}
+	switch {
+	case f.json:
+		return inv.jsonEncoder().Encode(struct {
+			*result.Run
+			Costs    []costs.Line     `json:"costs,omitempty"`
+			Scaling  []result.Scaling `json:"scaling,omitempty"`
+			Warnings []string         `json:"warnings,omitempty"`
+		}{r, lines, r.Scalings(), result.Warnings(r)})
+	case f.costs:
+		err = costs.Write(inv.out, r, lines)
+	case len(r.Rows) == 0:
+	case f.details || cfg.Paced:
+		err = render.Run(inv.out, r)
+	default:
+		err = render.Responses(inv.out, r)
+	}
+	if err == nil && f.explain {
+		err = render.Explanation(inv.out, r)
+	}
+	if s := summary.New(r); err == nil && s != nil && !f.costs {
+		_, err = io.WriteString(inv.out, "\n"+s.Text(answer))
+	}
+	return err
+}

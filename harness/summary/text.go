@@ -1,0 +1,156 @@
+package summary
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"xidlab/harness/stats"
+	"xidlab/internal/format"
+)
+
+const (
+	// MaxLines bounds the length of [Summary.Text]. It leaves room for progress,
+	// notes and paths on a screen of 60 lines.
+	MaxLines = 48
+	// maxWidth is the table width beyond which cells lose their padding and names take two lines.
+	maxWidth = 120
+)
+
+// Text returns the summary for a terminal, with the given recommendation. Workloads
+// that do not fit into MaxLines are counted instead of listed.
+func (s *Summary) Text(recommendation []string) string {
+	shown := MaxLines
+	for shown > 0 && strings.Count(s.text(shown, recommendation), "\n") > MaxLines {
+		shown--
+	}
+	return s.text(shown, recommendation)
+}
+
+func (s *Summary) text(shown int, recommendation []string) string {
+	table := s.table(shown, false)
+	if slices.ContainsFunc(table, func(line string) bool { return format.Width(line) > maxWidth }) {
+		table = s.table(shown, true)
+	}
+	title := fmt.Sprintf("Speed-up over %s (%s): median of paired ratios ± 95 %% interval", s.Baseline, s.Mode)
+	legend := "* no variant is shown to be faster   ? unreliable   - not measured"
+	if width, ok := s.HalfWidth(); ok {
+		legend += "   median interval ±" + format.RoundPercent(width)
+	}
+	if len(s.Variants) == 1 {
+		title, legend = fmt.Sprintf("Throughput (%s): median ± 95 %% interval", s.Mode), "? unreliable"
+	}
+	text := format.Line(title) + "\n\n" + strings.Join(table, "\n") + "\n" + legend + "\n\n"
+	for _, sentence := range recommendation {
+		text += format.Paragraph("", 2, format.Line(sentence))
+	}
+	return text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(s.Caveats(), " ")))
+}
+
+// table lists at most shown workloads of each panel.
+func (s *Summary) table(shown int, compact bool) []string {
+	var rows [][]string
+	for _, p := range s.Panels {
+		upper, lower := []string{""}, []string{strings.ToUpper(format.Plural(p.Threads, "thread"))}
+		for _, v := range s.Variants {
+			name, at := format.Line(v), 0
+			if compact && format.Width(name) > len("1.00 ±5%") {
+				at = strings.LastIndex(name, "-") + 1
+			}
+			upper, lower = append(upper, name[:at]+" "), append(lower, name[at:]+" ")
+		}
+		if compact {
+			rows = append(rows, upper)
+		}
+		rows = append(rows, lower)
+		for _, c := range p.Cases[:min(shown, len(p.Cases))] {
+			rows = append(rows, s.row(c, compact))
+		}
+		if more := len(p.Cases) - shown; more > 0 {
+			rows = append(rows, []string{fmt.Sprintf("(%d more in the report)", more)})
+		}
+		if p.Common > 1 && len(s.Variants) > 1 {
+			rows = append(rows, s.row(p.Overall, compact))
+		}
+		rows = append(rows, nil)
+	}
+	gap := 2
+	if compact {
+		gap = 1
+	}
+	return align(rows, gap)
+}
+
+// row shows the baseline's own throughput, and the speed-up of the other variants.
+func (s *Summary) row(c Case, compact bool) []string {
+	row := []string{format.Line(c.Workload)}
+	for v, cell := range c.Cells {
+		var text string
+		switch {
+		case len(cell.rates) == 0:
+			text = "-"
+		case len(s.Variants) == 1:
+			text = throughput(cell) + interval(stats.Summarize(cell.rates))
+		case s.Variants[v] == s.Baseline && cell.Row == nil:
+			text = Factor(1)
+		case s.Variants[v] == s.Baseline || cell.Speedup.N == 0:
+			text = throughput(cell)
+		default:
+			text = Factor(cell.Speedup.Median) + interval(cell.Speedup)
+		}
+		if compact {
+			text = strings.ReplaceAll(text, " ", "")
+		}
+		if cell.Unreliable {
+			text = "?" + text
+		}
+		mark := " "
+		if cell.Fastest {
+			mark = "*"
+		}
+		row = append(row, text+mark)
+	}
+	return row
+}
+
+func throughput(c Cell) string {
+	rate := stats.Summarize(c.rates).Median
+	for _, unit := range []string{"/s", "k/s", "M/s"} {
+		if rate < 999.5 {
+			return format.Digits(rate) + unit
+		}
+		rate /= 1000
+	}
+	return format.Digits(rate) + "G/s"
+}
+
+// interval gives the farther end, rounded up, so it contains the exact interval.
+func interval(x stats.Summary) string {
+	if x.Short() {
+		return ""
+	}
+	return fmt.Sprintf(" %4s", fmt.Sprintf("±%.0f%%", math.Ceil(100*x.Spread())))
+}
+
+// align pads the first column on the right and the others on the left.
+func align(rows [][]string, gap int) (lines []string) {
+	widths := map[int]int{}
+	for _, row := range rows {
+		for i, cell := range row {
+			widths[i] = max(widths[i], format.Width(cell))
+		}
+	}
+	for _, row := range rows {
+		line := ""
+		for i, cell := range row {
+			width := widths[i] + gap
+			if i == 0 {
+				width = -widths[i]
+			}
+			line += fmt.Sprintf("%*s", width, cell)
+		}
+		lines = append(lines, strings.TrimRight(line, " "))
+	}
+	return lines
+}
