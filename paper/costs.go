@@ -1,13 +1,10 @@
 package main
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
-	"xidlab/internal/format"
 )
 
 // costLines returns the lines of the table of costs.
@@ -39,43 +36,4 @@ var costVerbs = map[string]verb{
 		}
 		return value{}, unknown("count of costs", c.args[0], []string{"pass", "miss", "unknown", "lines"})
 	}},
-	"cost": {`cost "OPERATION" VARIANT ns|multiple threads=N`, func(e *engine, c *call, s style) (value, error) {
-		if err := c.want("an operation", "a variant", "what of it"); err != nil {
-			return value{}, err
-		}
-		f, err := e.store.runOf("costs")
-		if err != nil {
-			return value{}, err
-		}
-		threads := c.opt("threads")
-		var there []string
-		for _, l := range costLines(f.run) {
-			there = append(there, fmt.Sprintf("%q of %s threads=%d", l.Operation, l.Variant, l.Threads))
-			if l.Operation != c.args[0] || l.Variant != c.args[1] || strconv.Itoa(l.Threads) != threads {
-				continue
-			}
-			v, err := costOf(l, c.args[2], s)
-			v.from = []string{f.path}
-			return v, err
-		}
-		return value{}, unknown("line of costs", fmt.Sprintf("%q of %s threads=%s", c.args[0], c.args[1], threads), there)
-	}},
-}
-
-func costOf(l costs.Line, what string, s style) (v value, err error) {
-	switch what {
-	case "ns":
-		v = numValue(l.NsPerOp, s.ns(l.NsPerOp))
-	case "multiple":
-		v = numValue(l.Multiple, s.number(l.Multiple))
-	default:
-		return v, unknown("figure of a cost", what, []string{"ns", "multiple"})
-	}
-	if l.NsPerOp == 0 {
-		return v, fmt.Errorf("there is no figure of %s of %s, %s: %s", l.Operation, l.Variant, format.Plural(l.Threads, "thread"), l.Reason)
-	}
-	if l.Verdict == costs.Unknown {
-		v.doubt = l.Reason
-	}
-	return v, nil
 }

@@ -131,7 +131,6 @@ func TestUnknownKeys(t *testing.T) {
 		{"diagram docs/none.svg \"x\"", "none.svg"},
 		{"number none", "no figure or table"},
 		{`figure x "y`, "a quote has no end"},
-		{"cost \"Begin, Commit\" epoch ns threads=9", "no line of costs"},
 	} {
 		if v, err := e.eval(c.key); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %q, %v; want an error with %q", c.key, v.text, err, c.want)

@@ -53,13 +53,13 @@ type job struct {
 
 // texts returns the paths of those with generated parts that exist.
 func (j *job) texts() (list []string, err error) {
-	docs, err := filepath.Glob(filepath.Join(j.root, "docs", "*.md"))
-	if err != nil {
-		return nil, err
-	}
 	candidates := []string{paperText, readmeText}
-	for _, d := range docs {
-		candidates = append(candidates, "docs/"+filepath.Base(d))
+	for _, pattern := range []string{"docs/*.md", "docs/listings/*.md"} {
+		docs, err := fs.Glob(os.DirFS(j.root), pattern)
+		if err != nil {
+			return nil, err
+		}
+		candidates = append(candidates, docs...)
 	}
 	for _, name := range candidates {
 		text, err := os.ReadFile(filepath.Join(j.root, filepath.FromSlash(name)))

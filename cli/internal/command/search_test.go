@@ -97,20 +97,18 @@ func TestMutants(t *testing.T) {
 	}
 }
 
-// TestDocs: docs/verification.md has a row for each program and each mutant.
+// TestDocs: docs/listings has a row for each program and each mutant.
 func TestDocs(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/verification.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	programs := testfile.Read(t, "../../../docs/listings/programs.md")
 	for _, p := range explore.Programs {
-		if !strings.Contains(string(page), " "+p.Name+" ") {
-			t.Errorf("no program %s: run what the page says, and put in what it prints", p.Name)
+		if !strings.Contains(programs, " "+p.Name+" ") {
+			t.Errorf("no program %s: go run ./paper -measure -anew -only explore && go run ./paper", p.Name)
 		}
 	}
+	mutants := testfile.Read(t, "../../../docs/listings/mutants.md")
 	for _, m := range variants.Mutants() {
-		if !strings.Contains(string(page), "\n"+m.Name+" ") {
-			t.Errorf("no mutant %s: run what the page says, and put in what it prints", m.Name)
+		if !strings.Contains(mutants, "\n"+m.Name+" ") {
+			t.Errorf("no mutant %s: go run ./paper -measure -anew -only mutants && go run ./paper", m.Name)
 		}
 	}
 }

@@ -14,11 +14,11 @@ import (
 	"xidlab/variants"
 )
 
-var update = flag.Bool("update", false, "rewrite the table of retries in docs/verification.md")
+var update = flag.Bool("update", false, "rewrite the table of retries in docs/listings/retries.md")
 
 // TestRetries measures the retries of epoch, and compares them with the documented table.
 func TestRetries(t *testing.T) {
-	const file = "../../../docs/verification.md"
+	const file = "../../../docs/listings/retries.md"
 	const heading = "| operation | alone | added by one interruption | completes from period |"
 	table := "\n|---|--:|--:|--:|"
 	for _, op := range operations {
