@@ -45,48 +45,45 @@ type checkFlags struct {
 func checkCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("check", &inv.help)
 	f := &checkFlags{set: fs}
-	fs.BoolVar(&f.quick, "quick", false, "a first look, of "+checkQuickDuration.String())
+	fs.BoolVar(&f.quick, "quick", false, "shorten the check to "+checkQuickDuration.String())
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.mutant, "mutant", "", "a mutant instead, by its `NAME` (sim build; see xbench mutants -list)")
+	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (sim build; see xbench mutants -list)")
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see -list and xbench list)")
-	fs.StringVar(&f.trace, "trace", "", "replay the trace of `FILE`, made by xbench import; alone unless\n\t-workload is given too")
-	fs.BoolVar(&f.isolation, "isolation", false, "run transactions on a store, at each isolation level, and look for anomalies;\n\tor judge the histories of transactions in FILEs")
-	fs.StringVar(&f.levels, "level", "", "with -isolation: only these levels, `NAME,...`; of FILEs, the one to judge by\n\t(default: those of the transactions)")
-	fs.BoolVar(&f.list, "list", false, "list the workloads that only check has, and check nothing")
-	fs.DurationVar(&f.duration, "duration", checkDuration, "about how long, all variants together; with -quick the default is "+checkQuickDuration.String())
-	fs.StringVar(&f.threads, "threads", "", "only these numbers of workers, `N,...` (default: as many as CPUs, at\n\tleast 2, and four times as many)")
+	fs.StringVar(&f.trace, "trace", "", "replay the trace `FILE` from xbench import; other workloads run only\n\tif -workload names them")
+	fs.BoolVar(&f.isolation, "isolation", false, "look for isolation anomalies on an MVCC store, or in the FILEs")
+	fs.StringVar(&f.levels, "level", "", "with -isolation: the levels to run, `NAME,...`, or the level to check\n\tFILEs against (default: the levels in the file)")
+	fs.BoolVar(&f.list, "list", false, "list the stress workloads and exit")
+	fs.DurationVar(&f.duration, "duration", checkDuration, "approximate total time; with -quick the default is "+checkQuickDuration.String())
+	fs.StringVar(&f.threads, "threads", "", "worker counts, `N,...` (default: the CPU count, at least 2, and\n\tfour times that)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all that are allowed)")
 	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; false where\n\tthe system does not permit it)")
-	fs.StringVar(&f.clock, "clock", "both", "stamps: tsc (the time stamp counter, widened by the skew of the CPUs),\n\tcounter (exact, but one cache line for all), or both in turn")
-	fs.StringVar(&f.pressure, "gc", "both", "garbage collector: calm (between recordings only), pressure (all the\n\ttime), or both")
-	fs.Uint64Var(&f.seed, "seed", 1, "of everything random that is not the machine's")
-	fs.StringVar(&f.recordings, "recordings", "", "keep every recording, as a file in `DIR`")
+	fs.StringVar(&f.clock, "clock", "both", "timestamps: tsc (time stamp counter, widened by CPU skew),\n\tcounter (exact, but contended), or both")
+	fs.StringVar(&f.pressure, "gc", "both", "Go GC: calm (between recordings), pressure (continuous), or both")
+	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads")
+	fs.StringVar(&f.recordings, "recordings", "", "save every recorded history in `DIR`")
 	saveFlag(fs, &f.save)
-	fs.StringVar(&f.out, "o", "violations", "write what is found into `DIR`")
+	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
 	return &ffcli.Command{
-		Name: "check", ShortUsage: "xbench check [flags] [FILE...]", ShortHelp: "Record what real threads do to variants, and judge every answer.",
-		LongHelp: `Workers on real CPUs make every variant run every workload, and some that are
-made to break it: pinned, unpinned, more of them than there are CPUs, with a calm
-garbage collector and with a busy one. What they call and what comes back is
-recorded and judged exactly. A violation is shown in words, and written with the
-recording, as JSON, and as a page. With FILEs, recordings are judged instead,
-binary ones or text (go doc xidlab/harness/history describes the form).
+		Name: "check", ShortUsage: "xbench check [flags] [FILE...]", ShortHelp: "Check histories of real threads for linearizability or isolation anomalies.",
+		LongHelp: `Runs the benchmark and stress workloads on each variant: pinned, unpinned and
+oversubscribed, with the Go GC idle and busy. Every call is recorded and checked
+against the contract. A violation is printed, and saved as JSON and HTML with its
+history. With FILEs, checks those histories instead (go doc xidlab/harness/history).
 
-With -isolation, transactions run on a small store over the variants, and what they
-read and wrote is judged by the anomalies that define isolation levels; docs/isolation.md
-says how to read what is found. FILEs are then histories of transactions, as text (go
-doc xidlab/harness/isolation) or as Jepsen writes them, in EDN.
+With -isolation, runs transactions on an MVCC store and looks for isolation
+anomalies; see docs/isolation.md. FILEs are then transaction histories, as text
+(go doc xidlab/harness/isolation) or in Jepsen's EDN.
 
 EXAMPLES
-  xbench check                            everything, in a minute and a half
-  xbench check -quick                     a first look, in a quarter of a minute
+  xbench check                            all variants, in 90 s
+  xbench check -quick                     a first look, in 15 s
   xbench check -variant epoch -duration 10m
   xbench check -workload stress/guards,retain -threads 8
   xbench check -recordings kept && xbench check kept/*.history
   xbench check -save results              for xbench report
-  xbench check mine.txt                   a history written by hand
-  xbench check -isolation                 what each isolation level shows, on every variant
-  xbench check -isolation history.edn     a history of Jepsen's
+  xbench check mine.txt                   a history in text format
+  xbench check -isolation                 anomalies by isolation level and variant
+  xbench check -isolation history.edn     a Jepsen history
 
 ` + checkExitHelp,
 		FlagSet: fs,
@@ -120,7 +117,8 @@ EXAMPLES
 
 const checkExitHelp = exitHelp + `
 
-check exits with 4, too, if hardly anything overlapped: that proves nothing.`
+A vacuous check also exits with 4: too few operations overlapped, or an expected
+anomaly did not occur.`
 
 // checkVariants stresses the variants, one after the other, and reports.
 func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {

@@ -60,8 +60,8 @@ func (inv *invocation) execute(ctx context.Context) int {
 		ShortUsage: "xbench <command> [flags]",
 		ShortHelp:  "Measure and compare MVCC snapshot managers.",
 		LongHelp: `EXAMPLES
-  xbench run                      everything, in two minutes
-  xbench run -quick               a first look, in a quarter of a minute
+  xbench run                      all variants, with a summary and a report, in about 150 s
+  xbench run -quick               a short, less precise run
   xbench run -variant epoch -workload txn,mixed
   xbench COMMAND -h               help for a command
 

@@ -21,22 +21,22 @@ func compareCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("compare", &inv.help)
 	o := compare.DefaultOptions()
 	in := fs.String("in", "", "compare variants of the run in `FILE` (default: the newest under "+resultsDir+")")
-	rows := fs.String("row", "", "only rows with a name that matches `REGEXP`, such as\n\tTxnSnapshot.*threads=2/pinned=true")
-	margin := fs.Float64("margin", 100*o.Margin, "differences of at most `PERCENT` are none")
-	fs.BoolVar(&o.Across, "across", false, "the runs may be of different machines: compare ratios to "+result.Baseline+"\n\tonly")
-	fs.BoolVar(&o.Disturbed, "disturbed", false, "count slices that other work disturbed too: still fair, but no figures of\n\tcontention")
+	rows := fs.String("row", "", "only benchmark cases that match `REGEXP`, such as\n\tTxnSnapshot.*threads=2/pinned=true")
+	margin := fs.Float64("margin", 100*o.Margin, "treat differences up to `PERCENT` as equal")
+	fs.BoolVar(&o.Across, "across", false, "allow runs from different machines, and compare their ratios\n\tto "+result.Baseline)
+	fs.BoolVar(&o.Disturbed, "disturbed", false, "include samples affected by external load; these do not measure\n\tcontention reliably")
 	asJSON := fs.Bool("json", false, "write JSON to the standard output instead of a table")
 	c := &ffcli.Command{
-		Name: "compare", ShortUsage: "xbench compare [flags] A B", ShortHelp: "Say whether B is slower than A: two variants in one run, or two runs.",
-		LongHelp: `A and B are two variants, compared inside one run, where their slices are pairs; or
-two result files that xbench run wrote, where they are not, so that only what is
-more than the machine itself moved in the meantime counts.
+		Name: "compare", ShortUsage: "xbench compare [flags] A B", ShortHelp: "Test whether B is slower than A: two variants in one run, or two runs.",
+		LongHelp: `A and B are two variants or two result files. Variants are compared by paired samples
+of one run. Files are unpaired, so a difference counts only if it exceeds the
+machine's drift between the runs.
 
-A run of everything has few slices of each row: measure what you want to compare.
+A default run has few samples outside its headline mode; use run -slices for more.
 
 A and B may also be two outputs of go test -bench (plain, -v or -json), best with
 -count 10. Such runs are unpaired: a row is slower or faster only if its whole interval
-lies beyond the margin. Only ns/op is judged. Files are recognised by their content.
+lies beyond the margin. Only ns/op is compared. Files are recognised by their content.
 
 EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn -slices 25
@@ -49,8 +49,7 @@ EXAMPLES
 EXIT CODES
   0    all rows are decided, and B is slower in none
   1    B is slower in some row
-  2    a mistake in the command line or in a file that it names, or two machines
-       without -across
+  2    invalid arguments or input file, or two machines without -across
   3    inconclusive: B is slower in no row, but rows are undecided, or only on one side,
        or the output of go test shows a failure or is truncated`,
 		FlagSet: fs,

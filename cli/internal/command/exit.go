@@ -20,14 +20,14 @@ const (
 )
 
 const exitHelp = `EXIT CODES
-  0    all is well
-  1    a variant broke a promise, a mutant survived, compare found B slower, or
-       gate a regression; everything else is written
-  2    a mistake in the command line or in a file that it names
-  3    inconclusive (for comparisons; run never says so)
-  4    this machine refuses: the results folder, a pin that was asked for; or env
-       -check found something wrong with it
-  130  interrupted; what was measured so far is written and says that it is partial`
+  0    success
+  1    a contract violation, a surviving mutant, or a slowdown (compare, gate);
+       output files are still written
+  2    invalid arguments or input file
+  3    inconclusive (compare and gate only)
+  4    environment error, such as an unwritable folder, failed pinning, or a
+       problem found by env -check
+  130  interrupted; results so far are saved and marked as partial`
 
 // A codedError chooses the exit code.
 type codedError struct {

@@ -31,36 +31,37 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	f := &exploreFlags{}
 	fs := newFlagSet("explore", &inv.help)
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.mutant, "mutant", "", "a mutant instead, by its `NAME` (see xbench mutants -list)")
-	fs.StringVar(&f.program, "program", "", "only these programs, `NAME,...`, or one as a text (see -list);\n\tnone: only what -progress does")
-	fs.StringVar(&f.strategy, "strategy", "", "of the search: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2 as long as\n\tthere is time)")
-	fs.StringVar(&f.bound, "bound", "", "of dfs: `N` preemptions in an execution, -1 for any number (default 2);\n\tof pct: the orderings that a bug may need (default 3)")
-	fs.DurationVar(&f.budget, "budget", exploreBudget, "about how long to search, all together")
-	fs.Uint64Var(&f.seed, "seed", 1, "of pct and random")
+	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
+	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tnone runs only the progress check")
+	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
+	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
+	fs.DurationVar(&f.budget, "budget", exploreBudget, "approximate total search time")
+	fs.Uint64Var(&f.seed, "seed", 1, "seed for the pct and random strategies")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
-	fs.BoolVar(&f.list, "list", false, "list the programs, and search nothing")
-	fs.BoolVar(&f.asked, "asked", false, "judge only the answers that a program asks for, as a client sees them, and\n\tnot the bounds and all that is asked in the end")
-	fs.BoolVar(&f.mistakes, "mistakes", false, "show five mistakes of a published implementation: each by a mutant, and by\n\tthe smallest program that lets a client see it")
-	fs.BoolVar(&f.progress, "progress", true, "see whether others finish if one thread stops, and in how many steps")
+	fs.BoolVar(&f.list, "list", false, "list the programs and exit")
+	fs.BoolVar(&f.asked, "asked", false, "check only the program's own calls, without snapshot bounds\n\tand final queries")
+	fs.BoolVar(&f.mistakes, "mistakes", false, "show minimal counterexamples for five bugs of a published design")
+	fs.BoolVar(&f.progress, "progress", true, "check whether a stalled thread blocks others, and count their steps")
 	fs.BoolVar(&f.starvation, "starvation", false, "instead of searching, check that every operation completes beside\n\tendless writers, readers and vacuums")
-	fs.StringVar(&f.replay, "replay", "", "show the violation of `FILE` again, which a search has written")
-	fs.StringVar(&f.out, "o", "violations", "write what is found into `DIR`")
+	fs.StringVar(&f.replay, "replay", "", "replay the violation saved in `FILE`")
+	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
 	saveFlag(fs, &f.save)
 	return &ffcli.Command{
-		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Search the interleavings of small programs (sim build).",
-		LongHelp: `Every variant runs every program in every interleaving, or in every one within
-a bound, and each is judged by the sequential specification. What is found is
-minimised, shown, and written as a page and as a file for -replay.
+		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Model check the variants on small programs (sim build).",
+		LongHelp: `A stateless model checker runs small programs on each variant, and checks their
+interleavings against the sequential specification until the budget is spent.
+A violation is minimized, printed, and saved as HTML and as a file for -replay.
+See docs/verification.md for the method and its limits.
 
 EXAMPLES
-  go run -tags sim ./cmd/xbench explore                  everything: three minutes
-  xbench explore -list                                   what the programs are
-  xbench explore -variant epoch -program long-fork       one of them
+  go run -tags sim ./cmd/xbench explore                  all programs, in three minutes
+  xbench explore -list                                   list the programs
+  xbench explore -variant epoch -program long-fork       one program
   xbench explore -program 'x=Begin; Commit(x) || s=Snapshot Includes(s, x)'
-  xbench explore -budget 8h                              a night's search
-  xbench explore -strategy pct -bound 4 -budget 8h       another one
+  xbench explore -budget 8h                              a longer search
+  xbench explore -strategy pct -bound 4 -budget 8h       a randomized search
   xbench explore -replay violations/epoch-snapshot.json
-  xbench explore -mistakes                               what can go wrong, in five small tables
+  xbench explore -mistakes                               five example bugs
   xbench explore -starvation -variant epoch              the longest call of each operation
   xbench explore -save results                           for xbench report
 
@@ -90,22 +91,22 @@ type mutantsFlags struct {
 func mutantsCommand(inv *invocation) *ffcli.Command {
 	f := &mutantsFlags{}
 	fs := newFlagSet("mutants", &inv.help)
-	fs.StringVar(&f.mutant, "mutant", "", "only those whose names contain one of `TEXT,...`")
-	fs.BoolVar(&f.list, "list", false, "list the mutants, and run nothing")
+	fs.StringVar(&f.mutant, "mutant", "", "only mutants whose names contain one of `TEXT,...`")
+	fs.BoolVar(&f.list, "list", false, "list the mutants and exit")
 	fs.BoolVar(&f.full, "full", false, "run every layer on every mutant, not only those that claim it")
-	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "about how long it may take, all together")
+	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "approximate total time limit")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "run in `N` processes")
 	saveFlag(fs, &f.save)
 	return &ffcli.Command{
-		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Run the tests on managers that are wrong, and say which kills which (sim build).",
-		LongHelp: `Each mutant is a manager with one mistake. A layer of the tests that claims to
-kill it must. The exit code is 1 if one survives.
+		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Run mutation tests and print the kill matrix (sim build).",
+		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
+must kill it. The exit code is 1 if it survives any of them.
 
 EXAMPLES
-  go run -tags sim ./cmd/xbench mutants                 the layers that claim them
+  go run -tags sim ./cmd/xbench mutants                 only the required layers
   xbench mutants -full                                  the whole matrix
-  xbench mutants -mutant epoch/                         those of one variant
-  xbench explore -mutant epoch/retry-keeps-number       see one die
+  xbench mutants -mutant epoch/                         one variant's mutants
+  xbench explore -mutant epoch/retry-keeps-number       show a counterexample
   xbench mutants -save results                          for xbench report
 
 ` + exitHelp,

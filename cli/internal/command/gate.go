@@ -68,39 +68,39 @@ type gateFlags struct {
 }
 
 func (f *gateFlags) define(fs *flag.FlagSet) {
-	fs.StringVar(&f.base, "base", "", "compare with the commit where HEAD and `REF` part")
-	fs.BoolVar(&f.quick, "quick", false, "a first look: fewer benchmarks, shorter slices, and "+quickGateBudget.String())
-	fs.DurationVar(&f.budget, "budget", gateBudget, "about how long it may take, calibration included; what is undecided by\n\tthen is INCONCLUSIVE")
+	fs.StringVar(&f.base, "base", "", "compare with the merge base of HEAD and `REF`")
+	fs.BoolVar(&f.quick, "quick", false, "fewer benchmarks, shorter samples, and a budget of "+quickGateBudget.String())
+	fs.DurationVar(&f.budget, "budget", gateBudget, "approximate time limit, including calibration; undecided\n\tbenchmarks are INCONCLUSIVE")
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.pkg, "pkg", "", "judge the Go benchmarks of these packages, `PATTERN,...`, of any module")
-	fs.StringVar(&f.bench, "bench", "", "of these packages the benchmarks that match `REGEXP`, as go test has it\n\t(default: all)")
+	fs.StringVar(&f.pkg, "pkg", "", "compare the Go benchmarks of these packages, `PATTERN,...`")
+	fs.StringVar(&f.bench, "bench", "", "with -pkg: only benchmarks that match `REGEXP`, as in go test\n\t(default: all)")
 	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for a few workloads and for benchmarks that use\n\tRunParallel or a WaitGroup)")
-	fs.BoolVar(&f.allowNew, "allow-new", false, "benchmarks that the base does not have are no error")
-	fs.BoolVar(&f.allowRemoved, "allow-removed", false, "benchmarks that only the base has are no error")
+	fs.BoolVar(&f.allowNew, "allow-new", false, "allow benchmarks that only the working tree has")
+	fs.BoolVar(&f.allowRemoved, "allow-removed", false, "allow benchmarks that only the base has")
 	fs.StringVar(&f.skip, "skip", "", "leave out the benchmarks that match `REGEXP`, as go test -skip does")
 	fs.StringVar(&f.tags, "tags", "", "build both sides with these tags, `TAG,...`")
 	fs.StringVar(&f.setup, "setup", "", "run this shell `COMMAND` on each side before building, such as\n\t'go generate ./...'")
 	fs.DurationVar(&f.timeout, "timeout", 0, "a benchmark that runs this long counts as hung (default: a tenth of\n\t-budget, at least "+leastTimeout.String()+")")
 	fs.Float64Var(&f.allocTolerance, "alloc-tolerance", 1, "B/op and allocs/op may grow by this `PERCENT`")
-	fs.Float64Var(&f.threshold, "threshold", 100*gate.DefaultThreshold, "the slowdown from which a benchmark may FAIL, in `PERCENT`; of twice\n\tthat, one in twenty passes")
-	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "the chance of a false FAIL, of the whole run, is at most this")
-	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "a benchmark gets at most `N` blocks that count")
-	fs.DurationVar(&f.slice, "slice", gateSlice, "about how long the work of one process takes")
+	fs.Float64Var(&f.threshold, "threshold", 100*gate.DefaultThreshold, "smallest slowdown that can FAIL, in `PERCENT`; twice this\n\tslowdown passes at most one time in twenty")
+	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "maximum probability of a false FAIL per run")
+	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "at most `N` valid blocks per benchmark")
+	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of one sample")
 	fs.IntVar(&f.layouts, "layouts", gateLayouts, "link each side in `N` orders, and as many for confirmations")
-	fs.Uint64Var(&f.seed, "seed", 0, "of the coins and the link orders (default: drawn, and printed)")
+	fs.Uint64Var(&f.seed, "seed", 0, "seed for run order and link layout (default: random, printed)")
 	fs.Var(&f.pinned, "pinned", "pin processes to CPUs: true or false (default: true where the system\n\tpermits it)")
-	fs.BoolVar(&f.disturbed, "disturbed", false, "blocks that other work disturbed count too: as fair, but it takes more of\n\tthem; for machines where nearly all are")
-	fs.BoolVar(&f.fresh, "fresh", false, "begin anew, even if an interrupted run could be resumed")
+	fs.BoolVar(&f.disturbed, "disturbed", false, "include blocks affected by external load, for busy machines;\n\ta verdict then needs more blocks")
+	fs.BoolVar(&f.fresh, "fresh", false, "do not resume an interrupted run")
 	fs.BoolVar(&f.json, "json", false, "write the result as JSON to the standard output instead of a table")
 	fs.StringVar(&f.junit, "junit", "", "write a JUnit report to `FILE`")
 	fs.StringVar(&f.summary, "summary", os.Getenv("GITHUB_STEP_SUMMARY"), "append a Markdown summary to `FILE` (default: $GITHUB_STEP_SUMMARY)")
-	fs.BoolVar(&f.annotate, "annotate", os.Getenv("GITHUB_ACTIONS") == "true", "write annotations for GitHub Actions (default: where it runs)")
-	fs.BoolVar(&f.selfTest, "self-test", false, "run the gate on the working tree and itself, and on itself slowed,\n\tand print how often it is right")
-	fs.IntVar(&f.same, "runs", 3, "of the self-test, `N` with nothing slowed")
-	fs.IntVar(&f.slowed, "slowed", 3, "of the self-test, `N` with a third of the benchmarks slowed")
-	fs.Float64Var(&f.slow, "slowdown", 12, "what is injected in a self-test, in `PERCENT`")
-	fs.StringVar(&f.out, "o", "", "append each run of a self-test to `FILE`, and go on where it ends")
+	fs.BoolVar(&f.annotate, "annotate", os.Getenv("GITHUB_ACTIONS") == "true", "write GitHub annotations (default: true on GitHub Actions)")
+	fs.BoolVar(&f.selfTest, "self-test", false, "measure the gate's error rates on unchanged and slowed copies\n\tof the working tree")
+	fs.IntVar(&f.same, "runs", 3, "with -self-test: `N` unchanged runs")
+	fs.IntVar(&f.slowed, "slowed", 3, "with -self-test: `N` runs with a third of the benchmarks slowed")
+	fs.Float64Var(&f.slow, "slowdown", 12, "with -self-test: the injected slowdown, in `PERCENT`")
+	fs.StringVar(&f.out, "o", "", "with -self-test: append each run to `FILE`, and resume from it")
 	saveFlag(fs, &f.save)
 }
 
@@ -110,27 +110,25 @@ func gateCommand(inv *invocation) *ffcli.Command {
 	f.define(fs)
 	return &ffcli.Command{
 		Name: "gate", ShortUsage: "xbench gate -base REF [flags]", ShortHelp: "Decide whether the working tree is slower than a commit.",
-		LongHelp: `Both are built and run in turns, in fresh processes that do the same work, until
-each benchmark passes or fails, or the time is up. An interrupted run is resumed
-by the same command. How it decides: docs/gate.md.
+		LongHelp: `Builds both sides and runs them alternately, in fresh processes, until each
+benchmark passes or fails or the budget is spent. See docs/gate.md for the method.
 
 EXAMPLES
   xbench gate -base main                        the workloads of xbench: up to five minutes
   xbench gate -base HEAD~1 -quick               a first look, in 25 s
   xbench gate -base main -variant epoch         one variant
   xbench gate -base main -pkg ./... -bench .    the Go benchmarks of any module
-  xbench gate -self-test                        can it be trusted here?
+  xbench gate -self-test                        error rates on this machine
   xbench gate -self-test -quick -runs 150 -slowed 60 -o self-test.jsonl -save results
 
 EXIT CODES
   0    pass: nothing is slower by twice the threshold
   1    regression: see the lines that FAIL
-  2    a mistake in the command line, or nothing fails and a line says ERROR:
+  2    invalid arguments, or nothing fails and a line says ERROR:
        a benchmark does not build, crashes, hangs, or is on one side only
   3    inconclusive: nothing fails, and not everything passes
-  4    this machine refuses: no git, no room, no writing, no pinning that was
-       asked for
-  130  interrupted; the same command goes on
+  4    git or Go is missing, or checking out, writing or requested pinning failed
+  130  interrupted; the same command resumes
 `,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {

@@ -19,17 +19,17 @@ const formatPgCSVLog = "pg-csvlog"
 func importCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("import", &inv.help)
 	output := fs.String("o", "", "write the trace to `FILE`")
-	dump := fs.Bool("dump", false, "write the trace to the standard output as text, an operation a line")
+	dump := fs.Bool("dump", false, "print the trace as text, one operation per line")
 	c := &ffcli.Command{
-		Name: "import", ShortUsage: "xbench import pg-csvlog FILE... -o T.trace", ShortHelp: "Make a trace from a server's log.",
+		Name: "import", ShortUsage: "xbench import pg-csvlog FILE... -o T.trace", ShortHelp: "Convert a PostgreSQL log to a workload trace.",
 		LongHelp: `The log is PostgreSQL's csvlog (versions 13 and later), plain or gzip, written
-with log_statement = all. Several files are one log. What cannot be interpreted
-is counted and shown, by kind.
+with log_statement = all. Several files are read as one log. Entries that cannot
+be interpreted are counted and reported by kind.
 
 EXAMPLES
   xbench import pg-csvlog /var/log/postgresql/*.csv -o shop.trace
   xbench run -trace shop.trace
-  xbench import pg-csvlog shop.csv -dump | less    see what became of it
+  xbench import pg-csvlog shop.csv -dump | less    inspect the trace
 
 ` + exitHelp,
 		FlagSet: fs,

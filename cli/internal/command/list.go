@@ -29,18 +29,18 @@ func listCommand(inv *invocation) *ffcli.Command {
 
 func envCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("env", &inv.help)
-	check := fs.Bool("check", false, "say what is wrong with this machine for measuring, what cannot be known,\n\tand what to do about it")
+	check := fs.Bool("check", false, "report problems for benchmarking, unknown settings and remedies")
 	asJSON := fs.Bool("json", false, "with -check: write JSON")
 	return &ffcli.Command{
-		Name: "env", ShortUsage: "xbench env [-check [-json]]", ShortHelp: "Say what this machine is, and how fit it is for measuring.",
+		Name: "env", ShortUsage: "xbench env [-check [-json]]", ShortHelp: "Describe this machine and check it for benchmarking.",
 		LongHelp: `EXAMPLES
-  xbench env           what it is, what can be pinned and what cannot be known
-  xbench env -check    what is wrong with it for measuring, and what to do
+  xbench env           hardware, settings and pinning support
+  xbench env -check    problems and remedies
 
 EXIT CODES
-  0    nothing is wrong, as far as can be known
-  2    a mistake in the command line
-  4    -check found something wrong: figures will be in doubt`,
+  0    no problem found
+  2    invalid arguments
+  4    -check found a problem that makes measurements unreliable`,
 		FlagSet: fs,
 		Exec: noArguments(func(context.Context) error {
 			top := inv.topology()
@@ -81,7 +81,7 @@ func checkFitness(inv *invocation, m fitness.Machine, asJSON bool) error {
 
 func versionCommand(inv *invocation) *ffcli.Command {
 	return &ffcli.Command{
-		Name: "version", ShortUsage: "xbench version", ShortHelp: "Show the version of xbench and of its files.",
+		Name: "version", ShortUsage: "xbench version", ShortHelp: "Show the version of xbench and of its file formats.",
 		LongHelp: "EXAMPLES\n  xbench version",
 		FlagSet:  newFlagSet("version", &inv.help),
 		Exec: noArguments(func(context.Context) error {
