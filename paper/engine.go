@@ -74,7 +74,7 @@ func (e *engine) evalFields(list []string, quoted []bool) (value, error) {
 		return value{}, err
 	}
 	if val.doubt != "" && !val.block {
-		val.text += " (in doubt)"
+		val.text += " (unreliable)"
 	}
 	return val, nil
 }

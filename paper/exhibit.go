@@ -73,7 +73,7 @@ func exhibitVerbs() map[string]verb {
 			}
 			return value{text: strings.TrimRight(brief(x), "\n") + "\n\n" + e.caption("Figure", c.args[0], c.args[1]), block: true, from: []string{f.path}}, nil
 		}},
-		"diagram": {`diagram FILE.svg "CAPTION": a picture that is drawn elsewhere, by its path from the root`, func(e *engine, c *call, _ style) (value, error) {
+		"diagram": {`diagram FILE.svg "CAPTION": an existing image, by its path from the root`, func(e *engine, c *call, _ style) (value, error) {
 			if err := c.want("a file", "a caption"); err != nil {
 				return value{}, err
 			}
@@ -235,14 +235,14 @@ func (c *cells) at(format string, args ...any) string {
 	text := v.text
 	if v.doubt != "" {
 		c.doubt = true
-		text = strings.TrimSuffix(text, " (in doubt)") + "†"
+		text = strings.TrimSuffix(text, " (unreliable)") + "†"
 	}
 	return text
 }
 
 func (c *cells) note() string {
 	if c.doubt {
-		return "† In doubt: half of the slices or more were disturbed, or the threads may never have run at the same time."
+		return "† Unreliable: external load affected at least half of the samples, or the threads may not have overlapped."
 	}
 	return ""
 }
@@ -259,5 +259,5 @@ func brief(x *evidence.Interleaving) string {
 	}
 	short := *x
 	short.Why = nil
-	return short.Markdown() + "\nRight would be: " + right + "\n"
+	return short.Markdown() + "\nExpected: " + right + "\n"
 }

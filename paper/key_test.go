@@ -16,7 +16,7 @@ func TestValues(t *testing.T) {
 		{"ns txn epoch threads=1 digits=1", "50_ns"},
 		{"ns txn-snapshot/active=256 rwmutex threads=2 digits=2", "890_ns"},
 		{"ns ref-fetch-add-padded reference threads=1 digits=1", "5_ns"},
-		{"ns txn sharded threads=2 digits=2", "59_ns (in doubt)"},
+		{"ns txn sharded threads=2 digits=2", "59_ns (unreliable)"},
 		{"bytes txn epoch threads=1", "2.00_KiB"},
 		{"latency txn epoch commit 0.99 threads=1", "260_ns"},
 		{"latency txn epoch commit 0.999 threads=1", "1.50_µs"},

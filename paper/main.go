@@ -81,21 +81,21 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	fs := flag.NewFlagSet("paper", flag.ContinueOnError)
 	fs.SetOutput(stderr)
 	fs.Usage = func() {
-		fmt.Fprint(stderr, "Keep the numbers of the texts true, and print the paper.\n\nUSAGE\n  go run ./paper [flags]\n\nFLAGS\n")
+		fmt.Fprint(stderr, "Update the documents from stored results, and print the paper.\n\nUSAGE\n  go run ./paper [flags]\n\nFLAGS\n")
 		fs.PrintDefaults()
-		fmt.Fprint(stderr, "\nEXIT CODES\n  0  all is well\n  1  -check found a difference, or the results do not support a claim\n  2  the command line, a text or a file of results is wrong\n  4  this machine refuses: a folder, no browser for -pdf, a command of -measure\n")
+		fmt.Fprint(stderr, "\nEXIT CODES\n  0  success\n  1  -check found a difference, or the results do not support a claim\n  2  invalid arguments, document or result file\n  4  an unwritable folder, no browser for -pdf, or a failed -measure command\n")
 	}
 	check := fs.Bool("check", false, "change nothing, and list what would change")
-	keys := fs.Bool("keys", false, "list what a marker may say")
+	keys := fs.Bool("keys", false, "list the marker keys")
 	list := fs.Bool("list", false, "list the commands that make the results")
-	measure := fs.Bool("measure", false, "carry out those whose results are missing")
-	anew := fs.Bool("anew", false, "with -measure: also those whose results are there")
-	long := fs.Bool("long", false, "with -measure: also what takes an hour")
+	measure := fs.Bool("measure", false, "run the commands whose results are missing")
+	anew := fs.Bool("anew", false, "with -measure: also replace existing results")
+	long := fs.Bool("long", false, "with -measure: also run the gate's self-test (up to an hour)")
 	only := fs.String("only", "", "with -measure: only these, `NAME,...` (see -list)")
 	results := fs.String("results", defaultResults, "the `FOLDER` of the results")
 	html := fs.String("html", "", "write the paper as one HTML page into `FILE`")
-	pdf := fs.String("pdf", "", "print it into `FILE`, by a browser")
-	chromium := fs.String("chromium", "", "`PATH` of that browser (default: chromium or chrome, as found)")
+	pdf := fs.String("pdf", "", "print the paper to the PDF `FILE` with a browser")
+	chromium := fs.String("chromium", "", "`PATH` of the browser for -pdf (default: chromium or chrome, as found)")
 	if err := fs.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
 			return err

@@ -14,12 +14,12 @@ const generated = "<!-- Written by go run ./paper. Do not edit. -->\n\n"
 // claimsPage says of each claim what it is from, and which command that is.
 func claimsPage(claims []claim, s *store) []byte {
 	var b strings.Builder
-	b.WriteString(generated + "# Claims\n\nEvery generated part of the texts: what it says, its key, and the files that it is from. " +
-		"How each file was made stands at the end; what is counted in the code has the folder's name instead.\n")
+	b.WriteString(generated + "# Claims\n\nEach generated value and checked claim in the documents, with its marker key and source. " +
+		"A source is a result file, whose command is listed at the end, or a folder of code.\n")
 	last := ""
 	for _, c := range claims {
 		if c.text != last {
-			fmt.Fprintf(&b, "\n## %s\n\n| says | key | from |\n|---|---|---|\n", c.text)
+			fmt.Fprintf(&b, "\n## %s\n\n| text | key | source |\n|---|---|---|\n", c.text)
 			last = c.text
 		}
 		says := strings.Join(strings.Fields(marker.ReplaceAllString(c.said, "")), " ")
@@ -54,9 +54,9 @@ func cell(s string) string { return strings.ReplaceAll(s, "|", "\\|") }
 // resultsPage says what each file of the results is.
 func resultsPage(s *store, dir string) []byte {
 	var b strings.Builder
-	b.WriteString(generated + "# Results\n\n`xbench` writes what it measures here, a folder for each machine; git ignores that. " +
-		"The files behind the paper, and behind every figure in the README, are kept: those below `" + path.Base(dir) + "/`. " +
-		"`go run ./paper -measure` makes them anew, one command after the other; then `go run ./paper` rewrites the texts.\n")
+	b.WriteString(generated + "# Results\n\n`xbench` writes its results here, in one folder per machine. " +
+		"Git tracks only the files that the paper, the README and the manual use, under `" + path.Base(dir) + "/`. " +
+		"`go run ./paper -measure -anew` measures them again (add `-long` for the gate's self-test), and `go run ./paper` updates the documents.\n")
 	if len(s.files) == 0 {
 		b.WriteString("\nThere are none yet.\n")
 		return []byte(b.String())
@@ -66,12 +66,12 @@ func resultsPage(s *store, dir string) []byte {
 	for _, a := range aboutMachine(env) {
 		fmt.Fprintf(&b, "| %s | %s |\n", a[0], cell(a[1]))
 	}
-	b.WriteString("\n## The files\n\n| file | what it is | begun | took | command |\n|---|---|---|---|---|\n")
+	b.WriteString("\n## The files\n\n| file | contents | started | duration | command |\n|---|---|---|---|---|\n")
 	for _, f := range s.files {
 		rel := strings.TrimPrefix(f.path, path.Dir(dir)+"/")
 		what := f.step.about
 		if f.run != nil {
-			what += fmt.Sprintf("; the same for benchstat in [.bench](%s)", strings.TrimSuffix(rel, ".json")+".bench")
+			what += fmt.Sprintf("; for benchstat: [.bench](%s)", strings.TrimSuffix(rel, ".json")+".bench")
 		}
 		if there := f.Env.Fingerprint(); there != env.Fingerprint() {
 			what += "; on another machine, `" + there + "`"

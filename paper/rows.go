@@ -80,7 +80,7 @@ func doubtOf(f result.Figures) string {
 	case f.NeverTogether():
 		return "the threads may never have run at the same time"
 	case f.Doubtful():
-		return "half of the slices or more were disturbed"
+		return "external load affected at least half of the samples"
 	}
 	return ""
 }
@@ -117,7 +117,7 @@ func rowVerb(name, more string, eval func(r *result.Row, f result.Figures, c *ca
 		switch name {
 		case "latency":
 			if row.DoubtfulLatencies() {
-				v.doubt = "the slice of the latencies was disturbed"
+				v.doubt = "external load affected the latency sample"
 			}
 		case "response", "bytes", "metric": // response says so itself; others are counted
 		default:
@@ -183,9 +183,9 @@ var rowVerbs = map[string]verb{
 			switch {
 			case err != nil:
 			case x.Saturated():
-				text += " (beyond what could be done)"
+				text += " (saturated)"
 			case x.Doubtful():
-				text += " (in doubt)"
+				text += " (unreliable)"
 			}
 			return num, text, err
 		}
@@ -273,7 +273,7 @@ func (e *engine) over(c *call, s style) (value, error) {
 		}
 	}
 	if len(ratios) == 0 {
-		return value{}, fmt.Errorf("%s: no round of %s and %s was undisturbed", file.path, first, second)
+		return value{}, fmt.Errorf("%s: no round of %s and %s was free of external load", file.path, first, second)
 	}
 	summary := stats.Summarize(ratios)
 	v := numValue(summary.Median, s.number(summary.Median), file.path)
@@ -291,7 +291,7 @@ func pairVerb(name string, of func(l compare.Line, s style) (float64, string)) v
 			return value{}, err
 		}
 		if l.N == 0 {
-			return value{}, fmt.Errorf("%s: every pair of slices was disturbed", path)
+			return value{}, fmt.Errorf("%s: external load affected every pair of samples", path)
 		}
 		num, text := of(l, s)
 		v := numValue(num, text, path)

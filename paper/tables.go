@@ -108,7 +108,7 @@ func workloadTable(out *cells, f *file, _ *call, _ style) grid {
 			g.rows = append(g.rows, row)
 		}
 	}
-	g.note = "In brackets the ratio to `" + result.Baseline + "`, bold where its interval lies below one: the median over pairs of neighbouring slices, which need not be the quotient of the medians."
+	g.note = "In brackets: the median ratio of paired samples to `" + result.Baseline + "`, bold if its interval is below one. It can differ from the ratio of the medians."
 	if note := out.note(); note != "" {
 		g.note += " " + note
 	}
@@ -138,7 +138,7 @@ func latencyTable(out *cells, f *file, c *call, _ style) grid {
 	workload, threads := cmp.Or(c.opt("workload"), "txn-snapshot/active=256"), cmp.Or(c.opt("threads"), "2")
 	shown := splitComma(cmp.Or(c.opt("variants"), "rwmutex,sharded,epoch"))
 	quantiles := []string{"0.5", "0.99", "0.999", "max"}
-	g := grid{head: []string{"call", "variant", "p50", "p99", "p99.9", "longest"}, left: 2}
+	g := grid{head: []string{"call", "variant", "p50", "p99", "p99.9", "max"}, left: 2}
 	for _, v := range variantsOf(f.run) {
 		if !slices.Contains(shown, v) {
 			continue
@@ -163,7 +163,7 @@ func latencyTable(out *cells, f *file, c *call, _ style) grid {
 	slices.SortStableFunc(g.rows, func(a, b []string) int { return strings.Compare(a[0], b[0]) })
 	g.note = out.note()
 	if slices.ContainsFunc(g.rows, func(row []string) bool { return slices.Contains(row, "–") }) {
-		g.note = strings.TrimSpace(g.note + " –: too few calls were timed to tell.")
+		g.note = strings.TrimSpace(g.note + " –: too few calls were timed.")
 	}
 	return g
 }
@@ -181,7 +181,7 @@ func hasQuantile(l result.Latency, q string) bool {
 func reclaimTable(out *cells, f *file, c *call, _ style) grid {
 	const collected, reused = "epoch", "epoch-recycle"
 	threads := cmp.Or(c.opt("threads"), "2")
-	g := grid{head: []string{"workload", "`" + collected + "`", "`" + reused + "`", "ratio", "allocated: `" + collected + "`", "`" + reused + "`", "kept, B: `" + collected + "`", "`" + reused + "`"}, left: 1}
+	g := grid{head: []string{"workload", "`" + collected + "`", "`" + reused + "`", "ratio", "allocated: `" + collected + "`", "`" + reused + "`", "retained, B: `" + collected + "`", "`" + reused + "`"}, left: 1}
 	chosen := splitComma(cmp.Or(c.opt("workloads"), "autocommit,txn,txn-snapshot/active=256,rollback,mixed"))
 	for _, w := range workloadsOf(f.run) {
 		if !slices.Contains(chosen, w) {
@@ -200,7 +200,7 @@ func reclaimTable(out *cells, f *file, c *call, _ style) grid {
 		}
 		g.rows = append(g.rows, row)
 	}
-	g.note = strings.TrimSpace("Ratio: of the times, its interval. Kept: live memory that an operation leaves behind. " + out.note())
+	g.note = strings.TrimSpace("Ratio: confidence interval of the second time over the first. Retained: live heap added per operation. " + out.note())
 	return g
 }
 
@@ -230,8 +230,8 @@ func ssiTable(out *cells, f *file, _ *call, _ style) grid {
 		return nil
 	}
 	const every = "pivot-rule-"
-	g := grid{head: []string{"of all transactions"}, left: 1}
-	rows := [][]string{{"every pivot refused"}}
+	g := grid{head: []string{"rule or variant"}, left: 1}
+	rows := [][]string{{"abort every pivot"}}
 	variants := variantsOf(f.run)
 	for _, v := range variants {
 		rows = append(rows, []string{"`" + v + "`"})
@@ -242,7 +242,7 @@ func ssiTable(out *cells, f *file, _ *call, _ style) grid {
 		if !ok || strings.Contains(keys, "/") {
 			continue
 		}
-		g.head = append(g.head, keys+": refused", "needless", "avoidable")
+		g.head = append(g.head, keys+": failures", "false positives", "avoidable")
 		for i := range rows {
 			variant, prefix := result.Baseline, every
 			if i > 0 {
@@ -275,7 +275,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 	slices.Sort(threads)
 	g := grid{head: []string{"operation"}, left: 1}
 	for _, n := range threads {
-		g.head = append(g.head, fmt.Sprintf("%d: time", n), "× F1", "aim", "of it")
+		g.head = append(g.head, fmt.Sprintf("%d: time", n), "× F1", "target", "time / target")
 	}
 	var reasons []string
 	at := map[string]int{} // rows
@@ -308,7 +308,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 			}
 		}
 	}
-	g.note = "Aims are the most that an operation is meant to cost; bold: missed."
+	g.note = "Targets are upper limits. Missed targets are bold."
 	if len(reasons) > 0 {
 		g.note += " ?: unknown, because " + strings.Join(reasons, "; ") + "."
 	}
@@ -317,7 +317,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 
 // exploreTable sums up the searches of each variant.
 func exploreTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"variant", "programs", "complete", "within a bound", "cut off", "wrong", "executions", "redundant", "longest"}, left: 1}
+	g := grid{head: []string{"variant", "programs", "complete", "bounded", "incomplete", "violations", "executions", "redundant", "most steps"}, left: 1}
 	for _, v := range distinct(f.evidence.Explore.Searches, func(s evidence.Search) string { return s.Subject }) {
 		row := []string{"`" + v + "`"}
 		for _, what := range []string{"searches", "complete", "bounded", "cut", "wrong", "executions", "redundant", "longest"} {
@@ -330,7 +330,7 @@ func exploreTable(out *cells, f *file, _ *call, _ style) grid {
 
 // mutantsTable sums up what each layer of the tests kills.
 func mutantsTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"layer", "claims", "kills", "alone"}, left: 1}
+	g := grid{head: []string{"layer", "claimed", "killed", "by this layer only"}, left: 1}
 	for _, l := range evidence.Layers {
 		g.rows = append(g.rows, []string{l, out.at("mutants claimed layer=%s", l), out.at("mutants killed layer=%s", l), out.at("mutants only layer=%s", l)})
 	}
@@ -339,7 +339,7 @@ func mutantsTable(out *cells, f *file, _ *call, _ style) grid {
 
 // checkTable sums up what was recorded of real threads and judged.
 func checkTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"variant", "recordings", "operations", "overlapped", "answers", "finishes raced", "violations"}, left: 1}
+	g := grid{head: []string{"variant", "recordings", "operations", "overlapped", "visibility checks", "commit or abort races", "violations"}, left: 1}
 	for _, v := range distinct(f.evidence.Check.Subjects, func(s evidence.Checked) string { return s.Subject }) {
 		row := []string{"`" + v + "`"}
 		for _, what := range []string{"recordings", "operations", "overlapped", "answers", "raced", "violations"} {
@@ -369,7 +369,7 @@ func isolationTable(out *cells, f *file, _ *call, _ style) grid {
 			}
 		}
 	}
-	g := grid{head: []string{"level", "anomalies that were seen", "transactions", "forbidden"}, left: 2}
+	g := grid{head: []string{"level", "observed anomalies", "transactions", "forbidden"}, left: 2}
 	for _, l := range levels {
 		slices.Sort(seen[l])
 		g.rows = append(g.rows, []string{strings.ReplaceAll(l, "-", " "), cmp.Or(strings.Join(seen[l], "; "), "none"), out.at("isolation transactions level=%s", l), out.at("isolation forbidden level=%s", l)})
@@ -385,8 +385,8 @@ func selfTestTable(out *cells, f *file, _ *call, _ style) grid {
 		name string
 		t    evidence.Tally
 	}{
-		{"runs with nothing slowed", x.SameRuns}, {"runs with something slowed", x.SlowedRuns},
-		{"benchmarks that were slowed", x.SlowedBench}, {"other benchmarks", x.OtherBench},
+		{"unchanged runs", x.SameRuns}, {"runs with a slowdown", x.SlowedRuns},
+		{"slowed benchmarks", x.SlowedBench}, {"other benchmarks", x.OtherBench},
 	} {
 		g.rows = append(g.rows, []string{r.name, strconv.Itoa(r.t.All()), strconv.Itoa(r.t.Pass), strconv.Itoa(r.t.Fail), strconv.Itoa(r.t.Inconclusive)})
 	}
