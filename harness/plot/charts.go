@@ -3,6 +3,7 @@ package plot
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -18,8 +19,19 @@ import (
 
 // Charts returns the pictures of a run, of those [Kinds] that it has figures for. Rows
 // without slices are left out; a run without any has no pictures.
-func Charts(r *result.Run) (charts []*Chart) {
+func Charts(r *result.Run) []*Chart { return newDrawing(r).charts() }
+
+// ForPage is [Charts] reduced for a page: throughput and cost show only the headline
+// mode, without scalability fits, and throughput over many threads has a log scale.
+// variants lists all variants on the page, so that each keeps its look across runs.
+func ForPage(r *result.Run, variants []string) []*Chart {
 	d := newDrawing(r)
+	maps.Copy(d.looks, assignLooks(variants))
+	d.page, d.scalings = true, func() []result.Scaling { return nil }
+	return d.charts()
+}
+
+func (d *drawing) charts() (charts []*Chart) {
 	for _, k := range Kinds() {
 		for _, c := range k.draw(d) {
 			c.Kind = k.Name
@@ -35,6 +47,7 @@ type drawing struct {
 	run       *result.Run
 	looks     map[string]look // by variant
 	workloads []workload
+	page      bool                    // see ForPage
 	scalings  func() []result.Scaling // fitted when first asked for, as that takes its time
 }
 
@@ -110,6 +123,7 @@ func (d *drawing) rates(name, title string, rows []*result.Row) *Chart {
 		})
 	if least, most, _, _ := c.dataRange(); most/least >= 16 {
 		c.xLog = true // so that the small counts are not crowded
+		c.figure.log = d.page
 	}
 	c.ticksAtPoints(func(x float64) string { return strconv.Itoa(int(x)) })
 	d.scaling(c, rows[0].Workload)
@@ -172,6 +186,9 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 // fill makes the panels of c: one for each value of condition, in each a line
 // for each variant, with the point of each row.
 func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row) string, at func(*result.Row, result.Figures) point) {
+	if d.page {
+		rows, _ = inOneMode(rows)
+	}
 	rows = slices.Clone(rows)
 	slices.SortStableFunc(rows, func(a, b *result.Row) int {
 		return cmp.Or(byMode(b, a), strings.Compare(a.GC, b.GC))

@@ -44,32 +44,46 @@ const (
 	inlineHeight = vg.Length(205)
 )
 
-func (c *Chart) inlinePanel(id string, p panel) (string, error) {
-	in := &inline{id: id, expressions: map[string]string{}}
-	for _, r := range light().roles {
-		in.expressions[hex(r.color)] = "var(--" + r.name + ")"
+// InlineWide is [Chart.Inline] in landscape format: one svg with all panels, legible
+// from 800 CSS pixels on. It returns "" for a chart that has no such layout.
+func (c *Chart) InlineWide(id string) (string, error) {
+	if !c.grouped {
+		return "", nil
 	}
+	w, h := c.groupedSize()
+	return c.inlineSVG(id, c.title, c.Alt(), w+4, h+6, c.drawGrouped)
+}
+
+func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 	w, h := inlineWidth, inlineHeight
 	if c.categories != nil {
 		h = 50 + c.legendHeight(w-4) + c.dotsHeight()
-	}
-	in.height = h
-	canvas := vgsvg.New(w, h)
-	dc := draw.Crop(draw.New(canvas), 2, -2, 2, -4)
-	if c.categories != nil {
-		dc = c.legend(dc, in.pens)
-		dc = draw.Crop(dc, 8, 0, 0, 0) // half of the first tick's label
-	}
-	c.drawPanels(dc, []panel{p}, 1, in)
-	var out bytes.Buffer
-	if _, err := canvas.WriteTo(&out); err != nil {
-		return "", fmt.Errorf("draw %s: %w", c.Name, err)
 	}
 	title := c.title
 	if p.title != "" && len(c.panels) > 1 {
 		title += " (" + p.title + ")"
 	}
-	svg, err := in.fragment(out.String(), w, h, title, c.alt([]panel{p}))
+	return c.inlineSVG(id, title, c.alt([]panel{p}), w, h, func(dc draw.Canvas, in *inline) {
+		if c.categories != nil {
+			dc = c.legend(dc, in.pens)
+			dc = draw.Crop(dc, 8, 0, 0, 0) // half of the first tick's label
+		}
+		c.drawPanels(dc, []panel{p}, 1, in)
+	})
+}
+
+func (c *Chart) inlineSVG(id, title, desc string, w, h vg.Length, paint func(draw.Canvas, *inline)) (string, error) {
+	in := &inline{id: id, height: h, expressions: map[string]string{}}
+	for _, r := range light().roles {
+		in.expressions[hex(r.color)] = "var(--" + r.name + ")"
+	}
+	canvas := vgsvg.New(w, h)
+	paint(draw.Crop(draw.New(canvas), 2, -2, 2, -4), in)
+	var out bytes.Buffer
+	if _, err := canvas.WriteTo(&out); err != nil {
+		return "", fmt.Errorf("draw %s: %w", c.Name, err)
+	}
+	svg, err := in.fragment(compact(out.String()), w, h, title, desc)
 	if err != nil {
 		return "", fmt.Errorf("draw %s: %w", c.Name, err)
 	}
@@ -115,7 +129,10 @@ func (in *inline) mark(at vg.Point, c *Chart, p panel, l line, pt point) {
 	if in == nil {
 		return
 	}
-	const touch = 9
+	touch := 9
+	if c.grouped {
+		touch = 4 // its markers are close together
+	}
 	in.marks = append(in.marks, fmt.Sprintf(`<circle class="pt pt-%s" cx="%.1f" cy="%.1f" r="%d"><title>%s</title></circle>`,
 		identifier(l.name), float64(at.X), float64(in.height-at.Y), touch, html.EscapeString(c.tell(p, l, pt))))
 }

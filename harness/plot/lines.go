@@ -135,9 +135,13 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 			}
 		}
 	}
+	size := radius
+	if len(pn.lines) > len(familiar) {
+		size *= 0.7
+	}
 	for i, l := range pn.lines {
 		for _, pt := range l.points {
-			l.look.marker.draw(c, at(i, pt), radius, pn.pens(l), pt.hollow)
+			l.look.marker.draw(c, at(i, pt), size, pn.pens(l), pt.hollow)
 			pn.in.mark(at(i, pt), pn.chart, pn.panel, l, pt)
 		}
 	}

@@ -131,6 +131,22 @@ func TestInline(t *testing.T) {
 	}
 }
 
+func TestCompact(t *testing.T) {
+	const in = `<path d="M1,2L4,1.5L1,2Z" style="fill:a" />
+<path d="M1,2L4,1.5L1,2" style="fill:none;stroke:b" />
+<path d="M0,0L10.04,0.26" style="fill:none;stroke:b" />
+<path d="M5,5L5,-5" style="fill:none;stroke:b" />
+<text>M1,2</text>
+`
+	const want = `<path d="M 1 2l 3-.5-3 .5z" style="fill:a;stroke:b"/>
+<path d="M 0 0l 10 .3M 5 5l 0-10" style="fill:none;stroke:b"/>
+<text>M1,2</text>
+`
+	if got := compact(in); got != want {
+		t.Errorf("got:\n%s", got)
+	}
+}
+
 // TestTooltip: name, place, figure, interval and doubt.
 func TestTooltip(t *testing.T) {
 	for _, c := range []struct{ chart, want string }{
@@ -173,8 +189,8 @@ func TestHide(t *testing.T) {
 		for _, e := range elements(t, svg) {
 			style := e.attr["style"]
 			for _, part := range []string{"series", "label", "hollow"} {
-				if strings.Contains(style, "var(--"+part+"-sharded,") {
-					got[e.name+" "+part]++
+				if n := strings.Count(style, "var(--"+part+"-sharded,"); n > 0 {
+					got[e.name+" "+part] += n * max(strings.Count(e.attr["d"], "M"), 1) // paths are merged
 				}
 			}
 			if e.name == "text" && e.text == "sharded" && !strings.Contains(style, "--label-sharded,") {
@@ -490,5 +506,15 @@ func TestFit(t *testing.T) {
 	width := words(labelSize, ink, false).Width("epoch-ordered")
 	if want := fmt.Sprintf(`textLength="%.1f"`, float64(width)); !regexp.MustCompile(regexp.QuoteMeta(want) + `[^>]*>epoch-ordered<`).Match(svg) {
 		t.Errorf("no %s for epoch-ordered", want)
+	}
+}
+
+func TestForPage(t *testing.T) {
+	c := only(ForPage(richRun(), nil), "throughput-short-transactions")[0]
+	if len(c.panels) != 1 || !strings.Contains(c.subtitle, "pinned, gc ballast") || c.figure.log {
+		t.Errorf("want the headline mode alone, on a linear scale:\n%s", outline([]*Chart{c}))
+	}
+	if c := ForPage(sampleRun(1, 64), nil)[0]; !c.figure.log {
+		t.Errorf("%s up to 64 threads has a linear scale", c.Name)
 	}
 }
