@@ -11,23 +11,34 @@ import (
 
 // A drawing is a figure as a page needs it.
 type drawing struct {
-	ID                  string
 	Own, Twin           template.HTML // in both scales; Twin is "" if there is only one
 	OwnScale, TwinScale string
+	Wide                bool          // Own is in landscape format
+	Narrow              template.HTML // replaces a wide Own on small screens, or ""
 }
 
-// svg draws a figure.
-func svg(f *Figure) (d drawing, err error) {
-	d.ID = f.ID
-	if d.Own, err = inline(f.Chart, d.ID+"-own"); err != nil {
+// svg draws a figure. With alternatives it adds the narrow layout or the other scale.
+func svg(f *Figure, alternatives bool) (d drawing, err error) {
+	wide, err := f.Chart.InlineWide(f.ID + "-own")
+	if err != nil {
 		return d, err
 	}
-	if twin := f.Chart.Twin(); twin != nil {
+	if wide != "" {
+		d.Own, d.Wide = template.HTML(wide), true
+		if alternatives {
+			d.Narrow, err = inline(f.Chart, f.ID+"-narrow")
+		}
+		return d, err
+	}
+	if d.Own, err = inline(f.Chart, f.ID+"-own"); err != nil {
+		return d, err
+	}
+	if twin := f.Chart.Twin(); twin != nil && alternatives {
 		d.OwnScale, d.TwinScale = "linear", "logarithmic"
 		if strings.HasSuffix(twin.Name, "-linear") {
 			d.OwnScale, d.TwinScale = d.TwinScale, d.OwnScale
 		}
-		d.Twin, err = inline(twin, d.ID+"-twin")
+		d.Twin, err = inline(twin, f.ID+"-twin")
 	}
 	return d, err
 }
@@ -49,7 +60,7 @@ func (f *Figure) Data() *Table {
 	if len(rows) == 0 {
 		return nil
 	}
-	t := &Table{Caption: Text(f.Chart.Title() + ". A ? marks figures in doubt.")}
+	t := &Table{Caption: literal(f.Chart.Title() + ": " + f.Chart.Subtitle() + ". ? marks an unreliable measurement.")}
 	series := map[string]bool{}
 	for _, s := range f.Chart.Series() {
 		series[s.Name] = true

@@ -3,37 +3,48 @@ package report
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
-// figures returns the charts of the kinds, of all runs, the broadest first; of the runs of
-// -costs only charts about costs, as their workloads are one operation each.
-func (m *model) figures(kinds ...string) (list []Block) {
-	if m.charts == nil {
-		m.charts = map[*result.Run][]*plot.Chart{}
+// figuresOf returns the plots of r with those kinds or names.
+func (m *model) figuresOf(r *result.Run, names ...string) (list []*Figure) {
+	if m.charts[r] == nil {
+		m.charts[r] = plot.ForPage(r, m.variantNames())
 	}
-	for _, r := range slices.Concat(m.broadest, m.judged) {
-		charts, ok := m.charts[r]
-		if !ok {
-			charts = plot.Charts(r)
-			m.charts[r] = charts
+	for _, c := range m.charts[r] {
+		if slices.Contains(names, c.Kind) || slices.Contains(names, c.Name) {
+			m.drawn++
+			command := commandOf(r)
+			command.Text += " && xbench plot -kind " + c.Kind
+			list = append(list, &Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: c, Command: command, machine: r.Env.Fingerprint()})
 		}
-		for _, kind := range kinds {
-			if (kind == "costs") != judged(r) {
-				continue
-			}
-			for _, c := range charts {
-				if c.Kind == kind && !slices.ContainsFunc(list, func(b Block) bool { return covers(b.(*Figure).Chart, c) }) {
-					m.drawn++
-					list = append(list, &Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: c, Command: m.commandOf(r, kind), machine: r.Env.Fingerprint()})
-				}
+	}
+	return list
+}
+
+// figures returns each plot with those kinds or names from the first run that has it.
+func (m *model) figures(names ...string) (list []Block) {
+	seen := map[string]bool{}
+	for _, r := range m.runs {
+		for _, f := range m.figuresOf(r, names...) {
+			if !seen[f.Chart.Name] {
+				seen[f.Chart.Name] = true
+				list = append(list, f)
 			}
 		}
 	}
 	return list
+}
+
+// overview returns the overview plot of r, or nil.
+func (m *model) overview(r *result.Run) *Figure {
+	if list := m.figuresOf(r, "overview"); len(list) > 0 {
+		return list[0]
+	}
+	return nil
 }
 
 // colours are those of the variants in the charts.
@@ -49,42 +60,6 @@ func (m *model) colours() map[string]string {
 	return of
 }
 
-// show adds the charts of the kinds, or a line on how to get them.
-func (m *model) show(s *Section, missing Text, kinds ...string) bool {
-	list := m.figures(kinds...)
-	if len(list) == 0 {
-		s.note(missing)
-		return false
-	}
-	s.add(list...)
-	return true
-}
-
-// covers reports whether a chart shows what the other does, under the same conditions.
-func covers(a, b *plot.Chart) bool {
-	if a.Title() != b.Title() || a.Subtitle() != b.Subtitle() {
-		return false
-	}
-	if b.Workload != "" {
-		return true
-	}
-	// Of several workloads: all of the other's.
-	has := map[string]bool{}
-	for _, row := range places(a) {
-		has[row] = true
-	}
-	return !slices.ContainsFunc(places(b), func(row string) bool { return !has[row] })
-}
-
-// places are the names of the rows of a chart's table.
-func places(c *plot.Chart) (names []string) {
-	head, rows := c.Table()
-	first := len(head)
-	for _, s := range c.Series() {
-		first = min(first, slices.Index(head, s.Name))
-	}
-	for _, r := range rows {
-		names = append(names, strings.Join(r[:first], "\n"))
-	}
-	return names
+func commandOf(r *result.Run) *Command {
+	return &Command{Text: format.Command(r.Command), Makes: "Reproduce"}
 }

@@ -2,10 +2,13 @@ package report
 
 import (
 	"bytes"
+	"crypto/sha256"
 	_ "embed"
+	"encoding/base64"
 	"fmt"
 	"html/template"
 	"io"
+	"slices"
 	"strings"
 
 	"xidlab/harness/plot"
@@ -17,29 +20,66 @@ var page string
 //go:embed page.css
 var style string
 
-// WriteHTML writes the report as one file that needs nothing else: no network, and no
-// script. Designs are hidden, scales switched and colours chosen by style sheets alone.
+//go:embed save.js
+var script string
+
+// mostHTML is the size in bytes that a page aims to stay within.
+const mostHTML = 1_500_000
+
+// A detail is how much of its plots a page draws. Their tables are always there.
+type detail int
+
+const (
+	fullDetail    detail = iota // plots of open sections have a second scale or a narrow layout
+	oneLayout                   // only the overview has
+	noFoldedPlots               // and folded sections have only the tables
+)
+
+// WriteHTML writes the report as one file that needs no network. Its only script saves
+// plots. A page above 1.5 MB drops the alternative scales and layouts of its plots, and
+// then the plots of folded sections.
 func WriteHTML(w io.Writer, r *Report) error {
+	for level := fullDetail; ; level++ {
+		html, err := render(r, level)
+		if err != nil {
+			return fmt.Errorf("report: %w", err)
+		}
+		if len(html) <= mostHTML || level == noFoldedPlots {
+			_, err = w.Write(html)
+			return err
+		}
+	}
+}
+
+func render(r *Report, level detail) ([]byte, error) {
+	draw := func(f *Figure) (drawing, error) {
+		folded := slices.ContainsFunc(r.Sections, func(s *Section) bool { return s.Folded && slices.Contains(s.Blocks, Block(f)) })
+		if folded && level == noFoldedPlots {
+			return drawing{}, nil
+		}
+		return svg(f, f == r.Overview || !folded && level == fullDetail)
+	}
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"blocks": blocks, "svg": svg, "kind": kindOf, "repeats": repeats, "short": short,
+		"blocks": blocks, "svg": draw, "kind": kindOf, "repeats": repeats, "short": short,
 		"class": class, "colour": func(name string, of map[string]string) template.CSS { return template.CSS(of[name]) }, "wide": wide,
 	}).Parse(page)
 	if err != nil {
-		return fmt.Errorf("report: %w", err)
+		return nil, err
 	}
 	colours, err := theme()
 	if err != nil {
-		return err
+		return nil, err
 	}
+	source := strings.ReplaceAll(script, "\r\n", "\n") // as a browser hashes it
+	hash := sha256.Sum256([]byte(source))
 	var b bytes.Buffer
-	if err := t.Execute(&b, struct {
+	err = t.Execute(&b, struct {
 		*Report
-		Style template.CSS
-	}{r, template.CSS(colours + style + hiding(r.Variants))}); err != nil {
-		return fmt.Errorf("report: %w", err)
-	}
-	_, err = b.WriteTo(w)
-	return err
+		Style      template.CSS
+		Script     template.JS
+		ScriptHash string
+	}{r, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
+	return b.Bytes(), err
 }
 
 // hiding are the rules that hide a design wherever it is shown: its lines and labels

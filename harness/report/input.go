@@ -58,7 +58,8 @@ func Find(dirs ...string) ([]File, error) {
 	return nil, first
 }
 
-// Folder returns the newest file of each kind in a folder, newest first.
+// Folder returns the newest file of each kind in a folder, newest first. It keeps older
+// evidence of a violation until a newer file of its kind passes that variant.
 func Folder(dir string) ([]File, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -71,16 +72,19 @@ func Folder(dir string) ([]File, error) {
 		}
 	}
 	slices.SortFunc(names, result.Name.Compare)
-	var files []File
+	var files, newer []File
 	kinds := map[string]bool{}
 	for _, n := range slices.Backward(names) {
 		f, err := Load(filepath.Join(dir, n.String()+".json"))
 		if err != nil {
 			return nil, err
 		}
-		if kind := f.kind(); !kinds[kind] {
+		if kind := f.kind(); !kinds[kind] || unresolved(f, newer) {
 			kinds[kind] = true
 			files = append(files, f)
+		}
+		if f.Evidence != nil {
+			newer = append(newer, f)
 		}
 	}
 	if len(files) == 0 {

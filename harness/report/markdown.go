@@ -32,6 +32,13 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		fmt.Fprintf(b, "\n- %s", escaped(t))
 	}
 	b.WriteString("\n")
+	for _, t := range r.Caveats {
+		fmt.Fprintf(b, "\n> %s\n", escaped(t))
+	}
+	if r.Overview != nil {
+		b.WriteString("\n")
+		writeTable(b, r.Overview.Data())
+	}
 	pieces := []piece{{text: b.String()}, {}} // the second is about what is left out
 	for _, s := range r.Sections {
 		pieces = append(pieces, piece{text: fmt.Sprintf("\n## %s\n", s.Title)})
@@ -49,7 +56,7 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 					p.rank = 1
 				}
 			case *Table:
-				if x.Fold != "" {
+				if x.Fold != "" || s.Folded {
 					p.rank = 3
 				}
 			}
@@ -57,7 +64,7 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		}
 	}
 	if n := fit(pieces); n > 0 {
-		pieces[1].text = fmt.Sprintf("\n> Left out, as a pull request takes no more: %s. The page has them: `xbench report`.\n", count(n, "figure or list", "figures and lists"))
+		pieces[1].text = fmt.Sprintf("\n> Omitted to fit a pull request: %s. The HTML report has them: `xbench report`.\n", format.Plural(n, "table"))
 	}
 	for _, p := range pieces {
 		if _, err := io.WriteString(w, p.text); err != nil {

@@ -1,22 +1,21 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 // A model is what the sections are made from.
 type model struct {
 	files    []File
-	runs     []*result.Run // to compare variants by, newest first
-	broadest []*result.Run // the same: of the newest version first, and of these the one of most workloads
-	judged   []*result.Run // of -costs, newest first
-	variants []Variant     // that appear, in the order of the caller's, then of appearance
-	chosen   []*choice
+	runs     []*result.Run              // that compare variants; the main run is first
+	judged   []*result.Run              // of -costs, newest first
+	variants []Variant                  // that appear, in the order of the caller's, then of appearance
+	verdicts map[string]map[string]Cell // by subject and kind of evidence
 	charts   map[*result.Run][]*plot.Chart
 	drawn    int // figures
 }
@@ -32,50 +31,54 @@ func New(files []File, o Options) (*Report, error) {
 	if err := oneMachine(files); err != nil {
 		return nil, err
 	}
-	m := &model{files: slices.Clone(files)}
+	m := &model{files: slices.Clone(files), charts: map[*result.Run][]*plot.Chart{}}
 	slices.SortStableFunc(m.files, func(a, b File) int { return b.origin().Started.Compare(a.origin().Started) })
 	for _, f := range m.files {
 		switch {
-		case f.Run == nil:
+		case f.Run == nil || len(f.Run.Measured()) == 0:
 		case judged(f.Run):
 			m.judged = append(m.judged, f.Run)
 		default:
 			m.runs = append(m.runs, f.Run)
 		}
 	}
-	m.broadest = byBreadth(m.runs)
+	m.runs, m.verdicts = byRelevance(m.runs), collectVerdicts(m.files)
 	m.name(o.Variants)
-	m.chosen = m.choices()
-	r := &Report{Title: "Which snapshot manager?", Subtitle: m.subtitle(), Asked: m.asked(), Answer: m.answer()}
-	for _, v := range m.variants {
-		r.Variants = append(r.Variants, v.Name)
+	r := &Report{
+		Title: "Which snapshot manager?", Subtitle: m.subtitle(), Variants: m.variantNames(),
+		Asked: "A comparison of MVCC snapshot managers by throughput, latency, memory and correctness.",
 	}
-	for _, section := range []func() *Section{
-		m.choose, m.machine, m.costs, m.throughput, m.active, m.latency, m.refused, m.horizon, m.memory,
-		m.corun, m.why, m.correct, m.trace, m.reproduce, m.glossary,
+	m.recommend(r)
+	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.tradeOffs(), m.correct()}
+	for _, s := range []*Section{
+		m.evidence(), m.otherRuns(), m.costs(), m.response(), m.failures(), m.horizon(), m.collector(), m.counters(), m.machine(), m.glossary(),
 	} {
-		r.Sections = append(r.Sections, section())
+		s.Folded = true
+		r.Sections = append(r.Sections, s)
 	}
 	r.Colours = m.colours()
 	return r, nil
 }
 
-// byBreadth returns the runs in the order in which they are shown: what a reader looks
-// for is in the run of everything, not in the special one that was made after it.
-func byBreadth(runs []*result.Run) []*result.Run {
-	breadth := func(r *result.Run) int {
-		if r.Xbench != runs[0].Xbench {
-			return 0
+// byRelevance sorts runs, given newest first. It prefers the newest version of xbench,
+// then runs that compare variants, runs without oversubscription, more workloads and
+// more samples.
+func byRelevance(runs []*result.Run) []*result.Run {
+	score := func(r *result.Run) []int {
+		current, fits, samples, workloads := 0, 1, 0, map[string]bool{}
+		if r.Xbench == runs[0].Xbench {
+			current = 1
 		}
-		loads := map[string]bool{}
-		for i := range r.Rows {
-			loads[r.Rows[i].FullName()] = true
+		for _, row := range r.Headline() {
+			workloads[row.FullName()] = true
+			samples += len(row.Slices)
+			if row.Threads > r.Env.CPUs() {
+				fits = 0
+			}
 		}
-		return len(loads)
+		return []int{current, min(len(r.Variants()), 2), fits, len(workloads), samples}
 	}
-	sorted := slices.Clone(runs)
-	slices.SortStableFunc(sorted, func(a, b *result.Run) int { return breadth(b) - breadth(a) })
-	return sorted
+	return slices.SortedStableFunc(slices.Values(runs), func(a, b *result.Run) int { return slices.Compare(score(b), score(a)) })
 }
 
 // name finds the variants that appear.
@@ -111,12 +114,10 @@ func (m *model) variantNames() (names []string) {
 
 func (m *model) subtitle() string {
 	f := measured(m.files)
+	if len(m.runs) > 0 {
+		f = File{Run: m.runs[0]}
+	}
 	e := f.origin().Env
-	parts := []string{count(len(m.variants), "design", "designs"), e.CPU + ", " + count(e.CPUs(), "CPU", "CPUs"), moment(f.origin().Started)}
+	parts := []string{format.Plural(len(m.variants), "variant"), e.CPU + ", " + format.Plural(e.CPUs(), "CPU"), moment(f.origin().Started)}
 	return strings.Join(parts, " · ")
-}
-
-// asked is the question.
-func (m *model) asked() Text {
-	return Text(fmt.Sprintf("A database's snapshot manager hands out transaction ids, knows which transactions are unfinished, committed or rolled back, and tells each reader which of them it may see. %s were measured beside each other: which should a system use, for which work, and why?", sentence(count(len(m.variants), "design", "designs"))))
 }

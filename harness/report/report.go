@@ -11,8 +11,10 @@ import (
 type Report struct {
 	Title    string
 	Subtitle string
-	Asked    Text   // the question, for whom
-	Answer   []Text // a sentence each
+	Asked    Text    // the question, for whom
+	Answer   []Text  // a sentence each
+	Caveats  []Text  // what limits the answer, a sentence each
+	Overview *Figure // nil unless two variants were compared
 	Sections []*Section
 	Variants []string          // in the order of the legend
 	Colours  map[string]string // of the variants, as values of CSS
@@ -26,6 +28,7 @@ type Section struct {
 	ID     string // fit for a link
 	Title  string
 	Blocks []Block
+	Folded bool // closed at first
 }
 
 // A Block is a [Paragraph], [Note], [List], [*Table], [*Figure] or [Heading].

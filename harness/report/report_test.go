@@ -45,202 +45,6 @@ func two(rwmutex, epoch float64) map[string]float64 {
 	return map[string]float64{"rwmutex": rwmutex, "epoch": epoch}
 }
 
-// TestAnswer builds runs that call for other sentences.
-func TestAnswer(t *testing.T) {
-	both := func(workload string, one, more map[string]float64, w sample.Work) (list []sample.Work) {
-		for i, times := range []map[string]float64{one, more} {
-			x := w
-			x.Workload, x.Threads, x.Times = workload, i+1, times
-			list = append(list, x)
-		}
-		return list
-	}
-	for _, c := range []struct {
-		name  string
-		works []sample.Work
-		alter func(*result.Run)
-		want  []string
-		not   []string
-	}{
-		{
-			name:  "a clear winner",
-			works: append(both("txn", two(40, 20), two(100, 20), sample.Work{}), both("mixed", two(400, 100), two(900, 100), sample.Work{})...),
-			want: []string{
-				"Choose epoch. Over all kinds of work together, with one thread and with two threads epoch is fastest, and rwmutex takes 2.9", " and 6.",
-				"The lead is largest for a mix of everything: there, with two threads, rwmutex takes 9.",
-				"A snapshot costs epoch one number. It costs rwmutex a copy. epoch and rwmutex also differ in the order of xids: see “What it costs beside time”.",
-				"On epoch two threads together do 1.99 times the work of one (txn) to 2.03 times (mixed).", "Nothing is shown to be faster than epoch in any of the four cases in which a difference of more than 5 % could be told.",
-				"cannot be concluded: how they scale to more than two threads",
-			},
-			not: []string{"no difference", "*", "interrupted", "exception"},
-		}, {
-			name:  "a need decides",
-			works: both("txn", map[string]float64{"rwmutex": 60, "epoch": 20, "epoch-ordered": 30}, map[string]float64{"rwmutex": 90, "epoch": 20, "epoch-ordered": 50}, sample.Work{}),
-			want:  []string{"Choose epoch. ", " Whatever the times say, look at epoch-ordered if xids have to be in the order of begins."},
-		}, {
-			name: "one number of idle transactions",
-			works: append(both("txn", two(40, 20), two(50, 20), sample.Work{}),
-				both("txn-snapshot", two(4000, 20), two(9000, 20), sample.Work{Params: []result.Param{{Key: "active", Value: "4096"}}})...),
-			want: []string{"The lead is largest for transactions beside 4096 idle ones: there"},
-		}, {
-			name:  "no difference",
-			works: both("txn", two(40, 40), two(50, 50), sample.Work{Noise: 0.2}),
-			want:  []string{"No difference between the designs could be told in two cases: the intervals are too wide for it.", "may lead by chance"},
-			not:   []string{"fastest", "Choose", "is faster"},
-		}, {
-			name:  "equal within the margin",
-			works: both("txn", two(40, 40), two(50, 50), sample.Work{Noise: 0.001, Slices: 30}),
-			want:  []string{"No difference between the designs could be told"},
-			not:   []string{"fastest", "Choose", "is faster"},
-		}, {
-			name:  "slower by less than counts",
-			works: both("txn", two(41.6, 40), two(52, 50), sample.Work{Noise: 0.02, Slices: 60}),
-			want:  []string{"No difference between the designs could be told"},
-		}, {
-			name:  "another is faster somewhere",
-			works: append(both("txn", two(20, 30), two(50, 20), sample.Work{}), both("mixed", two(400, 100), two(900, 100), sample.Work{})...),
-			want: []string{
-				"Choose epoch, if your work is not one of the exceptions below.",
-				"Something else is faster in one of four cases in which a difference of more than 5 % could be told: rwmutex for short transactions without a snapshot, with one thread (epoch takes 1.5",
-			},
-		}, {
-			name:  "two are alike",
-			works: both("txn", map[string]float64{"rwmutex": 60, "epoch": 20, "sharded": 20}, map[string]float64{"rwmutex": 90, "epoch": 20, "sharded": 20}, sample.Work{Noise: 0.1}),
-			want:  []string{"Choose epoch or sharded, which these files do not tell apart. For short transactions", "Among the fastest are epoch in two of them and sharded in two."},
-			not:   []string{"A snapshot costs"},
-		}, {
-			name:  "too few slices",
-			works: both("txn", two(40, 20), two(50, 20), sample.Work{Slices: 3}),
-			want:  []string{"in two cases: there are 3 pairs of slices at most, and a statement takes 7; a longer xbench run"},
-			not:   []string{"is fastest", "intervals"},
-		}, {
-			name:  "all disturbed",
-			works: both("txn", two(40, 20), two(50, 20), sample.Work{Disturbed: 20}),
-			want:  []string{" times as long *.", "A * marks what rests on disturbed slices"},
-		}, {
-			name:  "a few disturbed",
-			works: both("txn", two(40, 20), two(50, 20), sample.Work{Disturbed: 8}),
-			want:  []string{"epoch is fastest"},
-			not:   []string{"*", "disturbed"},
-		}, {
-			name:  "apart with two threads",
-			works: []sample.Work{{Workload: "txn", Threads: 1, Times: two(40, 20)}, {Workload: "txn", Threads: 2, Times: two(40, 20), Apart: 20}},
-			want:  []string{"with one thread epoch is fastest, and", "with two threads epoch is fastest, and rwmutex takes 2.02 times as long *"},
-		}, {
-			name:  "one CPU",
-			works: []sample.Work{{Workload: "txn", Threads: 1, Times: two(40, 20)}},
-			alter: func(r *result.Run) { r.Env.Allowed, r.Env.Online, r.Env.GOMAXPROCS = "0", "0", 1 },
-			want:  []string{"how the designs scale, as this machine has one CPU"},
-			not:   []string{"two threads", "kinds of work together"},
-		}, {
-			name:  "one thread of two CPUs",
-			works: []sample.Work{{Workload: "txn", Threads: 1, Times: two(40, 20)}},
-			want:  []string{"how the designs scale, as no more than one thread was measured"},
-		}, {
-			name:  "interrupted",
-			works: both("txn", two(40, 20), two(50, 20), sample.Work{}),
-			alter: func(r *result.Run) { r.Partial = true },
-			want:  []string{"A run was interrupted, and what it lacks is not here"},
-		}, {
-			name:  "one design",
-			works: []sample.Work{{Workload: "txn", Threads: 1, Times: map[string]float64{"epoch": 20}}},
-			want:  []string{"No workload was measured on two designs or more in one run"},
-			not:   []string{"fastest"},
-		}, {
-			name:  "many threads on few CPUs",
-			works: append(both("txn", two(40, 20), two(50, 20), sample.Work{}), sample.Work{Workload: "txn", Threads: 64, Times: two(9000, 30)}),
-			want:  []string{"with 64 threads that share two CPUs epoch is fastest", "how they scale to more than two threads, the most that had a CPU each"},
-		}, {
-			name:  "many threads for some work only",
-			works: append(append(both("txn", two(40, 20), two(50, 20), sample.Work{}), both("mixed", two(400, 100), two(900, 100), sample.Work{})...), sample.Work{Workload: "txn", Threads: 64, Times: two(9000, 30)}),
-			want:  []string{"with 64 threads that share two CPUs (one kind of work only) epoch is fastest"},
-		},
-	} {
-		t.Run(c.name, func(t *testing.T) {
-			run := sample.Run(c.works...)
-			if c.alter != nil {
-				c.alter(run)
-			}
-			got := all(of(t, run))
-			for _, want := range c.want {
-				if !strings.Contains(got, want) {
-					t.Errorf("no %q in\n%s", want, got)
-				}
-			}
-			for _, not := range c.not {
-				if strings.Contains(got, not) {
-					t.Errorf("%q in\n%s", not, got)
-				}
-			}
-		})
-	}
-}
-
-// TestHonest: of many runs in which nothing differs, hardly a report says that
-// something does.
-func TestHonest(t *testing.T) {
-	const reports = 150
-	wrong := 0
-	for i := range reports {
-		var works []sample.Work
-		for k, name := range []string{"autocommit", "txn", "read-mostly", "rollback", "retain", "mixed"} {
-			for threads := 1; threads <= 2; threads++ {
-				// The samples are drawn from how many rows are before them.
-				works = append(works, sample.Work{Workload: name, Threads: threads, Slices: 18, Noise: 0.05 + float64(i*7+k)*1e-5, Times: map[string]float64{"rwmutex": 50, "sharded": 50, "epoch": 50}})
-			}
-		}
-		filler := make([]result.Row, i)
-		for k := range filler {
-			filler[k] = result.Row{Workload: "w", Variant: fmt.Sprint(k), Threads: 1}
-		}
-		run := sample.Run()
-		run.Rows = filler
-		sample.Add(run, works...)
-		run.Rows = run.Rows[i:]
-		m := &model{files: []File{{Run: run}}, runs: []*result.Run{run}}
-		for _, c := range m.choices() {
-			if c.decided() {
-				wrong++
-				break
-			}
-		}
-	}
-	if most := reports / 10; wrong > most {
-		t.Errorf("%d of %d reports find a difference where there is none; 1 in 20 may", wrong, reports)
-	}
-}
-
-// TestFastest: who is not shown to be slower is not as fast for that, and whose slices were
-// disturbed is compared all the same.
-func TestFastest(t *testing.T) {
-	run := sample.Run(sample.Work{Workload: "txn", Threads: 2, Noise: 0.25, Times: map[string]float64{"sharded": 200, "epoch": 20, "epoch-ordered": 25}})
-	for i := range run.Rows {
-		for k := range run.Rows[i].Slices {
-			if run.Rows[i].Variant == "sharded" {
-				run.Rows[i].Slices[k].Contamination.Steal = time.Second
-			}
-		}
-	}
-	m := &model{files: []File{{Run: run}}, runs: []*result.Run{run}}
-	m.name(known)
-	c := m.choices()[0]
-	cells := c.cells()
-	if got := cells[0].Text.Plain(); got != "epoch" {
-		t.Errorf("fastest: %s", got)
-	}
-	if got := cells[1].Text.Plain(); !strings.HasPrefix(got, "(×1.") || !strings.HasSuffix(got, " · epoch-ordered)") {
-		t.Errorf("perhaps slower: %s", got)
-	}
-	for _, got := range []Text{cells[2].Text, c.beside("sharded").Text} {
-		if !strings.HasPrefix(got.Plain(), "×") || !strings.Contains(got.Plain(), " *") {
-			t.Errorf("next: %s", got.Plain())
-		}
-	}
-	if got := c.beside("epoch-ordered").Text; !strings.HasPrefix(string(got), "(×1.") {
-		t.Errorf("beside the fastest: %s", got)
-	}
-}
-
 // TestWaits: who waits in one program waits, whatever others show.
 func TestWaits(t *testing.T) {
 	m := &model{}
@@ -267,10 +71,10 @@ func TestRunsAreNotMixed(t *testing.T) {
 	long := sample.Run(sample.Work{Workload: "txn", Threads: 1, Slices: 30, Times: two(40, 20)})
 	old := sample.Run(sample.Work{Workload: "txn", Threads: 1, Slices: 300, Times: two(20, 40)})
 	old.Started, old.Xbench = old.Started.AddDate(0, 0, -1), "v0.0.9"
-	if got := all(of(t, quick, long, old)); !strings.Contains(got, "Choose epoch. For short transactions without a snapshot, with one thread epoch is fastest") {
+	if got := all(of(t, quick, long, old)); !strings.Contains(got, "Choose epoch:") {
 		t.Error(got)
 	}
-	if got := all(of(t, old)); !strings.Contains(got, "Choose rwmutex. For short transactions without a snapshot, with one thread rwmutex is fastest") {
+	if got := all(of(t, old)); !strings.Contains(got, "Choose rwmutex:") {
 		t.Error(got)
 	}
 }
@@ -312,7 +116,7 @@ func TestOnlyCosts(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if len(r.Sections) != 15 {
+		if len(r.Sections) != 16 {
 			t.Errorf("%s: %d sections", name, len(r.Sections))
 		}
 		for _, s := range r.Sections {
@@ -343,7 +147,7 @@ func TestOnlyCosts(t *testing.T) {
 		if err := WriteMarkdown(&md, r); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if name != "run" && !strings.Contains(all(r), "nothing is said about which to choose") {
+		if name != "run" && !strings.Contains(all(r), "No recommendation") {
 			t.Errorf("%s: %s", name, all(r))
 		}
 		for _, bad := range []string{"NaN", "Inf", "ZgotmplZ", "<no value>", "%!"} {
@@ -380,7 +184,7 @@ func TestMarkdownFits(t *testing.T) {
 	if n := utf8.RuneCountInString(text); n > 65536 {
 		t.Errorf("%d characters; GitHub takes 65536", n)
 	}
-	if !strings.Contains(text, "> Left out, as a pull request takes no more: ") {
+	if !strings.Contains(text, "> Omitted to fit a pull request: ") {
 		t.Error("it does not say that anything was left out")
 	}
 	for _, s := range r.Sections {
@@ -421,7 +225,7 @@ func TestCommands(t *testing.T) {
 			}
 		}
 	}
-	if figures < 20 {
+	if figures != 18 {
 		t.Errorf("%d figures", figures)
 	}
 }
@@ -434,7 +238,7 @@ func TestNoTypedFigures(t *testing.T) {
 		t.Fatal(err)
 	}
 	text, _, _ := strings.Cut(b.String(), "## Glossary")
-	for _, allowed := range []string{`[0-9-]+ [0-9:]+ UTC`, "`[^`]*`", `0-1`, `AMD EPYC 7R13[^|\n]*`, `L\d[di]? \d+K`, `\d+ bytes`, `over \d %`, `1000 operations`, `linux/[^ ]* [0-9.]+`, `go1[0-9.]+, GOMAXPROCS 2`, `20 ns`, `\| NUMA nodes \| 1 \|`, `seed 1`, `v0\.1\.0`, `1m40s`, `spectre.v1|spectre\\_v1`} {
+	for _, allowed := range []string{`[0-9-]+ [0-9:]+ UTC`, "`[^`]*`", `0-1`, `AMD EPYC 7R13[^|\n]*`, `L\d[di]? \d+K`, `\d+ bytes`, `over \d %`, `1000 operations`, `linux/[^ ]* [0-9.]+`, `go1[0-9.]+, GOMAXPROCS 2`, `20 ns`, `\| NUMA nodes \| 1 \|`, `0 variants`, `2 CPUs`, `0 of 0`, `v0\.1\.0`, `1m40s`, `spectre.v1|spectre\\_v1`} {
 		text = regexp.MustCompile(allowed).ReplaceAllString(text, "")
 	}
 	if left := regexp.MustCompile(`.{0,40}\d.{0,20}`).FindAllString(text, -1); left != nil {
@@ -464,7 +268,7 @@ func TestMachines(t *testing.T) {
 	if err := WriteMarkdown(&page, r); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Machine `" + a.Env.Fingerprint(), "`b.json` is of another machine, `" + found.Env.Fingerprint()} {
+	for _, want := range []string{"Machine `" + a.Env.Fingerprint(), "`b.json` is from another machine, `" + found.Env.Fingerprint()} {
 		if !strings.Contains(page.String(), want) {
 			t.Errorf("the page has no %q", want)
 		}
@@ -494,7 +298,7 @@ func TestEscaped(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, bad := range []string{"<script", "<img", "<b>"} {
-		if strings.Contains(page.String(), bad) {
+		if strings.Contains(strings.Replace(page.String(), "<script>"+script, "", 1), bad) {
 			t.Errorf("the page has a %s", bad)
 		}
 	}

@@ -21,7 +21,7 @@ func (m *model) newest(kind string) *evidence.File {
 
 // again is how to make evidence again.
 func again(f *evidence.File) *Command {
-	return &Command{Text: shell(f), Makes: "the same again"}
+	return &Command{Text: shell(f), Makes: "Reproduce"}
 }
 
 // shell is its command, in the build that it takes.
@@ -33,10 +33,9 @@ func shell(f *evidence.File) string {
 	return text
 }
 
-// correct is what was checked, how completely, and whether the checks notice mistakes.
-func (m *model) correct() *Section {
-	s := &Section{ID: "correct", Title: "Correctness"}
-	s.say("A design that is fast and wrong is of no use. What is claimed here is what these files show; the tests of the repository claim more (`go test ./...`).")
+// evidence has the details of the newest check of each kind.
+func (m *model) evidence() *Section {
+	s := &Section{ID: "evidence", Title: "Correctness in detail"}
 	m.explored(s)
 	m.stressed(s)
 	m.isolated(s)
@@ -47,10 +46,10 @@ func (m *model) correct() *Section {
 
 // explored is how completely the interleavings of small programs were searched.
 func (m *model) explored(s *Section) {
-	s.add(Heading{"explored", "Interleavings of small programs"})
+	s.add(Heading{"explored", "Bounded model checking"})
 	f := m.newest(evidence.KindExplore)
 	if f == nil {
-		s.note("Not among these files: `go run -tags sim ./cmd/xbench explore -save results` explores every interleaving of small programs, on the real code.")
+		s.note("Not checked: run `go run -tags sim ./cmd/xbench explore -save results`.")
 		return
 	}
 	e := f.Explore
@@ -72,9 +71,9 @@ func (m *model) explored(s *Section) {
 		t.longest = max(t.longest, x.Longest)
 	}
 	if len(names) > 0 {
-		t := &Table{Caption: "Programs by how far their interleavings were searched. Complete: every interleaving was judged, and none is wrong. Cut: as far as the time went, and none of those seen is wrong."}
-		t.column("Design")
-		t.figures("Complete", "Bounded", "Cut", "Not searched", "Lacks an interface", "Wrong", "Executions", "Longest, steps")
+		t := &Table{Caption: "Programs by extent of the search. Exhaustive: every interleaving. Bounded: up to a preemption bound. Truncated: until the budget ran out."}
+		t.column("Variant")
+		t.figures("Exhaustive", "Bounded", "Truncated", "Not searched", "Lacks an interface", "Violations", "Executions", "Longest, steps")
 		for _, name := range names {
 			x := of[name]
 			row := Row{Variant: name, Cells: plain(Text(format.Code(name)))}
@@ -94,7 +93,7 @@ func (m *model) explored(s *Section) {
 			t.Rows = append(t.Rows, row)
 		}
 		if f.Partial {
-			t.Notes = append(t.Notes, "The search was interrupted; what it lacks is not here.")
+			t.Notes = append(t.Notes, "The search was interrupted.")
 		}
 		if e.ProgramsChosen {
 			t.Notes = append(t.Notes, "Only some programs were chosen.")
@@ -103,14 +102,9 @@ func (m *model) explored(s *Section) {
 		s.add(t)
 	}
 	for _, x := range e.Searches {
-		if x.State != evidence.Wrong {
-			continue
+		if why := searchViolation(x); why != "" {
+			s.note("**Violation** by " + code(x.Subject) + " in " + literal(why) + ".")
 		}
-		why := x.Error
-		if x.Violation != nil {
-			why = x.Violation.Failure
-		}
-		s.note(Text("**" + format.Code(x.Subject) + " is wrong** in " + format.Code(x.Program) + ": " + string(literal(why)) + "."))
 	}
 	m.waits(s, f)
 }
@@ -139,7 +133,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 	if len(operations) == 0 {
 		return
 	}
-	t := &Table{Caption: "What waits: each thread was stopped for ever at each of its steps. An operation waits for another thread, if only in rare company, or it returns within so many steps of its own."}
+	t := &Table{Caption: "Progress with another thread stalled at each of its steps: what an operation can wait for, or the most steps it took."}
 	t.column("Operation")
 	t.variant(subjects...)
 	for _, op := range operations {
@@ -151,7 +145,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 			case w.Blocked != "":
 				c = Cell{"waits for " + literal(w.On), Doubtful}
 			case !w.Complete:
-				c.Text = Text(fmt.Sprintf("%d (not all seen)", w.Steps))
+				c.Text = Text(fmt.Sprintf("%d (search truncated)", w.Steps))
 			default:
 				c.Text = Text(fmt.Sprint(w.Steps))
 			}
@@ -165,24 +159,18 @@ func (m *model) waits(s *Section, f *evidence.File) {
 
 // stressed is what real threads did, recorded and judged.
 func (m *model) stressed(s *Section) {
-	s.add(Heading{"stressed", "Real threads, recorded and judged"})
+	s.add(Heading{"stressed", "History checking under stress"})
 	f := m.newest(evidence.KindCheck)
 	if f == nil {
-		s.note("Not among these files: `xbench check -save results` records what real threads do, and judges every answer exactly.")
+		s.note("Not checked: run `xbench check -save results`.")
 		return
 	}
-	t := &Table{Caption: "Recordings of real threads. What did not overlap has tested little; a violation is an answer that no order of the operations explains."}
-	t.column("Design")
-	t.figures("Recordings", "Operations", "Overlapped", "Answers of snapshots", "Finishes raced", "Too old", "Undecided")
+	t := &Table{Caption: "Recorded histories of real threads. A violation is a result that no valid order of the operations explains."}
+	t.column("Variant")
+	t.figures("Histories", "Operations", "Overlapped", "Visibility checks", "Commit/abort races", "Too old", "Undecided")
 	t.column("Verdict")
 	for _, x := range f.Check.Subjects {
-		verdict := Cell{"no violation", Good}
-		switch {
-		case x.Violation != "":
-			verdict = Cell{literal(x.Violation), Bad}
-		case x.Idle:
-			verdict = Cell{"hardly anything overlapped: nothing is shown", Doubtful}
-		}
+		verdict := verdicts(f)[x.Subject]
 		overlapped := "–"
 		if x.Operations > 0 {
 			overlapped = percent(float64(x.Overlapped) / float64(x.Operations))
@@ -197,15 +185,15 @@ func whole(n int) Text { return Text(thousands(float64(n))) }
 
 // isolated is which anomalies each isolation level showed.
 func (m *model) isolated(s *Section) {
-	s.add(Heading{"isolation", "Isolation levels on a store"})
+	s.add(Heading{"isolation", "Isolation anomalies"})
 	f := m.newest(evidence.KindIsolation)
 	if f == nil {
-		s.note("Not among these files: `xbench check -isolation -save results` looks for Adya's anomalies in what transactions on a store saw.")
+		s.note("Not checked: run `xbench check -isolation -save results`.")
 		return
 	}
-	t := &Table{Caption: "Anomalies found at each isolation level, with the number of runs that showed them. A level must show none that it forbids; one that did not show what it permits has tested little."}
-	t.column("Design", "Level")
-	t.figures("Runs", "Committed", "Refused")
+	t := &Table{Caption: "Anomalies at each isolation level, with the number of runs that showed them."}
+	t.column("Variant", "Level")
+	t.figures("Runs", "Committed", "Serialization failures")
 	t.column("Anomalies seen", "Verdict")
 	for _, x := range f.Isolation.Subjects {
 		for i, l := range x.Levels {
@@ -213,7 +201,7 @@ func (m *model) isolated(s *Section) {
 				continue
 			}
 			var seen []string
-			verdict := Cell{"as it should be", Good}
+			verdict := Cell{"no violation", Good}
 			for _, a := range l.Anomalies {
 				seen = append(seen, fmt.Sprintf("%s (%d)", a.Name, a.Runs))
 				if a.Forbidden {
@@ -221,7 +209,7 @@ func (m *model) isolated(s *Section) {
 				}
 			}
 			if l.Blind && verdict.Mark == Good {
-				verdict = Cell{"not shown: what it permits was not seen", Doubtful}
+				verdict = Cell{"vacuous: the permitted anomalies did not occur", Doubtful}
 			}
 			if len(seen) == 0 {
 				seen = []string{"none"}
@@ -233,25 +221,31 @@ func (m *model) isolated(s *Section) {
 	s.add(t)
 }
 
+var layerTitles = map[string]string{
+	evidence.LayerExplore: "model checker", evidence.LayerProgress: "progress check", evidence.LayerKit: "conformance suite", evidence.LayerStress: "stress test",
+}
+
 // mutants is the matrix of who kills whom.
 func (m *model) mutants(s *Section) {
-	s.add(Heading{"mutants", "Do the checks notice mistakes?"})
+	s.add(Heading{"mutants", "Mutation testing"})
 	f := m.newest(evidence.KindMutants)
 	if f == nil {
-		s.note("Not among these files: `go run -tags sim ./cmd/xbench mutants -save results` makes mistakes, one at a time, and looks whether the checks notice.")
+		s.note("Not checked: run `go run -tags sim ./cmd/xbench mutants -save results`.")
 		return
 	}
 	killed, survived := 0, []string{}
 	t := &Table{
-		Fold:    "The mistakes one by one, and what notices them",
-		Caption: "Mutants: the designs with one mistake each. For each layer of the checks stands what noticed it, and after how many operations or executions. A dot: the layer did not run on it.",
+		Fold:    "All mutants",
+		Caption: "Each mutant has one injected bug. A cell shows what killed it, and after how many operations or executions. A dot: not run.",
 	}
-	layers := &Table{Caption: "How many of the mistakes each layer of the checks has to notice, does notice, and is the only one to notice."}
+	layers := &Table{Caption: "Mutants by test layer."}
 	layers.column("Layer")
-	layers.figures("Has to", "Notices", "Alone")
+	layers.figures("Must kill", "Killed", "Killed by no other")
 	tally := make([][3]int, len(evidence.Layers))
-	t.column("Mutant", "Mistake")
-	t.column(evidence.Layers...)
+	t.column("Mutant", "Bug")
+	for _, name := range evidence.Layers {
+		t.column(layerTitles[name])
+	}
 	for i := range f.Mutants.Mutants {
 		x := &f.Mutants.Mutants[i]
 		if x.Survived() {
@@ -282,7 +276,7 @@ func (m *model) mutants(s *Section) {
 			case l.Claimed:
 				row.Cells = append(row.Cells, Cell{"survived", Bad})
 			case l.Ran:
-				row.Cells = append(row.Cells, Cell{"not noticed", Plain})
+				row.Cells = append(row.Cells, Cell{"not killed", Plain})
 			default:
 				row.Cells = append(row.Cells, Cell{"·", Plain})
 			}
@@ -290,12 +284,12 @@ func (m *model) mutants(s *Section) {
 		t.Rows = append(t.Rows, row)
 	}
 	if len(survived) == 0 {
-		s.say(Text(fmt.Sprintf("**All of %d mistakes are noticed** by every layer that has to notice them.", killed)))
+		s.say(Text(fmt.Sprintf("**All %d mutants were killed** by every layer that must kill them.", killed)))
 	} else {
-		s.say(Text(fmt.Sprintf("**%d of %d mistakes are not noticed** where they should be: %s.", len(survived), killed+len(survived), and(survived))))
+		s.say(Text(fmt.Sprintf("**%d of %d mutants survived**: %s.", len(survived), killed+len(survived), and(survived))))
 	}
 	for k, name := range evidence.Layers {
-		layers.Rows = append(layers.Rows, Row{Cells: plain(Text(name), whole(tally[k][0]), whole(tally[k][1]), whole(tally[k][2]))})
+		layers.Rows = append(layers.Rows, Row{Cells: plain(Text(layerTitles[name]), whole(tally[k][0]), whole(tally[k][1]), whole(tally[k][2]))})
 	}
 	t.Command = again(f)
 	s.add(layers, t)
@@ -307,9 +301,9 @@ func (m *model) gate(s *Section) {
 	if f == nil {
 		return
 	}
-	s.add(Heading{"gate", "Is the regression gate right?"})
+	s.add(Heading{"gate", "Error rates of the regression gate"})
 	x := f.SelfTest
-	t := &Table{Caption: Text(fmt.Sprintf("The gate on builds of the same sources: as they are, where each FAIL is false, and with a third of the benchmarks slowed by %s, where each PASS has lost it.", percent(x.Slowdown)))}
+	t := &Table{Caption: Text(fmt.Sprintf("Verdicts of the gate on identical sources, and with some benchmarks slowed by %s.", percent(x.Slowdown)))}
 	t.column("Runs")
 	t.figures("PASS", "FAIL", "Inconclusive")
 	for _, r := range []struct {

@@ -1,9 +1,7 @@
 package report
 
 import (
-	"fmt"
 	"math"
-	"strconv"
 	"strings"
 	"time"
 
@@ -27,15 +25,7 @@ func counted(x float64) Text {
 }
 
 // thousands writes a whole number, in groups of three if it has more than four digits.
-func thousands(x float64) string { return format.Group(format.Fixed(x, 0), "\u0020") }
-
-// times writes a ratio.
-func times(x float64) string { return "×" + digits(x) }
-
-// interval writes a ratio and its interval.
-func interval(l versus) string {
-	return fmt.Sprintf("%s [%s, %s]%s", times(l.Ratio), digits(l.Lo), digits(l.Hi), l.mark())
-}
+func thousands(x float64) string { return format.Group(format.Fixed(x, 0), "\u00a0") }
 
 // percent is format.RoundPercent for prose. An exact whole number has no decimal.
 func percent(share float64) string {
@@ -57,29 +47,6 @@ func nanoseconds(ns float64) string {
 // and joins words: "a, b and c".
 func and(words []string) string { return format.List(words, "and") }
 
-// count writes a number of things, in words up to twelve.
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "one " + one
-	}
-	return number(n) + " " + many
-}
-
-func number(n int) string {
-	small := []string{"no", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten", "eleven", "twelve"}
-	if n >= 0 && n < len(small) {
-		return small[n]
-	}
-	return strconv.Itoa(n)
-}
-
-// sentence makes the first letter a capital.
-func sentence(s string) Text {
-	if s == "" {
-		return ""
-	}
-	r := []rune(s)
-	return Text(strings.ToUpper(string(r[:1])) + string(r[1:]))
-}
+func code(s string) Text { return Text(format.Code(s)) }
 
 func moment(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05") + " UTC" }

@@ -18,16 +18,16 @@ const paperDir = resultsDir + "/paper"
 
 func reportCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("report", &inv.help)
-	out := fs.String("o", "report.html", "write the page to `FILE`, in the form that its name ends in: .html or .md")
+	out := fs.String("o", "report.html", "write the report to `FILE`, ending in .html or .md")
 	c := &ffcli.Command{
-		Name: "report", ShortUsage: "xbench report [-o FILE] [RESULTS...]", ShortHelp: "Make one page of results: which variant to choose, and why.",
-		LongHelp: `RESULTS are files that xbench run, or another command with -save, wrote, of any kind
-and in any mix, the runs all of one machine; or folders of such, of which the newest
-file of each kind is taken. Without any it is the folder of the newest run under ` + resultsDir + `,
-and if there is none the one under ` + paperDir + `.
+		Name: "report", ShortUsage: "xbench report [-o FILE] [RESULTS...]", ShortHelp: "Write a report with a recommendation, plots and trade-offs.",
+		LongHelp: `RESULTS are files written by xbench run or by another command with -save, or folders
+of them. From a folder, the newest file of each kind is used. All runs must come from
+one machine. The default is the folder of the newest run under ` + resultsDir + `, or else
+under ` + paperDir + `.
 
-The page is one file. It needs no network and no script, prints, and is dark or light
-as the reader likes. As Markdown it is for a pull request.
+The HTML report is one file that works offline; each plot can be saved as SVG or PNG.
+The Markdown report fits a pull request.
 
 EXAMPLES
   xbench run && xbench report

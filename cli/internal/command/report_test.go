@@ -40,7 +40,7 @@ func TestReport(t *testing.T) {
 		t.Errorf("without results: %d, %q, %q", code, out, log)
 	}
 	paper := runFile(t, paperDir, run)
-	if code, out, log := command(t, "report"); code != exitOK || !strings.Contains(out, "epoch is fastest") || log != "" {
+	if code, out, log := command(t, "report"); code != exitOK || !strings.Contains(out, "Choose epoch:") || log != "" {
 		t.Errorf("only those of the paper: %d, %q, %q", code, out, log)
 	}
 	if err := os.RemoveAll(filepath.Dir(paper)); err != nil {
@@ -63,10 +63,10 @@ func TestReport(t *testing.T) {
 		files []string
 		not   string // that the page does not speak of
 	}{
-		{"the newest of each kind", nil, exitOK, "epoch is fastest", "", []string{file, costs, evidence}, "20260101T030405Z"},
-		{"a folder", []string{filepath.Dir(file)}, exitOK, "epoch is fastest", "", []string{file, costs, evidence}, "20260101T030405Z"},
-		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exitOK, "epoch is fastest", "", []string{file, evidence}, filepath.Base(costs)},
-		{"only costs", []string{costs}, exitOK, "nothing is said about which to choose", "", []string{costs}, ""},
+		{"the newest of each kind", nil, exitOK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
+		{"a folder", []string{filepath.Dir(file)}, exitOK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
+		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exitOK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costs)},
+		{"only costs", []string{costs}, exitOK, "No recommendation", "", []string{costs}, ""},
 		{"two machines", []string{file, foreign}, exitUsage, "", "of different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
 		{"a future file", []string{file, future}, exitUsage, "", "has schema 99", nil, ""},
 		{"no file", []string{"none.json"}, exitUsage, "", "none.json", nil, ""},

@@ -214,12 +214,12 @@ func TestQuiet(t *testing.T) {
 // TestStructure: what is to be there is, for those who see it and those who do not.
 func TestStructure(t *testing.T) {
 	x := open(t, 1280, 900)
-	x.none("sections", `() => ["answer","choose","machine","costs","throughput","active","latency","refused","horizon","memory","corun","why","correct","trace","reproduce","glossary"]
-		.filter(id => { const e = document.getElementById(id); return !e || e.tagName != "SECTION" || e.getBoundingClientRect().height < 60 })`)
+	x.none("sections", `() => ["answer","choose","machine","costs","throughput","active","latency","refused","horizon","memory","gc","why","correct","evidence","runs","response","glossary"]
+		.filter(id => { const e = document.getElementById(id); e?.querySelector(":scope > details")?.setAttribute("open", ""); return !e || e.tagName != "SECTION" || e.getBoundingClientRect().height < 60 })`)
 	x.none("headings", `() => { const out = []; let last = 0;
 		for (const h of document.querySelectorAll("h1,h2,h3,h4,h5,h6")) { const n = +h.tagName[1]; if (n > last + 1) out.push(h.textContent + " skips a level"); last = n; if (!h.textContent.trim()) out.push("an empty heading") }
 		if (document.querySelectorAll("h1").length != 1) out.push("not one h1"); return out }`)
-	x.none("landmarks", `() => ["header","nav[aria-label]","main","footer"].filter(s => document.querySelectorAll("body > " + s + ", .columns > " + s).length != 1)`)
+	x.none("landmarks", `() => ["header","nav[aria-label]","main","footer"].filter(s => document.querySelectorAll("body > " + s).length != 1)`)
 	x.none("pictures", `() => [...document.querySelectorAll("svg")].filter(s => s.getAttribute("role") != "img" || !s.querySelector("title") || !(document.getElementById(s.getAttribute("aria-describedby")||"")||{textContent:""}).textContent.trim() || !s.viewBox.baseVal.width).map(s => s.outerHTML.slice(0, 120))`)
 	x.none("ids", `() => { const seen = {}, out = []; for (const e of document.querySelectorAll("[id]")) { if (seen[e.id]) out.push(e.id); seen[e.id] = 1 } return out }`)
 	x.none("links", `() => [...document.querySelectorAll("a")].map(a => a.getAttribute("href")).filter(h => !h.startsWith("#") || !document.getElementById(h.slice(1)))`)
@@ -229,9 +229,9 @@ func TestStructure(t *testing.T) {
 		for (const r of t.tBodies[0].rows) { if (r.cells.length != n) out.push("a row of " + r.cells.length + " under " + n + " heads: " + t.caption.textContent); if (r.cells[0].tagName != "TH" || !r.cells[0].textContent.trim()) out.push("a row without a name: " + t.caption.textContent) }
 		const box = t.parentElement; if (box.tabIndex != 0 || !box.getAttribute("aria-label")) out.push("cannot be scrolled by keyboard: " + t.caption.textContent) } return out }`)
 	x.none("inputs", `() => [...document.querySelectorAll("input")].filter(i => !i.labels.length || !i.closest("fieldset").querySelector("legend").textContent.trim()).map(i => i.id)`)
-	x.none("scripts", `() => [...document.querySelectorAll("script,[onclick],[onload],iframe,link[rel=stylesheet],img")].map(e => e.outerHTML.slice(0, 80))`)
+	x.none("scripts", `() => [...document.querySelectorAll("script[src],script ~ script,[onclick],[onload],iframe,link[rel=stylesheet],img")].map(e => e.outerHTML.slice(0, 80))`)
 	x.none("figures", `() => [...document.querySelectorAll("figure")].filter(f => !f.querySelector("details table tbody tr") || !f.querySelector(".how code")).map(f => f.textContent.slice(0, 60))`)
-	if n := eval[int](x, `document.querySelectorAll("figure").length`); n < 20 {
+	if n := eval[int](x, `document.querySelectorAll("figure").length`); n != 19 {
 		t.Errorf("%d figures", n)
 	}
 }
@@ -253,7 +253,7 @@ func TestWidths(t *testing.T) {
 		x.shot(fmt.Sprintf("width-%d", width))
 		eval[bool](x, `document.querySelectorAll("main details").forEach(d => d.open = true), true`)
 		x.none(fmt.Sprintf("at %d, with all opened", width), overflowing)
-		x.none(fmt.Sprintf("pictures at %d", width), `() => [...document.querySelectorAll("svg")].filter(s => { const r = s.getBoundingClientRect(); return r.width > 0 && (r.right > document.documentElement.clientWidth || r.width < 240) }).map(s => s.querySelector("title").textContent)`)
+		x.none(fmt.Sprintf("pictures at %d", width), `() => [...document.querySelectorAll("svg")].filter(s => { const r = (s.closest(".folded .landscape .own") || s).getBoundingClientRect(); return r.width > 0 && (r.right > document.documentElement.clientWidth || r.width < 240) }).map(s => s.querySelector("title").textContent)`)
 		if width == 390 && eval[int](x, `[...document.querySelectorAll(".scroll")].filter(s => s.scrollWidth > s.clientWidth).length`) == 0 {
 			t.Error("no table is too wide for a telephone: the test looks at nothing")
 		}
@@ -368,10 +368,13 @@ func TestWithoutScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"The answer", "Which to choose", "Glossary"} {
+	for _, want := range []string{"Choose epoch", "Speed-up over rwmutex", "Trade-offs", "Glossary"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q", want)
 		}
+	}
+	if strings.Contains(text, "Save SVG") {
+		t.Error("a button that needs the script is shown")
 	}
 	x.click("#show-epoch")
 	x.shot("without-scripts")
@@ -384,6 +387,7 @@ func TestKeyboard(t *testing.T) {
 	if got := eval[string](x, `document.activeElement.className + " " + (document.activeElement.getBoundingClientRect().left >= 0)`); got != "skip true" {
 		t.Errorf("the first stop is %s", got)
 	}
+	eval[bool](x, `document.querySelector("#answer details").open = true`) // a table to stop at
 	seen := map[string]bool{}
 	for range 60 {
 		x.do(chromedp.KeyEvent("\t"))
@@ -394,7 +398,7 @@ func TestKeyboard(t *testing.T) {
 			t.Errorf("the focus is not seen: %s (outlined, within the window)", where)
 		}
 	}
-	for _, tag := range []string{"INPUT", "A", "DIV", "SUMMARY"} {
+	for _, tag := range []string{"INPUT", "A", "DIV", "SUMMARY", "BUTTON"} {
 		if !seen[tag] {
 			t.Errorf("no stop at a %s among %v", tag, seen)
 		}
@@ -412,8 +416,8 @@ func TestPrint(t *testing.T) {
 	x.none("tables", fmt.Sprintf(`() => [...document.querySelectorAll(".scroll")].map(s => [s, s.firstElementChild.getBoundingClientRect().width]).filter(([s, w]) => w > (s.closest(".wide") ? %d : %d)).map(([s, w]) => s.getAttribute("aria-label") + " " + w)`, sheetHeight, sheetWidth))
 	x.none("pictures", fmt.Sprintf(`() => [...document.querySelectorAll("svg")].filter(s => s.getClientRects().length).map(s => [s, s.getBoundingClientRect()]).filter(([s, r]) => r.left < 0 || r.right > %d || r.height > %d || r.width < 200).map(([s, r]) => s.querySelector("title").textContent + " " + [r.left, r.right, r.height])`, sheetWidth, sheetHeight))
 	x.none("pieces", `() => [...document.querySelectorAll("svg,tr")].filter(e => getComputedStyle(e).breakInside != "avoid").map(e => e.tagName + " " + e.textContent.slice(0, 40))`)
-	x.none("closed lists say where they are", `() => [...document.querySelectorAll("main details")].filter(d => !d.closest(".figures")).filter(d => !d.matches(".fold") || d.querySelector("table").getClientRects().length || !d.firstElementChild.getClientRects().length || !getComputedStyle(d.firstElementChild, "::after").content.includes("on the page")).map(d => d.textContent.slice(0, 40))`)
-	x.none("buttons", `() => [...document.querySelectorAll("input,nav,.skip")].filter(e => e.getClientRects().length).map(e => e.id || e.tagName)`)
+	x.none("closed lists say where they are", `() => [...document.querySelectorAll("main details")].filter(d => !d.parentElement.closest("figure,details")).filter(d => !d.matches(".fold") || d.lastElementChild.getClientRects().length || !d.firstElementChild.getClientRects().length || !getComputedStyle(d.firstElementChild, "::after").content.includes("on the page")).map(d => d.textContent.slice(0, 40))`)
+	x.none("buttons", `() => [...document.querySelectorAll("input,button,nav,.skip")].filter(e => e.getClientRects().length).map(e => e.id || e.tagName)`)
 	x.none("contrast", contrast)
 	if p := eval[int](x, paper); p != 255 {
 		t.Errorf("the paper is %d of 255", p)

@@ -1,0 +1,124 @@
+package browser
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/xml"
+	"image/color"
+	"image/png"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/chromedp"
+
+	"xidlab/harness/report"
+	"xidlab/harness/report/sample"
+)
+
+// TestFirstScreen: the recommendation, the whole overview and the caveats are legible
+// without scrolling, with five variants and with ten.
+func TestFirstScreen(t *testing.T) {
+	const offScreen = `() => [".recommendation", "#answer .own svg", ".caveats"].filter(s => {
+		const r = document.querySelector(s).getBoundingClientRect();
+		return !r.height || r.top < 0 || r.left < 0 || r.bottom > innerHeight || r.right > innerWidth })`
+	const tiny = `() => [...document.querySelectorAll("#answer .own text")].filter(e => e.getBoundingClientRect().height < 11).map(e => e.textContent)`
+	x := open(t, 1280, 800)
+	check := func(points int) {
+		x.none("outside the first viewport", offScreen)
+		x.none("too small", tiny)
+		if n := eval[int](x, `document.querySelectorAll("#answer .own .pt").length`); n != points {
+			t.Errorf("the overview has %d points, want %d", n, points)
+		}
+	}
+	check(2 * 13 * 4) // panels, workloads with their mean, variants without the baseline
+
+	r, err := report.New([]report.File{{Path: "large.json", Run: sample.Large()}}, report.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if *keep == "" {
+		for _, s := range r.Sections {
+			s.Blocks = nil // below the first screen, and slow to draw
+		}
+	}
+	var b bytes.Buffer
+	if err := report.WriteHTML(&b, r); err != nil {
+		t.Fatal(err)
+	}
+	file, err := filepath.Abs(filepath.Join(cmp.Or(*keep, t.TempDir()), "large.html"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, b.Bytes(), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	x.do(chromedp.Navigate("file://" + file))
+	check(2 * 14 * 9)
+}
+
+// download clicks the button that saves a file and returns the file's content.
+func (x *tab) download(name string) []byte {
+	x.Helper()
+	dir := cmp.Or(*keep, x.TempDir())
+	x.do(func(ctx context.Context, t *chromedp.Target) (v chromedp.Void, err error) {
+		_, err = cdp.Call(ctx, t, browser.SetDownloadBehavior, browser.SetDownloadBehaviorParams{Behavior: "allow", DownloadPath: dir, EventsEnabled: new(true)})
+		return v, err
+	})
+	ended := func(e browser.EventDownloadProgress) bool { return e.State != "inProgress" }
+	click := chromedp.Click(chromedp.CSS(`[data-file="`+name+`"]`), chromedp.NodeVisible)
+	if _, err := chromedp.Run(x.ctx, chromedp.WaitEvent(browser.DownloadProgress, ended, click)); err != nil {
+		x.Fatal(err)
+	}
+	data, err := os.ReadFile(filepath.Join(dir, name))
+	if err != nil {
+		x.Fatal(err)
+	}
+	return data
+}
+
+// TestSave: a saved plot stands alone, in light colours and without hidden variants.
+func TestSave(t *testing.T) {
+	x := open(t, 1280, 800, media("", "dark"))
+	x.click("#show-sharded")
+	for name, texts := range map[string][]string{
+		"overview.svg":          {"Speed-up over rwmutex", "higher is better", "2 threads"},
+		"throughput-txn.svg":    {"txn: throughput", "million transactions per second", "threads"},
+		"cost-txn-snapshot.svg": {"open transactions", "lower is better", "1 thread", "2 threads", "100 ns"},
+	} {
+		svg := string(x.download(name))
+		var root struct {
+			XMLName xml.Name `xml:"http://www.w3.org/2000/svg svg"`
+		}
+		if err := xml.Unmarshal([]byte(svg), &root); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+		for _, want := range append(texts, "epoch-ordered", "ballast", "confidence interval", sample.Machine.CPU) {
+			if !strings.Contains(svg, want) {
+				t.Errorf("%s lacks %q", name, want)
+			}
+		}
+		if strings.Contains(svg, "var(") || strings.Contains(svg, "sharded") {
+			t.Errorf("%s has a CSS variable or the hidden variant", name)
+		}
+	}
+	img, err := png.Decode(bytes.NewReader(x.download("overview.png")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	size, pixels := img.Bounds().Size(), map[color.Color]int{}
+	for i := 0; i < size.X*size.Y; i += 7 {
+		pixels[color.RGBAModel.Convert(img.At(i%size.X, i/size.X))] += 7
+	}
+	white, epoch := pixels[color.RGBA{255, 255, 255, 255}], pixels[color.RGBA{0, 0x8A, 0x64, 255}]
+	if size.X < 1920 || size.Y > size.X || white < size.X*size.Y/2 || epoch < 1000 {
+		t.Errorf("PNG of %v with %d white pixels and %d in epoch's colour", size, white, epoch)
+	}
+	if p := eval[int](x, paper); p > 80 {
+		t.Error("saving changed the page's theme")
+	}
+}

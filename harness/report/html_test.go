@@ -1,0 +1,51 @@
+package report
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/report/sample"
+)
+
+func TestSizeAndOrder(t *testing.T) {
+	paper, err := Find("../../results/paper")
+	if err != nil {
+		t.Fatal(err)
+	}
+	large := append(slices.DeleteFunc(slices.Clone(paper), func(f File) bool { return f.Run != nil }), File{Run: sample.Large()})
+	for name, files := range map[string][]File{"the paper": paper, "ten variants on 192 CPUs": large} {
+		r, err := New(files, Options{Variants: known})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var page strings.Builder
+		if err := WriteHTML(&page, r); err != nil {
+			t.Fatal(err)
+		}
+		if page.Len() > 1_500_000 {
+			t.Errorf("%s: %d bytes", name, page.Len())
+		}
+		var open []string
+		for _, s := range r.Sections {
+			if !s.Folded {
+				open = append(open, s.ID)
+			}
+		}
+		if got := strings.Join(open, " "); got != "throughput active latency memory choose correct" {
+			t.Errorf("%s: open sections: %s", name, got)
+		}
+	}
+}
+
+func TestOmittedPlotNamesItsCommand(t *testing.T) {
+	run := func() sample.Work { return sample.Work{Workload: "txn", Threads: 1, Times: three} }
+	page, err := render(of(t, sample.Run(run()), sample.Run(run())), noFoldedPlots)
+	if err != nil {
+		t.Fatal(err)
+	}
+	open, folded, _ := strings.Cut(string(page), `class="folded"`)
+	if strings.Contains(open, "Omitted") || strings.Contains(folded, "<svg") || !strings.Contains(folded, "Draw it with <code>xbench plot -kind overview") {
+		t.Error("want the plots of open sections, and commands for those of folded sections")
+	}
+}

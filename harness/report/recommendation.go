@@ -1,0 +1,56 @@
+package report
+
+import (
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+)
+
+// mostSentences limits the recommendation. Further sentences become caveats.
+const mostSentences = 3
+
+// recommend fills the first screen from the main run.
+func (m *model) recommend(r *Report) {
+	var sentences, caveats []string
+	failed := m.failed()
+	if len(failed) > 0 {
+		sentences = append(sentences, "Excluded for failing a correctness check: "+and(failed)+".")
+	}
+	if len(m.runs) == 0 {
+		sentences = append(sentences, "No recommendation: these files compare no workloads; measure them with xbench run.")
+	} else if s := summary.New(without(m.runs[0], failed)); s == nil {
+		sentences = append(sentences, "No recommendation: no variant is left.")
+	} else {
+		sentences, caveats = append(sentences, s.Recommendation()...), s.Caveats()
+		r.Overview = m.overview(s.Run)
+	}
+	for i, s := range slices.Concat(sentences, caveats) {
+		if i < min(len(sentences), mostSentences) {
+			r.Answer = append(r.Answer, literal(s))
+		} else {
+			r.Caveats = append(r.Caveats, literal(s))
+		}
+	}
+	if slices.IndexFunc(m.runs, func(run *result.Run) bool { return run.Partial }) > 0 {
+		r.Caveats = append(r.Caveats, "Another run in this report is incomplete.")
+	}
+	if names := m.unchecked(); len(names) > 0 {
+		who := ""
+		if len(names) < len(m.variants) {
+			who = " of " + and(format.Codes(names))
+		}
+		r.Caveats = append(r.Caveats, Text("Correctness"+who+" was not checked: run "+format.Code(historyCheck)+"."))
+	}
+}
+
+// without returns r less the rows of some variants.
+func without(r *result.Run, variants []string) *result.Run {
+	if len(variants) == 0 {
+		return r
+	}
+	rest := *r
+	rest.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool { return slices.Contains(variants, row.Variant) })
+	return &rest
+}

@@ -1,0 +1,161 @@
+package report
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+)
+
+var three = map[string]float64{"rwmutex": 90, "sharded": 50, "epoch": 20}
+
+func TestRecommendation(t *testing.T) {
+	for _, c := range []struct {
+		name         string
+		work         sample.Work
+		alter        func(*result.Run)
+		start, later string
+	}{
+		{"a clear winner", sample.Work{Times: three}, nil, "Choose epoch:", "beyond 2 threads"},
+		{"the baseline wins", sample.Work{Times: two(20, 40)}, nil, "Choose rwmutex:", "of rwmutex"},
+		{"two tie", sample.Work{Times: map[string]float64{"rwmutex": 60, "epoch": 20, "sharded": 20}}, nil, "Choose sharded or epoch:", "tie"},
+		{"noise", sample.Work{Times: two(40, 40), Noise: 0.2}, nil, "No winner", "imprecise"},
+		{"within the margin", sample.Work{Times: two(41.6, 40), Noise: 0.02, Slices: 60}, nil, "No winner", "tie"},
+		{"too few samples", sample.Work{Times: three, Slices: 3}, nil, "No winner", "no interval"},
+		{"external load", sample.Work{Times: three, Disturbed: 20}, nil, "Choose epoch:", "unreliable"},
+		{"no overlap", sample.Work{Times: three, Apart: 20}, nil, "Choose epoch:", "unreliable"},
+		{"one variant", sample.Work{Times: two(0, 20)}, nil, "No comparison", "epoch"},
+		{"partial", sample.Work{Times: three}, func(r *result.Run) { r.Partial = true }, "No recommendation", "interrupted"},
+		{"one CPU", sample.Work{Times: three}, func(r *result.Run) { r.Env.Allowed, r.Env.Online, r.Env.GOMAXPROCS = "0", "0", 1 }, "Choose epoch:", "shared 1 CPU"},
+		{"an exception", sample.Work{Times: two(40, 20)}, func(r *result.Run) {
+			sample.Add(r, sample.Work{Workload: "txn", Threads: 1, Times: two(20, 30)})
+		}, "Choose epoch:", "on txn with 1 thread, rwmutex is"},
+	} {
+		c.work.Workload, c.work.Threads = "txn", 2
+		run := sample.Run(c.work)
+		if c.alter != nil {
+			c.alter(run)
+		}
+		r := of(t, run)
+		if got := fmt.Sprint(all(r), r.Caveats); !strings.HasPrefix(got, c.start) || !strings.Contains(got, c.later) {
+			t.Errorf("%s: want %q and %q in\n%s", c.name, c.start, c.later, got)
+		}
+		if want := strings.Join(summary.New(run).Recommendation(), "\n") + "\n"; all(r) != want {
+			t.Errorf("%s: the page says\n%sand the terminal\n%s", c.name, all(r), want)
+		}
+	}
+}
+
+func TestEqualVariantsRarelyDiffer(t *testing.T) {
+	const reports = 150
+	wrong := 0
+	pool := sample.Run() // its number of rows seeds the samples
+	for range reports {
+		first := len(pool.Rows)
+		for _, name := range []string{"autocommit", "txn", "read-mostly", "rollback", "retain", "mixed"} {
+			for threads := 1; threads <= 2; threads++ {
+				sample.Add(pool, sample.Work{Workload: name, Threads: threads, Slices: 18, Noise: 0.15, Times: map[string]float64{"rwmutex": 50, "sharded": 50, "epoch": 50}})
+			}
+		}
+		run := sample.Run()
+		run.Rows = pool.Rows[first:]
+		if r := of(t, run); len(r.Answer) > 1 || !strings.HasPrefix(all(r), "No winner") {
+			wrong++
+		}
+	}
+	if wrong > reports/10 {
+		t.Errorf("%d of %d reports find a difference between equal variants; 1 in 20 may", wrong, reports)
+	}
+}
+
+func evidenceOf(kind string) *evidence.File {
+	files := sample.Evidence()
+	return files[slices.IndexFunc(files, func(f *evidence.File) bool { return f.Kind == kind })]
+}
+
+// checked reports on a run that epoch wins, together with files.
+func checked(t *testing.T, files ...File) (r *Report, markdown string) {
+	t.Helper()
+	r, err := New(append(files, File{Run: sample.Run(sample.Work{Workload: "txn", Threads: 2, Times: three})}), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var b strings.Builder
+	if err := WriteMarkdown(&b, r); err != nil {
+		t.Fatal(err)
+	}
+	return r, b.String()
+}
+
+func TestViolationIsNeverRecommended(t *testing.T) {
+	const epoch = 2 // in sample.Variants
+	for _, c := range []struct {
+		kind string
+		fail func(*evidence.File)
+	}{
+		{evidence.KindExplore, func(f *evidence.File) { f.Explore.Find("p0", "epoch").State = evidence.Wrong }},
+		{evidence.KindCheck, func(f *evidence.File) { f.Check.Subjects[epoch].Violation = "lost commit" }},
+		{evidence.KindIsolation, func(f *evidence.File) { f.Isolation.Subjects[epoch].Violation = "G1c" }},
+		{evidence.KindIsolation, func(f *evidence.File) { f.Isolation.Subjects[epoch].Levels[0].Anomalies[0].Forbidden = true }},
+	} {
+		f := evidenceOf(c.kind)
+		c.fail(f)
+		r, page := checked(t, File{Evidence: evidenceOf(c.kind)}, File{Evidence: f})
+		if !strings.HasPrefix(all(r), "Excluded for failing a correctness check: epoch.\nChoose sharded:") ||
+			len(r.Answer) > 3 || strings.Contains(r.Overview.Chart.Alt(), "epoch") || !strings.Contains(page, "**violation: ") {
+			t.Errorf("%s:\n%s", c.kind, page)
+		}
+	}
+	f := evidenceOf(evidence.KindCheck)
+	for i := range f.Check.Subjects {
+		f.Check.Subjects[i].Violation = "lost commit"
+	}
+	if r, _ := checked(t, File{Evidence: f}); !strings.Contains(all(r), "No recommendation") {
+		t.Errorf("all failed: %s", all(r))
+	}
+}
+
+func TestViolationStaysUntilTheVariantPasses(t *testing.T) {
+	dir := t.TempDir()
+	for i, c := range []struct{ subject, violation, want string }{
+		{"epoch", "lost commit", "Choose sharded"},
+		{"rwmutex", "", "Choose sharded"},
+		{"epoch", "", "Choose epoch"},
+		{"rwmutex", "", "Choose epoch"},
+	} {
+		f := evidenceOf(evidence.KindCheck)
+		f.Started = f.Started.Add(time.Duration(i) * time.Second)
+		f.Check.Subjects = f.Check.Subjects[:1]
+		f.Check.Subjects[0].Subject, f.Check.Subjects[0].Violation = c.subject, c.violation
+		path, err := f.Write(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		files, err := Folder(filepath.Dir(path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r, _ := checked(t, files...); !strings.Contains(all(r), c.want) {
+			t.Errorf("after check %d: %s", i, all(r))
+		}
+	}
+}
+
+func TestUncheckedIsShown(t *testing.T) {
+	if _, page := checked(t); strings.Count(page, "| not checked ") != 9 || !strings.Contains(page, "Correctness was not checked: run `xbench check -save results`") {
+		t.Errorf("without evidence:\n%s", page)
+	}
+	f := evidenceOf(evidence.KindCheck)
+	f.Check.Subjects = f.Check.Subjects[:2]
+	f.Check.Subjects[1].Idle = true
+	if r, _ := checked(t, File{Evidence: f}); !strings.Contains(fmt.Sprint(r.Caveats), "of `sharded` and `epoch` was not checked") {
+		t.Errorf("with a vacuous and a missing check: %q", r.Caveats)
+	}
+}

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+)
+
+func (m *model) otherRuns() *Section {
+	var plots []Block
+	for _, r := range m.runs[min(len(m.runs), 1):] {
+		if f := m.overview(without(r, m.failed())); f != nil {
+			plots = append(plots, f)
+		}
+	}
+	return measuredSection("runs", "Other runs", "xbench run -workload NAMES", "These runs do not affect the recommendation.", plots)
+}
+
+func (m *model) response() *Section {
+	return measuredSection("response", "Response times", "xbench run -rate 200k,2M",
+		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
+		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(row *result.Row) (list []measure) {
+			for _, x := range row.Responses {
+				c := percentiles(x.Latency, x.Doubtful())
+				if x.Saturated() {
+					c = Cell{"saturated: " + c.Text, Doubtful}
+				}
+				list = append(list, measure{x.Loop(), c})
+			}
+			return list
+		}))
+}
+
+func (m *model) failures() *Section {
+	return measuredSection("refused", "Serialization failures", "xbench run -workload ssi",
+		"A false positive aborts a transaction that could have committed serializably. False positives come from a deterministic simulation.",
+		m.measures("", "Failed transactions and reads.", metrics(
+			"refused-percent", "serialization failures, % of commit attempts",
+			"needless-percent", "false positives, % of transactions",
+			"pivot-rule-needless-percent", "false positives if every pivot aborted, %",
+			"serializable-refused-txns", "serialization failures in the trace",
+			"answers-too-old", "snapshot-too-old errors in the trace")))
+}
+
+func (m *model) horizon() *Section {
+	return measuredSection("horizon", "Horizon lag", "xbench run -workload retain,mixed",
+		"Lag counts xids, not time: while a reader stalls, a faster variant begins more transactions.", m.figures("horizon"))
+}
+
+func (m *model) collector() *Section {
+	return measuredSection("gc", "Go garbage collector", "xbench run -gc off,ballast",
+		"Pauses appear only for cases in which a GC cycle ran.", m.figures("memory-pauses", "memory-collected"))
+}
+
+func (m *model) counters() *Section {
+	var meanings Terms
+	blocks := m.measures("", "Events per 1000 operations. A gauge is the value at the end of a sample.", func(row *result.Row) (list []measure) {
+		for _, c := range row.Counters {
+			if term := (Term{literal(c.Name), literal(c.Meaning)}); !slices.Contains(meanings, term) {
+				meanings = append(meanings, term)
+			}
+			if c.Gauge {
+				c.Name += " (gauge)"
+			}
+			list = append(list, measure{c.Name, Cell{Text: counted(c.Value)}})
+		}
+		return list
+	})
+	if len(blocks) > 0 {
+		blocks = append(blocks, meanings)
+	}
+	return measuredSection("why", "Event counters", "xbench run -explain", "Retries, waits and other events that explain a variant's cost.", blocks)
+}
+
+func (m *model) glossary() *Section {
+	terms := Terms{
+		{"Sample", "The work of all threads in one short time window."},
+		{"Speed-up", "The median throughput ratio of samples taken next to each other in random order."},
+		{"Unreliable", "In at least half of the samples, external load interfered or the threads may not have overlapped."},
+		{"Pinned", "Each thread is bound to one CPU."},
+		{"gc ballast, gc off", "The Go GC runs with a live heap as ballast, or is off during samples."},
+		{"CSN", "Commit sequence number."},
+		{"Horizon", "The oldest xid that a transaction or registered snapshot still needs. Vacuum can remove versions superseded before it."},
+	}
+	seen := map[string]bool{}
+	for _, r := range m.runs {
+		for _, row := range r.Measured() {
+			name := row.FullName()
+			if seen[name] {
+				continue
+			}
+			seen[name] = true
+			if _, replayed := row.Metric("horizon-samples"); replayed {
+				terms = append(terms, Term{code(name), "replay of a recorded trace"})
+			} else if found, err := workload.Find(name); err == nil {
+				terms = append(terms, Term{code(name), literal(found[0].Summary())})
+			}
+		}
+	}
+	return &Section{ID: "glossary", Title: "Glossary and workloads", Blocks: []Block{terms}}
+}

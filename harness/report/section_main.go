@@ -1,0 +1,107 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"xidlab/harness/result"
+)
+
+// measuredSection returns a section with an introduction and its blocks, or with the
+// command that measures them if there are none.
+func measuredSection(id, title, command string, intro Text, blocks ...[]Block) *Section {
+	s := &Section{ID: id, Title: title}
+	if all := slices.Concat(blocks...); len(all) > 0 {
+		s.say(intro)
+		s.add(all...)
+	} else {
+		s.note("Not measured: run " + code(command) + ".")
+	}
+	return s
+}
+
+func (m *model) throughput() *Section {
+	return measuredSection("throughput", "Throughput against threads", "xbench run",
+		"In every plot, a hollow marker indicates an unreliable measurement. `xbench plot` adds the other pinning and Go GC modes, and scalability fits.",
+		m.figures("throughput", "trace"))
+}
+
+func (m *model) active() *Section {
+	return measuredSection("active", "Cost against open transactions", "xbench run -workload txn-snapshot",
+		"A variant that copies the active set pays for every open transaction in every snapshot.", m.figures("cost"))
+}
+
+func (m *model) latency() *Section {
+	plots := m.figures("latency-txn", "latency-long-readers")
+	if len(plots) == 0 {
+		plots = m.figures("latency")
+		plots = plots[:min(len(plots), 1)]
+	}
+	return measuredSection("latency", "Tail latency", "xbench run",
+		"Sampled calls. Times of a few nanoseconds are below the timer's resolution. `xbench plot -kind latency` draws every workload.",
+		plots, m.measures("Percentiles on every workload", "Latency: "+percentilesLegend, func(row *result.Row) (list []measure) {
+			for _, l := range row.Latencies {
+				if _, ok := l.At(0.5); ok {
+					list = append(list, measure{l.Op, percentiles(l, row.DoubtfulLatencies())})
+				}
+			}
+			return list
+		}))
+}
+
+func (m *model) memory() *Section {
+	return measuredSection("memory", "Memory", "xbench run",
+		"Retained memory is the growth of the live heap during one short sample. It includes memory that a variant frees later.",
+		m.figures("memory-bytes", "memory-retained"),
+		m.measures("Allocations on every workload", "Heap allocations per operation.", func(row *result.Row) []measure {
+			if row.AllocsPerOp < 0 {
+				return nil
+			}
+			return []measure{{"allocations", Cell{Text: counted(row.AllocsPerOp)}}}
+		}))
+}
+
+func (m *model) tradeOffs() *Section {
+	s := &Section{ID: "choose", Title: "Trade-offs"}
+	t := &Table{Caption: "Properties of each design that the benchmarks do not show."}
+	t.column("Variant", "Design", "Snapshot cost", "Blocking", "Xid order", "Memory", "Snapshot too old", "Consider it if")
+	for _, v := range m.variants {
+		row := Row{Variant: v.Name, Group: true, Cells: plain(code(v.Name))}
+		for _, text := range []string{v.Summary, v.Snapshot, v.Blocks, v.Order, v.Memory, v.Stale, v.If} {
+			row.Cells = append(row.Cells, Cell{Text: Text(cmp.Or(text, "–"))})
+		}
+		if m.hasVerdict(v.Name, Bad) {
+			row.Cells[len(row.Cells)-1] = Cell{"excluded: it failed a correctness check", Bad}
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	if len(t.Rows) == 0 {
+		s.note("No variant was measured: run `xbench run`.")
+		return s
+	}
+	s.add(t)
+	return s
+}
+
+func (m *model) correct() *Section {
+	s := &Section{ID: "correct", Title: "Correctness"}
+	t := &Table{Caption: "Results of the saved checks. They cover the executions that were tried and are not a proof."}
+	t.column("Variant")
+	for _, check := range checks {
+		t.column(check.title)
+		t.Notes = append(t.Notes, Text(check.title)+": "+code(check.command))
+	}
+	for _, v := range m.subjects() {
+		row := Row{Variant: v, Group: true, Cells: plain(code(v))}
+		for _, check := range checks {
+			row.Cells = append(row.Cells, cmp.Or(m.verdicts[v][check.kind], Cell{"not checked", Doubtful}))
+		}
+		t.Rows = append(t.Rows, row)
+	}
+	if len(t.Rows) == 0 {
+		s.note("Not checked: run " + code(historyCheck) + ".")
+		return s
+	}
+	s.add(t)
+	return s
+}

@@ -1,0 +1,86 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+)
+
+// A measure is one named value of a benchmark case.
+type measure struct {
+	name string
+	cell Cell
+}
+
+// measures returns a table with a row for each workload and measure and a column for
+// each variant, or nothing without data. Each workload comes from the first run that
+// has data for it, with the most threads and in the mode closest to the headline.
+func (m *model) measures(fold string, caption Text, of func(*result.Row) []measure) []Block {
+	t := &Table{Fold: fold, Caption: caption}
+	t.column("Workload", "Conditions", "Measure")
+	t.variant(m.variantNames()...)
+	seen := map[string]bool{}
+	for _, r := range m.runs {
+		rows := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return seen[row.FullName()] || len(of(row)) == 0 })
+		best := map[string]*result.Row{}
+		for _, row := range rows {
+			b := best[row.FullName()]
+			if b == nil || cmp.Or(row.Threads-b.Threads, result.ModeRank(row.Pinned, row.GC)-result.ModeRank(b.Pinned, b.GC)) > 0 {
+				best[row.FullName()] = row
+			}
+		}
+		for _, row := range rows {
+			if conditions(row) != conditions(best[row.FullName()]) {
+				continue
+			}
+			seen[row.FullName()] = true
+			for _, x := range of(row) {
+				t.put(plain(code(row.FullName()), conditions(row), literal(x.name)), row.Variant, x.cell)
+			}
+		}
+		if len(rows) > 0 {
+			t.Notes = append(t.Notes, "Reproduce: "+code(format.Command(r.Command)))
+		}
+	}
+	if len(t.Rows) == 0 {
+		return nil
+	}
+	return []Block{t}
+}
+
+func conditions(row *result.Row) Text {
+	return literal(format.Plural(row.Threads, "thread") + ", " + row.Mode())
+}
+
+// metrics selects metrics of a row. Its arguments are pairs of name and label.
+func metrics(pairs ...string) func(*result.Row) []measure {
+	return func(row *result.Row) (list []measure) {
+		for pair := range slices.Chunk(pairs, 2) {
+			if x, ok := row.Metric(pair[0]); ok {
+				list = append(list, measure{pair[1], Cell{Text: counted(x)}})
+			}
+		}
+		return list
+	}
+}
+
+const percentilesLegend = "p50 / p99 / p99.9. A dash means too few samples; ? marks an unreliable measurement."
+
+func percentiles(l result.Latency, unreliable bool) Cell {
+	at := func(q float64) string {
+		if ns, ok := l.At(q); ok {
+			return nanoseconds(ns)
+		}
+		return "–"
+	}
+	return flagged(at(0.5)+" / "+at(0.99)+" / "+at(0.999), unreliable)
+}
+
+func flagged(text string, unreliable bool) Cell {
+	if unreliable {
+		return Cell{Text(text + " ?"), Doubtful}
+	}
+	return Cell{Text: Text(text)}
+}
