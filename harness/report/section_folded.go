@@ -18,7 +18,7 @@ func (m *model) otherRuns() *Section {
 }
 
 func (m *model) response() *Section {
-	return measuredSection("response", "Response times", "xbench run -rate 200k,2M",
+	return measuredSection("response", "Response times", "xbench run -rate RATES",
 		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
 		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(row *result.Row) (list []measure) {
 			for _, x := range row.Responses {
