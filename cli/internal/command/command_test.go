@@ -61,7 +61,7 @@ func TestRun(t *testing.T) {
 	if want := 3 + 3*len(variants.All); len(r.Rows) != want {
 		t.Errorf("%d rows, want %d", len(r.Rows), want)
 	}
-	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "corun"}
+	want := []string{"throughput-txn", "throughput-txn-snapshot", "cost-txn-snapshot", "corun", "overview"}
 	for _, chart := range plot.Charts(r) {
 		// How many calls are sampled in a millisecond, and what is allocated in it,
 		// depends on the variants, and with it whether there is something to draw.
