@@ -58,8 +58,7 @@ func Find(dirs ...string) ([]File, error) {
 	return nil, first
 }
 
-// Folder returns the newest file of each kind in a folder, newest first. It keeps older
-// evidence of a violation until a newer file of its kind passes that variant.
+// Folder returns the [Current] files of a folder, newest first.
 func Folder(dir string) ([]File, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -72,26 +71,34 @@ func Folder(dir string) ([]File, error) {
 		}
 	}
 	slices.SortFunc(names, result.Name.Compare)
-	var files, newer []File
-	kinds := map[string]bool{}
+	var files []File
 	for _, n := range slices.Backward(names) {
 		f, err := Load(filepath.Join(dir, n.String()+".json"))
 		if err != nil {
 			return nil, err
 		}
-		if kind := f.kind(); !kinds[kind] || unresolved(f, newer) {
-			kinds[kind] = true
+		if f.Run == nil || !slices.ContainsFunc(files, f.sameKind) { // superseded runs need not stay in memory
 			files = append(files, f)
-		}
-		if f.Evidence != nil {
-			newer = append(newer, f)
 		}
 	}
 	if len(files) == 0 {
 		return nil, fmt.Errorf("look for results: none in %s: make some with xbench run", dir)
 	}
-	return files, nil
+	return Current(files), nil
 }
+
+// Current reduces files, given newest first, to the newest of each kind. It keeps older
+// evidence of a violation until a newer file of its kind passes that variant.
+func Current(files []File) (current []File) {
+	for i, f := range files {
+		if !slices.ContainsFunc(current, f.sameKind) || unresolved(f, files[:i]) {
+			current = append(current, f)
+		}
+	}
+	return current
+}
+
+func (f File) sameKind(other File) bool { return f.kind() == other.kind() }
 
 // IsFolder reports whether path is a folder.
 func IsFolder(path string) bool {

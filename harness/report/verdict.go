@@ -83,7 +83,7 @@ func searchViolation(x evidence.Search) string {
 // kind has passed.
 func unresolved(f File, newer []File) bool {
 	for subject, c := range verdicts(f.Evidence) {
-		passes := func(n File) bool { return n.kind() == f.kind() && verdicts(n.Evidence)[subject].Mark == Good }
+		passes := func(n File) bool { return f.sameKind(n) && verdicts(n.Evidence)[subject].Mark == Good }
 		if c.Mark == Bad && !slices.ContainsFunc(newer, passes) {
 			return true
 		}
