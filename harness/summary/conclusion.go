@@ -25,16 +25,16 @@ func (s *Summary) Recommendation() []string {
 	case len(winners) == 0:
 		return append([]string{s.noWinner(most)}, s.exception(nil)...)
 	}
-	choice := fmt.Sprintf("Choose %s: it is the fastest", winners[0])
+	threads := format.Plural(most.Threads, "thread")
+	choice := fmt.Sprintf("Choose %s: it is the fastest with %s", winners[0], threads)
 	if len(winners) > 1 {
-		choice = fmt.Sprintf("Choose %s: they tie for fastest", format.List(winners, "or"))
+		choice = fmt.Sprintf("Choose %s: they tie for fastest with %s", format.List(winners, "or"), threads)
 		if !s.close(most.Overall) {
-			choice = fmt.Sprintf("%s lead, but this run is too imprecise to rank them", format.List(winners, "and"))
+			choice = fmt.Sprintf("With %s, %s lead, but this run is too imprecise to rank them", threads, format.List(winners, "and"))
 		}
 	}
-	choice += " with " + format.Plural(most.Threads, "thread")
 	if slices.ContainsFunc(most.Overall.Cells, func(c Cell) bool { return c.Unreliable }) {
-		choice += ", though the machine was busy"
+		choice += " (unreliable: the machine was busy)"
 	}
 	return append([]string{choice + ".", s.lead(most)}, s.exception(winners)...)
 }
@@ -112,9 +112,9 @@ func (s *Summary) exception(winners []string) []string {
 	case 0:
 		return nil
 	case 1:
-		return []string{fmt.Sprintf("One exception: %s.", example)}
+		return []string{fmt.Sprintf("One significant exception: %s.", example)}
 	}
-	return []string{fmt.Sprintf("%d of %d cases are exceptions, the largest: %s.", lost, cases, example)}
+	return []string{fmt.Sprintf("%d of %d cases are significant exceptions; at worst, %s.", lost, cases, example)}
 }
 
 // paced reports whether the run replayed a trace at a set pace. Only its command
@@ -149,17 +149,23 @@ func (s *Summary) Caveats() (caveats []string) {
 			unranked++
 		}
 	}
+	if s.Run.Partial {
+		caveats = append(caveats, "The results are partial.")
+	}
 	if unreliable > 0 {
 		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups are unreliable: external load, or threads that did not overlap.", unreliable, len(cells)))
 	}
 	if short > 0 {
 		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups have no interval, which needs %d samples.", short, len(cells), stats.Need(stats.DefaultConfidence)))
 	} else if unranked > 0 {
-		caveats = append(caveats, fmt.Sprintf("Ranking the variants on each workload needs %d samples.", stats.Need(confidence)))
+		caveats = append(caveats, fmt.Sprintf("Single workloads are not ranked, so exceptions are unknown: that needs %d samples.", stats.Need(confidence)))
 	}
 	most := s.Panels[len(s.Panels)-1]
 	if missing := len(most.Cases) - most.Common; missing > 0 {
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that not every variant ran.", format.Plural(missing, "workload")))
+	}
+	if most.Common > 1 && len(s.Variants) > 1 {
+		caveats = append(caveats, "The mean weighs all workloads equally; check those like yours.")
 	}
 	if s.Run.Headline()[0].GC == "off" {
 		caveats = append(caveats, "The Go GC was off, which favours variants that allocate; -gc ballast turns it on.")

@@ -373,7 +373,8 @@ func TestConfigure(t *testing.T) {
 	}{
 		{runFlags{}, pinnedBoth, []harness.Mode{pinnedOff, off, pinnedBallast}},
 		{runFlags{quick: true}, pinnedTrue, []harness.Mode{pinnedOff}},
-		{runFlags{}, pinnedFalse, []harness.Mode{off}},
+		{runFlags{pinned: pinnedFalse}, pinnedFalse, []harness.Mode{off}},
+		{runFlags{}, pinnedFalse, []harness.Mode{off, ballast}}, // pinning failed
 		{runFlags{gc: "off"}, pinnedBoth, []harness.Mode{pinnedOff, off}},
 		{runFlags{gc: "ballast, off,off"}, pinnedTrue, []harness.Mode{pinnedBallast, pinnedOff}},
 	} {

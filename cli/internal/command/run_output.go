@@ -55,7 +55,7 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 	return join(fileErr, err)
 }
 
-// savedEvidence loads the newest file of each kind that -save wrote into dir.
+// savedEvidence loads the current ones of the files that -save wrote into dir.
 // A file that cannot be read gets a note, and must not cost the run its report.
 func savedEvidence(inv *invocation, dir string) (files []report.File) {
 	entries, _ := os.ReadDir(dir) // saving the run has reported any error
@@ -66,19 +66,14 @@ func savedEvidence(inv *invocation, dir string) (files []report.File) {
 		}
 	}
 	slices.SortFunc(names, result.Name.Compare)
-	seen := map[string]bool{}
 	for _, name := range slices.Backward(names) {
-		if seen[name.Kind] {
-			continue
-		}
-		seen[name.Kind] = true
 		if file, err := report.Load(filepath.Join(dir, name.String()+".json")); err != nil {
 			inv.note("left out of the report: " + err.Error())
 		} else if file.Evidence != nil {
 			files = append(files, file)
 		}
 	}
-	return files
+	return report.Current(files)
 }
 
 // writeDrawings writes the plots and the report, and returns the lines that name them.
