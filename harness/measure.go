@@ -257,6 +257,8 @@ func (c *cell) add(out *sliceResult, k kind, clock pin.Clock) {
 		return
 	}
 	c.row.Slices = append(c.row.Slices, out.slice)
+	c.mostBytes = max(c.mostBytes, out.bytes)
+	c.room = min(c.room, 2*int64(c.mostBytes)) // mapping is most of a slice's overhead
 	c.units += float64(out.units)
 	c.mallocs += float64(out.mallocs)
 	c.bytes += float64(out.bytes)

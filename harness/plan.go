@@ -20,7 +20,8 @@ type cell struct {
 	dropped bool                // it could not be measured, or its figures are worth nothing
 
 	units, mallocs, bytes float64
-	room                  int64 // that its next slice gets, see makeRoom
+	room                  int64  // that its next slice gets, see makeRoom
+	mostBytes             uint64 // that one slice has allocated
 	metrics               map[string][]float64
 	names                 []string // of metrics, in order
 	explained             explanation

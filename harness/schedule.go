@@ -81,9 +81,9 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 
 // expectedOverhead stands in until a sample of the row has been timed.
 func (c *cell) expectedOverhead() time.Duration {
-	overhead := time.Millisecond + time.Duration(c.row.Threads)*200*time.Microsecond
+	overhead := 2*time.Millisecond + time.Duration(c.row.Threads)*200*time.Microsecond
 	if c.mode.GC != GCBallast {
-		overhead += 4 * time.Millisecond
+		overhead += 8 * time.Millisecond
 	}
 	return overhead
 }

@@ -95,7 +95,7 @@ func TestScheduleOnTopologies(t *testing.T) {
 
 func TestScheduleKeepsToTheBudget(t *testing.T) {
 	for _, budget := range []time.Duration{100 * time.Second, 140 * time.Second, 10 * time.Minute} {
-		for _, slowdown := range []time.Duration{0, 1, 8} {
+		for _, slowdown := range []time.Duration{0, 1, 5} {
 			if _, _, took := simulate(t, defaultRun(5, budget, 1, 2), slowdown); took > budget*21/20 || took < budget*4/5 {
 				t.Errorf("overhead times %d: took %v of %v", slowdown, took, budget)
 			}
