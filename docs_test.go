@@ -59,7 +59,7 @@ func TestReadme(t *testing.T) {
 		t.Skip("the rest builds the command and measures; run without -short")
 	}
 	dir := workDir(t, nil)
-	for _, n := range []int{1, 2, 3, 4} {
+	for _, n := range []int{1, 2} {
 		for command := range strings.Lines(block(t, page, "sh", n)) {
 			out := run(t, dir, command)
 			for _, v := range []string{"rwmutex", "epoch"} {

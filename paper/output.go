@@ -1,14 +1,16 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"xidlab/harness/explore"
+	"xidlab/harness/summary"
 )
 
 // outputVerbs are those that show what a command printed, as it printed it.
 var outputVerbs = map[string]verb{
-	"output": {"output explore|progress|mutants", (*engine).output},
+	"output": {"output explore|progress|mutants|summary", (*engine).output},
 }
 
 func (e *engine) output(c *call, _ style) (value, error) {
@@ -16,9 +18,12 @@ func (e *engine) output(c *call, _ style) (value, error) {
 		return value{}, err
 	}
 	name := c.args[0]
+	if name == "summary" {
+		return e.summary()
+	}
 	kind := map[string]string{"explore": "explore", "progress": "explore", "mutants": "mutants"}[name]
 	if kind == "" {
-		return value{}, unknown("output", name, []string{"explore", "progress", "mutants"})
+		return value{}, unknown("output", name, []string{"explore", "progress", "mutants", "summary"})
 	}
 	f, err := e.store.evidenceOf(kind)
 	if err != nil {
@@ -47,5 +52,21 @@ func (e *engine) output(c *call, _ style) (value, error) {
 	if err != nil {
 		return value{}, err
 	}
-	return value{text: "```text\n" + strings.TrimRight(b.String(), "\n") + "\n```", block: true, from: []string{f.path}}, nil
+	return listing(b.String(), f.path), nil
+}
+
+func (e *engine) summary() (value, error) {
+	f, err := e.store.runOf("main")
+	if err != nil {
+		return value{}, err
+	}
+	s := summary.New(f.run)
+	if s == nil {
+		return value{}, fmt.Errorf("%s has no samples: measure again", f.path)
+	}
+	return listing(s.Text(s.Recommendation()), f.path), nil
+}
+
+func listing(text, from string) value {
+	return value{text: "```text\n" + strings.TrimRight(text, "\n") + "\n```", block: true, from: []string{from}}
 }
