@@ -6,10 +6,10 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// The allocator hands out blocks of xids, and a processor takes its xids from a
-// block of its own: the line that every Begin would write is then touched once
-// in a block, and the words of a block's xids lie on lines that its processor
-// already has. A block of one xid makes the manager Ordered.
+// The allocator hands out blocks of xids, and a hash of a goroutine's stack address
+// selects its block: the line that every Begin would write is then touched once
+// in a block, and the words of a block's xids lie on lines that are likely
+// cached. A block of one xid makes the manager Ordered.
 //
 // The words alone say who has what; a cursor only says where to look. Of a
 // block's xids the first belongs to whoever allocates the block: it is active
@@ -30,7 +30,7 @@ import (
 // is never handed out. It comes to count as committed: nobody has it, so nobody
 // can tell, and walks and the log's memory get past it.
 
-// A cursor is where one processor, more or less, takes its next xid: a multiple
+// A cursor is where goroutines with one stack hash take their next xid: a multiple
 // of the block's size if it has to make a new block first.
 type cursor struct {
 	next atomic.Uint64

@@ -4,7 +4,7 @@
 // to one word that says what became of it, and at which number. A snapshot at
 // number S includes exactly the commits numbered S or less, so taking one
 // copies nothing, allocates nothing and costs the same however many
-// transactions are active. A processor takes its xids from blocks of its own; with
+// transactions are active. Xids come from blocks, selected by a stack hash; with
 // blocks of one the allocator is a fetch-add, and xids are ordered in real time.
 // docs/epoch.md explains the ideas one after the other, with figures.
 //

@@ -104,9 +104,9 @@ type Options struct {
 	// whole while any of its xids is needed. Default 4096 (32 KiB).
 	Segment int
 
-	// Block is the number of xids that a processor takes at a time, a power of
+	// Block is the number of xids that are reserved at a time, a power of
 	// two or rounded up to one, at most half a segment. Blocks of 1 make the
-	// manager Ordered: then all processors share one counter. Default 64.
+	// manager Ordered: then all goroutines share one counter. Default 64.
 	Block int
 
 	// Cursors is the number of blocks that are in use at a time, a power of
@@ -181,8 +181,8 @@ func bound(next uint64) core.Xid {
 	return max(min(core.Xid(next&^parity), core.MaxXid+1), 1)
 }
 
-// Begin is one compare-and-swap, on a word that most likely lies on a line of the
-// processor's own; once in a block also a fetch-add on the allocator's line, and once
+// Begin is one compare-and-swap, on a word that most likely lies on a line that no other
+// goroutine writes; once in a block also a fetch-add on the allocator's line, and once
 // in a segment it makes the next one.
 func (m *Manager) Begin() core.Xid {
 	cursor, x := m.local()

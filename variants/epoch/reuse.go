@@ -15,9 +15,9 @@ const (
 	// what it can ask.
 	Collect Reclaim = iota
 
-	// Recycle uses it again at once: in steady state nothing is allocated. A
-	// snapshot that nobody guards is answered [core.ErrTooOld] where what it
-	// would need is gone.
+	// Recycle uses it again at once: in steady state the log allocates only
+	// segment headers and directory copies. A snapshot that nobody guards is
+	// answered [core.ErrTooOld] where what it would need is gone.
 	Recycle
 )
 

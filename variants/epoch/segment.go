@@ -60,7 +60,7 @@ func newSegment(words []atomic.Uint64, fresh word) *segment {
 // transactions tend to have, over different cache lines: the slot of x is
 // x*stride modulo the segment. It is odd, so that is a permutation, and more than
 // a line's eight words. (See docs/epoch.md for what it gains.) The xids of one
-// processor's block belong together: there it is 1.
+// block belong together: there it is 1.
 const stride = 73
 
 // cell returns the word of x, which lies in s; nil if s has no words, or is nil.

@@ -6,7 +6,7 @@ import (
 )
 
 // BeginSerializable is a Retain, a compare-and-swap of the word, and an entry in
-// the tracker under a lock that is likely the processor's own.
+// the tracker under a lock chosen by the xid's block.
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return m.ssi.Begin((*host)(m), x)
 }
