@@ -53,9 +53,10 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg), limits: readMemoryLimits(), restoreGC: func() {}}
 	defer func() { m.restoreGC() }()
 	if m.limits.tight() {
-		m.note("the heap is limited to %d MiB, so the Go GC runs more often than usual; allow 1 GB for comparable figures", m.limits.always>>20)
+		rec.Caveat(fmt.Sprintf("The heap was limited to %d MiB, so the Go GC ran more often; allow 1 GB.", m.limits.always>>20))
 	}
 	adopt(m.groups, rec.Run().Rows)
+	m.broken = keepFailures(m.groups, rec.Run().Failures)
 	m.schedule = newSchedule(&cfg, m.groups, time.Now())
 	err = m.all(ctx)
 	if !m.unsaved { // otherwise err says so
@@ -188,9 +189,11 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			return nil
 		case errors.As(err, &broken):
 			c.dropped = true
+			m.rec.Fail(&c.row, err)
 			m.broken = append(m.broken, fmt.Errorf("%s: %w", c.row.Name(), err))
 			return nil
 		case errors.Is(err, errStuck) && ctx.Err() == nil && c.manager != nil:
+			m.rec.Fail(&c.row, err)
 			return fmt.Errorf("%w: %s: %w", ErrBroken, c.row.Name(), err)
 		case err != nil:
 			if ctx.Err() != nil {

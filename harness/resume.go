@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"fmt"
 	"slices"
 
 	"xidlab/harness/result"
@@ -36,6 +37,18 @@ func adopt(groups []group, rows []result.Row) {
 			}
 		}
 	}
+}
+
+// keepFailures drops the rows that failed before an interruption, and returns their
+// errors. A second attempt could miss a rare violation.
+func keepFailures(groups []group, failures []result.Failure) (errs []error) {
+	for _, f := range failures {
+		errs = append(errs, fmt.Errorf("%s: %s", f.Row, f.Error))
+		for _, c := range slices.Concat(groups...) {
+			c.dropped = c.dropped || c.row.Name() == f.Row
+		}
+	}
+	return errs
 }
 
 // resume takes over a row with the slices of so many rounds.

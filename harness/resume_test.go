@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/core"
 	"xidlab/harness/result"
+	"xidlab/variants/rwmutex"
 )
 
 // TestResume interrupts a run in the middle of its third round, and goes on with it.
@@ -135,5 +137,25 @@ func TestBlend(t *testing.T) {
 	}
 	if !reflect.DeepEqual(row, want) {
 		t.Errorf("%+v, want %+v: three quarters are from before", row, want)
+	}
+}
+
+func TestResumeKeepsAFailure(t *testing.T) {
+	cfg := small(t, []Variant{good(), {"flaky", "", func() core.Manager { return hasty{rwmutex.New()} }}}, "txn")
+	cfg.Threads, cfg.Untimed = []int{1}, true
+	rec := newRecorder(t, t.TempDir(), cfg)
+	for range 2 {
+		_, err := Measure(t.Context(), cfg, rec)
+		if !errors.Is(err, ErrBroken) {
+			t.Errorf("got %v, want ErrBroken", err)
+		}
+		if rec, err = result.Resume(rec.JSONPath()); err != nil {
+			t.Fatal(err)
+		}
+		cfg.Variants[1].New = good().New
+	}
+	r := rec.Run()
+	if len(r.Failures) != 1 || rowOf(r, "txn", "flaky", 1) != nil || len(rowOf(r, "txn", "rwmutex", 1).Slices) != cfg.Slices {
+		t.Errorf("failures %+v, rows %+v", r.Failures, r.Measured())
 	}
 }

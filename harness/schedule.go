@@ -15,6 +15,9 @@ const (
 	minWindow, maxWindow = 5 * time.Millisecond, 250 * time.Millisecond
 
 	minSlices, maxSlices = 3, 100
+	// With rankingRounds, package summary can rank ten variants on each workload.
+	// Windows shrink before the rounds fall below it.
+	rankingRounds = 18
 	// From ampleRounds on, the rows of other modes get an interval too.
 	ampleRounds = 40
 )
@@ -71,7 +74,7 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 		}
 		t.taken = c.rounds
 		for _, c := range g {
-			t.taken = min(t.taken, c.rounds) // a row that failed before a resume starts again
+			t.taken = min(t.taken, c.rounds) // after a resume, a row without samples is tried again
 		}
 		s.tasks = append(s.tasks, t)
 	}
@@ -159,7 +162,7 @@ func (s *schedule) plan(now time.Time) {
 		}
 	}
 	s.base, s.rounds = targetWindow, max(least, most)
-	for s.rounds > least && !fits() {
+	for s.rounds > max(least, rankingRounds) && !fits() {
 		s.rounds--
 	}
 	if s.rounds < most && fits() {
@@ -168,6 +171,9 @@ func (s *schedule) plan(now time.Time) {
 	s.base = max(s.cfg.Budget, minWindow)
 	for s.base > minWindow && !fits() {
 		s.base = max(s.base*19/20, minWindow)
+	}
+	for s.rounds > least && !fits() {
+		s.rounds--
 	}
 }
 
@@ -178,11 +184,11 @@ func (s *schedule) window(t *task, k kind) time.Duration {
 	case s.cfg.Paced && t.group[0].manager != nil:
 		return s.base // reaches as far into the trace as the budget allows
 	case k.respond || t.crowded:
-		weight = 16 // spans several time slices of the Go scheduler
+		weight = 8 // spans several time slices of the Go scheduler
 	case k.sample > 0 && t.priority == headline:
-		weight = 8 // enough calls for the tail
+		weight = 4 // enough calls for the tail
 	}
-	return min(minWindow+weight*(min(s.base, maxWindow)-minWindow), maxWindow)
+	return min(weight*min(s.base, maxWindow), maxWindow)
 }
 
 // ramp goes before the window. It must be long enough for caches and branch
@@ -222,6 +228,9 @@ func (s *schedule) left() (samples int, duration time.Duration) {
 // FullBudget returns the smallest [Config.Budget] with which the headline rows are
 // expected to get their maximum number of samples. A larger one lengthens the windows.
 func FullBudget(cfg Config) time.Duration {
+	if len(cfg.Modes) == 0 {
+		return 0 // Measure rejects it
+	}
 	s := newSchedule(&cfg, plan(&cfg), time.Time{})
 	_, s.rounds = s.bounds()
 	s.base = targetWindow

@@ -1,14 +1,11 @@
 package harness
 
 import (
-	"errors"
 	"slices"
 	"testing"
 	"time"
 
-	"xidlab/core"
 	"xidlab/harness/workload"
-	"xidlab/variants/rwmutex"
 )
 
 // defaultRun has the shape of xbench run on a machine with the given thread counts.
@@ -119,17 +116,11 @@ func TestFullBudget(t *testing.T) {
 	}
 }
 
-// A row that failed has no samples. Resuming must not turn that run into a clean one.
-func TestResumeRepeatsAFailedRow(t *testing.T) {
-	cfg := small(t, []Variant{good(), {"hasty", "", func() core.Manager { return hasty{rwmutex.New()} }}}, "txn")
-	cfg.Threads, cfg.Untimed = []int{1}, true
-	rec := newRecorder(t, t.TempDir(), cfg)
-	for range 2 {
-		if _, err := Measure(t.Context(), cfg, rec); !errors.Is(err, ErrBroken) {
-			t.Errorf("got %v, want ErrBroken", err)
-		}
-	}
-	if n := len(rowOf(rec.Run(), "txn", "rwmutex", 1).Slices); n != cfg.Slices {
-		t.Errorf("the correct variant has %d samples, want %d", n, cfg.Slices)
+func TestOversubscribedWindowsSpanTimeSlices(t *testing.T) {
+	cfg := defaultRun(5, time.Millisecond, 64)
+	cfg.CPUs = cfg.CPUs[:2]
+	s := newSchedule(cfg, plan(cfg), time.Time{})
+	if window := s.window(s.tasks[1], kind{}); window < 40*time.Millisecond {
+		t.Errorf("a window of %v", window)
 	}
 }

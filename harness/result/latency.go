@@ -1,6 +1,7 @@
 package result
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -96,7 +97,11 @@ func (r Response) Ops() float64 {
 
 // Saturated reports whether the rate is beyond what could be done. Then response
 // times grow for as long as it lasts, and say nothing but that.
-func (r Response) Saturated() bool { return r.Unserved > 0 }
+func (r Response) Saturated() bool {
+	// After a short window, workers can clear the backlog and leave nothing unserved.
+	keptUp := func(s Slice) bool { return s.Rate() >= 0.9*r.Rate }
+	return r.Unserved > 0 || len(r.Slices) > 0 && !slices.ContainsFunc(r.Slices, keptUp)
+}
 
 // Doubtful reports whether the slices were disturbed, as all were, or their workers
 // may never have run at the same time.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"time"
 )
@@ -91,6 +92,22 @@ func (r *Recorder) Put(row Row) error {
 	}
 	r.run.Rows = append(r.run.Rows, row)
 	return nil
+}
+
+// Fail records that the variant of row violated the contract.
+func (r *Recorder) Fail(row *Row, err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.run.Failures = append(r.run.Failures, Failure{row.Variant, row.FullName(), row.Threads, row.Name(), err.Error()})
+}
+
+// Caveat adds a sentence to [Run.Caveats], unless it is there.
+func (r *Recorder) Caveat(sentence string) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !slices.Contains(r.run.Caveats, sentence) {
+		r.run.Caveats = append(r.run.Caveats, sentence)
+	}
 }
 
 // Save writes the files as they stand, marked partial. After an error the

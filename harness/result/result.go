@@ -43,6 +43,18 @@ type Run struct {
 	Partial  bool      `json:"partial"` // interrupted or still going: rows or slices are missing
 	Env      Env       `json:"env"`
 	Rows     []Row     `json:"rows"`
+
+	Failures []Failure `json:"failures,omitempty"` // a run with any stays Partial
+	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, a sentence each
+}
+
+// A Failure is a contract violation that a workload detected. Its row has no slices.
+type Failure struct {
+	Variant  string `json:"variant"`
+	Workload string `json:"workload"` // as [Row.FullName]
+	Threads  int    `json:"threads"`
+	Row      string `json:"row"` // as [Row.Name]
+	Error    string `json:"error"`
 }
 
 // Measured returns the rows that have slices, without the reference rows.

@@ -137,3 +137,12 @@ func TestNewLatency(t *testing.T) {
 		t.Errorf("of nothing: %+v", l)
 	}
 }
+
+func TestSaturatedWithNothingUnserved(t *testing.T) {
+	for rate, want := range map[float64]bool{0: false, 100: false, 200: true} {
+		r := Response{Rate: rate, Slices: []Slice{{Ops: 99, Seconds: 1}, {Ops: 10, Seconds: 1}}}
+		if r.Saturated() != want {
+			t.Errorf("rate %v: saturated is %v", rate, !want)
+		}
+	}
+}
