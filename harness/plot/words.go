@@ -35,7 +35,10 @@ func (c *Chart) alt(panels []panel) string {
 		}
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s, %s", c.title, c.figure.name)
+	b.WriteString(c.title)
+	if !strings.EqualFold(c.title, c.figure.name) {
+		b.WriteString(", " + c.figure.name)
+	}
 	if !c.verdicts {
 		b.WriteString(", of " + format.List(names, "and"))
 	}

@@ -77,7 +77,7 @@ func Folder(dir string) ([]File, error) {
 		if err != nil {
 			return nil, err
 		}
-		if f.Run == nil || !slices.ContainsFunc(files, f.sameKind) { // superseded runs need not stay in memory
+		if f.Run == nil || !slices.ContainsFunc(files, f.replacedBy) { // superseded runs need not stay in memory
 			files = append(files, f)
 		}
 	}
@@ -88,10 +88,10 @@ func Folder(dir string) ([]File, error) {
 }
 
 // Current reduces files, given newest first, to the newest of each kind. It keeps older
-// evidence of a violation until a newer file of its kind passes that variant.
+// runs that cover more, and evidence of a violation until a newer file resolves it.
 func Current(files []File) (current []File) {
 	for i, f := range files {
-		if !slices.ContainsFunc(current, f.sameKind) || unresolved(f, files[:i]) {
+		if !slices.ContainsFunc(current, f.replacedBy) || unresolved(f, files[:i]) {
 			current = append(current, f)
 		}
 	}
@@ -99,6 +99,28 @@ func Current(files []File) (current []File) {
 }
 
 func (f File) sameKind(other File) bool { return f.kind() == other.kind() }
+
+// replacedBy reports whether a newer file makes f redundant. An interrupted run, a
+// subset or a run in a less representative mode does not.
+func (f File) replacedBy(newer File) bool {
+	if !f.sameKind(newer) || f.Run == nil {
+		return f.sameKind(newer)
+	}
+	if newer.Run.Partial && !f.Run.Partial || len(openFailures(f, []File{newer})) > 0 {
+		return false
+	}
+	rows := newer.Run.Headline()
+	for _, old := range f.Run.Headline() {
+		covers := func(row *result.Row) bool {
+			return row.Variant == old.Variant && row.Threads == old.Threads && row.FullName() == old.FullName() &&
+				result.ModeRank(row.Pinned, row.GC) >= result.ModeRank(old.Pinned, old.GC)
+		}
+		if !slices.ContainsFunc(rows, covers) {
+			return false
+		}
+	}
+	return true
+}
 
 // IsFolder reports whether path is a folder.
 func IsFolder(path string) bool {

@@ -60,9 +60,9 @@ func New(files []File, o Options) (*Report, error) {
 	return r, nil
 }
 
-// byRelevance sorts runs, given newest first. It prefers the newest version of xbench,
-// then runs that compare variants, runs without oversubscription, more workloads and
-// more samples.
+// byRelevance sorts runs, given newest first. It prefers complete runs, then the newest
+// version of xbench, runs that compare variants, runs without oversubscription, and
+// more workloads, variants and samples.
 func byRelevance(runs []*result.Run) []*result.Run {
 	score := func(r *result.Run) []int {
 		current, fits, samples, workloads := 0, 1, 0, map[string]bool{}
@@ -76,7 +76,11 @@ func byRelevance(runs []*result.Run) []*result.Run {
 				fits = 0
 			}
 		}
-		return []int{current, min(len(r.Variants()), 2), fits, len(workloads), samples}
+		complete := 1
+		if r.Partial {
+			complete = 0
+		}
+		return []int{complete, current, min(len(r.Variants()), 2), fits, len(workloads), len(r.Variants()), samples}
 	}
 	return slices.SortedStableFunc(slices.Values(runs), func(a, b *result.Run) int { return slices.Compare(score(b), score(a)) })
 }

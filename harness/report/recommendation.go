@@ -2,6 +2,8 @@ package report
 
 import (
 	"slices"
+	"strconv"
+	"time"
 
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
@@ -32,6 +34,10 @@ func (m *model) recommend(r *Report) {
 		} else {
 			r.Caveats = append(r.Caveats, literal(s))
 		}
+	}
+	if len(m.runs) > 1 {
+		main := m.runs[0]
+		r.Caveats = append(r.Caveats, literal("Based on the run of "+main.Started.UTC().Format(time.DateTime)+" UTC, the most complete of "+strconv.Itoa(len(m.runs))+"."))
 	}
 	if slices.IndexFunc(m.runs, func(run *result.Run) bool { return run.Partial }) > 0 {
 		r.Caveats = append(r.Caveats, "Another run in this report is incomplete.")

@@ -159,3 +159,42 @@ func TestUncheckedIsShown(t *testing.T) {
 		t.Errorf("with a vacuous and a missing check: %q", r.Caveats)
 	}
 }
+
+func TestOnlyTheSameProgramClearsAViolation(t *testing.T) {
+	old, passed, other := evidenceOf(evidence.KindExplore), evidenceOf(evidence.KindExplore), evidenceOf(evidence.KindExplore)
+	old.Explore.Find("p0", "epoch").State = evidence.Wrong
+	passed.Explore.Find("p0", "epoch").State = evidence.Complete
+	other.Explore.Find("p0", "epoch").Program = "another"
+	for newer, want := range map[*evidence.File]string{passed: "Choose epoch", other: "Choose sharded"} {
+		if r, _ := checked(t, Current([]File{{Evidence: newer}, {Evidence: old}})...); !strings.Contains(all(r), want) {
+			t.Errorf("want %q in %s", want, all(r))
+		}
+	}
+}
+
+func TestWhichRunDecides(t *testing.T) {
+	run := func(times map[string]float64) *result.Run {
+		return sample.Run(sample.Work{Workload: "txn", Threads: 2, Times: times})
+	}
+	full, interrupted, failed := run(three), run(three), run(three)
+	interrupted.Partial, failed.Partial = true, true
+	failed.Failures = []result.Failure{{Variant: "epoch", Workload: "txn", Threads: 2, Error: "lost commit"}}
+	for name, c := range map[string]struct {
+		newer, older *result.Run
+		want         string
+	}{
+		"repeated":    {run(map[string]float64{"rwmutex": 10, "sharded": 50, "epoch": 50}), full, "Choose rwmutex"},
+		"a subset":    {run(map[string]float64{"rwmutex": 90, "sharded": 50}), full, "Choose epoch"},
+		"interrupted": {interrupted, full, "Choose epoch"},
+		"failed":      {failed, full, "correctness check: epoch.\nChoose sharded"},
+		"fixed":       {full, failed, "Choose epoch"},
+	} {
+		r, err := New(Current([]File{{Run: c.newer}, {Run: c.older}}), Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if !strings.Contains(all(r), c.want) {
+			t.Errorf("%s: %s", name, all(r))
+		}
+	}
+}

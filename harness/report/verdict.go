@@ -5,8 +5,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 )
 
 const historyCheck = "xbench check -save results"
@@ -80,8 +82,20 @@ func searchViolation(x evidence.Search) string {
 }
 
 // unresolved reports whether f has a violation by a variant that no newer file of its
-// kind has passed.
+// kind has passed. The model checker must pass the same program, exhaustively or in
+// more executions than the violation took.
 func unresolved(f File, newer []File) bool {
+	if f.kind() == evidence.KindExplore {
+		return slices.ContainsFunc(f.Evidence.Explore.Searches, func(old evidence.Search) bool {
+			passes := func(x evidence.Search) bool {
+				return x.Subject == old.Subject && x.Program == old.Program && (x.Program != "" || x.Text == old.Text) &&
+					x.State != evidence.Wrong && (x.State == evidence.Complete || x.Executions > old.Executions)
+			}
+			return old.State == evidence.Wrong && !slices.ContainsFunc(newer, func(n File) bool {
+				return f.sameKind(n) && slices.ContainsFunc(n.Evidence.Explore.Searches, passes)
+			})
+		})
+	}
 	for subject, c := range verdicts(f.Evidence) {
 		passes := func(n File) bool { return f.sameKind(n) && verdicts(n.Evidence)[subject].Mark == Good }
 		if c.Mark == Bad && !slices.ContainsFunc(newer, passes) {
@@ -91,18 +105,41 @@ func unresolved(f File, newer []File) bool {
 	return false
 }
 
+// openFailures returns the violations of a run whose workload no newer, complete run
+// has passed with that variant and at least as many threads.
+func openFailures(f File, newer []File) []result.Failure {
+	if f.Run == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(f.Run.Failures), func(x result.Failure) bool {
+		passes := func(row *result.Row) bool {
+			return row.Variant == x.Variant && row.Threads >= x.Threads && row.FullName() == x.Workload
+		}
+		return slices.ContainsFunc(newer, func(n File) bool {
+			return n.Run != nil && !n.Run.Partial && slices.ContainsFunc(n.Run.Measured(), passes)
+		})
+	})
+}
+
 // collectVerdicts merges the files, newest first, by subject and kind. A violation in
 // any of them stands.
 func collectVerdicts(files []File) map[string]map[string]Cell {
 	all := map[string]map[string]Cell{}
-	for _, f := range files {
+	put := func(subject, kind string, c Cell) {
+		if all[subject] == nil {
+			all[subject] = map[string]Cell{}
+		}
+		if _, ok := all[subject][kind]; !ok || c.Mark == Bad {
+			all[subject][kind] = c
+		}
+	}
+	for i, f := range files {
 		for subject, c := range verdicts(f.Evidence) {
-			if all[subject] == nil {
-				all[subject] = map[string]Cell{}
-			}
-			if _, ok := all[subject][f.kind()]; !ok || c.Mark == Bad {
-				all[subject][f.kind()] = c
-			}
+			put(subject, f.kind(), c)
+		}
+		for _, x := range openFailures(f, files[:i]) {
+			first, _, _ := strings.Cut(x.Error, "\n")
+			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + first), Bad})
 		}
 	}
 	return all

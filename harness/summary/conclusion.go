@@ -14,14 +14,17 @@ import (
 func (s *Summary) Recommendation() []string {
 	most, winners := s.Panels[len(s.Panels)-1], s.Winners()
 	switch {
+	case len(s.Run.Failures) > 0:
+		f := s.Run.Failures[0]
+		return []string{fmt.Sprintf("No recommendation: %s violated the contract on %s; fix it, or leave it out with -variant.", f.Variant, f.Workload)}
 	case s.Run.Partial:
-		return []string{"No recommendation: the run was interrupted, or a variant failed a correctness check."}
+		return []string{"No recommendation: the run was interrupted or is incomplete; continue it with xbench run -resume."}
 	case len(s.Variants) == 1:
 		return []string{fmt.Sprintf("No comparison: only %s was measured.", s.Baseline)}
 	case s.paced():
 		return []string{"No recommendation: the trace's pace sets the throughput, so compare the latencies."}
 	case most.Common == 0:
-		return []string{"No recommendation: no workload ran on every variant."}
+		return []string{"No recommendation: no workload ran in full on every variant; -details shows what ran."}
 	case len(winners) == 0:
 		return append([]string{s.noWinner(most)}, s.exception(nil)...)
 	}
@@ -61,6 +64,10 @@ func (s *Summary) noWinner(p Panel) string {
 	if s.close(p.Overall) {
 		return fmt.Sprintf("No winner: the variants tie overall with %s.", threads)
 	}
+	_, confidence := s.confidence()
+	if have, need := p.Overall.Cells[0].Speedup.N, stats.Need(confidence); have < need {
+		return fmt.Sprintf("No winner: ranking needs %d samples and this run has %d; use a longer -duration or more -slices.", need, have)
+	}
 	return fmt.Sprintf("No winner: this run is too imprecise to rank the variants with %s; use a longer -duration or more -slices.", threads)
 }
 
@@ -82,18 +89,17 @@ func (s *Summary) lead(most Panel) string {
 	return fmt.Sprintf("Over %d workloads (geometric mean), %s.", most.Common, text)
 }
 
-// exception describes the cases in which another variant beats one of the winners.
+// exception describes the cases in which a variant other than the winners beats one of them.
 // Without winners it describes the cases in which any two variants differ.
 func (s *Summary) exception(winners []string) []string {
 	confidence, _ := s.confidence()
-	cases, lost, largest, example := 0, 0, 0.0, ""
+	lost, largest, example := 0, 0.0, ""
 	for _, p := range s.Panels {
 		for _, c := range p.Cases {
-			cases++
 			found := false
 			for a, name := range s.Variants {
 				for b, loser := range s.Variants {
-					if len(winners) > 0 && !slices.Contains(winners, loser) || !c.faster(a, b, confidence) {
+					if slices.Contains(winners, name) || len(winners) > 0 && !slices.Contains(winners, loser) || !c.faster(a, b, confidence) {
 						continue
 					}
 					found = true
@@ -108,13 +114,15 @@ func (s *Summary) exception(winners []string) []string {
 			}
 		}
 	}
-	switch lost {
-	case 0:
+	switch {
+	case lost == 0:
 		return nil
-	case 1:
+	case len(winners) == 0:
+		return []string{fmt.Sprintf("The largest significant difference: %s.", example)}
+	case lost == 1:
 		return []string{fmt.Sprintf("One significant exception: %s.", example)}
 	}
-	return []string{fmt.Sprintf("%d of %d cases are significant exceptions; at worst, %s.", lost, cases, example)}
+	return []string{fmt.Sprintf("The largest of %d significant exceptions: %s.", lost, example)}
 }
 
 // paced reports whether the run replayed a trace at a set pace. Only its command
@@ -135,6 +143,7 @@ func (s *Summary) paced() bool {
 
 // Caveats returns what limits the figures, one short sentence of plain text each.
 func (s *Summary) Caveats() (caveats []string) {
+	caveats = slices.Clone(s.Run.Caveats)
 	cells := s.compared()
 	confidence, _ := s.confidence()
 	unreliable, short, unranked := 0, 0, 0
@@ -153,7 +162,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, "The results are partial.")
 	}
 	if unreliable > 0 {
-		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups are unreliable: external load, or threads that did not overlap.", unreliable, len(cells)))
+		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups are unreliable: external load, or threads that did not run in parallel.", unreliable, len(cells)))
 	}
 	if short > 0 {
 		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups have no interval, which needs %d samples.", short, len(cells), stats.Need(stats.DefaultConfidence)))
@@ -162,13 +171,21 @@ func (s *Summary) Caveats() (caveats []string) {
 	}
 	most := s.Panels[len(s.Panels)-1]
 	if missing := len(most.Cases) - most.Common; missing > 0 {
-		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that not every variant ran.", format.Plural(missing, "workload")))
+		var lacking []string
+		for v, name := range s.Variants {
+			if slices.ContainsFunc(most.Cases, func(c Case) bool { return c.Cells[v].Row == nil }) {
+				lacking = append(lacking, name)
+			}
+		}
+		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that %s did not run in full.", format.Plural(missing, "workload"), format.First(lacking, 3)))
 	}
 	if most.Common > 1 && len(s.Variants) > 1 {
 		caveats = append(caveats, "The mean weighs all workloads equally; check those like yours.")
 	}
 	if s.Run.Headline()[0].GC == "off" {
 		caveats = append(caveats, "The Go GC was off, which favours variants that allocate; -gc ballast turns it on.")
+	} else {
+		caveats = append(caveats, "The Go GC was on, but medians omit rare collections.")
 	}
 	if s.oversubscribed(most.Threads) {
 		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include the scheduler.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))

@@ -9,6 +9,8 @@ import (
 // Margin is the difference in throughput up to which two variants tie.
 const Margin = 0.05
 
+const clearGap = 0.25
+
 // confidence returns that of one comparison in a single case, and in a geometric
 // mean. Each of the two families gets half of the error rate.
 func (s *Summary) confidence() (single, overall float64) {
@@ -60,6 +62,9 @@ func exceedsOne(ratios []float64, confidence float64) bool {
 	return r.Lo > 1 && r.Median > 1+Margin
 }
 
+// markFastest marks the unbeaten variants, if any variant is beaten. With few samples
+// a much slower variant can be unbeaten, so one whose own 95 % interval lies clearGap
+// behind gets no mark. If such a gap has no interval, no variant does.
 func (c Case) markFastest(faster func(a, b int) bool) {
 	beaten := make([]bool, len(c.Cells))
 	for a := range c.Cells {
@@ -67,8 +72,24 @@ func (c Case) markFastest(faster func(a, b int) bool) {
 			beaten[b] = beaten[b] || a != b && faster(a, b)
 		}
 	}
+	if !slices.Contains(beaten, true) {
+		return
+	}
+	for a := range c.Cells {
+		for b := range c.Cells {
+			pairs := ratios(c.Cells[a], c.Cells[b])
+			if beaten[b] || len(pairs) == 0 {
+				continue
+			}
+			gap := stats.Summarize(pairs)
+			beaten[b] = gap.Lo > 1+clearGap
+			if beaten[b] && gap.Short() {
+				return
+			}
+		}
+	}
 	for v := range c.Cells {
-		c.Cells[v].Fastest = slices.Contains(beaten, true) && !beaten[v] && len(c.Cells[v].rates) > 0
+		c.Cells[v].Fastest = !beaten[v] && len(c.Cells[v].rates) > 0
 	}
 }
 

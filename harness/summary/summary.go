@@ -11,6 +11,7 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 )
@@ -41,7 +42,7 @@ type Case struct {
 
 // A Cell is the result of one variant in one case.
 type Cell struct {
-	Row *result.Row // nil in [Panel.Overall], and if the variant did not run the case
+	Row *result.Row // nil in [Panel.Overall], and if the variant did not run the case in full
 	// Speedup is throughput over the baseline's. N is 0 if either is missing.
 	// If it is Short, Lo and Hi are a range and not a 95 % interval.
 	Speedup stats.Summary
@@ -72,7 +73,9 @@ func New(r *result.Run) *Summary {
 	for _, n := range slices.Compact([]int{slices.Min(threads), slices.Max(threads)}) {
 		s.Panels = append(s.Panels, s.panel(n, rows))
 	}
-	s.rank()
+	if !r.Partial {
+		s.rank()
+	}
 	return s
 }
 
@@ -88,21 +91,58 @@ func (s *Summary) panel(threads int, rows []*result.Row) Panel {
 			i = len(p.Cases)
 			p.Cases = append(p.Cases, Case{name, make([]Cell, len(s.Variants))})
 		}
-		f := s.Run.Figures(row)
-		// Oversubscribed threads wait for a CPU by design; Caveats says so instead.
-		cell := Cell{Row: row, Unreliable: !s.oversubscribed(threads) && (f.Doubtful() || f.NeverTogether())}
+		cell := Cell{Row: row, Unreliable: s.unreliable(row)}
 		for _, sample := range row.Slices {
 			cell.rates = append(cell.rates, sample.Rate())
 		}
 		p.Cases[i].Cells[slices.Index(s.Variants, row.Variant)] = cell
 	}
 	for _, c := range p.Cases {
+		c.dropSimplified()
 		s.relate(c)
 	}
 	common := p.common()
 	p.Overall, p.Common = geometricMean(common, len(s.Variants)), len(common)
 	s.relate(p.Overall)
 	return p
+}
+
+func (s *Summary) unreliable(row *result.Row) bool {
+	if !s.oversubscribed(row.Threads) {
+		f := s.Run.Figures(row)
+		return f.Doubtful() || f.NeverTogether()
+	}
+	// These threads wait for a CPU by design, so only steal shows external load.
+	stolen := 0
+	for _, sample := range row.Slices {
+		sample.Contamination.RunDelay, sample.WorkerOps = pin.Unknown, make([]int64, s.Run.Env.CPUs())
+		if sample.Contaminated() != "" {
+			stolen++
+		}
+	}
+	return 2*stolen >= len(row.Slices)
+}
+
+// simplifications are the metrics with which a trace replay counts work that it
+// skipped because the manager lacks a capability.
+var simplifications = []string{"serializable-as-snapshot-isolation-txns", "transaction-snapshots-unguarded", "savepoints-with-parent-xid"}
+
+// dropSimplified empties the cells of variants that skipped work which another did.
+func (c Case) dropSimplified() {
+	for _, metric := range simplifications {
+		full := func(cell Cell) bool {
+			if cell.Row == nil {
+				return false
+			}
+			skipped, _ := cell.Row.Metric(metric)
+			return skipped == 0
+		}
+		for v, cell := range c.Cells {
+			if !full(cell) && slices.ContainsFunc(c.Cells, full) {
+				c.Cells[v] = Cell{}
+			}
+		}
+	}
 }
 
 func (s *Summary) oversubscribed(threads int) bool {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -72,7 +73,24 @@ func TestConclusions(t *testing.T) {
 		{exact(1), "only rwmutex was measured"},
 		{synthetic(1, 1, 20, 0.5, 1, 1), "No winner: this run is too imprecise"},
 		{synthetic(1, 1, 20, 0.5, 1, 50, 50), "sharded and epoch lead, but"},
-		{synthetic(1, 1, 3, 0, 1, 4), "No winner: this run is too imprecise"},
+		{synthetic(1, 1, 3, 0, 1, 4), "No winner: ranking needs 8 samples and this run has 3"},
+		{edited(synthetic(1, 2, 6, 0, 1, 2, 2), func(r *result.Run) {
+			eachSample(r.Rows[5:6], func(s *result.Slice) { s.Seconds /= 100 }) // sharded must not count as a leader
+		}), "Choose epoch:"},
+		{edited(synthetic(1, 4, 3, 0, 1, 2, 2), func(r *result.Run) {
+			eachSample(r.Rows[5:6], func(s *result.Slice) { s.Seconds /= 100 })
+		}), "No winner: ranking needs"},
+		{edited(synthetic(1, 1, 20, 0, 1, 4), func(r *result.Run) {
+			r.Rows[3].Metrics = []result.Metric{{Name: "transaction-snapshots-unguarded", Value: 7}}
+		}), "No recommendation: no workload ran in full"},
+		{edited(exact(1, 4), func(r *result.Run) {
+			r.Env.Allowed = "0"
+			eachSample(r.Rows[2:3], func(s *result.Slice) { s.Contamination.Steal = time.Second })
+		}), "?4.00"},
+		{edited(exact(1, 4), func(r *result.Run) { r.Caveats = []string{"Little memory."} }), "Limits: Little memory."},
+		{edited(exact(1, 4), func(r *result.Run) {
+			r.Partial, r.Failures = true, []result.Failure{{Variant: "mine", Workload: "w0"}}
+		}), "No recommendation: mine violated the contract on w0"},
 		{synthetic(1, 13, 3, 0, 1, 4), "Choose sharded"},
 		{synthetic(1, 13, 3, 0, 1, 4), "26 of 26 speed-ups have no interval"},
 		{edited(exact(1, 4), func(r *result.Run) { r.Partial = true }), "No recommendation: the run was interrupted"},

@@ -34,7 +34,7 @@ func (s *Summary) text(shown int, recommendation []string) string {
 		table = s.table(shown, true)
 	}
 	title := fmt.Sprintf("Speed-up over %s (%s): median of paired ratios ± 95 %% interval", s.Baseline, s.Mode)
-	legend := "* no variant is shown to be faster   ? unreliable   - not measured"
+	legend := "* fastest, or not significantly slower   ? unreliable   - not run in full"
 	if width, ok := s.HalfWidth(); ok {
 		legend += "   median interval ±" + format.RoundPercent(width)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
+	"xidlab/harness/stats"
 	"xidlab/internal/format"
 )
 
@@ -40,7 +41,7 @@ lies beyond the margin. Only ns/op is compared. Files are recognised by their co
 
 EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn -slices 25
-  xbench compare rwmutex epoch
+  xbench compare rwmutex epoch -row gc=ballast
   xbench compare rwmutex epoch -in results/*/20260102T030405Z.json -row threads=2
   xbench compare before.json after.json
   xbench compare here.json there.json -across
@@ -148,6 +149,11 @@ func verdict(c *compare.Comparison) error {
 		hint := ""
 		if slices.ContainsFunc(c.Lines, func(l compare.Line) bool { return l.Verdict == compare.Undecided && l.Dropped > 0 }) {
 			hint = "; -disturbed counts slices that other work disturbed too"
+		}
+		few := func(l compare.Line) bool { return l.N+l.Dropped < stats.Need(c.Each) }
+		headline := func(l compare.Line) bool { return !few(l) && strings.Contains(l.Row, "gc=ballast") }
+		if slices.ContainsFunc(c.Lines, few) && slices.ContainsFunc(c.Lines, headline) {
+			hint = "; -row gc=ballast selects the headline mode, which has more samples"
 		}
 		if len(c.Problems) > 0 {
 			hint = "; problem in " + format.Line(format.First(c.Problems, 1))

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
@@ -61,7 +62,7 @@ EXAMPLES
 		if err := writeFile(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
 			return environmentError(err)
 		}
-		for _, a := range r.Answer {
+		for _, a := range slices.Concat(r.Answer, r.Caveats) {
 			fmt.Fprintln(inv.out, a.Plain())
 		}
 		_, err = fmt.Fprintln(inv.out, "\nreport   "+*out)

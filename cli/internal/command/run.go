@@ -184,6 +184,9 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	cfg.Progress = show.Run
 	notes, err = inv.measure(ctx, *cfg, rec)
 	show.Clear()
+	if len(notes) > 2 && !f.details && !f.json && !f.costs { // the summary marks the missing rows
+		notes = []string{fmt.Sprintf("%s (and %d more notes with -details)", notes[0], len(notes)-1)}
+	}
 	inv.note(notes...)
 	if err == nil {
 		err = rec.Finish(time.Now())
@@ -248,12 +251,12 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 		}
 	}
 	if most := slices.Max(cfg.Threads); most > len(cfg.CPUs) {
-		note := fmt.Sprintf("%d threads share %d CPUs: these are figures of the scheduler too", most, len(cfg.CPUs))
+		note := fmt.Sprintf("%d threads share %d CPUs, so the figures include the scheduler", most, len(cfg.CPUs))
 		if f.pinned == pinnedAuto {
 			// Pinned to one CPU, threads wait for a turn of the kernel's, of which a
 			// program that serves many clients as goroutines knows nothing.
 			pinned = pinnedFalse
-			note += "; so everything is measured unpinned (-pinned=true insists)"
+			note += "; everything is measured unpinned unless you give -pinned=true"
 		}
 		notes = append(notes, note)
 	}
