@@ -173,12 +173,12 @@ func install(done, old *file, dir string) error {
 			}
 		}
 	}
-	plots, err := filepath.Glob(strings.TrimSuffix(done.path, ".json") + "-*.*") // xbench run draws
+	plots, err := filepath.Glob(strings.TrimSuffix(done.path, ".json") + "*.*") // xbench run draws
 	if err != nil {
 		return err
 	}
 	for _, p := range plots {
-		if ext := filepath.Ext(p); ext == ".svg" || ext == ".png" {
+		if ext := filepath.Ext(p); ext == ".svg" || ext == ".png" || ext == ".html" {
 			if err := os.Remove(p); err != nil {
 				return err
 			}

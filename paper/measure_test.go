@@ -67,6 +67,7 @@ func TestMeasure(t *testing.T) {
 			put(t, root, filepath.Join("made", folder, filepath.Base(filepath.Dir(f)), filepath.Base(f)), get(t, f, ""))
 			if strings.HasSuffix(f, ".json") && folder == "run_costs" { // a picture beside it
 				put(t, root, filepath.Join("made", folder, filepath.Base(filepath.Dir(f)), file+"-cost.svg"), "<svg/>")
+				put(t, root, filepath.Join("made", folder, filepath.Base(filepath.Dir(f)), file+".html"), "<html>")
 			}
 		}
 	}

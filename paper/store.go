@@ -87,7 +87,7 @@ func (s *store) add(machine, name string) error {
 			return fmt.Errorf("results: %s has no run beside it: take it away", at)
 		}
 		return nil
-	case s.loose && (ext == ".svg" || ext == ".png"):
+	case s.loose && (ext == ".svg" || ext == ".png" || ext == ".html"):
 		return nil
 	case ext != ".json":
 		return fmt.Errorf("results: %s is no result of xbench: take it away", at)
