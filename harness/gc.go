@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"strconv"
+	"time"
 )
 
 // A GC is what Go's garbage collector does while a slice is measured.
@@ -89,4 +90,16 @@ func makeRoom(bytes int64) {
 			room[i][k] = 1
 		}
 	}
+}
+
+// lacksWarmUp reports, once, that c allocates fast enough to need a warm-up, and
+// sets it. While other rows run, the runtime returns pages to the system; faulting them
+// in again would slow a short window more than it slows a server.
+func (c *cell) lacksWarmUp(allocated uint64, in time.Duration) bool {
+	const fast = 1.5e9 // bytes per second; the warm-up then covers most of a GC cycle
+	if c.mode.GC != GCBallast || c.warmUp > 0 || float64(allocated) < fast*in.Seconds() {
+		return false
+	}
+	c.warmUp = 30 * time.Millisecond
+	return true
 }

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"testing"
+	"time"
 
 	"xidlab/harness/pin"
 )
@@ -53,6 +54,18 @@ func TestLacksRoom(t *testing.T) {
 		cell := &cell{mode: Mode{GC: c.gc}, room: c.room}
 		if lacks := cell.lacksRoom(&sliceResult{bytes: uint64(c.bytes)}); lacks != c.lacks || cell.room != c.next {
 			t.Errorf("gc %s, %d bytes with room for %d: lacks room %v, the next one has %d; want %v, %d", c.gc, c.bytes, c.room, lacks, cell.room, c.lacks, c.next)
+		}
+	}
+}
+
+func TestFastAllocatorsWarmUp(t *testing.T) {
+	c := &cell{mode: Mode{GC: GCBallast}}
+	for i, step := range []struct {
+		bytes        uint64
+		repeat, warm bool
+	}{{1 << 20, false, false}, {50 << 20, true, true}, {50 << 20, false, true}} {
+		if repeat := c.lacksWarmUp(step.bytes, 10*time.Millisecond); repeat != step.repeat || (c.warmUp > 0) != step.warm {
+			t.Errorf("sample %d: repeated %v, warm-up %v", i, repeat, c.warmUp)
 		}
 	}
 }

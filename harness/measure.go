@@ -165,6 +165,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		return nil
 	}
 	steady := c.mode.GC == GCBallast && (k.special() || len(c.row.Slices)%retainedEvery != 0)
+	warm := false
 	// A load may be so slow, or paced so, that no unit ends within the window.
 	for try := 0; ; try++ {
 		r := &sliceRun{
@@ -179,6 +180,10 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		}
 		if c.manager != nil {
 			r.manager = c.manager()
+		}
+		discard := c.warmUp > 0 && !warm
+		if discard {
+			r.window, r.steady, r.sample, r.respond = c.warmUp, true, 0, false
 		}
 		out, err := r.do(ctx)
 		var broken *brokenError
@@ -200,10 +205,14 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 				return ctx.Err()
 			}
 			return fmt.Errorf("%s: %w", c.row.Name(), err)
+		case discard:
+			warm = true
+			try--
 		case out.late && try < maxTries/2 && !r.crowded():
 			// As it may be on a busy machine. Where workers take turns some are
 			// always late.
 		case out.slice.Ops > 0 && try < maxTries && c.lacksRoom(out):
+		case out.slice.Ops > 0 && try < maxTries && c.lacksWarmUp(out.bytes, r.ramp+window):
 		case out.slice.Ops > 0:
 			c.add(out, k, m.cfg.Clock)
 			return nil

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
+	"time"
 
 	"xidlab/core"
 	"xidlab/harness/result"
@@ -20,8 +21,9 @@ type cell struct {
 	dropped bool                // it could not be measured, or its figures are worth nothing
 
 	units, mallocs, bytes float64
-	room                  int64  // that its next slice gets, see makeRoom
-	mostBytes             uint64 // that one slice has allocated
+	room                  int64         // that its next slice gets, see makeRoom
+	mostBytes             uint64        // that one slice has allocated
+	warmUp                time.Duration // of a discarded slice before each, see lacksWarmUp
 	metrics               map[string][]float64
 	names                 []string // of metrics, in order
 	explained             explanation
