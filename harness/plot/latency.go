@@ -105,6 +105,11 @@ func (d *drawing) distributions(c *Chart, all []distribution) (told string) {
 			c.xTicks = append(c.xTicks, gonum.Tick{Value: nines(t.q), Label: t.label})
 		}
 	}
+	if len(c.xTicks) > 5 { // the long labels would overlap
+		for i := len(c.xTicks) - 2; i > 2; i -= 2 {
+			c.xTicks[i].Label = ""
+		}
+	}
 	if short {
 		told += " 1 ns stands for times below the timer's resolution."
 	}
