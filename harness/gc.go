@@ -67,8 +67,8 @@ func (g GC) apply(limits memoryLimits) (undo func()) {
 // has what it needs. So a slice finds mapped what it will allocate.
 //
 // leastRoom is what it may allocate beyond that; mostRoom, with g applied, what helps: with
-// the collector off all of it, within the limit. Beside a ballast the pages stay mapped
-// from one slice to the next. What a percentage costs is the runtime's affair, with all that
+// the collector off all of it, within the limit. Beside a ballast, lacksWarmUp takes its
+// place. What a percentage costs is the runtime's affair, with all that
 // it maps and gives back.
 const leastRoom = 1 << 20
 

@@ -73,7 +73,7 @@ func New(r *result.Run) *Summary {
 	for _, n := range slices.Compact([]int{slices.Min(threads), slices.Max(threads)}) {
 		s.Panels = append(s.Panels, s.panel(n, rows))
 	}
-	if !r.Partial {
+	if !r.Partial && !s.paced() {
 		s.rank()
 	}
 	return s

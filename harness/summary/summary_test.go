@@ -168,3 +168,11 @@ func TestTenVariantsFitOneScreen(t *testing.T) {
 		t.Log(got)
 	}
 }
+
+func TestPacedRunIsNotRanked(t *testing.T) {
+	r := synthetic(1, 1, 20, 0, 1, 4)
+	r.Command = []string{"run", "-pace=1x"}
+	if winners := New(r).Winners(); winners != nil {
+		t.Errorf("%v are marked fastest", winners)
+	}
+}
