@@ -15,6 +15,9 @@ type Variant struct {
 	Summary string // one line, for xbench list
 	New     func() core.Manager
 	Price   Price
+	// Models names the database whose design the variant models, or is "". Its
+	// results are labelled as those of a model, not of that database.
+	Models string
 
 	small, roomy func() core.Manager // or nil
 }
