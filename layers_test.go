@@ -42,6 +42,7 @@ internal/mutation          :
 internal/mutation/*        : internal/mutation internal/fault
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
+sim/*                      : internal/sched sim/*
 internal/format            :
 internal/ledger            : core internal/sync/atomic internal/invariants
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/invariants internal/fault internal/mutation variants/internal/*
@@ -55,7 +56,9 @@ docs/figures               :
 paper                      : variants harness harness/* internal/format
 cli/internal/render        : harness harness/* internal/format
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
-cli/internal/command       : core internal/sched variants harness harness/* cli/internal/* internal/format
+cli/internal/instrument    : sim/*
+cli/internal/build         : cli/internal/instrument
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
