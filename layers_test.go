@@ -45,8 +45,9 @@ internal/sync/atomic       : internal/sched
 sim/*                      : internal/sched sim/*
 internal/format            :
 internal/ledger            : core internal/sync/atomic internal/invariants
-variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/invariants internal/fault internal/mutation variants/internal/*
-variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/invariants
+internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
+variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/fault internal/mutation variants/internal/*
+variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
