@@ -4,7 +4,10 @@ package variants
 import (
 	"xidlab/core"
 	"xidlab/core/ssi"
+	"xidlab/variants/commitcache"
 	"xidlab/variants/epoch"
+	"xidlab/variants/procarray"
+	"xidlab/variants/readview"
 	"xidlab/variants/rwmutex"
 	"xidlab/variants/sharded"
 )
@@ -131,5 +134,56 @@ var All = []Variant{
 		New:   func() core.Manager { return epoch.With(epoch.Options{Block: 1}) },
 		small: func() core.Manager { return epoch.With(epoch.Options{Segment: 4, Block: 1, Serializable: ssi.Small()}) },
 		roomy: func() core.Manager { return epoch.With(epoch.Options{Segment: 64, Block: 1}) },
+	},
+	{
+		Name:    "procarray",
+		Summary: "model of PostgreSQL 14: a snapshot scans a dense array of xids",
+		Models:  "PostgreSQL 14",
+		Price: Price{
+			Snapshot: "scans the xid array; reused while nothing commits or aborts",
+			Blocks:   "Begin has its own lock; commit and abort exclude Snapshot, in groups under contention",
+			Order:    "real time",
+			Memory:   "a slot per active transaction, unpruned aborts, and a copy per snapshot",
+			Stale:    "only in RetainSnapshot, once the horizon or a prune has passed it",
+		},
+		New: func() core.Manager { return procarray.New() },
+		small: func() core.Manager {
+			return procarray.With(procarray.Options{Connections: 2, IdleSlots: 2, Serializable: ssi.Small()})
+		},
+		roomy: func() core.Manager { return procarray.With(procarray.Options{Connections: 2}) },
+	},
+	{
+		Name:    "readview",
+		Summary: "model of InnoDB 8: a read view copies a sorted vector of ids",
+		Models:  "InnoDB 8",
+		Price: Price{
+			Snapshot: "copies the active set; a reader reuses an empty view while nothing begins",
+			Blocks:   "Begin, commit, abort and Snapshot share one mutex; writers also lock a shard and the commit list",
+			Order:    "real time",
+			Memory:   "the active set at its peak, unpruned aborts, and a copy per snapshot",
+			Stale:    "only in RetainSnapshot, once the horizon or a prune has passed it",
+		},
+		New: func() core.Manager { return readview.New() },
+		small: func() core.Manager {
+			return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: ssi.Small()})
+		},
+		roomy: func() core.Manager { return readview.With(readview.Options{Connections: 2, Shards: 16}) },
+	},
+	{
+		Name:    "commitcache",
+		Summary: "model of RocksDB WritePrepared: a fixed-size cache maps xids to CSNs",
+		Models:  "RocksDB WritePrepared",
+		Price: Price{
+			Snapshot: "reads the CSN under a mutex; copies no active set",
+			Blocks:   "Begin, commit and Snapshot each have a mutex; Begin and commit share the prepared heap",
+			Order:    "real time",
+			Memory:   "a fixed cache, the active set, unpruned aborts, and evicted commits newer than the oldest guard",
+			Stale:    "possible on a read of an unregistered snapshot once a later commit is evicted; register it with Retain",
+		},
+		New: func() core.Manager { return commitcache.New() },
+		small: func() core.Manager {
+			return commitcache.With(commitcache.Options{Entries: 1, Serializable: ssi.Small()})
+		},
+		roomy: func() core.Manager { return commitcache.With(commitcache.Options{Entries: 16}) },
 	},
 }

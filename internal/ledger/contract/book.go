@@ -1,0 +1,154 @@
+package contract
+
+import (
+	"math"
+
+	"xidlab/core"
+	"xidlab/internal/ledger"
+	"xidlab/internal/sync"
+	"xidlab/internal/sync/atomic"
+)
+
+// NoGuard is the instant of the oldest guard when there is none.
+const NoGuard uint64 = math.MaxUint64
+
+// A Book records outcomes for one model. Unless they say otherwise, its methods need
+// the commit lock, exclusively if they change the book.
+//
+// Its clock advances at every finish and prune, so snapshots of one instant agree on
+// every finished xid.
+type Book struct {
+	state sync.Cell[records]
+
+	answered atomic.Uint64 // the largest horizon returned
+
+	_       Pad // the rest is read-mostly
+	lock    Locker
+	status  func(core.Xid) core.Status
+	awaited sync.Cell[uint64] // see Awaits
+	index   [1]ledger.Index
+	_       Pad
+}
+
+type records struct {
+	now        uint64
+	aborts     ledger.Aborts
+	registered ledger.Ascending // serializable transactions
+	deferred   ledger.Prunes
+	pruned     uint64 // the instant of the last prune
+	forgot     uint64 // the last instant at which an abort was forgotten
+}
+
+// A Locker is a commit lock.
+type Locker interface {
+	Lock()
+	Unlock()
+}
+
+// Init binds b to a model. The book calls status with lock held.
+func (b *Book) Init(lock Locker, status func(core.Xid) core.Status) {
+	b.lock, b.status = lock, status
+	b.state.Write().aborts = ledger.NewAborts(ledger.Class{}, &b.index[0])
+}
+
+// Now returns the current instant.
+func (b *Book) Now() uint64 { return b.state.Read().now }
+
+// Outcome returns the status of x, which has finished.
+func (b *Book) Outcome(x core.Xid) core.Status {
+	if b.state.Read().aborts.Aborted(x) {
+		return core.Aborted
+	}
+	return core.Committed
+}
+
+// OldestAborted returns the smallest aborted xid, or a value above every xid.
+func (b *Book) OldestAborted() core.Xid {
+	x, _ := b.state.Read().aborts.Bounds()
+	return x
+}
+
+// Committed reports whether x, which had finished by the instant at, counted as
+// committed then. The caller must not hold the commit lock.
+func (b *Book) Committed(x core.Xid, at uint64) (bool, error) {
+	if committed, known := b.index[0].Committed(x, at); known {
+		return committed, nil
+	}
+	b.lock.Lock()
+	committed, err := b.state.Read().aborts.Committed(x, at)
+	b.lock.Unlock()
+	return committed, err
+}
+
+// RolledBack is [core.View.RolledBack]. The caller must not hold the commit lock.
+func (b *Book) RolledBack(x core.Xid, at uint64) (bool, error) {
+	if b.index[0].RulesOut(x, at) {
+		return false, nil
+	}
+	b.lock.Lock()
+	defer b.lock.Unlock()
+	if b.status(x) == core.Active {
+		return false, nil
+	}
+	return b.state.Read().aborts.RolledBack(x, at)
+}
+
+// A Reader is a snapshot as vacuum sees it.
+type Reader interface {
+	// At returns the snapshot's instant.
+	At() uint64
+	// FirstHidden returns the smallest xid in [from, limit) that committed after the
+	// snapshot, or limit. No xid below limit is active.
+	FirstHidden(from, limit core.Xid) core.Xid
+}
+
+// Horizon returns the exact horizon and records it. oldest is the oldest guard, or nil:
+// younger guards hide no more than it does. A shared commit lock is enough.
+func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
+	h, last := oldestActive, b.answered.Load()
+	if oldest != nil {
+		h = oldest.FirstHidden(core.Xid(last), h) // no horizon has passed a live guard
+	}
+	for last < uint64(h) && !b.answered.CompareAndSwap(last, uint64(h)) {
+		last = b.answered.Load()
+	}
+	return max(h, core.Xid(last))
+}
+
+// TooOld reports whether a horizon or a prune has passed r. It needs the exclusive lock.
+func (b *Book) TooOld(r Reader) bool {
+	h := core.Xid(b.answered.Load())
+	return b.state.Read().forgot > r.At() || r.FirstHidden(core.None, h) < h
+}
+
+// Prune is PruneAborted, given the instant of the oldest guard. The caller also holds
+// every lock under which guards are taken or released.
+func (b *Book) Prune(below core.Xid, oldest uint64) int {
+	s := b.state.Write()
+	s.now++
+	s.pruned = s.now
+	s.deferred = append(s.deferred, ledger.Prune{Below: below, At: s.now})
+	*b.awaited.Write() = s.now
+	return b.Settle(oldest)
+}
+
+// Awaits reports whether a prune was called or completed after the instant at. If so, a
+// guard of that instant must be released together with [Book.Settle]. Any one of the
+// locks that Prune needs is enough.
+func (b *Book) Awaits(at uint64) bool { return at < *b.awaited.Read() }
+
+// Settle completes the prunes that no guard delays, and returns the number of aborts
+// forgotten. It needs the same locks as Prune.
+func (b *Book) Settle(oldest uint64) (forgotten int) {
+	s := b.state.Write()
+	if ready := s.deferred.Take(oldest); len(ready) > 0 {
+		forgotten = s.aborts.Forget(ready, s.now+1, &ledger.Pins{}, oldest != NoGuard)
+	}
+	if forgotten > 0 {
+		s.now++
+		s.forgot = s.now
+		*b.awaited.Write() = s.now
+	}
+	s.aborts.Drop(oldest)
+	return forgotten
+}

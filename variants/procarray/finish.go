@@ -1,0 +1,124 @@
+package procarray
+
+import (
+	"xidlab/core"
+	"xidlab/internal/ledger/contract"
+	"xidlab/internal/sync"
+	"xidlab/internal/sync/atomic"
+)
+
+// finish commits or aborts: it writes pg_xact, then clears the transaction's slots.
+func (m *Manager) finish(f contract.Finish) (uint64, error) {
+	m.xact.record(&f)
+	if !m.procArrayLock.TryLock() {
+		return m.groupClear(f)
+	}
+	at, err := m.clear(&f)
+	m.procArrayLock.Unlock()
+	return at, err
+}
+
+// clear needs procArrayLock exclusively.
+func (m *Manager) clear(f *contract.Finish) (uint64, error) {
+	slot, status := m.locate(f.Xid)
+	at, err := m.book.Decide(f, status) // I3
+	if err != nil {
+		return 0, err
+	}
+	atomic.StorePlain(slot, free)
+	xmax := max(*m.xmax.Read(), f.Xid+1)
+	for _, x := range f.Subs {
+		atomic.StorePlain(m.array.Read().find(x), free)
+		xmax = max(xmax, x+1)
+	}
+	*m.xmax.Write() = xmax // I2
+	atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
+
+	if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
+		m.xidGenLock.Lock()
+		m.array.Write().compact(m.running())
+		m.xidGenLock.Unlock()
+	}
+	return at, nil
+}
+
+// A member is a connection's place in a group clear. Its request belongs to the
+// group's leader from the push until waiting is false.
+type member struct {
+	request sync.Cell[request]
+	waiting atomic.Bool
+}
+
+type request struct {
+	finish contract.Finish
+	next   *member
+	at     uint64
+	err    error
+}
+
+// groupClear queues f. The thread that finds the stack empty leads the group.
+func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
+	c := m.connections.Acquire()
+	defer c.Unlock()
+	me := &c.State.member
+	me.waiting.Store(true)
+	var top *member
+	for pushed := false; !pushed; {
+		top = m.clearGroup.Load()
+		*me.request.Write() = request{finish: f, next: top}
+		pushed = m.clearGroup.CompareAndSwap(top, me)
+	}
+	if top == nil {
+		m.lead()
+	}
+	for me.waiting.Load() {
+		sync.Yield()
+	}
+	r := me.request.Read()
+	return r.at, r.err
+}
+
+// lead clears every finish that is queued by the time it gets the lock.
+func (m *Manager) lead() {
+	m.procArrayLock.Lock()
+	group := m.clearGroup.Swap(nil) // I4: the next push starts a new group
+	for p := group; p != nil; {
+		r := p.request.Write()
+		r.at, r.err = m.clear(&r.finish)
+		p = r.next
+	}
+	m.procArrayLock.Unlock()
+	for group != nil {
+		next := group.request.Read().next // a woken member may reuse its request
+		group.waiting.Store(false)
+		group = next
+	}
+}
+
+// An xactPage is the current page of pg_xact, two bits per xid, under XactSLRULock.
+// It is written for its cost only: readers are assumed to find hint bits.
+type xactPage struct {
+	lock sync.Mutex
+	bits sync.Cell[[xactPageBytes]byte]
+}
+
+const xactPageBytes = 8192
+
+func (p *xactPage) record(f *contract.Finish) {
+	const committed, aborted = 1, 2
+	outcome := byte(committed)
+	if f.Kind.Aborts() {
+		outcome = aborted
+	}
+	p.lock.Lock()
+	p.set(f.Xid, outcome)
+	for _, x := range f.Subs {
+		p.set(x, outcome)
+	}
+	p.lock.Unlock()
+}
+
+func (p *xactPage) set(x core.Xid, outcome byte) {
+	b, shift := &p.bits.Write()[x/4%xactPageBytes], x%4*2
+	*b = *b&^(3<<shift) | outcome<<shift
+}

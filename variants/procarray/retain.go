@@ -1,0 +1,134 @@
+package procarray
+
+import (
+	"xidlab/core"
+	"xidlab/internal/ledger"
+	"xidlab/internal/ledger/contract"
+)
+
+// A guard is a reusable record of a registered snapshot. Its connection protects it.
+type guard struct {
+	m     *Manager
+	c     *connection
+	entry ledger.Guard[*contract.Copy]
+	token uint64 // advances at each release
+	_     [64]byte
+}
+
+// Retain implements [core.Retainer]: a snapshot that also publishes the backend's xmin.
+func (m *Manager) Retain(self core.Xid) (g core.Guard) {
+	c := m.connections.Acquire()
+	m.procArrayLock.RLock()
+	data, next := m.snapshotData(c), m.PeekNext()
+	m.register(&g, c, data) // I5
+	m.procArrayLock.RUnlock()
+	c.Unlock()
+	data.Fill(&g.Snapshot, self, next)
+	return g
+}
+
+// RetainSnapshot implements [core.Retainer]. It excludes horizon scans, because it may
+// lower an xmin that a scan has already read.
+func (m *Manager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
+	data := m.book.CopyOf(s)
+	if data == nil {
+		return g, core.ErrForeign
+	}
+	c := m.connections.Acquire()
+	defer c.Unlock()
+	m.procArrayLock.Lock()
+	defer m.procArrayLock.Unlock()
+	if m.book.TooOld(data) {
+		return g, core.ErrTooOld
+	}
+	g.Snapshot = s
+	m.register(&g, c, data)
+	return g, nil
+}
+
+func (m *Manager) register(result *core.Guard, c *connection, data *contract.Copy) {
+	l := c.State.local.Write()
+	var g *guard
+	if n := len(l.spare) - 1; n >= 0 {
+		g, l.spare = l.spare[n], l.spare[:n]
+	} else {
+		g = &guard{m: m, c: c}
+	}
+	g.entry.At, g.entry.State = data.At(), data
+	l.registered.Insert(&g.entry)
+	c.State.publishXmin()
+	core.SetGuard(result, g, g.token)
+}
+
+func (b *backend) publishXmin() {
+	var xmin *contract.Copy
+	if oldest := b.local.Read().registered.Oldest(); oldest != nil {
+		xmin = oldest.State
+	}
+	if b.xmin.Load() != xmin {
+		b.xmin.Store(xmin)
+	}
+}
+
+// Release implements [core.Holder]. It takes no shared lock unless a prune waits for g.
+func (g *guard) Release(token uint64) (released bool) {
+	m := g.m
+	g.c.Lock()
+	if g.token != token || !m.book.Awaits(g.entry.At) {
+		released = g.unregister(token)
+		g.c.Unlock()
+		return released
+	}
+	g.c.Unlock()
+	m.connections.Exclusively(&m.procArrayLock, func() {
+		released = g.unregister(token)
+		_, at := m.oldestXmin()
+		m.book.Settle(at)
+	})
+	return released
+}
+
+func (g *guard) unregister(token uint64) bool {
+	l := g.c.State.local.Write()
+	if g.token != token {
+		return false
+	}
+	g.token++
+	l.registered.Remove(&g.entry)
+	g.entry = ledger.Guard[*contract.Copy]{}
+	g.c.State.publishXmin()
+	if len(l.spare) < contract.MaxSpare {
+		l.spare = append(l.spare, g)
+	}
+	return true
+}
+
+// oldestXmin returns the oldest registered snapshot and its instant. Under the shared
+// lock it may miss a new one, which hides only xids that are still unfinished (I5).
+func (m *Manager) oldestXmin() (oldest contract.Reader, at uint64) {
+	at = contract.NoGuard
+	for c := range m.connections.Opened() {
+		if xmin := c.State.xmin.Load(); xmin != nil && xmin.At() < at {
+			oldest, at = xmin, xmin.At()
+		}
+	}
+	return oldest, at
+}
+
+// OldestRequired implements [core.Retainer] by a scan of all xids and xmins.
+func (m *Manager) OldestRequired() (core.Xid, bool) {
+	m.procArrayLock.RLock()
+	defer m.procArrayLock.RUnlock()
+	oldest, _ := m.oldestXmin()
+	h := m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
+	return h, h < m.PeekNext()
+}
+
+// PruneAborted implements [core.Pruner].
+func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
+	m.connections.Exclusively(&m.procArrayLock, func() {
+		_, at := m.oldestXmin()
+		forgotten = m.book.Prune(below, at)
+	})
+	return forgotten
+}

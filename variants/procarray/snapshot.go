@@ -1,0 +1,54 @@
+package procarray
+
+import (
+	"xidlab/core"
+	"xidlab/internal/ledger"
+	"xidlab/internal/ledger/contract"
+	"xidlab/internal/sync"
+	"xidlab/internal/sync/atomic"
+)
+
+type connection = contract.Connection[backend]
+
+// A backend is the state of one connection.
+type backend struct {
+	local  sync.Cell[local]
+	xmin   atomic.Pointer[contract.Copy] // the oldest registered snapshot, or nil (I5)
+	member member
+}
+
+// local is the part of a backend that other threads do not read.
+type local struct {
+	last       *contract.Copy // the previous snapshot
+	xip        []core.Xid     // scan buffer
+	copier     contract.Copier
+	registered ledger.Guards[*contract.Copy]
+	spare      []*guard
+}
+
+// Snapshot implements [core.Manager]. It scans the array unless nothing has finished
+// since the connection's previous snapshot.
+func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
+	c := m.connections.Acquire()
+	m.procArrayLock.RLock()
+	data, next := m.snapshotData(c), m.PeekNext()
+	m.procArrayLock.RUnlock()
+	c.Unlock()
+	data.Fill(&s, self, next)
+	return s
+}
+
+// snapshotData needs c and procArrayLock.
+func (m *Manager) snapshotData(c *connection) *contract.Copy {
+	l := c.State.local.Write()
+	if l.last != nil && l.last.At() == m.book.Now() { // I3
+		return l.last
+	}
+	a, xmax := m.array.Read(), *m.xmax.Read()
+	if len(l.xip) != cap(a.xids) {
+		l.xip = make([]core.Xid, cap(a.xids))
+	}
+	n := a.collect(l.xip, xmax)
+	l.last = l.copier.Copy(&m.book, l.xip[:n], xmax, contract.Unsorted)
+	return l.last
+}
