@@ -25,6 +25,7 @@ type Execution struct {
 	maxSteps int
 	suspend  *Suspension
 	detailed bool // collect what reports show
+	planned  bool // by Reorder: calls are scheduling points, and waits are skipped
 	flaws    flaws
 
 	workers []*thread // as many as were ever needed
@@ -38,11 +39,13 @@ type Execution struct {
 	over      bool // no more decisions
 	unwinding bool // threads that have not ended are made to
 	discarded bool // the strategy broke it off
-	idle      int  // waits that nobody had declared (see spin)
+	idle      int  // waits that nobody had declared (see spin and Pause), and calls of Draw
 
 	events    []event
 	node      int32 // the strategy's, of the event that comes next
 	decisions Schedule
+	choices   []choice
+	memory    memory
 	objects   []*object
 	used      int
 	sets      [][]sighting // of await events
@@ -94,6 +97,18 @@ type thread struct {
 	buffer *storeBuffer // nil until the execution's first plain store
 
 	where detail // of the pending access, if details are wanted
+
+	transient
+}
+
+// transient is the part of a thread that is zero when an execution starts.
+type transient struct {
+	calling   bool // it is in awaitCall
+	ticks     int  // instrumented accesses since its last step
+	pauses    int  // in the current operation
+	pausedAt  int  // positive while it is in Pause: the order of arrival
+	draws     int
+	direction int // see Descending; 0 until chosen
 }
 
 // A sighting is an object as a thread has read it.
@@ -143,6 +158,9 @@ func (x *Execution) run(program Program, s strategy) {
 	x.used, x.opCount, x.idle = 0, 0, 0
 	x.events, x.decisions, x.sets, x.details = x.events[:0], x.decisions[:0], x.sets[:0], x.details[:0]
 	x.over, x.unwinding, x.discarded, x.failure, x.node = false, false, false, nil, -1
+	x.choices = x.choices[:0]
+	x.memory.reset()
+	resetControlled()
 	bodies := x.start(program)
 	for len(x.workers) < len(bodies) {
 		x.workers = append(x.workers, x.worker(len(x.workers)))
@@ -153,7 +171,7 @@ func (x *Execution) run(program Program, s strategy) {
 	x.starting = true
 	for i, t := range x.threads {
 		t.body, t.done, t.op, t.on, t.buffer = bodies[i], false, -1, nil, nil
-		t.clk, t.sync = clock{}, clock{}
+		t.clk, t.sync, t.transient = clock{}, clock{}, transient{}
 		t.sync[i] = 1
 		t.seen, t.waits, t.spun, t.free = t.seen[:0], t.waits[:0], false, false
 	}
@@ -184,7 +202,7 @@ func (x *Execution) run(program Program, s strategy) {
 func (x *Execution) start(program Program) (bodies []func()) {
 	defer func() {
 		if p := recover(); p != nil {
-			x.fail(Panic, nil, fmt.Sprintf("panic before the threads start: %v\n%s", p, debug.Stack()))
+			x.failPanic(nil, p, fmt.Sprintf("panic before the threads start: %v\n%s", p, debug.Stack()))
 			x.over = true
 		}
 	}()
@@ -218,10 +236,11 @@ func (t *thread) run() {
 		t.done = true
 		if p := recover(); p != nil && !x.unwinding {
 			if _, ok := p.(unwind); !ok {
-				x.fail(Panic, t, fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
+				x.failPanic(t, p, fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
 				x.over = true
 			}
 		}
+		x.endLoans()
 		if !x.starting && !x.over {
 			x.decide()
 		}
@@ -238,7 +257,7 @@ func (x *Execution) decide() {
 	}
 	enabled := x.enabled()
 	if enabled == 0 {
-		enabled = x.letSpinnersGo()
+		enabled = x.letSpinnersGo() | x.longestPaused()
 	}
 	if enabled == 0 {
 		x.over = true
@@ -299,7 +318,7 @@ func (x *Execution) step(k kind, h *header, what string) *object {
 		x.spin(t)
 	}
 	o := x.of(h, what)
-	t.pending, t.on = k, o
+	t.pending, t.on, t.ticks = k, o, 0
 	t.followFlushes()
 	if x.detailed {
 		x.locate(t)
@@ -309,6 +328,7 @@ func (x *Execution) step(k kind, h *header, what string) *object {
 }
 
 func (x *Execution) turn(t *thread) {
+	x.endLoans()
 	if !x.starting {
 		x.decide()
 		if !x.over && x.next == t {
@@ -404,7 +424,7 @@ func (x *Execution) settle() {
 		return // who is suspended may hold what it likes
 	}
 	for _, o := range x.objects[:x.used] {
-		if o.isLock && (o.writer >= 0 || o.readers != 0) {
+		if o.isLock && !o.mayStayHeld && (o.writer >= 0 || o.readers != 0) {
 			x.fail(LeakedLock, nil, fmt.Sprintf("%s is held at the end", o.name()))
 		}
 	}
@@ -415,7 +435,7 @@ func (t *thread) waiting() Waiting {
 	switch {
 	case t.pending == await && len(t.waits) > 0:
 		w.on = t.waits[0].obj
-	case t.on != nil:
+	case t.on != nil && t.on.writer != setupThread:
 		w.Holder = int(t.on.writer)
 	}
 	if w.on != nil {

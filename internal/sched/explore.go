@@ -97,7 +97,7 @@ type Stats struct {
 	// Cut is how many threads were made to wait for a change though the program
 	// had not declared that they do: they had read the same values for the eighth
 	// time. What a loop does after more rounds than that is seen only if nobody
-	// is left to end the wait.
+	// is left to end the wait. Waits in [Pause] and calls of [Draw] count too.
 	Cut int
 
 	// Exhausted says that there is nothing left to try within the bound.
@@ -115,8 +115,7 @@ const repeatEvery = 1024
 // after each execution that is complete or has failed. It ends when there is no
 // more to try, when visit returns false, or soon after ctx ends.
 func Explore(ctx context.Context, cfg Config, program Program, visit func(*Execution) bool) (stats Stats) {
-	explorations.Add(1)
-	defer explorations.Add(-1)
+	defer Control()()
 	x := newExecution(&cfg)
 	defer x.close()
 	again := newExecution(&cfg)
@@ -179,8 +178,7 @@ func newStrategy(cfg *Config) strategy {
 // Replay runs program under a schedule, and collects what a report shows. A
 // schedule that does not fit is followed as far as it does.
 func Replay(program Program, schedule Schedule, suspend *Suspension) *Execution {
-	explorations.Add(1)
-	defer explorations.Add(-1)
+	defer Control()()
 	x := newExecution(&Config{Suspend: suspend, MaxSteps: len(schedule) + defaultSteps})
 	x.detailed = true
 	r := &replay{schedule: schedule}

@@ -33,6 +33,9 @@ type object struct {
 	waiting bool // it does wait
 	readers int8
 
+	// An instrumented lock that was never unlocked may belong to an open transaction.
+	mayStayHeld bool
+
 	// The accesses of plain memory, by the owner's component of its
 	// synchronization clock.
 	cellWriter int8

@@ -18,11 +18,14 @@ func Call(op int) {
 		return
 	}
 	t := x.cur
+	if x.planned {
+		x.awaitCall(t)
+	}
 	for x.opCount <= op {
 		x.ops[x.opCount] = opRecord{}
 		x.opCount++
 	}
-	t.op = int8(op)
+	t.op, t.pauses = int8(op), 0
 	t.seen = t.seen[:0]
 	x.ops[op] = opRecord{thread: int8(t.id), called: true, first: t.clk[t.id] + 1}
 }
@@ -34,6 +37,7 @@ func Return(op int) {
 		return
 	}
 	t := x.cur
+	x.endLoans()
 	t.op = -1
 	r := &x.ops[op]
 	r.returned, r.last, r.clk = true, t.clk[t.id], t.clk

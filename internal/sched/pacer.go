@@ -58,12 +58,14 @@ func NewPacer() *Pacer {
 	if explorations.Load() > 0 || !pacing.CompareAndSwap(nil, p) {
 		panic("sched: the process already has a scheduler")
 	}
+	saveGlobals()
 	return p
 }
 
 // Close ends the background threads.
 func (p *Pacer) Close() {
 	defer pacing.Store(nil)
+	defer resetControlled()
 	p.aborted = true
 	for _, t := range p.threads {
 		t.stop()

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/maphash"
 	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"unicode"
@@ -155,6 +156,9 @@ func (x *Execution) nameObjects() {
 
 func (o *object) name() string { return fmt.Sprintf("%s #%d", o.what, o.id) }
 
+// atomicCall matches a call such as AddUint64(&m.next, and captures Add and m.next.
+var atomicCall = regexp.MustCompile(`(\w+)(?:(?:Int|Uint)(?:32|64|ptr)|Pointer)\(&([\w.\[\]]+)[,)]`)
+
 // variable returns what the program calls the object of an access, such as
 // "m.next", from the line of its source; "" if that cannot be told.
 func (d *detail) variable() string {
@@ -171,6 +175,9 @@ func (d *detail) variable() string {
 		return ""
 	}
 	line := lines[d.line-1]
+	if m := atomicCall.FindAllStringSubmatch(line, -1); len(m) == 1 && m[0][1] == method {
+		return m[0][2]
+	}
 	end := strings.Index(line, "."+method+"(")
 	if end < 0 || strings.Count(line, "."+method+"(") > 1 {
 		return ""
@@ -205,13 +212,21 @@ func (x *Execution) note(format string, args ...any) {
 	x.details = append(x.details, d)
 }
 
+// isSupport reports whether f belongs to the runtime or to a package below xidlab/sim. It
+// goes by the file, since an inlined closure is named after the function that it is inlined in.
+func isSupport(f *runtime.Frame) bool {
+	_, self, _, _ := runtime.Caller(0)
+	root := self[:max(0, strings.LastIndex(self, "internal/sched/"))]
+	return strings.HasPrefix(f.File, root+"sim/") || strings.HasPrefix(f.Function, "runtime.")
+}
+
 // caller returns the innermost frame outside this package.
 func caller() detail {
 	var pcs [32]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
 	for {
 		f, more := frames.Next()
-		inside := (strings.Contains(f.Function, "internal/sched.") || strings.HasSuffix(f.Function, "atomic.StorePlain")) && !strings.HasSuffix(f.File, "_test.go")
+		inside := (strings.Contains(f.Function, "internal/sched.") || strings.HasSuffix(f.Function, "atomic.StorePlain") || isSupport(&f)) && !strings.HasSuffix(f.File, "_test.go")
 		if !inside && f.Function != "" {
 			name := f.Function[strings.LastIndexByte(f.Function, '/')+1:]
 			return detail{where: fmt.Sprintf("%s (%s:%d)", name, f.File[strings.LastIndexByte(f.File, '/')+1:], f.Line), file: f.File, line: f.Line}

@@ -63,6 +63,9 @@ func (x *Execution) await(t *thread, seen []sighting) {
 		}
 	}
 	t.seen = t.seen[:0]
+	if x.planned {
+		return
+	}
 	t.pending, t.on = await, nil
 	if x.detailed {
 		x.locate(t)
@@ -123,6 +126,7 @@ func Choose(n int) int {
 	}
 	c := x.strategy.choose(x, n)
 	x.decisions = append(x.decisions, Decision{Choice: true, N: c})
+	x.choices = append(x.choices, choice{x.cur.id, c})
 	return c
 }
 

@@ -1,0 +1,133 @@
+package sched
+
+import (
+	"fmt"
+	"unsafe"
+)
+
+// controlled is the state of instrumented code, from the setup of one execution to that of
+// the next, or for the life of a Pacer. Instrumented types keep their standard sizes, so
+// they have no header and are identified by address. The keys keep the memory alive, so no
+// address is reused.
+var controlled struct {
+	shadows map[shadowKey]any
+	ticks   int // instrumented accesses outside the threads
+	waits   int // calls of Wait outside the threads
+	draws   int // calls of Draw outside the threads
+}
+
+type shadowKey struct {
+	address unsafe.Pointer
+	kind    any // a nil pointer of the shadow's type
+}
+
+// Control extends an exploration until release is called, for code that uses a program's
+// state before or after [Explore] or [Replay]. Calls may nest.
+func Control() (release func()) {
+	if explorations.Add(1) == 1 {
+		saveGlobals()
+	}
+	return func() {
+		if explorations.Add(-1) == 0 {
+			resetControlled()
+		}
+	}
+}
+
+// Controlled reports whether an exploration or a Pacer runs one thread at a time.
+func Controlled() bool { return explorations.Load() > 0 || pacing.Load() != nil }
+
+func resetControlled() {
+	clear(controlled.shadows)
+	controlled.ticks, controlled.waits, controlled.draws = 0, 0, 0
+	restoreGlobals()
+}
+
+// Shadow returns the T that belongs to an address. It is zero when an execution's setup
+// begins. Shadow returns nil unless the process is [Controlled].
+func Shadow[T any](address unsafe.Pointer) *T {
+	if !Controlled() {
+		return nil
+	}
+	key := shadowKey{address, (*T)(nil)}
+	s, ok := controlled.shadows[key].(*T)
+	if !ok {
+		if controlled.shadows == nil {
+			controlled.shadows = map[shadowKey]any{}
+		}
+		s = new(T)
+		controlled.shadows[key] = s
+	}
+	return s
+}
+
+// An Undecided is the panic of code that the model checker cannot judge. It ends the
+// execution as [Uncontrolled].
+type Undecided string
+
+// A Stuck is the panic of code that waits while no other thread exists.
+type Stuck string
+
+const (
+	pauseTicks = 1 << 18 // a thread with this many accesses between steps may be polling plain memory
+	maxTicks   = 1 << 26
+)
+
+// tick precedes each access of instrumented code, and breaks loops that take no step. It
+// returns the execution if the caller is one of its threads.
+func tick() *Execution {
+	x := running.Load()
+	switch {
+	case x == nil:
+		if explorations.Load() > 0 {
+			controlled.ticks++
+			checkTicks(controlled.ticks)
+		}
+	case x.unwinding:
+		panic(unwind{}) // again: the code has recovered, or could spin in a deferred call
+	default:
+		t := x.cur
+		if t.ticks++; t.ticks%pauseTicks == 0 {
+			if x.failure != nil {
+				panic(unwind{})
+			}
+			checkTicks(t.ticks)
+			Pause()
+		}
+	}
+	return x
+}
+
+func checkTicks(n int) {
+	if n >= maxTicks {
+		panic(Undecided(fmt.Sprintf("%s still runs after %d memory accesses: end the loop, or use smaller sizes", Where(), n)))
+	}
+}
+
+// Where returns the function and line of the program's code that is running or panicking.
+func Where() string { return caller().where }
+
+// failPanic records a recovered panic p, which text describes.
+func (x *Execution) failPanic(t *thread, p any, text string) {
+	switch p := p.(type) {
+	case Undecided:
+		x.fail(Uncontrolled, t, string(p))
+	case Stuck:
+		x.fail(Deadlock, t, string(p))
+	default:
+		x.fail(Panic, t, text)
+	}
+}
+
+// Sequential runs f after the threads have ended, and returns its panic as a failure.
+func Sequential(f func()) (failure *Failure) {
+	defer func() {
+		if p := recover(); p != nil {
+			var x Execution
+			x.failPanic(nil, p, fmt.Sprintf("%v, after the threads have ended, in %s", p, Where()))
+			failure = x.failure
+		}
+	}()
+	f()
+	return nil
+}

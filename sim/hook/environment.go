@@ -1,0 +1,51 @@
+package hook
+
+import (
+	"time"
+
+	"xidlab/internal/sched"
+)
+
+// Wait is the body of a loop that only polls one atomic variable or lock.
+func Wait() { sched.Wait() }
+
+// Gosched replaces runtime.Gosched.
+func Gosched() { sched.Pause() }
+
+// Sleep replaces [time.Sleep]. No time passes.
+func Sleep(time.Duration) { sched.Pause() }
+
+// NumCPU replaces runtime.NumCPU, so that a schedule replays on any machine.
+func NumCPU() int { return 2 }
+
+// GOMAXPROCS replaces runtime.GOMAXPROCS.
+func GOMAXPROCS(int) int { return NumCPU() }
+
+type integer interface {
+	~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64 | ~uintptr
+}
+
+// RandN replaces rand.N and its variants for one type.
+func RandN[T integer](n T) T {
+	if n <= 0 {
+		panic("rand: the bound is not positive")
+	}
+	v := sched.Draw()
+	if uint64(n) <= sched.DrawRange {
+		v %= sched.DrawRange
+	}
+	return T(v % uint64(n))
+}
+
+// Rand replaces rand.Int and its variants for other types.
+func Rand[T integer]() T {
+	v := T(sched.Draw())
+	if v < 0 {
+		low := uint64(sched.DrawRange - 1)
+		v ^= T(^low)
+	}
+	return v
+}
+
+// RandFloat replaces rand.Float32 and rand.Float64.
+func RandFloat[T float32 | float64]() T { return T(sched.Draw()>>40) / (1 << 24) }

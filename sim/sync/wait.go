@@ -1,0 +1,106 @@
+package sync
+
+import (
+	"sync"
+	"unsafe"
+
+	"xidlab/internal/sched"
+)
+
+// poll repeats the step try on *p, after each change of *p, until it is over. Then it
+// acquires p.
+func poll[T any](p *T, what, method string, try func() (over, changed bool)) {
+	for over := false; ; sched.Wait() {
+		sched.Step(p, what, method, func() (changed bool) {
+			over, changed = try()
+			return changed
+		})
+		if over {
+			sched.Acquire(p)
+			return
+		}
+	}
+}
+
+// A Cond is a scheduled [sync.Cond]. A waiter takes a ticket before it unlocks L, so it misses
+// no later Signal. Tickets are served in order, as in the Go runtime.
+type Cond struct {
+	L Locker
+
+	issued, served uint32
+	_              [unsafe.Sizeof(sync.Cond{}) - unsafe.Sizeof(Locker(nil)) - 8]byte
+}
+
+// NewCond returns a Cond with the lock l.
+func NewCond(l Locker) *Cond { return &Cond{L: l} }
+
+func (c *Cond) Wait() {
+	var ticket uint32
+	sched.Step(c, "Cond", "Wait", func() bool {
+		c.issued++
+		ticket = c.issued
+		return true
+	})
+	c.L.Unlock()
+	poll(c, "Cond", "Wait", func() (over, changed bool) { return int32(c.served-ticket) >= 0, false })
+	c.L.Lock()
+}
+
+func (c *Cond) Signal() {
+	c.wake("Signal", 1)
+}
+
+func (c *Cond) Broadcast() {
+	c.wake("Broadcast", ^uint32(0))
+}
+
+func (c *Cond) wake(method string, most uint32) {
+	sched.Step(c, "Cond", method, func() bool {
+		n := min(most, c.issued-c.served)
+		if n > 0 {
+			c.served += n
+			sched.Release(c)
+		}
+		return n > 0
+	})
+}
+
+// A WaitGroup is a scheduled [sync.WaitGroup]. Done happens before the Wait that it unblocks.
+type WaitGroup struct {
+	count int64
+	_     int64
+}
+
+func (g *WaitGroup) Add(delta int) { g.add("Add", delta) }
+func (g *WaitGroup) Done()         { g.add("Done", -1) }
+
+func (g *WaitGroup) add(method string, delta int) {
+	negative := false
+	sched.Step(g, "WaitGroup", method, func() bool {
+		g.count += int64(delta)
+		negative = g.count < 0
+		if delta < 0 {
+			sched.Release(g)
+		}
+		return true
+	})
+	if negative {
+		panic("sync: negative WaitGroup counter")
+	}
+}
+
+func (g *WaitGroup) Wait() {
+	poll(g, "WaitGroup", "Wait", func() (over, changed bool) { return g.count == 0, false })
+}
+
+// Go ends an exploration without a verdict, because the goroutine would not be scheduled.
+func (g *WaitGroup) Go(f func()) {
+	if sched.Controlled() {
+		panic(sched.Undecided(sched.Where() + " starts a goroutine: do the work in the caller"))
+	}
+	g.Add(1)
+	go func() {
+		defer g.Done()
+		f()
+	}()
+}
