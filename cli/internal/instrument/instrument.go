@@ -1,46 +1,135 @@
 // Package instrument rewrites a user's packages for the model checker.
+//
+// The rewritten files import xidlab/sim/sync in place of sync, report plain memory accesses
+// to xidlab/sim/hook, and get repeatable map orders and random numbers from it. Every
+// statement keeps its line. Code that cannot be brought under control is refused.
 package instrument
 
 import (
+	"cmp"
 	"context"
-	"go/parser"
-	"go/token"
+	"fmt"
+	"go/version"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"golang.org/x/tools/go/packages"
+
+	// The rewritten files need these packages, so go mod vendor must keep them.
+	_ "xidlab/sim/hook"
+	_ "xidlab/sim/sync"
+	_ "xidlab/sim/sync/atomic"
 )
 
-// A Refusal reports code that the model checker cannot control.
-type Refusal struct{ text string }
+// An origin says how a package is treated.
+type origin int
 
-func (r *Refusal) Error() string { return r.text }
+const (
+	standard origin = iota // see standardUse
+	builtIn                // part of xbench: never rewritten
+	foreign                // cannot be rewritten, so it must not synchronize
+	local                  // rewritten
+)
+
+// minVersion is the language version of the inserted code, which ranges over functions.
+const minVersion = "go1.23"
+
+// A program is the packages that a manager is built from.
+type program struct {
+	dir       string
+	origins   map[string]origin            // by import path, as the next two
+	sources   map[string]*packages.Package // the local and foreign ones
+	obstacles map[string][]obstacle
+}
 
 // Overlay returns new contents by absolute file name. dir is where the go command runs,
-// flags are its build flags, and paths are import paths of packages that compile.
+// flags are its build flags, and paths are import paths of packages that compile. The
+// error is a [*Refusal] if the model checker cannot control their code.
 func Overlay(ctx context.Context, dir string, flags, paths []string) (map[string][]byte, error) {
-	roots, err := packages.Load(&packages.Config{Context: ctx, Dir: dir, BuildFlags: flags, Mode: packages.NeedFiles}, paths...)
+	p, err := load(ctx, dir, flags, paths)
 	if err != nil {
 		return nil, err
 	}
+	if err := p.refusal(paths); err != nil {
+		return nil, err
+	}
 	overlay := map[string][]byte{}
-	for _, p := range roots {
-		for _, name := range p.GoFiles {
+	for path, pkg := range p.sources {
+		if p.origins[path] != local {
+			continue
+		}
+		for _, file := range pkg.Syntax {
+			name := pkg.Fset.File(file.FileStart).Name()
 			src, err := os.ReadFile(name)
 			if err != nil {
 				return nil, err
 			}
-			f, err := parser.ParseFile(token.NewFileSet(), name, src, parser.ImportsOnly)
-			if err != nil {
-				return nil, err
-			}
-			for _, spec := range slices.Backward(f.Imports) {
-				if v := spec.Path.Value; v == `"sync"` || v == `"sync/atomic"` {
-					src = slices.Insert(src, int(spec.Path.Pos()-f.FileStart)+1, []byte("xidlab/sim/")...)
-				}
-			}
-			overlay[name] = src
+			overlay[name] = []byte(p.rewrite(pkg, file, string(src)))
 		}
 	}
 	return overlay, nil
+}
+
+func load(ctx context.Context, dir string, flags, paths []string) (*program, error) {
+	const library = "xidlab/cli"
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	cfg := &packages.Config{Context: ctx, Dir: dir, BuildFlags: flags}
+	cfg.Mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule
+	roots, err := packages.Load(cfg, append([]string{library}, paths...)...)
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	p := &program{dir, map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}}
+	for pkg := range packages.Postorder(slices.DeleteFunc(slices.Clone(roots), func(r *packages.Package) bool { return r.PkgPath != library })) {
+		if within(pkg.PkgPath, "xidlab") {
+			p.origins[pkg.PkgPath] = builtIn
+		}
+	}
+	var needed []string
+	packages.Visit(roots, func(pkg *packages.Package) bool {
+		o := cmp.Or(p.origins[pkg.PkgPath], originOf(pkg))
+		if p.origins[pkg.PkgPath] = o; o >= foreign {
+			needed = append(needed, pkg.PkgPath)
+		}
+		return o >= foreign
+	}, nil)
+	if len(needed) == 0 {
+		return p, nil
+	}
+	cfg.Mode = packages.LoadSyntax | packages.NeedModule
+	loaded, err := packages.Load(cfg, needed...)
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), err)
+	}
+	for _, pkg := range loaded {
+		if len(pkg.Errors) > 0 {
+			return nil, fmt.Errorf("cannot instrument %s: %w", pkg.PkgPath, pkg.Errors[0])
+		}
+		p.sources[pkg.PkgPath] = pkg
+	}
+	return p, nil
+}
+
+func originOf(pkg *packages.Package) origin {
+	switch m := pkg.Module; {
+	case m == nil && len(pkg.Errors) == 0:
+		return standard
+	case within(pkg.PkgPath, "xidlab/sim", "xidlab/core"):
+		return builtIn
+	case m == nil, version.Compare("go"+m.GoVersion, minVersion) < 0:
+		return foreign
+	case m.Main, m.Replace != nil && m.Replace.Version == "":
+		return local
+	}
+	return foreign
+}
+
+// within reports whether an import path is one of roots, or below one.
+func within(path string, roots ...string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool { return strings.HasPrefix(path+"/", root+"/") })
 }

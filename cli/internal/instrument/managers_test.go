@@ -1,0 +1,55 @@
+//go:build sim
+
+package instrument
+
+import (
+	"encoding/json"
+	"fmt"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xidlab/internal/testfile"
+)
+
+// TestManagers builds the table in testdata/managers into one program, and compares each
+// verdict with the comment of its row.
+func TestManagers(t *testing.T) {
+	overlay, err := Overlay(t.Context(), ".", []string{"-tags=sim"}, []string{"xidlab/cli/internal/instrument/testdata/managers"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir, replace := t.TempDir(), map[string]string{}
+	for name, text := range overlay {
+		if !strings.Contains(name, "testdata") {
+			t.Errorf("%s is not the user's file", name)
+		}
+		replace[name] = filepath.Join(dir, filepath.Base(name))
+		testfile.Write(t, replace[name], string(text))
+	}
+	index, err := json.Marshal(map[string]map[string]string{"Replace": replace})
+	if err != nil {
+		t.Fatal(err)
+	}
+	testfile.Write(t, filepath.Join(dir, "index"), string(index))
+	out, err := exec.CommandContext(t.Context(), "go", "run", "-tags=sim", "-overlay", filepath.Join(dir, "index"), "./testdata/run").CombinedOutput()
+	var verdicts map[string]string
+	if err != nil || json.Unmarshal(out, &verdicts) != nil || len(verdicts) == 0 {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	row := regexp.MustCompile(`^\t\t"(.*?)":.* // (.*)`)
+	for i, line := range strings.Split(testfile.Read(t, "testdata/managers/managers.go"), "\n") {
+		if m := row.FindStringSubmatch(line); m != nil {
+			want := "^" + strings.ReplaceAll(m[2], "@", fmt.Sprint("managers.go:", i+1))
+			if got := verdicts[m[1]]; !regexp.MustCompile(want).MatchString(got) {
+				t.Errorf("%s: want %s, got:\n%.1500s", m[1], want, got)
+			}
+			delete(verdicts, m[1])
+		}
+	}
+	for name := range verdicts {
+		t.Errorf("%s has no expected verdict", name)
+	}
+}

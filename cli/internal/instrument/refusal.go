@@ -1,0 +1,188 @@
+package instrument
+
+import (
+	"cmp"
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"go/version"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+)
+
+// A Refusal reports code that the model checker cannot control. Its message is one line
+// that begins with a file and line.
+type Refusal struct {
+	first obstacle
+	more  int
+}
+
+func (r *Refusal) Error() string {
+	text := fmt.Sprintf("%v, which the model checker cannot control: %s, or test with xbench check", r.first, r.first.remedy)
+	if r.more > 0 {
+		text += fmt.Sprintf(" (and %d more)", r.more)
+	}
+	return text
+}
+
+// An obstacle is one line's reason for a refusal.
+type obstacle struct {
+	file          string
+	line          int
+	cause, remedy string
+}
+
+func (o obstacle) String() string { return fmt.Sprintf("%s:%d: %s", o.file, o.line, o.cause) }
+
+const (
+	useTag  = "keep it out of builds with the sim tag"
+	useCopy = "point a replace directive at a local copy that declares " + minVersion + " or later"
+)
+
+// refusal returns the obstacles in the packages at paths and in the local ones, or nil.
+func (p *program) refusal(paths []string) error {
+	var all []obstacle
+	for path, pkg := range p.sources {
+		switch {
+		case p.origins[path] == local:
+			all = append(all, p.inspect(path)...)
+		case slices.Contains(paths, path):
+			all = append(all, p.obstacleAt(pkg, pkg.Syntax[0].Package, path+" is in a downloaded or outdated module", useCopy))
+		}
+	}
+	if len(all) == 0 {
+		return nil
+	}
+	byLine := func(a, b obstacle) int { return cmp.Or(cmp.Compare(a.file, b.file), a.line-b.line) }
+	slices.SortStableFunc(all, byLine)
+	all = slices.CompactFunc(all, func(a, b obstacle) bool { return byLine(a, b) == 0 })
+	return &Refusal{all[0], len(all) - 1}
+}
+
+func (p *program) obstacleAt(pkg *packages.Package, pos token.Pos, cause, remedy string) obstacle {
+	at := pkg.Fset.Position(pos)
+	if rel, err := filepath.Rel(p.dir, at.Filename); err == nil {
+		at.Filename = rel
+	}
+	return obstacle{at.Filename, at.Line, cause, remedy}
+}
+
+// inspect returns the obstacles in a local or foreign package.
+func (p *program) inspect(path string) []obstacle {
+	found, done := p.obstacles[path]
+	if done {
+		return found
+	}
+	pkg := p.sources[path]
+	add := func(pos token.Pos, cause, remedy string) {
+		if cause != "" {
+			found = append(found, p.obstacleAt(pkg, pos, cause, remedy))
+		}
+	}
+	for _, file := range pkg.Syntax {
+		if !slices.Contains(pkg.GoFiles, pkg.Fset.File(file.FileStart).Name()) {
+			// cgo generated the file. Line directives lead back to the source, if it has one.
+			if len(file.Imports) > 0 && slices.Contains(pkg.GoFiles, pkg.Fset.Position(file.Package).Filename) {
+				add(file.Imports[0].Pos(), "the file uses cgo", useTag)
+			}
+			continue
+		}
+		if v := pkg.TypesInfo.FileVersions[file]; p.origins[path] == local && v != "" && version.Compare(v, minVersion) < 0 {
+			add(file.Package, "a build constraint selects "+v, "raise it to "+minVersion)
+		}
+		for _, group := range file.Comments {
+			for _, c := range group.List {
+				if strings.HasPrefix(c.Text, "//go:linkname ") {
+					add(c.Pos(), "go:linkname reaches into another package", useTag)
+				}
+			}
+		}
+		ast.PreorderStack(file, nil, func(n ast.Node, outer []ast.Node) bool {
+			add(n.Pos(), construct(pkg.TypesInfo, n, outer), useTag)
+			if id, ok := n.(*ast.Ident); ok {
+				cause, remedy := p.use(path, pkg.TypesInfo.Uses[id])
+				add(n.Pos(), cause, remedy)
+			}
+			return true
+		})
+	}
+	p.obstacles[path] = found
+	return found
+}
+
+// construct says what is wrong with a node inside outer, or returns "".
+func construct(info *types.Info, n ast.Node, outer []ast.Node) string {
+	switch n := n.(type) {
+	case *ast.GoStmt:
+		return "a go statement starts a goroutine"
+	case *ast.SelectStmt:
+		return "select waits on channels"
+	case *ast.FuncDecl:
+		if n.Body == nil {
+			return n.Name.Name + " is written in assembly"
+		}
+	case ast.Expr:
+		if is[*types.Chan](info.TypeOf(n)) {
+			return "the code uses a channel"
+		}
+		backToPointer := func(n ast.Node) bool { return converts(info, n, types.Uintptr, types.UnsafePointer) }
+		if converts(info, n, types.UnsafePointer, types.Uintptr) && !slices.ContainsFunc(outer, backToPointer) {
+			return "the code uses an address as a number"
+		}
+	}
+	return ""
+}
+
+func converts(info *types.Info, n ast.Node, from, to types.BasicKind) bool {
+	call, ok := n.(*ast.CallExpr)
+	return ok && info.Types[call.Fun].IsType() &&
+		shape(info.TypeOf(call)) == types.Typ[to] && shape(info.TypeOf(call.Args[0])) == types.Typ[from]
+}
+
+// pureModules contain assembly, but share no mutable state.
+var pureModules = []string{"github.com/cespare/xxhash", "golang.org/x/sys/cpu"}
+
+// use says what is wrong with a reference to obj in the package user, or returns "".
+func (p *program) use(user string, obj types.Object) (cause, remedy string) {
+	if obj == nil || obj.Pkg() == nil || obj.Pkg().Path() == user || !hasBehaviour(obj) {
+		return "", ""
+	}
+	path, name := obj.Pkg().Path(), obj.Pkg().Name()+"."+obj.Name()
+	switch p.origins[path] {
+	case standard:
+		if p.origins[user] == foreign && (within(path, "sync") || path != "maps" && substituteFor(obj).hook != "") {
+			return "it uses " + name, useCopy
+		}
+		if _, isType := obj.(*types.TypeName); !isType {
+			return standardUse(obj), useTag
+		}
+	case builtIn:
+		if path != "xidlab/core" && !within(path, "xidlab/core/ssi", "xidlab/variants", "xidlab/internal", "xidlab/sim") {
+			return name + " keeps its state in an uninstrumented package", useTag
+		}
+	case foreign:
+		if inner := p.inspect(path); len(inner) > 0 && !within(path, pureModules...) {
+			first := inner[0]
+			first.file = path + "/" + filepath.Base(first.file)
+			return fmt.Sprintf("%s runs uninstrumented code (%v)", name, first), first.remedy
+		}
+	}
+	return "", ""
+}
+
+// hasBehaviour reports whether obj is a function, a variable or a type with methods.
+func hasBehaviour(obj types.Object) bool {
+	switch obj := obj.(type) {
+	case *types.Func:
+		return true
+	case *types.Var:
+		return !obj.IsField()
+	case *types.TypeName:
+		return types.NewMethodSet(types.NewPointer(obj.Type())).Len() > 0
+	}
+	return false
+}

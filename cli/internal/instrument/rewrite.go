@@ -1,0 +1,207 @@
+package instrument
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/tools/go/packages"
+	"golang.org/x/tools/go/types/typeutil"
+)
+
+// hookName is the name under which a rewritten file imports xidlab/sim/hook.
+const hookName = "_xidlab"
+
+// A rewriter produces the new text of one file. The text of a node is its source with the
+// children replaced by their texts, so comments and line breaks stay where they are.
+type rewriter struct {
+	*program
+	pkg      *packages.Package
+	info     *types.Info
+	file     *ast.File
+	src      string
+	escaping map[types.Object]bool
+	trailer  []string // statements for an init function at the end of the file
+}
+
+// texts holds the replacements of those children of a node that are not plain reads.
+type texts map[ast.Node]string
+
+func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) string {
+	r := &rewriter{program: p, pkg: pkg, info: pkg.TypesInfo, file: file, src: src, escaping: escaping(pkg.TypesInfo, file)}
+	body := r.splice(file, texts{file.Name: file.Name.Name + "; import " + hookName + ` "xidlab/sim/hook"`})
+	scope := pkg.Types.Scope()
+	for _, name := range scope.Names() {
+		if v, ok := scope.Lookup(name).(*types.Var); ok && file.Pos() <= v.Pos() && v.Pos() < file.End() {
+			r.trailer = append(r.trailer, hookName+".Global(&"+name+")")
+		}
+	}
+	return fmt.Sprintf("%s%s%s\nfunc init() { _ = %s.Wait; %s }\n",
+		r.between(file.FileStart, file.Pos()), body, r.between(file.End(), file.FileEnd), hookName, strings.Join(r.trailer, "; "))
+}
+
+func (r *rewriter) between(from, to token.Pos) string {
+	return r.src[from-r.file.FileStart : to-r.file.FileStart]
+}
+
+func (r *rewriter) source(n ast.Node) string { return r.between(n.Pos(), n.End()) }
+
+// site returns a string literal that names e and its line.
+func (r *rewriter) site(e ast.Expr) string {
+	at := r.pkg.Fset.Position(e.Pos())
+	return strconv.Quote(fmt.Sprintf("%s (%s:%d)", types.ExprString(e), filepath.Base(at.Filename), at.Line))
+}
+
+// hook returns a call of a hook with args and the site of e.
+func (r *rewriter) hook(name, args string, e ast.Expr) string {
+	return fmt.Sprintf("%s.%s(%s, %s)", hookName, name, args, r.site(e))
+}
+
+// splice returns the source of n with its children rewritten.
+func (r *rewriter) splice(n ast.Node, special texts) string {
+	var b strings.Builder
+	at := n.Pos()
+	ast.Inspect(n, func(child ast.Node) bool {
+		if _, comment := child.(*ast.CommentGroup); child == n || child == nil || comment {
+			return child == n
+		}
+		text, ok := special[child]
+		if !ok {
+			text = r.text(child, n)
+		}
+		b.WriteString(r.between(at, child.Pos()))
+		b.WriteString(text)
+		at = child.End()
+		return false
+	})
+	return b.String() + r.between(at, n.End())
+}
+
+func (r *rewriter) text(n, parent ast.Node) string {
+	special := texts{}
+	switch n := n.(type) {
+	case ast.Expr:
+		return r.read(n)
+	case *ast.ImportSpec:
+		if path, err := strconv.Unquote(n.Path.Value); err == nil && within(path, "sync") {
+			special[n.Path] = strconv.Quote("xidlab/sim/" + path)
+		}
+	case *ast.FuncDecl:
+		return r.between(n.Pos(), n.Body.Pos()) + r.splice(n.Body, nil)
+	case *ast.IncDecStmt:
+		special[n.X] = r.write(n.X)
+	case *ast.AssignStmt:
+		return r.assignment(n, parent)
+	case *ast.RangeStmt:
+		for _, e := range []ast.Expr{n.Key, n.Value} {
+			if e != nil && n.Tok == token.ASSIGN {
+				special[e] = r.write(e)
+			}
+		}
+		special[n.X] = r.ranged(n)
+	case *ast.ForStmt:
+		if r.onlyPolls(n) {
+			special[n.Body] = "{ " + hookName + ".Wait(); continue;" + r.splice(n.Body, nil)[1:]
+		}
+	}
+	return r.splice(n, special)
+}
+
+func (r *rewriter) assignment(n *ast.AssignStmt, parent ast.Node) string {
+	special := texts{}
+	var targets, temporaries []string
+	hooked := false
+	for i, e := range n.Lhs {
+		special[e] = r.source(e)
+		if n.Tok != token.DEFINE {
+			special[e] = r.write(e)
+		}
+		hooked = hooked || special[e] != r.source(e)
+		targets, temporaries = append(targets, special[e]), append(temporaries, fmt.Sprint(hookName, i))
+	}
+	if !hooked || !r.callsFirst(n, parent) {
+		return r.splice(n, special)
+	}
+	values := strings.Join(temporaries, ", ")
+	gap := r.between(n.TokPos+token.Pos(len(n.Tok.String())), n.Rhs[0].Pos())
+	return fmt.Sprintf("{ %s :=%s%s; %s %s %[1]s }", values, gap, r.read(n.Rhs[0]), strings.Join(targets, ", "), n.Tok)
+}
+
+// callsFirst reports whether the right side of n must and can be moved before the hooks of
+// the left side. In s[i] = f(), the compiler reads s after f, which may lock or grow it.
+func (r *rewriter) callsFirst(n *ast.AssignStmt, parent ast.Node) bool {
+	switch parent.(type) {
+	case *ast.BlockStmt, *ast.CaseClause:
+	default:
+		return false
+	}
+	_, isCall := n.Rhs[0].(*ast.CallExpr) // otherwise a second value is an untyped bool
+	return len(n.Rhs) == 1 && (isCall || len(n.Lhs) == 1) && len(calls(r.info, n.Rhs...)) > 0 && len(calls(r.info, n.Lhs...)) == 0 &&
+		!strings.Contains(r.between(n.Pos(), n.TokPos), "\n") && r.hasOwnType(n.Rhs[0])
+}
+
+// hasOwnType reports whether the type of e is independent of what e is assigned to.
+func (r *rewriter) hasOwnType(e ast.Expr) bool {
+	if r.info.Types[e].Value != nil {
+		return false
+	}
+	switch e := ast.Unparen(e).(type) {
+	case *ast.UnaryExpr:
+		return r.hasOwnType(e.X)
+	case *ast.BinaryExpr:
+		if e.Op.Precedence() == token.EQL.Precedence() {
+			return r.info.TypeOf(e) == types.Typ[types.Bool]
+		}
+		return r.hasOwnType(e.X) || e.Op != token.SHL && e.Op != token.SHR && r.hasOwnType(e.Y)
+	}
+	return true
+}
+
+// ranged returns the operand of a range clause.
+func (r *rewriter) ranged(n *ast.RangeStmt) string {
+	values := n.Value != nil && r.source(n.Value) != "_"
+	switch t := r.info.TypeOf(n.X); {
+	case is[*types.Map](t):
+		return r.hook("Entries", r.read(n.X), n.X)
+	case is[*types.Slice](t) && values:
+		return r.hook("Elements", r.read(n.X), n.X)
+	case is[*types.Pointer](t) && values:
+		return r.hook("Elements", "("+r.read(n.X)+")[:]", n.X)
+	case is[*types.Array](t) && !values && len(calls(r.info, n.X)) == 0:
+		return r.source(n.X) // not evaluated
+	case is[*types.Array](t) && !values:
+		return r.place(n.X)
+	}
+	return r.read(n.X)
+}
+
+// onlyPolls reports whether a loop does nothing but repeat one atomic or lock operation.
+func (r *rewriter) onlyPolls(n *ast.ForStmt) bool {
+	if n.Cond == nil || n.Post != nil {
+		return false
+	}
+	for _, stmt := range n.Body.List {
+		s, ok := stmt.(*ast.ExprStmt)
+		if !ok {
+			return false
+		}
+		if f := r.soleCallee(s.X); f == nil || !slices.Contains([]string{"runtime.Gosched", "time.Sleep"}, f.FullName()) {
+			return false
+		}
+	}
+	f := r.soleCallee(n.Cond)
+	return f != nil && within(f.Pkg().Path(), "sync") && !strings.HasPrefix(f.Name(), "Add")
+}
+
+// soleCallee returns the function that e calls, if e makes one static call.
+func (r *rewriter) soleCallee(e ast.Expr) *types.Func {
+	if found := calls(r.info, e); len(found) == 1 {
+		return typeutil.StaticCallee(r.info, found[0])
+	}
+	return nil
+}
