@@ -53,7 +53,7 @@ func (e *Explore) Print(w io.Writer) error {
 		{Complete, "complete: every interleaving has been judged"},
 		{Bounded, "n/b, complete within the bound: every schedule with at most b preemptions"},
 		{Cut, ">n: as far as the strategy, or the budget, went"},
-		{NotSearched, "not searched: there was no time for them"},
+		{NotSearched, "not searched: there was no time for them, or no verdict"},
 		{Wrong, "WRONG: some interleaving is not what the contract allows"},
 	} {
 		if n := count[line.state]; n > 0 {

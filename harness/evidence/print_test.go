@@ -24,7 +24,7 @@ func TestPrint(t *testing.T) {
    1 searches  complete: every interleaving has been judged
    1 searches  n/b, complete within the bound: every schedule with at most b preemptions
    1 searches  >n: as far as the strategy, or the budget, went
-   1 searches  not searched: there was no time for them
+   1 searches  not searched: there was no time for them, or no verdict
 60 executions in 4s, 10 a second of each process.
 
 `

@@ -60,8 +60,10 @@ func (k *checker) witness(ctx context.Context, x *sched.Execution) (lines []stri
 	return j.witness(ctx, k.called)
 }
 
-// judge returns the judge of the answers that the client has now.
-func (k *checker) judge() *judged {
+// answers returns an encoding of the answers that the client has now.
+func (k *checker) answers() string { return string(k.encode()) }
+
+func (k *checker) encode() []byte {
 	c := k.c
 	b := k.key[:0]
 	for i := range c.setup {
@@ -77,6 +79,12 @@ func (k *checker) judge() *judged {
 		b = binary.AppendUvarint(b, word)
 	}
 	k.key = b
+	return b
+}
+
+// judge returns the judge of the answers that the client has now.
+func (k *checker) judge() *judged {
+	c, b := k.c, k.encode()
 	j := k.judges[string(b)]
 	if j == nil {
 		if len(k.judges) >= maxJudges {

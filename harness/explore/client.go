@@ -78,8 +78,9 @@ func (c *client) start() []func() {
 
 // finish does the end, and asks the final questions, after the threads have
 // ended. It returns what the manager panics with, if it does.
-func (c *client) finish() (panicked any) {
-	defer func() { panicked = recover() }()
+func (c *client) finish() *sched.Failure { return sched.Sequential(c.conclude) }
+
+func (c *client) conclude() {
 	c.sequence(c.script.end, c.end, c.endNext)
 	c.known, c.final = c.known[:0], c.final[:0]
 	c.eachAnswer(func(st *step, a *answer) {
@@ -88,7 +89,7 @@ func (c *client) finish() (panicked any) {
 		}
 	})
 	if c.asked {
-		return nil
+		return
 	}
 	c.eachAnswer(func(st *step, a *answer) {
 		if operations[st.op].gives == snapshot || operations[st.op].gives == guard {
@@ -102,7 +103,6 @@ func (c *client) finish() (panicked any) {
 	q := questions{words: c.final}
 	q.ask(c.m, c.traits, c.vars, c.snaps, c.guards, c.known)
 	c.final = q.words
-	return nil
 }
 
 func (c *client) eachAnswer(f func(*step, *answer)) {

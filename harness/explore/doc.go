@@ -30,7 +30,8 @@
 //
 // # Builds
 //
-// Without the sim tag the variants make no accesses that can be scheduled, and
-// every program has one execution. Managers made of sched's types are explored in
-// every build.
+// Without the sim tag the variants make no accesses that can be scheduled, and a
+// search ends with [ErrInvisible]. Managers made of the types of xidlab/sim/sync are
+// explored in every build, but only xbench explore -with checks their plain memory
+// for data races.
 package explore

@@ -53,7 +53,7 @@ func (m *minimiser) search(s *script, cfg sched.Config, literal bool) sched.Sche
 	}
 	e := newExplorer(s, m.open)
 	e.literal = literal
-	if found := e.search(m.ctx, cfg); found != nil && found.kind == m.kind {
+	if found := e.search(m.ctx, cfg); found != nil && found.kind == m.kind && e.confirm(found) == nil {
 		return found.schedule
 	}
 	return nil

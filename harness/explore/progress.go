@@ -50,8 +50,13 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
-	if len(capabilitiesOf(open()).lacks(s.needs)) > 0 {
+	defer sched.Control()()
+	m := open()
+	if len(capabilitiesOf(m).lacks(s.needs)) > 0 {
 		return nil, nil
+	}
+	if err := s.checkVisible(m); err != nil {
+		return nil, err
 	}
 	g := &progress{c: newClient(s, open), ops: map[opcode]*OpProgress{}, most: executions, complete: true}
 	for _, st := range s.stepsOfThreads() {
@@ -61,6 +66,9 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 		}
 	}
 	longest := g.search(ctx, nil)
+	if g.undecided != nil {
+		return nil, g.undecided
+	}
 	for t, steps := range longest {
 		for after := range steps {
 			g.search(ctx, &sched.Suspension{Thread: t, After: after})
@@ -83,6 +91,8 @@ type progress struct {
 	executions int
 	complete   bool
 	buf        []sched.Op
+	undecided  error // why the search without a stalled thread has no verdict
+	livelocks  bool  // that search has confirmed a livelock
 }
 
 // search explores with a thread suspended, and returns how many accesses each
@@ -114,7 +124,16 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 				}
 			}
 		}
-		return true
+		if f := x.Failure(); f != nil && suspend == nil {
+			switch {
+			case f.Kind == sched.Uncontrolled:
+				g.undecided = fmt.Errorf("%w: %s", ErrNoVerdict, f.Text)
+			case f.Kind == sched.Livelock && !g.livelocks:
+				g.undecided = g.c.confirmLivelock(x.Schedule(), x.Steps())
+				g.livelocks = g.undecided == nil
+			}
+		}
+		return g.undecided == nil
 	})
 	g.executions += stats.Executions
 	g.complete = g.complete && stats.Complete

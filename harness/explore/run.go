@@ -11,7 +11,7 @@ import (
 
 // A Result is what a search of one program on one manager has found.
 type Result struct {
-	Stats     sched.Stats
+	Stats     Stats
 	Histories int // different answers, or orders of calls, that were judged
 
 	// Lacks names the interfaces that the program needs and the manager does not
@@ -26,9 +26,9 @@ type Violation struct {
 	Kind       string // NotLinearizable, NotSerializable, or a failure of the execution itself
 	Executions int    // that it took to find it
 	Program    Program
-	Schedule   sched.Schedule // of Program
-	Report     *Report        // Variant, Found, Seed and Replay are the caller's
-	Cut        bool           // the time was up before Program and Schedule were as small as they get
+	Schedule   Schedule // of Program
+	Report     *Report  // Variant, Found, Seed and Replay are the caller's
+	Cut        bool     // the time was up before Program and Schedule were as small as they get
 }
 
 // NotLinearizable is the kind of a violation whose answers are wrong.
@@ -42,13 +42,13 @@ const NotSerializable = "not serializable"
 const ScheduleMismatch = "the schedule does not fit this program on this manager"
 
 // Run explores a program on managers that open makes, as cfg says, until it
-// finds a violation, which it minimises for as long as ctx lasts. Without the sim tag, managers share no
-// memory that the explorer sees, and there is one execution.
+// finds a violation, which it minimises for as long as ctx lasts. If the manager
+// cannot be judged, the error wraps [ErrNoVerdict].
 //
 // An execution is judged for all interleavings that have the same order of
 // accesses. Its managers have to be alike, and to do the same when used in the
 // same way. One Run at a time: see package sched.
-func Run(ctx context.Context, open func() core.Manager, p Program, cfg sched.Config) (*Result, error) {
+func Run(ctx context.Context, open func() core.Manager, p Program, cfg Config) (*Result, error) {
 	r, err := Search(ctx, open, p, cfg)
 	if err == nil && r.Violation != nil {
 		r.Violation.Minimise(ctx, open, cfg)
@@ -58,18 +58,33 @@ func Run(ctx context.Context, open func() core.Manager, p Program, cfg sched.Con
 
 // Search is [Run] without minimising: a violation has no Report until [Violation.Minimise]
 // is called.
-func Search(ctx context.Context, open func() core.Manager, p Program, cfg sched.Config) (*Result, error) {
+func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config) (*Result, error) {
 	s, err := p.parse()
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
-	r := &Result{Lacks: capabilitiesOf(open()).lacks(s.needs)}
+	defer sched.Control()()
+	m := open()
+	r := &Result{Lacks: capabilitiesOf(m).lacks(s.needs)}
 	if len(r.Lacks) > 0 {
 		return r, nil
+	}
+	if err := s.checkVisible(m); err != nil {
+		return nil, err
 	}
 	e := newExplorer(s, open)
 	found := e.search(ctx, cfg)
 	r.Stats, r.Histories = e.stats, e.histories
+	switch {
+	case cfg.Suspend != nil: // a schedule alone does not repeat such an execution
+	case found != nil:
+		err = e.confirm(found)
+	case r.Stats.Executions > 0:
+		err = e.probe(e.first)
+	}
+	if err != nil {
+		return nil, err
+	}
 	if found != nil {
 		p.Text = s.String()
 		r.Violation = &Violation{Kind: found.kind, Executions: r.Stats.Executions, Program: p, Schedule: found.schedule}
@@ -79,11 +94,12 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg sched.
 
 // Minimise makes v smaller, for as long as ctx lasts, by searches like the one with
 // cfg that has found it. If v is Cut it goes on from there.
-func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg sched.Config) {
+func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg Config) {
 	s, err := v.Program.parse()
 	if err != nil {
 		panic("explore: a program that was searched is none: " + err.Error())
 	}
+	defer sched.Control()()
 	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind}
 	s, v.Schedule = m.minimise(s, v.Schedule)
 	v.Program.Text = s.String()
@@ -93,21 +109,39 @@ func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg 
 
 // Replay runs one schedule of a program. The report's Failure is empty if
 // nothing is wrong.
-func Replay(open func() core.Manager, p Program, schedule sched.Schedule) (*Report, error) {
+func Replay(open func() core.Manager, p Program, schedule Schedule) (*Report, error) {
 	s, err := p.parse()
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
-	if lacks := capabilitiesOf(open()).lacks(s.needs); len(lacks) > 0 {
+	defer sched.Control()()
+	m := open()
+	if lacks := capabilitiesOf(m).lacks(s.needs); len(lacks) > 0 {
 		return nil, fmt.Errorf("program %s needs %v, which the manager does not have", p.Name, lacks)
 	}
-	return replay(context.Background(), open, p, s, schedule), nil
+	if err := s.checkVisible(m); err != nil {
+		return nil, err
+	}
+	r := replay(context.Background(), open, p, s, schedule)
+	if r.Failure != "" && r.Failure != ScheduleMismatch {
+		e := newExplorer(s, open)
+		found := e.examine(sched.Rerun(e.c.start, schedule))
+		if found == nil {
+			return nil, errUnrepeatable
+		}
+		if err := e.confirm(found); err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
 }
 
 // An explorer searches one script.
 type explorer struct {
 	*checker
-	stats sched.Stats
+	stats   Stats
+	first   Schedule       // of the search
+	failure *sched.Failure // of the execution that was judged last
 }
 
 func newExplorer(s *script, open func() core.Manager) *explorer {
@@ -117,27 +151,43 @@ func newExplorer(s *script, open func() core.Manager) *explorer {
 // A finding is a wrong execution.
 type finding struct {
 	kind     string
-	schedule sched.Schedule
+	schedule Schedule
+	steps    int
+	answers  string // if the execution itself did not fail
 }
 
 // search returns the first finding, or nil.
-func (e *explorer) search(ctx context.Context, cfg sched.Config) (found *finding) {
+func (e *explorer) search(ctx context.Context, cfg Config) (found *finding) {
 	e.stats = sched.Explore(ctx, cfg, e.c.start, func(x *sched.Execution) bool {
-		if kind := e.judgeExecution(x); kind != "" {
-			found = &finding{kind, x.Schedule()}
+		if e.first == nil {
+			e.first = x.Schedule()
 		}
+		found = e.examine(x)
 		return found == nil && ctx.Err() == nil // to judge a long program may take as long as all else
 	})
 	return found
 }
 
+// examine returns x as a finding, or nil if nothing is wrong.
+func (e *explorer) examine(x *sched.Execution) *finding {
+	kind := e.judgeExecution(x)
+	if kind == "" {
+		return nil
+	}
+	f := &finding{kind: kind, schedule: x.Schedule(), steps: x.Steps()}
+	if e.failure == nil {
+		f.answers = e.answers()
+	}
+	return f
+}
+
 // judgeExecution returns what kind of violation x is, or "".
 func (e *explorer) judgeExecution(x *sched.Execution) string {
-	if f := x.Failure(); f != nil {
-		return f.Kind.String()
+	if e.failure = x.Failure(); e.failure == nil {
+		e.failure = e.c.finish()
 	}
-	if p := e.c.finish(); p != nil {
-		return sched.Panic.String()
+	if e.failure != nil {
+		return e.failure.Kind.String()
 	}
 	if e.c.needs&serializes != 0 && e.judge().anomaly != nil {
 		return NotSerializable
@@ -150,7 +200,7 @@ func (e *explorer) judgeExecution(x *sched.Execution) string {
 
 // replay runs one schedule and describes it, in as few words as it finds while ctx
 // lasts.
-func replay(ctx context.Context, open func() core.Manager, p Program, s *script, schedule sched.Schedule) *Report {
+func replay(ctx context.Context, open func() core.Manager, p Program, s *script, schedule Schedule) *Report {
 	e := newExplorer(s, open)
 	x := sched.Replay(e.c.start, schedule, nil)
 	r := &Report{
@@ -158,7 +208,7 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 		Schedule: schedule.String(), Events: x.Events(),
 	}
 	failing := -1
-	var after any
+	var after *sched.Failure
 	switch f := x.Failure(); {
 	case x.Deviated():
 		r.Failure = ScheduleMismatch
@@ -170,7 +220,7 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 		}
 	default:
 		if after = e.c.finish(); after != nil {
-			r.Failure = fmt.Sprintf("panic after the threads have ended: %v", after)
+			r.Failure = after.Error()
 		} else if cycle := e.c.anomaly(); cycle != nil {
 			r.Failure, r.Witness = NotSerializable, cycle
 		} else if !e.check(x) {

@@ -63,9 +63,13 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		return err
 	}
 	bad := 0
+	var undecided []string
 	p := render.NewProgress(inv.log)
 	seen, waits, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
 		p.Count(len(jobs), j.String())
+		if o.NoVerdict != "" {
+			undecided = append(undecided, j.String()+": "+o.NoVerdict)
+		}
 		if o.Violation != nil || o.Error != "" {
 			bad++
 			p.Clear()
@@ -76,13 +80,16 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if errors.Is(err, context.Canceled) {
 		fmt.Fprintln(inv.log, "interrupted: what follows is what had been searched by then")
 	}
-	seen.Print(inv.out)
+	search.Print(inv.out, seen)
 	if len(waits.Subjects) > 0 {
 		explore.WriteProgress(inv.out, waits.Subjects, waits.Ops)
 	}
 	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = seen })
 	if err == nil && bad > 0 {
 		err = &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", bad, len(jobs))}
+	}
+	if len(undecided) > 0 {
+		err = join(err, usageError(fmt.Errorf("%s (%d of %d searches have none)", undecided[0], len(undecided), len(jobs))))
 	}
 	return join(err, unsaved)
 }

@@ -4,6 +4,8 @@ package search
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -48,6 +50,7 @@ type Outcome struct {
 	Kit       *coretest.Failure
 	Stress    *stressed
 	Error     string // the process, or the job itself, failed
+	NoVerdict string // why the manager is shown neither right nor wrong
 }
 
 // open returns the managers that the job is about, and how to end its fault.
@@ -86,17 +89,26 @@ func (j *Job) String() string {
 	return name
 }
 
-// CheckExplorable refuses a variant whose synchronization is invisible to the explorer,
-// which would take its operations for independent and report false violations.
+// CheckExplorable refuses, before any worker starts, a variant whose synchronization is
+// plainly invisible to the explorer. Each search repeats the check on its own program.
 func CheckExplorable(v variants.Variant) error {
-	x := sched.Replay(func() []func() {
-		m := v.Small()
-		return []func(){func() { _ = m.Commit(m.Begin()) }}
-	}, nil, nil)
-	if x.Steps() == 0 && x.Failure() == nil {
-		return fmt.Errorf("variant %q does not use xidlab/internal/sync, so the explorer cannot see its synchronization: test it with xbench check, or choose others with -variant", v.Name)
+	var err error
+	// A panic is left for the searches to report.
+	sched.Sequential(func() {
+		_, err = explore.Search(context.Background(), v.Small, explore.Program{Text: "Begin || Begin"}, sched.Config{MaxExecutions: 1})
+	})
+	if errors.Is(err, explore.ErrInvisible) {
+		return fmt.Errorf("variant %q gets %w; instrument its package with xbench explore -with, test it with xbench check, or choose others with -variant", v.Name, err)
 	}
 	return nil
+}
+
+// outcomeOf returns the outcome of a search that ended with err.
+func outcomeOf(err error) Outcome {
+	if errors.Is(err, explore.ErrNoVerdict) {
+		return Outcome{NoVerdict: err.Error()}
+	}
+	return Outcome{Error: err.Error()}
 }
 
 // FindMutant returns the named mutant, or an error that suggests a similar name.

@@ -4,6 +4,7 @@ package search
 
 import (
 	"context"
+	"errors"
 	"iter"
 	"slices"
 	"time"
@@ -41,6 +42,9 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 	}
 	for p, most := range attempts(explore.Programs, m.Killer(variants.Explore|variants.Race), 300, 10_000, 100_000, 0) {
 		r, err := explore.Search(ctx, m.New, p, sched.Config{MaxExecutions: most})
+		if errors.Is(err, explore.ErrNoVerdict) {
+			continue
+		}
 		if err != nil {
 			return Outcome{Error: err.Error()}
 		}

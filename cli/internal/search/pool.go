@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -134,11 +135,17 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 		if err == nil {
 			return o, true
 		}
+		if _, garbled := errors.AsType[*json.SyntaxError](err); garbled {
+			return Outcome{NoVerdict: "no verdict: a package prints to standard output during initialization: print to standard error"}, false
+		}
 		w.cmd.Wait() // so that all of stderr is there
 		return Outcome{Error: "the process ended: " + firstLine(w.stderr.String(), err)}, false
 	case <-time.After(j.Limit + grace):
 		w.cmd.Process.Kill()
 		<-answer
+		if j.Variant != "" {
+			return Outcome{NoVerdict: "no verdict: the search hangs, in an endless loop or on uninstrumented synchronization: test the variant with xbench check"}, false
+		}
 		return Outcome{Error: "it hangs"}, false
 	case <-ctx.Done():
 		w.cmd.Process.Kill()

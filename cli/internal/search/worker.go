@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"log"
 	"os"
 	"time"
 
@@ -34,6 +35,13 @@ func IsWorker() bool { return os.Getenv(isWorker) != "" }
 // process, whatever it is at: nobody waits for that any more.
 func (w *Worker) Serve(in io.Reader, out io.Writer) error {
 	jobs, outcomes := make(chan Job), json.NewEncoder(out)
+	// What a manager prints must not mix with the outcomes.
+	discard, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	os.Stdout, os.Stderr = discard, discard
+	log.SetOutput(discard)
 	failed := make(chan error)
 	go func() {
 		for in := json.NewDecoder(in); ; {
@@ -70,7 +78,7 @@ func (w *Worker) do(j *Job) (o Outcome) {
 	}
 	open, off, err := j.open(w.Variants)
 	if err != nil {
-		return Outcome{Error: err.Error()}
+		return outcomeOf(err)
 	}
 	defer off()
 	switch j.Layer {
@@ -84,7 +92,7 @@ func (w *Worker) do(j *Job) (o Outcome) {
 	case layerProgress:
 		p, err := explore.Progress(ctx, open, j.Program, explore.ProgressExecutions)
 		if err != nil && ctx.Err() == nil {
-			return Outcome{Error: err.Error()}
+			return outcomeOf(err)
 		}
 		return Outcome{Progress: p}
 	}
@@ -100,7 +108,7 @@ func (w *Worker) do(j *Job) (o Outcome) {
 func search(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
 	r, err := explore.Run(ctx, open, p, cfg)
 	if err != nil {
-		return Outcome{Error: err.Error()}
+		return outcomeOf(err)
 	}
 	return Outcome{Config: cfg, Stats: r.Stats, Lacks: r.Lacks, Violation: r.Violation}
 }
@@ -114,9 +122,9 @@ func deepen(ctx context.Context, open opener, j *Job) (o Outcome) {
 	if o.Violation != nil && o.Violation.Cut { // there is more time than it was given
 		o.Violation.Minimise(ctx, open, o.Config)
 	}
-	for cfg := j.Config; o.Error == "" && o.Violation == nil && !o.Stats.Complete && len(o.Lacks) == 0 && ctx.Err() == nil; cfg.Bound++ {
+	for cfg := j.Config; o.Error == "" && o.NoVerdict == "" && o.Violation == nil && !o.Stats.Complete && len(o.Lacks) == 0 && ctx.Err() == nil; cfg.Bound++ {
 		next := search(ctx, open, j.Program, cfg)
-		if next.Error == "" && next.Violation == nil && !next.Stats.Exhausted && o.Stats.Exhausted {
+		if next.Error == "" && next.NoVerdict == "" && next.Violation == nil && !next.Stats.Exhausted && o.Stats.Exhausted {
 			break // the last bound is what can be said
 		}
 		o = next
