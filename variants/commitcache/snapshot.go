@@ -10,6 +10,7 @@ import (
 type snapshotList struct {
 	announced uint64 // maxEvictedCSN, or the value that it is about to get
 	first     uint64 // the CSN of the first snapshot ever taken
+	unlisted  int    // calls of Snapshot under way; stands in for their list updates
 	guards    ledger.Guards[*guard]
 	spare     []*guard
 }
@@ -25,9 +26,15 @@ type guard struct {
 // Collapses implements [core.Collapser]: eviction discards CSNs that no guard needs.
 func (m *Manager) Collapses() bool { return true }
 
-// Snapshot implements [core.Manager] in O(1).
+// Snapshot implements [core.Manager] in O(1). No call ends such a snapshot, so it pays at
+// once for both holds of dbMutex, that of GetSnapshot and that of ReleaseSnapshot.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	m.lockAndCapture(&s, self)
+	m.snapshots.Write().unlisted++
+	m.dbMutex.Unlock()
+
+	m.dbMutex.Lock()
+	m.snapshots.Write().unlisted--
 	m.dbMutex.Unlock()
 	return s
 }

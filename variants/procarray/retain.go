@@ -107,7 +107,7 @@ func (g *guard) unregister(token uint64) bool {
 // lock it may miss a new one, which hides only xids that are still unfinished (I5).
 func (m *Manager) oldestXmin() (oldest contract.Reader, at uint64) {
 	at = contract.NoGuard
-	for c := range m.connections.Opened() {
+	for c := range m.connections.Opened {
 		if xmin := c.State.xmin.Load(); xmin != nil && xmin.At() < at {
 			oldest, at = xmin, xmin.At()
 		}

@@ -1,7 +1,6 @@
 package contract
 
 import (
-	"iter"
 	"math/bits"
 
 	"xidlab/internal/sync"
@@ -56,24 +55,22 @@ func (cs *Connections[S]) Acquire() *Connection[S] {
 }
 
 // Opened yields every connection that was acquired before the call, without locking it.
-func (cs *Connections[S]) Opened() iter.Seq[*Connection[S]] {
-	return func(yield func(*Connection[S]) bool) {
-		for set := cs.opened.Load(); set != 0 && yield(&cs.all[bits.TrailingZeros64(set)]); {
-			set &= set - 1
-		}
+func (cs *Connections[S]) Opened(yield func(*Connection[S]) bool) {
+	for set := cs.opened.Load(); set != 0 && yield(&cs.all[bits.TrailingZeros64(set)]); {
+		set &= set - 1
 	}
 }
 
 // Exclusively calls f with every connection and then lock held.
 func (cs *Connections[S]) Exclusively(lock Locker, f func()) {
 	cs.opening.Lock()
-	for c := range cs.Opened() {
+	for c := range cs.Opened {
 		c.Lock()
 	}
 	lock.Lock()
 	f()
 	lock.Unlock()
-	for c := range cs.Opened() {
+	for c := range cs.Opened {
 		c.Unlock()
 	}
 	cs.opening.Unlock()

@@ -43,8 +43,9 @@ const (
 
 // A Copier makes the copies of one connection. The zero value is ready for use.
 type Copier struct {
-	last *list
+	list *list
 	slab []Copy
+	used int // copies of slab
 }
 
 // slabCopies is the number of Copy values allocated at once.
@@ -58,15 +59,17 @@ func (p *Copier) Copy(b *Book, active []core.Xid, xmax core.Xid, order Order) *C
 	for ; n > 0 && xmax-active[n-1] <= window; n-- {
 		recent |= 1 << ((xmax - 1 - active[n-1]) % window)
 	}
-	if p.last == nil || !equal(p.last.xids, active[:n]) {
-		p.last = newList(b, active[:n], order)
+	if p.list == nil || !equal(p.list.xids, active[:n]) {
+		p.list = newList(b, active[:n], order)
+	} else if c := &p.slab[p.used-1]; c.at == b.Now() && c.xmax == xmax {
+		return c
 	}
-	if len(p.slab) == 0 {
-		p.slab = make([]Copy, slabCopies)
+	if p.used == len(p.slab) {
+		p.slab, p.used = make([]Copy, slabCopies), 0
 	}
-	c := &p.slab[len(p.slab)-1]
-	p.slab = p.slab[:len(p.slab)-1]
-	c.older, c.recent, c.xmax, c.at = p.last, recent, xmax, b.Now()
+	c := &p.slab[p.used]
+	p.used++
+	c.older, c.recent, c.xmax, c.at = p.list, recent, xmax, b.Now()
 	c.low = min(c.firstRecent(), c.older.min, b.OldestAborted())
 	return c
 }
@@ -157,7 +160,11 @@ func (c *Copy) Lookup(x core.Xid, at uint64) (bool, error) {
 	if c.unfinished(x) {
 		return false, nil
 	}
-	return c.older.book.Committed(x, at)
+	b := c.older.book
+	if committed, known := b.index[0].Committed(x, at); known { // saves a call for each row
+		return committed, nil
+	}
+	return b.Committed(x, at)
 }
 
 // RolledBack implements [core.View].

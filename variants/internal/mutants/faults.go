@@ -9,9 +9,13 @@ import (
 	"slices"
 
 	"xidlab/core"
+	shipped "xidlab/core/ssi"
 	"xidlab/internal/fault"
 	"xidlab/internal/mutation"
+	"xidlab/variants/internal/mutants/generated/commitcache"
 	"xidlab/variants/internal/mutants/generated/epoch"
+	"xidlab/variants/internal/mutants/generated/procarray"
+	"xidlab/variants/internal/mutants/generated/readview"
 	"xidlab/variants/internal/mutants/generated/rwmutex"
 	"xidlab/variants/internal/mutants/generated/sharded"
 	"xidlab/variants/internal/mutants/generated/ssi"
@@ -31,13 +35,25 @@ var Faults = slices.Concat(
 	faultsOf("sharded", func() core.Manager { return sharded.With(2, ssi.Small()) }),
 	faultsOf("ssi", smallEpoch(epoch.Options{Block: 1})), // these need commits that share a CSN
 	faultsOf("rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),
+	faultsOf("procarray", func() core.Manager {
+		return procarray.With(procarray.Options{Connections: 2, IdleSlots: 2, Serializable: shipped.Small()})
+	}),
+	faultsOf("readview", func() core.Manager {
+		return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: shipped.Small()})
+	}),
+	faultsOf("commitcache", func() core.Manager {
+		return commitcache.With(commitcache.Options{Entries: 1, Serializable: shipped.Small()})
+	}),
 )
 
 // Check reports edits that this build does not contain.
 func Check() error { return check(edits) }
 
 func check(files fs.FS) error {
-	for name, generated := range map[string]uint64{"epoch": epoch.Edits, "rwmutex": rwmutex.Edits, "sharded": sharded.Edits, "ssi": ssi.Edits} {
+	for name, generated := range map[string]uint64{
+		"epoch": epoch.Edits, "rwmutex": rwmutex.Edits, "sharded": sharded.Edits, "ssi": ssi.Edits,
+		"procarray": procarray.Edits, "readview": readview.Edits, "commitcache": commitcache.Edits,
+	} {
 		all, err := mutation.Read(files, "edits/"+name+"*")
 		if err != nil {
 			return err

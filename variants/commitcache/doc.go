@@ -1,0 +1,56 @@
+// Package commitcache is a model of the snapshot design of RocksDB's WritePrepared
+// transactions with two write queues: a commit cache, an eviction bound, a prepared heap
+// and an old-commit map. Its results are not measurements of RocksDB. [Manager] has the
+// correctness argument.
+//
+// The design is that of the RocksDB developers. The sources are
+// utilities/transactions/write_prepared_txn_db.{h,cc}, db/db_impl/db_impl.cc and
+// docs/_posts/2017-12-19-write-prepared-txn.markdown. No code was copied.
+//
+// # Invariants
+//
+//   - I1: an xid below nextXid is in the heap or the delayed set until its CSN is published.
+//   - I2: an xid enters the cache before its CSN is published.
+//   - I3: no evicted entry exceeds maxEvictedXid or maxEvictedCSN, and every prepared xid
+//     up to maxEvictedXid is in the delayed set.
+//   - I4: the old-commit map has every evicted entry above its floor, and no registered
+//     snapshot is below that floor.
+//   - I5: a new snapshot is at or above the announced eviction bound.
+//
+// # Cache size
+//
+// RocksDB's cache takes 64 MiB. The harness makes a manager for every short sample, which
+// would then measure page faults and never evict. The default here is 65,536 entries, or
+// 1 MiB, faulted in by New. Write workloads wrap it within a sample, and until then a
+// commit only skips a few comparisons and one advance of the bounds per 1% of the cache.
+// The rows and long readers of the default workloads fit in it, as RocksDB intends. It
+// stays in the CPU's caches more than the original, and idle transactions are delayed sooner.
+//
+// # Departures
+//
+// Forced by the contract (docs/designs.md has the benchmark):
+//
+//   - A guard also protects younger unregistered snapshots. So one old-commit map keeps
+//     every evicted commit that is newer than the oldest guard, at about eight bytes each.
+//     RocksDB keeps, for each snapshot, only the commits that overlap it.
+//   - Snapshot takes dbMutex twice but does not enter the list. It may answer
+//     [xidlab/core.ErrTooOld] after an eviction.
+//   - A snapshot also reads nextXid, and looks up its owner.
+//   - Rollback writes no compensation. It sets a bit in the entry and adds to an aborted set.
+//   - A finish checks for misuse.
+//   - OldestRequired is an exact xid. It takes the commit queue, as do Status, OldestActive,
+//     RetainSnapshot, PruneAborted and a Release that a prune waits for.
+//
+// Simplifications:
+//
+//   - Xids and CSNs have two counters on one cache line, so xids have no gaps. An entry and
+//     the eviction bound are therefore two words each.
+//   - Begin is the prepare. RocksDB prepares just before the commit, so its heap is smaller.
+//     AllocateCommitted passes through both queues.
+//   - A write queue is a mutex, without batching. There is no WAL, memtable or lock manager.
+//   - The heap is a sorted set. Every removal takes its mutex; RocksDB defers a removal below
+//     the top to a second heap.
+//   - A snapshot retries at most once, under the commit queue.
+//   - The old-commit map shrinks when the bounds advance, not when a snapshot is released.
+//   - Serializable transactions use package ssi, which has no counterpart in RocksDB.
+package commitcache

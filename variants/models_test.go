@@ -1,0 +1,94 @@
+package variants
+
+import (
+	"reflect"
+	"runtime"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/core/coretest"
+	"xidlab/internal/ledger/contract"
+	"xidlab/internal/testsize"
+)
+
+// TestCapabilities fixes what a test may skip: nothing for the lab's own designs, and
+// for a model only what no default workload or trace uses.
+func TestCapabilities(t *testing.T) {
+	for _, v := range All {
+		for _, m := range []core.Manager{v.New(), v.Small(), v.Roomy()} {
+			if _, ok := m.(contract.Model); !ok {
+				t.Errorf("%s lacks a capability that the default run uses", v.Name)
+			}
+			for _, optional := range []reflect.Type{
+				reflect.TypeFor[core.Pinner](), reflect.TypeFor[core.Recoverer](),
+				reflect.TypeFor[core.Checkpointer](), reflect.TypeFor[core.KeyReserver](),
+			} {
+				if got, want := reflect.TypeOf(m).Implements(optional), v.Models == ""; got != want {
+					t.Errorf("%s implements %v: %v, want %v", v.Name, optional, got, want)
+				}
+			}
+		}
+	}
+}
+
+func onModels(t *testing.T, test func(*testing.T, Variant)) {
+	for _, v := range All {
+		if v.Models != "" {
+			t.Run(v.Name, func(t *testing.T) { test(t, v) })
+		}
+	}
+}
+
+func TestSmallModels(t *testing.T) {
+	onModels(t, func(t *testing.T, v Variant) {
+		coretest.RunSuite(t, v.Small, !testsize.Long())
+		if testsize.Long() {
+			coretest.RunSuite(t, v.Roomy, false)
+		}
+	})
+}
+
+// TestModelsKeepOldSnapshots: consecutive snapshots share storage, and still differ
+// wherever one of many active transactions has committed between them.
+func TestModelsKeepOldSnapshots(t *testing.T) {
+	onModels(t, func(t *testing.T, v Variant) {
+		m := v.Roomy().(contract.Model)
+		xids := arrange(collect(200, m.Begin), shuffled)
+		var guards []core.Guard
+		for _, x := range xids {
+			guards = append(guards, m.Retain(core.None))
+			must(m.Commit(x))
+			m.Begin()
+			m.AllocateCommitted()
+		}
+		for i, g := range guards {
+			for k, x := range xids {
+				if got := g.Includes(x); got != (k < i) {
+					t.Fatalf("the snapshot after %d commits includes commit %d: %v", i, k+1, got)
+				}
+			}
+			g.Release()
+		}
+	})
+}
+
+// TestModelsBoundMemory runs bursts of guards, aborts and prunes beside an idle transaction.
+func TestModelsBoundMemory(t *testing.T) {
+	onModels(t, func(t *testing.T, v Variant) {
+		m := v.Roomy().(contract.Model)
+		m.Begin()
+		heapAfter := func(rounds int) float64 {
+			for range rounds {
+				releaseAll(collect(100, func() core.Guard { transact(m); abortOne(m); return m.Retain(core.None) }))
+				m.PruneAborted(m.PeekNext())
+			}
+			return liveHeap()
+		}
+		const limit = 128 << 10 // less than a word for each transaction
+		warm := heapAfter(10)
+		if grown := heapAfter(testsize.Pick(150, 5000)) - warm; grown > limit {
+			t.Errorf("the heap grew by %.0f bytes, want at most %d", grown, limit)
+		}
+		runtime.KeepAlive(m)
+	})
+}

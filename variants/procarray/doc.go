@@ -1,0 +1,43 @@
+// Package procarray is a model of the snapshot design of PostgreSQL 14: a dense array of
+// xids, two locks, snapshot reuse by completion count, and group clear. Its results are
+// not measurements of PostgreSQL. [Manager] has the correctness argument.
+//
+// The design is that of the PostgreSQL Global Development Group, with Andres Freund's
+// changes for version 14. The sources are src/backend/storage/ipc/procarray.c and
+// src/backend/access/transam/README, both from before the release. No code was copied.
+//
+// # Invariants
+//
+//   - I1: outside an exclusive hold of procArrayLock, an xid below nextXid is active
+//     exactly if it is in the array.
+//   - I2: every finished xid is below xmax, and xmax is at most nextXid.
+//   - I3: the completion count advances at every finish and prune.
+//   - I4: a nonempty clearGroup has exactly one leader that has yet to detach it.
+//   - I5: a backend's xmin covers a guard before procArrayLock is released.
+//
+// # Departures
+//
+// Forced by the contract (docs/designs.md has the benchmark):
+//
+//   - Callers name no connection. A snapshot borrows one under an uncontended mutex. Slots
+//     belong to transactions and are found by a short search. The array grows and shrinks
+//     with their number, under both locks, so idle connections are hardly scanned.
+//   - Snapshots are immutable: the scan buffer is compared with the previous list and
+//     copied if it differs. The list includes the owner, and its newest xids are a bitmap.
+//   - A snapshot also reads nextXid, because its bound must be exact.
+//   - Rows have no hint bits. A lookup asks a lock-free aborted set instead, so pg_xact is
+//     written but never read.
+//   - A finish checks for misuse.
+//   - OldestRequired is exact: it skips aborted xids, and records its answer.
+//   - PruneAborted, and a Release that it waits for, lock every connection and the array.
+//
+// Simplifications:
+//
+//   - Xids take eight bytes instead of four, and do not wrap around.
+//   - Only Retain publishes an xmin. RetainSnapshot takes the lock exclusively.
+//   - A subtransaction has a slot of its own.
+//   - pg_xact is one page, without group update. There is no WAL and no lock manager.
+//   - Locks are Go's. Members of a group clear yield instead of sleeping on a semaphore.
+//   - VisibleBatch filters with a bitmap, as in rwmutex. Single lookups search linearly.
+//   - SSI is package ssi, not PostgreSQL's predicate locks.
+package procarray
