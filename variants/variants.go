@@ -182,7 +182,7 @@ var All = []Variant{
 		},
 		New: func() core.Manager { return commitcache.New() },
 		small: func() core.Manager {
-			return commitcache.With(commitcache.Options{Entries: 1, Serializable: ssi.Small()})
+			return commitcache.With(commitcache.Options{Entries: 4, Serializable: ssi.Small()})
 		},
 		roomy: func() core.Manager { return commitcache.With(commitcache.Options{Entries: 16}) },
 	},

@@ -452,18 +452,18 @@ var plainPrograms = []Program{
 	{Name: "fuse-prune-put-off", Text: "x=Begin Rollback(x) AllocateCommitted AllocateCommitted y=Begin Rollback(y) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted; PruneAborted || g=Retain Release(g); Status(x) Status(y) PruneAborted Status(x) Status(y)",
 		About: "the same, and the prune has spared them: they are aborted until they are forgotten"},
 
-	// Xid arrays, read views and commit caches.
+	// Xid arrays, read views and commit caches of four entries.
 	{Name: "commit-then-begin", Text: "x=Begin; Commit(x) Begin || Snapshot",
 		About: "a snapshot whose bound is newer than its commits"},
 	{Name: "array-shrink", Text: "x=Begin y=Begin z=Begin Commit(y) Commit(z); Commit(x) || Begin",
 		About: "a transaction begins while the array of xids is compacted"},
 	{Name: "view-reopen", Text: "Snapshot; Retain || AllocateCommitted OldestRequired",
 		About: "a read view is reopened after a horizon has passed it"},
-	{Name: "evict-retain", Text: "x=Begin y=Begin; CommitGroup(x, y) || g=Retain; Includes(g, x)",
+	{Name: "evict-retain", Text: "x=Begin Begin Begin Begin y=Begin; CommitGroup(x, y) || g=Retain Includes(g, x); Includes(g, x)",
 		About: "a guard registers after an eviction has read the snapshot list"},
-	{Name: "evict-delayed", Text: "x=Begin AllocateCommitted AllocateCommitted g=Retain; Commit(x) || Includes(g, x)",
+	{Name: "evict-delayed", Text: "x=Begin AllocateCommitted Begin Begin Begin AllocateCommitted g=Retain; Commit(x) || Includes(g, x)",
 		About: "a transaction below the eviction bound commits during a lookup"},
-	{Name: "evict-lookup", Text: "x=Begin y=Begin z=Begin Commit(y) g=Retain; Commit(z) || Includes(g, y) Includes(g, x) Snapshot",
+	{Name: "evict-lookup", Text: "x=Begin y=Begin Begin Begin Begin z=Begin Commit(y) g=Retain; Commit(z) || InProgress(g) Snapshot",
 		About: "a lookup or a snapshot overlaps an eviction"},
 
 	// Unique keys.

@@ -42,7 +42,7 @@ var Faults = slices.Concat(
 		return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: shipped.Small()})
 	}),
 	faultsOf("commitcache", func() core.Manager {
-		return commitcache.With(commitcache.Options{Entries: 1, Serializable: shipped.Small()})
+		return commitcache.With(commitcache.Options{Entries: 4, Serializable: shipped.Small()})
 	}),
 )
 
