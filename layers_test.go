@@ -44,6 +44,7 @@ internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
 sim/*                      : internal/sched sim/*
 internal/format            :
+internal/gotool            :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/fault internal/mutation variants/internal/*
@@ -51,14 +52,14 @@ variants/*                 : core core/ssi internal/sync internal/sync/atomic in
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
-harness/*                  : core core/spec harness harness/* internal/format
+harness/*                  : core core/spec harness harness/* internal/format internal/gotool
 harness                    : core core/spec harness/*
 docs/figures               :
 paper                      : variants harness harness/* internal/format
 cli/internal/render        : harness harness/* internal/format
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
 cli/internal/instrument    : sim/*
-cli/internal/build         : cli/internal/instrument
+cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
 cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
