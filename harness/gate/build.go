@@ -11,10 +11,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
+
+	"xidlab/internal/gotool"
 )
 
 // A tree is the sources of a side, and how the go tool is run on them.
@@ -24,11 +26,12 @@ type tree struct {
 	dir  string   // where patterns are relative to
 	env  []string // beside ours
 
-	goEnv       goEnv
-	flags       goFlags           // GOFLAGS of this side
-	overlay     map[string]string // the replacements of -overlay, by absolute path
-	fixedLayout bool              // the linker has no -randlayout
-	checkout    *checkout         // nil for the working tree
+	goEnv        goEnv
+	flags        gotool.Flags      // GOFLAGS of this side
+	overlay      map[string]string // the replacements of -overlay, by absolute path
+	overlayFlags gotool.Flags      // override the -overlay in flags, for Options.Tests
+	fixedLayout  bool              // the linker has no -randlayout
+	checkout     *checkout         // nil for the working tree
 }
 
 // goEnv holds settings from go env, so it includes those of go env -w.
@@ -56,7 +59,7 @@ func workingTree(ctx context.Context, dir string) (b *tree, workspace string, er
 		return nil, "", &EnvironmentError{fmt.Errorf("%s is too old for the gate: put Go 1.20 or later first in PATH", cmp.Or(release, "this go"))}
 	}
 	b.env = []string{"GOTOOLCHAIN=" + toolchain(b.goEnv.GOVERSION)}
-	b.flags = parseGoFlags(b.goEnv.GOFLAGS)
+	b.flags = gotool.ParseFlags(b.goEnv.GOFLAGS)
 	return b, b.goEnv.GOWORK, nil
 }
 
@@ -128,8 +131,8 @@ func exists(file string) bool {
 // environ is the environment of commands that run in the tree.
 func (t *tree) environ() []string {
 	env := append(append(os.Environ(), t.env...), "PWD="+t.dir)
-	if len(t.flags) > 0 {
-		env = append(env, "GOFLAGS="+t.flags.String())
+	if flags := slices.Concat(t.flags, t.overlayFlags); len(flags) > 0 {
+		env = append(env, "GOFLAGS="+flags.String())
 	}
 	if t.checkout != nil {
 		env = slices.DeleteFunc(env, selectsRepository)
@@ -158,29 +161,21 @@ func (t *tree) goTool(ctx context.Context, args ...string) (string, error) {
 
 // failure turns the go tool's log into a one-line error.
 func (t *tree) failure(log string, err error) error {
-	if line := refusal(log); line != "" {
+	if line := gotool.Refusal(log); line != "" {
 		return &EnvironmentError{fmt.Errorf("cannot build %s here: %s", t.name, line)}
 	}
-	why, hint := complaint(log, err), t.hint
+	why, hint := gotool.Complaint(log, err), t.hint
 	if hint == "" && t.checkout != nil && (missingPackage.MatchString(why) || missingCode.MatchString(why)) {
 		hint = "; if it needs generated or git-ignored files, create them with -setup COMMAND"
 	}
 	return fmt.Errorf("%s does not build: %s%s", t.name, why, hint)
 }
 
-// refusal returns the line in which the go tool says that the system refuses it room or
-// a file, or "": then it is the sources that are wrong.
-func refusal(log string) string {
-	for line := range strings.Lines(log) {
-		line = strings.TrimSpace(line)
-		for _, e := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EACCES} {
-			if strings.HasSuffix(line, ": "+e.Error()) {
-				return line
-			}
-		}
-	}
-	return ""
-}
+var (
+	missingPackage = regexp.MustCompile(`no Go files|build constraints exclude all|no required module provides|cannot find module providing` +
+		`|is not in (std|GOROOT)|does not contain package`)
+	missingCode = regexp.MustCompile(`(?i)undefined|missing method|no matching files|no embeddable files|no such file|does not exist`)
+)
 
 // build builds the test binary of the package. Debugging data and, unless the package
 // needs them, paths are left out: they would tell the sides apart.
@@ -197,7 +192,7 @@ func (t *tree) build(ctx context.Context, pkg testPackage, layout uint64, to str
 	}
 	args = append(args, "-ldflags="+link)
 	// Only the last -ldflags whose pattern matches applies, so each one carries ours.
-	for _, value := range t.flags.values("ldflags") {
+	for _, value := range t.flags.Values("ldflags") {
 		args = append(args, "-ldflags="+value+" "+link)
 	}
 	_, err := t.goTool(ctx, append(args, pkg.path)...)

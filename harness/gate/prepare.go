@@ -25,6 +25,9 @@ type Options struct {
 	// Same are folders of the repository that the base gets from the working tree:
 	// what measures, as opposed to what is measured.
 	Same []string
+	// Tests maps the absolute folder of a package to a source file that replaces its test
+	// files on both sides. Nothing is written to the folder.
+	Tests map[string][]byte
 	// AllowNew: a benchmark that only the working tree has is no error.
 	AllowNew bool
 	// AllowRemoved permits benchmarks that only the base has.

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/internal/gotool"
+
 	"golang.org/x/mod/modfile"
 )
 
@@ -158,7 +160,7 @@ func editVendorList(data []byte, relocate func(string) string) []byte {
 }
 
 func editOverlay(data []byte, relocate func(string) string) []byte {
-	var overlay overlayFile
+	var overlay gotool.Overlay
 	if json.Unmarshal(data, &overlay) != nil {
 		return data // loadOverlay reports it
 	}
@@ -169,7 +171,7 @@ func editOverlay(data []byte, relocate func(string) string) []byte {
 		}
 		moved[relocate(from)] = to
 	}
-	data, _ = json.Marshal(overlayFile{moved}) // strings always encode
+	data, _ = json.Marshal(gotool.Overlay{Replace: moved}) // strings always encode
 	return data
 }
 
@@ -177,11 +179,11 @@ func editOverlay(data []byte, relocate func(string) string) []byte {
 var linkerVariable = regexp.MustCompile(`(-X[= ]+['"]?)([^\s='"]+)(\.[^\s=.]+=)`)
 
 // relocateFlags gives the base the working tree's flags, with its own files and module paths.
-func (t *tree) relocateFlags(flags goFlags) (err error) {
+func (t *tree) relocateFlags(flags gotool.Flags) (err error) {
 	c := t.checkout
 	t.flags = slices.Clone(flags)
 	for i, flag := range flags {
-		name, value := splitGoFlag(flag)
+		name, value := gotool.SplitFlag(flag)
 		if value == "" {
 			continue
 		}

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/internal/gotool"
 )
 
 // An EnvironmentError says what this machine lacks, or does not permit.
@@ -190,7 +192,7 @@ func runGit(ctx context.Context, dir string, env, args []string) (string, error)
 		if ctx.Err() != nil {
 			return "", ctx.Err()
 		}
-		return "", fmt.Errorf("git %s: %s", args[0], cmp.Or(failureLine(log.String()), err.Error()))
+		return "", fmt.Errorf("git %s: %s", args[0], cmp.Or(gotool.FailureLine(log.String()), err.Error()))
 	}
 	return strings.TrimSuffix(out.String(), "\n"), nil
 }

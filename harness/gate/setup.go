@@ -9,12 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+
+	"xidlab/internal/gotool"
 )
 
 // setUpWorkingTree runs the set-up command and settles how the working tree is built.
 func (e *Experiment) setUpWorkingTree(ctx context.Context) error {
 	b := e.trees[B]
-	b.flags = b.flags.withTags(e.Tags)
+	b.flags = b.flags.WithTags(e.Tags)
 	if e.Setup != "" {
 		if err := e.runSetup(ctx, B); err != nil {
 			return err
@@ -23,7 +25,7 @@ func (e *Experiment) setUpWorkingTree(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		b.goEnv, b.env, b.flags = after.goEnv, after.env, after.flags.withTags(e.Tags)
+		b.goEnv, b.env, b.flags = after.goEnv, after.env, after.flags.WithTags(e.Tags)
 	}
 	if err := b.probeLinker(ctx); err != nil {
 		return err
@@ -31,7 +33,10 @@ func (e *Experiment) setUpWorkingTree(ctx context.Context) error {
 	if b.fixedLayout {
 		e.note(fmt.Sprintf("the linker of %s has no -randlayout: each side has one link order, so code layout may pass for a change in speed; Go 1.23 or later avoids this", b.goEnv.GOVERSION))
 	}
-	return b.loadOverlay()
+	if err := b.loadOverlay(); err != nil {
+		return err
+	}
+	return e.replaceTests(B)
 }
 
 // setUpBase does the same for the base, and reports whether the base has a module.
@@ -59,7 +64,26 @@ func (e *Experiment) setUpBase(ctx context.Context) (bool, error) {
 	if a.goEnv.GOWORK == "off" && cmp.Or(b.goEnv.GOWORK, "off") != "off" {
 		e.note("only the working tree has a go.work, so the sides may use different dependencies; GOWORK=off builds both without it")
 	}
-	return true, a.loadOverlay()
+	if err := a.loadOverlay(); err != nil {
+		return false, err
+	}
+	e.compareHarness(ctx)
+	return true, e.replaceTests(A)
+}
+
+// compareHarness notes if Options.Tests run on two versions of xidlab.
+func (e *Experiment) compareHarness(ctx context.Context) {
+	if len(e.Tests) == 0 {
+		return
+	}
+	var versions [2]string
+	for side, t := range e.trees { // the build reports a missing module
+		versions[side], _ = t.goTool(ctx, "list", "-m", "-f", "{{(or .Replace .).Version}}", "xidlab")
+	}
+	if versions[A] != versions[B] {
+		e.note("the two sides require different versions of xidlab, so a difference may come from its workloads")
+		e.trees[A].hint = "; choose a base that requires the same version of xidlab"
+	}
 }
 
 // follow gives the base the toolchain and flags of the working tree, and its own module
@@ -100,6 +124,6 @@ func (e *Experiment) runSetup(ctx context.Context, side Side) error {
 	case cmd.Process == nil:
 		return &EnvironmentError{fmt.Errorf("cannot run -setup in %s: %w", t.name, err)}
 	default:
-		return fmt.Errorf("-setup failed in %s (%w): %s", t.name, err, cmp.Or(failureLine(log.String()), failureLine(out.String()), "it printed no reason"))
+		return fmt.Errorf("-setup failed in %s (%w): %s", t.name, err, cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason"))
 	}
 }

@@ -56,7 +56,7 @@ func (e *Experiment) applyFacts(p *pair, f sourceFacts) {
 	if f.shared != "" {
 		e.note(f.shared + " is outside the repository: the base is built with its current content, so changes there are not measured")
 	}
-	if f.readsPaths && !e.trees[B].flags.trimsPaths() {
+	if f.readsPaths && !e.trees[B].flags.TrimsPaths() {
 		p.sides[A].needsPaths, p.sides[B].needsPaths = true, true
 		// An overlay names files by their real paths.
 		if a := e.trees[A]; a != e.trees[B] && (len(a.overlay) > 0 || !a.checkout.makeAlias()) {
@@ -76,6 +76,9 @@ func (t *tree) sourceFacts(p *listedPackage) (f sourceFacts) {
 		return f
 	}
 	for _, name := range slices.Concat(goFiles, p.CFiles, p.CXXFiles, p.HFiles, p.SFiles, p.SysoFiles) {
+		if name == addedTest && t.overlayFlags != nil {
+			continue
+		}
 		file := resolved(t.source(p.Dir, name))
 		if _, ok := below(t.checkout.top, file); ok {
 			continue

@@ -1,6 +1,6 @@
 // Package workloads has the workloads of xbench as Go benchmarks, for the gate,
-// whose unit is a test binary with a fixed number of iterations. It consists of a
-// test, as only tests of the harness may know variants.
+// whose unit is a test binary with a fixed number of iterations. Its own test runs
+// the built-in variants.
 //
 // Go's own tool runs it too:
 //

@@ -1,9 +1,10 @@
-package gate
+package gotool
 
 import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 )
 
 var (
@@ -14,10 +15,6 @@ var (
 	logFailure = regexp.MustCompile(`(?i)\b(fatal|\w*error|panic):|not found|no such file|permission denied|\.go:\d+:`)
 	// linkFailure matches the reason that follows "running gcc failed".
 	linkFailure = regexp.MustCompile(`(?i)undefined (reference|symbol)|cannot find|not found|multiple definition|unrecognized|error:`)
-
-	missingPackage = regexp.MustCompile(`no Go files|build constraints exclude all|no required module provides|cannot find module providing` +
-		`|is not in (std|GOROOT)|does not contain package`)
-	missingCode = regexp.MustCompile(`(?i)undefined|missing method|no matching files|no embeddable files|no such file|does not exist`)
 )
 
 // logLines returns the trimmed lines of a log, without noise.
@@ -30,8 +27,8 @@ func logLines(log string) (lines []string) {
 	return lines
 }
 
-// complaint returns the go tool's first error, with the lines that continue it.
-func complaint(log string, err error) string {
+// Complaint returns the go tool's first error, with the lines that continue it.
+func Complaint(log string, err error) string {
 	lines := logLines(log)
 	if len(lines) == 0 {
 		return err.Error()
@@ -49,9 +46,9 @@ func complaint(log string, err error) string {
 	return said
 }
 
-// failureLine returns the line that best explains why git or a script failed: the first
+// FailureLine returns the line that best explains why git or a script failed: the first
 // that reports an error, or else the last. It returns "" for an empty log.
-func failureLine(log string) string {
+func FailureLine(log string) string {
 	// These only say that a child failed, which has given its reason before.
 	lines, summary := logLines(log), ""
 	if i := slices.IndexFunc(lines, childFailed.MatchString); i > 0 {
@@ -67,3 +64,17 @@ func failureLine(log string) string {
 }
 
 var childFailed = regexp.MustCompile(`^make\S*: \*\*\* \[|exit status \d+$|^error: external filter|^fatal: Could not read from remote|aborted by hook|^husky - `)
+
+// Refusal returns the line in which the go tool says that the system refuses it room or
+// a file, or "": then it is the sources that are wrong.
+func Refusal(log string) string {
+	for line := range strings.Lines(log) {
+		line = strings.TrimSpace(line)
+		for _, e := range []syscall.Errno{syscall.ENOSPC, syscall.EDQUOT, syscall.EROFS, syscall.EACCES} {
+			if strings.HasSuffix(line, ": "+e.Error()) {
+				return line
+			}
+		}
+	}
+	return ""
+}

@@ -1,8 +1,10 @@
-package gate
+package gotool_test
 
 import (
 	"errors"
 	"testing"
+
+	"xidlab/internal/gotool"
 )
 
 // TestComplaint: of what the go tool says, the line is shown that says what is wrong, and
@@ -15,7 +17,7 @@ func TestComplaint(t *testing.T) {
 		"x.go:4:2: missing go.sum entry for module providing package p; to add:\n\tgo get a\n": "x.go:4:2: missing go.sum entry for module providing package p; to add: go get a",
 		"go: updates to go.mod needed:\n":                                                      "go: updates to go.mod needed:",
 	} {
-		if got := complaint(log, errors.New("exit status 1")); got != want {
+		if got := gotool.Complaint(log, errors.New("exit status 1")); got != want {
 			t.Errorf("of %q: %q, want %q", log, got, want)
 		}
 	}
@@ -29,7 +31,7 @@ func TestComplaintAmongOtherLines(t *testing.T) {
 		{"x.c: In function 'f':\nx.c:1:2: warning: unused\n    1 | int a;\n      | ^\nx.c:2:2: error: no b\n", "x.c:2:2: error: no b"},
 		{"/go/link: running gcc failed: exit status 1\ngcc -m64 -lz\nld: cannot find -lz\ncollect2: error: ld returned 1\n", "ld: cannot find -lz"},
 	} {
-		if got := complaint(c.log, errors.New("exit status 1")); got != c.want {
+		if got := gotool.Complaint(c.log, errors.New("exit status 1")); got != c.want {
 			t.Errorf("of %q: %q, want %q", c.log, got, c.want)
 		}
 	}
@@ -42,7 +44,7 @@ func TestFailureLine(t *testing.T) {
 		{"start\nbad schema\nmake: *** [gen] Error 1\n", "bad schema (make: *** [gen] Error 1)"},
 		{"start\npanic: boom\n\ngoroutine 1:\n\tx.go:3 +0x1\nexit status 2\n", "panic: boom (exit status 2)"},
 	} {
-		if got := failureLine(c.log); got != c.want {
+		if got := gotool.FailureLine(c.log); got != c.want {
 			t.Errorf("of %q: %q, want %q", c.log, got, c.want)
 		}
 	}

@@ -1,0 +1,119 @@
+package workloads
+
+import (
+	"errors"
+	"runtime"
+	"slices"
+	"sync"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/harness/pin"
+	"xidlab/harness/trace"
+	"xidlab/harness/trace/replay"
+	"xidlab/harness/workload"
+)
+
+// A Variant is a manager and its name in the benchmarks.
+type Variant struct {
+	Name string
+	New  func() core.Manager
+}
+
+// Benchmark runs every default workload and every single operation on the variants, with
+// GOMAXPROCS workers. An iteration is a unit of work, as in xbench run.
+func Benchmark(b *testing.B, variants ...Variant) {
+	var loads []workload.Load
+	for _, mix := range slices.Concat(workload.All(), workload.Operations()) {
+		loads = append(loads, mix)
+	}
+	b.Run("pgbench-mixed", func(b *testing.B) {
+		t, err := trace.Pgbench()
+		if err != nil {
+			b.Fatal(err)
+		}
+		l, err := replay.NewLoad("pgbench-mixed", t, 0)
+		if err != nil {
+			b.Fatal(err)
+		}
+		onAll(b, l, variants)
+	})
+	for _, l := range loads {
+		b.Run(l.Name(), func(b *testing.B) { onAll(b, l, variants) })
+	}
+}
+
+func onAll(b *testing.B, l workload.Load, variants []Variant) {
+	for _, v := range variants {
+		b.Run("variant="+v.Name, func(b *testing.B) { run(b, l, v) })
+	}
+}
+
+func run(b *testing.B, l workload.Load, v Variant) {
+	threads := runtime.GOMAXPROCS(0)
+	load, err := l.Start(v.New(), threads, 1)
+	if errors.Is(err, workload.ErrUnsupported) {
+		b.Skip(err)
+	}
+	if err != nil {
+		b.Fatal(err)
+	}
+	b.ReportAllocs()
+	if threads == 1 {
+		w := load.Worker(0)
+		runtime.GC() // what Start left
+		b.ResetTimer()
+		work(w, b.N)
+		b.StopTimer()
+	} else {
+		together(b, load, threads)
+	}
+	if _, err := load.Finish(); err != nil {
+		b.Fatal(err)
+	}
+}
+
+// work does n units, and what is left of the last step.
+func work(w workload.Worker, n int) {
+	for n > 0 {
+		n -= w.Step(nil)
+	}
+}
+
+// together divides the units among workers, each pinned to a CPU where that is
+// permitted. It reports the smallest share of a CPU that one of them got, by which
+// the gate knows that others were in the way.
+func together(b *testing.B, load workload.Run, threads int) {
+	cpus := pin.ReadTopology().Order()
+	coRun := make([]float64, threads)
+	var ready, done sync.WaitGroup
+	start := make(chan struct{})
+	ready.Add(threads)
+	for i := range threads {
+		w := load.Worker(i)
+		n := b.N / threads
+		if i < b.N%threads {
+			n++
+		}
+		done.Go(func() {
+			_, pinned := pin.Thread(cpus[i%len(cpus)]) // it ends with its thread
+			before := pin.ThreadUsage()
+			ready.Done()
+			<-start
+			work(w, n)
+			coRun[i] = pin.Unknown
+			if pinned == nil {
+				coRun[i] = pin.ThreadUsage().Sub(before).Share(b.Elapsed())
+			}
+		})
+	}
+	ready.Wait()
+	runtime.GC()
+	b.ResetTimer()
+	close(start)
+	done.Wait()
+	b.StopTimer()
+	if least := slices.Min(coRun); least != pin.Unknown {
+		b.ReportMetric(least, "co-run")
+	}
+}
