@@ -54,9 +54,10 @@ harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool
 harness                    : core core/spec harness/*
+example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format
-cli/internal/render        : harness harness/* internal/format
+cli/internal/render        : core/coretest harness harness/* internal/format
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
