@@ -1,0 +1,61 @@
+package coretest
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"xidlab/core"
+)
+
+// A Report is the result of [Run]. Every check is counted once.
+type Report struct {
+	Passed   int
+	Failures []Failure // the first of each check that failed
+	Skipped  []Skip
+	NotRun   int  // after an interruption or a blocked check
+	Blocked  bool // the last failure is a timeout; its goroutines remain
+}
+
+// A Skip is a check that needs capabilities which the manager lacks.
+type Skip struct {
+	Check string
+	Lacks string // names of interfaces in package core, separated by commas
+}
+
+// Run runs the suite outside a test, with the reduced random work of -short. It stops when
+// ctx ends, or when one check takes longer than timeout.
+func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
+	r, have := new(Report), capabilitiesOf(newManager())
+	for _, layer := range layers {
+		for _, c := range layer.checks {
+			switch name := layer.name + "/" + c.name; {
+			case !have.all(c.needs):
+				r.Skipped = append(r.Skipped, Skip{name, (c.needs &^ have).String()})
+			case r.Blocked || ctx.Err() != nil:
+				r.NotRun++
+			default:
+				done := make(chan []Failure, 1)
+				go func() { done <- record(name, c, newManager) }()
+				r.await(ctx, name, done, timeout)
+			}
+		}
+	}
+	return r
+}
+
+func (r *Report) await(ctx context.Context, name string, done <-chan []Failure, timeout time.Duration) {
+	select {
+	case found := <-done:
+		if len(found) == 0 {
+			r.Passed++
+		} else {
+			r.Failures = append(r.Failures, found[0])
+		}
+	case <-time.After(timeout):
+		r.Blocked = true
+		r.Failures = append(r.Failures, Failure{Check: name, Text: fmt.Sprintf("no result after %v: a call blocks or loops; xbench explore locates deadlocks", timeout)})
+	case <-ctx.Done():
+		r.NotRun++
+	}
+}

@@ -1,0 +1,39 @@
+package coretest
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"xidlab/core"
+	"xidlab/core/spec"
+)
+
+// stalled has no capabilities, and a Begin that waits.
+type stalled struct {
+	core.Manager
+	resume chan struct{}
+}
+
+func (m stalled) Begin() core.Xid {
+	<-m.resume
+	return m.Manager.Begin()
+}
+
+func TestRunEndsBesideABlockedManager(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		resume := make(chan struct{})
+		defer close(resume)
+		open := func() core.Manager { return stalled{spec.New(), resume} }
+		r := Run(t.Context(), open, time.Minute)
+		if !r.Blocked || len(r.Failures) != 1 || r.NotRun == 0 || len(r.Skipped) == 0 {
+			t.Errorf("after the timeout: %+v", r)
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		if cut := Run(ctx, open, time.Minute); len(cut.Failures) > 0 || cut.NotRun != r.NotRun+1 {
+			t.Errorf("after an interruption: %+v", cut)
+		}
+	})
+}
