@@ -1,11 +1,13 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"time"
 
@@ -17,6 +19,9 @@ import (
 
 // ErrBroken is wrapped by the error of Measure if a variant broke a promise.
 var ErrBroken = errors.New("a promise was broken")
+
+// capability finds the interface that an error wrapping [workload.ErrUnsupported] names.
+var capability = regexp.MustCompile(`core\.\w+`)
 
 // sampleEvery is how many calls lie between those that are timed, in slices for
 // latencies. It is a prime, lest it fall into step with a workload.
@@ -190,6 +195,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		switch {
 		case errors.Is(err, workload.ErrUnsupported):
 			c.dropped = true
+			m.rec.Skip(result.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: cmp.Or(capability.FindString(err.Error()), "a capability")})
 			m.note("%s does not run %s: %v", c.row.Variant, c.load.Name(), err)
 			return nil
 		case errors.As(err, &broken):

@@ -106,7 +106,7 @@ var ErrMachines = errors.New("measured on different machines")
 func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	for _, v := range []string{a, b} {
 		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
-			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 5), "none"))
+			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 20), "none"))
 		}
 	}
 	c := newComparison(r, r, o)
@@ -279,6 +279,11 @@ func (c *Comparison) Complete() bool {
 }
 
 func (c *Comparison) warn(runs ...*result.Run) {
+	variants := []string{c.A.Variant, c.B.Variant}
+	for _, l := range c.Lines {
+		variants = append(variants, l.Variant)
+	}
+	c.Warnings = append(c.Warnings, runs[0].Designs.ModelNote(variants)...)
 	for _, r := range runs {
 		if r.Partial {
 			c.Warnings = append(c.Warnings, "Partial: "+r.Started.UTC().Format("the run of 2006-01-02 15:04:05Z")+" was interrupted before everything was measured.")

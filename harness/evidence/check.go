@@ -50,6 +50,15 @@ type Checked struct {
 	Notes            []string `json:"notes,omitempty"`
 	Violation        string   `json:"violation,omitempty"` // the broken promise, in a line; "" if none was
 	In               string   `json:"in,omitempty"`        // the recording that shows it
+
+	Conformance *Conformance `json:"conformance,omitempty"` // nil if the suite was not run
+}
+
+// Conformance counts the checks of the conformance suite.
+type Conformance struct {
+	Passed  int      `json:"passed"`
+	Failed  int      `json:"failed"`
+	Skipped []string `json:"skipped,omitempty"` // each with the capabilities that it needs
 }
 
 // Rate returns the operations that are judged in a second of judging.

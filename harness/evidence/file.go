@@ -35,6 +35,8 @@ type File struct {
 	Partial  bool       `json:"partial"` // interrupted, or ended by an error: something is missing
 	Env      result.Env `json:"env"`
 
+	Designs result.Designs `json:"designs,omitempty"`
+
 	Explore   *Explore   `json:"explore,omitempty"`
 	Mutants   *Mutants   `json:"mutants,omitempty"`
 	Check     *Check     `json:"check,omitempty"`

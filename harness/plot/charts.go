@@ -35,11 +35,25 @@ func (d *drawing) charts() (charts []*Chart) {
 	for _, k := range Kinds() {
 		for _, c := range k.draw(d) {
 			c.Kind = k.Name
+			d.labelModels(c)
 			charts = append(charts, c)
 		}
 	}
 	slices.SortStableFunc(charts, func(a, b *Chart) int { return cmp.Compare(d.rank(a.Workload), d.rank(b.Workload)) })
 	return charts
+}
+
+// labelModels says in the caption which variants are models, as a plot is shared on its own.
+func (d *drawing) labelModels(c *Chart) {
+	var shown []string
+	for _, v := range d.run.Variants() {
+		if strings.Contains(c.title, v) || slices.ContainsFunc(c.Series(), func(s Series) bool { return s.Name == v }) {
+			shown = append(shown, v)
+		}
+	}
+	for _, sentence := range d.run.Designs.ModelNote(shown) {
+		c.caption[0] += " " + sentence
+	}
 }
 
 // A drawing is what the charts of a run have in common.

@@ -196,5 +196,5 @@ func (f File) line() string {
 	if f.Run != nil {
 		return format.Command(f.Run.Command)
 	}
-	return shell(f.Evidence)
+	return format.Command(f.Evidence.Command)
 }

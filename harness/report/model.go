@@ -49,7 +49,7 @@ func New(files []File, o Options) (*Report, error) {
 		Asked: "A comparison of MVCC snapshot managers by throughput, latency, memory and correctness.",
 	}
 	m.recommend(r)
-	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.tradeOffs(), m.correct()}
+	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
 	for _, s := range []*Section{
 		m.evidence(), m.otherRuns(), m.costs(), m.response(), m.failures(), m.horizon(), m.collector(), m.counters(), m.machine(), m.glossary(),
 	} {
@@ -105,8 +105,20 @@ func (m *model) name(known []Variant) {
 		}
 	}
 	for _, name := range seen {
-		m.variants = append(m.variants, Variant{Name: name})
+		m.variants = append(m.variants, Variant{Name: name, Summary: m.designs().Of(name).Summary})
 	}
+}
+
+// designs returns the descriptions in the files, newest first.
+func (m *model) designs() (all result.Designs) {
+	for _, f := range m.files {
+		if f.Run != nil {
+			all = append(all, f.Run.Designs...)
+		} else if f.Evidence != nil {
+			all = append(all, f.Evidence.Designs...)
+		}
+	}
+	return all
 }
 
 func (m *model) variantNames() (names []string) {

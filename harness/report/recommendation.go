@@ -3,6 +3,7 @@ package report
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"xidlab/harness/result"
@@ -16,7 +17,7 @@ const mostSentences = 3
 // recommend fills the first screen from the main run.
 func (m *model) recommend(r *Report) {
 	var sentences, caveats []string
-	failed := m.failed()
+	failed, unlabelled := m.failed(), m.subjects()
 	if len(failed) > 0 {
 		sentences = append(sentences, "Excluded for failing a correctness check: "+and(failed)+".")
 	}
@@ -27,7 +28,9 @@ func (m *model) recommend(r *Report) {
 	} else {
 		sentences, caveats = append(sentences, s.Recommendation()...), s.Caveats()
 		r.Overview = m.overview(s.Run)
+		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}
+	caveats = append(caveats, m.designs().ModelNote(unlabelled)...)
 	for i, s := range slices.Concat(sentences, caveats) {
 		if i < min(len(sentences), mostSentences) {
 			r.Answer = append(r.Answer, literal(s))
@@ -47,8 +50,26 @@ func (m *model) recommend(r *Report) {
 		if len(names) < len(m.variants) {
 			who = " of " + and(format.Codes(names))
 		}
-		r.Caveats = append(r.Caveats, Text("Correctness"+who+" was not checked: run "+format.Code(historyCheck)+"."))
+		r.Caveats = append(r.Caveats, Text("Correctness"+who+" was not checked: run "+format.Code(historyCheck+m.with())+"."))
 	}
+}
+
+// with returns the -with flags of the main run, for the end of a suggested command.
+func (m *model) with() (flags string) {
+	if len(m.runs) == 0 {
+		return ""
+	}
+	args := m.runs[0].Command
+	for i, arg := range args {
+		switch name, _, inline := strings.Cut(arg, "="); {
+		case name != "-with" && name != "--with":
+		case inline:
+			flags += " " + format.Command(args[i:i+1])
+		default:
+			flags += " " + format.Command(args[i:min(i+2, len(args))])
+		}
+	}
+	return flags
 }
 
 // without returns r less the rows of some variants.

@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
@@ -21,16 +20,7 @@ func (m *model) newest(kind string) *evidence.File {
 
 // again is how to make evidence again.
 func again(f *evidence.File) *Command {
-	return &Command{Text: shell(f), Makes: "Reproduce"}
-}
-
-// shell is its command, in the build that it takes.
-func shell(f *evidence.File) string {
-	text := format.Command(f.Command)
-	if f.Kind == evidence.KindExplore || f.Kind == evidence.KindMutants {
-		text = strings.Replace(text, "xbench ", "go run -tags sim ./cmd/xbench ", 1)
-	}
-	return text
+	return &Command{Text: format.Command(f.Command), Makes: "Reproduce"}
 }
 
 // evidence has the details of the newest check of each kind.
@@ -49,7 +39,7 @@ func (m *model) explored(s *Section) {
 	s.add(Heading{"explored", "Bounded model checking"})
 	f := m.newest(evidence.KindExplore)
 	if f == nil {
-		s.note("Not checked: run `go run -tags sim ./cmd/xbench explore -save results`.")
+		s.note("Not checked: run `xbench explore -save results`.")
 		return
 	}
 	e := f.Explore
@@ -230,7 +220,7 @@ func (m *model) mutants(s *Section) {
 	s.add(Heading{"mutants", "Mutation testing"})
 	f := m.newest(evidence.KindMutants)
 	if f == nil {
-		s.note("Not checked: run `go run -tags sim ./cmd/xbench mutants -save results`.")
+		s.note("Not checked: run `xbench mutants -save results`.")
 		return
 	}
 	killed, survived := 0, []string{}

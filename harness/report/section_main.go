@@ -67,7 +67,7 @@ func (m *model) tradeOffs() *Section {
 	t.column("Variant", "Design", "Snapshot cost", "Blocking", "Xid order", "Memory", "Snapshot too old", "Consider it if")
 	for _, v := range m.variants {
 		row := Row{Variant: v.Name, Group: true, Cells: plain(code(v.Name))}
-		for _, text := range []string{v.Summary, v.Snapshot, v.Blocks, v.Order, v.Memory, v.Stale, v.If} {
+		for _, text := range []string{string(literal(v.Summary)), v.Snapshot, v.Blocks, v.Order, v.Memory, v.Stale, v.If} {
 			row.Cells = append(row.Cells, Cell{Text: Text(cmp.Or(text, "–"))})
 		}
 		if m.hasVerdict(v.Name, Bad) {
@@ -89,7 +89,7 @@ func (m *model) correct() *Section {
 	t.column("Variant")
 	for _, check := range checks {
 		t.column(check.title)
-		t.Notes = append(t.Notes, Text(check.title)+": "+code(check.command))
+		t.Notes = append(t.Notes, Text(check.title)+": "+code(check.command+m.with()))
 	}
 	for _, v := range m.subjects() {
 		row := Row{Variant: v, Group: true, Cells: plain(code(v))}

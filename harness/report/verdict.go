@@ -15,7 +15,7 @@ const historyCheck = "xbench check -save results"
 
 // checks are the kinds of evidence that give a verdict on a variant.
 var checks = []struct{ kind, title, command string }{
-	{evidence.KindExplore, "Bounded model checking", "go run -tags sim ./cmd/xbench explore -save results"},
+	{evidence.KindExplore, "Bounded model checking", "xbench explore -save results"},
 	{evidence.KindCheck, "History checking under stress", historyCheck},
 	{evidence.KindIsolation, "Isolation anomalies", "xbench check -isolation -save results"},
 }
@@ -54,7 +54,11 @@ func verdicts(f *evidence.File) map[string]Cell {
 		}
 	case evidence.KindCheck:
 		for _, x := range f.Check.Subjects {
-			set(x.Subject, x.Violation, x.Idle || x.Operations == 0, string(whole(x.Operations))+" operations")
+			extent := string(whole(x.Operations)) + " operations"
+			if c := x.Conformance; c != nil {
+				extent += fmt.Sprintf(" and %d conformance checks (%d skipped)", c.Passed, len(c.Skipped))
+			}
+			set(x.Subject, x.Violation, x.Idle || x.Operations == 0, extent)
 		}
 	case evidence.KindIsolation:
 		for _, x := range f.Isolation.Subjects {

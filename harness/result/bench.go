@@ -33,6 +33,9 @@ func WriteBench(w io.Writer, r *Run) error {
 	}
 	fmt.Fprintf(buf, "# xbench %s, schema %d, seed %d, started %s: %s run\n", r.Xbench, r.Schema, r.Seed, r.Started.UTC().Format("2006-01-02 15:04:05Z"), state)
 	fmt.Fprintf(buf, "# Times are of a worker: wall time x threads / ops. One line is one slice.\n")
+	for _, sentence := range r.Designs.ModelNote(r.Variants()) {
+		fmt.Fprintln(buf, "#", sentence)
+	}
 
 	out := benchfmt.NewWriter(buf)
 	for _, u := range []struct{ unit, key, value string }{

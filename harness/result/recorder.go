@@ -110,6 +110,15 @@ func (r *Recorder) Caveat(sentence string) {
 	}
 }
 
+// Skip records, once, that a variant lacks what a workload needs.
+func (r *Recorder) Skip(s Skip) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !slices.Contains(r.run.Skipped, s) {
+		r.run.Skipped = append(r.run.Skipped, s)
+	}
+}
+
 // Save writes the files as they stand, marked partial. After an error the
 // JSON file is as it was.
 func (r *Recorder) Save() error { return r.save(true, time.Time{}) }

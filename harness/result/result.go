@@ -46,6 +46,8 @@ type Run struct {
 
 	Failures []Failure `json:"failures,omitempty"` // a run with any stays Partial
 	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, a sentence each
+	Designs  Designs   `json:"designs,omitempty"`
+	Skipped  []Skip    `json:"skipped,omitempty"`
 }
 
 // A Failure is a contract violation that a workload detected. Its row has no slices.

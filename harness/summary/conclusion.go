@@ -2,6 +2,7 @@ package summary
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -143,7 +144,7 @@ func (s *Summary) paced() bool {
 
 // Caveats returns what limits the figures, one short sentence of plain text each.
 func (s *Summary) Caveats() (caveats []string) {
-	caveats = slices.Clone(s.Run.Caveats)
+	caveats = slices.Concat(s.Run.Designs.ModelNote(s.Variants), s.Run.Caveats, s.skipped())
 	cells := s.compared()
 	confidence, _ := s.confidence()
 	unreliable, short, unranked := 0, 0, 0
@@ -191,6 +192,25 @@ func (s *Summary) Caveats() (caveats []string) {
 		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include the scheduler.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))
 	}
 	return append(caveats, fmt.Sprintf("Nothing was measured beyond %s.", format.Plural(most.Threads, "thread")))
+}
+
+// skipped lists the workloads that variants could not run in full, and what each needs.
+// Variants with the same list share a sentence.
+func (s *Summary) skipped() (sentences []string) {
+	workloads, variants := map[string][]string{}, map[string][]string{}
+	for _, x := range slices.Concat(s.Run.Skipped, s.Panels[len(s.Panels)-1].simplified) {
+		workloads[x.Variant] = append(workloads[x.Variant], fmt.Sprintf("%s (needs %s)", x.Workload, x.Lacks))
+	}
+	for _, v := range slices.Sorted(maps.Keys(workloads)) {
+		slices.Sort(workloads[v])
+		list := strings.Join(workloads[v], ", ")
+		variants[list] = append(variants[list], v)
+	}
+	for list, names := range variants {
+		sentences = append(sentences, fmt.Sprintf("Skipped for %s: %s.", format.List(names, "and"), list))
+	}
+	slices.Sort(sentences)
+	return sentences
 }
 
 // Factor formats a speed-up in about four characters: "0.85", "12.3", "168".

@@ -32,6 +32,8 @@ type Panel struct {
 	// Overall is the geometric mean over the Common cases that every variant ran.
 	Overall Case
 	Common  int
+
+	simplified []result.Skip
 }
 
 // A Case compares the variants on one workload.
@@ -98,7 +100,7 @@ func (s *Summary) panel(threads int, rows []*result.Row) Panel {
 		p.Cases[i].Cells[slices.Index(s.Variants, row.Variant)] = cell
 	}
 	for _, c := range p.Cases {
-		c.dropSimplified()
+		p.simplified = append(p.simplified, c.dropSimplified()...)
 		s.relate(c)
 	}
 	common := p.common()
@@ -125,24 +127,30 @@ func (s *Summary) unreliable(row *result.Row) bool {
 
 // simplifications are the metrics with which a trace replay counts work that it
 // skipped because the manager lacks a capability.
-var simplifications = []string{"serializable-as-snapshot-isolation-txns", "transaction-snapshots-unguarded", "savepoints-with-parent-xid"}
+var simplifications = []struct{ metric, lacks string }{
+	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
+	{"transaction-snapshots-unguarded", "core.Retainer"},
+	{"savepoints-with-parent-xid", "core.GroupCommitter"},
+}
 
 // dropSimplified empties the cells of variants that skipped work which another did.
-func (c Case) dropSimplified() {
-	for _, metric := range simplifications {
+func (c Case) dropSimplified() (dropped []result.Skip) {
+	for _, s := range simplifications {
 		full := func(cell Cell) bool {
 			if cell.Row == nil {
 				return false
 			}
-			skipped, _ := cell.Row.Metric(metric)
+			skipped, _ := cell.Row.Metric(s.metric)
 			return skipped == 0
 		}
 		for v, cell := range c.Cells {
-			if !full(cell) && slices.ContainsFunc(c.Cells, full) {
+			if cell.Row != nil && !full(cell) && slices.ContainsFunc(c.Cells, full) {
+				dropped = append(dropped, result.Skip{Variant: cell.Row.Variant, Workload: c.Workload, Lacks: s.lacks})
 				c.Cells[v] = Cell{}
 			}
 		}
 	}
+	return dropped
 }
 
 func (s *Summary) oversubscribed(threads int) bool {

@@ -1,0 +1,93 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+)
+
+// rival is the design that the others are compared with directly.
+const rival = "epoch"
+
+// against compares every variant of the main run with the rival.
+func (m *model) against() *Section {
+	s := &Section{ID: "against", Title: "Where other designs beat " + rival}
+	var run *summary.Summary
+	var all []summary.Comparison
+	if len(m.runs) > 0 {
+		if run = summary.New(without(m.runs[0], m.failed())); run != nil {
+			all = run.Against(rival)
+		}
+	}
+	if len(all) == 0 {
+		s.note("Not measured: run `xbench run` with " + code(rival) + " and another variant.")
+		return s
+	}
+	if list := wins(run, all, func(c summary.Comparison) bool { return c.Faster }); len(list.Items) > 0 {
+		s.add(Paragraph{"Significantly higher throughput than " + code(rival) + ":"}, list)
+	} else {
+		s.say("This run shows no variant to be significantly faster than " + code(rival) + " on any workload.")
+	}
+	ahead := func(c summary.Comparison) bool {
+		return !c.Faster && c.Ratio.Lo > 1 && c.Ratio.Median > 1+summary.Margin
+	}
+	if list := wins(run, all, ahead); len(list.Items) > 0 {
+		s.add(Paragraph{"Ahead, but with too few samples to exclude chance among so many comparisons:"}, list)
+	}
+	s.add(ratioTable(run, all))
+	return s
+}
+
+// wins lists the selected comparisons, one item for each variant and thread count.
+func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.Comparison) bool) (list List) {
+	for _, v := range run.Variants {
+		name, threads := code(v), 0
+		if of := run.Run.Designs.Of(v).Models; of != "" {
+			name += literal(" (model of " + of + ")")
+		}
+		for _, c := range all {
+			if c.Variant != v || !selected(c) {
+				continue
+			}
+			text := code(c.Workload) + Text(" "+summary.Factor(c.Ratio.Median)+"×")
+			if c.Unreliable {
+				text += " (unreliable)"
+			}
+			if c.Threads == threads {
+				list.Items[len(list.Items)-1] += ", " + text
+				continue
+			}
+			threads = c.Threads
+			list.Items = append(list.Items, name+Text(" with "+format.Plural(threads, "thread")+": ")+text)
+		}
+	}
+	return list
+}
+
+// ratioTable has the comparisons with the fewest and the most threads.
+func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
+	t := &Table{
+		Fold: "Ratios on every workload", Command: commandOf(run.Run),
+		Caption: "Throughput over that of " + code(rival) + literal(" ("+run.Mode+"), with its 95 % interval. ? marks an unreliable measurement."),
+	}
+	t.column("Workload", "Threads")
+	t.variant(slices.DeleteFunc(slices.Clone(run.Variants), func(v string) bool { return v == rival })...)
+	for _, c := range all {
+		if c.Threads != all[0].Threads && c.Threads != all[len(all)-1].Threads {
+			continue
+		}
+		text := summary.Factor(c.Ratio.Median) + "×"
+		if !c.Ratio.Short() {
+			text += fmt.Sprintf(" ±%.0f%%", math.Ceil(100*c.Ratio.Spread()))
+		}
+		cell := flagged(text, c.Unreliable)
+		if c.Faster && !c.Unreliable {
+			cell.Mark = Best
+		}
+		t.put(plain(code(c.Workload), whole(c.Threads)), c.Variant, cell)
+	}
+	return t
+}

@@ -1,0 +1,51 @@
+package result
+
+import (
+	"slices"
+
+	"xidlab/internal/format"
+)
+
+// A Design describes a variant to readers that were built without it.
+type Design struct {
+	Variant string `json:"variant"`
+	Summary string `json:"summary,omitempty"`
+	Models  string `json:"models,omitempty"` // the database whose design it models
+}
+
+// Designs is a list of descriptions. Files written before it was added have none.
+type Designs []Design
+
+// Of returns the description of a variant, which is empty if there is none.
+func (list Designs) Of(variant string) Design {
+	if i := slices.IndexFunc(list, func(d Design) bool { return d.Variant == variant }); i >= 0 {
+		return list[i]
+	}
+	return Design{}
+}
+
+// ModelNote returns one sentence that labels the models among the variants, or none.
+func (list Designs) ModelNote(variants []string) []string {
+	var models []string
+	for _, v := range variants {
+		if of := list.Of(v).Models; of != "" {
+			if label := format.Line(v + " (" + of + ")"); !slices.Contains(models, label) {
+				models = append(models, label)
+			}
+		}
+	}
+	switch len(models) {
+	case 0:
+		return nil
+	case 1:
+		return []string{models[0] + " is a model of a design, not a measurement of that database."}
+	}
+	return []string{format.List(models, "and") + " are models of designs, not measurements of those databases."}
+}
+
+// A Skip is a workload that a variant could not run.
+type Skip struct {
+	Variant  string `json:"variant"`
+	Workload string `json:"workload"` // as [Row.FullName]
+	Lacks    string `json:"lacks"`    // a capability, such as "core.Retainer"
+}
