@@ -29,7 +29,8 @@ const (
 
 // checkFlags are the flags of xbench check, as typed.
 type checkFlags struct {
-	set *flag.FlagSet
+	set  *flag.FlagSet
+	with withFlag
 
 	quick, list, isolation           bool
 	levels                           string
@@ -45,9 +46,10 @@ type checkFlags struct {
 func checkCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("check", &inv.help)
 	f := &checkFlags{set: fs}
+	f.with.define(fs)
 	fs.BoolVar(&f.quick, "quick", false, "shorten the check to "+checkQuickDuration.String())
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (sim build; see xbench mutants -list)")
+	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
 	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see -list and xbench list)")
 	fs.StringVar(&f.trace, "trace", "", "replay the trace `FILE` from xbench import; other workloads run only\n\tif -workload names them")
 	fs.BoolVar(&f.isolation, "isolation", false, "look for isolation anomalies on an MVCC store, or in the FILEs")
@@ -71,12 +73,13 @@ against the contract. A violation is printed, and saved as JSON and HTML with it
 history. With FILEs, checks those histories instead (go doc xidlab/harness/history).
 
 With -isolation, runs transactions on an MVCC store and looks for isolation
-anomalies; see docs/isolation.md. FILEs are then transaction histories, as text
+anomalies; see the manual. FILEs are then transaction histories, as text
 (go doc xidlab/harness/isolation) or in Jepsen's EDN.
 
 EXAMPLES
   xbench check                            all variants, in 90 s
   xbench check -quick                     a first look, in 15 s
+  xbench check -with ./mine -variant mine your manager, with the conformance suite
   xbench check -variant epoch -duration 10m
   xbench check -workload stress/guards,retain -threads 8
   xbench check -recordings kept && xbench check kept/*.history
@@ -95,6 +98,9 @@ EXAMPLES
 			if !f.isolation && f.levels != "" {
 				return usageError(errors.New("-level is for -isolation"))
 			}
+			if len(f.with) > 0 && (len(files) > 0 || f.mutant != "") {
+				return usageError(errors.New("-with adds a manager to run, which FILEs and -mutant do not use: leave one of them out"))
+			}
 			if len(files) > 0 {
 				if f.isolation {
 					return isolationFiles(ctx, inv, f, files)
@@ -106,6 +112,9 @@ EXAMPLES
 			}
 			if err := checkSave(fs, "list"); err != nil {
 				return err
+			}
+			if n := (needs{with: f.with, variant: f.variant, sim: f.mutant != ""}); inv.lacks(n) {
+				return inv.rebuild(ctx, n)
 			}
 			if f.isolation {
 				return isolationVariants(ctx, inv, f)
@@ -141,6 +150,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 		return err
 	}
 	defer setProcs(top)()
+	suite := checkConformance(ctx, inv, subjects)
 	defer sched.Perturb(f.seed)() // in a sim build only it does something
 
 	began := time.Now()
@@ -148,6 +158,10 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	var reports []*stress.Report
 	var unwritten error
 	for i, s := range subjects {
+		if err != nil || suite.blocked(s.Name) { // a failure in the suite is reported even so
+			reports = append(reports, new(stress.Report))
+			continue
+		}
 		cfg.Name, cfg.Manager = s.Name, s.New
 		cfg.Budget = f.duration / time.Duration(len(subjects)) // however long others took: on a busy machine it is more
 		cfg.Progress = show.Part(i, len(subjects), cfg.Budget)
@@ -161,29 +175,32 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 			show.Clear()
 			unwritten = join(unwritten, writeViolation(inv, f.out, rep.Violation))
 		}
-		if err != nil {
+		if err != nil && len(suite) == 0 {
 			break
 		}
 	}
 	show.Clear()
 	unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports))
-	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Check = checkEvidence(f, cfg, subjects, reports, time.Since(began)) }))
+	inv.labelModels(f.variant, f.mutant)
+	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) {
+		e.Check = suite.addTo(checkEvidence(f, cfg, subjects, reports, time.Since(began)))
+	}))
 	switch {
 	case errors.Is(err, context.Canceled):
 		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was recorded and judged by then")}
 	case err != nil:
 		err = environmentError(err)
 	default:
-		err = idleOn(subjects, reports)
+		err = idleOn(subjects, reports, suite)
 	}
-	return join(brokenBy(subjects, reports), join(err, unwritten))
+	return join(brokenBy(subjects, reports, suite), join(err, unwritten))
 }
 
 // brokenBy is the error of the variants that broke a promise.
-func brokenBy(subjects []variants.Variant, reports []*stress.Report) error {
+func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite conformance) error {
 	var wrong []string
 	for i, r := range reports {
-		if r.Violation != nil {
+		if r.Violation != nil || suite.failed(subjects[i].Name) {
 			wrong = append(wrong, subjects[i].Name)
 		}
 	}
@@ -195,10 +212,10 @@ func brokenBy(subjects []variants.Variant, reports []*stress.Report) error {
 
 // idleOn is the error of those on which hardly anything overlapped, unless what was
 // recorded was wrong or too little to tell.
-func idleOn(subjects []variants.Variant, reports []*stress.Report) error {
+func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conformance) error {
 	var idle []string
 	for i, r := range reports {
-		if r.Violation == nil && r.Idle() {
+		if r.Violation == nil && !suite.failed(subjects[i].Name) && r.Idle() {
 			idle = append(idle, subjects[i].Name)
 		}
 	}

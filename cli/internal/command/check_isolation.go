@@ -77,6 +77,7 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 	}
 	show.Clear()
 	unwritten = join(unwritten, render.Survey(inv.out, reports))
+	inv.labelModels(f.variant, f.mutant)
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Isolation = isolationEvidence(f, loads, reports, time.Since(began)) }))
 	if err != nil {
 		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was recorded and judged by then")}
@@ -110,7 +111,7 @@ func blind(reports []*survey.Report) error {
 // see it again.
 func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	fmt.Fprintf(inv.out, "%s at %v, workload %s, seed %d:\n", v.Name, survey.Judged(v.Level), v.Workload, v.Seed)
-	which := "-variant " + v.Name
+	which := "-variant " + v.Name + f.with.suffix()
 	if f.mutant != "" {
 		which = "-mutant " + v.Name
 	}

@@ -8,5 +8,5 @@ import (
 
 // TestCheckMutantNeedsSim: how to run it is said.
 func TestCheckMutantNeedsSim(t *testing.T) {
-	refuses(t, exitUsage, "go run -tags sim ./cmd/xbench check -mutant OffByOne", "check", "-mutant", "OffByOne", "-quick")
+	refuses(t, exitUsage, "go run -tags sim xidlab/cli/internal/command check -mutant OffByOne", "check", "-mutant", "OffByOne", "-quick")
 }

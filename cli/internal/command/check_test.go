@@ -176,7 +176,7 @@ func TestCheckVerdicts(t *testing.T) {
 		{[]*stress.Report{wrong, idle}, exitFailed, "broken by a"},
 	} {
 		subjects := []variants.Variant{{Name: "a"}, {Name: "b"}}
-		err := join(brokenBy(subjects, c.reports), idleOn(subjects, c.reports))
+		err := join(brokenBy(subjects, c.reports, nil), idleOn(subjects, c.reports, nil))
 		if exitCode(err) != c.want || err != nil && !strings.Contains(err.Error(), c.says) {
 			t.Errorf("got %v, exit code %d, want %d", err, exitCode(err), c.want)
 		}

@@ -23,6 +23,7 @@ import (
 type invocation struct {
 	system
 	variants []variants.Variant
+	stock    bool         // this program is xbench itself, so it can be built again
 	args     []string     // without the program name
 	out, log io.Writer    // results go to out, everything else to log
 	help     bytes.Buffer // what package flag would print
@@ -30,7 +31,7 @@ type invocation struct {
 
 // Main runs this process's command line on the variants and returns the exit code.
 func Main(list []variants.Variant) int {
-	inv := &invocation{system: realSystem(), variants: list, args: os.Args[1:], out: os.Stdout, log: os.Stderr}
+	inv := &invocation{system: realSystem(), variants: list, stock: mainPackage() == stockPackage, args: os.Args[1:], out: os.Stdout, log: os.Stderr}
 	return inv.main()
 }
 
@@ -43,6 +44,12 @@ func (inv *invocation) main() int {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
 	context.AfterFunc(ctx, stop) // a second ^C ends the program at once
+	if isChild() {
+		if err := becomeChild(); err != nil {
+			fmt.Fprintln(inv.log, "xbench:", err)
+			return exitEnvironment
+		}
+	}
 	return inv.execute(ctx)
 }
 
@@ -63,6 +70,7 @@ func (inv *invocation) execute(ctx context.Context) int {
   xbench run                      all variants, with a summary and a report, in about 150 s
   xbench run -quick               a short, less precise run
   xbench run -variant epoch -workload txn,mixed
+  xbench run -with ./mine         with the manager that package mine's New returns
   xbench COMMAND -h               help for a command
 
 ` + exitHelp,
@@ -105,7 +113,9 @@ func (inv *invocation) execute(ctx context.Context) int {
 	if err == nil {
 		return exitOK
 	}
-	fmt.Fprintf(inv.log, "%s: %v\n", at, oneLine(err))
+	if !errors.Is(err, errReported) {
+		fmt.Fprintf(inv.log, "%s: %v\n", at, oneLine(err))
+	}
 	return exitCode(err)
 }
 

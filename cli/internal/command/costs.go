@@ -36,9 +36,13 @@ func costsAlone(f *runFlags) error {
 }
 
 // costVariants returns the list of what is measured: those named, or those of the
-// aims that there are.
+// aims that there are and those of -with.
 func costVariants(inv *invocation, f *runFlags) string {
-	return cmp.Or(f.variant, strings.Join(slices.DeleteFunc(costs.Variants(), func(v string) bool { return !inv.has(v) }), ","))
+	names := slices.DeleteFunc(costs.Variants(), func(v string) bool { return !inv.has(v) })
+	for _, v := range inv.variants[len(inv.variants)-len(f.with):] {
+		names = append(names, v.Name)
+	}
+	return cmp.Or(f.variant, strings.Join(names, ","))
 }
 
 func (inv *invocation) has(variant string) bool { return hasVariant(inv.variants, variant) }

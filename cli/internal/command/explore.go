@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"time"
 
@@ -22,6 +21,7 @@ type exploreFlags struct {
 	processes                          int
 	list, progress, asked, mistakes    bool
 	starvation                         bool
+	with                               withFlag
 	replay, out, save                  string
 }
 
@@ -30,6 +30,7 @@ const exploreBudget = 3 * time.Minute
 func exploreCommand(inv *invocation) *ffcli.Command {
 	f := &exploreFlags{}
 	fs := newFlagSet("explore", &inv.help)
+	f.with.define(fs)
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
 	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tnone runs only the progress check")
@@ -47,14 +48,16 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
 	saveFlag(fs, &f.save)
 	return &ffcli.Command{
-		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Model check the variants on small programs (sim build).",
+		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Model check the variants on small programs.",
 		LongHelp: `A stateless model checker runs small programs on each variant, and checks their
 interleavings against the sequential specification until the budget is spent.
 A violation is minimized, printed, and saved as HTML and as a file for -replay.
-See docs/verification.md for the method and its limits.
+xbench first compiles itself with -tags sim, so it needs the go command. The manual's
+page on verification has the method and its limits.
 
 EXAMPLES
-  go run -tags sim ./cmd/xbench explore                  all programs, in three minutes
+  xbench explore                                         all programs, in three minutes
+  xbench explore -with ./mine -variant mine              your own manager
   xbench explore -list                                   list the programs
   xbench explore -variant epoch -program long-fork       one program
   xbench explore -program 'x=Begin; Commit(x) || s=Snapshot Includes(s, x)'
@@ -73,6 +76,12 @@ EXAMPLES
 			}
 			if other := firstChanged(fs, "program", "strategy", "bound", "asked", "mistakes", "budget", "seed", "list", "replay"); f.starvation && other != "" {
 				return usageError(fmt.Errorf("-starvation runs a fixed set of scenarios: leave out -%s", other))
+			}
+			if other := firstChanged(fs, "mutant", "mistakes"); len(f.with) > 0 && other != "" {
+				return usageError(fmt.Errorf("-%s runs built-in mutants: leave out -with", other))
+			}
+			if n := (needs{with: f.with, variant: f.variant, sim: true}); inv.lacks(n) {
+				return inv.rebuild(ctx, n)
 			}
 			return explorePrograms(ctx, inv, f)
 		}),
@@ -98,12 +107,12 @@ func mutantsCommand(inv *invocation) *ffcli.Command {
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "run in `N` processes")
 	saveFlag(fs, &f.save)
 	return &ffcli.Command{
-		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Run mutation tests and print the kill matrix (sim build).",
+		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Run mutation tests and print the kill matrix.",
 		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
 must kill it. The exit code is 1 if it survives any of them.
 
 EXAMPLES
-  go run -tags sim ./cmd/xbench mutants                 only the required layers
+  xbench mutants                                        only the required layers
   xbench mutants -full                                  the whole matrix
   xbench mutants -mutant epoch/                         one variant's mutants
   xbench explore -mutant epoch/retry-keeps-number       show a counterexample
@@ -115,19 +124,10 @@ EXAMPLES
 			if err := checkSave(fs, "list"); err != nil {
 				return err
 			}
+			if n := (needs{sim: true}); inv.lacks(n) {
+				return inv.rebuild(ctx, n)
+			}
 			return killMutants(ctx, inv, f)
 		}),
 	}
-}
-
-// simCommand returns the shell command that runs this program's sim build.
-func simCommand() string {
-	pkg := "./cmd/xbench"
-	if info, ok := debug.ReadBuildInfo(); ok && info.Path != "xidlab/cmd/xbench" && !strings.HasSuffix(info.Path, ".test") {
-		pkg = info.Path
-	}
-	if pkg == "command-line-arguments" { // built from a list of files
-		pkg = "."
-	}
-	return "go run -tags sim " + pkg
 }

@@ -9,6 +9,8 @@ import (
 	"xidlab/core"
 )
 
+const simBuild = false
+
 func explorePrograms(_ context.Context, _ *invocation, f *exploreFlags) error {
 	if f.starvation {
 		return needsSim("explore -starvation")

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// TestNeedsSim: a build that does not schedule says how to get one that does.
+// TestNeedsSim: a program with its own main says how to get its sim build.
 func TestNeedsSim(t *testing.T) {
 	for _, name := range []string{"explore", "mutants"} {
-		refuses(t, exitUsage, "go run -tags sim ./cmd/xbench "+name, name)
+		refuses(t, exitUsage, "go run -tags sim xidlab/cli/internal/command "+name, name)
 	}
 }

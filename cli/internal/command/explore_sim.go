@@ -22,6 +22,8 @@ import (
 	"xidlab/internal/sched"
 )
 
+const simBuild = true
+
 // explorePrograms searches, and reports.
 func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	if f.list {
@@ -84,6 +86,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if len(waits.Subjects) > 0 {
 		explore.WriteProgress(inv.out, waits.Subjects, waits.Ops)
 	}
+	inv.labelModels(f.variant, f.mutant)
 	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = seen })
 	if err == nil && bad > 0 {
 		err = &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", bad, len(jobs))}
@@ -111,6 +114,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		}
 		starved += n
 	}
+	inv.labelModels(f.variant, f.mutant)
 	if starved > 0 {
 		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
 	}

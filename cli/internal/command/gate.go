@@ -18,9 +18,9 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
+	"xidlab/cli/internal/build"
 	"xidlab/harness/gate"
 	"xidlab/harness/workload"
-	"xidlab/variants"
 )
 
 // What a gate may take, and how much of it goes into a slice and a link order.
@@ -64,10 +64,14 @@ type gateFlags struct {
 	allocTolerance    float64
 	timeout           time.Duration
 
+	with    withFlag
+	designs []build.Design // those of with that are chosen
+
 	seeded bool // the seed is not drawn
 }
 
 func (f *gateFlags) define(fs *flag.FlagSet) {
+	f.with.define(fs)
 	fs.StringVar(&f.base, "base", "", "compare with the merge base of HEAD and `REF`")
 	fs.BoolVar(&f.quick, "quick", false, "fewer benchmarks, shorter samples, and a budget of "+quickGateBudget.String())
 	fs.DurationVar(&f.budget, "budget", gateBudget, "approximate time limit, including calibration; undecided\n\tbenchmarks are INCONCLUSIVE")
@@ -111,12 +115,13 @@ func gateCommand(inv *invocation) *ffcli.Command {
 	return &ffcli.Command{
 		Name: "gate", ShortUsage: "xbench gate -base REF [flags]", ShortHelp: "Decide whether the working tree is slower than a commit.",
 		LongHelp: `Builds both sides and runs them alternately, in fresh processes, until each
-benchmark passes or fails or the budget is spent. See docs/gate.md for the method.
+benchmark passes or fails or the budget is spent. The manual's page on the gate has the method.
 
 EXAMPLES
   xbench gate -base main                        the workloads of xbench: up to five minutes
   xbench gate -base HEAD~1 -quick               a first look, in 25 s
   xbench gate -base main -variant epoch         one variant
+  xbench gate -base main -with ./mine           your own manager, on the same workloads
   xbench gate -base main -pkg ./... -bench .    the Go benchmarks of any module
   xbench gate -self-test                        error rates on this machine
   xbench gate -self-test -quick -runs 150 -slowed 60 -o self-test.jsonl -save results
@@ -132,7 +137,7 @@ EXIT CODES
 `,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {
-			o, notes, err := f.options(inv, fs)
+			o, notes, err := f.options(ctx, inv, fs)
 			if err != nil {
 				return err
 			}
@@ -146,7 +151,7 @@ EXIT CODES
 }
 
 // options turns flags into what to compare.
-func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options, notes []string, err error) {
+func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagSet) (o *gate.Options, notes []string, err error) {
 	if f.quick {
 		for name, set := range map[string]func(){
 			"budget":  func() { f.budget = quickGateBudget },
@@ -171,7 +176,11 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 	if err != nil {
 		return nil, nil, environmentError(err)
 	}
-	if f.pkg == "" {
+	if len(f.with) > 0 {
+		if dir, err = f.findDesigns(ctx, inv); err != nil {
+			return nil, nil, buildError(ctx, err)
+		}
+	} else if f.pkg == "" {
 		if dir, err = ownModule(dir); err != nil {
 			return nil, nil, usageError(err)
 		}
@@ -190,7 +199,11 @@ func (f *gateFlags) options(inv *invocation, fs *flag.FlagSet) (o *gate.Options,
 	if o.Targets, err = f.targets(inv, len(order)); err != nil {
 		return nil, nil, usageError(err)
 	}
-	if f.pkg == "" && f.base != "" {
+	o.Tests = map[string][]byte{}
+	for _, d := range f.designs {
+		o.Tests[d.Dir] = d.Benchmarks()
+	}
+	if _, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
 		o.Same = []string{gateSame}
 	}
 	if f.pkg != "" && f.base != "" {
@@ -227,7 +240,7 @@ func ownModule(dir string) (string, error) {
 			return at, nil
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("%s is in another module than the workloads of xbench: add -pkg ./... to judge its Go benchmarks", dir)
+			return "", fmt.Errorf("%s is in another module than the workloads of xbench: add -pkg ./... to judge its Go benchmarks, or -with PACKAGE for a manager", dir)
 		}
 	}
 }
@@ -291,16 +304,9 @@ func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, e
 	if err != nil {
 		return nil, err
 	}
-	chosen, err := inv.chosenVariants(f.variant)
+	names, packages, err := f.gated(inv)
 	if err != nil {
 		return nil, err
-	}
-	var names []string
-	for _, v := range chosen {
-		if !builtIn(v) {
-			return nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate its own Go benchmarks with -pkg, or choose others with -variant", v.Name)
-		}
-		names = append(names, v.Name)
 	}
 	add := func(loads []string, n int) {
 		for _, l := range loads {
@@ -309,10 +315,10 @@ func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, e
 				parts[i] = "^" + regexp.QuoteMeta(p) + "$"
 			}
 			bench := "^BenchmarkWorkload$/" + strings.Join(parts, "/")
-			if len(names) < len(variants.All) {
+			if len(f.with) == 0 {
 				bench += "/^variant=(" + strings.Join(names, "|") + ")$"
 			}
-			targets = append(targets, gate.Target{Packages: []string{gatePackage}, Bench: bench, CPUs: n})
+			targets = append(targets, gate.Target{Packages: packages, Bench: bench, CPUs: n})
 		}
 	}
 	for _, n := range counts {

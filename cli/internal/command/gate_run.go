@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"time"
 
+	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
@@ -63,6 +64,9 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		return gateError(err)
 	}
 	note := func(format string, args ...any) { o.OnNote(fmt.Sprintf(format, args...)) }
+	for _, text := range f.modelNotes(inv) {
+		o.OnNote(text)
+	}
 	if e.Dirty > 0 {
 		note("%s in the working tree that no commit has: judged as the rest", format.Plural(e.Dirty, "change"))
 	}
@@ -200,7 +204,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Option
 	t := gate.SelfTest{
 		Same: f.same, Slowed: f.slowed, Slowdown: f.slow / 100, Budget: f.budget, File: f.out,
 		Header: gate.Header{
-			Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Began: time.Now(),
+			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.args...), Began: time.Now(),
 			Machine: inv.thisMachine().Fingerprint(),
 		},
 		Progress: func(done, total int, r *gate.Record) {

@@ -76,7 +76,7 @@ func parseGate(t *testing.T, inv *invocation, args string) (*gateFlags, *gate.Op
 	if err := fs.Parse(strings.Fields(args)); err != nil {
 		t.Fatal(err)
 	}
-	o, notes, err := f.options(inv, fs)
+	o, notes, err := f.options(t.Context(), inv, fs)
 	return f, o, notes, err
 }
 

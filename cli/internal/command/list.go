@@ -6,22 +6,28 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"runtime/debug"
 	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
+	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/fitness"
 	"xidlab/harness/result"
 )
 
 func listCommand(inv *invocation) *ffcli.Command {
+	var n needs
+	fs := newFlagSet("list", &inv.help)
+	n.with.define(fs)
 	return &ffcli.Command{
-		Name: "list", ShortUsage: "xbench list", ShortHelp: "List variants and workloads.",
+		Name: "list", ShortUsage: "xbench list [-with PACKAGE]", ShortHelp: "List variants and workloads.",
 		LongHelp: "EXAMPLES\n  xbench list",
-		FlagSet:  newFlagSet("list", &inv.help),
-		Exec: noArguments(func(context.Context) error {
+		FlagSet:  fs,
+		Exec: noArguments(func(ctx context.Context) error {
+			if inv.lacks(n) {
+				return inv.rebuild(ctx, n)
+			}
 			return render.List(inv.out, measured(inv.variants), builtinTrace)
 		}),
 	}
@@ -85,32 +91,8 @@ func versionCommand(inv *invocation) *ffcli.Command {
 		LongHelp: "EXAMPLES\n  xbench version",
 		FlagSet:  newFlagSet("version", &inv.help),
 		Exec: noArguments(func(context.Context) error {
-			_, err := fmt.Fprintf(inv.out, "xbench %s, %s, result schema %d\n", version(), runtime.Version(), result.Schema)
+			_, err := fmt.Fprintf(inv.out, "xbench %s, %s, result schema %d\n", build.Version(), runtime.Version(), result.Schema)
 			return err
 		}),
 	}
-}
-
-// version is that of the module, or the revision that it was built from.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "(unknown)"
-	}
-	if v := info.Main.Version; v != "" && v != "(devel)" {
-		return v
-	}
-	revision, modified := "", ""
-	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision":
-			revision = s.Value[:min(12, len(s.Value))]
-		case s.Key == "vcs.modified" && s.Value == "true":
-			modified = "+"
-		}
-	}
-	if revision == "" {
-		return "(devel)"
-	}
-	return revision + modified
 }

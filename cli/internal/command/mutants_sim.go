@@ -68,6 +68,7 @@ func killMutants(ctx context.Context, inv *invocation, f *mutantsFlags) error {
 	}
 	matrix.Chosen = f.mutant != ""
 	matrix.Print(inv.out)
+	inv.labelModels("", f.mutant)
 	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Mutants = matrix })
 	if err != nil {
 		return join(err, unsaved)

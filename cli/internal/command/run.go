@@ -13,6 +13,7 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
+	"xidlab/cli/internal/build"
 	"xidlab/cli/internal/render"
 	"xidlab/harness"
 	"xidlab/harness/costs"
@@ -34,7 +35,8 @@ const (
 
 // runFlags are the flags of xbench run, as typed.
 type runFlags struct {
-	set *flag.FlagSet
+	set  *flag.FlagSet
+	with withFlag
 
 	quick, json, costs, explain, details, plots   bool
 	variant, workload, trace, pace, threads, cpus string
@@ -50,6 +52,7 @@ type runFlags struct {
 func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs := newFlagSet("run", help)
 	f := &runFlags{set: fs}
+	f.with.define(fs)
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: few samples, pinned, Go GC off")
 	fs.BoolVar(&f.details, "details", false, "print the tables of every mode, latencies and metrics before the summary")
@@ -84,6 +87,7 @@ speed-ups over rwmutex in the headline mode (by default pinned, with the Go GC o
 EXAMPLES
   xbench run                                       everything: under three minutes on two CPUs
   xbench run -quick                                a first look
+  xbench run -with ./mine                          with your own manager
   xbench run -details                              with the tables of every mode
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
   xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
@@ -103,6 +107,9 @@ EXAMPLES
 				if rec, f, err = resumed(f); err != nil {
 					return usageError(err)
 				}
+			}
+			if n := (needs{with: f.with, variant: f.variant}); inv.lacks(n) {
+				return inv.rebuild(ctx, n)
 			}
 			return run(ctx, inv, f, rec)
 		}),
@@ -171,8 +178,8 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	}
 	if rec == nil {
 		rec, err = result.Create(f.out, result.Run{
-			Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Seed: f.seed,
-			Started: started, Env: env,
+			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.args...), Seed: f.seed,
+			Started: started, Env: env, Designs: designsOf(inv.variants),
 		})
 		if err != nil {
 			return environmentError(err)

@@ -105,6 +105,7 @@ func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, 
 		}{r, lines, r.Scalings(), result.Warnings(r)})
 	case f.costs:
 		err = costs.Write(inv.out, r, lines)
+		inv.labelModels(costVariants(inv, f), "")
 	case len(r.Rows) == 0:
 	case f.details || cfg.Paced:
 		err = render.Run(inv.out, r)

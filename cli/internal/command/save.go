@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"xidlab/cli/internal/build"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
@@ -28,7 +29,8 @@ func newSaver(inv *invocation, dir, kind string) (*saver, error) {
 		return nil, nil
 	}
 	s := &saver{dir, evidence.File{
-		Kind: kind, Xbench: version(), Command: append([]string{"xbench"}, inv.args...), Started: time.Now(), Env: inv.thisMachine(),
+		Kind: kind, Xbench: build.Version(), Command: append([]string{"xbench"}, inv.args...), Started: time.Now(), Env: inv.thisMachine(),
+		Designs: designsOf(inv.variants),
 	}}
 	if err := evidence.Prepare(dir, s.file.Env); err != nil {
 		return nil, environmentError(err)

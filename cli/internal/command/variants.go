@@ -6,9 +6,11 @@ import (
 	"reflect"
 	"regexp"
 	"slices"
+	"strings"
 
 	"xidlab/harness"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 	"xidlab/variants"
 )
 
@@ -48,7 +50,56 @@ func builtIn(v variants.Variant) bool {
 
 // chosenVariants returns the variants that a -variant flag selects.
 func (inv *invocation) chosenVariants(list string) ([]variants.Variant, error) {
-	return choose("variant", list, inv.variants, func(v variants.Variant) string { return v.Name })
+	chosen, err := choose("variant", list, inv.variants, func(v variants.Variant) string { return v.Name })
+	if err != nil && inv.stock && len(inv.variants) == len(variants.All) {
+		return nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
+	}
+	for _, v := range chosen {
+		if v.New != nil && !builtIn(v) {
+			if err := tryNew(v); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return chosen, err
+}
+
+// tryNew refuses a New that panics, or does not return a new manager each time.
+func tryNew(v variants.Variant) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("variant %q: New panics with %q; it must return a manager without any setup", v.Name, fmt.Sprint(p))
+		}
+	}()
+	a, b := reflect.ValueOf(v.New()), reflect.ValueOf(v.New())
+	switch pointer := a.Kind() == reflect.Pointer; {
+	case !a.IsValid() || pointer && a.IsNil():
+		return fmt.Errorf("variant %q: New returns nil; it must return a manager", v.Name)
+	case pointer && a.Type().Elem().Size() > 0 && a.Equal(b):
+		return fmt.Errorf("variant %q: New returns the same manager twice; it must return an empty one each time", v.Name)
+	}
+	return nil
+}
+
+// designsOf describes variants for result files.
+func designsOf(list []variants.Variant) (designs result.Designs) {
+	for _, v := range list {
+		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models})
+	}
+	return designs
+}
+
+// labelModels prints which subjects of -variant or -mutant are models of databases.
+func (inv *invocation) labelModels(variant, mutant string) {
+	var names []string
+	for _, v := range inv.variants {
+		if variant+mutant == "" || slices.Contains(split(variant), v.Name) || strings.Contains(mutant, v.Name) {
+			names = append(names, v.Name)
+		}
+	}
+	for _, sentence := range designsOf(inv.variants).ModelNote(names) {
+		fmt.Fprint(inv.out, format.Paragraph("", 2, sentence))
+	}
 }
 
 // measured converts variants for package harness.

@@ -70,7 +70,7 @@ func Survey(out io.Writer, reports []*survey.Report) error {
 	for _, l := range shownLevels {
 		fmt.Fprintf(&b, "  %-20s%s\n", survey.Judged(l), Expected(l))
 	}
-	b.WriteString("conflicts are transactions that ended by a write conflict or a duplicate key, refused\nare those that could not be serialized; docs/isolation.md explains the anomalies\n")
+	b.WriteString("conflicts are transactions that ended by a write conflict or a duplicate key, refused\nare those that could not be serialized; the manual's page on isolation explains the anomalies\n")
 	if left > 0 {
 		fmt.Fprintf(&b, "note: there was no time for %d runs of the first round: give it a longer -duration\n", left)
 	}

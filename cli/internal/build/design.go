@@ -1,0 +1,91 @@
+package build
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/types"
+	"path"
+	"path/filepath"
+
+	"golang.org/x/mod/module"
+	"golang.org/x/tools/go/packages"
+)
+
+// A Design is a package whose New returns a manager. All fields but Variant are from go list.
+type Design struct {
+	Variant               string
+	Name, ImportPath, Dir string
+	Doc                   string
+	Module                struct{ Main bool }
+}
+
+const newHint = "add func New() core.Manager, or one that returns your own manager type"
+
+// Find locates the package of a request, without compiling it.
+func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
+	out, err := m.build(ctx, "list", "-find", "-json=Name,ImportPath,Dir,Doc,Module", "--", r.pattern)
+	switch {
+	case err != nil:
+		return d, fmt.Errorf("%w; name a package that go build accepts", err)
+	case json.Unmarshal([]byte(out), &d) != nil:
+		return d, errors.New("it is not a single package: name each, as in -with ./mine,./other")
+	case d.Name == "main":
+		return d, errors.New("package main cannot be imported: move the manager into a package of its own")
+	}
+	name := d.ImportPath
+	if prefix, _, _ := module.SplitPathVersion(name); moduleRoot(d.Dir) == d.Dir {
+		name = prefix
+	}
+	d.Variant = cmp.Or(r.name, path.Base(name))
+	return d, nil
+}
+
+// Verify checks that a design compiles, and that its New returns a manager.
+func (m *Module) Verify(ctx context.Context, d Design) error {
+	if _, err := m.build(ctx, "build", d.ImportPath); err != nil {
+		return fmt.Errorf("it does not compile: %w; go build %s shows every error", err, d.ImportPath)
+	}
+	cfg := &packages.Config{Context: ctx, Dir: m.Dir, BuildFlags: m.flags(), Mode: packages.NeedName | packages.NeedTypes}
+	loaded, err := packages.Load(cfg, d.ImportPath, "xidlab/core")
+	if err != nil {
+		return err
+	}
+	byPath := map[string]*packages.Package{}
+	for _, p := range loaded {
+		if len(p.Errors) > 0 {
+			return fmt.Errorf("cannot read its types: %w; build xbench with the same version of Go", p.Errors[0])
+		}
+		byPath[p.PkgPath] = p
+	}
+	own := byPath[d.ImportPath]
+	constructor := own.Types.Scope().Lookup("New")
+	if constructor == nil {
+		return fmt.Errorf("package %s has no New: %s", d.Name, newHint)
+	}
+	manager := byPath["xidlab/core"].Types.Scope().Lookup("Manager").Type().Underlying().(*types.Interface)
+	if err := checkNew(constructor.Type(), manager); err != nil {
+		at := own.Fset.Position(constructor.Pos())
+		return fmt.Errorf("%s:%d: %w", filepath.Base(at.Filename), at.Line, err)
+	}
+	return nil
+}
+
+func checkNew(constructor types.Type, manager *types.Interface) error {
+	text := func(t types.Type) string { return types.TypeString(t, (*types.Package).Name) }
+	f, ok := constructor.(*types.Signature)
+	if !ok || f.TypeParams().Len() > 0 || f.Results().Len() != 1 || f.Params().Len() > 1 || f.Params().Len() == 1 && !f.Variadic() {
+		return fmt.Errorf("the type of New is %s, but xbench calls it without arguments and expects one result: change it, or wrap it in another package", text(constructor))
+	}
+	result := f.Results().At(0).Type()
+	missing, _ := types.MissingMethod(result, manager, true)
+	switch {
+	case missing == nil:
+		return nil
+	case types.Implements(types.NewPointer(result), manager):
+		return fmt.Errorf("the methods of %s have pointer receivers: let New return *%[1]s", text(result))
+	}
+	return fmt.Errorf("%s is no core.Manager: give it the method %s%s", text(result), missing.Name(), text(missing.Type())[len("func"):])
+}

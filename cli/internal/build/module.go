@@ -1,0 +1,145 @@
+// Package build compiles an xbench that includes managers from the user's packages, or the
+// model checker. It uses overlays, and writes nothing into the user's module.
+package build
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"xidlab/internal/gotool"
+
+	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
+	_ "xidlab/harness/gate/workloads"
+	_ "xidlab/sim/sync"
+	_ "xidlab/sim/sync/atomic"
+)
+
+// ErrEnvironment marks failures of the machine, as opposed to those of the user's sources.
+var ErrEnvironment = errors.New("cannot build here")
+
+const requireHint = "run go mod edit -require=xidlab@v0.0.0 -replace=xidlab=CLONE_OR_URL@VERSION -tool=xidlab/cmd/xbench, then go mod tidy"
+
+// A Module runs the go command in a module that requires xidlab, or in xidlab itself.
+type Module struct {
+	Dir string // the go command's working directory
+
+	goMod, goWork string
+	goFlags       gotool.Flags // GOFLAGS, with our tags
+	modFlags      []string     // see Complete
+	temp          string
+}
+
+// Open returns the module that contains dir, to be built with additional tags. Close it.
+func Open(ctx context.Context, dir, tags string) (*Module, error) {
+	m := &Module{Dir: dir}
+	out, err := m.run(ctx, "env", "GOMOD", "GOWORK", "GOFLAGS")
+	if err != nil {
+		return nil, err
+	}
+	env := strings.Split(out+"\n\n", "\n")
+	m.goMod, m.goWork, m.goFlags = env[0], env[1], gotool.ParseFlags(env[2]).WithTags(tags)
+	if m.goMod == "" || m.goMod == os.DevNull && !m.inWorkspace() {
+		return nil, fmt.Errorf("%s is in no Go module: create one with go mod init, and %s", dir, requireHint)
+	}
+	if m.goFlags.Last("overlay") != "" {
+		return nil, errors.New("GOFLAGS has -overlay, which would conflict with the overlay of xbench: remove it")
+	}
+	if m.temp, err = os.MkdirTemp("", "xbench-build-*"); err != nil {
+		return nil, fmt.Errorf("%w: %w; set TMPDIR to a writable folder", ErrEnvironment, err)
+	}
+	return m, nil
+}
+
+// Close removes what was built.
+func (m *Module) Close() error { return os.RemoveAll(m.temp) }
+
+func (m *Module) inWorkspace() bool { return m.goWork != "" && m.goWork != "off" }
+
+// Provides returns an error unless a package of xidlab and its dependencies can be loaded.
+func (m *Module) Provides(ctx context.Context, pkg string) error {
+	_, err := m.build(ctx, "list", "-deps", pkg)
+	if err == nil || errors.Is(err, ErrEnvironment) || ctx.Err() != nil {
+		return err
+	}
+	if strings.Contains(err.Error(), "package "+pkg+" is not in std") {
+		return fmt.Errorf("the module in %s does not require a current xidlab: %s", m.Dir, requireHint)
+	}
+	cause, _, _ := strings.Cut(err.Error(), "; to ")
+	return fmt.Errorf("cannot load %s: %s; run go mod edit -tool=xidlab/cmd/xbench, then go mod tidy", pkg, cause)
+}
+
+// Complete makes the dependencies of xbench available. A module that only imports
+// xidlab/core does not list them, so they are added to a copy of its go.mod.
+func (m *Module) Complete(ctx context.Context) error {
+	err := m.Provides(ctx, "xidlab/cli")
+	// -mod=mod would ignore a vendor folder, and any patches in it.
+	if err == nil || m.inWorkspace() || isDir(filepath.Join(filepath.Dir(m.goMod), "vendor")) {
+		return err
+	}
+	base := strings.TrimSuffix(cmp.Or(m.goFlags.Last("modfile"), m.goMod), ".mod")
+	for _, ext := range []string{".mod", ".sum"} {
+		data, _ := os.ReadFile(base + ext) // go.sum may be absent
+		if err := os.WriteFile(filepath.Join(m.temp, "go"+ext), data, 0o666); err != nil {
+			return fmt.Errorf("%w: %w", ErrEnvironment, err)
+		}
+	}
+	m.modFlags = []string{"-mod=mod", "-modfile=" + filepath.Join(m.temp, "go.mod")}
+	if m.Provides(ctx, "xidlab/cli") != nil {
+		return err // it names the user's own files
+	}
+	return nil
+}
+
+func (m *Module) flags() []string {
+	return append([]string{"-buildvcs=false", "-tags=" + m.goFlags.Last("tags")}, m.modFlags...)
+}
+
+// build runs a go command that takes build flags.
+func (m *Module) build(ctx context.Context, verb string, args ...string) (string, error) {
+	return m.run(ctx, slices.Concat([]string{verb}, m.flags(), args)...)
+}
+
+func (m *Module) run(ctx context.Context, args ...string) (string, error) {
+	var log bytes.Buffer
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Dir, cmd.Stderr = m.Dir, &log
+	if m.temp != "" { // an interrupted build leaves its work folder behind
+		cmd.Env = append(cmd.Environ(), "GOTMPDIR="+m.temp)
+	}
+	out, err := cmd.Output()
+	switch refusal := gotool.Refusal(log.String()); {
+	case err == nil:
+		return strings.TrimSuffix(string(out), "\n"), nil
+	case ctx.Err() != nil:
+		return "", ctx.Err()
+	case errors.Is(err, exec.ErrNotFound):
+		return "", fmt.Errorf("%w: there is no go command; install Go and add it to PATH", ErrEnvironment)
+	case refusal != "":
+		return "", fmt.Errorf("%w: %s", ErrEnvironment, refusal)
+	}
+	return "", errors.New(gotool.Complaint(log.String(), err))
+}
+
+func isDir(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+// moduleRoot returns the folder of the nearest go.mod at or above an absolute dir, or "".
+func moduleRoot(dir string) string {
+	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+		return dir
+	}
+	if parent := filepath.Dir(dir); parent != dir {
+		return moduleRoot(parent)
+	}
+	return ""
+}

@@ -1,0 +1,102 @@
+package build
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"xidlab/cli/internal/instrument"
+	"xidlab/internal/gotool"
+)
+
+// Program builds xbench with the designs after the built-in variants, and returns the
+// executable. The packages of those in explored are rewritten for the model checker.
+func (m *Module) Program(ctx context.Context, designs, explored []Design) (string, error) {
+	files, main := map[string][]byte{}, "xidlab/cmd/xbench"
+	if len(designs) > 0 {
+		main = filepath.Join(m.importer(designs), "xbench-main")
+		files[filepath.Join(main, "main.go")] = mainSource(designs)
+	}
+	if len(explored) > 0 {
+		var paths []string
+		for _, d := range explored {
+			paths = append(paths, d.ImportPath)
+		}
+		rewritten, err := instrument.Overlay(ctx, m.Dir, m.flags(), paths)
+		if err != nil {
+			return "", err
+		}
+		maps.Copy(files, rewritten)
+	}
+	overlay, err := gotool.Overlay{Replace: map[string]string{}}.Write(m.temp, files)
+	if err != nil {
+		return "", fmt.Errorf("%w: %w", ErrEnvironment, err)
+	}
+	exe := filepath.Join(m.temp, "xbench.exe")
+	args := []string{"-overlay=" + overlay, "-o", exe, main}
+	if m.goFlags.Last("ldflags") == "" {
+		args = slices.Insert(args, 0, "-ldflags=-w") // links faster
+	}
+	if _, err = m.build(ctx, "build", args...); err != nil && len(explored) > 0 {
+		err = fmt.Errorf("the code does not compile with the model checker's sync types: %w; xbench check tests it unchanged", err)
+	}
+	return exe, err
+}
+
+// importer returns a folder from which the designs can be imported, even internal ones.
+func (m *Module) importer(designs []Design) string {
+	dir, deepest := m.Dir, -1
+	for _, d := range designs {
+		if at := strings.LastIndex(d.ImportPath+"/", "/internal/"); d.Module.Main && at >= deepest {
+			dir, deepest = d.Dir, at
+		}
+	}
+	return dir
+}
+
+func mainSource(designs []Design) []byte {
+	var imports, list strings.Builder
+	for i, d := range designs {
+		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
+		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, New: func() core.Manager { return p%d.New() }},\n", d.Variant, d.summary(), i)
+	}
+	return fmt.Appendf(nil, `package main
+
+import (
+	"xidlab/cli"
+	"xidlab/core"
+	"xidlab/variants"
+%s)
+
+func main() {
+	cli.Main(append(variants.All,
+%s	))
+}
+`, &imports, &list)
+}
+
+// summary is the import path and the first sentence of the package comment.
+func (d Design) summary() string {
+	doc := strings.TrimSuffix(strings.TrimPrefix(d.Doc, "Package "+d.Name+" "), ".")
+	return strings.TrimSpace(d.ImportPath + " " + doc)
+}
+
+// Benchmarks returns a test file for the design's package that runs the gate's workloads.
+func (d Design) Benchmarks() []byte {
+	return fmt.Appendf(nil, `package %s
+
+import (
+	xbenchTesting "testing"
+
+	xbenchCore "xidlab/core"
+	xbenchWorkloads "xidlab/harness/gate/workloads"
+)
+
+func BenchmarkWorkload(b *xbenchTesting.B) {
+	xbenchWorkloads.Benchmark(b, xbenchWorkloads.Variant{Name: %q, New: func() xbenchCore.Manager { return New() }})
+}
+`, d.Name, d.Variant)
+}

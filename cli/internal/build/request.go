@@ -1,0 +1,49 @@
+package build
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"golang.org/x/mod/modfile"
+)
+
+// A Request is one element of -with: [NAME=]PACKAGE.
+type Request struct {
+	Text    string // as typed
+	name    string // or ""
+	pattern string // an absolute folder, or an import path
+}
+
+// ParseRequests parses the elements of -with, given in cwd. It also returns where the go
+// command must run: in cwd, unless the first folder belongs to another module.
+func ParseRequests(cwd string, texts []string) (requests []Request, dir string, err error) {
+	for _, text := range texts {
+		r := Request{Text: text, pattern: text}
+		if name, pattern, ok := strings.Cut(text, "="); ok && !modfile.IsDirectoryPath(text) {
+			r.name, r.pattern = name, pattern
+		}
+		folder := r.pattern
+		if !filepath.IsAbs(folder) {
+			folder = filepath.Join(cwd, folder)
+		}
+		switch info, err := os.Stat(folder); {
+		case r.pattern == "" || strings.HasPrefix(r.pattern, "-") || strings.Contains(r.pattern, "..."):
+			return nil, "", fmt.Errorf("-with %q: name each package, as in -with ./mine,./other", text)
+		case err == nil && info.IsDir():
+			r.pattern = folder
+			dir = cmp.Or(dir, moduleRoot(folder), folder)
+		case err == nil:
+			return nil, "", fmt.Errorf("-with %s is a file: name the folder of its package", text)
+		case modfile.IsDirectoryPath(r.pattern):
+			return nil, "", fmt.Errorf("-with %s: there is no folder %s; name a package's folder or import path", text, folder)
+		}
+		requests = append(requests, r)
+	}
+	if dir == "" || dir == moduleRoot(cwd) {
+		dir = cwd
+	}
+	return requests, dir, nil
+}

@@ -1,0 +1,105 @@
+package build
+
+import (
+	"cmp"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"runtime/debug"
+	"strings"
+	"sync"
+)
+
+// Devel is the version of a build whose sources are unknown.
+const Devel = "(devel)"
+
+// SourceDir returns the folder of xidlab that this program was built from, or "" if it is gone.
+func SourceDir() string {
+	_, file, _, _ := runtime.Caller(0)
+	if _, err := os.Stat(file); err != nil || !filepath.IsAbs(file) {
+		return ""
+	}
+	if dir := filepath.Join(file, "../../../.."); moduleRoot(dir) == dir { // not in a vendor folder
+		return dir
+	}
+	return ""
+}
+
+// JustBuilt reports whether go run, go tool or xbench built this program for this run.
+func JustBuilt() bool {
+	exe, _ := os.Executable()
+	exe = filepath.ToSlash(exe)
+	cached := strings.HasSuffix(filepath.Dir(exe), "-d") && len(filepath.Base(filepath.Dir(exe))) > 64
+	return cached || strings.Contains(exe, "/b001/exe/") || strings.Contains(exe, "/xbench-build-")
+}
+
+// Version returns the version of xidlab in this program, or its commit, followed by "+"
+// if files were modified.
+var Version = sync.OnceValue(func() string {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return "(unknown)"
+	}
+	if v := recordedVersion(info); v != "" {
+		return v
+	}
+	// Go records no commit with go run, -buildvcs=false, or a replacement by a folder.
+	if dir := SourceDir(); dir != "" && (JustBuilt() || upToDate(dir)) {
+		return cmp.Or(commitOf(dir), Devel)
+	}
+	return Devel
+})
+
+// recordedVersion returns what the build information says about xidlab, or "".
+func recordedVersion(info *debug.BuildInfo) string {
+	for _, m := range append([]*debug.Module{&info.Main}, info.Deps...) {
+		if v := cmp.Or(m.Replace, m).Version; m.Path == "xidlab" && v != "" && v != Devel {
+			return v
+		}
+	}
+	if info.Main.Path != "xidlab" || info.Main.Replace != nil {
+		return "" // the settings describe the user's repository
+	}
+	revision, modified := "", ""
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			revision = s.Value[:min(12, len(s.Value))]
+		case s.Key == "vcs.modified" && s.Value == "true":
+			modified = "+"
+		}
+	}
+	if revision == "" {
+		return ""
+	}
+	return revision + modified
+}
+
+// upToDate reports whether go install in dir would leave this executable as it is.
+func upToDate(dir string) bool {
+	exe, _ := os.Executable()
+	if strings.TrimSuffix(filepath.Base(exe), ".exe") != "xbench" {
+		return false
+	}
+	cmd := exec.Command("go", "list", "-C", dir, "-buildvcs=false", "-f", "{{.Stale}}", "./cmd/xbench")
+	cmd.Env = append(os.Environ(), "GOBIN="+filepath.Dir(exe), "GOPROXY=off")
+	out, _ := cmd.Output()
+	return string(out) == "false\n"
+}
+
+// commitOf returns the commit of a clone, or "". It never looks at an enclosing repository.
+func commitOf(dir string) string {
+	cmd := exec.Command("git", "--git-dir=.git", "--work-tree=.", "--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=no")
+	cmd.Dir = dir
+	out, _ := cmd.Output()
+	commit, modified := "", ""
+	for line := range strings.Lines(string(out)) {
+		if id, ok := strings.CutPrefix(line, "# branch.oid "); ok && len(id) > 12 {
+			commit = id[:12]
+		} else if commit != "" && !strings.HasPrefix(line, "#") {
+			modified = "+"
+		}
+	}
+	return commit + modified
+}

@@ -1,0 +1,85 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"os/signal"
+	"regexp"
+	"runtime/debug"
+	"strings"
+	"syscall"
+
+	"xidlab/cli/internal/build"
+)
+
+// parentVariable marks an xbench that another one built and started. Its value is the
+// shell command that runs the parent.
+const parentVariable = "XBENCH_PARENT"
+
+// crashSuffix, after the name of a child's executable, names the copy of its crash report.
+const crashSuffix = ".crash"
+
+// errReported is an error that the child has already printed.
+var errReported = errors.New("reported by the child process")
+
+func isChild() bool { return os.Getenv(parentVariable) != "" && build.JustBuilt() }
+
+// runChild runs the command line with exe, and passes its exit code on.
+func (inv *invocation) runChild(ctx context.Context, exe string, designs []build.Design) error {
+	cmd := exec.CommandContext(ctx, exe, inv.args...)
+	cmd.Env = append(os.Environ(), parentVariable+"="+simCommand())
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, inv.out, inv.log
+	if out, ok := inv.out.(*output); ok {
+		cmd.Stdout = out.w // a file is inherited, so the child sees its write errors
+	}
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+	err := cmd.Run()
+	crash, unstarted := os.ReadFile(exe + crashSuffix)
+	switch code := cmd.ProcessState.ExitCode(); {
+	case len(crash) > 0:
+		return crashError(string(crash), designs)
+	case code < 0 && ctx.Err() != nil:
+		return &codedError{exitInterrupted, errors.New("interrupted")}
+	case code < 0:
+		return environmentError(fmt.Errorf("the xbench built for this command failed: %w; check the memory limit, and that TMPDIR permits executables", err))
+	case unstarted != nil:
+		return usageError(errors.New("the program ended before main: fix the initialization of the packages in -with"))
+	case code != exitOK:
+		return &codedError{code, errReported}
+	}
+	return nil
+}
+
+// becomeChild is the child's side of runChild.
+func becomeChild() error {
+	// After ^C the parent's SIGTERM follows, which must not count as a second ^C.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
+	file, err := os.Create(os.Args[0] + crashSuffix)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	return debug.SetCrashOutput(file, debug.CrashOptions{})
+}
+
+// stackFrame matches a function and its position in a stack trace.
+var stackFrame = regexp.MustCompile(`(?m)^(\S+)\(.*\n\t(.+:\d+)`)
+
+// crashError explains a fatal error of the Go runtime, such as a concurrent map write. Its
+// own exit code, 2, would mean a bad command line.
+func crashError(crash string, designs []build.Design) error {
+	if strings.Contains(crash, "runtime.(*mheap).alloc") || strings.Contains(crash, "runtime.(*mcache).allocLarge") {
+		return environmentError(errors.New("out of memory: allow more, or check that the manager's memory is bounded"))
+	}
+	for _, frame := range stackFrame.FindAllStringSubmatch(crash, -1) {
+		for _, d := range designs {
+			if strings.HasPrefix(strings.ReplaceAll(frame[1], "%2e", "."), d.ImportPath+".") {
+				return &codedError{exitFailed, fmt.Errorf("%s crashed at %s (trace above); xbench explore looks for data races", d.Variant, frame[2])}
+			}
+		}
+	}
+	return &codedError{exitFailed, errors.New("a manager or xbench itself crashed (trace above); try the variants one by one with -variant")}
+}

@@ -1,0 +1,75 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"xidlab/cli/internal/build"
+)
+
+// findDesigns resolves -with, and returns the folder in which the gate runs.
+func (f *gateFlags) findDesigns(ctx context.Context, inv *invocation) (dir string, err error) {
+	if f.pkg != "" {
+		return "", errors.New("-with runs the workloads of xbench and -pkg your own benchmarks: use one at a time")
+	}
+	m, requests, err := f.with.open(ctx, f.tags)
+	if err != nil {
+		return "", err
+	}
+	defer m.Close()
+	ready := f.setup == "" // otherwise the sources may be incomplete
+	if ready {
+		if err := m.Provides(ctx, "xidlab/harness/gate/workloads"); err != nil {
+			return "", err
+		}
+	}
+	designs, err := inv.addDesigns(ctx, m, requests, ready)
+	if err != nil {
+		return "", err
+	}
+	for _, name := range split(f.variant) {
+		if hasVariant(inv.variants[:len(inv.variants)-len(designs)], name) {
+			return "", fmt.Errorf("-variant %s: with -with, the gate compares only your packages with their base; leave it out", name)
+		}
+	}
+	for i, d := range designs {
+		if slices.ContainsFunc(designs[:i], func(other build.Design) bool { return other.Dir == d.Dir }) {
+			return "", fmt.Errorf("-with names %s twice: leave one out", d.ImportPath)
+		}
+	}
+	f.designs, err = inv.chosenDesigns(designs, f.variant)
+	return m.Dir, err
+}
+
+// gated returns the variants to compare, and the packages that have their benchmarks.
+func (f *gateFlags) gated(inv *invocation) (names, packages []string, err error) {
+	for _, d := range f.designs {
+		names, packages = append(names, d.Variant), append(packages, d.Dir)
+	}
+	if len(names) > 0 {
+		return names, packages, nil
+	}
+	chosen, err := inv.chosenVariants(f.variant)
+	for _, v := range chosen {
+		if !builtIn(v) {
+			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
+		}
+		if v.Models == "" || f.variant != "" {
+			names = append(names, v.Name)
+		}
+	}
+	return names, []string{gatePackage}, err
+}
+
+// modelNotes says that the models of databases are left out, or labels those that are not.
+func (f *gateFlags) modelNotes(inv *invocation) []string {
+	if f.pkg != "" || len(f.with) > 0 {
+		return nil
+	}
+	if f.variant == "" {
+		return []string{"the models of database designs are compared only if -variant names them"}
+	}
+	return designsOf(inv.variants).ModelNote(split(f.variant))
+}

@@ -1,0 +1,85 @@
+package command
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/build"
+	"xidlab/core"
+	"xidlab/internal/testfile"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
+)
+
+// lenient accepts the rollback of an unknown xid, which workload txn never tries.
+type lenient struct{ core.Manager }
+
+func (m lenient) Rollback(x core.Xid) error {
+	if m.Status(x) == core.Unallocated {
+		return nil
+	}
+	return m.Manager.Rollback(x)
+}
+
+func TestConformanceFailureReachesTheReport(t *testing.T) {
+	t.Chdir(t.TempDir())
+	inv := testInvocation(nil, nil)
+	inv.variants = []variants.Variant{{Name: "lenient", New: func() core.Manager { return lenient{rwmutex.New()} }}}
+	code, out, log := inv.capture(t.Context(), strings.Fields("check -workload txn -duration 1s -pinned=false -clock counter -save results")...)
+	if code != exitFailed {
+		t.Errorf("exit code %d", code)
+	}
+	contains(t, out+log, "  FAIL ", "broken by lenient")
+	files, _ := filepath.Glob("results/*")
+	out, _ = succeed(t, append([]string{"report"}, files...)...)
+	contains(t, out, "Excluded for failing a correctness check: lenient")
+}
+
+func TestUnusableNew(t *testing.T) {
+	shared := rwmutex.New()
+	for want, open := range map[string]func() core.Manager{
+		"returns nil":  func() core.Manager { return nil },
+		"returns nil;": func() core.Manager { return (*rwmutex.Manager)(nil) },
+		"twice":        func() core.Manager { return shared },
+		`"no config"`:  func() core.Manager { panic("no config") },
+	} {
+		inv := testInvocation(nil, nil)
+		inv.variants = []variants.Variant{{Name: "mine", New: open}}
+		if code, _, log := inv.capture(t.Context(), "check"); code != exitUsage || !strings.Contains(log, want) {
+			t.Errorf("exit code %d, %q; want %q", code, log, want)
+		}
+	}
+}
+
+func TestOutOfMemoryIsNoViolation(t *testing.T) {
+	const frame = "m/mine.New()\n\t/m/mine/mine.go:7 +0x1\n"
+	designs := []build.Design{{Variant: "mine", ImportPath: "m/mine"}}
+	for crash, want := range map[string]int{frame: exitFailed, "runtime.(*mcache).allocLarge(0x1)\n\tmcache.go:1\n" + frame: exitEnvironment} {
+		if err := crashError(crash, designs); exitCode(err) != want {
+			t.Errorf("%v: exit code %d, want %d", err, exitCode(err), want)
+		}
+	}
+}
+
+func TestOutputsLabelModels(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const label = "procarray (PostgreSQL 14) is a model of a design"
+	for _, line := range []string{
+		"run -variant epoch,procarray -workload txn -threads 1 -slices 1 -duration 1ms -pinned=false",
+		"check -variant procarray -workload txn -duration 1s -pinned=false -clock counter",
+		"check -isolation -variant procarray -duration 100ms",
+		"compare epoch procarray",
+		"report",
+	} {
+		_, out, _ := command(t, strings.Fields(line)...)
+		contains(t, strings.Join(strings.Fields(out), " "), label)
+	}
+	for _, pattern := range []string{"*.bench", "*.html", "*.json", "*-overview.svg", "*-throughput-txn.svg"} {
+		files, _ := filepath.Glob("results/*/" + pattern)
+		if len(files) != 1 {
+			t.Fatalf("%s matches %q", pattern, files)
+		}
+		contains(t, testfile.Read(t, files[0]), "PostgreSQL", "model")
+	}
+}
