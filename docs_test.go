@@ -1,10 +1,8 @@
 package xidlab
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"go/format"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,37 +13,6 @@ import (
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
 )
-
-// TestContributing carries out the walk-through of CONTRIBUTING.md in an overlay of
-// the module: the package, the line, and the commands.
-func TestContributing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command; run without -short")
-	}
-	t.Parallel()
-	page := testfile.Read(t, "CONTRIBUTING.md")
-	list := strings.Replace(testfile.Read(t, "variants/variants.go"), "\t\"xidlab/variants/rwmutex\"\n", "\t\"xidlab/variants/plain\"\n\t\"xidlab/variants/rwmutex\"\n", 1)
-	end := strings.LastIndex(list, "}\n")
-	sources := map[string]string{
-		"variants/plain/plain.go": block(t, page, "go", 0),
-		"variants/variants.go":    list[:end] + block(t, page, "go", 1) + list[end:],
-	}
-	dir := workDir(t, sources)
-	for command := range strings.Lines(block(t, page, "sh", 0)) {
-		out := run(t, dir, command)
-		if strings.Contains(command, "go test") && !strings.Contains(out, "ok") || strings.Contains(out, "no tests to run") {
-			t.Errorf("%s tested nothing:\n%s", command, out)
-		}
-		if strings.Contains(command, "xbench") && !strings.Contains(out, "plain") {
-			t.Errorf("%s does not know the new variant:\n%s", command, out)
-		}
-	}
-	for name, text := range sources {
-		if formatted, err := format.Source([]byte(text)); err != nil || string(formatted) != text {
-			t.Errorf("%s of the walk-through is not formatted (%v)", name, err)
-		}
-	}
-}
 
 // TestReadme runs what README.md says under "More commands", and checks that its
 // "Two commands" are those that CI runs.
@@ -58,8 +25,8 @@ func TestReadme(t *testing.T) {
 	if testing.Short() {
 		t.Skip("the rest builds the command and measures; run without -short")
 	}
-	dir := workDir(t, nil)
-	for _, n := range []int{1, 2} {
+	dir := workDir(t)
+	for _, n := range []int{3, 4} {
 		for command := range strings.Lines(block(t, page, "sh", n)) {
 			out := run(t, dir, command)
 			for _, v := range []string{"rwmutex", "epoch"} {
@@ -88,21 +55,14 @@ func block(t *testing.T, page, language string, n int) string {
 }
 
 // workDir returns a directory in which run starts programs, so that they write nothing
-// into the module. They are built in the module, which keeps the build cache valid, with
-// sources laid over it.
-func workDir(t *testing.T, sources map[string]string) string {
+// into the module. They are built in the module, which keeps the build cache valid.
+func workDir(t *testing.T) string {
 	t.Helper()
-	dir, replace := t.TempDir(), map[string]string{}
-	for name, text := range sources {
-		replace[name] = filepath.Join(dir, name)
-		testfile.Write(t, replace[name], text)
-	}
-	overlay, jsonErr := json.Marshal(struct{ Replace map[string]string }{replace})
+	dir := t.TempDir()
 	inputs, absErr := filepath.Abs("harness")
-	if err := errors.Join(jsonErr, absErr, os.Symlink(inputs, filepath.Join(dir, "harness"))); err != nil {
+	if err := errors.Join(absErr, os.Symlink(inputs, filepath.Join(dir, "harness"))); err != nil {
 		t.Fatal(err)
 	}
-	testfile.Write(t, filepath.Join(dir, "overlay.json"), string(overlay))
 	testfile.Write(t, filepath.Join(dir, "enter"), `cd "$(dirname "$0")" && exec "$@"`)
 	return dir
 }
@@ -110,23 +70,29 @@ func workDir(t *testing.T, sources map[string]string) string {
 // shorter has the flags that cut a command short, by a part of its line. Long runs
 // take the commands as they are written.
 var shorter = map[string]string{
-	"xbench run ":     " -duration 1ms -slices 1 -threads 1",
-	"xbench explore ": " -program snapshot -progress=false",
-	" -duration ":     " -duration 100ms",
+	"xbench run ":        " -duration 1ms -slices 1 -threads 1",
+	"xbench explore ":    " -program snapshot -progress=false",
+	"xbench check -with": " -duration 100ms",
+	"xbench run -with":   " -workload txn,retain",
+	" -duration ":        " -duration 100ms",
 }
 
-// run runs a documented go command. See workDir.
-func run(t *testing.T, dir, command string) string {
-	t.Helper()
+func shortened(command string) string {
 	line := strings.TrimSpace(command)
 	for part, flags := range shorter {
 		if strings.Contains(command, part) && !testsize.Long() {
 			line += flags
 		}
 	}
+	return line
+}
+
+// run runs a documented go command. See workDir.
+func run(t *testing.T, dir, command string) string {
+	t.Helper()
+	line := shortened(command)
 	cmd := exec.Command("sh", "-c", line)
-	// Vet cannot enter a directory that only the overlay has.
-	cmd.Env = append(os.Environ(), fmt.Sprintf(`GOFLAGS=%s -vet=off '-overlay=%s/overlay.json' '-exec=sh "%[2]s/enter"'`, os.Getenv("GOFLAGS"), dir))
+	cmd.Env = append(os.Environ(), fmt.Sprintf(`GOFLAGS=%s '-exec=sh "%s/enter"'`, os.Getenv("GOFLAGS"), dir))
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%s: %v\n%s", line, err, out)

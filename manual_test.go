@@ -16,7 +16,7 @@ func TestManualCommands(t *testing.T) {
 		t.Skip("builds the command; run without -short")
 	}
 	t.Parallel()
-	dir := workDir(t, nil)
+	dir := workDir(t)
 	for _, page := range []string{"docs/verification.md", "docs/isolation.md"} {
 		for command := range strings.Lines(block(t, testfile.Read(t, page), "sh", 0)) {
 			if run(t, dir, command) == "" {

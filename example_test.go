@@ -1,0 +1,131 @@
+package xidlab
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/internal/testfile"
+)
+
+// A shell runs a user's commands in a folder outside the clone.
+type shell struct {
+	*testing.T
+	dir string
+	env []string
+}
+
+// expect checks a command's exit code, and that its output matches every pattern.
+func (s shell) expect(line string, code int, patterns ...string) string {
+	s.Helper()
+	cmd := exec.CommandContext(s.Context(), "sh", "-c", line)
+	cmd.Dir, cmd.Env = s.dir, slices.Concat(os.Environ(), s.env)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState.ExitCode() != code {
+		s.Fatalf("%s: %v, want exit code %d\n%s", line, err, code, out)
+	}
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).Match(out) {
+			s.Errorf("%s: no %s in:\n%s", line, pattern, out)
+		}
+	}
+	return string(out)
+}
+
+// manager writes the example into a folder, with pairs of old and new text replaced.
+func (s shell) manager(folder string, edits ...string) (source string) {
+	s.Helper()
+	source = testfile.Read(s.T, "example/mine/mine.go")
+	for edit := range slices.Chunk(edits, 2) {
+		if !strings.Contains(source, edit[0]) {
+			s.Fatalf("the example has no %q", edit[0])
+		}
+		source = strings.Replace(source, edit[0], edit[1], 1)
+	}
+	testfile.Write(s.T, filepath.Join(s.dir, folder, "mine.go"), source)
+	return source
+}
+
+// exampleModule copies the example.
+func exampleModule(t *testing.T) shell {
+	if testing.Short() {
+		t.Skip("builds the command; run without -short")
+	}
+	clone, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := shell{t, filepath.Join(t.TempDir(), "my module"), []string{"XIDLAB=" + clone, "GOWORK=off"}}
+	s.manager("mine")
+	for _, name := range []string{"go.mod", "go.sum"} {
+		testfile.Write(t, filepath.Join(s.dir, name), testfile.Read(t, "example/"+name))
+	}
+	s.expect(`go mod edit -replace=xidlab="$XIDLAB"`, 0)
+	return s
+}
+
+func TestExample(t *testing.T) {
+	t.Parallel()
+	s := exampleModule(t)
+	want := [][]string{
+		{`mine: conformance suite: [1-9]\d* passed, 0 failed`, `skipped for lack of (?s:.*)core.Retainer`},
+		{`mine`, `complete`},
+		{`rwmutex .* procarray .* mine\n`, `Skipped\s+for\s+mine:\s+retain\s+\(needs\s+core.Retainer\)`},
+		{`report.html`},
+	}
+	for i, line := range slices.Collect(strings.Lines(block(t, testfile.Read(t, "README.md"), "sh", 2))) {
+		s.expect(shortened(line), 0, want[i]...)
+	}
+	s.expect("cat report.html", 0, `keeps a commit log in one slice`, `\d+ conformance checks`, `-save results -with ./mine`)
+	s.expect("go tool xbench compare procarray mine -row Txn -margin 1000 | cat", 0, `B +mine`, `model of a design`)
+
+	// Begin writes under a read lock.
+	source := s.manager("internal/racy", "m.mu.Lock()\n\tdefer m.mu.Unlock()", "m.mu.RLock()\n\tdefer m.mu.RUnlock()")
+	before, _, _ := strings.Cut(source, "m.log = append")
+	place := fmt.Sprintf(`mine\.go:%d\b`, 1+strings.Count(before, "\n"))
+	out := s.expect("go tool xbench explore -with ./internal/racy -variant racy -progress=false -program 'Begin || Begin'", 1, `data race`, place)
+	s.expect(regexp.MustCompile(`go (run|tool) .*-replay .*`).FindString(out), 1, `data race`, place)
+
+	s.manager("fatal", "m.mu.Lock()\n", "")
+	s.expect("go tool xbench check -with ./fatal -variant fatal", 1, `xbench check: fatal crashed at .*mine\.go:\d+ .*\n$`)
+
+	s.manager("spawns", "m.csn++", "go m.PeekNext()")
+	s.expect("go tool xbench explore -with ./spawns", 2, `^xbench explore: spawns/mine\.go:\d+.*\n$`)
+}
+
+func TestUnusablePackages(t *testing.T) {
+	t.Parallel()
+	s := exampleModule(t)
+	s.manager("nameless", "func New(", "func Open(")
+	s.manager("broken", "m.csn++", "m.cns++")
+	s.manager("partial", "Ordered()", "Sorted()")
+	s.manager("sized", "New()", "New(size int)")
+	s.manager("value", "*Manager {\n\treturn &", "Manager {\n\treturn ")
+	s.manager("command", "package mine", "package main")
+	s.manager("epoch")
+	s.env = append(s.env, "XBENCH="+strings.TrimSpace(s.expect("go tool -n xbench >/dev/null 2>&1; go tool -n xbench", 0)))
+	for args, want := range map[string]string{
+		"run -with ./nameless":              `package mine has no New: add func New`,
+		"check -with ./broken":              `does not compile: broken/mine.go:\d+:\d+: m.cns undefined`,
+		"gate -base HEAD -with ./partial":   `is no core.Manager: give it the method Ordered\(\) bool`,
+		"list -with ./sized":                `mine.go:\d+: the type of New is func\(size int\)`,
+		"list -with ./value":                `let New return \*mine.Manager`,
+		"explore -with ./command":           `package main cannot be imported`,
+		"run -with ./epoch":                 `"epoch" is taken.*NAME=PACKAGE`,
+		"run -with 'a b=./mine'":            `"a b" cannot be a variant name`,
+		"run -with ./absent":                `there is no folder`,
+		"run -with mine/mine.go":            `is a file`,
+		"run -with ./...":                   `name each package`,
+		"check -with ./mine -variant epoch": `leaves out everything that -with adds`,
+		"run -variant mine":                 `-with PACKAGE adds your own`,
+	} {
+		s.expect(`"$XBENCH" `+args, 2, `^xbench \w+: .*`+want+`.*\n$`)
+	}
+	s.expect(`PATH= "$XBENCH" run -with ./mine`, 4, `there is no go command`)
+	s.expect(`rm go.sum && echo 'module other' >go.mod && "$XBENCH" run -with ./mine`, 2, `does not require a current xidlab: run go mod edit`)
+}

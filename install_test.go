@@ -1,0 +1,84 @@
+package xidlab
+
+import (
+	"bytes"
+	"flag"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/mod/module"
+	"golang.org/x/mod/zip"
+
+	"xidlab/internal/testfile"
+)
+
+var install = flag.Bool("install", false, "test the installation: needs git and the module proxy, and compiles xidlab again")
+
+// TestInstallation follows the README in empty folders.
+func TestInstallation(t *testing.T) {
+	if !*install {
+		t.Skip("needs git and the module proxy: run with -install")
+	}
+	const host = "git.example.test"
+	release := module.Version{Path: host + "/xidlab.git", Version: "v0.2.0"}
+	root := t.TempDir()
+	repository := filepath.Join(root, "xidlab")
+	clone := shell{t, ".", []string{
+		"ROOT=" + root, "GOWORK=off", "GIT_CONFIG_GLOBAL=" + filepath.Join(root, "gitconfig"), "GIT_ALLOW_PROTOCOL=file:https",
+	}}
+	testfile.Write(t, filepath.Join(root, "gitconfig"),
+		"[user]\nname = test\nemail = test@example.test\n[url \"file://"+root+"\"]\ninsteadOf = https://"+host+"\n[safe]\ndirectory = *\n")
+	const commit = "git init -q && git add -A && git commit -qm release"
+	clone.expect(`mkdir "$ROOT/xidlab" && git ls-files -zco --exclude-standard | tar -c --null -T - | tar -x -C "$ROOT/xidlab" &&
+		cd "$ROOT/xidlab" && `+commit+" && git tag "+release.Version, 0)
+	value := func(line string) string { return strings.TrimSpace(clone.expect(line, 0)) }
+	proxies := "file://" + value("go env GOMODCACHE") + "/cache/download," + value("go env GOPROXY")
+
+	// Each user starts with an empty module cache. Its path is the same, so they share builds.
+	user := func(t *testing.T, env ...string) shell {
+		s := shell{t, t.TempDir(), slices.Concat(clone.env, []string{
+			"XIDLAB=" + release.String(), "GOMODCACHE=" + filepath.Join(root, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
+		}, env)}
+		s.expect(`rm -rf "$ROOT/modules"; set -e; `+block(t, testfile.Read(t, "README.md"), "sh", 1), 0)
+		s.manager("mine")
+		s.expect("go tool xbench version", 0, `^xbench v0\.2\.0,`)
+		s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false"), 0, `"xbench": *"v0\.2\.0"`, `"variant": *"mine"`)
+		return s
+	}
+	t.Run("git URL", func(t *testing.T) { user(t, "GOPRIVATE="+host, "GOPROXY="+proxies) })
+	t.Run("module zip", func(t *testing.T) {
+		var archive bytes.Buffer
+		if err := zip.CreateFromDir(&archive, release, repository); err != nil {
+			t.Fatal(err)
+		}
+		for ext, text := range map[string]string{".zip": archive.String(), ".mod": testfile.Read(t, "go.mod"), ".info": `{"Version":"v0.2.0"}`} {
+			testfile.Write(t, filepath.Join(root, "proxy", release.Path, "@v", release.Version+ext), text)
+		}
+		s := user(t, "GOPROXY=file://"+root+"/proxy,"+proxies)
+		s.expect(shortened("go tool xbench explore -with ./mine -variant mine"), 0, `complete`)
+	})
+
+	t.Run("go install", func(t *testing.T) {
+		s := exampleModule(t)
+		s.env = append(s.env, clone.env...)
+		for _, vcs := range []string{"true", "false"} {
+			s.expect(`cd "$XIDLAB" && GOBIN="$ROOT" go install -buildvcs=`+vcs+` ./cmd/xbench`, 0)
+			s.expect(`"$ROOT/xbench" version`, 0, value("git rev-parse --short=12 HEAD")+`|xbench v[\d.]+[+,]`)
+		}
+		s.expect(`cd "$ROOT" && `+shortened("./xbench explore -variant epoch"), 0, `complete`)
+
+		// The gate counts allocations, so its verdict does not depend on speed.
+		testfile.Write(t, filepath.Join(s.dir, "mine/mine_test.go"), "package mine\n\nfunc BenchmarkWorkload() {}\n")
+		s.expect(commit, 0)
+		s.manager("mine", "m.csn++", "m.csn++\n\tsink = new([64]int)", "type entry", "var sink *[64]int\n\ntype entry")
+		s.expect(`"$ROOT/xbench" gate -base HEAD -with ./mine -workload txn,retain -layouts 1 -budget 1h -disturbed`, 1,
+			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine skips itself`)
+
+		// Without the tool line, go.mod lists nothing that xbench needs, and stays so.
+		s.expect(`go mod edit -droptool=xidlab/cmd/xbench && go mod tidy && `+commit, 0)
+		s.expect(`"$ROOT/xbench" list -with ./mine`, 0, `mine +example.com/mvcc/mine`)
+		s.expect(`git status --porcelain`, 0, `^$`)
+	})
+}
