@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"xidlab/core"
-	shipped "xidlab/core/ssi"
 	"xidlab/internal/fault"
+	"xidlab/internal/ledger/contract"
 	"xidlab/internal/mutation"
 	"xidlab/variants/internal/mutants/generated/commitcache"
 	"xidlab/variants/internal/mutants/generated/epoch"
@@ -36,13 +36,13 @@ var Faults = slices.Concat(
 	faultsOf("ssi", smallEpoch(epoch.Options{Block: 1})), // these need commits that share a CSN
 	faultsOf("rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),
 	faultsOf("procarray", func() core.Manager {
-		return procarray.With(procarray.Options{Connections: 2, IdleSlots: 2, Serializable: shipped.Small()})
+		return procarray.With(procarray.Options{Connections: 2, IdleSlots: 2, Serializable: contract.SSIOptions(ssi.Small())})
 	}),
 	faultsOf("readview", func() core.Manager {
-		return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: shipped.Small()})
+		return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: contract.SSIOptions(ssi.Small())})
 	}),
 	faultsOf("commitcache", func() core.Manager {
-		return commitcache.With(commitcache.Options{Entries: 4, Serializable: shipped.Small()})
+		return commitcache.With(commitcache.Options{Entries: 4, Serializable: contract.SSIOptions(ssi.Small())})
 	}),
 )
 
