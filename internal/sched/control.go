@@ -69,8 +69,9 @@ type Undecided string
 type Stuck string
 
 const (
-	pauseTicks = 1 << 18 // a thread with this many accesses between steps may be polling plain memory
-	maxTicks   = 1 << 26
+	pauseTicks  = 1 << 18 // a thread with this many accesses between steps may be polling plain memory
+	threadTicks = 1 << 22 // the limit between steps
+	setupTicks  = 1 << 26 // the limit outside the threads, where tables are initialized
 )
 
 // tick precedes each access of instrumented code, and breaks loops that take no step. It
@@ -81,7 +82,7 @@ func tick() *Execution {
 	case x == nil:
 		if explorations.Load() > 0 {
 			controlled.ticks++
-			checkTicks(controlled.ticks)
+			checkTicks(controlled.ticks, setupTicks)
 		}
 	case x.unwinding:
 		panic(unwind{}) // again: the code has recovered, or could spin in a deferred call
@@ -91,15 +92,15 @@ func tick() *Execution {
 			if x.failure != nil {
 				panic(unwind{})
 			}
-			checkTicks(t.ticks)
+			checkTicks(t.ticks, threadTicks)
 			Pause()
 		}
 	}
 	return x
 }
 
-func checkTicks(n int) {
-	if n >= maxTicks {
+func checkTicks(n, limit int) {
+	if n >= limit {
 		panic(Undecided(fmt.Sprintf("%s still runs after %d memory accesses: end the loop, or use smaller sizes", Where(), n)))
 	}
 }

@@ -92,11 +92,18 @@ func (j *Job) String() string {
 // CheckExplorable refuses, before any worker starts, a variant whose synchronization is
 // plainly invisible to the explorer. Each search repeats the check on its own program.
 func CheckExplorable(v variants.Variant) error {
-	var err error
-	// A panic is left for the searches to report.
-	sched.Sequential(func() {
-		_, err = explore.Search(context.Background(), v.Small, explore.Program{Text: "Begin || Begin"}, sched.Config{MaxExecutions: 1})
+	ended := make(chan error, 1)
+	go sched.Sequential(func() {
+		defer close(ended) // a panic is left for the searches to report
+		_, err := explore.Search(context.Background(), v.Small, explore.Program{Text: "Begin || Begin"}, sched.Config{MaxExecutions: 1})
+		ended <- err
 	})
+	var err error
+	select {
+	case err = <-ended:
+	case <-time.After(grace):
+		err = fmt.Errorf("%w: two calls of Begin hang", explore.ErrInvisible)
+	}
 	if errors.Is(err, explore.ErrInvisible) {
 		return fmt.Errorf("variant %q gets %w; instrument its package with xbench explore -with, test it with xbench check, or choose others with -variant", v.Name, err)
 	}

@@ -1,0 +1,31 @@
+//go:build sim
+
+package search
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+)
+
+func TestSkippedAndUndecided(t *testing.T) {
+	var jobs []Job
+	for _, name := range []string{"split", "split", "pins", "guards"} {
+		jobs = append(jobs, Job{Layer: layerExplore, Variant: "mine", Program: explore.Program{Name: name}})
+	}
+	e := Evidence(jobs, []*Outcome{
+		{Stats: sched.Stats{Exhausted: true}}, new(outcomeOf(explore.ErrInvisible)),
+		{Lacks: []string{"Retainer", "Pinner"}}, {Lacks: []string{"Retainer"}},
+	}, "xbench")
+	if s := e.Find("split", "mine"); s.State != evidence.NotSearched {
+		t.Errorf("a search with an undecided part is saved as %q", s.State)
+	}
+	var b strings.Builder
+	const want = "mine: skipped 2 of the programs; it lacks Pinner, Retainer\n"
+	if err := Print(&b, e); err != nil || !strings.Contains(b.String(), want) || strings.Contains(b.String(), "guards") {
+		t.Errorf("%v:\n%s", err, &b)
+	}
+}
