@@ -85,8 +85,7 @@ func (r *Recorder) Worker(i int) *Worker { return r.workers[i] }
 // Manager returns what a [workload.Load] is started on: calls of the load itself
 // are those of a worker beside the others, and its workers get theirs. It offers
 // what the manager offers if that is everything, or everything but groups;
-// otherwise it offers nothing beyond [core.Manager], as loads would take it for
-// one that has all.
+// otherwise it is a plain [core.Manager], in which [workload.Capability] finds the rest.
 func (r *Recorder) Manager() workload.PerWorker {
 	own := r.workers[len(r.workers)-1]
 	switch {
@@ -108,6 +107,9 @@ func WorkerOf(m core.Manager) (*Worker, bool) {
 
 func (w *Worker) recording() *Worker { return w }
 
+// Proxied implements [workload.Proxy].
+func (w *Worker) Proxied() (manager, wrapper core.Manager) { return w.m, w }
+
 type (
 	complete struct {
 		*preparing
@@ -126,6 +128,7 @@ type (
 
 	plain interface {
 		core.Manager
+		workload.Proxy
 		recording() *Worker
 	}
 	allButGroups interface {

@@ -23,11 +23,11 @@ type calls struct {
 
 func newCalls(m core.Manager) calls {
 	c := calls{m: m}
-	c.r, _ = m.(core.Retainer)
-	c.p, _ = m.(core.Pruner)
-	c.s, _ = m.(core.Serializer)
+	c.r, _ = Capability[core.Retainer](m)
+	c.p, _ = Capability[core.Pruner](m)
+	c.s, _ = Capability[core.Serializer](m)
 	var ok bool
-	if c.a, ok = m.(core.CommittedAllocator); !ok {
+	if c.a, ok = Capability[core.CommittedAllocator](m); !ok {
 		c.a = beginCommit{m}
 	}
 	return c

@@ -83,3 +83,18 @@ func TestOutputsLabelModels(t *testing.T) {
 		contains(t, testfile.Read(t, files[0]), "PostgreSQL", "model")
 	}
 }
+
+func TestCheckUsesAnySetOfCapabilities(t *testing.T) {
+	inv := testInvocation(nil, nil)
+	inv.variants = []variants.Variant{{Name: "guards", New: func() core.Manager {
+		m := rwmutex.New()
+		return struct {
+			core.Manager
+			core.Retainer
+		}{m, m}
+	}}}
+	code, out, log := inv.capture(t.Context(), strings.Fields("check -workload retain,rollback,pgbench-mixed -duration 1s -pinned=false -clock counter")...)
+	if code != exitOK || strings.Count(out, "does not run") != 1 || !strings.Contains(out, "does not run rollback") {
+		t.Errorf("exit code %d\n%s%s", code, out, log)
+	}
+}

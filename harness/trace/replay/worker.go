@@ -76,11 +76,11 @@ type held struct {
 
 func newWorker(r *run, m core.Manager, tp tape) *worker {
 	w := &worker{run: r, m: m, tape: tp, lag: hdrhistogram.New(1, int64(core.MaxXid), 3)}
-	w.allocator, _ = m.(core.CommittedAllocator)
-	w.grouper, _ = m.(core.GroupCommitter)
-	w.retainer, _ = m.(core.Retainer)
-	w.pruner, _ = m.(core.Pruner)
-	w.serial, _ = m.(core.Serializer)
+	w.allocator, _ = workload.Capability[core.CommittedAllocator](m)
+	w.grouper, _ = workload.Capability[core.GroupCommitter](m)
+	w.retainer, _ = workload.Capability[core.Retainer](m)
+	w.pruner, _ = workload.Capability[core.Pruner](m)
+	w.serial, _ = workload.Capability[core.Serializer](m)
 	w.live = make([]session, w.tape.sessions)
 	for i := range w.live {
 		w.live[i].xids = make([]held, 0, w.maxLive)
