@@ -89,26 +89,27 @@ func activeTable(out *cells, f *file, _ *call, _ style) grid {
 	return g
 }
 
-// workloadTable is every workload but those, with ratios to the baseline.
-func workloadTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: append([]string{"workload", "threads"}, format.Codes(variantsOf(f.run))...), left: 1}
+// workloadTable is every workload but those, with ratios to the first variant.
+func workloadTable(out *cells, f *file, c *call, _ style) grid {
+	shown := splitComma(cmp.Or(c.opt("variants"), strings.Join(variantsOf(f.run), ",")))
+	g := grid{head: append([]string{"workload", "threads"}, format.Codes(shown)...), left: 1}
 	for _, w := range workloadsOf(f.run) {
 		if strings.HasPrefix(w, "txn-snapshot/") {
 			continue
 		}
 		for _, threads := range threadsOf(f.run) {
 			row := []string{"`" + w + "`", strconv.Itoa(threads)}
-			for _, v := range variantsOf(f.run) {
+			for _, v := range shown {
 				cell := out.at("ns %s %s threads=%d", w, v, threads)
-				if v != result.Baseline {
-					cell += " " + out.ratio(f, w, v, threads)
+				if v != shown[0] {
+					cell += " " + out.ratio(f, w, v, shown[0], threads)
 				}
 				row = append(row, cell)
 			}
 			g.rows = append(g.rows, row)
 		}
 	}
-	g.note = "In brackets: the median ratio of paired samples to `" + result.Baseline + "`, bold if its interval is below one. It can differ from the ratio of the medians."
+	g.note = "In brackets: the median ratio of paired samples to `" + shown[0] + "`, bold if its interval is below one. It can differ from the ratio of the medians."
 	if note := out.note(); note != "" {
 		g.note += " " + note
 	}
@@ -116,8 +117,8 @@ func workloadTable(out *cells, f *file, _ *call, _ style) grid {
 }
 
 // ratio is a ratio to the baseline in brackets.
-func (c *cells) ratio(f *file, workload, variant string, threads int) string {
-	l, err := c.e.pair(f, filter{workload: workload, threads: strconv.Itoa(threads)}, variant, result.Baseline)
+func (c *cells) ratio(f *file, workload, variant, baseline string, threads int) string {
+	l, err := c.e.pair(f, filter{workload: workload, threads: strconv.Itoa(threads)}, variant, baseline)
 	if err != nil || l.N == 0 {
 		c.err = cmp.Or(c.err, err)
 		return "(–)"
