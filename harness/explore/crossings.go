@@ -1,5 +1,11 @@
 package explore
 
+import (
+	"strings"
+
+	"xidlab/core"
+)
+
 // forms has each operation of a manager without serializable transactions once, as it can be called after
 // crossingSetup; Includes twice, since what it needs depends on whom it is asked
 // about.
@@ -40,4 +46,21 @@ func Crossings() (programs []Program) {
 	cross(crossingSetup, forms, nil)
 	cross(serialSetup, serialForms, plainForms)
 	return programs
+}
+
+// fitSetup removes from a crossing's set-up what m cannot do. Otherwise every crossing would
+// be skipped, and operations that block would pass as wait-free.
+func fitSetup(text string, m core.Manager) string {
+	threads, ok := strings.CutPrefix(text, crossingSetup)
+	if !ok {
+		return text
+	}
+	setup := crossingSetup
+	if _, ok := m.(core.Pinner); !ok {
+		setup = strings.Replace(setup, " Pin(1)", "", 1)
+	}
+	if _, ok := m.(core.Retainer); !ok && !strings.Contains(threads, "(g)") {
+		setup = strings.Replace(setup, " g=Retain", "", 1)
+	}
+	return setup + threads
 }

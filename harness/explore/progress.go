@@ -46,12 +46,13 @@ const progressSteps = 1000
 // It is wait-free, so far as these programs show, if the number of its accesses
 // has a bound however much others interfere; see Ladders.
 func Progress(ctx context.Context, open func() core.Manager, p Program, executions int) ([]OpProgress, error) {
+	defer sched.Control()()
+	m := open()
+	p.Text = fitSetup(p.Text, m)
 	s, err := p.parse()
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
-	defer sched.Control()()
-	m := open()
 	if len(capabilitiesOf(m).lacks(s.needs)) > 0 {
 		return nil, nil
 	}
