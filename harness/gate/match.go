@@ -162,7 +162,7 @@ func (e *Experiment) place(c *candidate) {
 		report(Inconclusive, errTimeUp.Error())
 	case c.is(skips, absent), b.status == absent && e.AllowRemoved:
 		e.Removed = append(e.Removed, c.Benchmark)
-	case c.is(absent, skips), c.is(absent, works) && e.AllowNew:
+	case c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)):
 		e.New = append(e.New, c.Benchmark)
 	case c.is(works, absent):
 		report(Error, fmt.Sprintf("it is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))

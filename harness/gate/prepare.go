@@ -30,6 +30,8 @@ type Options struct {
 	Tests map[string][]byte
 	// AllowNew: a benchmark that only the working tree has is no error.
 	AllowNew bool
+	// MayBeNew, if set, selects benchmarks to which that applies even without AllowNew.
+	MayBeNew func(Benchmark) bool
 	// AllowRemoved permits benchmarks that only the base has.
 	AllowRemoved bool
 	// KeepGoing gives a benchmark that cannot be compared the verdict Error, and judges

@@ -205,6 +205,9 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 	}
 	if _, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
 		o.Same = []string{gateSame}
+		if f.variant == "" {
+			o.MayBeNew = ofModel
+		}
 	}
 	if f.pkg != "" && f.base != "" {
 		o.ContentionCPUs = 1

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"xidlab/cli/internal/build"
+	"xidlab/harness/gate"
+	"xidlab/variants"
 )
 
 // findDesigns resolves -with, and returns the folder in which the gate runs.
@@ -56,7 +59,7 @@ func (f *gateFlags) gated(inv *invocation) (names, packages []string, err error)
 		if !builtIn(v) {
 			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
 		}
-		if v.Models == "" || f.variant != "" {
+		if v.Models == "" || f.variant != "" || !f.quick {
 			names = append(names, v.Name)
 		}
 	}
@@ -68,8 +71,17 @@ func (f *gateFlags) modelNotes(inv *invocation) []string {
 	if f.pkg != "" || len(f.with) > 0 {
 		return nil
 	}
-	if f.variant == "" {
-		return []string{"the models of database designs are compared only if -variant names them"}
+	if f.variant == "" && f.quick {
+		return []string{"-quick leaves out the models of database designs, unless -variant names them"}
 	}
-	return designsOf(inv.variants).ModelNote(split(f.variant))
+	names, _, _ := f.gated(inv) // options has reported any error
+	return designsOf(inv.variants).ModelNote(names)
+}
+
+// ofModel reports whether a built-in benchmark runs a model. The released xidlab has none,
+// and must remain usable as a base without -allow-new.
+func ofModel(b gate.Benchmark) bool {
+	return slices.ContainsFunc(variants.All, func(v variants.Variant) bool {
+		return v.Models != "" && strings.HasSuffix(b.Bench, "/variant="+v.Name)
+	})
 }
