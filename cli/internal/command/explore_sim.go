@@ -38,7 +38,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		return w.Flush()
 	}
 	if f.replay != "" {
-		return replayFile(ctx, inv, f.replay)
+		return replayFile(ctx, inv, f)
 	}
 	if f.starvation {
 		return checkStarvation(ctx, inv, f)
@@ -165,11 +165,14 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (*evidence.Explore, search.Waits, error) {
 	started := time.Now()
 	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget, Least: time.Second}.Run(ctx, jobs, done)
-	e := search.Evidence(jobs, outcomes, simCommand())
+	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
 	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
 	return e, search.GatherWaits(jobs, outcomes), err
 }
+
+// command is the start of a shell command that explores the same variants.
+func (f *exploreFlags) command() string { return simCommand() + " explore" + f.with.suffix() }
 
 // checkPool validates -budget and -processes.
 func checkPool(budget time.Duration, processes int) error {
@@ -239,7 +242,7 @@ func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.
 		fmt.Fprintf(inv.out, "%s: %s\n", j, o.Error)
 		return
 	}
-	r, file, err := search.WriteViolation(f.out, simCommand(), j, o)
+	r, file, err := search.WriteViolation(f.out, f.command(), j, o)
 	if err := r.WriteText(inv.out); err != nil {
 		fmt.Fprintln(inv.log, "xbench explore:", err)
 	}
@@ -251,8 +254,8 @@ func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.
 }
 
 // replayFile shows a violation again.
-func replayFile(ctx context.Context, inv *invocation, name string) error {
-	r, err := search.Replay(ctx, name, simCommand(), inv.variants)
+func replayFile(ctx context.Context, inv *invocation, f *exploreFlags) error {
+	r, err := search.Replay(ctx, f.replay, f.command(), inv.variants)
 	if err != nil {
 		return usageError(err)
 	}

@@ -81,7 +81,7 @@ func TestMistakes(t *testing.T) {
 			t.Errorf("%s:\n%s", m.Program.Name, v.Markdown())
 		}
 		// The command that the file gives finds it again.
-		words := strings.Fields(strings.TrimPrefix(v.Replay, "go run -tags sim ./cmd/xbench "))
+		words := strings.Fields(strings.TrimPrefix(v.Replay, "go run -tags sim xidlab/cli/internal/command "))
 		from, to := slices.Index(words, "-program")+1, slices.Index(words, "-progress=false")
 		args := slices.Concat(words[:from], []string{strings.Trim(strings.Join(words[from:to], " "), "'")}, words[to:], []string{"-o", filepath.Join(t.TempDir(), "found")})
 		if code, text, log := command(t, args...); code != exitFailed || !strings.Contains(text, v.Kind) {

@@ -12,14 +12,14 @@ import (
 	"xidlab/variants"
 )
 
-// Evidence summarises the searches. xbench is the shell command that runs this program.
-func Evidence(jobs []Job, outcomes []*Outcome, xbench string) *evidence.Explore {
+// Evidence summarises the searches. command runs xbench explore on these variants.
+func Evidence(jobs []Job, outcomes []*Outcome, command string) *evidence.Explore {
 	e := &evidence.Explore{}
 	t := gather(jobs, outcomes)
 	for _, p := range t.programs {
 		for _, s := range t.subjects {
 			if c := t.cells[[2]string{p, s}]; c != nil {
-				e.Searches = append(e.Searches, c.evidence(xbench))
+				e.Searches = append(e.Searches, c.evidence(command))
 			}
 		}
 	}
@@ -54,7 +54,7 @@ func (c *cell) state() string {
 	return evidence.Cut
 }
 
-func (c *cell) evidence(xbench string) evidence.Search {
+func (c *cell) evidence(command string) evidence.Search {
 	s := evidence.Search{
 		Program: c.job.Program.Name, Text: c.job.Program.Text, About: c.job.Program.About, Subject: c.job.subject(),
 		Asked: c.job.Program.Asked, State: c.state(), Strategy: c.cfg.Strategy.String(), Bound: c.cfg.Bound,
@@ -65,21 +65,21 @@ func (c *cell) evidence(xbench string) evidence.Search {
 	}
 	s.Lacks, s.Error = c.worst.Lacks, c.worst.Error
 	if c.worst.Violation != nil {
-		s.Violation = interleaving(c.job, c.worst, xbench)
+		s.Violation = interleaving(c.job, c.worst, command)
 	}
 	return s
 }
 
 // interleaving is a violation that a job has found, for people who do not read
 // schedules.
-func interleaving(j *Job, o *Outcome, xbench string) *evidence.Interleaving {
+func interleaving(j *Job, o *Outcome, command string) *evidence.Interleaving {
 	v := o.Violation
 	x := &evidence.Interleaving{
 		Subject: j.subject(), Program: j.Program.Name, About: j.Program.About, Text: v.Program.Text,
 		Kind: v.Kind, Failure: v.Report.Failure, Why: v.Report.Witness, Schedule: v.Schedule.String(),
 		Found: describeFinding(&o.Config, v), Executions: v.Executions,
 		Before: calls(v.Report.Before), Calls: calls(v.Report.Ops), After: calls(v.Report.After),
-		Replay: xbench + " explore " + j.flag() + " -program '" + v.Program.Text + "' -progress=false",
+		Replay: command + " " + j.flag() + " -program '" + v.Program.Text + "' -progress=false",
 	}
 	if v.Program.Asked {
 		x.Replay += " -asked"

@@ -67,7 +67,7 @@ func (j *Job) open(list []variants.Variant) (open opener, off func(), err error)
 		known = append(known, v.Name)
 	}
 	if err := workload.CheckName("variant", j.Variant, known); err != nil {
-		return nil, nil, err
+		return nil, nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
 	}
 	v := list[slices.Index(known, j.Variant)]
 	if j.Program.Measures != "" {

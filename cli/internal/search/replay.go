@@ -28,15 +28,15 @@ type saved struct {
 }
 
 // WriteViolation writes the violation in o to base.json, for [Replay], and to
-// base.html, in dir. It returns the report even if writing fails. xbench is the
-// shell command that runs this program.
-func WriteViolation(dir, xbench string, j *Job, o *Outcome) (r *explore.Report, base string, err error) {
+// base.html, in dir. It returns the report even if writing fails. command runs
+// xbench explore on these variants.
+func WriteViolation(dir, command string, j *Job, o *Outcome) (r *explore.Report, base string, err error) {
 	v := o.Violation
 	base = filepath.Join(dir, strings.NewReplacer("/", "-", " ", "-").Replace(j.subject())+"-"+cmp.Or(j.Program.Name, "program"))
 	r = v.Report
 	r.Variant, r.Seed = j.subject(), j.Config.Seed
 	r.Found = describeFinding(&o.Config, v)
-	r.Replay = xbench + " explore -replay " + base + ".json"
+	r.Replay = command + " -replay " + base + ".json"
 	s := saved{Variant: j.Variant, Mutant: j.Mutant, Program: v.Program, Schedule: v.Schedule.String(), Found: r.Found, Seed: r.Seed}
 	text, err := json.MarshalIndent(s, "", "  ")
 	var page bytes.Buffer
@@ -47,7 +47,7 @@ func WriteViolation(dir, xbench string, j *Job, o *Outcome) (r *explore.Report, 
 }
 
 // Replay runs the schedule in a violation file again.
-func Replay(ctx context.Context, name, xbench string, list []variants.Variant) (r *explore.Report, err error) {
+func Replay(ctx context.Context, name, command string, list []variants.Variant) (r *explore.Report, err error) {
 	text, err := os.ReadFile(name)
 	if err != nil {
 		return nil, err
@@ -77,7 +77,7 @@ func Replay(ctx context.Context, name, xbench string, list []variants.Variant) (
 		}
 	}
 	r.Variant, r.Seed = j.subject(), s.Seed
-	r.Replay = xbench + " explore -replay " + name
+	r.Replay = command + " -replay " + name
 	return r, nil
 }
 
