@@ -128,8 +128,14 @@ func (v *view) Release(token uint64) (released bool) {
 		v.c.Unlock()
 		return false
 	}
-	if !m.book.Awaits(v.ids.At()) && !v.surplus() {
-		v.close()
+	if !m.book.Awaits(v.ids.At()) {
+		if v.surplus() {
+			m.mutex.Lock()
+			v.close()
+			m.mutex.Unlock()
+		} else {
+			v.close()
+		}
 		v.c.Unlock()
 		return true
 	}
