@@ -28,7 +28,8 @@ type client struct {
 	known               []core.Xid // handed out, in the order of the operations
 	final               []uint64   // see probe
 
-	bodies []func()
+	bodies  []func()
+	started bool // the setup of this execution has returned
 }
 
 // A uniqueKey is what the client stores under a key.
@@ -67,18 +68,25 @@ func newClient(s *script, open func() core.Manager) *client {
 
 // start is the sched.Program: a fresh manager, the setup, and then the threads.
 func (c *client) start() []func() {
+	c.started = false
 	c.m = c.open()
 	clear(c.xids)
 	clear(c.snaps)
 	clear(c.guards)
 	clear(c.keys)
 	c.sequence(c.script.setup, c.setup, c.setupNext)
+	c.started = true
 	return c.bodies
 }
 
 // finish does the end, and asks the final questions, after the threads have
 // ended. It returns what the manager panics with, if it does.
-func (c *client) finish() *sched.Failure { return sched.Sequential(c.conclude) }
+func (c *client) finish() *sched.Failure {
+	return sched.Sequential(func() {
+		c.conclude()
+		c.checkLeaks()
+	})
+}
 
 func (c *client) conclude() {
 	c.sequence(c.script.end, c.end, c.endNext)

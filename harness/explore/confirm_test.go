@@ -8,6 +8,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/internal/sched"
+	"xidlab/variants/rwmutex"
 )
 
 // hooked calls before at the start of Begin.
@@ -76,6 +77,28 @@ func TestConfirmedViolations(t *testing.T) {
 		r, err := Search(t.Context(), m, Program{Text: "x=Begin; Status(x) || Commit(x) Begin", Asked: true}, Config{})
 		if err != nil || r.Violation == nil || r.Violation.Kind != kind {
 			t.Errorf("got %+v, %v; want %s", r, err, kind)
+		}
+	}
+}
+
+func TestOneThreadNeedsNoInstrumentation(t *testing.T) {
+	p := Program{Text: "x=Begin; s=Snapshot Commit(x) Includes(s, x) Begin"}
+	for _, c := range []struct {
+		open  func() core.Manager
+		wrong bool
+	}{
+		{func() core.Manager { return spec.New() }, false},
+		{func() core.Manager { return rwmutex.New() }, false},
+		{func() core.Manager { return alwaysActive{spec.New()} }, true},
+	} {
+		if r, err := Run(t.Context(), c.open, p, Config{}); err != nil || (r.Violation != nil) != c.wrong {
+			t.Errorf("Run on %T: %+v, %v", c.open(), r, err)
+		}
+		if r, err := Replay(c.open, p, nil); err != nil || (r.Failure == NotLinearizable) != c.wrong {
+			t.Errorf("Replay on %T: %+v, %v", c.open(), r, err)
+		}
+		if list, err := Progress(t.Context(), c.open, p, ProgressExecutions); err != nil || len(list) != 4 {
+			t.Errorf("Progress on %T: %+v, %v", c.open(), list, err)
 		}
 	}
 }

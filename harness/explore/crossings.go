@@ -32,6 +32,14 @@ var (
 
 const serialSetup = "x=Begin y=Begin p=Begin q=Begin s=Snapshot BeginSerializable(p) BeginSerializable(q) RecordRead(q, a[2]); "
 
+// slowReads reach the paths on which a snapshot consults the manager: its owner has rolled
+// back, or a commit has left a cache of four entries.
+var slowReads = []Program{
+	{Name: "Includes of the owner beside Rollback", Text: "x=Begin s=Snapshot(x); Includes(s, x) || Rollback(x)"},
+	{Name: "Scan of the owner beside Rollback", Text: "x=Begin s=Snapshot(x); Scan(s, x) || Rollback(x)"},
+	{Name: "InProgress beside an eviction", Text: "x=Begin s=Snapshot Commit(x) Begin Begin Begin y=Begin; InProgress(s) || Commit(y)"},
+}
+
 // Crossings returns the programs in which each operation meets each other one,
 // and itself, in another thread: for [Progress], to see what waits for what. Of
 // those beside serializable ones it has only the usual.
@@ -45,7 +53,7 @@ func Crossings() (programs []Program) {
 	}
 	cross(crossingSetup, forms, nil)
 	cross(serialSetup, serialForms, plainForms)
-	return programs
+	return append(programs, slowReads...)
 }
 
 // fitSetup removes from a crossing's set-up what m cannot do. Otherwise every crossing would

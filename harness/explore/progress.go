@@ -77,7 +77,7 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 	}
 	var list []OpProgress
 	for op := range opcodes {
-		if o := g.ops[op]; o != nil {
+		if o := g.ops[op]; o != nil && (g.returned[op] || o.Blocked != "") {
 			o.Executions, o.Complete = g.executions, g.complete
 			list = append(list, *o)
 		}
@@ -88,7 +88,8 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 type progress struct {
 	c          *client
 	ops        map[opcode]*OpProgress
-	most       int // executions of one search
+	returned   [opcodes]bool // in some execution; a failure may end them all earlier
+	most       int           // executions of one search
 	executions int
 	complete   bool
 	buf        []sched.Op
@@ -108,6 +109,14 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 	var found []stuck
 	cfg := sched.Config{MaxExecutions: g.most, MaxSteps: progressSteps, Suspend: suspend}
 	stats := sched.Explore(ctx, cfg, g.c.start, func(x *sched.Execution) bool {
+		if f := x.Failure(); f != nil && !g.c.started {
+			text, _, _ := strings.Cut(f.Error(), "\n")
+			g.undecided = fmt.Errorf("the set-up fails: %s", text)
+			if f.Kind == sched.Uncontrolled {
+				g.undecided = fmt.Errorf("%w: %s", ErrNoVerdict, f.Text)
+			}
+			return false
+		}
 		for t := range longest {
 			longest[t] = max(longest[t], x.ThreadSteps(t))
 		}
@@ -115,6 +124,7 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 		for i, op := range g.buf {
 			if o := g.ops[steps[i].op]; o != nil && op.Returned {
 				o.Steps = max(o.Steps, op.Steps)
+				g.returned[steps[i].op] = true
 			}
 		}
 		if f := x.Failure(); f != nil && suspend != nil {

@@ -80,11 +80,10 @@ type LockOp struct {
 // A ShadowLock is the [Shadow] of a Mutex or RWMutex. It carries the holders from the setup
 // to the threads and on to the cleanup, since a lock may be held from one call to another.
 type ShadowLock struct {
-	mutex    Mutex
-	rw       RWMutex
-	writers  int
-	readers  int
-	released bool // at least once
+	mutex   Mutex
+	rw      RWMutex
+	writers int
+	readers int
 }
 
 // setupThread is the holder of a lock that was taken before the threads started.
@@ -96,9 +95,10 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 	if op.Shared {
 		holders = &l.readers
 	}
-	l.released = l.released || op.Release
-	switch x := tick(); {
-	case x != nil || pacing.Load() != nil:
+	switch x, p := tick(), pacing.Load(); {
+	case x == nil && op.Release && *holders == 0 && (p == nil || !p.aborted):
+		panic("sync: unlock of an unlocked lock") // the standard lock would end the process
+	case x != nil || p != nil:
 		if x != nil {
 			l.enter(x, rw)
 		}
@@ -106,9 +106,6 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 			return false
 		}
 	case op.Release:
-		if *holders == 0 {
-			panic("sync: unlock of an unlocked lock")
-		}
 	case l.writers > 0 || !op.Shared && l.readers > 0:
 		if op.Try {
 			return false
@@ -117,11 +114,16 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 	}
 	if op.Release {
 		*holders--
+		controlled.held--
 	} else {
 		*holders++
+		controlled.held++
 	}
 	return true
 }
+
+// LocksHeld reports whether any [ShadowLock] is held.
+func LocksHeld() bool { return controlled.held > 0 }
 
 // enter brings the lock's record in x up to date.
 func (l *ShadowLock) enter(x *Execution, rw bool) {
@@ -137,7 +139,7 @@ func (l *ShadowLock) enter(x *Execution, rw bool) {
 			o.writer = setupThread
 		}
 	}
-	o.mayStayHeld = !l.released
+	o.mayStayHeld = true
 }
 
 func (l *ShadowLock) schedule(op LockOp, rw bool) bool {

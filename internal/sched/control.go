@@ -11,6 +11,7 @@ import (
 // address is reused.
 var controlled struct {
 	shadows map[shadowKey]any
+	held    int // holders of all ShadowLocks
 	ticks   int // instrumented accesses outside the threads
 	waits   int // calls of Wait outside the threads
 	draws   int // calls of Draw outside the threads
@@ -39,7 +40,7 @@ func Controlled() bool { return explorations.Load() > 0 || pacing.Load() != nil 
 
 func resetControlled() {
 	clear(controlled.shadows)
-	controlled.ticks, controlled.waits, controlled.draws = 0, 0, 0
+	controlled.held, controlled.ticks, controlled.waits, controlled.draws = 0, 0, 0, 0
 	restoreGlobals()
 }
 
@@ -80,7 +81,7 @@ func tick() *Execution {
 	x := running.Load()
 	switch {
 	case x == nil:
-		if explorations.Load() > 0 {
+		if Controlled() {
 			controlled.ticks++
 			checkTicks(controlled.ticks, setupTicks)
 		}

@@ -33,7 +33,7 @@ type object struct {
 	waiting bool // it does wait
 	readers int8
 
-	// An instrumented lock that was never unlocked may belong to an open transaction.
+	// An instrumented lock may belong to an open transaction; see LocksHeld.
 	mayStayHeld bool
 
 	// The accesses of plain memory, by the owner's component of its

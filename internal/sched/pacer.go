@@ -151,6 +151,7 @@ func (p *Pacer) step() {
 			}
 		}
 		p.steps++
+		controlled.ticks = 0
 	}
 }
 
@@ -167,7 +168,7 @@ func (p *Pacer) wait() {
 		p.due = p.steps
 		p.step()
 	default:
-		panic("sched: deadlock: waiting while no other thread runs")
+		panic(Stuck(Where() + " waits while no other thread runs"))
 	}
 }
 

@@ -101,6 +101,8 @@ func outcomes(t *testing.T, text string, cfg sched.Config) string {
 	}, func(x *sched.Execution) bool {
 		if f := x.Failure(); f != nil {
 			s.out = f.Kind.String()
+		} else if sched.LocksHeld() {
+			s.out += "held"
 		}
 		seen[s.out] = true
 		return true
@@ -118,9 +120,10 @@ func TestLitmus(t *testing.T) {
 		"; rlock write runlock | rlock read runlock":   "data race",
 		"lock; write unlock | lock read unlock":        "1",
 		"rlock; read runlock | wlock write wunlock":    "0",
-		"lock; try":                              "false",
+		"lock; try":                              "falseheld",
 		"lock lock; read":                        "deadlock",
-		"lock unlock; lock":                      "leaked lock",
+		"lock unlock; lock":                      "held",
+		"unlock; read":                           "panic",
 		waiters + "broadcast":                    "",
 		waiters + "signal":                       ",deadlock",
 		"; lock wait unlock read | write signal": "1,deadlock",

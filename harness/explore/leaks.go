@@ -1,0 +1,39 @@
+package explore
+
+import (
+	"xidlab/core"
+	"xidlab/internal/sched"
+)
+
+// leakRounds is the number of transactions that look for a leaked lock, which may be a shard's.
+const leakRounds = 1 << 10
+
+// checkLeaks panics if an instrumented lock stays held after an execution.
+//
+// A lock may belong to an open transaction or guard, so those are ended first. A lock that
+// remains is a deadlock if a later call waits for it. Otherwise there is no verdict.
+func (c *client) checkLeaks() {
+	if !sched.LocksHeld() {
+		return
+	}
+	for _, g := range c.guards {
+		g.Release()
+	}
+	for _, x := range c.known {
+		if c.m.Status(x) == core.Active {
+			_ = c.m.Rollback(x)
+		}
+	}
+	for round := 0; sched.LocksHeld(); round++ {
+		if round == leakRounds {
+			panic(sched.Undecided("a lock stays held after all transactions have ended, but blocks no new one: look for a missing Unlock"))
+		}
+		x := c.m.Begin()
+		c.m.Snapshot(x)
+		if round < leakRounds/2 {
+			_ = c.m.Commit(x)
+		} else {
+			_ = c.m.Rollback(x)
+		}
+	}
+}
