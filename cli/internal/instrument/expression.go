@@ -45,6 +45,9 @@ func (r *rewriter) key(e ast.Expr) string {
 
 // place returns the text of e with hooks for its operands, but not for e itself.
 func (r *rewriter) place(e ast.Expr) string {
+	if names, ok := r.moved[e]; ok {
+		return names
+	}
 	if t := r.info.Types[e]; t.Value != nil || t.IsType() {
 		return r.source(e)
 	}

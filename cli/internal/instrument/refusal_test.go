@@ -5,7 +5,9 @@ package instrument
 import (
 	"errors"
 	"fmt"
+	"go/build"
 	"maps"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -93,5 +95,17 @@ func TestOnlyLocalFilesAreRewritten(t *testing.T) {
 	want := []string{filepath.Join(dir, "m.go"), filepath.Join(dir, "near", "n.go")}
 	if got := slices.Sorted(maps.Keys(overlay)); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
+
+func TestCgoIsRefused(t *testing.T) {
+	t.Parallel()
+	if _, err := exec.LookPath("cc"); err != nil || !build.Default.CgoEnabled {
+		t.Skip("needs cgo and a C compiler")
+	}
+	dir := userModule(t, map[string]string{"m.go": "package user\n\nimport \"C\"\n\nvar N C.int\n"})
+	_, err := Overlay(t.Context(), dir, nil, []string{"user"})
+	if r, ok := errors.AsType[*Refusal](err); !ok || !strings.HasPrefix(r.Error(), "m.go:3: the file uses cgo") {
+		t.Errorf("got %v, want a refusal at m.go:3", err)
 	}
 }

@@ -26,6 +26,7 @@ type rewriter struct {
 	file     *ast.File
 	src      string
 	escaping map[types.Object]bool
+	moved    texts    // the variables that hold operands of the current assignment
 	trailer  []string // statements for an init function at the end of the file
 }
 
@@ -33,7 +34,7 @@ type rewriter struct {
 type texts map[ast.Node]string
 
 func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) string {
-	r := &rewriter{program: p, pkg: pkg, info: pkg.TypesInfo, file: file, src: src, escaping: escaping(pkg.TypesInfo, file)}
+	r := &rewriter{program: p, pkg: pkg, info: pkg.TypesInfo, file: file, src: src, moved: texts{}, escaping: escaping(pkg.TypesInfo, file)}
 	body := r.splice(file, texts{file.Name: file.Name.Name + "; import " + hookName + ` "xidlab/sim/hook"`})
 	scope := pkg.Types.Scope()
 	for _, name := range scope.Names() {
@@ -112,54 +113,75 @@ func (r *rewriter) text(n, parent ast.Node) string {
 	return r.splice(n, special)
 }
 
+// assignment moves the calls of n before the hooks of its left side. In s[i] = f(), the
+// compiler reads s after f, which may lock or grow it.
 func (r *rewriter) assignment(n *ast.AssignStmt, parent ast.Node) string {
+	hooked := func(e ast.Expr) bool { return r.write(e) != r.source(e) }
+	var before strings.Builder
+	if n.Tok != token.DEFINE && slices.ContainsFunc(n.Lhs, hooked) {
+		for i, e := range r.orderedOperands(slices.Concat(n.Lhs, n.Rhs)) {
+			names := fmt.Sprint(hookName, i)
+			if results, ok := r.info.TypeOf(e).(*types.Tuple); ok {
+				for j := 1; j < results.Len(); j++ {
+					names += fmt.Sprint(", ", hookName, i+j) // only the last operand has several
+				}
+			}
+			fmt.Fprintf(&before, "%s := %s; ", names, r.read(e))
+			r.moved[e] = names
+			defer delete(r.moved, e)
+		}
+	}
 	special := texts{}
-	var targets, temporaries []string
-	hooked := false
-	for i, e := range n.Lhs {
+	for _, e := range n.Lhs {
 		special[e] = r.source(e)
 		if n.Tok != token.DEFINE {
 			special[e] = r.write(e)
 		}
-		hooked = hooked || special[e] != r.source(e)
-		targets, temporaries = append(targets, special[e]), append(temporaries, fmt.Sprint(hookName, i))
 	}
-	if !hooked || !r.callsFirst(n, parent) {
-		return r.splice(n, special)
+	text := r.splice(n, special)
+	if before.Len() == 0 {
+		return text
 	}
-	values := strings.Join(temporaries, ", ")
-	gap := r.between(n.TokPos+token.Pos(len(n.Tok.String())), n.Rhs[0].Pos())
-	return fmt.Sprintf("{ %s :=%s%s; %s %s %[1]s }", values, gap, r.read(n.Rhs[0]), strings.Join(targets, ", "), n.Tok)
-}
-
-// callsFirst reports whether the right side of n must and can be moved before the hooks of
-// the left side. In s[i] = f(), the compiler reads s after f, which may lock or grow it.
-func (r *rewriter) callsFirst(n *ast.AssignStmt, parent ast.Node) bool {
+	block := "{ " + before.String() + text + " }"
 	switch parent.(type) {
 	case *ast.BlockStmt, *ast.CaseClause:
-	default:
-		return false
+		return block
 	}
-	_, isCall := n.Rhs[0].(*ast.CallExpr) // otherwise a second value is an untyped bool
-	return len(n.Rhs) == 1 && (isCall || len(n.Lhs) == 1) && len(calls(r.info, n.Rhs...)) > 0 && len(calls(r.info, n.Lhs...)) == 0 &&
-		!strings.Contains(r.between(n.Pos(), n.TokPos), "\n") && r.hasOwnType(n.Rhs[0])
+	return "func() " + block + "()"
 }
 
-// hasOwnType reports whether the type of e is independent of what e is assigned to.
-func (r *rewriter) hasOwnType(e ast.Expr) bool {
-	if r.info.Types[e].Value != nil {
-		return false
+// orderedOperands returns the outermost parts of exprs that Go evaluates from left to right.
+// It returns nil if they call no function, or one would change its type in a variable.
+func (r *rewriter) orderedOperands(exprs []ast.Expr) (found []ast.Expr) {
+	movable := len(calls(r.info, exprs...)) > 0
+	for _, root := range exprs {
+		ast.Inspect(root, func(n ast.Node) bool {
+			e, _ := n.(ast.Expr)
+			if t := r.info.Types[e]; t.Value != nil || t.IsType() {
+				return false
+			}
+			ordered := false
+			switch e := e.(type) {
+			case *ast.FuncLit:
+				return false
+			case *ast.CompositeLit: // as a whole, so that its calls keep their lines
+				ordered = true
+			case *ast.CallExpr:
+				ordered = !r.info.Types[e.Fun].IsType()
+			case *ast.BinaryExpr:
+				ordered = e.Op == token.LAND || e.Op == token.LOR
+				movable = movable && (!ordered || r.info.TypeOf(e) == types.Typ[types.Bool])
+			}
+			if ordered {
+				found = append(found, e)
+			}
+			return !ordered
+		})
 	}
-	switch e := ast.Unparen(e).(type) {
-	case *ast.UnaryExpr:
-		return r.hasOwnType(e.X)
-	case *ast.BinaryExpr:
-		if e.Op.Precedence() == token.EQL.Precedence() {
-			return r.info.TypeOf(e) == types.Typ[types.Bool]
-		}
-		return r.hasOwnType(e.X) || e.Op != token.SHL && e.Op != token.SHR && r.hasOwnType(e.Y)
+	if !movable {
+		return nil
 	}
-	return true
+	return found
 }
 
 // ranged returns the operand of a range clause.

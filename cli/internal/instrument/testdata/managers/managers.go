@@ -100,6 +100,7 @@ func Table() map[string]func() core.Manager {
 		"processors":        with(func(*manager, int) { assert(runtime.NumCPU()*runtime.GOMAXPROCS(0) == 4) }), // complete
 		"megabytes":         with(func(*manager, int) { clear(make([]byte, 4<<20)) }),                          // complete
 		"syntax":            with(func(*manager, int) { syntax() }),                                            // complete
+		"evaluation order":  with(func(*manager, int) { evaluationOrder() }),                                   // complete
 		"random shard":      with(func(m *manager, i int) { m.slots[rand.IntN(4)].Add(rand.Int32()) }),         // incomplete
 		"sleeping poll":     beside(func(m *manager) { poll(m, time.Sleep) }, raise),                           // incomplete
 
@@ -123,7 +124,7 @@ func Table() map[string]func() core.Manager {
 		"plain spin":      beside(plainSpin, raise),                                                                                 // data race: A reads m.n
 
 		"unsorted keys":    with(func(m *manager, i int) { assert(slices.IsSorted(slices.Collect(maps.Keys(m.set)))) }), // panic(?s).*@
-		"forgotten unlock": with(func(m *manager, i int) { m.rw.Lock() }),                                               // deadlock: B waits for m.rw
+		"forgotten unlock": with(func(m *manager, i int) { m.rw.Lock() }),                                               // deadlock: .*@. waits for a lock that is never unlocked(?s).*Lock.. +m.rw
 	}
 }
 

@@ -58,3 +58,20 @@ outer:
 	_, _, line, _ := runtime.Caller(0)
 	assert(string(s.text) == "bcx" && s.k == 1 && line == 58)
 }
+
+// evaluationOrder assigns to a slice that a call in the same statement replaces.
+func evaluationOrder() {
+	s := []int{0}
+	grow := func() int { s = append(s[:len(s):len(s)], 0); return len(s) }
+	both := func() (int, bool) { return grow(), true }
+	s[len(s)-1] = grow()
+	s[one()] = grow()
+	assert(s[0] == 2 && s[1] == 3)
+	s[0], s[1] = grow(), grow()
+	assert(s[0] == 4 && s[1] == 5)
+	ok := new(bool)
+	if s[0], *ok = both(); *ok {
+		*ok = s == nil && grow() > 0
+	}
+	assert(s[0] == 6 && len(s) == 6)
+}
