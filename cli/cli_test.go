@@ -23,6 +23,17 @@ type lossy struct{ core.Manager }
 
 func (m lossy) Commit(x core.Xid) error { return m.Rollback(x) }
 
+// drift outlives a manager, so no execution that asks for the status of xid 1<<40 repeats.
+var drift core.Status
+
+func (m lossy) Status(x core.Xid) core.Status {
+	if x != 1<<40 {
+		return m.Manager.Status(x)
+	}
+	drift ^= 1
+	return drift
+}
+
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) != "" {
 		cli.Main([]variants.Variant{

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -69,8 +70,8 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	p := render.NewProgress(inv.log)
 	seen, waits, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
 		p.Count(len(jobs), j.String())
-		if o.NoVerdict != "" {
-			undecided = append(undecided, j.String()+": "+o.NoVerdict)
+		if text := j.String() + ": " + o.NoVerdict; o.NoVerdict != "" && !slices.Contains(undecided, text) {
+			undecided = append(undecided, text)
 		}
 		if o.Violation != nil || o.Error != "" {
 			bad++
@@ -88,13 +89,35 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	}
 	inv.labelModels(f.variant, f.mutant)
 	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = seen })
-	if err == nil && bad > 0 {
-		err = &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", bad, len(jobs))}
+	if err == nil {
+		err = searchVerdict(seen, bad)
 	}
 	if len(undecided) > 0 {
-		err = join(err, usageError(fmt.Errorf("%s (%d of %d searches have none)", undecided[0], len(undecided), len(jobs))))
+		text := undecided[0]
+		if more := len(undecided) - 1; more > 0 {
+			text += fmt.Sprintf(" (and %d more)", more)
+		}
+		err = join(err, usageError(errors.New(text)))
 	}
 	return join(err, unsaved)
+}
+
+// searchVerdict returns an error if any job has failed, or every program was skipped. A search
+// is one program on one subject, however many jobs it takes.
+func searchVerdict(e *evidence.Explore, failedJobs int) error {
+	states := map[string]int{}
+	for _, s := range e.Searches {
+		states[s.State]++
+	}
+	switch ran := len(e.Searches) - states[evidence.Lacks]; {
+	case states[evidence.Wrong] > 0:
+		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", states[evidence.Wrong], ran)}
+	case failedJobs > 0:
+		return &codedError{exitFailed, errors.New("the progress check found something wrong")}
+	case ran == 0 && len(e.Searches) > 0:
+		return usageError(errors.New("no verdict: every chosen program needs a missing capability: choose others with -program"))
+	}
+	return nil
 }
 
 // checkStarvation is explore -starvation.
@@ -109,10 +132,13 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		if errors.Is(err, context.Canceled) {
 			return &codedError{exitInterrupted, errors.New("interrupted: only the operations shown were checked")}
 		}
+		starved += n
+		if starved == 0 && search.StarvationUndecided(err) {
+			return usageError(err)
+		}
 		if err != nil {
 			return &codedError{exitFailed, err}
 		}
-		starved += n
 	}
 	inv.labelModels(f.variant, f.mutant)
 	if starved > 0 {

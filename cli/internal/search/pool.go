@@ -12,9 +12,12 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"xidlab/variants"
 )
 
 // A Pool executes jobs in worker processes.
@@ -143,7 +146,8 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 	case <-time.After(j.Limit + grace):
 		w.cmd.Process.Kill()
 		<-answer
-		if j.Variant != "" {
+		// A built-in variant is fully instrumented, so its hang is a failure.
+		if j.Variant != "" && !slices.ContainsFunc(variants.All, func(v variants.Variant) bool { return v.Name == j.Variant }) {
 			return Outcome{NoVerdict: "no verdict: the search hangs, in an endless loop or on uninstrumented synchronization: test the variant with xbench check"}, false
 		}
 		return Outcome{Error: "it hangs"}, false

@@ -54,7 +54,7 @@ func TestWorkers(t *testing.T) {
 	if o, alive := start().do(ctx, &search, grace); alive || o.Error != "" {
 		t.Errorf("interrupted: %+v, alive %v", o, alive)
 	}
-	if o, alive := start().do(t.Context(), &search, 50*time.Millisecond-search.Limit); alive || o.Error != "" || !strings.Contains(o.NoVerdict, "hangs") {
+	if o, alive := start().do(t.Context(), &search, 50*time.Millisecond-search.Limit); alive || o.Error != "it hangs" {
 		t.Errorf("late: %+v, alive %v", o, alive)
 	}
 }

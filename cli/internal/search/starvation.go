@@ -4,8 +4,10 @@ package search
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"xidlab/core/coretest/starvation"
 	"xidlab/variants"
@@ -37,7 +39,15 @@ func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Varian
 			return starved, err
 		}
 	}
-	return starved, nil
+	if skipped := starvation.Skipped(open()); len(skipped) > 0 {
+		_, err = fmt.Fprintf(w, "%s: skipped for lack of a capability, also in the background: %s\n", j.subject(), strings.Join(skipped, ", "))
+	}
+	return starved, err
+}
+
+// StarvationUndecided reports whether an error of [Starvation] shows no fault of the manager.
+func StarvationUndecided(err error) bool {
+	return errors.Is(err, starvation.ErrInvisible) || errors.Is(err, starvation.ErrNoVerdict)
 }
 
 // anyStarves looks for an operation that starves with the mutant's fault and not without

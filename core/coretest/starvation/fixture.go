@@ -47,6 +47,11 @@ func always(core.Manager) bool           { return true }
 func has[C any](m core.Manager) bool     { _, ok := m.(C); return ok }
 func both[C, D any](m core.Manager) bool { return has[C](m) && has[D](m) }
 
+// keepsSnapshots is the requirement of [fixture.guarded].
+func keepsSnapshots(m core.Manager) bool {
+	return has[core.Retainer](m) || !has[core.Pruner](m) && !has[core.Collapser](m)
+}
+
 // must records an error. A call that is refused at once would pass without being checked.
 func (f *fixture) must(err error) {
 	if f.err == nil {

@@ -55,11 +55,11 @@ var operations = []operation{
 		x, s := f.some(), f.snapshot()
 		return func() { _, err := s.Lookup(x); f.allow(core.ErrTooOld, err) }
 	}},
-	{"Includes", always, func(f *fixture) func() {
+	{"Includes", keepsSnapshots, func(f *fixture) func() {
 		x, s := f.some(), f.guarded()
 		return func() { s.Includes(x) }
 	}},
-	{"Visible", always, func(f *fixture) func() {
+	{"Visible", keepsSnapshots, func(f *fixture) func() {
 		owner, x, s := f.active(), f.some(), f.guarded()
 		return func() { core.Visible(s.WithOwner(owner), owner, x) }
 	}},

@@ -6,9 +6,9 @@
 // around constant work fits between two interruptions. A retry loop around a walk of a
 // large state does not, and reaches the limit. The schedule is fixed, so results repeat.
 //
-// Steps are visible only with -tags sim, in managers that use xidlab/internal/sync. Work on
-// plain memory counts as no step. Nothing else in the process may use a manager during a
-// check.
+// Steps are visible only with -tags sim, in managers that use xidlab/internal/sync or are
+// built by xbench explore -with. Work on plain memory counts as no step. Nothing else in the
+// process may use a manager during a check.
 package starvation
 
 import (
@@ -38,7 +38,10 @@ const (
 )
 
 // ErrInvisible means that the manager's steps cannot be counted.
-var ErrInvisible = errors.New("the manager makes no visible steps: build with -tags sim and use xidlab/internal/sync")
+var ErrInvisible = errors.New("the manager makes no visible steps: build with -tags sim and use xidlab/internal/sync, or run xbench explore -starvation -with")
+
+// ErrNoVerdict is wrapped by the error of a check that the scheduler could not finish.
+var ErrNoVerdict = errors.New("no verdict")
 
 // A Result is the longest call of an operation.
 type Result struct {
@@ -62,9 +65,14 @@ func (r Result) String() string {
 }
 
 // Operations returns the names of the operations that m supports.
-func Operations(m core.Manager) (names []string) {
+func Operations(m core.Manager) []string { return operationNames(m, true) }
+
+// Skipped returns the names of the operations for which m lacks a capability.
+func Skipped(m core.Manager) []string { return operationNames(m, false) }
+
+func operationNames(m core.Manager, supported bool) (names []string) {
 	for _, op := range operations {
-		if op.needs(m) {
+		if op.needs(m) == supported {
 			names = append(names, op.name)
 		}
 	}
@@ -73,14 +81,14 @@ func Operations(m core.Manager) (names []string) {
 
 // Check runs the named operation in every state beside every background, each time on a new
 // manager, until a call exceeds the limit of steps. An error is an unknown operation,
-// [ErrInvisible], or a valid call that the manager refused.
+// [ErrInvisible], [ErrNoVerdict], a deadlock, a panic, or a valid call that the manager refused.
 func Check(open func() core.Manager, name string, limit int) (worst Result, err error) {
 	m := open()
 	if !slices.Contains(Operations(m), name) {
 		return worst, fmt.Errorf("no operation %q: choose from %s", name, strings.Join(Operations(m), ", "))
 	}
-	if !visible(m) {
-		return worst, ErrInvisible
+	if err := checkVisible(open); err != nil {
+		return worst, err
 	}
 	op := operations[slices.IndexFunc(operations, func(op operation) bool { return op.name == name })]
 	for _, state := range states {
@@ -105,11 +113,28 @@ func Check(open func() core.Manager, name string, limit int) (worst Result, err 
 	return worst, nil
 }
 
-func visible(m core.Manager) bool {
+func checkVisible(open func() core.Manager) (err error) {
+	defer recoverInto(&err)
 	p := sched.NewPacer()
 	defer p.Close()
-	steps, _ := p.Call(sched.Pace{Limit: Limit}, func() { m.Begin() })
-	return steps > 0
+	m := open()
+	if steps, _ := p.Call(sched.Pace{Limit: Limit}, func() { m.Begin() }); steps == 0 {
+		return ErrInvisible
+	}
+	return nil
+}
+
+// recoverInto is deferred to turn a panic of the manager or the scheduler into an error.
+func recoverInto(err *error) {
+	switch p := recover().(type) {
+	case nil:
+	case sched.Stuck:
+		*err = fmt.Errorf("deadlock: %s: look for a missing Unlock", p)
+	case sched.Undecided:
+		*err = fmt.Errorf("%w: %s", ErrNoVerdict, p)
+	default:
+		*err = fmt.Errorf("panic: %v", p)
+	}
 }
 
 type scenario struct {
@@ -128,11 +153,12 @@ func (s scenario) start(p *sched.Pacer, m core.Manager) *fixture {
 	return f
 }
 
-func (s scenario) run(open func() core.Manager, limit int) (Result, error) {
+func (s scenario) run(open func() core.Manager, limit int) (r Result, err error) {
+	r = Result{Operation: s.op.name, State: s.state.name, Background: s.background.name}
+	defer recoverInto(&err)
 	p := sched.NewPacer()
 	defer p.Close()
 	f := s.start(p, open())
-	r := Result{Operation: s.op.name, State: s.state.name, Background: s.background.name}
 	// The background adds to the state during each call, so long calls are not repeated.
 	for ; f.call < calls && r.Steps < 2*Size && !r.Starved; f.call++ {
 		pace := sched.Pace{First: f.call, Period: Period, Limit: limit}

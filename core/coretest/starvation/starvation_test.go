@@ -14,6 +14,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/internal/sched"
+	"xidlab/sim/sync"
 )
 
 // TestOperationsAreComplete compares the list with all interface methods of core, and all its
@@ -119,5 +120,30 @@ func TestVacuousChecksFail(t *testing.T) {
 	}
 	if _, err := Check(newOptimist, "Pin", Limit); err == nil {
 		t.Error("an unsupported operation passes")
+	}
+}
+
+// A careless manager misuses its lock in Rollback.
+type careless struct {
+	core.Manager
+	mu     sync.Mutex
+	misuse func(*sync.Mutex)
+}
+
+func (m *careless) Rollback(x core.Xid) error {
+	m.misuse(&m.mu)
+	return m.Manager.Rollback(x)
+}
+
+func TestFailuresAreErrors(t *testing.T) {
+	for want, misuse := range map[string]func(*sync.Mutex){
+		"deadlock":              func(mu *sync.Mutex) { mu.Lock() },
+		"unlock of an unlocked": func(mu *sync.Mutex) { mu.Unlock() },
+		"no verdict":            func(*sync.Mutex) { new(sync.WaitGroup).Go(nil) },
+	} {
+		open := func() core.Manager { return &careless{Manager: newOptimist(), misuse: misuse} }
+		if r, err := Check(open, "PeekNext", Limit); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, %v; want %s", r, err, want)
+		}
 	}
 }
