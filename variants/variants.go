@@ -21,6 +21,9 @@ type Variant struct {
 	// Models names the database whose design the variant models, or is "". Its
 	// results are labelled as those of a model, not of that database.
 	Models string
+	// Source identifies the code of a variant from outside xidlab, or is "". Results
+	// with different values are not combined.
+	Source string
 
 	small, roomy func() core.Manager // or nil
 }

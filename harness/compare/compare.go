@@ -118,13 +118,14 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 		return ""
 	}, a, b)
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("%w: %s and %s have no row in common", ErrNothing, a, b)
+		return nil, fmt.Errorf("%w: %s and %s have no row in common%s", ErrNothing, a, b, o.among())
 	}
 	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
 		l.Row, l.Variant = without(m.a), ""
 		l.judgePairs(c, pairUp(m.a, m.b, o))
+		l.requireEqualWork(m)
 		c.Lines = append(c.Lines, l)
 	}
 	c.warn(r)
@@ -149,7 +150,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		return row.Name()
 	}, "", "")
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("%w: the runs have no row in common", ErrNothing)
+		return nil, fmt.Errorf("%w: the runs have no row in common%s", ErrNothing, o.among())
 	}
 	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
 	mostMoved := [2]float64{1, 1}
@@ -178,6 +179,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		if !known {
 			l.Verdict, l.Why = Undecided, "no reference row is in both runs, so nothing tells how far the machine itself moved"
 		}
+		l.requireEqualWork(m)
 		c.Lines = append(c.Lines, l)
 	}
 	if !c.Relative {
@@ -228,6 +230,21 @@ func (c *Comparison) match(a, b *result.Run, o Options, key func(*result.Row) st
 		}
 	}
 	return rows
+}
+
+// requireEqualWork withdraws the verdict if one side replayed only part of a trace.
+func (l *Line) requireEqualWork(m matched) {
+	if lacks := append(m.a.Lacks(m.b), m.b.Lacks(m.a)...); len(lacks) > 0 {
+		l.Verdict, l.Why = Undecided, "one side skips part of the work for lack of "+format.List(lacks, "and")
+	}
+}
+
+// among names the row filter in an error, if there is one.
+func (o Options) among() string {
+	if o.Rows == nil {
+		return ""
+	}
+	return fmt.Sprintf(" that matches -row %q; leave -row out to see all", o.Rows)
 }
 
 func newLine(a, b *result.Row) Line {

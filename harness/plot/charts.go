@@ -73,7 +73,7 @@ type workload struct {
 
 func newDrawing(r *result.Run) *drawing {
 	d := &drawing{run: r, looks: assignLooks(r.Variants()), scalings: sync.OnceValue(r.Scalings)}
-	for _, row := range r.Measured() {
+	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
 		if at < 0 {
 			at = len(d.workloads)

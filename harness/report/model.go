@@ -42,7 +42,8 @@ func New(files []File, o Options) (*Report, error) {
 			m.runs = append(m.runs, f.Run)
 		}
 	}
-	m.runs, m.verdicts = byRelevance(m.runs), collectVerdicts(m.files)
+	m.runs = byRelevance(m.runs)
+	m.verdicts = collectVerdicts(m.files, m.designs())
 	m.name(o.Variants)
 	r := &Report{
 		Title: "Which snapshot manager?", Subtitle: m.subtitle(), Variants: m.variantNames(),
@@ -61,12 +62,17 @@ func New(files []File, o Options) (*Report, error) {
 }
 
 // byRelevance sorts runs, given newest first. It prefers complete runs, then the newest
-// version of xbench, runs that compare variants, runs without oversubscription, and
+// code, runs that compare variants, runs without oversubscription, and
 // more workloads, variants and samples.
 func byRelevance(runs []*result.Run) []*result.Run {
+	var newest result.Designs
+	for _, r := range runs {
+		newest = append(newest, r.Designs...)
+	}
 	score := func(r *result.Run) []int {
 		current, fits, samples, workloads := 0, 1, 0, map[string]bool{}
-		if r.Xbench == runs[0].Xbench {
+		changed := func(v string) bool { return r.Designs.Changed(newest, v) }
+		if r.Xbench == runs[0].Xbench && !slices.ContainsFunc(r.Variants(), changed) {
 			current = 1
 		}
 		for _, row := range r.Headline() {
@@ -109,8 +115,11 @@ func (m *model) name(known []Variant) {
 	}
 }
 
-// designs returns the descriptions in the files, newest first.
+// designs returns the descriptions of the main run, then those of all files, newest first.
 func (m *model) designs() (all result.Designs) {
+	if len(m.runs) > 0 {
+		all = slices.Clone(m.runs[0].Designs)
+	}
 	for _, f := range m.files {
 		if f.Run != nil {
 			all = append(all, f.Run.Designs...)

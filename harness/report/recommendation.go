@@ -27,6 +27,9 @@ func (m *model) recommend(r *Report) {
 		sentences = append(sentences, "No recommendation: no variant is left.")
 	} else {
 		sentences, caveats = append(sentences, s.Recommendation()...), s.Caveats()
+		if len(s.Variants) == 1 && len(m.runs[0].Variants()) > 1 {
+			sentences = []string{sentences[0], "No comparison: only " + s.Baseline + " is left."}
+		}
 		r.Overview = m.overview(s.Run)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}

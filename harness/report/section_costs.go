@@ -13,7 +13,7 @@ func (m *model) costs() *Section {
 	if len(m.judged) > 0 {
 		blocks = []Block{targets(m.judged[0]), references(m.judged[0])}
 	}
-	return measuredSection("costs", "Cost of each operation", "xbench run -costs",
+	return m.measuredSection("costs", "Cost of each operation", "xbench run -costs",
 		"Targets are multiples of this machine's primitives: F1 is an uncontended fetch-and-add, C an interface call, R a load and compare, L a cache-line transfer. A miss does not mean that another variant is faster.", blocks)
 }
 

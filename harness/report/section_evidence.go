@@ -39,7 +39,7 @@ func (m *model) explored(s *Section) {
 	s.add(Heading{"explored", "Bounded model checking"})
 	f := m.newest(evidence.KindExplore)
 	if f == nil {
-		s.note("Not checked: run `xbench explore -save results`.")
+		s.note("Not checked: run " + code("xbench explore -save results"+m.with()) + ".")
 		return
 	}
 	e := f.Explore
@@ -152,7 +152,7 @@ func (m *model) stressed(s *Section) {
 	s.add(Heading{"stressed", "History checking under stress"})
 	f := m.newest(evidence.KindCheck)
 	if f == nil {
-		s.note("Not checked: run `xbench check -save results`.")
+		s.note("Not checked: run " + code("xbench check -save results"+m.with()) + ".")
 		return
 	}
 	t := &Table{Caption: "Recorded histories of real threads. A violation is a result that no valid order of the operations explains."}
@@ -178,7 +178,7 @@ func (m *model) isolated(s *Section) {
 	s.add(Heading{"isolation", "Isolation anomalies"})
 	f := m.newest(evidence.KindIsolation)
 	if f == nil {
-		s.note("Not checked: run `xbench check -isolation -save results`.")
+		s.note("Not checked: run " + code("xbench check -isolation -save results"+m.with()) + ".")
 		return
 	}
 	t := &Table{Caption: "Anomalies at each isolation level, with the number of runs that showed them."}

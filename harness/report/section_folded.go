@@ -14,11 +14,11 @@ func (m *model) otherRuns() *Section {
 			plots = append(plots, f)
 		}
 	}
-	return measuredSection("runs", "Other runs", "xbench run -workload NAMES", "These runs do not affect the recommendation.", plots)
+	return m.measuredSection("runs", "Other runs", "xbench run -workload NAMES", "These runs do not affect the recommendation.", plots)
 }
 
 func (m *model) response() *Section {
-	return measuredSection("response", "Response times", "xbench run -rate RATES",
+	return m.measuredSection("response", "Response times", "xbench run -rate RATES",
 		"At a fixed rate, response time counts from a request's scheduled start, which avoids coordinated omission.",
 		m.figures("response"), m.measures("", "Response time: "+percentilesLegend, func(row *result.Row) (list []measure) {
 			for _, x := range row.Responses {
@@ -33,7 +33,7 @@ func (m *model) response() *Section {
 }
 
 func (m *model) failures() *Section {
-	return measuredSection("refused", "Serialization failures", "xbench run -workload ssi",
+	return m.measuredSection("refused", "Serialization failures", "xbench run -workload ssi",
 		"A false positive aborts a transaction that could have committed serializably. False positives come from a deterministic simulation.",
 		m.measures("", "Failed transactions and reads.", metrics(
 			"refused-percent", "serialization failures, % of commit attempts",
@@ -44,12 +44,12 @@ func (m *model) failures() *Section {
 }
 
 func (m *model) horizon() *Section {
-	return measuredSection("horizon", "Horizon lag", "xbench run -workload retain,mixed",
+	return m.measuredSection("horizon", "Horizon lag", "xbench run -workload retain,mixed",
 		"Lag counts xids, not time: while a reader stalls, a faster variant begins more transactions.", m.figures("horizon"))
 }
 
 func (m *model) collector() *Section {
-	return measuredSection("gc", "Go garbage collector", "xbench run -gc off,ballast",
+	return m.measuredSection("gc", "Go garbage collector", "xbench run -gc off,ballast",
 		"Pauses appear only for cases in which a GC cycle ran.", m.figures("memory-pauses", "memory-collected"))
 }
 
@@ -70,7 +70,7 @@ func (m *model) counters() *Section {
 	if len(blocks) > 0 {
 		blocks = append(blocks, meanings)
 	}
-	return measuredSection("why", "Event counters", "xbench run -explain", "Retries, waits and other events that explain a variant's cost.", blocks)
+	return m.measuredSection("why", "Event counters", "xbench run -explain", "Retries, waits and other events that explain a variant's cost.", blocks)
 }
 
 func (m *model) glossary() *Section {

@@ -9,25 +9,25 @@ import (
 
 // measuredSection returns a section with an introduction and its blocks, or with the
 // command that measures them if there are none.
-func measuredSection(id, title, command string, intro Text, blocks ...[]Block) *Section {
+func (m *model) measuredSection(id, title, command string, intro Text, blocks ...[]Block) *Section {
 	s := &Section{ID: id, Title: title}
 	if all := slices.Concat(blocks...); len(all) > 0 {
 		s.say(intro)
 		s.add(all...)
 	} else {
-		s.note("Not measured: run " + code(command) + ".")
+		s.note("Not measured: run " + code(command+m.with()) + ".")
 	}
 	return s
 }
 
 func (m *model) throughput() *Section {
-	return measuredSection("throughput", "Throughput against threads", "xbench run",
+	return m.measuredSection("throughput", "Throughput against threads", "xbench run",
 		"In every plot, a hollow marker indicates an unreliable measurement. `xbench plot` adds the other pinning and Go GC modes, and scalability fits.",
 		m.figures("throughput", "trace"))
 }
 
 func (m *model) active() *Section {
-	return measuredSection("active", "Cost against open transactions", "xbench run -workload txn-snapshot",
+	return m.measuredSection("active", "Cost against open transactions", "xbench run -workload txn-snapshot",
 		"A variant that copies the active set pays for every open transaction in every snapshot.", m.figures("cost"))
 }
 
@@ -37,7 +37,7 @@ func (m *model) latency() *Section {
 		plots = m.figures("latency")
 		plots = plots[:min(len(plots), 1)]
 	}
-	return measuredSection("latency", "Tail latency", "xbench run",
+	return m.measuredSection("latency", "Tail latency", "xbench run",
 		"Sampled calls. Times of a few nanoseconds are below the timer's resolution. `xbench plot -kind latency` draws every workload.",
 		plots, m.measures("Percentiles on every workload", "Latency: "+percentilesLegend, func(row *result.Row) (list []measure) {
 			for _, l := range row.Latencies {
@@ -50,7 +50,7 @@ func (m *model) latency() *Section {
 }
 
 func (m *model) memory() *Section {
-	return measuredSection("memory", "Memory", "xbench run",
+	return m.measuredSection("memory", "Memory", "xbench run",
 		"Retained memory is the growth of the live heap during one short sample. It includes memory that a variant frees later.",
 		m.figures("memory-bytes", "memory-retained"),
 		m.measures("Allocations on every workload", "Heap allocations per operation.", func(row *result.Row) []measure {

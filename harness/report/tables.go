@@ -23,7 +23,7 @@ func (m *model) measures(fold string, caption Text, of func(*result.Row) []measu
 	t.variant(m.variantNames()...)
 	seen := map[string]bool{}
 	for _, r := range m.runs {
-		rows := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return seen[row.FullName()] || len(of(row)) == 0 })
+		rows := slices.DeleteFunc(r.Comparable(), func(row *result.Row) bool { return seen[row.FullName()] || len(of(row)) == 0 })
 		best := map[string]*result.Row{}
 		for _, row := range rows {
 			b := best[row.FullName()]

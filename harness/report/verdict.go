@@ -126,8 +126,8 @@ func openFailures(f File, newer []File) []result.Failure {
 }
 
 // collectVerdicts merges the files, newest first, by subject and kind. A violation in
-// any of them stands.
-func collectVerdicts(files []File) map[string]map[string]Cell {
+// any of them stands. A pass counts only for the code in designs.
+func collectVerdicts(files []File, designs result.Designs) map[string]map[string]Cell {
 	all := map[string]map[string]Cell{}
 	put := func(subject, kind string, c Cell) {
 		if all[subject] == nil {
@@ -139,6 +139,9 @@ func collectVerdicts(files []File) map[string]map[string]Cell {
 	}
 	for i, f := range files {
 		for subject, c := range verdicts(f.Evidence) {
+			if c.Mark != Bad && f.Evidence.Designs.Changed(designs, subject) {
+				c = Cell{"not checked: the saved check is of other code", Doubtful}
+			}
 			put(subject, f.kind(), c)
 		}
 		for _, x := range openFailures(f, files[:i]) {

@@ -11,9 +11,10 @@ type Design struct {
 	Variant string `json:"variant"`
 	Summary string `json:"summary,omitempty"`
 	Models  string `json:"models,omitempty"` // the database whose design it models
+	Source  string `json:"source,omitempty"` // a hash of its code, if that is not xidlab's
 }
 
-// Designs is a list of descriptions. Files written before it was added have none.
+// Designs is a list of descriptions. It is optional in files.
 type Designs []Design
 
 // Of returns the description of a variant, which is empty if there is none.
@@ -22,6 +23,12 @@ func (list Designs) Of(variant string) Design {
 		return list[i]
 	}
 	return Design{}
+}
+
+// Changed reports whether the lists show that a variant had different code.
+func (list Designs) Changed(other Designs, variant string) bool {
+	a, b := list.Of(variant).Source, other.Of(variant).Source
+	return a != "" && b != "" && a != b
 }
 
 // ModelNote returns one sentence that labels the models among the variants, or none.

@@ -10,6 +10,7 @@ package summary
 import (
 	"math"
 	"slices"
+	"strings"
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
@@ -100,7 +101,7 @@ func (s *Summary) panel(threads int, rows []*result.Row) Panel {
 		p.Cases[i].Cells[slices.Index(s.Variants, row.Variant)] = cell
 	}
 	for _, c := range p.Cases {
-		p.simplified = append(p.simplified, c.dropSimplified()...)
+		p.simplified = append(p.simplified, c.dropSimplified(rows)...)
 		s.relate(c)
 	}
 	common := p.common()
@@ -125,29 +126,15 @@ func (s *Summary) unreliable(row *result.Row) bool {
 	return 2*stolen >= len(row.Slices)
 }
 
-// simplifications are the metrics with which a trace replay counts work that it
-// skipped because the manager lacks a capability.
-var simplifications = []struct{ metric, lacks string }{
-	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
-	{"transaction-snapshots-unguarded", "core.Retainer"},
-	{"savepoints-with-parent-xid", "core.GroupCommitter"},
-}
-
-// dropSimplified empties the cells of variants that skipped work which another did.
-func (c Case) dropSimplified() (dropped []result.Skip) {
-	for _, s := range simplifications {
-		full := func(cell Cell) bool {
-			if cell.Row == nil {
-				return false
-			}
-			skipped, _ := cell.Row.Metric(s.metric)
-			return skipped == 0
+// dropSimplified empties the cells of variants that skipped work which one of rows did.
+func (c Case) dropSimplified(rows []*result.Row) (dropped []result.Skip) {
+	for v, cell := range c.Cells {
+		if cell.Row == nil {
+			continue
 		}
-		for v, cell := range c.Cells {
-			if cell.Row != nil && !full(cell) && slices.ContainsFunc(c.Cells, full) {
-				dropped = append(dropped, result.Skip{Variant: cell.Row.Variant, Workload: c.Workload, Lacks: s.lacks})
-				c.Cells[v] = Cell{}
-			}
+		if lacks := cell.Row.Lacks(rows...); len(lacks) > 0 {
+			dropped = append(dropped, result.Skip{Variant: cell.Row.Variant, Workload: c.Workload, Lacks: strings.Join(lacks, ", ")})
+			c.Cells[v] = Cell{}
 		}
 	}
 	return dropped

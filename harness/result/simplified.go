@@ -1,0 +1,35 @@
+package result
+
+import "slices"
+
+// simplifications are the metrics with which a trace replay counts work that it
+// skipped because the manager lacks a capability.
+var simplifications = []struct{ metric, lacks string }{
+	{"transaction-snapshots-unguarded", "core.Retainer"},
+	{"savepoints-with-parent-xid", "core.GroupCommitter"},
+	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
+}
+
+// Lacks returns the capabilities for want of which r skipped work that another row of the
+// same workload did. If there are any, their figures cannot be compared.
+func (r *Row) Lacks(others ...*Row) (capabilities []string) {
+	for _, s := range simplifications {
+		full := func(row *Row) bool {
+			skipped, _ := row.Metric(s.metric)
+			return skipped == 0
+		}
+		outdone := func(o *Row) bool {
+			return o.Workload == r.Workload && o.Threads == r.Threads && o.Mode() == r.Mode() && full(o)
+		}
+		if !full(r) && slices.ContainsFunc(others, outdone) {
+			capabilities = append(capabilities, s.lacks)
+		}
+	}
+	return capabilities
+}
+
+// Comparable is [Run.Measured] without the rows that skipped work which another did.
+func (r *Run) Comparable() []*Row {
+	all := r.Measured()
+	return slices.DeleteFunc(slices.Clone(all), func(row *Row) bool { return len(row.Lacks(all...)) > 0 })
+}
