@@ -84,15 +84,21 @@ func TestExample(t *testing.T) {
 	s.expect("cat report.html", 0, `keeps a commit log in one slice`, `\d+ conformance checks`, `-save results -with ./mine`)
 	s.expect("go tool xbench compare procarray mine -row Txn -margin 1000 | cat", 0, `B +mine`, `model of a design`)
 
+	// The saved checks do not cover edited code, and its prints stay out of the JSON.
+	s.manager("mine", `"sync"`, `"sync"; "fmt"`, "return &Manager", "fmt.Println(1)\n\treturn &Manager")
+	s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false")+" 2>/dev/null", 0, `^\{`)
+	s.expect("go tool xbench report && cat report.html", 0, `the saved check is of other code`)
+
 	// Begin writes under a read lock.
 	source := s.manager("internal/racy", "m.mu.Lock()\n\tdefer m.mu.Unlock()", "m.mu.RLock()\n\tdefer m.mu.RUnlock()")
 	before, _, _ := strings.Cut(source, "m.log = append")
 	place := fmt.Sprintf(`mine\.go:%d\b`, 1+strings.Count(before, "\n"))
 	out := s.expect("go tool xbench explore -with ./internal/racy -variant racy -progress=false -program 'Begin || Begin'", 1, `data race`, place)
-	s.expect(regexp.MustCompile(`go (run|tool) .*-replay .*`).FindString(out), 1, `data race`, place)
+	s.expect(regexp.MustCompile(`go tool xbench .*-replay .*`).FindString(out), 1, `data race`, place)
 
 	s.manager("fatal", "m.mu.Lock()\n", "")
-	s.expect("go tool xbench check -with ./fatal -variant fatal", 1, `xbench check: fatal crashed at .*mine\.go:\d+ .*\n$`)
+	s.expect("go tool xbench check -with ./fatal -variant fatal -save results", 1, `xbench check: fatal crashed at .*mine\.go:\d+ .*\n$`)
+	s.expect("go tool xbench report", 0, `Excluded .*: fatal`)
 
 	s.manager("spawns", "m.csn++", "go m.PeekNext()")
 	s.expect("go tool xbench explore -with ./spawns", 2, `^xbench explore: spawns/mine\.go:\d+.*\n$`)

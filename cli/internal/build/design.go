@@ -14,9 +14,12 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// A Design is a package whose New returns a manager. All fields but Variant are from go list.
+// A Design is a package whose New returns a manager.
 type Design struct {
-	Variant               string
+	Variant string
+	Source  string // a hash of its code, set by Verify
+
+	// From go list.
 	Name, ImportPath, Dir string
 	Doc                   string
 	Module                struct{ Main bool }
@@ -44,7 +47,7 @@ func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
 }
 
 // Verify checks that a design compiles, and that its New returns a manager.
-func (m *Module) Verify(ctx context.Context, d Design) error {
+func (m *Module) Verify(ctx context.Context, d *Design) error {
 	if _, err := m.build(ctx, "build", d.ImportPath); err != nil {
 		return fmt.Errorf("it does not compile: %w; go build %s shows every error", err, d.ImportPath)
 	}
@@ -70,7 +73,8 @@ func (m *Module) Verify(ctx context.Context, d Design) error {
 		at := own.Fset.Position(constructor.Pos())
 		return fmt.Errorf("%s:%d: %w", filepath.Base(at.Filename), at.Line, err)
 	}
-	return nil
+	d.Source, err = m.sourceHash(ctx, *d)
+	return err
 }
 
 func checkNew(constructor types.Type, manager *types.Interface) error {

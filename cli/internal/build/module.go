@@ -33,7 +33,8 @@ type Module struct {
 
 	goMod, goWork string
 	goFlags       gotool.Flags // GOFLAGS, with our tags
-	modFlags      []string     // see Complete
+	userTags      string
+	modFlags      []string // see Complete
 	temp          string
 }
 
@@ -46,6 +47,7 @@ func Open(ctx context.Context, dir, tags string) (*Module, error) {
 	}
 	env := strings.Split(out+"\n\n", "\n")
 	m.goMod, m.goWork, m.goFlags = env[0], env[1], gotool.ParseFlags(env[2]).WithTags(tags)
+	m.userTags = gotool.ParseFlags(env[2]).Last("tags")
 	if m.goMod == "" || m.goMod == os.DevNull && !m.inWorkspace() {
 		return nil, fmt.Errorf("%s is in no Go module: create one with go mod init, and %s", dir, requireHint)
 	}

@@ -61,7 +61,7 @@ func mainSource(designs []Design) []byte {
 	var imports, list strings.Builder
 	for i, d := range designs {
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
-		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, New: func() core.Manager { return p%d.New() }},\n", d.Variant, d.summary(), i)
+		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, New: func() core.Manager { return p%d.New() }},\n", d.Variant, d.summary(), d.Source, i)
 	}
 	return fmt.Appendf(nil, `package main
 

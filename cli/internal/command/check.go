@@ -113,7 +113,7 @@ EXAMPLES
 			if err := checkSave(fs, "list"); err != nil {
 				return err
 			}
-			if n := (needs{with: f.with, variant: f.variant, sim: f.mutant != ""}); inv.lacks(n) {
+			if n := (needs{with: f.with, variant: f.variant, sim: f.mutant != "", save: f.save}); inv.lacks(n) {
 				return inv.rebuild(ctx, n)
 			}
 			if f.isolation {
@@ -215,6 +215,9 @@ func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite confo
 func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conformance) error {
 	var idle []string
 	for i, r := range reports {
+		if r.Cells == 0 && r.Left == 0 && len(r.Notes) > 0 {
+			return usageError(fmt.Errorf("%s lacks a capability for every chosen workload: choose others with -workload", subjects[i].Name))
+		}
 		if r.Violation == nil && !suite.failed(subjects[i].Name) && r.Idle() {
 			idle = append(idle, subjects[i].Name)
 		}

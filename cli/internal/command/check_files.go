@@ -162,7 +162,11 @@ func writeProof(inv *invocation, dir, base string, v *check.Violation, h *histor
 	written := file + ".html shows it"
 	if err == nil && h != nil {
 		err = writeFileAll(file+historyExt, h.WriteBinary)
-		written += fmt.Sprintf("; xbench check %s finds it again", file+historyExt)
+		if check.Check(h).Violation == nil { // a panic or a blocked call
+			written += fmt.Sprintf("; %s has the calls up to then", file+historyExt)
+		} else {
+			written += fmt.Sprintf("; %s check %s finds it again", selfCommand(), file+historyExt)
+		}
 	}
 	if err != nil {
 		return environmentError(fmt.Errorf("the violation above could not be written: %w", err))

@@ -115,7 +115,7 @@ func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	if f.mutant != "" {
 		which = "-mutant " + v.Name
 	}
-	again := fmt.Sprintf("xbench check -isolation %s -level %v -workload %s -seed %d -duration 5s", which, survey.Judged(v.Level), v.Workload, v.Seed)
+	again := selfCommand() + fmt.Sprintf(" check -isolation %s -level %v -workload %s -seed %d -duration 5s", which, survey.Judged(v.Level), v.Workload, v.Seed)
 	if v.Err != nil {
 		fmt.Fprintf(inv.out, "  %v\n  %s runs it again\n\n", v.Err, again)
 		return nil
@@ -125,7 +125,7 @@ func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(inv.out, "  %s runs it again; xbench check -isolation %s judges this history again\n\n", again, file)
+	fmt.Fprintf(inv.out, "  %s runs it again; %s check -isolation %s judges this history again\n\n", again, selfCommand(), file)
 	return nil
 }
 

@@ -7,9 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
-	"regexp"
 	"runtime/debug"
-	"strings"
 	"syscall"
 
 	"xidlab/cli/internal/build"
@@ -30,7 +28,7 @@ func isChild() bool { return os.Getenv(parentVariable) != "" && build.JustBuilt(
 // runChild runs the command line with exe, and passes its exit code on.
 func (inv *invocation) runChild(ctx context.Context, exe string, designs []build.Design) error {
 	cmd := exec.CommandContext(ctx, exe, inv.args...)
-	cmd.Env = append(os.Environ(), parentVariable+"="+simCommand())
+	cmd.Env = append(os.Environ(), parentVariable+"="+selfCommand())
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, inv.out, inv.log
 	if out, ok := inv.out.(*output); ok {
 		cmd.Stdout = out.w // a file is inherited, so the child sees its write errors
@@ -63,23 +61,4 @@ func becomeChild() error {
 	}
 	defer file.Close()
 	return debug.SetCrashOutput(file, debug.CrashOptions{})
-}
-
-// stackFrame matches a function and its position in a stack trace.
-var stackFrame = regexp.MustCompile(`(?m)^(\S+)\(.*\n\t(.+:\d+)`)
-
-// crashError explains a fatal error of the Go runtime, such as a concurrent map write. Its
-// own exit code, 2, would mean a bad command line.
-func crashError(crash string, designs []build.Design) error {
-	if strings.Contains(crash, "runtime.(*mheap).alloc") || strings.Contains(crash, "runtime.(*mcache).allocLarge") {
-		return environmentError(errors.New("out of memory: allow more, or check that the manager's memory is bounded"))
-	}
-	for _, frame := range stackFrame.FindAllStringSubmatch(crash, -1) {
-		for _, d := range designs {
-			if strings.HasPrefix(strings.ReplaceAll(frame[1], "%2e", "."), d.ImportPath+".") {
-				return &codedError{exitFailed, fmt.Errorf("%s crashed at %s (trace above); xbench explore looks for data races", d.Variant, frame[2])}
-			}
-		}
-	}
-	return &codedError{exitFailed, errors.New("a manager or xbench itself crashed (trace above); try the variants one by one with -variant")}
 }

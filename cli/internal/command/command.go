@@ -37,6 +37,9 @@ func Main(list []variants.Variant) int {
 
 // main is execute with the duties of a process: worker mode and signals.
 func (inv *invocation) main() int {
+	if isChild() {
+		os.Stdout = os.Stderr // a manager's prints must not corrupt JSON on inv.out
+	}
 	inv.serveIfWorker()
 	interrupts := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it

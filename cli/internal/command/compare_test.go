@@ -68,7 +68,7 @@ func TestCompare(t *testing.T) {
 		{"one side", []string{"old", "-in", slow}, exitUsage, "", "1 sides: name two variants, or two result files\n"},
 		{"a file and a variant", []string{"old", slow}, exitUsage, "", "want two variants, or two result files that are there\n"},
 		{"an unknown variant", []string{"old", "none", "-in", slow}, exitUsage, "", "the run has no rows of none; it has rwmutex, old, new\n"},
-		{"no row matches", []string{"old", "new", "-in", slow, "-row", "nothing"}, exitUsage, "", "old and new have no row in common\n"},
+		{"no row matches", []string{"old", "new", "-in", slow, "-row", "nothing"}, exitUsage, "", "old and new have no row in common that matches -row"},
 		{"a bad pattern", []string{"old", "new", "-in", slow, "-row", "("}, exitUsage, "", "-row: error parsing regexp: missing closing ): `(`\n"},
 		{"a bad margin", []string{"old", "new", "-in", slow, "-margin", "-1"}, exitUsage, "", "-margin -1: give a positive number of percent, such as 5\n"},
 		{"no such file", []string{"none.json", slow}, exitUsage, "", "none.json"},

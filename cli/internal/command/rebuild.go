@@ -15,6 +15,7 @@ import (
 type needs struct {
 	with    withFlag
 	variant string // the -variant flag
+	save    string // the results folder in which to record a crash, or ""
 	sim     bool   // the model checker's build
 }
 
@@ -58,7 +59,11 @@ func (inv *invocation) rebuild(ctx context.Context, n needs) error {
 		return failed(err)
 	}
 	show.Clear()
-	return inv.runChild(ctx, exe, designs)
+	err = inv.runChild(ctx, exe, designs)
+	if crash, ok := errors.AsType[*managerCrash](err); ok {
+		return join(err, inv.saveCrash(n.save, crash))
+	}
+	return err
 }
 
 // module returns the module to build in: that of -with, else the current one if it has
@@ -93,15 +98,23 @@ func mainPackage() string {
 
 const stockPackage = "xidlab/cmd/xbench"
 
-// simCommand returns the shell command that runs this program with the model checker.
-func simCommand() string {
-	switch pkg := mainPackage(); {
+// selfCommand returns the shell command that started xbench, for commands to copy.
+func selfCommand() string {
+	switch info, _ := debug.ReadBuildInfo(); {
 	case isChild():
 		return os.Getenv(parentVariable)
-	case pkg != stockPackage:
-		return "go run -tags sim " + strings.TrimSuffix(pkg, ".test")
-	case build.JustBuilt():
-		return "go run " + stockPackage // valid wherever go tool xbench is, and in a clone
+	case mainPackage() != stockPackage || !build.JustBuilt():
+		return "xbench"
+	case info.Main.Replace != nil:
+		return "go tool xbench"
 	}
-	return "xbench"
+	return "go run " + stockPackage
+}
+
+// simCommand is selfCommand for the model checker.
+func simCommand() string {
+	if pkg := mainPackage(); pkg != stockPackage && !isChild() {
+		return "go run -tags sim " + strings.TrimSuffix(pkg, ".test")
+	}
+	return selfCommand()
 }

@@ -19,6 +19,7 @@ import (
 	"xidlab/harness/costs"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 const (
@@ -108,7 +109,7 @@ EXAMPLES
 					return usageError(err)
 				}
 			}
-			if n := (needs{with: f.with, variant: f.variant}); inv.lacks(n) {
+			if n := (needs{with: f.with, variant: f.variant, save: f.out}); inv.lacks(n) {
 				return inv.rebuild(ctx, n)
 			}
 			return run(ctx, inv, f, rec)
@@ -187,6 +188,11 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	} else if d := rec.Run().Env.Differences(env); d != nil {
 		return environmentError(fmt.Errorf("resume: %s was begun on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
 	}
+	for _, v := range cfg.Variants {
+		if rec.Run().Designs.Changed(designsOf(inv.variants), v.Name) {
+			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was begun: restore it, or start a new run", v.Name, rec.JSONPath()))
+		}
+	}
 	show := render.NewProgress(inv.log)
 	cfg.Progress = show.Run
 	notes, err = inv.measure(ctx, *cfg, rec)
@@ -200,9 +206,11 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	}
 	switch {
 	case errors.Is(err, context.Canceled):
-		err = &codedError{exitInterrupted, fmt.Errorf("interrupted: what was measured so far is in %s; go on with xbench run -resume", rec.JSONPath())}
+		err = &codedError{exitInterrupted, fmt.Errorf("interrupted: what was measured so far is saved; go on with %s run -resume %s", selfCommand(), format.Command([]string{rec.JSONPath()}))}
 	case err != nil && !errors.Is(err, harness.ErrBroken):
 		err = environmentError(err)
+	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
+		err = usageError(errors.New("every workload was skipped for a missing capability: choose others with -workload"))
 	}
 	// After an interruption somebody is waiting for the prompt, and where files
 	// cannot be written there is no place for plots.

@@ -66,12 +66,12 @@ func (inv *invocation) addDesigns(ctx context.Context, m *build.Module, requests
 		case !variantName.MatchString(d.Variant):
 			err = fmt.Errorf("%q cannot be a variant name: choose letters, digits, '-', '_' or '.' with -with NAME=PACKAGE", d.Variant)
 		case verify:
-			err = m.Verify(ctx, d)
+			err = m.Verify(ctx, &d)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("-with %s: %w", r.Text, err)
 		}
-		designs, inv.variants = append(designs, d), append(slices.Clip(inv.variants), variants.Variant{Name: d.Variant})
+		designs, inv.variants = append(designs, d), append(slices.Clip(inv.variants), variants.Variant{Name: d.Variant, Source: d.Source})
 	}
 	return designs, nil
 }

@@ -2,11 +2,14 @@ package command
 
 import (
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"xidlab/cli/internal/build"
 	"xidlab/core"
+	"xidlab/harness/check"
+	"xidlab/harness/history"
 	"xidlab/internal/testfile"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
@@ -96,5 +99,52 @@ func TestCheckUsesAnySetOfCapabilities(t *testing.T) {
 	code, out, log := inv.capture(t.Context(), strings.Fields("check -workload retain,rollback,pgbench-mixed -duration 1s -pinned=false -clock counter")...)
 	if code != exitOK || strings.Count(out, "does not run") != 1 || !strings.Contains(out, "does not run rollback") {
 		t.Errorf("exit code %d\n%s%s", code, out, log)
+	}
+}
+
+// withBare returns a function that runs xbench with a variant without capabilities, and
+// checks the exit code and the output.
+func withBare(t *testing.T, source string) func(line string, code int, want string) {
+	inv := testInvocation(nil, nil)
+	inv.variants = []variants.Variant{
+		variants.All[0], {Name: "bare", Source: source, New: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} }},
+	}
+	return func(line string, code int, want string) {
+		t.Helper()
+		if got, out, log := inv.capture(t.Context(), strings.Fields(line)...); got != code || !strings.Contains(out+log, want) {
+			t.Errorf("%s: exit code %d; want %d and %q in\n%s%s", line, got, code, want, out, log)
+		}
+	}
+}
+
+const oneSample = "run -threads 1 -slices 1 -duration 1ms -pinned=false "
+
+func TestSkippedWorkNeverPasses(t *testing.T) {
+	t.Chdir(t.TempDir())
+	expect := withBare(t, "")
+	expect(oneSample+"-workload pgbench-mixed -details", exitOK, "bare skips part of pgbench-mixed")
+	expect("compare rwmutex bare", exitInconclusive, "one side skips part of the work")
+	plots, _ := filepath.Glob("results/*/*-trace-*.svg")
+	if len(plots) == 0 || strings.Contains(testfile.Read(t, plots[0]), "bare") {
+		t.Errorf("want a plot without bare: %q", plots)
+	}
+	expect(oneSample+"-variant bare -workload retain", exitUsage, "every workload was skipped")
+	expect("check -variant bare -workload retain -duration 1s -pinned=false -clock counter", exitUsage, "bare lacks a capability")
+}
+
+func TestResumeRefusesChangedCode(t *testing.T) {
+	dir := t.TempDir()
+	withBare(t, "old")(oneSample+"-workload txn -plots=false -o "+dir, exitOK, "bare")
+	file := resultFile(t, dir)
+	testfile.Write(t, file, regexp.MustCompile(`"partial": *false`).ReplaceAllString(testfile.Read(t, file), `"partial":true`))
+	withBare(t, "new")("run -resume "+file, exitUsage, "the code of bare has changed")
+	withBare(t, "old")("run -resume "+file, exitOK, "bare")
+}
+
+func TestPanicIsNotOfferedAsAReplay(t *testing.T) {
+	var out strings.Builder
+	err := writeProof(testInvocation(&out, nil), t.TempDir(), "x", &check.Violation{Text: "worker 0 panicked"}, new(history.History))
+	if err != nil || !strings.Contains(out.String(), "x.history has the calls") {
+		t.Errorf("%v: %s", err, &out)
 	}
 }

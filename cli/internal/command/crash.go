@@ -1,0 +1,52 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"xidlab/cli/internal/build"
+	"xidlab/harness/evidence"
+)
+
+// stackFrame matches a function and its position in a stack trace.
+var stackFrame = regexp.MustCompile(`(?m)^(\S+)\(.*\n\t(.+:\d+)`)
+
+// crashError explains a fatal error of the Go runtime, such as a concurrent map write. Its
+// own exit code, 2, would mean a bad command line.
+func crashError(crash string, designs []build.Design) error {
+	if strings.Contains(crash, "runtime.(*mheap).alloc") || strings.Contains(crash, "runtime.(*mcache).allocLarge") {
+		return environmentError(errors.New("out of memory: allow more, or check that the manager's memory is bounded"))
+	}
+	for _, frame := range stackFrame.FindAllStringSubmatch(crash, -1) {
+		for _, d := range designs {
+			if strings.HasPrefix(strings.ReplaceAll(frame[1], "%2e", "."), d.ImportPath+".") {
+				return &codedError{exitFailed, &managerCrash{d.Variant, frame[2]}}
+			}
+		}
+	}
+	return &codedError{exitFailed, errors.New("a manager or xbench itself crashed (trace above); try the variants one by one with -variant")}
+}
+
+// A managerCrash is a fatal error in the code of a -with package.
+type managerCrash struct{ variant, position string }
+
+func (c *managerCrash) Error() string {
+	return fmt.Sprintf("%s crashed at %s (trace above); xbench explore looks for data races", c.variant, c.position)
+}
+
+// saveCrash stores the crash as a failed check, so that no report recommends the variant.
+func (inv *invocation) saveCrash(dir string, c *managerCrash) error {
+	save, err := newSaver(inv, dir, evidence.KindCheck)
+	if err != nil {
+		return err
+	}
+	inv.out = inv.log // standard output may be meant for JSON
+	return save.save(inv, true, func(e *evidence.File) {
+		e.Check = &evidence.Check{Subjects: []evidence.Checked{{
+			Subject: c.variant, Violation: "crashed at " + filepath.Base(c.position), In: "xbench " + inv.args[0],
+		}}}
+	})
+}
