@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/sync/atomic"
 	"xidlab/variants/commitcache"
 	"xidlab/variants/rwmutex"
 )
@@ -28,5 +29,36 @@ func TestSlowReadsBlock(t *testing.T) {
 		if err != nil || !slices.ContainsFunc(list, blocks) {
 			t.Errorf("%s: %+v, %v", p.Name, list, err)
 		}
+	}
+}
+
+// retrying has a Commit that starts again whenever another one gets ahead.
+type retrying struct {
+	core.Manager
+	commits atomic.Uint64
+}
+
+func (m *retrying) Commit(core.Xid) error {
+	for {
+		if n := m.commits.Load(); m.commits.CompareAndSwap(n, n+1) {
+			return nil
+		}
+	}
+}
+
+func TestRetryBesideWritersIsNotWaitFree(t *testing.T) {
+	var all []OpProgress
+	for _, p := range Ladders() {
+		if p.Measures != "Commit" {
+			continue
+		}
+		list, err := Progress(t.Context(), func() core.Manager { return &retrying{Manager: rwmutex.New()} }, p, ProgressExecutions)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, list...)
+	}
+	if v := verdictOn("Commit", all); v.String() != "lock-free: 2, 4, 6, 8" {
+		t.Errorf("Commit is %v", &v)
 	}
 }

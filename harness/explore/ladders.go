@@ -52,25 +52,40 @@ var ladders = []ladder{
 // one before.
 const olderSnapshots = "x=Begin s1=Snapshot a=Begin Commit(a) s2=Snapshot b=Begin Commit(b) s3=Snapshot c=Begin Commit(c) s=Snapshot"
 
+// writerRound interferes with a loop that retries after any change to the manager.
+const writerRound = "w#=Begin Commit(w#)"
+
+// besideWriter ends the name of a program whose rounds are writerRound.
+const besideWriter = "-writers"
+
 // Ladders returns the programs that [Progress] measures bounds with: of each
-// operation one alone, and up to three rounds of interference.
+// operation one alone, and up to three rounds of interference. If these rounds commit
+// nothing, a second ladder has rounds that do.
 func Ladders() (programs []Program) {
 	for _, l := range ladders {
-		name := operations[l.measures].name
-		text := l.setup + "; " + l.own
-		var rounds []string
-		for rung := range rungs + 1 {
-			p := Program{
-				Name: fmt.Sprintf("%s+%d", name, rung), Text: text,
-				About:    fmt.Sprintf("how many accesses %s makes beside %d rounds of interference", name, rung),
-				Measures: name, Rounds: rung,
-			}
-			if rung > 0 {
-				rounds = append(rounds, strings.ReplaceAll(l.round, "#", fmt.Sprint(rung)))
-				p.Text += " || " + strings.Join(rounds, " ")
-			}
-			programs = append(programs, p)
+		programs = append(programs, l.programs("")...)
+		if !strings.Contains(l.round, "Commit(") {
+			l.round = writerRound
+			programs = append(programs, l.programs(besideWriter)...)
 		}
+	}
+	return programs
+}
+
+func (l ladder) programs(suffix string) (programs []Program) {
+	name := operations[l.measures].name
+	var rounds []string
+	for rung := range rungs + 1 {
+		p := Program{
+			Name: fmt.Sprintf("%s+%d%s", name, rung, suffix), Text: l.setup + "; " + l.own,
+			About:    fmt.Sprintf("how many accesses %s makes beside %d rounds of interference", name, rung),
+			Measures: name, Rounds: rung,
+		}
+		if rung > 0 {
+			rounds = append(rounds, strings.ReplaceAll(l.round, "#", fmt.Sprint(rung)))
+			p.Text += " || " + strings.Join(rounds, " ")
+		}
+		programs = append(programs, p)
 	}
 	return programs
 }

@@ -71,7 +71,7 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 		return nil, g.undecided
 	}
 	for t, steps := range longest {
-		for after := range steps {
+		for after := 0; after < steps && !g.settled(p); after++ {
 			g.search(ctx, &sched.Suspension{Thread: t, After: after})
 		}
 	}
@@ -95,6 +95,17 @@ type progress struct {
 	buf        []sched.Op
 	undecided  error // why the search without a stalled thread has no verdict
 	livelocks  bool  // that search has confirmed a livelock
+}
+
+// settled reports whether stalling threads can add nothing that p is meant to show. The
+// ladders beside writers only count steps; the crossings stall the same operations.
+func (g *progress) settled(p Program) bool {
+	for _, o := range g.ops {
+		if o.Measured && (o.Blocked != "" || strings.HasSuffix(p.Name, besideWriter)) {
+			return true
+		}
+	}
+	return false
 }
 
 // search explores with a thread suspended, and returns how many accesses each
@@ -220,8 +231,21 @@ type verdict struct {
 	blocked  *OpProgress
 }
 
-// verdictOn reads all that is known of op.
-func verdictOn(op string, list []OpProgress) (v verdict) {
+func (v *verdict) grows() bool { return v.measured && v.rungs[rungs] > v.rungs[rungs-1] }
+
+// verdictOn reads all that is known of op. A ladder that grows decides, even if the other
+// one has more accesses.
+func verdictOn(op string, list []OpProgress) verdict {
+	for _, second := range []bool{false, true} {
+		v := verdictBy(op, list, func(program string) bool { return strings.HasSuffix(program, besideWriter) == second })
+		if v.grows() {
+			return v
+		}
+	}
+	return verdictBy(op, list, func(string) bool { return true })
+}
+
+func verdictBy(op string, list []OpProgress, onLadder func(program string) bool) (v verdict) {
 	var searched [rungs + 1]bool
 	for _, o := range list {
 		if o.Op != op {
@@ -229,7 +253,7 @@ func verdictOn(op string, list []OpProgress) (v verdict) {
 		}
 		v.seen = true
 		v.steps = max(v.steps, o.Steps)
-		if o.Measured && o.Rounds <= rungs {
+		if o.Measured && o.Rounds <= rungs && onLadder(o.Program) {
 			v.measured, v.partial = true, v.partial || !o.Complete
 			v.rungs[o.Rounds] = max(v.rungs[o.Rounds], o.Steps)
 			searched[o.Rounds] = true
@@ -253,7 +277,7 @@ func (v *verdict) String() string {
 		return "-"
 	case v.blocked != nil:
 		return "blocks"
-	case v.measured && v.rungs[rungs] > v.rungs[rungs-1]:
+	case v.grows():
 		texts := make([]string, len(v.rungs))
 		for i, n := range v.rungs {
 			texts[i] = fmt.Sprint(n)
