@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"runtime"
+	"runtime/debug"
 	"sync/atomic"
 	"time"
 
@@ -296,11 +298,19 @@ func finish(run workload.Run) (metrics []workload.Metric, err error) {
 	return run.Finish()
 }
 
+// panicSite matches the first frame outside the runtime after a panic.
+var panicSite = regexp.MustCompile(`\npanic\(.*\n.*\n(?:runtime\..*\n.*\n)*.*\n\t.*/([^/]+\.go:\d+)`)
+
+// panicError must be called by the function that recovers.
 func panicError(p any) error {
-	if err, ok := p.(error); ok {
-		return fmt.Errorf("panic: %w", err)
+	at := ""
+	if m := panicSite.FindSubmatch(debug.Stack()); m != nil {
+		at = fmt.Sprintf(" (%s)", m[1])
 	}
-	return fmt.Errorf("panic: %v", p)
+	if err, ok := p.(error); ok {
+		return fmt.Errorf("panic: %w%s", err, at)
+	}
+	return fmt.Errorf("panic: %v%s", p, at)
 }
 
 // live is the goroutine of w. It ends without unlocking its thread, if it is

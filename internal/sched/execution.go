@@ -435,9 +435,11 @@ func (t *thread) waiting() Waiting {
 	switch {
 	case t.pending == await && len(t.waits) > 0:
 		w.on = t.waits[0].obj
+	case t.pending == acquire: // it waits for readers, and is itself the writer
 	case t.on != nil && t.on.writer != setupThread:
 		w.Holder = int(t.on.writer)
 	}
+	w.where = t.where.where
 	if w.on != nil {
 		w.Object = w.on.name()
 	}

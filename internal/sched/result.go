@@ -42,7 +42,8 @@ type Waiting struct {
 	Object     string // of what
 	Holder     int    // the thread that holds that, or -1
 
-	on *object
+	on    *object
+	where string // the call that waits, in a detailed execution
 }
 
 func (f *Failure) Error() string {
@@ -58,6 +59,9 @@ func (f *Failure) Error() string {
 		s += fmt.Sprintf("%s%c waits for %s (%s)", sep, 'A'+w.Thread, w.Object, w.For)
 		if w.Holder >= 0 {
 			s += fmt.Sprintf(", which %c holds", 'A'+w.Holder)
+		}
+		if w.where != "" {
+			s += ", in " + w.where
 		}
 	}
 	return s
