@@ -65,7 +65,8 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if err != nil {
 		return err
 	}
-	bad := 0
+	bad := map[string]int{} // failed jobs by variant
+	first := ""
 	var undecided []string
 	p := render.NewProgress(inv.log)
 	seen, waits, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
@@ -74,9 +75,9 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 			undecided = append(undecided, text)
 		}
 		if o.Violation != nil || o.Error != "" {
-			bad++
+			bad[j.Variant]++
 			p.Clear()
-			reportViolation(inv, f, j, o)
+			first = cmp.Or(first, reportViolation(inv, f, j, o, bad[j.Variant] <= detailedViolations))
 		}
 	})
 	p.Clear()
@@ -88,9 +89,12 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		explore.WriteProgress(inv.out, waits.Subjects, waits.Ops)
 	}
 	inv.labelModels(f.variant, f.mutant)
+	if first != "" && len(jobs) > f.processes { // the tables have scrolled it away
+		fmt.Fprintf(inv.out, "\nfirst violation: %s", first)
+	}
 	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = seen })
 	if err == nil {
-		err = searchVerdict(seen, bad)
+		err = searchVerdict(seen, len(bad))
 	}
 	if len(undecided) > 0 {
 		text := undecided[0]
@@ -104,7 +108,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 
 // searchVerdict returns an error if any job has failed, or every program was skipped. A search
 // is one program on one subject, however many jobs it takes.
-func searchVerdict(e *evidence.Explore, failedJobs int) error {
+func searchVerdict(e *evidence.Explore, failedVariants int) error {
 	states := map[string]int{}
 	for _, s := range e.Searches {
 		states[s.State]++
@@ -112,7 +116,7 @@ func searchVerdict(e *evidence.Explore, failedJobs int) error {
 	switch ran := len(e.Searches) - states[evidence.Lacks]; {
 	case states[evidence.Wrong] > 0:
 		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", states[evidence.Wrong], ran)}
-	case failedJobs > 0:
+	case failedVariants > 0:
 		return &codedError{exitFailed, errors.New("the progress check found something wrong")}
 	case ran == 0 && len(e.Searches) > 0:
 		return usageError(errors.New("no verdict: every chosen program needs a missing capability: choose others with -program"))
@@ -144,7 +148,8 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if starved > 0 {
 		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
 	}
-	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n", search.StarvationLimit)
+	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n"+
+		"other threads ran every %d steps; the progress table of xbench explore shows shorter retry loops\n", search.StarvationLimit, search.StarvationPeriod)
 	return err
 }
 
@@ -190,7 +195,9 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 // search runs the jobs within the budget and returns what they found.
 func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (*evidence.Explore, search.Waits, error) {
 	started := time.Now()
-	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget, Least: time.Second}.Run(ctx, jobs, done)
+	// Many searches never complete, and each takes at least this long.
+	least := min(max(f.budget/100, 200*time.Millisecond), time.Second)
+	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget, Least: least}.Run(ctx, jobs, done)
 	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
 	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
@@ -262,21 +269,32 @@ func chosenSearch(f *exploreFlags, large bool) (cfg sched.Config, err error) {
 	return cfg, err
 }
 
-// reportViolation shows what a job has found, and writes it.
-func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.Outcome) {
+// detailedViolations is how many schedules are printed for a variant. One bug often fails
+// dozens of programs.
+const detailedViolations = 3
+
+// reportViolation shows what a job has found, and writes it. It returns the short form.
+func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.Outcome, detailed bool) (short string) {
 	if o.Violation == nil {
-		fmt.Fprintf(inv.out, "%s: %s\n", j, o.Error)
-		return
+		short = fmt.Sprintf("%s: %s\n", j, o.Error)
+		fmt.Fprint(inv.out, short)
+		return short
 	}
 	r, file, err := search.WriteViolation(f.out, f.command(), j, o)
+	short = fmt.Sprintf("%s: %s\n  %s\n", j, format.Line(r.Failure), r.Replay)
+	if !detailed && err == nil {
+		fmt.Fprint(inv.out, "FAIL ", short)
+		return short
+	}
 	if err := r.WriteText(inv.out); err != nil {
 		fmt.Fprintln(inv.log, "xbench explore:", err)
 	}
 	if err != nil {
 		fmt.Fprintf(inv.log, "xbench explore: the violation could not be written: %v; the schedule is above\n", err)
-		return
+		return ""
 	}
 	fmt.Fprintf(inv.out, "\n%s.html shows it\n\n", file)
+	return short
 }
 
 // replayFile shows a violation again.

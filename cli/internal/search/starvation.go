@@ -78,3 +78,6 @@ func anyStarves(ctx context.Context, m *variants.Mutant) (o Outcome) {
 	}
 	return o
 }
+
+// StarvationPeriod is the number of an operation's steps between two interruptions.
+const StarvationPeriod = starvation.Period
