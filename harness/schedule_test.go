@@ -68,13 +68,13 @@ func TestScheduleOnTopologies(t *testing.T) {
 		budget  time.Duration // the default of xbench run
 		threads []int
 	}{
-		{140 * time.Second, []int{1}},
-		{140 * time.Second, []int{1, 2}},
-		{200 * time.Second, []int{1, 2, 4, 8}},
-		{290 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
-		{350 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},
+		{165 * time.Second, []int{1}},
+		{165 * time.Second, []int{1, 2}},
+		{285 * time.Second, []int{1, 2, 4, 8}},
+		{465 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
+		{585 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},
 	} {
-		samples, expected, took := simulate(t, defaultRun(5, c.budget, c.threads...), 1)
+		samples, expected, took := simulate(t, defaultRun(8, c.budget, c.threads...), 1)
 		t.Logf("threads %v: samples by priority %v in %v", c.threads, samples, took)
 		if samples[headline] < 30 || samples[supporting] < 6 || samples[otherMode] < minSlices {
 			t.Errorf("threads %v: samples by priority %v", c.threads, samples)

@@ -22,8 +22,8 @@ type step struct {
 
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
-	{name: "main", usual: 2 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
-		args: []string{"run", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=2m"}},
+	{name: "main", usual: 3 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
+		args: []string{"run", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=3m"}},
 	{name: "costs", usual: 150 * time.Second, about: "cost per operation against its performance target",
 		args: []string{"run", "-costs"}},
 	{name: "gc", usual: time.Minute, about: "transactions with snapshots, Go GC off and on",

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// MaxLines bounds the length of [Summary.Text]. It leaves room for progress,
-	// notes and paths on a screen of 60 lines.
-	MaxLines = 48
+	// MaxLines bounds the length of [Summary.Text], without its list of skipped workloads.
+	// It leaves room for progress, notes and paths on a screen of 60 lines.
+	MaxLines = 50
 	// maxWidth is the table width beyond which cells lose their padding and names take two lines.
 	maxWidth = 120
 )
@@ -21,8 +21,11 @@ const (
 // Text returns the summary for a terminal, with the given recommendation. Workloads
 // that do not fit into MaxLines are counted instead of listed.
 func (s *Summary) Text(recommendation []string) string {
-	shown := MaxLines
-	for shown > 0 && strings.Count(s.text(shown, recommendation), "\n") > MaxLines {
+	shown, limit := MaxLines, MaxLines
+	if len(s.skipped()) > 0 { // listing these must not displace results
+		limit += strings.Count(format.Paragraph("", 2, strings.Join(s.skipped(), " ")), "\n") + 1
+	}
+	for shown > 0 && strings.Count(s.text(shown, recommendation), "\n") > limit {
 		shown--
 	}
 	return s.text(shown, recommendation)

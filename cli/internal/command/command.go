@@ -70,7 +70,7 @@ func (inv *invocation) execute(ctx context.Context) int {
 		ShortUsage: "xbench <command> [flags]",
 		ShortHelp:  "Measure and compare MVCC snapshot managers.",
 		LongHelp: `EXAMPLES
-  xbench run                      all variants, with a summary and a report, in about 150 s
+  xbench run                      all variants, with a summary and a report, in about three minutes
   xbench run -quick               a short, less precise run
   xbench run -variant epoch -workload txn,mixed
   xbench run -with ./mine         with the manager that package mine's New returns

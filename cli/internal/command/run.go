@@ -28,8 +28,8 @@ const (
 
 	// What a run may take. The plots, and what the shell and the compiler add,
 	// come on top.
-	usualDuration       = 140 * time.Second
-	threadCountDuration = 30 * time.Second // for each beyond two
+	usualDuration       = 165 * time.Second
+	threadCountDuration = 60 * time.Second // for each beyond two
 	pacedDuration       = 100 * time.Second
 	quickDuration       = 8 * time.Second
 )
