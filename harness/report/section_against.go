@@ -37,6 +37,12 @@ func (m *model) against() *Section {
 	if list := wins(run, all, ahead); len(list.Items) > 0 {
 		s.add(Paragraph{"Ahead, but with too few samples to exclude chance among so many comparisons:"}, list)
 	}
+	behind := slices.DeleteFunc(slices.Clone(run.Variants), func(v string) bool {
+		return v == rival || slices.ContainsFunc(all, func(c summary.Comparison) bool { return c.Variant == v && (c.Faster || ahead(c)) })
+	})
+	if len(behind) > 0 && len(behind) < len(run.Variants)-1 {
+		s.say(Text("This run shows no lead in throughput for " + and(format.Codes(behind)) + "."))
+	}
 	s.add(ratioTable(run, all))
 	return s
 }
@@ -71,7 +77,7 @@ func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.
 func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
 	t := &Table{
 		Fold: "Ratios on every workload", Command: commandOf(run.Run),
-		Caption: "Throughput over that of " + code(rival) + literal(" ("+run.Mode+"), with its 95 % interval. ? marks an unreliable measurement."),
+		Caption: "Throughput over that of " + code(rival) + literal(" ("+run.Mode+"), with its confidence interval. ? marks an unreliable measurement."),
 	}
 	t.column("Workload", "Threads")
 	t.variant(slices.DeleteFunc(slices.Clone(run.Variants), func(v string) bool { return v == rival })...)

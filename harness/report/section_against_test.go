@@ -23,5 +23,8 @@ func TestEveryWinOverEpochIsListed(t *testing.T) {
 		if !strings.Contains(got, want) || strings.Count(got, "`txn`") != 1 || !strings.Contains(got, "`sharded` (model of Some DB) with 2 threads: `txn`") {
 			t.Errorf("%d samples: %s", samples, got)
 		}
+		if !strings.Contains(got, "no lead in throughput for `rwmutex`.") {
+			t.Errorf("%d samples: the slower variant is not named: %s", samples, got)
+		}
 	}
 }
