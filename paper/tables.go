@@ -25,6 +25,7 @@ func tables() map[string]table {
 	return map[string]table{
 		"active":    {"main", activeTable},
 		"workloads": {"main", workloadTable},
+		"models":    {"main", workloadTable}, // a text has each name once
 		"latency":   {"main", latencyTable},
 		"reclaim":   {"main", reclaimTable},
 		"ssi":       {"ssi", ssiTable},
