@@ -89,8 +89,10 @@ func upToDate(dir string) bool {
 }
 
 // commitOf returns the commit of a clone, or "". It never looks at an enclosing repository.
+// Documents and stored results are no modification: a report prefers runs of the newest version.
 func commitOf(dir string) string {
-	cmd := exec.Command("git", "--git-dir=.git", "--work-tree=.", "--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=no")
+	cmd := exec.Command("git", "--git-dir=.git", "--work-tree=.", "--no-optional-locks", "status", "--porcelain=v2", "--branch", "--untracked-files=no",
+		"--", ".", ":!results", ":!*.md", ":!*.svg")
 	cmd.Dir = dir
 	out, _ := cmd.Output()
 	commit, modified := "", ""
