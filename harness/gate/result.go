@@ -73,5 +73,5 @@ func (r *Result) Cause() string {
 			return b.Benchmark.String() + ": " + b.Reason
 		}
 	}
-	return "every benchmark skips itself: provide what they need, or select others with -bench"
+	return "every benchmark skips itself: provide what they need, or select others with -bench or -workload"
 }

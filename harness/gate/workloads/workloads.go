@@ -2,6 +2,7 @@ package workloads
 
 import (
 	"errors"
+	"fmt"
 	"runtime"
 	"slices"
 	"sync"
@@ -36,11 +37,28 @@ func Benchmark(b *testing.B, variants ...Variant) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		onAll(b, l, variants)
+		onAll(b, inFull{l}, variants)
 	})
 	for _, l := range loads {
 		b.Run(l.Name(), func(b *testing.B) { onAll(b, l, variants) })
 	}
+}
+
+// inFull refuses a manager on which the built-in trace would skip work. Otherwise the loss
+// of a capability would pass as a speed-up.
+type inFull struct{ workload.Load }
+
+func (l inFull) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
+	_, complete := m.(interface {
+		core.Retainer
+		core.Pruner
+		core.GroupCommitter
+		core.Serializer
+	})
+	if !complete {
+		return nil, fmt.Errorf("the trace needs core.Retainer, Pruner, GroupCommitter and Serializer: %w", workload.ErrUnsupported)
+	}
+	return l.Load.Start(m, workers, seed)
 }
 
 func onAll(b *testing.B, l workload.Load, variants []Variant) {
