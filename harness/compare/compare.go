@@ -300,7 +300,17 @@ func (c *Comparison) warn(runs ...*result.Run) {
 	for _, l := range c.Lines {
 		variants = append(variants, l.Variant)
 	}
-	c.Warnings = append(c.Warnings, runs[0].Designs.ModelNote(variants)...)
+	var designs result.Designs
+	unmatched := slices.Concat(c.OnlyA, c.OnlyB)
+	for _, r := range runs {
+		designs = append(designs, r.Designs...)
+		for _, row := range r.Measured() {
+			if slices.Contains(unmatched, row.Name()) {
+				variants = append(variants, row.Variant)
+			}
+		}
+	}
+	c.Warnings = append(c.Warnings, designs.ModelNote(variants)...)
 	for _, r := range runs {
 		if r.Partial {
 			c.Warnings = append(c.Warnings, "Partial: "+r.Started.UTC().Format("the run of 2006-01-02 15:04:05Z")+" was interrupted before everything was measured.")

@@ -313,3 +313,16 @@ func TestWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestUnmatchedModelIsLabelled(t *testing.T) {
+	old := run(row("txn", "epoch", 1, times(1, 20)...))
+	newer := run(row("txn", "epoch", 1, times(1, 20)...), row("txn", "procarray", 1, times(1, 20)...))
+	newer.Designs = result.Designs{{Variant: "procarray", Models: "PostgreSQL 14"}}
+	c, err := Runs(old, newer, Options{Confidence: 0.95, Margin: 0.05})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if text := strings.Join(c.Warnings, "\n"); !strings.Contains(text, "procarray (PostgreSQL 14) is a model") {
+		t.Errorf("warnings:\n%s", text)
+	}
+}

@@ -1,11 +1,18 @@
 package result
 
-import "slices"
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/internal/format"
+)
 
 // simplifications are the metrics with which a trace replay counts work that it
 // skipped because the manager lacks a capability.
 var simplifications = []struct{ metric, lacks string }{
 	{"transaction-snapshots-unguarded", "core.Retainer"},
+	{"prunes-skipped", "core.Pruner"},
 	{"savepoints-with-parent-xid", "core.GroupCommitter"},
 	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
 }
@@ -32,4 +39,18 @@ func (r *Row) Lacks(others ...*Row) (capabilities []string) {
 func (r *Run) Comparable() []*Row {
 	all := r.Measured()
 	return slices.DeleteFunc(slices.Clone(all), func(row *Row) bool { return len(row.Lacks(all...)) > 0 })
+}
+
+// incomparable returns a sentence for each variant and workload that [Run.Comparable] omits.
+func (r *Run) incomparable() (warnings []string) {
+	all := r.Measured()
+	for _, row := range all {
+		if lacks := row.Lacks(all...); len(lacks) > 0 {
+			text := format.Line(fmt.Sprintf("%s skips part of %s for lack of %s: its figures are not comparable.", row.Variant, row.Workload, strings.Join(lacks, ", ")))
+			if !slices.Contains(warnings, text) {
+				warnings = append(warnings, text)
+			}
+		}
+	}
+	return warnings
 }

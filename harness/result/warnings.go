@@ -53,16 +53,7 @@ func Warnings(r *Run) (warnings []string) {
 		}
 		warnings = append(warnings, line)
 	}
-	all := r.Measured()
-	for _, row := range all {
-		if lacks := row.Lacks(all...); len(lacks) > 0 {
-			text := fmt.Sprintf("%s skips part of %s for lack of %s: its figures are not comparable.", row.Variant, row.Workload, strings.Join(lacks, ", "))
-			if !slices.Contains(warnings, text) {
-				warnings = append(warnings, text)
-			}
-		}
-	}
-	return warnings
+	return append(warnings, r.incomparable()...)
 }
 
 // signed writes a correlation: "0.41", "-0.03".

@@ -164,8 +164,8 @@ func (r *run) Worker(i int) workload.Worker { return r.workers[i] }
 //     where the server had refused them or the client gave up, and how many of
 //     these would have been refused then
 //   - savepoints-with-parent-xid, allocate-committed-by-begin-and-commit,
-//     transaction-snapshots-unguarded: substitutes for capabilities that the
-//     manager lacks
+//     transaction-snapshots-unguarded, prunes-skipped: substitutes for
+//     capabilities that the manager lacks
 //   - answers-too-old: what unguarded snapshots declined to answer
 //   - visibility-checks: what snapshots were asked
 //   - pruned-xids: what PruneAborted forgot at once
@@ -206,6 +206,7 @@ func (r *run) Finish() ([]workload.Metric, error) {
 		{Name: "savepoints-with-parent-xid", Value: float64(sum.sharedSavepoints)},
 		{Name: "allocate-committed-by-begin-and-commit", Value: float64(sum.allocatedByBegin)},
 		{Name: "transaction-snapshots-unguarded", Value: float64(sum.unguarded)},
+		{Name: "prunes-skipped", Value: float64(sum.unpruned)},
 		{Name: "answers-too-old", Value: float64(sum.tooOld)},
 		{Name: "visibility-checks", Value: float64(sum.checks)},
 		{Name: "pruned-xids", Value: float64(sum.forgotten)},
@@ -236,6 +237,7 @@ type counts struct {
 	sharedSavepoints int // savepoints that wrote with their parent's xid
 	allocatedByBegin int
 	unguarded        int // transaction snapshots, as the manager retains none
+	unpruned         int // horizons that no prune followed, as the manager is no Pruner
 	tooOld           int // refused answers of unguarded snapshots
 	checks           int
 	forgotten        int
@@ -250,6 +252,7 @@ func (c *counts) add(o counts) {
 	c.sharedSavepoints += o.sharedSavepoints
 	c.allocatedByBegin += o.allocatedByBegin
 	c.unguarded += o.unguarded
+	c.unpruned += o.unpruned
 	c.tooOld += o.tooOld
 	c.checks += o.checks
 	c.forgotten += o.forgotten

@@ -70,7 +70,7 @@ func TestLoadKeepsPromises(t *testing.T) {
 		if got["horizon-samples"] < 5 || got["visibility-checks"] < 1000 || got["horizon-lag-max-xids"] < 1 {
 			t.Errorf("%d workers: too little was checked: %v", workers, got)
 		}
-		for _, name := range []string{"savepoints-with-parent-xid", "allocate-committed-by-begin-and-commit", "transaction-snapshots-unguarded"} {
+		for _, name := range []string{"savepoints-with-parent-xid", "allocate-committed-by-begin-and-commit", "transaction-snapshots-unguarded", "prunes-skipped"} {
 			if got[name] != 0 {
 				t.Errorf("%d workers: %s = %v with every capability", workers, name, got[name])
 			}
@@ -105,6 +105,14 @@ func TestLoadSubstitutes(t *testing.T) {
 	}
 	if got["transaction-snapshots-unguarded"] == 0 {
 		t.Error("unguarded snapshots are not counted")
+	}
+	m := spec.New()
+	withoutPruner := struct {
+		core.Manager
+		core.Retainer
+	}{m, m}
+	if got, err = drive(t, load(t, tr, 0), withoutPruner, 1, st.Transactions, noSampler); err != nil || got["prunes-skipped"] == 0 {
+		t.Errorf("skipped prunes are not counted: %v", err)
 	}
 }
 

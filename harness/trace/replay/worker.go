@@ -464,6 +464,7 @@ func (w *worker) vacuum(s *workload.Sampler) {
 	w.horizon = h
 	w.lagging(next - min(h, next))
 	if w.pruner == nil {
+		w.unpruned++
 		return
 	}
 	for {
