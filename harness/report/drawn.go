@@ -87,7 +87,12 @@ func (f *Figure) Data() *Table {
 }
 
 // literal is a text that may have marks in it that are none.
-func literal(s string) Text { return Text(strings.NewReplacer("`", "'", "**", "* *").Replace(s)) }
+func literal(s string) Text {
+	for strings.Contains(s, "**") {
+		s = strings.ReplaceAll(s, "**", "* *")
+	}
+	return Text(strings.ReplaceAll(s, "`", "'"))
+}
 
 // theme is the style sheet of the charts, in which the reader chooses the colours by
 // the buttons of the page instead of an attribute, which would take a script.

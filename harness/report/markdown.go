@@ -182,18 +182,21 @@ func writeFigure(b *strings.Builder, f *Figure) {
 	b.WriteString("\n</details>\n")
 }
 
+// markup escapes everything but the bold mark. A backslash does not stop GitHub's math and
+// mentions; an element around the sign does.
+var markup = strings.NewReplacer(
+	"**", "**", "*", `\*`, `\`, `\\`, "<", "&lt;", "&", "&amp;", "|", `\|`, "_", `\_`, "~", `\~`, "[", `\[`, "]", `\]`,
+	"$", "<span>$</span>", "@", "<span>@</span>",
+)
+
 // escaped keeps code and what matters, and makes harmless what else Markdown would take
 // for its own.
 func escaped(t Text) string {
 	parts := strings.Split(string(t), "`")
 	for i := range parts {
 		if i%2 == 0 {
-			parts[i] = strings.NewReplacer("<", "&lt;", "|", `\|`, "_", `\_`, " *", ` \*`, "[", `\[`, "]", `\]`).Replace(parts[i])
-			parts[i] = strings.ReplaceAll(parts[i], ` \**`, " **") // the begin of what matters
+			parts[i] = markup.Replace(parts[i])
 		}
-	}
-	if strings.HasPrefix(parts[0], "* ") { // no list
-		parts[0] = `\` + parts[0]
 	}
 	return strings.Join(parts, "`")
 }
