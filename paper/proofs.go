@@ -163,7 +163,7 @@ func isolated(f *file, c *call, s style) (value, error) {
 	var levels []string
 	for _, x := range f.evidence.Isolation.Subjects {
 		for _, l := range x.Levels {
-			if !chosen(level, l.Name, &levels) || !l.Supported {
+			if !chosen(level, l.Name, &levels) || l.Unsupported() {
 				continue
 			}
 			t["transactions"] += l.Committed

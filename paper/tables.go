@@ -358,7 +358,7 @@ func isolationTable(out *cells, f *file, _ *call, _ style) grid {
 	seen := map[string][]string{}
 	for _, s := range f.evidence.Isolation.Subjects {
 		for _, l := range s.Levels {
-			if !l.Supported {
+			if l.Unsupported() {
 				continue
 			}
 			if !slices.Contains(levels, l.Name) {

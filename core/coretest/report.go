@@ -23,6 +23,17 @@ type Skip struct {
 	Lacks string // names of interfaces in package core, separated by commas
 }
 
+// Lacks returns the optional interfaces that m does not implement, such as "core.Pinner".
+func Lacks(m core.Manager) (names []string) {
+	have := capabilitiesOf(m)
+	for i, name := range capabilityNames {
+		if !have.all(1 << i) {
+			names = append(names, "core."+name)
+		}
+	}
+	return names
+}
+
 // Run runs the suite outside a test, with the reduced random work of -short. It stops when
 // ctx ends, or when one check takes longer than timeout.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {

@@ -52,6 +52,7 @@ type Checked struct {
 	In               string   `json:"in,omitempty"`        // the recording that shows it
 
 	Conformance *Conformance `json:"conformance,omitempty"` // nil if the suite was not run
+	Lacks       []string     `json:"lacks,omitempty"`       // interfaces of package core whose operations were skipped
 }
 
 // Conformance counts the checks of the conformance suite.

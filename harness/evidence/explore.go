@@ -24,7 +24,7 @@ const (
 	Cut         = "cut"          // as far as the strategy, or the budget, went
 	Lacks       = "lacks"        // the subject lacks an interface that the program needs
 	Wrong       = "wrong"        // an interleaving is not allowed by the contract
-	NotSearched = "not searched" // there was no time for it
+	NotSearched = "not searched" // there was no time for it, or it has no verdict
 )
 
 // A Search is one program on one manager, the parts of its search together.
@@ -46,9 +46,10 @@ type Search struct {
 	Longest    int     `json:"longest"`    // accesses of the longest execution
 	Seconds    float64 `json:"seconds"`    // of its processes together
 
-	Lacks     []string      `json:"lacks,omitempty"`     // interfaces
-	Violation *Interleaving `json:"violation,omitempty"` // minimised, if the state is Wrong
-	Error     string        `json:"error,omitempty"`     // why the process of the search failed
+	Lacks     []string      `json:"lacks,omitempty"`      // interfaces
+	Violation *Interleaving `json:"violation,omitempty"`  // minimised, if the state is Wrong
+	Error     string        `json:"error,omitempty"`      // why the process of the search failed
+	NoVerdict string        `json:"no_verdict,omitempty"` // why the search, or a part of it, decided nothing
 }
 
 // A Wait is what stopping one thread for ever did to one operation of a manager,

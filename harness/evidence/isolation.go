@@ -35,7 +35,12 @@ type Level struct {
 	Refused    int       `json:"refused"`    // transactions that could not be serialized
 	Operations int       `json:"operations"` // of all of them
 	Anomalies  []Anomaly `json:"anomalies,omitempty"`
+	Skipped    []string  `json:"skipped,omitempty"` // workloads that need a capability which the manager lacks
 }
+
+// Unsupported reports whether the manager could run no workload at this level. Older files
+// clear Supported as soon as it could not run one.
+func (l *Level) Unsupported() bool { return !l.Supported && l.Runs == 0 }
 
 // An Anomaly is one kind of anomaly that was seen.
 type Anomaly struct {

@@ -1,8 +1,10 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
@@ -166,6 +168,9 @@ func (m *model) stressed(s *Section) {
 			overlapped = percent(float64(x.Overlapped) / float64(x.Operations))
 		}
 		t.Rows = append(t.Rows, Row{Variant: x.Subject, Cells: append(plain(Text(format.Code(x.Subject)), whole(x.Recordings), whole(x.Operations), Text(overlapped), whole(x.Answers), whole(x.Raced), whole(x.TooOld), whole(x.Undecided)), verdict)})
+		if len(x.Lacks) > 0 {
+			t.Notes = append(t.Notes, "Skipped for "+code(x.Subject)+": the operations of "+Text(and(format.Codes(x.Lacks)))+".")
+		}
 	}
 	t.Command = again(f)
 	s.add(t)
@@ -187,9 +192,6 @@ func (m *model) isolated(s *Section) {
 	t.column("Anomalies seen", "Verdict")
 	for _, x := range f.Isolation.Subjects {
 		for i, l := range x.Levels {
-			if !l.Supported {
-				continue
-			}
 			var seen []string
 			verdict := Cell{"no violation", Good}
 			for _, a := range l.Anomalies {
@@ -198,10 +200,22 @@ func (m *model) isolated(s *Section) {
 					verdict = Cell{"forbidden: " + Text(a.Name), Bad}
 				}
 			}
-			if l.Blind && verdict.Mark == Good {
+			switch {
+			case verdict.Mark == Bad:
+			case strings.HasPrefix(x.Violation, l.Name+","):
+				verdict = Cell{literal("violation: " + x.Violation), Bad}
+			case l.Unsupported():
+				verdict = Cell{"skipped for lack of a capability", Doubtful}
+			case l.Runs == 0:
+				verdict = Cell{"not run", Doubtful}
+			case l.Blind:
 				verdict = Cell{"vacuous: the permitted anomalies did not occur", Doubtful}
+			case len(l.Skipped) > 0 || !l.Supported:
+				verdict.Text += literal("; skipped for lack of a capability: " + cmp.Or(and(l.Skipped), "some workloads"))
 			}
-			if len(seen) == 0 {
+			if l.Runs == 0 {
+				seen = []string{"–"}
+			} else if len(seen) == 0 {
 				seen = []string{"none"}
 			}
 			t.Rows = append(t.Rows, Row{Variant: x.Subject, Group: i == 0, Cells: append(plain(Text(format.Code(x.Subject)), literal(l.Name), whole(l.Runs), whole(l.Committed), whole(l.Refused), literal(and(seen))), verdict)})

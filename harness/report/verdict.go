@@ -9,6 +9,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 )
 
 const historyCheck = "xbench check -save results"
@@ -42,15 +43,30 @@ func verdicts(f *evidence.File) map[string]Cell {
 	}
 	switch f.Kind {
 	case evidence.KindExplore:
-		searched, exhausted := map[string]int{}, map[string]int{}
+		type tally struct{ searched, exhausted, skipped, undecided int }
+		tallies := map[string]tally{}
 		for _, x := range f.Explore.Searches {
+			t := tallies[x.Subject]
+			switch {
+			case x.State == evidence.Complete:
+				t.exhausted++
+			case x.State == evidence.Lacks:
+				t.skipped++
+			case x.NoVerdict != "":
+				t.undecided++
+			}
 			if x.Executions > 0 {
-				searched[x.Subject]++
+				t.searched++
 			}
-			if x.State == evidence.Complete {
-				exhausted[x.Subject]++
+			tallies[x.Subject] = t
+			extent := fmt.Sprintf("%d programs, %d searched exhaustively", t.searched, t.exhausted)
+			if t.skipped > 0 {
+				extent += fmt.Sprintf(" (%d more skipped)", t.skipped)
 			}
-			set(x.Subject, searchViolation(x), searched[x.Subject] == 0, fmt.Sprintf("%d programs, %d searched exhaustively", searched[x.Subject], exhausted[x.Subject]))
+			set(x.Subject, searchViolation(x), t.searched == 0, extent)
+			if t.undecided > 0 && of[x.Subject].Mark != Bad {
+				of[x.Subject] = Cell{Text("inconclusive: no verdict on " + format.Plural(t.undecided, "program")), Doubtful}
+			}
 		}
 	case evidence.KindCheck:
 		for _, x := range f.Check.Subjects {
@@ -63,13 +79,23 @@ func verdicts(f *evidence.File) map[string]Cell {
 	case evidence.KindIsolation:
 		for _, x := range f.Isolation.Subjects {
 			violation, vacuous, committed := x.Violation, false, 0
+			var skipped []string
 			for _, l := range x.Levels {
+				if l.Unsupported() {
+					skipped = append(skipped, l.Name)
+				} else if len(l.Skipped) > 0 || !l.Supported {
+					skipped = append(skipped, "part of "+l.Name)
+				}
 				vacuous, committed = vacuous || l.Supported && l.Blind, committed+l.Committed
 				if i := slices.IndexFunc(l.Anomalies, func(a evidence.Anomaly) bool { return a.Forbidden }); i >= 0 {
 					violation = cmp.Or(violation, l.Anomalies[i].Name+" at "+l.Name)
 				}
 			}
-			set(x.Subject, violation, vacuous || committed == 0, string(whole(committed))+" transactions")
+			extent := string(whole(committed)) + " transactions"
+			if skipped != nil {
+				extent += string(literal(" (skipped: " + and(skipped) + ")"))
+			}
+			set(x.Subject, violation, vacuous || committed == 0, extent)
 		}
 	}
 	return of

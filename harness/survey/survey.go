@@ -73,7 +73,8 @@ type Tally struct {
 	// the order of the phenomena.
 	Shown []isolation.Anomaly
 
-	Unsupported bool // the manager lacks what the level needs
+	Skipped     []string // the workloads that need a capability which the manager lacks
+	Unsupported bool     // so does every workload that was tried
 }
 
 // show counts an anomaly that a run showed.
@@ -124,6 +125,11 @@ func (r *Report) Blind() (blind []mvcc.Level) {
 	return blind
 }
 
+// Unsupported reports whether the manager lacks a capability for every level and workload.
+func (r *Report) Unsupported() bool {
+	return r.Left == 0 && !slices.ContainsFunc(r.Tallies, func(t Tally) bool { return !t.Unsupported })
+}
+
 // Run surveys, round after round, each with a run of every level, workload and
 // mode, until the budget is spent or something is wrong. The error is the context's;
 // the report tells what was seen until then.
@@ -165,6 +171,9 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 				}
 			}
 		}
+		if r.Unsupported() {
+			return r, nil
+		}
 	}
 }
 
@@ -174,9 +183,14 @@ func sizeOf(seed uint64, n int) int { return int((seed + 1) % uint64(n)) }
 
 // run makes one run, judges it, and counts what it showed.
 func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
-	res, err := levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel, Handover: true})
-	if errors.Is(err, errors.ErrUnsupported) {
-		t.Unsupported = true
+	_, retains := m.(core.Retainer) // only a handover needs it, not the level
+	res, err := levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel, Handover: retains})
+	skipped := errors.Is(err, errors.ErrUnsupported)
+	t.Unsupported = skipped && t.Runs == 0
+	if skipped {
+		if !slices.Contains(t.Skipped, w.Name) {
+			t.Skipped = append(t.Skipped, w.Name)
+		}
 		return
 	}
 	if err != nil {

@@ -118,6 +118,11 @@ func TestSurvey(t *testing.T) {
 	if last := r.Tallies[len(r.Tallies)-1]; !last.Unsupported || last.Runs != 0 {
 		t.Errorf("serializable transactions without a Serializer: %+v", last)
 	}
+	for _, l := range r.Tallies[:2] {
+		if l.Unsupported || l.Runs == 0 || !slices.Contains(l.Skipped, "names") || slices.Contains(l.Skipped, "lists") {
+			t.Errorf("a level that needs no capability: %+v", l)
+		}
+	}
 }
 
 // TestSurveyFinds: managers that are wrong are found out, at the level that they are

@@ -12,6 +12,7 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/render"
+	"xidlab/core/coretest"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/pin"
@@ -150,6 +151,10 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 		return err
 	}
 	defer setProcs(top)()
+	lacks := map[string][]string{} // asked first: New may block once a manager has
+	for _, s := range subjects {
+		lacks[s.Name] = coretest.Lacks(s.New())
+	}
 	suite := checkConformance(ctx, inv, subjects)
 	defer sched.Perturb(f.seed)() // in a sim build only it does something
 
@@ -180,10 +185,10 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 		}
 	}
 	show.Clear()
-	unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports))
+	unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports, lacks))
 	inv.labelModels(f.variant, f.mutant)
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) {
-		e.Check = suite.addTo(checkEvidence(f, cfg, subjects, reports, time.Since(began)))
+		e.Check = suite.addTo(checkEvidence(f, cfg, subjects, reports, lacks, time.Since(began)))
 	}))
 	switch {
 	case errors.Is(err, context.Canceled):

@@ -97,6 +97,9 @@ func blind(reports []*survey.Report) error {
 		if r.Violation != nil {
 			continue
 		}
+		if r.Unsupported() {
+			return usageError(fmt.Errorf("%s lacks a capability for every chosen level and workload: choose others with -level or -workload", r.Name))
+		}
 		for _, l := range r.Blind() {
 			names = append(names, fmt.Sprintf("%s at %v", r.Name, survey.Judged(l)))
 		}

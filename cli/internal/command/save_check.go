@@ -17,7 +17,7 @@ import (
 )
 
 // checkEvidence is what was recorded and judged.
-func checkEvidence(f *checkFlags, cfg *stress.Config, subjects []variants.Variant, reports []*stress.Report, took time.Duration) *evidence.Check {
+func checkEvidence(f *checkFlags, cfg *stress.Config, subjects []variants.Variant, reports []*stress.Report, lacks map[string][]string, took time.Duration) *evidence.Check {
 	e := &evidence.Check{
 		Seed: f.seed, BudgetSeconds: f.duration.Seconds(), WallSeconds: took.Seconds(),
 		BytesPerOp: record.BytesPerOp, BytesPerXid: record.BytesPerXid,
@@ -36,7 +36,7 @@ func checkEvidence(f *checkFlags, cfg *stress.Config, subjects []variants.Varian
 			Subject: subjects[i].Name, Recordings: r.Cells, Operations: r.Ops, Answers: r.Answers, Overlapped: r.Overlapped,
 			Snapshots: r.MetFinish, Horizons: r.MetGuard, Raced: r.Raced, Refused: r.Refused, TooOld: r.TooOld, Outlasted: r.Outlasted,
 			Undecided: r.Undecided, RecordingSeconds: r.Recording.Seconds(), JudgingSeconds: r.Judging.Seconds(),
-			MemoryBytes: r.Memory, Left: r.Left, Idle: r.Idle(), Notes: r.Notes,
+			MemoryBytes: r.Memory, Left: r.Left, Idle: r.Idle(), Notes: r.Notes, Lacks: lacks[subjects[i].Name],
 		}
 		if v := r.Violation; v != nil {
 			s.Violation, s.In = v.Proof.Text, v.Cell.String()
@@ -59,7 +59,7 @@ func isolationEvidence(f *checkFlags, loads []levels.Workload, reports []*survey
 			t := &r.Tallies[i]
 			l := evidence.Level{
 				Name: survey.Judged(t.Level).String(), Expected: render.Expected(t.Level), Supported: !t.Unsupported, Blind: slices.Contains(blind, t.Level),
-				Runs: t.Runs, Committed: t.Committed, Conflicts: t.Conflicts, Refused: t.Refused, Operations: t.Ops,
+				Runs: t.Runs, Committed: t.Committed, Conflicts: t.Conflicts, Refused: t.Refused, Operations: t.Ops, Skipped: t.Skipped,
 			}
 			for _, a := range t.Shown {
 				l.Anomalies = append(l.Anomalies, evidence.Anomaly{

@@ -74,6 +74,7 @@ func TestOutputsLabelModels(t *testing.T) {
 		"check -isolation -variant procarray -duration 100ms",
 		"compare epoch procarray",
 		"report",
+		"plot",
 	} {
 		_, out, _ := command(t, strings.Fields(line)...)
 		contains(t, strings.Join(strings.Fields(out), " "), label)
@@ -123,6 +124,8 @@ func TestSkippedWorkNeverPasses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withBare(t, "")
 	expect(oneSample+"-workload pgbench-mixed -details", exitOK, "bare skips part of pgbench-mixed")
+	benches, _ := filepath.Glob("results/*/*.bench")
+	contains(t, testfile.Read(t, benches[0]), "# bare skips part of pgbench-mixed")
 	expect("compare rwmutex bare", exitInconclusive, "one side skips part of the work")
 	plots, _ := filepath.Glob("results/*/*-trace-*.svg")
 	if len(plots) == 0 || strings.Contains(testfile.Read(t, plots[0]), "bare") {
@@ -130,6 +133,9 @@ func TestSkippedWorkNeverPasses(t *testing.T) {
 	}
 	expect(oneSample+"-variant bare -workload retain", exitUsage, "every workload was skipped")
 	expect("check -variant bare -workload retain -duration 1s -pinned=false -clock counter", exitUsage, "bare lacks a capability")
+	expect("check -variant bare -workload stress/pins,txn -duration 1s -pinned=false -clock counter", exitOK, "bare: skipped the operations of core.CommittedAllocator, core.Retainer, core.Pinner")
+	expect("check -isolation -variant bare -workload names -duration 1h", exitUsage, "bare lacks a capability")
+	expect("check -isolation -variant bare -level snapshot-isolation -duration 500ms", exitOK, "G2-item")
 }
 
 func TestResumeRefusesChangedCode(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 )
 
 // Check writes what was recorded and judged, and what it means.
-func Check(out io.Writer, cfg *stress.Config, subjects []harness.Variant, reports []*stress.Report) error {
+func Check(out io.Writer, cfg *stress.Config, subjects []harness.Variant, reports []*stress.Report, lacks map[string][]string) error {
 	var b strings.Builder
 	w := format.RightColumns(&b)
 	fmt.Fprintf(w, "\trecordings\toperations\tanswers\toverlapped\tsnapshots\thorizons\traced\trefused\ttoo old\toutlasted\tchecked/s\t\n")
@@ -53,6 +53,9 @@ checked/s   operations judged in a second of judging
 		fmt.Fprintf(&b, "%s: recorded for %v, judged for %v\n", subjects[i].Name, r.Recording.Round(10*time.Millisecond), r.Judging.Round(10*time.Millisecond))
 		if r.Undecided > 0 {
 			fmt.Fprintf(&b, "%s: %d answers got the benefit of the doubt: they allow several orders, and the one that was built does not explain them\n", subjects[i].Name, r.Undecided)
+		}
+		if names := lacks[subjects[i].Name]; len(names) > 0 {
+			fmt.Fprintf(&b, "%s: skipped the operations of %s, which it lacks\n", subjects[i].Name, format.List(names, "and"))
 		}
 		for _, n := range r.Notes {
 			fmt.Fprintf(&b, "note: %s\n", n)

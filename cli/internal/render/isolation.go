@@ -56,8 +56,13 @@ func Survey(out io.Writer, reports []*survey.Report) error {
 				shown = append(shown, fmt.Sprintf("%s %d", a.Name(), a.Count))
 			}
 			what := cmp.Or(strings.Join(shown, "; "), "none")
-			if t.Unsupported && t.Runs == 0 {
+			switch {
+			case t.Unsupported && t.Runs == 0:
 				what = "not supported"
+			case t.Runs == 0:
+				what = "not run"
+			case len(t.Skipped) > 0:
+				what += " (skipped for lack of a capability: " + strings.Join(t.Skipped, ", ") + ")"
 			}
 			fmt.Fprintf(w, "%s\t%v\t%d\t%s\t%s\t%s\t%s\n", r.Name, survey.Judged(t.Level), t.Runs, format.Compact(t.Committed), format.Compact(t.Conflicts), format.Compact(t.Refused), what)
 		}

@@ -42,7 +42,7 @@ func (c *cell) state() string {
 	switch {
 	case c.wrong:
 		return evidence.Wrong
-	case c.ended == 0 || c.undecided:
+	case c.ended == 0 || c.noVerdict != "":
 		return evidence.NotSearched
 	case c.lacks:
 		return evidence.Lacks
@@ -59,6 +59,7 @@ func (c *cell) evidence(command string) evidence.Search {
 		Program: c.job.Program.Name, Text: c.job.Program.Text, About: c.job.Program.About, Subject: c.job.subject(),
 		Asked: c.job.Program.Asked, State: c.state(), Strategy: c.cfg.Strategy.String(), Bound: c.cfg.Bound,
 		Executions: c.Executions, Redundant: c.Redundant, CutOff: c.Cut, Steps: c.Steps, Longest: c.Longest, Seconds: c.took.Seconds(),
+		NoVerdict: c.noVerdict,
 	}
 	if c.worst == nil {
 		return s

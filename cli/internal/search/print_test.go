@@ -20,8 +20,8 @@ func TestSkippedAndUndecided(t *testing.T) {
 		{Stats: sched.Stats{Exhausted: true}}, new(outcomeOf(explore.ErrInvisible)),
 		{Lacks: []string{"Retainer", "Pinner"}}, {Lacks: []string{"Retainer"}},
 	}, "xbench")
-	if s := e.Find("split", "mine"); s.State != evidence.NotSearched {
-		t.Errorf("a search with an undecided part is saved as %q", s.State)
+	if s := e.Find("split", "mine"); s.State != evidence.NotSearched || s.NoVerdict == "" {
+		t.Errorf("a search with an undecided part is saved as %+v", s)
 	}
 	var b strings.Builder
 	const want = "mine: skipped 2 of the programs; it lacks Pinner, Retainer\n"

@@ -19,7 +19,7 @@ type cell struct {
 	took         time.Duration
 	lacks        bool
 	wrong        bool
-	undecided    bool
+	noVerdict    string   // the first reason
 	job          *Job     // one of them
 	worst        *Outcome // the first that lacks something or is wrong
 }
@@ -37,7 +37,7 @@ func (c *cell) add(o *Outcome) {
 	c.Exhausted = c.Exhausted && o.Stats.Exhausted
 	c.Complete = o.Stats.Complete // of parts none is
 	c.took += o.Took
-	c.undecided = c.undecided || o.NoVerdict != ""
+	c.noVerdict = cmp.Or(c.noVerdict, o.NoVerdict)
 	c.lacks = c.lacks || len(o.Lacks) > 0
 	c.wrong = c.wrong || o.Violation != nil || o.Error != ""
 	if c.worst == nil && (c.lacks || c.wrong) {

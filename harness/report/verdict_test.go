@@ -1,0 +1,46 @@
+package report
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+)
+
+func TestWhatWasNotCheckedIsListed(t *testing.T) {
+	const epoch = 2 // in sample.Variants
+	level := func(l evidence.Level) func(*evidence.File) {
+		l.Name = "serializable"
+		return func(f *evidence.File) { f.Isolation.Subjects[epoch].Levels[1] = l }
+	}
+	search := func(state, noVerdict string) func(*evidence.File) {
+		return func(f *evidence.File) {
+			x := f.Explore.Find("p0", "epoch")
+			x.State, x.NoVerdict, x.Executions = state, noVerdict, 0
+		}
+	}
+	for _, c := range []struct {
+		kind  string
+		alter func(*evidence.File)
+		want  []string
+	}{
+		{evidence.KindIsolation, level(evidence.Level{}), []string{"(skipped: serializable)", "| skipped for lack of a capability |"}},
+		{evidence.KindIsolation, level(evidence.Level{Supported: true, Runs: 1, Skipped: []string{"names"}}), []string{"(skipped: part of serializable)", "capability: names |"}},
+		{evidence.KindIsolation, level(evidence.Level{Runs: 1}), []string{"(skipped: part of serializable)", "capability: some workloads |"}},
+		{evidence.KindIsolation, level(evidence.Level{Supported: true, Blind: true}), []string{"inconclusive", "| not run |"}},
+		{evidence.KindIsolation, func(f *evidence.File) { f.Isolation.Subjects[epoch].Violation = "serializable, seed 1: lost xid" }, []string{"| none | **violation: serializable"}},
+		{evidence.KindCheck, func(f *evidence.File) { f.Check.Subjects[epoch].Lacks = []string{"core.Pinner"} }, []string{"Skipped for `epoch`: the operations of `core.Pinner`"}},
+		{evidence.KindExplore, search(evidence.Lacks, ""), []string{"(1 more skipped)"}},
+		{evidence.KindExplore, search(evidence.NotSearched, "no verdict"), []string{"inconclusive: no verdict on 1 program"}},
+	} {
+		f := evidenceOf(c.kind)
+		_, before := checked(t, File{Evidence: f})
+		c.alter(f)
+		_, after := checked(t, File{Evidence: f})
+		for _, want := range c.want {
+			if strings.Count(after, want) <= strings.Count(before, want) {
+				t.Errorf("%s: no %q in\n%s", c.kind, want, after)
+			}
+		}
+	}
+}
