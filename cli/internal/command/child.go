@@ -20,6 +20,12 @@ const parentVariable = "XBENCH_PARENT"
 // crashSuffix, after the name of a child's executable, names the copy of its crash report.
 const crashSuffix = ".crash"
 
+// doneSuffix likewise names a file that the child writes when its command has returned.
+const doneSuffix = ".done"
+
+// raceExit is the exit code of a program in which the race detector has reported a race.
+const raceExit = 66
+
 // errReported is an error that the child has already printed.
 var errReported = errors.New("reported by the child process")
 
@@ -36,6 +42,7 @@ func (inv *invocation) runChild(ctx context.Context, exe string, designs []build
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	err := cmd.Run()
 	crash, unstarted := os.ReadFile(exe + crashSuffix)
+	_, unfinished := os.Stat(exe + doneSuffix)
 	switch code := cmd.ProcessState.ExitCode(); {
 	case len(crash) > 0:
 		return crashError(string(crash), designs)
@@ -45,20 +52,28 @@ func (inv *invocation) runChild(ctx context.Context, exe string, designs []build
 		return environmentError(fmt.Errorf("the xbench built for this command failed: %w; check the memory limit, and that TMPDIR permits executables", err))
 	case unstarted != nil:
 		return usageError(errors.New("the program ended before main: fix the initialization of the packages in -with"))
+	case code == raceExit:
+		return &codedError{exitFailed, errors.New("the race detector found a data race (report above)")}
+	case unfinished != nil:
+		return &codedError{exitFailed, fmt.Errorf("a manager ended the process with exit code %d: let it panic or return an error instead of calling os.Exit or log.Fatal", code)}
 	case code != exitOK:
 		return &codedError{code, errReported}
 	}
 	return nil
 }
 
-// becomeChild is the child's side of runChild.
-func becomeChild() error {
+// asChild is the child's side of runChild. It returns the exit code of run.
+func asChild(run func() int) (int, error) {
 	// After ^C the parent's SIGTERM follows, which must not count as a second ^C.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGTERM)
 	file, err := os.Create(os.Args[0] + crashSuffix)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer file.Close()
-	return debug.SetCrashOutput(file, debug.CrashOptions{})
+	if err := debug.SetCrashOutput(file, debug.CrashOptions{}); err != nil {
+		return 0, err
+	}
+	code := run()
+	return code, os.WriteFile(os.Args[0]+doneSuffix, nil, 0o666)
 }

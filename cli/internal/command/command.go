@@ -48,10 +48,12 @@ func (inv *invocation) main() int {
 	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
 	context.AfterFunc(ctx, stop) // a second ^C ends the program at once
 	if isChild() {
-		if err := becomeChild(); err != nil {
+		code, err := asChild(func() int { return inv.execute(ctx) })
+		if err != nil {
 			fmt.Fprintln(inv.log, "xbench:", err)
 			return exitEnvironment
 		}
+		return code
 	}
 	return inv.execute(ctx)
 }
