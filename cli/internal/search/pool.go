@@ -25,6 +25,8 @@ type Pool struct {
 	Processes int
 	Budget    time.Duration // for all jobs together
 	Least     time.Duration // the smallest time limit that a job gets
+
+	grace time.Duration // for tests; 0: the constant
 }
 
 // generous is how many times its share a job may take.
@@ -33,6 +35,8 @@ const generous = 8
 // grace is what a worker may take beyond the limit of its job before it is taken
 // to hang: long, as that of a variant is a failure, and a machine may be busy.
 const grace = 2 * time.Minute
+
+const hangs = "no verdict: the search hangs, in an endless loop or on uninstrumented synchronization: test the variant with xbench check"
 
 // Run does the jobs, in order as far as there are processes, and calls done for
 // each when it has ended, one at a time. Of the time that is left each may take
@@ -43,9 +47,13 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 	outcomes := make([]*Outcome, len(jobs))
 	var mu sync.Mutex
 	next := 0
+	hung := map[string]bool{} // variants; each further job could take the whole grace again
 	take := func() int {
 		mu.Lock()
 		defer mu.Unlock()
+		for next < len(jobs) && hung[jobs[next].Variant] {
+			next++
+		}
 		if next == len(jobs) || ctx.Err() != nil {
 			return -1
 		}
@@ -77,7 +85,7 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 						return
 					}
 				}
-				o, alive := w.do(ctx, &jobs[i], grace)
+				o, alive := w.do(ctx, &jobs[i], cmp.Or(p.grace, grace))
 				if !alive || jobs[i].Layer == layerStress { // which may leave threads behind
 					w.end()
 					w = nil
@@ -87,6 +95,9 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 				}
 				mu.Lock()
 				outcomes[i] = &o
+				if o.NoVerdict == hangs {
+					hung[jobs[i].Variant] = true
+				}
 				done(&jobs[i], &o)
 				mu.Unlock()
 			}
@@ -148,7 +159,7 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 		<-answer
 		// A built-in variant is fully instrumented, so its hang is a failure.
 		if j.Variant != "" && !slices.ContainsFunc(variants.All, func(v variants.Variant) bool { return v.Name == j.Variant }) {
-			return Outcome{NoVerdict: "no verdict: the search hangs, in an endless loop or on uninstrumented synchronization: test the variant with xbench check"}, false
+			return Outcome{NoVerdict: hangs}, false
 		}
 		return Outcome{Error: "it hangs"}, false
 	case <-ctx.Done():

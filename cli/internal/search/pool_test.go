@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/core"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/variants"
@@ -17,7 +18,7 @@ import (
 
 func TestMain(m *testing.M) {
 	if IsWorker() {
-		w := Worker{Variants: variants.All}
+		w := Worker{Variants: append(variants.All, variants.Variant{Name: "hanging", New: func() core.Manager { select {} }})}
 		log.Fatal(w.Serve(os.Stdin, os.Stdout))
 	}
 	m.Run()
@@ -56,5 +57,13 @@ func TestWorkers(t *testing.T) {
 	}
 	if o, alive := start().do(t.Context(), &search, 50*time.Millisecond-search.Limit); alive || o.Error != "it hangs" {
 		t.Errorf("late: %+v, alive %v", o, alive)
+	}
+}
+
+func TestHangEndsTheVariant(t *testing.T) {
+	job := Job{Layer: layerExplore, Variant: "hanging", Program: explore.Programs[0]}
+	outcomes, err := Pool{Processes: 1, grace: time.Millisecond}.Run(t.Context(), []Job{job, job}, func(*Job, *Outcome) {})
+	if err != nil || outcomes[0].NoVerdict != hangs || outcomes[1] != nil {
+		t.Errorf("%v: %+v, then %+v", err, outcomes[0], outcomes[1])
 	}
 }
