@@ -24,6 +24,9 @@ type Variant struct {
 	// Source identifies the code of a variant from outside xidlab, or is "". Results
 	// with different values are not combined.
 	Source string
+	// Uninstrumented names the imported packages in whose memory the model checker can miss
+	// a data race, or is "".
+	Uninstrumented string
 
 	small, roomy func() core.Manager // or nil
 }

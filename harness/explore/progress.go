@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -340,7 +341,7 @@ at most k       not measured beside more and more interference
 			if k.manager != m {
 				continue
 			}
-			text := fmt.Sprintf("%s waits for %s: %s", m, k.on, strings.Join(waiting[k], ", "))
+			text := fmt.Sprintf("%s waits for %s: %s", m, cmp.Or(k.on, "another thread"), strings.Join(waiting[k], ", "))
 			if _, err := fmt.Fprintf(w, "\n%s\n  as %s\n", strings.Join(wrap(text, 84), "\n  "), example[k]); err != nil {
 				return err
 			}

@@ -12,6 +12,8 @@ type Design struct {
 	Summary string `json:"summary,omitempty"`
 	Models  string `json:"models,omitempty"` // the database whose design it models
 	Source  string `json:"source,omitempty"` // a hash of its code, if that is not xidlab's
+
+	Uninstrumented string `json:"uninstrumented,omitempty"` // packages in which the model checker can miss a data race
 }
 
 // Designs is a list of descriptions. It is optional in files.

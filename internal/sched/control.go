@@ -100,6 +100,9 @@ func tick() *Execution {
 	return x
 }
 
+// Iterate counts a round of a loop that has no instrumented access.
+func Iterate() { tick() }
+
 func checkTicks(n, limit int) {
 	if n >= limit {
 		panic(Undecided(fmt.Sprintf("%s still runs after %d memory accesses: end the loop, or use smaller sizes", Where(), n)))

@@ -9,6 +9,9 @@ import (
 // Wait is the body of a loop that only polls one atomic variable or lock.
 func Wait() { sched.Wait() }
 
+// Iterate begins the body of a loop that has no other hook, so that an endless one is stopped.
+func Iterate() { sched.Iterate() }
+
 // Gosched replaces runtime.Gosched.
 func Gosched() { sched.Pause() }
 

@@ -3,7 +3,6 @@ package build
 import (
 	"context"
 	"fmt"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,20 +15,20 @@ import (
 // executable. The packages of those in explored are rewritten for the model checker.
 func (m *Module) Program(ctx context.Context, designs, explored []Design) (string, error) {
 	files, main := map[string][]byte{}, "xidlab/cmd/xbench"
-	if len(designs) > 0 {
-		main = filepath.Join(m.importer(designs), "xbench-main")
-		files[filepath.Join(main, "main.go")] = mainSource(designs)
-	}
+	var unchecked map[string][]string
 	if len(explored) > 0 {
 		var paths []string
 		for _, d := range explored {
 			paths = append(paths, d.ImportPath)
 		}
-		rewritten, err := instrument.Overlay(ctx, m.Dir, m.flags(), paths)
-		if err != nil {
+		var err error
+		if files, unchecked, err = instrument.Overlay(ctx, m.Dir, m.flags(), paths); err != nil {
 			return "", err
 		}
-		maps.Copy(files, rewritten)
+	}
+	if len(designs) > 0 {
+		main = filepath.Join(m.importer(designs), "xbench-main")
+		files[filepath.Join(main, "main.go")] = mainSource(designs, unchecked)
 	}
 	overlay, err := gotool.Overlay{Replace: map[string]string{}}.Write(m.temp, files)
 	if err != nil {
@@ -57,11 +56,12 @@ func (m *Module) importer(designs []Design) string {
 	return dir
 }
 
-func mainSource(designs []Design) []byte {
+func mainSource(designs []Design, unchecked map[string][]string) []byte {
 	var imports, list strings.Builder
 	for i, d := range designs {
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
-		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, New: func() core.Manager { return p%d.New() }},\n", d.Variant, d.summary(), d.Source, i)
+		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, New: func() core.Manager { return p%d.New() }},\n",
+			d.Variant, d.summary(), d.Source, strings.Join(unchecked[d.ImportPath], ", "), i)
 	}
 	return fmt.Appendf(nil, `package main
 

@@ -89,6 +89,11 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		explore.WriteProgress(inv.out, waits.Subjects, waits.Ops)
 	}
 	inv.labelModels(f.variant, f.mutant)
+	for _, v := range inv.variants {
+		if v.Uninstrumented != "" {
+			fmt.Fprintf(inv.out, "not checked: %s uses %s, which is not instrumented, so a missing lock around it can pass; run xbench check with GOFLAGS=-race\n", v.Name, v.Uninstrumented)
+		}
+	}
 	if first != "" && len(jobs) > f.processes { // the tables have scrolled it away
 		fmt.Fprintf(inv.out, "\nfirst violation: %s", first)
 	}

@@ -84,7 +84,7 @@ func tryNew(v variants.Variant) (err error) {
 // designsOf describes variants for result files.
 func designsOf(list []variants.Variant) (designs result.Designs) {
 	for _, v := range list {
-		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source})
+		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source, Uninstrumented: v.Uninstrumented})
 	}
 	return designs
 }

@@ -47,15 +47,18 @@ type program struct {
 // Overlay returns new contents by absolute file name. dir is where the go command runs,
 // flags are its build flags, and paths are import paths of packages that compile. The
 // error is a [*Refusal] if the model checker cannot control their code.
-func Overlay(ctx context.Context, dir string, flags, paths []string) (map[string][]byte, error) {
+//
+// unchecked lists, for each of paths, the downloaded packages that its rewritten code imports.
+// They do not synchronize, but a data race on their memory can go unnoticed.
+func Overlay(ctx context.Context, dir string, flags, paths []string) (overlay map[string][]byte, unchecked map[string][]string, err error) {
 	p, err := load(ctx, dir, flags, paths)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if err := p.refusal(paths); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	overlay := map[string][]byte{}
+	overlay = map[string][]byte{}
 	for path, pkg := range p.sources {
 		if p.origins[path] != local {
 			continue
@@ -64,12 +67,37 @@ func Overlay(ctx context.Context, dir string, flags, paths []string) (map[string
 			name := pkg.Fset.File(file.FileStart).Name()
 			src, err := os.ReadFile(name)
 			if err != nil {
-				return nil, err
+				return nil, nil, err
 			}
 			overlay[name] = []byte(p.rewrite(pkg, file, string(src)))
 		}
 	}
-	return overlay, nil
+	unchecked = map[string][]string{}
+	for _, path := range paths {
+		unchecked[path] = p.foreignImports(path)
+	}
+	return overlay, unchecked, nil
+}
+
+// foreignImports returns the foreign packages that path imports, directly or through local ones.
+func (p *program) foreignImports(path string) (found []string) {
+	seen := map[string]bool{}
+	var visit func(path string)
+	visit = func(path string) {
+		switch {
+		case seen[path]:
+		case p.origins[path] == local:
+			for imported := range p.sources[path].Imports {
+				visit(imported)
+			}
+		case p.origins[path] == foreign && !within(path, pureModules...):
+			found = append(found, path)
+		}
+		seen[path] = true
+	}
+	visit(path)
+	slices.Sort(found)
+	return found
 }
 
 func load(ctx context.Context, dir string, flags, paths []string) (*program, error) {

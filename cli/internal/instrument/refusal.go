@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"go/ast"
+	"go/build/constraint"
 	"go/token"
 	"go/types"
 	"go/version"
@@ -92,7 +93,7 @@ func (p *program) inspect(path string) []obstacle {
 			continue
 		}
 		if v := pkg.TypesInfo.FileVersions[file]; p.origins[path] == local && v != "" && version.Compare(v, minVersion) < 0 {
-			add(file.Package, "a build constraint selects "+v, "raise it to "+minVersion)
+			add(constraintOf(file), "a build constraint selects "+file.GoVersion, "raise it to "+minVersion)
 		}
 		for _, group := range file.Comments {
 			for _, c := range group.List {
@@ -103,15 +104,62 @@ func (p *program) inspect(path string) []obstacle {
 		}
 		ast.PreorderStack(file, nil, func(n ast.Node, outer []ast.Node) bool {
 			add(n.Pos(), construct(pkg.TypesInfo, n, outer), useTag)
-			if id, ok := n.(*ast.Ident); ok {
-				cause, remedy := p.use(path, pkg.TypesInfo.Uses[id])
+			switch n := n.(type) {
+			case *ast.Ident:
+				cause, remedy := p.use(path, pkg.TypesInfo.Uses[n])
 				add(n.Pos(), cause, remedy)
+			case *ast.FuncDecl:
+				if copiesUnseen(pkg, n) {
+					add(n.Pos(), n.Name.Name+" has a value receiver, so a call through an interface copies the whole struct", "use a pointer receiver")
+				}
 			}
 			return true
 		})
 	}
 	p.obstacles[path] = found
 	return found
+}
+
+// constraintOf returns the position of the go:build line of a file.
+func constraintOf(file *ast.File) token.Pos {
+	for _, group := range file.Comments {
+		for _, c := range group.List {
+			if constraint.IsGoBuild(c.Text) {
+				return c.Pos()
+			}
+		}
+	}
+	return file.Package
+}
+
+// copiesUnseen reports whether f uses a value receiver, in a manager or view that xidlab can
+// only hold by pointer. The copy is then made in a wrapper that the compiler generates,
+// outside any lock and without a hook.
+func copiesUnseen(pkg *packages.Package, f *ast.FuncDecl) bool {
+	method, ok := pkg.TypesInfo.Defs[f.Name].(*types.Func)
+	if !ok || f.Recv == nil || !method.Exported() {
+		return false
+	}
+	receiver := method.Signature().Recv()
+	t := receiver.Type()
+	if s, ok := t.Underlying().(*types.Struct); !ok || s.NumFields() == 0 {
+		return false
+	}
+	// Method names identify the interfaces, also for generic types.
+	has := func(t types.Type, names []string) bool {
+		set := types.NewMethodSet(t)
+		return !slices.ContainsFunc(names, func(name string) bool { return set.Lookup(nil, name) == nil })
+	}
+	byPointer := func(names ...string) bool { return has(types.NewPointer(t), names) && !has(t, names) }
+	if !byPointer("Begin", "Commit", "Rollback", "Snapshot") && !byPointer("Lookup", "RolledBack", "InProgress") {
+		return false
+	}
+	for n := range ast.Preorder(f) {
+		if id, ok := n.(*ast.Ident); ok && pkg.TypesInfo.Uses[id] == receiver {
+			return true
+		}
+	}
+	return false
 }
 
 // construct says what is wrong with a node inside outer, or returns "".

@@ -62,6 +62,7 @@ func TestRefusals(t *testing.T) {
 		{`"xidlab/core/spec"`, "var _ = spec.New()", "spec.New"},
 		{`"old/locked"`, "var _ = locked.F", "old/locked/l.go:1: it uses sync.Mutex"},
 		{`"golang.org/x/sync/singleflight"`, "var _ singleflight.Group", "singleflight.go:"},
+		{"", "func (m M) Commit() { _ = m.n }\ntype M struct{ n int }\nfunc (*M) Begin() {}\nfunc (M) Rollback() {}\nfunc (M) Snapshot() {}", "Commit has a value receiver"},
 		{"", "func f()", "assembly"},
 	}
 	files := map[string]string{fmt.Sprintf("p%d/f.s", len(cases)-1): ""}
@@ -91,10 +92,21 @@ func TestOnlyLocalFilesAreRewritten(t *testing.T) {
 		import ("container/heap"; "math/bits"; "near"; "old/tree"; "xidlab/variants/epoch")
 		var _, _, _, _ = heap.Init, bits.Len, &near.Mu, epoch.New
 		func f(t *tree.T) { t.Add() }`})
-	overlay, err := Overlay(t.Context(), dir, nil, []string{"user"})
+	overlay, unchecked, err := Overlay(t.Context(), dir, nil, []string{"user"})
+	if !slices.Equal(unchecked["user"], []string{"old/tree"}) {
+		t.Errorf("unchecked packages: %v", unchecked)
+	}
 	want := []string{filepath.Join(dir, "m.go"), filepath.Join(dir, "near", "n.go")}
 	if got := slices.Sorted(maps.Keys(overlay)); err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
+	}
+}
+
+func TestOldConstraintIsRefusedAtItsLine(t *testing.T) {
+	t.Parallel()
+	dir := userModule(t, map[string]string{"m.go": "//go:build go1.18\n\npackage user\n"})
+	if _, _, err := Overlay(t.Context(), dir, nil, []string{"user"}); err == nil || !strings.HasPrefix(err.Error(), "m.go:1: a build constraint selects go1.18") {
+		t.Errorf("got %v", err)
 	}
 }
 
@@ -104,7 +116,7 @@ func TestCgoIsRefused(t *testing.T) {
 		t.Skip("needs cgo and a C compiler")
 	}
 	dir := userModule(t, map[string]string{"m.go": "package user\n\nimport \"C\"\n\nvar N C.int\n"})
-	_, err := Overlay(t.Context(), dir, nil, []string{"user"})
+	_, _, err := Overlay(t.Context(), dir, nil, []string{"user"})
 	if r, ok := errors.AsType[*Refusal](err); !ok || !strings.HasPrefix(r.Error(), "m.go:3: the file uses cgo") {
 		t.Errorf("got %v, want a refusal at m.go:3", err)
 	}

@@ -106,9 +106,14 @@ func (r *rewriter) text(n, parent ast.Node) string {
 		}
 		special[n.X] = r.ranged(n)
 	case *ast.ForStmt:
-		if r.onlyPolls(n) {
-			special[n.Body] = "{ " + hookName + ".Wait(); continue;" + r.splice(n.Body, nil)[1:]
+		body := r.splice(n.Body, nil)
+		switch {
+		case r.onlyPolls(n):
+			body = "{ " + hookName + ".Wait(); continue;" + body[1:]
+		case !strings.Contains(body, hookName):
+			body = "{ " + hookName + ".Iterate();" + body[1:]
 		}
+		special[n.Body] = body
 	}
 	return r.splice(n, special)
 }

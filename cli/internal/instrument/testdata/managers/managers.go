@@ -104,8 +104,9 @@ func Table() map[string]func() core.Manager {
 		"random shard":      with(func(m *manager, i int) { m.slots[rand.IntN(4)].Add(rand.Int32()) }),         // incomplete
 		"sleeping poll":     beside(func(m *manager) { poll(m, time.Sleep) }, raise),                           // incomplete
 
-		"busy poll": beside(func(m *manager) { poll(m, func(time.Duration) {}) }, raise), // no verdict: .*managers.go.*Gosched
-		"long scan": with(longScan),                                                      // no verdict: .*longScan.*limit of 10000 steps
+		"busy poll":  beside(func(m *manager) { poll(m, func(time.Duration) {}) }, raise), // no verdict: .*managers.go.*Gosched
+		"empty loop": with(emptyLoop),                                                     // no verdict: .*emptyLoop.*still runs
+		"long scan":  with(longScan),                                                      // no verdict: .*longScan.*limit of 10000 steps
 
 		"field":           with(func(m *manager, i int) { m.n++ }),                                                                  // data race: A writes m.n \(@\), B writes m.n \(@\)
 		"read lock":       with(func(m *manager, i int) { m.rw.RLock(); m.n++; m.rw.RUnlock() }),                                    // data race(?s).*RLock\(\) +m.rw #0 +@.*<html.*m.rw #0.*@
@@ -165,6 +166,11 @@ func longScan(*manager, int) {
 	slots := make([]atomic.Int32, 1<<14)
 	for i := range slots {
 		slots[i].Load()
+	}
+}
+
+func emptyLoop(_ *manager, i int) {
+	for i == 1 {
 	}
 }
 
