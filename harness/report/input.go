@@ -58,7 +58,8 @@ func Find(dirs ...string) ([]File, error) {
 	return nil, first
 }
 
-// Folder returns the [Current] files of a folder, newest first.
+// Folder returns the [Current] files of a folder, newest first. If it has none, they are
+// those of the subfolder with the newest run.
 func Folder(dir string) ([]File, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil {
@@ -82,16 +83,19 @@ func Folder(dir string) ([]File, error) {
 		}
 	}
 	if len(files) == 0 {
+		if newest, err := result.Newest(dir); err == nil && filepath.Dir(newest) != filepath.Clean(dir) {
+			return Folder(filepath.Dir(newest))
+		}
 		return nil, fmt.Errorf("look for results: none in %s: make some with xbench run", dir)
 	}
 	return Current(files), nil
 }
 
 // Current reduces files, given newest first, to the newest of each kind. It keeps older
-// runs that cover more, and evidence of a violation until a newer file resolves it.
+// runs and checks that cover more, and evidence of a violation until a newer file resolves it.
 func Current(files []File) (current []File) {
 	for i, f := range files {
-		if !slices.ContainsFunc(current, f.replacedBy) || unresolved(f, files[:i]) {
+		if !slices.ContainsFunc(current, f.replacedBy) || unresolved(f, files[:i]) || adds(f, current) {
 			current = append(current, f)
 		}
 	}

@@ -25,25 +25,33 @@ func again(f *evidence.File) *Command {
 	return &Command{Text: format.Command(f.Command), Makes: "Reproduce"}
 }
 
-// evidence has the details of the newest check of each kind.
+// evidence has the details of the checks.
 func (m *model) evidence() *Section {
 	s := &Section{ID: "evidence", Title: "Correctness in detail"}
-	m.explored(s)
-	m.stressed(s)
-	m.isolated(s)
+	m.detail(s, "explored", evidence.KindExplore, m.explored)
+	m.detail(s, "stressed", evidence.KindCheck, m.stressed)
+	m.detail(s, "isolation", evidence.KindIsolation, m.isolated)
 	m.mutants(s)
 	m.gate(s)
 	return s
 }
 
-// explored is how completely the interleavings of small programs were searched.
-func (m *model) explored(s *Section) {
-	s.add(Heading{"explored", "Bounded model checking"})
-	f := m.newest(evidence.KindExplore)
-	if f == nil {
-		s.note("Not checked: run " + code("xbench explore -save results"+m.with()) + ".")
-		return
+// detail adds a heading, and under it every file that contributes to one kind of verdict.
+func (m *model) detail(s *Section, id, kind string, write func(*Section, *evidence.File)) {
+	check := checks[slices.IndexFunc(checks, func(c verdictKind) bool { return c.kind == kind })]
+	s.add(Heading{id, check.title})
+	if m.newest(kind) == nil {
+		s.note("Not checked: run " + code(check.command+m.with()) + ".")
 	}
+	for _, f := range m.files {
+		if f.kind() == kind {
+			write(s, f.Evidence)
+		}
+	}
+}
+
+// explored is how completely the interleavings of small programs were searched.
+func (m *model) explored(s *Section, f *evidence.File) {
 	e := f.Explore
 	type tally struct {
 		states                     map[string]int
@@ -135,7 +143,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 			switch w, ok := known[call{v, op}]; {
 			case !ok:
 			case w.Blocked != "":
-				c = Cell{"waits for " + literal(w.On), Doubtful}
+				c = Cell{"waits for " + literal(cmp.Or(w.On, "another thread")), Doubtful}
 			case !w.Complete:
 				c.Text = Text(fmt.Sprintf("%d (search truncated)", w.Steps))
 			default:
@@ -150,13 +158,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 }
 
 // stressed is what real threads did, recorded and judged.
-func (m *model) stressed(s *Section) {
-	s.add(Heading{"stressed", "History checking under stress"})
-	f := m.newest(evidence.KindCheck)
-	if f == nil {
-		s.note("Not checked: run " + code("xbench check -save results"+m.with()) + ".")
-		return
-	}
+func (m *model) stressed(s *Section, f *evidence.File) {
 	t := &Table{Caption: "Recorded histories of real threads. A violation is a result that no valid order of the operations explains."}
 	t.column("Variant")
 	t.figures("Histories", "Operations", "Overlapped", "Visibility checks", "Commit/abort races", "Too old", "Undecided")
@@ -179,13 +181,7 @@ func (m *model) stressed(s *Section) {
 func whole(n int) Text { return Text(thousands(float64(n))) }
 
 // isolated is which anomalies each isolation level showed.
-func (m *model) isolated(s *Section) {
-	s.add(Heading{"isolation", "Isolation anomalies"})
-	f := m.newest(evidence.KindIsolation)
-	if f == nil {
-		s.note("Not checked: run " + code("xbench check -isolation -save results"+m.with()) + ".")
-		return
-	}
+func (m *model) isolated(s *Section, f *evidence.File) {
 	t := &Table{Caption: "Anomalies at each isolation level, with the number of runs that showed them."}
 	t.column("Variant", "Level")
 	t.figures("Runs", "Committed", "Serialization failures")

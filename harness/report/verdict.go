@@ -14,8 +14,12 @@ import (
 
 const historyCheck = "xbench check -save results"
 
-// checks are the kinds of evidence that give a verdict on a variant.
-var checks = []struct{ kind, title, command string }{
+const incomplete = "incomplete: "
+
+// A verdictKind is a kind of evidence that gives a verdict on a variant.
+type verdictKind struct{ kind, title, command string }
+
+var checks = []verdictKind{
 	{evidence.KindExplore, "Bounded model checking", "xbench explore -save results"},
 	{evidence.KindCheck, "History checking under stress", historyCheck},
 	{evidence.KindIsolation, "Isolation anomalies", "xbench check -isolation -save results"},
@@ -35,8 +39,8 @@ func verdicts(f *evidence.File) map[string]Cell {
 			of[subject] = Cell{literal("violation: " + violation), Bad}
 		case vacuous:
 			of[subject] = Cell{"inconclusive: too little was exercised", Doubtful}
-		case f.Partial:
-			of[subject] = Cell{Text("incomplete: no violation in " + extent), Doubtful}
+		case f.Partial || narrow(f):
+			of[subject] = Cell{Text(incomplete + "no violation in " + extent), Doubtful}
 		default:
 			of[subject] = Cell{Text("no violation in " + extent), Good}
 		}
@@ -62,6 +66,9 @@ func verdicts(f *evidence.File) map[string]Cell {
 			extent := fmt.Sprintf("%d programs, %d searched exhaustively", t.searched, t.exhausted)
 			if t.skipped > 0 {
 				extent += fmt.Sprintf(" (%d more skipped)", t.skipped)
+			}
+			if packages := f.Designs.Of(x.Subject).Uninstrumented; packages != "" {
+				extent += "; data races in " + format.Code(packages) + " were not checked"
 			}
 			set(x.Subject, searchViolation(x), t.searched == 0, extent)
 			if t.undecided > 0 && of[x.Subject].Mark != Bad {
@@ -99,6 +106,24 @@ func verdicts(f *evidence.File) map[string]Cell {
 		}
 	}
 	return of
+}
+
+// narrow reports whether f searched only chosen programs.
+func narrow(f *evidence.File) bool { return f != nil && f.Explore != nil && f.Explore.ProgramsChosen }
+
+// adds reports whether f passes or leaves open a subject that none of the newer files has
+// checked as broadly. A file with a violation is for [unresolved] to keep.
+func adds(f File, newer []File) (added bool) {
+	for subject, c := range verdicts(f.Evidence) {
+		if c.Mark == Bad {
+			return false
+		}
+		added = added || !slices.ContainsFunc(newer, func(n File) bool {
+			_, has := verdicts(n.Evidence)[subject]
+			return has && f.sameKind(n) && (narrow(f.Evidence) || !narrow(n.Evidence))
+		})
+	}
+	return added
 }
 
 func searchViolation(x evidence.Search) string {
@@ -155,6 +180,7 @@ func openFailures(f File, newer []File) []result.Failure {
 // any of them stands. A pass counts only for the code in designs.
 func collectVerdicts(files []File, designs result.Designs) map[string]map[string]Cell {
 	all := map[string]map[string]Cell{}
+	provisional := map[string]bool{} // subjects whose model checking is so far from a narrow file
 	put := func(subject, kind string, c Cell) {
 		if all[subject] == nil {
 			all[subject] = map[string]Cell{}
@@ -167,6 +193,14 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 		for subject, c := range verdicts(f.Evidence) {
 			if c.Mark != Bad && f.Evidence.Designs.Changed(designs, subject) {
 				c = Cell{"not checked: the saved check is of other code", Doubtful}
+			}
+			if f.kind() == evidence.KindExplore {
+				switch newer, known := all[subject][f.kind()]; {
+				case !known:
+					provisional[subject] = narrow(f.Evidence) && strings.HasPrefix(string(c.Text), incomplete)
+				case provisional[subject] && newer.Mark != Bad && c.Mark == Good:
+					all[subject][f.kind()], provisional[subject] = c, false
+				}
 			}
 			put(subject, f.kind(), c)
 		}

@@ -1,10 +1,12 @@
 package report
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"xidlab/harness/evidence"
+	"xidlab/harness/result"
 )
 
 func TestWhatWasNotCheckedIsListed(t *testing.T) {
@@ -30,6 +32,8 @@ func TestWhatWasNotCheckedIsListed(t *testing.T) {
 		{evidence.KindIsolation, level(evidence.Level{Supported: true, Blind: true}), []string{"inconclusive", "| not run |"}},
 		{evidence.KindIsolation, func(f *evidence.File) { f.Isolation.Subjects[epoch].Violation = "serializable, seed 1: lost xid" }, []string{"| none | **violation: serializable"}},
 		{evidence.KindCheck, func(f *evidence.File) { f.Check.Subjects[epoch].Lacks = []string{"core.Pinner"} }, []string{"Skipped for `epoch`: the operations of `core.Pinner`"}},
+		{evidence.KindExplore, func(f *evidence.File) { f.Explore.ProgramsChosen = true }, []string{"incomplete: no violation", "Correctness was not checked"}},
+		{evidence.KindExplore, func(f *evidence.File) { f.Designs = result.Designs{{Variant: "epoch", Uninstrumented: "a/set"}} }, []string{"data races in `a/set` were not checked"}},
 		{evidence.KindExplore, search(evidence.Lacks, ""), []string{"(1 more skipped)"}},
 		{evidence.KindExplore, search(evidence.NotSearched, "no verdict"), []string{"inconclusive: no verdict on 1 program"}},
 	} {
@@ -42,5 +46,28 @@ func TestWhatWasNotCheckedIsListed(t *testing.T) {
 				t.Errorf("%s: no %q in\n%s", c.kind, want, after)
 			}
 		}
+	}
+}
+
+func TestOlderChecksCountForOtherVariants(t *testing.T) {
+	explored := func(subject string, chosen bool) File {
+		f := evidenceOf(evidence.KindExplore)
+		f.Explore.Searches = slices.DeleteFunc(f.Explore.Searches, func(x evidence.Search) bool { return x.Subject != subject })
+		f.Explore.ProgramsChosen = chosen
+		return File{Evidence: f}
+	}
+	files := Current([]File{explored("epoch", true), explored("sharded", true), explored("epoch", false), explored("rwmutex", false), explored("rwmutex", false)})
+	if len(files) != 4 {
+		t.Errorf("%d files are current, want all but the last", len(files))
+	}
+	_, page := checked(t, files...)
+	if !strings.Contains(page, "Correctness of `sharded` was not checked") || strings.Count(page, "Programs by extent") != 4 {
+		t.Error(page)
+	}
+}
+
+func TestFolderOfMachines(t *testing.T) {
+	if files, err := Folder("../../results/paper"); err != nil || len(files) == 0 {
+		t.Errorf("%d files: %v", len(files), err)
 	}
 }

@@ -23,8 +23,8 @@ func reportCommand(inv *invocation) *ffcli.Command {
 	c := &ffcli.Command{
 		Name: "report", ShortUsage: "xbench report [-o FILE] [RESULTS...]", ShortHelp: "Write a report with a recommendation, plots and trade-offs.",
 		LongHelp: `RESULTS are files written by xbench run or by another command with -save, or folders
-of them. From a folder, the newest file of each kind is used. All runs must come from
-one machine. The default is the folder of the newest run under ` + resultsDir + `, or else
+of them. From a folder, the newest file of each kind and variant is used. All runs must
+come from one machine. The default is the folder of the newest run under ` + resultsDir + `, or else
 under ` + paperDir + `.
 
 The HTML report is one file that works offline; each plot can be saved as SVG or PNG.
