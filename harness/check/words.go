@@ -101,6 +101,7 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 		facts = append(facts, fact)
 		add(st.from)
 		add(st.to)
+		add(c.lookupBehind(st))
 		for _, h := range c.heldBy[st.to] {
 			add(h)
 		}
@@ -115,6 +116,28 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 	}
 	text := strings.Join(append([]string{strings.Join(facts[:n], "; ") + last}, support...), ". ")
 	return c.violation(text, append(because, support...), ops)
+}
+
+// lookupBehind returns the Lookup that gave the answer on which st rests, or none if the
+// snapshot recorded that answer itself. The edge starts or ends at the snapshot either way.
+func (c *checker) lookupBehind(st step) int32 {
+	yes, s := st.why == becauseHas, st.from
+	if yes {
+		s = st.to
+	}
+	if !yes && st.why != becauseLacks || c.opOf(s) != s || !c.isSnapshot(s) {
+		return none
+	}
+	x := c.txns[st.txn].x
+	if slices.Contains(c.ops[s].Probes, history.Probe{Xid: x, Yes: yes}) {
+		return none
+	}
+	for i := range c.ops {
+		if o := &c.ops[i]; o.Kind == history.Lookup && o.Granted() && o.Xid == x && o.Yes == yes && c.base(o.Of) == s {
+			return int32(i)
+		}
+	}
+	return none
 }
 
 // thus stands in a clause before what follows from the fact.
