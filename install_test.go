@@ -3,7 +3,6 @@ package xidlab
 import (
 	"bytes"
 	"flag"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,7 +39,7 @@ func TestInstallation(t *testing.T) {
 	// Each user starts with an empty module cache. Its path is the same, so they share builds.
 	user := func(t *testing.T, env ...string) shell {
 		s := shell{t, t.TempDir(), slices.Concat(clone.env, []string{
-			"XIDLAB=" + release.String(), "GOMODCACHE=" + filepath.Join(root, "modules"), "GOFLAGS=-modcacherw " + os.Getenv("GOFLAGS"), "GOSUMDB=off",
+			"XIDLAB=" + release.String(), "GOMODCACHE=" + filepath.Join(root, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
 		}, env)}
 		s.expect(`rm -rf "$ROOT/modules"; set -e; `+block(t, testfile.Read(t, "README.md"), "sh", 1), 0)
 		s.manager("mine")
