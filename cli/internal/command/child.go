@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"os/signal"
 	"runtime/debug"
+	"strings"
 	"syscall"
 
 	"xidlab/cli/internal/build"
@@ -48,6 +49,8 @@ func (inv *invocation) runChild(ctx context.Context, exe string, designs []build
 		return crashError(string(crash), designs)
 	case code < 0 && ctx.Err() != nil:
 		return &codedError{exitInterrupted, errors.New("interrupted")}
+	case code < 0 && strings.Contains(err.Error(), syscall.SIGPIPE.String()):
+		return environmentError(errors.New("the output was closed before the command ended: redirect it to a file"))
 	case code < 0:
 		return environmentError(fmt.Errorf("the xbench built for this command failed: %w; check the memory limit, and that TMPDIR permits executables", err))
 	case unstarted != nil:
