@@ -90,13 +90,14 @@ func verdicts(f *evidence.File) map[string]Cell {
 			for _, l := range x.Levels {
 				if l.Unsupported() {
 					skipped = append(skipped, l.Name)
-				} else if len(l.Skipped) > 0 || !l.Supported {
-					skipped = append(skipped, "part of "+l.Name)
 				}
 				vacuous, committed = vacuous || l.Supported && l.Blind, committed+l.Committed
 				if i := slices.IndexFunc(l.Anomalies, func(a evidence.Anomaly) bool { return a.Forbidden }); i >= 0 {
 					violation = cmp.Or(violation, l.Anomalies[i].Name+" at "+l.Name)
 				}
+			}
+			if slices.ContainsFunc(x.Levels, func(l evidence.Level) bool { return l.Runs > 0 && (len(l.Skipped) > 0 || !l.Supported) }) {
+				skipped = append(skipped, "some workloads")
 			}
 			extent := string(whole(committed)) + " transactions"
 			if skipped != nil {

@@ -27,8 +27,8 @@ func TestWhatWasNotCheckedIsListed(t *testing.T) {
 		want  []string
 	}{
 		{evidence.KindIsolation, level(evidence.Level{}), []string{"(skipped: serializable)", "| skipped for lack of a capability |"}},
-		{evidence.KindIsolation, level(evidence.Level{Supported: true, Runs: 1, Skipped: []string{"names"}}), []string{"(skipped: part of serializable)", "capability: names |"}},
-		{evidence.KindIsolation, level(evidence.Level{Runs: 1}), []string{"(skipped: part of serializable)", "capability: some workloads |"}},
+		{evidence.KindIsolation, level(evidence.Level{Supported: true, Runs: 1, Skipped: []string{"names"}}), []string{"(skipped: some workloads)", "capability: names |"}},
+		{evidence.KindIsolation, level(evidence.Level{Runs: 1}), []string{"(skipped: some workloads)", "capability: some workloads |"}},
 		{evidence.KindIsolation, level(evidence.Level{Supported: true, Blind: true}), []string{"inconclusive", "| not run |"}},
 		{evidence.KindIsolation, func(f *evidence.File) { f.Isolation.Subjects[epoch].Violation = "serializable, seed 1: lost xid" }, []string{"| none | **violation: serializable"}},
 		{evidence.KindCheck, func(f *evidence.File) { f.Check.Subjects[epoch].Lacks = []string{"core.Pinner"} }, []string{"Skipped for `epoch`: the operations of `core.Pinner`"}},
