@@ -150,6 +150,7 @@ type soakState struct {
 	m       *Manager
 	failure atomic.Pointer[error] // the first
 	pins    atomic.Uint64         // that were ever added
+	pinning atomic.Uint64         // those and the calls of Pin under way, which may have taken effect
 
 	// By goroutine. What is there is so from before it is written until after it
 	// is cleared; an xid is not written twice.
@@ -529,6 +530,7 @@ func (w *soaker) pinOrUnpin() {
 		return
 	}
 	p := soakPin{xid: w.mine[len(w.mine)-1-w.rng.IntN(min(len(w.mine), 8))]}
+	w.pinning.Add(1)
 	w.check(w.m.Pin(p.xid), "pin", p.xid)
 	w.soakState.pins.Add(1)
 	p.aborted = w.m.Status(p.xid) == core.Aborted
@@ -590,7 +592,7 @@ func (w *soaker) horizons() {
 			w.fail("%d is pinned; the horizon is %d", p.xid, required)
 		}
 	}
-	if required < w.horizon && w.soakState.pins.Load() == w.pinsAt {
+	if required < w.horizon && w.pinning.Load() == w.pinsAt {
 		w.fail("the horizon was %d, and is %d; nothing was pinned in between", w.horizon, required)
 	}
 	w.horizon, w.pinsAt = required, pins
