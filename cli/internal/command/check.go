@@ -219,13 +219,18 @@ func brokenBy(subjects []variants.Variant, reports []*stress.Report, suite confo
 // recorded was wrong or too little to tell.
 func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conformance) error {
 	var idle []string
+	skipped := 0
 	for i, r := range reports {
-		if r.Cells == 0 && r.Left == 0 && len(r.Notes) > 0 {
-			return usageError(fmt.Errorf("%s lacks a capability for every chosen workload: choose others with -workload", subjects[i].Name))
+		if r.Cells == 0 && r.Left == 0 && len(r.Notes) > 0 { // its notes name the workloads
+			skipped++
+			continue
 		}
 		if r.Violation == nil && !suite.failed(subjects[i].Name) && r.Idle() {
 			idle = append(idle, subjects[i].Name)
 		}
+	}
+	if skipped == len(reports) {
+		return usageError(errors.New("every chosen workload was skipped for lack of a capability: choose others with -workload or -variant"))
 	}
 	if idle == nil {
 		return nil

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -92,13 +93,13 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 
 // blind is the error of levels that do not show what they have to.
 func blind(reports []*survey.Report) error {
+	if !slices.ContainsFunc(reports, func(r *survey.Report) bool { return !r.Unsupported() }) {
+		return usageError(errors.New("every chosen level and workload was skipped for lack of a capability: choose others with -level, -workload or -variant"))
+	}
 	var names []string
 	for _, r := range reports {
 		if r.Violation != nil {
 			continue
-		}
-		if r.Unsupported() {
-			return usageError(fmt.Errorf("%s lacks a capability for every chosen level and workload: choose others with -level or -workload", r.Name))
 		}
 		for _, l := range r.Blind() {
 			names = append(names, fmt.Sprintf("%s at %v", r.Name, survey.Judged(l)))

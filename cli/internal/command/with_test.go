@@ -132,10 +132,18 @@ func TestSkippedWorkNeverPasses(t *testing.T) {
 		t.Errorf("want a plot without bare: %q", plots)
 	}
 	expect(oneSample+"-variant bare -workload retain", exitUsage, "every workload was skipped")
-	expect("check -variant bare -workload retain -duration 1s -pinned=false -clock counter", exitUsage, "bare lacks a capability")
+	expect("check -variant bare -workload retain -duration 1s -pinned=false -clock counter", exitUsage, "was skipped for lack of a capability")
 	expect("check -variant bare -workload stress/pins,txn -duration 1s -pinned=false -clock counter", exitOK, "bare: skipped the operations of core.CommittedAllocator, core.Retainer, core.Pinner")
-	expect("check -isolation -variant bare -workload names -duration 1h", exitUsage, "bare lacks a capability")
+	expect("check -isolation -variant bare -workload names -duration 1h", exitUsage, "was skipped for lack of a capability")
 	expect("check -isolation -variant bare -level snapshot-isolation -duration 500ms", exitOK, "G2-item")
+}
+
+// The models lack capabilities and are default variants, so a skip by one variant must not
+// change the exit code of a released command line.
+func TestOneVariantMaySkipEverything(t *testing.T) {
+	expect := withBare(t, "")
+	expect("check -workload stress/keys -duration 2s -pinned=false -clock counter", exitOK, "bare does not run stress/keys")
+	expect("check -isolation -level serializable -workload names -duration 2s", exitOK, "not supported")
 }
 
 func TestResumeRefusesChangedCode(t *testing.T) {
