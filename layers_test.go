@@ -23,6 +23,8 @@ import (
 // harness/mvcc: its latches are those that the explorer schedules, and it has
 // invariants of its own: it is what is tested there, as variants are.
 //
+// internal/predict: only the command uses it, so no prediction reaches compare or the gate.
+//
 // internal/ledger: variants may not import each other, and what managers with
 // locks write down under them is the same; it stays free of locks itself.
 const layers = `
@@ -42,7 +44,11 @@ internal/mutation          :
 internal/mutation/*        : internal/mutation internal/fault
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
-sim/*                      : internal/sched sim/*
+internal/machine           :
+internal/machine/*         : internal/machine internal/machine/job
+internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
+sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
+sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/gotool            :
 internal/ledger            : core internal/sync/atomic internal/invariants
@@ -52,6 +58,7 @@ variants/*                 : core core/ssi internal/sync internal/sync/atomic in
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
+harness/evidence           : core harness/* internal/format internal/machine
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool
 harness                    : core core/spec harness/*
 example/*                  : core
@@ -61,7 +68,7 @@ cli/internal/render        : core/coretest harness harness/* internal/format
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
