@@ -1,0 +1,76 @@
+package machine
+
+// A Core runs one thread. Only the running core's methods may be called.
+type Core struct {
+	ID int
+
+	m      *Machine
+	now    float64
+	groups []group
+
+	drained  float64 // when the store buffer is empty
+	draining Place   // of the store that leaves it last
+
+	streams      [4]stream
+	oldestStream int
+
+	resume  func() (struct{}, bool)
+	yield   func(struct{}) bool
+	parked  bool
+	waking  bool    // it was unparked, and has not run since
+	woken   *Core   // the last one that it unparked
+	stepped float64 // when its last step ended
+}
+
+// runAhead is how far a core may pass the others while it touches no contended line.
+const runAhead = 500
+
+// Now returns the core's virtual time.
+func (c *Core) Now() float64 { return c.now }
+
+// Work charges private work.
+func (c *Core) Work(w *Work) {
+	c.now += w.Time(&c.m.profile.Costs)
+	c.m.work.add(w)
+}
+
+// Execute is Work for the most frequent kinds.
+func (c *Core) Execute(ops, calls int) {
+	m := c.m
+	c.now += float64(ops)*m.profile.Costs.Op + float64(calls)*m.profile.Costs.Call
+	m.work.Op += float64(ops)
+	m.work.Call += float64(calls)
+}
+
+// Delay lets time pass.
+func (c *Core) Delay(ns float64) {
+	c.now += ns
+	c.order(false)
+}
+
+// Yield is runtime.Gosched. If a woken thread takes over the processor, the caller waits for another.
+func (c *Core) Yield() {
+	if c.giveWay() {
+		c.now += c.m.jitter(c.m.profile.Wake, wakeJitter)
+	} else {
+		c.now += c.m.jitter(c.m.profile.Yield, wakeJitter)
+	}
+	c.order(false)
+}
+
+// ReadCounter reads the time stamp counter, which counts nanoseconds and has no skew.
+func (c *Core) ReadCounter() float64 {
+	c.now += c.m.profile.Counter
+	c.m.readings++
+	return c.now
+}
+
+// order lets the cores run that are earlier than c: all if strict, else those more than
+// runAhead behind.
+func (c *Core) order(strict bool) {
+	m := c.m
+	m.events++
+	if c.now > m.next+runAhead || strict && c.now > m.next || m.events >= m.poll {
+		c.yield(struct{}{})
+	}
+}

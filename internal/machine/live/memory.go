@@ -1,0 +1,166 @@
+package live
+
+import (
+	"cmp"
+	"reflect"
+	"slices"
+	"unsafe"
+
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+)
+
+// findObject returns the start of the heap object that contains p, or 0. span is 0 unless p is
+// in the heap or on a stack. The runtime promises to keep this function (go.dev/issue/67401).
+//
+//go:linkname findObject runtime.findObject
+func findObject(p, refBase, refOff uintptr) (base, span, index uintptr)
+
+// A memory maps the addresses of the program to simulated cache lines.
+//
+// Offsets within an object are the real ones, including the allocator's header, and each object
+// starts on a line of its own. That is exact for size classes that are multiples of the line
+// size. For the others the real position depends on all earlier allocations, and would not
+// repeat. A package-level variable likewise shares no line with others. Stacks are private.
+type memory struct {
+	objects map[uintptr]*object // by base
+	statics []*object           // by address
+	cache   *[1 << 15]cached    // of objects and lines, by word address
+	count   uint64              // of objects
+	shadows map[shadowKey]unsafe.Pointer
+	stalls  map[field]*job.Stall
+}
+
+type cached struct {
+	word   uintptr
+	object *object
+	line   *machine.Line
+}
+
+func newMemory() memory {
+	return memory{objects: map[uintptr]*object{}, cache: new([1 << 15]cached), shadows: map[shadowKey]unsafe.Pointer{}, stalls: map[field]*job.Stall{}}
+}
+
+// An object is an allocation or a package-level variable.
+type object struct {
+	layout
+	base  uintptr
+	id    uint64
+	owner *machine.Core   // of the lines that are nil, or nil
+	lines []*machine.Line // made on first use
+	tiny  bool            // the allocator may put other objects into the same block
+}
+
+const (
+	tinySize   = 16
+	objectCost = unsafe.Sizeof(object{}) + 64 // with its entry in the map
+)
+
+func (s *Simulation) newObject(base uintptr) *object {
+	s.count++
+	s.machine.Allocate(objectCost)
+	return &object{base: base, id: s.count}
+}
+
+// objectAt returns the object that contains p, or nil if p is on a stack.
+func (s *Simulation) objectAt(p unsafe.Pointer) *object {
+	base, span, _ := findObject(uintptr(p), 0, 0)
+	switch {
+	case span == 0:
+		return s.static(uintptr(p))
+	case base == 0:
+		return nil
+	}
+	o := s.objectFor(base)
+	if o.tiny {
+		o = s.objectFor(uintptr(p)&^7 | 1) // an odd key is no base
+		o.base = uintptr(p) &^ 7
+	}
+	return o
+}
+
+func (s *Simulation) objectFor(base uintptr) *object {
+	o := s.objects[base]
+	if o == nil {
+		o = s.newObject(base)
+		s.objects[base] = o
+	}
+	return o
+}
+
+// static returns the registered variable at an address, or else an object for its line.
+func (s *Simulation) static(address uintptr) *object {
+	if i := s.staticsBelow(address + 1); i > 0 && address < s.statics[i-1].base+s.statics[i-1].of.Size() {
+		return s.statics[i-1]
+	}
+	return s.objectFor(address &^ (machine.LineSize - 1))
+}
+
+func (s *Simulation) staticsBelow(address uintptr) int {
+	n, _ := slices.BinarySearchFunc(s.statics, address, func(o *object, a uintptr) int { return cmp.Compare(o.base, a) })
+	return n
+}
+
+// line returns the line at an offset.
+func (o *object) line(offset uintptr) *machine.Line {
+	i := int(offset / machine.LineSize)
+	if i >= len(o.lines) {
+		current.machine.Allocate(2 * uintptr(i+1-len(o.lines)) * unsafe.Sizeof(o))
+		o.lines = append(o.lines, make([]*machine.Line, i+1-len(o.lines))...)
+	}
+	if o.lines[i] == nil {
+		o.lines[i] = &machine.Line{Seq: o.id<<32 + uint64(i)}
+		current.machine.Allocate(unsafe.Sizeof(machine.Line{}))
+		if o.owner != nil {
+			o.lines[i].Own(o.owner)
+		}
+	}
+	return o.lines[i]
+}
+
+// placeOf returns the place of p, which has no line if p is on a stack.
+func (s *Simulation) placeOf(p unsafe.Pointer, site string) machine.Place {
+	word := uintptr(p) / 8
+	entry := &s.cache[(word^word>>15)%uintptr(len(s.cache))]
+	if entry.word != word {
+		o := s.objectAt(p)
+		if o == nil {
+			return machine.Place{}
+		}
+		o.site = cmp.Or(o.site, site)
+		*entry = cached{word, o, o.line(uintptr(p) - o.base)}
+	}
+	return machine.Place{Line: entry.line, Account: entry.object, Offset: uintptr(p) - entry.object.base}
+}
+
+// A global is a package-level variable.
+type global struct {
+	address uintptr
+	of      reflect.Type
+	name    string
+	restore func()
+}
+
+var globals []global
+
+// Global registers a package-level variable. Each simulation starts with the value, copied
+// shallowly, that it had before the first.
+func Global(v reflect.Value, name string) {
+	var saved reflect.Value
+	globals = append(globals, global{v.Addr().Pointer(), v.Type(), name, func() {
+		if !saved.IsValid() {
+			saved = reflect.New(v.Type()).Elem()
+			saved.Set(v)
+		}
+		v.Set(saved)
+	}})
+}
+
+func (s *Simulation) addGlobal(g global) {
+	if g.of.Size() == 0 {
+		return
+	}
+	o := s.newObject(g.address)
+	o.layout = layout{of: g.of, variable: g.name}
+	s.statics = slices.Insert(s.statics, s.staticsBelow(g.address), o)
+}
