@@ -3,6 +3,7 @@ package hook
 import (
 	"time"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
@@ -13,13 +14,30 @@ func Wait() { sched.Wait() }
 func Iterate() { sched.Iterate() }
 
 // Gosched replaces runtime.Gosched.
-func Gosched() { sched.Pause() }
+func Gosched() {
+	if live.Enabled {
+		live.Yield()
+	} else {
+		sched.Pause()
+	}
+}
 
-// Sleep replaces [time.Sleep]. No time passes.
-func Sleep(time.Duration) { sched.Pause() }
+// Sleep replaces [time.Sleep]. Only virtual time passes.
+func Sleep(d time.Duration) {
+	if live.Enabled {
+		live.Delay(float64(max(d, 0)))
+	} else {
+		sched.Pause()
+	}
+}
 
 // NumCPU replaces runtime.NumCPU, so that a schedule replays on any machine.
-func NumCPU() int { return 2 }
+func NumCPU() int {
+	if live.Enabled {
+		return live.Cores()
+	}
+	return 2
+}
 
 // GOMAXPROCS replaces runtime.GOMAXPROCS.
 func GOMAXPROCS(int) int { return NumCPU() }
@@ -28,13 +46,21 @@ type integer interface {
 	~int | ~int8 | ~int16 | ~int32 | ~int64 | ~uint | ~uint8 | ~uint16 | ~uint32 | ~uint64 | ~uintptr
 }
 
+func draw() uint64 {
+	if live.Enabled {
+		live.Work(0, 2)
+		return live.Draw()
+	}
+	return sched.Draw()
+}
+
 // RandN replaces rand.N and its variants for one type.
 func RandN[T integer](n T) T {
 	if n <= 0 {
 		panic("rand: the bound is not positive")
 	}
-	v := sched.Draw()
-	if uint64(n) <= sched.DrawRange {
+	v := draw()
+	if !live.Enabled && uint64(n) <= sched.DrawRange {
 		v %= sched.DrawRange
 	}
 	return T(v % uint64(n))
@@ -42,7 +68,7 @@ func RandN[T integer](n T) T {
 
 // Rand replaces rand.Int and its variants for other types.
 func Rand[T integer]() T {
-	v := T(sched.Draw())
+	v := T(draw())
 	if v < 0 {
 		low := uint64(sched.DrawRange - 1)
 		v ^= T(^low)
@@ -51,4 +77,4 @@ func Rand[T integer]() T {
 }
 
 // RandFloat replaces rand.Float32 and rand.Float64.
-func RandFloat[T float32 | float64]() T { return T(sched.Draw()>>40) / (1 << 24) }
+func RandFloat[T float32 | float64]() T { return T(draw()>>40) / (1 << 24) }

@@ -1,4 +1,4 @@
-// Package hook holds the functions that xbench explore -with inserts into a user's source.
+// Package hook holds the functions that xbench explore -with and xbench predict insert into source code.
 // It is exported only so that rewritten files of other modules can import it.
 //
 // A site is the text and position of an expression, for reports of data races. Unless
@@ -10,24 +10,48 @@ import (
 	"reflect"
 	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
+func plain(address unsafe.Pointer, size uintptr, write bool, site string) {
+	if live.Enabled {
+		live.Plain(address, size, write, site)
+	} else {
+		sched.Plain(address, size, write, site)
+	}
+}
+
+func mapAccess(m unsafe.Pointer, write bool, site string) {
+	if live.Enabled {
+		live.Map(m, write, site)
+	} else {
+		sched.Plain(m, 1, write, site)
+	}
+}
+
+// lend is for the model checker only: the simulator cannot tell what the callee will write.
+func lend(address unsafe.Pointer, size uintptr, site string) {
+	if !live.Enabled {
+		sched.Lend(address, size, site)
+	}
+}
+
 // Read records a read of *p.
 func Read[T any](p *T, site string) *T {
-	sched.Plain(unsafe.Pointer(p), unsafe.Sizeof(*p), false, site)
+	plain(unsafe.Pointer(p), unsafe.Sizeof(*p), false, site)
 	return p
 }
 
 // Write records a write of *p.
 func Write[T any](p *T, site string) *T {
-	sched.Plain(unsafe.Pointer(p), unsafe.Sizeof(*p), true, site)
+	plain(unsafe.Pointer(p), unsafe.Sizeof(*p), true, site)
 	return p
 }
 
 // Lend records a call of an uninstrumented method: it reads *p, and writes what it changes.
 func Lend[T any](p *T, site string) *T {
-	sched.Lend(unsafe.Pointer(p), unsafe.Sizeof(*p), site)
+	lend(unsafe.Pointer(p), unsafe.Sizeof(*p), site)
 	return Read(p, site)
 }
 
@@ -38,21 +62,21 @@ func extent[E any](s []E) (unsafe.Pointer, uintptr) {
 // ReadSlice records a read of the elements of s.
 func ReadSlice[S ~[]E, E any](s S, site string) S {
 	address, size := extent(s)
-	sched.Plain(address, size, false, site)
+	plain(address, size, false, site)
 	return s
 }
 
 // WriteSlice records a write of the elements of s.
 func WriteSlice[S ~[]E, E any](s S, site string) S {
 	address, size := extent(s)
-	sched.Plain(address, size, true, site)
+	plain(address, size, true, site)
 	return s
 }
 
 // LendSlice records writes of the elements that an uninstrumented function changes.
 func LendSlice[S ~[]E, E any](s S, site string) S {
 	address, size := extent(s)
-	sched.Lend(address, size, site)
+	lend(address, size, site)
 	return s
 }
 
@@ -60,6 +84,9 @@ func LendSlice[S ~[]E, E any](s S, site string) S {
 func Appended[S ~[]E, E any](s, old S, site string) S {
 	if unsafe.SliceData(s) != unsafe.SliceData(old) {
 		ReadSlice(old, site)
+		if live.Enabled {
+			WriteSlice(Made(s, site), site)
+		}
 	} else if len(s) > len(old) {
 		WriteSlice(s[len(old):], site)
 	}
@@ -85,13 +112,13 @@ func Elements[S ~[]E, E any](s S, site string) iter.Seq2[int, E] {
 
 // ReadMap records a read of m's contents, which count as one variable.
 func ReadMap[M ~map[K]V, K comparable, V any](m M, site string) M {
-	sched.Plain(reflect.ValueOf(m).UnsafePointer(), 1, false, site)
+	mapAccess(reflect.ValueOf(m).UnsafePointer(), false, site)
 	return m
 }
 
 // WriteMap records a write of m's contents.
 func WriteMap[M ~map[K]V, K comparable, V any](m M, site string) M {
-	sched.Plain(reflect.ValueOf(m).UnsafePointer(), 1, true, site)
+	mapAccess(reflect.ValueOf(m).UnsafePointer(), true, site)
 	return m
 }
 

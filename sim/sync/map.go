@@ -1,9 +1,12 @@
 package sync
 
 import (
+	"maps"
+	"slices"
 	"sync"
 	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 	"xidlab/sim/internal/order"
 )
@@ -23,6 +26,10 @@ type mapEntry struct {
 // access is one step that returns the entry of key. If when accepts the entry, the step also
 // replaces it with *value, or deletes it if value is nil.
 func (m *Map) access(method string, key any, value *any, when func(old any, found bool) bool) (old any, found bool) {
+	if live.Enabled {
+		old, found = m.entries[key]
+		live.SyncMap(unsafe.Pointer(m), when(old, found))
+	}
 	sched.Step(m, "Map", method, func() bool {
 		old, found = m.entries[key]
 		sched.Acquire(mapEntry{m, key})
@@ -100,6 +107,14 @@ func (m *Map) Clear() {
 // Range is not a snapshot. It finds the next key, in ascending or descending order, in one
 // step and loads it in another, so it misses keys that are inserted behind its position.
 func (m *Map) Range(f func(key, value any) bool) {
+	if live.Enabled { // the loop below takes quadratic time
+		for _, key := range slices.SortedFunc(maps.Keys(m.entries), order.Compare) {
+			if value, found := m.Load(key); found && !f(key, value) {
+				break
+			}
+		}
+		return
+	}
 	sign := 1
 	if sched.Descending() {
 		sign = -1

@@ -2,13 +2,15 @@
 // schedules. xbench explore -with substitutes it for the standard package.
 //
 // The types have the standard sizes, so padding and layout assertions hold. Outside an
-// exploration they are correct but slow.
+// exploration they are correct but slow. With the predict tag they run on the simulated machine
+// of xbench predict.
 package sync
 
 import (
 	"sync"
 	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
@@ -23,6 +25,9 @@ func (m *Mutex) TryLock() bool { return m.do(sched.LockOp{Try: true}) }
 func (m *Mutex) Unlock()       { m.do(sched.LockOp{Release: true}) }
 
 func (m *Mutex) do(op sched.LockOp) bool {
+	if live.Enabled {
+		return simulate(op, unsafe.Pointer(m), false)
+	}
 	if l := sched.Shadow[sched.ShadowLock](unsafe.Pointer(&m.real)); l != nil {
 		return l.Do(op, false)
 	}
@@ -41,6 +46,9 @@ func (m *RWMutex) RUnlock()        { m.do(sched.LockOp{Shared: true, Release: tr
 func (m *RWMutex) RLocker() Locker { return readLocker{m} }
 
 func (m *RWMutex) do(op sched.LockOp) bool {
+	if live.Enabled {
+		return simulate(op, unsafe.Pointer(m), true)
+	}
 	if l := sched.Shadow[sched.ShadowLock](unsafe.Pointer(&m.real)); l != nil {
 		return l.Do(op, true)
 	}
@@ -51,3 +59,29 @@ type readLocker struct{ m *RWMutex }
 
 func (r readLocker) Lock()   { r.m.RLock() }
 func (r readLocker) Unlock() { r.m.RUnlock() }
+
+// simulate performs op on the simulated machine, and reports whether it succeeded.
+func simulate(op sched.LockOp, p unsafe.Pointer, readWrite bool) bool {
+	c, l := live.Lock(p, readWrite)
+	switch {
+	case !readWrite && op.Try:
+		return l.Writers.TryLock(c)
+	case !readWrite && op.Release:
+		l.Writers.Unlock(c)
+	case !readWrite:
+		l.Writers.Lock(c)
+	case op.Shared && op.Try:
+		return l.TryRLock(c)
+	case op.Shared && op.Release:
+		l.RUnlock(c)
+	case op.Shared:
+		l.RLock(c)
+	case op.Try:
+		return l.TryLock(c)
+	case op.Release:
+		l.Unlock(c)
+	default:
+		l.Lock(c)
+	}
+	return true
+}

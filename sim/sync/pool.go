@@ -5,6 +5,7 @@ import (
 	"sync"
 	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
@@ -20,6 +21,10 @@ type Pool struct {
 type poolItem struct{ value any }
 
 func (p *Pool) Put(x any) {
+	if live.Enabled && x != nil {
+		items := p.local()
+		*items = append(*items, poolItem{x})
+	}
 	if items := sched.Shadow[[]*poolItem](unsafe.Pointer(p)); items != nil && x != nil {
 		sched.Step(p, "Pool", "Put", func() bool {
 			item := &poolItem{x}
@@ -30,7 +35,23 @@ func (p *Pool) Put(x any) {
 	}
 }
 
+// poolCalls is about how many calls the standard Get or Put makes.
+const poolCalls = 3
+
+// local returns the items of the running core on the simulated machine. Cores do not steal.
+func (p *Pool) local() *[]poolItem {
+	live.Work(0, poolCalls)
+	return live.PerCore[[]poolItem](unsafe.Pointer(p))
+}
+
 func (p *Pool) Get() any {
+	if live.Enabled {
+		if items := p.local(); len(*items) > 0 {
+			last := (*items)[len(*items)-1]
+			*items = (*items)[:len(*items)-1]
+			return last.value
+		}
+	}
 	if items := sched.Shadow[[]*poolItem](unsafe.Pointer(p)); items != nil {
 		sched.Step(p, "Pool", "Get", func() bool { return true })
 		if i := sched.Choose(len(*items) + 1); i < len(*items) {

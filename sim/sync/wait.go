@@ -4,13 +4,17 @@ import (
 	"sync"
 	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
 // poll repeats the step try on *p, after each change of *p, until it is over. Then it
 // acquires p.
 func poll[T any](p *T, what, method string, try func() (over, changed bool)) {
-	for over := false; ; sched.Wait() {
+	for over := false; ; wait() {
+		if live.Enabled {
+			live.Load(unsafe.Pointer(p))
+		}
 		sched.Step(p, what, method, func() (changed bool) {
 			over, changed = try()
 			return changed
@@ -19,6 +23,21 @@ func poll[T any](p *T, what, method string, try func() (over, changed bool)) {
 			sched.Acquire(p)
 			return
 		}
+	}
+}
+
+func wait() {
+	if live.Enabled {
+		live.Yield()
+	} else {
+		sched.Wait()
+	}
+}
+
+// update charges a write of a variable to the simulated machine.
+func update(p unsafe.Pointer) {
+	if live.Enabled {
+		live.Update(p)
 	}
 }
 
@@ -36,6 +55,7 @@ func NewCond(l Locker) *Cond { return &Cond{L: l} }
 
 func (c *Cond) Wait() {
 	var ticket uint32
+	update(unsafe.Pointer(c))
 	sched.Step(c, "Cond", "Wait", func() bool {
 		c.issued++
 		ticket = c.issued
@@ -55,6 +75,7 @@ func (c *Cond) Broadcast() {
 }
 
 func (c *Cond) wake(method string, most uint32) {
+	update(unsafe.Pointer(c))
 	sched.Step(c, "Cond", method, func() bool {
 		n := min(most, c.issued-c.served)
 		if n > 0 {
@@ -76,6 +97,7 @@ func (g *WaitGroup) Done()         { g.add("Done", -1) }
 
 func (g *WaitGroup) add(method string, delta int) {
 	negative := false
+	update(unsafe.Pointer(g))
 	sched.Step(g, "WaitGroup", method, func() bool {
 		g.count += int64(delta)
 		negative = g.count < 0

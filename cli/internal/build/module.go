@@ -18,6 +18,7 @@ import (
 
 	// Generated code imports these, so go mod tidy and go mod vendor must keep them.
 	_ "xidlab/harness/gate/workloads"
+	_ "xidlab/sim/simulator"
 	_ "xidlab/sim/sync"
 	_ "xidlab/sim/sync/atomic"
 )
@@ -35,6 +36,7 @@ type Module struct {
 	goFlags       gotool.Flags // GOFLAGS, with our tags
 	userTags      string
 	modFlags      []string // see Complete
+	env           []string // see leaveCache
 	temp          string
 }
 
@@ -86,17 +88,28 @@ func (m *Module) Complete(ctx context.Context) error {
 	if err == nil || m.inWorkspace() || isDir(filepath.Join(filepath.Dir(m.goMod), "vendor")) {
 		return err
 	}
+	if err := m.copyModFile(); err != nil {
+		return fmt.Errorf("%w: %w", ErrEnvironment, err)
+	}
+	if m.Provides(ctx, "xidlab/cli") != nil {
+		return err // it names the user's own files
+	}
+	return nil
+}
+
+// copyModFile switches to a copy of go.mod that the go command may change.
+func (m *Module) copyModFile() error {
+	if m.modFlags != nil {
+		return nil
+	}
 	base := strings.TrimSuffix(cmp.Or(m.goFlags.Last("modfile"), m.goMod), ".mod")
 	for _, ext := range []string{".mod", ".sum"} {
 		data, _ := os.ReadFile(base + ext) // go.sum may be absent
 		if err := os.WriteFile(filepath.Join(m.temp, "go"+ext), data, 0o666); err != nil {
-			return fmt.Errorf("%w: %w", ErrEnvironment, err)
+			return err
 		}
 	}
 	m.modFlags = []string{"-mod=mod", "-modfile=" + filepath.Join(m.temp, "go.mod")}
-	if m.Provides(ctx, "xidlab/cli") != nil {
-		return err // it names the user's own files
-	}
 	return nil
 }
 
@@ -114,7 +127,7 @@ func (m *Module) run(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir, cmd.Stderr = m.Dir, &log
 	if m.temp != "" { // an interrupted build leaves its work folder behind
-		cmd.Env = append(cmd.Environ(), "GOTMPDIR="+m.temp)
+		cmd.Env = slices.Concat(cmd.Environ(), m.env, []string{"GOTMPDIR=" + m.temp})
 	}
 	out, err := cmd.Output()
 	switch refusal := gotool.Refusal(log.String()); {

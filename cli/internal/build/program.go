@@ -2,6 +2,7 @@ package build
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -17,31 +18,47 @@ func (m *Module) Program(ctx context.Context, designs, explored []Design) (strin
 	files, main := map[string][]byte{}, "xidlab/cmd/xbench"
 	var unchecked map[string][]string
 	if len(explored) > 0 {
-		var paths []string
-		for _, d := range explored {
-			paths = append(paths, d.ImportPath)
-		}
 		var err error
-		if files, unchecked, err = instrument.Overlay(ctx, m.Dir, m.flags(), paths); err != nil {
+		if files, unchecked, err = instrument.ModelChecker.Overlay(ctx, m.Dir, m.env, m.flags(), importPaths(explored)); err != nil {
 			return "", err
 		}
 	}
 	if len(designs) > 0 {
-		main = filepath.Join(m.importer(designs), "xbench-main")
-		files[filepath.Join(main, "main.go")] = mainSource(designs, unchecked)
+		main = m.addMain(files, instrument.ModelChecker, designs, unchecked)
 	}
+	exe, err := m.link(ctx, main, files)
+	if err != nil && len(explored) > 0 && !errors.Is(err, ErrEnvironment) {
+		err = fmt.Errorf("the code does not compile with the model checker's sync types: %w; xbench check tests it unchanged", err)
+	}
+	return exe, err
+}
+
+func importPaths(designs []Design) (paths []string) {
+	for _, d := range designs {
+		paths = append(paths, d.ImportPath)
+	}
+	return paths
+}
+
+// addMain adds a main package for the target to files, and returns its folder.
+func (m *Module) addMain(files map[string][]byte, target instrument.Target, designs []Design, unchecked map[string][]string) string {
+	dir := filepath.Join(m.importer(designs), "xbench-main")
+	files[filepath.Join(dir, "main.go")] = mainSource(target.Main(), designs, unchecked)
+	return dir
+}
+
+// link builds a main package with files in place of those on disk.
+func (m *Module) link(ctx context.Context, main string, files map[string][]byte) (exe string, err error) {
 	overlay, err := gotool.Overlay{Replace: map[string]string{}}.Write(m.temp, files)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", ErrEnvironment, err)
 	}
-	exe := filepath.Join(m.temp, "xbench.exe")
+	exe = filepath.Join(m.temp, "xbench.exe")
 	args := []string{"-overlay=" + overlay, "-o", exe, main}
 	if m.goFlags.Last("ldflags") == "" {
 		args = slices.Insert(args, 0, "-ldflags=-w") // links faster
 	}
-	if _, err = m.build(ctx, "build", args...); err != nil && len(explored) > 0 {
-		err = fmt.Errorf("the code does not compile with the model checker's sync types: %w; xbench check tests it unchanged", err)
-	}
+	_, err = m.build(ctx, "build", args...)
 	return exe, err
 }
 
@@ -56,7 +73,7 @@ func (m *Module) importer(designs []Design) string {
 	return dir
 }
 
-func mainSource(designs []Design, unchecked map[string][]string) []byte {
+func mainSource(library string, designs []Design, unchecked map[string][]string) []byte {
 	var imports, list strings.Builder
 	for i, d := range designs {
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
@@ -66,16 +83,18 @@ func mainSource(designs []Design, unchecked map[string][]string) []byte {
 	return fmt.Appendf(nil, `package main
 
 import (
-	"xidlab/cli"
+	library %q
 	"xidlab/core"
 	"xidlab/variants"
 %s)
 
+var _ core.Manager
+
 func main() {
-	cli.Main(append(variants.All,
+	library.Main(append(variants.All,
 %s	))
 }
-`, &imports, &list)
+`, library, &imports, &list)
 }
 
 // summary is the import path and the first sentence of the package comment.

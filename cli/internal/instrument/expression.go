@@ -11,7 +11,14 @@ import (
 )
 
 // read returns the text of e where its value is used.
-func (r *rewriter) read(e ast.Expr) string { return r.access("Read", r.place(e), r.shared(e), e) }
+func (r *rewriter) read(e ast.Expr) string {
+	if r.Target == Simulator && r.moved[e] == "" {
+		if hook := r.allocation(e); hook != "" {
+			return r.hook(hook, r.place(e), e)
+		}
+	}
+	return r.access("Read", r.place(e), r.shared(e), e)
+}
 
 // write returns the text of e where it is assigned to.
 func (r *rewriter) write(e ast.Expr) string {
@@ -92,6 +99,9 @@ func (r *rewriter) place(e ast.Expr) string {
 // name returns the text of e, which is id or its qualified form.
 func (r *rewriter) name(e ast.Expr, id *ast.Ident) string {
 	s := substituteFor(r.info.Uses[id])
+	if f, ok := r.info.Uses[id].(*types.Func); ok && r.Target == Simulator && s.hook == "" {
+		s = simulatedFunctions[f.FullName()]
+	}
 	if s.hook == "" {
 		return r.source(e)
 	}
@@ -148,7 +158,7 @@ func (r *rewriter) receiver(x ast.Expr, s *types.Selection) string {
 
 // argument wraps the text of f's argument number i, if f is not instrumented.
 func (r *rewriter) argument(f *types.Func, i int, text string, t types.Type, e ast.Expr) string {
-	if f.Pkg() == nil || r.origins[f.Pkg().Path()] == local || within(f.Pkg().Path(), "sync") || r.info.Types[e].IsNil() {
+	if f.Pkg() == nil || r.rewritten(f.Pkg().Path()) || within(f.Pkg().Path(), "sync") || r.info.Types[e].IsNil() {
 		return text
 	}
 	switch name := f.FullName(); {
@@ -158,6 +168,8 @@ func (r *rewriter) argument(f *types.Func, i int, text string, t types.Type, e a
 		return r.hook("ReadMap", text, e)
 	case !is[*types.Slice](t), slices.Contains([]string{"slices.Clip", "slices.Grow", "slices.Chunk", "xidlab/core.NewSnapshot"}, name):
 		return text
+	case r.Target == Simulator:
+		return r.chargedArgument(f, text, e)
 	case within(f.Pkg().Path(), "slices", "sort", "xidlab/core"):
 		text = r.hook("ReadSlice", text, e)
 	}

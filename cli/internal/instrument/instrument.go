@@ -1,4 +1,4 @@
-// Package instrument rewrites a user's packages for the model checker.
+// Package instrument rewrites packages for the model checker or for the simulated machine.
 //
 // The rewritten files import xidlab/sim/sync in place of sync, report plain memory accesses
 // to xidlab/sim/hook, and get repeatable map orders and random numbers from it. Every
@@ -28,7 +28,7 @@ type origin int
 
 const (
 	standard origin = iota // see standardUse
-	builtIn                // part of xbench: never rewritten
+	builtIn                // part of xbench: never refused
 	foreign                // cannot be rewritten, so it must not synchronize
 	local                  // rewritten
 )
@@ -36,8 +36,25 @@ const (
 // minVersion is the language version of the inserted code, which ranges over functions.
 const minVersion = "go1.23"
 
+// A Target is what runs the rewritten code.
+type Target int
+
+const (
+	ModelChecker Target = iota // with the sim tag; only users' packages are rewritten
+	Simulator                  // with the predict tag; so are xidlab's managers and workloads, see costs.go
+)
+
+func (t Target) String() string { return [...]string{"the model checker", "the simulator"}[t] }
+
+// Tag returns the build tag of the target.
+func (t Target) Tag() string { return [...]string{"sim", "predict"}[t] }
+
+// Main returns the package that brings in xidlab's part of the target's program.
+func (t Target) Main() string { return [...]string{"xidlab/cli", "xidlab/sim/simulator"}[t] }
+
 // A program is the packages that a manager is built from.
 type program struct {
+	Target
 	dir       string
 	origins   map[string]origin            // by import path, as the next two
 	sources   map[string]*packages.Package // the local and foreign ones
@@ -45,13 +62,13 @@ type program struct {
 }
 
 // Overlay returns new contents by absolute file name. dir is where the go command runs,
-// flags are its build flags, and paths are import paths of packages that compile. The
-// error is a [*Refusal] if the model checker cannot control their code.
+// env and flags are its additional variables and build flags, and paths are import paths of
+// packages that compile. The error is a [*Refusal] if the target cannot control their code.
 //
 // unchecked lists, for each of paths, the downloaded packages that its rewritten code imports.
 // They do not synchronize, but a data race on their memory can go unnoticed.
-func Overlay(ctx context.Context, dir string, flags, paths []string) (overlay map[string][]byte, unchecked map[string][]string, err error) {
-	p, err := load(ctx, dir, flags, paths)
+func (t Target) Overlay(ctx context.Context, dir string, env, flags, paths []string) (overlay map[string][]byte, unchecked map[string][]string, err error) {
+	p, err := t.load(ctx, dir, env, flags, paths)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -60,7 +77,7 @@ func Overlay(ctx context.Context, dir string, flags, paths []string) (overlay ma
 	}
 	overlay = map[string][]byte{}
 	for path, pkg := range p.sources {
-		if p.origins[path] != local {
+		if !p.rewritten(path) {
 			continue
 		}
 		for _, file := range pkg.Syntax {
@@ -77,6 +94,10 @@ func Overlay(ctx context.Context, dir string, flags, paths []string) (overlay ma
 		unchecked[path] = p.foreignImports(path)
 	}
 	return overlay, unchecked, nil
+}
+
+func (p *program) rewritten(path string) bool {
+	return p.origins[path] == local || p.Target == Simulator && p.origins[path] == builtIn && within(path, simulated...)
 }
 
 // foreignImports returns the foreign packages that path imports, directly or through local ones.
@@ -100,25 +121,30 @@ func (p *program) foreignImports(path string) (found []string) {
 	return found
 }
 
-func load(ctx context.Context, dir string, flags, paths []string) (*program, error) {
-	const library = "xidlab/cli"
+func (t Target) load(ctx context.Context, dir string, env, flags, paths []string) (*program, error) {
+	library := t.Main()
 	dir, err := filepath.Abs(dir)
 	if err != nil {
 		return nil, err
 	}
-	cfg := &packages.Config{Context: ctx, Dir: dir, BuildFlags: flags}
+	cfg := &packages.Config{Context: ctx, Dir: dir, Env: append(os.Environ(), env...), BuildFlags: flags}
 	cfg.Mode = packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedModule
 	roots, err := packages.Load(cfg, append([]string{library}, paths...)...)
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
-	p := &program{dir, map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}}
+	p := &program{t, dir, map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}}
 	for pkg := range packages.Postorder(slices.DeleteFunc(slices.Clone(roots), func(r *packages.Package) bool { return r.PkgPath != library })) {
 		if within(pkg.PkgPath, "xidlab") {
 			p.origins[pkg.PkgPath] = builtIn
 		}
 	}
 	var needed []string
+	for path := range p.origins {
+		if p.rewritten(path) {
+			needed = append(needed, path)
+		}
+	}
 	packages.Visit(roots, func(pkg *packages.Package) bool {
 		o := cmp.Or(p.origins[pkg.PkgPath], originOf(pkg))
 		if p.origins[pkg.PkgPath] = o; o >= foreign {

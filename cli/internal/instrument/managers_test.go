@@ -17,7 +17,7 @@ import (
 // TestManagers builds the table in testdata/managers into one program, and compares each
 // verdict with the comment of its row.
 func TestManagers(t *testing.T) {
-	overlay, _, err := Overlay(t.Context(), ".", []string{"-tags=sim"}, []string{"xidlab/cli/internal/instrument/testdata/managers"})
+	overlay, _, err := ModelChecker.Overlay(t.Context(), ".", nil, []string{"-tags=sim"}, []string{"xidlab/cli/internal/instrument/testdata/managers"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,15 +15,18 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// A Refusal reports code that the model checker cannot control. Its message is one line
+// A Refusal reports code that a target cannot control. Its message is one line
 // that begins with a file and line.
 type Refusal struct {
-	first obstacle
-	more  int
+	target Target
+	first  obstacle
+	more   int
 }
 
 func (r *Refusal) Error() string {
-	text := fmt.Sprintf("%v, which the model checker cannot control: %s, or test with xbench check", r.first, r.first.remedy)
+	instead := [...]string{ModelChecker: "test with xbench check", Simulator: "measure with xbench run"}[r.target]
+	remedy := strings.Replace(r.first.remedy, "the sim tag", "the "+r.target.Tag()+" tag", 1)
+	text := fmt.Sprintf("%v, which %v cannot control: %s, or %s", r.first, r.target, remedy, instead)
 	if r.more > 0 {
 		text += fmt.Sprintf(" (and %d more)", r.more)
 	}
@@ -51,7 +54,7 @@ func (p *program) refusal(paths []string) error {
 		switch {
 		case p.origins[path] == local:
 			all = append(all, p.inspect(path)...)
-		case slices.Contains(paths, path):
+		case p.origins[path] != builtIn && slices.Contains(paths, path):
 			all = append(all, p.obstacleAt(pkg, pkg.Syntax[0].Package, path+" is in a downloaded or outdated module", useCopy))
 		}
 	}
@@ -61,7 +64,7 @@ func (p *program) refusal(paths []string) error {
 	byLine := func(a, b obstacle) int { return cmp.Or(cmp.Compare(a.file, b.file), a.line-b.line) }
 	slices.SortStableFunc(all, byLine)
 	all = slices.CompactFunc(all, func(a, b obstacle) bool { return byLine(a, b) == 0 })
-	return &Refusal{all[0], len(all) - 1}
+	return &Refusal{p.Target, all[0], len(all) - 1}
 }
 
 func (p *program) obstacleAt(pkg *packages.Package, pos token.Pos, cause, remedy string) obstacle {
@@ -109,7 +112,7 @@ func (p *program) inspect(path string) []obstacle {
 				cause, remedy := p.use(path, pkg.TypesInfo.Uses[n])
 				add(n.Pos(), cause, remedy)
 			case *ast.FuncDecl:
-				if copiesUnseen(pkg, n) {
+				if p.Target == ModelChecker && copiesUnseen(pkg, n) {
 					add(n.Pos(), n.Name.Name+" has a value receiver, so a call through an interface copies the whole struct", "use a pointer receiver")
 				}
 			}

@@ -71,7 +71,7 @@ func TestRefusals(t *testing.T) {
 		files[fmt.Sprintf("p%d/p.go", i)] = fmt.Sprintf("package p\nimport (%s)\n%s\n", c.imports, c.line)
 		paths = append(paths, fmt.Sprint("user/p", i))
 	}
-	p, err := load(t.Context(), userModule(t, files), nil, paths)
+	p, err := ModelChecker.load(t.Context(), userModule(t, files), nil, nil, paths)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -92,7 +92,7 @@ func TestOnlyLocalFilesAreRewritten(t *testing.T) {
 		import ("container/heap"; "math/bits"; "near"; "old/tree"; "xidlab/variants/epoch")
 		var _, _, _, _ = heap.Init, bits.Len, &near.Mu, epoch.New
 		func f(t *tree.T) { t.Add() }`})
-	overlay, unchecked, err := Overlay(t.Context(), dir, nil, []string{"user"})
+	overlay, unchecked, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"})
 	if !slices.Equal(unchecked["user"], []string{"old/tree"}) {
 		t.Errorf("unchecked packages: %v", unchecked)
 	}
@@ -105,7 +105,7 @@ func TestOnlyLocalFilesAreRewritten(t *testing.T) {
 func TestOldConstraintIsRefusedAtItsLine(t *testing.T) {
 	t.Parallel()
 	dir := userModule(t, map[string]string{"m.go": "//go:build go1.18\n\npackage user\n"})
-	if _, _, err := Overlay(t.Context(), dir, nil, []string{"user"}); err == nil || !strings.HasPrefix(err.Error(), "m.go:1: a build constraint selects go1.18") {
+	if _, _, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"}); err == nil || !strings.HasPrefix(err.Error(), "m.go:1: a build constraint selects go1.18") {
 		t.Errorf("got %v", err)
 	}
 }
@@ -116,7 +116,7 @@ func TestCgoIsRefused(t *testing.T) {
 		t.Skip("needs cgo and a C compiler")
 	}
 	dir := userModule(t, map[string]string{"m.go": "package user\n\nimport \"C\"\n\nvar N C.int\n"})
-	_, _, err := Overlay(t.Context(), dir, nil, []string{"user"})
+	_, _, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"})
 	if r, ok := errors.AsType[*Refusal](err); !ok || !strings.HasPrefix(r.Error(), "m.go:3: the file uses cgo") {
 		t.Errorf("got %v, want a refusal at m.go:3", err)
 	}

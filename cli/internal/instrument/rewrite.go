@@ -39,11 +39,19 @@ func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) str
 	scope := pkg.Types.Scope()
 	for _, name := range scope.Names() {
 		if v, ok := scope.Lookup(name).(*types.Var); ok && file.Pos() <= v.Pos() && v.Pos() < file.End() {
-			r.trailer = append(r.trailer, hookName+".Global(&"+name+")")
+			r.trailer = append(r.trailer, r.global(name))
 		}
 	}
 	return fmt.Sprintf("%s%s%s\nfunc init() { _ = %s.Wait; %s }\n",
 		r.between(file.FileStart, file.Pos()), body, r.between(file.End(), file.FileEnd), hookName, strings.Join(r.trailer, "; "))
+}
+
+// global returns the statement that registers a package-level variable.
+func (r *rewriter) global(name string) string {
+	if r.Target == Simulator {
+		return fmt.Sprintf("%s.Variable(&%s, %q)", hookName, name, r.pkg.Name+"."+name)
+	}
+	return hookName + ".Global(&" + name + ")"
 }
 
 func (r *rewriter) between(from, to token.Pos) string {
@@ -75,6 +83,9 @@ func (r *rewriter) splice(n ast.Node, special texts) string {
 		if !ok {
 			text = r.text(child, n)
 		}
+		if r.Target == Simulator {
+			text = r.charged(text, child, n)
+		}
 		b.WriteString(r.between(at, child.Pos()))
 		b.WriteString(text)
 		at = child.End()
@@ -93,6 +104,9 @@ func (r *rewriter) text(n, parent ast.Node) string {
 			special[n.Path] = strconv.Quote("xidlab/sim/" + path)
 		}
 	case *ast.FuncDecl:
+		if n.Body == nil {
+			return r.source(n)
+		}
 		return r.between(n.Pos(), n.Body.Pos()) + r.splice(n.Body, nil)
 	case *ast.IncDecStmt:
 		special[n.X] = r.write(n.X)
@@ -108,6 +122,7 @@ func (r *rewriter) text(n, parent ast.Node) string {
 	case *ast.ForStmt:
 		body := r.splice(n.Body, nil)
 		switch {
+		case r.Target == Simulator: // see charged
 		case r.onlyPolls(n):
 			body = "{ " + hookName + ".Wait(); continue;" + body[1:]
 		case !strings.Contains(body, hookName):

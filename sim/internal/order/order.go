@@ -7,15 +7,23 @@ import (
 	"reflect"
 	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
 // ranks numbers pointers, from 1, in the order in which they were first part of a key.
 type ranks map[unsafe.Pointer]int
 
+func currentRanks() *ranks {
+	if live.Enabled {
+		return live.Shadow[ranks](nil)
+	}
+	return sched.Shadow[ranks](nil)
+}
+
 // Insert must be called with each key that may contain a pointer, when it enters a map.
 func Insert[K any](key K) {
-	if r := sched.Shadow[ranks](nil); r != nil {
+	if r := currentRanks(); r != nil {
 		if *r == nil {
 			*r = ranks{}
 		}
@@ -33,7 +41,7 @@ func Insert[K any](key K) {
 // first, by address, which repeats if they were allocated before the exploration.
 func Compare[K comparable](a, b K) int {
 	return compare(reflect.ValueOf(a), reflect.ValueOf(b), func(p, q unsafe.Pointer) int {
-		if r := sched.Shadow[ranks](nil); r != nil && (*r)[p] != (*r)[q] {
+		if r := currentRanks(); r != nil && (*r)[p] != (*r)[q] {
 			return cmp.Compare((*r)[p], (*r)[q])
 		}
 		return cmp.Compare(uintptr(p), uintptr(q))

@@ -2,13 +2,16 @@
 // checker schedules. xbench explore -with substitutes it for the standard package.
 //
 // The types have the standard sizes, and a variable is identified by its address. Outside an
-// exploration the operations share one lock.
+// exploration the operations share one lock. With the predict tag they run on the simulated
+// machine of xbench predict.
 package atomic
 
 import (
 	"fmt"
 	"reflect"
+	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
@@ -44,6 +47,10 @@ func (a *number[T]) And(mask T) T  { return and(&a.v, mask) }
 func (a *number[T]) Or(mask T) T   { return or(&a.v, mask) }
 
 func load[T any](p *T) (v T) {
+	if live.Enabled {
+		live.Load(unsafe.Pointer(p))
+		return *p
+	}
 	sched.Atomic(p, func() sched.Effect {
 		v = *p
 		return sched.Loaded
@@ -52,6 +59,11 @@ func load[T any](p *T) (v T) {
 }
 
 func store[T any](p *T, v T) {
+	if live.Enabled {
+		live.Update(unsafe.Pointer(p))
+		*p = v
+		return
+	}
 	sched.Atomic(p, func() sched.Effect {
 		*p = v
 		return sched.Stored
@@ -59,6 +71,13 @@ func store[T any](p *T, v T) {
 }
 
 func cas[T comparable](p *T, old, new T) (swapped bool) {
+	if live.Enabled {
+		live.Update(unsafe.Pointer(p))
+		if swapped = *p == old; swapped {
+			*p = new
+		}
+		return swapped
+	}
 	sched.Atomic(p, func() sched.Effect {
 		if swapped = *p == old; !swapped {
 			return sched.Loaded
@@ -70,6 +89,11 @@ func cas[T comparable](p *T, old, new T) (swapped bool) {
 }
 
 func modify[T comparable](p *T, method string, operand T, f func(old T) (new, result T)) (result T) {
+	if live.Enabled {
+		live.Update(unsafe.Pointer(p))
+		*p, result = f(*p)
+		return result
+	}
 	sched.Atomic(p, func() sched.Effect {
 		old := *p
 		if *p, result = f(old); *p == old {

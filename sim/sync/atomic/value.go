@@ -3,7 +3,9 @@ package atomic
 import (
 	"fmt"
 	"reflect"
+	"unsafe"
 
+	"xidlab/internal/machine/live"
 	"xidlab/internal/sched"
 )
 
@@ -35,6 +37,9 @@ func (a *Value) CompareAndSwap(old, new any) (swapped bool) {
 
 // set is one step that calls decide, and stores v unless the effect is a load.
 func (a *Value) set(method string, v any, decide func() sched.Effect) {
+	if live.Enabled {
+		live.Update(unsafe.Pointer(&a.v))
+	}
 	var effect sched.Effect
 	sched.Atomic(&a.v, func() sched.Effect {
 		checkType(a.v, v)
