@@ -62,6 +62,10 @@ func samples() map[string]*File {
 			{Name: "snapshot-isolation", Supported: true, Runs: 10, Committed: 900, Anomalies: []Anomaly{{Name: "G2-item", Runs: 4, Because: []string{"T1 did not see T2."}}}},
 		}}}}},
 		KindSelfTest: {SelfTest: &SelfTest{SameRuns: Tally{Pass: 9, Inconclusive: 1}, SlowedRuns: Tally{Fail: 5}, Benchmarks: []Bench{{Name: "Txn"}}}},
+		KindPrediction: {Prediction: &Prediction{Machine: sampleProfile, Seeds: 1, Curves: []Curve{
+			{Variant: "epoch", Workload: "txn", Points: []Point{{Cores: 2, Rate: 2, Low: 1, High: 4, Line: &HotLine{Field: "m.clock", Transfers: 2, Waiting: 0.5}}}},
+		}}},
+		KindValidation: {Validation: &Validation{Published: []Trial{{Machine: sampleProfile, Cases: []Case{{Threads: 8, Measured: 1, Predicted: 2}}}}}},
 	}
 	for kind, f := range files {
 		f.Kind, f.Xbench, f.Command, f.Env = kind, "v0.1.0", []string{"xbench", kind}, sampleEnv

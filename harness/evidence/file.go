@@ -18,10 +18,13 @@ const (
 	KindCheck     = "check"     // xbench check
 	KindIsolation = "isolation" // xbench check -isolation
 	KindSelfTest  = "selftest"  // xbench gate -self-test
+
+	KindPrediction = "prediction" // xbench predict
+	KindValidation = "validation" // xbench predict -validate
 )
 
 // Kinds lists them, in the order in which a report shows them.
-var Kinds = []string{KindExplore, KindMistakes, KindMutants, KindCheck, KindIsolation, KindSelfTest}
+var Kinds = []string{KindExplore, KindMistakes, KindMutants, KindCheck, KindIsolation, KindSelfTest, KindPrediction, KindValidation}
 
 // A File is what one invocation of a command found out. Exactly one of its last
 // fields is set, the one of its kind.
@@ -42,6 +45,9 @@ type File struct {
 	Check     *Check     `json:"check,omitempty"`
 	Isolation *Isolation `json:"isolation,omitempty"`
 	SelfTest  *SelfTest  `json:"selftest,omitempty"`
+
+	Prediction *Prediction `json:"prediction,omitempty"`
+	Validation *Validation `json:"validation,omitempty"`
 }
 
 // body returns what the kind is about, nil if it is not there.
@@ -57,6 +63,10 @@ func (f *File) body() checker {
 		return f.Isolation
 	case f.Kind == KindSelfTest && f.SelfTest != nil:
 		return f.SelfTest
+	case f.Kind == KindPrediction && f.Prediction != nil:
+		return f.Prediction
+	case f.Kind == KindValidation && f.Validation != nil:
+		return f.Validation
 	}
 	return nil
 }
@@ -66,7 +76,7 @@ type checker interface{ check() error }
 
 // bodies counts what there is.
 func (f *File) bodies() (n int) {
-	for _, there := range []bool{f.Explore != nil, f.Mutants != nil, f.Check != nil, f.Isolation != nil, f.SelfTest != nil} {
+	for _, there := range []bool{f.Explore != nil, f.Mutants != nil, f.Check != nil, f.Isolation != nil, f.SelfTest != nil, f.Prediction != nil, f.Validation != nil} {
 		if there {
 			n++
 		}

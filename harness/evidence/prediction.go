@@ -1,0 +1,155 @@
+package evidence
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/internal/machine"
+)
+
+// A Profile describes a simulated machine; docs/predicting.md explains its fields.
+type Profile = machine.Profile
+
+// A Prediction is the throughput of variants on a simulated machine. Nothing in it was measured.
+type Prediction struct {
+	Machine Profile `json:"machine"`
+	Seed    uint64  `json:"seed"`
+	Seeds   int     `json:"seeds"` // simulations of each point
+	Length  float64 `json:"length"`
+
+	Curves   []Curve          `json:"curves"`
+	Skipped  []result.Skip    `json:"skipped,omitempty"`
+	Failures []result.Failure `json:"failures,omitempty"` // such a variant has no curve for the workload
+}
+
+// A Curve is one variant on one workload.
+type Curve struct {
+	Variant  string  `json:"variant"`
+	Workload string  `json:"workload"`
+	Unit     string  `json:"unit"`
+	Points   []Point `json:"points"` // by ascending cores
+}
+
+// A Point is the predicted number of operations per second, of all cores together.
+type Point struct {
+	Cores int     `json:"cores"`
+	Rate  float64 `json:"predicted_rate"` // the median over the seeds
+	// Low and High are the extremes over the seeds, widened by the profile's band.
+	Low  float64 `json:"low"`
+	High float64 `json:"high"`
+
+	Line *HotLine `json:"line,omitempty"` // nil if no core waited
+}
+
+// A HotLine is the cache line for which cores wait longest, summed over all its instances.
+type HotLine struct {
+	Field     string  `json:"field"`
+	Transfers float64 `json:"transfers_per_op"`
+	Waiting   float64 `json:"waiting"` // the share of the cores' time, with waits for a lock on the line
+}
+
+// LimitingShare is the share of waiting from which a line limits throughput.
+const LimitingShare = 0.1
+
+// Limit returns the line that limits throughput, or nil.
+func (p Point) Limit() *HotLine {
+	if p.Line == nil || p.Line.Waiting < LimitingShare {
+		return nil
+	}
+	return p.Line
+}
+
+// Last returns the point with the most cores.
+func (c Curve) Last() Point { return c.Points[len(c.Points)-1] }
+
+// At returns the point with that many cores.
+func (c Curve) At(cores int) (Point, bool) {
+	i := slices.IndexFunc(c.Points, func(p Point) bool { return p.Cores == cores })
+	if i < 0 {
+		return Point{}, false
+	}
+	return c.Points[i], true
+}
+
+// Workloads returns the curves grouped by workload, in order of appearance.
+func (p *Prediction) Workloads() [][]Curve {
+	return groupBy(p.Curves, func(c Curve) string { return c.Workload })
+}
+
+// Variants returns those that have a curve, in order of appearance.
+func (p *Prediction) Variants() (names []string) {
+	for _, curves := range groupBy(p.Curves, func(c Curve) string { return c.Variant }) {
+		names = append(names, curves[0].Variant)
+	}
+	return names
+}
+
+func groupBy[S ~[]E, E Curve | Case](list S, key func(E) string) (groups []S) {
+	at := map[string]int{}
+	for _, e := range list {
+		if _, seen := at[key(e)]; !seen {
+			at[key(e)], groups = len(groups), append(groups, nil)
+		}
+		groups[at[key(e)]] = append(groups[at[key(e)]], e)
+	}
+	return groups
+}
+
+// A Crossover says from how many cores on the last leader of a workload is predicted to be fastest.
+type Crossover struct {
+	Variant  string
+	From     int
+	Overtook string // the fastest variant with fewer cores, or "" if there are no such points
+	Clear    int    // from so many cores on its band lies above all others; 0 if it never does
+}
+
+// CrossoverOf compares the curves of one workload. It needs two.
+func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
+	if len(curves) < 2 {
+		return x, false
+	}
+	separate := true
+	for i, p := range slices.Backward(curves[0].Points) {
+		leader := slices.MaxFunc(curves, func(a, b Curve) int { return cmp.Compare(a.Points[i].Rate, b.Points[i].Rate) })
+		if x.Variant != "" && leader.Variant != x.Variant {
+			x.Overtook = leader.Variant
+			break
+		}
+		x.Variant, x.From = leader.Variant, p.Cores
+		separate = separate && !slices.ContainsFunc(curves, func(c Curve) bool {
+			return c.Variant != x.Variant && c.Points[i].High >= leader.Points[i].Low
+		})
+		if separate {
+			x.Clear = p.Cores
+		}
+	}
+	return x, true
+}
+
+func (p *Prediction) check() error {
+	if err := p.Machine.Check(); err != nil {
+		return fmt.Errorf("its machine: %w", err)
+	}
+	if len(p.Curves)+len(p.Failures) == 0 {
+		return errors.New("nothing was predicted")
+	}
+	for _, c := range p.Curves {
+		if c.Variant == "" || c.Workload == "" || len(c.Points) == 0 || len(c.Points) != len(p.Curves[0].Points) {
+			return fmt.Errorf("the curve of %q on %q lacks a name or points", c.Variant, c.Workload)
+		}
+		below := 0
+		for i, pt := range c.Points {
+			if pt.Cores <= below || pt.Cores != p.Curves[0].Points[i].Cores || !(minRate <= pt.Low && pt.Low <= pt.Rate && pt.Rate <= pt.High && pt.High <= maxRate) {
+				return fmt.Errorf("the point of %s on %s with %d cores cannot be", c.Variant, c.Workload, pt.Cores)
+			}
+			below = pt.Cores
+		}
+	}
+	return nil
+}
+
+// The range of a plausible rate.
+const minRate, maxRate = 1e-6, 1e18

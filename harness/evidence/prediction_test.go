@@ -1,0 +1,59 @@
+package evidence
+
+import (
+	"testing"
+
+	"xidlab/internal/machine"
+)
+
+var sampleProfile = Profile{
+	Name: "m", Levels: []machine.Level{{Cores: 2, Transfer: 1}}, Hold: 1, Share: 1, Spin: 1, Signal: 1, Wake: 1, Switch: 1, Yield: 1, Counter: 1,
+	Costs: machine.Work{Op: 1, Call: 1, Atomic: 1, Line: 1, Alloc: 1, AllocLine: 1, Map: 1}, Band: 2,
+}
+
+func TestCrossover(t *testing.T) {
+	curve := func(variant string, rates ...float64) Curve {
+		c := Curve{Variant: variant}
+		for i, rate := range rates {
+			c.Points = append(c.Points, Point{Cores: 1 << i, Rate: rate, Low: rate / 2, High: rate * 2})
+		}
+		return c
+	}
+	flat := curve("flat", 10, 10, 10, 10)
+	for want, other := range map[string]Curve{
+		"b is predicted to overtake flat at 2 cores; from 8 cores on, its lead exceeds the error bands.": curve("b", 6, 12, 24, 48),
+		"b is predicted to overtake flat at 8 cores, but its error band overlaps another.":               curve("b", 60, 6, 6, 12),
+		"flat is predicted to be fastest at every core count, but its error band overlaps another.":      curve("b", 1, 1, 1, 9),
+	} {
+		if x, ok := CrossoverOf([]Curve{flat, other}); !ok || x.Sentence(func(s string) string { return s }) != want {
+			t.Errorf("got %+v, want %s", x, want)
+		}
+	}
+	if _, ok := CrossoverOf([]Curve{flat}); ok {
+		t.Error("one curve has a crossover")
+	}
+}
+
+func TestTargets(t *testing.T) {
+	exact := Case{Workload: "w", Threads: 8, Measured: 1, Predicted: 1}
+	fitted := Case{Measured: 1, Predicted: 50, Fitted: true}
+	for missed, v := range map[int]Validation{
+		-1: {Run: &Trial{Cases: []Case{exact, fitted, {Workload: "w", Threads: 8, Measured: 2, Predicted: 2}}}},
+		0:  {Published: []Trial{{Cases: []Case{{Measured: 1, Predicted: 1.3}, {Measured: 1, Predicted: 0.7}, {Measured: 1, Predicted: 2}}}}},
+		1:  {Published: []Trial{{Machine: Profile{Name: TargetChip}, Cases: []Case{exact, {Measured: 1, Predicted: 0.49}}}}},
+		2:  {Run: &Trial{Cases: []Case{{Measured: 1, Predicted: 0.7}}}},
+		3:  {Run: &Trial{Cases: []Case{exact, exact, {Workload: "w", Threads: 8, Measured: 2, Predicted: 0.9}}}},
+	} {
+		if missed != 1 {
+			v.Published = append(v.Published, Trial{Machine: Profile{Name: TargetChip}, Cases: []Case{exact, fitted}})
+		} else {
+			v.Published = append(v.Published, Trial{Cases: []Case{exact}})
+		}
+		targets := v.Targets()
+		for i, x := range targets {
+			if x.Met == (i == missed) || len(targets) <= missed {
+				t.Errorf("want a miss of target %d only: %+v", missed, targets)
+			}
+		}
+	}
+}

@@ -1,0 +1,56 @@
+package evidence
+
+import (
+	"fmt"
+
+	"xidlab/internal/format"
+)
+
+// Millions formats a rate in millions.
+func Millions(rate float64) string { return format.Significant(rate/1e6, 3) }
+
+// Describe names the simulated machine and explains the error band, in some sentences.
+func (p *Prediction) Describe() string {
+	return fmt.Sprintf("Simulated machine: %s, %s. %s A figure is the median of %s; its band is their range, widened %v× for the model's error.",
+		p.Machine.Name, format.Plural(p.Machine.Cores(), "core"), p.Machine.Basis, format.Plural(p.Seeds, "seed"), p.Machine.Band)
+}
+
+// LimitCells returns the limiting line of p as the cells of a table.
+func (p Point) LimitCells() (field, transfers, waiting string) {
+	l := p.Limit()
+	if l == nil {
+		return "none", "-", "-"
+	}
+	return format.Line(l.Field), format.Significant(l.Transfers, 2), fmt.Sprintf("%.0f %%", 100*l.Waiting)
+}
+
+// PredictionCaveats returns what limits the prediction in f, a sentence each.
+func (f *File) PredictionCaveats() (sentences []string) {
+	p := f.Prediction
+	for _, x := range p.Failures {
+		sentences = append(sentences, fmt.Sprintf("FAILED: %s on %s with %s: %s (repeat with %s).", x.Variant, x.Workload, format.Plural(x.Threads, "core"), format.Line(x.Error), x.Row))
+	}
+	for _, x := range p.Skipped {
+		sentences = append(sentences, fmt.Sprintf("Skipped: %s on %s, which needs %s.", x.Variant, x.Workload, x.Lacks))
+	}
+	variants := p.Variants()
+	for _, v := range variants {
+		if packages := f.Designs.Of(v).Uninstrumented; packages != "" {
+			sentences = append(sentences, fmt.Sprintf("%s is predicted too fast: the work and memory of %s are not charged.", v, packages))
+		}
+	}
+	sentences = append(sentences, f.Designs.ModelNote(variants)...)
+	return append(sentences, "Not modelled: the Go GC, memory bandwidth, cache capacity, SMT and the scheduler.")
+}
+
+// Sentence describes x; name formats a variant.
+func (x Crossover) Sentence(name func(string) string) string {
+	text := fmt.Sprintf("%s is predicted to be fastest at every core count", name(x.Variant))
+	if x.Overtook != "" {
+		text = fmt.Sprintf("%s is predicted to overtake %s at %d cores", name(x.Variant), name(x.Overtook), x.From)
+	}
+	if x.Clear == 0 {
+		return text + ", but its error band overlaps another."
+	}
+	return fmt.Sprintf("%s; from %s on, its lead exceeds the error bands.", text, format.Plural(x.Clear, "core"))
+}

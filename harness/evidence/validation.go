@@ -1,0 +1,166 @@
+package evidence
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"xidlab/harness/stats"
+	"xidlab/internal/format"
+)
+
+// A Validation compares the simulated machine with measurements.
+type Validation struct {
+	Seed uint64 `json:"seed"`
+
+	// Published has a trial for each chip with published measurements.
+	Published []Trial `json:"published"`
+	// Run is the trial on a result file, or nil.
+	Run *Trial `json:"run,omitempty"`
+}
+
+// A Trial fits a profile to some measurements of a machine, and predicts the others.
+type Trial struct {
+	Machine Profile  `json:"machine"`
+	Cases   []Case   `json:"cases"`
+	Omitted []string `json:"omitted,omitempty"` // what was left out and why, a sentence each
+}
+
+// A Case is a measured and a predicted throughput, in operations per second.
+type Case struct {
+	Workload  string  `json:"workload"`
+	Subject   string  `json:"subject"` // the variant, or the source of a published row
+	Threads   int     `json:"threads"`
+	Measured  float64 `json:"measured_rate"`
+	Predicted float64 `json:"predicted_rate"`
+	Fitted    bool    `json:"fitted"`            // it was used for the fit, so it is not judged
+	Private   bool    `json:"private,omitempty"` // its threads share nothing, so it is easy to predict
+}
+
+// Error returns the prediction's error relative to the measurement, with its sign.
+func (c Case) Error() float64 { return c.Predicted/c.Measured - 1 }
+
+// Factor returns the larger rate over the smaller.
+func (c Case) Factor() float64 { return max(c.Predicted/c.Measured, c.Measured/c.Predicted) }
+
+// The targets of a validation.
+const (
+	MaxMedianError = 0.25
+	MaxFactor      = 2 // on TargetChip
+	TargetChip     = "graviton2"
+	OrderedFrom    = 2 // variants that differ by this factor must be predicted in the right order
+)
+
+// Cases is a list of them.
+type Cases []Case
+
+// Judged returns the cases that were not used for the fit.
+func (t *Trial) Judged() Cases { return Cases(t.Cases).Without(func(c Case) bool { return c.Fitted }) }
+
+// Without returns the other cases.
+func (cases Cases) Without(drop func(Case) bool) Cases {
+	return slices.DeleteFunc(slices.Clone(cases), drop)
+}
+
+// Contended returns the cases whose threads share a cache line.
+func (cases Cases) Contended() Cases { return cases.Without(func(c Case) bool { return c.Private }) }
+
+// GroupBy splits the cases by a key, in order of appearance.
+func (cases Cases) GroupBy(key func(Case) string) []Cases { return groupBy(cases, key) }
+
+// MedianError returns the median of the absolute errors. There must be a case.
+func (cases Cases) MedianError() float64 {
+	var errs []float64
+	for _, c := range cases {
+		errs = append(errs, math.Abs(c.Error()))
+	}
+	return stats.Summarize(errs).Median
+}
+
+// ByFactor returns the cases sorted, worst first.
+func (cases Cases) ByFactor() Cases {
+	return slices.SortedStableFunc(slices.Values(cases), func(a, b Case) int { return cmp.Compare(b.Factor(), a.Factor()) })
+}
+
+// Band returns the factor within which nine in ten cases lie. There must be a case.
+func (cases Cases) Band() float64 { return cases.ByFactor()[len(cases)/10].Factor() }
+
+// Order counts the pairs of variants that were measured to differ by [OrderedFrom], and
+// returns those that are predicted in the wrong order, with the faster variant first.
+func (cases Cases) Order() (pairs int, wrong [][2]Case) {
+	for _, a := range cases {
+		for _, b := range cases {
+			if a.Workload == b.Workload && a.Threads == b.Threads && a.Measured >= OrderedFrom*b.Measured {
+				if pairs++; a.Predicted <= b.Predicted {
+					wrong = append(wrong, [2]Case{a, b})
+				}
+			}
+		}
+	}
+	return pairs, wrong
+}
+
+// A Target is one criterion of a validation.
+type Target struct {
+	Name, Wanted, Found string
+	Met                 bool
+}
+
+// Verdict returns "met" or "MISSED".
+func (t Target) Verdict() string {
+	if t.Met {
+		return "met"
+	}
+	return "MISSED"
+}
+
+// Targets judges the validation.
+func (v *Validation) Targets() (targets []Target) {
+	median := func(name string, cases Cases) {
+		e := cases.MedianError()
+		targets = append(targets, Target{fmt.Sprintf("%s: median error of %d", name, len(cases)), "≤ " + format.Percent(MaxMedianError), format.Percent(e), e <= MaxMedianError})
+	}
+	var published Cases
+	for _, t := range v.Published {
+		published = append(published, t.Judged()...)
+	}
+	median("published rows", published)
+	for _, t := range v.Published {
+		if worst := t.Judged().ByFactor()[0].Factor(); t.Machine.Name == TargetChip {
+			targets = append(targets, Target{TargetChip + ": worst row", fmt.Sprintf("≤ %d×", MaxFactor), fmt.Sprintf("%.2f×", worst), worst <= MaxFactor})
+		}
+	}
+	if v.Run != nil {
+		median("result file", v.Run.Judged())
+		if pairs, wrong := v.Run.Judged().Order(); pairs > 0 {
+			targets = append(targets, Target{"result file: twofold differences in the right order", "all", fmt.Sprintf("%d of %d", pairs-len(wrong), pairs), wrong == nil})
+		}
+	}
+	return targets
+}
+
+func (v *Validation) check() error {
+	if len(v.Published) == 0 {
+		return errors.New("it has no published rows")
+	}
+	trials := slices.Clone(v.Published)
+	if v.Run != nil {
+		trials = append(trials, *v.Run)
+	}
+	for _, t := range trials {
+		if err := t.Machine.Check(); err != nil {
+			return fmt.Errorf("a machine: %w", err)
+		}
+		if len(t.Judged()) == 0 {
+			return fmt.Errorf("no row of %s was judged", t.Machine.Name)
+		}
+		for _, c := range t.Cases {
+			if !(min(c.Measured, c.Predicted) >= minRate && max(c.Measured, c.Predicted) <= maxRate) {
+				return fmt.Errorf("the rates of %s on %s cannot be", c.Subject, c.Workload)
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,193 @@
+package predict
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+)
+
+// A Measurement is the part of a run that validates the model.
+type Measurement struct {
+	run        *result.Run
+	rows       []*result.Row
+	workloads  map[string]Workload
+	references []evidence.Case // of the contended ones
+	atomic     float64         // nanoseconds of an uncontended fetch-add
+	omitted    []string
+}
+
+// NewMeasurement selects the rows of r. find returns the workload of a row, or why the row
+// cannot be simulated. The error says what r lacks.
+func NewMeasurement(r *result.Run, find func(variant, workload string) (w Workload, omitted string)) (*Measurement, error) {
+	m := &Measurement{run: r, workloads: map[string]Workload{}}
+	reasons, counts := []string(nil), map[string]int{}
+	usable := func(row *result.Row) bool {
+		reason := ""
+		switch f := r.Figures(row); {
+		case row.Threads > min(r.Env.CPUs(), machine.MaxCores):
+			reason = "more threads than CPUs, or than the simulator has"
+		case f.Doubtful() || f.NeverTogether():
+			reason = "affected by external load"
+		case row.Variant != result.Reference:
+			var w Workload
+			if w, reason = find(row.Variant, row.FullName()); reason == "" {
+				m.workloads[w.Name] = w
+			}
+		}
+		if counts[reason]++; reason != "" && counts[reason] == 1 {
+			reasons = append(reasons, reason)
+		}
+		return reason == ""
+	}
+	m.rows = slices.DeleteFunc(r.Headline(), func(row *result.Row) bool { return !usable(row) })
+	for i := range r.Rows {
+		switch row := &r.Rows[i]; {
+		case row.Variant != result.Reference || len(row.Slices) == 0:
+		case row.Workload == result.FetchAddPadded && row.Threads == 1 && usable(row):
+			m.atomic = significant(1e9 / m.caseOf(row).Measured)
+		case kernels[row.Workload] != nil && row.Threads > 1 && usable(row):
+			m.references = append(m.references, m.caseOf(row))
+		}
+	}
+	for _, reason := range reasons {
+		m.omitted = append(m.omitted, fmt.Sprintf("%s left out: %s.", format.Plural(counts[reason], "row"), reason))
+	}
+	has := func(test func(*result.Row) bool) bool { return slices.ContainsFunc(m.rows, test) }
+	hasReference := func(name string) bool {
+		return slices.ContainsFunc(m.references, func(c evidence.Case) bool { return c.Workload == name })
+	}
+	lacks := ""
+	switch {
+	case !has(func(row *result.Row) bool { return row.Threads == 1 }):
+		lacks = "no usable row with one thread to calibrate on"
+	case !has(func(row *result.Row) bool { return row.Threads > 1 }):
+		lacks = "no usable row with several threads to judge"
+	case m.atomic == 0 || !hasReference(result.FetchAdd) || !hasReference(result.PingPong):
+		lacks = "no usable reference rows with 1 and 2 threads"
+	default:
+		return m, nil
+	}
+	if len(reasons) > 0 {
+		lacks += " (" + format.First(reasons, 2) + ")"
+	}
+	return nil, errors.New("it has " + lacks + ": measure with xbench run on an idle machine, with 1, 2 and more threads")
+}
+
+func (m *Measurement) caseOf(row *result.Row) evidence.Case {
+	return evidence.Case{
+		Workload: row.FullName(), Subject: row.Variant, Threads: row.Threads, Measured: m.run.Figures(row).Rate.Median,
+		Fitted: row.Threads == 1 || row.Variant == result.Reference,
+	}
+}
+
+// Trial calibrates s.Machine on the one-thread and reference rows, and predicts the other rows.
+// The times of spinning, sleeping and waking, and the ratios between latencies, stay as they are.
+func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings) (*evidence.Trial, error) {
+	p := &s.Machine
+	p.Levels = slices.Clone(p.Levels)
+	last := &p.Levels[len(p.Levels)-1]
+	last.Cores = max(last.Cores, min(m.run.Env.CPUs(), machine.MaxCores))
+	p.Name, p.Basis = m.run.Env.Fingerprint(), fmt.Sprintf("Calibrated on a run with %s, starting from the profile %s.", format.Plural(m.run.Env.CPUs(), "CPU"), p.Name)
+	t := &evidence.Trial{Omitted: m.omitted}
+	var err error
+	if t.Cases, err = m.fitLatencies(ctx, p, s.Seed); err != nil {
+		return nil, err
+	}
+	alone, work, err := m.predict(ctx, simulate, s, func(row *result.Row) bool { return row.Threads == 1 })
+	if err != nil {
+		return nil, err
+	}
+	fitCosts(ctx, p, alone, work)
+	together, _, err := m.predict(ctx, simulate, s, func(row *result.Row) bool { return row.Threads > 1 })
+	if err != nil {
+		return nil, err
+	}
+	t.Machine, t.Cases = *p, slices.Concat(t.Cases, alone, together)
+	t.Machine.Band = significant(min(max(t.Judged().Band(), p.Band), 100))
+	return t, nil
+}
+
+// ErrFailed marks a variant that fails in the simulator.
+var ErrFailed = errors.New("fails on the simulated machine")
+
+// predict simulates the wanted rows.
+func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Settings, wanted func(*result.Row) bool) (cases []evidence.Case, results []machine.Result, err error) {
+	var jobs []job.Job
+	for _, row := range m.rows {
+		if wanted(row) {
+			cases = append(cases, m.caseOf(row))
+			jobs = append(jobs, s.jobs(row.Variant, m.workloads[row.FullName()], row.Threads)...)
+		}
+	}
+	outcomes, err := simulate(ctx, jobs)
+	if err != nil {
+		return nil, nil, err
+	}
+	for i, o := range outcomes {
+		if o.Lacks != "" {
+			o.Failure = "it lacks " + o.Lacks
+		}
+		if text := failure(o); text != "" {
+			return nil, nil, fmt.Errorf("%s %w, on %s: %s", jobs[i].Variant, ErrFailed, jobs[i].Workload, text)
+		}
+	}
+	for i := range cases {
+		seeds := outcomes[i*s.Seeds:][:s.Seeds]
+		cases[i].Predicted, results = point(cases[i].Threads, 1, seeds).Rate, append(results, seeds[0].Result)
+	}
+	return cases, results, nil
+}
+
+// fitLatencies fits Hold, and one factor for all transfers, to the reference rows.
+func (m *Measurement) fitLatencies(ctx context.Context, p *machine.Profile, seed uint64) (cases []evidence.Case, err error) {
+	cases, base, scale := slices.Clone(m.references), *p, 1.0
+	base.Levels = slices.Clone(p.Levels)
+	loss := func() (sum float64) {
+		for i, l := range base.Levels {
+			p.Levels[i].Transfer = significant(min(max(scale*l.Transfer, minParameter), maxParameter))
+		}
+		p.Share = significant(min(max(scale*base.Share, minParameter), maxParameter))
+		tight := *p
+		tight.Costs.Atomic = m.atomic
+		for i, c := range cases {
+			rate, failed := kernels[c.Workload].rate(tight, 0, c.Threads, seed, fitEvents*int64(c.Threads))
+			cases[i].Predicted, err, sum = rate, cmp.Or(err, failed), sum+misfit(rate, c.Measured)
+		}
+		return sum
+	}
+	minimize(ctx, []*float64{&scale, &p.Hold}, 1.01, loss)
+	return cases, cmp.Or(ctx.Err(), err)
+}
+
+// priorWeight pulls a cost toward that of the starting profile with the weight of a fifth of a
+// row, so that a run with few rows still gives plausible costs.
+const priorWeight = 0.2
+
+// fitCosts fits the costs of work to one-thread rows, and updates their predictions. All variants
+// share the costs. With one core, time is linear in them.
+func fitCosts(ctx context.Context, p *machine.Profile, cases []evidence.Case, counts []machine.Result) {
+	params := append(p.Costs.Fields(), &p.Counter)
+	var prior []float64
+	for _, cost := range params {
+		prior = append(prior, *cost)
+	}
+	loss := func() (sum float64) {
+		for i, r := range counts {
+			cases[i].Predicted = 1e9 / (r.Work.Time(&p.Costs) + r.Readings*p.Counter)
+			sum += misfit(cases[i].Predicted, cases[i].Measured)
+		}
+		for i, cost := range params {
+			sum += priorWeight * misfit(*cost, prior[i])
+		}
+		return sum
+	}
+	minimize(ctx, params, 1.01, loss)
+}

@@ -1,0 +1,134 @@
+package predict
+
+import (
+	"xidlab/harness/result"
+	"xidlab/internal/machine"
+)
+
+// A kernel is a microbenchmark, written as its accesses. It returns the step of a new instance,
+// in which each operation also computes for the given nanoseconds.
+type kernel func(work float64) func(*machine.Core) int
+
+// kernels are the published benchmarks and the reference rows of a run, by name. Those in
+// which threads share nothing are nil.
+var kernels = map[string]kernel{
+	"atomic-add":           fetchAdd,
+	"cas-add":              casAdd,
+	"cpp-mutex":            futexMutex,
+	"ticket-spin":          ticketLock,
+	"go-rwmutex-work":      readLock,
+	"sharded-cas":          nil,
+	"sharded-cas-pool":     nil,
+	"sharded-rwmutex-work": nil,
+	"thread-local":         nil,
+	result.FetchAdd:        fetchAdd,
+	result.PingPong:        pingPong,
+}
+
+func newPlace() machine.Place { return machine.Place{Line: new(machine.Line)} }
+
+// spinPoll is the time between the loads of a spinning thread.
+const spinPoll = 2
+
+func fetchAdd(work float64) func(*machine.Core) int {
+	counter := newPlace()
+	return func(c *machine.Core) int {
+		c.Update(counter)
+		c.Delay(work)
+		return 1
+	}
+}
+
+// casAdd loads a counter and retries a compare-and-swap, which returns the value that it found.
+func casAdd(work float64) func(*machine.Core) int {
+	counter, value := newPlace(), 0
+	return func(c *machine.Core) int {
+		c.Load(counter, true)
+		for {
+			seen := value
+			c.Delay(work)
+			if c.Update(counter); value == seen {
+				value++
+				return 1
+			}
+		}
+	}
+}
+
+// ticketLock has both counters and the protected one on one line.
+func ticketLock(work float64) func(*machine.Core) int {
+	lock, issued, served := newPlace(), 0, 0
+	return func(c *machine.Core) int {
+		c.Update(lock)
+		ticket := issued
+		issued++
+		for c.Load(lock, true); served != ticket; c.Load(lock, true) {
+			c.Delay(spinPoll)
+		}
+		c.Delay(work)
+		c.Update(lock)
+		served++
+		return 1
+	}
+}
+
+// futexMutex is the three-state lock of a C library: it never spins, and a contended Lock or
+// Unlock makes a system call.
+func futexMutex(work float64) func(*machine.Core) int {
+	const free, held, contended = 0, 1, 2
+	futex, state := machine.Futex{At: newPlace()}, free
+	return func(c *machine.Core) int {
+		for wanted := held; ; wanted = contended {
+			if c.Update(futex.At); state == free {
+				state = wanted
+				break
+			}
+			state = contended
+			futex.Wait(c, func() bool { return state == contended })
+		}
+		c.Delay(work)
+		c.Update(futex.At)
+		was := state
+		if state = free; was == contended {
+			futex.Wake(c)
+		}
+		return 1
+	}
+}
+
+// readLock omits the benchmark's one write in 100,000 operations.
+func readLock(work float64) func(*machine.Core) int {
+	lock := &machine.RWMutex{At: newPlace()}
+	return func(c *machine.Core) int {
+		lock.RLock(c)
+		c.Delay(work)
+		lock.RUnlock(c)
+		return 1
+	}
+}
+
+// pingPong counts like the reference row: two units for each move.
+func pingPong(float64) func(*machine.Core) int {
+	word, moves := newPlace(), 0
+	return func(c *machine.Core) int {
+		if c.Load(word, true); moves%2 != c.ID {
+			c.Delay(1)
+			return 0
+		}
+		c.Update(word)
+		moves++
+		return 2
+	}
+}
+
+// rate simulates k for at most the given events, and returns operations per second.
+func (k kernel) rate(p machine.Profile, work float64, threads int, seed uint64, events int64) (float64, error) {
+	r, err := machine.New(p, threads, seed).Run(machine.Limits{Time: virtualTime, Events: events, Memory: 1}, k(work))
+	return r.Rate(), err
+}
+
+// work returns the computation with which one thread of k has the measured rate.
+func (k kernel) work(p machine.Profile, measured float64) (float64, error) {
+	bare, err := k.rate(p, 0, 1, 0, 4096)
+	return max(1e9/measured-1e9/bare, 0), err
+}

@@ -1,0 +1,196 @@
+package predict
+
+import (
+	"context"
+	"errors"
+	"math"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+	"xidlab/internal/testfile"
+)
+
+func profile(t *testing.T, name string) machine.Profile {
+	t.Helper()
+	p, err := LoadProfile(name)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestProfiles(t *testing.T) {
+	for _, name := range Profiles() {
+		if p := profile(t, name); p.Name != name || p.Basis == "" {
+			t.Errorf("%s has the name %q and the basis %q", name, p.Name, p.Basis)
+		}
+	}
+	good := testfile.Read(t, "profiles/xeon.json")
+	for want, text := range map[string]string{
+		"it is empty":        "",
+		"text follows":       good + good,
+		`"holds"`:            strings.Replace(good, `"hold"`, `"holds"`, 1),
+		"control characters": strings.Replace(good, `"xeon"`, `"\u001b[2J"`, 1),
+		"larger than":        strings.Repeat(" ", maxProfileSize) + good,
+		`no "name"`:          "{}",
+	} {
+		file := filepath.Join(t.TempDir(), "p.json")
+		testfile.Write(t, file, text)
+		if _, err := LoadProfile(file); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestPublishedMeasurements(t *testing.T) {
+	trials, err := Published(t.Context(), 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	targets := (&evidence.Validation{Published: trials}).Targets()
+	if len(targets) != 2 || !targets[0].Met || !targets[1].Met {
+		t.Errorf("%+v", targets)
+	}
+	fitted, shipped := trials[1].Machine, profile(t, evidence.TargetChip)
+	for i, figure := range []float64{fitted.Levels[0].Transfer, fitted.Hold, fitted.Share, fitted.Costs.Atomic} {
+		if want := []float64{shipped.Levels[0].Transfer, shipped.Hold, shipped.Share, shipped.Costs.Atomic}[i]; math.Abs(figure/want-1) > 0.25 {
+			t.Errorf("the fit is %+v, but the profile %+v", fitted, shipped)
+		}
+	}
+}
+
+// Rows with many threads are judged, so they must have no influence on the fit.
+func TestFitIgnoresJudgedRows(t *testing.T) {
+	machineOf := func(factor float64) machine.Profile {
+		s := &series{chip: "x", source: "y", kernel: "atomic-add", rows: []evidence.Case{
+			{Threads: 1, Measured: 2e8, Fitted: true}, {Threads: 2, Measured: 5e7, Fitted: true}, {Threads: 8, Measured: 5e7 * factor},
+		}}
+		trial, err := chip{s}.trial(t.Context(), 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		trial.Machine.Band = 0
+		return trial.Machine
+	}
+	if a, b := machineOf(1), machineOf(10); !reflect.DeepEqual(a, b) {
+		t.Errorf("%+v\n%+v", a, b)
+	}
+}
+
+// works are what the variants of formula do in an operation.
+var works = map[string]machine.Work{"ops": {Op: 1000}, "calls": {Op: 100, Call: 200}, "copies": {Op: 100, Line: 500}}
+
+// formula is a Simulator in which everything scales perfectly, and seed n is n times as fast.
+func formula(_ context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
+	for _, j := range jobs {
+		w := works[j.Variant]
+		o := job.Outcome{Result: machine.Result{Units: float64(j.Cores) * float64(j.Seed), Time: w.Time(&j.Machine.Costs), Work: w}}
+		o.Stalls = []job.Stall{{Field: "f", Transfers: 3 * o.Units, Time: o.Time * float64(j.Cores) / 2}}
+		switch {
+		case j.Variant == "bare":
+			o = job.Outcome{Lacks: "core.Pruner"}
+		case j.Variant == "wrong" && j.Cores > 1:
+			o = job.Outcome{Failure: "lost a commit"}
+		}
+		outcomes = append(outcomes, o)
+	}
+	return outcomes, nil
+}
+
+func TestSweep(t *testing.T) {
+	s := Settings{Machine: profile(t, "xeon"), Seed: 1, Seeds: 3, Length: 1}
+	s.Machine.Costs.Op, s.Machine.Band = 1, 2
+	p, err := Sweep(t.Context(), formula, s, []string{"bare", "ops", "wrong"}, []Workload{{Name: "w"}}, []int{1, 4})
+	if err != nil || len(p.Curves) != 1 || len(p.Skipped) != 1 || len(p.Failures) != 1 || p.Failures[0].Threads != 4 {
+		t.Fatalf("%+v, %v", p, err)
+	}
+	want := evidence.Point{Cores: 4, Rate: 8e6, Low: 2e6, High: 24e6, Line: &evidence.HotLine{Field: "f", Transfers: 3, Waiting: 0.5}}
+	if got := p.Curves[0].Last(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v with %+v", got, got.Line)
+	}
+}
+
+// measuredOn returns a run of formula's variants on a machine. Its two-thread rows are faster
+// than perfect scaling by a factor.
+func measuredOn(t *testing.T, p machine.Profile, factor float64) *result.Run {
+	r := &result.Run{Env: result.Env{Allowed: "0-1", Online: "0-1", GOMAXPROCS: 2}}
+	add := func(variant, workload string, threads int, rate float64) {
+		slice := result.Slice{Ops: 1000, Seconds: 1000 / rate, WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1}}
+		r.Rows = append(r.Rows, result.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []result.Slice{slice}})
+	}
+	add(result.Reference, result.FetchAddPadded, 1, 1e9/p.Costs.Atomic)
+	for _, name := range []string{result.FetchAdd, result.PingPong} {
+		rate, err := kernels[name].rate(p, 0, 2, 7, judgeEvents)
+		if err != nil {
+			t.Fatal(err)
+		}
+		add(result.Reference, name, 2, rate)
+	}
+	for _, variant := range []string{"ops", "calls", "copies"} {
+		w := works[variant]
+		for _, workload := range []string{"a", "b", "c", "d"} {
+			add(variant, workload, 1, 1e9/w.Time(&p.Costs))
+			add(variant, workload, 2, 2*factor*1e9/w.Time(&p.Costs))
+		}
+	}
+	return r
+}
+
+func anyRow(_, workload string) (Workload, string) { return Workload{Name: workload}, "" }
+
+func TestCalibration(t *testing.T) {
+	truth := profile(t, DefaultProfile)
+	truth.Levels[0].Transfer, truth.Costs.Op, truth.Costs.Line = 60, 2*truth.Costs.Op, 3*truth.Costs.Line
+	trial := func(factor float64) *evidence.Trial {
+		m, err := NewMeasurement(measuredOn(t, truth, factor), anyRow)
+		if err != nil {
+			t.Fatal(err)
+		}
+		trial, err := m.Trial(t.Context(), formula, Settings{Machine: profile(t, DefaultProfile), Seed: 1, Seeds: 1, Length: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return trial
+	}
+	right, off := trial(1), trial(3)
+	if e, transfer := right.Judged().MedianError(), right.Machine.Levels[0].Transfer; e > 0.08 || math.Abs(transfer/60-1) > 0.1 || len(right.Judged()) != 12 {
+		t.Errorf("the error is %.2f with %+v", e, right.Machine)
+	}
+	// The judged rows widen the band, and change nothing else.
+	if off.Machine.Band < 2.5 || off.Judged().MedianError() < 0.6 {
+		t.Errorf("the band is %v and the error %v", off.Machine.Band, off.Judged().MedianError())
+	}
+	if off.Machine.Band = right.Machine.Band; !reflect.DeepEqual(off.Machine, right.Machine) {
+		t.Errorf("%+v\n%+v", off.Machine, right.Machine)
+	}
+}
+
+func TestUnusableRuns(t *testing.T) {
+	for want, drop := range map[string]func(result.Row) bool{
+		"one thread":      func(r result.Row) bool { return r.Threads == 1 },
+		"several threads": func(r result.Row) bool { return r.Threads == 2 },
+		"reference rows":  func(r result.Row) bool { return r.Workload == result.PingPong },
+	} {
+		r := measuredOn(t, profile(t, DefaultProfile), 1)
+		r.Rows = slices.DeleteFunc(r.Rows, drop)
+		if _, err := NewMeasurement(r, anyRow); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %s", err, want)
+		}
+	}
+}
+
+func TestCalibrationReportsAFailure(t *testing.T) {
+	r := measuredOn(t, profile(t, DefaultProfile), 1)
+	r.Rows[len(r.Rows)-1].Variant = "wrong"
+	m, _ := NewMeasurement(r, anyRow)
+	if _, err := m.Trial(t.Context(), formula, Settings{Machine: profile(t, DefaultProfile), Seed: 1, Seeds: 1, Length: 1}); !errors.Is(err, ErrFailed) {
+		t.Errorf("got %v", err)
+	}
+}

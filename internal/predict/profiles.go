@@ -1,0 +1,83 @@
+package predict
+
+import (
+	"bytes"
+	"embed"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+	"unicode"
+
+	"xidlab/internal/machine"
+)
+
+//go:embed profiles/*.json
+var profiles embed.FS
+
+// DefaultProfile is the machine that the project measures on, extended to more cores.
+const DefaultProfile = "lab"
+
+// Profiles returns the names of the built-in profiles.
+func Profiles() (names []string) {
+	entries, _ := profiles.ReadDir("profiles") // embedded
+	for _, e := range entries {
+		names = append(names, strings.TrimSuffix(e.Name(), ".json"))
+	}
+	return names
+}
+
+// maxProfileSize keeps a wrong file from being read whole.
+const maxProfileSize = 1 << 16
+
+// LoadProfile returns the built-in profile of that name, or else reads the file.
+func LoadProfile(name string) (machine.Profile, error) {
+	data, err := profiles.ReadFile("profiles/" + name + ".json")
+	if err != nil {
+		data, err = readStart(name)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return machine.Profile{}, fmt.Errorf("there is no machine or file %q: choose from %s, or name a profile", name, strings.Join(Profiles(), ", "))
+	}
+	var p machine.Profile
+	if err == nil {
+		p, err = decodeProfile(data)
+	}
+	if err != nil {
+		return p, fmt.Errorf("%q is no machine profile: %w; xbench predict -validate RESULT -fit FILE writes one", name, err)
+	}
+	return p, nil
+}
+
+func readStart(name string) ([]byte, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, maxProfileSize+1))
+}
+
+func decodeProfile(data []byte) (p machine.Profile, err error) {
+	if len(data) > maxProfileSize {
+		return p, fmt.Errorf("it is larger than %d bytes", maxProfileSize)
+	}
+	d := json.NewDecoder(bytes.NewReader(bytes.TrimPrefix(data, []byte("\uFEFF"))))
+	d.DisallowUnknownFields()
+	switch err := d.Decode(&p); {
+	case err == io.EOF:
+		return p, errors.New("it is empty")
+	case err != nil:
+		return p, err
+	}
+	if _, err := d.Token(); err != io.EOF {
+		return p, errors.New("text follows the profile")
+	}
+	if strings.ContainsFunc(p.Name+p.Basis, unicode.IsControl) {
+		return p, errors.New(`its "name" or "basis" has control characters`)
+	}
+	return p, p.Check()
+}

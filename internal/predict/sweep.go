@@ -1,0 +1,111 @@
+package predict
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+)
+
+// A Workload is one that can be simulated.
+type Workload struct {
+	Name, Unit string
+	Trace      string // see [job.Job]
+}
+
+// Settings apply to every simulation.
+type Settings struct {
+	Machine machine.Profile
+	Seed    uint64
+	Seeds   int     // simulations of each point
+	Length  float64 // of a simulation, as a multiple of the default
+}
+
+// The default length of a simulation. The time is several times the millisecond after which a
+// sync.Mutex starves. A design that scales reaches the limit on events first.
+const (
+	virtualTime   = 6e6
+	eventsPerCore = 300_000
+	memoryLimit   = 96 << 20
+)
+
+// jobs returns the simulations of one point.
+func (s Settings) jobs(variant string, w Workload, cores int) (jobs []job.Job) {
+	limits := machine.Limits{
+		Time:   s.Length * virtualTime,
+		Events: int64(s.Length * eventsPerCore * float64(cores+2)),
+		Memory: int64(s.Length * memoryLimit),
+	}
+	for i := range s.Seeds {
+		jobs = append(jobs, job.Job{Variant: variant, Workload: w.Name, Trace: w.Trace, Cores: cores, Seed: s.Seed + uint64(i), Machine: s.Machine, Limits: limits})
+	}
+	return jobs
+}
+
+// Sweep predicts every variant on every workload with each of the ascending numbers of cores.
+func Sweep(ctx context.Context, simulate Simulator, s Settings, variants []string, workloads []Workload, cores []int) (*evidence.Prediction, error) {
+	var jobs []job.Job
+	for _, w := range workloads {
+		for _, v := range variants {
+			for _, n := range cores {
+				jobs = append(jobs, s.jobs(v, w, n)...)
+			}
+		}
+	}
+	outcomes, err := simulate(ctx, jobs)
+	if err != nil {
+		return nil, err
+	}
+	p := &evidence.Prediction{Machine: s.Machine, Seed: s.Seed, Seeds: s.Seeds, Length: s.Length}
+	size := len(cores) * s.Seeds
+	for at := 0; at < len(jobs); at += size {
+		addCurve(p, workloads[at/size/len(variants)], jobs[at:at+size], outcomes[at:at+size])
+	}
+	return p, nil
+}
+
+// addCurve adds the outcomes of one variant and workload to p.
+func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job.Outcome) {
+	variant := jobs[0].Variant
+	for i, o := range outcomes {
+		if o.Lacks != "" {
+			p.Skipped = append(p.Skipped, result.Skip{Variant: variant, Workload: w.Name, Lacks: o.Lacks})
+			return
+		}
+		if text := failure(o); text != "" {
+			row := fmt.Sprintf("-variant %s -workload %s -cores %d -seed %d", variant, w.Name, jobs[i].Cores, jobs[i].Seed)
+			p.Failures = append(p.Failures, result.Failure{Variant: variant, Workload: w.Name, Threads: jobs[i].Cores, Row: row, Error: text})
+			return
+		}
+	}
+	c := evidence.Curve{Variant: variant, Workload: w.Name, Unit: w.Unit}
+	for at := 0; at < len(jobs); at += p.Seeds {
+		c.Points = append(c.Points, point(jobs[at].Cores, p.Machine.Band, outcomes[at:at+p.Seeds]))
+	}
+	p.Curves = append(p.Curves, c)
+}
+
+// failure says why an outcome has no rate, or returns "".
+func failure(o job.Outcome) string {
+	if o.Failure == "" && !(o.Units > 0) {
+		return "no operation ended within the simulated time"
+	}
+	return o.Failure
+}
+
+// point reduces the outcomes of several seeds to their lower median.
+func point(cores int, band float64, outcomes []job.Outcome) evidence.Point {
+	sorted := slices.SortedStableFunc(slices.Values(outcomes), func(a, b job.Outcome) int { return cmp.Compare(a.Rate(), b.Rate()) })
+	median := sorted[(len(sorted)-1)/2]
+	p := evidence.Point{Cores: cores, Rate: median.Rate(), Low: sorted[0].Rate() / band, High: sorted[len(sorted)-1].Rate() * band}
+	if len(median.Stalls) > 0 {
+		s := median.Stalls[0]
+		p.Line = &evidence.HotLine{Field: s.Field, Transfers: s.Transfers / median.Units, Waiting: s.Time / median.Time / float64(cores)}
+	}
+	return p
+}
