@@ -38,6 +38,7 @@ type Chart struct {
 	grouped         bool     // a dot plot in landscape format; see drawGrouped
 	total           string   // the category that summarizes the others, or ""
 	verdicts        bool     // lines are verdicts, not variants
+	predicted       bool     // the points are predictions; see plotter.predictions
 	panels          []panel
 	columns         int
 }

@@ -114,6 +114,10 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 		}
 	}
 	at := func(i int, pt point) vg.Point { return vg.Point{X: toX(pt.x) + pn.dodge(i), Y: toY(pt.y)} }
+	if pn.chart.predicted {
+		pn.predictions(c, toX, toY)
+		return
+	}
 	for i, l := range pn.lines {
 		pens := pn.pens(l)
 		var path []vg.Point

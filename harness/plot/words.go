@@ -115,8 +115,8 @@ func (c *Chart) extremes(p panel) string {
 // where says at which x.
 func (c *Chart) where(x float64) string {
 	switch t := c.xText(x); {
-	case c.xLabel == "threads" && t == "1":
-		return "1 thread"
+	case (c.xLabel == "threads" || c.xLabel == "cores") && t == "1":
+		return "1 " + strings.TrimSuffix(c.xLabel, "s")
 	case c.xLabel == "percentile":
 		return t + " of calls"
 	default:

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"xidlab/harness/plot"
@@ -50,7 +51,7 @@ func (m *model) overview(r *result.Run) *Figure {
 // colours are those of the variants in the charts.
 func (m *model) colours() map[string]string {
 	of := map[string]string{}
-	for _, charts := range m.charts {
+	for _, charts := range append(slices.Collect(maps.Values(m.charts)), m.predictions) {
 		for _, c := range charts {
 			for _, s := range c.Series() {
 				of[s.Name] = s.Color

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -11,13 +12,14 @@ import (
 
 // A model is what the sections are made from.
 type model struct {
-	files    []File
-	runs     []*result.Run              // that compare variants; the main run is first
-	judged   []*result.Run              // of -costs, newest first
-	variants []Variant                  // that appear, in the order of the caller's, then of appearance
-	verdicts map[string]map[string]Cell // by subject and kind of evidence
-	charts   map[*result.Run][]*plot.Chart
-	drawn    int // figures
+	files       []File
+	runs        []*result.Run              // that compare variants; the main run is first
+	judged      []*result.Run              // of -costs, newest first
+	variants    []Variant                  // that appear, in the order of the caller's, then of appearance
+	verdicts    map[string]map[string]Cell // by subject and kind of evidence
+	charts      map[*result.Run][]*plot.Chart
+	predictions []*plot.Chart
+	drawn       int // figures
 }
 
 // Options are what only the caller knows.
@@ -51,6 +53,9 @@ func New(files []File, o Options) (*Report, error) {
 	}
 	m.recommend(r)
 	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
+	predicted := m.predicted()
+	predicted.Folded = m.newest(evidence.KindPrediction) == nil
+	r.Sections = append(r.Sections, predicted)
 	for _, s := range []*Section{
 		m.evidence(), m.otherRuns(), m.costs(), m.response(), m.failures(), m.horizon(), m.collector(), m.counters(), m.machine(), m.glossary(),
 	} {

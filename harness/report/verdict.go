@@ -205,6 +205,13 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 			}
 			put(subject, f.kind(), c)
 		}
+		if f.kind() == evidence.KindPrediction {
+			for _, x := range f.Evidence.Prediction.Failures {
+				if !f.Evidence.Designs.Changed(designs, x.Variant) {
+					put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench predict: " + x.Error), Bad})
+				}
+			}
+		}
 		for _, x := range openFailures(f, files[:i]) {
 			first, _, _ := strings.Cut(x.Error, "\n")
 			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + first), Bad})

@@ -82,7 +82,7 @@ func (inv *invocation) execute(ctx context.Context) int {
 		FlagSet: newFlagSet("xbench", &inv.help),
 	}
 	root.Subcommands = []*ffcli.Command{
-		listCommand(inv), envCommand(inv), runCommand(inv), gateCommand(inv),
+		listCommand(inv), envCommand(inv), runCommand(inv), predictCommand(inv), gateCommand(inv),
 		exploreCommand(inv), mutantsCommand(inv), checkCommand(inv),
 		importCommand(inv), plotCommand(inv), reportCommand(inv), compareCommand(inv), versionCommand(inv),
 	}

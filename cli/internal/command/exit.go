@@ -21,8 +21,8 @@ const (
 
 const exitHelp = `EXIT CODES
   0    success
-  1    a contract violation, a surviving mutant, or a slowdown (compare, gate);
-       output files are still written
+  1    a contract violation, a surviving mutant, a slowdown (compare, gate), or a
+       missed target (predict -validate); output files are still written
   2    invalid arguments or input file
   3    inconclusive (compare and gate only)
   4    environment error, such as an unwritable folder, failed pinning, or a

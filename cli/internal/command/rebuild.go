@@ -35,7 +35,11 @@ func (inv *invocation) rebuild(ctx context.Context, n needs) error {
 		show.Clear()
 		return buildError(ctx, err)
 	}
-	m, requests, err := n.module(ctx)
+	tags := ""
+	if n.sim {
+		tags = "sim"
+	}
+	m, requests, err := n.module(ctx, tags)
 	if err != nil {
 		return failed(err)
 	}
@@ -68,11 +72,7 @@ func (inv *invocation) rebuild(ctx context.Context, n needs) error {
 
 // module returns the module to build in: that of -with, else the current one if it has
 // xidlab, else the sources of this program.
-func (n needs) module(ctx context.Context) (*build.Module, []build.Request, error) {
-	tags := ""
-	if n.sim {
-		tags = "sim"
-	}
+func (n needs) module(ctx context.Context, tags string) (*build.Module, []build.Request, error) {
 	m, requests, err := n.with.open(ctx, tags)
 	if len(n.with) > 0 || errors.Is(err, build.ErrEnvironment) || err == nil && m.Provides(ctx, "xidlab/cli") == nil {
 		return m, requests, err
@@ -82,7 +82,7 @@ func (n needs) module(ctx context.Context) (*build.Module, []build.Request, erro
 	}
 	dir := build.SourceDir()
 	if dir == "" {
-		return nil, nil, errors.New("the model checker is compiled from the sources of xidlab: run this in a module that requires xidlab, or in a clone")
+		return nil, nil, errors.New("this command compiles the sources of xidlab: run this in a module that requires xidlab, or in a clone")
 	}
 	m, err = build.Open(ctx, dir, tags)
 	return m, nil, err

@@ -6,11 +6,13 @@ import (
 	"time"
 
 	"xidlab/harness"
+	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/predict"
 )
 
 // A system is what commands need from the machine, and the runs that end by its
@@ -25,12 +27,16 @@ type system struct {
 	stress   func(context.Context, stress.Config) (*stress.Report, error)
 	survey   func(context.Context, survey.Config) (*survey.Report, error)
 	gate     func(context.Context, *gate.Config, *gate.State) error
+
+	simulator func(context.Context, *invocation, *predictFlags) (*simulator, error)
+	published func(ctx context.Context, seed uint64) ([]evidence.Trial, error)
 }
 
 func realSystem() system {
 	return system{
 		topology: pin.ReadTopology, tryPins: tryPins, clock: pin.NewClock, now: time.Now, sleep: time.Sleep,
 		measure: harness.Measure, stress: stress.Run, survey: survey.Run, gate: gate.Run,
+		simulator: buildSimulator, published: predict.Published,
 	}
 }
 

@@ -41,6 +41,8 @@ func testSystem(midway func(context.Context)) system {
 			}
 			return host.measure(ctx, cfg, rec)
 		},
+		simulator: formulaSimulator(midway),
+		published: publishedTrials,
 		// One round for each second of the budget.
 		stress: func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
 			cfg.Rounds, cfg.Steps, cfg.Interleave = max(int(cfg.Budget/time.Second), 1), 2, true

@@ -127,3 +127,19 @@ func (p *Progress) Count(total int, name string) {
 	p.done++
 	p.Show(harness.Progress{Done: p.done, Total: total, Row: name, Left: time.Since(p.began) / time.Duration(p.done) * time.Duration(total-p.done)})
 }
+
+// Bar shows the share of the work that is done: as a bar on a terminal, elsewhere in a
+// plain line for each quarter.
+func (p *Progress) Bar(done float64, what string) {
+	const width = 20
+	elapsed := time.Since(p.began)
+	left := time.Duration(float64(elapsed) * (1 - done) / done).Round(time.Second)
+	switch {
+	case p.columns > 0 && time.Since(p.shown) >= 100*time.Millisecond:
+		p.shown = time.Now()
+		p.Say(fmt.Sprintf("[%-*s] %3.0f%%  %s left  %s", width, strings.Repeat("#", int(done*width)), 100*done, left, what))
+	case p.columns == 0 && done < 1 && int(4*done) > p.quarters:
+		p.quarters = int(4 * done)
+		fmt.Fprintf(p.w, "%d%% after %s, about %s left\n", 25*p.quarters, elapsed.Round(time.Second), left)
+	}
+}

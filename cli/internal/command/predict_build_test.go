@@ -1,0 +1,106 @@
+//go:build !sim && !race
+
+package command
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+	"xidlab/internal/predict"
+)
+
+// TestSimulator builds the simulator once, with three managers of a user. The simulator is a
+// program of its own, so other build tags would test the same.
+func TestSimulator(t *testing.T) {
+	inv := testInvocation(nil, nil)
+	inv.log = new(strings.Builder)
+	f := &predictFlags{processes: 2}
+	for _, name := range []string{"packed", "padded", "faulty"} {
+		f.with = append(f.with, "./testdata/simulated/"+name)
+	}
+	sim, err := buildSimulator(t.Context(), inv, f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sim.close()
+	profile, err := predict.LoadProfile(predict.DefaultProfile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sweep := func(variants, workloads string, cores ...int) *evidence.Prediction {
+		chosen, err := f.chosenWorkloads(workloads)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := predict.Sweep(t.Context(), sim.run, predict.Settings{Machine: profile, Seed: 1, Seeds: 1, Length: 0.1}, split(variants), chosen, cores)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return p
+	}
+
+	t.Run("every variant has a limiting line", func(t *testing.T) {
+		p := sweep(strings.Join(sim.variants, ","), "txn-snapshot/active=0", 1, 8)
+		limits := map[string]string{}
+		for _, c := range p.Curves {
+			limits[c.Variant], _, _ = c.Last().LimitCells()
+		}
+		for variant, want := range map[string]string{"rwmutex": "rwmutex.Manager.mu", "epoch": "epoch.Manager.clock.word", "sharded": "sharded.shard.mu"} {
+			if limits[variant] != want {
+				t.Errorf("%s is limited by %q, want %s", variant, limits[variant], want)
+			}
+		}
+		if len(p.Curves) != len(sim.variants) {
+			t.Errorf("%+v", p.Failures)
+		}
+	})
+	t.Run("false sharing", func(t *testing.T) {
+		const cores = 8
+		perWrite := func(variant string) float64 {
+			limits := machine.Limits{Time: 1e6, Events: 1e6, Memory: 1 << 30}
+			outcomes, err := sim.run(t.Context(), []job.Job{{Variant: variant, Workload: "read-mostly", Cores: cores, Machine: profile, Limits: limits}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, s := range outcomes[0].Stalls {
+				if strings.HasPrefix(s.Field, variant+".Manager.") {
+					return s.Transfers / (outcomes[0].Units / 16)
+				}
+			}
+			return 0
+		}
+		// After each write, every other core reads the line again.
+		if packed, padded := perWrite("packed"), perWrite("padded"); packed < cores/2 || padded < 0.5 || padded > 1.1 {
+			t.Errorf("transfers per write: packed %.2f, padded %.2f", packed, padded)
+		}
+	})
+	t.Run("copying costs", func(t *testing.T) {
+		p := sweep("rwmutex,epoch", "txn-snapshot/active=0,txn-snapshot/active=4096", 1)
+		slowdown := func(i int) float64 { return p.Curves[i].Last().Rate / p.Curves[i+2].Last().Rate }
+		if slowdown(0) < 20 || slowdown(1) > 1.2 {
+			t.Errorf("4096 open transactions slow rwmutex %.1f× and epoch %.1f×", slowdown(0), slowdown(1))
+		}
+	})
+	t.Run("repeats after other simulations", func(t *testing.T) {
+		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3)
+		f.processes = 1
+		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3)
+		if !reflect.DeepEqual(first, again) || len(first.Curves) != 7 {
+			a, _ := json.Marshal(first)
+			b, _ := json.Marshal(again)
+			t.Errorf("%s\n%s", a, b)
+		}
+	})
+	t.Run("failures", func(t *testing.T) {
+		p := sweep("faulty", "autocommit,read-mostly,retain,txn", 2)
+		if len(p.Failures) != 2 || len(p.Skipped) != 1 || len(p.Curves) != 1 {
+			t.Fatalf("%+v", p)
+		}
+		contains(t, p.Failures[0].Error+p.Failures[1].Error+p.Skipped[0].Lacks, "deadlock", "rollback", "core.Retainer")
+	})
+}

@@ -1,0 +1,140 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+	"xidlab/internal/predict"
+	"xidlab/internal/testfile"
+)
+
+// formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the
+// workload rollback, and the others scale from half the speed of rwmutex.
+func formulaSimulator(midway func(context.Context)) func(context.Context, *invocation, *predictFlags) (*simulator, error) {
+	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
+		midway(ctx)
+		for _, j := range jobs {
+			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Work: machine.Work{Op: 1000}}}
+			switch {
+			case j.Variant == "rwmutex":
+				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}
+			case j.Variant == "sharded" && j.Workload == "rollback":
+				o.Failure = "lost a commit"
+			}
+			outcomes = append(outcomes, o)
+		}
+		return outcomes, ctx.Err()
+	}
+	return func(_ context.Context, _ *invocation, f *predictFlags) (*simulator, error) {
+		return &simulator{run: run, variants: split(f.variant), close: func() {}}, nil
+	}
+}
+
+// publishedTrials meets the targets with seed 1 only.
+func publishedTrials(_ context.Context, seed uint64) ([]evidence.Trial, error) {
+	p, err := predict.LoadProfile(evidence.TargetChip)
+	return []evidence.Trial{{Machine: p, Cases: []evidence.Case{{Workload: "w", Threads: 8, Measured: 1e6, Predicted: 1.1e6 * float64(seed)}}}}, err
+}
+
+func TestPredictionsAreLabelled(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out, _ := succeed(t, strings.Fields("predict -variant rwmutex,epoch -workload txn")...)
+	contains(t, strings.Join(strings.Fields(out), " "), "PREDICTED, not measured", "epoch 10 20 40 80 160 320 640 1280", "rwmutex 2 90 % <b>.mu",
+		"epoch - - none", "epoch is predicted to overtake rwmutex at 2 cores")
+	files, _ := filepath.Glob("results/*/*-prediction*")
+	if len(files) != 3 {
+		t.Fatalf("saved %q", files)
+	}
+	contains(t, testfile.Read(t, files[1]), "PREDICTED, not measured")
+	saved := files[2]
+
+	succeed(t, "predict", "-validate")
+	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn")...)
+	pages, _ := filepath.Glob("results/*/*.html")
+	contains(t, testfile.Read(t, pages[0]), "predictions, not measurements", "&lt;b&gt;.mu", "overtake", "graviton2: worst row", "Hatching")
+
+	for _, line := range []string{"compare " + saved + " " + saved, "predict -validate " + saved} {
+		refuses(t, exitUsage, `of the kind "prediction"`, strings.Fields(line)...)
+	}
+}
+
+func TestPredictJSON(t *testing.T) {
+	out, log := succeed(t, strings.Fields("predict -json -save= -quick -variant epoch -workload txn -cores 5,3 -machine xeon")...)
+	var f evidence.File
+	if err := json.Unmarshal([]byte(out), &f); err != nil || log != "" {
+		t.Fatalf("%v\n%s%s", err, out, log)
+	}
+	if p := f.Prediction; f.Kind != "prediction" || p.Seeds != 1 || p.Machine.Name != "xeon" || p.Curves[0].Last().Cores != 5 {
+		t.Errorf("%s", out)
+	}
+}
+
+func TestPredictedFailure(t *testing.T) {
+	t.Chdir(t.TempDir())
+	code, out, log := command(t, strings.Fields("predict -variant sharded,epoch -workload rollback -plots=false")...)
+	if code != exitFailed || strings.Count(log, "\n") != 1 {
+		t.Errorf("exit code %d\n%s", code, log)
+	}
+	contains(t, out+log, "FAILED: sharded on rollback", "rollback: predicted", "lost a commit")
+	out, _ = succeed(t, strings.Fields(oneSample+"-variant sharded,epoch -workload txn -plots=false")...)
+	contains(t, out, "Excluded for failing a correctness check: sharded")
+}
+
+func TestValidate(t *testing.T) {
+	t.Chdir(t.TempDir())
+	r := &result.Run{Schema: result.Schema, Env: result.Env{Allowed: "0-1", Online: "0-1"}}
+	add := func(variant, workload string, threads int, rate float64) {
+		slice := result.Slice{Ops: int64(rate), Seconds: 1, WorkerOps: make([]int64, threads), Contamination: result.Contamination{CoRun: 1}}
+		slice.WorkerOps[0] = slice.Ops
+		r.Rows = append(r.Rows, result.Row{Variant: variant, Workload: workload, Threads: threads, Slices: []result.Slice{slice}})
+	}
+	add(result.Reference, result.FetchAddPadded, 1, 4e8)
+	add(result.Reference, result.FetchAdd, 2, 2e8)
+	add(result.Reference, result.PingPong, 2, 5e7)
+	add("epoch", "txn", 1, 1e7)
+	add("epoch", "txn", 2, 2.2e7)
+	add("epoch", "shop", 2, 1e7)
+	add("mine", "txn", 2, 1e7)
+	data, _ := json.Marshal(r)
+	testfile.Write(t, "run.json", string(data))
+
+	out, _ := succeed(t, strings.Fields("predict -variant epoch -validate run.json -fit new/my.json")...)
+	contains(t, strings.Join(strings.Fields(out), " "), "result file: median error of 1 ≤ 25.0 % 9.1 % met", "shop is unknown", "mine is unknown")
+	succeed(t, strings.Fields("predict -variant epoch -machine new/my.json -save=")...)
+	refuses(t, exitUsage, "would replace a file", strings.Fields("predict -validate run.json -fit run.json")...)
+
+	if code, out, _ := command(t, "predict", "-validate", "-seed", "2"); code != exitFailed || !strings.Contains(out, "MISSED") {
+		t.Errorf("exit code %d\n%s", code, out)
+	}
+}
+
+func TestPredictRefusals(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for line, want := range map[string]string{
+		"-cores 129":                  "lab has 128 cores",
+		"-cores 0":                    "numbers from 1",
+		"-machine m1":                 "choose from epyc, graviton2, lab, xeon",
+		"-workload tnx":               `did you mean "txn"`,
+		"-seeds 0":                    "from 1 to",
+		"-length NaN":                 "give a factor",
+		"-processes 0":                "positive",
+		"run.json":                    "goes with -validate",
+		"-fit x":                      "-fit needs a result",
+		"-validate -variant epoch":    "-variant needs a result",
+		"-validate a.json b.json":     "one result file",
+		"-validate missing.json":      "missing.json",
+		"-validate a.json -cores 1,2": "leave out -cores",
+	} {
+		refuses(t, exitUsage, want, strings.Fields("predict "+line)...)
+	}
+	if out, _ := interrupted(t, "predict", "-variant", "epoch"); out != "" {
+		t.Errorf("an interrupted prediction prints %s", out)
+	}
+}

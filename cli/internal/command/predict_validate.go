@@ -1,0 +1,115 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+
+	"xidlab/cli/internal/render"
+	"xidlab/harness/evidence"
+	"xidlab/harness/result"
+	"xidlab/internal/predict"
+)
+
+// validate judges the model on the published measurements, and on the file if there is one.
+func validate(ctx context.Context, inv *invocation, f *predictFlags, s predict.Settings, files []string) error {
+	file, err := inv.newPrediction(f, evidence.KindValidation)
+	if err != nil {
+		return err
+	}
+	v := &evidence.Validation{Seed: s.Seed}
+	if len(files) > 0 {
+		if v.Run, err = validateRun(ctx, inv, f, s, files[0], file.Xbench); err != nil {
+			return err
+		}
+	}
+	show := render.NewProgress(inv.log)
+	show.Say("fitting the published measurements")
+	v.Published, err = inv.published(ctx, s.Seed)
+	if show.Clear(); err != nil {
+		return err
+	}
+	file.Validation, file.Designs = v, designsOf(inv.variants)
+	err = inv.presentPrediction(f, file, func(w io.Writer) { render.Validation(w, v) })
+	if f.fit != "" {
+		if failed := writeFileAll(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
+			err = join(err, environmentError(failed))
+		}
+	}
+	for _, t := range v.Targets() {
+		if !t.Met {
+			return join(err, &codedError{exitFailed, fmt.Errorf("the model misses a target (%s: %s, wanted %s): do not rely on its predictions for such a machine", t.Name, t.Found, t.Wanted)})
+		}
+	}
+	return err
+}
+
+func writeProfile(w io.Writer, p evidence.Profile) error {
+	e := json.NewEncoder(w)
+	e.SetIndent("", " ")
+	return e.Encode(p)
+}
+
+// validateRun calibrates on a result file and predicts its rows. version is that of this xbench.
+func validateRun(ctx context.Context, inv *invocation, f *predictFlags, s predict.Settings, path, version string) (*evidence.Trial, error) {
+	run, err := result.Load(path)
+	if err != nil {
+		return nil, usageError(err)
+	}
+	if _, err := os.Stat(f.fit); err == nil {
+		if _, err := predict.LoadProfile(f.fit); err != nil {
+			return nil, usageError(fmt.Errorf("-fit %s would replace a file that is no profile: choose another name", f.fit))
+		}
+	}
+	var chosen []predict.Workload
+	if f.workload != "" {
+		if chosen, err = f.chosenWorkloads(f.workload); err != nil {
+			return nil, usageError(err)
+		}
+	}
+	known, err := f.chosenWorkloads(builtinTrace) // and that of -trace
+	if err != nil {
+		return nil, usageError(err)
+	}
+	sim, err := inv.simulator(ctx, inv, f)
+	if err != nil {
+		return nil, err
+	}
+	defer sim.close()
+	named := func(name string) func(predict.Workload) bool {
+		return func(w predict.Workload) bool { return w.Name == name }
+	}
+	m, err := predict.NewMeasurement(run, func(variant, name string) (w predict.Workload, omitted string) {
+		if !slices.ContainsFunc(known, named(name)) {
+			found, _ := (&predictFlags{}).chosenWorkloads(name) // if there is none, the row is left out
+			known = append(known, found...)
+		}
+		at := slices.IndexFunc(known, named(name))
+		switch {
+		case !hasVariant(inv.variants, variant):
+			return w, "the variant " + variant + " is unknown; add it with -with"
+		case !slices.Contains(sim.variants, variant), chosen != nil && !slices.ContainsFunc(chosen, named(name)):
+			return w, "not chosen"
+		case run.Designs.Changed(designsOf(inv.variants), variant):
+			return w, "the code of " + variant + " has changed since the run"
+		case at < 0:
+			return w, "the workload " + name + " is unknown; add it with -trace"
+		}
+		return known[at], ""
+	})
+	if err != nil {
+		return nil, usageError(fmt.Errorf("%s cannot validate the model: %w", path, err))
+	}
+	if run.Xbench != version {
+		inv.note(fmt.Sprintf("the run is of xbench %q and the simulated code of %q: changes to a variant count as errors", run.Xbench, version))
+	}
+	t, err := m.Trial(ctx, sim.run, s)
+	if errors.Is(err, predict.ErrFailed) {
+		return nil, &codedError{exitFailed, err}
+	}
+	return t, err
+}

@@ -1,0 +1,24 @@
+// Package packed has a counter on the cache line of a field that every call reads.
+package packed
+
+import (
+	"sync/atomic"
+
+	"xidlab/core"
+	"xidlab/variants/epoch"
+)
+
+type Manager struct {
+	core.Manager
+	begun atomic.Uint64
+}
+
+func New() *Manager { return &Manager{Manager: epoch.New()} }
+
+func (m *Manager) Begin() core.Xid {
+	x := m.Manager.Begin()
+	m.begun.Add(1)
+	return x
+}
+
+func (m *Manager) Snapshot(self core.Xid) core.Snapshot { return m.Manager.Snapshot(self) }

@@ -1,0 +1,103 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+
+	"xidlab/harness/evidence"
+	"xidlab/internal/format"
+)
+
+// Prediction prints a table of predicted throughput for each workload of f.
+func Prediction(w io.Writer, f *evidence.File) {
+	p := f.Prediction
+	fmt.Fprint(w, format.Paragraph("", 2, "PREDICTED, not measured. "+p.Describe()))
+	for _, curves := range p.Workloads() {
+		most := format.Plural(curves[0].Last().Cores, "core")
+		fmt.Fprintf(w, "\n%s: predicted million %ss per second\n", curves[0].Workload, curves[0].Unit)
+		t := format.RightColumns(w)
+		width := len("cores")
+		for _, c := range curves {
+			width = max(width, format.Width(c.Variant))
+		}
+		fmt.Fprintf(t, "%-*s\t", width, "cores")
+		for _, pt := range curves[0].Points {
+			fmt.Fprint(t, strconv.Itoa(pt.Cores)+"\t")
+		}
+		fmt.Fprintf(t, "band at %s\t\n", most)
+		for _, c := range curves {
+			fmt.Fprintf(t, "%-*s\t", width, c.Variant)
+			for _, pt := range c.Points {
+				fmt.Fprint(t, evidence.Millions(pt.Rate)+"\t")
+			}
+			fmt.Fprintf(t, "%s to %s\t\n", evidence.Millions(c.Last().Low), evidence.Millions(c.Last().High))
+		}
+		t.Flush()
+		limits(w, curves, most)
+		if x, ok := evidence.CrossoverOf(curves); ok {
+			fmt.Fprint(w, format.Paragraph("", 2, x.Sentence(func(name string) string { return name })))
+		}
+	}
+	fmt.Fprintln(w)
+	for _, sentence := range f.PredictionCaveats() {
+		fmt.Fprint(w, format.Paragraph("", 2, sentence))
+	}
+}
+
+func limits(w io.Writer, curves []evidence.Curve, cores string) {
+	t := format.Columns(w)
+	fmt.Fprintf(t, "\n  at %s\ttransfers/op\twaiting\tlimiting cache line\n", cores)
+	for _, c := range curves {
+		field, transfers, waiting := c.Last().LimitCells()
+		fmt.Fprintf(t, "  %s\t%12s\t%7s\t%s\n", c.Variant, transfers, waiting, field)
+	}
+	t.Flush()
+}
+
+// Validation prints the errors of the simulated machine, and whether they meet their targets.
+func Validation(w io.Writer, v *evidence.Validation) {
+	fmt.Fprint(w, format.Paragraph("", 2, "Published measurements by Travis Downs (concurrency-hierarchy-bench) and Andrey Pechkurov "+
+		"(xsync). Each chip is fitted on up to 4 threads and judged on 8 and more."))
+	for _, t := range v.Published {
+		trial(w, &t, func(c evidence.Case) string { return c.Workload + " (" + c.Subject + ")" })
+	}
+	if v.Run != nil {
+		fmt.Fprint(w, "\nThe result file, fitted on one-thread and reference rows and judged on the others.\n")
+		trial(w, v.Run, func(c evidence.Case) string { return c.Subject })
+		fitted := evidence.Cases(v.Run.Cases).Without(func(c evidence.Case) bool { return c.Threads > 1 })
+		fmt.Fprintf(w, "The fitted one-thread rows have a median error of %s.\n", format.Percent(fitted.MedianError()))
+		_, wrong := v.Run.Judged().Order()
+		for _, pair := range wrong {
+			fmt.Fprintf(w, "Wrong order: %s was measured %.1f× as fast as %s on %s with %d threads.\n",
+				pair[0].Subject, pair[0].Measured/pair[1].Measured, pair[1].Subject, pair[0].Workload, pair[0].Threads)
+		}
+		for _, sentence := range v.Run.Omitted {
+			fmt.Fprint(w, format.Paragraph("", 2, sentence))
+		}
+	}
+	t := format.Columns(w)
+	fmt.Fprint(t, "\ntarget\twanted\tfound\t\n")
+	for _, x := range v.Targets() {
+		fmt.Fprintf(t, "%s\t%s\t%s\t%s\n", x.Name, x.Wanted, x.Found, x.Verdict())
+	}
+	t.Flush()
+}
+
+func trial(w io.Writer, x *evidence.Trial, group func(evidence.Case) string) {
+	t := format.Columns(w)
+	fmt.Fprintf(t, "\n%s\trows\tmedian error\tworst row: predicted / measured, million per second\n", x.Machine.Name)
+	row := func(name string, cases evidence.Cases) {
+		worst := cases.ByFactor()[0]
+		fmt.Fprintf(t, "  %s\t%4d\t%12s\t%s / %s (%s, %d threads)\n", name, len(cases), format.Percent(cases.MedianError()),
+			evidence.Millions(worst.Predicted), evidence.Millions(worst.Measured), worst.Workload, worst.Threads)
+	}
+	for _, cases := range x.Judged().GroupBy(group) {
+		row(group(cases[0]), cases)
+	}
+	row("all", x.Judged())
+	if shared := x.Judged().Contended(); len(shared) > 0 && len(shared) < len(x.Judged()) {
+		row("those that share a line", shared)
+	}
+	t.Flush()
+}

@@ -1,0 +1,97 @@
+package plot
+
+import (
+	"strconv"
+	"strings"
+
+	gonum "gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"xidlab/harness/evidence"
+)
+
+// KindPredicted is the Kind of the charts of a prediction.
+const KindPredicted = "predicted"
+
+// Predicted returns a chart for each workload of the prediction in f, if it has one. onPage
+// lists the variants of other charts on the same page, so that each keeps its look.
+func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
+	p := f.Prediction
+	if p == nil {
+		return nil
+	}
+	looks := assignLooks(onPage)
+	for variant, l := range assignLooks(append(onPage[:len(onPage):len(onPage)], p.Variants()...)) {
+		if _, has := looks[variant]; !has {
+			looks[variant] = l
+		}
+	}
+	for _, curves := range p.Workloads() {
+		name := "predicted million " + curves[0].Unit + "s per second"
+		c := &Chart{
+			Name: KindPredicted + "-" + fileName(curves[0].Workload), Kind: KindPredicted, Workload: curves[0].Workload,
+			title:    curves[0].Workload + ": predicted throughput",
+			subtitle: "PREDICTED, not measured: million " + curves[0].Unit + "s per second on a simulated machine; higher is better",
+			caption:  []string{"Hatching marks the error band.", p.Describe() + " " + strings.Join(f.PredictionCaveats(), " ")},
+			xLabel:   "cores", yLabel: "predicted million per second", xLog: true,
+			xText:     func(x float64) string { return strconv.Itoa(int(x)) },
+			figure:    figure{text: plain, name: name, log: true, fixed: true, order: 1},
+			predicted: true, columns: 1, panels: []panel{{}},
+		}
+		for _, curve := range curves {
+			l := line{name: curve.Variant, look: looks[curve.Variant]}
+			for _, pt := range curve.Points {
+				const mega = 1e6
+				l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega, hi: pt.High / mega, note: "predicted"})
+			}
+			c.panels[0].lines = append(c.panels[0].lines, l)
+		}
+		most, labelled := float64(curves[0].Last().Cores), 0.0
+		for _, x := range xsOf(c.panels...) {
+			if x == most || x >= 1.4*labelled && 1.4*x <= most { // closer labels would collide
+				c.xTicks, labelled = append(c.xTicks, gonum.Tick{Value: x, Label: c.xText(x)}), x
+			}
+		}
+		charts = append(charts, c)
+	}
+	return charts
+}
+
+// predictions draws lines so that they cannot be taken for measurements: without markers
+// or whiskers, over a hatched band.
+func (pn plotter) predictions(c draw.Canvas, toX, toY func(float64) vg.Length) {
+	const spacing = 6 // between the strokes of one band
+	for i, l := range pn.lines {
+		var hatch vg.Path
+		stroke := func(x, lo, hi vg.Length) {
+			hatch.Move(vg.Point{X: x, Y: lo})
+			hatch.Line(vg.Point{X: x, Y: hi})
+		}
+		for j, b := range l.points[1:] {
+			a := l.points[j]
+			left, right := toX(a.x), toX(b.x)
+			for x := left + spacing*vg.Length(i)/vg.Length(len(pn.lines)); x < right; x += spacing {
+				between := func(from, to float64) vg.Length { return toY(from) + (toY(to)-toY(from))*(x-left)/(right-left) }
+				stroke(x, between(a.lo, b.lo), between(a.hi, b.hi))
+			}
+		}
+		last := l.points[len(l.points)-1]
+		stroke(toX(last.x), toY(last.lo), toY(last.hi))
+		c.SetLineStyle(draw.LineStyle{Color: pn.pens(l).series, Width: vg.Points(0.25)})
+		c.Stroke(hatch)
+	}
+	at := func(_ int, pt point) vg.Point { return vg.Point{X: toX(pt.x), Y: toY(pt.y)} }
+	for _, l := range pn.lines {
+		var path []vg.Point
+		for _, pt := range l.points {
+			path = append(path, at(0, pt))
+			pn.in.mark(at(0, pt), pn.chart, pn.panel, l, pt)
+		}
+		if len(path) == 1 {
+			path = []vg.Point{path[0].Sub(vg.Point{X: radius}), path[0].Add(vg.Point{X: radius})}
+		}
+		c.StrokeLines(draw.LineStyle{Color: pn.pens(l).series, Width: vg.Points(1.6), Dashes: l.look.dashes}, path)
+	}
+	pn.label(c, at)
+}

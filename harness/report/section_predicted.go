@@ -1,0 +1,77 @@
+package report
+
+import (
+	"fmt"
+
+	"xidlab/harness/evidence"
+	"xidlab/harness/plot"
+	"xidlab/internal/format"
+)
+
+// predicted shows the newest prediction. It has no part in the recommendation.
+func (m *model) predicted() *Section {
+	s := &Section{ID: "predicted", Title: "Predicted for many cores"}
+	f := m.newest(evidence.KindPrediction)
+	if f == nil {
+		s.note("Not predicted: run " + code("xbench predict"+m.with()) + ".")
+	} else {
+		m.curves(s, f)
+	}
+	if v := m.newest(evidence.KindValidation); v != nil {
+		s.add(Heading{"validation", "Errors of the simulation"}, validationTable(v))
+	} else if f != nil {
+		s.note("No validation is saved: " + code("xbench predict -validate") + " prints the errors of the simulation.")
+	}
+	return s
+}
+
+func (m *model) curves(s *Section, f *evidence.File) {
+	p := f.Prediction
+	s.say("**These figures are predictions, not measurements**, and the recommendation does not use them. " + literal(p.Describe()))
+	for _, v := range p.Variants() {
+		if f.Designs.Changed(m.designs(), v) {
+			s.note("The code of " + code(v) + " was different when it was predicted.")
+		}
+	}
+	for _, sentence := range f.PredictionCaveats() {
+		s.note(literal(sentence))
+	}
+	m.predictions = plot.Predicted(f, m.variantNames())
+	for i, curves := range p.Workloads() {
+		m.drawn++
+		s.add(Heading{fmt.Sprint("predicted-", i+1), curves[0].Workload})
+		if x, ok := evidence.CrossoverOf(curves); ok {
+			s.say(Text(x.Sentence(format.Code)))
+		}
+		// The section has said what the caption says.
+		s.add(&Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(curves))
+	}
+}
+
+func limitTable(curves []evidence.Curve) *Table {
+	t := &Table{Caption: Text("Predicted with " + format.Plural(curves[0].Last().Cores, "core") + ": the cache line for which cores wait longest, and the share of their time.")}
+	t.column("Variant", "Limiting cache line")
+	t.figures("Transfers per op", "Waiting", "Predicted million per second")
+	for _, c := range curves {
+		field, transfers, waiting := c.Last().LimitCells()
+		name := literal(field)
+		if c.Last().Limit() != nil {
+			name = code(field)
+		}
+		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(evidence.Millions(c.Last().Rate)))})
+	}
+	return t
+}
+
+func validationTable(f *evidence.File) *Table {
+	t := &Table{Caption: "Predictions against measurements that were not used to fit the simulated machine.", Command: again(f)}
+	t.column("Target", "Wanted", "Found", "Verdict")
+	for _, x := range f.Validation.Targets() {
+		verdict := Cell{Text(x.Verdict()), Bad}
+		if x.Met {
+			verdict.Mark = Good
+		}
+		t.Rows = append(t.Rows, Row{Cells: append(plain(literal(x.Name), Text(x.Wanted), Text(x.Found)), verdict)})
+	}
+	return t
+}
