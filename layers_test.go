@@ -44,6 +44,7 @@ internal/mutation          :
 internal/mutation/*        : internal/mutation internal/fault
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
+internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
@@ -53,8 +54,8 @@ internal/format            :
 internal/gotool            :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
-variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/fault internal/mutation variants/internal/*
-variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants
+variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/fault internal/mutation variants/internal/*
+variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
