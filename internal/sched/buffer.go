@@ -91,7 +91,7 @@ func (x *Execution) flush(t *thread) {
 
 // atBarrier reports whether t's pending access must follow its plain stores.
 func (t *thread) atBarrier() bool {
-	return t.buffer != nil && t.pending != read && t.pending != buffered && t.pending != await
+	return t.buffer != nil && t.pending != read && t.pending != buffered && t.pending != await && t.pending != sample
 }
 
 // followFlushes makes a pending barrier depend on t's flushes so far.

@@ -15,6 +15,7 @@ var controlled struct {
 	ticks   int // instrumented accesses outside the threads
 	waits   int // calls of Wait outside the threads
 	draws   int // calls of Draw outside the threads
+	counter counter
 }
 
 type shadowKey struct {
@@ -41,6 +42,7 @@ func Controlled() bool { return explorations.Load() > 0 || pacing.Load() != nil 
 func resetControlled() {
 	clear(controlled.shadows)
 	controlled.held, controlled.ticks, controlled.waits, controlled.draws = 0, 0, 0, 0
+	controlled.counter = counter{highest: CounterSkew}
 	restoreGlobals()
 }
 

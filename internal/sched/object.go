@@ -82,10 +82,11 @@ const (
 	miss                 // another try that failed
 	await                // waits until something changes that the thread has read
 	buffered             // a plain store enters its thread's buffer; the flush is a write
+	sample               // a reading of the counter
 )
 
 var kindNames = [...]string{"read", "write", "update", "compare-and-swap", "lock", "try-lock", "try-lock", "unlock",
-	"read-lock", "try-read-lock", "read-unlock", "lock (announce)", "lock (readers have left)", "try-lock", "try-lock", "change", "write"}
+	"read-lock", "try-read-lock", "read-unlock", "lock (announce)", "lock (readers have left)", "try-lock", "try-lock", "change", "write", "counter reading"}
 
 // writes reports whether k is dependent on every access of its object. The
 // others are dependent only on those that write: reads commute, and so do

@@ -24,6 +24,8 @@ type Pacer struct {
 	current *background       // nil while the Pacer's own goroutine runs
 	queues  map[*header][]int // the threads that wait for each lock
 
+	accesses int // of all threads
+
 	pace    Pace
 	calling bool
 	steps   int
@@ -36,6 +38,10 @@ type Pace struct {
 	First  int // before the first interruption
 	Period int // between interruptions
 	Limit  int // after which the call is aborted
+
+	// AtReading, if not nil, runs during each of the call's readings of the counter, which
+	// take far longer than other steps. It must not wait.
+	AtReading func()
 }
 
 type background struct {
@@ -133,6 +139,7 @@ func (p *Pacer) thread() int {
 
 // step precedes each access.
 func (p *Pacer) step() {
+	p.accesses++
 	switch t := p.current; {
 	case p.aborted:
 	case t != nil:
