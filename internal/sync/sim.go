@@ -21,6 +21,9 @@ func Yield() { sched.Yield() }
 // exploration it is what it is in a normal build.
 func Local(n int) int { return sched.Local(n) }
 
+// Processor is [Local].
+func Processor(n int) int { return sched.Local(n) }
+
 // place is where a Tally counts: not to be chosen, or there would be more to
 // explore.
 func place() int { return 0 }

@@ -1,0 +1,14 @@
+//go:build !linux || !amd64
+
+package tsc
+
+import (
+	"fmt"
+	"runtime"
+)
+
+func read() uint64 { panic("tsc: Read without a successful Check") }
+
+func thisMachine() (machine, error) {
+	return machine{}, fmt.Errorf("the time stamp counter is supported on linux/amd64, not on %s/%s", runtime.GOOS, runtime.GOARCH)
+}
