@@ -142,6 +142,24 @@ var All = []Variant{
 		roomy: func() core.Manager { return epoch.With(epoch.Options{Segment: 64, Block: 1}) },
 	},
 	{
+		Name:    "epoch-tsc",
+		Summary: "epoch with CSNs from the processor's time stamp counter",
+		Price: Price{
+			Snapshot: "reads the time stamp counter; copies no active set",
+			Blocks:   "Begin, commit, abort and Snapshot are lock-free; pins, prunes, RetainSnapshot and recovery share a mutex",
+			Order:    "within a block of xids only: a later Begin may get a smaller xid",
+			Memory:   "as epoch",
+			Stale:    "as epoch",
+		},
+		New: func() core.Manager { return epoch.With(epoch.Options{Clock: epoch.Hardware}) },
+		small: func() core.Manager {
+			return epoch.With(epoch.Options{Segment: 4, Block: 2, Cursors: 2, Clock: epoch.Hardware, Serializable: ssi.Small()})
+		},
+		roomy: func() core.Manager {
+			return epoch.With(epoch.Options{Segment: 64, Block: 8, Cursors: 2, Clock: epoch.Hardware})
+		},
+	},
+	{
 		Name:    "procarray",
 		Summary: "model of PostgreSQL 14: a snapshot scans a dense array of xids",
 		Models:  "PostgreSQL 14",

@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -50,10 +49,15 @@ func (m *Manager) idle(x core.Xid, w word) bool {
 // local returns the caller's cursor, nil if there are none, and where it is. It is
 // inlined.
 func (m *Manager) local() (*atomic.Uint64, core.Xid) {
+	return m.localBy(placement.index)
+}
+
+// localBy takes index as a parameter to keep local within the inlining budget: see clock.
+func (m *Manager) localBy(index func(placement, int) int) (*atomic.Uint64, core.Xid) {
 	if m.blockMask == 0 {
 		return nil, core.None
 	}
-	c := &m.cursors[sync.Local(len(m.cursors))].next
+	c := &m.cursors[index(m.placement, len(m.cursors))].next
 	return c, core.Xid(c.Load())
 }
 
@@ -61,16 +65,21 @@ func (m *Manager) local() (*atomic.Uint64, core.Xid) {
 // committed. It reports false if x is somebody else's by now, or has been sealed.
 func (m *Manager) take(x core.Xid, tag int) bool {
 	for {
-		_, c, w := m.load(x)
+		s, c, w := m.load(x)
 		if w.tag() != reserved {
 			return false
 		}
 		next := w.begun() // I2: with the bound
 		if tag == committed {
-			next = newWord(committed, above(w, m.clock.draw())) // I1
+			next = newWord(committed, m.clock.drawAbove(w)) // I1
 		}
 		if c.CompareAndSwap(uint64(w), uint64(next)) {
 			return true
+		}
+		if tag == committed {
+			if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+				return true
+			}
 		}
 	}
 }
@@ -129,10 +138,27 @@ func (m *Manager) roomFor(start core.Xid) *directory {
 // seal makes sure that the xid whose word w, loaded from c, is reserved is never
 // handed out. It counts as committed from then on, since a draw is what a
 // snapshot is compared with; but it holds no horizon back. If w has changed it
-// does nothing.
-func (m *Manager) seal(c *atomic.Uint64, w word) {
-	n := m.clock.draw() // after w was loaded (I1)
+// does nothing. The word is in s, and run belongs to the caller's scan.
+func (m *Manager) seal(s *segment, c *atomic.Uint64, w word, run *sealRun) {
+	n := run.draw(&m.clock, s, w)
 	if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 		m.count(seals)
 	}
+}
+
+// A sealRun lets one scan seal many words of a segment with one reading of the hardware
+// clock. The scan must have read its limit before, so all these xids were allocated by then.
+type sealRun struct {
+	segment *segment
+	csn     uint64
+}
+
+// draw returns the CSN at which to seal w, a word of s.
+func (r *sealRun) draw(c *clock, s *segment, w word) uint64 {
+	// I17: a reader that saw the xid reserved at csn or later has pushed w that far. That
+	// holds only since s was installed, because a reader without a word cannot push (I4).
+	if !c.isHardware || r.segment != s || r.csn <= w.number() {
+		r.segment, r.csn = s, c.drawAbove(w) // after w was loaded (I1)
+	}
+	return r.csn
 }

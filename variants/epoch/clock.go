@@ -4,7 +4,7 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// A clock numbers finishes and snapshots, lazily: one word (t, bit), where the
+// A logicalClock numbers finishes and snapshots, lazily: one word (t, bit), where the
 // bit says that some snapshot may have been taken at t. Finishes that no snapshot
 // separates share a number, which is a legal order. So a phase of nothing but
 // finishes writes nothing here, nor does a phase of nothing but snapshots; only
@@ -18,14 +18,14 @@ import (
 // finish would, and what is not alternation nothing.
 //
 // It starts at 2, so that 0 and 1 are below every number ever drawn.
-type clock struct{ word atomic.Uint64 }
+type logicalClock struct{ word atomic.Uint64 }
 
 const firstTick = 2
 
-func (c *clock) init() { c.word.Store(firstTick << 1) }
+func (c *logicalClock) init() { c.word.Store(firstTick << 1) }
 
 // capture returns the number of a snapshot taken now.
-func (c *clock) capture() uint64 {
+func (c *logicalClock) capture() uint64 {
 	w := c.word.Load()
 	if w&1 == 0 {
 		// I3: once the bit is set, by us or by somebody else, every later
@@ -37,7 +37,7 @@ func (c *clock) capture() uint64 {
 
 // draw returns a number for a finish: above that of every snapshot captured
 // before, and reached by every snapshot captured from now on (I3).
-func (c *clock) draw() uint64 {
+func (c *logicalClock) draw() uint64 {
 	w := c.word.Load()
 	if w&1 == 0 {
 		return w >> 1 // no snapshot has t yet; those to come include us
@@ -45,10 +45,13 @@ func (c *clock) draw() uint64 {
 	return c.tick(w)
 }
 
+// drawAbove is draw for the word w, which was loaded before (I1).
+func (c *logicalClock) drawAbove(w word) uint64 { return above(w, c.draw()) }
+
 // tick is the rest of draw, which loaded w. What it returns is right whether or
 // not its compare-and-swap succeeds: if it fails, somebody else has moved the
 // clock that far or beyond.
-func (c *clock) tick(w uint64) uint64 {
+func (c *logicalClock) tick(w uint64) uint64 {
 	t := w>>1 + 1
 	next := t << 1
 	if t%eagerTicks != 0 {
@@ -59,12 +62,12 @@ func (c *clock) tick(w uint64) uint64 {
 }
 
 // now returns t: every snapshot captured from now on has at least this number.
-func (c *clock) now() uint64 { return c.word.Load() >> 1 }
+func (c *logicalClock) now() uint64 { return c.word.Load() >> 1 }
 
 // present returns the largest number that any snapshot can have by now: what
 // an answer about the present has to push. Plain t is wrong while the bit is
 // clear: a snapshot at t may still come, and would say "not yet" without a push.
-func (c *clock) present() uint64 {
+func (c *logicalClock) present() uint64 {
 	w := c.word.Load()
 	return w>>1 - 1 + w&1
 }
@@ -73,7 +76,7 @@ func (c *clock) present() uint64 {
 // has at most this number, whatever is captured or drawn after has more, and sees what
 // the caller has written before, also plainly. For that the clock must not be read
 // before: if somebody else moves it on, there are snapshots above t by then.
-func (c *clock) fence() uint64 {
+func (c *logicalClock) fence() uint64 {
 	c.word.CompareAndSwap(0, 0) // a barrier for plain stores; the word is never 0
 	t := c.capture()
 	c.word.CompareAndSwap(t<<1|1, (t+1)<<1)

@@ -189,6 +189,7 @@ const wordsKept = 4
 // look goes on with the scan of s, which begins at first.
 func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 	i := sc.decided
+	var run sealRun
 	for last := word(0); i < len(s.words); i++ {
 		if i%8 == 0 {
 			n, newest := committedRun(s.words[i:])
@@ -206,7 +207,7 @@ func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 			w = d.m.resolve(c, w)
 		}
 		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-			d.m.seal(c, w) // others have taken so many since; nobody else need come by
+			d.m.seal(s, c, w, &run) // others have taken so many since; nobody else need come by
 			w = word(c.Load())
 		}
 		if !w.decided() {

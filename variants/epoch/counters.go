@@ -77,7 +77,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "push-retries", Value: m.tally.Sum(pushRetries), Meaning: "the word that a reader was about to push had changed: it looked again"},
 		{Name: "finish-retries", Value: m.tally.Sum(finishRetries), Meaning: "a reader pushed between a finish's draw and its compare-and-swap: it drew again"},
 		{Name: "snapshot-retries", Value: m.tally.Sum(snapshotRetries), Meaning: "a block was allocated, or the directory changed, while a snapshot was captured: it captured again"},
-		{Name: "ticks", Value: m.clock.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
+		{Name: "ticks", Value: m.clock.logical.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
 		{Name: "blocks", Value: (next + m.blockMask - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
 		{Name: "blocks-lost", Value: m.tally.Sum(blocksLost), Meaning: "a new block found its cursor taken by another goroutine's: all but its first xid are left to be sealed"},
 		{Name: "seals", Value: m.tally.Sum(seals), Meaning: "a walk or a collapse had to get past an xid that was set aside, and gave it up: a compare-and-swap, and a begin there finds another"},

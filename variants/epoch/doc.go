@@ -64,6 +64,9 @@
 //	    entry in it, with a key that is not above the guard's CSN.
 //	I16 Everything below the low mark was seen committed before the mark was
 //	    stored, and a snapshot loads the mark before the clock.
+//	I17 With the hardware clock, a CSN may be older than the load that I1 names.
+//	    It is still above the bound that it replaces, and not below a CSN that
+//	    the same call has obtained. See overtake and sealRun.
 //
 // # What waits for what
 //

@@ -11,6 +11,7 @@ import (
 	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/internal/tsc"
 )
 
 // A Manager is a lock-free snapshot manager.
@@ -38,6 +39,7 @@ type Manager struct {
 	cursors   []cursor
 	newest    int         // segments that a directory keeps in a slice, at most
 	recycle   bool        // arrays are used again
+	placement placement   // of cursors
 	tally     *sync.Tally // see Counters
 	_         [48]byte
 	cache     segmentCache
@@ -53,7 +55,7 @@ type Manager struct {
 	// clock is written when commits and snapshots alternate. It has a line of
 	// its own: a phase of begins and commits only reads it.
 	clock clock
-	_     [120]byte
+	_     [96]byte
 
 	oldest    atomic.Uint64           // everything below has finished (OldestActive)
 	horizon   atomic.Pointer[horizon] // what collectors were told
@@ -71,6 +73,8 @@ type Manager struct {
 	upkeep sync.Cell[upkeep] // belongs to the holder of the turn
 
 	ssi *ssi.Tracker
+
+	fallback error // why the logical clock replaces the hardware clock, or nil
 }
 
 // An upkeep is what the rare operations hand on to each other.
@@ -121,6 +125,9 @@ type Options struct {
 	// Reclaim says what becomes of memory that is needed no more.
 	Reclaim Reclaim
 
+	// Clock is the source of CSNs. [Manager.Clock] tells whether it was available.
+	Clock Clock
+
 	// Serializable are the sizes of what serializable transactions need. Its
 	// Block is this one, unless it is given.
 	Serializable ssi.Options
@@ -143,7 +150,7 @@ func With(o Options) *Manager {
 	} else {
 		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
 	}
-	m.clock.init()
+	m.clock.logical.init()
 	m.low.due.Store(m.lowStep())
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
@@ -151,6 +158,9 @@ func With(o Options) *Manager {
 	places := placesFor(runtime.GOMAXPROCS(0))
 	m.guards.init(m, places)
 	m.groups.init(places / 2)
+	if o.Clock == Hardware {
+		m.useHardware(tsc.Check())
+	}
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
 	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
@@ -210,7 +220,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 	if uint64(x)&m.blockMask != 0 {
 		if s := m.cached(x).Load(); s.has(x) { // fast path: nobody has touched the word
 			c := &s.words[x-s.first]
-			n := above(s.fresh, m.clock.draw())
+			n := m.clock.drawAbove(s.fresh)
 			// I1: if the word is still fresh, no reader has pushed since the draw.
 			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
 				atomic.StorePlain(cursor, uint64(x)+1) // I11: a stale cursor is harmless
@@ -231,7 +241,7 @@ func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 		if c == nil {
 			continue // somebody has guessed x and finished it, so long ago that its word is gone
 		}
-		n := above(s.fresh, m.clock.draw())
+		n := m.clock.drawAbove(s.fresh)
 		if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) { // I1, as on the fast path
 			return x
 		}
@@ -249,7 +259,7 @@ func (m *Manager) Commit(x core.Xid) error {
 	if s := m.cached(x).Load(); s.has(x) {
 		c := s.word(x, m.stride)
 		if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-			n := above(w, m.clock.draw()) // I1: after w was loaded
+			n := m.clock.drawAbove(w) // I1: after w was loaded
 			if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
 				return nil
 			}
@@ -267,7 +277,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 	if s := m.cached(x).Load(); s.has(x) {
 		c := s.word(x, m.stride)
 		if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-			n := above(w, m.clock.draw()) // I1: after w was loaded
+			n := m.clock.drawAbove(w) // I1: after w was loaded
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
 				return nil
 			}
@@ -353,8 +363,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 		if w.tag() == registered {
 			return false
 		}
-		n := above(w, m.clock.draw()) // after w was loaded: every push that w shows is below n
+		n := m.clock.drawAbove(w) // after w was loaded: every push that w shows is below n
 		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+			return true
+		}
+		if _, ok := m.overtake(s, c, w, tag, n); ok {
 			return true
 		}
 		if w = word(c.Load()); w.unfinished() {

@@ -109,6 +109,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				return true
 			}
 		}
+		var run sealRun
 		for ; s != nil && x < end; x++ {
 			c := s.cell(x, m.stride)
 			if c == nil {
@@ -119,7 +120,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			w := m.outcome(c)
 			for m.idle(x, w) && !s.reused() {
-				m.seal(c, w)
+				m.seal(s, c, w, &run)
 				w = word(c.Load())
 			}
 			if w.unfinished() || w.tag() != committed && s.reused() {

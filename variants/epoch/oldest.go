@@ -55,6 +55,7 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) {
 	d, high, at := m.capture()
 	oldest, known = high, true
+	var run sealRun
 	d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 		if c == nil {
 			oldest, active, known = x, true, m.first(x) // I4
@@ -63,7 +64,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 		w := word(c.Load())
 		for w.unfinished() && !s.reused() {
 			if m.idle(x, w) {
-				m.seal(c, w)
+				m.seal(s, c, w, &run)
 			} else if m.raise(c, w, at) { // I1: it finishes after the capture
 				break
 			}
@@ -85,6 +86,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 // earlier number would not do.
 func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
 	found = next
+	var run sealRun
 	d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 		if c == nil && !m.first(x) {
 			m.extend(x) // reserved after a gap: it needs a word to be sealed
@@ -101,7 +103,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 				return false
 			}
 			if m.idle(x, w) {
-				m.seal(c, w)
+				m.seal(s, c, w, &run)
 				continue
 			}
 			if m.raise(c, w, m.clock.present()) {

@@ -107,12 +107,15 @@ func (h *host) Status(x core.Xid) core.Status { return (*Manager)(h).Status(x) }
 // and returns its number. Lock-free: a retry is paid for by a reader's push.
 func (m *Manager) finishRegistered(x core.Xid, tag int) uint64 {
 	for {
-		_, c, w := m.dir.Load().load(x)
+		s, c, w := m.dir.Load().load(x)
 		if invariants.Enabled && w.tag() != registered {
 			panic("epoch: somebody has finished what was registered")
 		}
-		n := m.clock.draw() // after w was loaded (I1)
-		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, above(w, n)))) {
+		n := m.clock.drawAbove(w) // after w was loaded (I1)
+		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+			return n
+		}
+		if n, ok := m.overtake(s, c, w, tag, n); ok {
 			return n
 		}
 		m.count(finishRetries)

@@ -3,7 +3,6 @@ package epoch
 import (
 	"slices"
 
-	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -18,12 +17,13 @@ import (
 // A slot leaves the table only after it was closed, by a compare-and-swap from free.
 // So a slot that is held is in every table from then until its release (I7).
 type guards struct {
-	table  atomic.Pointer[[]*slot]
-	places []guardPlace
-	quiet  atomic.Bool // set by a prune, cleared by the next Retain; see Manager.blocked
-	clock  *clock
-	_      [80]byte
-	index  guardIndex
+	table     atomic.Pointer[[]*slot]
+	places    []guardPlace
+	quiet     atomic.Bool // set by a prune, cleared by the next Retain; see Manager.blocked
+	placement placement
+	clock     *clock
+	_         [80]byte
+	index     guardIndex
 }
 
 type guardPlace struct {
@@ -70,7 +70,7 @@ func (g *guards) acquire() *slot {
 	return g.search(place)
 }
 
-func (g *guards) place() *guardPlace { return &g.places[sync.Local(len(g.places))] }
+func (g *guards) place() *guardPlace { return &g.places[g.placement.index(len(g.places))] }
 
 // search is the slow path of acquire.
 func (g *guards) search(place *guardPlace) *slot {

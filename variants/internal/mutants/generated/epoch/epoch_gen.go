@@ -19,6 +19,7 @@ import (
 	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/internal/tsc"
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
@@ -261,10 +262,14 @@ func (m *Manager) idle(x core.Xid, w word) bool {
 }
 
 func (m *Manager) local() (*atomic.Uint64, core.Xid) {
+	return m.localBy(placement.index)
+}
+
+func (m *Manager) localBy(index func(placement, int) int) (*atomic.Uint64, core.Xid) {
 	if m.blockMask == 0 {
 		return nil, core.None
 	}
-	c := &m.cursors[sync.Local(len(m.cursors))].next
+	c := &m.cursors[index(m.placement, len(m.cursors))].next
 	return c, core.Xid(c.Load())
 }
 
@@ -272,44 +277,59 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 	switch fault.On {
 	case "epoch/begin-unmarked":
 		for {
-			_, c, w := m.load(x)
+			s, c, w := m.load(x)
 			if w.tag() != reserved {
 				return false
 			}
 			next := w.begun()
 			if tag == committed {
-				next = newWord(committed, above(w, m.clock.draw()))
+				next = newWord(committed, m.clock.drawAbove(w))
 			}
 			if tag == inProgress || c.CompareAndSwap(uint64(w), uint64(next)) {
 				return true
 			}
+			if tag == committed {
+				if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+					return true
+				}
+			}
 		}
 	case "epoch/begin-trusts-cursor":
 		for {
-			_, c, w := m.load(x)
+			s, c, w := m.load(x)
 			if w.tag() != reserved {
 				return w.tag() == inProgress
 			}
 			next := w.begun()
 			if tag == committed {
-				next = newWord(committed, above(w, m.clock.draw()))
+				next = newWord(committed, m.clock.drawAbove(w))
 			}
 			if c.CompareAndSwap(uint64(w), uint64(next)) {
 				return true
 			}
+			if tag == committed {
+				if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+					return true
+				}
+			}
 		}
 	default:
 		for {
-			_, c, w := m.load(x)
+			s, c, w := m.load(x)
 			if w.tag() != reserved {
 				return false
 			}
 			next := w.begun()
 			if tag == committed {
-				next = newWord(committed, above(w, m.clock.draw()))
+				next = newWord(committed, m.clock.drawAbove(w))
 			}
 			if c.CompareAndSwap(uint64(w), uint64(next)) {
 				return true
+			}
+			if tag == committed {
+				if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+					return true
+				}
 			}
 		}
 	}
@@ -417,24 +437,36 @@ func (m *Manager) roomFor(start core.Xid) *directory {
 	return d
 }
 
-func (m *Manager) seal(c *atomic.Uint64, w word) {
+func (m *Manager) seal(s *segment, c *atomic.Uint64, w word, run *sealRun) {
 	switch fault.On {
 	case "epoch/seal-overwrites":
-		n := m.clock.draw()
+		n := run.draw(&m.clock, s, w)
 		c.Store(uint64(newWord(sealed, n)))
 		return
 	case "epoch/seals-at-nothing":
-		n := m.clock.draw()
+		n := run.draw(&m.clock, s, w)
 		n = 0
 		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 			m.count(seals)
 		}
 	default:
-		n := m.clock.draw()
+		n := run.draw(&m.clock, s, w)
 		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 			m.count(seals)
 		}
 	}
+}
+
+type sealRun struct {
+	segment *segment
+	csn     uint64
+}
+
+func (r *sealRun) draw(c *clock, s *segment, w word) uint64 {
+	if !c.isHardware || r.segment != s || r.csn <= w.number() {
+		r.segment, r.csn = s, c.drawAbove(w)
+	}
+	return r.csn
 }
 
 type segmentCache [cachedSegments]atomic.Pointer[segment]
@@ -600,15 +632,15 @@ func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err err
 	}
 }
 
-type clock struct{ word atomic.Uint64 }
+type logicalClock struct{ word atomic.Uint64 }
 
 const firstTick = 2
 
-func (c *clock) init() {
+func (c *logicalClock) init() {
 	c.word.Store(firstTick << 1)
 }
 
-func (c *clock) capture() uint64 {
+func (c *logicalClock) capture() uint64 {
 	switch fault.On {
 	case "epoch/snapshot-unmarked":
 		w := c.word.Load()
@@ -632,7 +664,7 @@ func (c *clock) capture() uint64 {
 	}
 }
 
-func (c *clock) draw() uint64 {
+func (c *logicalClock) draw() uint64 {
 	switch fault.On {
 	case "epoch/draw-unseparated":
 		w := c.word.Load()
@@ -649,7 +681,11 @@ func (c *clock) draw() uint64 {
 	}
 }
 
-func (c *clock) tick(w uint64) uint64 {
+func (c *logicalClock) drawAbove(w word) uint64 {
+	return above(w, c.draw())
+}
+
+func (c *logicalClock) tick(w uint64) uint64 {
 	t := w>>1 + 1
 	next := t << 1
 	if t%eagerTicks != 0 {
@@ -659,11 +695,11 @@ func (c *clock) tick(w uint64) uint64 {
 	return t
 }
 
-func (c *clock) now() uint64 {
+func (c *logicalClock) now() uint64 {
 	return c.word.Load() >> 1
 }
 
-func (c *clock) present() uint64 {
+func (c *logicalClock) present() uint64 {
 	switch fault.On {
 	case "epoch/present-is-now":
 		w := c.word.Load()
@@ -674,7 +710,7 @@ func (c *clock) present() uint64 {
 	}
 }
 
-func (c *clock) fence() uint64 {
+func (c *logicalClock) fence() uint64 {
 	switch fault.On {
 	case "epoch/fence-open":
 		c.word.CompareAndSwap(0, 0)
@@ -690,6 +726,77 @@ func (c *clock) fence() uint64 {
 		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
 		return t
 	}
+}
+
+type Clock int
+
+const (
+	Logical Clock = iota
+	Hardware
+)
+
+func (c Clock) String() string {
+	return [...]string{"logical", "hardware"}[c]
+}
+
+func (m *Manager) Clock() (Clock, error) {
+	if m.clock.isHardware {
+		return Hardware, nil
+	}
+	return Logical, m.fallback
+}
+
+func (m *Manager) useHardware(skew uint64, err error) {
+	if m.fallback = err; err != nil {
+		return
+	}
+	m.clock.isHardware = true
+	m.clock.hardware.init(skew)
+	m.placement, m.guards.placement = byProcessor, byProcessor
+}
+
+type clock struct {
+	logical    logicalClock
+	hardware   hardwareClock
+	isHardware bool
+}
+
+func (c *clock) capture() uint64 {
+	return c.either((*logicalClock).capture, (*hardwareClock).capture)
+}
+
+func (c *clock) draw() uint64 {
+	return c.either((*logicalClock).draw, (*hardwareClock).draw)
+}
+
+func (c *clock) now() uint64 {
+	return c.either((*logicalClock).now, (*hardwareClock).draw)
+}
+
+func (c *clock) present() uint64 {
+	return c.either((*logicalClock).present, (*hardwareClock).capture)
+}
+
+func (c *clock) fence() uint64 {
+	return c.either((*logicalClock).fence, (*hardwareClock).fence)
+}
+
+func (c *clock) either(logical func(*logicalClock) uint64, hardware func(*hardwareClock) uint64) uint64 {
+	if c.isHardware {
+		return hardware(&c.hardware)
+	}
+	return logical(&c.logical)
+}
+
+func (c *clock) drawAbove(w word) uint64 {
+	return c.eitherAbove(w, (*logicalClock).drawAbove, (*hardwareClock).drawAbove)
+}
+
+func (c *clock) eitherAbove(w word, logical func(*logicalClock, word) uint64, hardware func(*hardwareClock, word) uint64) uint64 {
+	if c.isHardware {
+		return hardware(&c.hardware, w)
+	}
+	return logical(&c.logical, w)
 }
 
 type scan struct {
@@ -1140,6 +1247,7 @@ const wordsKept = 4
 
 func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 	i := sc.decided
+	var run sealRun
 	for last := word(0); i < len(s.words); i++ {
 		if i%8 == 0 {
 			n, newest := committedRun(s.words[i:])
@@ -1157,7 +1265,7 @@ func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 			w = d.m.resolve(c, w)
 		}
 		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-			d.m.seal(c, w)
+			d.m.seal(s, c, w, &run)
 			w = word(c.Load())
 		}
 		if !w.decided() {
@@ -1895,7 +2003,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "push-retries", Value: m.tally.Sum(pushRetries), Meaning: "the word that a reader was about to push had changed: it looked again"},
 		{Name: "finish-retries", Value: m.tally.Sum(finishRetries), Meaning: "a reader pushed between a finish's draw and its compare-and-swap: it drew again"},
 		{Name: "snapshot-retries", Value: m.tally.Sum(snapshotRetries), Meaning: "a block was allocated, or the directory changed, while a snapshot was captured: it captured again"},
-		{Name: "ticks", Value: m.clock.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
+		{Name: "ticks", Value: m.clock.logical.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
 		{Name: "blocks", Value: (next + m.blockMask - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
 		{Name: "blocks-lost", Value: m.tally.Sum(blocksLost), Meaning: "a new block found its cursor taken by another goroutine's: all but its first xid are left to be sealed"},
 		{Name: "seals", Value: m.tally.Sum(seals), Meaning: "a walk or a collapse had to get past an xid that was set aside, and gave it up: a compare-and-swap, and a begin there finds another"},
@@ -2312,6 +2420,7 @@ type Manager struct {
 	cursors   []cursor
 	newest    int
 	recycle   bool
+	placement placement
 	tally     *sync.Tally
 	_         [48]byte
 	cache     segmentCache
@@ -2320,7 +2429,7 @@ type Manager struct {
 	low       lowMark
 	_         [112]byte
 	clock     clock
-	_         [120]byte
+	_         [96]byte
 	oldest    atomic.Uint64
 	horizon   atomic.Pointer[horizon]
 	collapsed atomic.Uint64
@@ -2335,6 +2444,7 @@ type Manager struct {
 	turn      sync.Mutex
 	upkeep    sync.Cell[upkeep]
 	ssi       *ssi.Tracker
+	fallback  error
 }
 
 type upkeep struct {
@@ -2366,6 +2476,7 @@ type Options struct {
 	Cursors      int
 	Fan          int
 	Reclaim      Reclaim
+	Clock        Clock
 	Serializable ssi.Options
 }
 
@@ -2385,7 +2496,7 @@ func With(o Options) *Manager {
 	} else {
 		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
 	}
-	m.clock.init()
+	m.clock.logical.init()
 	m.low.due.Store(m.lowStep())
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
@@ -2393,6 +2504,9 @@ func With(o Options) *Manager {
 	places := placesFor(runtime.GOMAXPROCS(0))
 	m.guards.init(m, places)
 	m.groups.init(places / 2)
+	if o.Clock == Hardware {
+		m.useHardware(tsc.Check())
+	}
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
 	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
@@ -2506,7 +2620,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 		if uint64(x)&m.blockMask != 0 {
 			if s := m.cached(x).Load(); s.has(x) {
 				c := &s.words[x-s.first]
-				n := above(s.fresh, m.clock.draw())
+				n := m.clock.drawAbove(s.fresh)
 				if word(c.Load()) == s.fresh {
 					c.Store(uint64(newWord(committed, n)))
 					atomic.StorePlain(cursor, uint64(x)+1)
@@ -2533,7 +2647,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 		if uint64(x)&m.blockMask != 0 {
 			if s := m.cached(x).Load(); s.has(x) {
 				c := &s.words[x-s.first]
-				n := above(s.fresh, m.clock.draw())
+				n := m.clock.drawAbove(s.fresh)
 				if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
 					atomic.StorePlain(cursor, uint64(x)+1)
 					return x
@@ -2556,7 +2670,7 @@ func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 			if c == nil {
 				continue
 			}
-			n := above(s.fresh, m.clock.draw())
+			n := m.clock.drawAbove(s.fresh)
 			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
 				return x
 			}
@@ -2574,7 +2688,7 @@ func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 			if c == nil {
 				continue
 			}
-			n := above(s.fresh, m.clock.draw())
+			n := m.clock.drawAbove(s.fresh)
 			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
 				return x
 			}
@@ -2591,7 +2705,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if again := word(c.Load()); again.tag() == inProgress {
 					w = again
 				}
@@ -2605,7 +2719,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
 					return nil
 				}
@@ -2631,7 +2745,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.Store(uint64(newWord(committed, n))); true {
 					return nil
 				}
@@ -2642,7 +2756,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.Store(uint64(newWord(committed, n))); true {
 					return nil
 				}
@@ -2664,7 +2778,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); (w.tag() == inProgress || w.tag() == registered) && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
 					return nil
 				}
@@ -2675,7 +2789,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
 					return nil
 				}
@@ -2686,7 +2800,7 @@ func (m *Manager) Commit(x core.Xid) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
 					return nil
 				}
@@ -2706,7 +2820,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if again := word(c.Load()); again.tag() == inProgress {
 					w = again
 				}
@@ -2720,7 +2834,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
 					return nil
 				}
@@ -2746,7 +2860,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if tag == aborted {
 					n = 0
 				}
@@ -2760,7 +2874,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.Store(uint64(newWord(tag, n))); true {
 					return nil
 				}
@@ -2771,7 +2885,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.Store(uint64(newWord(tag, n))); true {
 					return nil
 				}
@@ -2793,7 +2907,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); (w.tag() == inProgress || w.tag() == registered) && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
 					return nil
 				}
@@ -2804,7 +2918,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.Store(uint64(newWord(tag, n))); true {
 					return nil
 				}
@@ -2815,7 +2929,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
 					return nil
 				}
@@ -2826,7 +2940,7 @@ func (m *Manager) decide(op string, x core.Xid, tag int) error {
 		if s := m.cached(x).Load(); s.has(x) {
 			c := s.word(x, m.stride)
 			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := above(w, m.clock.draw())
+				n := m.clock.drawAbove(w)
 				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
 					return nil
 				}
@@ -2981,11 +3095,14 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if word(c.Load()).unfinished() {
 				w = word(c.Load())
 			}
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -3006,8 +3123,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -3036,6 +3156,9 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 				m.clock.fence()
 				return true
 			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
+				return true
+			}
 			if w = word(c.Load()); w.unfinished() {
 				m.count(finishRetries)
 			}
@@ -3054,11 +3177,14 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if tag == aborted {
 				n = 0
 			}
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -3079,7 +3205,7 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			c.Store(uint64(newWord(tag, n)))
 			return true
 		}
@@ -3097,8 +3223,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if false {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -3119,8 +3248,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -3141,8 +3273,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -3163,8 +3298,11 @@ func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
 			if w.tag() == registered {
 				return false
 			}
-			n := above(w, m.clock.draw())
+			n := m.clock.drawAbove(w)
 			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+				return true
+			}
+			if _, ok := m.overtake(s, c, w, tag, n); ok {
 				return true
 			}
 			if w = word(c.Load()); w.unfinished() {
@@ -4767,6 +4905,80 @@ func (s *slot) Release(token uint64) bool {
 	}
 }
 
+type hardwareClock struct {
+	base uint64
+	skew uint64
+}
+
+const csnLimit = 1 << (64 - tagBits)
+
+const counterRegressed = "epoch: the time stamp counter went backwards; use the logical clock on a machine that is suspended or migrated"
+
+func (c *hardwareClock) init(skew uint64) {
+	c.skew = skew
+	c.base = tsc.Read() - skew - firstTick
+}
+
+func (c *hardwareClock) read() uint64 {
+	n := tsc.Read() - c.base
+	if n >= csnLimit {
+		panic(counterRegressed + ", or the manager has used up its CSNs")
+	}
+	return n
+}
+
+func (c *hardwareClock) await(n uint64) {
+	for c.read() < n {
+	}
+}
+
+func (c *hardwareClock) capture() uint64 {
+	n := c.read()
+	if c.skew > 0 {
+		c.await(n + c.skew)
+	}
+	return n
+}
+
+func (c *hardwareClock) draw() uint64 {
+	n := c.read()
+	if c.skew > 1 {
+		c.await(n + c.skew - 1)
+	}
+	return n
+}
+
+func (c *hardwareClock) drawAbove(w word) uint64 {
+	n := c.draw()
+	if n <= w.number() {
+		panic(counterRegressed)
+	}
+	return n
+}
+
+func (c *hardwareClock) fence() uint64 {
+	var barrier atomic.Uint64
+	barrier.Store(1)
+	return c.capture()
+}
+
+func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint64) (uint64, bool) {
+	if !m.clock.isHardware {
+		return 0, false
+	}
+	for retries := uint64(1); ; retries++ {
+		pushed := word(c.Load())
+		if pushed.tag() != w.tag() || s.reused() {
+			return 0, false
+		}
+		n = max(n, pushed.number()+1)
+		if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+			m.tally.Add(finishRetries, retries)
+			return n, true
+		}
+	}
+}
+
 type horizon struct {
 	xid    core.Xid
 	number uint64
@@ -5012,6 +5224,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5022,7 +5235,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for false {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5059,6 +5272,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5069,6 +5283,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
+					_ = run
 					w = newWord(sealed, 0)
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5105,6 +5320,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5115,7 +5331,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5153,6 +5369,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5163,7 +5380,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5200,6 +5417,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5210,7 +5428,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5247,6 +5465,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5257,7 +5476,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() {
@@ -5294,6 +5513,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 					return true
 				}
 			}
+			var run sealRun
 			for ; s != nil && x < end; x++ {
 				c := s.cell(x, m.stride)
 				if c == nil {
@@ -5304,7 +5524,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -6045,6 +6265,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 	case "epoch/oldest-since-ignores-csn":
 		d, high, at := m.capture()
 		oldest, known = high, true
+		var run sealRun
 		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil {
 				oldest, active, known = x, true, m.first(x)
@@ -6053,7 +6274,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6070,6 +6291,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 	case "epoch/oldest-since-unpushed":
 		d, high, at := m.capture()
 		oldest, known = high, true
+		var run sealRun
 		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil {
 				oldest, active, known = x, true, m.first(x)
@@ -6078,7 +6300,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 				} else {
 					break
 				}
@@ -6095,6 +6317,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 	case "epoch/oldest-since-forgotten":
 		d, high, at := m.capture()
 		oldest, known = high, true
+		var run sealRun
 		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil {
 				oldest, active, known = x, true, m.first(x)
@@ -6103,7 +6326,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6120,6 +6343,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 	case "epoch/oldest-since-trusts-reused":
 		d, high, at := m.capture()
 		oldest, known = high, true
+		var run sealRun
 		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil {
 				oldest, active, known = x, true, m.first(x)
@@ -6128,7 +6352,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6145,6 +6369,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 	default:
 		d, high, at := m.capture()
 		oldest, known = high, true
+		var run sealRun
 		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil {
 				oldest, active, known = x, true, m.first(x)
@@ -6153,7 +6378,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6174,6 +6399,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 	switch fault.On {
 	case "epoch/oldest-names-reserved":
 		found = next
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil && !m.first(x) {
 				m.extend(x)
@@ -6190,7 +6416,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if false {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6203,6 +6429,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		return found, active
 	case "epoch/oldest-passes-unsealed":
 		found = next
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil && !m.first(x) {
 				m.extend(x)
@@ -6219,6 +6446,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
+					_ = run
 					return true
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6231,6 +6459,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		return found, active
 	case "epoch/oldest-names-wordless":
 		found = next
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if false {
 				m.extend(x)
@@ -6247,7 +6476,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6261,6 +6490,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 	case "epoch/oldest-pushes-early":
 		found = next
 		early := m.clock.present()
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil && !m.first(x) {
 				m.extend(x)
@@ -6277,7 +6507,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					continue
 				}
 				if m.raise(c, w, early) {
@@ -6290,6 +6520,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		return found, active
 	case "epoch/oldest-unpushed":
 		found = next
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil && !m.first(x) {
 				m.extend(x)
@@ -6306,7 +6537,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					continue
 				}
 				if true {
@@ -6319,6 +6550,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		return found, active
 	case "epoch/oldest-trusts-reused":
 		found = next
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil && !m.first(x) {
 				m.extend(x)
@@ -6335,7 +6567,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6348,6 +6580,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		return found, active
 	default:
 		found = next
+		var run sealRun
 		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
 			if c == nil && !m.first(x) {
 				m.extend(x)
@@ -6364,7 +6597,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(c, w)
+					m.seal(s, c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6439,6 +6672,32 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 		return core.None, false
 	}
 	return core.Xid(x), true
+}
+
+type placement bool
+
+const (
+	byStack     placement = false
+	byProcessor placement = true
+)
+
+func (p placement) index(n int) int {
+	return p.either(n, stackIndex, processorIndex)
+}
+
+func (p placement) either(n int, stack, processor func(int) int) int {
+	if p == byStack {
+		return stack(n)
+	}
+	return processor(n)
+}
+
+func stackIndex(n int) int {
+	return sync.Local(n)
+}
+
+func processorIndex(n int) int {
+	return sync.Processor(n)
 }
 
 type prune struct{ word atomic.Uint64 }
@@ -7395,12 +7654,15 @@ func (h *host) Status(x core.Xid) core.Status {
 
 func (m *Manager) finishRegistered(x core.Xid, tag int) uint64 {
 	for {
-		_, c, w := m.dir.Load().load(x)
+		s, c, w := m.dir.Load().load(x)
 		if invariants.Enabled && w.tag() != registered {
 			panic("epoch: somebody has finished what was registered")
 		}
-		n := m.clock.draw()
-		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, above(w, n)))) {
+		n := m.clock.drawAbove(w)
+		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
+			return n
+		}
+		if n, ok := m.overtake(s, c, w, tag, n); ok {
 			return n
 		}
 		m.count(finishRetries)
@@ -7734,12 +7996,13 @@ func (t *trie) firstAbove(in *node, level uint, index, n uint64, passed *uint64)
 }
 
 type guards struct {
-	table  atomic.Pointer[[]*slot]
-	places []guardPlace
-	quiet  atomic.Bool
-	clock  *clock
-	_      [80]byte
-	index  guardIndex
+	table     atomic.Pointer[[]*slot]
+	places    []guardPlace
+	quiet     atomic.Bool
+	placement placement
+	clock     *clock
+	_         [80]byte
+	index     guardIndex
 }
 
 type guardPlace struct {
@@ -7787,7 +8050,7 @@ func (g *guards) acquire() *slot {
 }
 
 func (g *guards) place() *guardPlace {
-	return &g.places[sync.Local(len(g.places))]
+	return &g.places[g.placement.index(len(g.places))]
 }
 
 func (g *guards) search(place *guardPlace) *slot {
@@ -9004,4 +9267,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xe3672dcf6433b64b
+const Edits = 0x3adbebd89fc5e2bb

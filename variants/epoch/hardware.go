@@ -1,0 +1,113 @@
+package epoch
+
+import (
+	"xidlab/internal/sync/atomic"
+	"xidlab/internal/tsc"
+)
+
+// A hardwareClock takes CSNs from the time stamp counter, and writes no shared memory.
+//
+// # Why it keeps I3
+//
+// Package tsc promises b + skew > a for a reading b that follows a reading a. So once a
+// thread has read n + skew, every later reading is above n; once it has read one tick less,
+// every later reading is at least n. A capture waits for the first, and a draw for the
+// second. (Adding one to draws would not replace the wait: a snapshot that ties with an
+// earlier commit would miss it.) With skew 0 neither waits.
+//
+// Calls that do not overlap therefore return ascending CSNs, and strictly so after a
+// capture. Ordering all calls by CSN, draws before captures, is then a linearization, so
+// each call has an instant, as on the logical clock. Readings are fenced, which keeps that
+// instant after the caller's earlier loads (I1, I5, I16) and before its later ones (I5, I7).
+//
+// A capture is above every earlier CSN of a snapshot or a bound. So it also serves as
+// present, as the bound of a refused group (I12) and, after a barrier, as fence (I10, I13).
+type hardwareClock struct {
+	base uint64 // the counter at CSN 0
+	skew uint64
+}
+
+// csnLimit is the first CSN that does not fit a word. At 3 GHz it is twelve years away.
+const csnLimit = 1 << (64 - tagBits)
+
+const counterRegressed = "epoch: the time stamp counter went backwards; use the logical clock on a machine that is suspended or migrated"
+
+func (c *hardwareClock) init(skew uint64) {
+	c.skew = skew
+	c.base = tsc.Read() - skew - firstTick // no CPU reads a CSN below firstTick
+}
+
+// read returns the counter as a CSN. Other CPUs may not have reached it yet.
+func (c *hardwareClock) read() uint64 {
+	n := tsc.Read() - c.base
+	if n >= csnLimit { // also below base
+		panic(counterRegressed + ", or the manager has used up its CSNs")
+	}
+	return n
+}
+
+// await returns once the counter has reached n.
+func (c *hardwareClock) await(n uint64) {
+	for c.read() < n {
+	}
+}
+
+func (c *hardwareClock) capture() uint64 {
+	n := c.read()
+	if c.skew > 0 {
+		c.await(n + c.skew) // I3: every later reading is above n
+	}
+	return n
+}
+
+func (c *hardwareClock) draw() uint64 {
+	n := c.read()
+	if c.skew > 1 {
+		c.await(n + c.skew - 1) // I3: every later reading is at least n
+	}
+	return n
+}
+
+// drawAbove checks I1 in every build, because here it rests on the machine. A commit at or
+// below the bound would change an answer that a snapshot has given.
+func (c *hardwareClock) drawAbove(w word) uint64 {
+	n := c.draw()
+	if n <= w.number() {
+		panic(counterRegressed)
+	}
+	return n
+}
+
+func (c *hardwareClock) fence() uint64 {
+	var barrier atomic.Uint64
+	barrier.Store(1) // I10: the fences of a reading do not drain plain stores
+	return c.capture()
+}
+
+// overtake retries a commit or abort whose compare-and-swap of c from w, with CSN n, has
+// failed. It returns the final CSN, or false if the clock is logical or c has changed by
+// more than pushes. The word is in s, if in any segment.
+//
+// On the hardware clock every Status, OldestActive and RolledBack of an active xid pushes.
+// A retry that read the counter again would give such a poller the time for its next push,
+// each time. This one reads no counter: it takes the CSN just above the bound.
+//
+// The instant of the commit is then the later of two: its own draw, and the end of the
+// capture that the bound came from. Both lie within the call. Every reader that answered
+// "in progress" did so as of its own capture, which is at or below the bound (I17).
+func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint64) (uint64, bool) {
+	if !m.clock.isHardware {
+		return 0, false
+	}
+	for retries := uint64(1); ; retries++ {
+		pushed := word(c.Load())
+		if pushed.tag() != w.tag() || s.reused() { // I13: it may be another xid's
+			return 0, false
+		}
+		n = max(n, pushed.number()+1) // I3: every capture from now on is above the bound
+		if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+			m.tally.Add(finishRetries, retries)
+			return n, true
+		}
+	}
+}
