@@ -9,16 +9,15 @@ const counterOrigin = 1 << 62
 
 // A counter models the processor's time stamp counter. Its values count from counterOrigin.
 //
-// Each execution chooses one of two extremes. A counter that leads returns a value above all
-// earlier ones. A counter that lags returns the smallest value that the skew allows, and
-// advances only while a thread polls it.
+// The search tries two extremes for each thread. A counter that leads returns a value above
+// all earlier ones. A counter that lags returns the smallest value that the skew allows.
 //
 // Readings are dependent accesses, but neither barriers nor synchronization. A thread's
 // consecutive readings, such as those of a wait, increase by one and are a single step.
 type counter struct {
 	header
 	last, highest uint64
-	chosen, lags  bool
+	chosen, lags  mask // of threads
 	polling       pollPosition // of the last reading
 }
 
@@ -45,16 +44,18 @@ func ReadCounter() uint64 {
 
 func (x *Execution) readCounter(c *counter) {
 	position := func() pollPosition { return pollPosition{x.cur.id, int(x.cur.op), len(x.events)} }
-	if c.chosen && c.polling == position() {
+	self := bit(x.cur.id)
+	if c.chosen&self != 0 && c.polling == position() {
 		c.last++
 		return
 	}
 	x.access(&c.header, sample, "Counter")
-	if !c.chosen {
-		c.chosen, c.lags = true, Choose(2) == 1
+	if c.chosen&self == 0 {
+		c.chosen |= self
+		c.lags |= self * mask(Choose(2))
 	}
 	c.last, c.polling = c.highest+1, position()
-	if c.lags {
+	if c.lags&self != 0 {
 		c.last -= CounterSkew
 	}
 	if x.detailed {

@@ -138,27 +138,23 @@ func (m *Manager) roomFor(start core.Xid) *directory {
 // seal makes sure that the xid whose word w, loaded from c, is reserved is never
 // handed out. It counts as committed from then on, since a draw is what a
 // snapshot is compared with; but it holds no horizon back. If w has changed it
-// does nothing. The word is in s, and run belongs to the caller's scan.
-func (m *Manager) seal(s *segment, c *atomic.Uint64, w word, run *sealRun) {
-	n := run.draw(&m.clock, s, w)
+// does nothing. The run belongs to the caller's scan.
+func (m *Manager) seal(c *atomic.Uint64, w word, run *sealRun) {
+	n := run.draw(&m.clock, w)
 	if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 		m.count(seals)
 	}
 }
 
-// A sealRun lets one scan seal many words of a segment with one reading of the hardware
-// clock. The scan must have read its limit before, so all these xids were allocated by then.
-type sealRun struct {
-	segment *segment
-	csn     uint64
-}
+// A sealRun lets one scan seal many words with one reading of the hardware clock. The scan
+// must keep to a directory and a limit that it has loaded before. Then each of these words
+// existed at the reading, so a reader that has found it reserved since has pushed it (I17).
+type sealRun struct{ csn uint64 }
 
-// draw returns the CSN at which to seal w, a word of s.
-func (r *sealRun) draw(c *clock, s *segment, w word) uint64 {
-	// I17: a reader that saw the xid reserved at csn or later has pushed w that far. That
-	// holds only since s was installed, because a reader without a word cannot push (I4).
-	if !c.isHardware || r.segment != s || r.csn <= w.number() {
-		r.segment, r.csn = s, c.drawAbove(w) // after w was loaded (I1)
+// draw returns the CSN at which to seal w.
+func (r *sealRun) draw(c *clock, w word) uint64 {
+	if !c.isHardware || r.csn <= w.number() {
+		r.csn = c.drawAbove(w) // after w was loaded (I1)
 	}
 	return r.csn
 }

@@ -12,7 +12,7 @@ const (
 	//
 	// It needs linux/amd64, and counters that pass a check. The first manager of a process
 	// runs the check, which takes milliseconds on an idle machine and gives up after about
-	// three seconds. If it fails, managers use the Logical clock: see [Manager.Clock].
+	// three seconds. If it fails, managers use the Logical clock: see [Manager.Fallback].
 	//
 	// The counters must stay as they were checked. Do not choose Hardware if the machine
 	// may be suspended or migrated, or the process moved to other CPUs. A manager that
@@ -22,14 +22,17 @@ const (
 
 func (c Clock) String() string { return [...]string{"logical", "hardware"}[c] }
 
-// Clock returns the clock in use, which never changes. If [Options.Clock] asked for Hardware
-// and that is unavailable, it returns Logical and the cause.
-func (m *Manager) Clock() (Clock, error) {
+// Clock returns the clock in use, which never changes.
+func (m *Manager) Clock() Clock {
 	if m.clock.isHardware {
-		return Hardware, nil
+		return Hardware
 	}
-	return Logical, m.fallback
+	return Logical
 }
+
+// Fallback returns why the Logical clock is in use although [Options.Clock] asked for
+// Hardware. It returns nil if the manager has the clock that was asked for.
+func (m *Manager) Fallback() error { return m.fallback }
 
 // useHardware switches a new manager to the hardware clock, given the result of tsc.Check.
 func (m *Manager) useHardware(skew uint64, err error) {

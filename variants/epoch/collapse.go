@@ -207,7 +207,7 @@ func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 			w = d.m.resolve(c, w)
 		}
 		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-			d.m.seal(s, c, w, &run) // others have taken so many since; nobody else need come by
+			d.m.seal(c, w, &run) // others have taken so many since; nobody else need come by
 			w = word(c.Load())
 		}
 		if !w.decided() {

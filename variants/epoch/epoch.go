@@ -125,7 +125,7 @@ type Options struct {
 	// Reclaim says what becomes of memory that is needed no more.
 	Reclaim Reclaim
 
-	// Clock is the source of CSNs. [Manager.Clock] tells whether it was available.
+	// Clock is the source of CSNs. [Manager.Fallback] tells whether it was available.
 	Clock Clock
 
 	// Serializable are the sizes of what serializable transactions need. Its

@@ -120,7 +120,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 			}
 			w := m.outcome(c)
 			for m.idle(x, w) && !s.reused() {
-				m.seal(s, c, w, &run)
+				m.seal(c, w, &run)
 				w = word(c.Load())
 			}
 			if w.unfinished() || w.tag() != committed && s.reused() {

@@ -64,7 +64,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 		w := word(c.Load())
 		for w.unfinished() && !s.reused() {
 			if m.idle(x, w) {
-				m.seal(s, c, w, &run)
+				m.seal(c, w, &run)
 			} else if m.raise(c, w, at) { // I1: it finishes after the capture
 				break
 			}
@@ -103,7 +103,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 				return false
 			}
 			if m.idle(x, w) {
-				m.seal(s, c, w, &run)
+				m.seal(c, w, &run)
 				continue
 			}
 			if m.raise(c, w, m.clock.present()) {

@@ -67,6 +67,10 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		if r.execute(w, at) {
 			break
 		}
+		// A later CSN needs no new walk once the set is closed or swept, only no guard.
+		if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+			break
+		}
 	}
 	if m.waiting.Load() {
 		m.waiting.Store(false)
@@ -129,7 +133,11 @@ func (m *Manager) pruneDeferred() {
 		r.below = d.below
 		r.condemn(d.at)
 	}
-	for !r.execute(r.prune.word.Load(), m.clock.fence()) {
+	for {
+		w, at := r.prune.word.Load(), m.clock.fence()
+		if r.execute(w, at) || r.overtake(at, nil) {
+			break
+		}
 	}
 	// Not before: a Release that sees that nothing waits any more returns, and
 	// what its guard kept must have been forgotten by then.

@@ -79,3 +79,15 @@ func backgrounds(m core.Manager) []background {
 	}
 	return list
 }
+
+// polled names the operations that a poller interrupts at each reading of the time stamp
+// counter. A reading is slow enough for a poller on another CPU to complete a call.
+var polled = []string{"AllocateCommitted", "Commit", "Rollback", "CommitGroup", "CommitSerializable", "PruneAborted", "Release"}
+
+// poll asks about the operation's transactions, an abort, and the last two xids allocated.
+func (f *fixture) poll() {
+	next := f.PeekNext()
+	for _, x := range [...]core.Xid{f.targets[0], f.targets[1], f.aborted, next - 1, max(next, 2) - 2} {
+		f.Status(x)
+	}
+}

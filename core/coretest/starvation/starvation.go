@@ -5,6 +5,7 @@
 // operation, each background thread runs a round, such as a whole transaction. A retry loop
 // around constant work fits between two interruptions. A retry loop around a walk of a
 // large state does not, and reaches the limit. The schedule is fixed, so results repeat.
+// A commit, abort or prune that reads the time stamp counter is also polled during every reading.
 //
 // Steps are visible only with -tags sim, in managers that use xidlab/internal/sync or are
 // built by xbench explore -with. Work on plain memory counts as no step. Nothing else in the
@@ -164,6 +165,9 @@ func (s scenario) run(open func() core.Manager, limit int) (r Result, err error)
 		pace := sched.Pace{First: f.call, Period: Period, Limit: limit}
 		if f.call == 0 {
 			pace.First = Period // a head start, or a vacuum would clear the state first
+		}
+		if slices.Contains(polled, s.op.name) {
+			pace.AtReading = f.poll
 		}
 		steps, ok := p.Call(pace, s.op.prepare(f))
 		r.Steps, r.Starved = max(r.Steps, steps), !ok

@@ -32,6 +32,8 @@ var Faults = slices.Concat(
 	faultsOf("epoch-recycle", smallEpoch(epoch.Options{Block: 1, Fan: 2, Reclaim: epoch.Recycle})),
 	faultsOf("epoch-recycle-blocks", smallEpoch(epoch.Options{Block: 2, Cursors: 1, Fan: 2, Reclaim: epoch.Recycle})),
 	faultsOf("epoch-starvation", smallEpoch(epoch.Options{Block: 1, Fan: 2, Reclaim: epoch.Recycle})),
+	faultsOf("epoch-tsc", smallEpoch(epoch.Options{Block: 2, Cursors: 2, Clock: epoch.Hardware})),
+	faultsOf("epoch-tsc-recycle", smallEpoch(epoch.Options{Block: 1, Fan: 2, Reclaim: epoch.Recycle, Clock: epoch.Hardware})),
 	faultsOf("sharded", func() core.Manager { return sharded.With(2, ssi.Small()) }),
 	faultsOf("ssi", smallEpoch(epoch.Options{Block: 1})), // these need commits that share a CSN
 	faultsOf("rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),

@@ -437,36 +437,41 @@ func (m *Manager) roomFor(start core.Xid) *directory {
 	return d
 }
 
-func (m *Manager) seal(s *segment, c *atomic.Uint64, w word, run *sealRun) {
+func (m *Manager) seal(c *atomic.Uint64, w word, run *sealRun) {
 	switch fault.On {
 	case "epoch/seal-overwrites":
-		n := run.draw(&m.clock, s, w)
+		n := run.draw(&m.clock, w)
 		c.Store(uint64(newWord(sealed, n)))
 		return
 	case "epoch/seals-at-nothing":
-		n := run.draw(&m.clock, s, w)
+		n := run.draw(&m.clock, w)
 		n = 0
 		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 			m.count(seals)
 		}
 	default:
-		n := run.draw(&m.clock, s, w)
+		n := run.draw(&m.clock, w)
 		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
 			m.count(seals)
 		}
 	}
 }
 
-type sealRun struct {
-	segment *segment
-	csn     uint64
-}
+type sealRun struct{ csn uint64 }
 
-func (r *sealRun) draw(c *clock, s *segment, w word) uint64 {
-	if !c.isHardware || r.segment != s || r.csn <= w.number() {
-		r.segment, r.csn = s, c.drawAbove(w)
+func (r *sealRun) draw(c *clock, w word) uint64 {
+	switch fault.On {
+	case "epoch/tsc-seal-ignores-push":
+		if r.csn == 0 {
+			r.csn = c.drawAbove(w)
+		}
+		return r.csn
+	default:
+		if !c.isHardware || r.csn <= w.number() {
+			r.csn = c.drawAbove(w)
+		}
+		return r.csn
 	}
-	return r.csn
 }
 
 type segmentCache [cachedSegments]atomic.Pointer[segment]
@@ -739,11 +744,15 @@ func (c Clock) String() string {
 	return [...]string{"logical", "hardware"}[c]
 }
 
-func (m *Manager) Clock() (Clock, error) {
+func (m *Manager) Clock() Clock {
 	if m.clock.isHardware {
-		return Hardware, nil
+		return Hardware
 	}
-	return Logical, m.fallback
+	return Logical
+}
+
+func (m *Manager) Fallback() error {
+	return m.fallback
 }
 
 func (m *Manager) useHardware(skew uint64, err error) {
@@ -770,11 +779,21 @@ func (c *clock) draw() uint64 {
 }
 
 func (c *clock) now() uint64 {
-	return c.either((*logicalClock).now, (*hardwareClock).draw)
+	switch fault.On {
+	case "epoch/tsc-now-no-wait":
+		return c.either((*logicalClock).now, (*hardwareClock).read)
+	default:
+		return c.either((*logicalClock).now, (*hardwareClock).draw)
+	}
 }
 
 func (c *clock) present() uint64 {
-	return c.either((*logicalClock).present, (*hardwareClock).capture)
+	switch fault.On {
+	case "epoch/tsc-present-ties":
+		return c.either((*logicalClock).present, (*hardwareClock).draw)
+	default:
+		return c.either((*logicalClock).present, (*hardwareClock).capture)
+	}
 }
 
 func (c *clock) fence() uint64 {
@@ -1265,7 +1284,7 @@ func (s *segment) look(d *directory, first core.Xid, sc *scan) {
 			w = d.m.resolve(c, w)
 		}
 		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-			d.m.seal(s, c, w, &run)
+			d.m.seal(c, w, &run)
 			w = word(c.Load())
 		}
 		if !w.decided() {
@@ -4920,11 +4939,20 @@ func (c *hardwareClock) init(skew uint64) {
 }
 
 func (c *hardwareClock) read() uint64 {
-	n := tsc.Read() - c.base
-	if n >= csnLimit {
-		panic(counterRegressed + ", or the manager has used up its CSNs")
+	switch fault.On {
+	case "epoch/tsc-no-base":
+		n := tsc.Read()
+		if false {
+			panic(counterRegressed + ", or the manager has used up its CSNs")
+		}
+		return n
+	default:
+		n := tsc.Read() - c.base
+		if n >= csnLimit {
+			panic(counterRegressed + ", or the manager has used up its CSNs")
+		}
+		return n
 	}
-	return n
 }
 
 func (c *hardwareClock) await(n uint64) {
@@ -4933,19 +4961,55 @@ func (c *hardwareClock) await(n uint64) {
 }
 
 func (c *hardwareClock) capture() uint64 {
-	n := c.read()
-	if c.skew > 0 {
-		c.await(n + c.skew)
+	switch fault.On {
+	case "epoch/tsc-capture-no-wait":
+		n := c.read()
+		if false {
+			c.await(n + c.skew)
+		}
+		return n
+	case "epoch/tsc-capture-ties":
+		n := c.read()
+		if c.skew > 0 {
+			c.await(n + c.skew - 1)
+		}
+		return n
+	case "epoch/tsc-draw-adds-one":
+		n := c.read()
+		if c.skew > 0 {
+			c.await(n + c.skew - 1)
+		}
+		return n
+	default:
+		n := c.read()
+		if c.skew > 0 {
+			c.await(n + c.skew)
+		}
+		return n
 	}
-	return n
 }
 
 func (c *hardwareClock) draw() uint64 {
-	n := c.read()
-	if c.skew > 1 {
-		c.await(n + c.skew - 1)
+	switch fault.On {
+	case "epoch/tsc-draw-no-wait":
+		n := c.read()
+		if false {
+			c.await(n + c.skew - 1)
+		}
+		return n
+	case "epoch/tsc-draw-adds-one":
+		n := c.read()
+		if c.skew > 1 {
+			c.await(n + c.skew - 1)
+		}
+		return n + 1
+	default:
+		n := c.read()
+		if c.skew > 1 {
+			c.await(n + c.skew - 1)
+		}
+		return n
 	}
-	return n
 }
 
 func (c *hardwareClock) drawAbove(w word) uint64 {
@@ -4957,25 +5021,17 @@ func (c *hardwareClock) drawAbove(w word) uint64 {
 }
 
 func (c *hardwareClock) fence() uint64 {
-	var barrier atomic.Uint64
-	barrier.Store(1)
-	return c.capture()
-}
-
-func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint64) (uint64, bool) {
-	if !m.clock.isHardware {
-		return 0, false
-	}
-	for retries := uint64(1); ; retries++ {
-		pushed := word(c.Load())
-		if pushed.tag() != w.tag() || s.reused() {
-			return 0, false
-		}
-		n = max(n, pushed.number()+1)
-		if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-			m.tally.Add(finishRetries, retries)
-			return n, true
-		}
+	switch fault.On {
+	case "epoch/tsc-fence-ties":
+		var barrier atomic.Uint64
+		barrier.Store(1)
+		return c.draw()
+	case "epoch/tsc-fence-without-barrier":
+		return c.capture()
+	default:
+		var barrier atomic.Uint64
+		barrier.Store(1)
+		return c.capture()
 	}
 }
 
@@ -5235,7 +5291,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for false {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5331,7 +5387,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5380,7 +5436,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5428,7 +5484,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -5476,7 +5532,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() {
@@ -5524,7 +5580,7 @@ func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64)
 				}
 				w := m.outcome(c)
 				for m.idle(x, w) && !s.reused() {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					w = word(c.Load())
 				}
 				if w.unfinished() || w.tag() != committed && s.reused() {
@@ -6274,7 +6330,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6300,7 +6356,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 				} else {
 					break
 				}
@@ -6326,7 +6382,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6352,7 +6408,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6378,7 +6434,7 @@ func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) 
 			w := word(c.Load())
 			for w.unfinished() && !s.reused() {
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 				} else if m.raise(c, w, at) {
 					break
 				}
@@ -6416,7 +6472,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if false {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6476,7 +6532,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6507,7 +6563,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					continue
 				}
 				if m.raise(c, w, early) {
@@ -6537,7 +6593,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					continue
 				}
 				if true {
@@ -6567,7 +6623,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6597,7 +6653,7 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 					return false
 				}
 				if m.idle(x, w) {
-					m.seal(s, c, w, &run)
+					m.seal(c, w, &run)
 					continue
 				}
 				if m.raise(c, w, m.clock.present()) {
@@ -6614,6 +6670,153 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 func (m *Manager) advanceOldest(from, to core.Xid) {
 	for old := uint64(from); old < uint64(to) && !m.oldest.CompareAndSwap(old, uint64(to)); {
 		old = m.oldest.Load()
+	}
+}
+
+func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint64) (uint64, bool) {
+	switch fault.On {
+	case "epoch/tsc-retry-trusts-reused":
+		if !m.clock.isHardware {
+			return 0, false
+		}
+		for retries := uint64(1); ; retries++ {
+			pushed := word(c.Load())
+			if pushed.tag() != w.tag() {
+				return 0, false
+			}
+			n = max(n, pushed.number()+1)
+			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+				m.tally.Add(finishRetries, retries)
+				return n, true
+			}
+		}
+	case "epoch/tsc-retry-reads-counter":
+		if true {
+			return 0, false
+		}
+		for retries := uint64(1); ; retries++ {
+			pushed := word(c.Load())
+			if pushed.tag() != w.tag() || s.reused() {
+				return 0, false
+			}
+			n = max(n, pushed.number()+1)
+			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+				m.tally.Add(finishRetries, retries)
+				return n, true
+			}
+		}
+	case "epoch/tsc-retry-at-bound":
+		if !m.clock.isHardware {
+			return 0, false
+		}
+		for retries := uint64(1); ; retries++ {
+			pushed := word(c.Load())
+			if pushed.tag() != w.tag() || s.reused() {
+				return 0, false
+			}
+			n = max(n, pushed.number())
+			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+				m.tally.Add(finishRetries, retries)
+				return n, true
+			}
+		}
+	case "epoch/tsc-retry-below-draw":
+		if !m.clock.isHardware {
+			return 0, false
+		}
+		for retries := uint64(1); ; retries++ {
+			pushed := word(c.Load())
+			if pushed.tag() != w.tag() || s.reused() {
+				return 0, false
+			}
+			n = pushed.number() + 1
+			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+				m.tally.Add(finishRetries, retries)
+				return n, true
+			}
+		}
+	case "epoch/tsc-retry-any-word":
+		if !m.clock.isHardware {
+			return 0, false
+		}
+		for retries := uint64(1); ; retries++ {
+			pushed := word(c.Load())
+			if s.reused() {
+				return 0, false
+			}
+			n = max(n, pushed.number()+1)
+			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+				m.tally.Add(finishRetries, retries)
+				return n, true
+			}
+		}
+	default:
+		if !m.clock.isHardware {
+			return 0, false
+		}
+		for retries := uint64(1); ; retries++ {
+			pushed := word(c.Load())
+			if pushed.tag() != w.tag() || s.reused() {
+				return 0, false
+			}
+			n = max(n, pushed.number()+1)
+			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
+				m.tally.Add(finishRetries, retries)
+				return n, true
+			}
+		}
+	}
+}
+
+func (r *roundUp) overtake(at uint64, quiet *atomic.Bool) bool {
+	switch fault.On {
+	case "epoch/tsc-prune-retry-reads-counter":
+		for false {
+			w := r.prune.word.Load()
+			at = max(at, word(w).number())
+			if quiet != nil && !quiet.Load() {
+				return false
+			}
+			if r.execute(w, at) {
+				return true
+			}
+		}
+		return false
+	case "epoch/tsc-prune-retry-keeps-fence":
+		for r.m.clock.isHardware {
+			w := r.prune.word.Load()
+			if quiet != nil && !quiet.Load() {
+				return false
+			}
+			if r.execute(w, at) {
+				return true
+			}
+		}
+		return false
+	case "epoch/tsc-prune-retry-past-guard":
+		for r.m.clock.isHardware {
+			w := r.prune.word.Load()
+			at = max(at, word(w).number())
+			if false {
+				return false
+			}
+			if r.execute(w, at) {
+				return true
+			}
+		}
+		return false
+	default:
+		for r.m.clock.isHardware {
+			w := r.prune.word.Load()
+			at = max(at, word(w).number())
+			if quiet != nil && !quiet.Load() {
+				return false
+			}
+			if r.execute(w, at) {
+				return true
+			}
+		}
+		return false
 	}
 }
 
@@ -6744,6 +6947,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if r.execute(w, at) {
 				break
 			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+				break
+			}
 		}
 		if m.waiting.Load() {
 			m.waiting.Store(false)
@@ -6774,6 +6980,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				continue
 			}
 			if r.execute(w, at) {
+				break
+			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
 				break
 			}
 		}
@@ -6809,6 +7018,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if r.execute(w, at) {
 				break
 			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+				break
+			}
 		}
 		if m.waiting.Load() {
 			m.waiting.Store(false)
@@ -6842,6 +7054,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				continue
 			}
 			if r.execute(w, at) {
+				break
+			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
 				break
 			}
 		}
@@ -6880,6 +7095,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if r.execute(w, at) {
 				break
 			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+				break
+			}
 		}
 		if m.waiting.Load() {
 			m.waiting.Store(false)
@@ -6910,6 +7128,45 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				continue
 			}
 			if r.execute(w, at) {
+				break
+			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+				break
+			}
+		}
+		if m.waiting.Load() {
+			m.waiting.Store(false)
+		}
+		forgotten = r.forgotten()
+		r.end()
+		m.trim()
+		return forgotten, at, true
+	case "epoch/tsc-prune-retry-unswept":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
+		}
+		m.pruneDeferred()
+		r := m.roundUp(below)
+		r.condemn(m.clock.fence())
+		for ; ; r.startSweep() {
+			w := r.prune.word.Load()
+			at = m.clock.fence()
+			if !m.guards.quiet.Load() {
+				m.waiting.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					r.pardon()
+					r.end()
+					return 0, at, false
+				}
+				continue
+			}
+			if r.open && !r.sweeping && r.condemn(at) {
+				continue
+			}
+			if r.execute(w, at) {
+				break
+			}
+			if r.overtake(at, &m.guards.quiet) {
 				break
 			}
 		}
@@ -6943,6 +7200,9 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				continue
 			}
 			if r.execute(w, at) {
+				break
+			}
+			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
 				break
 			}
 		}
@@ -7023,7 +7283,11 @@ func (m *Manager) pruneDeferred() {
 			r.below = d.below
 			r.condemn(d.at)
 		}
-		for !r.execute(r.prune.word.Load(), m.clock.fence()) {
+		for {
+			w, at := r.prune.word.Load(), m.clock.fence()
+			if r.execute(w, at) || r.overtake(at, nil) {
+				break
+			}
 		}
 		m.waiting.Store(len(u.deferred) > 0)
 		forgotten := r.forgotten()
@@ -7050,7 +7314,11 @@ func (m *Manager) pruneDeferred() {
 			r.below = d.below
 			r.condemn(d.at)
 		}
-		for !r.execute(r.prune.word.Load(), m.clock.fence()) {
+		for {
+			w, at := r.prune.word.Load(), m.clock.fence()
+			if r.execute(w, at) || r.overtake(at, nil) {
+				break
+			}
 		}
 		m.waiting.Store(len(u.deferred) > 0)
 		forgotten := r.forgotten()
@@ -8376,6 +8644,46 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		d, owner, low, high, at := m.instantRare(self)
 		core.SetSnapshot(&snap, d, owner, low, high, at)
 		return snap
+	case "epoch/tsc-reads-early":
+		fast := self == core.None
+		if !fast {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		at := m.clock.capture()
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
+			low := core.Xid(m.low.xid.Load())
+			if m.dir.Load() == d && m.next.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
+			}
+			m.count(snapshotRetries)
+		}
+		d, owner, low, high, at := m.instantRare(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
+	case "epoch/tsc-reads-late":
+		fast := self == core.None
+		if !fast {
+			s := m.cached(self).Load()
+			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+		}
+		d, next := m.dir.Load(), m.next.Load()
+		high := core.Xid(max(next&^parity, 1))
+		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
+			low := core.Xid(m.low.xid.Load())
+			if m.dir.Load() == d && m.next.Load() == next {
+				at := m.clock.capture()
+				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+				return snap
+			}
+			m.count(snapshotRetries)
+		}
+		d, owner, low, high, at := m.instantRare(self)
+		core.SetSnapshot(&snap, d, owner, low, high, at)
+		return snap
 	default:
 		fast := self == core.None
 		if !fast {
@@ -9267,4 +9575,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x3adbebd89fc5e2bb
+const Edits = 0x92f0729fd126ad59
