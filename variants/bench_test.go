@@ -20,6 +20,7 @@ var actives = []int{0, 16, 256, 4096}
 func turns(b *testing.B, actives []int, turn func(core.Manager) error) {
 	for _, active := range actives {
 		for _, v := range All {
+			v := v.Resolve(CheckHardwareClock)
 			b.Run(fmt.Sprintf("active=%d/variant=%s", active, v.Name), func(b *testing.B) {
 				m := withActive(v, active)
 				b.ReportAllocs()
@@ -63,6 +64,7 @@ func BenchmarkGoroutines(b *testing.B) {
 			inTurns(b.N, n, func() {})
 		})
 		for _, v := range All {
+			v := v.Resolve(CheckHardwareClock)
 			b.Run(fmt.Sprintf("goroutines=%d/variant=%s", n, v.Name), func(b *testing.B) {
 				m := v.New()
 				inTurns(b.N, n, func() {
@@ -101,6 +103,7 @@ func inTurns(total, goroutines int, op func()) {
 func BenchmarkSnapshot(b *testing.B) {
 	for _, active := range actives {
 		for _, v := range All {
+			v := v.Resolve(CheckHardwareClock)
 			b.Run(fmt.Sprintf("active=%d/variant=%s", active, v.Name), func(b *testing.B) {
 				m := withActive(v, active)
 				core.AllocateCommitted(m) // or all would be active, which some need no copy for

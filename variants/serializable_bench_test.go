@@ -13,6 +13,7 @@ import (
 func BenchmarkSerializable(b *testing.B) {
 	const rows = 1 << 20
 	for _, v := range All {
+		v := v.Resolve(CheckHardwareClock)
 		b.Run(v.Name, func(b *testing.B) {
 			m := v.New()
 			s := m.(core.Serializer)

@@ -27,8 +27,12 @@ type Variant struct {
 	// Uninstrumented names the imported packages in whose memory the model checker can miss
 	// a data race, or is "".
 	Uninstrumented string
+	// Fallback is why the variant runs on the logical clock instead of the hardware clock,
+	// or "". [Variant.Resolve] sets it.
+	Fallback string
 
-	small, roomy func() core.Manager // or nil
+	hardwareClock bool
+	small, roomy  func() core.Manager // or nil
 }
 
 // A Price is what a design costs beside time, a clause each, for people who choose:
@@ -158,6 +162,7 @@ var All = []Variant{
 		roomy: func() core.Manager {
 			return epoch.With(epoch.Options{Segment: 64, Block: 8, Cursors: 2, Clock: epoch.Hardware})
 		},
+		hardwareClock: true,
 	},
 	{
 		Name:    "procarray",

@@ -310,7 +310,7 @@ func (c *Comparison) warn(runs ...*result.Run) {
 			}
 		}
 	}
-	c.Warnings = append(c.Warnings, designs.ModelNote(variants)...)
+	c.Warnings = append(c.Warnings, designs.Notes(variants)...)
 	for _, r := range runs {
 		if r.Partial {
 			c.Warnings = append(c.Warnings, "Partial: "+r.Started.UTC().Format("the run of 2006-01-02 15:04:05Z")+" was interrupted before everything was measured.")

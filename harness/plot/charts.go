@@ -51,7 +51,7 @@ func (d *drawing) labelModels(c *Chart) {
 			shown = append(shown, v)
 		}
 	}
-	for _, sentence := range d.run.Designs.ModelNote(shown) {
+	for _, sentence := range d.run.Designs.Notes(shown) {
 		c.caption[0] += " " + sentence
 	}
 }

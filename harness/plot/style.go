@@ -47,7 +47,7 @@ func lookOf(i int) look {
 
 // familiar are the variants that look the same in the pictures of all runs, also of
 // those that lack some. The looks of others follow, as they come.
-var familiar = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "procarray", "readview", "commitcache"}
+var familiar = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "procarray", "readview", "commitcache", "epoch-tsc"}
 
 // assignLooks gives each variant a look. Unfamiliar variants borrow the looks of absent
 // familiar ones before any colour repeats.

@@ -33,7 +33,7 @@ func (m *model) recommend(r *Report) {
 		r.Overview = m.overview(s.Run)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}
-	caveats = append(caveats, m.designs().ModelNote(unlabelled)...)
+	caveats = append(caveats, m.designs().Notes(unlabelled)...)
 	for i, s := range slices.Concat(sentences, caveats) {
 		if i < min(len(sentences), mostSentences) {
 			r.Answer = append(r.Answer, literal(s))

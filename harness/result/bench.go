@@ -33,7 +33,7 @@ func WriteBench(w io.Writer, r *Run) error {
 	}
 	fmt.Fprintf(buf, "# xbench %s, schema %d, seed %d, started %s: %s run\n", r.Xbench, r.Schema, r.Seed, r.Started.UTC().Format("2006-01-02 15:04:05Z"), state)
 	fmt.Fprintf(buf, "# Times are of a worker: wall time x threads / ops. One line is one slice.\n")
-	for _, sentence := range append(r.Designs.ModelNote(r.Variants()), r.incomparable()...) {
+	for _, sentence := range append(r.Designs.Notes(r.Variants()), r.incomparable()...) {
 		fmt.Fprintln(buf, "#", sentence)
 	}
 

@@ -14,6 +14,7 @@ type Design struct {
 	Source  string `json:"source,omitempty"` // a hash of its code, if that is not xidlab's
 
 	Uninstrumented string `json:"uninstrumented,omitempty"` // packages in which the model checker can miss a data race
+	Fallback       string `json:"fallback,omitempty"`       // why it ran on the logical clock instead of the hardware clock
 }
 
 // Designs is a list of descriptions. It is optional in files.
@@ -31,6 +32,20 @@ func (list Designs) Of(variant string) Design {
 func (list Designs) Changed(other Designs, variant string) bool {
 	a, b := list.Of(variant).Source, other.Of(variant).Source
 	return a != "" && b != "" && a != b
+}
+
+// Notes returns the sentences that must accompany results of the variants: the
+// [Designs.ModelNote], and one for each variant that fell back to the logical clock.
+func (list Designs) Notes(variants []string) []string {
+	notes := list.ModelNote(variants)
+	for _, v := range variants {
+		if cause := list.Of(v).Fallback; cause != "" {
+			if note := format.Line(v + " uses the logical clock, not the hardware clock: " + cause + "."); !slices.Contains(notes, note) {
+				notes = append(notes, note)
+			}
+		}
+	}
+	return notes
 }
 
 // ModelNote returns one sentence that labels the models among the variants, or none.

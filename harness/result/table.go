@@ -30,7 +30,7 @@ func WriteTables(w io.Writer, r *Run) error {
 	b.WriteString(`ns/op: time of a worker per op, median over slices; ±: far end of its 95 % interval (the range,
 of fewer than 6 slices); ×ref: multiple of the padded fetch-add by as many threads.
 `)
-	for _, warning := range append(Warnings(r), r.Designs.ModelNote(r.Variants())...) {
+	for _, warning := range append(Warnings(r), r.Designs.Notes(r.Variants())...) {
 		b.WriteString(warning + "\n")
 	}
 	if r.Partial {

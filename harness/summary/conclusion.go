@@ -144,7 +144,7 @@ func (s *Summary) paced() bool {
 
 // Caveats returns what limits the figures, one short sentence of plain text each.
 func (s *Summary) Caveats() (caveats []string) {
-	caveats = slices.Concat(s.Run.Designs.ModelNote(s.Variants), s.Run.Caveats, s.skipped())
+	caveats = slices.Concat(s.Run.Designs.Notes(s.Variants), s.Run.Caveats, s.skipped())
 	cells := s.compared()
 	confidence, _ := s.confidence()
 	unreliable, short, unranked := 0, 0, 0

@@ -243,7 +243,7 @@ func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conform
 func checkSubjects(inv *invocation, f *checkFlags) (subjects []variants.Variant, off func(), err error) {
 	if f.mutant == "" {
 		subjects, err = inv.chosenVariants(f.variant)
-		return subjects, func() {}, err
+		return inv.resolved(subjects), func() {}, err
 	}
 	if f.variant != "" {
 		return nil, nil, errors.New("-variant and -mutant: one of the two")

@@ -22,11 +22,12 @@ import (
 // An invocation is one run of the command.
 type invocation struct {
 	system
-	variants []variants.Variant
-	stock    bool         // this program is xbench itself, so it can be built again
-	args     []string     // without the program name
-	out, log io.Writer    // results go to out, everything else to log
-	help     bytes.Buffer // what package flag would print
+	variants  []variants.Variant
+	fallbacks []variants.Variant // those of variants that run under another name: see resolved
+	stock     bool               // this program is xbench itself, so it can be built again
+	args      []string           // without the program name
+	out, log  io.Writer          // results go to out, everything else to log
+	help      bytes.Buffer       // what package flag would print
 }
 
 // Main runs this process's command line on the variants and returns the exit code.

@@ -45,7 +45,7 @@ func costVariants(inv *invocation, f *runFlags) string {
 	return cmp.Or(f.variant, strings.Join(names, ","))
 }
 
-func (inv *invocation) has(variant string) bool { return hasVariant(inv.variants, variant) }
+func (inv *invocation) has(variant string) bool { return hasVariant(inv.known(), variant) }
 
 func costLoads(*runFlags) ([]workload.Load, error) { return costs.Loads(), nil }
 

@@ -206,7 +206,7 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 	if _, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
 		o.Same = []string{gateSame}
 		if f.variant == "" {
-			o.MayBeNew = ofModel
+			o.MayBeNew = ofUnreleased
 		}
 	}
 	if f.pkg != "" && f.base != "" {

@@ -77,7 +77,11 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		note("%v is new: there is nothing to compare it with", b)
 	}
 	for _, s := range e.Skipped {
-		note("%v skips itself on both sides: it is not compared", s.Benchmark)
+		if f.pkg == "" && s.Reason != "" {
+			note("%v skips itself on both sides: it is not compared: %s", s.Benchmark, s.Reason)
+		} else {
+			note("%v skips itself on both sides: it is not compared", s.Benchmark)
+		}
 	}
 	state := old
 	switch {

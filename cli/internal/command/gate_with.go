@@ -59,7 +59,7 @@ func (f *gateFlags) gated(inv *invocation) (names, packages []string, err error)
 		if !builtIn(v) {
 			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
 		}
-		if v.Models == "" || f.variant != "" || !f.quick {
+		if !unreleased(v) || f.variant != "" || !f.quick {
 			names = append(names, v.Name)
 		}
 	}
@@ -72,16 +72,19 @@ func (f *gateFlags) modelNotes(inv *invocation) []string {
 		return nil
 	}
 	if f.variant == "" && f.quick {
-		return []string{"-quick leaves out the models of database designs, unless -variant names them"}
+		return []string{"-quick leaves out the models of database designs and epoch-tsc, unless -variant names them"}
 	}
 	names, _, _ := f.gated(inv) // options has reported any error
 	return designsOf(inv.variants).ModelNote(names)
 }
 
-// ofModel reports whether a built-in benchmark runs a model. The released xidlab has none,
-// and must remain usable as a base without -allow-new.
-func ofModel(b gate.Benchmark) bool {
+// unreleased reports whether the released xidlab lacks v, a built-in variant. The release must
+// remain usable as a base without -allow-new, and -quick must still fit its budget.
+func unreleased(v variants.Variant) bool { return v.Models != "" || v.NeedsHardwareClock() }
+
+// ofUnreleased reports whether a built-in benchmark runs such a variant.
+func ofUnreleased(b gate.Benchmark) bool {
 	return slices.ContainsFunc(variants.All, func(v variants.Variant) bool {
-		return v.Models != "" && strings.HasSuffix(b.Bench, "/variant="+v.Name)
+		return unreleased(v) && strings.HasSuffix(b.Bench, "/variant="+v.Name)
 	})
 }

@@ -28,7 +28,7 @@ func listCommand(inv *invocation) *ffcli.Command {
 			if inv.lacks(n) {
 				return inv.rebuild(ctx, n)
 			}
-			return render.List(inv.out, measured(inv.variants), builtinTrace)
+			return render.List(inv.out, measured(inv.resolved(inv.variants)), builtinTrace)
 		}),
 	}
 }

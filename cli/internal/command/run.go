@@ -180,7 +180,7 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	if rec == nil {
 		rec, err = result.Create(f.out, result.Run{
 			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.args...), Seed: f.seed,
-			Started: started, Env: env, Designs: designsOf(inv.variants),
+			Started: started, Env: env, Designs: designsOf(inv.known()),
 		})
 		if err != nil {
 			return environmentError(err)
@@ -189,7 +189,7 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 		return environmentError(fmt.Errorf("resume: %s was begun on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
 	}
 	for _, v := range cfg.Variants {
-		if rec.Run().Designs.Changed(designsOf(inv.variants), v.Name) {
+		if rec.Run().Designs.Changed(designsOf(inv.known()), v.Name) {
 			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was begun: restore it, or start a new run", v.Name, rec.JSONPath()))
 		}
 	}
@@ -245,7 +245,7 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 	if err != nil {
 		return nil, nil, usageError(err)
 	}
-	cfg.Variants = measured(chosen)
+	cfg.Variants = measured(inv.resolved(chosen))
 	if cfg.Loads, err = ofLoads(f); err != nil {
 		return nil, nil, usageError(err)
 	}

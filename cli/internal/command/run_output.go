@@ -26,7 +26,7 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 	var fileErr error
 	if !f.costs && len(r.Measured()) > 0 {
 		files := append(savedEvidence(inv, filepath.Dir(base)), report.File{Path: rec.JSONPath(), Run: r})
-		page, err := report.New(files, report.Options{Variants: described(inv.variants)})
+		page, err := report.New(files, report.Options{Variants: described(inv.known())})
 		if fileErr = err; err == nil {
 			for _, sentence := range page.Answer {
 				answer = append(answer, sentence.Plain())

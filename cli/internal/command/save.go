@@ -30,7 +30,7 @@ func newSaver(inv *invocation, dir, kind string) (*saver, error) {
 	}
 	s := &saver{dir, evidence.File{
 		Kind: kind, Xbench: build.Version(), Command: append([]string{"xbench"}, inv.args...), Started: time.Now(), Env: inv.thisMachine(),
-		Designs: designsOf(inv.variants),
+		Designs: designsOf(inv.known()),
 	}}
 	if err := evidence.Prepare(dir, s.file.Env); err != nil {
 		return nil, environmentError(err)

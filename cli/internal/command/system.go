@@ -13,6 +13,7 @@ import (
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
 	"xidlab/internal/predict"
+	"xidlab/variants"
 )
 
 // A system is what commands need from the machine, and the runs that end by its
@@ -28,16 +29,23 @@ type system struct {
 	survey   func(context.Context, survey.Config) (*survey.Report, error)
 	gate     func(context.Context, *gate.Config, *gate.State) error
 
-	simulator func(context.Context, *invocation, *predictFlags) (*simulator, error)
-	published func(ctx context.Context, seed uint64) ([]evidence.Trial, error)
+	hardwareClock func() error // why it is unavailable
+	simulator     func(context.Context, *invocation, *predictFlags) (*simulator, error)
+	published     func(ctx context.Context, seed uint64) ([]evidence.Trial, error)
 }
 
 func realSystem() system {
 	return system{
 		topology: pin.ReadTopology, tryPins: tryPins, clock: pin.NewClock, now: time.Now, sleep: time.Sleep,
-		measure: harness.Measure, stress: stress.Run, survey: survey.Run, gate: gate.Run,
+		measure: harness.Measure, stress: stress.Run, survey: survey.Run, gate: gate.Run, hardwareClock: checkHardwareClock,
 		simulator: buildSimulator, published: predict.Published,
 	}
+}
+
+// checkHardwareClock runs the check with the GOMAXPROCS that measurements have.
+func checkHardwareClock() error {
+	defer setProcs(pin.ReadTopology())()
+	return variants.CheckHardwareClock()
 }
 
 // tryPins reports whether a thread can be pinned to each of the CPUs.

@@ -31,6 +31,9 @@ func testSystem(midway func(context.Context)) system {
 		clock:    func() pin.Clock { return new(stepClock) },
 		now:      func() time.Time { return time.Time{} },
 		sleep:    func(time.Duration) {},
+
+		hardwareClock: func() error { return nil },
+
 		measure: func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
 			show := cfg.Progress
 			cfg.Progress = func(at harness.Progress) {

@@ -84,12 +84,13 @@ func tryNew(v variants.Variant) (err error) {
 // designsOf describes variants for result files.
 func designsOf(list []variants.Variant) (designs result.Designs) {
 	for _, v := range list {
-		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source, Uninstrumented: v.Uninstrumented})
+		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source, Uninstrumented: v.Uninstrumented, Fallback: v.Fallback})
 	}
 	return designs
 }
 
-// labelModels prints which subjects of -variant or -mutant are models of databases.
+// labelModels prints which subjects of -variant or -mutant are models of databases,
+// and which ran on the logical clock instead of the hardware clock.
 func (inv *invocation) labelModels(variant, mutant string) {
 	var names []string
 	for _, v := range inv.variants {
@@ -97,7 +98,10 @@ func (inv *invocation) labelModels(variant, mutant string) {
 			names = append(names, v.Name)
 		}
 	}
-	for _, sentence := range designsOf(inv.variants).ModelNote(names) {
+	for _, v := range inv.fallbacks {
+		names = append(names, v.Name)
+	}
+	for _, sentence := range designsOf(inv.known()).Notes(names) {
 		fmt.Fprint(inv.out, format.Paragraph("", 2, sentence))
 	}
 }

@@ -69,7 +69,11 @@ func onAll(b *testing.B, l workload.Load, variants []Variant) {
 
 func run(b *testing.B, l workload.Load, v Variant) {
 	threads := runtime.GOMAXPROCS(0)
-	load, err := l.Start(v.New(), threads, 1)
+	m := v.New()
+	if err := fallback(m); err != nil {
+		b.Skip(err)
+	}
+	load, err := l.Start(m, threads, 1)
 	if errors.Is(err, workload.ErrUnsupported) {
 		b.Skip(err)
 	}
@@ -89,6 +93,15 @@ func run(b *testing.B, l workload.Load, v Variant) {
 	if _, err := load.Finish(); err != nil {
 		b.Fatal(err)
 	}
+}
+
+// fallback returns an error if m could not get the hardware clock. Its figures would then
+// appear under the wrong name, and could be compared with those of the other clock.
+func fallback(m core.Manager) error {
+	if f, ok := m.(interface{ Fallback() error }); ok && f.Fallback() != nil {
+		return fmt.Errorf("it would use the logical clock, not the hardware clock: %w", f.Fallback())
+	}
+	return nil
 }
 
 // work does n units, and what is left of the last step.

@@ -1,0 +1,26 @@
+package variants
+
+import "xidlab/variants/epoch"
+
+// CheckHardwareClock returns why this process cannot use [epoch.Hardware], or nil.
+func CheckHardwareClock() error {
+	return epoch.With(epoch.Options{Clock: epoch.Hardware}).Fallback()
+}
+
+// NeedsHardwareClock reports whether v is meant to run on the time stamp counter.
+func (v Variant) NeedsHardwareClock() bool { return v.hardwareClock }
+
+// Resolve returns v as it runs on this machine. If v needs the hardware clock, it calls
+// check, which is [CheckHardwareClock] outside tests. If that fails, v's managers use the
+// logical clock, and the result has another name so that its figures cannot pass for v's.
+func (v Variant) Resolve(check func() error) Variant {
+	if !v.hardwareClock {
+		return v
+	}
+	if err := check(); err != nil {
+		v.Summary = v.Name + " on the logical clock, because " + err.Error()
+		v.Name, v.Fallback, v.hardwareClock = v.Name+"-logical", err.Error(), false
+		v.Price.Snapshot, v.Price.If = "as epoch", ""
+	}
+	return v
+}
