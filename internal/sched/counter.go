@@ -17,7 +17,7 @@ const counterOrigin = 1 << 62
 type counter struct {
 	header
 	last, highest uint64
-	chosen, lags  mask // of threads
+	chosen, lags  mask         // of threads
 	polling       pollPosition // of the last reading
 }
 

@@ -34,10 +34,6 @@ var checkOnce = sync.OnceValues(func() (uint64, error) {
 
 // check measures gaps: the later reading minus the earlier one, on each CPU and in both
 // directions between all pairs. A gap is the counters' offset plus a latency.
-//
-// If all gaps are positive, the latencies hide the offsets, and the skew is 0. That is
-// evidence, not proof. Otherwise the skew is a bound on the offsets: none exceeds the
-// smallest gap in its direction by more than the counters' resolution.
 func (m machine) check() (skew uint64, err error) {
 	if len(m.cpus) > 1 && m.threads < 2 {
 		return 0, errors.New("the skew between CPUs cannot be measured with GOMAXPROCS=1")
@@ -60,10 +56,19 @@ func (m machine) check() (skew uint64, err error) {
 			gaps = append(gaps, found...)
 		}
 	}
+	return skewOf(gaps, resolution)
+}
+
+// skewOf returns the skew, given the smallest gap of each CPU and each direction.
+//
+// If all gaps are positive, the latencies hide the offsets, and the skew is 0. That is
+// evidence, not proof. Otherwise the skew is a bound on the offsets: none exceeds the
+// smallest gap in its direction by more than the counters' resolution.
+func skewOf(gaps []int64, resolution int64) (uint64, error) {
 	if slices.Min(gaps) > 0 {
 		return 0, nil
 	}
-	skew = uint64(slices.Max(gaps) + 2*resolution + 1)
+	skew := uint64(slices.Max(gaps) + 2*resolution + 1)
 	if skew > maxSkew {
 		return 0, fmt.Errorf("the time stamp counters may differ by %d ticks; the limit is %d", skew, maxSkew)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 )
 
+// read and cpuid are in assembly.
 func read() uint64
 
 func cpuid(leaf uint32) (eax, edx uint32)

@@ -17,6 +17,7 @@ func TestSmall(t *testing.T) {
 	for _, o := range []Options{
 		{Segment: 2, Block: 1, Fan: 2, Reclaim: Recycle}, {Segment: 8, Block: 1, Fan: 2},
 		{Segment: 4, Block: 2, Cursors: 1, Fan: 2}, {Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8},
+		{Segment: 8, Block: 4, Cursors: 2, Fan: 2, Reclaim: Recycle, Clock: Hardware},
 	} {
 		t.Run(fmt.Sprintf("%d words, blocks of %d, reclaim %d", o.Segment, o.Block, o.Reclaim), func(t *testing.T) {
 			coretest.RunSuite(t, func() core.Manager { return With(o) }, !testsize.Long())

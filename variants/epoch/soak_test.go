@@ -31,6 +31,8 @@ var soaked = []Options{
 	{Segment: 64, Block: 16, Cursors: 4, Reclaim: Recycle},
 	{Segment: 16, Block: 2, Cursors: 8, Fan: 2, Reclaim: Recycle},
 	{Segment: 256, Block: 16, Cursors: 2, Fan: 2}, // so that few aborts are coded
+	{Segment: 16, Block: 4, Cursors: 2, Fan: 2, Reclaim: Recycle, Clock: Hardware},
+	{Segment: 64, Block: 16, Cursors: 4, Clock: Hardware},
 }
 
 // TestSoak lets goroutines do everything that a manager offers, at random, for as
