@@ -70,11 +70,11 @@ func TestScheduleOnTopologies(t *testing.T) {
 	}{
 		{165 * time.Second, []int{1}},
 		{165 * time.Second, []int{1, 2}},
-		{285 * time.Second, []int{1, 2, 4, 8}},
-		{465 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
-		{585 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},
+		{295 * time.Second, []int{1, 2, 4, 8}},
+		{490 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
+		{620 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},
 	} {
-		samples, expected, took := simulate(t, defaultRun(8, c.budget, c.threads...), 1)
+		samples, expected, took := simulate(t, defaultRun(9, c.budget, c.threads...), 1)
 		t.Logf("threads %v: samples by priority %v in %v", c.threads, samples, took)
 		if samples[headline] < 30 || samples[supporting] < 6 || samples[otherMode] < minSlices {
 			t.Errorf("threads %v: samples by priority %v", c.threads, samples)

@@ -29,7 +29,7 @@ const (
 	// What a run may take. The plots, and what the shell and the compiler add,
 	// come on top.
 	usualDuration       = 165 * time.Second
-	threadCountDuration = 60 * time.Second // for each beyond two
+	threadCountDuration = 65 * time.Second // for each beyond two
 	pacedDuration       = 100 * time.Second
 	quickDuration       = 8 * time.Second
 )
