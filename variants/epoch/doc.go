@@ -6,6 +6,7 @@
 // copies nothing, allocates nothing and costs the same however many
 // transactions are active. Xids come from blocks, selected by a stack hash; with
 // blocks of one the allocator is a fetch-add, and xids are ordered in real time.
+// The clock is a shared counter or, as an option, the processor's (see Clock).
 // docs/epoch.md explains the ideas one after the other, with figures.
 //
 // The clock is the epoch of epoch-based reclamation (Fraser 2004): a guard
