@@ -40,7 +40,7 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 
 // The budgets are those with which package harness tests its schedule.
 func TestDefaultRunOnTopologies(t *testing.T) {
-	for cpus, seconds := range map[int]time.Duration{1: 165, 2: 165, 8: 285, 64: 465, 192: 585} {
+	for cpus, seconds := range map[int]time.Duration{1: 165, 2: 165, 8: 295, 64: 490, 192: 620} {
 		var top pin.Topology
 		for id := range cpus {
 			top.CPUs = append(top.CPUs, pin.CPU{ID: id, Core: id})
