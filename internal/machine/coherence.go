@@ -25,12 +25,13 @@ type Line struct {
 type Place struct {
 	Line    *Line
 	Account Account // may be nil
-	Offset  uintptr // passed to Account
+	Offset  uintptr // for Account
+	Write   bool    // for Account; set by the access
 }
 
 // An Account collects the contention on some memory within the measured window.
 type Account interface {
-	Charge(offset uintptr, transfers int, stall float64)
+	Charge(p Place, transfers int, stall float64)
 }
 
 const (
@@ -118,6 +119,7 @@ func (c *Core) Load(p Place, atomic bool) {
 
 // Store writes a place through the store buffer: only the next Update waits for the line.
 func (c *Core) Store(p Place) {
+	p.Write = true
 	l := p.Line
 	c.order(false)
 	if l.ownedBy(c) {
@@ -134,6 +136,7 @@ func (c *Core) Store(p Place) {
 
 // Update is an atomic store or read-modify-write of a place. It drains the store buffer.
 func (c *Core) Update(p Place) {
+	p.Write = true
 	if c.drained > c.now {
 		c.charge(c.draining, 0, c.now, c.drained)
 		c.now = c.drained
@@ -216,6 +219,6 @@ func (c *Core) charge(p Place, transfers int, from, to float64) {
 		transfers = 0
 	}
 	if stall := w.overlap(from, to); p.Account != nil && (transfers > 0 || stall > 0) {
-		p.Account.Charge(p.Offset, transfers, stall)
+		p.Account.Charge(p, transfers, stall)
 	}
 }

@@ -24,7 +24,7 @@ var testLimits = Limits{Time: 1e7, Events: 60_000, Memory: 1}
 // A ledger is an Account with one entry.
 type ledger struct{ transfers, stall float64 }
 
-func (l *ledger) Charge(_ uintptr, transfers int, stall float64) {
+func (l *ledger) Charge(_ Place, transfers int, stall float64) {
 	l.transfers += float64(transfers)
 	l.stall += stall
 }

@@ -50,7 +50,7 @@ type Manager struct {
 	_    [120]byte
 
 	low lowMark // read by every snapshot, written a few times in a segment
-	_   [112]byte
+	_   [104]byte
 
 	// clock is written when commits and snapshots alternate. It has a line of
 	// its own: a phase of begins and commits only reads it.
@@ -105,12 +105,14 @@ var (
 type Options struct {
 	// Segment is the number of words that the log grows by: a power of two,
 	// or rounded up to one. A large segment is made seldom, and kept as a
-	// whole while any of its xids is needed. Default 4096 (32 KiB).
+	// whole while any of its xids is needed. Default 4096 (32 KiB);
+	// with the Hardware clock and no Block, enough for a block per processor.
 	Segment int
 
 	// Block is the number of xids that are reserved at a time, a power of
 	// two or rounded up to one, at most half a segment. Blocks of 1 make the
-	// manager Ordered: then all goroutines share one counter. Default 64.
+	// manager Ordered: then all goroutines share one counter. Default 64;
+	// with the Hardware clock and no Segment, 8 per processor if that is more.
 	Block int
 
 	// Cursors is the number of blocks that are in use at a time, a power of
@@ -139,10 +141,18 @@ func New() *Manager { return With(Options{}) }
 // With returns a manager that has seen no transactions. With small sizes what is
 // rare becomes common, which is what tests want.
 func With(o Options) *Manager {
-	block := powerOfTwo(cmp.Or(o.Block, 64))
+	var skew uint64
+	var fallback error
+	var inUse int
+	if o.Clock == Hardware {
+		if skew, fallback = tsc.Check(); fallback == nil {
+			o, inUse = o.scaledTo(runtime.GOMAXPROCS(0))
+		}
+	}
+	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
 	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
 	m := &Manager{blockMask: uint64(block - 1), tally: new(sync.Tally), ssi: ssi.New(o.Serializable)}
-	m.shift = uint(bits.TrailingZeros(uint(powerOfTwo(max(cmp.Or(o.Segment, 4096), 2*block)))))
+	m.shift = uint(bits.TrailingZeros(uint(powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block)))))
 	m.stride = 1
 	if block == 1 {
 		m.stride = stride
@@ -151,7 +161,8 @@ func With(o Options) *Manager {
 		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
 	}
 	m.clock.logical.init()
-	m.low.due.Store(m.lowStep())
+	m.low.step = max(minLowStep, uint64(1)<<m.shift/lowSteps, uint64(inUse/2))
+	m.low.due.Store(m.low.step)
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
@@ -159,7 +170,7 @@ func With(o Options) *Manager {
 	m.guards.init(m, places)
 	m.groups.init(places / 2)
 	if o.Clock == Hardware {
-		m.useHardware(tsc.Check())
+		m.useHardware(skew, fallback)
 	}
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle

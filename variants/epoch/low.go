@@ -12,11 +12,13 @@ import (
 // Every xid below it was seen committed before it was stored, and a snapshot loads it
 // before the clock (I16). Any earlier value is right as well.
 type lowMark struct {
-	xid atomic.Uint64
-	due atomic.Uint64 // the allocator's bound at which the next snapshot moves it
+	xid  atomic.Uint64
+	due  atomic.Uint64 // the allocator's bound at which the next snapshot moves it
+	step uint64        // xids between two moves
 }
 
 // The low mark moves this many times in a segment, but not more than once in minLowStep xids.
+// Nor does it pay to move it often while it waits for the blocks of many processors.
 const (
 	lowSteps   = 16
 	minLowStep = 8
@@ -26,7 +28,7 @@ const (
 // segments at most, and leaves a longer way to the next trim.
 func (m *Manager) advanceLow(due uint64) {
 	high := m.PeekNext()
-	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.lowStep(), uint64(core.MaxXid))) {
+	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.low.step, uint64(core.MaxXid))) {
 		return
 	}
 	d := m.dir.Load() // after the bound: it has the gaps below (I9)
@@ -35,5 +37,3 @@ func (m *Manager) advanceLow(due uint64) {
 		m.low.xid.Store(uint64(d.firstUnsettled(low, min(high, low+2<<d.shift))))
 	}
 }
-
-func (m *Manager) lowStep() uint64 { return max(minLowStep, uint64(1)<<m.shift/lowSteps) }

@@ -37,7 +37,7 @@ func TestSimulator(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p, err := predict.Sweep(t.Context(), sim.run, predict.Settings{Machine: profile, Seed: 1, Seeds: 1, Length: 0.1}, split(variants), chosen, cores)
+		p, err := predict.Sweep(t.Context(), sim.run, predict.Settings{Machine: profile, Seed: 1, Seeds: 1, Length: 0.2}, split(variants), chosen, cores)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -50,13 +50,20 @@ func TestSimulator(t *testing.T) {
 		for _, c := range p.Curves {
 			limits[c.Variant], _, _ = c.Last().LimitCells()
 		}
-		for variant, want := range map[string]string{"rwmutex": "rwmutex.Manager.mu", "epoch": "epoch.Manager.clock.word", "sharded": "sharded.shard.mu"} {
+		for variant, want := range map[string]string{"rwmutex": "rwmutex.Manager.mu", "epoch": "epoch.Manager.clock.logical.word", "sharded": "sharded.shard.mu"} {
 			if limits[variant] != want {
 				t.Errorf("%s is limited by %q, want %s", variant, limits[variant], want)
 			}
 		}
 		if len(p.Curves) != len(sim.variants) {
 			t.Errorf("%+v", p.Failures)
+		}
+	})
+	t.Run("the hardware clock scales", func(t *testing.T) {
+		p := sweep("epoch,epoch-tsc", "txn-snapshot/active=0", 1, 64)
+		logical, hardware := p.Curves[0], p.Curves[1]
+		if rate := hardware.Last().Rate; rate < 32*hardware.Points[0].Rate || rate < 10*logical.Last().Rate {
+			t.Errorf("epoch %+v, epoch-tsc %+v", logical.Points, hardware.Points)
 		}
 	})
 	t.Run("false sharing", func(t *testing.T) {
@@ -68,7 +75,7 @@ func TestSimulator(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, s := range outcomes[0].Stalls {
-				if strings.HasPrefix(s.Field, variant+".Manager.") {
+				if s.Field == variant+".Manager.begun" {
 					return s.Transfers / (outcomes[0].Units / 16)
 				}
 			}

@@ -7,7 +7,6 @@ import (
 	"unsafe"
 
 	"xidlab/internal/machine"
-	"xidlab/internal/machine/job"
 )
 
 // findObject returns the start of the heap object that contains p, or 0. span is 0 unless p is
@@ -28,7 +27,7 @@ type memory struct {
 	cache   *[1 << 15]cached    // of objects and lines, by word address
 	count   uint64              // of objects
 	shadows map[shadowKey]unsafe.Pointer
-	stalls  map[field]*job.Stall
+	stalls  map[field]*contention
 }
 
 type cached struct {
@@ -38,7 +37,7 @@ type cached struct {
 }
 
 func newMemory() memory {
-	return memory{objects: map[uintptr]*object{}, cache: new([1 << 15]cached), shadows: map[shadowKey]unsafe.Pointer{}, stalls: map[field]*job.Stall{}}
+	return memory{objects: map[uintptr]*object{}, cache: new([1 << 15]cached), shadows: map[shadowKey]unsafe.Pointer{}, stalls: map[field]*contention{}}
 }
 
 // An object is an allocation or a package-level variable.

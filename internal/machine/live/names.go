@@ -26,9 +26,15 @@ type field struct {
 	offset uintptr
 }
 
+// A contention is what the accesses of a field have cost.
+type contention struct {
+	job.Stall
+	writes int // among the transfers
+}
+
 // Charge implements [machine.Account].
-func (o *object) Charge(offset uintptr, transfers int, stall float64) {
-	f := field{layout: o.layout}
+func (o *object) Charge(p machine.Place, transfers int, stall float64) {
+	f, offset := field{layout: o.layout}, p.Offset
 	if o.of != nil && offset >= o.start {
 		if f.offset = offset; o.array {
 			f.offset = o.start + (offset-o.start)%o.of.Size()
@@ -36,25 +42,31 @@ func (o *object) Charge(offset uintptr, transfers int, stall float64) {
 	}
 	s := current.stalls[f]
 	if s == nil {
-		s = new(job.Stall)
+		s = new(contention)
 		current.stalls[f] = s
 	}
 	s.Transfers += float64(transfers)
 	s.Time += stall
+	if p.Write {
+		s.writes += transfers
+	}
 }
 
 // Stalls returns the contention in the measured window, worst first. Each cache line is named
-// after the field on it that cost the most time.
+// after the field on it whose writes caused the most transfers.
 func (s *Simulation) Stalls() []job.Stall {
 	type named struct {
 		field
-		job.Stall
+		contention
 	}
 	var all []named
 	for f, stall := range s.stalls {
-		all = append(all, named{f, job.Stall{Field: f.name(), Transfers: stall.Transfers, Time: stall.Time}})
+		stall.Field = f.name()
+		all = append(all, named{f, *stall})
 	}
-	slices.SortFunc(all, func(a, b named) int { return cmp.Or(worstFirst(a.Stall, b.Stall), cmp.Compare(a.offset, b.offset)) })
+	slices.SortFunc(all, func(a, b named) int {
+		return cmp.Or(cmp.Compare(b.writes, a.writes), worstFirst(a.Stall, b.Stall), cmp.Compare(a.offset, b.offset))
+	})
 	lineNames, sums := map[field]string{}, map[string]job.Stall{}
 	for _, n := range all {
 		line := field{n.layout, n.offset / machine.LineSize}
@@ -69,7 +81,7 @@ func worstFirst(a, b job.Stall) int {
 	return cmp.Or(cmp.Compare(b.Time, a.Time), cmp.Compare(b.Transfers, a.Transfers), cmp.Compare(a.Field, b.Field))
 }
 
-// name returns text such as "epoch.Manager.clock.word" or "[]uint64 (log.go:12)".
+// name returns text such as "epoch.Manager.next" or "[]uint64 (log.go:12)".
 func (f field) name() string {
 	switch {
 	case f.of == nil:

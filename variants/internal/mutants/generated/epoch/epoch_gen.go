@@ -2446,7 +2446,7 @@ type Manager struct {
 	next      atomic.Uint64
 	_         [120]byte
 	low       lowMark
-	_         [112]byte
+	_         [104]byte
 	clock     clock
 	_         [96]byte
 	oldest    atomic.Uint64
@@ -2504,10 +2504,18 @@ func New() *Manager {
 }
 
 func With(o Options) *Manager {
-	block := powerOfTwo(cmp.Or(o.Block, 64))
+	var skew uint64
+	var fallback error
+	var inUse int
+	if o.Clock == Hardware {
+		if skew, fallback = tsc.Check(); fallback == nil {
+			o, inUse = o.scaledTo(runtime.GOMAXPROCS(0))
+		}
+	}
+	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
 	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
 	m := &Manager{blockMask: uint64(block - 1), tally: new(sync.Tally), ssi: ssi.New(o.Serializable)}
-	m.shift = uint(bits.TrailingZeros(uint(powerOfTwo(max(cmp.Or(o.Segment, 4096), 2*block)))))
+	m.shift = uint(bits.TrailingZeros(uint(powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block)))))
 	m.stride = 1
 	if block == 1 {
 		m.stride = stride
@@ -2516,7 +2524,8 @@ func With(o Options) *Manager {
 		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
 	}
 	m.clock.logical.init()
-	m.low.due.Store(m.lowStep())
+	m.low.step = max(minLowStep, uint64(1)<<m.shift/lowSteps, uint64(inUse/2))
+	m.low.due.Store(m.low.step)
 	m.oldest.Store(1)
 	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
@@ -2524,7 +2533,7 @@ func With(o Options) *Manager {
 	m.guards.init(m, places)
 	m.groups.init(places / 2)
 	if o.Clock == Hardware {
-		m.useHardware(tsc.Check())
+		m.useHardware(skew, fallback)
 	}
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
@@ -6168,8 +6177,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 }
 
 type lowMark struct {
-	xid atomic.Uint64
-	due atomic.Uint64
+	xid  atomic.Uint64
+	due  atomic.Uint64
+	step uint64
 }
 
 const (
@@ -6179,7 +6189,7 @@ const (
 
 func (m *Manager) advanceLow(due uint64) {
 	high := m.PeekNext()
-	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.lowStep(), uint64(core.MaxXid))) {
+	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.low.step, uint64(core.MaxXid))) {
 		return
 	}
 	d := m.dir.Load()
@@ -6187,10 +6197,6 @@ func (m *Manager) advanceLow(due uint64) {
 	if low < high {
 		m.low.xid.Store(uint64(d.firstUnsettled(low, min(high, low+2<<d.shift))))
 	}
-}
-
-func (m *Manager) lowStep() uint64 {
-	return max(minLowStep, uint64(1)<<m.shift/lowSteps)
 }
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
@@ -7584,6 +7590,23 @@ func (k *stock) release() {
 	for _, s := range k.segments[k.used:] {
 		k.m.putSpare(s)
 	}
+}
+
+const (
+	defaultBlock      = 64
+	defaultSegment    = 4096
+	blockPerProcessor = 8
+	maxScaled         = 256
+)
+
+func (o Options) scaledTo(processors int) (_ Options, inUse int) {
+	processors = powerOfTwo(min(processors, maxScaled))
+	if o.Block != 0 || o.Segment != 0 {
+		return o, 0
+	}
+	o.Block = max(defaultBlock, blockPerProcessor*processors)
+	o.Segment = max(defaultSegment, processors*o.Block)
+	return o, processors * o.Block
 }
 
 type segment struct {
