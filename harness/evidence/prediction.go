@@ -41,6 +41,8 @@ type Point struct {
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
 
+	Short bool `json:"short,omitempty"` // a simulation reached its memory limit early
+
 	Line *HotLine `json:"line,omitempty"` // nil if no core waited
 }
 

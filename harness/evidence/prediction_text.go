@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"slices"
 
 	"xidlab/internal/format"
 )
@@ -32,6 +33,12 @@ func (f *File) PredictionCaveats() (sentences []string) {
 	}
 	for _, x := range p.Skipped {
 		sentences = append(sentences, fmt.Sprintf("Skipped: %s on %s, which needs %s.", x.Variant, x.Workload, x.Lacks))
+	}
+	for _, c := range p.Curves {
+		if i := slices.IndexFunc(c.Points, func(pt Point) bool { return pt.Short }); i >= 0 {
+			sentences = append(sentences, fmt.Sprintf("Unreliable: %s on %s reached the simulation's memory limit early, first with %s; raise -length.",
+				c.Variant, c.Workload, format.Plural(c.Points[i].Cores, "core")))
+		}
 	}
 	variants := p.Variants()
 	for _, v := range variants {

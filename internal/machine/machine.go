@@ -24,7 +24,8 @@ type Machine struct {
 
 	window interval
 	units  float64 // within the window
-	stop   bool    // no core begins another step
+	short  bool
+	stop   bool // no core begins another step
 }
 
 // Limits bound a simulation. The first quarter of whichever is reached first is the warm-up,
@@ -39,6 +40,9 @@ type Limits struct {
 type Result struct {
 	Units float64 `json:"units"` // of work; a step counts by its share of time in the window
 	Time  float64 `json:"time"`
+	// Short means that the limit on memory ended the window long before the others would have,
+	// so it may show only how the program starts.
+	Short bool `json:"short"`
 
 	// Work and Readings of the time stamp counter are per unit, over the whole simulation.
 	Work     Work    `json:"work"`
@@ -60,9 +64,11 @@ const (
 	// contention, but only up to lingerUntil times the limits.
 	lingerUntil = 1.5
 	// stuckAfter is the number of events in which some step must end once no new one begins.
-	stuckAfter  = 50_000_000
-	pollEvery   = 1024
-	startWithin = 1000 // nanoseconds
+	stuckAfter = 50_000_000
+	// A window is short below both of these shares of its limits.
+	shortTime, shortEvents = 0.1, 0.5
+	pollEvery              = 1024
+	startWithin            = 1000 // nanoseconds
 )
 
 // New returns a machine with the first cores of a valid profile.
@@ -130,7 +136,7 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 			m.ready.push(c)
 		}
 	}
-	r := Result{Units: m.units, Time: m.window.to - m.window.from, Work: m.work, Readings: m.readings / float64(max(total, 1))}
+	r := Result{Units: m.units, Time: m.window.to - m.window.from, Short: m.short, Work: m.work, Readings: m.readings / float64(max(total, 1))}
 	for _, figure := range r.Work.Fields() {
 		*figure /= float64(max(total, 1))
 	}
@@ -139,7 +145,8 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 
 // advance opens and closes the window. now is the time of the earliest core.
 func (m *Machine) advance(now float64, limits Limits) {
-	used := max(now/limits.Time, float64(m.events)/float64(limits.Events), float64(m.memory)/float64(limits.Memory))
+	elapsed, worked := now/limits.Time, float64(m.events)/float64(limits.Events)
+	used := max(elapsed, worked, float64(m.memory)/float64(limits.Memory))
 	// An edge of the window lies after every step that has been counted without it.
 	edge := func() float64 {
 		at := now
@@ -155,7 +162,7 @@ func (m *Machine) advance(now float64, limits Limits) {
 		}
 	case math.IsInf(w.to, 1):
 		if used >= 1 {
-			w.to = max(edge(), w.from+1)
+			w.to, m.short = max(edge(), w.from+1), elapsed < shortTime && worked < shortEvents
 		}
 	case !m.stop:
 		left := true

@@ -159,6 +159,20 @@ func TestLongSteps(t *testing.T) {
 	near(t, "the rate", r.Rate(), 8*1e4)
 }
 
+func TestMemoryLimitMarksTheResult(t *testing.T) {
+	for bytes, want := range map[uintptr]bool{0: false, 1000: true} {
+		m := New(testProfile(), 2, 1)
+		r, _ := m.Run(Limits{1e7, 1e5, 1e6}, func(c *Core) int {
+			m.Allocate(bytes)
+			c.Delay(10)
+			return 1
+		})
+		if r.Short != want {
+			t.Errorf("%d bytes in a step: %+v", bytes, r)
+		}
+	}
+}
+
 func TestSeedDeterminesTheResult(t *testing.T) {
 	result := func(seed uint64) Result {
 		m := Mutex{At: newPlace()}

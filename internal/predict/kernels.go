@@ -27,6 +27,9 @@ var kernels = map[string]kernel{
 
 func newPlace() machine.Place { return machine.Place{Line: new(machine.Line)} }
 
+// kernelTime limits the virtual time of a kernel.
+const kernelTime = 6e6
+
 // spinPoll is the time between the loads of a spinning thread.
 const spinPoll = 2
 
@@ -123,7 +126,7 @@ func pingPong(float64) func(*machine.Core) int {
 
 // rate simulates k for at most the given events, and returns operations per second.
 func (k kernel) rate(p machine.Profile, work float64, threads int, seed uint64, events int64) (float64, error) {
-	r, err := machine.New(p, threads, seed).Run(machine.Limits{Time: virtualTime, Events: events, Memory: 1}, k(work))
+	r, err := machine.New(p, threads, seed).Run(machine.Limits{Time: kernelTime, Events: events, Memory: 1}, k(work))
 	return r.Rate(), err
 }
 

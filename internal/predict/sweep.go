@@ -29,9 +29,9 @@ type Settings struct {
 // The default length of a simulation. The time is several times the millisecond after which a
 // sync.Mutex starves. A design that scales reaches the limit on events first.
 const (
-	virtualTime   = 6e6
-	eventsPerCore = 300_000
-	memoryLimit   = 96 << 20
+	virtualTime   = 5e6
+	eventsPerCore = 250_000
+	memoryLimit   = 128 << 20
 )
 
 // jobs returns the simulations of one point.
@@ -103,6 +103,7 @@ func point(cores int, band float64, outcomes []job.Outcome) evidence.Point {
 	sorted := slices.SortedStableFunc(slices.Values(outcomes), func(a, b job.Outcome) int { return cmp.Compare(a.Rate(), b.Rate()) })
 	median := sorted[(len(sorted)-1)/2]
 	p := evidence.Point{Cores: cores, Rate: median.Rate(), Low: sorted[0].Rate() / band, High: sorted[len(sorted)-1].Rate() * band}
+	p.Short = slices.ContainsFunc(outcomes, func(o job.Outcome) bool { return o.Short })
 	if len(median.Stalls) > 0 {
 		s := median.Stalls[0]
 		p.Line = &evidence.HotLine{Field: s.Field, Transfers: s.Transfers / median.Units, Waiting: s.Time / median.Time / float64(cores)}
