@@ -99,7 +99,7 @@ func TestRegressionPanics(t *testing.T) {
 func TestHardwareCombines(t *testing.T) {
 	for _, o := range []Options{
 		{Segment: 4, Block: 1, Fan: 2, Reclaim: Recycle, Clock: Hardware},
-		{Segment: 8, Block: 4, Cursors: 1, Fan: 2, Reclaim: Recycle, Clock: Hardware}, // runs of seals
+		{Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle, Clock: Hardware},
 	} {
 		for _, p := range explore.Programs {
 			r, err := explore.Run(t.Context(), func() core.Manager { return With(o) }, p, sched.Config{MaxExecutions: testsize.Pick(20, 3000)})
