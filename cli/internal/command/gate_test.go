@@ -321,7 +321,13 @@ func TestGateDefaultBudget(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close(false)
-	if len(e.Benchmarks) < len(gateLoads)*len(variants.All) {
+	fellBack := 0 // skipped on a machine whose counter fails its check
+	for _, s := range e.Skipped {
+		if strings.Contains(s.Reason, "not the hardware clock") {
+			fellBack++
+		}
+	}
+	if len(e.Benchmarks)+fellBack < len(gateLoads)*len(variants.All) {
 		t.Fatalf("%d benchmarks; want every variant in %d workloads", len(e.Benchmarks), len(gateLoads))
 	}
 	e.Benchmarks = e.Benchmarks[:testsize.Pick(3, len(e.Benchmarks))] // to calibrate

@@ -50,6 +50,7 @@ func command(t *testing.T, args ...string) (code int, stdout, stderr string) {
 // onHost runs xbench on the real machine and its clock.
 func onHost(t *testing.T, args ...string) (code int, stdout, stderr string) {
 	inv := &invocation{system: realSystem(), variants: variants.All}
+	inv.hardwareClock = func() error { return nil } // names must not depend on this machine's counter
 	return inv.capture(t.Context(), args...)
 }
 
