@@ -121,6 +121,9 @@ func (m *Manager) realign(next uint64) bool {
 
 // roomFor is the rare part of newBlock.
 func (m *Manager) roomFor(start core.Xid) *directory {
+	if !m.middle(start) {
+		m.awaitSegment(start)
+	}
 	m.extend(start) // also if it panics: the last xids may be reserved by now
 	if start > core.MaxXid {
 		// next stays above MaxXid and has 2^63 - 2^60 xids to go.

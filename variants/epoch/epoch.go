@@ -112,7 +112,7 @@ type Options struct {
 	// Block is the number of xids that are reserved at a time, a power of
 	// two or rounded up to one, at most half a segment. Blocks of 1 make the
 	// manager Ordered: then all goroutines share one counter. Default 64;
-	// with the Hardware clock and no Segment, 8 per processor if that is more.
+	// with the Hardware clock and no Segment, 8 per processor, from 64 to 512.
 	Block int
 
 	// Cursors is the number of blocks that are in use at a time, a power of

@@ -112,3 +112,18 @@ func TestHardwareCombines(t *testing.T) {
 		}
 	}
 }
+
+// The thread that took the middle block has stalled before it allocated the next segment.
+func TestBeginOutwaitsAStalledAllocation(t *testing.T) {
+	defer sched.Control()()
+	const segment = 2 * defaultSegment
+	m := With(Options{Clock: Hardware, Segment: segment})
+	m.next.Store(segment)
+	before := m.clock.now()
+	if x := m.Begin(); x != segment || m.Commit(x) != nil {
+		t.Errorf("xid %d is %v", x, m.Status(x))
+	}
+	if waited := m.clock.now() - before; waited < ticksPerWord*segment {
+		t.Errorf("Begin waited for %d ticks", waited)
+	}
+}

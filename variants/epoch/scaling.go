@@ -1,11 +1,16 @@
 package epoch
 
+import "xidlab/core"
+
 const (
 	defaultBlock   = 64
 	defaultSegment = 4096
 
 	blockPerProcessor = 8
-	maxScaled         = 256 // processors, for segments of at most 4 MiB
+	maxScaled         = 256 // processors, for segments of at most 1 MiB
+	maxBlock          = 512 // larger ones gain little, as one thread allocates each segment
+
+	ticksPerWord = 4 // of the hardware clock; more than it takes to allocate a segment
 )
 
 // scaledTo fills in the sizes for the hardware clock on that many processors, unless one is
@@ -21,7 +26,19 @@ func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 	if o.Block != 0 || o.Segment != 0 {
 		return o, 0
 	}
-	o.Block = max(defaultBlock, blockPerProcessor*processors)
+	o.Block = min(max(defaultBlock, blockPerProcessor*processors), maxBlock)
 	o.Segment = max(defaultSegment, processors*o.Block)
 	return o, processors * o.Block
+}
+
+// awaitSegment gives the thread that allocates a large segment the time to install it. Without
+// that, every processor that needs it would allocate its own. The wait is bounded and writes
+// nothing, so Begin stays lock-free and a stalled thread delays it once.
+func (m *Manager) awaitSegment(x core.Xid) {
+	if !m.clock.isHardware || 1<<m.shift <= defaultSegment {
+		return
+	}
+	deadline := m.clock.hardware.read() + ticksPerWord<<m.shift
+	for !m.dir.Load().covers(x) && m.clock.hardware.read() < deadline {
+	}
 }

@@ -10,7 +10,7 @@ func TestSizesGrowWithProcessors(t *testing.T) {
 		{2, Options{}, Options{Block: 64, Segment: 4096}},
 		{8, Options{}, Options{Block: 64, Segment: 4096}},
 		{48, Options{}, Options{Block: 512, Segment: 32768}},
-		{4096, Options{}, Options{Block: 2048, Segment: 1 << 19}},
+		{4096, Options{}, Options{Block: 512, Segment: 1 << 17}},
 		{64, Options{Block: 1}, Options{Block: 1}},
 		{64, Options{Segment: 8}, Options{Segment: 8}},
 	} {

@@ -426,6 +426,9 @@ func (m *Manager) realign(next uint64) bool {
 }
 
 func (m *Manager) roomFor(start core.Xid) *directory {
+	if !m.middle(start) {
+		m.awaitSegment(start)
+	}
 	m.extend(start)
 	if start > core.MaxXid {
 		panic(core.ErrExhausted)
@@ -7597,6 +7600,8 @@ const (
 	defaultSegment    = 4096
 	blockPerProcessor = 8
 	maxScaled         = 256
+	maxBlock          = 512
+	ticksPerWord      = 4
 )
 
 func (o Options) scaledTo(processors int) (_ Options, inUse int) {
@@ -7604,9 +7609,18 @@ func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 	if o.Block != 0 || o.Segment != 0 {
 		return o, 0
 	}
-	o.Block = max(defaultBlock, blockPerProcessor*processors)
+	o.Block = min(max(defaultBlock, blockPerProcessor*processors), maxBlock)
 	o.Segment = max(defaultSegment, processors*o.Block)
 	return o, processors * o.Block
+}
+
+func (m *Manager) awaitSegment(x core.Xid) {
+	if !m.clock.isHardware || 1<<m.shift <= defaultSegment {
+		return
+	}
+	deadline := m.clock.hardware.read() + ticksPerWord<<m.shift
+	for !m.dir.Load().covers(x) && m.clock.hardware.read() < deadline {
+	}
 }
 
 type segment struct {
