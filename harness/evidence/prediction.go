@@ -54,7 +54,7 @@ type HotLine struct {
 }
 
 // LimitingShare is the share of waiting from which a line limits throughput.
-const LimitingShare = 0.1
+const LimitingShare = 0.05
 
 // Limit returns the line that limits throughput, or nil.
 func (p Point) Limit() *HotLine {

@@ -47,7 +47,8 @@ func (f *File) PredictionCaveats() (sentences []string) {
 		}
 	}
 	sentences = append(sentences, f.Designs.ModelNote(variants)...)
-	return append(sentences, "Not modelled: the Go GC, memory bandwidth, cache capacity, SMT and the scheduler.")
+	return append(sentences, "Not modelled: the Go GC, memory bandwidth, cache capacity, SMT and the scheduler. "+
+		"Threads are pinned; how far a contended sync.Mutex collapses on many cores is not validated.")
 }
 
 // Sentence describes x; name formats a variant.

@@ -32,7 +32,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 		c := &Chart{
 			Name: KindPredicted + "-" + fileName(curves[0].Workload), Kind: KindPredicted, Workload: curves[0].Workload,
 			title:    curves[0].Workload + ": predicted throughput",
-			subtitle: "PREDICTED, not measured: million " + curves[0].Unit + "s per second on a simulated machine; higher is better",
+			subtitle: "PREDICTED, not measured: million " + curves[0].Unit + "s per second; higher is better",
 			caption:  []string{"Hatching marks the error band.", p.Describe() + " " + strings.Join(f.PredictionCaveats(), " ")},
 			xLabel:   "cores", yLabel: "predicted million per second", xLog: true,
 			xText:     func(x float64) string { return strconv.Itoa(int(x)) },

@@ -54,7 +54,7 @@ func (l *Line) Own(c *Core) {
 }
 
 func (l *Line) share(c *Core)         { l.sharers[c.ID/64] |= 1 << (c.ID % 64) }
-func (l *Line) cachedBy(c *Core) bool { return l.sharers[c.ID/64]>>(c.ID%64)&1 != 0 }
+func (l *Line) cachedBy(c *Core) bool { return l.sharers[uint8(c.ID)/64]>>(uint(c.ID)%64)&1 != 0 }
 func (l *Line) ownedBy(c *Core) bool  { return l.modified && int(l.writer) == c.ID+1 }
 
 // farthest returns the latency to the most distant other core with a copy, or 0.
@@ -103,10 +103,23 @@ func groupsOf(p *Profile, id, cores int) []group {
 	return groups
 }
 
+// Hit counts a plain access of l and reports true if it is a hit, which needs no Load or Store.
+// It never lets another core run.
+func (c *Core) Hit(l *Line, write bool) bool {
+	if write && !l.ownedBy(c) || !l.cachedBy(c) {
+		return false
+	}
+	c.m.events++
+	return true
+}
+
 // Load reads a place. An atomic load of a contended line waits for all earlier cores.
 func (c *Core) Load(p Place, atomic bool) {
 	l := p.Line
 	c.order(atomic && l.contended(c))
+	if atomic {
+		c.polled(p)
+	}
 	if l.cachedBy(c) {
 		return
 	}
@@ -136,7 +149,7 @@ func (c *Core) Store(p Place) {
 
 // Update is an atomic store or read-modify-write of a place. It drains the store buffer.
 func (c *Core) Update(p Place) {
-	p.Write = true
+	p.Write, c.poll = true, poll{at: p}
 	if c.drained > c.now {
 		c.charge(c.draining, 0, c.now, c.drained)
 		c.now = c.drained

@@ -11,6 +11,8 @@ type Core struct {
 	drained  float64 // when the store buffer is empty
 	draining Place   // of the store that leaves it last
 
+	poll poll
+
 	streams      [4]stream
 	oldestStream int
 
@@ -51,11 +53,10 @@ func (c *Core) Delay(ns float64) {
 // Yield is runtime.Gosched. If a woken thread takes over the processor, the caller waits for another.
 func (c *Core) Yield() {
 	if c.giveWay() {
-		c.now += c.m.jitter(c.m.profile.Wake, wakeJitter)
+		c.Sleep(c.m.jitter(c.m.profile.Wake, wakeJitter))
 	} else {
-		c.now += c.m.jitter(c.m.profile.Yield, wakeJitter)
+		c.Sleep(c.m.jitter(c.m.profile.Yield, wakeJitter))
 	}
-	c.order(false)
 }
 
 // ReadCounter reads the time stamp counter, which counts nanoseconds and has no skew.

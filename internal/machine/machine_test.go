@@ -148,6 +148,26 @@ func TestScansArePrefetched(t *testing.T) {
 	near(t, "a sequential miss", scan(1), (2*40+98*40.0/prefetchDepth)/100)
 }
 
+func TestSpinningCountsAsWaiting(t *testing.T) {
+	for _, spinning := range []bool{true, false} {
+		p := newPlace()
+		r := run(t, testProfile(), 2, func(c *Core) {
+			if c.ID == 0 {
+				c.Delay(5000)
+				c.Update(p)
+				return
+			}
+			if c.Load(p, true); !spinning {
+				c.Progress()
+			}
+			c.Delay(10)
+		})
+		if share := p.Account.(*ledger).stall / r.Time; spinning && math.Abs(share-1) > 0.1 || !spinning && share > 0.1 {
+			t.Errorf("spinning %v: core 1 waits for %.2f of the time", spinning, share)
+		}
+	}
+}
+
 // Steps that are long compared to the window count by their share in it.
 func TestLongSteps(t *testing.T) {
 	r, _ := New(testProfile(), 8, 1).Run(Limits{1e6, 1e9, 1}, func(c *Core) int {

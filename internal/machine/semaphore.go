@@ -68,9 +68,7 @@ func (s *Semaphore) Release(c *Core, p Place, handoff bool) {
 	c.woken = waiter
 	c.stall(p, c.m.profile.Signal)
 	if handoff {
-		from := c.now
 		c.Yield()
-		c.charge(p, 0, from, c.now)
 	}
 }
 
@@ -78,6 +76,7 @@ func (s *Semaphore) Release(c *Core, p Place, handoff bool) {
 func (c *Core) stall(p Place, ns float64) {
 	c.charge(p, 0, c.now, c.now+ns)
 	c.now += ns
+	c.Progress() // the time is charged
 }
 
 // park stops the core until another one calls unpark.

@@ -17,6 +17,12 @@ func Work(ops, calls int) { live.Work(ops, calls) }
 // Round begins the body of a loop, and charges its clauses.
 func Round(ops, calls int) { live.Iterate(ops, calls) }
 
+// Next is Round in a workload, whose loops repeat operations and never spin.
+func Next(ops, calls int) {
+	live.Progress()
+	live.Iterate(ops, calls)
+}
+
 // New charges the allocation of *p, if it is on the heap and new.
 func New[T any](p *T, site string) *T {
 	live.Allocated(unsafe.Pointer(p), reflect.TypeFor[T](), 0, site)

@@ -25,7 +25,7 @@ func Gosched() {
 // Sleep replaces [time.Sleep]. Only virtual time passes.
 func Sleep(d time.Duration) {
 	if live.Enabled {
-		live.Delay(float64(max(d, 0)))
+		live.Sleep(float64(max(d, 0)))
 	} else {
 		sched.Pause()
 	}

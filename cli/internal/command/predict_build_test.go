@@ -94,9 +94,9 @@ func TestSimulator(t *testing.T) {
 		}
 	})
 	t.Run("repeats after other simulations", func(t *testing.T) {
-		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3)
+		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3, 16)
 		f.processes = 1
-		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3)
+		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3, 16)
 		if !reflect.DeepEqual(first, again) || len(first.Curves) != 7 {
 			a, _ := json.Marshal(first)
 			b, _ := json.Marshal(again)

@@ -36,15 +36,19 @@ type work struct{ ops, calls int }
 // charged returns the text of n, a child of parent, with the charge for its work.
 func (r *rewriter) charged(text string, n, parent ast.Node) string {
 	var w work
+	round := hookName + ".Round"
+	if within(r.pkg.PkgPath, "xidlab/harness") {
+		round = hookName + ".Next"
+	}
 	switch parent := parent.(type) {
 	case *ast.ForStmt:
 		if n == parent.Body {
 			r.count(&w, parent.Cond, parent.Post)
-			return fmt.Sprintf("{ %s.Round(%d, %d);%s", hookName, w.ops+1, w.calls, text[1:])
+			return fmt.Sprintf("{ %s(%d, %d);%s", round, w.ops+1, w.calls, text[1:])
 		}
 	case *ast.RangeStmt:
 		if n == parent.Body {
-			return fmt.Sprintf("{ %s.Round(%d, 0);%s", hookName, rangeOps, text[1:])
+			return fmt.Sprintf("{ %s(%d, 0);%s", round, rangeOps, text[1:])
 		}
 	case *ast.BlockStmt, *ast.CaseClause:
 		switch n := n.(type) {
@@ -52,7 +56,7 @@ func (r *rewriter) charged(text string, n, parent ast.Node) string {
 		case *ast.LabeledStmt: // a goto may loop without a for statement
 			if r.count(&w, n.Stmt); !isTarget(n.Stmt) {
 				label, rest, _ := strings.Cut(text, ":")
-				return fmt.Sprintf("%s: %s.Round(%d, %d);%s", label, hookName, w.ops+1, w.calls, rest)
+				return fmt.Sprintf("%s: %s(%d, %d);%s", label, round, w.ops+1, w.calls, rest)
 			}
 		default:
 			r.count(&w, n)

@@ -11,40 +11,42 @@ import (
 
 // Plain charges a plain access of size bytes at p. site names it.
 func Plain(p unsafe.Pointer, size uintptr, write bool, site string) {
-	c := running()
+	s := current
+	c := s.machine.Current
 	if c == nil || size == 0 || p == nil {
 		return
 	}
-	if size > 8 {
-		bulk(c, p, size, write, site)
-	} else if place := current.placeOf(p, site); place.Line != nil {
-		touch(c, place, write)
+	e := s.entry(p)
+	if e.word != uintptr(p)/8 {
+		e = s.fill(e, p, site)
 	}
-}
-
-func touch(c *machine.Core, place machine.Place, write bool) {
-	if write {
-		c.Store(place)
-	} else {
-		c.Load(place, false)
+	// A hit leaves the pending work to the next miss, atomic or loop. What happens must not
+	// depend on whether the entry was there, because that depends on real addresses.
+	if e == nil && size <= machine.LineSize || e != nil && (uintptr(p)-e.base)%machine.LineSize+size <= machine.LineSize && c.Hit(e.line, write) {
+		return
 	}
-}
-
-func bulk(c *machine.Core, p unsafe.Pointer, size uintptr, write bool, site string) {
+	running()
 	if size > machine.LineSize {
 		c.Work(&machine.Work{Line: float64(size) / machine.LineSize})
 	}
-	place := current.placeOf(p, site)
-	if place.Line == nil {
-		return
+	if e != nil {
+		touch(c, e.object, uintptr(p)-e.base, size, write)
 	}
-	o := place.Account.(*object)
-	for end := place.Offset + size; place.Offset < end; place.Offset = place.Offset&^(machine.LineSize-1) + machine.LineSize {
-		if i := int(place.Offset / machine.LineSize); o.owner == c && (i >= len(o.lines) || o.lines[i] == nil) {
+}
+
+// touch accesses each line of a range of o.
+func touch(c *machine.Core, o *object, offset, size uintptr, write bool) {
+	for end := offset + size; offset < end; offset = offset&^(machine.LineSize-1) + machine.LineSize {
+		if i := int(offset / machine.LineSize); o.owner == c && (i >= len(o.lines) || o.lines[i] == nil) {
 			continue // nobody else has touched it
 		}
-		place.Line = o.line(place.Offset)
-		touch(c, place, write)
+		switch place := (machine.Place{Line: o.line(offset), Account: o, Offset: offset}); {
+		case c.Hit(place.Line, write):
+		case write:
+			c.Store(place)
+		default:
+			c.Load(place, false)
+		}
 	}
 }
 
@@ -63,7 +65,7 @@ func Map(m unsafe.Pointer, write bool, site string) {
 // Load charges an atomic load at p. The caller performs it before its next call of this package.
 func Load(p unsafe.Pointer) {
 	if c := running(); c != nil {
-		if place := current.placeOf(p, ""); place.Line != nil {
+		if place := current.placeOf(p); place.Line != nil {
 			c.Load(place, true)
 		}
 	}
@@ -75,7 +77,7 @@ func Update(p unsafe.Pointer) {
 	if c == nil {
 		return
 	}
-	if place := current.placeOf(p, ""); place.Line != nil {
+	if place := current.placeOf(p); place.Line != nil {
 		c.Update(place)
 	} else {
 		c.Work(&machine.Work{Atomic: 1})

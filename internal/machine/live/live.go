@@ -78,14 +78,23 @@ func Work(ops, calls int) {
 // Iterate charges a round of a loop. It lets other cores run even if the loop accesses nothing.
 func Iterate(ops, calls int) {
 	if Work(ops, calls); pending.ops > 256 {
-		Delay(0)
+		if c := running(); c != nil {
+			c.Delay(0)
+		}
 	}
 }
 
-// Delay lets virtual time pass.
-func Delay(ns float64) {
+// Progress marks the start of a workload's next operation.
+func Progress() {
+	if c := current.machine.Current; c != nil {
+		c.Progress()
+	}
+}
+
+// Sleep stands for time.Sleep.
+func Sleep(ns float64) {
 	if c := running(); c != nil {
-		c.Delay(ns)
+		c.Sleep(ns)
 	}
 }
 

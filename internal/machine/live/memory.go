@@ -32,6 +32,7 @@ type memory struct {
 
 type cached struct {
 	word   uintptr
+	base   uintptr // of object
 	object *object
 	line   *machine.Line
 }
@@ -117,19 +118,29 @@ func (o *object) line(offset uintptr) *machine.Line {
 	return o.lines[i]
 }
 
-// placeOf returns the place of p, which has no line if p is on a stack.
-func (s *Simulation) placeOf(p unsafe.Pointer, site string) machine.Place {
+func (s *Simulation) entry(p unsafe.Pointer) *cached {
 	word := uintptr(p) / 8
-	entry := &s.cache[(word^word>>15)%uintptr(len(s.cache))]
-	if entry.word != word {
-		o := s.objectAt(p)
-		if o == nil {
-			return machine.Place{}
-		}
-		o.site = cmp.Or(o.site, site)
-		*entry = cached{word, o, o.line(uintptr(p) - o.base)}
+	return &s.cache[(word^word>>15)%uintptr(len(s.cache))]
+}
+
+// fill makes e the entry of p and returns it, or returns nil if p is on a stack.
+func (s *Simulation) fill(e *cached, p unsafe.Pointer, site string) *cached {
+	o := s.objectAt(p)
+	if o == nil {
+		return nil
 	}
-	return machine.Place{Line: entry.line, Account: entry.object, Offset: uintptr(p) - entry.object.base}
+	o.site = cmp.Or(o.site, site)
+	*e = cached{uintptr(p) / 8, o.base, o, o.line(uintptr(p) - o.base)}
+	return e
+}
+
+// placeOf returns the place of p, which has no line if p is on a stack.
+func (s *Simulation) placeOf(p unsafe.Pointer) machine.Place {
+	e := s.entry(p)
+	if e.word != uintptr(p)/8 && s.fill(e, p, "") == nil {
+		return machine.Place{}
+	}
+	return machine.Place{Line: e.line, Account: e.object, Offset: uintptr(p) - e.base}
 }
 
 // A global is a package-level variable.

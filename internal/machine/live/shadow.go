@@ -37,8 +37,8 @@ const readerCountOffset = 16
 func Lock(p unsafe.Pointer, readWrite bool) (*machine.Core, *machine.RWMutex) {
 	l := Shadow[machine.RWMutex](p)
 	if l.Writers.At.Line == nil {
-		if l.Writers.At = current.placeOf(p, ""); readWrite {
-			l.At = current.placeOf(unsafe.Add(p, readerCountOffset), "")
+		if l.Writers.At = current.placeOf(p); readWrite {
+			l.At = current.placeOf(unsafe.Add(p, readerCountOffset))
 		}
 	}
 	if c := running(); c != nil {
@@ -55,7 +55,7 @@ func SyncMap(p unsafe.Pointer, write bool) {
 	Map(p, false, "a sync.Map")
 	if c := running(); c != nil && write {
 		nodes := Shadow[[trieNodes]machine.Line](p)
-		place := current.placeOf(p, "")
+		place := current.placeOf(p)
 		place.Line = &nodes[Draw()%trieNodes]
 		c.Update(place)
 		c.Update(place) // unlocks the node
