@@ -20,7 +20,7 @@ func (v Variant) Resolve(check func() error) Variant {
 	if err := check(); err != nil {
 		v.Summary = v.Name + " on the logical clock, because " + err.Error()
 		v.Name, v.Fallback, v.hardwareClock = v.Name+"-logical", err.Error(), false
-		v.Price.Snapshot, v.Price.If = "as epoch", ""
+		v.Price.Snapshot, v.Price.Memory, v.Price.If = "as epoch", "as epoch", ""
 	}
 	return v
 }

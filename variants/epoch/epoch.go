@@ -106,13 +106,13 @@ type Options struct {
 	// Segment is the number of words that the log grows by: a power of two,
 	// or rounded up to one. A large segment is made seldom, and kept as a
 	// whole while any of its xids is needed. Default 4096 (32 KiB);
-	// with the Hardware clock and no Block, enough for a block per processor.
+	// with the Hardware clock and no Block, 16384 or a block per processor.
 	Segment int
 
 	// Block is the number of xids that are reserved at a time, a power of
 	// two or rounded up to one, at most half a segment. Blocks of 1 make the
 	// manager Ordered: then all goroutines share one counter. Default 64;
-	// with the Hardware clock and no Segment, 8 per processor, from 64 to 512.
+	// with the Hardware clock and no Segment, 8 per processor, from 256 to 512.
 	Block int
 
 	// Cursors is the number of blocks that are in use at a time, a power of

@@ -16,7 +16,7 @@ import (
 // hardwareEvents returns the accesses of op on a manager with the modelled counter.
 func hardwareEvents(t *testing.T, prepare func(*Manager) (op func())) (kinds map[string]int) {
 	execution := sched.Replay(func() []func() {
-		return []func(){prepare(With(Options{Clock: Hardware}))}
+		return []func(){prepare(With(Options{Clock: Hardware, Block: defaultBlock}))}
 	}, nil, nil)
 	if f := execution.Failure(); f != nil {
 		t.Fatal(f)

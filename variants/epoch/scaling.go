@@ -2,23 +2,27 @@ package epoch
 
 import "xidlab/core"
 
+// The default sizes for the logical clock.
+const defaultBlock, defaultSegment = 64, 4096
+
+// The default sizes for the hardware clock.
 const (
-	defaultBlock   = 64
-	defaultSegment = 4096
-
 	blockPerProcessor = 8
-	maxScaled         = 256 // processors, for segments of at most 1 MiB
+	minBlock          = 256
 	maxBlock          = 512 // larger ones gain little, as one thread allocates each segment
-
-	ticksPerWord = 4 // of the hardware clock; more than it takes to allocate a segment
+	minSegment        = 16384
+	maxScaled         = 256 // processors, for segments of at most 1 MiB
 )
+
+// ticksPerWord of the hardware clock are more than it takes to allocate a segment.
+const ticksPerWord = 4
 
 // scaledTo fills in the sizes for the hardware clock on that many processors, unless one is
 // given. It also returns how many xids their blocks hold.
 //
 // Without a shared clock, the allocator's bound limits throughput: each new block makes every
 // processor's next snapshot miss on it. With blocks in proportion to the processors, each of
-// them misses once in a fixed number of its own transactions. A segment holds one block of
+// them misses once in a fixed number of its own transactions. A segment holds a block of
 // each, so that compaction seals no block in use and the directory changes rarely. The price is
 // that OldestActive and a horizon have more to seal.
 func (o Options) scaledTo(processors int) (_ Options, inUse int) {
@@ -26,8 +30,8 @@ func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 	if o.Block != 0 || o.Segment != 0 {
 		return o, 0
 	}
-	o.Block = min(max(defaultBlock, blockPerProcessor*processors), maxBlock)
-	o.Segment = max(defaultSegment, processors*o.Block)
+	o.Block = min(max(minBlock, blockPerProcessor*processors), maxBlock)
+	o.Segment = max(minSegment, processors*o.Block)
 	return o, processors * o.Block
 }
 

@@ -7595,22 +7595,25 @@ func (k *stock) release() {
 	}
 }
 
+const defaultBlock, defaultSegment = 64, 4096
+
 const (
-	defaultBlock      = 64
-	defaultSegment    = 4096
 	blockPerProcessor = 8
-	maxScaled         = 256
+	minBlock          = 256
 	maxBlock          = 512
-	ticksPerWord      = 4
+	minSegment        = 16384
+	maxScaled         = 256
 )
+
+const ticksPerWord = 4
 
 func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 	processors = powerOfTwo(min(processors, maxScaled))
 	if o.Block != 0 || o.Segment != 0 {
 		return o, 0
 	}
-	o.Block = min(max(defaultBlock, blockPerProcessor*processors), maxBlock)
-	o.Segment = max(defaultSegment, processors*o.Block)
+	o.Block = min(max(minBlock, blockPerProcessor*processors), maxBlock)
+	o.Segment = max(minSegment, processors*o.Block)
 	return o, processors * o.Block
 }
 
