@@ -114,18 +114,24 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		return value{}, err
 	}
 	in := cmp.Or(c.opt("in"), "main")
-	f, err := e.store.runOf(in)
+	f, err := e.store.find(in)
 	if err != nil {
 		return value{}, err
 	}
+	var charts []*plot.Chart
+	if f.run != nil {
+		charts = plot.Charts(f.run)
+	} else {
+		charts = plot.Predicted(f.evidence, nil)
+	}
 	name := c.args[0]
 	var there []string
-	for _, chart := range plot.Charts(f.run) {
+	for _, chart := range charts {
 		if there = append(there, chart.Name); chart.Name != name {
 			continue
 		}
 		file := name
-		if in != "main" {
+		if in != "main" && in != "predict" {
 			file += "-" + in
 		}
 		key := in + " " + name

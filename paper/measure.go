@@ -51,6 +51,13 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 		if err != nil {
 			return err
 		}
+		if s.input != "" {
+			input, err := inputOf(j.root, dir, s.input)
+			if err != nil {
+				return &coded{exitUsage, err}
+			}
+			args = append(args, input)
+		}
 		fmt.Fprintf(stdout, "%-10s %s; about %s\n           xbench %s\n", s.name, s.about, took(s.usual), strings.Join(args, " "))
 		begun := time.Now()
 		if err := carryOut(ctx, j.root, xbench, args, stderr); err != nil {
@@ -91,6 +98,20 @@ func fileOf(dir string, s *step) (*file, error) {
 		}
 	}
 	return nil, nil
+}
+
+// inputOf returns the path, from the root, of the result of a step in a folder.
+func inputOf(root, dir, name string) (string, error) {
+	all, err := openFolder(&store{dir: filepath.ToSlash(dir), loose: true})
+	if err != nil {
+		return "", err
+	}
+	f, err := all.find(name)
+	if err != nil {
+		return "", err
+	}
+	rel, err := filepath.Rel(root, f.path)
+	return filepath.ToSlash(rel), err
 }
 
 // lineInto is the command line of a step with its result in the folder: it goes on

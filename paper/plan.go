@@ -16,6 +16,7 @@ type step struct {
 	about string
 	sim   bool     // in the build whose scheduler is ours
 	args  []string // of xbench
+	input string   // the step whose result file follows args, or ""
 	long  bool     // only if it is asked for: it takes an hour
 	usual time.Duration
 }
@@ -44,6 +45,12 @@ var plan = []step{
 		args: []string{"check"}},
 	{name: "isolation", usual: 30 * time.Second, about: "anomalies at each isolation level",
 		args: []string{"check", "-isolation"}},
+	{name: "predict", usual: 2 * time.Minute, about: "predicted throughput on a simulated machine",
+		args: []string{"predict"}},
+	{name: "sockets", usual: time.Minute, about: "the same for transactions with snapshots on two sockets",
+		args: []string{"predict", "-machine=xeon", "-workload=txn-snapshot/active=0", "-cores=1,64"}},
+	{name: "validation", usual: time.Minute, input: "main", about: "errors of the simulated machine",
+		args: []string{"predict", "-validate"}},
 	{name: "selftest", usual: time.Hour, long: true, about: "error rates of the regression gate",
 		args: []string{"gate", "-self-test"}},
 }
@@ -59,6 +66,9 @@ func (s *step) command(folder string) []string {
 		line = append(line, "-tags", "sim")
 	}
 	line = append(append(line, "./cmd/xbench"), s.args...)
+	if s.input != "" {
+		line = append(line, strings.ToUpper(s.input)+".json")
+	}
 	if s.evidence() {
 		return append(line, "-save", folder)
 	}
@@ -70,7 +80,7 @@ func (s *step) command(folder string) []string {
 var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "dir"}
 
 // booleans are the flags of xbench that take no value of their own.
-var booleans = []string{"explain", "costs", "quick", "isolation", "full", "json", "list", "self-test", "progress", "mistakes"}
+var booleans = []string{"explain", "costs", "quick", "isolation", "full", "json", "list", "self-test", "progress", "mistakes", "validate"}
 
 // match returns the step that a command is one of, nil if there is none.
 func match(command []string) *step {
@@ -95,7 +105,9 @@ func flagsOf(args []string) map[string]string {
 		args = args[1:]
 		name, isFlag := strings.CutPrefix(arg, "-")
 		if !isFlag {
-			flags[""] += arg + " "
+			if !strings.HasSuffix(arg, ".json") { // an input
+				flags[""] += arg + " "
+			}
 			continue
 		}
 		name, value, has := strings.Cut(strings.TrimPrefix(name, "-"), "=")

@@ -35,6 +35,9 @@ func tables() map[string]table {
 		"check":     {"check", checkTable},
 		"isolation": {"isolation", isolationTable},
 		"selftest":  {"selftest", selfTestTable},
+		"limits":    {"predict", limitsTable},
+		"targets":   {"validation", targetsTable},
+		"errors":    {"validation", errorsTable},
 	}
 }
 

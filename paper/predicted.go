@@ -1,0 +1,153 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"xidlab/harness/evidence"
+	"xidlab/internal/format"
+)
+
+func predictionVerbs() map[string]verb {
+	return map[string]verb{
+		"predicted": {"predicted WORKLOAD VARIANT@CORES[/VARIANT,...@CORES] [in=predict]: a rate, or its ratio to the best of others", (*engine).predicted},
+		"crossover": {"crossover WORKLOAD", func(e *engine, c *call, _ style) (value, error) {
+			if err := c.want("a workload"); err != nil {
+				return value{}, err
+			}
+			curves, f, err := e.curves("predict", c.args[0])
+			if err != nil {
+				return value{}, err
+			}
+			x, ok := evidence.CrossoverOf(curves)
+			if !ok {
+				return value{}, fmt.Errorf("%s has only one variant", f.path)
+			}
+			return numValue(float64(x.From), x.Sentence(format.Code), f.path), nil
+		}},
+		"scaling": {"scaling WORKLOAD VARIANT [in=main]: throughput with two threads over that with one", func(e *engine, c *call, s style) (value, error) {
+			if err := c.want("a workload", "a variant"); err != nil {
+				return value{}, err
+			}
+			key := fmt.Sprintf("ns %s %s in=%s threads=", c.args[0], c.args[1], cmp.Or(c.opt("in"), "main"))
+			one, err := e.eval(key + "1")
+			if err != nil {
+				return value{}, err
+			}
+			two, err := e.eval(key + "2")
+			v := numValue(2*one.num/two.num, s.number(2*one.num/two.num), one.from...)
+			v.doubt = cmp.Or(one.doubt, two.doubt)
+			return v, err
+		}},
+	}
+}
+
+// curves returns those of a workload in the prediction of a step.
+func (e *engine) curves(in, workload string) ([]evidence.Curve, *file, error) {
+	f, err := e.store.evidenceOf(in)
+	if err != nil {
+		return nil, nil, err
+	}
+	if f.evidence.Prediction == nil {
+		return nil, nil, fmt.Errorf("%s is no prediction", in)
+	}
+	var there []string
+	for _, curves := range f.evidence.Prediction.Workloads() {
+		if there = append(there, curves[0].Workload); curves[0].Workload == workload {
+			return curves, f, nil
+		}
+	}
+	return nil, nil, unknown("predicted workload", workload, there)
+}
+
+func (e *engine) predicted(c *call, s style) (value, error) {
+	if err := c.want("a workload", "variants and cores"); err != nil {
+		return value{}, err
+	}
+	curves, f, err := e.curves(cmp.Or(c.opt("in"), "predict"), c.args[0])
+	if err != nil {
+		return value{}, err
+	}
+	above, below, isRatio := strings.Cut(c.args[1], "/")
+	rate, err := bestRate(curves, above)
+	if err != nil || !isRatio {
+		return numValue(rate, s.many(rate), f.path), err
+	}
+	other, err := bestRate(curves, below)
+	return numValue(rate/other, s.number(rate/other), f.path), err
+}
+
+// bestRate returns the highest rate among VARIANT,...@CORES.
+func bestRate(curves []evidence.Curve, spec string) (best float64, err error) {
+	names, at, _ := strings.Cut(spec, "@")
+	cores, _ := strconv.Atoi(at) // no point has 0
+	for name := range strings.SplitSeq(names, ",") {
+		found := false
+		for _, c := range curves {
+			if p, ok := c.At(cores); ok && c.Variant == name {
+				best, found = max(best, p.Rate), true
+			}
+		}
+		if !found {
+			return 0, fmt.Errorf("%s@%s was not predicted", name, at)
+		}
+	}
+	return best, nil
+}
+
+// limitsTable has the limiting line of each variant on a workload.
+func limitsTable(out *cells, _ *file, c *call, _ style) (g grid) {
+	curves, _, err := out.e.curves("predict", c.opt("workload"))
+	if out.err = err; err != nil {
+		return g
+	}
+	g = grid{head: []string{"variant", "limiting cache line", "transfers per transaction", "time waiting", "predicted million per second"}, left: 2}
+	for _, curve := range curves {
+		field, transfers, waiting := curve.Last().LimitCells()
+		if curve.Last().Limit() != nil {
+			field = format.Code(field)
+		}
+		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, transfers, waiting, evidence.Millions(curve.Last().Rate)})
+	}
+	g.note = "Predicted for " + format.Plural(curves[0].Last().Cores, "core") + ", not measured."
+	return g
+}
+
+func targetsTable(_ *cells, f *file, _ *call, _ style) grid {
+	g := grid{head: []string{"target", "verdict", "wanted", "found"}, left: 2}
+	for _, t := range f.evidence.Validation.Targets() {
+		g.rows = append(g.rows, []string{t.Name, t.Verdict(), t.Wanted, t.Found})
+	}
+	return g
+}
+
+// errorsTable has the errors by published benchmark, and by variant of the run.
+func errorsTable(_ *cells, f *file, _ *call, _ style) grid {
+	g := grid{head: []string{"machine", "benchmark", "worst row", "rows", "median error", "worst row: predicted / measured"}, left: 3}
+	add := func(machine string, groups []evidence.Cases, name func(evidence.Case) string) {
+		for _, cases := range groups {
+			worst := cases.ByFactor()[0]
+			where := format.Plural(worst.Threads, "thread")
+			if !strings.Contains(name(worst), worst.Workload) {
+				where = format.Code(worst.Workload)
+			}
+			g.rows = append(g.rows, []string{machine, name(worst), where, strconv.Itoa(len(cases)), format.RoundPercent(cases.MedianError()), format.Fixed(worst.Predicted/worst.Measured, 2)})
+		}
+	}
+	v := f.evidence.Validation
+	var published evidence.Cases
+	for _, t := range v.Published {
+		name := func(c evidence.Case) string { return format.Code(c.Workload) + " (" + c.Subject + ")" }
+		add(t.Machine.Name, t.Judged().GroupBy(name), name)
+		published = append(published, t.Judged()...)
+	}
+	if v.Run != nil {
+		name := func(c evidence.Case) string { return format.Code(c.Subject) }
+		add("lab", v.Run.Judged().GroupBy(name), name)
+	}
+	shared := published.Contended()
+	g.note = fmt.Sprintf("The %d published rows whose threads share a cache line have a median error of %s.", len(shared), format.RoundPercent(shared.MedianError()))
+	return g
+}
