@@ -122,7 +122,7 @@ func lint(file, text string) (list []finding, err error) {
 }
 
 // parameter reports whether a piece of code may have digits: it is no mere number, or it
-// is one that a marker of the same paragraph has as a parameter of its workload.
+// is one that a marker of the same paragraph has as a parameter of its workload, or as its cores.
 func parameter(text string, code gtext.Segment) bool {
 	number := text[code.Start:code.Stop]
 	if strings.Trim(number, "0123456789.,") != "" {
@@ -133,7 +133,7 @@ func parameter(text string, code gtext.Segment) bool {
 	if n := strings.Index(text[code.Stop:], "\n\n"); n >= 0 {
 		to = code.Stop + n
 	}
-	return regexp.MustCompile(`<!--[=?][^>]*\w=` + regexp.QuoteMeta(number) + `\b`).MatchString(text[from:to])
+	return regexp.MustCompile(`<!--[=?][^>]*\w[=@]` + regexp.QuoteMeta(number) + `\b`).MatchString(text[from:to])
 }
 
 func lineAround(text string, at int) string {

@@ -11,6 +11,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
+	"xidlab/internal/predict"
 	"xidlab/internal/testfile"
 )
 
@@ -91,6 +92,13 @@ func sampleResults(t testing.TB, dir string) {
 		Moves: []evidence.Move{{Thread: 0, Call: 0, Kind: evidence.MoveCall}, {Thread: 0, Call: 0, Kind: evidence.MoveAccess}, {Thread: 1, Call: 1, Kind: evidence.MoveCall},
 			{Thread: 1, Call: 1, Kind: evidence.MoveReturn}, {Thread: 0, Call: 0, Kind: evidence.MoveReturn}},
 	}
+	profile, err := predict.LoadProfile(predict.DefaultProfile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	curve := func(variant string, one, many float64) evidence.Curve {
+		return evidence.Curve{Variant: variant, Workload: "txn", Points: []evidence.Point{{Cores: 1, Rate: one, Low: one, High: one}, {Cores: 64, Rate: many, Low: many, High: many}}}
+	}
 	for _, f := range []*evidence.File{
 		{Kind: evidence.KindExplore, Command: []string{"xbench", "explore", "-save", "x"}, Explore: &evidence.Explore{Searches: []evidence.Search{
 			{Program: "snapshot", Text: "a", Subject: "epoch", State: evidence.Complete, Executions: 1_200_000, Redundant: 4, Steps: 90, Longest: 30},
@@ -113,6 +121,9 @@ func sampleResults(t testing.TB, dir string) {
 				{Name: "read-committed", Supported: true, Runs: 4, Committed: 100, Anomalies: []evidence.Anomaly{{Name: "lost-update", Runs: 3}}},
 				{Name: "serializable", Supported: true, Runs: 4, Committed: 90, Refused: 5},
 			}},
+		}}},
+		{Kind: evidence.KindPrediction, Command: []string{"xbench", "predict", "-save", "x"}, Prediction: &evidence.Prediction{Machine: profile, Curves: []evidence.Curve{
+			curve("rwmutex", 8e6, 2e6), curve("sharded", 6e6, 3e6), curve("epoch", 4e6, 60e6),
 		}}},
 		{Kind: evidence.KindSelfTest, Command: []string{"xbench", "gate", "-self-test", "-save", "x"}, SelfTest: &evidence.SelfTest{
 			Threshold: 0.05, SameRuns: evidence.Tally{Pass: 20}, SlowedRuns: evidence.Tally{Fail: 10}, SlowedBench: evidence.Tally{Fail: 38, Inconclusive: 2},

@@ -51,14 +51,14 @@ func (m *model) curves(s *Section, f *evidence.File) {
 func limitTable(curves []evidence.Curve) *Table {
 	t := &Table{Caption: Text("Predicted with " + format.Plural(curves[0].Last().Cores, "core") + ": the cache line for which cores wait longest, and the share of their time.")}
 	t.column("Variant", "Limiting cache line")
-	t.figures("Transfers per op", "Waiting", "Predicted million per second")
+	t.figures("Transfers per op", "Waiting", "Predicted ops per second")
 	for _, c := range curves {
 		field, transfers, waiting := c.Last().LimitCells()
 		name := literal(field)
 		if c.Last().Limit() != nil {
 			name = code(field)
 		}
-		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(evidence.Millions(c.Last().Rate)))})
+		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(thousands(c.Last().Rate)))})
 	}
 	return t
 }
