@@ -97,21 +97,21 @@ func bestRate(curves []evidence.Curve, spec string) (best float64, err error) {
 	return best, nil
 }
 
-// limitsTable has the limiting line of each variant on a workload.
-func limitsTable(out *cells, _ *file, c *call, _ style) (g grid) {
-	curves, _, err := out.e.curves("predict", c.opt("workload"))
-	if out.err = err; err != nil {
-		return g
+// limitsTable has the limiting line of each variant on the first workload.
+func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
+	var curves []evidence.Curve
+	if all := f.evidence.Prediction.Workloads(); len(all) > 0 {
+		curves = all[0]
 	}
-	g = grid{head: []string{"variant", "limiting cache line", "transfers per transaction", "time waiting", "predicted million per second"}, left: 2}
+	g := grid{head: []string{"variant", "limiting cache line", "transfers per transaction", "time waiting", "predicted million per second"}, left: 2}
 	for _, curve := range curves {
 		field, transfers, waiting := curve.Last().LimitCells()
 		if curve.Last().Limit() != nil {
 			field = format.Code(field)
 		}
 		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, transfers, waiting, evidence.Millions(curve.Last().Rate)})
+		g.note = "Predicted for " + format.Code(curve.Workload) + " with " + format.Plural(curve.Last().Cores, "core") + ", not measured."
 	}
-	g.note = "Predicted for " + format.Plural(curves[0].Last().Cores, "core") + ", not measured."
 	return g
 }
 

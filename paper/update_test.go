@@ -179,7 +179,7 @@ func TestStore(t *testing.T) {
 	} {
 		dir := filepath.ToSlash(filepath.Join(t.TempDir(), "r"))
 		sampleResults(t, dir)
-		if s, err := openStore(dir); err != nil || len(s.files) != 7 {
+		if s, err := openStore(dir); err != nil || len(s.files) != 8 {
 			t.Fatal(err)
 		}
 		runs, err := filepath.Glob(filepath.Join(dir, "*", "20260102T030405Z.json"))

@@ -2,9 +2,11 @@ package report
 
 import (
 	"fmt"
+	"slices"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
+	"xidlab/harness/result"
 	"xidlab/internal/format"
 )
 
@@ -74,4 +76,20 @@ func validationTable(f *evidence.File) *Table {
 		t.Rows = append(t.Rows, Row{Cells: append(plain(literal(x.Name), Text(x.Wanted), Text(x.Found)), verdict)})
 	}
 	return t
+}
+
+// predictedFailures is [openFailures] for a prediction: the simulated threads ran real code, so
+// its violations stand until a newer prediction passes with at least as many cores.
+func predictedFailures(f File, newer []File) []result.Failure {
+	if f.kind() != evidence.KindPrediction {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(f.Evidence.Prediction.Failures), func(x result.Failure) bool {
+		passes := func(c evidence.Curve) bool {
+			return c.Variant == x.Variant && c.Workload == x.Workload && c.Last().Cores >= x.Threads
+		}
+		return slices.ContainsFunc(newer, func(n File) bool {
+			return f.sameKind(n) && slices.ContainsFunc(n.Evidence.Prediction.Curves, passes)
+		})
+	})
 }

@@ -158,7 +158,7 @@ func unresolved(f File, newer []File) bool {
 			return true
 		}
 	}
-	return false
+	return len(predictedFailures(f, newer)) > 0
 }
 
 // openFailures returns the violations of a run whose workload no newer, complete run
@@ -205,11 +205,9 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 			}
 			put(subject, f.kind(), c)
 		}
-		if f.kind() == evidence.KindPrediction {
-			for _, x := range f.Evidence.Prediction.Failures {
-				if !f.Evidence.Designs.Changed(designs, x.Variant) {
-					put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench predict: " + x.Error), Bad})
-				}
+		for _, x := range predictedFailures(f, files[:i]) {
+			if !f.Evidence.Designs.Changed(designs, x.Variant) {
+				put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench predict: " + x.Error), Bad})
 			}
 		}
 		for _, x := range openFailures(f, files[:i]) {

@@ -83,6 +83,7 @@ func TestPredictedFailure(t *testing.T) {
 		t.Errorf("exit code %d\n%s", code, log)
 	}
 	contains(t, out+log, "FAILED: sharded on rollback", "rollback: predicted", "lost a commit")
+	succeed(t, strings.Fields("predict -variant sharded -workload txn -plots=false")...) // another workload resolves nothing
 	out, _ = succeed(t, strings.Fields(oneSample+"-variant sharded,epoch -workload txn -plots=false")...)
 	contains(t, out, "Excluded for failing a correctness check: sharded")
 }
