@@ -109,8 +109,8 @@ func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
 		if curve.Last().Limit() != nil {
 			field = format.Code(field)
 		}
-		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, transfers, waiting, evidence.Millions(curve.Last().Rate)})
-		g.note = "Predicted for " + format.Code(curve.Workload) + " with " + format.Plural(curve.Last().Cores, "core") + ", not measured."
+		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, transfers, waiting, evidence.Millions(curve.Last().Rate) + curve.Last().Mark()})
+		g.note = "Predicted for " + format.Code(curve.Workload) + " with " + format.Plural(curve.Last().Cores, "core") + ", not measured. ? marks a figure that did not settle."
 	}
 	return g
 }

@@ -37,11 +37,13 @@ type Curve struct {
 type Point struct {
 	Cores int     `json:"cores"`
 	Rate  float64 `json:"predicted_rate"` // the median over the seeds
-	// Low and High are the extremes over the seeds, widened by the profile's band.
+	// Low and High are the extremes over the seeds and their second halves, widened by the profile's band.
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
 
-	Short bool `json:"short,omitempty"` // a simulation reached its memory limit early
+	// Unsteady means that the rate drifted or differed widely between seeds, or that a simulation
+	// reached its memory limit early.
+	Unsteady bool `json:"unsteady,omitempty"`
 
 	Line *HotLine `json:"line,omitempty"` // nil if no core waited
 }
@@ -104,9 +106,12 @@ func groupBy[S ~[]E, E Curve | Case](list S, key func(E) string) (groups []S) {
 type Crossover struct {
 	Variant  string
 	From     int
-	Overtook string // the fastest variant with fewer cores, or "" if there are no such points
-	Clear    int    // from so many cores on its band lies above all others; 0 if it never does
+	Overtook string   // the fastest variant with fewer cores, or "" if there are no such points
+	Tied     []string // those that are as fast as Variant with the most cores
+	Clear    int      // from so many cores on its band lies above all others; 0 if it never does
 }
+
+const tiedWithin = 1.05
 
 // CrossoverOf compares the curves of one workload. It needs two.
 func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
@@ -126,6 +131,12 @@ func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
 		})
 		if separate {
 			x.Clear = p.Cores
+		}
+	}
+	best := curves[slices.IndexFunc(curves, func(c Curve) bool { return c.Variant == x.Variant })].Last().Rate
+	for _, c := range curves {
+		if c.Variant != x.Variant && c.Last().Rate*tiedWithin >= best {
+			x.Tied = append(x.Tied, c.Variant)
 		}
 	}
 	return x, true

@@ -16,6 +16,14 @@ func (p *Prediction) Describe() string {
 		p.Machine.Name, format.Plural(p.Machine.Cores(), "core"), p.Machine.Basis, format.Plural(p.Seeds, "seed"), p.Machine.Band)
 }
 
+// Mark returns "?" if p is unsteady, and else "".
+func (p Point) Mark() string {
+	if p.Unsteady {
+		return "?"
+	}
+	return ""
+}
+
 // LimitCells returns the limiting line of p as the cells of a table.
 func (p Point) LimitCells() (field, transfers, waiting string) {
 	l := p.Limit()
@@ -29,16 +37,13 @@ func (p Point) LimitCells() (field, transfers, waiting string) {
 func (f *File) PredictionCaveats() (sentences []string) {
 	p := f.Prediction
 	for _, x := range p.Failures {
-		sentences = append(sentences, fmt.Sprintf("FAILED: %s on %s with %s: %s (repeat with %s).", x.Variant, x.Workload, format.Plural(x.Threads, "core"), format.Line(x.Error), x.Row))
+		sentences = append(sentences, fmt.Sprintf("FAILED: %s on %s with %s: %s.", x.Variant, x.Workload, format.Plural(x.Threads, "core")+" and "+x.Row, format.Line(x.Error)))
 	}
 	for _, x := range p.Skipped {
 		sentences = append(sentences, fmt.Sprintf("Skipped: %s on %s, which needs %s.", x.Variant, x.Workload, x.Lacks))
 	}
-	for _, c := range p.Curves {
-		if i := slices.IndexFunc(c.Points, func(pt Point) bool { return pt.Short }); i >= 0 {
-			sentences = append(sentences, fmt.Sprintf("Unreliable: %s on %s reached the simulation's memory limit early, first with %s; raise -length.",
-				c.Variant, c.Workload, format.Plural(c.Points[i].Cores, "core")))
-		}
+	if slices.ContainsFunc(p.Curves, func(c Curve) bool { return slices.ContainsFunc(c.Points, func(pt Point) bool { return pt.Unsteady }) }) {
+		sentences = append(sentences, "? marks a figure that did not settle: it drifted, differed between seeds or ran out of memory; raise -length.")
 	}
 	variants := p.Variants()
 	for _, v := range variants {
@@ -53,6 +58,13 @@ func (f *File) PredictionCaveats() (sentences []string) {
 
 // Sentence describes x; name formats a variant.
 func (x Crossover) Sentence(name func(string) string) string {
+	if len(x.Tied) > 0 {
+		names := []string{name(x.Variant)}
+		for _, v := range x.Tied {
+			names = append(names, name(v))
+		}
+		return format.List(names, "and") + " are predicted to tie for fastest with the most cores."
+	}
 	text := fmt.Sprintf("%s is predicted to be fastest at every core count", name(x.Variant))
 	if x.Overtook != "" {
 		text = fmt.Sprintf("%s is predicted to overtake %s at %d cores", name(x.Variant), name(x.Overtook), x.From)

@@ -43,7 +43,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			l := line{name: curve.Variant, look: looks[curve.Variant]}
 			for _, pt := range curve.Points {
 				const mega = 1e6
-				l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega, hi: pt.High / mega, note: "predicted"})
+				l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega, hi: pt.High / mega, hollow: pt.Unsteady, note: "predicted"})
 			}
 			c.panels[0].lines = append(c.panels[0].lines, l)
 		}
@@ -56,6 +56,14 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 		charts = append(charts, c)
 	}
 	return charts
+}
+
+// Points returns what a point of the chart is: "measurement" or "prediction".
+func (c *Chart) Points() string {
+	if c.predicted {
+		return "prediction"
+	}
+	return "measurement"
 }
 
 // predictions draws lines so that they cannot be taken for measurements: without markers
@@ -87,6 +95,11 @@ func (pn plotter) predictions(c draw.Canvas, toX, toY func(float64) vg.Length) {
 		for _, pt := range l.points {
 			path = append(path, at(0, pt))
 			pn.in.mark(at(0, pt), pn.chart, pn.panel, l, pt)
+			if pt.hollow {
+				doubt := words(tickSize, pn.pens(l).series, true)
+				doubt.XAlign = draw.XCenter
+				c.FillText(doubt, at(0, pt).Add(vg.Point{Y: radius}), "?")
+			}
 		}
 		if len(path) == 1 {
 			path = []vg.Point{path[0].Sub(vg.Point{X: radius}), path[0].Add(vg.Point{X: radius})}

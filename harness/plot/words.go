@@ -52,7 +52,7 @@ func (c *Chart) alt(panels []panel) string {
 		}
 	}
 	if hollow > 0 {
-		fmt.Fprintf(&b, " %d of %d measurements are unreliable.", hollow, len(points))
+		fmt.Fprintf(&b, " %d of %d %ss are unreliable.", hollow, len(points), c.Points())
 	}
 	return b.String()
 }

@@ -60,7 +60,7 @@ func (f *Figure) Data() *Table {
 	if len(rows) == 0 {
 		return nil
 	}
-	t := &Table{Caption: literal(f.Chart.Title() + ": " + f.Chart.Subtitle() + ". ? marks an unreliable measurement.")}
+	t := &Table{Caption: literal(f.Chart.Title() + ": " + f.Chart.Subtitle() + ". ? marks an unreliable " + f.Chart.Points() + ".")}
 	series := map[string]bool{}
 	for _, s := range f.Chart.Series() {
 		series[s.Name] = true

@@ -60,7 +60,7 @@ func limitTable(curves []evidence.Curve) *Table {
 		if c.Last().Limit() != nil {
 			name = code(field)
 		}
-		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(thousands(c.Last().Rate)))})
+		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(thousands(c.Last().Rate)+c.Last().Mark()))})
 	}
 	return t
 }

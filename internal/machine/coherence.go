@@ -149,6 +149,7 @@ func (c *Core) Store(p Place) {
 
 // Update is an atomic store or read-modify-write of a place. It drains the store buffer.
 func (c *Core) Update(p Place) {
+	c.retried(p)
 	p.Write, c.poll = true, poll{at: p}
 	if c.drained > c.now {
 		c.charge(c.draining, 0, c.now, c.drained)

@@ -17,7 +17,7 @@ type Core struct {
 	oldestStream int
 
 	resume  func() (struct{}, bool)
-	yield   func(struct{}) bool
+	yield   func()
 	parked  bool
 	waking  bool    // it was unparked, and has not run since
 	woken   *Core   // the last one that it unparked
@@ -51,12 +51,13 @@ func (c *Core) Delay(ns float64) {
 }
 
 // Yield is runtime.Gosched. If a woken thread takes over the processor, the caller waits for another.
-func (c *Core) Yield() {
+func (c *Core) Yield() { c.Sleep(c.yieldTime()) }
+
+func (c *Core) yieldTime() float64 {
 	if c.giveWay() {
-		c.Sleep(c.m.jitter(c.m.profile.Wake, wakeJitter))
-	} else {
-		c.Sleep(c.m.jitter(c.m.profile.Yield, wakeJitter))
+		return c.m.jitter(c.m.profile.Wake, wakeJitter)
 	}
+	return c.m.jitter(c.m.profile.Yield, wakeJitter)
 }
 
 // ReadCounter reads the time stamp counter, which counts nanoseconds and has no skew.
@@ -72,6 +73,6 @@ func (c *Core) order(strict bool) {
 	m := c.m
 	m.events++
 	if c.now > m.next+runAhead || strict && c.now > m.next || m.events >= m.poll {
-		c.yield(struct{}{})
+		c.yield()
 	}
 }

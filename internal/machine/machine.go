@@ -2,14 +2,18 @@ package machine
 
 import (
 	"errors"
+	"fmt"
 	"iter"
 	"math"
 	"math/rand/v2"
+	"slices"
 )
 
 // A Machine is one simulation.
 type Machine struct {
 	Current *Core // the running core, or nil
+	// Where, if not nil, is called on a thread that is deadlocked or stuck, and returns its position.
+	Where func() string
 
 	profile Profile
 	rng     *rand.Rand
@@ -22,16 +26,18 @@ type Machine struct {
 	work         Work
 	readings     float64
 
-	window interval
-	units  float64 // within the window
-	short  bool
-	stop   bool // no core begins another step
+	window, late     interval // late is the second half of the window
+	units, lateUnits float64
+	slept            bool   // some thread has
+	inspect          func() // for the next core that resumes, which then yields again
+	short            bool
+	stop             bool // no core begins another step
 }
 
 // Limits bound a simulation. The first quarter of whichever is reached first is the warm-up,
 // and the rest is the measured window.
 type Limits struct {
-	Time   float64 `json:"time"`   // virtual nanoseconds
+	Time   float64 `json:"time"`   // virtual nanoseconds; sleepersTake times as many once a thread has slept
 	Events int64   `json:"events"` // accesses, which take the host's time
 	Memory int64   `json:"memory"` // bytes of the host, see Machine.Allocate
 }
@@ -40,6 +46,8 @@ type Limits struct {
 type Result struct {
 	Units float64 `json:"units"` // of work; a step counts by its share of time in the window
 	Time  float64 `json:"time"`
+	// Late is the rate in the second half of the window over that in all of it.
+	Late float64 `json:"late"`
 	// Short means that the limit on memory ended the window long before the others would have,
 	// so it may show only how the program starts.
 	Short bool `json:"short"`
@@ -67,13 +75,15 @@ const (
 	stuckAfter = 50_000_000
 	// A window is short below both of these shares of its limits.
 	shortTime, shortEvents = 0.1, 0.5
-	pollEvery              = 1024
-	startWithin            = 1000 // nanoseconds
+	// A sync.Mutex can take tens of milliseconds to settle in starvation mode.
+	sleepersTake = 12
+	pollEvery    = 1024
+	startWithin  = 1000 // nanoseconds
 )
 
 // New returns a machine with the first cores of a valid profile.
 func New(p Profile, cores int, seed uint64) *Machine {
-	m := &Machine{profile: p, rng: rand.New(rand.NewPCG(seed, uint64(cores))), window: interval{math.Inf(1), math.Inf(1)}}
+	m := &Machine{profile: p, rng: rand.New(rand.NewPCG(seed, uint64(cores))), window: never, late: never}
 	for id := range cores {
 		m.cores = append(m.cores, &Core{ID: id, m: m, groups: groupsOf(&p, id, cores), now: m.rng.Float64() * startWithin})
 	}
@@ -85,7 +95,7 @@ func New(p Profile, cores int, seed uint64) *Machine {
 func Outside() *Core {
 	m := New(Profile{Levels: []Level{{Cores: 1}}}, 1, 0)
 	m.next, m.poll = math.Inf(1), math.MaxInt64
-	m.cores[0].yield = func(struct{}) bool { panic(ErrDeadlock) }
+	m.cores[0].yield = func() { panic(ErrDeadlock) }
 	return m.cores[0]
 }
 
@@ -107,11 +117,17 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 	total, running, progress := 0, len(m.cores), int64(0)
 	for _, c := range m.cores {
 		c.resume, _ = iter.Pull(func(yield func(struct{}) bool) {
-			for c.yield = yield; !m.stop; c.order(false) {
+			c.yield = func() {
+				for yield(struct{}{}); m.inspect != nil; yield(struct{}{}) {
+					m.inspect()
+				}
+			}
+			for ; !m.stop; c.order(false) {
 				began := c.now
 				units := step(c)
 				c.now = max(c.now, began+minTime)
 				m.units += float64(units) * m.window.overlap(began, c.now) / (c.now - began)
+				m.lateUnits += float64(units) * m.late.overlap(began, c.now) / (c.now - began)
 				c.stepped, total, progress = c.now, total+units, m.events
 			}
 		})
@@ -119,14 +135,14 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 	}
 	for running > 0 {
 		if len(m.ready) == 0 {
-			return Result{}, ErrDeadlock
+			return Result{}, m.locate(ErrDeadlock, m.cores[slices.IndexFunc(m.cores, func(c *Core) bool { return c.parked })])
 		}
 		c := m.ready.pop()
 		if m.events >= m.poll {
 			m.poll = m.events + pollEvery
 			m.advance(c.now, limits)
 			if m.stop && m.events-progress > stuckAfter {
-				return Result{}, ErrStuck
+				return Result{}, m.locate(ErrStuck, c)
 			}
 		}
 		m.Current, m.next = c, m.ready.earliest()
@@ -137,15 +153,30 @@ func (m *Machine) Run(limits Limits, step func(*Core) (units int)) (Result, erro
 		}
 	}
 	r := Result{Units: m.units, Time: m.window.to - m.window.from, Short: m.short, Work: m.work, Readings: m.readings / float64(max(total, 1))}
+	if r.Units > 0 {
+		r.Late = m.lateUnits / (m.late.to - m.late.from) / (r.Units / r.Time)
+	}
 	for _, figure := range r.Work.Fields() {
 		*figure /= float64(max(total, 1))
 	}
 	return r, nil
 }
 
+// locate adds the position of c to an error.
+func (m *Machine) locate(err error, c *Core) error {
+	if m.Where != nil {
+		m.inspect = func() { err = fmt.Errorf("%w (%s)", err, m.Where()) }
+		c.resume()
+	}
+	return err
+}
+
 // advance opens and closes the window. now is the time of the earliest core.
 func (m *Machine) advance(now float64, limits Limits) {
 	elapsed, worked := now/limits.Time, float64(m.events)/float64(limits.Events)
+	if m.slept {
+		elapsed /= sleepersTake
+	}
 	used := max(elapsed, worked, float64(m.memory)/float64(limits.Memory))
 	// An edge of the window lies after every step that has been counted without it.
 	edge := func() float64 {
@@ -160,9 +191,14 @@ func (m *Machine) advance(now float64, limits Limits) {
 		if used >= warmUp {
 			w.from = edge()
 		}
+	case math.IsInf(m.late.from, 1):
+		if used >= (warmUp+1)/2 {
+			m.late.from = max(edge(), w.from+1)
+		}
 	case math.IsInf(w.to, 1):
 		if used >= 1 {
-			w.to, m.short = max(edge(), w.from+1), elapsed < shortTime && worked < shortEvents
+			w.to, m.short = max(edge(), m.late.from+1), now < shortTime*limits.Time && worked < shortEvents
+			m.late.to = w.to
 		}
 	case !m.stop:
 		left := true
@@ -175,6 +211,8 @@ func (m *Machine) advance(now float64, limits Limits) {
 
 // An interval of virtual time has infinite ends until they are known.
 type interval struct{ from, to float64 }
+
+var never = interval{math.Inf(1), math.Inf(1)}
 
 // overlap returns how much of the time between from and to lies in i.
 func (i interval) overlap(from, to float64) float64 {

@@ -168,6 +168,32 @@ func TestSpinningCountsAsWaiting(t *testing.T) {
 	}
 }
 
+func TestOnlyBackingOffCountsAsWaiting(t *testing.T) {
+	for _, retries := range []bool{true, false} {
+		p := newPlace()
+		r := run(t, testProfile(), 1, func(c *Core) {
+			c.Progress()
+			c.Update(p)
+			if c.Sleep(1000); retries {
+				c.Update(p)
+			}
+		})
+		if share := p.Account.(*ledger).stall / r.Time; retries != (share > 0.9) || !retries && share > 0 {
+			t.Errorf("retries %v: waits for %.2f of the time", retries, share)
+		}
+	}
+}
+
+func TestDrift(t *testing.T) {
+	r, _ := New(testProfile(), 1, 1).Run(Limits{8e6, 1e9, 1}, func(c *Core) int {
+		if c.Delay(10); c.now < 5e6 {
+			return 3
+		}
+		return 1
+	})
+	near(t, "the late rate", r.Late, 0.5)
+}
+
 // Steps that are long compared to the window count by their share in it.
 func TestLongSteps(t *testing.T) {
 	r, _ := New(testProfile(), 8, 1).Run(Limits{1e6, 1e9, 1}, func(c *Core) int {

@@ -7,6 +7,7 @@ type poll struct {
 	at    Place // also that of the last atomic update
 	since float64
 	loads int
+	slept interval // since the last atomic access
 }
 
 // spinningFrom is the length of a run that counts as spinning.
@@ -14,10 +15,11 @@ const spinningFrom = 4
 
 // polled notes an atomic load, before it is served.
 func (c *Core) polled(p Place) {
+	c.retried(p)
 	run := &c.poll
 	switch {
 	case run.loads == 0 || p.Line != run.at.Line || p.Offset != run.at.Offset:
-		*run = poll{p, c.now, 1}
+		*run = poll{at: p, since: c.now, loads: 1}
 	case p.Line.cachedBy(c):
 		if run.loads++; run.loads == 2 {
 			run.since = c.now // the first load may have missed, which is charged
@@ -30,11 +32,21 @@ func (c *Core) polled(p Place) {
 	}
 }
 
-// Progress says that the core has begun another operation, so that it is not spinning.
-func (c *Core) Progress() { c.poll.loads = 0 }
+// retried notes an atomic access. Sleep between two accesses of one word is backing off from it.
+func (c *Core) retried(p Place) {
+	if run := &c.poll; run.slept != (interval{}) {
+		if p.Line == run.at.Line && p.Offset == run.at.Offset {
+			c.charge(p, 0, run.slept.from, run.slept.to)
+		}
+		run.slept = interval{}
+	}
+}
 
-// Sleep lets time pass on account of the last atomic access, as in a loop that backs off.
+// Progress says that the core has begun another operation, so that it is not spinning.
+func (c *Core) Progress() { c.poll.loads, c.poll.slept = 0, interval{} }
+
+// Sleep lets time pass outside the program's control, as time.Sleep does.
 func (c *Core) Sleep(ns float64) {
-	c.stall(c.poll.at, ns)
-	c.order(false)
+	c.poll.loads, c.poll.slept = 0, interval{c.now, c.now + ns}
+	c.Delay(ns)
 }

@@ -68,7 +68,7 @@ func (s *Semaphore) Release(c *Core, p Place, handoff bool) {
 	c.woken = waiter
 	c.stall(p, c.m.profile.Signal)
 	if handoff {
-		c.Yield()
+		c.stall(p, c.yieldTime())
 	}
 }
 
@@ -82,8 +82,8 @@ func (c *Core) stall(p Place, ns float64) {
 // park stops the core until another one calls unpark.
 func (c *Core) park() {
 	c.giveWay()
-	c.parked = true
-	c.yield(struct{}{})
+	c.parked, c.m.slept = true, true
+	c.yield()
 	c.waking = false
 }
 

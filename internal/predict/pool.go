@@ -2,13 +2,12 @@ package predict
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
@@ -20,33 +19,27 @@ import (
 // A Simulator runs jobs and returns their outcomes in the same order.
 type Simulator func(context.Context, []job.Job) ([]job.Outcome, error)
 
-// Processes returns a Simulator that runs n copies of the executable. It calls progress, from
-// one goroutine at a time, after each job, with the share of the events that are done.
+// Processes returns a Simulator that runs the executable once for each job, n at a time. After each
+// job it calls progress, from one goroutine at a time, with the share of the events that are done.
 func Processes(exe string, n int, progress func(done float64, j job.Job)) Simulator {
 	return func(ctx context.Context, jobs []job.Job) ([]job.Outcome, error) {
-		outcomes, indices := make([]job.Outcome, len(jobs)), make(chan int, len(jobs))
+		outcomes := make([]job.Outcome, len(jobs))
 		var mu sync.Mutex
 		var done, total float64
-		for i, j := range jobs {
-			indices <- i
+		for _, j := range jobs {
 			total += weight(j)
 		}
-		close(indices)
 		g, ctx := errgroup.WithContext(ctx)
-		for range min(n, len(jobs)) {
+		g.SetLimit(n)
+		for i, j := range jobs {
 			g.Go(func() (err error) {
-				p := &process{exe: exe}
-				defer p.end()
-				for i := range indices {
-					if outcomes[i], err = p.run(ctx, jobs[i]); err != nil {
-						return err
-					}
+				if outcomes[i], err = runProcess(ctx, exe, j); err == nil {
 					mu.Lock()
-					done += weight(jobs[i])
-					progress(done/total, jobs[i])
-					mu.Unlock()
+					defer mu.Unlock()
+					done += weight(j)
+					progress(done/total, j)
 				}
-				return nil
+				return err
 			})
 		}
 		return outcomes, g.Wait()
@@ -55,84 +48,47 @@ func Processes(exe string, n int, progress func(done float64, j job.Job)) Simula
 
 func weight(j job.Job) float64 { return float64(j.Limits.Events) }
 
-// A process is a simulator that is started when it is needed.
-type process struct {
-	exe  string
-	cmd  *exec.Cmd // nil unless it runs
-	in   *json.Encoder
-	out  *json.Decoder
-	tail tail // of its standard error
-}
-
-func (p *process) start(ctx context.Context) error {
-	cmd := exec.CommandContext(ctx, p.exe)
-	p.tail.text = nil
-	cmd.Stderr = &p.tail
-	// The simulator looks up addresses that may lie just past an object.
-	cmd.Env = append(cmd.Environ(), "GODEBUG=invalidptr=0", "GOTRACEBACK=none")
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		return err
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return err
-	}
-	if err := cmd.Start(); err != nil {
-		return fmt.Errorf("start the simulator: %w; check that TMPDIR permits executables", err)
-	}
-	p.cmd, p.in, p.out = cmd, json.NewEncoder(in), json.NewDecoder(out)
-	return nil
-}
-
-// end stops the process, and returns how it had ended if it had.
-func (p *process) end() error {
-	cmd := p.cmd
-	if p.cmd = nil; cmd == nil {
-		return nil
-	}
-	_ = cmd.Process.Kill() // it may have ended
-	return cmd.Wait()
-}
+// environment is that of a simulator. It knows objects by their addresses, which may lie just past
+// an object. Only allocations that it does not see can reach the limit at which the collector runs.
+var environment = []string{"GOGC=off", "GOMEMLIMIT=2GiB", "GOMAXPROCS=1", "GODEBUG=invalidptr=0", "GOTRACEBACK=none"}
 
 var (
 	crashLine   = regexp.MustCompile(`(?m)^(fatal error|panic): .*`)
 	outOfMemory = regexp.MustCompile(`out of memory|cannot allocate memory|failed to (create|reserve)`)
 )
 
-func (p *process) run(ctx context.Context, j job.Job) (o job.Outcome, err error) {
-	if p.cmd == nil {
-		if err := p.start(ctx); err != nil {
-			return o, cmp.Or(ctx.Err(), err)
-		}
+func runProcess(ctx context.Context, exe string, j job.Job) (o job.Outcome, err error) {
+	text, err := json.Marshal(j)
+	if err != nil {
+		return o, err
 	}
-	if err = p.in.Encode(j); err == nil {
-		err = p.out.Decode(&o)
-	}
-	if err == nil {
-		if o.Failure != "" {
-			p.end() // its unfinished threads keep their memory
-		}
-		return o, nil
-	}
-	ended := p.end()
-	exit, _ := errors.AsType[*exec.ExitError](ended)
-	switch crash := crashLine.Find(p.tail.text); {
+	var out, log tail
+	cmd := exec.CommandContext(ctx, exe)
+	cmd.Env = slices.Concat(cmd.Environ(), environment, []string{job.Variable + "=" + string(text)})
+	cmd.Stdout, cmd.Stderr = &out, &log
+	err = cmd.Run()
+	// Package initializers may have printed before the outcome.
+	last := out.text[bytes.LastIndexByte(bytes.TrimSuffix(out.text, []byte("\n")), '\n')+1:]
+	switch crash := crashLine.Find(log.text); {
 	case ctx.Err() != nil:
 		return o, ctx.Err()
-	case outOfMemory.Match(p.tail.text) || exit != nil && exit.ExitCode() < 0:
-		return o, fmt.Errorf("the simulation of %s on %s ended with %v: check the memory limit, or lower -processes or -length", j.Variant, j.Workload, ended)
+	case cmd.ProcessState == nil:
+		return o, fmt.Errorf("start the simulator: %w; check that TMPDIR permits executables", err)
+	case err == nil && json.Unmarshal(last, &o) == nil:
+		return o, nil
+	case outOfMemory.Match(log.text) || cmd.ProcessState.ExitCode() < 0:
+		return o, fmt.Errorf("the simulation of %s on %s ended with %v: check the memory limit, or lower -processes or -length", j.Variant, j.Workload, err)
 	case crash != nil:
 		return job.Outcome{Failure: format.Line(string(crash))}, nil
 	}
-	return job.Outcome{Failure: fmt.Sprintf("the manager ended the process (%v)", cmp.Or(ended, err))}, nil
+	return job.Outcome{Failure: fmt.Sprintf("the manager ended the process (%v)", cmd.ProcessState)}, nil
 }
 
 // A tail keeps the end of what is written to it.
 type tail struct{ text []byte }
 
 func (t *tail) Write(p []byte) (int, error) {
-	const keep = 1 << 16
+	const keep = 1 << 20
 	if t.text = append(t.text, p...); len(t.text) > 2*keep {
 		t.text = bytes.Clone(t.text[len(t.text)-keep:])
 	}

@@ -91,7 +91,7 @@ var works = map[string]machine.Work{"ops": {Op: 1000}, "calls": {Op: 100, Call: 
 func formula(_ context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
 	for _, j := range jobs {
 		w := works[j.Variant]
-		o := job.Outcome{Result: machine.Result{Units: float64(j.Cores) * float64(j.Seed), Time: w.Time(&j.Machine.Costs), Work: w}}
+		o := job.Outcome{Result: machine.Result{Units: float64(j.Cores) * float64(j.Seed), Time: w.Time(&j.Machine.Costs), Late: 1, Work: w}}
 		o.Stalls = []job.Stall{{Field: "f", Transfers: 3 * o.Units, Time: o.Time * float64(j.Cores) / 2}}
 		switch {
 		case j.Variant == "bare":
@@ -111,9 +111,18 @@ func TestSweep(t *testing.T) {
 	if err != nil || len(p.Curves) != 1 || len(p.Skipped) != 1 || len(p.Failures) != 1 || p.Failures[0].Threads != 4 {
 		t.Fatalf("%+v, %v", p, err)
 	}
-	want := evidence.Point{Cores: 4, Rate: 8e6, Low: 2e6, High: 24e6, Line: &evidence.HotLine{Field: "f", Transfers: 3, Waiting: 0.5}}
+	want := evidence.Point{Cores: 4, Rate: 8e6, Low: 2e6, High: 24e6, Unsteady: true, Line: &evidence.HotLine{Field: "f", Transfers: 3, Waiting: 0.5}}
 	if got := p.Curves[0].Last(); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v with %+v", got, got.Line)
+	}
+}
+
+func TestDriftWidensTheBand(t *testing.T) {
+	for late, want := range map[float64]evidence.Point{1: {Low: 50, High: 200}, 0.25: {Low: 12.5, High: 200, Unsteady: true}} {
+		want.Cores, want.Rate = 1, 100
+		if got := point(1, 2, []job.Outcome{{Result: machine.Result{Units: 100, Time: 1e9, Late: late}}}); got != want {
+			t.Errorf("got %+v, want %+v", got, want)
+		}
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 	"unicode"
 
@@ -36,7 +37,8 @@ const maxProfileSize = 1 << 16
 // LoadProfile returns the built-in profile of that name, or else reads the file.
 func LoadProfile(name string) (machine.Profile, error) {
 	data, err := profiles.ReadFile("profiles/" + name + ".json")
-	if err != nil {
+	own := err != nil
+	if own {
 		data, err = readStart(name)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
@@ -48,6 +50,9 @@ func LoadProfile(name string) (machine.Profile, error) {
 	}
 	if err != nil {
 		return p, fmt.Errorf("%q is no machine profile: %w; xbench predict -validate RESULT -fit FILE writes one", name, err)
+	}
+	if own { // it may be an edited copy
+		p.Basis = fmt.Sprintf("Read from the file %q, which says: %s", filepath.Base(name), p.Basis)
 	}
 	return p, nil
 }

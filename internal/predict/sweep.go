@@ -26,10 +26,9 @@ type Settings struct {
 	Length  float64 // of a simulation, as a multiple of the default
 }
 
-// The default length of a simulation. The time is several times the millisecond after which a
-// sync.Mutex starves. A design that scales reaches the limit on events first.
+// The default length of a simulation. A design that scales reaches the limit on events first.
 const (
-	virtualTime   = 5e6
+	virtualTime   = 4e6
 	eventsPerCore = 250_000
 	memoryLimit   = 128 << 20
 )
@@ -78,7 +77,7 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 			return
 		}
 		if text := failure(o); text != "" {
-			row := fmt.Sprintf("-variant %s -workload %s -cores %d -seed %d", variant, w.Name, jobs[i].Cores, jobs[i].Seed)
+			row := fmt.Sprint("seed ", jobs[i].Seed)
 			p.Failures = append(p.Failures, result.Failure{Variant: variant, Workload: w.Name, Threads: jobs[i].Cores, Row: row, Error: text})
 			return
 		}
@@ -98,12 +97,24 @@ func failure(o job.Outcome) string {
 	return o.Failure
 }
 
+const (
+	// A point is steady if its seeds, and the second halves of their windows, agree within this factor.
+	steadyWithin = 2
+	maxDrift     = 100.0 // keeps the band of a stalled simulation above 0
+)
+
 // point reduces the outcomes of several seeds to their lower median.
 func point(cores int, band float64, outcomes []job.Outcome) evidence.Point {
 	sorted := slices.SortedStableFunc(slices.Values(outcomes), func(a, b job.Outcome) int { return cmp.Compare(a.Rate(), b.Rate()) })
 	median := sorted[(len(sorted)-1)/2]
-	p := evidence.Point{Cores: cores, Rate: median.Rate(), Low: sorted[0].Rate() / band, High: sorted[len(sorted)-1].Rate() * band}
-	p.Short = slices.ContainsFunc(outcomes, func(o job.Outcome) bool { return o.Short })
+	p := evidence.Point{Cores: cores, Rate: median.Rate(), Low: median.Rate(), High: median.Rate()}
+	for _, o := range outcomes {
+		late := o.Rate() * max(o.Late, 1/maxDrift)
+		p.Low, p.High = min(p.Low, o.Rate(), late), max(p.High, o.Rate(), late)
+		p.Unsteady = p.Unsteady || o.Short
+	}
+	p.Unsteady = p.Unsteady || p.High > steadyWithin*p.Low
+	p.Low, p.High = p.Low/band, p.High*band
 	if len(median.Stalls) > 0 {
 		s := median.Stalls[0]
 		p.Line = &evidence.HotLine{Field: s.Field, Transfers: s.Transfers / median.Units, Waiting: s.Time / median.Time / float64(cores)}

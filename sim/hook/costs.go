@@ -38,7 +38,7 @@ func Made[S ~[]E, E any](s S, site string) S {
 }
 
 // Variable registers a package-level variable under its name.
-func Variable[T any](p *T, name string) { live.Global(reflect.ValueOf(p).Elem(), name) }
+func Variable[T any](p *T, name string) { live.Global(unsafe.Pointer(p), reflect.TypeFor[T](), name) }
 
 // stepOps is the number of operators in one step of a search or sort in the standard library.
 const stepOps = 8
@@ -67,6 +67,14 @@ func Searched[S ~[]E, E any](s S, site string) S {
 func Sorted[S ~[]E, E any](s S, site string) S {
 	live.Work(len(s)*bits.Len(uint(len(s)))*stepOps/2, 0)
 	return WriteSlice(ReadSlice(s, site), site)
+}
+
+// Traversed charges one pass of a standard function over m.
+func Traversed[M ~map[K]V, K comparable, V any](m M, site string) M {
+	for range len(m) + 1 {
+		ReadMap(m, site)
+	}
+	return m
 }
 
 // shifted names the elements that Insert and Delete move.

@@ -7,12 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"regexp"
-	"runtime"
-	"runtime/debug"
 	"slices"
+	"strings"
 
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
@@ -22,71 +20,60 @@ import (
 	"xidlab/variants"
 )
 
-// lastResort is the heap size at which the garbage collector runs although a simulation is under
-// way. Only allocations that the instrumentation does not see get there.
-const lastResort = 2 << 30
-
 // capability finds the interface in an error that wraps [workload.ErrUnsupported].
 var capability = regexp.MustCompile(`core\.\w+`)
 
-// Main answers each job on standard input with an outcome on standard output.
+// Main runs the job of this process, and writes its outcome to standard output.
 func Main(list []variants.Variant) {
-	in, out := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	fmt.Println() // the outcome gets a line of its own, whatever initializers have printed
+	out := json.NewEncoder(os.Stdout)
 	os.Stdout = os.Stderr // for a manager's prints
-	runtime.GOMAXPROCS(1)
-	debug.SetGCPercent(-1)
-	debug.SetMemoryLimit(lastResort)
-	for {
-		var j job.Job
-		err := in.Decode(&j)
-		if err == io.EOF {
-			return
-		}
-		if err == nil {
-			err = out.Encode(simulate(list, j))
-		}
-		if err != nil {
+	finish := func(o job.Outcome) {
+		if err := out.Encode(o); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}
+		os.Exit(0)
 	}
-}
-
-func simulate(list []variants.Variant, j job.Job) (o job.Outcome) {
-	defer func() {
+	// A panic must be caught on the stack of its own core, which has its position.
+	catch := func() {
 		if p := recover(); p != nil {
-			o = job.Outcome{Failure: fmt.Sprint("panic: ", p)}
+			finish(job.Outcome{Failure: fmt.Sprintf("panic: %v (%s)", p, live.Where())})
 		}
-	}()
-	err := run(list, j, &o)
+	}
+	defer catch()
+	o, err := run(list, live.Job, func(w workload.Worker) int {
+		defer catch()
+		return w.Step(nil)
+	})
 	switch {
 	case errors.Is(err, workload.ErrUnsupported):
-		return job.Outcome{Lacks: cmp.Or(capability.FindString(err.Error()), "a capability")}
+		o = job.Outcome{Lacks: cmp.Or(capability.FindString(err.Error()), "a capability")}
 	case err != nil:
-		return job.Outcome{Failure: err.Error()}
+		first, _, more := strings.Cut(strings.TrimPrefix(err.Error(), "workload "+live.Job.Workload+": "), "\n")
+		if o = (job.Outcome{Failure: first}); more {
+			o.Failure += ", among other violations"
+		}
 	}
-	return o
+	finish(o)
 }
 
-func run(list []variants.Variant, j job.Job, o *job.Outcome) error {
+func run(list []variants.Variant, j job.Job, step func(workload.Worker) int) (o job.Outcome, err error) {
 	load, err := loadOf(j)
 	if err != nil {
-		return err
+		return o, err
 	}
 	variant := list[slices.IndexFunc(list, func(v variants.Variant) bool { return v.Name == j.Variant })]
-	s := live.Begin(j.Machine, j.Cores, j.Seed)
-	runtime.GC() // of the previous simulation
 	r, err := load.Start(variant.New(), j.Cores, j.Seed)
 	if err != nil {
-		return err
+		return o, err
 	}
-	o.Result, err = s.Run(j.Limits, func(core int) int { return r.Worker(core).Step(nil) })
-	if err != nil {
-		return err
+	if o.Result, err = live.Run(func(core int) int { return step(r.Worker(core)) }); err != nil {
+		return o, err
 	}
-	o.Stalls = s.Stalls()
+	o.Stalls = live.Stalls()
 	_, err = r.Finish()
-	return err
+	return o, err
 }
 
 func loadOf(j job.Job) (workload.Load, error) {

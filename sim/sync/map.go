@@ -28,7 +28,7 @@ type mapEntry struct {
 func (m *Map) access(method string, key any, value *any, when func(old any, found bool) bool) (old any, found bool) {
 	if live.Enabled {
 		old, found = m.entries[key]
-		live.SyncMap(unsafe.Pointer(m), when(old, found))
+		live.SyncMap(unsafe.Pointer(m), len(m.entries), order.Hash(key), when(old, found))
 	}
 	sched.Step(m, "Map", method, func() bool {
 		old, found = m.entries[key]

@@ -14,13 +14,13 @@ import (
 	"xidlab/internal/predict"
 )
 
-// TestSimulator builds the simulator once, with three managers of a user. The simulator is a
+// TestSimulator builds the simulator once, with managers of a user. The simulator is a
 // program of its own, so other build tags would test the same.
 func TestSimulator(t *testing.T) {
 	inv := testInvocation(nil, nil)
 	inv.log = new(strings.Builder)
 	f := &predictFlags{processes: 2}
-	for _, name := range []string{"packed", "padded", "faulty"} {
+	for _, name := range []string{"packed", "padded", "faulty", "library"} {
 		f.with = append(f.with, "./testdata/simulated/"+name)
 	}
 	sim, err := buildSimulator(t.Context(), inv, f)
@@ -93,6 +93,26 @@ func TestSimulator(t *testing.T) {
 			t.Errorf("4096 open transactions slow rwmutex %.1f× and epoch %.1f×", slowdown(0), slowdown(1))
 		}
 	})
+	t.Run("the standard library costs", func(t *testing.T) {
+		p := sweep("library", "txn,txn-snapshot/active=0", 1, 8)
+		writes, copies := p.Curves[0], p.Curves[1]
+		if alone := writes.Points[0].Rate; writes.Last().Rate > 1.2*alone || copies.Points[0].Rate > alone/10 {
+			t.Errorf("%+v", p.Curves)
+		}
+	})
+	t.Run("mutexes settle", func(t *testing.T) {
+		rate := func(length float64) float64 {
+			s := predict.Settings{Machine: profile, Seed: 1, Seeds: 3, Length: length}
+			p, err := predict.Sweep(t.Context(), sim.run, s, []string{"rwmutex"}, []predict.Workload{{Name: "txn-snapshot/active=0"}}, []int{128})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return p.Curves[0].Last().Rate
+		}
+		if usual, long := rate(1), rate(4); usual > 2*long {
+			t.Errorf("%.0f per second, but %.0f in a longer simulation", usual, long)
+		}
+	})
 	t.Run("repeats after other simulations", func(t *testing.T) {
 		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+builtinTrace, 3, 16)
 		f.processes = 1
@@ -108,6 +128,6 @@ func TestSimulator(t *testing.T) {
 		if len(p.Failures) != 2 || len(p.Skipped) != 1 || len(p.Curves) != 1 {
 			t.Fatalf("%+v", p)
 		}
-		contains(t, p.Failures[0].Error+p.Failures[1].Error+p.Skipped[0].Lacks, "deadlock", "rollback", "core.Retainer")
+		contains(t, p.Failures[0].Error+p.Failures[1].Error+p.Skipped[0].Lacks, "deadlock: every thread waits for a lock (faulty.go:", "rollback (faulty.go:", "core.Retainer")
 	})
 }

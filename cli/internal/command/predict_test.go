@@ -21,7 +21,7 @@ func formulaSimulator(midway func(context.Context)) func(context.Context, *invoc
 	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
 		midway(ctx)
 		for _, j := range jobs {
-			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Work: machine.Work{Op: 1000}}}
+			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Late: 1, Work: machine.Work{Op: 1000}}}
 			switch {
 			case j.Variant == "rwmutex":
 				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"xidlab/cli/internal/render"
@@ -36,8 +37,10 @@ func validate(ctx context.Context, inv *invocation, f *predictFlags, s predict.S
 	file.Validation, file.Designs = v, designsOf(inv.variants)
 	err = inv.presentPrediction(f, file, func(w io.Writer) { render.Validation(w, v) })
 	if f.fit != "" {
-		if failed := writeFileAll(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
-			err = join(err, environmentError(failed))
+		if failed := writeFile(f.fit, func(w io.Writer) error { return writeProfile(w, v.Run.Machine) }); failed != nil {
+			err = join(err, environmentError(fmt.Errorf("%w; choose another -fit", failed)))
+		} else {
+			fmt.Fprintln(inv.log, "profile ", f.fit)
 		}
 	}
 	for _, t := range v.Targets() {
@@ -64,6 +67,9 @@ func validateRun(ctx context.Context, inv *invocation, f *predictFlags, s predic
 		if _, err := predict.LoadProfile(f.fit); err != nil {
 			return nil, usageError(fmt.Errorf("-fit %s would replace a file that is no profile: choose another name", f.fit))
 		}
+	}
+	if err := os.MkdirAll(filepath.Dir(f.fit), 0o777); err != nil {
+		return nil, environmentError(fmt.Errorf("%w; choose another -fit", err))
 	}
 	var chosen []predict.Workload
 	if f.workload != "" {

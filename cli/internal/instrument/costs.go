@@ -174,6 +174,8 @@ func (r *rewriter) chargedArgument(f *types.Func, text string, e ast.Expr) strin
 		return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(name, p) })
 	}
 	switch {
+	case within(f.Pkg().Path(), "bytes", "crypto", "hash", "unicode"):
+		return r.hook("ReadSlice", text, e)
 	case simulatedFunctions[name].hook != "", !within(f.Pkg().Path(), "slices", "sort"), hasPrefix("slices.All", "slices.Backward", "slices.Values"):
 		return text
 	case hasPrefix("slices.BinarySearch", "sort.Search"):

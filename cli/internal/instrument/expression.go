@@ -164,6 +164,8 @@ func (r *rewriter) argument(f *types.Func, i int, text string, t types.Type, e a
 	switch name := f.FullName(); {
 	case is[*types.Map](t) && i == 0 && (name == "maps.Copy" || name == "maps.Insert"):
 		return r.hook("WriteMap", text, e)
+	case is[*types.Map](t) && f.Pkg().Path() == "maps" && r.Target == Simulator && substituteFor(f).hook == "":
+		return r.hook("Traversed", text, e)
 	case is[*types.Map](t) && f.Pkg().Path() == "maps":
 		return r.hook("ReadMap", text, e)
 	case !is[*types.Slice](t), slices.Contains([]string{"slices.Clip", "slices.Grow", "slices.Chunk", "xidlab/core.NewSnapshot"}, name):

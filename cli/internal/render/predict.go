@@ -29,7 +29,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 		for _, c := range curves {
 			fmt.Fprintf(t, "%-*s\t", width, c.Variant)
 			for _, pt := range c.Points {
-				fmt.Fprint(t, evidence.Millions(pt.Rate)+"\t")
+				fmt.Fprint(t, evidence.Millions(pt.Rate)+pt.Mark()+"\t")
 			}
 			fmt.Fprintf(t, "%s to %s\t\n", evidence.Millions(c.Last().Low), evidence.Millions(c.Last().High))
 		}

@@ -14,6 +14,9 @@ type Job struct {
 	Limits   machine.Limits  `json:"limits"`
 }
 
+// Variable is the environment variable that holds the Job of a simulator process, as JSON.
+const Variable = "XBENCH_JOB"
+
 // BuiltInTrace stands for the recorded pgbench trace.
 const BuiltInTrace = "-"
 

@@ -1,21 +1,27 @@
 // Package live runs instrumented Go code on a simulated machine. The packages under
 // xidlab/sim call it in place of the model checker if the predict tag is set.
 //
-// One simulation runs at a time, on one goroutine and its coroutines. Outside [Simulation.Run]
-// the code is single-threaded and runs free of charge.
+// A process runs one simulation, with the garbage collector off, because objects are known by
+// their addresses. Outside [Run] the code is single-threaded and runs free of charge.
 package live
 
 import (
+	"encoding/json"
+	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
 
 	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
 )
 
-// A Simulation is a machine and the memory of the program on it.
-type Simulation struct {
+// A simulation is a machine and the memory of the program on it.
+type simulation struct {
 	machine *machine.Machine
 	outside *machine.Core
-	cores   int
 	rng     *rand.Rand
 	hashes  []uint32 // by core, in place of a hash of its stack address
 	counter uint64
@@ -23,41 +29,53 @@ type Simulation struct {
 }
 
 var (
-	current *Simulation
+	// Job is what this process simulates.
+	Job job.Job
+
+	current *simulation
 	// pending is the work of the running core since its last access.
 	pending struct{ ops, calls int }
 )
 
+// The simulation begins before the initializers of instrumented packages, so that they see its
+// cores and their variables have known places.
 func init() {
-	if Enabled { // for the initializers of instrumented packages
-		Begin(machine.Profile{}, 0, 0)
+	if !Enabled {
+		return
 	}
-}
-
-// Begin starts a simulation, in which the program can then be set up. The caller must keep the
-// garbage collector off until Run has returned, because objects are known by their addresses.
-func Begin(p machine.Profile, cores int, seed uint64) *Simulation {
-	s := &Simulation{machine: machine.New(p, cores, seed), outside: machine.Outside(), cores: cores, rng: rand.New(rand.NewPCG(seed, 0)), memory: newMemory()}
-	for range cores {
+	if err := json.Unmarshal([]byte(os.Getenv(job.Variable)), &Job); err != nil {
+		panic("a program with the predict tag runs only under xbench predict")
+	}
+	s := &simulation{machine: machine.New(Job.Machine, Job.Cores, Job.Seed), outside: machine.Outside(), rng: rand.New(rand.NewPCG(Job.Seed, 0)), memory: newMemory()}
+	for range Job.Cores {
 		s.hashes = append(s.hashes, s.rng.Uint32())
 	}
-	current = s
-	for _, g := range globals {
-		g.restore()
-		s.addGlobal(g)
-	}
-	return s
+	s.machine.Where, current = Where, s
 }
 
 // Run is [machine.Machine.Run] for instrumented code. step gets the number of its core.
-func (s *Simulation) Run(limits machine.Limits, step func(core int) (units int)) (machine.Result, error) {
+func Run(step func(core int) (units int)) (machine.Result, error) {
 	pending.ops, pending.calls = 0, 0
-	return s.machine.Run(limits, func(c *machine.Core) int {
+	return current.machine.Run(Job.Limits, func(c *machine.Core) int {
 		units := step(c.ID)
 		running()
 		return units
 	})
 }
+
+// Where returns the innermost file and line of instrumented code on the caller's stack.
+func Where() string {
+	callers := make([]uintptr, 64)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(1, callers)])
+	for frame, more := frames.Next(); more; frame, more = frames.Next() {
+		if !ownFrame.MatchString(frame.Function) {
+			return fmt.Sprintf("%s:%d", filepath.Base(frame.File), frame.Line)
+		}
+	}
+	return "position unknown"
+}
+
+var ownFrame = regexp.MustCompile(`^(runtime|iter|slices|maps|internal/runtime/\w+|xidlab/sim/[\w/]+|xidlab/internal/machine[\w/]*)\.`)
 
 // running returns the running core with its pending work charged, or nil.
 func running() *machine.Core {
@@ -75,10 +93,14 @@ func Work(ops, calls int) {
 	pending.calls += calls
 }
 
+// longLoop is the number of operators after which a loop lets other cores run.
+const longLoop = 256
+
 // Iterate charges a round of a loop. It lets other cores run even if the loop accesses nothing.
 func Iterate(ops, calls int) {
-	if Work(ops, calls); pending.ops > 256 {
+	if Work(ops, calls); pending.ops > longLoop {
 		if c := running(); c != nil {
+			current.machine.Count(longLoop / 8)
 			c.Delay(0)
 		}
 	}
@@ -106,7 +128,7 @@ func Yield() {
 }
 
 // Cores returns the number of cores.
-func Cores() int { return max(current.cores, 1) }
+func Cores() int { return Job.Cores }
 
 // Processor returns the number of the running core, or 0.
 func Processor() int {

@@ -56,14 +56,14 @@ const (
 	objectCost = unsafe.Sizeof(object{}) + 64 // with its entry in the map
 )
 
-func (s *Simulation) newObject(base uintptr) *object {
+func (s *simulation) newObject(base uintptr) *object {
 	s.count++
 	s.machine.Allocate(objectCost)
 	return &object{base: base, id: s.count}
 }
 
 // objectAt returns the object that contains p, or nil if p is on a stack.
-func (s *Simulation) objectAt(p unsafe.Pointer) *object {
+func (s *simulation) objectAt(p unsafe.Pointer) *object {
 	base, span, _ := findObject(uintptr(p), 0, 0)
 	switch {
 	case span == 0:
@@ -79,7 +79,7 @@ func (s *Simulation) objectAt(p unsafe.Pointer) *object {
 	return o
 }
 
-func (s *Simulation) objectFor(base uintptr) *object {
+func (s *simulation) objectFor(base uintptr) *object {
 	o := s.objects[base]
 	if o == nil {
 		o = s.newObject(base)
@@ -89,14 +89,14 @@ func (s *Simulation) objectFor(base uintptr) *object {
 }
 
 // static returns the registered variable at an address, or else an object for its line.
-func (s *Simulation) static(address uintptr) *object {
+func (s *simulation) static(address uintptr) *object {
 	if i := s.staticsBelow(address + 1); i > 0 && address < s.statics[i-1].base+s.statics[i-1].of.Size() {
 		return s.statics[i-1]
 	}
 	return s.objectFor(address &^ (machine.LineSize - 1))
 }
 
-func (s *Simulation) staticsBelow(address uintptr) int {
+func (s *simulation) staticsBelow(address uintptr) int {
 	n, _ := slices.BinarySearchFunc(s.statics, address, func(o *object, a uintptr) int { return cmp.Compare(o.base, a) })
 	return n
 }
@@ -118,13 +118,13 @@ func (o *object) line(offset uintptr) *machine.Line {
 	return o.lines[i]
 }
 
-func (s *Simulation) entry(p unsafe.Pointer) *cached {
+func (s *simulation) entry(p unsafe.Pointer) *cached {
 	word := uintptr(p) / 8
 	return &s.cache[(word^word>>15)%uintptr(len(s.cache))]
 }
 
 // fill makes e the entry of p and returns it, or returns nil if p is on a stack.
-func (s *Simulation) fill(e *cached, p unsafe.Pointer, site string) *cached {
+func (s *simulation) fill(e *cached, p unsafe.Pointer, site string) *cached {
 	o := s.objectAt(p)
 	if o == nil {
 		return nil
@@ -135,7 +135,7 @@ func (s *Simulation) fill(e *cached, p unsafe.Pointer, site string) *cached {
 }
 
 // placeOf returns the place of p, which has no line if p is on a stack.
-func (s *Simulation) placeOf(p unsafe.Pointer) machine.Place {
+func (s *simulation) placeOf(p unsafe.Pointer) machine.Place {
 	e := s.entry(p)
 	if e.word != uintptr(p)/8 && s.fill(e, p, "") == nil {
 		return machine.Place{}
@@ -143,34 +143,12 @@ func (s *Simulation) placeOf(p unsafe.Pointer) machine.Place {
 	return machine.Place{Line: e.line, Account: e.object, Offset: uintptr(p) - e.base}
 }
 
-// A global is a package-level variable.
-type global struct {
-	address uintptr
-	of      reflect.Type
-	name    string
-	restore func()
-}
-
-var globals []global
-
-// Global registers a package-level variable. Each simulation starts with the value, copied
-// shallowly, that it had before the first.
-func Global(v reflect.Value, name string) {
-	var saved reflect.Value
-	globals = append(globals, global{v.Addr().Pointer(), v.Type(), name, func() {
-		if !saved.IsValid() {
-			saved = reflect.New(v.Type()).Elem()
-			saved.Set(v)
-		}
-		v.Set(saved)
-	}})
-}
-
-func (s *Simulation) addGlobal(g global) {
-	if g.of.Size() == 0 {
+// Global registers a package-level variable.
+func Global(p unsafe.Pointer, of reflect.Type, name string) {
+	if of.Size() == 0 {
 		return
 	}
-	o := s.newObject(g.address)
-	o.layout = layout{of: g.of, variable: g.name}
-	s.statics = slices.Insert(s.statics, s.staticsBelow(g.address), o)
+	o := current.newObject(uintptr(p))
+	o.layout = layout{of: of, variable: name}
+	current.statics = slices.Insert(current.statics, current.staticsBelow(o.base), o)
 }

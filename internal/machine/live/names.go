@@ -54,13 +54,13 @@ func (o *object) Charge(p machine.Place, transfers int, stall float64) {
 
 // Stalls returns the contention in the measured window, worst first. Each cache line is named
 // after the field on it whose writes caused the most transfers.
-func (s *Simulation) Stalls() []job.Stall {
+func Stalls() []job.Stall {
 	type named struct {
 		field
 		contention
 	}
 	var all []named
-	for f, stall := range s.stalls {
+	for f, stall := range current.stalls {
 		stall.Field = f.name()
 		all = append(all, named{f, *stall})
 	}

@@ -1,6 +1,7 @@
 package live
 
 import (
+	"math/bits"
 	"unsafe"
 
 	"xidlab/internal/machine"
@@ -47,17 +48,29 @@ func Lock(p unsafe.Pointer, readWrite bool) (*machine.Core, *machine.RWMutex) {
 	return current.outside, l
 }
 
-// trieNodes is the number of cache lines over which the writes of a sync.Map spread.
-const trieNodes = 256
+// A sync.Map is a hash trie with a mutex in each node. It has about one node for entriesPerNode.
+const entriesPerNode, maxNodes = 4, 1024
 
-// SyncMap charges an operation on the sync.Map at p. A write updates one of many lines.
-func SyncMap(p unsafe.Pointer, write bool) {
+type trieNode struct {
+	line machine.Line
+	lock machine.Mutex
+}
+
+// SyncMap charges an operation on a key of the sync.Map at p, which has that many entries.
+func SyncMap(p unsafe.Pointer, entries int, hash uint64, write bool) {
 	Map(p, false, "a sync.Map")
-	if c := running(); c != nil && write {
-		nodes := Shadow[[trieNodes]machine.Line](p)
-		place := current.placeOf(p)
-		place.Line = &nodes[Draw()%trieNodes]
-		c.Update(place)
-		c.Update(place) // unlocks the node
+	c := running()
+	if c == nil {
+		return
+	}
+	nodes := min(1<<bits.Len(uint(entries/entriesPerNode/2)), maxNodes)
+	node := &Shadow[[maxNodes]trieNode](p)[hash%uint64(nodes)]
+	node.lock.At = current.placeOf(p)
+	node.lock.At.Line = &node.line
+	if c.Load(node.lock.At, true); write {
+		node.lock.Lock(c)
+		c.Work(&machine.Work{Alloc: 1}) // the entry
+		c.Update(node.lock.At)
+		node.lock.Unlock(c)
 	}
 }

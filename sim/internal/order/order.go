@@ -4,6 +4,7 @@ package order
 import (
 	"cmp"
 	"fmt"
+	"hash/fnv"
 	"reflect"
 	"unsafe"
 
@@ -46,6 +47,19 @@ func Compare[K comparable](a, b K) int {
 		}
 		return cmp.Compare(uintptr(p), uintptr(q))
 	})
+}
+
+// Hash returns a hash of a key that repeats from one process to the next. It hashes a pointer
+// by its first Insert, and other keys by their text.
+func Hash[K comparable](key K) uint64 {
+	Insert(key)
+	h := fnv.New64a()
+	if v := reflect.ValueOf(key); v.Kind() == reflect.Pointer {
+		fmt.Fprint(h, (*currentRanks())[v.UnsafePointer()])
+	} else {
+		fmt.Fprintf(h, "%#v", key)
+	}
+	return h.Sum64() >> 16
 }
 
 func compare(a, b reflect.Value, pointers func(p, q unsafe.Pointer) int) (c int) {

@@ -3,6 +3,7 @@ package faulty
 
 import (
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -20,17 +21,24 @@ type Manager struct {
 	seen   map[*int]int
 }
 
-var calls int // a simulation must not depend on those before it
+var calls = new(int) // a simulation must not depend on those before it
 
-func New() *Manager { return &Manager{Manager: rwmutex.New()} }
+var cores = runtime.NumCPU()
+
+func New() *Manager {
+	if cores != runtime.GOMAXPROCS(0) {
+		panic("an initializer saw another machine")
+	}
+	return &Manager{Manager: rwmutex.New()}
+}
 
 func (m *Manager) Begin() core.Xid {
 	m.once.Do(func() { m.seen = map[*int]int{new(int): 1, new(int): 2} })
 	buffer, _ := m.pool.Get().([]int)
 	m.mu.Lock()
 	for _, n := range m.seen {
-		calls += n
-		buffer = slices.Insert(buffer[:0], 0, make([]int, calls%7+rand.IntN(3))...)
+		*calls += n
+		buffer = slices.Insert(buffer[:0], 0, make([]int, *calls%7+rand.IntN(3))...)
 	}
 	m.mu.Unlock()
 	m.pool.Put(buffer)
