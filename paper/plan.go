@@ -45,10 +45,11 @@ var plan = []step{
 		args: []string{"check"}},
 	{name: "isolation", usual: 30 * time.Second, about: "anomalies at each isolation level",
 		args: []string{"check", "-isolation"}},
+	{name: "sockets", usual: 10 * time.Second, about: "predicted throughput of transactions with snapshots on two sockets",
+		args: []string{"predict", "-machine=xeon", "-workload=txn-snapshot/active=0", "-cores=1,64"}},
+	// After sockets, because a report shows the newest prediction.
 	{name: "predict", usual: 2 * time.Minute, about: "predicted throughput on a simulated machine",
 		args: []string{"predict"}},
-	{name: "sockets", usual: time.Minute, about: "the same for transactions with snapshots on two sockets",
-		args: []string{"predict", "-machine=xeon", "-workload=txn-snapshot/active=0", "-cores=1,64"}},
 	{name: "validation", usual: time.Minute, input: "main", about: "errors of the simulated machine",
 		args: []string{"predict", "-validate"}},
 	{name: "selftest", usual: time.Hour, long: true, about: "error rates of the regression gate",

@@ -32,7 +32,7 @@ func TestSizeAndOrder(t *testing.T) {
 				open = append(open, s.ID)
 			}
 		}
-		if got := strings.Join(open, " "); got != "throughput active latency memory against choose correct" {
+		if got := strings.Join(open, " "); got != "throughput active latency memory against choose correct predicted" {
 			t.Errorf("%s: open sections: %s", name, got)
 		}
 	}
