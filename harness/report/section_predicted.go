@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"xidlab/harness/evidence"
@@ -12,7 +13,7 @@ import (
 
 // predicted shows the newest prediction. It has no part in the recommendation.
 func (m *model) predicted() *Section {
-	s := &Section{ID: "predicted", Title: "Predicted for many cores"}
+	s := &Section{ID: "predicted", Title: "Predictions"}
 	f := m.newest(evidence.KindPrediction)
 	if f == nil {
 		s.note("Not predicted: run " + code("xbench predict"+m.with()) + ".")
@@ -56,11 +57,11 @@ func limitTable(curves []evidence.Curve) *Table {
 	t.figures("Transfers per op", "Waiting", "Predicted ops per second")
 	for _, c := range curves {
 		field, transfers, waiting := c.Last().LimitCells()
-		name := literal(field)
+		name, unit := literal(field), math.Pow10(int(math.Log10(c.Last().Rate))-2) // for three digits
 		if c.Last().Limit() != nil {
 			name = code(field)
 		}
-		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(thousands(c.Last().Rate)+c.Last().Mark()))})
+		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(transfers), Text(waiting), Text(thousands(math.Round(c.Last().Rate/unit)*unit)+c.Last().Mark()))})
 	}
 	return t
 }
