@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"html/template"
 	"io"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,18 +34,25 @@ const (
 	fullDetail    detail = iota // plots of open sections have a second scale or a narrow layout
 	oneLayout                   // only the overview has
 	noFoldedPlots               // and folded sections have only the tables
+	noTooltips                  // and no point has a tooltip
 )
 
+// tooltip matches what a plot has for one point. The plot's table says the same.
+var tooltip = regexp.MustCompile(`<circle class="pt [^>]*><title>[^<]*</title></circle>\n`)
+
 // WriteHTML writes the report as one file that needs no network. Its only script saves
-// plots. A page above 1.5 MB drops the alternative scales and layouts of its plots, and
-// then the plots of folded sections.
+// plots. A page above 1.5 MB drops the alternative scales and layouts of its plots,
+// then the plots of folded sections, and then the tooltips.
 func WriteHTML(w io.Writer, r *Report) error {
 	for level := fullDetail; ; level++ {
 		html, err := render(r, level)
 		if err != nil {
 			return fmt.Errorf("report: %w", err)
 		}
-		if len(html) <= mostHTML || level == noFoldedPlots {
+		if level == noTooltips {
+			html = tooltip.ReplaceAll(html, nil)
+		}
+		if len(html) <= mostHTML || level == noTooltips {
 			_, err = w.Write(html)
 			return err
 		}
@@ -54,7 +62,7 @@ func WriteHTML(w io.Writer, r *Report) error {
 func render(r *Report, level detail) ([]byte, error) {
 	draw := func(f *Figure) (drawing, error) {
 		folded := slices.ContainsFunc(r.Sections, func(s *Section) bool { return s.Folded && slices.Contains(s.Blocks, Block(f)) })
-		if folded && level == noFoldedPlots {
+		if folded && level >= noFoldedPlots {
 			return drawing{}, nil
 		}
 		return svg(f, f == r.Overview || !folded && level == fullDetail)
