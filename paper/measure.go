@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/harness/atomicfile"
 )
 
 // measurements carries out the steps of the plan whose results are missing; anew,
@@ -187,6 +191,9 @@ func install(done, old *file, dir string) error {
 	if err := os.MkdirAll(machine, 0o777); err != nil {
 		return err
 	}
+	if err := compact(done.path); err != nil {
+		return err
+	}
 	if old != nil {
 		for _, f := range filesOf(old.path) {
 			if err := os.Remove(f); err != nil && !errors.Is(err, os.ErrNotExist) {
@@ -211,6 +218,19 @@ func install(done, old *file, dir string) error {
 		}
 	}
 	return nil
+}
+
+// compact removes the indentation of a JSON file, which is a fifth of what -save writes.
+func compact(path string) error {
+	raw, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	var b bytes.Buffer
+	if err := json.Compact(&b, raw); err != nil {
+		return err
+	}
+	return atomicfile.Write(path, append(b.Bytes(), '\n'))
 }
 
 // removeEmpty takes the folder away, as far as nothing is left in it.
