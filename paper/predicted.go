@@ -103,13 +103,13 @@ func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
 	if all := f.evidence.Prediction.Workloads(); len(all) > 0 {
 		curves = all[0]
 	}
-	g := grid{head: []string{"variant", "limiting cache line", "transfers per transaction", "time waiting", "predicted million per second"}, left: 2}
+	g := grid{head: []string{"variant", "limiting cache line", "transfers per op", "waiting", "million per second", "with one core"}, left: 2}
 	for _, curve := range curves {
 		field, transfers, waiting := curve.Last().LimitCells()
 		if curve.Last().Limit() != nil {
 			field = format.Code(field)
 		}
-		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, transfers, waiting, evidence.Millions(curve.Last().Rate) + curve.Last().Mark()})
+		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, transfers, waiting, evidence.Millions(curve.Last().Rate) + curve.Last().Mark(), evidence.Millions(curve.Points[0].Rate)})
 		g.note = "Predicted for " + format.Code(curve.Workload) + " with " + format.Plural(curve.Last().Cores, "core") + ", not measured. ? marks a figure that did not settle."
 	}
 	return g
