@@ -27,9 +27,6 @@ type Core struct {
 // runAhead is how far a core may pass the others while it touches no contended line.
 const runAhead = 500
 
-// Now returns the core's virtual time.
-func (c *Core) Now() float64 { return c.now }
-
 // Work charges private work.
 func (c *Core) Work(w *Work) {
 	c.now += w.Time(&c.m.profile.Costs)

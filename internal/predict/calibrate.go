@@ -130,7 +130,7 @@ func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Setting
 			jobs = append(jobs, s.jobs(row.Variant, m.workloads[row.FullName()], row.Threads)...)
 		}
 	}
-	outcomes, err := simulate(ctx, jobs)
+	outcomes, err := simulate.run(ctx, jobs)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -138,8 +138,8 @@ func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Setting
 		if o.Lacks != "" {
 			o.Failure = "it lacks " + o.Lacks
 		}
-		if text := failure(o); text != "" {
-			return nil, nil, fmt.Errorf("%s %w, on %s: %s", jobs[i].Variant, ErrFailed, jobs[i].Workload, text)
+		if o.Failure != "" {
+			return nil, nil, fmt.Errorf("%s %w, on %s: %s", jobs[i].Variant, ErrFailed, jobs[i].Workload, o.Failure)
 		}
 	}
 	for i := range cases {

@@ -3,6 +3,7 @@ package predict
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -56,7 +57,7 @@ func Sweep(ctx context.Context, simulate Simulator, s Settings, variants []strin
 			}
 		}
 	}
-	outcomes, err := simulate(ctx, jobs)
+	outcomes, err := simulate.run(ctx, jobs)
 	if err != nil {
 		return nil, err
 	}
@@ -76,9 +77,9 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 			p.Skipped = append(p.Skipped, result.Skip{Variant: variant, Workload: w.Name, Lacks: o.Lacks})
 			return
 		}
-		if text := failure(o); text != "" {
+		if o.Failure != "" {
 			row := fmt.Sprint("seed ", jobs[i].Seed)
-			p.Failures = append(p.Failures, result.Failure{Variant: variant, Workload: w.Name, Threads: jobs[i].Cores, Row: row, Error: text})
+			p.Failures = append(p.Failures, result.Failure{Variant: variant, Workload: w.Name, Threads: jobs[i].Cores, Row: row, Error: o.Failure})
 			return
 		}
 	}
@@ -89,12 +90,21 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 	p.Curves = append(p.Curves, c)
 }
 
-// failure says why an outcome has no rate, or returns "".
-func failure(o job.Outcome) string {
-	if o.Failure == "" && !(o.Units > 0) {
-		return "no operation ended within the simulated time"
+// ErrTooShort marks a simulation that counted no work. That says nothing about the variant.
+var ErrTooShort = errors.New("no operation fell into the simulated time: raise -length")
+
+// run returns outcomes that each have a rate, a failure or a missing capability.
+func (simulate Simulator) run(ctx context.Context, jobs []job.Job) ([]job.Outcome, error) {
+	outcomes, err := simulate(ctx, jobs)
+	if err != nil {
+		return nil, err
 	}
-	return o.Failure
+	for i, o := range outcomes {
+		if o.Failure == "" && o.Lacks == "" && !(o.Units > 0) {
+			return nil, fmt.Errorf("%s on %s: %w", jobs[i].Variant, jobs[i].Workload, ErrTooShort)
+		}
+	}
+	return outcomes, nil
 }
 
 const (

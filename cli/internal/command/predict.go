@@ -183,6 +183,9 @@ func sweep(ctx context.Context, inv *invocation, f *predictFlags, s predict.Sett
 	}
 	defer sim.close()
 	p, err := predict.Sweep(ctx, sim.run, s, sim.variants, workloads, cores)
+	if errors.Is(err, predict.ErrTooShort) {
+		return usageError(err)
+	}
 	if err != nil {
 		return environmentError(err)
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the
-// workload rollback, and the others scale from half the speed of rwmutex.
+// workload rollback, no unit of the trace ends, and the others scale from half the speed of rwmutex.
 func formulaSimulator(midway func(context.Context)) func(context.Context, *invocation, *predictFlags) (*simulator, error) {
 	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
 		midway(ctx)
@@ -25,6 +25,8 @@ func formulaSimulator(midway func(context.Context)) func(context.Context, *invoc
 			switch {
 			case j.Variant == "rwmutex":
 				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}
+			case j.Workload == builtinTrace:
+				o.Units = 0
 			case j.Variant == "sharded" && j.Workload == "rollback":
 				o.Failure = "lost a commit"
 			}
@@ -119,19 +121,20 @@ func TestValidate(t *testing.T) {
 func TestPredictRefusals(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for line, want := range map[string]string{
-		"-cores 129":                  "lab has 128 cores",
-		"-cores 0":                    "numbers from 1",
-		"-machine m1":                 "choose from epyc, graviton2, lab, xeon",
-		"-workload tnx":               `did you mean "txn"`,
-		"-seeds 0":                    "from 1 to",
-		"-length NaN":                 "give a factor",
-		"-processes 0":                "positive",
-		"run.json":                    "goes with -validate",
-		"-fit x":                      "-fit needs a result",
-		"-validate -variant epoch":    "-variant needs a result",
-		"-validate a.json b.json":     "one result file",
-		"-validate missing.json":      "missing.json",
-		"-validate a.json -cores 1,2": "leave out -cores",
+		"-cores 129":                             "lab has 128 cores",
+		"-cores 0":                               "numbers from 1",
+		"-machine m1":                            "choose from epyc, graviton2, lab, xeon",
+		"-workload tnx":                          `did you mean "txn"`,
+		"-variant epoch -workload pgbench-mixed": "raise -length",
+		"-seeds 0":                               "from 1 to",
+		"-length NaN":                            "give a factor",
+		"-processes 0":                           "positive",
+		"run.json":                               "goes with -validate",
+		"-fit x":                                 "-fit needs a result",
+		"-validate -variant epoch":               "-variant needs a result",
+		"-validate a.json b.json":                "one result file",
+		"-validate missing.json":                 "missing.json",
+		"-validate a.json -cores 1,2":            "leave out -cores",
 	} {
 		refuses(t, exitUsage, want, strings.Fields("predict "+line)...)
 	}

@@ -117,5 +117,8 @@ func validateRun(ctx context.Context, inv *invocation, f *predictFlags, s predic
 	if errors.Is(err, predict.ErrFailed) {
 		return nil, &codedError{exitFailed, err}
 	}
+	if errors.Is(err, predict.ErrTooShort) {
+		return nil, usageError(err)
+	}
 	return t, err
 }
