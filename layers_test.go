@@ -52,6 +52,7 @@ sim/simulator              : internal/machine/* variants harness/workload harnes
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/gotool            :
+internal/textfile          :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/fault internal/mutation variants/internal/*
@@ -60,7 +61,7 @@ variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine
-harness/*                  : core core/spec harness harness/* internal/format internal/gotool
+harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/*
 example/*                  : core
 docs/figures               :
@@ -69,7 +70,7 @@ cli/internal/render        : core/coretest harness harness/* internal/format
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
