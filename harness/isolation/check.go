@@ -3,6 +3,7 @@ package isolation
 import (
 	"cmp"
 	"slices"
+	"sync"
 )
 
 // A Verdict is what a history shows.
@@ -22,15 +23,21 @@ type Verdict struct {
 	// necessary, and a kind of cycles may be missing that no level forbids
 	// without also forbidding one that is there.
 	Partial bool
+
+	view      *view
+	open      bool                       // the known edges do not decide the levels
+	steps     int                        // the budget of the search for one model
+	exhausted map[Model]bool             // plain and strict models whose search reached the budget
+	sessions  [numLevels]func() Judgment // each decides a strong-session model, once
 }
 
-// Check judges a history, in time proportional to its length (with a factor of the
-// logarithm where real time is known), if there are few anomalies or many. It
-// reports what Validate does.
+// Check judges a history. It reports what Validate does.
 //
-// What is found is there. What is not found may be, where the order of the versions
-// of registers is not known. Where it is, of every kind of cycles that some
-// level forbids one is found if there is one.
+// Where the history gives the order of all versions, Check takes time proportional to
+// its length (with a factor of the logarithm where real time is known), and finds one
+// of every kind of cycles that some level forbids. Elsewhere it also searches for an
+// order, within a budget of steps. Every anomaly is real, but the absence of anomalies
+// proves nothing: [Verdict.Judge] tells a kept level from an undecided one.
 //
 // A level is a promise to the transactions that ask for it about each other: in a
 // history of several levels the anomalies of each are those among the transactions
@@ -41,7 +48,7 @@ func Check(h *History) (*Verdict, error) {
 		return nil, wrong.in(h)
 	}
 	v := observe(x)
-	out := &Verdict{History: h, Ops: x.ops}
+	out := &Verdict{History: h, Ops: x.ops, view: v, steps: baseSteps + stepsPerOp*x.ops}
 	for t := range h.Txns {
 		switch {
 		case v.in[t]:
@@ -76,6 +83,12 @@ func Check(h *History) (*Verdict, error) {
 		if !slices.ContainsFunc(out.Anomalies, func(b Anomaly) bool { return b.Name() == a.Name() && b.Level == a.Level }) {
 			out.Anomalies = append(out.Anomalies, a)
 		}
+	}
+	for _, l := range Levels {
+		out.sessions[l] = sync.OnceValue(func() Judgment { return out.judgeSessions(l) })
+	}
+	if out.open = slices.Contains(v.openKeys(), true) || len(v.absences()) > 0; out.open || out.Partial {
+		out.search()
 	}
 	slices.SortStableFunc(out.Anomalies, func(a, b Anomaly) int {
 		return cmp.Or(cmp.Compare(a.Phenomenon, b.Phenomenon), cmp.Compare(a.Level, b.Level))
@@ -115,10 +128,20 @@ func (v *Verdict) Forbidden(strict bool) (out []Anomaly) {
 	return out
 }
 
-// Holds reports whether the history is one of level l, or of its strict form, whatever
-// the transactions asked for.
+// Holds reports whether the history is shown to be one of level l, or of its strict form,
+// whatever the transactions asked for. A transaction without times is taken to overlap all
+// others, where [Verdict.Judge] would leave the strict form undecided.
 func (v *Verdict) Holds(l Level, strict bool) bool {
-	return !slices.ContainsFunc(v.Anomalies, func(a Anomaly) bool { return l.Forbids(&a, strict) })
+	return (v.History == nil || v.History.Skipped == 0) && v.holds(l, strict)
+}
+
+// holds is Holds for the transactions that were read.
+func (v *Verdict) holds(l Level, strict bool) bool {
+	m := Model{Level: l}
+	if strict {
+		m.Order = RealTimeOrder
+	}
+	return !v.exhausted[m] && !slices.ContainsFunc(v.Anomalies, func(a Anomaly) bool { return l.Forbids(&a, strict) })
 }
 
 // A finder looks for the cycles of one graph.

@@ -33,7 +33,7 @@ func TestCrowd(t *testing.T) {
 			script := strings.Replace(base, fmt.Sprintf("read a%d initial", reader), "read b 1", 1)
 			script = strings.Replace(script, fmt.Sprintf("w%d: append", at), fmt.Sprintf("w%d: write b 1, append", at), 1)
 			v := check(t, parse(t, script))
-			if names(v.Anomalies) != "G-single" || len(v.Anomalies[0].Txns) != 2 {
+			if names(v.Anomalies) != "G-single" || len(v.Anomalies[0].Txns) != 2 || len(v.Anomalies[0].Because) != 2 {
 				t.Errorf("reader %d of writer %d: %s", reader, at, names(v.Anomalies))
 			}
 		}

@@ -20,6 +20,9 @@ func TestDirect(t *testing.T) {
 		{"T1: delete s/a 1, scan s {} rest initial", "internal", "did not see it"},
 		{"T1: delete s/a 1, scan s {a=gone 1} rest initial", "", ""},
 		{"T1: append l 1, append l 2\nT2: list l [2 1]", "internal; G1b", "T1 appended 1 to l before 2, and they stand there the other way round."},
+		{"T1: append l 1, append l 2\nT2: list l [2]", "internal; G-single", "T2 read the latter without the former."},
+		{"T1: write x 1, write x 3\nT2: write x 2 over 1", "incompatible order", "Versions 2 and 3 of x must both directly follow version 1"},
+		{"T1: write x 1, write x 3 over 2\nT2: write x 2", "incompatible order", "Versions 2 and 1 of x must both directly precede version 3"},
 		{"T1: append l 1, list l []", "internal", "T1 had appended 1 to l itself, and then read it without."},
 		{"T1: list l [1], append l 1", "internal", "T1 read 1 in l before it appended that."},
 		{"T1: append l 1\nT2: append l 2, list l [2 1]", "G1c", ""},
@@ -50,7 +53,7 @@ func TestDirect(t *testing.T) {
 		{"T1: write x 1\nT2: write x 2\nT3: read x 1, read x 1", "", ""},
 		{"T1: write s/a 1\nT2: write s/a 2\nT3: read s/a 1, scan s {a=2}", "G-single", ""},
 		{"T1: read s/a initial, scan s {}, read s/a initial, write s/a 1 over initial", "", ""},
-		{"T1: delete s/a 1\nT2: write s/a 2\nT3: scan s {a=gone 1}, read s/a 2", "", ""},
+		{"T1: delete s/a 1\nT2: write s/a 2\nT3: scan s {a=gone 1}, read s/a 2", "G-single, predicate", "the opposite order closes this cycle"},
 		{"T1: append l 1\nT2: list l [1], write x 1\nT3: append l 2, read x initial", "G2-item", ""},
 		{"T1: append l 1\nT2: list l [1], read x 1\nT3: append l 2, write x 1", "G-single", ""},
 

@@ -5,7 +5,9 @@
 // It infers, as Elle does (Kingsbury, Alvaro, VLDB 2020), in which order the
 // versions of each key were installed, from what was read; then which
 // transaction depends on which; and looks for cycles. What it reports happened:
-// each anomaly is a few transactions that anybody can check by hand.
+// each anomaly is a few transactions that anybody can check by hand. Where the
+// history leaves the order of versions open, it searches for one; [Verdict.Judge]
+// says whether a level is kept, violated or undecided.
 //
 // # Histories
 //

@@ -1,114 +1,133 @@
 package isolation
 
 import (
-	"bufio"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"io"
 	"strconv"
 	"strings"
-	"unicode"
 )
 
-// An ednValue is a value of EDN (extensible data notation, edn-format.org), as far
-// as a history needs to know it. A tag is dropped, its value kept.
-//
-// There is a library for Go (olympos.io/encoding/edn), which nobody has looked after
-// since 2020; it tells no columns, and decodes by reflection.
-type ednValue struct {
-	kind ednKind
-	text string     // of a string, keyword, symbol or number
-	all  []ednValue // of a list, vector or set; of a map, keys and values in turn
-	line int
-	col  int
+// A token is a scalar, or the start or end of a collection. Tags are dropped.
+type token struct {
+	kind tokenKind
+	text []byte // of a scalar, valid until the next token
+	n    int64  // of an integer
+	position
 }
 
-type ednKind uint8
+type position struct{ line, col int }
+
+type tokenKind uint8
 
 const (
-	ednNil ednKind = iota
-	ednInt
-	ednOther // a number that is no integer, a character
-	ednString
-	ednKeyword // text without ":"
-	ednSymbol  // true and false among them
-	ednList
-	ednVector
-	ednMap
-	ednSet
+	tokenEnd tokenKind = iota // of the innermost collection, or of the file outside any
+	tokenNil
+	tokenInt
+	tokenOther // a number that is no 64-bit integer, a character
+	tokenString
+	tokenKeyword // text without ":"
+	tokenSymbol  // true and false among them
+	tokenVector  // or a list
+	tokenMap
+	tokenSet
 )
 
-// get returns the value of a keyword in a map, or nil.
-func (v *ednValue) get(keyword string) *ednValue {
-	for i := 0; i+1 < len(v.all); i += 2 {
-		if k := &v.all[i]; k.kind == ednKeyword && k.text == keyword {
-			return &v.all[i+1]
-		}
+func (k tokenKind) collection() bool { return k >= tokenVector }
+
+// A lexer reads the tokens of EDN (edn-format.org) or JSON, which differ only in colons and null.
+// It checks that brackets match, and holds one token at a time. Errors are thrown as *SyntaxError,
+// or as a readError.
+//
+// The EDN library for Go (olympos.io/encoding/edn) is unmaintained, and neither it nor
+// encoding/json reports lines and columns.
+type lexer struct {
+	file string
+	r    io.Reader
+	buf  []byte
+	at   int // in buf
+	eof  bool
+	position
+
+	json     bool
+	open     []collection
+	discards int // "#_" whose values are being read
+	text     []byte
+
+	record     position // where the current record starts
+	recordSize int      // its bytes before buf; negative if it starts in buf
+}
+
+// A collection is one that has been opened and not closed.
+type collection struct {
+	position
+	kind   tokenKind
+	closer byte
+	values int
+}
+
+type readError struct{ error }
+
+func newLexer(file string, r io.Reader) *lexer {
+	return &lexer{file: file, r: r, buf: make([]byte, 0, 1<<15), position: position{1, 1}, record: position{1, 1}}
+}
+
+func (l *lexer) errorAt(at position, what string) *SyntaxError {
+	return &SyntaxError{l.file, at.line, at.col, what}
+}
+
+func (l *lexer) fail(at position, what string) { panic(l.errorAt(at, what)) }
+
+// startRecord restarts the count of bytes that maxRecord limits.
+func (l *lexer) startRecord() { l.record, l.recordSize = l.position, -l.at }
+
+const eof = -1
+
+func (l *lexer) peek() int {
+	if l.at < len(l.buf) {
+		return int(l.buf[l.at])
 	}
-	return nil
+	return l.fill()
 }
 
-// An ednReader reads values. Errors are thrown as *SyntaxError, or as an
-// ednIOError.
-type ednReader struct {
-	file  string
-	r     *bufio.Reader
-	line  int
-	col   int
-	depth int
-}
-
-type ednIOError struct{ error }
-
-// maxDepth bounds how deep values may be nested.
-const maxDepth = 200
-
-func (e *ednReader) fail(line, col int, format string, args ...any) {
-	panic(&SyntaxError{e.file, line, col, fmt.Sprintf(format, args...)})
-}
-
-const ednEOF = -1
-
-func (e *ednReader) peek() int {
-	b, err := e.r.Peek(1)
-	if err == nil {
-		return int(b[0])
+func (l *lexer) fill() int {
+	if l.recordSize += len(l.buf); l.recordSize > maxRecord {
+		l.fail(l.record, fmt.Sprintf("an operation exceeds the limit of %d MiB; check for a missing bracket or quote", maxRecord>>20))
 	}
-	if errors.Is(err, io.EOF) {
-		return ednEOF
+	l.buf, l.at = l.buf[:0], 0
+	if l.eof {
+		return eof
 	}
-	panic(ednIOError{fmt.Errorf("read %s: %w", e.file, err)})
+	n, err := io.ReadAtLeast(l.r, l.buf[:cap(l.buf)], 1)
+	if l.eof = err == io.EOF; l.eof {
+		return eof
+	}
+	if err != nil {
+		panic(readError{fmt.Errorf("read %s: %w", l.file, err)})
+	}
+	l.buf = l.buf[:n]
+	return int(l.buf[0])
 }
 
-// next consumes the byte that peek returned.
-func (e *ednReader) next() byte {
-	b, _ := e.r.ReadByte()
-	if e.col++; b == '\n' {
-		e.line, e.col = e.line+1, 1
+// advance consumes the byte that peek returned.
+func (l *lexer) advance() byte {
+	b := l.buf[l.at]
+	l.at++
+	if l.col++; b == '\n' {
+		l.line, l.col = l.line+1, 1
 	}
 	return b
 }
 
-// skip skips space, commas, comments and discarded values.
-func (e *ednReader) skip() int {
+// space skips white space, separators and comments, and returns the next byte.
+func (l *lexer) space() int {
 	for {
-		switch c := e.peek(); {
-		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == ',' || c == '\f':
-			e.next()
+		switch c := l.peek(); {
+		case c == ' ' || c == '\t' || c == '\n' || c == '\r' || c == ',' || c == '\f' || c == ':' && l.json:
+			l.advance()
 		case c == ';':
-			for c := e.peek(); c != ednEOF && c != '\n'; c = e.peek() {
-				e.next()
-			}
-		case c == '#':
-			b, _ := e.r.Peek(2)
-			if len(b) < 2 || b[1] != '_' {
-				return c
-			}
-			line, col := e.line, e.col
-			e.next()
-			e.next()
-			if !e.value(&ednValue{}) {
-				e.fail(line, col, `"#_" discards a value, and none follows`)
+			for c := l.peek(); c != eof && c != '\n'; c = l.peek() {
+				l.advance()
 			}
 		default:
 			return c
@@ -116,158 +135,204 @@ func (e *ednReader) skip() int {
 	}
 }
 
-var closing = map[int]byte{'(': ')', '[': ']', '{': '}'}
-
-// value reads a value into v; false if there is none before the end or a closing bracket.
-func (e *ednReader) value(v *ednValue) bool {
-	if e.depth++; e.depth > maxDepth {
-		e.fail(e.line, e.col, "values are nested deeper than %d", maxDepth)
-	}
-	defer func() { e.depth-- }()
-	c := e.skip()
-	*v = ednValue{line: e.line, col: e.col}
-	switch {
-	case c == ednEOF || c == ')' || c == ']' || c == '}':
-		return false
-	case c == '(' || c == '[' || c == '{':
-		v.kind = map[int]ednKind{'(': ednList, '[': ednVector, '{': ednMap}[c]
-		e.next()
-		e.elements(v, closing[c])
-	case c == '#':
-		e.next()
-		e.dispatch(v)
-	case c == '"':
-		v.kind = ednString
-		v.text = e.str()
-	case c == '\\':
-		e.next()
-		v.kind = ednOther
-		if e.peek() == ednEOF {
-			e.fail(v.line, v.col, "a character that does not end")
+// next returns the next token.
+func (l *lexer) next() token {
+	tag, tagged := "", position{}
+	for {
+		c := l.space()
+		t := token{position: l.position}
+		l.text = l.text[:0]
+		switch c {
+		case eof, ')', ']', '}':
+			if tag != "" {
+				l.fail(tagged, fmt.Sprintf("tag #%s without a value", tag))
+			}
+			l.close(c)
+			return t
+		case '(':
+			return l.begin(t, tokenVector, ')')
+		case '[':
+			return l.begin(t, tokenVector, ']')
+		case '{':
+			return l.begin(t, tokenMap, '}')
+		case '"':
+			l.str(&t)
+		case '\\':
+			l.advance()
+			if l.peek() == eof {
+				l.fail(t.position, "a character that does not end")
+			}
+			l.text = append(l.text, l.advance())
+			t.kind, t.text = tokenOther, l.word()
+		case '#':
+			l.advance()
+			switch c := l.peek(); {
+			case c == '{':
+				return l.begin(t, tokenSet, '}')
+			case c == '_':
+				l.discard(t.position)
+				continue
+			case c == '"': // a regular expression
+				l.str(&t)
+			case c == '#' || c == '\'': // ##Inf, a var
+				t.kind, t.text = tokenOther, l.word()
+			case c == ':' || c|0x20 >= 'a' && c|0x20 <= 'z': // a tag, or the namespace of a map
+				tag, tagged = shortened(string(l.word())), t.position
+				continue
+			default:
+				l.fail(t.position, `"#" that begins nothing`)
+			}
+		default:
+			l.atom(&t)
 		}
-		v.text = string(rune(e.next())) + e.token()
-	default:
-		e.atom(v)
+		l.count(1)
+		return t
 	}
-	return true
 }
 
-func (e *ednReader) elements(v *ednValue, end byte) {
-	for {
-		var item ednValue
-		if e.value(&item) {
-			v.all = append(v.all, item)
-			continue
-		}
-		switch c := e.peek(); {
-		case c == ednEOF:
-			e.fail(v.line, v.col, "no %q ends what begins here", end)
-		case byte(c) != end:
-			e.fail(e.line, e.col, "expected %q, found %q", end, byte(c))
-		}
-		e.next()
-		if v.kind == ednMap && len(v.all)%2 != 0 {
-			e.fail(v.line, v.col, "a map with a key without a value")
+// count adds to the values of the innermost collection.
+func (l *lexer) count(n int) {
+	if len(l.open) > 0 {
+		l.open[len(l.open)-1].values += n
+	}
+}
+
+func (l *lexer) checkDepth(at position) {
+	if len(l.open)+l.discards > maxDepth {
+		l.fail(at, fmt.Sprintf("values are nested deeper than the limit of %d; check for missing closing brackets", maxDepth))
+	}
+}
+
+func (l *lexer) begin(t token, kind tokenKind, closer byte) token {
+	l.advance()
+	l.count(1)
+	l.open = append(l.open, collection{t.position, kind, closer, 0})
+	l.checkDepth(t.position)
+	t.kind = kind
+	return t
+}
+
+// close ends the innermost collection with c, or the file.
+func (l *lexer) close(c int) {
+	if len(l.open) == 0 {
+		if c != eof {
+			l.fail(l.position, fmt.Sprintf("%q ends nothing that has begun", byte(c)))
 		}
 		return
 	}
+	switch top := l.open[len(l.open)-1]; {
+	case c == eof && len(l.open) == 1 && top.kind == tokenVector:
+		l.fail(l.position, "the file ends inside a vector of operations; it is cut off")
+	case c == eof:
+		l.fail(top.position, fmt.Sprintf("no %q ends what begins here", top.closer))
+	case byte(c) != top.closer:
+		l.fail(l.position, fmt.Sprintf("expected %q, found %q", top.closer, byte(c)))
+	case top.kind == tokenMap && top.values%2 != 0:
+		l.fail(top.position, "a map with a key without a value")
+	}
+	l.advance()
+	l.open = l.open[:len(l.open)-1]
 }
 
-// dispatch reads what follows "#".
-func (e *ednReader) dispatch(v *ednValue) {
-	line, col := v.line, v.col
-	switch c := e.peek(); {
-	case c == '{':
-		e.next()
-		v.kind = ednSet
-		e.elements(v, '}')
-	case c == '#':
-		e.next()
-		v.kind = ednOther
-		v.text = e.token()
-	case c != ednEOF && unicode.IsLetter(rune(c)):
-		tag := e.token()
-		if !e.value(v) {
-			e.fail(line, col, "tag #%s without a value", tag)
-		}
-	default:
-		e.fail(line, col, `"#" that begins nothing`)
+// discard skips the value after "#_".
+func (l *lexer) discard(at position) {
+	l.advance()
+	l.discards++
+	l.checkDepth(at)
+	t := l.next()
+	if t.kind == tokenEnd {
+		l.fail(at, `"#_" discards a value, and none follows`)
+	}
+	l.skip(t)
+	l.count(-1)
+	l.discards--
+}
+
+// skip skips the rest of the value that starts with the latest token.
+func (l *lexer) skip(t token) {
+	if t.kind.collection() {
+		l.leave(len(l.open) - 1)
 	}
 }
 
-func (e *ednReader) str() string {
-	line, col := e.line, e.col
-	var b strings.Builder
-	e.next()
-	for {
-		switch e.peek() {
-		case ednEOF:
-			e.fail(line, col, "a string that does not end")
-		case '"':
-			e.next()
-			return b.String()
-		case '\\':
-			e.next()
-			if e.peek() == ednEOF {
-				e.fail(line, col, "a string that does not end")
-			}
-			switch c := e.next(); c {
-			case 'n':
-				b.WriteByte('\n')
-			case 't':
-				b.WriteByte('\t')
-			case 'r':
-				b.WriteByte('\r')
-			default:
-				b.WriteByte(c)
-			}
-		default:
-			b.WriteByte(e.next())
+// leave skips tokens until no more than depth collections are open.
+func (l *lexer) leave(depth int) {
+	for len(l.open) > depth {
+		l.next()
+	}
+}
+
+func (l *lexer) str(t *token) {
+	l.text = append(l.text, l.advance())
+	escapes := false
+	for escaped := false; ; {
+		if l.peek() == eof {
+			l.fail(t.position, "a string that does not end")
+		}
+		c := l.advance()
+		l.text = append(l.text, c)
+		if c == '"' && !escaped {
+			break
+		}
+		escaped = c == '\\' && !escaped
+		escapes = escapes || escaped
+	}
+	t.kind, t.text = tokenString, l.text[1:len(l.text)-1]
+	if escapes { // EDN's are among JSON's; a string with others stays as written
+		var s string
+		if json.Unmarshal(l.text, &s) == nil {
+			t.text = append(l.text[:0], s...)
 		}
 	}
 }
 
-// token reads up to space or a bracket.
-func (e *ednReader) token() string {
-	var b []byte
-	for {
-		c := e.peek()
-		if c == ednEOF || c <= ' ' || strings.IndexByte(`()[]{}",;`, byte(c)) >= 0 {
-			return string(b)
-		}
-		b = append(b, e.next())
+// colonFollows reports whether the next byte other than a blank is a colon.
+func (l *lexer) colonFollows() bool {
+	for c := l.peek(); c == ' ' || c == '\t' || c == '\r' || c == '\n'; c = l.peek() {
+		l.advance()
 	}
+	return l.peek() == ':'
 }
 
-func (e *ednReader) atom(v *ednValue) {
-	s := e.token()
+// word appends the bytes up to space or a bracket to the text, and returns that.
+func (l *lexer) word() []byte {
+	for c := l.peek(); c > ' ' && strings.IndexByte(`()[]{}",;`, byte(c)) < 0; c = l.peek() {
+		l.text = append(l.text, l.advance())
+	}
+	return l.text
+}
+
+func (l *lexer) atom(t *token) {
+	s := l.word()
+	digit := func(i int) bool { return i < len(s) && s[i] >= '0' && s[i] <= '9' }
 	switch {
-	case s == "":
-		e.fail(v.line, v.col, "a character that begins no value: %q", e.next())
-	case s == "nil":
-		v.kind = ednNil
+	case len(s) == 0:
+		l.fail(t.position, fmt.Sprintf("a character that begins no value: %q", l.advance()))
+	case string(s) == "nil" || l.json && string(s) == "null":
+		t.kind = tokenNil
 	case s[0] == ':':
-		v.kind = ednKeyword
-		if s = s[1:]; s == "" {
-			e.fail(v.line, v.col, "a keyword without a name")
+		t.kind = tokenKeyword
+		if s = s[1:]; len(s) == 0 {
+			l.fail(t.position, "a keyword without a name")
 		}
-	case s[0] >= '0' && s[0] <= '9' || len(s) > 1 && (s[0] == '-' || s[0] == '+') && s[1] >= '0' && s[1] <= '9':
-		v.kind = ednInt
-		if _, err := strconv.ParseInt(strings.TrimSuffix(s, "N"), 10, 64); err != nil {
-			v.kind = ednOther
+	case digit(0) || (s[0] == '-' || s[0] == '+') && digit(1):
+		if s[len(s)-1] == 'N' {
+			s = s[:len(s)-1]
 		}
-		s = strings.TrimSuffix(s, "N")
+		t.kind = tokenOther
+		if n, err := strconv.ParseInt(string(s), 10, 64); err == nil {
+			t.kind, t.n = tokenInt, n
+		}
 	default:
-		v.kind = ednSymbol
+		t.kind = tokenSymbol
 	}
-	v.text = s
+	t.text = s
 }
 
-// int returns the number, if v is an integer.
-func (v *ednValue) int() (int64, bool) {
-	if v == nil || v.kind != ednInt {
-		return 0, false
+// name returns the name of a keyword, or of what stands for one: JSON has strings.
+func (t token) name() []byte {
+	if t.kind == tokenKeyword || t.kind == tokenString || t.kind == tokenSymbol {
+		return t.text
 	}
-	n, err := strconv.ParseInt(v.text, 10, 64)
-	return n, err == nil
+	return nil
 }

@@ -219,34 +219,45 @@ func (b *builder) connect(before []source, after []target) {
 	}
 }
 
-// realTime adds a chain of nodes, one for each completion: a transaction leads to
-// that of its own, and the last one before an invocation leads to what was invoked.
+// realTime orders the transactions that have times.
 func (b *builder) realTime() {
-	var order []int32
+	var timed []int32
 	txns := b.v.h.Txns
 	for t := range txns {
-		if tx := &txns[t]; b.has[t] && tx.Status == Committed && tx.Completed != Never && (tx.Completed != 0 || tx.Invoked != 0) {
-			order = append(order, int32(t))
+		if b.has[t] && txns[t].timed() {
+			timed = append(timed, int32(t))
 		}
 	}
-	slices.SortFunc(order, func(x, y int32) int {
-		return cmp.Or(cmp.Compare(txns[x].Completed, txns[y].Completed), cmp.Compare(x, y))
-	})
+	b.precedence(timed, RealTime, func(t int32) (invoked, completed int64) { return txns[t].Invoked, txns[t].Completed })
+}
+
+// precedence adds a chain of nodes, one for each completion: a transaction leads to
+// that of its own, and the last one before an invocation leads to what was invoked.
+func (b *builder) precedence(txns []int32, kind EdgeKind, span func(int32) (invoked, completed int64)) {
+	type completion struct {
+		at  int64
+		txn int32
+	}
+	var order []completion
+	for _, t := range txns {
+		if _, at := span(t); b.v.h.Txns[t].Status == Committed && at != Never {
+			order = append(order, completion{at, t})
+		}
+	}
+	slices.SortFunc(order, func(x, y completion) int { return cmp.Or(cmp.Compare(x.at, y.at), cmp.Compare(x.txn, y.txn)) })
 	first := b.nodes
-	for i, t := range order {
+	for i, c := range order {
 		n := b.node()
-		b.add(t, n, -1, RealTime)
+		b.add(c.txn, n, -1, kind)
 		if i > 0 {
 			b.add(n-1, n, -1, follows)
 		}
 	}
-	for t := range txns {
-		if !b.has[t] || txns[t].Invoked == 0 && txns[t].Completed == 0 {
-			continue
-		}
-		i, _ := slices.BinarySearchFunc(order, txns[t].Invoked, func(o int32, at int64) int { return cmp.Compare(txns[o].Completed, at) })
+	for _, t := range txns {
+		invoked, _ := span(t)
+		i, _ := slices.BinarySearchFunc(order, invoked, func(c completion, at int64) int { return cmp.Compare(c.at, at) })
 		if i > 0 { // the first i completed before
-			b.add(first+int32(i)-1, int32(t), -1, follows)
+			b.add(first+int32(i)-1, t, -1, follows)
 		}
 	}
 }

@@ -14,6 +14,14 @@ type History struct {
 	Keys   []Key    // of lists and registers
 	Scopes []string // names of sets of registers
 	Txns   []Txn
+
+	// Values names the versions whose value in the file cannot be their number: 0, strings
+	// and keywords. Explanations show the name; the text form keeps only the number.
+	Values map[int64]string
+
+	// Skipped counts the operations of clients that the reader could not read as
+	// transactions; SkippedLine is the line of the first. With any, no level is shown to be kept.
+	Skipped, SkippedLine int
 }
 
 // A Key names a list or a register.
@@ -37,7 +45,14 @@ type Txn struct {
 	Invoked, Completed int64
 
 	Ops []Op // in order
+
+	// Sequence orders the transactions of one process in a history without times: the lower
+	// ran first. 0: not known. The text form does not keep it.
+	Sequence int64
 }
+
+func (tx *Txn) timed() bool     { return tx.Invoked != 0 || tx.Completed != 0 }
+func (tx *Txn) sequenced() bool { return tx.Sequence != 0 }
 
 // Never is when a transaction completes of which nobody heard again.
 const Never = math.MaxInt64
@@ -128,6 +143,14 @@ func (h *History) KeyName(key uint32) string {
 		return k.Name
 	}
 	return h.Scopes[k.Scope-1] + "/" + k.Name
+}
+
+// valueName returns a version's number as the history's file wrote it.
+func (h *History) valueName(value int64) string {
+	if name, ok := h.Values[value]; ok {
+		return name
+	}
+	return strconv.FormatInt(value, 10)
 }
 
 // TxnName returns the name of a transaction, by its index.

@@ -160,8 +160,8 @@ func (x *index) number() *invalidError {
 		}
 		for i := 1; i < len(vs); i++ {
 			if a, b := &vs[i-1], &vs[i]; a.value == b.value && (dup == nil || int(b.txn) < dup.txn) {
-				dup = &invalidError{int(b.txn), int(b.op), fmt.Sprintf("version %d of %s is written by %s, too; give each write of a key a value of its own",
-					b.value, x.h.KeyName(uint32(k)), x.h.TxnName(int(a.txn)))}
+				dup = &invalidError{int(b.txn), int(b.op), fmt.Sprintf("version %s of %s is written by %s, too; give each write of a key a value of its own",
+					x.h.valueName(b.value), x.h.KeyName(uint32(k)), x.h.TxnName(int(a.txn)))}
 			}
 		}
 	}
@@ -228,6 +228,9 @@ func (x *index) key(v int32) uint32 {
 	tx := &x.h.Txns[x.vers[v].txn]
 	return tx.Ops[x.vers[v].op].Key
 }
+
+// versionName returns a version as the history's file wrote it.
+func (x *index) versionName(v int32) string { return x.h.valueName(x.value(v)) }
 
 // value returns the number that the history gives a version.
 func (x *index) value(v int32) int64 {

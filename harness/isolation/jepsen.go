@@ -1,246 +1,273 @@
 package isolation
 
 import (
-	"bufio"
+	"cmp"
+	"fmt"
 	"io"
 	"maps"
 	"math"
 	"slices"
 )
 
-// ReadEDN reads a history as Jepsen writes it, in EDN: maps of operations, one after
+// ReadEDN reads a history as Jepsen writes it, in EDN or JSON: maps of operations, one after
 // the other or in one vector, such as
 //
 //	{:process 0, :type :invoke, :f :txn, :value [[:append :x 1] [:r :y nil]], :time 10}
-//	{:process 0, :type :ok,     :f :txn, :value [[:append :x 1] [:r :y [2]]], :time 20}
+//	{"process": 0, "type": "ok", "f": "txn", "value": [["append", "x", 1], ["r", "y", [2]]]}
 //
 // An operation is a transaction: of list appends and reads, or of register writes
 // (:w) and reads. What is :ok committed; :fail aborted; :info, or an invocation that
-// nothing completes, is unknown, and so are its reads. Without invocations the history
-// knows no real time; without :time and :index that of its operations is their
-// order. Other keys are skipped, and operations of processes that are no integers
-// (the nemesis).
+// nothing completes, is unknown, and so are its reads. Other keys are skipped, and the
+// operations of the nemesis. An operation whose :f is not :txn and whose :value is no
+// transaction is counted in [History].Skipped, unless it failed.
 //
-// Transactions ask for Serializable, as EDN does not say. Errors in the contents
+// Values are integers, strings or keywords. A read of 0 from a register to which nobody
+// writes 0 is a read of its initial version.
+//
+// Operations are ordered by :time if all have one, then by :index if all have one, then as
+// they stand. An instant that ties with the one before is increased by one. Without
+// invocations the history knows no real time.
+//
+// Transactions ask for Serializable, as the file does not say. Errors in the contents
 // are of type *SyntaxError.
 func ReadEDN(file string, r io.Reader) (h *History, err error) {
-	e := &ednReader{file: file, r: bufio.NewReader(r), line: 1, col: 1}
 	defer recoverRead(&err)
-	j := &jepsen{e: e, h: &History{}, open: map[int64]*invocation{}, keys: map[string]uint32{}, list: map[uint32]bool{}}
-	for depth := 0; ; { // a vector around all operations is not read as a whole
-		c, line, col := e.skip(), e.line, e.col
-		if depth == 0 && (c == '[' || c == '(') {
-			e.next()
-			depth = int(closing[c])
-			continue
-		}
-		var v ednValue
-		if e.value(&v) {
-			if v.kind != ednMap {
-				e.fail(v.line, v.col, "expected an operation, a map such as {:type :ok, :value [[:append 1 2]]}")
-			}
-			j.operation(&v)
-			continue
-		}
-		switch c := e.peek(); {
-		case c == ednEOF && depth == 0:
+	j := &jepsen{lexer: newLexer(file, r), h: &History{}, invoked: map[int32]*operation{}}
+	j.values = newValueReader(j.lexer, j.h)
+	for {
+		j.startRecord()
+		outside := len(j.open) == 0
+		switch t := j.next(); {
+		case t.kind == tokenMap:
+			j.record = t.position
+			j.add(j.operation(t.position))
+		case t.kind == tokenEnd && outside:
 			j.finish()
-			if _, wrong := newIndex(j.h); wrong != nil {
-				p := j.places[wrong.txn]
-				e.fail(p.line, p.col, "%s", wrong.what)
-			}
 			return j.h, nil
-		case c == ednEOF:
-			e.fail(line, col, "the file ends inside a vector of operations; it is cut off")
-		case c != depth:
-			e.fail(line, col, "%q ends nothing that has begun", byte(c))
+		case t.kind != tokenEnd && (t.kind != tokenVector || !outside):
+			j.fail(t.position, "expected an operation, a map such as {:type :ok, :value [[:append 1 2]]}")
 		}
-		e.next()
-		depth = 0
 	}
 }
 
 // jepsen gathers the operations of a history.
 type jepsen struct {
-	e      *ednReader
-	h      *History
-	open   map[int64]*invocation
-	ops    int // how many there have been
-	timed  bool
-	keys   map[string]uint32
-	list   map[uint32]bool
-	silent []struct{ txn, op int } // reads of nil
-	places []struct{ line, col int }
+	*lexer
+	values  *valueReader
+	h       *History
+	ops     int64                // how many there have been
+	invoked map[int32]*operation // by process, waiting for the completion
+	events  []event
+	places  []position // by transaction
 }
 
-// An invocation waits for its completion.
-type invocation struct {
-	at    int64
-	value ednValue
+// An operation is one map of the file.
+type operation struct {
+	position
+	kind   string // its :type
+	kindAt position
+	stamp
+
+	process    int64
+	hasProcess bool
+	named      bool // its process is no number
+	nemesis    bool
+	txn, other bool // its :f is :txn, or something else; neither without one
+	value      txnValue
 }
 
-func (j *jepsen) operation(v *ednValue) {
-	typ := v.get("type")
-	if typ == nil || typ.kind != ednKeyword {
-		j.e.fail(v.line, v.col, "an operation without :type, which is :invoke, :ok, :fail or :info")
-	}
+// A stamp says when an operation happened.
+type stamp struct {
+	time, index, ordinal int64
+	hasTime, hasIndex    bool
+}
+
+// An event is the invocation or the completion of a transaction.
+type event struct {
+	stamp
+	txn       int32
+	role      eventRole
+	inProcess bool // the operation names its process
+}
+
+type eventRole uint8
+
+const (
+	invocation     eventRole = iota
+	completion               // of an invocation
+	loneCompletion           // without one
+)
+
+// operation reads the rest of a map.
+func (j *jepsen) operation(at position) *operation {
 	j.ops++
-	process, ok := int64(0), true
-	if p := v.get("process"); p != nil {
-		process, ok = p.int()
-	}
-	if f := v.get("f"); !ok || f != nil && f.kind == ednKeyword && f.text != "txn" {
-		return // the nemesis, or something that is no transaction
-	}
-	if process < 0 || process > math.MaxInt32 {
-		j.e.fail(v.line, v.col, "process %d: expected a number from 0 to %d", process, math.MaxInt32)
-	}
-	at := int64(j.ops)
-	for _, key := range []string{"index", "time"} {
-		if t, ok := v.get(key).int(); ok {
-			at = t
+	o := &operation{position: at, stamp: stamp{ordinal: j.ops}, value: txnValue{null: true}}
+	for first := j.ops == 1; ; first = false {
+		key := j.next()
+		if key.kind == tokenEnd {
+			return o
 		}
+		if first && key.kind == tokenString {
+			j.json = j.colonFollows()
+		}
+		field := ""
+		if key.kind == tokenKeyword || j.json {
+			field = string(key.name())
+		}
+		j.skip(key)
+		t := j.next()
+		switch field {
+		case "value":
+			o.value = j.values.transaction(t)
+			continue
+		case "type":
+			o.kind, o.kindAt = string(t.name()), t.position
+		case "f":
+			o.txn = string(t.name()) == "txn"
+			o.other = !o.txn && t.kind != tokenNil
+		case "process":
+			o.process, o.hasProcess, o.named, o.nemesis = t.n, true, t.kind != tokenInt, string(t.name()) == "nemesis"
+		case "time":
+			o.time, o.hasTime = j.instant(field, t)
+		case "index":
+			o.index, o.hasIndex = j.instant(field, t)
+		}
+		j.skip(t)
 	}
-	value := v.get("value")
-	if value == nil {
-		value = &ednValue{line: v.line, col: v.col}
+}
+
+// instant returns the value of :time or :index, unless it is nil.
+func (j *jepsen) instant(field string, t token) (int64, bool) {
+	const most = math.MaxInt64 - math.MaxInt32 // leaves room to separate ties
+	if t.kind != tokenNil && (t.kind != tokenInt || t.n > most) {
+		j.fail(t.position, fmt.Sprintf("expected :%s as an integer up to %d, such as nanoseconds", field, int64(most)))
 	}
-	switch typ.text {
+	return t.n, t.kind == tokenInt
+}
+
+// add takes an invocation or a completion.
+func (j *jepsen) add(o *operation) {
+	switch {
+	case o.kind == "":
+		j.fail(o.position, "an operation without :type, which is :invoke, :ok, :fail or :info")
+	case o.nemesis, o.named && !o.txn && !o.value.isTransaction():
+		return
+	case o.named:
+		j.fail(o.position, "a transaction whose :process is no integer; number the clients")
+	case o.process < 0 && o.other && !o.value.isTransaction():
+		return // Jepsen's number for the nemesis
+	case o.process < 0 || o.process > math.MaxInt32:
+		j.fail(o.position, fmt.Sprintf("process %d: expected a number from 0 to %d", o.process, math.MaxInt32))
+	}
+	process := int32(o.process)
+	invoked := j.invoked[process]
+	delete(j.invoked, process)
+	switch o.kind {
 	case "invoke":
-		if j.open[process] != nil {
-			j.e.fail(v.line, v.col, "process %d invokes a transaction before it has completed the one before", process)
+		if invoked != nil && !invoked.other {
+			j.fail(o.position, fmt.Sprintf("process %d invokes a transaction before it has completed the one before", process))
 		}
-		j.open[process] = &invocation{at, *value}
-		j.timed = true
-		return
-	case "ok", "fail", "info":
-	default:
-		j.e.fail(typ.line, typ.col, "type :%s: expected :invoke, :ok, :fail or :info", typ.text)
-	}
-	tx := Txn{Process: int32(process), Level: Serializable}
-	if inv := j.open[process]; inv != nil {
-		if at < inv.at {
-			j.e.fail(v.line, v.col, "it completed at %d, before its invocation at %d", at, inv.at)
+		if invoked != nil {
+			j.transaction(invoked, nil, Unknown)
 		}
-		tx.Invoked, tx.Completed = inv.at, at
-		if value.kind == ednNil || typ.text != "ok" {
-			value = &inv.value
-		}
-		delete(j.open, process)
-	} else if typ.text == "info" && value.kind != ednVector && value.kind != ednList {
-		return // about something else
-	}
-	switch typ.text {
+		j.invoked[process] = o
+	case "ok":
+		j.transaction(invoked, o, Committed)
 	case "fail":
-		tx.Status = Aborted
+		j.transaction(invoked, o, Aborted)
 	case "info":
-		tx.Status = Unknown
-		if j.timed {
-			tx.Completed = Never
-		}
-	}
-	j.txn(tx, value, v)
-}
-
-// txn adds a transaction with the operations of value.
-func (j *jepsen) txn(tx Txn, value, at *ednValue) {
-	t := len(j.h.Txns)
-	j.h.Txns = append(j.h.Txns, tx)
-	j.places = append(j.places, struct{ line, col int }{at.line, at.col})
-	if value.kind == ednNil {
-		return
-	}
-	if value.kind != ednVector && value.kind != ednList {
-		j.e.fail(value.line, value.col, "expected the operations of a transaction, such as [[:append 1 2] [:r 3 [4]]]")
-	}
-	for i := range value.all {
-		j.micro(t, &value.all[i], tx.Status == Committed)
-	}
-}
-
-func (j *jepsen) micro(t int, m *ednValue, answered bool) {
-	if m.kind != ednVector && m.kind != ednList || len(m.all) < 2 || len(m.all) > 3 {
-		j.e.fail(m.line, m.col, "expected an operation such as [:append 1 2], [:r 1 [2 3]] or [:w 1 2]")
-	}
-	f := &m.all[0]
-	key := j.key(&m.all[1])
-	var arg ednValue
-	if len(m.all) == 3 {
-		arg = m.all[2]
-	}
-	tx := &j.h.Txns[t]
-	out := Op{Key: key}
-	switch f.text {
-	case "append", "w":
-		n, ok := arg.int()
-		if !ok || n == 0 {
-			j.e.fail(m.line, m.col, "expected :%s of an integer other than 0, which is the version before the first", f.text)
-		}
-		out.Kind, out.Value = Write, n
-		if f.text == "append" {
-			out.Kind = Append
-			j.list[key] = true
-		}
-	case "r":
-		switch {
-		case !answered:
-			return // what it read is not known
-		case arg.kind == ednNil:
-			out.Kind = ReadRegister
-			j.silent = append(j.silent, struct{ txn, op int }{t, len(tx.Ops)})
-		case arg.kind == ednInt:
-			out.Kind = ReadRegister
-			out.Value, _ = arg.int()
-		case arg.kind == ednVector || arg.kind == ednList:
-			j.list[key] = true
-			out.Kind = ReadList
-			out.List = make([]int64, len(arg.all))
-			for i := range arg.all {
-				n, ok := arg.all[i].int()
-				if !ok {
-					j.e.fail(arg.all[i].line, arg.all[i].col, "expected an integer, an element of a list")
-				}
-				out.List[i] = n
-			}
-		default:
-			j.e.fail(arg.line, arg.col, "expected what was read: nil, an integer or a vector of integers")
+		if invoked != nil || !o.value.null {
+			j.transaction(invoked, o, Unknown)
 		}
 	default:
-		j.e.fail(f.line, f.col, "expected :append, :w or :r")
+		j.fail(o.kindAt, fmt.Sprintf("type :%s: expected :invoke, :ok, :fail or :info", shortened(o.kind)))
 	}
-	tx.Ops = append(tx.Ops, out)
 }
 
-// key returns the index of a key, which may be any value that is not a collection.
-func (j *jepsen) key(v *ednValue) uint32 {
-	name := v.text
-	switch v.kind {
-	case ednKeyword:
-		name = ":" + name
-	case ednList, ednVector, ednMap, ednSet:
-		j.e.fail(v.line, v.col, "expected a key: a number, a keyword, a string")
-	case ednNil:
-		name = "nil"
+// transaction adds a transaction from its invocation, its completion, or both.
+func (j *jepsen) transaction(invoked, completed *operation, status Status) {
+	last := cmp.Or(completed, invoked)
+	value := last.value
+	answered := status == Committed
+	if invoked != nil && (value.null || !answered && !invoked.value.null) {
+		value, answered = invoked.value, false
 	}
-	k, ok := j.keys[name]
-	if !ok {
-		k = uint32(len(j.h.Keys))
-		j.keys[name] = k
-		j.h.Keys = append(j.h.Keys, Key{Name: name})
+	if (last.other || invoked == nil && status == Unknown && !last.txn) && !value.isTransaction() {
+		if status != Aborted {
+			j.h.Skipped++
+			j.h.SkippedLine = cmp.Or(j.h.SkippedLine, last.line)
+		}
+		return
 	}
-	return k
+	isRead := func(o Op) bool { return !o.Kind.writes() }
+	switch {
+	case value.err != nil:
+		panic(value.err)
+	case answered && value.readErr != nil:
+		panic(value.readErr)
+	case !answered && status == Committed && slices.ContainsFunc(value.ops, isRead):
+		j.fail(last.position, "an :ok without :value, so that its reads are not known; record what it read")
+	case !answered:
+		value.ops = slices.DeleteFunc(value.ops, isRead)
+	}
+	tx := Txn{Process: int32(last.process), Level: Serializable, Status: status, Ops: value.ops}
+	note := func(o *operation, role eventRole) {
+		j.events = append(j.events, event{stamp: o.stamp, txn: int32(len(j.h.Txns)), role: role, inProcess: o.hasProcess})
+	}
+	switch {
+	case invoked == nil:
+		note(completed, loneCompletion)
+	case status == Unknown:
+		note(invoked, invocation)
+		tx.Completed = Never
+	default:
+		note(invoked, invocation)
+		note(completed, completion)
+	}
+	j.h.Txns, j.places = append(j.h.Txns, tx), append(j.places, last.position)
 }
 
-// finish adds the transactions that nothing completes, and says what reads of nil are.
+// finish adds the transactions that nothing completes, and validates the history.
 func (j *jepsen) finish() {
-	for _, process := range slices.Sorted(maps.Keys(j.open)) {
-		inv := j.open[process]
-		tx := Txn{Process: int32(process), Level: Serializable, Status: Unknown, Invoked: inv.at, Completed: Never}
-		j.txn(tx, &inv.value, &inv.value)
+	for _, process := range slices.Sorted(maps.Keys(j.invoked)) {
+		j.transaction(j.invoked[process], nil, Unknown)
 	}
-	for _, p := range j.silent {
-		if o := &j.h.Txns[p.txn].Ops[p.op]; j.list[o.Key] {
-			o.Kind = ReadList
+	j.orderEvents()
+	j.values.finish()
+	if _, wrong := newIndex(j.h); wrong != nil {
+		j.fail(j.places[wrong.txn], wrong.what)
+	}
+}
+
+// orderEvents gives the transactions their instants, all different, and their Sequence.
+func (j *jepsen) orderEvents() {
+	timed := !slices.ContainsFunc(j.events, func(e event) bool { return !e.hasTime })
+	indexed := !slices.ContainsFunc(j.events, func(e event) bool { return !e.hasIndex })
+	for i := range j.events {
+		e := &j.events[i]
+		if !indexed {
+			e.index = e.ordinal
+		}
+		if !timed {
+			e.time = e.index
+		}
+	}
+	slices.SortFunc(j.events, func(a, b event) int {
+		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.index, b.index), cmp.Compare(a.ordinal, b.ordinal))
+	})
+	earliest := int64(math.MinInt64)
+	for i, e := range j.events {
+		at := max(e.time, earliest)
+		earliest = at + 1
+		tx := &j.h.Txns[e.txn]
+		switch e.role {
+		case invocation:
+			tx.Invoked = at
+		case completion:
+			tx.Completed = at
+		}
+		if e.inProcess {
+			tx.Sequence = int64(i) + 1
 		}
 	}
 }

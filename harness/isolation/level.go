@@ -62,6 +62,9 @@ func (l Level) Forbids(a *Anomaly, strict bool) bool {
 	if a.RealTime && !strict {
 		return false
 	}
+	if a.Session && !strict {
+		return false
+	}
 	f := forbids[a.Phenomenon]
 	set := f.item
 	if a.Predicate {

@@ -16,6 +16,6 @@ func TestMutants(t *testing.T) {
 		t.Errorf("only %d mutants", len(p.Mutants))
 	}
 	if *runMutants {
-		p.Kill(t, "^Test(Literature|Direct|Against.*|Planted|Crowd.*|Large|UnknownOrder)$", "-orders", "4000")
+		p.Kill(t, "^Test(Literature|Direct|Against.*|Planted|Crowd.*|Large|UnknownOrder|OpenOrders|Assumptions|Windows|Judge)$", "-orders", "4000")
 	}
 }

@@ -179,6 +179,10 @@ func (v *view) write(t int32, o *Op) {
 	v.ownStamp[o.Key], v.own[o.Key] = t+1, w
 	switch {
 	case o.Kind == Append: // the reads tell
+		if mine && v.pos[w] >= 0 && v.pos[v.prev[w]] < 0 {
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s appended %s to %s before %s, and %s read the latter without the former.",
+				v.name(t), v.versionName(v.prev[w]), v.h.KeyName(o.Key), v.versionName(w), v.name(v.longest[o.Key].txn)))
+		}
 	case o.Knew:
 		v.replaced(t, o, w)
 		if mine && v.value(v.prev[w]) != o.Over {
@@ -195,13 +199,13 @@ func (v *view) write(t int32, o *Op) {
 func (v *view) replaced(t int32, o *Op, w int32) {
 	before := v.find(o.Key, o.Over)
 	if before < 0 {
-		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s replaced version %d of %s by %d, and nobody wrote %d.",
-			v.name(t), o.Over, v.h.KeyName(o.Key), o.Value, o.Over))
+		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s replaced version %s of %s by %s, and nobody wrote %s.",
+			v.name(t), v.h.valueName(o.Over), v.h.KeyName(o.Key), v.h.valueName(o.Value), v.h.valueName(o.Over)))
 		return
 	}
 	if by := v.writer(before); by >= 0 && !v.in[by] {
-		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s replaced version %d of %s, which %s wrote, and %[4]s aborted.",
-			v.name(t), o.Over, v.h.KeyName(o.Key), v.name(by)))
+		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s replaced version %s of %s, which %s wrote, and %[4]s aborted.",
+			v.name(t), v.h.valueName(o.Over), v.h.KeyName(o.Key), v.name(by)))
 		return
 	}
 	v.pairs = append(v.pairs, pair{before, w})
@@ -211,22 +215,22 @@ func (v *view) replaced(t int32, o *Op, w int32) {
 func (v *view) saw(t int32, key uint32, value int64, predicate bool) {
 	ver := v.find(key, value)
 	if ver < 0 {
-		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read version %d of %s, which nobody wrote.", v.name(t), value, v.h.KeyName(key)))
+		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read version %s of %s, which nobody wrote.", v.name(t), v.h.valueName(value), v.h.KeyName(key)))
 		return
 	}
 	by, middle := v.writer(ver), false
 	switch {
 	case by == t:
-		v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read version %d of %s before it wrote that.", v.name(t), value, v.h.KeyName(key)))
+		v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read version %s of %s before it wrote that.", v.name(t), v.h.valueName(value), v.h.KeyName(key)))
 		return
 	case by >= 0 && !v.in[by]:
-		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read version %d of %s, which %s wrote, and %[4]s aborted.",
-			v.name(t), value, v.h.KeyName(key), v.name(by)))
+		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read version %s of %s, which %s wrote, and %[4]s aborted.",
+			v.name(t), v.h.valueName(value), v.h.KeyName(key), v.name(by)))
 		return
 	case by >= 0 && !v.vers[ver].last:
 		middle = true
-		v.found(G1b, []int{int(t), int(by)}, fmt.Sprintf("%s read version %d of %s, which %s wrote and then replaced itself.",
-			v.name(t), value, v.h.KeyName(key), v.name(by)))
+		v.found(G1b, []int{int(t), int(by)}, fmt.Sprintf("%s read version %s of %s, which %s wrote and then replaced itself.",
+			v.name(t), v.h.valueName(value), v.h.KeyName(key), v.name(by)))
 	}
 	v.reads = append(v.reads, observation{txn: t, ver: ver, predicate: predicate, middle: middle})
 	if !predicate && !middle {
@@ -256,7 +260,7 @@ func (v *view) unrepeated(t int32, key uint32, a, b int32) {
 	}
 	v.fuzzy = append(v.fuzzy, Anomaly{
 		Phenomenon: GSingle, Level: l, Count: 1, Txns: []int{int(t), int(wa), int(wb)},
-		Because: []string{fmt.Sprintf("%s read version %d of %s, which %s wrote, and then version %d, which %s wrote: it saw one of them, and not that the other came after it.",
-			v.name(t), v.value(a), v.h.KeyName(key), v.name(wa), v.value(b), v.name(wb))},
+		Because: []string{fmt.Sprintf("%s read version %s of %s, which %s wrote, and then version %s, which %s wrote: it saw one of them, and not that the other came after it.",
+			v.name(t), v.versionName(a), v.h.KeyName(key), v.name(wa), v.versionName(b), v.name(wb))},
 	})
 }

@@ -57,11 +57,11 @@ func (v *view) orderList(key uint32) {
 		ver := v.element(key, e)
 		switch {
 		case ver < 0:
-			v.found(Garbage, []int{int(p.txn)}, fmt.Sprintf("%s read %d in %s, which nobody appended.", v.name(p.txn), e, v.h.KeyName(key)))
+			v.found(Garbage, []int{int(p.txn)}, fmt.Sprintf("%s read %s in %s, which nobody appended.", v.name(p.txn), v.h.valueName(e), v.h.KeyName(key)))
 			continue
 		case v.pos[ver] >= 0:
-			v.found(Duplicate, []int{int(p.txn), int(v.writer(ver))}, fmt.Sprintf("%s read %d twice in %s, to which %s appended it once.",
-				v.name(p.txn), e, v.h.KeyName(key), v.name(v.writer(ver))))
+			v.found(Duplicate, []int{int(p.txn), int(v.writer(ver))}, fmt.Sprintf("%s read %s twice in %s, to which %s appended it once.",
+				v.name(p.txn), v.h.valueName(e), v.h.KeyName(key), v.name(v.writer(ver))))
 			continue
 		}
 		v.pos[ver] = int32(i)
@@ -71,8 +71,8 @@ func (v *view) orderList(key uint32) {
 			continue
 		}
 		if v.writer(latest) == by && v.vers[latest].op > v.vers[ver].op {
-			v.found(Internal, []int{int(by)}, fmt.Sprintf("%s appended %d to %s before %d, and they stand there the other way round.",
-				v.name(by), e, v.h.KeyName(key), v.value(latest)))
+			v.found(Internal, []int{int(by)}, fmt.Sprintf("%s appended %s to %s before %s, and they stand there the other way round.",
+				v.name(by), v.h.valueName(e), v.h.KeyName(key), v.versionName(latest)))
 		}
 		v.pairs = append(v.pairs, pair{latest, ver})
 		latest = ver
@@ -94,12 +94,12 @@ func (v *view) readList(t, i int32, o *Op) {
 			txns = txns[:1]
 		}
 		v.found(IncompatibleOrder, txns, fmt.Sprintf("%s read %s as %v, and %s as %v: neither begins as the other does.",
-			v.h.TxnName(other), v.h.KeyName(o.Key), excerpt(longest, o.List), v.name(t), excerpt(o.List, longest)))
+			v.h.TxnName(other), v.h.KeyName(o.Key), v.h.excerpt(longest, o.List), v.name(t), v.h.excerpt(o.List, longest)))
 		v.stray(t, o)
 	} else if at := v.aborted[o.Key]; int(at) < len(o.List) {
 		by := v.writer(v.find(o.Key, o.List[at]))
-		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read %d in %s, which %s appended, and %[4]s aborted.",
-			v.name(t), o.List[at], v.h.KeyName(o.Key), v.name(by)))
+		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read %s in %s, which %s appended, and %[4]s aborted.",
+			v.name(t), v.h.valueName(o.List[at]), v.h.KeyName(o.Key), v.name(by)))
 	}
 	end := len(o.List)
 	if v.ownStamp[o.Key] == t+1 {
@@ -115,7 +115,7 @@ func (v *view) readList(t, i int32, o *Op) {
 		}
 		by := v.writer(ver)
 		if by == t && v.vers[ver].op > i {
-			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read %d in %s before it appended that.", v.name(t), o.List[end-1], v.h.KeyName(o.Key)))
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read %s in %s before it appended that.", v.name(t), v.h.valueName(o.List[end-1]), v.h.KeyName(o.Key)))
 		}
 		if by != t && v.in[by] {
 			break
@@ -142,9 +142,13 @@ func (v *view) ownSuffix(o *Op) int {
 
 // ownElements finds one that the transaction has appended, and did not read.
 func (v *view) ownElements(t int32, o *Op) {
+	read := make(map[int64]bool, len(o.List))
+	for _, e := range o.List {
+		read[e] = true
+	}
 	for ver := v.own[o.Key]; ver >= 0; ver = v.prev[ver] {
-		if e := v.value(ver); !slices.Contains(o.List, e) {
-			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had appended %d to %s itself, and then read it without.", v.name(t), e, v.h.KeyName(o.Key)))
+		if e := v.value(ver); !read[e] {
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had appended %s to %s itself, and then read it without.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
 			return
 		}
 	}
@@ -157,28 +161,27 @@ func (v *view) stray(t int32, o *Op) {
 		ver := v.element(o.Key, e)
 		switch {
 		case seen[e]:
-			v.found(Duplicate, []int{int(t)}, fmt.Sprintf("%s read %d twice in %s.", v.name(t), e, v.h.KeyName(o.Key)))
+			v.found(Duplicate, []int{int(t)}, fmt.Sprintf("%s read %s twice in %s.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
 		case ver < 0:
-			v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read %d in %s, which nobody appended.", v.name(t), e, v.h.KeyName(o.Key)))
+			v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read %s in %s, which nobody appended.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
 		case !v.in[v.writer(ver)]:
 			by := v.writer(ver)
-			v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read %d in %s, which %s appended, and %[4]s aborted.",
-				v.name(t), e, v.h.KeyName(o.Key), v.name(by)))
+			v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read %s in %s, which %s appended, and %[4]s aborted.",
+				v.name(t), v.h.valueName(e), v.h.KeyName(o.Key), v.name(by)))
 		}
 		seen[e] = true
 	}
 }
 
 // excerpt is a list, shortened to where it differs from another.
-func excerpt(list, other []int64) string {
+func (h *History) excerpt(list, other []int64) string {
 	const around = 4
 	at := 0
 	for at < len(list) && at < len(other) && list[at] == other[at] {
 		at++
 	}
 	from, to := max(at-around, 0), min(at+around, len(list))
-	s := fmt.Sprint(list[from:to])
-	s = s[1 : len(s)-1]
+	s := joinValues(list[from:to], h.valueName)
 	if from > 0 {
 		s = "… " + s
 	}

@@ -6,28 +6,28 @@ import "fmt"
 func (v *view) readRegister(t int32, key uint32, value int64, gone, predicate bool) {
 	if v.ownStamp[key] == t+1 {
 		if mine := v.own[key]; v.value(mine) != value {
-			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had written version %d of %s itself, and then read %s.",
-				v.name(t), v.value(mine), v.h.KeyName(key), said(value, gone)))
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had written version %s of %s itself, and then read %s.",
+				v.name(t), v.versionName(mine), v.h.KeyName(key), v.said(value, gone)))
 		}
 		return
 	}
 	if ver := v.find(key, value); ver >= 0 && v.deletes(ver) != gone && value != 0 {
 		v.found(Garbage, []int{int(t), int(v.writer(ver))}, fmt.Sprintf("%s read %s of %s, but of that version %s made the opposite.",
-			v.name(t), said(value, gone), v.h.KeyName(key), v.name(v.writer(ver))))
+			v.name(t), v.said(value, gone), v.h.KeyName(key), v.name(v.writer(ver))))
 		return
 	}
 	v.saw(t, key, value, predicate)
 }
 
 // said is what a read returned, in words.
-func said(value int64, gone bool) string {
+func (v *view) said(value int64, gone bool) string {
 	switch {
 	case value == 0:
 		return "the initial version"
 	case gone:
-		return fmt.Sprintf("no value, deleted as version %d", value)
+		return fmt.Sprintf("no value, deleted as version %s", v.h.valueName(value))
 	}
-	return fmt.Sprintf("version %d", value)
+	return fmt.Sprintf("version %s", v.h.valueName(value))
 }
 
 // deletes reports whether a version is without a value.
@@ -48,8 +48,8 @@ func (v *view) scan(t int32, o *Op) {
 		case v.seenStamp[key] == v.scans:
 		case v.ownStamp[key] == t+1:
 			if mine := v.own[key]; o.Knew || !v.deletes(mine) {
-				v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had written version %d of %s itself, and then did not see it in a scan of %s.",
-					v.name(t), v.value(mine), v.h.KeyName(key), v.h.Scopes[o.Key]))
+				v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had written version %s of %s itself, and then did not see it in a scan of %s.",
+					v.name(t), v.versionName(mine), v.h.KeyName(key), v.h.Scopes[o.Key]))
 			}
 		case o.Knew || !v.loose[key]:
 			v.reads = append(v.reads, observation{txn: t, ver: v.initial(key), predicate: true})
@@ -89,8 +89,8 @@ func (v *view) forks() {
 		}
 		if other := next[p.before] - 1; other >= 0 {
 			a, b := v.writer(other), v.writer(p.after)
-			v.found(IncompatibleOrder, []int{int(a), int(b)}, fmt.Sprintf("%s replaced version %d of %s by %d, and %s replaced the same version by %d.",
-				v.name(a), o.Over, v.h.KeyName(o.Key), v.value(other), v.name(b), o.Value))
+			v.found(IncompatibleOrder, []int{int(a), int(b)}, fmt.Sprintf("%s replaced version %s of %s by %s, and %s replaced the same version by %s.",
+				v.name(a), v.h.valueName(o.Over), v.h.KeyName(o.Key), v.versionName(other), v.name(b), v.h.valueName(o.Value)))
 		}
 		next[p.before] = p.after + 1
 	}
@@ -155,8 +155,8 @@ func (v *view) rings() {
 			if a != b {
 				txns = append(txns, int(b))
 			}
-			v.found(IncompatibleOrder, txns, fmt.Sprintf("version %d of %s, which %s wrote over version %d, is before itself.",
-				v.value(p.after), v.h.KeyName(key), v.name(b), v.value(p.before)))
+			v.found(IncompatibleOrder, txns, fmt.Sprintf("version %s of %s, which %s wrote over version %s, is before itself.",
+				v.versionName(p.after), v.h.KeyName(key), v.name(b), v.versionName(p.before)))
 		}
 	}
 	v.pairs = kept

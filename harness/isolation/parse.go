@@ -2,6 +2,7 @@ package isolation
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -22,20 +23,31 @@ func (e *SyntaxError) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.File, e.Line, e.Column, e.What)
 }
 
-// maxLine bounds the length of a line, and so what a file that is no history makes
-// the reader hold.
-const maxLine = 1 << 26
+// Limits of the readers.
+const (
+	maxRecord = 1 << 26 // bytes of a line of the text form, or of one of Jepsen's operations
+	maxDepth  = 1000    // collections inside each other
+)
 
-// Read reads a history in the text form or in Jepsen's EDN (see ReadEDN); file is its
+const notHistory = "expected %q in the first line, or a Jepsen history in EDN or JSON"
+
+// Read reads a history in the text form or in Jepsen's EDN or JSON (see ReadEDN); file is its
 // name in errors, which are of type *SyntaxError where the contents are wrong. It is
-// valid.
+// valid. A line of the text form and an operation of Jepsen's may have up to 64 MiB, and
+// values may be nested 1000 deep.
 func Read(file string, r io.Reader) (*History, error) {
-	b := bufio.NewReader(r)
-	head, err := b.Peek(256)
+	b := bufio.NewReaderSize(r, 1<<16)
+	head, err := b.Peek(b.Size())
 	if err != nil && err != io.EOF {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
-	if head := strings.TrimLeft(string(head), " \t\r\n,"); head != "" && strings.ContainsAny(head[:1], "{[(;#") {
+	head = bytes.TrimLeft(head, " \t\r\n,")
+	switch {
+	case len(head) == 0:
+	case head[0] == 0:
+		return nil, &SyntaxError{file, 1, 1, fmt.Sprintf(notHistory, textMagic)}
+	case bytes.HasPrefix(head, []byte("# ")): // a comment of the text form
+	case bytes.ContainsAny(head[:1], "{[(;#"):
 		return ReadEDN(file, b)
 	}
 	return readText(file, b)
@@ -63,7 +75,8 @@ func readText(file string, r io.Reader) (h *History, err error) {
 	t := &textReader{h: &History{}, file: file, keys: map[Key]uint32{}, scopes: map[string]uint32{}}
 	defer recoverRead(&err)
 	lines := bufio.NewScanner(r)
-	lines.Buffer(nil, maxLine)
+	lines.Buffer(nil, maxRecord)
+	lines.Split(scanLinesOnce())
 	first := true
 	for lines.Scan() {
 		t.line++
@@ -76,7 +89,7 @@ func readText(file string, r io.Reader) (h *History, err error) {
 		case strings.TrimSpace(t.s) == "":
 		case first:
 			if strings.TrimSpace(t.s) != textMagic {
-				t.fail(0, "expected %q in the first line, or a Jepsen history in EDN", textMagic)
+				t.fail(0, notHistory, textMagic)
 			}
 			first = false
 		case t.s[0] == ' ' || t.s[0] == '\t':
@@ -90,18 +103,32 @@ func readText(file string, r io.Reader) (h *History, err error) {
 	}
 	if err := lines.Err(); errors.Is(err, bufio.ErrTooLong) {
 		t.line++
-		t.fail(0, "a line of more than %d bytes", maxLine)
+		t.fail(0, "a line exceeds the limit of %d MiB; continue the transaction on indented lines", maxRecord>>20)
 	} else if err != nil {
 		return nil, fmt.Errorf("read %s: %w", file, err)
 	}
 	if first {
 		t.line, t.at = max(t.line, 1), 0
-		t.fail(0, "expected %q in the first line, or a Jepsen history in EDN", textMagic)
+		t.fail(0, notHistory, textMagic)
 	}
 	if _, wrong := newIndex(t.h); wrong != nil {
 		t.invalid(wrong)
 	}
 	return t.h, nil
+}
+
+// scanLinesOnce is bufio.ScanLines in linear time: that one searches a long line from its start
+// after every read.
+func scanLinesOnce() bufio.SplitFunc {
+	searched := 0
+	return func(data []byte, atEOF bool) (int, []byte, error) {
+		if !atEOF && bytes.IndexByte(data[searched:], '\n') < 0 {
+			searched = len(data)
+			return 0, nil, nil
+		}
+		searched = 0
+		return bufio.ScanLines(data, atEOF)
+	}
 }
 
 // recoverRead turns what a reader throws into its error.
@@ -110,7 +137,7 @@ func recoverRead(err *error) {
 	case nil:
 	case *SyntaxError:
 		*err = e
-	case ednIOError:
+	case readError:
 		*err = e.error
 	default:
 		panic(e)
@@ -237,11 +264,11 @@ func (t *textReader) op() (o Op) {
 	o.Kind = Kind(k)
 	t.space()
 	if o.Kind == Scan {
-		scope := strings.Join(t.path("a scope"), "/")
-		o.Key = t.scope(scope)
+		scope, last := t.path("a scope")
+		o.Key = t.scope(scope + last)
 		t.token('{')
 		for t.space(); !t.is('}'); t.space() {
-			s := Seen{Key: t.key(scope, t.name("the name of a key, or }"))}
+			s := Seen{Key: t.key(o.Key+1, t.name("the name of a key, or }"))}
 			t.token('=')
 			t.space()
 			s.Gone = t.maybe("gone")
@@ -258,14 +285,21 @@ func (t *textReader) op() (o Op) {
 		}
 		return o
 	}
-	path := t.path("a key")
-	o.Key = t.key(strings.Join(path[:len(path)-1], "/"), path[len(path)-1])
+	scope, name := t.path("a key")
+	in := uint32(0)
+	if len(scope) > 1 {
+		in = t.scope(scope[:len(scope)-1]) + 1
+	}
+	o.Key = t.key(in, name)
 	t.space()
 	switch o.Kind {
 	case ReadList:
 		t.token('[')
 		from := len(t.ints)
 		for t.space(); !t.is(']'); t.space() {
+			if len(t.ints) == cap(t.ints) { // append would copy a long list more often
+				t.ints = slices.Grow(t.ints, len(t.ints)+1)
+			}
 			t.ints = append(t.ints, t.number("an element, or ]", math.MinInt64, math.MaxInt64))
 		}
 		t.token(']')
@@ -353,13 +387,15 @@ func (t *textReader) name(what string) string {
 	return t.s[from:t.at]
 }
 
-// path reads names with "/" between them.
-func (t *textReader) path(what string) (names []string) {
+// path reads names with "/" between them. It returns the last, and the others with a "/" after each.
+func (t *textReader) path(what string) (others, last string) {
+	var b strings.Builder
 	for {
-		names = append(names, t.name(what))
-		if !t.is('/') {
-			return names
+		if last = t.name(what); !t.is('/') {
+			return b.String(), last
 		}
+		b.WriteString(last)
+		b.WriteByte('/')
 		t.at++
 	}
 }
@@ -405,11 +441,8 @@ func (t *textReader) scope(name string) uint32 {
 	return i
 }
 
-func (t *textReader) key(scope, name string) uint32 {
-	k := Key{Name: name}
-	if scope != "" {
-		k.Scope = t.scope(scope) + 1
-	}
+func (t *textReader) key(scope uint32, name string) uint32 {
+	k := Key{name, scope}
 	i, ok := t.keys[k]
 	if !ok {
 		i = uint32(len(t.h.Keys))

@@ -69,6 +69,9 @@ type Anomaly struct {
 	// RealTime: the cycle is one only because a transaction came after another
 	// had completed. Levels forbid that in their strict forms.
 	RealTime bool
+	// Session: the cycle is one only because of the order of a process's transactions.
+	// The strong-session and strict forms of levels forbid that.
+	Session bool
 
 	// Level is the lowest that one of the transactions asked for.
 	Level Level
@@ -83,7 +86,8 @@ type Anomaly struct {
 	// Cycle has, for each of Txns, why the next one comes after it (of the
 	// last, the first one). It is nil if the phenomenon is no cycle.
 	Cycle []Dependency
-	// Because says in words what happened, a sentence each.
+	// Because says in words what happened, a sentence each. If the cycle needs version
+	// orders that the history does not state, their reasons follow.
 	Because []string
 }
 
@@ -99,6 +103,9 @@ func (a *Anomaly) Name() string {
 	}
 	if a.RealTime {
 		s += ", real time"
+	}
+	if a.Session {
+		s += ", process order"
 	}
 	return s
 }
@@ -125,12 +132,13 @@ const (
 	ReadWrite                     // it read the version before the one that the next wrote: an anti-dependency
 	PredicateRead                 // its scan did not see the key, of which the next wrote the version after
 	RealTime                      // it had completed when the next was invoked
+	ProcessOrder                  // its process ran it before the next
 	follows                       // out of a node that stands between transactions
 
 	numEdgeKinds
 )
 
-var edgeNames = [numEdgeKinds]string{"ww", "wr", "rw", "rw (predicate)", "real time", "follows"}
+var edgeNames = [numEdgeKinds]string{"ww", "wr", "rw", "rw (predicate)", "real time", "process order", "follows"}
 
 func (k EdgeKind) String() string {
 	if k < numEdgeKinds {

@@ -76,7 +76,9 @@ func (v *Verdict) picture(a *Anomaly) picture {
 	p := picture{Anomaly: a}
 	if a.Level.Forbids(a, true) {
 		p.Forbidden = a.Level.String()
-		if !a.Level.Forbids(a, false) {
+		if a.Session {
+			p.Forbidden = Model{a.Level, SessionOrder}.String()
+		} else if !a.Level.Forbids(a, false) {
 			p.Forbidden = "strict " + p.Forbidden
 		}
 	}
@@ -102,7 +104,7 @@ func (v *Verdict) picture(a *Anomaly) picture {
 		for _, shown := range chosen(tx.Ops, parts[i]) {
 			r := row{X: margin + 10, Y: y + rowHeight/2 + 5, Text: "…"}
 			if shown >= 0 {
-				r.Text, r.Part = shortened(h.OpText(&tx.Ops[shown])), parts[i][shown]
+				r.Text, r.Part = shortened(h.opText(&tx.Ops[shown], h.valueName)), parts[i][shown]
 				rows[i][shown] = y + rowHeight/2
 			}
 			longest = max(longest, len([]rune(r.Text)))
@@ -202,7 +204,7 @@ func shortened(s string) string {
 
 // label is what stands at an arrow.
 func (d *Dependency) label(h *History) string {
-	if d.Why == RealTime {
+	if d.Why == RealTime || d.Why == ProcessOrder {
 		return d.Why.String()
 	}
 	return d.Why.String() + " " + h.KeyName(d.Key)

@@ -75,6 +75,12 @@ func simulate(seed uint64, level Level, n, workers, keys int) *History {
 			done++
 		}
 	}
+	for _, t := range open {
+		if t != nil && t.left < 0 { // committed, and its client has not heard of it
+			t.record.Status, t.record.Completed = Unknown, Never
+			s.h.Txns = append(s.h.Txns, t.record)
+		}
+	}
 	return s.h
 }
 
@@ -237,7 +243,7 @@ func TestPlanted(t *testing.T) {
 // plant puts the transactions of a script at random places of a history.
 func plant(t *testing.T, h *History, rng *rand.Rand, script string, n int) *History {
 	t.Helper()
-	last := h.Txns[len(h.Txns)-1].Completed
+	last := h.Txns[len(h.Txns)-1].Invoked
 	early := 1 + rng.Int64N(last/2)
 	script = strings.NewReplacer("N", fmt.Sprint(n), " A", fmt.Sprint(" ", early), " B", fmt.Sprint(" ", early+last/4)).Replace(script)
 	p := parse(t, script)

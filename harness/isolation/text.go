@@ -58,6 +58,10 @@ func (h *History) WriteText(w io.Writer) error {
 
 // OpText returns an operation in the notation of the text form.
 func (h *History) OpText(o *Op) string {
+	return h.opText(o, func(value int64) string { return strconv.FormatInt(value, 10) })
+}
+
+func (h *History) opText(o *Op, name func(value int64) string) string {
 	if o.Kind == Scan {
 		var b strings.Builder
 		fmt.Fprintf(&b, "scan %s {", quotedScope(h.Scopes[o.Key]))
@@ -83,7 +87,7 @@ func (h *History) OpText(o *Op) string {
 	}
 	switch o.Kind {
 	case ReadList:
-		return fmt.Sprintf("list %s %v", key, o.List)
+		return fmt.Sprintf("list %s [%s]", key, joinValues(o.List, name))
 	case ReadRegister:
 		switch {
 		case o.Gone:
@@ -91,13 +95,24 @@ func (h *History) OpText(o *Op) string {
 		case o.Value == 0:
 			return fmt.Sprintf("read %s initial", key)
 		}
-		return fmt.Sprintf("read %s %d", key, o.Value)
+		return fmt.Sprintf("read %s %s", key, name(o.Value))
 	}
-	s := fmt.Sprintf("%v %s %d", o.Kind, key, o.Value)
+	s := fmt.Sprintf("%v %s %s", o.Kind, key, name(o.Value))
 	if o.Knew && o.Kind != Append {
 		s += " over " + versionText(o.Over)
 	}
 	return s
+}
+
+func joinValues(values []int64, name func(int64) string) string {
+	var b strings.Builder
+	for i, value := range values {
+		if i > 0 {
+			b.WriteByte(' ')
+		}
+		b.WriteString(name(value))
+	}
+	return b.String()
 }
 
 func versionText(v int64) string {

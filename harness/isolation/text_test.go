@@ -159,6 +159,11 @@ func sound(t *testing.T, data []byte) {
 	if err := v.WriteHTML(&strings.Builder{}, v.Anomalies); err != nil {
 		t.Fatal(err)
 	}
+	for _, l := range Levels {
+		if err := v.WriteHTML(&strings.Builder{}, v.Judge(Model{l, SessionOrder}).Anomalies); err != nil {
+			t.Fatal(err)
+		}
+	}
 	if got := text(again(t, h)); got != text(h) {
 		t.Fatalf("read again, it is %s\nand was %s", got, text(h))
 	}
@@ -169,8 +174,15 @@ func FuzzText(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) { sound(t, data) })
 }
 
+func FuzzJSON(f *testing.F) {
+	seeds(f, "/*.json")
+	f.Add([]byte(`{"type":"ok","f":"put","process":1,"value":[["w","k\n","a"],["w",2,0]]}` + "\n" + `{"type":"ok","value":[["r",2,0]],"error":{"a":[null]}}`))
+	f.Fuzz(func(t *testing.T, data []byte) { sound(t, data) })
+}
+
 func FuzzEDN(f *testing.F) {
 	seeds(f, ".edn")
+	seeds(f, "/*.edn")
 	f.Add([]byte(`{:type :ok, :f :txn, :value [[:append 1 2] [:r 1 [0 2]]], :process 0} {:type :ok, :f :txn, :value [[:r 1 [0]]], :process 1}`)) // nobody appends 0
 	f.Add([]byte(`[{:type :ok, :value [[:w :x 1] [:r "y" nil] [:r 3 7]], :process 1, :f :txn} #_ignored #jepsen.Op{:type :info :process :nemesis}]`))
 	f.Fuzz(func(t *testing.T, data []byte) { sound(t, data) })

@@ -27,6 +27,10 @@ func (f *finder) dependency(l link) Dependency {
 		d.Text = fmt.Sprintf("%s had completed, at %d, when %s was invoked, at %d.", from, v.h.Txns[l.from].Completed, to, v.h.Txns[l.to].Invoked)
 		return d
 	}
+	if l.kind == ProcessOrder {
+		d.Text = fmt.Sprintf("Process %d ran %s before %s.", v.h.Txns[l.from].Process, from, to)
+		return d
+	}
 	d.Key, d.After = v.key(l.ver), v.value(l.ver)
 	key := v.h.KeyName(d.Key)
 	list := v.lists[d.Key]
@@ -35,17 +39,17 @@ func (f *finder) dependency(l link) Dependency {
 		d.Before = d.After
 		switch {
 		case list:
-			d.Text = fmt.Sprintf("%s appended %d to %s, and %s read it there.", from, d.After, key, to)
+			d.Text = fmt.Sprintf("%s appended %s to %s, and %s read it there.", from, v.h.valueName(d.After), key, to)
 		case v.deletes(l.ver):
 			d.Text = fmt.Sprintf("%s deleted %s, and %s saw that it was gone.", from, key, to)
 		default:
-			d.Text = fmt.Sprintf("%s wrote %s = %d, and %s read that.", from, key, d.After, to)
+			d.Text = fmt.Sprintf("%s wrote %s = %s, and %s read that.", from, key, v.h.valueName(d.After), to)
 		}
 	case WriteWrite:
 		before := f.before(l.ver, func(ver int32) bool { return v.writer(ver) == l.from })
 		d.Before = v.value(before)
 		if list {
-			d.Text = fmt.Sprintf("%s appended %d to %s, and %s appended %d after it.", from, d.Before, key, to, d.After)
+			d.Text = fmt.Sprintf("%s appended %s to %s, and %s appended %s after it.", from, v.h.valueName(d.Before), key, to, v.h.valueName(d.After))
 		} else {
 			d.Text = fmt.Sprintf("%s %s, and %s %s after that.", from, f.wrote(before), to, f.wrote(l.ver))
 		}
@@ -56,9 +60,9 @@ func (f *finder) dependency(l link) Dependency {
 		d.Before = v.value(read)
 		switch {
 		case list && d.Before == 0:
-			d.Text = fmt.Sprintf("%s read %s when it was empty, without %d, which %s appended.", from, key, d.After, to)
+			d.Text = fmt.Sprintf("%s read %s when it was empty, without %s, which %s appended.", from, key, v.h.valueName(d.After), to)
 		case list:
-			d.Text = fmt.Sprintf("%s read %s up to %d, without %d, which %s appended.", from, key, d.Before, d.After, to)
+			d.Text = fmt.Sprintf("%s read %s up to %s, without %s, which %s appended.", from, key, v.h.valueName(d.Before), v.h.valueName(d.After), to)
 		case l.kind == PredicateRead:
 			d.Text = fmt.Sprintf("%s scanned %s and did not find %s; %s then %s.", from, v.h.Scopes[v.h.Keys[d.Key].Scope-1], key, to, f.wrote(l.ver))
 		case d.Before == 0:
@@ -66,7 +70,7 @@ func (f *finder) dependency(l link) Dependency {
 		case v.deletes(read):
 			d.Text = fmt.Sprintf("%s saw that %s was gone; %s %s after that.", from, key, to, f.wrote(l.ver))
 		default:
-			d.Text = fmt.Sprintf("%s read %s = %d; %s %s after that.", from, key, d.Before, to, f.wrote(l.ver))
+			d.Text = fmt.Sprintf("%s read %s = %s; %s %s after that.", from, key, v.h.valueName(d.Before), to, f.wrote(l.ver))
 		}
 	}
 	return d
@@ -89,9 +93,9 @@ func (f *finder) wrote(ver int32) string {
 	case f.v.deletes(ver):
 		return "deleted " + key
 	case f.v.lists[f.v.key(ver)]:
-		return fmt.Sprintf("appended %d to %s", f.v.value(ver), key)
+		return fmt.Sprintf("appended %s to %s", f.v.versionName(ver), key)
 	}
-	return fmt.Sprintf("wrote %s = %d", key, f.v.value(ver))
+	return fmt.Sprintf("wrote %s = %s", key, f.v.versionName(ver))
 }
 
 // lostUpdates tells of one of the graph's lost updates.

@@ -54,6 +54,9 @@ func judge(r *levels.Result) (names []string, wrong error) {
 			wrong = fmt.Errorf("%s: %s\n%s", r.History.Title, a.Name(), strings.Join(a.Because, "\n"))
 		}
 	}
+	if j := v.JudgeAsked(); wrong == nil && j.Outcome != isolation.Kept {
+		wrong = fmt.Errorf("%s: %v: %s", r.History.Title, j.Outcome, j.Reason)
+	}
 	return names, wrong
 }
 
