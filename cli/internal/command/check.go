@@ -75,7 +75,9 @@ history. With FILEs, checks those histories instead (go doc xidlab/harness/histo
 
 With -isolation, runs transactions on an MVCC store and looks for isolation
 anomalies; see the manual. FILEs are then transaction histories, as text
-(go doc xidlab/harness/isolation) or in Jepsen's EDN.
+(go doc xidlab/harness/isolation) or in Jepsen's EDN or JSON, compressed or not;
+- is standard input. -level then also takes strong-session-LEVEL and strict-LEVEL.
+If the level is shown neither to be kept nor to be violated, the exit code is 3.
 
 EXAMPLES
   xbench check                            all variants, in 90 s

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,7 +18,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
-	"xidlab/harness/workload"
+	"xidlab/internal/format"
 	"xidlab/internal/sched"
 )
 
@@ -140,7 +139,7 @@ func writeAnomalies(out io.Writer, dir, base string, v *isolation.Verdict, anoma
 		a := &anomalies[i]
 		fmt.Fprintf(out, "  %s\n", a.Name())
 		for _, s := range a.Because {
-			fmt.Fprintf(out, "    %s\n", s)
+			fmt.Fprintf(out, "    %s\n", format.Line(s))
 		}
 	}
 	file = filepath.Join(dir, base)
@@ -151,95 +150,6 @@ func writeAnomalies(out io.Writer, dir, base string, v *isolation.Verdict, anoma
 	if err != nil {
 		return "", environmentError(fmt.Errorf("what is shown above could not be written: %w", err))
 	}
-	fmt.Fprintf(out, "  %s.html shows it\n", file)
+	fmt.Fprintf(out, "  %s.html shows it\n", format.Printable(file))
 	return file + ".txt", nil
-}
-
-// isolationFiles judges histories of transactions.
-func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
-	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick", "trace"); name != "" {
-		return usageError(fmt.Errorf("-%s is for running transactions; files are what has been run", name))
-	}
-	by, strict, err := judgeBy(f.levels)
-	if err != nil {
-		return usageError(err)
-	}
-	var wrong []string
-	pages := map[string]int{} // files of several folders may have one name
-	for _, name := range files {
-		if ctx.Err() != nil {
-			return &codedError{exitInterrupted, errors.New("interrupted: the files that are not shown have not been judged")}
-		}
-		h, err := readTransactions(name)
-		if err != nil {
-			return usageError(err)
-		}
-		if by != nil {
-			for i := range h.Txns {
-				h.Txns[i].Level = *by
-			}
-		}
-		began := time.Now()
-		v, err := isolation.Check(h)
-		if err != nil {
-			return usageError(fmt.Errorf("%s: %w", name, err))
-		}
-		took := time.Since(began)
-		if v.Committed == 0 {
-			return usageError(fmt.Errorf("%s: none of %d transactions committed, so there is nothing to judge (of Jepsen's operations those with :f :txn are transactions)", name, len(h.Txns)))
-		}
-		forbidden := v.Forbidden(strict)
-		verdict := "nothing that is forbidden"
-		if forbidden != nil {
-			verdict = "ANOMALIES"
-		}
-		fmt.Fprintf(inv.out, "%s: %d transactions (%d committed), %d operations, judged in %v: %s\n  %s\n",
-			name, len(h.Txns), v.Committed, v.Ops, took.Round(100*time.Microsecond), verdict, render.Strongest(v))
-		if v.Partial {
-			fmt.Fprintln(inv.out, "  there is so much that shorter cycles may have been missed")
-		}
-		if forbidden == nil {
-			for _, a := range v.Anomalies {
-				fmt.Fprintf(inv.out, "  allowed: %s: %s\n", a.Name(), strings.Join(a.Because, " "))
-			}
-			continue
-		}
-		wrong = append(wrong, name)
-		base := strings.TrimSuffix(filepath.Base(name), filepath.Ext(name))
-		if pages[base]++; pages[base] > 1 {
-			base = fmt.Sprintf("%s-%d", base, pages[base])
-		}
-		if _, err := writeAnomalies(inv.out, f.out, base, v, forbidden, false); err != nil {
-			return join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
-		}
-	}
-	if wrong != nil {
-		return fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", "))
-	}
-	return nil
-}
-
-func readTransactions(name string) (*isolation.History, error) {
-	r, err := os.Open(name)
-	if err != nil {
-		return nil, err
-	}
-	defer r.Close()
-	return isolation.Read(name, r)
-}
-
-// judgeBy returns the level to judge files by, nil for those that transactions ask
-// for, and whether its strict form.
-func judgeBy(name string) (by *isolation.Level, strict bool, err error) {
-	if name == "" {
-		return nil, false, nil
-	}
-	var known []string
-	for _, l := range isolation.Levels {
-		known = append(known, l.String(), "strict-"+l.String())
-		if name == l.String() || name == "strict-"+l.String() {
-			return &l, name != l.String(), nil
-		}
-	}
-	return nil, false, workload.CheckName("level", name, known)
 }

@@ -1,13 +1,18 @@
 package command
 
 import (
+	"compress/gzip"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 )
 
-const literature = "../../../harness/isolation/testdata/"
+const (
+	literature = "../../../harness/isolation/testdata/"
+	jepsen     = literature + "jepsen/"
+)
 
 func TestCheckIsolationFiles(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "out")
@@ -23,6 +28,15 @@ func TestCheckIsolationFiles(t *testing.T) {
 		{[]string{literature + "elle.edn"}, exitFailed, []string{"5 transactions (4 committed)", "lost update", "T2 appended 5 to 34, and T1 appended 4 to 34 after that"}},
 		{[]string{literature + "write-skew.txt", literature + "elle.edn"}, exitFailed, []string{"write-skew.txt: ", "elle.edn: "}},
 		{[]string{literature + "long-fork.txt", literature + "long-fork.txt"}, exitFailed, []string{filepath.Join(out, "long-fork.html") + " shows it", filepath.Join(out, "long-fork-2.html") + " shows it"}},
+		{[]string{jepsen + "register-stale.edn", "-level", "strict-serializable"}, exitFailed, []string{"3 transactions", "strong-session-serializable\n", "  G-single, real time\n", "Inferred: :stock has version 10 before version 20"}},
+		{[]string{jepsen + "register-stale.edn"}, exitOK, []string{"nothing that is forbidden"}},
+		{[]string{jepsen + "other-f.edn"}, exitFailed, []string{"2 transactions (2 committed), 4 operations", "  G-single\n"}},
+		{[]string{jepsen + "equal-times.edn", "-level", "strong-serializable"}, exitFailed, []string{"3 transactions", "  G-single, real time\n"}},
+		{[]string{jepsen + "zero.edn"}, exitOK, []string{"3 transactions (3 committed), 4 operations", "strict-serializable\n"}},
+		{[]string{jepsen + "history.json"}, exitFailed, []string{"2 transactions (2 committed), 4 operations", "  G2-item\n"}},
+		{[]string{jepsen + "session.edn", "-level", "strong-session-snapshot-isolation"}, exitFailed, []string{"3 transactions", "  G-single, process order\n    Process 0 ran T0 before T1.\n"}},
+		{[]string{literature + "phantom.txt", "-level", "strict-repeatable-read"}, exitInconclusive, []string{"UNDECIDED", "keeps read-committed, repeatable-read\n", "undecided: strong-session-read-committed, strong-session-repeatable-read: the history does not say when"}},
+		{[]string{literature + "phantom.txt", literature + "elle.edn", "-level", "strict-repeatable-read"}, exitFailed, []string{"UNDECIDED", "ANOMALIES"}},
 		{[]string{literature + "dirty-write.txt"}, exitFailed, []string{"as a whole it keeps no level"}},
 	} {
 		code, stdout, stderr := command(t, append([]string{"check", "-isolation", "-o", out}, c.args...)...)
@@ -34,6 +48,60 @@ func TestCheckIsolationFiles(t *testing.T) {
 	page, err := os.ReadFile(filepath.Join(out, "write-skew.html"))
 	if err != nil || !strings.Contains(string(page), "rw bob") {
 		t.Errorf("%v: %.200s", err, page)
+	}
+}
+
+func gzipped(t *testing.T, text string) string {
+	t.Helper()
+	var b strings.Builder
+	w := gzip.NewWriter(&b)
+	if _, err := io.WriteString(w, text); err != nil || w.Close() != nil {
+		t.Fatal("cannot compress", err)
+	}
+	return b.String()
+}
+
+// TestCheckIsolationInputs: compressed files, standard input, skipped operations and control characters.
+func TestCheckIsolationInputs(t *testing.T) {
+	const garbage = `{"type": "ok", "value": [["r", "\u001b[2J<b>", 1]]}`
+	packed := gzipped(t, "\ufeff"+garbage)
+	dir := inDir(t, map[string]string{
+		"h.json.gz": packed,
+		"cut.gz":    packed[:len(packed)-9],
+		"zeros.gz":  gzipped(t, string(make([]byte, 1<<20))),
+		"twice":     `{"type": "ok", "value": [["w", "\u001b", 1], ["w", "\u001b", 1]]}`,
+		"skip.edn":  "{:type :ok, :value [[:w 1 2]]}\n{:type :ok, :f :cas, :value [2 3]}",
+	})
+	stdin, err := os.Open(filepath.Join(dir, "h.json.gz"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer stdin.Close()
+	defer func(old *os.File) { os.Stdin = old }(os.Stdin)
+	os.Stdin = stdin
+	for _, c := range []struct {
+		file string
+		code int
+		want string
+	}{
+		{"h.json.gz", exitFailed, `T0 read version 1 of \x1b[2J<b>, which nobody wrote.`},
+		{"-", exitFailed, "stdin.html shows it"},
+		{"cut.gz", exitUsage, "cut.gz: the compressed file is cut off"},
+		{"zeros.gz", exitUsage, "or a Jepsen history in EDN or JSON"},
+		{"twice", exitUsage, `version 1 of \x1b is written`},
+		{"skip.edn", exitInconclusive, "UNDECIDED\n  skipped: 1 client operation with no transaction as :value, the first in line 2\n  undecided: "},
+	} {
+		file := c.file
+		if file != "-" {
+			file = filepath.Join(dir, file)
+		}
+		code, stdout, stderr := command(t, "check", "-isolation", "-o", dir, file)
+		if all := stdout + stderr; code != c.code || !strings.Contains(all, c.want) || strings.Contains(all, "\x1b") || strings.Count(stderr, "\n") != 1 {
+			t.Errorf("%s: exit code %d, output %q; want %d and %q", c.file, code, all, c.code, c.want)
+		}
+	}
+	if page, err := os.ReadFile(filepath.Join(dir, "h.html")); err != nil || !strings.Contains(string(page), "&lt;b&gt;") || strings.Contains(string(page), "<b>") {
+		t.Errorf("%v: the key is not escaped in %s", err, page)
 	}
 }
 

@@ -14,7 +14,7 @@ const (
 	exitOK           = 0
 	exitFailed       = 1 // a variant broke a promise
 	exitUsage        = 2 // the command line, or a file that it names, is wrong
-	exitInconclusive = 3 // a comparison that could not be decided
+	exitInconclusive = 3 // a comparison or an isolation level that could not be decided
 	exitEnvironment  = 4 // this machine does not let xbench do what it was asked to
 	exitInterrupted  = 130
 )
@@ -24,7 +24,7 @@ const exitHelp = `EXIT CODES
   1    a contract violation, a surviving mutant, a slowdown (compare, gate), or a
        missed target (predict -validate); output files are still written
   2    invalid arguments or input file
-  3    inconclusive (compare and gate only)
+  3    inconclusive (compare, gate, and check -isolation with FILEs)
   4    environment error, such as an unwritable folder, failed pinning, or a
        problem found by env -check
   130  interrupted; results so far are saved and marked as partial`

@@ -83,19 +83,40 @@ func Survey(out io.Writer, reports []*survey.Report) error {
 	return err
 }
 
-// Strongest says which levels a history is one of.
-func Strongest(v *isolation.Verdict) string {
-	var holds []string
+// Strongest says, in lines, which models a history is shown to keep and which are undecided. Of
+// each level it names the strongest kept form and the weakest undecided one.
+func Strongest(v *isolation.Verdict) []string {
+	var kept, reasons []string
+	undecided := map[string][]string{} // by reason
 	for _, l := range isolation.Levels {
-		switch {
-		case v.Holds(l, true):
-			holds = append(holds, "strict-"+l.String())
-		case v.Holds(l, false):
-			holds = append(holds, l.String())
+		strongest := ""
+		for _, order := range []isolation.Order{isolation.AnyOrder, isolation.SessionOrder, isolation.RealTimeOrder} {
+			m := isolation.Model{Level: l, Order: order}
+			j := v.Judge(m)
+			if j.Outcome == isolation.Undecided {
+				if undecided[j.Reason] == nil {
+					reasons = append(reasons, j.Reason)
+				}
+				undecided[j.Reason] = append(undecided[j.Reason], m.String())
+			}
+			if j.Outcome != isolation.Kept {
+				break
+			}
+			strongest = m.String()
+		}
+		if strongest != "" {
+			kept = append(kept, strongest)
 		}
 	}
-	if holds == nil {
-		return "as a whole it keeps no level"
+	var lines []string
+	switch {
+	case kept != nil:
+		lines = append(lines, "as a whole it keeps "+strings.Join(kept, ", "))
+	case reasons == nil:
+		lines = append(lines, "as a whole it keeps no level")
 	}
-	return "as a whole it keeps " + strings.Join(holds, ", ")
+	for _, reason := range reasons {
+		lines = append(lines, fmt.Sprintf("undecided: %s: %s", strings.Join(undecided[reason], ", "), reason))
+	}
+	return lines
 }

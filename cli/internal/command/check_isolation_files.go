@@ -1,0 +1,164 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"xidlab/cli/internal/render"
+	"xidlab/harness"
+	"xidlab/harness/isolation"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/textfile"
+)
+
+// isolationFiles judges histories of transactions.
+func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
+	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick", "trace"); name != "" {
+		return usageError(fmt.Errorf("-%s is for running transactions; files are what has been run", name))
+	}
+	by, err := judgeBy(f.levels)
+	if err != nil {
+		return usageError(err)
+	}
+	var wrong []string
+	var undecided error
+	pages := map[string]int{} // files of several folders may have one name
+	for _, file := range files {
+		if ctx.Err() != nil {
+			return &codedError{exitInterrupted, errors.New("interrupted: the files that are not shown have not been judged")}
+		}
+		name := format.Printable(file)
+		if file == "-" {
+			name = "stdin"
+		}
+		h, err := readTransactions(file, name)
+		if err != nil {
+			return usageError(errors.New(format.Printable(err.Error())))
+		}
+		v, j, err := judgeTransactions(inv.out, name, h, by)
+		if err != nil {
+			return usageError(fmt.Errorf("%s: %w", name, err))
+		}
+		if j.Outcome == isolation.Undecided {
+			undecided = join(undecided, &codedError{exitInconclusive, fmt.Errorf("%s is undecided: %s", name, j.Reason)})
+		}
+		if j.Outcome != isolation.Violated {
+			continue
+		}
+		wrong = append(wrong, name)
+		base := pageName(name)
+		if pages[base]++; pages[base] > 1 {
+			base = fmt.Sprintf("%s-%d", base, pages[base])
+		}
+		if _, err := writeAnomalies(inv.out, f.out, base, v, j.Anomalies, false); err != nil {
+			return join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
+		}
+	}
+	if wrong != nil {
+		return join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), undecided)
+	}
+	return undecided
+}
+
+// judgeTransactions judges a history by a model, or by the levels in it if by is nil. It prints
+// everything but the forbidden anomalies.
+func judgeTransactions(out io.Writer, name string, h *isolation.History, by *isolation.Model) (v *isolation.Verdict, j isolation.Judgment, err error) {
+	if by != nil {
+		for i := range h.Txns {
+			h.Txns[i].Level = by.Level
+		}
+	}
+	began := time.Now()
+	if v, err = isolation.Check(h); err != nil {
+		return nil, j, err
+	}
+	if v.Committed == 0 {
+		return nil, j, fmt.Errorf("none of %d transactions committed, so there is nothing to judge (a transaction of Jepsen's has a :value such as [[:append 1 2] [:r 3 [4]]])", len(h.Txns))
+	}
+	if by != nil {
+		j = v.Judge(*by)
+	} else {
+		j = v.JudgeAsked()
+	}
+	lines := render.Strongest(v)
+	verdict := map[isolation.Outcome]string{isolation.Kept: "nothing that is forbidden", isolation.Violated: "ANOMALIES", isolation.Undecided: "UNDECIDED"}[j.Outcome]
+	fmt.Fprintf(out, "%s: %d transactions (%d committed), %d operations, judged in %v: %s\n",
+		name, len(h.Txns), v.Committed, v.Ops, time.Since(began).Round(100*time.Microsecond), verdict)
+	if h.Skipped > 0 {
+		fmt.Fprintf(out, "  skipped: %s with no transaction as :value, the first in line %d\n", format.Plural(h.Skipped, "client operation"), h.SkippedLine)
+	}
+	if v.Partial {
+		lines = append(lines, "there is so much that shorter cycles may have been missed")
+	}
+	if j.Outcome != isolation.Violated {
+		for _, a := range v.Anomalies {
+			if a.Phenomenon == isolation.Garbage {
+				continue // no level allows it, but a skipped operation may explain it
+			}
+			because := a.Because
+			if n := len(a.Cycle); n > 0 && len(because) > n+1 {
+				because = append(because[:n:n], "A -level that forbids it shows all reasons.")
+			}
+			lines = append(lines, fmt.Sprintf("allowed: %s: %s", a.Name(), strings.Join(because, " ")))
+		}
+	}
+	for _, line := range lines {
+		fmt.Fprintf(out, "  %s\n", format.Line(line))
+	}
+	return v, j, nil
+}
+
+// readTransactions reads a file, or standard input for "-"; name is for errors.
+func readTransactions(file, name string) (*isolation.History, error) {
+	r := os.Stdin
+	if file != "-" {
+		var err error
+		if r, err = os.Open(file); err != nil {
+			return nil, err
+		}
+		defer r.Close()
+	}
+	text, err := textfile.NewReader(r)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	defer text.Close()
+	h, err := isolation.Read(name, text)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		err = fmt.Errorf("%s: the compressed file is cut off; copy it again", name)
+	}
+	return h, err
+}
+
+// pageName returns a file's name without its folder and extensions.
+func pageName(file string) string {
+	base := filepath.Base(file)
+	if ext := filepath.Ext(base); slices.Contains([]string{".gz", ".bz2", ".zst", ".xz"}, ext) {
+		base = strings.TrimSuffix(base, ext)
+	}
+	return cmp.Or(strings.TrimSuffix(base, filepath.Ext(base)), "history")
+}
+
+// judgeBy returns the model to judge files by, nil for the levels that transactions ask for.
+func judgeBy(name string) (*isolation.Model, error) {
+	if name == "" {
+		return nil, nil
+	}
+	if m, ok := isolation.ParseModel(name); ok {
+		return &m, nil
+	}
+	var known []string
+	for _, m := range isolation.Models() {
+		known = append(known, m.String())
+	}
+	return nil, workload.CheckName("level", name, known)
+}
