@@ -128,21 +128,17 @@ func (j *jepsen) operation(at position) *operation {
 		case "process":
 			o.process, o.hasProcess, o.named, o.nemesis = t.n, true, t.kind != tokenInt, string(t.name()) == "nemesis"
 		case "time":
-			o.time, o.hasTime = j.instant(field, t)
+			o.time, o.hasTime = t.instant()
 		case "index":
-			o.index, o.hasIndex = j.instant(field, t)
+			o.index, o.hasIndex = t.instant()
 		}
 		j.skip(t)
 	}
 }
 
-// instant returns the value of :time or :index, unless it is nil.
-func (j *jepsen) instant(field string, t token) (int64, bool) {
-	const most = math.MaxInt64 - math.MaxInt32 // leaves room to separate ties
-	if t.kind != tokenNil && (t.kind != tokenInt || t.n > most) {
-		j.fail(t.position, fmt.Sprintf("expected :%s as an integer up to %d, such as nanoseconds", field, int64(most)))
-	}
-	return t.n, t.kind == tokenInt
+// instant returns the value of :time or :index, if it is an integer that leaves room to separate ties.
+func (t token) instant() (int64, bool) {
+	return t.n, t.kind == tokenInt && t.n < Never-math.MaxInt32
 }
 
 // add takes an invocation or a completion.

@@ -65,8 +65,8 @@ func TestEDN(t *testing.T) {
 			`{:type :invoke, :time 0} {:type :ok, :time 0} {:type :invoke, :time 0} {:type :ok, :time 0}`,
 			"T0 at 0 1:\nT1 at 2 3:\n",
 		},
-		"a missing time is not compared with the others": {
-			`{:type :invoke, :time 500, :index 1} {:type :ok, :index 2} {:type :invoke, :time 700, :index 3} {:type :ok, :time 800, :index 4}`,
+		"a time that is no integer is not compared with the others": {
+			`{:type :invoke, :time 500, :index 1} {:type :ok, :time 0.5, :index 2} {:type :invoke, :time 700, :index 3} {:type :ok, :time 800, :index 4}`,
 			"T0 at 1 2:\nT1 at 3 4:\n",
 		},
 		"a 0 that nobody writes is the initial version": {
@@ -111,7 +111,6 @@ func TestEDNMistakes(t *testing.T) {
 		`{:type :ok, :value [[:append 1 0] [:append 1 0]]}`:        `f:1:1: version 0 of 1 is written by T0, too`,
 		`{:type :ok, :value [[:append 1 2 3]]}`:                    `f:1:21: expected an operation such as`,
 		`{:type :ok, :process :a, :value [[:w 1 2]]}`:              `f:1:1: a transaction whose :process is no integer`,
-		`{:type :ok, :time 1.5}`:                                   `f:1:19: expected :time as an integer`,
 		`{:type :invoke, :value [[:r 1 nil]]} {:type :ok}`:         `f:1:38: an :ok without :value`,
 		"[{\"type\": \"ok\"},\n {\"type\": \"ok\", \"value\": 7}]": `f:2:26: expected the operations of a transaction`,
 		`{:type :ok, :value [[:append 1 1.5]]}`:                    `f:1:21: expected a value to write`,
