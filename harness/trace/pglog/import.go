@@ -2,9 +2,10 @@ package pglog
 
 import (
 	"cmp"
-	"container/heap"
+	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"os"
 	"slices"
@@ -12,22 +13,46 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/internal/format"
+	"xidlab/internal/textfile"
 )
 
-// Import reads csvlog files, plain or gzip, and makes one trace of them. Files
-// of one server may come in any order; a session may go on from one to the
-// next. Errors in a file are an [Error]. The log is held in memory, without the
-// texts of the statements.
-func Import(files ...string) (*trace.Trace, *Report, error) {
+const (
+	// DefaultMaxRecord is the default of [Options].MaxRecord.
+	DefaultMaxRecord = 128 << 20
+	// MaxNesting limits the depth of parentheses in a statement. The server's parser
+	// stops at 10,000.
+	MaxNesting = 100_000
+)
+
+// Options say how to read logs. The zero value is valid.
+type Options struct {
+	// Prefix is the log_line_prefix of stderr logs. If it is empty, the usual ones are recognised.
+	Prefix string
+	// MaxRecord limits the bytes of one message in the log; 0 means [DefaultMaxRecord].
+	MaxRecord int64
+	// Stdin, if not nil, is read for the file name "-".
+	Stdin io.Reader
+}
+
+// Import is [Options.Import] with the default options.
+func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.Import(files...) }
+
+// Import reads log files and makes one trace of them. It recognises the format and the
+// compression of each. Files of one server may come in any order; a session may go on
+// from one to the next. Errors in a file are an [Error]. The log is held in memory,
+// without the texts of the statements.
+func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 	im := newImporter()
-	for _, name := range files {
-		f, err := os.Open(name)
-		if err != nil {
-			return nil, nil, fmt.Errorf("import: %w", err)
+	im.maxRecord = cmp.Or(o.MaxRecord, im.maxRecord)
+	if o.Prefix != "" {
+		var err error
+		if im.prefix, err = compilePrefix(o.Prefix, `.*?`); err != nil {
+			return nil, nil, err
 		}
-		err = im.read(name, f)
-		f.Close()
-		if err != nil {
+	}
+	for _, name := range files {
+		if err := im.readFile(name, o.Stdin); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -35,75 +60,152 @@ func Import(files ...string) (*trace.Trace, *Report, error) {
 }
 
 type importer struct {
-	report   Report
-	notes    notes
-	names    []string            // of sessions, in order of appearance
-	records  map[string][]record // by session
-	objects  []trace.Object
-	own      map[trace.Object]trace.Object
-	objectID map[trace.Object]uint32
-	zone     string
-	seq      int
+	prefix    *prefix // given by the user, or nil
+	maxRecord int64
+
+	report    Report
+	notes     notes
+	audit     audit
+	files     []*logFile // with records, as they were given
+	processes []*process // in order of appearance
+	process   map[string]*process
+	restarts  []record
+	zones     zones
+	databases []string // by number; 0 is unknown
+	database  map[string]uint32
+	shapes    map[shape]*stmt
+	labelled  Position // of the first message that may be a translated statement
+	seq       int
+
+	objects   []trace.Object
+	objectID  map[trace.Object]uint32
+	decisions []phase
 }
 
 func newImporter() *importer {
-	return &importer{notes: notes{}, records: map[string][]record{}, objectID: map[trace.Object]uint32{}, own: map[trace.Object]trace.Object{}}
+	return &importer{
+		maxRecord: DefaultMaxRecord, notes: notes{}, process: map[string]*process{}, zones: zones{index: map[string]uint32{}},
+		databases: []string{""}, database: map[string]uint32{"": 0}, shapes: map[shape]*stmt{}, objectID: map[trace.Object]uint32{},
+	}
+}
+
+func (im *importer) readFile(name string, stdin io.Reader) error {
+	if name == "-" && stdin != nil {
+		return im.read("standard input", stdin)
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return fmt.Errorf("import: %w", err)
+	}
+	defer f.Close()
+	if info, err := f.Stat(); err == nil && info.IsDir() {
+		return fmt.Errorf("%s is a directory; name the log files in it", name)
+	}
+	return im.read(name, f)
 }
 
 func (im *importer) read(name string, r io.Reader) error {
-	src, err := newSource(name, r)
+	text, err := textfile.NewReader(r)
+	if errors.Is(err, io.ErrUnexpectedEOF) {
+		codec, _, _ := strings.Cut(err.Error(), ":")
+		err = fmt.Errorf("%s: %w; copy the log again", codec, ErrTruncated)
+	}
+	if err != nil {
+		return &Error{Position{name, 1, 1}, err}
+	}
+	defer text.Close()
+	im.report.Files++
+	src, logFormat := im.open(name, text)
+	file := &logFile{name: name, format: logFormat, from: im.seq, pids: map[string]bool{}}
+	for {
+		e, err := src.next()
+		if err == io.EOF {
+			break
+		}
+		if err == nil {
+			err = im.add(&e, file)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if file.to = im.seq; file.to > file.from {
+		im.files = append(im.files, file)
+	}
+	return nil
+}
+
+// add makes a record of an entry.
+func (im *importer) add(e *entry, file *logFile) error {
+	r, clock, err := newRecord(e, file.format)
 	if err != nil {
 		return err
 	}
-	im.report.Files++
-	for {
-		fields, err := src.next()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		rec, session, zone, note, err := src.record(fields)
-		if err != nil {
-			return err
-		}
-		im.report.Records++
-		im.notes.add(note, 1, rec.pos)
-		if zone != im.zone && im.zone != "" {
-			im.notes.add(ZoneChange, 1, rec.pos)
-		}
-		im.zone = zone
-		if note == OtherBackend {
-			continue
-		}
-		im.keep(rec.stmts)
-		rec.seq = im.seq
-		im.seq++
-		if _, ok := im.records[session]; !ok {
-			im.names = append(im.names, session)
-		}
-		im.records[session] = append(im.records[session], rec)
+	if translated(e) {
+		return &Error{e.pos, fmt.Errorf("%s: %w", excerpt(e.severity+": "+e.message[:min(len(e.message), 40)]), ErrTranslated)}
 	}
+	im.report.Records++
+	r.seq, r.zone = im.seq, im.zones.number(clock.zone, e.pos)
+	im.zones.learn(r.zone, e.session, e.started)
+	if im.seq++; r.seq == file.from {
+		file.first, file.last = r, r
+	}
+	switch {
+	case e.severity == "LOG" && e.context == "" && hasAnyPrefix(e.message, restarts):
+		im.restarts = append(im.restarts, r)
+		fallthrough
+	case e.backend != "" && e.backend != "client backend" && e.backend != "not initialized":
+		im.notes.add(OtherBackend, 1, r.pos)
+		return nil
+	}
+	p := im.processOf(e)
+	note, err := im.interpret(&r, e, p)
+	if err != nil {
+		return err
+	}
+	im.notes.add(note, 1, r.pos)
+	r.database = im.databaseNumber(databaseOf(e))
+	// Without backend_type, what only a client's process logs has to tell.
+	r.client = e.backend == "client backend" || e.backend == "" && (r.kind == rStatement || r.database != 0 || r.kind == rError && r.failure.unlogged)
+	if r.kind == rStatement {
+		im.timeStatement(&r, clock.coarse)
+		file.addStatement(r, e.pid)
+	}
+	p.records = append(p.records, r)
+	return nil
 }
 
-// keep replaces the names in stmts by copies, which do not hold the text of the
-// line in memory.
-func (im *importer) keep(stmts []stmt) {
-	for i := range stmts {
-		st := &stmts[i]
-		st.name = strings.Clone(st.name)
-		for _, set := range [][]trace.Object{st.reads, st.writes} {
-			for j, o := range set {
-				own, ok := im.own[o]
-				if !ok {
-					own = trace.Object{Table: strings.Clone(o.Table), Key: strings.Clone(o.Key)}
-					im.own[own] = own
-				}
-				set[j] = own
-			}
-		}
+// timeStatement rounds a duration to the resolution of the log's clock, so that a
+// statement does not start before those that the log shows in the same tick.
+func (im *importer) timeStatement(r *record, coarse bool) {
+	if r.atEnd {
+		im.audit.duration(r.took)
 	}
+	tick := time.Millisecond
+	if coarse {
+		tick = time.Second
+		im.notes.add(CoarseTimes, 1, r.pos)
+	}
+	r.took = min(r.took.Truncate(tick), r.at)
+}
+
+func (im *importer) processOf(e *entry) *process {
+	name := cmp.Or(e.session, e.pid)
+	p := im.process[name]
+	if p == nil {
+		p = &process{name: strings.Clone(name), byPid: e.session == ""}
+		im.process[p.name], im.processes = p, append(im.processes, p)
+	}
+	return p
+}
+
+func (im *importer) databaseNumber(name string) uint32 {
+	n, ok := im.database[name]
+	if !ok {
+		name, n = strings.Clone(name), uint32(len(im.databases))
+		im.database[name], im.databases = n, append(im.databases, name)
+	}
+	return n
 }
 
 // object returns the number of o in the trace.
@@ -119,128 +221,95 @@ func (im *importer) object(o trace.Object) uint32 {
 
 // trace makes the trace of everything that was read.
 func (im *importer) trace() (*trace.Trace, *Report, error) {
-	start, end := time.Duration(math.MaxInt64), time.Duration(0)
-	var sessions []*session
-	for _, name := range im.names {
-		recs := im.records[name]
-		if err := im.order(name, recs); err != nil {
-			return nil, nil, err
-		}
-		s := &session{im: im}
-		s.run(recs)
-		sessions = append(sessions, s)
-		im.records[name] = nil
-		if end = max(end, s.now); len(s.ops) > 0 {
+	switch {
+	case slices.ContainsFunc(im.files, func(f *logFile) bool { return len(f.pids) > 0 }):
+	case im.labelled.File != "":
+		return nil, nil, &Error{im.labelled, fmt.Errorf("no statements in English: %w", ErrTranslated)}
+	default:
+		return nil, nil, fmt.Errorf("import: %d records: %w", im.report.Records, ErrNoStatements)
+	}
+	connections, err := im.connections()
+	if err != nil {
+		return nil, nil, err
+	}
+	im.report.Sessions = len(connections)
+	sessions, end := im.runSessions(connections)
+	sessions = im.decidePrepared(sessions)
+
+	t := &trace.Trace{Source: im.source(), Objects: im.objects}
+	start := end // if there are no operations
+	for _, s := range sessions {
+		if t.Sessions = append(t.Sessions, s.name); len(s.ops) > 0 {
 			start = min(start, s.ops[0].op.At)
 		}
 	}
-	if im.report.Statements == 0 {
-		return nil, nil, fmt.Errorf("import: %d records: %w", im.report.Records, ErrNoStatements)
+	var xids xidAudit
+	t.Start, t.Ops = time.Unix(0, int64(start)).UTC(), merge(sessions, start, &xids)
+	if err := t.Validate(); err != nil {
+		return nil, nil, fmt.Errorf("import: made an invalid trace, please report this: %w", err)
 	}
-	if start > end {
-		start = end // no operations
+	im.notes.add(SerializableReplay, t.Stats().ByIsolation[trace.Serializable], Position{})
+	im.audit.warn(im.notes)
+	xids.warn(im.notes, mostConcurrent(t.Ops, len(t.Sessions)))
+	im.report.Statements, im.report.Notes = im.audit.statements, im.notes.sorted()
+	return t, &im.report, nil
+}
+
+// runSessions interprets every connection, and returns the time of the last event too.
+func (im *importer) runSessions(connections []connection) (sessions []*session, end time.Duration) {
+	several := im.severalDatabases(connections)
+	end = math.MinInt64
+	for i, c := range connections {
+		s := &session{im: im, name: c.name, now: math.MinInt64}
+		if several && c.database != "" {
+			s.qualifier = c.database + "/"
+		}
+		s.run(c.records)
+		connections[i].records = nil
+		if restart := im.restartAfter(s.seq); restart != nil && s.open {
+			s.now, s.seq, s.pos = max(s.now, restart.at), restart.seq, restart.pos
+			s.disconnect()
+		}
+		sessions, end = append(sessions, s), max(end, s.now)
 	}
 	for _, s := range sessions {
 		if s.open {
 			s.now, s.seq, s.pos = end, im.seq, Position{}
-			k := trace.Rollback
-			if s.block {
-				s.note(OpenAtEnd)
-			} else {
-				k = trace.Commit
-			}
-			s.end(k)
+			s.note(OpenAtEnd)
+			s.end(trace.Rollback)
 		}
 	}
-	t := &trace.Trace{
-		Source:   "PostgreSQL csvlog",
-		Start:    time.Unix(0, int64(start)).UTC(),
-		Sessions: im.names,
-		Objects:  im.objects,
-		Ops:      merge(sessions, start),
-	}
-	for _, op := range t.Ops {
-		if op.Kind == trace.Begin && op.Isolation == trace.Serializable {
-			im.notes.add(SerializableReplay, 1, Position{})
-		}
-	}
-	if err := t.Validate(); err != nil {
-		return nil, nil, fmt.Errorf("import: made an invalid trace, please report this: %w", err)
-	}
-	im.report.Sessions = len(im.names)
-	im.report.Notes = im.notes.sorted()
-	return t, &im.report, nil
+	return sessions, end
 }
 
-// order sorts the records of a session by their line numbers and looks for gaps.
-func (im *importer) order(name string, recs []record) error {
-	slices.SortStableFunc(recs, func(a, b record) int { return cmp.Compare(a.line, b.line) })
-	if recs[0].line > 1 {
-		im.notes.add(LateStart, 1, recs[0].pos)
-	}
-	for i := 1; i < len(recs); i++ {
-		switch a, b := &recs[i-1], &recs[i]; {
-		case a.line == b.line:
-			return &Error{b.pos, fmt.Errorf("%w: line %d of session %s was already at %v; was a file given twice?", ErrDamaged, b.line, name, a.pos)}
-		case b.line-a.line > 1:
-			im.notes.add(MissingLines, int(min(b.line-a.line-1, math.MaxInt32)), b.pos)
+// severalDatabases reports whether the statements name tables of more than one database.
+func (im *importer) severalDatabases(connections []connection) bool {
+	used := map[string]bool{}
+	for _, c := range connections {
+		i := slices.IndexFunc(c.records, func(r record) bool {
+			return slices.ContainsFunc(r.stmts, func(st *stmt) bool { return len(st.reads)+len(st.writes) > 0 })
+		})
+		switch {
+		case i < 0:
+		case c.database != "":
+			used[c.database] = true
+		case len(connections) > 1:
+			im.notes.add(NoDatabase, 1, c.records[i].pos)
 		}
 	}
-	return nil
+	if len(used) > 1 {
+		im.notes.explain(Databases, len(used), format.First(slices.Sorted(maps.Keys(used)), 5))
+	}
+	return len(used) > 1
 }
 
-// merge puts the operations of all sessions into one order, by time and then by
-// place in the log, without changing the order in a session. It numbers
-// sessions and transactions.
-func merge(sessions []*session, start time.Duration) []trace.Op {
-	var q queue
-	total := 0
-	for i, s := range sessions {
-		total += len(s.ops)
-		if len(s.ops) > 0 {
-			q = append(q, run{uint32(i), s.ops})
+// source names the formats of the files with statements.
+func (im *importer) source() string {
+	var formats []string
+	for _, f := range im.files {
+		if len(f.pids) > 0 && !slices.Contains(formats, string(f.format)) {
+			formats = append(formats, string(f.format))
 		}
 	}
-	heap.Init(&q)
-	ops := make([]trace.Op, 0, total)
-	current := make([]uint32, len(sessions)) // the open transaction
-	next := uint32(0)
-	for len(q) > 0 {
-		r := &q[0]
-		op := r.ops[0].op
-		op.At -= start
-		op.Session = r.session
-		if op.Kind.Opens() {
-			current[r.session] = next
-			next++
-		}
-		op.Tx = current[r.session]
-		ops = append(ops, op)
-		if r.ops = r.ops[1:]; len(r.ops) > 0 {
-			heap.Fix(&q, 0)
-		} else {
-			heap.Pop(&q)
-		}
-	}
-	return ops
-}
-
-type run struct {
-	session uint32
-	ops     []sessionOp
-}
-
-type queue []run
-
-func (q queue) Len() int { return len(q) }
-func (q queue) Less(i, j int) bool {
-	a, b := q[i].ops[0], q[j].ops[0]
-	return cmp.Or(cmp.Compare(a.op.At, b.op.At), cmp.Compare(a.seq, b.seq)) < 0
-}
-func (q queue) Swap(i, j int) { q[i], q[j] = q[j], q[i] }
-func (q *queue) Push(x any)   { *q = append(*q, x.(run)) }
-func (q *queue) Pop() any {
-	last := (*q)[len(*q)-1]
-	*q = (*q)[:len(*q)-1]
-	return last
+	return "PostgreSQL " + format.List(formats, "and")
 }

@@ -646,11 +646,15 @@ func TestFormat(t *testing.T) {
 			0 write pg_catalog
 			0 commit
 			0 begin read committed
+			0 draw 0
+			0 commit
+			0 begin read committed
+			0 snapshot
 			0 commit`,
 			map[Kind]int{
 				ServerMessage: 2, NoEffect: 1, NotUnderstood: 1, Maintenance: 1, OpaqueBody: 1, Definition: 1,
 				EmptyStatement: 1, TwoPhase: 2, NestedBegin: 1, UnknownSavepoint: 1, ErrorElsewhere: 1,
-				OtherBackend: 1, WithDuration: 1,
+				OtherBackend: 1, OnlySlow: 1,
 			},
 		},
 	} {
@@ -708,9 +712,9 @@ func TestBadFiles(t *testing.T) {
 		{"gzip, cut off", zipped[:len(zipped)-9], ErrTruncated, "f.csv:"},
 		{"gzip, cut off in its checksum", zipped[:len(zipped)-3], ErrTruncated, "f.csv:4:1: reading: the file is cut off"},
 		{"gzip, damaged", zipped[:len(zipped)-8] + "12345678", gzip.ErrChecksum, "f.csv:4:1: reading: gzip: invalid checksum"},
-		{"version 12", logOf(23, row{msg: "statement: select 1"}), ErrVersion, "f.csv:1:127: csvlog of an unsupported version of PostgreSQL: 23 columns; supported are version 13 (24 columns) and 14 or later (26 columns)"},
+		{"too few columns", logOf(21, row{msg: "statement: select 1"}), ErrVersion, "f.csv:1:125: csvlog of an unsupported version of PostgreSQL: 21 columns, but every version writes at least 22"},
 		{"a foreign csv", "a,b\n1,2\n", ErrForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
-		{"a foreign text", "He said \"no\" to\nme\n", ErrForeign, "f.csv:1:9: not a PostgreSQL csvlog"},
+		{"a foreign text", "He said \"no\" to\nme\n", ErrForeign, "f.csv:1:1: not a PostgreSQL csvlog"},
 		{"a line of another length", good + "x,y\n", ErrDamaged, "f.csv:4:3: damaged csvlog: 2 columns, the first line has 26"},
 		{"a bare quote", strings.Replace(good, "select 2", "select \"2", 1) + good, ErrDamaged, "f.csv:3:"},
 		{"no time", strings.Replace(good, "select 2", "", 1) + strings.Replace(good, "2023-", "", 1), ErrDamaged, "f.csv:4:1: damaged csvlog: \"11-14 22:13:20.000 UTC\" is not a time"},
@@ -732,6 +736,7 @@ func TestBadFiles(t *testing.T) {
 // TestByteOrderMark: one before the text changes nothing, not even the column of
 // an error.
 func TestByteOrderMark(t *testing.T) {
+	const byteOrderMark = "\xef\xbb\xbf"
 	text := logOf(26, row{tx: 1, msg: "statement: insert into t values (1)"})
 	want, _, err := importText("f.csv", text)
 	if err != nil {

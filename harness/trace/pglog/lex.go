@@ -26,42 +26,49 @@ func (t token) is(s string) bool { return (t.kind == word || t.kind == punct) &&
 // name reports whether t can be a name.
 func (t token) name() bool { return t.kind == word || t.kind == ident }
 
-// statements splits SQL at the semicolons between statements, as the server
+// A splitter splits SQL at the semicolons between statements, as the server
 // does: not at those in quotes, dollar quotes, comments, parentheses, or the
-// body of a function in BEGIN ATOMIC. Empty statements are left out. ok is
-// false if the text ends inside a quote or a comment; what was read is returned.
-// Backslashes in plain strings are ordinary (standard_conforming_strings).
-func statements(sql string) (stmts [][]token, ok bool) {
-	lx := lexer{s: sql}
-	var cur []token
+// body of a function in BEGIN ATOMIC. Backslashes in plain strings are ordinary
+// (standard_conforming_strings).
+type splitter struct {
+	lexer
+	tooDeep bool // the text nests deeper than MaxNesting
+}
+
+// statement returns the next statement that is not empty, or "". Text that ends
+// inside a quote or a comment is returned as far as it goes.
+func (sp *splitter) statement() string {
+	start, end := sp.i, sp.i
+	first := make([]token, 0, 4)
 	parens, blocks := 0, 0 // open parentheses, and BEGIN … END of a body
 	for {
-		t, more := lx.next()
-		if !more {
-			break
-		}
+		t, more := sp.next()
 		switch {
+		case !more:
+			return sp.s[start:end]
 		case t.is(";") && parens == 0 && blocks == 0:
-			if len(cur) > 0 {
-				stmts = append(stmts, cur)
+			if len(first) > 0 {
+				return sp.s[start:end]
 			}
-			cur = nil
+			start, end = sp.i, sp.i
 			continue
 		case t.is("("):
-			parens++
+			if parens++; parens > MaxNesting {
+				sp.tooDeep = true
+				return ""
+			}
 		case t.is(")"):
 			parens = max(parens-1, 0)
-		case t.is("begin") && createsRoutine(cur) || blocks > 0 && t.is("case"):
+		case t.is("begin") && createsRoutine(first) || blocks > 0 && t.is("case"):
 			blocks++
 		case t.is("end") && blocks > 0:
 			blocks--
 		}
-		cur = append(cur, t)
+		if len(first) < cap(first) {
+			first = append(first, t)
+		}
+		end = sp.i
 	}
-	if len(cur) > 0 {
-		stmts = append(stmts, cur)
-	}
-	return stmts, !lx.unterminated
 }
 
 func createsRoutine(ts []token) bool {
@@ -82,6 +89,52 @@ type lexer struct {
 }
 
 func (lx *lexer) rest() string { return lx.s[lx.i:] }
+
+// peek returns the next token without consuming it.
+func (lx lexer) peek() token {
+	t, _ := lx.next()
+	return t
+}
+
+// accept consumes the next token if it is the keyword or punctuation s.
+func (lx *lexer) accept(s string) bool {
+	ahead := *lx
+	t, _ := ahead.next()
+	if t.is(s) {
+		*lx = ahead
+	}
+	return t.is(s)
+}
+
+// head returns the next tokens, at most n, without consuming them.
+func (lx lexer) head(n int) []token {
+	ts := make([]token, 0, n)
+	for len(ts) < n {
+		t, ok := lx.next()
+		if !ok {
+			break
+		}
+		ts = append(ts, t)
+	}
+	return ts
+}
+
+// skipGroup consumes a list in parentheses, if one is next.
+func (lx *lexer) skipGroup() {
+	if !lx.accept("(") {
+		return
+	}
+	for depth := 1; depth > 0; {
+		switch t, ok := lx.next(); {
+		case !ok:
+			return
+		case t.is("("):
+			depth++
+		case t.is(")"):
+			depth--
+		}
+	}
+}
 
 // next returns the next token that is not space or comment.
 func (lx *lexer) next() (token, bool) {
@@ -112,7 +165,7 @@ func (lx *lexer) next() (token, bool) {
 			return token{punct, lx.s[lx.i-1 : lx.i]}, true
 		}
 	}
-	return token{}, false
+	return token{kind: punct}, false
 }
 
 func digit(c byte) bool  { return '0' <= c && c <= '9' }

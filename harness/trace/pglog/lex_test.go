@@ -9,6 +9,15 @@ import (
 	"xidlab/harness/trace"
 )
 
+// statements returns the statements of sql, and whether it ends outside quotes and comments.
+func statements(sql string) (list []string, ok bool) {
+	sp := splitter{lexer: lexer{s: sql}}
+	for text := sp.statement(); text != ""; text = sp.statement() {
+		list = append(list, text)
+	}
+	return list, !sp.unterminated
+}
+
 func TestStatements(t *testing.T) {
 	for _, c := range []struct {
 		sql  string
@@ -38,9 +47,9 @@ func TestStatements(t *testing.T) {
 	} {
 		lists, ok := statements(c.sql)
 		var stmts []string
-		for _, ts := range lists {
+		for _, text := range lists {
 			var words []string
-			for _, tok := range ts {
+			for _, tok := range (lexer{s: text}).head(100) {
 				words = append(words, tok.text)
 			}
 			stmts = append(stmts, strings.Join(words, " "))
@@ -132,7 +141,7 @@ func TestUnderstand(t *testing.T) {
 
 func TestSleeps(t *testing.T) {
 	lists, _ := statements("select pg_sleep(1.5), pg_sleep(1) from t where pg_sleep(x) is null")
-	if d := sleeps(lists[0]); d != 2500*time.Millisecond {
+	if d := understand(lists[0], nil).sleep; d != 2500*time.Millisecond {
 		t.Error(d)
 	}
 }

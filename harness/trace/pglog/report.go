@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
+
+	"xidlab/internal/format"
 )
 
 // A Kind names something in a log that is not understood, or for which
@@ -41,9 +43,38 @@ const (
 	LateStart          Kind = "sessions that began before the log"
 	OtherBackend       Kind = "lines of processes that serve no client, left out"
 	ServerMessage      Kind = "messages that are no statement and no error (connections, warnings, …), left out"
-	WithDuration       Kind = "statements logged by their duration, at their end, left out (set log_statement = all)"
+	WithDuration       Kind = "statements logged by their duration, at their end, left out (set log_statement = all)" // never counted: they are read
 	SerializableReplay Kind = "serializable transactions, replayed as snapshot isolation where the manager does not track conflicts"
+	Databases          Kind = "databases, whose tables are named DATABASE/TABLE"
 )
+
+// The kinds that are warnings: the log cannot show what the server did, so the trace may
+// differ from it.
+const (
+	UnloggedControl      Kind = "transactions began or ended without a statement in the log; set log_statement = all (mod and ddl omit BEGIN, COMMIT and reads)"
+	UnloggedTransactions Kind = "transactions are missing, by the gaps in virtual transaction ids; a driver's separate prepare step is harmless, otherwise set log_statement = all"
+	OnlyWrites           Kind = "statements, and all of them write; under log_statement = mod or ddl, BEGIN, COMMIT and reads are missing"
+	OnlySlow             Kind = "statements logged by their duration, none of them fast; unless log_min_duration_statement was 0, the faster ones are missing"
+	UnseenXids           Kind = "xids are missing; functions, triggers or procedures that write, autovacuum, or statements outside the log drew them"
+	SurplusXids          Kind = "xids too many; writes that matched no row drew none on the server"
+	FunctionCall         Kind = "queries call a function, replayed as reads; the log cannot show whether the function writes"
+	RoutineCommit        Kind = "transactions ended inside CALL or DO, replayed as commits with an xid; the log shows only their number"
+	UnseenIsolation      Kind = "serialization failures in transactions replayed as read committed; the log cannot show a default_transaction_isolation of the server, role or connection"
+	NoXids               Kind = "statements without %v or %x in log_line_prefix; the log cannot show functions that write, writes that match no row, pipelines or missing transactions"
+	NoDatabase           Kind = "sessions without %d in log_line_prefix, taken to use one database"
+	CoarseTimes          Kind = "statements timed in whole seconds, so their pacing is lost; use %m in log_line_prefix instead of %t"
+	OtherOutput          Kind = "lines are no message of the server, left out"
+	UnendedLine          Kind = "files end inside a line, which may be cut off; it is read as it stands"
+)
+
+var warnings = []Kind{
+	UnloggedControl, UnloggedTransactions, OnlyWrites, OnlySlow, UnseenXids, SurplusXids, FunctionCall, RoutineCommit,
+	UnseenIsolation, NoXids, NoDatabase, CoarseTimes, OtherOutput, UnendedLine,
+	NotUnderstood, OpaqueBody, TwoPhase, AmbiguousError, ZoneChange, MissingLines,
+}
+
+// Warning reports whether the trace may differ from what the server did, where k was counted.
+func (k Kind) Warning() bool { return slices.Contains(warnings, k) }
 
 // A Report says what an import found.
 type Report struct {
@@ -59,6 +90,8 @@ type Note struct {
 	Kind  Kind
 	Count int
 	First Position // where it was seen first
+	// Detail has the figures behind a count that concerns the whole log, or is empty.
+	Detail string
 }
 
 // A Position is a place in a log file. Line and Column count from 1; Column
@@ -85,15 +118,21 @@ func (r *Report) Count(k Kind) int {
 	return 0
 }
 
-// WriteTo writes r as text for people.
+// WriteTo writes r as text for people, with the warnings last.
 func (r *Report) WriteTo(w io.Writer) (int64, error) {
 	n, err := fmt.Fprintf(w, "%d files, %d records, %d statements, %d sessions\n", r.Files, r.Records, r.Statements, r.Sessions)
 	total := int64(n)
-	for _, note := range r.Notes {
+	others := slices.DeleteFunc(slices.Clone(r.Notes), func(n Note) bool { return n.Kind.Warning() })
+	warned := slices.DeleteFunc(slices.Clone(r.Notes), func(n Note) bool { return !n.Kind.Warning() })
+	for _, note := range append(others, warned...) {
 		if err != nil {
 			break
 		}
-		n, err = fmt.Fprintf(w, "%7d %s (first: %v)\n", note.Count, note.Kind, note.First)
+		count := fmt.Sprintf("%7d", note.Count)
+		if note.Kind.Warning() {
+			count = fmt.Sprintf("warning: %d", note.Count)
+		}
+		n, err = fmt.Fprintf(w, "%s %s (%s)\n", count, note.Kind, format.Line(cmp.Or(note.Detail, "first: "+note.First.String())))
 		total += int64(n)
 	}
 	return total, err
@@ -112,6 +151,11 @@ func (ns notes) add(k Kind, n int, at Position) {
 		ns[k] = note
 	}
 	note.Count += n
+}
+
+// explain counts k for the whole log.
+func (ns notes) explain(k Kind, n int, detail string) {
+	ns[k] = &Note{Kind: k, Count: n, Detail: detail}
 }
 
 func (ns notes) sorted() []Note {

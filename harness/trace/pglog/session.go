@@ -7,215 +7,98 @@ import (
 	"xidlab/harness/trace"
 )
 
-// A session turns the records of one session, in order, into operations.
+// A session is the state of a server process: it turns statements into operations.
 type session struct {
-	im  *importer
-	ops []sessionOp
-	now time.Duration
-	seq int // of the record that is being read
-	pos Position
+	im        *importer
+	name      string
+	qualifier string // of its tables, if the log has several databases
+	ops       []sessionOp
+	now       time.Duration
+	seq       int // of the record that is being read
+	pos       Position
 
 	block    bool // in a transaction block: the client has to end it
 	failed   bool // … which has failed: the client has to roll back
 	open     bool // a transaction is open
 	snapshot bool // it has a snapshot that lasts
 	iso      trace.Isolation
-	levels   []savepoint // of the open transaction; the first is the transaction
-	standard trace.Isolation
+	initial  trace.Isolation // before BEGIN or SET TRANSACTION changed iso
+	began    int             // the index of its Begin in ops
+	drew     int             // and of its Draw, if levels[0].drawn
+	levels   []savepoint     // of the open transaction; the first is the transaction
+	names    map[string]int  // how many levels have each name
+	lastUsed int             // the level of its latest query
 
-	dealtWith *record // the error of the latest statement
+	// SET is transactional: standard is default_transaction_isolation as the last
+	// transaction left it, and setting is its value in the current one.
+	standard, setting trace.Isolation
+
+	local     uint32 // of the latest transaction's virtual id; 0: unknown
+	continues bool   // an implicit transaction goes on with the next record
+	afterGap  bool   // lines since the latest statement may be missing
+	prepared  []preparedTransaction
 }
 
 type savepoint struct {
-	name  string
-	drawn bool
+	name    string
+	drawn   bool
+	setting trace.Isolation // when it was opened
 }
 
 // A sessionOp is an operation before transactions are numbered.
 type sessionOp struct {
 	op  trace.Op
 	seq int
+	xid uint32 // of a Draw: the server's, if the log shows it
 }
 
 func (s *session) emit(op trace.Op) {
 	op.At = s.now
-	s.ops = append(s.ops, sessionOp{op, s.seq})
+	s.ops = append(s.ops, sessionOp{op: op, seq: s.seq})
 }
 
 func (s *session) note(k Kind) { s.im.notes.add(k, 1, s.pos) }
 
-func (s *session) run(recs []record) {
-	last := time.Duration(0)
-	for i := range recs {
-		r := &recs[i]
-		if r.kind == rOther || r.kind == rDuration {
-			continue
-		}
-		s.seq, s.pos = r.seq, r.pos
-		if r.at < last {
-			s.note(ClockBack)
-		}
-		last = max(last, r.at)
-		s.now = max(s.now, r.at)
-		switch r.kind {
-		case rStatement:
-			s.reconcile(r)
-			s.statement(r, consequence(recs[i:]))
-		case rError:
-			if r != s.dealtWith {
-				s.strayError()
-			}
-		case rEnd:
-			if s.open {
-				s.note(OpenAtDisconnect)
-				s.end(trace.Rollback)
-			}
-			s.block, s.failed = false, false
-		}
-	}
+func (s *session) object(o trace.Object) uint32 {
+	o.Table = s.qualifier + o.Table
+	return s.im.object(o)
 }
 
-// What the lines after a statement say about it.
-type outcome struct {
-	next     *record       // the next statement, error or end of the session; nil if there is none
-	same     bool          // next belongs to the transaction that the statement was in
-	ended    time.Duration // when the statement ended, if finished
-	finished bool          // the log says so, by a duration
-}
-
-// consequence returns the outcome of the statement recs[0].
-func consequence(recs []record) (o outcome) {
-	for i := 1; i < len(recs); i++ {
-		switch r := &recs[i]; r.kind {
-		case rDuration:
-			o.ended, o.finished = r.at, true
-		case rStatement, rError, rEnd:
-			o.next, o.same = r, r.vxid != "" && r.vxid == recs[0].vxid
-			return o
-		}
-	}
-	return o
-}
-
-// is reports whether the next event is k, in the same transaction.
-func (o outcome) is(k recordKind) bool { return o.same && o.next.kind == k }
-
-// reconcile believes what the server says of the session (its command tag, its
-// xid) where that differs from what the log has shown so far.
-func (s *session) reconcile(r *record) {
-	switch {
-	case r.state == idle && s.block:
-		s.note(EndUnseen)
-		s.closeBlock(trace.Rollback)
-	case r.state == inTransaction && !s.block:
-		s.note(AlreadyOpen)
-		if !s.open {
-			s.begin(s.standard)
-		}
-		s.block = true
-	case r.state == inFailed && !s.block:
-		s.note(AlreadyOpen)
-		s.block, s.failed = true, true
-	case r.state == inFailed && !s.failed:
-		s.note(MissingError)
-		s.fail()
-	}
-	s.believeXid(r)
-}
-
-func (s *session) believeXid(r *record) {
-	if r.xid != 0 && r.vxid != "" && s.open && !s.levels[0].drawn {
-		s.note(UnseenWrite)
-		s.draw(0)
-	}
-}
-
-// statement executes the statements of a line.
-func (s *session) statement(r *record, o outcome) {
-	failing := -1
-	if o.is(rError) {
-		failing = s.whichFailed(r, o.next)
-		s.dealtWith = o.next
-	}
-	limit := time.Duration(math.MaxInt64) // how far sleeping may move the clock
-	if o.finished {
-		limit = max(s.now, o.ended)
-	} else if o.next != nil {
-		limit = max(s.now, o.next.at)
-	}
-	for k := range r.stmts {
-		st := &r.stmts[k]
-		s.im.report.Statements++
-		s.note(st.note)
-		if s.failed && st.verb != vCommit && st.verb != vRollback && st.verb != vRollbackTo {
-			s.note(Refused)
-			continue
-		}
-		if k != failing {
-			s.execute(st, r, o)
-			s.now += min(st.sleep, limit-s.now)
-			continue
-		}
-		if st.verb == vQuery {
-			s.query(st, r, o)
-		}
-		s.now = max(s.now, o.next.at)
-		s.believeXid(o.next)
-		if st.verb == vCommit || st.verb == vRollback {
-			s.closeBlock(trace.Rollback) // nothing is left to roll back later
-		} else {
-			s.fail()
-		}
-		break // the server skips the rest of the line
-	}
-	if !s.open || s.block || o.is(rStatement) { // an implicit transaction goes on under the extended protocol
+// believeXid takes the server's word that the open transaction has an xid.
+func (s *session) believeXid(xid uint64) {
+	if xid == 0 || !s.open {
 		return
 	}
-	if o.is(rEnd) {
-		return // killed in the middle
+	if !s.levels[0].drawn {
+		s.note(UnseenWrite)
+		s.draw(min(s.lastUsed, len(s.levels)-1))
 	}
-	if o.finished {
-		s.now = max(s.now, o.ended)
-	}
-	s.end(trace.Commit)
+	s.ops[s.drew].xid = uint32(xid)
 }
 
-// whichFailed returns the index of the statement of r that failed.
-func (s *session) whichFailed(r, failure *record) int {
-	found, n := len(r.stmts)-1, 0
-	for k := len(r.stmts) - 1; k >= 0; k-- {
-		if r.stmts[k].tag == failure.tag {
-			found = k
-			n++
-		}
-	}
-	if n != 1 && len(r.stmts) > 1 {
-		s.note(AmbiguousError)
-	}
-	return found
-}
-
-// execute executes a statement that does not fail.
-func (s *session) execute(st *stmt, r *record, o outcome) {
+// execute executes a statement that does not fail and is no query.
+func (s *session) execute(st *stmt, alone bool) {
 	switch st.verb {
 	case vBegin:
 		if s.block {
 			s.note(NestedBegin)
-			return
 		}
-		if !s.open {
-			s.begin(s.standard)
-		}
+		s.ensureOpen()
 		s.block = true // with what the line has done so far
 		s.isolate(st.iso)
-	case vCommit, vRollback:
+	case vCommit, vRollback, vPrepare:
 		s.finish(st)
+	case vCommitPrepared, vRollbackPrepared:
+		s.finishPrepared(st)
 	case vSetTx:
+		if !alone {
+			s.ensureOpen()
+		}
 		if s.open {
 			s.isolate(st.iso)
 		}
 	case vSetDefault:
-		s.standard = st.iso.level
+		s.setting = st.iso.level
 	case vSavepoint:
 		switch {
 		case !s.block: // an error to the server
@@ -223,149 +106,145 @@ func (s *session) execute(st *stmt, r *record, o outcome) {
 		case len(s.levels) > math.MaxUint16:
 			s.note(NotUnderstood)
 		default:
-			s.levels = append(s.levels, savepoint{name: st.name})
+			if s.names == nil {
+				s.names = map[string]int{}
+			}
+			s.names[st.name]++
+			s.levels = append(s.levels, savepoint{name: st.name, setting: s.setting})
 			s.emit(trace.Op{Kind: trace.Savepoint, Level: uint16(len(s.levels) - 1)})
 		}
 	case vRelease, vRollbackTo:
 		s.toSavepoint(st)
-	case vQuery:
-		s.query(st, r, o)
 	}
 }
 
 func (s *session) isolate(iso isolation) {
-	if !iso.set || s.snapshot {
-		return
+	if iso.set && !s.snapshot {
+		s.iso, s.ops[s.began].op.Isolation = iso.level, iso.level
 	}
-	s.iso = iso.level
-	for i := len(s.ops) - 1; i >= 0; i-- {
-		if op := &s.ops[i].op; op.Kind == trace.Begin {
-			op.Isolation = iso.level
-			return
-		}
+}
+
+func (s *session) ensureOpen() {
+	if !s.open {
+		s.begin(s.standard)
 	}
 }
 
 func (s *session) begin(iso trace.Isolation) {
-	s.open, s.snapshot, s.iso = true, false, iso
-	s.levels = append(s.levels[:0], savepoint{})
+	s.open, s.snapshot, s.iso, s.initial, s.began = true, false, iso, iso, len(s.ops)
+	s.levels, s.names, s.lastUsed = append(s.levels[:0], savepoint{}), nil, 0
 	s.emit(trace.Op{Kind: trace.Begin, Isolation: iso})
 }
 
+// end ends the transaction, which has operations only if it is open.
 func (s *session) end(k trace.Kind) {
-	s.emit(trace.Op{Kind: k})
-	s.open, s.snapshot = false, false
+	if s.open {
+		s.emit(trace.Op{Kind: k})
+	}
+	if k == trace.Commit {
+		s.standard = s.setting
+	}
+	s.open, s.snapshot, s.setting = false, false, s.standard
 }
 
 func (s *session) closeBlock(k trace.Kind) {
-	if s.open {
-		s.end(k)
-	}
+	s.end(k)
 	s.block, s.failed = false, false
 }
 
-// finish is COMMIT or ROLLBACK.
+// finish is COMMIT, ROLLBACK or PREPARE TRANSACTION.
 func (s *session) finish(st *stmt) {
-	if !s.block && !s.open {
-		s.note(StrayEnd)
-		return
-	}
-	k, iso := trace.Rollback, s.iso
-	if st.verb == vCommit && !s.failed {
+	k, iso, stray := trace.Rollback, s.iso, !s.block && !s.open
+	if st.verb != vRollback && !s.failed {
 		k = trace.Commit
 	}
+	if st.verb == vPrepare && s.open && !s.failed {
+		s.draw(0) // also for a transaction that only read
+		s.prepared = append(s.prepared, preparedTransaction{st.name, s.began, len(s.ops), s.pos})
+	}
 	s.closeBlock(k)
-	if st.chain {
+	switch {
+	case stray:
+		s.note(StrayEnd)
+	case st.chain:
 		s.begin(iso)
 		s.block = true
 	}
 }
 
 func (s *session) toSavepoint(st *stmt) {
-	n := len(s.levels) - 1
-	for n > 0 && s.levels[n].name != st.name {
-		n--
-	}
-	if !s.open || n <= 0 {
+	if !s.open || s.names[st.name] == 0 {
 		s.note(UnknownSavepoint)
 		return
 	}
+	n := len(s.levels) - 1
+	for ; s.levels[n].name != st.name; n-- {
+		s.names[s.levels[n].name]--
+	}
 	if st.verb == vRelease {
 		s.emit(trace.Op{Kind: trace.Release, Level: uint16(n)})
-		s.levels = s.levels[:n]
+		s.names[st.name]--
+		s.levels, s.lastUsed = s.levels[:n], min(s.lastUsed, n-1)
 		return
 	}
-	s.emit(trace.Op{Kind: trace.RollbackTo, Level: uint16(n)})
-	s.levels = s.levels[:n+1]
-	s.levels[n].drawn = false
+	s.rollBackTo(n)
 	s.failed = false
 }
 
-// fail is an error inside a transaction.
+func (s *session) rollBackTo(n int) {
+	s.emit(trace.Op{Kind: trace.RollbackTo, Level: uint16(n)})
+	s.levels, s.lastUsed = s.levels[:n+1], min(s.lastUsed, n-1)
+	s.levels[n].drawn, s.setting = false, s.levels[n].setting
+}
+
+// fail is an error. Outside a block, the server runs every statement in a transaction.
 func (s *session) fail() {
 	switch n := len(s.levels) - 1; {
-	case !s.open:
+	case s.failed:
 	case !s.block:
+		s.ensureOpen()
 		s.end(trace.Rollback)
 	case n > 0:
-		s.emit(trace.Op{Kind: trace.RollbackTo, Level: uint16(n)})
-		s.levels[n].drawn = false
+		s.rollBackTo(n)
 		s.failed = true
 	default:
 		s.end(trace.Rollback)
-		s.failed = true
+		s.failed, s.iso = true, s.initial // which AND CHAIN then copies
 	}
 }
 
-// strayError is an error that belongs to no statement in the log: one of
-// syntax, or of the parse or bind step.
-func (s *session) strayError() {
-	if !s.block {
-		s.note(ErrorElsewhere)
-		return
-	}
-	if !s.failed {
-		s.fail()
-	}
-}
-
-// query is a statement that reads or writes; it may fail.
-func (s *session) query(st *stmt, r *record, o outcome) {
-	if !s.open && st.singleRow && len(r.stmts) == 1 && !o.same { // alone, and nothing went wrong
-		s.emit(trace.Op{Kind: trace.AllocateCommitted, Object: s.im.object(st.writes[0])})
-		return
-	}
-	if !s.open {
-		s.begin(s.standard)
-	}
+// query is a statement that reads or writes. If draws is false, it wrote no row.
+func (s *session) query(st *stmt, draws bool) {
+	s.ensureOpen()
+	s.lastUsed = len(s.levels) - 1
 	if s.iso == trace.ReadCommitted || !s.snapshot {
 		s.emit(trace.Op{Kind: trace.Snapshot})
 		s.snapshot = true
 	}
 	for _, obj := range st.reads {
-		s.emit(trace.Op{Kind: trace.Read, Object: s.im.object(obj)})
+		s.emit(trace.Op{Kind: trace.Read, Object: s.object(obj)})
 	}
-	if len(st.writes) == 0 {
-		return
-	}
-	kind := trace.Write
-	if !s.levels[0].drawn && o.same && o.next.xid == 0 {
-		s.note(EmptyWrite)
-		kind = trace.Read
-	} else {
-		s.draw(len(s.levels) - 1)
+	kind := trace.Read
+	if len(st.writes) > 0 && (draws || s.levels[s.lastUsed].drawn) {
+		kind = trace.Write
+		s.draw(s.lastUsed)
 	}
 	for _, obj := range st.writes {
-		s.emit(trace.Op{Kind: kind, Object: s.im.object(obj)})
+		s.emit(trace.Op{Kind: kind, Object: s.object(obj)})
 	}
 }
 
 // draw draws an xid for the level and those below it.
 func (s *session) draw(level int) {
-	for l := range s.levels[:level+1] {
-		if !s.levels[l].drawn {
-			s.levels[l].drawn = true
-			s.emit(trace.Op{Kind: trace.Draw, Level: uint16(l)})
+	l := level + 1
+	for l > 0 && !s.levels[l-1].drawn {
+		l--
+	}
+	for ; l <= level; l++ {
+		if l == 0 {
+			s.drew = len(s.ops)
 		}
+		s.levels[l].drawn = true
+		s.emit(trace.Op{Kind: trace.Draw, Level: uint16(l)})
 	}
 }

@@ -2,7 +2,6 @@ package pglog
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -11,14 +10,20 @@ import (
 
 // A stmt is what one SQL statement means to a session.
 type stmt struct {
-	verb   verb
-	tag    string // the first word of the server's command tag
+	action
 	reads  []trace.Object
 	writes []trace.Object
+}
+
+// An action is a statement without its objects.
+type action struct {
+	verb verb
+	tag  string // the first word of the server's command tag
 	// singleRow: an INSERT of one VALUES row that reads nothing.
 	singleRow bool
+	calls     bool      // a query without tables calls a function that may write
 	iso       isolation // of begin and the settings
-	name      string    // of a savepoint
+	name      string    // of a savepoint or a prepared transaction
 	chain     bool      // COMMIT or ROLLBACK AND CHAIN
 	sleep     time.Duration
 	note      Kind // to be counted, if it is not empty
@@ -30,14 +35,34 @@ const (
 	vQuery    verb = iota // takes a snapshot; reads and writes
 	vNothing              // no operation of a snapshot manager
 	vBegin                // BEGIN, START TRANSACTION
-	vCommit               // COMMIT, END, PREPARE TRANSACTION
+	vCommit               // COMMIT, END
 	vRollback             // ROLLBACK, ABORT
 	vSavepoint
 	vRelease
 	vRollbackTo
 	vSetTx      // SET TRANSACTION
 	vSetDefault // SET of the session's default isolation
+	vPrepare    // PREPARE TRANSACTION
+	vCommitPrepared
+	vRollbackPrepared
 )
+
+// ends reports whether the statement ends the session's transaction.
+func (st *stmt) ends() bool { return st.verb == vCommit || st.verb == vRollback || st.verb == vPrepare }
+
+// routine reports whether the statement can commit inside itself.
+func (st *stmt) routine() bool { return st.tag == "CALL" || st.tag == "DO" }
+
+// hasTag reports whether the server may give the statement this command tag.
+func (st *stmt) hasTag(tag string) bool {
+	switch st.tag {
+	case "WITH":
+		return slices.Contains([]string{"SELECT", "INSERT", "UPDATE", "DELETE", "MERGE"}, tag)
+	case "VALUES", "TABLE":
+		return tag == "SELECT"
+	}
+	return tag == st.tag
+}
 
 // An isolation is a level that a statement asks for, or none.
 type isolation struct {
@@ -50,18 +75,26 @@ var catalog = trace.Object{Table: "pg_catalog"}
 
 // understand says what a statement means; params are the values of its
 // parameters, if the log shows them.
-func understand(ts []token, params map[string]string) stmt {
-	if len(ts) == 0 {
-		return stmt{verb: vNothing, note: EmptyStatement}
+func understand(sql string, params map[string]string) stmt {
+	lx := lexer{s: sql}
+	for lx.accept("(") { // (select …) union …
 	}
-	for len(ts) > 1 && ts[0].is("(") {
-		ts = ts[1:] // (select …) union …
+	ts := lx.head(1)
+	if len(ts) == 0 {
+		return stmt{action: action{verb: vNothing, note: EmptyStatement}}
 	}
 	first := ts[0].text
 	if ts[0].kind != word {
 		first = ""
 	}
-	st := stmt{tag: strings.ToUpper(first), sleep: sleeps(ts)}
+	st := stmt{action: action{tag: strings.ToUpper(first)}}
+	switch first {
+	case "select", "insert", "update", "delete", "merge", "with", "values", "table", "declare":
+		query(&st, first, sql, params)
+		return st
+	}
+	ts = lx.head(32) // enough for every statement that is not a query
+	lx.next()
 	second := func(s string) bool { return len(ts) > 1 && ts[1].is(s) }
 	switch first {
 	case "begin":
@@ -74,7 +107,7 @@ func understand(ts []token, params map[string]string) stmt {
 	case "commit", "end":
 		st.verb, st.tag, st.chain = vCommit, "COMMIT", chains(ts)
 		if second("prepared") {
-			st.verb, st.note = vNothing, TwoPhase
+			st.verb, st.name = vCommitPrepared, ts[len(ts)-1].text
 		}
 	case "rollback", "abort":
 		st.verb, st.tag, st.chain = vRollback, "ROLLBACK", chains(ts)
@@ -82,7 +115,7 @@ func understand(ts []token, params map[string]string) stmt {
 			st.verb, st.name = vRollbackTo, lastName(ts)
 		}
 		if second("prepared") {
-			st.verb, st.note = vNothing, TwoPhase
+			st.verb, st.name = vRollbackPrepared, ts[len(ts)-1].text
 		}
 	case "savepoint":
 		st.verb, st.name = vSavepoint, lastName(ts)
@@ -90,8 +123,8 @@ func understand(ts []token, params map[string]string) stmt {
 		st.verb, st.name = vRelease, lastName(ts)
 	case "prepare":
 		st.verb, st.note = vNothing, NoEffect
-		if second("transaction") {
-			st.verb, st.note = vCommit, TwoPhase
+		if second("transaction") && len(ts) == 3 {
+			st.verb, st.note, st.name = vPrepare, "", ts[2].text
 		}
 	case "set", "reset", "discard":
 		settings(&st, ts)
@@ -102,12 +135,10 @@ func understand(ts []token, params map[string]string) stmt {
 		}
 	case "vacuum", "cluster", "reindex":
 		st.verb, st.note = vNothing, Maintenance
-	case "select", "insert", "update", "delete", "merge", "with", "values", "table", "declare":
-		query(&st, ts, params)
 	case "explain":
-		st = explain(ts, params)
+		st = explain(lx, params)
 	case "copy":
-		copyStatement(&st, ts, params)
+		copyStatement(&st, lx, params)
 	case "execute":
 		st.note = OpaqueBody // the prepared statement, unless its text is at hand
 	case "do", "call":
@@ -115,8 +146,8 @@ func understand(ts []token, params map[string]string) stmt {
 	case "create", "alter", "drop", "truncate", "grant", "revoke", "comment", "refresh", "analyze", "analyse",
 		"security", "import", "reassign":
 		st.note, st.writes = Definition, []trace.Object{catalog}
-		if at := slices.IndexFunc(ts, func(t token) bool { return t.is("concurrently") }); at >= 0 || second("system") || second("database") || second("tablespace") {
-			st = stmt{verb: vNothing, tag: st.tag, note: Maintenance}
+		if at := slices.IndexFunc(ts, func(t token) bool { return t.is("concurrently") }); at >= 0 && first != "refresh" || second("system") || second("database") || second("tablespace") {
+			st = stmt{action: action{verb: vNothing, tag: st.tag, note: Maintenance}}
 		}
 	default:
 		return unknown(st)
@@ -124,7 +155,9 @@ func understand(ts []token, params map[string]string) stmt {
 	return st
 }
 
-func unknown(st stmt) stmt { return stmt{verb: vNothing, tag: st.tag, note: NotUnderstood} }
+func unknown(st stmt) stmt {
+	return stmt{action: action{verb: vNothing, tag: st.tag, note: NotUnderstood}}
+}
 
 // lastName returns the name that ends a statement such as ROLLBACK TO x.
 func lastName(ts []token) string {
@@ -181,14 +214,14 @@ func settings(st *stmt, ts []token) {
 	s := strings.Join(texts, " ")
 	value := func(prefix string) (trace.Isolation, bool) { return isolationNamed(strings.TrimPrefix(s, prefix)) }
 	switch {
-	case strings.HasPrefix(s, "set transaction isolation level"):
+	case strings.HasPrefix(s, "set transaction ") && isolationIn(ts).set:
 		st.verb, st.iso = vSetTx, isolationIn(ts)
 	case strings.HasPrefix(s, "set transaction_isolation "):
 		st.verb = vSetTx
 		st.iso.level, st.iso.set = value("set transaction_isolation ")
-	case strings.HasPrefix(s, "set characteristics as transaction isolation level"):
+	case strings.HasPrefix(s, "set characteristics as transaction ") && isolationIn(ts).set:
 		st.verb, st.iso = vSetDefault, isolationIn(ts)
-	case strings.HasPrefix(s, "set default_transaction_isolation "):
+	case strings.HasPrefix(s, "set default_transaction_isolation ") && !ts[1].is("local"): // LOCAL reaches no later transaction
 		st.verb = vSetDefault
 		st.iso.level, st.iso.set = value("set default_transaction_isolation ")
 	case s == "reset default_transaction_isolation", s == "reset all", s == "discard all":
@@ -202,55 +235,48 @@ func settings(st *stmt, ts []token) {
 	}
 }
 
-// explain understands EXPLAIN, which executes its statement under ANALYZE only.
-func explain(ts []token, params map[string]string) stmt {
-	i, analyze, depth := 1, false, 0
-	for ; i < len(ts); i++ {
-		t := ts[i]
-		analyze = analyze || t.is("analyze") || t.is("analyse")
-		switch {
-		case t.is("("):
-			depth++
-		case t.is(")"):
-			depth--
-		case depth == 0 && !t.is("analyze") && !t.is("analyse") && !t.is("verbose"):
-			if st := understand(ts[i:], params); analyze {
-				st.tag, st.singleRow = "EXPLAIN", false
-				return st
+// explain understands what follows EXPLAIN, which executes its statement under
+// ANALYZE only.
+func explain(lx lexer, params map[string]string) stmt {
+	analyze := lx.accept("analyze") || lx.accept("analyse")
+	lx.accept("verbose")
+	if ts := lx.head(2); len(ts) == 2 && ts[0].is("(") && !ts[1].is("select") {
+		start := lx.i
+		lx.skipGroup()
+		for options := (lexer{s: lx.s[start:lx.i]}); options.i < len(options.s); {
+			if t, _ := options.next(); t.is("analyze") || t.is("analyse") {
+				analyze = !slices.Contains([]string{"false", "off", "0"}, options.peek().text)
 			}
-			return stmt{tag: "EXPLAIN"} // the planner takes a snapshot
 		}
 	}
-	return stmt{tag: "EXPLAIN"}
+	inner := lx
+	for inner.accept("(") {
+	}
+	if !analyze || inner.accept("explain") {
+		return stmt{action: action{tag: "EXPLAIN"}} // the planner takes a snapshot
+	}
+	st := understand(lx.rest(), params)
+	if st.verb != vQuery {
+		st = unknown(st)
+	}
+	st.tag, st.singleRow = "EXPLAIN", false
+	return st
 }
 
-func copyStatement(st *stmt, ts []token, params map[string]string) {
+// copyStatement understands what follows COPY.
+func copyStatement(st *stmt, lx lexer, params map[string]string) {
+	if lx.peek().is("(") {
+		query(st, "copy", lx.rest(), params)
+		return
+	}
+	table, ok := tableName(&lx)
+	lx.skipGroup()
 	switch {
-	case len(ts) > 1 && ts[1].is("("):
-		query(st, ts[1:], params)
+	case !ok:
+		*st = unknown(*st)
+	case lx.accept("from"):
+		st.writes = []trace.Object{{Table: table}}
 	default:
-		o, i, ok := tableName(ts, 1)
-		if !ok {
-			*st = unknown(*st)
-			return
-		}
-		in := slices.ContainsFunc(ts[i:], func(t token) bool { return t.is("from") })
-		if in {
-			st.writes = []trace.Object{o}
-		} else {
-			st.reads = []trace.Object{o}
-		}
+		st.reads = []trace.Object{{Table: table}}
 	}
-}
-
-// sleeps returns how long the literal pg_sleeps of a statement take.
-func sleeps(ts []token) (d time.Duration) {
-	for i := 0; i+3 < len(ts); i++ {
-		if ts[i].is("pg_sleep") && ts[i+1].is("(") && ts[i+2].kind == number && ts[i+3].is(")") {
-			if s, err := strconv.ParseFloat(ts[i+2].text, 64); err == nil && s > 0 && s < 1e6 {
-				d += time.Duration(s * float64(time.Second))
-			}
-		}
-	}
-	return d
 }

@@ -1,0 +1,50 @@
+package pglog
+
+import (
+	"errors"
+	"fmt"
+)
+
+// What is wrong with a log; see [Error]. Test with [errors.Is].
+var (
+	// ErrForeign: the file is in no format that is read.
+	ErrForeign = errors.New("not a PostgreSQL csvlog, jsonlog or stderr log")
+	// ErrVersion: the csvlog is of a version that is not supported.
+	ErrVersion = errors.New("csvlog of an unsupported version of PostgreSQL")
+	// ErrTruncated: the file ends inside a line, or a compressed stream.
+	ErrTruncated = errors.New("the file is cut off")
+	// ErrDamaged: a line is not in the format of its file, or appears twice.
+	ErrDamaged = errors.New("damaged")
+	// ErrNoStatements: there is nothing to import.
+	ErrNoStatements = errors.New("no statements in the log; was it written with log_statement = all?")
+	// ErrPrefix: the log_line_prefix of a stderr log is unknown or lacks a needed escape.
+	ErrPrefix = errors.New("log_line_prefix")
+	// ErrTranslated: the server's messages are not in English.
+	ErrTranslated = errors.New("the messages are translated; record the log with lc_messages = 'C'")
+	// ErrLimit: a record exceeds [Options].MaxRecord or [MaxNesting].
+	ErrLimit = errors.New("exceeds the limit")
+)
+
+// An Error says what is wrong with a log, and where.
+type Error struct {
+	Position
+	Err error
+}
+
+func (e *Error) Error() string { return e.Position.String() + ": " + e.Err.Error() }
+
+// Unwrap returns the kind of mistake.
+func (e *Error) Unwrap() error { return e.Err }
+
+func damaged(at Position, f logFormat, what string) error {
+	return &Error{at, fmt.Errorf("%w %s: %s; copy the log again, or delete this line", ErrDamaged, f, what)}
+}
+
+// excerpt quotes the start of a user's text for a message.
+func excerpt(text string) string {
+	const longest = 80
+	if len(text) > longest {
+		return fmt.Sprintf("%q…", text[:longest])
+	}
+	return fmt.Sprintf("%q", text)
+}

@@ -1,0 +1,200 @@
+package pglog
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+)
+
+// A process has the records with one session id or, where the log shows none, with one
+// process id. The server reuses process ids, so it may hold several sessions.
+type process struct {
+	name     string
+	byPid    bool
+	records  []record
+	prepared map[string]preparedStatement
+	readOnly bool // PREPARE changes nothing
+}
+
+// A logFile is what the order of files and the check for duplicates need.
+type logFile struct {
+	name        string
+	format      logFormat
+	from, to    int // the range of its records' seq
+	first, last record
+	pids        map[string]bool // with statements
+}
+
+// addStatement makes first and last the file's first and last statement.
+func (f *logFile) addStatement(r record, pid string) {
+	if len(f.pids) == 0 {
+		f.first = r
+	}
+	if f.last = r; !f.pids[pid] {
+		f.pids[strings.Clone(pid)] = true
+	}
+}
+
+// A connection is the records of one session, in order.
+type connection struct {
+	name     string
+	database string
+	records  []record
+}
+
+// databaseOf returns the database of e's session, if e shows it.
+func databaseOf(e *entry) string {
+	if e.database != "" && e.database != "[unknown]" {
+		return e.database
+	}
+	if !hasAnyPrefix(e.message, []string{"connection authorized: ", "disconnection: "}) {
+		return ""
+	}
+	_, name, _ := strings.Cut(e.message, " database=")
+	for _, next := range []string{" host=", " application_name=", " SSL ", " GSS "} {
+		name, _, _ = strings.Cut(name, next)
+	}
+	return name
+}
+
+func (im *importer) utc(r *record) time.Duration { return r.at - im.zones.list[r.zone].offset }
+
+// connections returns the sessions of clients. It converts the records' times to UTC,
+// and numbers them as if the files had been given in the order of time.
+func (im *importer) connections() ([]connection, error) {
+	im.zones.resolve(im.notes)
+	shift, err := im.orderFiles()
+	if err != nil {
+		return nil, err
+	}
+	adjust := func(recs []record) {
+		for i := range recs {
+			r := &recs[i]
+			r.at, r.seq = im.utc(r), r.seq+shift(r.seq)
+		}
+		slices.SortFunc(recs, func(a, b record) int { return cmp.Compare(a.seq, b.seq) })
+	}
+	adjust(im.restarts)
+	var all []connection
+	for _, p := range im.processes {
+		adjust(p.records)
+		n := 0
+		for recs := p.records; len(recs) > 0; {
+			c := connection{name: p.name, records: recs}
+			if p.byPid {
+				c.records = recs[:im.sessionLength(recs)]
+			}
+			recs = recs[len(c.records):]
+			if !slices.ContainsFunc(c.records, func(r record) bool { return r.client }) {
+				for _, r := range c.records {
+					if r.kind == rError || r.kind == rEnd { // the others are counted
+						im.notes.add(OtherBackend, 1, r.pos)
+					}
+				}
+				continue
+			}
+			if n++; n > 1 {
+				c.name = fmt.Sprintf("%s#%d", p.name, n)
+			}
+			if err := im.order(c.name, c.records); err != nil {
+				return nil, err
+			}
+			for _, r := range c.records {
+				c.database = cmp.Or(c.database, im.databases[r.database])
+			}
+			all = append(all, c)
+		}
+		p.records = nil
+	}
+	return all, nil
+}
+
+// orderFiles refuses files that hold the same statements. The function that it returns
+// gives what to add to a record's seq so that earlier files come first.
+func (im *importer) orderFiles() (shift func(seq int) int, err error) {
+	byTime := slices.Clone(im.files)
+	slices.SortStableFunc(byTime, func(a, b *logFile) int { return cmp.Compare(im.utc(&a.first), im.utc(&b.first)) })
+	shifts, next := map[*logFile]int{}, 0
+	for i, f := range byTime {
+		shifts[f], next = next-f.from, next+f.to-f.from
+		for _, later := range byTime[i+1:] {
+			if im.utc(&later.first) > im.utc(&f.last)+time.Second {
+				break
+			}
+			if im.overlap(f, later) {
+				return nil, &Error{later.first.pos, fmt.Errorf("%w log: %s has the same sessions at the same time; was a file given twice, or one log in two formats? Import one of them", ErrDamaged, f.name)}
+			}
+		}
+	}
+	return func(seq int) int {
+		i, _ := slices.BinarySearchFunc(im.files, seq, func(f *logFile, seq int) int { return cmp.Compare(f.to-1, seq) })
+		return shifts[im.files[i]]
+	}, nil
+}
+
+// overlap reports whether b, which starts no earlier than a, repeats statements of a.
+// Between csvlogs and jsonlogs, line numbers show that.
+func (im *importer) overlap(a, b *logFile) bool {
+	second := func(r *record) time.Duration { return im.utc(r).Truncate(time.Second) }
+	sameStart := second(&a.first) == second(&b.first) && a.first.text == b.first.text && a.last.text == b.last.text
+	if a.format != stderrLog && b.format != stderrLog || !sameStart && second(&b.first) >= second(&a.last) {
+		return false
+	}
+	for pid := range b.pids {
+		if a.pids[pid] {
+			return true
+		}
+	}
+	return false
+}
+
+// restartAfter returns the first stop or start of the server after the record seq, or nil.
+func (im *importer) restartAfter(seq int) *record {
+	i, _ := slices.BinarySearchFunc(im.restarts, seq, func(r record, seq int) int { return cmp.Compare(r.seq, seq) })
+	if i == len(im.restarts) {
+		return nil
+	}
+	return &im.restarts[i]
+}
+
+// sessionLength returns how many records of a process id belong to the first session.
+func (im *importer) sessionLength(recs []record) int {
+	restart, ended, database := im.restartAfter(recs[0].seq), false, uint32(0)
+	for i := range recs {
+		r := &recs[i]
+		moved := database != 0 && r.database != 0 && r.database != database
+		if i > 0 && (r.kind == rConnect || moved || r.line != 0 && r.line <= recs[i-1].line ||
+			r.kind == rStatement && (ended || restart != nil && restart.seq < r.seq)) {
+			return i
+		}
+		ended, database = ended || r.kind == rEnd, cmp.Or(database, r.database)
+	}
+	return len(recs)
+}
+
+// order sorts the records of a session by their line numbers and looks for gaps.
+func (im *importer) order(name string, recs []record) error {
+	if slices.ContainsFunc(recs, func(r record) bool { return r.line == 0 }) {
+		recs[0].afterGap = recs[0].kind != rConnect
+		return nil
+	}
+	slices.SortStableFunc(recs, func(a, b record) int { return cmp.Compare(a.line, b.line) })
+	if recs[0].line > 1 {
+		recs[0].afterGap = true
+		im.notes.add(LateStart, 1, recs[0].pos)
+	}
+	for i := 1; i < len(recs); i++ {
+		a, b := &recs[i-1], &recs[i]
+		switch next := a.line + uint64(a.extra) + 1; {
+		case a.line == b.line:
+			return &Error{b.pos, fmt.Errorf("%w log: line %d of session %s was already at %v; was a file given twice?", ErrDamaged, b.line, name, a.pos)}
+		case b.line > next:
+			b.afterGap = true
+			im.notes.add(MissingLines, int(min(b.line-next, math.MaxInt32)), b.pos)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,177 @@
+package pglog
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+)
+
+// An entry is one message of the server, in any format. Fields that the format or
+// the message lacks are empty.
+type entry struct {
+	pos     Position
+	time    string
+	session string // session_id
+	started string // session_start_time
+	pid     string
+	line    string // session_line_num
+	extra   uint8  // further line numbers that the message used
+
+	database, backend   string
+	tag, vxid, xid      string
+	showsVxid, showsXid bool
+
+	severity, code, message string
+	detail, context         string
+	statement               string // that caused the message
+	cursor                  string // the place of an error in statement, in characters from 1
+}
+
+// A logFormat is a value of log_destination.
+type logFormat string
+
+const (
+	csvlog    logFormat = "csvlog"
+	jsonlog   logFormat = "jsonlog"
+	stderrLog logFormat = "stderr log"
+)
+
+// A source reads the entries of one file.
+type source interface {
+	// next returns the next entry, or io.EOF.
+	next() (entry, error)
+}
+
+var csvStart = regexp.MustCompile(`^("?\d{4}-\d\d-\d\d[ T][\d:.]+ ?[\w+:-]*"?,|"?log_time"?,)`)
+
+// open recognises the format of a file by its first line.
+func (im *importer) open(name string, text io.Reader) (source, logFormat) {
+	in := &input{name: name, r: text, line: 1, column: 1, limit: im.maxRecord}
+	in.buffered = bufio.NewReaderSize(in, readAhead)
+	head, _ := in.buffered.Peek(longestPrefix) // a later read returns the error
+	first := bytes.TrimLeft(head, " \r\n")
+	switch {
+	case im.prefix != nil && im.prefix.pattern.Match(first):
+	case bytes.HasPrefix(first, []byte("{")):
+		return &jsonSource{in: in}, jsonlog
+	case csvStart.Match(first):
+		return newCSVSource(in), csvlog
+	}
+	return newStderrSource(in, im.prefix, im.notes), stderrLog
+}
+
+const readAhead = 1 << 16
+
+var errNUL = errors.New("a NUL byte, which the server never writes; if this is a log, remove them with tr -d '\\000'")
+
+// An input is the text of a file. It tracks the position, and stops reading at a NUL
+// byte and inside a record that exceeds the limit.
+type input struct {
+	name     string
+	r        io.Reader
+	buffered *bufio.Reader // reads from this input
+	err      error
+
+	line, column int // of the next byte from r
+	n            int64
+	last         byte
+
+	limit       int64
+	recordStart int64
+	lines       int // returned by readLine
+}
+
+func (in *input) Read(p []byte) (n int, err error) {
+	if in.err == nil && in.n-in.recordStart > in.limit+2*readAhead {
+		in.err = ErrLimit
+	}
+	if in.err != nil {
+		return 0, in.err
+	}
+	n, in.err = in.r.Read(p)
+	if i := bytes.IndexByte(p[:n], 0); i >= 0 {
+		n, in.err = i, errNUL
+	}
+	if n > 0 {
+		in.n, in.last = in.n+int64(n), p[n-1]
+		in.line += bytes.Count(p[:n], []byte{'\n'})
+		if i := bytes.LastIndexByte(p[:n], '\n'); i >= 0 {
+			in.column = n - i
+		} else {
+			in.column += n
+		}
+	}
+	return n, in.err
+}
+
+// offset returns how many bytes the readers of buffered have consumed.
+func (in *input) offset() int64 { return in.n - int64(in.buffered.Buffered()) }
+
+// beginRecord starts the count of a record's size, and endRecord checks it.
+func (in *input) beginRecord() { in.recordStart = in.offset() }
+
+func (in *input) endRecord(start Position) error {
+	if in.offset()-in.recordStart > in.limit {
+		return in.failed(start, ErrLimit)
+	}
+	return nil
+}
+
+func (in *input) end() Position { return Position{in.name, in.line, in.column} }
+
+// exhausted reports whether the whole file has been consumed.
+func (in *input) exhausted() bool {
+	_, err := in.buffered.Peek(1)
+	return err == io.EOF
+}
+
+// failed explains an error of reading the record at start.
+func (in *input) failed(start Position, err error) error {
+	switch {
+	case err == ErrLimit:
+		return &Error{start, fmt.Errorf("the record %w of %s; raise -max-record", ErrLimit, size(in.limit))}
+	case err == errNUL && in.line == 1:
+		return &Error{in.end(), fmt.Errorf("%w: it has %v", ErrForeign, err)}
+	case err == errNUL:
+		return &Error{in.end(), fmt.Errorf("%w log: it has %v", ErrDamaged, err)}
+	case errors.Is(err, io.ErrUnexpectedEOF):
+		err = ErrTruncated
+	}
+	return &Error{in.end(), fmt.Errorf("reading: %w; copy the log again", err)}
+}
+
+func (in *input) torn(what string) error {
+	return &Error{in.end(), fmt.Errorf("%s: %w; copy the log again, or delete its last line", what, ErrTruncated)}
+}
+
+func size(n int64) string {
+	if n%(1<<20) == 0 {
+		return fmt.Sprintf("%d MiB", n>>20)
+	}
+	return fmt.Sprintf("%d bytes", n)
+}
+
+// nextLine is the position of the line that readLine reads next.
+func (in *input) nextLine() Position { return Position{in.name, in.lines + 1, 1} }
+
+// readLine appends the rest of the line to b, without its end.
+func (in *input) readLine(b []byte) ([]byte, error) {
+	for start := len(b); ; {
+		part, err := in.buffered.ReadSlice('\n')
+		if len(b)+len(part) > cap(b) {
+			b = append(make([]byte, 0, 2*len(b)+len(part)), b...) // append alone copies a long line five times
+		}
+		b = append(b, part...)
+		switch {
+		case err == bufio.ErrBufferFull:
+			continue
+		case err != nil && (err != io.EOF || len(b) == start):
+			return b, err
+		}
+		in.lines++
+		return b[:start+len(bytes.TrimRight(b[start:], "\r\n"))], nil
+	}
+}
