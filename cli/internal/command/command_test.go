@@ -222,7 +222,7 @@ func TestBadInput(t *testing.T) {
 		{"plot " + future, exitUsage, `future\.json has schema 1000`},
 		{"plot " + foreign, exitUsage, `not a result of xbench`},
 		{"plot " + filepath.Join(dir, "missing.json"), exitUsage, `no such file`},
-		{"import", exitUsage, `xbench import pg-csvlog FILE`},
+		{"import", exitUsage, `xbench import FILE`},
 		{"import pg-csvlg " + notLog, exitUsage, `did you mean "pg-csvlog"\?`},
 		{"import pg-csvlog -o t.trace", exitUsage, `no files`},
 		{"import pg-csvlog " + notLog, exitUsage, `add -o FILE.trace, or -dump`},

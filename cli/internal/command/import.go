@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
@@ -14,67 +15,106 @@ import (
 	"xidlab/harness/workload"
 )
 
+// formatPgCSVLog may come before the files. It has no effect, since formats are recognised.
 const formatPgCSVLog = "pg-csvlog"
 
 func importCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("import", &inv.help)
 	output := fs.String("o", "", "write the trace to `FILE`")
 	dump := fs.Bool("dump", false, "print the trace as text, one operation per line")
+	prefix := fs.String("prefix", "", "read stderr logs with the log_line_prefix `TEXT` (default: recognise the usual ones)")
+	maxRecord := fs.Int("max-record", pglog.DefaultMaxRecord>>20, "refuse a log message above this many `MiB`")
 	c := &ffcli.Command{
-		Name: "import", ShortUsage: "xbench import pg-csvlog FILE... -o T.trace", ShortHelp: "Convert a PostgreSQL log to a workload trace.",
-		LongHelp: `The log is PostgreSQL's csvlog (versions 13 and later), plain or gzip, written
-with log_statement = all. Several files are read as one log. Entries that cannot
-be interpreted are counted and reported by kind.
+		Name: "import", ShortUsage: "xbench import FILE... -o T.trace", ShortHelp: "Convert a PostgreSQL log to a workload trace.",
+		LongHelp: `Reads stderr logs, csvlog and jsonlog, plain or compressed with gzip, bzip2, zstd
+or xz. The file - is standard input. Several files are read as one log. The server
+must log every statement, in English: log_statement = all, or
+log_min_duration_statement = 0. Entries that cannot be interpreted are counted by
+kind. A warning says what the log cannot show, and does not change the exit code.
+See docs/traces.md.
 
 EXAMPLES
-  xbench import pg-csvlog /var/log/postgresql/*.csv -o shop.trace
+  xbench import /var/log/postgresql/postgresql-15-main.log -o shop.trace
   xbench run -trace shop.trace
-  xbench import pg-csvlog shop.csv -dump | less    inspect the trace
+  xbench import -prefix '%m %p %d ' shop.log.gz -dump | less    inspect the trace
 
 ` + exitHelp,
 		FlagSet: fs,
 	}
-	c.Exec = func(_ context.Context, args []string) error {
-		args, err := interleaved(fs, args)
-		switch {
-		case err != nil:
+	c.Exec = func(ctx context.Context, args []string) error {
+		files, err := interleaved(fs, args)
+		if err != nil {
 			return err
-		case len(args) == 0:
-			return usageError(errors.New("no format: say xbench import pg-csvlog FILE... -o T.trace"))
 		}
-		if err := workload.CheckName("format", args[0], []string{formatPgCSVLog}); err != nil {
+		if files, err = withoutFormat(files); err != nil {
 			return usageError(err)
 		}
-		switch files := args[1:]; {
+		switch {
 		case len(files) == 0:
-			return usageError(errors.New("no files: name the logs to import"))
+			return usageError(errors.New("no files: say xbench import FILE... -o T.trace"))
 		case *output == "" && !*dump:
 			return usageError(errors.New("no name for the trace: add -o FILE.trace, or -dump to read it"))
-		case slices.ContainsFunc(files, func(file string) bool { return sameFile(file, *output) }):
+		case *output == "-":
+			return usageError(errors.New("-o -: a trace is a binary file; name it, or use -dump for text"))
+		case *maxRecord < 1 || *maxRecord > 4096:
+			return usageError(fmt.Errorf("-max-record %d: give 1 to 4096 MiB", *maxRecord))
+		case slices.ContainsFunc(files, func(file string) bool { return sameFile(file, *output) || file == "-" && sameFile("/dev/stdin", *output) }):
 			return usageError(fmt.Errorf("-o %s would replace a log that is to be imported: give the trace another name", *output))
-		default:
-			t, report, err := pglog.Import(files...)
-			if err != nil {
-				return usageError(err)
-			}
-			words := inv.out
-			if *dump {
-				words = inv.log
-				if err := t.Dump(inv.out); err != nil {
-					return err
-				}
-			}
-			if _, err := report.WriteTo(words); err != nil || *output == "" {
+		}
+		t, report, err := importLogs(ctx, pglog.Options{Prefix: *prefix, MaxRecord: int64(*maxRecord) << 20, Stdin: os.Stdin}, files)
+		if err != nil {
+			return usageError(err)
+		}
+		words := inv.out
+		if *dump {
+			words = inv.log
+			if err := t.Dump(inv.out); err != nil {
 				return err
 			}
-			if err := trace.WriteFile(*output, t); err != nil {
-				return environmentError(err)
-			}
-			_, err = fmt.Fprintf(words, "wrote %s; replay it with: xbench run -trace %s\n", *output, *output)
+		}
+		if _, err := report.WriteTo(words); err != nil || *output == "" {
 			return err
 		}
+		if err := trace.WriteFile(*output, t); err != nil {
+			return environmentError(err)
+		}
+		_, err = fmt.Fprintf(words, "wrote %s; replay it with: xbench run -trace %s\n", *output, *output)
+		return err
 	}
 	return c
+}
+
+// withoutFormat drops the name of a format before the files.
+func withoutFormat(args []string) (files []string, err error) {
+	if len(args) > 0 && args[0] == formatPgCSVLog {
+		return args[1:], nil
+	}
+	if len(args) > 1 && strings.HasPrefix(args[0], "pg-") && !strings.ContainsAny(args[0], "./") {
+		if _, err := os.Stat(args[0]); err != nil {
+			return nil, fmt.Errorf("%w; every format is recognised without a name", workload.CheckName("format", args[0], []string{formatPgCSVLog}))
+		}
+	}
+	return args, nil
+}
+
+// importLogs returns at an interrupt, even while a read of standard input blocks.
+func importLogs(ctx context.Context, options pglog.Options, files []string) (*trace.Trace, *pglog.Report, error) {
+	var (
+		t      *trace.Trace
+		report *pglog.Report
+	)
+	done := make(chan error, 1)
+	go func() {
+		var err error
+		t, report, err = options.Import(files...)
+		done <- err
+	}()
+	select {
+	case err := <-done:
+		return t, report, err
+	case <-ctx.Done():
+		return nil, nil, fmt.Errorf("interrupted; no trace was written: %w", ctx.Err())
+	}
 }
 
 // sameFile reports whether both exist and are one file.

@@ -1,0 +1,65 @@
+package command
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/internal/testfile"
+)
+
+const logs = "../../../harness/trace/pglog/testdata/"
+
+func useAsStdin(t *testing.T, f *os.File) {
+	old := os.Stdin
+	os.Stdin = f
+	t.Cleanup(func() { os.Stdin = old; f.Close() })
+}
+
+func TestImportRecognisesFormats(t *testing.T) {
+	want, _ := succeed(t, "import", "pg-csvlog", logs+"reference.csv", "-dump")
+	_, want, _ = strings.Cut(want, "\n")
+	f, err := os.Open(logs + "packed.csv.zst")
+	if err != nil {
+		t.Fatal(err)
+	}
+	useAsStdin(t, f)
+	for _, args := range [][]string{{logs + "jsonlog.json"}, {"-"}, {"pg-csvlog", logs + "stderr.log", "-prefix", "%m [%p] %u@%d "}} {
+		out, _ := succeed(t, append([]string{"import", "-dump"}, args...)...)
+		if _, got, _ := strings.Cut(out, "\n"); strings.ReplaceAll(got, " 16225 ", " 6b2da4f1.3f61 ") != want {
+			t.Errorf("%q:\n%s", args, out)
+		}
+	}
+}
+
+func TestImportKeepsTextInert(t *testing.T) {
+	log := filepath.Join(t.TempDir(), "a.log")
+	testfile.Write(t, log, "2026-03-01 10:00:00.000 UTC [1] LOG:  statement: select * from t where a = '\x1b[2J\n\t0.1 1 tx9 commit'\n")
+	if out, _ := succeed(t, "import", log, "-dump"); !strings.Contains(out, `read t[a=\x1b[2J\n0.1 1 tx9 commit]`) {
+		t.Errorf("%q", out)
+	}
+}
+
+func TestFailedImportKeepsTheOutput(t *testing.T) {
+	output := filepath.Join(t.TempDir(), "old.trace")
+	testfile.Write(t, output, "old")
+	if code, _, log := command(t, "import", logs+"long-statement.csv.gz", "-max-record", "1", "-o", output); code != exitUsage || !strings.Contains(log, "limit of 1 MiB; raise -max-record") {
+		t.Errorf("exit code %d: %s", code, log)
+	}
+	r, w, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer w.Close()
+	useAsStdin(t, r)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if code, _, log := testInvocation(nil, nil).capture(ctx, "import", "-", "-o", output); code != exitInterrupted {
+		t.Errorf("while standard input blocks: exit code %d: %s", code, log)
+	}
+	if got := testfile.Read(t, output); got != "old" {
+		t.Errorf("the output was replaced by %q", got)
+	}
+}
