@@ -22,7 +22,7 @@ func importCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("import", &inv.help)
 	output := fs.String("o", "", "write the trace to `FILE`")
 	dump := fs.Bool("dump", false, "print the trace as text, one operation per line")
-	prefix := fs.String("prefix", "", "read stderr logs with the log_line_prefix `TEXT` (default: recognise the usual ones)")
+	prefix := fs.String("prefix", "", "the log_line_prefix of stderr logs, as `TEXT` (default: recognise the usual ones)")
 	maxRecord := fs.Int("max-record", pglog.DefaultMaxRecord>>20, "refuse a log message above this many `MiB`")
 	c := &ffcli.Command{
 		Name: "import", ShortUsage: "xbench import FILE... -o T.trace", ShortHelp: "Convert a PostgreSQL log to a workload trace.",

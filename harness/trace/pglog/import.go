@@ -95,7 +95,7 @@ func (im *importer) readFile(name string, stdin io.Reader) error {
 	}
 	f, err := os.Open(name)
 	if err != nil {
-		return fmt.Errorf("import: %w", err)
+		return err
 	}
 	defer f.Close()
 	if info, err := f.Stat(); err == nil && info.IsDir() {
@@ -115,7 +115,10 @@ func (im *importer) read(name string, r io.Reader) error {
 	}
 	defer text.Close()
 	im.report.Files++
-	src, logFormat := im.open(name, text)
+	src, logFormat, err := im.open(name, text)
+	if err != nil {
+		return err
+	}
 	file := &logFile{name: name, format: logFormat, from: im.seq, pids: map[string]bool{}}
 	for {
 		e, err := src.next()
@@ -226,7 +229,7 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	case im.labelled.File != "":
 		return nil, nil, &Error{im.labelled, fmt.Errorf("no statements in English: %w", ErrTranslated)}
 	default:
-		return nil, nil, fmt.Errorf("import: %d records: %w", im.report.Records, ErrNoStatements)
+		return nil, nil, fmt.Errorf("%d records: %w", im.report.Records, ErrNoStatements)
 	}
 	connections, err := im.connections()
 	if err != nil {
@@ -246,7 +249,7 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	var xids xidAudit
 	t.Start, t.Ops = time.Unix(0, int64(start)).UTC(), merge(sessions, start, &xids)
 	if err := t.Validate(); err != nil {
-		return nil, nil, fmt.Errorf("import: made an invalid trace, please report this: %w", err)
+		return nil, nil, fmt.Errorf("made an invalid trace, please report this: %w", err)
 	}
 	im.notes.add(SerializableReplay, t.Stats().ByIsolation[trace.Serializable], Position{})
 	im.audit.warn(im.notes)

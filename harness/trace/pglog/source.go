@@ -45,22 +45,26 @@ type source interface {
 	next() (entry, error)
 }
 
+var afterBareCR = regexp.MustCompile(`\r\d{4}-\d\d-\d\d \d\d:`)
+
 var csvStart = regexp.MustCompile(`^("?\d{4}-\d\d-\d\d[ T][\d:.]+ ?[\w+:-]*"?,|"?log_time"?,)`)
 
 // open recognises the format of a file by its first line.
-func (im *importer) open(name string, text io.Reader) (source, logFormat) {
+func (im *importer) open(name string, text io.Reader) (source, logFormat, error) {
 	in := &input{name: name, r: text, line: 1, column: 1, limit: im.maxRecord}
 	in.buffered = bufio.NewReaderSize(in, readAhead)
 	head, _ := in.buffered.Peek(longestPrefix) // a later read returns the error
 	first := bytes.TrimLeft(head, " \r\n")
 	switch {
+	case !bytes.Contains(head, []byte("\n")) && afterBareCR.Match(head):
+		return nil, "", &Error{in.nextLine(), fmt.Errorf("%w log: its lines end in CR alone; convert them with tr '\\r' '\\n'", ErrDamaged)}
 	case im.prefix != nil && im.prefix.pattern.Match(first):
 	case bytes.HasPrefix(first, []byte("{")):
-		return &jsonSource{in: in}, jsonlog
+		return &jsonSource{in: in}, jsonlog, nil
 	case csvStart.Match(first):
-		return newCSVSource(in), csvlog
+		return newCSVSource(in), csvlog, nil
 	}
-	return newStderrSource(in, im.prefix, im.notes), stderrLog
+	return newStderrSource(in, im.prefix, im.notes), stderrLog, nil
 }
 
 const readAhead = 1 << 16

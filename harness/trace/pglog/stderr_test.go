@@ -190,6 +190,7 @@ func TestRefusals(t *testing.T) {
 		{"", at + "[1] LOG:  \xca\xb8: begin\n", ErrTranslated, "lc_messages"},
 		{"", "Mar  1 10:00:00 db postgres[1]: [3-1] LOG:  statement: select 1\n", ErrForeign, "syslog"},
 		{"", at + "[1] LOG listening on 127.0.0.1:6432\n", ErrForeign, "PgBouncer"},
+		{"", strings.ReplaceAll(good+good, "\n", "\r"), ErrDamaged, "CR alone"},
 		{"", good + "\x00\x00", ErrDamaged, "input:2:1: damaged log: it has a NUL byte"},
 		{"", `{"level":"info"}` + "\n", ErrForeign, "session_id"},
 		{"", json + json[:40], ErrTruncated, "input:2:"},
