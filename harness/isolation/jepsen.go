@@ -7,6 +7,9 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
+	"time"
 )
 
 // ReadEDN reads a history as Jepsen writes it, in EDN or JSON: maps of operations, one after
@@ -25,7 +28,8 @@ import (
 // writes 0 is a read of its initial version.
 //
 // Operations are ordered by :time if all have one, then by :index if all have one, then as
-// they stand. An instant that ties with the one before is increased by one. Without
+// they stand. A :time is a number or an RFC 3339 string. An instant is rounded down, and
+// increased by one if it ties with the one before. Without
 // invocations the history knows no real time.
 //
 // Transactions ask for Serializable, as the file does not say. Errors in the contents
@@ -79,6 +83,7 @@ type operation struct {
 // A stamp says when an operation happened.
 type stamp struct {
 	time, index, ordinal int64
+	fraction             float64 // of time
 	hasTime, hasIndex    bool
 }
 
@@ -128,7 +133,7 @@ func (j *jepsen) operation(at position) *operation {
 		case "process":
 			o.process, o.hasProcess, o.named, o.nemesis = t.n, true, t.kind != tokenInt, string(t.name()) == "nemesis"
 		case "time":
-			o.time, o.hasTime = t.instant()
+			o.time, o.fraction, o.hasTime = t.time()
 		case "index":
 			o.index, o.hasIndex = t.instant()
 		}
@@ -139,6 +144,21 @@ func (j *jepsen) operation(at position) *operation {
 // instant returns the value of :time or :index, if it is an integer that leaves room to separate ties.
 func (t token) instant() (int64, bool) {
 	return t.n, t.kind == tokenInt && t.n < Never-math.MaxInt32
+}
+
+// time returns the value of :time: an integer, a number with a fraction, or the Unix time in
+// nanoseconds of an RFC 3339 string.
+func (t token) time() (whole int64, fraction float64, ok bool) {
+	switch t.kind {
+	case tokenOther:
+		f, err := strconv.ParseFloat(strings.TrimSuffix(string(t.text), "M"), 64)
+		return int64(math.Floor(f)), f - math.Floor(f), err == nil && math.Abs(f) < 1<<62
+	case tokenString:
+		at, err := time.Parse(time.RFC3339, strings.Replace(string(t.text), " ", "T", 1))
+		return at.UnixNano(), 0, err == nil && at.Year() > 1900 && at.Year() < 2200
+	}
+	whole, ok = t.instant()
+	return whole, 0, ok
 }
 
 // add takes an invocation or a completion.
@@ -245,11 +265,11 @@ func (j *jepsen) orderEvents() {
 			e.index = e.ordinal
 		}
 		if !timed {
-			e.time = e.index
+			e.time, e.fraction = e.index, 0
 		}
 	}
 	slices.SortFunc(j.events, func(a, b event) int {
-		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.index, b.index), cmp.Compare(a.ordinal, b.ordinal))
+		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.fraction, b.fraction), cmp.Compare(a.index, b.index), cmp.Compare(a.ordinal, b.ordinal))
 	})
 	earliest := int64(math.MinInt64)
 	for i, e := range j.events {

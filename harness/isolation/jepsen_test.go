@@ -65,8 +65,16 @@ func TestEDN(t *testing.T) {
 			`{:type :invoke, :time 0} {:type :ok, :time 0} {:type :invoke, :time 0} {:type :ok, :time 0}`,
 			"T0 at 0 1:\nT1 at 2 3:\n",
 		},
-		"a time that is no integer is not compared with the others": {
-			`{:type :invoke, :time 500, :index 1} {:type :ok, :time 0.5, :index 2} {:type :invoke, :time 700, :index 3} {:type :ok, :time 800, :index 4}`,
+		"fractions order the times of a merged file": {
+			`{:type :invoke, :process 0, :time 1.1} {:type :ok, :process 0, :time 1.9} {:type :invoke, :process 1, :time 1.3} {:type :ok, :process 1, :time 14e-1}`,
+			"T0 at 1 4:\nT1 process 1 at 2 3:\n",
+		},
+		"times as text": {
+			`{:type :invoke, :time #inst "1970-01-01T00:00:00.000001Z"} {:type :ok, :time "1970-01-01 01:00:00.000002+01:00"}`,
+			"T0 at 1000 2000:\n",
+		},
+		"a time that is not understood is not compared with the others": {
+			`{:type :invoke, :time 500, :index 1} {:type :ok, :time :soon, :index 2} {:type :invoke, :time 700, :index 3} {:type :ok, :time 800, :index 4}`,
 			"T0 at 1 2:\nT1 at 3 4:\n",
 		},
 		"a 0 that nobody writes is the initial version": {
