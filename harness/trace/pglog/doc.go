@@ -44,9 +44,10 @@
 // Every statement that reads or writes takes a snapshot, as package trace says.
 // Reads and writes name the table and, if the statement has one table and its
 // WHERE is a conjunction with an equality between a column and a literal, that
-// column and value (the alphabetically first such column); otherwise the whole
-// table. An INSERT shows no equality: it writes "the table". SELECT FOR UPDATE
-// and its kin draw an xid, as on the server, and count as writes.
+// column and value; otherwise the whole table. Of several such columns, id is
+// preferred, then names that end in id or key, then those that are not boolean,
+// each in alphabetical order. An INSERT shows no equality: it writes "the table".
+// SELECT FOR UPDATE and its kin draw an xid, as on the server, and count as writes.
 //
 // A single-row autocommit write is an INSERT of one VALUES row outside any
 // block, without ON CONFLICT and without a subquery. An UPDATE or DELETE is

@@ -47,7 +47,7 @@ func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 	im.maxRecord = cmp.Or(o.MaxRecord, im.maxRecord)
 	if o.Prefix != "" {
 		var err error
-		if im.prefix, err = compilePrefix(o.Prefix, `.*?`); err != nil {
+		if im.prefixes, err = givenPrefixes(o.Prefix); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -60,7 +60,7 @@ func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 }
 
 type importer struct {
-	prefix    *prefix // given by the user, or nil
+	prefixes  []*prefix // of Options.Prefix, or nil
 	maxRecord int64
 
 	report    Report
@@ -155,7 +155,9 @@ func (im *importer) add(e *entry, file *logFile) error {
 	}
 	switch {
 	case e.severity == "LOG" && e.context == "" && hasAnyPrefix(e.message, restarts):
-		im.restarts = append(im.restarts, r)
+		if im.restarts = append(im.restarts, r); hasAnyPrefix(e.message, crashes) {
+			im.notes.add(Crash, 1, r.pos)
+		}
 		fallthrough
 	case e.backend != "" && e.backend != "client backend" && e.backend != "not initialized":
 		im.notes.add(OtherBackend, 1, r.pos)

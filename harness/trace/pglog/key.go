@@ -1,21 +1,25 @@
 package pglog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
 
-// keyIn returns the key that a condition fixes, "column=value", or "".
-func keyIn(cond string, params map[string]string) string {
+// keyIn returns the key that a condition fixes, "column=value", or "". It looks into
+// at most nesting levels of parentheses for further conjunctions.
+func keyIn(cond string, params map[string]string, nesting int) string {
 	lx := lexer{s: cond}
 	key, start, depth, between := "", 0, 0, false
 	for more := true; more; {
 		end := lx.i
 		var t token
 		switch t, more = lx.next(); {
-		case t.is("("):
+		case t.is("."):
+			lx.next() // a column may be called case or end
+		case t.is("(") || t.is("[") || t.is("case"):
 			depth++
-		case t.is(")"):
+		case t.is(")") || t.is("]") || t.is("end"):
 			depth--
 		case depth > 0 && more:
 		case t.is("or"):
@@ -25,13 +29,43 @@ func keyIn(cond string, params map[string]string) string {
 		case t.is("and") && between:
 			between = false
 		case t.is("and") || !more:
-			if k := equality(cond[start:end], params); k != "" && (key == "" || k < key) {
+			k := equality(cond[start:end], params)
+			if k == "" && nesting > 0 {
+				k = keyIn(inside(cond[start:end]), params, nesting-1)
+			}
+			if k != "" && (key == "" || cmp.Or(cmp.Compare(rank(k), rank(key)), strings.Compare(k, key)) < 0) {
 				key = k
 			}
 			start = lx.i
 		}
 	}
 	return key
+}
+
+// rank is low for a key that is likely to identify a row. The log shows no primary keys.
+func rank(key string) int {
+	switch column, value, _ := strings.Cut(strings.ToLower(key), "="); {
+	case value == "true" || value == "false" || value == "t" || value == "f":
+		return 3
+	case column == "id":
+		return 0
+	case strings.HasSuffix(column, "id") || strings.HasSuffix(column, "key"):
+		return 1
+	}
+	return 2
+}
+
+// inside returns what is in the parentheses around all of expr, or "".
+func inside(expr string) string {
+	lx := lexer{s: expr}
+	first := lx
+	if !first.accept("(") {
+		return ""
+	}
+	if lx.skipGroup(); lx.i <= first.i || !lx.peek().is("") {
+		return ""
+	}
+	return expr[first.i : lx.i-1]
 }
 
 // equality returns the key of "column = literal" or "literal = column".

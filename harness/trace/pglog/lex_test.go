@@ -81,6 +81,12 @@ func TestUnderstand(t *testing.T) {
 		{"select a from t where (a = 1) or (b = 2)", "r t"},
 		{"select a from t where (a = 1 or b = 2) and c = true", "r t[c=true]"},
 		{"select a from t where (a = 1) and (b = 2)", "r t[a=1]"},
+		{`select a from t where ("t"."v" = 1 and (w > 0 and "t"."id" = 2))`, "r t[id=2]"},
+		{"select a from t where active = true and name = 'x'", "r t[name=x]"},
+		{"select a from t where deleted = 0 and user_id = 7", "r t[user_id=7]"},
+		{"select a from t where case when a > 0 and id = 2 and a < 9 then false else true end", "r t"},
+		{"select a from t where t.end > 0 and not (a and id = 1 and b)", "r t"},
+		{"select a from t where (a = 1 and b = 2) is not true", "r t"},
 		{"select a, (select 1) from t where a = 1", "r t"},
 		{"select a from t, f(1) where a = 1", "r t"},
 		{"update t set b = 2 where a = 1", "w t[a=1]"},
@@ -107,6 +113,8 @@ func TestUnderstand(t *testing.T) {
 		{"explain analyze verbose select * from t", "r t"},
 		// Row locks draw an xid.
 		{"select * from t where a = 1 for no key update", "w t[a=1]"},
+		{"select * from t join s.u as x on true, v for update of x, v nowait", "r t w s.u w v"},
+		{"select * from t, (select * from u) x for update of x", "w t w u"},
 		{"select * from t for share", "w t"},
 		// Inserts.
 		{"insert into t (a) values (1)", "w t single"},
@@ -149,8 +157,9 @@ func TestSleeps(t *testing.T) {
 func TestParameters(t *testing.T) {
 	for in, want := range map[string]string{
 		"parameters: $1 = '5', $2 = NULL, $3 = 'a'', $9 = ''b'": "map[$1:5 $3:a', $9 = 'b]",
-		"Parameters: $1 = '5": "map[]",
-		"prepare: $1 = '5'":   "map[]",
+		"Parameters: $1 = '5":       "map[]",
+		"parameters: $1 = '123...'": "map[]",
+		"prepare: $1 = '5'":         "map[]",
 	} {
 		if got := fmt.Sprint(parameters(in)); got != want {
 			t.Errorf("%q: got %s, want %s", in, got, want)

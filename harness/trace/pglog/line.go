@@ -263,6 +263,8 @@ func (s *session) interpret(l *line) {
 		limit = max(s.now, l.done.at)
 	} else if l.next != nil {
 		limit = max(s.now, l.next.at-l.next.took)
+	} else if restart := s.im.restartAfter(l.seq); restart != nil {
+		limit = max(s.now, restart.at)
 	}
 	for k, st := range run {
 		s.im.audit.count(l, st)

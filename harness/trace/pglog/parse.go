@@ -147,7 +147,8 @@ func parameters(detail string) map[string]string {
 		if !ok || !ok2 || !ok3 || name.kind != param || !eq.is("=") {
 			return params
 		}
-		if value.kind == str && !lx.unterminated {
+		// log_parameter_max_length ends a value with dots.
+		if value.kind == str && !lx.unterminated && !strings.HasSuffix(value.text, "...") {
 			params[name.text] = value.text
 		}
 		if !lx.accept(",") || len(params) == mostParameters {

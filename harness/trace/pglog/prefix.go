@@ -40,7 +40,7 @@ var knownPrefixes = sync.OnceValue(func() (known []*prefix) {
 	}
 	for _, setting := range settings {
 		// A wrong guess must not take more text for the name, and so split one database.
-		p, err := compilePrefix(setting, `[^\s/@,=:()\[\]]*|\[unknown\]`)
+		p, err := compilePrefix(setting, `[^:]*?`, `[^\s/@,=:()\[\]]*|\[unknown\]`)
 		if err != nil {
 			panic(err)
 		}
@@ -64,8 +64,21 @@ var escapePatterns = map[byte]string{
 
 var escapeSyntax = regexp.MustCompile(`%(-?\d*)(.?)|[^%]+`)
 
-// compilePrefix compiles a value of log_line_prefix. database is the pattern of %d.
-func compilePrefix(setting, database string) (*prefix, error) {
+// givenPrefixes compiles a user's prefix twice. Names of users and databases have spaces
+// only if the line matches in no other way, because those of applications often do.
+func givenPrefixes(setting string) (given []*prefix, err error) {
+	for _, name := range []string{`\S*?`, `.*?`} {
+		p, err := compilePrefix(setting, name, name)
+		if err != nil {
+			return nil, err
+		}
+		given = append(given, p)
+	}
+	return given, nil
+}
+
+// compilePrefix compiles a value of log_line_prefix, with the patterns for %u and %d.
+func compilePrefix(setting, user, database string) (*prefix, error) {
 	p := &prefix{setting: setting}
 	pattern, closing := "^", ""
 	for _, m := range escapeSyntax.FindAllStringSubmatch(strings.ToValidUTF8(setting, "\ufffd"), -1) {
@@ -82,7 +95,7 @@ func compilePrefix(setting, database string) (*prefix, error) {
 			case escape == 'd':
 				field = database
 			case escape == 'u':
-				field = `[^:]*?`
+				field = user
 			case !ok:
 				continue // as the server does
 			}

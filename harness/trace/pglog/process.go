@@ -81,6 +81,11 @@ func (im *importer) connections() ([]connection, error) {
 	var all []connection
 	for _, p := range im.processes {
 		adjust(p.records)
+		for i := 1; i < len(p.records); i++ {
+			if r := &p.records[i]; (p.byPid || r.line == 0) && r.at < p.records[i-1].at {
+				im.notes.add(Disorder, 1, r.pos)
+			}
+		}
 		n := 0
 		for recs := p.records; len(recs) > 0; {
 			c := connection{name: p.name, records: recs}

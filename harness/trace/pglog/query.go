@@ -1,7 +1,6 @@
 package pglog
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +13,7 @@ import (
 // reads and writes, at any depth, and narrows them to a key where the statement
 // is simple enough. What it cannot tell it makes larger: the whole table.
 func query(st *stmt, first, sql string, params map[string]string) {
-	sc := scanner{lexer: lexer{s: sql}, levels: []level{{}}, reads: tables{}, writes: tables{}}
+	sc := scanner{lexer: lexer{s: sql}, levels: []level{{}}, params: params, reads: tables{}, writes: tables{}}
 	sc.last = [2]token{{kind: punct}, {kind: punct}}
 	for sc.step() {
 	}
@@ -22,18 +21,23 @@ func query(st *stmt, first, sql string, params map[string]string) {
 		delete(sc.reads, name)
 	}
 	if sc.locks { // select … for update
-		maps.Copy(sc.writes, sc.reads)
-		clear(sc.reads)
+		sc.locked = sc.reads
+	}
+	for name := range sc.locked {
+		if sc.reads[name] {
+			sc.writes[name] = true
+			delete(sc.reads, name)
+		}
 	}
 	key, n := "", len(sc.reads)+len(sc.writes)
 	// Only in a statement of one part does WHERE speak of its table.
 	simple := first == "select" && sc.selects == 1 || (first == "update" || first == "delete") && sc.selects == 0
 	if n == 1 && sc.named == 1 && simple && !sc.derived {
-		key = keyIn(sc.where, params)
+		key = keyIn(sc.where, params, 4)
 	}
 	st.reads, st.writes = sc.reads.objects(key), sc.writes.objects(key)
 	st.singleRow = first == "insert" && len(sc.reads) == 0 && len(sc.writes) == 1 && sc.rows == 1 && !sc.upsert
-	st.calls, st.sleep = sc.calls && n == 0, sc.sleep
+	st.calls, st.sleep, st.iso = sc.calls && n == 0, sc.sleep, sc.setting
 }
 
 type tables map[string]bool
@@ -53,11 +57,16 @@ type scanner struct {
 	last   [2]token // the latest first
 	levels []level
 
+	params map[string]string
+
 	reads, writes, ctes tables
+	locked              tables // by FOR UPDATE OF
+	aliases             []alias
+	setting             isolation // by set_config
 
 	named   int // how often a table was named
 	selects int
-	locks   bool // FOR UPDATE and its kin
+	locks   bool // FOR UPDATE and its kin, of every table
 	derived bool // there are rows that come from no table: a function, VALUES
 	with    bool
 	using   bool   // DELETE or MERGE, whose USING names tables
@@ -71,6 +80,8 @@ type scanner struct {
 	rows             int // of VALUES
 	upsert, hasWhere bool
 }
+
+type alias struct{ name, table string }
 
 type level struct {
 	name     string // before the parenthesis
@@ -178,7 +189,7 @@ func (sc *scanner) keyword(t token) token {
 	case "update", "share":
 		switch {
 		case prev.is("for") || prev.is("key"):
-			sc.locks = true
+			sc.lock()
 		case t.text == "update" && !prev.is("do") && !prev.is("on") && !prev.is("then"):
 			return sc.write(t)
 		}
@@ -198,9 +209,15 @@ func (sc *scanner) open(prev token) {
 	}
 	sc.levels = append(sc.levels, level{name: prev.text, function: prev.kind == word && slices.Contains(fromFunctions, prev.text)})
 	sc.calls = sc.calls || !strings.HasPrefix(prev.text, "pg_") && !slices.Contains(inert, prev.text) && !sc.last[1].is("as")
-	if prev.text != "pg_sleep" {
-		return
+	switch prev.text[strings.LastIndex(prev.text, ".")+1:] {
+	case "set_config":
+		sc.setConfig()
+	case "pg_sleep":
+		sc.addSleep()
 	}
+}
+
+func (sc *scanner) addSleep() {
 	if ts := sc.head(2); len(ts) == 2 && ts[0].kind == number && ts[1].is(")") {
 		const longest = 1e6 // seconds
 		if s, err := strconv.ParseFloat(ts[0].text, 64); err == nil && s > 0 && s+sc.sleep.Seconds() < longest {
@@ -227,6 +244,42 @@ func (sc *scanner) cte(prev token) {
 	}
 }
 
+const mostAliases = 128
+
+// lock reads what follows FOR UPDATE. A name that is no table's locks them all.
+func (sc *scanner) lock() {
+	if !sc.accept("of") {
+		sc.locks = true
+		return
+	}
+	if sc.locked == nil {
+		sc.locked = tables{}
+	}
+	for more := true; more; more = sc.accept(",") {
+		t, _ := sc.next()
+		if i := slices.IndexFunc(sc.aliases, func(a alias) bool { return a.name == t.text }); i >= 0 {
+			sc.locked[sc.aliases[i].table] = true
+		} else {
+			sc.locks = true
+		}
+	}
+}
+
+// setConfig reads the arguments of set_config, if they set the session's default isolation.
+func (sc *scanner) setConfig() {
+	ts := sc.head(6)
+	if len(ts) < 6 || !ts[5].is(")") {
+		return
+	}
+	argument := func(i int) string {
+		value, _ := literal(ts[2*i:2*i+1], sc.params)
+		return strings.ToLower(value)
+	}
+	if local := argument(2); argument(0) == "default_transaction_isolation" && (local == "false" || local == "f") {
+		sc.setting.level, sc.setting.set = isolationNamed(argument(1))
+	}
+}
+
 func (sc *scanner) read(t token) token {
 	name, ok := tableName(&sc.lexer)
 	switch {
@@ -237,6 +290,11 @@ func (sc *scanner) read(t token) token {
 	default:
 		sc.reads[name] = true
 		sc.named++
+		if len(sc.aliases) < mostAliases {
+			ahead := sc.lexer
+			ahead.accept("as")
+			sc.aliases = append(sc.aliases, alias{ahead.peek().text, name}, alias{name[strings.LastIndex(name, ".")+1:], name})
+		}
 	}
 	return token{ident, name}
 }

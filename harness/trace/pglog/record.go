@@ -110,8 +110,9 @@ var (
 	labelledStatement = regexp.MustCompile(`(?i)^[^\n]{0,80}: (select|begin|insert|update|delete|commit)\b`)
 
 	sessionEnds = []string{"disconnection: ", "unexpected EOF on client connection", "could not receive data from client"}
+	crashes     = []string{"terminating any other active server processes", "received immediate shutdown request", "database system was interrupted"}
 	// The server stops or starts, so all sessions have ended.
-	restarts = []string{"terminating any other active server processes", "database system is shut down", "database system is ready to accept", "starting PostgreSQL "}
+	restarts = append([]string{"database system is shut down", "database system is ready to accept", "starting PostgreSQL "}, crashes...)
 )
 
 func hasAnyPrefix(s string, prefixes []string) bool {
@@ -135,7 +136,7 @@ func (im *importer) interpret(r *record, e *entry, p *process) (note Kind, err e
 		err := im.failure(r, e, p)
 		p.prepared = nil
 		return "", err
-	case e.severity != "LOG":
+	case e.severity != "LOG", e.context != "", e.statement != "": // or a function's RAISE LOG
 	case strings.HasPrefix(message, "connection received: "):
 		r.kind = rConnect
 	case strings.HasPrefix(message, "duration: "):

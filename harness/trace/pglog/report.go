@@ -63,14 +63,16 @@ const (
 	NoXids               Kind = "statements without %v or %x in log_line_prefix; the log cannot show functions that write, writes that match no row, pipelines or missing transactions"
 	NoDatabase           Kind = "sessions without %d in log_line_prefix, taken to use one database"
 	CoarseTimes          Kind = "statements timed in whole seconds, so their pacing is lost; use %m in log_line_prefix instead of %t"
+	Crash                Kind = "messages show a crash of the server; autocommit statements that were running then are replayed as commits"
+	Disorder             Kind = "times a process's clock runs backwards; unless the server's clock was set, files were joined in the wrong order: name them as arguments instead"
 	OtherOutput          Kind = "lines are no message of the server, left out"
 	UnendedLine          Kind = "files end inside a line, which may be cut off; it is read as it stands"
 )
 
 var warnings = []Kind{
 	UnloggedControl, UnloggedTransactions, OnlyWrites, OnlySlow, UnseenXids, SurplusXids, FunctionCall, RoutineCommit,
-	UnseenIsolation, NoXids, NoDatabase, CoarseTimes, OtherOutput, UnendedLine,
-	NotUnderstood, OpaqueBody, TwoPhase, AmbiguousError, ZoneChange, MissingLines,
+	UnseenIsolation, NoXids, NoDatabase, CoarseTimes, Crash, Disorder, OtherOutput, UnendedLine,
+	NotUnderstood, OpaqueBody, TwoPhase, AmbiguousError, ZoneChange, MissingLines, MissingError,
 }
 
 // Warning reports whether the trace may differ from what the server did, where k was counted.

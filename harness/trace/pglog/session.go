@@ -217,6 +217,9 @@ func (s *session) fail() {
 func (s *session) query(st *stmt, draws bool) {
 	s.ensureOpen()
 	s.lastUsed = len(s.levels) - 1
+	if st.iso.set {
+		s.setting = st.iso.level
+	}
 	if s.iso == trace.ReadCommitted || !s.snapshot {
 		s.emit(trace.Op{Kind: trace.Snapshot})
 		s.snapshot = true

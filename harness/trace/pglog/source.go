@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 )
 
 // An entry is one message of the server, in any format. Fields that the format or
@@ -58,13 +59,13 @@ func (im *importer) open(name string, text io.Reader) (source, logFormat, error)
 	switch {
 	case !bytes.Contains(head, []byte("\n")) && afterBareCR.Match(head):
 		return nil, "", &Error{in.nextLine(), fmt.Errorf("%w log: its lines end in CR alone; convert them with tr '\\r' '\\n'", ErrDamaged)}
-	case im.prefix != nil && im.prefix.pattern.Match(first):
+	case slices.ContainsFunc(im.prefixes, func(p *prefix) bool { return p.pattern.Match(first) }):
 	case bytes.HasPrefix(first, []byte("{")):
 		return &jsonSource{in: in}, jsonlog, nil
 	case csvStart.Match(first):
 		return newCSVSource(in), csvlog, nil
 	}
-	return newStderrSource(in, im.prefix, im.notes), stderrLog, nil
+	return newStderrSource(in, im.prefixes, im.notes), stderrLog, nil
 }
 
 const readAhead = 1 << 16

@@ -16,7 +16,7 @@ import (
 // lines, which start with a tab, and further such lines for DETAIL, STATEMENT and so on.
 type stderrSource struct {
 	in       *input
-	prefixes []*prefix // the one that matched last is first
+	prefixes []*prefix // unless given, the one that matched last is first
 	given    bool      // by the user
 	notes    notes
 	text     []byte
@@ -26,9 +26,9 @@ type stderrSource struct {
 	aheadLength int   // 0: not parsed yet, or no match
 }
 
-func newStderrSource(in *input, given *prefix, ns notes) *stderrSource {
+func newStderrSource(in *input, given []*prefix, ns notes) *stderrSource {
 	if given != nil {
-		return &stderrSource{in: in, prefixes: []*prefix{given}, given: true, notes: ns}
+		return &stderrSource{in: in, prefixes: given, given: true, notes: ns}
 	}
 	return &stderrSource{in: in, prefixes: slices.Clone(knownPrefixes()), notes: ns}
 }
@@ -106,7 +106,9 @@ func (s *stderrSource) peek() bool {
 	}
 	for i, p := range s.prefixes {
 		if s.ahead, s.aheadLength = p.parse(line); s.aheadLength > 0 {
-			s.prefixes[0], s.prefixes[i] = p, s.prefixes[0]
+			if !s.given {
+				s.prefixes[0], s.prefixes[i] = p, s.prefixes[0]
+			}
 			s.ahead.pos, s.matched = s.in.nextLine(), true
 			return true
 		}

@@ -33,11 +33,12 @@ func TestPrefixes(t *testing.T) {
 		{"", at + " [PID]: [1-1] user=app,db=DB,app=PostgreSQL JDBC Driver,client=[local] "},
 		{"", at + " [PID]: db=DB,user=app,app=IDE - SQL: x,client=::1 "},
 		{"%n|%-6p|%10d|%%%z ", "1772355600.250|PID    |      DB|% "},
+		{"%m [%p] %a %u %d %x ", at + " [PID] JDBC Driver 4 app DB 0 "},
 		{"%m,%p,%d,", at + ",PID,DB,"},
 		{"{%d} %c %t", "{DB} 6b2da4f1.PID 2026-03-01 10:00:00 CET "},
 	} {
 		line := func(pid, database string) string {
-			return strings.NewReplacer("PID", pid, "@DB", "@"+database, "=DB", "="+database, "DB|", database+"|", "DB,", database+",", "{DB", "{"+database).Replace(c.start) +
+			return strings.NewReplacer("PID", pid, "@DB", "@"+database, "=DB", "="+database, "DB|", database+"|", "DB,", database+",", "{DB", "{"+database, " DB 0", " "+database+" 0").Replace(c.start) +
 				"LOG:  statement: insert into t\n\tvalues (1)\n"
 		}
 		got, err := importWith(Options{Prefix: c.given}, line("11", "shop")+line("12", "crm"))
@@ -73,7 +74,24 @@ func TestStderrLogs(t *testing.T) {
 		},
 		"a crash ends every session": {
 			stderrOf(sql(1, "begin"), "9 LOG: terminating any other active server processes", sql(1, "select 1")),
-			expectation{"1/1/0", nil, []string{"0.001 rollback"}},
+			expectation{"1/1/0", []Kind{Crash}, []string{"0.001 rollback"}},
+		},
+		"no sleep outlasts the server": {
+			stderrOf(sql(1, "begin"), sql(1, "select pg_sleep(30)"), "9 LOG: received immediate shutdown request"),
+			expectation{"0/1/0", []Kind{Crash}, []string{"0.002 rollback"}},
+		},
+		"files joined newest first": {
+			strings.Replace(stderrOf(sql(1, "commit")), ".000", ".900", 1) + stderrOf(sql(1, "begin")),
+			expectation{"0/1/0", []Kind{Disorder}, nil},
+		},
+		"a function logs what looks like a statement": {
+			stderrOf(sql(1, "select 1"), sql(1, "delete from t"), "1 CONTEXT: PL/pgSQL function f() line 1 at RAISE"),
+			expectation{"1/0/0", nil, nil},
+		},
+		"set_config": {
+			stderrOf(sql(1, "select pg_catalog.set_config('default_transaction_isolation', 'repeatable read', false)"),
+				sql(1, "select set_config('default_transaction_isolation', 'serializable', true)"), sql(1, "select 1")),
+			expectation{"3/0/0", nil, []string{"0 begin read committed", "0.002 begin repeatable read"}},
 		},
 		"a session is killed before the COMMIT on its line": {
 			stderrOf(sql(1, "begin; select pg_sleep(9); commit"), "1 FATAL: terminating connection due to administrator command", "1 STATEMENT: begin; select pg_sleep(9); commit"),

@@ -22,7 +22,7 @@ type action struct {
 	// singleRow: an INSERT of one VALUES row that reads nothing.
 	singleRow bool
 	calls     bool      // a query without tables calls a function that may write
-	iso       isolation // of begin and the settings
+	iso       isolation // of begin and the settings, and of a query with set_config
 	name      string    // of a savepoint or a prepared transaction
 	chain     bool      // COMMIT or ROLLBACK AND CHAIN
 	sleep     time.Duration
