@@ -58,7 +58,9 @@ EXAMPLES
 			return usageError(errors.New("-o -: a trace is a binary file; name it, or use -dump for text"))
 		case *maxRecord < 1 || *maxRecord > 4096:
 			return usageError(fmt.Errorf("-max-record %d: give 1 to 4096 MiB", *maxRecord))
-		case slices.ContainsFunc(files, func(file string) bool { return sameFile(file, *output) || file == "-" && sameFile("/dev/stdin", *output) }):
+		case slices.ContainsFunc(files, func(file string) bool {
+			return sameFile(file, *output) || file == "-" && sameFile("/dev/stdin", *output)
+		}):
 			return usageError(fmt.Errorf("-o %s would replace a log that is to be imported: give the trace another name", *output))
 		}
 		t, report, err := importLogs(ctx, pglog.Options{Prefix: *prefix, MaxRecord: int64(*maxRecord) << 20, Stdin: os.Stdin}, files)
