@@ -54,8 +54,6 @@ EXAMPLES
 			return usageError(errors.New("no files: say xbench import FILE... -o T.trace"))
 		case *output == "" && !*dump:
 			return usageError(errors.New("no name for the trace: add -o FILE.trace, or -dump to read it"))
-		case *output == "-":
-			return usageError(errors.New("-o -: a trace is a binary file; name it, or use -dump for text"))
 		case *maxRecord < 1 || *maxRecord > 4096:
 			return usageError(fmt.Errorf("-max-record %d: give 1 to 4096 MiB", *maxRecord))
 		case slices.ContainsFunc(files, func(file string) bool {

@@ -34,6 +34,17 @@ func TestImportRecognisesFormats(t *testing.T) {
 	}
 }
 
+// In the release, -o - names a file.
+func TestImportToFileNamedDash(t *testing.T) {
+	log := testfile.Read(t, logs+"reference.csv")
+	t.Chdir(t.TempDir())
+	testfile.Write(t, "a.csv", log)
+	succeed(t, "import", "pg-csvlog", "a.csv", "-o", "-")
+	if !strings.HasPrefix(testfile.Read(t, "-"), "xidtrace") {
+		t.Error("the file - is no trace")
+	}
+}
+
 func TestImportKeepsTextInert(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "a.log")
 	testfile.Write(t, log, "2026-03-01 10:00:00.000 UTC [1] LOG:  statement: select * from t where a = '\x1b[2J\n\t0.1 1 tx9 commit'\n")
