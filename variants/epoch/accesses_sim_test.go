@@ -31,7 +31,7 @@ func TestAccesses(t *testing.T) {
 		{"AllocateCommitted", 64, func(m *Manager, s core.Snapshot) { m.AllocateCommitted() }, "1 updates, 1 stores, 3 reads"},
 		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "2 updates, 1 stores, 6 reads"},
 		{"OldestActive", 64, func(m *Manager, s core.Snapshot) { m.OldestActive() }, "0 updates, 0 stores, 5 reads"},
-		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "2 updates, 2 stores, 12 reads"},
+		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "3 updates, 1 stores, 12 reads"},
 	} {
 		execution := sched.Replay(func() []func() {
 			m := With(Options{Block: c.block})

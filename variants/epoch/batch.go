@@ -75,7 +75,7 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 				return n
 			}
 			if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-				if x == p.owner || !d.hides(w, p.at) || s.retired.Load() {
+				if x == p.owner || !d.hides(x, w, p.at) || s.retired.Load() {
 					return n
 				}
 				visible[n] = false

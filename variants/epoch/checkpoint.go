@@ -9,7 +9,8 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 	if excluded, err := d.excluded(high, at); err == nil {
 		return high, excluded
 	}
-	defer m.keepWords().number.Store(free)
+	m.keeping.Add(1) // before the capture: see retire
+	defer m.keeping.Add(-1)
 	d, high, at = m.capture()
 	return high, d.excludedKept(high, at)
 }
@@ -19,7 +20,8 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.OldestRequired()
 	if m.recycle {
-		defer m.keepWords().number.Store(free)
+		m.keeping.Add(1) // before the capture: see retire
+		defer m.keeping.Add(-1)
 	}
 	d, high, at, cutoff := m.captureCutoff()
 	return high, d.excludedKept(high, at), cutoff
@@ -37,15 +39,6 @@ func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutof
 			return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
 		}
 	}
-}
-
-// keepWords returns a slot that keeps the words of every later snapshot (I7) until the
-// caller frees it. It announces a guard that has ended, so no prune is deferred for it.
-func (m *Manager) keepWords() *slot {
-	s := m.guards.acquire()
-	ended := s.uses.Add(1) - 1
-	s.number.Store(m.clock.now()<<1 | ended&1)
-	return s
 }
 
 // excludedKept is excluded, for a snapshot that cannot become too old.

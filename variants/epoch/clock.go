@@ -73,11 +73,8 @@ func (c *logicalClock) present() uint64 {
 }
 
 // fence returns a number that separates: whatever was captured or drawn before
-// has at most this number, whatever is captured or drawn after has more, and sees what
-// the caller has written before, also plainly. For that the clock must not be read
-// before: if somebody else moves it on, there are snapshots above t by then.
+// has at most this number, whatever is captured or drawn after has more.
 func (c *logicalClock) fence() uint64 {
-	c.word.CompareAndSwap(0, 0) // a barrier for plain stores; the word is never 0
 	t := c.capture()
 	c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
 	return t

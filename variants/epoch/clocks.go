@@ -61,7 +61,7 @@ func (c *clock) capture() uint64 { return c.either((*logicalClock).capture, (*ha
 func (c *clock) draw() uint64    { return c.either((*logicalClock).draw, (*hardwareClock).draw) }
 func (c *clock) now() uint64     { return c.either((*logicalClock).now, (*hardwareClock).draw) }
 func (c *clock) present() uint64 { return c.either((*logicalClock).present, (*hardwareClock).capture) }
-func (c *clock) fence() uint64   { return c.either((*logicalClock).fence, (*hardwareClock).fence) }
+func (c *clock) fence() uint64   { return c.either((*logicalClock).fence, (*hardwareClock).capture) }
 
 func (c *clock) either(logical func(*logicalClock) uint64, hardware func(*hardwareClock) uint64) uint64 {
 	if c.isHardware {

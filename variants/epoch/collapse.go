@@ -1,10 +1,7 @@
 package epoch
 
 import (
-	"slices"
-
 	"xidlab/core"
-	"xidlab/internal/invariants"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -14,171 +11,131 @@ import (
 // matter what is still open below. If it has to wait for guards, and they go on for
 // long, its words are put into a frame in the meantime, which changes no answer.
 //
-// A scan is how far a segment has been looked at: so looking again costs nothing
-// much while the same xid is undecided, or the same number too large.
+// A scan is how far compactions have read a segment, so that the next one starts at the word
+// that stopped the last. They share it, and any value that one of them stores is right.
 type scan struct {
-	decided int      // so many of its words are
-	max     uint64   // the largest number among these, but for what prunes have written since
-	aborts  bool     // there are some
-	filled  core.Xid // the words of gaps below it are decided
+	progress atomic.Uint64 // twice the number of decided words, plus 1 if one is aborted
+	max      atomic.Uint64 // at least their largest CSN, but for what sweeps have written since
+	filled   atomic.Uint64 // the words of gaps below this xid are decided
 }
 
-// effort is what one trim may spend: a unit for each word that it loads, and look
-// for each segment; or again for one that stays in a frame, of which thousands may wait
-// for one guard. What has been kept back for long is given up over several.
-const (
-	effort = 1 << 17
-	look   = 64
-	again  = 512
-)
-
-// collect is called once in a segment, by the Begin that makes the next one, and
-// collapses what it can.
-func (m *Manager) collect() {
-	if m.turn.TryLock() { // whoever has the turn may do it next time
-		m.guards.age(1 + 1<<m.shift/slotCost)
-		m.trim()
-		m.turn.Unlock()
-	}
+func (s *scan) load() (decided int, aborts bool) {
+	p := s.progress.Load()
+	return int(p >> 1), p&1 != 0
 }
 
-// slotCost is how many xids pay for one slot that a rebuild of the guard index reads.
-const slotCost = 8
-
-// trim installs a directory whose settled mark is as far as it can be, with
-// segments collapsed. Caller has the turn. What they were stays reachable from
-// older snapshots, unless it is reused.
-func (m *Manager) trim() {
-	// I7: the clock before the slots, as for a horizon. RetainSnapshot, which
-	// could add an older guard, waits for its turn.
-	n := m.guards.oldest(m.clock.now())
-	u, d := m.upkeep.Write(), m.dir.Load()
-	changes, lost := d.collapse(u, n)
-	lost = max(lost, d.gapsUpTo(n))
-	if lost > m.collapsed.Load() {
-		m.collapsed.Store(lost) // before anybody misses it
+func (s *scan) store(decided int, aborts bool, newest uint64) {
+	raiseTo(&s.max, newest) // before progress, which readers load first
+	p := uint64(decided) << 1
+	if aborts {
+		p |= 1
 	}
-	if invariants.Enabled {
-		m.checkGuards(lost)
-	}
-	var old []*segment // whose words are given up
-	for _, c := range changes {
-		if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
-			old = append(old, s)
-			m.cached(s.first).CompareAndSwap(s, nil)
-		}
-	}
-	m.update(func(d *directory) {
-		before := d.settled
-		d.replace(changes)
-		d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		d.closeGaps(n)
-		u.gapsLeft = d.gapCount()
-		if invariants.Enabled && d.settled < before {
-			panic("epoch: the settled mark falls")
-		}
-	})
-	m.countTrim(d, changes)
-	m.retire(old)
+	s.progress.Store(p)
 }
 
-// collapse returns the changes that collapse what can be at number n, ascending, and the
-// largest number that is lost by it. It looks at all the newest segments, and
-// goes round among the older ones.
-func (d *directory) collapse(u *upkeep, n uint64) (changes []change, lost uint64) {
-	budget := effort
-	try := func(i uint64, s *segment) {
-		if !s.unfinal() {
-			return
-		}
-		o, at, cost := d.outcomeOf(s, core.Xid(i<<d.shift), n)
-		budget -= cost
-		switch {
-		case o == s.outcome:
-			return
-		case o.frame == nil && o.aborted.empty() && o.sentences == nil:
-			s = nil
-		default:
-			s = &segment{outcome: o}
-		}
-		changes, lost = append(changes, change{i, s}), max(lost, at)
-	}
-	for i, s := range d.newest {
-		if s != nil {
-			try(d.base+uint64(i), s)
-		}
-	}
-	from := u.round
-	for wrapped := false; budget > 0; {
-		i, s := d.older.next(u.round, true)
-		if s == nil || wrapped && i >= from {
+// collapse compacts all the newest segments, and as many of the older ones as its effort pays
+// for, round robin. It returns the index at which the next compaction continues.
+func (c *compaction) collapse() (round uint64) {
+	d := c.d
+	c.budget, round = d.effort(), d.round
+	for wrapped := false; c.budget > 0; {
+		i, s := d.older.next(round, true)
+		if s == nil || wrapped && i >= d.round {
 			if wrapped {
 				break
 			}
-			u.round, wrapped = 0, true
+			round, wrapped = 0, true
 			continue
 		}
-		try(i, s)
-		u.round = i + 1
+		c.visit(s, core.Xid(i<<d.shift))
+		round = i + 1
 	}
-	slices.SortFunc(changes, change.compare)
-	return d.fuse(changes), lost
+	for i, s := range d.newest {
+		if s != nil && s.unfinal() {
+			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))
+		}
+	}
+	return round
 }
 
-// outcomeOf returns what the outcome of s, which begins at first, is at number n,
-// nil if not everything in it is decided, or so near the end at a number above n;
-// also the largest number that is lost by it, and what it cost to find out.
-func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome, lost uint64, cost int) {
-	if s.collapsed() {
-		o, lost = s.outcome.forgetting(n)
-		if o != s.outcome {
-			return o, lost, look
-		}
-		return o, lost, again
+// visit compacts s, which begins at first, as far as the guards allow.
+func (c *compaction) visit(s *segment, first core.Xid) {
+	before := len(c.changes)
+	switch {
+	case !s.collapsed():
+		c.collapseArray(s, first)
+	case s.outcome.max <= c.oldest:
+		c.reduce(s, first)
+	default:
+		c.framing = true
 	}
+	if len(c.changes) == before {
+		c.budget -= again
+	}
+}
+
+// replace makes o what is kept of the segment that begins at first.
+func (c *compaction) replace(first core.Xid, o outcome) {
+	var s *segment
+	if o.frame != nil || o.aborted != nil {
+		s = newCollapsed(o)
+	}
+	c.changes = append(c.changes, change{uint64(first) >> c.d.shift, s})
+}
+
+// collapseArray replaces the array of s, which begins at first, if everything in it is decided.
+func (c *compaction) collapseArray(s *segment, first core.Xid) {
+	d := c.d
 	if !d.gapless() {
 		d.fillGaps(s, first) // or look would take their words for reserved, and seal them
 	}
-	sc := s.scan.Write()
-	from := sc.decided
-	s.look(d, first, sc)
-	cost = look + sc.decided - from
-	near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
-	if sc.decided < len(s.words) || sc.max > n && near {
-		return nil, 0, cost
+	decided, aborts, newest := c.look(s, first)
+	switch {
+	case decided < len(s.words) || newest > c.oldest && c.young(first):
+		return
+	case !aborts && newest <= c.oldest:
+		c.lost = max(c.lost, newest)
+		c.replace(first, outcome{})
+		return
 	}
-	if !sc.aborts && sc.max <= n {
-		return &outcome{max: sc.max}, sc.max, cost
-	}
-	o = &outcome{min: never, max: sc.max}
-	cost += len(s.words)
-	at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
-	aborts := newBitmap(len(s.words))
+	c.budget -= len(s.words)
+	o := outcome{min: never}
 	least, most := uint64(never), uint64(0) // codes
-	last := word(0)
-	for place := range uint64(len(s.words)) {
-		w := word(s.words[d.offset(core.Xid(place))].Load()) // a prune may have written since the scan
+	covered := false
+	for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
+		w := word(s.words[d.offset(core.Xid(place))].Load()) // a sweep may have written since the scan
 		if w == last && w.tag() != aborted {
 			continue
 		}
-		last = w
-		if w.tag() == aborted {
-			aborts.add(place)
+		if last = w; w.tag() == aborted {
+			if o.aborted == nil {
+				o.aborted = newBitmap(len(s.words))
+			}
+			o.aborted.add(place)
+			o.lastAbort = max(o.lastAbort, w.number())
+			x := first + core.Xid(place)
+			covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 		} else {
 			o.min = min(o.min, w.number())
 		}
 		o.max = max(o.max, w.number())
 		least, most = min(least, w.code()), max(most, w.code())
 	}
-	o.aborted = aborts.set()
-	if sc.max = o.max; o.max <= n {
-		return o, o.max, cost
+	if o.max <= c.oldest && !covered {
+		c.lost = max(c.lost, o.max)
+		c.replace(first, o)
+		return
 	}
-	if near {
-		return nil, 0, cost
+	c.budget -= len(s.words)
+	torn := false // another compaction's sweep has forgotten an abort between the two passes
+	o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+		w := word(s.words[d.offset(core.Xid(place))].Load())
+		torn = torn || w.tag() == forgotten && o.aborted.has(place)
+		return w
+	})
+	if !torn {
+		c.replace(first, o)
 	}
-	o.frame = newFrame(len(s.words), least, most, at)
-	return o, 0, cost + len(s.words)
 }
 
 // wordsKept is which part of the newest segments, that is of those of a directory's
@@ -186,40 +143,55 @@ func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome,
 // end soon. What is older goes into a frame.
 const wordsKept = 4
 
-// look goes on with the scan of s, which begins at first.
-func (s *segment) look(d *directory, first core.Xid, sc *scan) {
-	i := sc.decided
+// young reports whether the segment that begins at first keeps its array for a guard. Behind a
+// guard that has proved long only the last two do, since each snapshot keeps those of its
+// directory alive.
+func (c *compaction) young(first core.Xid) bool {
+	kept := uint64(c.d.m.newest) / wordsKept
+	if c.framing {
+		kept = min(kept, 1)
+	}
+	return uint64(first)>>c.d.shift+kept >= uint64(c.d.end())>>c.d.shift-1
+}
+
+// look continues the scan of s, which begins at first. It returns how many words are decided,
+// whether one of them is aborted, and their largest CSN.
+func (c *compaction) look(s *segment, first core.Xid) (i int, aborts bool, newest uint64) {
+	d := c.d
+	from, aborts := s.scan.load()
+	i, newest = from, s.scan.max.Load()
 	var run sealRun
 	for last := word(0); i < len(s.words); i++ {
 		if i%8 == 0 {
-			n, newest := committedRun(s.words[i:])
-			i, sc.max = i+n, max(sc.max, newest)
-			if i == len(s.words) {
+			n, csn := committedRun(s.words[i:])
+			if i, newest = i+n, max(newest, csn); i == len(s.words) {
 				break
 			}
 		}
-		c := &s.words[i]
-		w := word(c.Load())
+		cell := &s.words[i]
+		w := word(cell.Load())
 		if w == last && w != 0 {
 			continue // as most are, where no snapshot separates them
 		}
 		if w.linked() {
-			w = d.m.resolve(c, w)
+			w = d.m.resolve(cell, w)
 		}
-		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-			d.m.seal(c, w, &run) // others have taken so many since; nobody else need come by
-			w = word(c.Load())
+		// I13: the header after the word, which another compaction may have reused.
+		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) && !s.reused() {
+			d.m.seal(cell, w, &run) // others have taken so many since; nobody else need come by
+			w = word(cell.Load())
 		}
 		if !w.decided() {
 			break
 		}
-		if w.tag() == aborted {
-			sc.aborts = true
-		}
-		sc.max = max(sc.max, w.number())
+		aborts = aborts || w.tag() == aborted
+		newest = max(newest, w.number())
 		last = w
 	}
-	sc.decided = i
+	if c.budget -= look + i - from; i > from {
+		s.scan.store(i, aborts, newest)
+	}
+	return i, aborts, newest
 }
 
 // committedRun returns how many of the first words are committed, in whole cache
@@ -241,7 +213,7 @@ func committedRun(words []atomic.Uint64) (n int, newest uint64) {
 	return n, newest
 }
 
-// decided reports whether w stays as it is, but for a prune.
+// decided reports whether w stays as it is, but for a sweep.
 func (w word) decided() bool {
 	switch w.tag() {
 	case committed, aborted, forgotten, sealed:
@@ -251,11 +223,11 @@ func (w word) decided() bool {
 }
 
 // afterScanned returns x moved past what look has just found committed, so that a trim
-// reads each word once. Caller has the turn.
+// reads each word once.
 func (d *directory) afterScanned(x core.Xid) core.Xid {
 	if _, s := d.next(uint64(x)>>d.shift, false); s != nil && !s.collapsed() && d.stride == 1 {
-		if sc := s.scan.Read(); !sc.aborts {
-			return max(x, s.first+core.Xid(sc.decided))
+		if decided, aborts := s.scan.load(); !aborts {
+			return max(x, s.first+core.Xid(decided))
 		}
 	}
 	return x
@@ -269,7 +241,7 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 		case s == nil:
 		case s.collapsed():
 			place := s.place(x, d.shift)
-			x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
+			x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place)
 		default:
 			start := x
 			if d.stride == 1 {
@@ -290,7 +262,7 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 				}
 				last = w
 			}
-			if s.reused() { // only a caller without the turn can find that
+			if s.reused() {
 				x = start
 			}
 		}
@@ -315,22 +287,17 @@ func (w word) counts() bool {
 func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
 	d := m.dir.Load()
 	if s := d.segment(x); s != nil {
-		if yes, known := s.outcome.includes(s.place(x, d.shift), at); known {
+		place := s.place(x, d.shift)
+		if s.outcome.aborted.has(place) {
+			return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
+		}
+		if yes, known := s.outcome.includes(place, at); known {
 			return yes, nil
 		}
-	} else if at >= m.collapsed.Load() { // read after d: it covers what d has lost
+	}
+	if at >= d.collapsed {
 		return true, nil
 	}
 	m.count(refusals)
 	return false, core.ErrTooOld
-}
-
-// checkGuards makes sure that no guard could tell the numbers apart that are lost
-// by a collapse. Caller has the turn.
-func (m *Manager) checkGuards(lost uint64) {
-	for _, s := range m.guards.slots() {
-		if n := s.number.Load(); n > closed && n>>1 < lost && !s.ended(n) {
-			panic("epoch: collapses what a guard can tell apart")
-		}
-	}
 }

@@ -36,7 +36,12 @@ type directory struct {
 	gaps          []*gap
 	last, pending *gap
 
-	sweep *sweep // of the prune that is under way, or nil
+	prunes pruneList
+
+	// Only compaction changes these.
+	trims     uint64 // how many compactions have been installed
+	round     uint64 // the older segment that the next one visits first
+	collapsed uint64 // the largest CSN that they have dropped
 }
 
 // end is the first xid that no segment of this directory could hold.
@@ -313,20 +318,16 @@ func (m *Manager) middle(x core.Xid) bool {
 	return uint64(x)&(1<<m.shift-1) == 1<<(m.shift-1)
 }
 
-// update installs a changed copy of the directory. change must not write to what the
-// old copy's slices hold. Caller has the turn.
-//
-// Without the turn, other threads can only append segments. So change, which may take
-// long, runs once, and a retry only appends those segments too.
+// update installs a changed copy of the directory. change must be O(1), as it may run again, and
+// must leave the segments alone (see compaction). Caller has the turn.
 func (m *Manager) update(change func(*directory)) {
-	d := m.dir.Load()
-	next := *d
-	change(&next)
-	for !m.dir.CompareAndSwap(d, &next) {
-		d = m.dir.Load()
-		next.newest = slices.Clip(next.newest)
-		for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-			next.add(i, s)
+	next := new(directory)
+	for {
+		d := m.dir.Load()
+		*next = *d
+		change(next)
+		if m.dir.CompareAndSwap(d, next) {
+			return
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"xidlab/core"
 	"xidlab/core/ssi"
 	"xidlab/internal/invariants"
-	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/internal/tsc"
@@ -57,15 +56,17 @@ type Manager struct {
 	clock clock
 	_     [96]byte
 
-	oldest    atomic.Uint64           // everything below has finished (OldestActive)
-	horizon   atomic.Pointer[horizon] // what collectors were told
-	collapsed atomic.Uint64           // the largest number that is known no more of what has collapsed
-	spares    atomic.Pointer[spare]   // arrays that wait for their next life
-	minPin    atomic.Uint64           // the smallest pin, or noPin
-	prune     atomic.Pointer[prune]   // the current or last prune
-	forgot    atomic.Uint64           // the number at which aborts were last forgotten
-	lost      atomic.Uint64           // up to here the numbers of forgotten aborts are lost
-	waiting   atomic.Bool             // a prune waits for guards: a Release has to take the turn
+	oldest  atomic.Uint64           // everything below has finished (OldestActive)
+	horizon atomic.Pointer[horizon] // what collectors were told
+	spares  atomic.Pointer[spare]   // arrays that wait for their next life
+	keeping atomic.Int64            // checkpoints under way, during which no array is reused
+	minPin  atomic.Uint64           // the smallest pin, or noPin
+	forgot  atomic.Uint64           // the CSN of the last prune that is known to have forgotten an abort
+	_       [80]byte
+
+	// Read by every Release.
+	waiting   atomic.Uint64 // a prune waits for the guards up to this CSN; or 0
+	throttled atomic.Bool   // a prune has had to retry for a guard, so every Release waits for it
 	guards    guards
 	groups    groupPlaces
 
@@ -79,12 +80,11 @@ type Manager struct {
 
 // An upkeep is what the rare operations hand on to each other.
 type upkeep struct {
-	pins     ledger.Pins
+	pins     *pinSet
 	pruned   prunedMark
 	deferred []deferral
-	round    uint64           // the older segment that trim looks at next
-	gapsLeft uint64           // by the last trim
-	cells    []*atomic.Uint64 // room for those of a roundUp
+	examined uint64 // the CSN of the last rule that forgotSince has read the log for
+	gapsLeft uint64 // after the last compaction by ObserveCommitted
 }
 
 var (
@@ -426,8 +426,8 @@ func (m *Manager) Status(x core.Xid) core.Status {
 		case s.retired.Load():
 		case w.tag() == committed:
 			return core.Committed
-		case w.tag() == aborted && d.sweep == nil:
-			return core.Aborted // a prune that sweeps later takes effect after d was loaded
+		case w.tag() == aborted && !d.prunes.reaches(x):
+			return core.Aborted // a prune that is not in d takes effect after d was loaded
 		}
 	} else if x < d.settled {
 		return core.Committed // I6
@@ -439,32 +439,18 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 	if x == core.None {
 		return core.Committed
 	}
-	s, c, w := m.load(x)
+	_, c, w := m.load(x)
 	for {
 		switch w.tag() {
 		case committed, forgotten, sealed:
 			return core.Committed
 		case aborted:
-			if c == nil {
-				return core.Aborted
-			}
-			if status, ok := m.abortedStatus(x, c, w); ok {
+			if status, ok := m.abortedStatus(x); ok {
 				return status
-			}
-		case condemned:
-			// Undecided, the prune is pushed as by a snapshot: what rolls back
-			// before this answer, and is seen to, has a number that it reaches.
-			// Decided, it has happened, whether or not a snapshot has its number.
-			at := m.clock.capture()
-			if number, ok := m.sentence(x, s, c, w, at); ok {
-				if number != never {
-					return core.Committed
-				}
-				return core.Aborted
 			}
 		default:
 			var allocated bool
-			if s, c, w, allocated = m.current(x); !allocated {
+			if _, c, w, allocated = m.current(x); !allocated {
 				return core.Unallocated
 			}
 			if !w.unfinished() {
@@ -479,8 +465,21 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 				return core.Active
 			}
 		}
-		s, c, w = m.load(x)
+		_, c, w = m.load(x)
 	}
+}
+
+// abortedStatus returns the status of x, which has aborted. It reports false if the caller has to
+// load the word again.
+func (m *Manager) abortedStatus(x core.Xid) (core.Status, bool) {
+	d := m.dir.Load() // before the word: a sweep rewrites that before it drops the rule
+	s, _, w := d.load(x)
+	// An undecided prune is pushed as by a snapshot, so that it covers every rollback that is
+	// seen before this answer. A decided one has happened, even if no snapshot has its CSN yet.
+	if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.capture()) == never {
+		return core.Aborted, ok
+	}
+	return core.Committed, true
 }
 
 // ReservesUniqueKey reads the deleter before and after the creator. A deleter

@@ -3,6 +3,7 @@ package epoch
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"testing"
 
@@ -191,9 +192,21 @@ func TestPrunesWaitApart(t *testing.T) {
 
 // TestPrunesGoOnTogether: what waits under a guard costs no walk of the log each.
 func TestPrunesGoOnTogether(t *testing.T) {
-	ds := []deferral{{5, 1}, {9, 2}, {7, 3}, {7, 4}, {2, 5}}
-	if got, want := fmt.Sprint(undominated(ds)), "[{2 5} {7 4} {9 2}]"; got != want {
-		t.Errorf("to be done: %s, want %s", got, want)
+	m := small()
+	m.Begin() // keeps the settled mark below the bounds
+	commit(t, m, 10)
+	g := m.Retain(core.None)
+	for _, below := range []core.Xid{5, 9, 7, 7, 2} {
+		m.PruneAborted(below)
+	}
+	ds := m.upkeep.Read().deferred
+	g.Release()
+	var got [][2]uint64
+	for _, r := range m.dir.Load().prunes.rules {
+		got = append(got, [2]uint64{uint64(r.below), r.at})
+	}
+	if want := [][2]uint64{{9, ds[1].at}, {7, ds[3].at}, {2, ds[4].at}}; !slices.Equal(got, want) {
+		t.Errorf("bounds and CSNs of the rules: %v, want %v", got, want)
 	}
 }
 

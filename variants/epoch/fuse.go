@@ -4,22 +4,19 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/invariants"
 )
 
-// What is kept of a collapsed segment that has aborts is a bit an xid at most, and a
+// What is kept of a collapsed segment that has aborts is a bit an xid, and a
 // header of a quarter as much. So where many segments in a row have collapsed, one
 // stands for all of them: every one of those that are a leaf of the trie together,
 // but for those of which nothing is left. Who looks one of them up finds it, and the
 // xid's place in it.
 //
-// Nothing about it is new to others. The directory that has it is installed by a trim
-// as any other, under the turn; it answers what the ones before it would, as to who
-// has aborted; and as only the holder of the turn changes what is final, what it was
-// made from is what it replaces. A prune takes one segment out, before it condemns
-// something there. What is lost is some of what nobody has a right to (I14): min and
-// max are those of all of them, so a snapshot that has outlived its words, and is not
-// guarded, may be too old where it would not have been.
+// The directory that has it is installed by a compaction as any other, and answers what the ones
+// before it would, as to who has aborted. A sweep takes one segment out before it changes it. What
+// is lost is some of what nobody has a right to (I14): min and max are those of all of them, so a
+// snapshot that has outlived its words, and is not guarded, may be too old where it would not have
+// been.
 
 // fuse returns the changes, which ascend, with those that put segments together that
 // are final with them. O(fan-out) for each leaf that something changes in, and the
@@ -44,19 +41,16 @@ func (d *directory) fuse(changes []change) []change {
 	return changes
 }
 
-// fewFused is the part of a leaf's segments up to which they are left as they are: one
-// that stands for all needs 8 bytes for each, of whatever nothing is left.
-const fewFused = 8
-
 // fuseLeaf is fuse, of the segments of one leaf, and returns only what it adds. A leaf
-// that was fused before is left alone: a prune is about to be through with it.
+// that was fused before is left alone: a sweep is about to be through with it.
 func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 	first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
 	if core.Xid((first+n)<<d.shift) > d.end() {
 		return nil // some are not made yet
 	}
-	one := &segment{fused: uint8(d.older.bits), outcome: &outcome{min: never}}
-	o := one.outcome
+	if d.prunes.reaches(core.Xid(first << d.shift)) {
+		return nil // a rule may cover the aborts of one segment by its lastAbort, and not those of all
+	}
 	var fused []change
 	for i := first; i < first+n; i++ {
 		s := d.segment(core.Xid(i << d.shift))
@@ -71,19 +65,18 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 		}
 		fused = append(fused, change{i, s})
 	}
-	if uint64(len(fused)) <= max(1, n/fewFused) {
-		return nil
+	if uint64(len(fused)) <= max(1, n-n/4-1) {
+		return nil // the bitmap for the missing ones would be larger than the headers
 	}
-	aborts := newBitmap(int(n << d.shift))
+	one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
+	one.fused = uint8(d.older.bits)
+	o := one.outcome
 	for k, c := range fused {
-		c.s.outcome.aborted.addTo(aborts, (c.index-first)<<d.shift)
+		c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
 		o.min = min(o.min, c.s.outcome.min)
 		o.max = max(o.max, c.s.outcome.max)
+		o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
 		fused[k].s = one
-	}
-	o.aborted = aborts.set()
-	if invariants.Enabled && o.aborted.bitmap(64*len(aborts)).len() != aborts.len() {
-		panic("epoch: aborts are lost where segments are put together")
 	}
 	return fused
 }

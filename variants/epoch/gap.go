@@ -91,8 +91,10 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 			m.numberOf(g)
 			m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
 			// Where nothing begins, nobody else trims.
-			if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
+			u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
+			if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
 				m.trim()
+				u.gapsLeft = m.dir.Load().gapCount()
 			}
 			return true
 		}
@@ -177,8 +179,7 @@ func (d *directory) runEnd(g *gap) core.Xid {
 // progress. Of those beyond the segments neighbours become one, at the later number:
 // nobody can tell it from the earlier one, as whoever takes a snapshot with this
 // directory has reached both (I6). But the first words of the earlier one may lie in a
-// segment that older snapshots have too: these get its own number before. Caller has
-// the turn.
+// segment that older snapshots have too: these get its own number before.
 func (d *directory) closeGaps(n uint64) {
 	if reached := d.gapsReached(n); 2*reached <= len(d.gaps) {
 		return // too few to pay for copying the list
@@ -215,18 +216,19 @@ func (d *directory) fillIn(g *gap) {
 
 // fillGaps writes the gaps' numbers to their words in s, which begins at first, once
 // for each word. That changes no answer, and lets s go into a frame while a guard
-// needs the gaps. Caller has the turn, so no gap is pending.
+// needs the gaps.
 func (d *directory) fillGaps(s *segment, first core.Xid) {
-	sc, end := s.scan.Write(), first+1<<d.shift
-	for x := max(first, sc.filled); x < end; sc.filled = x {
+	end := first + 1<<d.shift
+	for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
 		g := d.gapFrom(x)
-		if g == nil {
-			return
+		if g == nil || g == d.pending && !g.jumped(d.m) {
+			return // a later jump starts at the bound, above all that look seals
 		}
-		w := newWord(committed, g.number.Load())
+		filled := newWord(committed, d.m.numberOf(g))
 		for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
-			if c := s.cell(x, d.stride); word(c.Load()).unfinished() {
-				c.Store(uint64(w))
+			c := s.cell(x, d.stride)
+			for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) { // I13
+				c.CompareAndSwap(uint64(w), uint64(filled))
 			}
 		}
 	}

@@ -2,112 +2,113 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
-// A slot announces the number that one guard protects. Slots lie on lines of
-// their own.
+// A slot announces the CSN that one guard protects. Each has its own cache line.
 //
-// A guard takes a slot that is free, captures, announces its number, and ends in two
-// steps. First it is counted in uses, which only one Release of its copies can do:
-// from then on it has ended for a prune. Then the slot is free, and from then on it
-// has ended for a horizon. In between the Release sees to the prunes that wait for
-// it: so whoever sees the horizon move on finds forgotten what the guard had kept.
+// # Retain
 //
-// What tells an ended guard, whose slot is not free yet, from one that lives is the
-// parity of uses, which is announced with the number. Whoever has loaded a number and
-// then finds another parity, or another number, knows that this guard has ended since
-// it was announced; and finds both the same if it has not.
+// A Retain claims a free slot, captures a snapshot, and announces its CSN by a
+// compare-and-swap of the claim. A vacuum that finds a claim cannot know which CSN will
+// follow. It neither waits nor assumes the worst: it pushes, as a reader pushes a commit.
+// The announcement then fails, and the Retain captures again, at the vacuum's CSN or
+// above (I7). So a Retain that stalls before its announcement holds nothing back.
+//
+// # Release
+//
+// A guard ends in two steps. First it is counted in uses, which only one Release of its
+// copies can do: from then on it has ended for a prune. Then the slot is free, and from
+// then on it has ended for a horizon. In between the Release runs the prunes that wait
+// for it, so a thread that sees the horizon move also finds their aborts forgotten.
+//
+// The announcement holds the parity of uses. A thread that has loaded an announcement, and
+// then finds another parity or another word, knows that this guard has ended.
 type slot struct {
 	m      *Manager
-	number atomic.Uint64 // free, settingIn, closed, or the number of the guard that holds it, doubled, and the parity of uses
+	number atomic.Uint64 // free, closed, a claim or an announcement
 	uses   atomic.Uint64 // guards that have ended here: the name of the next one
 	_      [104]byte
 }
 
+// A slot's word is a state in the low bits and a CSN above them.
 const (
 	free      = 0
-	settingIn = 1 // held by a guard that has not captured yet; protects everything
-	closed    = 2 // dropped from the table, and never taken again
+	closed    = 1 << stateBits // dropped from the table, and never taken again
+	settingIn = 1              // a claim; its CSN is the last that was pushed
+	announced = 2              // a guard; bit 0 is the parity of uses
+
+	stateBits = 2
+	stateMask = 1<<stateBits - 1
 )
 
-// take makes s, if it is free, the caller's: setting in.
+// announcement returns the word of a slot whose guard has this CSN and token.
+func announcement(at, token uint64) uint64 { return at<<stateBits | announced | token&1 }
+
+// take claims s, if it is free.
 func (s *slot) take() bool {
 	return s.number.Load() == free && s.number.CompareAndSwap(free, settingIn)
 }
 
-// ended reports whether the guard has that announced n in s, as far as a prune is
-// concerned. n was loaded before. Once the next guard has ended too the parity is n's
-// again, but the number is not: that guard was captured after the prune's fence.
-func (s *slot) ended(n uint64) bool { return (n^s.uses.Load())&1 != 0 || s.number.Load() != n }
-
-// announced returns the CSN that s protects from a horizon: 0 while it is setting in,
-// never if nobody holds it.
-func (s *slot) announced() uint64 { return s.protects(s.number.Load()) }
-
-// protects is announced, of a number that was loaded from s.
-func (s *slot) protects(n uint64) uint64 {
-	if n == free || n == closed {
-		return never
-	}
-	return n >> 1
-}
-
-// live returns the CSN of the guard in s, or never if there is none that a prune has
-// to wait for. It waits for a Retain that has not announced its CSN yet, but not for
-// the slot's next guard.
-func (s *slot) live() uint64 {
-	n := s.number.Load()
-	if n == settingIn {
-		n = s.await()
-	}
-	if n == free || n == closed || s.ended(n) {
-		return never
-	}
-	return n >> 1
-}
-
-// await returns the number of s once it is announced, or free if the guard has ended.
-func (s *slot) await() uint64 {
-	for uses := s.uses.Load(); s.uses.Load() == uses; sync.Yield() {
-		if n := s.number.Load(); n != settingIn {
+// inspect returns the word of s. If that is no announcement, the slot's next guard has a
+// CSN of at least bound, which the clock must have reached before the call (I7).
+func (s *slot) inspect(bound uint64) uint64 {
+	for {
+		n := s.number.Load()
+		if n&stateMask != settingIn || n>>stateBits >= bound || s.number.CompareAndSwap(n, bound<<stateBits|settingIn) {
 			return n
 		}
 	}
-	return free
 }
 
-// Retain holds a slot, captures, and announces: a compare-and-swap and a store
-// beyond a Snapshot, on a line that is likely the caller's own. It allocates
-// nothing, except when half of the slots are held. It never waits.
+// ended reports whether the guard that announced n in s has ended for a prune. n was loaded
+// before. Once the next guard has ended too the parity is n's again, but the word is not:
+// that guard was captured after the prune's fence.
+func (s *slot) ended(n uint64) bool { return (n^s.uses.Load())&1 != 0 || s.number.Load() != n }
+
+// A guardScope says which guards a search counts.
+type guardScope bool
+
+const (
+	forHorizon guardScope = false // all that hold a slot
+	forPrune   guardScope = true  // only those whose Release has not begun
+)
+
+// protects returns the CSN of the guard whose word n was loaded from s, or never if there is
+// none in the scope.
+func (s *slot) protects(n uint64, scope guardScope) uint64 {
+	if n&announced == 0 || scope == forPrune && s.ended(n) {
+		return never
+	}
+	return n >> stateBits
+}
+
+// Retain costs two compare-and-swaps beyond a Snapshot, on a cache line that is likely the
+// caller's own. It allocates nothing, except when the table of slots grows. Lock-free: a
+// retry means that a vacuum has pushed.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	// I7: the slot is held, at a number below every snapshot, before the
-	// capture. The other way round a horizon could pass in between.
+	// I7: the claim precedes the capture, or a horizon could pass in between.
 	place := m.guards.place() // acquire, written out to save a call
 	s := place.last.Load()
 	if !s.take() {
 		s = m.guards.search(place)
 	}
-	if m.guards.quiet.Load() { // after the slot, before the capture: see blocked
-		m.guards.quiet.Store(false)
+	token := s.uses.Load() // ours: it changes when this guard ends, and not before
+	for claim := uint64(settingIn); ; claim = s.number.Load() {
+		if m.guards.quiet.Load() { // after the claim, before the capture: see blocked
+			m.guards.quiet.Store(false)
+		}
+		d, owner, low, high, at := m.instant(self)
+		if s.number.CompareAndSwap(claim, announcement(at, token)) {
+			core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
+			core.SetGuard(&g, s, token)
+			return g
+		}
 	}
-	d, owner, low, high, at := m.instant(self)
-	core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-	core.SetGuard(&g, s, s.announce(at))
-	return g
 }
 
-// announce makes s, which is setting in, that of a guard at this number, and returns
-// the guard's token.
-func (s *slot) announce(at uint64) (token uint64) {
-	token = s.uses.Load() // ours: it changes when this guard ends, and not before
-	s.number.Store(at<<1 | token&1)
-	return token
-}
-
-// RetainSnapshot announces the snapshot's number and then makes sure that no
-// collector has missed it.
+// RetainSnapshot announces the snapshot's CSN and then makes sure that no horizon,
+// compaction or prune has missed it.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	v, _, _, _, at := snap.Parts()
 	if d, ok := v.(*directory); !ok || d.m != m {
@@ -116,9 +117,10 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.turn.Lock() // no prune is under way
 	defer m.turn.Unlock()
 	s := m.guards.acquire()
-	token := s.announce(at)
-	m.guards.retained(s, at)
-	if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
+	token := s.uses.Load()
+	s.number.Store(announcement(at, token))
+	m.guards.retain(guardEntry{announcement(at, token), s})
+	if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 		s.number.Store(free)
 		m.count(refusals)
 		return core.Guard{}, core.ErrTooOld
@@ -126,20 +128,23 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	return core.NewGuard(snap, s, token), nil
 }
 
-// Release is a compare-and-swap and a store. It lets the prunes go on that wait for
-// nobody else.
+// Release is a compare-and-swap and a store. If a deferred prune waits for the guard, it also
+// takes the turn and publishes that prune, which reads no word of the log.
 func (s *slot) Release(token uint64) bool {
+	m := s.m
 	won := s.uses.CompareAndSwap(token, token+1)
-	// The guard ends before waiting is read; a prune that goes waiting says so
-	// before it reads the slots once more. One of the two sees the other. A
-	// Release that has lost shows the guard's end too, so it does the same.
-	if s.m.waiting.Load() {
-		s.m.turn.Lock()
-		s.m.pruneDeferred()
-		s.m.turn.Unlock()
+	// The guard ends before waiting is read, and a prune sets waiting before it reads the
+	// slots: one of the two sees the other. A Release that has lost shows the guard's end
+	// too, and cannot read its CSN any more.
+	waiting := m.waiting.Load()
+	if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+		m.awaitPrunes()
 	}
 	if won {
 		s.number.Store(free)
+	}
+	if waiting != 0 && m.throttled.Load() { // after the slot is free: to wait holds nothing back
+		m.awaitPrunes()
 	}
 	return won
 }

@@ -73,7 +73,9 @@ func TestEndedGuards(t *testing.T) {
 		if !s.take() {
 			t.Fatal("a free slot was not taken")
 		}
-		return s.announce(m.clock.capture())
+		token = s.uses.Load()
+		s.number.Store(announcement(m.clock.capture(), token))
+		return token
 	}
 	token := announce()
 	n := s.number.Load()
@@ -122,7 +124,7 @@ func TestFreeSlots(t *testing.T) {
 			t.Fatal("a guard is not released once")
 		}
 	}
-	if n := m.guards.oldest(never); n != never {
+	if n := m.guards.first(m.clock.now(), forHorizon); n != never {
 		t.Errorf("the oldest number is %d after all guards", n)
 	}
 }

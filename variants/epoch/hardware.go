@@ -1,9 +1,6 @@
 package epoch
 
-import (
-	"xidlab/internal/sync/atomic"
-	"xidlab/internal/tsc"
-)
+import "xidlab/internal/tsc"
 
 // A hardwareClock takes CSNs from the time stamp counter, and writes no shared memory.
 //
@@ -21,7 +18,7 @@ import (
 // instant after the caller's earlier loads (I1, I5, I16) and before its later ones (I5, I7).
 //
 // A capture is above every earlier CSN of a snapshot or a bound. So it also serves as
-// present, as the bound of a refused group (I12) and, after a barrier, as fence (I10, I13).
+// present, as the bound of a refused group (I12) and as fence (I10, I13).
 type hardwareClock struct {
 	base uint64 // the counter at CSN 0
 	skew uint64
@@ -76,10 +73,4 @@ func (c *hardwareClock) drawAbove(w word) uint64 {
 		panic(counterRegressed)
 	}
 	return n
-}
-
-func (c *hardwareClock) fence() uint64 {
-	var barrier atomic.Uint64
-	barrier.Store(1) // I10: the fences of a reading do not drain plain stores
-	return c.capture()
 }

@@ -29,7 +29,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		h = m.horizon.Load()
 		pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
 		// I8: the walk still holds unless a snapshot that it passed has been retained.
-		if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+		if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 			reached = *h
 		}
 		reached.number = max(reached.number, h.number)

@@ -1,158 +1,175 @@
 package epoch
 
-import "xidlab/internal/sync"
+import (
+	"cmp"
+	"slices"
 
-// A guardIndex finds the oldest guard in a table that has grown, without a scan and
-// at no cost to Retain and Release.
+	"xidlab/internal/sync/atomic"
+)
+
+// A guardIndex finds the oldest guard in a table that has grown, without a scan, without a
+// lock, and at no cost to Retain and Release.
 //
-// A rebuild reads the clock, then lists the slots that are held. A later Retain captures
-// at that CSN or above, and RetainSnapshot adds its own entry. So every guard below that
-// CSN has an entry whose key is not above its number (I15), and the first entry that is
-// still right is the oldest guard.
+// A rebuild reads the clock, then lists the guards up to that CSN, oldest first. A Retain that
+// it misses captures at that CSN or above. So the first entry whose guard is still there is
+// the oldest Retain (I15). That holds for every listing at any later time, so threads may
+// rebuild at once and publish in any order. The index is rebuilt when all its guards have
+// ended, and these pay for it: O(log n) a guard, amortised.
 //
-// The index is rebuilt when it runs empty, and after as many uses as there are slots.
-// A rebuild shrinks a table that is mostly free, so the guards that it lists pay for
-// the next one: O(log n) a guard, amortised.
+// Only RetainSnapshot can add a guard that is older than a listing. Its guards are all kept in
+// a persistent heap.
 type guardIndex struct {
-	mu    sync.Mutex
-	state sync.Cell[indexState]
+	listing  atomic.Pointer[guardListing]
+	retained atomic.Pointer[guardHeap] // only the holder of the turn adds to it
 }
 
-type indexState struct {
-	entries guardHeap
-	built   uint64 // the clock before the last rebuild
-	credit  int    // uses left until the next
-	wasted  int    // slots read by consecutive rebuilds that found the table mostly free
-}
-
+// A guardEntry is a guard: its announcement and its slot.
 type guardEntry struct {
-	key  uint64
+	word uint64
 	slot *slot
 }
 
-// A table is mostly free if less than one in sparse of its slots is held.
-const sparse = 8
+func (e guardEntry) gone() bool { return e.slot.number.Load() != e.word }
 
-// indexed returns the smallest number that read finds in any slot, or false if the
-// caller has to scan the table. Caller holds g.index.mu.
-func (g *guards) indexed(read func(*slot) uint64) (uint64, bool) {
-	x := g.index.state.Write()
-	if x.credit--; x.credit > 0 {
-		if n, ok := x.first(read); ok {
-			return n, true
-		}
+// protects returns the guard's CSN, or never if it has left the scope.
+func (e guardEntry) protects(scope guardScope) uint64 {
+	if e.gone() {
+		return never
 	}
-	g.rebuild(x)
-	return x.first(read)
+	return e.slot.protects(e.word, scope)
 }
 
-// first corrects or drops entries until the first one is right, and returns its number.
-func (x *indexState) first(read func(*slot) uint64) (n uint64, ok bool) {
-	ending := make([]guardEntry, 0, 4) // ended for a prune, but not yet for a horizon
-	for !ok && len(x.entries) > 0 {
-		e := x.entries[0]
-		n = read(e.slot)
-		switch {
-		case n <= e.key:
-			ok = true
-		case n <= x.built:
-			x.entries[0].key = n
-			x.entries.down(0)
-		default: // I15: a number above built says nothing of the guards without an entry
-			x.entries.dropFirst()
-			if e.slot.announced() <= x.built {
-				ending = append(ending, e)
-			}
-		}
-	}
-	for _, e := range ending {
-		x.entries.add(e)
-	}
-	return n, ok
+type guardListing struct {
+	entries []guardEntry  // ascending
+	skip    atomic.Uint64 // so many of the first are gone
 }
 
-// rebuild lists the slots that are held, and shrinks the table if they are few.
-func (g *guards) rebuild(x *indexState) {
-	x.built = g.clock.now() // I15: the clock before the table and the slots
+// first returns the CSN of the first entry in the scope, or never. l may be nil.
+func (l *guardListing) first(scope guardScope) uint64 {
+	if l == nil {
+		return never
+	}
+	from := l.skip.Load()
+	i := from
+	for i < uint64(len(l.entries)) && l.entries[i].gone() {
+		i++
+	}
+	if i != from {
+		l.skip.Store(i)
+	}
+	for _, e := range l.entries[i:] {
+		if n := e.protects(scope); n != never {
+			return n
+		}
+	}
+	return never
+}
+
+// indexed is guards.first for a table that has grown, without RetainSnapshot's guards.
+func (g *guards) indexed(scope guardScope) uint64 {
+	if n := g.index.listing.Load().first(scope); n != never {
+		return n
+	}
+	return g.rebuild(scope)
+}
+
+// rebuild lists the guards, and returns the smallest CSN in the scope, or never.
+func (g *guards) rebuild(scope guardScope) uint64 {
+	built := g.clock.now() // I15: the clock before the table and the slots
 	table := g.slots()
-	x.entries, x.credit = x.entries[:0], len(table)
-	held := 0
+	var entries []guardEntry
+	oldest, held := uint64(never), 0
 	for _, s := range table {
-		n := s.announced()
-		if n != never {
+		n := s.inspect(built)
+		if n&stateMask != 0 {
 			held++
 		}
-		if n <= x.built {
-			x.entries = append(x.entries, guardEntry{n, s})
+		if s.protects(n, forHorizon) <= built {
+			entries = append(entries, guardEntry{n, s})
 		}
+		oldest = min(oldest, s.protects(n, scope))
 	}
-	x.entries.init()
-	if x.wasted += len(table); held*sparse >= len(table) {
-		x.wasted = 0
+	if entries != nil {
+		slices.SortFunc(entries, func(a, b guardEntry) int { return cmp.Compare(a.word, b.word) })
+		g.index.listing.Store(&guardListing{entries: entries})
 	}
-	if x.wasted > shrinkAfter {
-		g.shrink(max(len(g.places), 2*held))
-		*x = indexState{}
-	}
-	if !g.grown(table) {
-		*x = indexState{} // RetainSnapshot does not keep the index of such a table
-	}
+	g.review(table, held)
+	return oldest
 }
 
-// retained adds the entry of a slot in which RetainSnapshot has announced at (I15).
-func (g *guards) retained(s *slot, at uint64) {
-	if !g.grown(g.slots()) {
-		return
+// retain adds a guard of RetainSnapshot. Caller has the turn.
+func (g *guards) retain(e guardEntry) {
+	h := g.index.retained.Load().from(forHorizon)
+	if h.len() > 2*len(g.slots()) { // most of the entries have ended, below an old one
+		h = h.filtered()
 	}
-	g.index.mu.Lock()
-	defer g.index.mu.Unlock()
-	x := g.index.state.Write()
-	// Without credit, the next use rebuilds the index.
-	if x.credit--; x.credit > 0 && at < x.built {
-		x.entries.add(guardEntry{at, s})
-	}
+	g.index.retained.Store(h.merge(&guardHeap{guardEntry: e, size: 1}))
 }
 
-// age counts as so many uses of the index, so that a table shrinks behind an old guard
-// even if nobody asks for a horizon.
-func (g *guards) age(uses int) {
-	if g.grown(g.slots()) && g.index.mu.TryLock() {
-		g.index.state.Write().credit -= uses
-		g.index.mu.Unlock()
-	}
-}
-
-// A guardHeap is a binary min-heap by key. It does not use container/heap, whose Push
-// and Pop allocate for each entry.
-type guardHeap []guardEntry
-
-func (h guardHeap) init() {
-	for i := len(h)/2 - 1; i >= 0; i-- {
-		h.down(i)
-	}
-}
-
-func (h guardHeap) down(i int) {
-	for child := 2*i + 1; child < len(h); i, child = child, 2*child+1 {
-		if child+1 < len(h) && h[child+1].key < h[child].key {
-			child++
+// oldestRetained returns the smallest CSN in the scope of a guard of RetainSnapshot, or never.
+func (g *guards) oldestRetained(scope guardScope) uint64 {
+	for {
+		h := g.index.retained.Load()
+		rest := h.from(forHorizon)
+		if rest != h && !g.index.retained.CompareAndSwap(h, rest) {
+			continue // a guard that is gone may have handed its CSN over to a new one
 		}
-		if h[i].key <= h[child].key {
-			return
+		if scope == forPrune {
+			rest = rest.from(forPrune)
 		}
-		h[i], h[child] = h[child], h[i]
+		if rest == nil {
+			return never
+		}
+		return rest.word >> stateBits
 	}
 }
 
-func (h *guardHeap) add(e guardEntry) {
-	*h = append(*h, e)
-	for a, i := *h, len(*h)-1; a[i].key < a[(i-1)/2].key; i = (i - 1) / 2 {
-		a[i], a[(i-1)/2] = a[(i-1)/2], a[i]
-	}
+// A guardHeap is an immutable min-heap of guards: a weight-biased leftist tree (Cho and Sahni,
+// 1998). The nil heap is empty.
+type guardHeap struct {
+	guardEntry
+	left, right *guardHeap // right is not the larger one
+	size        int
 }
 
-func (h *guardHeap) dropFirst() {
-	a, last := *h, len(*h)-1
-	a[0], *h = a[last], a[:last]
-	h.down(0)
+func (h *guardHeap) len() int {
+	if h == nil {
+		return 0
+	}
+	return h.size
+}
+
+// merge returns the entries of both heaps, in O(log n).
+func (h *guardHeap) merge(with *guardHeap) *guardHeap {
+	if h == nil || with == nil {
+		return cmp.Or(h, with)
+	}
+	if with.word < h.word {
+		h, with = with, h
+	}
+	left, right := h.left, h.right.merge(with)
+	if left.len() < right.len() {
+		left, right = right, left
+	}
+	return &guardHeap{h.guardEntry, left, right, h.size + with.size}
+}
+
+// from returns h without the entries before the first that is in the scope.
+func (h *guardHeap) from(scope guardScope) *guardHeap {
+	for h != nil && h.protects(scope) == never {
+		h = h.left.merge(h.right)
+	}
+	return h
+}
+
+// filtered returns h without the guards that are gone.
+func (h *guardHeap) filtered() *guardHeap {
+	if h == nil {
+		return nil
+	}
+	rest := h.left.filtered().merge(h.right.filtered())
+	if h.gone() {
+		return rest
+	}
+	return rest.merge(&guardHeap{guardEntry: h.guardEntry, size: 1})
 }

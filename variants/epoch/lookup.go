@@ -11,7 +11,7 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 			if w.committedBy(at) {
 				return true, nil // also if s has been reused: see segment
 			}
-			if d.hides(w, at) && !s.retired.Load() {
+			if d.hides(x, w, at) && !s.retired.Load() {
 				return false, nil
 			}
 		}
@@ -19,14 +19,14 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 	return d.lookup(x, at)
 }
 
-// hides reports whether w, which is not committed by at, stays invisible at that CSN
+// hides reports whether x, whose word w is not committed by at, stays invisible at that CSN
 // without a push.
-func (d *directory) hides(w word, at uint64) bool {
+func (d *directory) hides(x core.Xid, w word, at uint64) bool {
 	switch w.tag() {
 	case inProgress, registered:
 		return w.number() >= at // I1
 	case aborted:
-		return d.sweep == nil
+		return !d.prunes.reaches(x)
 	}
 	return w.tag() == committed
 }
@@ -38,8 +38,9 @@ func (d *directory) compacted(x core.Xid) (committed, known bool) {
 	if s == nil {
 		return true, x < d.end() // I4
 	}
-	if o := s.outcome; o != nil && o.sentences == nil {
-		return !o.aborted.has(s.place(x, d.shift)), true
+	if o := s.outcome; o != nil {
+		committed = !o.aborted.has(s.place(x, d.shift))
+		return committed, committed || !d.prunes.reaches(x)
 	}
 	return false, false
 }
@@ -57,19 +58,7 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 				return true, nil // of x: see segment
 			}
 		case aborted:
-			number, ok := d.swept(x, w, at)
-			if !ok {
-				continue
-			}
-			if number <= at {
-				return true, nil
-			}
-		case condemned:
-			number, ok := d.m.sentence(x, s, c, w, at)
-			if !ok {
-				continue
-			}
-			if number <= at {
+			if !s.reused() && d.forgottenAt(x, w, at) <= at {
 				return true, nil
 			}
 		default:

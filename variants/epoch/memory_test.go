@@ -55,9 +55,9 @@ func keepers() []keeper {
 				m.PruneAborted(m.PeekNext())
 			}
 		}, nothing, 0, 0},
-		// Six bits an abort, which are 3/8 of a bit each.
+		// A bitmap: one bit for each xid.
 		{"aborts left", nothing, func(m *Manager, i int) { finish(m, i%16 != 0) },
-			func(m *Manager) { m.PruneAborted(m.PeekNext()) }, 0.41 / 8, 0.02},
+			func(m *Manager) { m.PruneAborted(m.PeekNext()) }, 1.015 / 8, 0.02},
 		// As many aborts as there are of which the issue of one is a bit, by any
 		// code: that bit each.
 		{"half aborts", nothing, func(m *Manager, i int) { finish(m, uint64(i)*0x9e3779b97f4a7c15>>63 == 0) },

@@ -26,11 +26,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		if x == next {
 			// Everything below next was seen finished before this load.
 			if next = m.PeekNext(); x == next {
-				m.advanceOldest(from, x)
+				raiseTo(&m.oldest, uint64(x))
 				return core.None, false
 			}
 			if oldest, active, known := m.oldestSince(x); known {
-				m.advanceOldest(from, oldest)
+				raiseTo(&m.oldest, uint64(oldest))
 				if !active {
 					oldest = core.None
 				}
@@ -41,7 +41,7 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		d := m.dir.Load() // after next: it has the gaps below (I9)
 		start, end, _ := d.skip(x, next, never-1)
 		if x, stuck = m.skipFinished(d, start, end); stuck {
-			m.advanceOldest(from, x)
+			raiseTo(&m.oldest, uint64(x))
 			return x, true
 		}
 	}
@@ -116,10 +116,4 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 		return false
 	})
 	return found, active
-}
-
-func (m *Manager) advanceOldest(from, to core.Xid) {
-	for old := uint64(from); old < uint64(to) && !m.oldest.CompareAndSwap(old, uint64(to)); {
-		old = m.oldest.Load()
-	}
 }

@@ -8,12 +8,17 @@ const noPin = uint64(1<<64 - 1)
 
 // Pin is O(log n) of the pinned xids, as is Unpin.
 func (m *Manager) Pin(x core.Xid) error {
+	switch {
+	case x > core.MaxXid:
+		return &core.XidError{Op: "pin", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
+	case x == core.None:
+		return nil
+	}
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	if err := m.upkeep.Write().pins.Add(x); err != nil {
-		return err
-	}
-	m.publishPins()
+	u := m.upkeep.Write()
+	u.pins = u.pins.with(x, u.pins.count(x)+1)
+	m.minPin.Store(u.pins.oldest())
 	return nil
 }
 
@@ -21,24 +26,17 @@ func (m *Manager) Unpin(x core.Xid) {
 	m.turn.Lock()
 	defer m.turn.Unlock()
 	u := m.upkeep.Write()
-	u.pins.Remove(x)
-	u.pruned.unpin(x)
-	m.publishPins()
-}
-
-// publishPins needs the turn.
-func (m *Manager) publishPins() {
-	if x, ok := m.upkeep.Read().pins.Oldest(); ok {
-		m.minPin.Store(uint64(x))
-	} else {
-		m.minPin.Store(noPin)
+	if n := u.pins.count(x); n > 0 {
+		u.pins = u.pins.with(x, n-1)
+		u.pruned.unpin(x)
+		m.minPin.Store(u.pins.oldest())
 	}
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	return m.upkeep.Read().pins.Count(x)
+	return m.upkeep.Read().pins.count(x)
 }
 
 // OldestPinned is one load.

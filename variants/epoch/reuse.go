@@ -68,9 +68,13 @@ func (m *Manager) takeSpare() *segment {
 }
 
 // retire gives the arrays of segments that are in the directory no more to new
-// ones, as far as there are too few spares. Caller has the turn.
+// ones, as far as there are too few spares.
+//
+// A checkpoint needs all words of its directory. While one is under way, the arrays are left to
+// the Go GC instead, so a checkpoint that stalls keeps only its own. One that sets keeping after
+// this load has a directory without them.
 func (m *Manager) retire(collapsed []*segment) {
-	if !m.recycle {
+	if !m.recycle || m.keeping.Load() != 0 {
 		return
 	}
 	fresh := word(0)

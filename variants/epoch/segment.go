@@ -2,7 +2,6 @@ package epoch
 
 import (
 	"xidlab/core"
-	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -32,13 +31,13 @@ import (
 // "included", since the numbers of the new life are above b, and every snapshot
 // that has the header was captured before b was drawn.
 type segment struct {
-	words   []atomic.Uint64  // nil: collapsed
-	first   core.Xid         // of one with words; set before it is installed
-	fresh   word             // of an xid that nobody has touched
-	retired atomic.Bool      // the array has been given to another segment
-	fused   uint8            // logarithm of the number of segments that it stands for, see directory.fuse
-	outcome *outcome         // of a collapsed one
-	scan    *sync.Cell[scan] // of one with words; belongs to the holder of the turn
+	words   []atomic.Uint64 // nil: collapsed
+	first   core.Xid        // of one with words; set before it is installed
+	fresh   word            // of an xid that nobody has touched
+	retired atomic.Bool     // the array has been given to another segment
+	fused   uint8           // logarithm of the number of segments that it stands for, see directory.fuse
+	outcome *outcome        // of a collapsed one
+	scan    *scan           // of one with words
 }
 
 // place returns the place of x in s, of a log with segments of 1<<shift xids.
@@ -50,9 +49,19 @@ func (s *segment) place(x core.Xid, shift uint) uint64 {
 func newSegment(words []atomic.Uint64, fresh word) *segment {
 	var s struct {
 		segment
-		scan sync.Cell[scan]
+		scan scan
 	}
 	s.segment.words, s.fresh, s.segment.scan = words, fresh, &s.scan
+	return &s.segment
+}
+
+// newCollapsed returns a segment with this outcome, in one allocation.
+func newCollapsed(o outcome) *segment {
+	s := &struct {
+		segment
+		outcome outcome
+	}{outcome: o}
+	s.segment.outcome = &s.outcome
 	return &s.segment
 }
 
@@ -86,12 +95,8 @@ func (s *segment) passed() bool {
 // the xid has been decided, and the current directory knows how.
 func (s *segment) reused() bool { return s != nil && s.retired.Load() }
 
-// unfinal reports whether something may be found in s by the holder of the turn
-// that can be given up: words, in a frame or not, or aborts that are being
-// forgotten.
-func (s *segment) unfinal() bool {
-	return s.words != nil || s.outcome.frame != nil || s.outcome.sentences != nil
-}
+// unfinal reports whether s has CSNs that compaction can give up: in an array or a frame.
+func (s *segment) unfinal() bool { return s.words != nil || s.outcome.frame != nil }
 
 // An outcome is what is kept of a segment in which everything is decided.
 //
@@ -101,112 +106,36 @@ func (s *segment) unfinal() bool {
 // at all. Snapshots that are taken later have reached all these numbers. Of those
 // that are older, and not guarded, min and max let some be answered whose words are
 // gone.
+//
+// A rule selects aborts by their CSNs, so the frame also stays while a rule covers one of them.
+// Without a frame, lastAbort stands for the CSN of each: the rules of that time covered none,
+// and so cover none at a larger CSN, and later rules reach beyond lastAbort.
 type outcome struct {
-	min, max  uint64      // numbers from which its xids count as committed; max, also of rollbacks
-	frame     *frame      // the words; nil as soon as no guard can tell the numbers apart
-	aborted   set         // until they are forgotten at a number that every guard has reached
-	sentences *[]sentence // on some of these, if not nil
+	aborted   bitmap // until a sweep removes them; nil if there are none
+	frame     *frame // the words; nil as soon as no guard can tell the numbers apart
+	min, max  uint64 // numbers from which its xids count as committed; max, also of rollbacks
+	lastAbort uint64 // the largest CSN of an abort
 }
 
-// A sentence is the part of an outcome's aborts that a prune has condemned (I10).
-type sentence struct {
-	condemned bitmap
-	prune     *prune
-}
-
-// word returns what the log would say about the xid with this place in the
-// segment; without a frame, but for the number: every snapshot that asks has
-// reached it.
+// word returns what the log would say about the xid with this place in the segment. A commit whose
+// CSN is dropped has CSN 0: every snapshot that asks has reached it.
 func (o *outcome) word(place uint64) word {
-	w := newWord(committed, 0)
-	switch {
-	case o.frame != nil:
-		w = o.frame.word(place)
-	case o.aborted.has(place):
-		w = newWord(aborted, 0)
-	}
-	if w.tag() == aborted && o.condemnedBy(place) != nil {
-		w = newWord(condemned, w.number())
-	}
-	return w
-}
-
-// condemnedBy returns the prune that has condemned the xid with this place, or nil.
-func (o *outcome) condemnedBy(place uint64) *prune {
-	if o.sentences == nil {
-		return nil
-	}
-	for _, s := range *o.sentences {
-		if s.condemned.has(place) {
-			return s.prune
-		}
-	}
-	return nil
-}
-
-// includes reports whether a snapshot at number at, which may be older than the
-// outcome, includes the xid with this place; false, false if it is too old to say.
-func (o *outcome) includes(place, at uint64) (yes, known bool) {
-	if o.aborted.has(place) {
-		// A prune that is not decided yet draws a number above at: the snapshot
-		// was captured before the prune condemned what had collapsed.
-		p := o.condemnedBy(place)
-		return p != nil && p.number() <= at, true
-	}
 	if o.frame != nil {
-		return o.frame.word(place).number() <= at, true
+		if w := o.frame.word(place); w.tag() != aborted || o.aborted.has(place) {
+			return w
+		}
+	} else if o.aborted.has(place) {
+		return newWord(aborted, o.lastAbort)
+	}
+	return newWord(committed, 0)
+}
+
+// includes reports whether a snapshot at number at, which may be older than the outcome, includes
+// the xid with this place, which is not in o.aborted; false, false if it is too old to say.
+func (o *outcome) includes(place, at uint64) (yes, known bool) {
+	if o.frame != nil {
+		w := o.frame.word(place)
+		return w.number() <= at, w.tag() != aborted // else a sweep has removed it, at a CSN that is lost
 	}
 	return at >= o.max, at >= o.max || at < o.min
-}
-
-// settles reports whether all places from place on, below limit, count as
-// committed to every later snapshot; if not, which is the first that does not.
-func (o *outcome) settles(place, limit uint64) (first uint64) {
-	for place = o.aborted.next(place, limit); place < limit; place = o.aborted.next(place+1, limit) {
-		if p := o.condemnedBy(place); p == nil || p.number() == never {
-			break
-		}
-	}
-	return place
-}
-
-// forgetting returns o without its frame, if every guard has reached its numbers, as
-// it has n; and then without the aborts that have been forgotten at n or before.
-// Also the largest number that is lost by it; o and 0 if nothing changes.
-func (o *outcome) forgetting(n uint64) (left *outcome, lost uint64) {
-	if o.frame != nil {
-		if o.max > n {
-			return o, 0
-		}
-		next := *o
-		next.frame = nil
-		o, lost = &next, o.max
-	}
-	if o.sentences == nil {
-		return o, lost
-	}
-	next := outcome{min: o.min, max: o.max}
-	aborts := bitmap(nil)
-	var open []sentence
-	for _, s := range *o.sentences {
-		number := s.prune.number()
-		if number > n {
-			open = append(open, s)
-			continue
-		}
-		next.min, next.max = min(next.min, number), max(next.max, number)
-		if aborts == nil {
-			aborts = o.aborted.bitmap(64 * len(s.condemned))
-		}
-		aborts.remove(s.condemned)
-		lost = max(lost, number)
-	}
-	if aborts == nil {
-		return o, lost
-	}
-	next.aborted = aborts.set()
-	if open != nil {
-		next.sentences = &open
-	}
-	return &next, lost
 }

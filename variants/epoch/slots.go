@@ -12,7 +12,8 @@ import (
 // A goroutine looks for a free slot from where the last one was found at its place,
 // most likely on the same processor (next fit: Knuth, The Art of Computer Programming,
 // vol. 1, 2.5). So goroutines tend to keep to their own cache lines. The table doubles
-// after half of its slots were tried in vain, which makes a search O(1), amortised.
+// when one pass over it finds three quarters of the slots held. So a slot costs at most four
+// probes, amortised, however full the table is.
 //
 // A slot leaves the table only after it was closed, by a compare-and-swap from free.
 // So a slot that is held is in every table from then until its release (I7).
@@ -24,11 +25,13 @@ type guards struct {
 	clock     *clock
 	_         [80]byte
 	index     guardIndex
+	credit    atomic.Int64 // until the next count of the held slots, see age
+	wasted    atomic.Int64 // slots read by consecutive counts that found the table mostly free
 }
 
 type guardPlace struct {
 	last     atomic.Pointer[slot]
-	position atomic.Uint64 // of last in the table; a hint
+	position atomic.Uint64 // of last in the table; in the high half, the misses of this pass. A hint
 	_        [112]byte
 }
 
@@ -74,22 +77,23 @@ func (g *guards) place() *guardPlace { return &g.places[g.placement.index(len(g.
 
 // search is the slow path of acquire.
 func (g *guards) search(place *guardPlace) *slot {
-	i := int(place.position.Load())
+	hint := place.position.Load()
+	i, misses := int(uint32(hint)), int(hint>>32)
 	for {
 		table := g.table.Load()
 		n := len(*table)
-		for range max(min(n, 4*len(g.places)), n/2) {
+		for ; i >= n || misses < n-n/4; misses++ {
 			if i++; i >= n {
-				i = 0
+				i, misses = 0, 0
 			}
 			if s := (*table)[i]; s.take() {
 				place.last.Store(s)
-				place.position.Store(uint64(i))
+				place.position.Store(uint64(misses)<<32 | uint64(i))
 				return s
 			}
 		}
 		g.grow(table)
-		i = n - 1
+		i, misses = n-1, 0
 	}
 }
 
@@ -116,48 +120,54 @@ func (g *guards) shrink(keep int) {
 	g.table.CompareAndSwap(table, &kept)
 }
 
-// oldest returns the smallest announced number, or limit if none is smaller. The
-// clock must have reached limit before the call (I7). It never waits: beside another
-// user of the index it returns 0, as it does beside a slot that is setting in.
-func (g *guards) oldest(limit uint64) uint64 {
-	table := g.slots()
-	if g.grown(table) {
-		if !g.index.mu.TryLock() {
-			return 0
-		}
-		n, ok := g.indexed((*slot).announced)
-		g.index.mu.Unlock()
-		if ok {
-			return min(limit, n)
-		}
-		table = g.slots()
+// A table is mostly free if less than one in sparse of its slots is held.
+const sparse = 8
+
+// review shrinks the table if it has been found mostly free for long enough.
+func (g *guards) review(table []*slot, held int) {
+	g.credit.Store(int64(len(table)))
+	if held*sparse >= len(table) {
+		g.wasted.Store(0)
+	} else if g.wasted.Add(int64(len(table))) > shrinkAfter {
+		g.wasted.Store(0)
+		g.shrink(max(len(g.places), 2*held))
+		g.index.listing.Store(nil) // it would keep the dropped slots
 	}
-	for _, s := range table {
-		if n := s.number.Load(); n != free {
-			limit = min(limit, s.protects(n))
-		}
-	}
-	return limit
 }
 
-// guarded reports whether a guard lives that was captured at or below number. It may
-// miss one that takes its slot during the call.
-func (m *Manager) guarded(number uint64) bool {
-	g := &m.guards
+// age pays for reading so many slots, and counts the held ones when it has paid for all. So a
+// table also shrinks behind an old guard, or if nobody asks for a horizon.
+func (g *guards) age(slots int64) {
 	table := g.slots()
-	if g.grown(table) {
-		g.index.mu.Lock()
-		n, ok := g.indexed((*slot).live)
-		g.index.mu.Unlock()
-		if ok {
-			return n <= number
-		}
-		table = g.slots()
+	if !g.grown(table) || g.credit.Add(-slots) > 0 {
+		return
 	}
+	held := 0
 	for _, s := range table {
-		if s.live() <= number {
-			return true
+		if s.number.Load()&stateMask != 0 {
+			held++
 		}
 	}
-	return false
+	g.review(table, held)
+}
+
+// oldest returns the smallest CSN of a guard, or limit if none is smaller. The clock must have
+// reached limit before the call (I7).
+func (g *guards) oldest(limit uint64) uint64 { return min(limit, g.first(limit, forHorizon)) }
+
+// first returns the smallest CSN of a guard in the scope, or never. A Retain that it misses
+// captures at bound or above, which the clock must have reached before the call (I7).
+func (g *guards) first(bound uint64, scope guardScope) uint64 {
+	n := uint64(never)
+	if table := g.slots(); g.grown(table) {
+		n = g.indexed(scope)
+	} else {
+		for _, s := range table {
+			if s.number.Load() != free {
+				n = min(n, s.protects(s.inspect(bound), scope))
+			}
+		}
+	}
+	// After the slots: RetainSnapshot can hand a CSN over to a slot that was read already.
+	return min(n, g.oldestRetained(scope))
 }

@@ -118,7 +118,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			// and if so, then perhaps after the snapshot; but not if all that is
 			// lost had happened by then, as it had if a guard protects the
 			// snapshot (I14).
-			if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
+			if d.m.forgot.Load() > at && on.collapsed > at {
 				d.m.count(refusals)
 				return false, core.ErrTooOld
 			}
@@ -130,13 +130,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 		case forgotten:
 			return w.number() > at, nil
 		case aborted:
-			if number, ok := on.swept(x, w, at); ok {
-				return number > at, nil
-			}
-		case condemned:
-			if number, ok := d.m.sentence(x, s, c, w, at); ok {
-				return number > at, nil
-			}
+			return on.forgottenAt(x, w, at) > at, nil
 		default:
 			if c == nil || d.m.raise(c, w, d.m.clock.present()) {
 				return false, nil
@@ -149,59 +143,49 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
 	var set core.XidSet
 	tooOld := false
-	d.spans(low, high, true, nil, func(s *segment, x, end core.Xid) bool {
-		known := len(set)
-		if s != nil && s.collapsed() {
-			set = s.outcome.appendInProgress(set, x, end, d.place(x), at)
-			return true
+	note := func(x core.Xid, w word) {
+		if w.unfinished() || w.number() > at {
+			set = append(set, x)
+			// The abort's own CSN is lost. No guard is older than a rule that was swept.
+			tooOld = tooOld || w.tag() == forgotten
 		}
-		for x := x; x < end; x++ {
-			if c := s.cell(x, d.stride); c == nil || d.m.unfinishedAt(c, at) {
-				set = append(set, x)
+	}
+	d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
+		if s == nil || !s.collapsed() {
+			known := len(set)
+			for x := from; x < end; x++ {
+				note(x, d.m.wordAt(s.cell(x, d.stride), at))
+			}
+			if !s.reused() {
+				return !tooOld
+			}
+			now := d.m.dir.Load()
+			set, s = set[:known], now.segment(from)
+			// Without a frame all had finished, by a CSN that a guarded snapshot has reached.
+			if tooOld = false; s == nil || s.passed() {
+				tooOld = now.collapsed > at
+				return !tooOld
 			}
 		}
-		if s.reused() {
-			set = set[:known]
-			if now := d.m.dir.Load().segment(x); now != nil && now.outcome.frame != nil {
-				set = now.outcome.appendInProgress(set, x, end, d.place(x), at)
-			} else {
-				// All had finished, by the number that the snapshot has reached
-				// if it is guarded.
-				tooOld = tooOld || d.m.collapsed.Load() > at
-			}
+		for x := from; x < end; x++ {
+			note(x, s.outcome.frame.word(d.place(x)))
 		}
-		return true
+		return !tooOld
 	})
-	// Of a forgotten xid all that is known is that it had aborted at lost or
-	// before. Asked after the walk, so that no prune can have slipped in.
-	if tooOld || d.m.lost.Load() > at {
+	if tooOld {
 		d.m.count(refusals)
 		return nil, core.ErrTooOld
 	}
 	return set, nil
 }
 
-// appendInProgress appends the xids of [x, end), the first of which has this place,
-// that had not finished at number at, by the frame of o.
-func (o *outcome) appendInProgress(set core.XidSet, x, end core.Xid, place, at uint64) core.XidSet {
-	for ; x < end; x, place = x+1, place+1 {
-		if w := o.frame.word(place); w.number() > at && w.tag() != forgotten {
-			set = append(set, x)
+// wordAt returns the word of c, which may be nil (I4). If that is unfinished, it makes sure that
+// it finishes above at.
+func (m *Manager) wordAt(c *atomic.Uint64, at uint64) word {
+	for c != nil {
+		if w := word(c.Load()); !w.unfinished() || m.raise(c, w, at) {
+			return w
 		}
 	}
-	return set
-}
-
-// unfinishedAt reports whether the transaction had not finished at number at,
-// and makes sure that this stays true.
-func (m *Manager) unfinishedAt(c *atomic.Uint64, at uint64) bool {
-	for {
-		w := word(c.Load())
-		if !w.unfinished() {
-			return w.number() > at && w.tag() != forgotten
-		}
-		if m.raise(c, w, at) {
-			return true
-		}
-	}
+	return reserved
 }

@@ -5,69 +5,100 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// A sweep condemns by a rule instead of by marks. Marks must precede the prune's CSN,
-// and beside a writer that keeps rolling back there is always one more to set. So a
-// prune that fails its first attempt installs a sweep in the directory, obtains its CSN
-// in O(1), and only then walks the words a last time.
+// A sweep rewrites the log as the first rules of a directory say, so that these can be dropped.
+// It changes no answer. Every compaction continues it for a bounded time, and its position is
+// part of the directory, so it depends on no one thread.
 //
-// Under a sweep, an aborted word that the rule covers reads as condemned: its reader
-// pushes on the prune, and takes the xid for forgotten if it aborted below the prune's
-// CSN. A snapshot that has reached that CSN has a directory with the sweep, or one from
-// after the last walk (I5). That walk pushes what is in progress, so no rollback
-// publishes a smaller CSN behind it (I1).
-//
-// Collapsed segments need no rule: the first attempt has condemned their aborts, and
-// nothing collapses while the prune has the turn.
+// It applies a rule only once every guard has reached the rule's CSN. In an array, an aborted
+// word becomes forgotten, with that CSN. In a compacted segment, the abort's bit is cleared. What
+// has not finished is pushed, so no abort that a rule covers appears behind the sweep (I1).
 type sweep struct {
-	prune  *prune
-	below  core.Xid
-	pinned core.XidSet
+	rules     int      // how many it applies
+	next, end core.Xid // what is left
 }
 
-// covers reports whether x is forgotten if it aborts before the prune. s may be nil.
-func (s *sweep) covers(x core.Xid) bool { return s != nil && x < s.below && !s.pinned.Has(x) }
-
-// startSweep installs the sweep of r, if more aborts may turn up.
-func (r *roundUp) startSweep() {
-	if r.sweeping || !r.open {
-		return
+// sweepOf returns the sweep of these rules, of which there is at least one.
+func sweepOf(rules []rule) sweep {
+	s := sweep{rules: len(rules), next: rules[0].from}
+	for _, r := range rules {
+		s.next, s.end = min(s.next, r.from), max(s.end, r.below)
 	}
-	r.sweeping = true
-	s := &sweep{r.prune, r.below, r.m.upkeep.Read().pins.Below(r.below)}
-	r.m.update(func(d *directory) { d.sweep = s })
+	return s
 }
 
-// endSweep removes the sweep of r, once the words say the same.
-func (r *roundUp) endSweep() {
-	if r.sweeping {
-		r.m.update(func(d *directory) { d.sweep = nil })
+// sweep starts or continues the sweep. It returns what is left of it, or else how many rules it
+// has completed.
+func (c *compaction) sweep() (left *sweep, completed int) {
+	d, prunes := c.d, &c.d.prunes
+	if prunes.pending != nil {
+		// Its fence may be older than c.oldest, and would then divide aborts whose CSNs are dropped.
+		d.m.verdict(prunes.pending, d.m.clock.capture())
+	}
+	var s sweep
+	if prunes.sweep != nil {
+		s = *prunes.sweep
+	} else if n := prunes.upTo(c.oldest); n > 0 {
+		s = sweepOf(prunes.rules[:n])
+	} else {
+		return nil, 0
+	}
+	last := prunes.rules[s.rules-1]
+	c.swept, c.budget = last.csn, d.effort()
+	d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
+		switch {
+		case c.budget <= 0:
+			left = &sweep{s.rules, x, s.end}
+		case in == nil:
+		case in.collapsed():
+			c.reduce(in, x&^core.Xid(d.mask))
+		default:
+			c.budget -= int(end - x)
+			d.abortedWords(in, x, end, last.at, c.forgetWord) // if it is reused, c fails anyway
+		}
+		return left == nil
+	})
+	if left != nil {
+		return left, 0
+	}
+	return nil, s.rules
+}
+
+// forgetWord applies the sweep to x, whose word w, loaded from cell, is aborted.
+func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
+	if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
+		raiseTo(&c.d.m.forgot, csn) // before the abort is gone: see forgotSince
+		cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
 	}
 }
 
-// swept returns the CSN at which the sweep of d forgets x, whose word w is aborted; or
-// never, and then no snapshot at this CSN will find x forgotten. It reports false if
-// the caller has to ask again.
-func (d *directory) swept(x core.Xid, w word, at uint64) (number uint64, ok bool) {
-	if !d.sweep.covers(x) {
-		return never, true
+// reduce applies the sweep to the compacted segment s from first on, and drops its frame if no
+// guard and no rule needs the CSNs in it.
+func (c *compaction) reduce(s *segment, first core.Xid) {
+	d, o := c.d, c.d.apart(s, first)
+	c.budget -= look
+	var left bitmap
+	covered, changed := false, false
+	if d.prunes.reaches(first) {
+		left = append(left, o.aborted...)
+		for place := range o.aborted.between(0, d.mask+1) {
+			c.budget--
+			csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
+			if csn > c.swept {
+				covered = covered || csn != never
+				continue
+			}
+			raiseTo(&d.m.forgot, csn)
+			left.remove(place)
+			o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+		}
+		if o.aborted = left; left.next(0, d.mask+1) > d.mask {
+			o.aborted = nil
+		}
 	}
-	number, ok = d.m.verdict(d.sweep.prune, at)
-	if w.number() >= number {
-		return never, true // it aborted after the prune
+	if o.frame != nil && o.max <= c.oldest && !covered {
+		o.frame, c.lost, changed = nil, max(c.lost, o.max), true
 	}
-	return number, ok
-}
-
-// abortedStatus returns the status of x, whose word w, loaded from c, is aborted. It
-// reports false if the caller has to load the word again.
-func (m *Manager) abortedStatus(x core.Xid, c *atomic.Uint64, w word) (core.Status, bool) {
-	d := m.dir.Load()
-	if !d.sweep.covers(x) {
-		return core.Aborted, word(c.Load()) == w // or a sweep has ended since w was loaded
+	if changed {
+		c.replace(first, o)
 	}
-	number, ok := d.swept(x, w, m.clock.capture())
-	if number != never {
-		return core.Committed, true
-	}
-	return core.Aborted, ok && word(c.Load()) == w
 }

@@ -12,7 +12,6 @@ const (
 	registered        // as inProgress; as serializable, so that only the tracker finishes it
 	committed         // number: the commit's
 	aborted           // number: the rollback's
-	condemned         // aborted (same number), and the current prune may forget it
 	forgotten         // number: the prune's; counts as committed from there on
 	sealed            // number: counts as committed from there on; nobody has the xid, nor ever will
 

@@ -8,7 +8,7 @@ package epoch
 
 import (
 	"cmp"
-	"maps"
+	"iter"
 	"math/bits"
 	"runtime"
 	"slices"
@@ -16,7 +16,6 @@ import (
 	"xidlab/core"
 	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
-	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/internal/tsc"
@@ -88,7 +87,7 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 					return n
 				}
 				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || w.tag() != inProgress && !d.hides(w, p.at) || s.retired.Load() {
+					if x == p.owner || w.tag() != inProgress && !d.hides(x, w, p.at) || s.retired.Load() {
 						return n
 					}
 					visible[n] = false
@@ -121,7 +120,7 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 					return n
 				}
 				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if !d.hides(w, p.at) || s.retired.Load() {
+					if !d.hides(x, w, p.at) || s.retired.Load() {
 						return n
 					}
 					visible[n] = false
@@ -154,7 +153,7 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 					return n
 				}
 				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || !d.hides(w, p.at) || s.retired.Load() {
+					if x == p.owner || !d.hides(x, w, p.at) || s.retired.Load() {
 						return n
 					}
 					visible[n] = false
@@ -187,7 +186,7 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 					return n
 				}
 				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || !d.hides(w, p.at) {
+					if x == p.owner || !d.hides(x, w, p.at) {
 						return n
 					}
 					visible[n] = false
@@ -220,7 +219,7 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 					return n
 				}
 				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || !d.hides(w, p.at) || s.retired.Load() {
+					if x == p.owner || !d.hides(x, w, p.at) || s.retired.Load() {
 						return n
 					}
 					visible[n] = false
@@ -241,6 +240,57 @@ func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool)
 		}
 		return len(rows)
 	}
+}
+
+type bitmap []uint64
+
+func newBitmap(places int) bitmap {
+	return make(bitmap, (places+63)/64)
+}
+
+func (b bitmap) has(place uint64) bool {
+	return place/64 < uint64(len(b)) && b[place/64]>>(place%64)&1 != 0
+}
+
+func (b bitmap) add(place uint64) {
+	b[place/64] |= 1 << (place % 64)
+}
+
+func (b bitmap) remove(place uint64) {
+	b[place/64] &^= 1 << (place % 64)
+}
+
+func (b bitmap) next(place, limit uint64) uint64 {
+	for place < limit && b != nil {
+		if w := b[place/64] >> (place % 64); w != 0 {
+			return min(limit, place+uint64(bits.TrailingZeros64(w)))
+		}
+		place = (place/64 + 1) * 64
+	}
+	return limit
+}
+
+func (b bitmap) between(from, limit uint64) iter.Seq[uint64] {
+	return func(yield func(uint64) bool) {
+		for place := b.next(from, limit); place < limit && yield(place); place = b.next(place+1, limit) {
+		}
+	}
+}
+
+func (b bitmap) addTo(to bitmap, offset uint64) {
+	for i, w := range b {
+		to[offset/64+uint64(i)] |= w << (offset % 64)
+	}
+}
+
+func (b bitmap) cut(from, places uint64) (part bitmap) {
+	for place := range b.between(from, from+places) {
+		if part == nil {
+			part = newBitmap(int(places))
+		}
+		part.add(place - from)
+	}
+	return part
 }
 
 type cursor struct {
@@ -504,7 +554,8 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 		if excluded, err := d.excluded(high, at); err == nil {
 			return high, excluded
 		}
-		defer m.keepWords().number.Store(free)
+		m.keeping.Add(1)
+		defer m.keeping.Add(-1)
 		d, high, at = m.capture()
 		return high, d.excludedKept(high, at)
 	}
@@ -515,7 +566,8 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	case "epoch/cutoff-after":
 		m.OldestRequired()
 		if m.recycle {
-			defer m.keepWords().number.Store(free)
+			m.keeping.Add(1)
+			defer m.keeping.Add(-1)
 		}
 		d, high, at, cutoff := m.captureCutoff()
 		cutoff, _ = m.OldestRequired()
@@ -523,14 +575,23 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	case "epoch/checkpoint-unkept":
 		m.OldestRequired()
 		if false {
-			defer m.keepWords().number.Store(free)
+			m.keeping.Add(1)
+			defer m.keeping.Add(-1)
+		}
+		d, high, at, cutoff := m.captureCutoff()
+		return high, d.excludedKept(high, at), cutoff
+	case "epoch/checkpoint-defers-prune":
+		m.OldestRequired()
+		if m.recycle {
+			defer m.Retain(core.None).Release()
 		}
 		d, high, at, cutoff := m.captureCutoff()
 		return high, d.excludedKept(high, at), cutoff
 	default:
 		m.OldestRequired()
 		if m.recycle {
-			defer m.keepWords().number.Store(free)
+			m.keeping.Add(1)
+			defer m.keeping.Add(-1)
 		}
 		d, high, at, cutoff := m.captureCutoff()
 		return high, d.excludedKept(high, at), cutoff
@@ -571,22 +632,6 @@ func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutof
 				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
 			}
 		}
-	}
-}
-
-func (m *Manager) keepWords() *slot {
-	switch fault.On {
-	case "epoch/checkpoint-defers-prune":
-		s := m.guards.acquire()
-		ended := s.uses.Add(1) - 1
-		ended++
-		s.number.Store(m.clock.now()<<1 | ended&1)
-		return s
-	default:
-		s := m.guards.acquire()
-		ended := s.uses.Add(1) - 1
-		s.number.Store(m.clock.now()<<1 | ended&1)
-		return s
 	}
 }
 
@@ -721,15 +766,9 @@ func (c *logicalClock) present() uint64 {
 func (c *logicalClock) fence() uint64 {
 	switch fault.On {
 	case "epoch/fence-open":
-		c.word.CompareAndSwap(0, 0)
 		t := c.capture()
-		return t
-	case "epoch/fence-without-barrier":
-		t := c.capture()
-		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
 		return t
 	default:
-		c.word.CompareAndSwap(0, 0)
 		t := c.capture()
 		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
 		return t
@@ -800,7 +839,12 @@ func (c *clock) present() uint64 {
 }
 
 func (c *clock) fence() uint64 {
-	return c.either((*logicalClock).fence, (*hardwareClock).fence)
+	switch fault.On {
+	case "epoch/tsc-fence-ties":
+		return c.either((*logicalClock).fence, (*hardwareClock).draw)
+	default:
+		return c.either((*logicalClock).fence, (*hardwareClock).capture)
+	}
 }
 
 func (c *clock) either(logical func(*logicalClock) uint64, hardware func(*hardwareClock) uint64) uint64 {
@@ -822,484 +866,495 @@ func (c *clock) eitherAbove(w word, logical func(*logicalClock, word) uint64, ha
 }
 
 type scan struct {
-	decided int
-	max     uint64
-	aborts  bool
-	filled  core.Xid
+	progress atomic.Uint64
+	max      atomic.Uint64
+	filled   atomic.Uint64
 }
 
-const (
-	effort = 1 << 17
-	look   = 64
-	again  = 512
-)
+func (s *scan) load() (decided int, aborts bool) {
+	p := s.progress.Load()
+	return int(p >> 1), p&1 != 0
+}
 
-func (m *Manager) collect() {
+func (s *scan) store(decided int, aborts bool, newest uint64) {
 	switch fault.On {
-	case "epoch/trylock-ignored":
-		if m.turn.TryLock() || true {
-			m.guards.age(1 + 1<<m.shift/slotCost)
-			m.trim()
-			m.turn.Unlock()
+	case "epoch/scan-progress-first":
+		p := uint64(decided) << 1
+		if aborts {
+			p |= 1
 		}
-	case "epoch/collect-waits":
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		if m.turn.TryLock() {
-			m.guards.age(1 + 1<<m.shift/slotCost)
-			m.trim()
-			m.turn.Unlock()
-		}
+		s.progress.Store(p)
+		raiseTo(&s.max, newest)
 	default:
-		if m.turn.TryLock() {
-			m.guards.age(1 + 1<<m.shift/slotCost)
-			m.trim()
-			m.turn.Unlock()
+		raiseTo(&s.max, newest)
+		p := uint64(decided) << 1
+		if aborts {
+			p |= 1
 		}
+		s.progress.Store(p)
 	}
 }
 
-const slotCost = 8
-
-func (m *Manager) trim() {
-	switch fault.On {
-	case "epoch/collapse-past-guards":
-		n := m.guards.oldest(m.clock.now())
-		n = m.clock.now()
-		u, d := m.upkeep.Write(), m.dir.Load()
-		changes, lost := d.collapse(u, n)
-		lost = max(lost, d.gapsUpTo(n))
-		if lost > m.collapsed.Load() {
-			m.collapsed.Store(lost)
-		}
-		if invariants.Enabled {
-			m.checkGuards(lost)
-		}
-		var old []*segment
-		for _, c := range changes {
-			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.update(func(d *directory) {
-			before := d.settled
-			d.replace(changes)
-			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-			d.closeGaps(n)
-			u.gapsLeft = d.gapCount()
-			if invariants.Enabled && d.settled < before {
-				panic("epoch: the settled mark falls")
-			}
-		})
-		m.countTrim(d, changes)
-		m.retire(old)
-	case "epoch/collapse-slots-then-clock":
-		n := m.guards.oldest(m.clock.now())
-		n = min(m.guards.oldest(never), m.clock.now())
-		u, d := m.upkeep.Write(), m.dir.Load()
-		changes, lost := d.collapse(u, n)
-		lost = max(lost, d.gapsUpTo(n))
-		if lost > m.collapsed.Load() {
-			m.collapsed.Store(lost)
-		}
-		if invariants.Enabled {
-			m.checkGuards(lost)
-		}
-		var old []*segment
-		for _, c := range changes {
-			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.update(func(d *directory) {
-			before := d.settled
-			d.replace(changes)
-			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-			d.closeGaps(n)
-			u.gapsLeft = d.gapCount()
-			if invariants.Enabled && d.settled < before {
-				panic("epoch: the settled mark falls")
-			}
-		})
-		m.countTrim(d, changes)
-		m.retire(old)
-	case "epoch/collapse-unsaid":
-		n := m.guards.oldest(m.clock.now())
-		u, d := m.upkeep.Write(), m.dir.Load()
-		changes, lost := d.collapse(u, n)
-		lost = max(lost, d.gapsUpTo(n))
-		if false {
-			m.collapsed.Store(lost)
-		}
-		if invariants.Enabled {
-			m.checkGuards(lost)
-		}
-		var old []*segment
-		for _, c := range changes {
-			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.update(func(d *directory) {
-			before := d.settled
-			d.replace(changes)
-			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-			d.closeGaps(n)
-			u.gapsLeft = d.gapCount()
-			if invariants.Enabled && d.settled < before {
-				panic("epoch: the settled mark falls")
-			}
-		})
-		m.countTrim(d, changes)
-		m.retire(old)
-	case "epoch/retires-early":
-		n := m.guards.oldest(m.clock.now())
-		u, d := m.upkeep.Write(), m.dir.Load()
-		changes, lost := d.collapse(u, n)
-		lost = max(lost, d.gapsUpTo(n))
-		if lost > m.collapsed.Load() {
-			m.collapsed.Store(lost)
-		}
-		if invariants.Enabled {
-			m.checkGuards(lost)
-		}
-		var old []*segment
-		for _, c := range changes {
-			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-		m.update(func(d *directory) {
-			before := d.settled
-			d.replace(changes)
-			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-			d.closeGaps(n)
-			u.gapsLeft = d.gapCount()
-			if invariants.Enabled && d.settled < before {
-				panic("epoch: the settled mark falls")
-			}
-		})
-		m.countTrim(d, changes)
-	default:
-		n := m.guards.oldest(m.clock.now())
-		u, d := m.upkeep.Write(), m.dir.Load()
-		changes, lost := d.collapse(u, n)
-		lost = max(lost, d.gapsUpTo(n))
-		if lost > m.collapsed.Load() {
-			m.collapsed.Store(lost)
-		}
-		if invariants.Enabled {
-			m.checkGuards(lost)
-		}
-		var old []*segment
-		for _, c := range changes {
-			if s := d.segment(core.Xid(c.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.update(func(d *directory) {
-			before := d.settled
-			d.replace(changes)
-			d.settled = d.firstUnsettled(d.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-			d.closeGaps(n)
-			u.gapsLeft = d.gapCount()
-			if invariants.Enabled && d.settled < before {
-				panic("epoch: the settled mark falls")
-			}
-		})
-		m.countTrim(d, changes)
-		m.retire(old)
-	}
-}
-
-func (d *directory) collapse(u *upkeep, n uint64) (changes []change, lost uint64) {
-	budget := effort
-	try := func(i uint64, s *segment) {
-		if !s.unfinal() {
-			return
-		}
-		o, at, cost := d.outcomeOf(s, core.Xid(i<<d.shift), n)
-		budget -= cost
-		switch {
-		case o == s.outcome:
-			return
-		case o.frame == nil && o.aborted.empty() && o.sentences == nil:
-			s = nil
-		default:
-			s = &segment{outcome: o}
-		}
-		changes, lost = append(changes, change{i, s}), max(lost, at)
-	}
-	for i, s := range d.newest {
-		if s != nil {
-			try(d.base+uint64(i), s)
-		}
-	}
-	from := u.round
-	for wrapped := false; budget > 0; {
-		i, s := d.older.next(u.round, true)
-		if s == nil || wrapped && i >= from {
+func (c *compaction) collapse() (round uint64) {
+	d := c.d
+	c.budget, round = d.effort(), d.round
+	for wrapped := false; c.budget > 0; {
+		i, s := d.older.next(round, true)
+		if s == nil || wrapped && i >= d.round {
 			if wrapped {
 				break
 			}
-			u.round, wrapped = 0, true
+			round, wrapped = 0, true
 			continue
 		}
-		try(i, s)
-		u.round = i + 1
+		c.visit(s, core.Xid(i<<d.shift))
+		round = i + 1
 	}
-	slices.SortFunc(changes, change.compare)
-	return d.fuse(changes), lost
+	for i, s := range d.newest {
+		if s != nil && s.unfinal() {
+			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))
+		}
+	}
+	return round
 }
 
-func (d *directory) outcomeOf(s *segment, first core.Xid, n uint64) (o *outcome, lost uint64, cost int) {
+func (c *compaction) visit(s *segment, first core.Xid) {
+	switch fault.On {
+	case "epoch/frame-dropped-early":
+		before := len(c.changes)
+		switch {
+		case !s.collapsed():
+			c.collapseArray(s, first)
+		case true:
+			c.reduce(s, first)
+		default:
+			c.framing = true
+		}
+		if len(c.changes) == before {
+			c.budget -= again
+		}
+	default:
+		before := len(c.changes)
+		switch {
+		case !s.collapsed():
+			c.collapseArray(s, first)
+		case s.outcome.max <= c.oldest:
+			c.reduce(s, first)
+		default:
+			c.framing = true
+		}
+		if len(c.changes) == before {
+			c.budget -= again
+		}
+	}
+}
+
+func (c *compaction) replace(first core.Xid, o outcome) {
+	var s *segment
+	if o.frame != nil || o.aborted != nil {
+		s = newCollapsed(o)
+	}
+	c.changes = append(c.changes, change{uint64(first) >> c.d.shift, s})
+}
+
+func (c *compaction) collapseArray(s *segment, first core.Xid) {
 	switch fault.On {
 	case "epoch/gap-sealed":
-		if s.collapsed() {
-			o, lost = s.outcome.forgetting(n)
-			if o != s.outcome {
-				return o, lost, look
-			}
-			return o, lost, again
-		}
+		d := c.d
 		if false {
 			d.fillGaps(s, first)
 		}
-		sc := s.scan.Write()
-		from := sc.decided
-		s.look(d, first, sc)
-		cost = look + sc.decided - from
-		near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
-		if sc.decided < len(s.words) || sc.max > n && near {
-			return nil, 0, cost
+		decided, aborts, newest := c.look(s, first)
+		switch {
+		case decided < len(s.words) || newest > c.oldest && c.young(first):
+			return
+		case !aborts && newest <= c.oldest:
+			c.lost = max(c.lost, newest)
+			c.replace(first, outcome{})
+			return
 		}
-		if !sc.aborts && sc.max <= n {
-			return &outcome{max: sc.max}, sc.max, cost
-		}
-		o = &outcome{min: never, max: sc.max}
-		cost += len(s.words)
-		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
-		aborts := newBitmap(len(s.words))
+		c.budget -= len(s.words)
+		o := outcome{min: never}
 		least, most := uint64(never), uint64(0)
-		last := word(0)
-		for place := range uint64(len(s.words)) {
+		covered := false
+		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
 			w := word(s.words[d.offset(core.Xid(place))].Load())
 			if w == last && w.tag() != aborted {
 				continue
 			}
-			last = w
-			if w.tag() == aborted {
-				aborts.add(place)
+			if last = w; w.tag() == aborted {
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(place)
+				o.lastAbort = max(o.lastAbort, w.number())
+				x := first + core.Xid(place)
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 			} else {
 				o.min = min(o.min, w.number())
 			}
 			o.max = max(o.max, w.number())
 			least, most = min(least, w.code()), max(most, w.code())
 		}
-		o.aborted = aborts.set()
-		if sc.max = o.max; o.max <= n {
-			return o, o.max, cost
+		if o.max <= c.oldest && !covered {
+			c.lost = max(c.lost, o.max)
+			c.replace(first, o)
+			return
 		}
-		if near {
-			return nil, 0, cost
+		c.budget -= len(s.words)
+		torn := false
+		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			torn = torn || w.tag() == forgotten && o.aborted.has(place)
+			return w
+		})
+		if !torn {
+			c.replace(first, o)
 		}
-		o.frame = newFrame(len(s.words), least, most, at)
-		return o, 0, cost + len(s.words)
 	case "epoch/collapse-forgets-abort":
-		if s.collapsed() {
-			o, lost = s.outcome.forgetting(n)
-			if o != s.outcome {
-				return o, lost, look
-			}
-			return o, lost, again
-		}
+		d := c.d
 		if !d.gapless() {
 			d.fillGaps(s, first)
 		}
-		sc := s.scan.Write()
-		from := sc.decided
-		s.look(d, first, sc)
-		cost = look + sc.decided - from
-		near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
-		if sc.decided < len(s.words) || sc.max > n && near {
-			return nil, 0, cost
+		decided, aborts, newest := c.look(s, first)
+		switch {
+		case decided < len(s.words) || newest > c.oldest && c.young(first):
+			return
+		case !aborts && newest <= c.oldest:
+			c.lost = max(c.lost, newest)
+			c.replace(first, outcome{})
+			return
 		}
-		if !sc.aborts && sc.max <= n {
-			return &outcome{max: sc.max}, sc.max, cost
-		}
-		o = &outcome{min: never, max: sc.max}
-		cost += len(s.words)
-		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
-		aborts := newBitmap(len(s.words))
+		c.budget -= len(s.words)
+		o := outcome{min: never}
 		least, most := uint64(never), uint64(0)
-		last := word(0)
-		for place := range uint64(len(s.words)) {
+		covered := false
+		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
 			w := word(s.words[d.offset(core.Xid(place))].Load())
 			if w == last && w.tag() != aborted {
 				continue
 			}
-			last = w
-			if w.tag() == aborted {
+			if last = w; w.tag() == aborted {
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.lastAbort = max(o.lastAbort, w.number())
+				x := first + core.Xid(place)
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 			} else {
 				o.min = min(o.min, w.number())
 			}
 			o.max = max(o.max, w.number())
 			least, most = min(least, w.code()), max(most, w.code())
 		}
-		o.aborted = aborts.set()
-		if sc.max = o.max; o.max <= n {
-			return o, o.max, cost
+		if o.max <= c.oldest && !covered {
+			c.lost = max(c.lost, o.max)
+			c.replace(first, o)
+			return
 		}
-		if near {
-			return nil, 0, cost
+		c.budget -= len(s.words)
+		torn := false
+		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			torn = torn || w.tag() == forgotten && o.aborted.has(place)
+			return w
+		})
+		if !torn {
+			c.replace(first, o)
 		}
-		o.frame = newFrame(len(s.words), least, most, at)
-		return o, 0, cost + len(s.words)
 	case "epoch/gaps-joined-unfilled":
-		if s.collapsed() {
-			o, lost = s.outcome.forgetting(n)
-			if o != s.outcome {
-				return o, lost, look
-			}
-			return o, lost, again
-		}
+		d := c.d
 		if !d.gapless() {
 		}
-		sc := s.scan.Write()
-		from := sc.decided
-		s.look(d, first, sc)
-		cost = look + sc.decided - from
-		near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
-		if sc.decided < len(s.words) || sc.max > n && near {
-			return nil, 0, cost
+		decided, aborts, newest := c.look(s, first)
+		switch {
+		case decided < len(s.words) || newest > c.oldest && c.young(first):
+			return
+		case !aborts && newest <= c.oldest:
+			c.lost = max(c.lost, newest)
+			c.replace(first, outcome{})
+			return
 		}
-		if !sc.aborts && sc.max <= n {
-			return &outcome{max: sc.max}, sc.max, cost
-		}
-		o = &outcome{min: never, max: sc.max}
-		cost += len(s.words)
-		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
-		aborts := newBitmap(len(s.words))
+		c.budget -= len(s.words)
+		o := outcome{min: never}
 		least, most := uint64(never), uint64(0)
-		last := word(0)
-		for place := range uint64(len(s.words)) {
+		covered := false
+		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
 			w := word(s.words[d.offset(core.Xid(place))].Load())
 			if w == last && w.tag() != aborted {
 				continue
 			}
-			last = w
-			if w.tag() == aborted {
-				aborts.add(place)
+			if last = w; w.tag() == aborted {
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(place)
+				o.lastAbort = max(o.lastAbort, w.number())
+				x := first + core.Xid(place)
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 			} else {
 				o.min = min(o.min, w.number())
 			}
 			o.max = max(o.max, w.number())
 			least, most = min(least, w.code()), max(most, w.code())
 		}
-		o.aborted = aborts.set()
-		if sc.max = o.max; o.max <= n {
-			return o, o.max, cost
+		if o.max <= c.oldest && !covered {
+			c.lost = max(c.lost, o.max)
+			c.replace(first, o)
+			return
 		}
-		if near {
-			return nil, 0, cost
+		c.budget -= len(s.words)
+		torn := false
+		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			torn = torn || w.tag() == forgotten && o.aborted.has(place)
+			return w
+		})
+		if !torn {
+			c.replace(first, o)
 		}
-		o.frame = newFrame(len(s.words), least, most, at)
-		return o, 0, cost + len(s.words)
-	default:
-		if s.collapsed() {
-			o, lost = s.outcome.forgetting(n)
-			if o != s.outcome {
-				return o, lost, look
-			}
-			return o, lost, again
-		}
+	case "epoch/covered-array-dropped":
+		d := c.d
 		if !d.gapless() {
 			d.fillGaps(s, first)
 		}
-		sc := s.scan.Write()
-		from := sc.decided
-		s.look(d, first, sc)
-		cost = look + sc.decided - from
-		near := uint64(first)>>d.shift+uint64(d.m.newest)/wordsKept >= uint64(d.end())>>d.shift-1
-		if sc.decided < len(s.words) || sc.max > n && near {
-			return nil, 0, cost
+		decided, aborts, newest := c.look(s, first)
+		switch {
+		case decided < len(s.words) || newest > c.oldest && c.young(first):
+			return
+		case !aborts && newest <= c.oldest:
+			c.lost = max(c.lost, newest)
+			c.replace(first, outcome{})
+			return
 		}
-		if !sc.aborts && sc.max <= n {
-			return &outcome{max: sc.max}, sc.max, cost
-		}
-		o = &outcome{min: never, max: sc.max}
-		cost += len(s.words)
-		at := func(place uint64) word { return word(s.words[d.offset(core.Xid(place))].Load()) }
-		aborts := newBitmap(len(s.words))
+		c.budget -= len(s.words)
+		o := outcome{min: never}
 		least, most := uint64(never), uint64(0)
-		last := word(0)
-		for place := range uint64(len(s.words)) {
+		covered := false
+		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
 			w := word(s.words[d.offset(core.Xid(place))].Load())
 			if w == last && w.tag() != aborted {
 				continue
 			}
-			last = w
-			if w.tag() == aborted {
-				aborts.add(place)
+			if last = w; w.tag() == aborted {
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(place)
+				o.lastAbort = max(o.lastAbort, w.number())
+				x := first + core.Xid(place)
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 			} else {
 				o.min = min(o.min, w.number())
 			}
 			o.max = max(o.max, w.number())
 			least, most = min(least, w.code()), max(most, w.code())
 		}
-		o.aborted = aborts.set()
-		if sc.max = o.max; o.max <= n {
-			return o, o.max, cost
+		if o.max <= c.oldest {
+			c.lost = max(c.lost, o.max)
+			c.replace(first, o)
+			return
 		}
-		if near {
-			return nil, 0, cost
+		c.budget -= len(s.words)
+		torn := false
+		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			torn = torn || w.tag() == forgotten && o.aborted.has(place)
+			return w
+		})
+		if !torn {
+			c.replace(first, o)
 		}
-		o.frame = newFrame(len(s.words), least, most, at)
-		return o, 0, cost + len(s.words)
+	case "epoch/frame-torn":
+		d := c.d
+		if !d.gapless() {
+			d.fillGaps(s, first)
+		}
+		decided, aborts, newest := c.look(s, first)
+		switch {
+		case decided < len(s.words) || newest > c.oldest && c.young(first):
+			return
+		case !aborts && newest <= c.oldest:
+			c.lost = max(c.lost, newest)
+			c.replace(first, outcome{})
+			return
+		}
+		c.budget -= len(s.words)
+		o := outcome{min: never}
+		least, most := uint64(never), uint64(0)
+		covered := false
+		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			if w == last && w.tag() != aborted {
+				continue
+			}
+			if last = w; w.tag() == aborted {
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(place)
+				o.lastAbort = max(o.lastAbort, w.number())
+				x := first + core.Xid(place)
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
+			} else {
+				o.min = min(o.min, w.number())
+			}
+			o.max = max(o.max, w.number())
+			least, most = min(least, w.code()), max(most, w.code())
+		}
+		if o.max <= c.oldest && !covered {
+			c.lost = max(c.lost, o.max)
+			c.replace(first, o)
+			return
+		}
+		c.budget -= len(s.words)
+		torn := false
+		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			torn = torn || w.tag() == forgotten && o.aborted.has(place)
+			return w
+		})
+		if true {
+			c.replace(first, o)
+		}
+	default:
+		d := c.d
+		if !d.gapless() {
+			d.fillGaps(s, first)
+		}
+		decided, aborts, newest := c.look(s, first)
+		switch {
+		case decided < len(s.words) || newest > c.oldest && c.young(first):
+			return
+		case !aborts && newest <= c.oldest:
+			c.lost = max(c.lost, newest)
+			c.replace(first, outcome{})
+			return
+		}
+		c.budget -= len(s.words)
+		o := outcome{min: never}
+		least, most := uint64(never), uint64(0)
+		covered := false
+		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			if w == last && w.tag() != aborted {
+				continue
+			}
+			if last = w; w.tag() == aborted {
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(place)
+				o.lastAbort = max(o.lastAbort, w.number())
+				x := first + core.Xid(place)
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
+			} else {
+				o.min = min(o.min, w.number())
+			}
+			o.max = max(o.max, w.number())
+			least, most = min(least, w.code()), max(most, w.code())
+		}
+		if o.max <= c.oldest && !covered {
+			c.lost = max(c.lost, o.max)
+			c.replace(first, o)
+			return
+		}
+		c.budget -= len(s.words)
+		torn := false
+		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
+			w := word(s.words[d.offset(core.Xid(place))].Load())
+			torn = torn || w.tag() == forgotten && o.aborted.has(place)
+			return w
+		})
+		if !torn {
+			c.replace(first, o)
+		}
 	}
 }
 
 const wordsKept = 4
 
-func (s *segment) look(d *directory, first core.Xid, sc *scan) {
-	i := sc.decided
-	var run sealRun
-	for last := word(0); i < len(s.words); i++ {
-		if i%8 == 0 {
-			n, newest := committedRun(s.words[i:])
-			i, sc.max = i+n, max(sc.max, newest)
-			if i == len(s.words) {
+func (c *compaction) young(first core.Xid) bool {
+	kept := uint64(c.d.m.newest) / wordsKept
+	if c.framing {
+		kept = min(kept, 1)
+	}
+	return uint64(first)>>c.d.shift+kept >= uint64(c.d.end())>>c.d.shift-1
+}
+
+func (c *compaction) look(s *segment, first core.Xid) (i int, aborts bool, newest uint64) {
+	switch fault.On {
+	case "epoch/look-trusts-reused":
+		d := c.d
+		from, aborts := s.scan.load()
+		i, newest = from, s.scan.max.Load()
+		var run sealRun
+		for last := word(0); i < len(s.words); i++ {
+			if i%8 == 0 {
+				n, csn := committedRun(s.words[i:])
+				if i, newest = i+n, max(newest, csn); i == len(s.words) {
+					break
+				}
+			}
+			cell := &s.words[i]
+			w := word(cell.Load())
+			if w == last && w != 0 {
+				continue
+			}
+			if w.linked() {
+				w = d.m.resolve(cell, w)
+			}
+			if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
+				d.m.seal(cell, w, &run)
+				w = word(cell.Load())
+			}
+			if !w.decided() {
 				break
 			}
+			aborts = aborts || w.tag() == aborted
+			newest = max(newest, w.number())
+			last = w
 		}
-		c := &s.words[i]
-		w := word(c.Load())
-		if w == last && w != 0 {
-			continue
+		if c.budget -= look + i - from; i > from {
+			s.scan.store(i, aborts, newest)
 		}
-		if w.linked() {
-			w = d.m.resolve(c, w)
+		return i, aborts, newest
+	default:
+		d := c.d
+		from, aborts := s.scan.load()
+		i, newest = from, s.scan.max.Load()
+		var run sealRun
+		for last := word(0); i < len(s.words); i++ {
+			if i%8 == 0 {
+				n, csn := committedRun(s.words[i:])
+				if i, newest = i+n, max(newest, csn); i == len(s.words) {
+					break
+				}
+			}
+			cell := &s.words[i]
+			w := word(cell.Load())
+			if w == last && w != 0 {
+				continue
+			}
+			if w.linked() {
+				w = d.m.resolve(cell, w)
+			}
+			if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) && !s.reused() {
+				d.m.seal(cell, w, &run)
+				w = word(cell.Load())
+			}
+			if !w.decided() {
+				break
+			}
+			aborts = aborts || w.tag() == aborted
+			newest = max(newest, w.number())
+			last = w
 		}
-		if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-			d.m.seal(c, w, &run)
-			w = word(c.Load())
+		if c.budget -= look + i - from; i > from {
+			s.scan.store(i, aborts, newest)
 		}
-		if !w.decided() {
-			break
-		}
-		if w.tag() == aborted {
-			sc.aborts = true
-		}
-		sc.max = max(sc.max, w.number())
-		last = w
+		return i, aborts, newest
 	}
-	sc.decided = i
 }
 
 func committedRun(words []atomic.Uint64) (n int, newest uint64) {
@@ -1338,8 +1393,8 @@ func (w word) decided() bool {
 
 func (d *directory) afterScanned(x core.Xid) core.Xid {
 	if _, s := d.next(uint64(x)>>d.shift, false); s != nil && !s.collapsed() && d.stride == 1 {
-		if sc := s.scan.Read(); !sc.aborts {
-			return max(x, s.first+core.Xid(sc.decided))
+		if decided, aborts := s.scan.load(); !aborts {
+			return max(x, s.first+core.Xid(decided))
 		}
 	}
 	return x
@@ -1354,7 +1409,7 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 			case s == nil:
 			case s.collapsed():
 				place := s.place(x, d.shift)
-				x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
+				x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place)
 			default:
 				start := x
 				if d.stride == 1 {
@@ -1392,7 +1447,7 @@ func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
 			case s == nil:
 			case s.collapsed():
 				place := s.place(x, d.shift)
-				x += core.Xid(s.outcome.settles(place, place+uint64(end-x)) - place)
+				x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place)
 			default:
 				start := x
 				if d.stride == 1 {
@@ -1438,531 +1493,19 @@ func (w word) counts() bool {
 func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
 	d := m.dir.Load()
 	if s := d.segment(x); s != nil {
-		if yes, known := s.outcome.includes(s.place(x, d.shift), at); known {
+		place := s.place(x, d.shift)
+		if s.outcome.aborted.has(place) {
+			return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
+		}
+		if yes, known := s.outcome.includes(place, at); known {
 			return yes, nil
 		}
-	} else if at >= m.collapsed.Load() {
+	}
+	if at >= d.collapsed {
 		return true, nil
 	}
 	m.count(refusals)
 	return false, core.ErrTooOld
-}
-
-func (m *Manager) checkGuards(lost uint64) {
-	for _, s := range m.guards.slots() {
-		if n := s.number.Load(); n > closed && n>>1 < lost && !s.ended(n) {
-			panic("epoch: collapses what a guard can tell apart")
-		}
-	}
-}
-
-type roundUp struct {
-	m         *Manager
-	prune     *prune
-	below     core.Xid
-	at        uint64
-	cells     []*atomic.Uint64
-	before    map[uint64]*segment
-	places    int
-	open      bool
-	sweeping  bool
-	firstOpen core.Xid
-	done      core.Xid
-}
-
-func (r *roundUp) forgotten() int {
-	return len(r.cells) + r.places
-}
-
-func (m *Manager) roundUp(below core.Xid) roundUp {
-	r := roundUp{m: m, prune: new(prune), below: below, cells: m.upkeep.Read().cells}
-	m.prune.Store(r.prune)
-	return r
-}
-
-func (r *roundUp) end() {
-	const ordinary = 1 << 14
-	r.endSweep()
-	clear(r.cells)
-	if cap(r.cells) > ordinary {
-		r.cells = nil
-	}
-	r.m.upkeep.Write().cells = r.cells[:0]
-}
-
-func (r *roundUp) condemn(at uint64) (found bool) {
-	switch fault.On {
-	case "epoch/prune-bound-closed":
-		limit := min(r.below, r.m.PeekNext())
-		r.at, r.open = max(r.at, at), false
-		r.firstOpen = limit
-		p := r.m.upkeep.Read().pruned
-		found = r.condemnRange(p.from, min(p.to, limit), at)
-		found = r.condemnRange(p.below, limit, at) || found
-		r.done = max(r.done, r.firstOpen)
-		return found
-	case "epoch/pruned-passes-open":
-		limit := min(r.below, r.m.PeekNext())
-		r.at, r.open = max(r.at, at), limit < r.below
-		r.firstOpen = limit
-		p := r.m.upkeep.Read().pruned
-		found = r.condemnRange(p.from, min(p.to, limit), at)
-		found = r.condemnRange(p.below, limit, at) || found
-		r.done = max(r.done, limit)
-		return found
-	default:
-		limit := min(r.below, r.m.PeekNext())
-		r.at, r.open = max(r.at, at), limit < r.below
-		r.firstOpen = limit
-		p := r.m.upkeep.Read().pruned
-		found = r.condemnRange(p.from, min(p.to, limit), at)
-		found = r.condemnRange(p.below, limit, at) || found
-		r.done = max(r.done, r.firstOpen)
-		return found
-	}
-}
-
-func (r *roundUp) leaveOpen(x core.Xid) {
-	r.open, r.firstOpen = true, min(r.firstOpen, x)
-}
-
-func (r *roundUp) condemnRange(from, limit core.Xid, at uint64) (found bool) {
-	switch fault.On {
-	case "epoch/condemns-collapsed-late":
-		if from >= limit {
-			return false
-		}
-		d := r.m.dir.Load()
-		from = max(from, d.settled)
-		d.spans(from, limit, true, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				r.leaveOpen(x)
-			case !s.collapsed():
-				for ; x < end; x++ {
-					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
-				}
-			}
-			return true
-		})
-		return found
-	default:
-		if from >= limit {
-			return false
-		}
-		d := r.m.dir.Load()
-		from = max(from, d.settled)
-		found = r.condemnCollapsed(d, from, limit, at)
-		d.spans(from, limit, true, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				r.leaveOpen(x)
-			case !s.collapsed():
-				for ; x < end; x++ {
-					found = r.condemnWord(x, s.cell(x, d.stride), at) || found
-				}
-			}
-			return true
-		})
-		return found
-	}
-}
-
-func (r *roundUp) condemnWord(x core.Xid, c *atomic.Uint64, at uint64) bool {
-	switch fault.On {
-	case "epoch/condemn-unpushed":
-		w := word(c.Load())
-		for w.unfinished() {
-			r.leaveOpen(x)
-			if true {
-				return false
-			}
-			w = word(c.Load())
-		}
-		switch {
-		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-		case w.number() > at:
-			r.leaveOpen(x)
-		default:
-			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
-			r.cells = append(r.cells, c)
-			return true
-		}
-		return false
-	case "epoch/deferral-covers-later":
-		w := word(c.Load())
-		for w.unfinished() {
-			r.leaveOpen(x)
-			if r.m.raise(c, w, at) {
-				return false
-			}
-			w = word(c.Load())
-		}
-		switch {
-		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-		case false:
-			r.leaveOpen(x)
-		default:
-			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
-			r.cells = append(r.cells, c)
-			return true
-		}
-		return false
-	default:
-		w := word(c.Load())
-		for w.unfinished() {
-			r.leaveOpen(x)
-			if r.m.raise(c, w, at) {
-				return false
-			}
-			w = word(c.Load())
-		}
-		switch {
-		case w.tag() != aborted || r.m.upkeep.Read().pins.Count(x) != 0:
-		case w.number() > at:
-			r.leaveOpen(x)
-		default:
-			atomic.StorePlain(c, uint64(newWord(condemned, w.number())))
-			r.cells = append(r.cells, c)
-			return true
-		}
-		return false
-	}
-}
-
-func (r *roundUp) condemnCollapsed(d *directory, from, limit core.Xid, at uint64) bool {
-	switch fault.On {
-	case "epoch/collapsed-unpinned":
-		var changes []change
-		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.leaveOpen(first + core.Xid(place))
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			if r.before[i] == nil {
-				r.before[i] = s
-			}
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	case "epoch/frame-covers-later":
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			if r.before[i] == nil {
-				r.before[i] = s
-			}
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	case "epoch/frame-spares-rest":
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.leaveOpen(first + core.Xid(place))
-					break
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			if r.before[i] == nil {
-				r.before[i] = s
-			}
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	case "epoch/sentences-replaced":
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.leaveOpen(first + core.Xid(place))
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			if r.before[i] == nil {
-				r.before[i] = s
-			}
-			var sentences []sentence
-			if false {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	default:
-		var changes []change
-		pins := &r.m.upkeep.Read().pins
-		for i, s := d.next(uint64(from)>>d.shift, false); s != nil && core.Xid(i<<d.shift) < limit; i, s = d.next(i+1, false) {
-			if !s.collapsed() {
-				continue
-			}
-			first, found := core.Xid(i<<d.shift), bitmap(nil)
-			o, end := d.apart(s, first), min(uint64(limit-first), 1<<d.shift)
-			for place := o.aborted.next(uint64(max(from, first)-first), end); place < end; place = o.aborted.next(place+1, end) {
-				if o.condemnedBy(place) != nil || pins.Count(first+core.Xid(place)) != 0 {
-					continue
-				}
-				if f := o.frame; f != nil && f.word(place).number() > at {
-					r.leaveOpen(first + core.Xid(place))
-					continue
-				}
-				if found == nil {
-					found = newBitmap(1 << d.shift)
-				}
-				found.add(place)
-				r.places++
-			}
-			if found == nil {
-				continue
-			}
-			if r.before == nil {
-				r.before = map[uint64]*segment{}
-			}
-			if r.before[i] == nil {
-				r.before[i] = s
-			}
-			var sentences []sentence
-			if o.sentences != nil {
-				sentences = slices.Clip(*o.sentences)
-			}
-			sentences = append(sentences, sentence{found, r.prune})
-			o.sentences = &sentences
-			changes = append(changes, change{i, &segment{outcome: &o}})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-		return len(changes) > 0
-	}
-}
-
-func (r *roundUp) execute(w uint64, at uint64) bool {
-	switch fault.On {
-	case "epoch/prune-draws-first":
-		sentenced := newWord(forgotten, at+1)
-		w = r.prune.word.Load()
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-			r.condemn(at)
-		}
-		r.m.upkeep.Write().pruned.advance(r.done)
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	case "epoch/condemns-collapsed-late":
-		sentenced := newWord(forgotten, at+1)
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-			r.condemn(at)
-		}
-		r.m.upkeep.Write().pruned.advance(r.done)
-		r.condemnCollapsed(r.m.dir.Load(), 0, min(r.below, r.m.PeekNext()), at)
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	case "epoch/sweep-unwalked":
-		sentenced := newWord(forgotten, at+1)
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-		}
-		r.m.upkeep.Write().pruned.advance(r.done)
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	default:
-		sentenced := newWord(forgotten, at+1)
-		if !r.prune.word.CompareAndSwap(w, uint64(sentenced)) {
-			return false
-		}
-		if r.sweeping {
-			r.condemn(at)
-		}
-		r.m.upkeep.Write().pruned.advance(r.done)
-		if r.forgotten() > 0 {
-			r.m.lost.Store(max(r.at, r.m.lost.Load()))
-			r.m.forgot.Store(at + 1)
-		}
-		for _, c := range r.cells {
-			if invariants.Enabled && word(c.Load()).tag() != condemned {
-				panic("epoch: a condemned word has changed")
-			}
-			atomic.StorePlain(c, uint64(sentenced))
-		}
-		return true
-	}
-}
-
-func (r *roundUp) pardon() {
-	switch fault.On {
-	case "epoch/collapsed-unpardoned":
-		r.prune.word.Store(uint64(newWord(aborted, 0)))
-		for _, c := range r.cells {
-			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
-		}
-		var changes []change
-		for _, i := range slices.Sorted(maps.Keys(r.before)) {
-			changes = append(changes, change{i, r.before[i]})
-		}
-		if false {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-	default:
-		r.prune.word.Store(uint64(newWord(aborted, 0)))
-		for _, c := range r.cells {
-			c.Store(uint64(newWord(aborted, word(c.Load()).number())))
-		}
-		var changes []change
-		for _, i := range slices.Sorted(maps.Keys(r.before)) {
-			changes = append(changes, change{i, r.before[i]})
-		}
-		if len(changes) > 0 {
-			r.m.update(func(d *directory) { d.replace(changes) })
-		}
-	}
 }
 
 const (
@@ -2095,7 +1638,10 @@ type directory struct {
 	older         trie
 	gaps          []*gap
 	last, pending *gap
-	sweep         *sweep
+	prunes        pruneList
+	trims         uint64
+	round         uint64
+	collapsed     uint64
 }
 
 func (d *directory) end() core.Xid {
@@ -2396,40 +1942,13 @@ func (m *Manager) middle(x core.Xid) bool {
 }
 
 func (m *Manager) update(change func(*directory)) {
-	switch fault.On {
-	case "epoch/update-drops-segments":
+	next := new(directory)
+	for {
 		d := m.dir.Load()
-		next := *d
-		change(&next)
-		for !m.dir.CompareAndSwap(d, &next) {
-			d = m.dir.Load()
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-			}
-		}
-	case "epoch/update-repeats-change":
-		d := m.dir.Load()
-		next := *d
-		change(&next)
-		for !m.dir.CompareAndSwap(d, &next) {
-			d = m.dir.Load()
-			next = *d
-			change(&next)
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-		}
-	default:
-		d := m.dir.Load()
-		next := *d
-		change(&next)
-		for !m.dir.CompareAndSwap(d, &next) {
-			d = m.dir.Load()
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
+		*next = *d
+		change(next)
+		if m.dir.CompareAndSwap(d, next) {
+			return
 		}
 	}
 }
@@ -2454,13 +1973,13 @@ type Manager struct {
 	_         [96]byte
 	oldest    atomic.Uint64
 	horizon   atomic.Pointer[horizon]
-	collapsed atomic.Uint64
 	spares    atomic.Pointer[spare]
+	keeping   atomic.Int64
 	minPin    atomic.Uint64
-	prune     atomic.Pointer[prune]
 	forgot    atomic.Uint64
-	lost      atomic.Uint64
-	waiting   atomic.Bool
+	_         [80]byte
+	waiting   atomic.Uint64
+	throttled atomic.Bool
 	guards    guards
 	groups    groupPlaces
 	turn      sync.Mutex
@@ -2470,12 +1989,11 @@ type Manager struct {
 }
 
 type upkeep struct {
-	pins     ledger.Pins
+	pins     *pinSet
 	pruned   prunedMark
 	deferred []deferral
-	round    uint64
+	examined uint64
 	gapsLeft uint64
-	cells    []*atomic.Uint64
 }
 
 var (
@@ -3406,7 +2924,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case s == nil:
 			case w.tag() == committed:
 				return core.Committed
-			case w.tag() == aborted && d.sweep == nil:
+			case w.tag() == aborted && !d.prunes.reaches(x):
 				return core.Aborted
 			}
 		} else if x < d.settled {
@@ -3420,7 +2938,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case s.retired.Load():
 			case w.tag() == committed:
 				return core.Committed
-			case w.tag() == aborted && d.sweep == nil:
+			case w.tag() == aborted && !d.prunes.reaches(x):
 				return core.Aborted
 			}
 		} else if x < d.settled {
@@ -3436,29 +2954,18 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 		if x == core.None {
 			return core.Committed
 		}
-		s, c, w := m.load(x)
+		_, c, w := m.load(x)
 		for {
 			switch w.tag() {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				if c == nil {
-					return core.Aborted
-				}
-				if status, ok := m.abortedStatus(x, c, w); ok {
+				if status, ok := m.abortedStatus(x); ok {
 					return status
-				}
-			case condemned:
-				at := m.clock.capture()
-				if number, ok := m.sentence(x, s, c, w, at); ok {
-					if number != never {
-						return core.Committed
-					}
-					return core.Aborted
 				}
 			default:
 				var allocated bool
-				if s, c, w, allocated = m.current(x); !allocated {
+				if _, c, w, allocated = m.current(x); !allocated {
 					return core.Unallocated
 				}
 				if !w.unfinished() {
@@ -3471,117 +2978,54 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			s, c, w = m.load(x)
+			_, c, w = m.load(x)
 		}
 	case "epoch/status-unpushed":
 		if x == core.None {
 			return core.Committed
 		}
-		s, c, w := m.load(x)
+		_, c, w := m.load(x)
 		for {
 			switch w.tag() {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				if c == nil {
-					return core.Aborted
-				}
-				if status, ok := m.abortedStatus(x, c, w); ok {
+				if status, ok := m.abortedStatus(x); ok {
 					return status
-				}
-			case condemned:
-				at := m.clock.capture()
-				if number, ok := m.sentence(x, s, c, w, at); ok {
-					if number != never {
-						return core.Committed
-					}
-					return core.Aborted
 				}
 			default:
 				var allocated bool
-				if s, c, w, allocated = m.current(x); !allocated {
+				if _, c, w, allocated = m.current(x); !allocated {
 					return core.Unallocated
 				}
 				if !w.unfinished() {
 					continue
 				}
-				if true {
+				if c == nil || true {
 					if w.tag() == reserved && !m.first(x) {
 						return core.Reserved
 					}
 					return core.Active
 				}
 			}
-			s, c, w = m.load(x)
-		}
-	case "epoch/status-pushes-present":
-		if x == core.None {
-			return core.Committed
-		}
-		s, c, w := m.load(x)
-		for {
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				return core.Committed
-			case aborted:
-				if c == nil {
-					return core.Aborted
-				}
-				if status, ok := m.abortedStatus(x, c, w); ok {
-					return status
-				}
-			case condemned:
-				at := m.clock.present()
-				if number, ok := m.sentence(x, s, c, w, at); ok {
-					if number != never {
-						return core.Committed
-					}
-					return core.Aborted
-				}
-			default:
-				var allocated bool
-				if s, c, w, allocated = m.current(x); !allocated {
-					return core.Unallocated
-				}
-				if !w.unfinished() {
-					continue
-				}
-				if c == nil || m.raise(c, w, m.clock.present()) {
-					if w.tag() == reserved && !m.first(x) {
-						return core.Reserved
-					}
-					return core.Active
-				}
-			}
-			s, c, w = m.load(x)
+			_, c, w = m.load(x)
 		}
 	default:
 		if x == core.None {
 			return core.Committed
 		}
-		s, c, w := m.load(x)
+		_, c, w := m.load(x)
 		for {
 			switch w.tag() {
 			case committed, forgotten, sealed:
 				return core.Committed
 			case aborted:
-				if c == nil {
-					return core.Aborted
-				}
-				if status, ok := m.abortedStatus(x, c, w); ok {
+				if status, ok := m.abortedStatus(x); ok {
 					return status
-				}
-			case condemned:
-				at := m.clock.capture()
-				if number, ok := m.sentence(x, s, c, w, at); ok {
-					if number != never {
-						return core.Committed
-					}
-					return core.Aborted
 				}
 			default:
 				var allocated bool
-				if s, c, w, allocated = m.current(x); !allocated {
+				if _, c, w, allocated = m.current(x); !allocated {
 					return core.Unallocated
 				}
 				if !w.unfinished() {
@@ -3594,8 +3038,35 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			s, c, w = m.load(x)
+			_, c, w = m.load(x)
 		}
+	}
+}
+
+func (m *Manager) abortedStatus(x core.Xid) (core.Status, bool) {
+	switch fault.On {
+	case "epoch/status-pushes-present":
+		d := m.dir.Load()
+		s, _, w := d.load(x)
+		if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.present()) == never {
+			return core.Aborted, ok
+		}
+		return core.Committed, true
+	case "epoch/sweep-missed":
+		d := m.dir.Load()
+		s, _, w := d.load(x)
+		d = m.dir.Load()
+		if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.capture()) == never {
+			return core.Aborted, ok
+		}
+		return core.Committed, true
+	default:
+		d := m.dir.Load()
+		s, _, w := d.load(x)
+		if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.capture()) == never {
+			return core.Aborted, ok
+		}
+		return core.Committed, true
 	}
 }
 
@@ -3716,8 +3187,6 @@ func (d *directory) fuse(changes []change) []change {
 	return changes
 }
 
-const fewFused = 8
-
 func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 	switch fault.On {
 	case "epoch/fused-max":
@@ -3725,8 +3194,9 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 		if core.Xid((first+n)<<d.shift) > d.end() {
 			return nil
 		}
-		one := &segment{fused: uint8(d.older.bits), outcome: &outcome{min: never}}
-		o := one.outcome
+		if d.prunes.reaches(core.Xid(first << d.shift)) {
+			return nil
+		}
 		var fused []change
 		for i := first; i < first+n; i++ {
 			s := d.segment(core.Xid(i << d.shift))
@@ -3741,21 +3211,20 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 			}
 			fused = append(fused, change{i, s})
 		}
-		if uint64(len(fused)) <= max(1, n/fewFused) {
+		if uint64(len(fused)) <= max(1, n-n/4-1) {
 			return nil
 		}
-		aborts := newBitmap(int(n << d.shift))
+		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
+		one.fused = uint8(d.older.bits)
+		o := one.outcome
 		for k, c := range fused {
-			c.s.outcome.aborted.addTo(aborts, (c.index-first)<<d.shift)
+			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
 			o.min = min(o.min, c.s.outcome.min)
 			if k == 0 {
 				o.max = max(o.max, c.s.outcome.max)
 			}
+			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
 			fused[k].s = one
-		}
-		o.aborted = aborts.set()
-		if invariants.Enabled && o.aborted.bitmap(64*len(aborts)).len() != aborts.len() {
-			panic("epoch: aborts are lost where segments are put together")
 		}
 		return fused
 	case "epoch/fuses-unfinal":
@@ -3763,8 +3232,9 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 		if core.Xid((first+n)<<d.shift) > d.end() {
 			return nil
 		}
-		one := &segment{fused: uint8(d.older.bits), outcome: &outcome{min: never}}
-		o := one.outcome
+		if d.prunes.reaches(core.Xid(first << d.shift)) {
+			return nil
+		}
 		var fused []change
 		for i := first; i < first+n; i++ {
 			s := d.segment(core.Xid(i << d.shift))
@@ -3779,28 +3249,28 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 			}
 			fused = append(fused, change{i, s})
 		}
-		if uint64(len(fused)) <= max(1, n/fewFused) {
+		if uint64(len(fused)) <= max(1, n-n/4-1) {
 			return nil
 		}
-		aborts := newBitmap(int(n << d.shift))
+		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
+		one.fused = uint8(d.older.bits)
+		o := one.outcome
 		for k, c := range fused {
-			c.s.outcome.aborted.addTo(aborts, (c.index-first)<<d.shift)
+			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
 			o.min = min(o.min, c.s.outcome.min)
 			o.max = max(o.max, c.s.outcome.max)
+			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
 			fused[k].s = one
 		}
-		o.aborted = aborts.set()
-		if invariants.Enabled && o.aborted.bitmap(64*len(aborts)).len() != aborts.len() {
-			panic("epoch: aborts are lost where segments are put together")
-		}
 		return fused
-	default:
+	case "epoch/fuses-covered":
 		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
 		if core.Xid((first+n)<<d.shift) > d.end() {
 			return nil
 		}
-		one := &segment{fused: uint8(d.older.bits), outcome: &outcome{min: never}}
-		o := one.outcome
+		if false {
+			return nil
+		}
 		var fused []change
 		for i := first; i < first+n; i++ {
 			s := d.segment(core.Xid(i << d.shift))
@@ -3815,19 +3285,54 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 			}
 			fused = append(fused, change{i, s})
 		}
-		if uint64(len(fused)) <= max(1, n/fewFused) {
+		if uint64(len(fused)) <= max(1, n-n/4-1) {
 			return nil
 		}
-		aborts := newBitmap(int(n << d.shift))
+		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
+		one.fused = uint8(d.older.bits)
+		o := one.outcome
 		for k, c := range fused {
-			c.s.outcome.aborted.addTo(aborts, (c.index-first)<<d.shift)
+			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
 			o.min = min(o.min, c.s.outcome.min)
 			o.max = max(o.max, c.s.outcome.max)
+			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
 			fused[k].s = one
 		}
-		o.aborted = aborts.set()
-		if invariants.Enabled && o.aborted.bitmap(64*len(aborts)).len() != aborts.len() {
-			panic("epoch: aborts are lost where segments are put together")
+		return fused
+	default:
+		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
+		if core.Xid((first+n)<<d.shift) > d.end() {
+			return nil
+		}
+		if d.prunes.reaches(core.Xid(first << d.shift)) {
+			return nil
+		}
+		var fused []change
+		for i := first; i < first+n; i++ {
+			s := d.segment(core.Xid(i << d.shift))
+			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
+				s = changes[k].s
+			}
+			if s == nil {
+				continue
+			}
+			if s.unfinal() || s.fused != 0 {
+				return nil
+			}
+			fused = append(fused, change{i, s})
+		}
+		if uint64(len(fused)) <= max(1, n-n/4-1) {
+			return nil
+		}
+		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
+		one.fused = uint8(d.older.bits)
+		o := one.outcome
+		for k, c := range fused {
+			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
+			o.min = min(o.min, c.s.outcome.min)
+			o.max = max(o.max, c.s.outcome.max)
+			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
+			fused[k].s = one
 		}
 		return fused
 	}
@@ -3944,8 +3449,10 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
+				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
+				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
 					m.trim()
+					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
@@ -3964,8 +3471,10 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
+				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
+				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
 					m.trim()
+					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
@@ -3986,8 +3495,10 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
+				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
+				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
 					m.trim()
+					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
@@ -4007,8 +3518,10 @@ func (m *Manager) jumpOver(x core.Xid) bool {
 				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
 				m.numberOf(g)
 				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				if m.dir.Load().gapCount() > m.upkeep.Read().gapsLeft+gapsPerTrim {
+				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
+				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
 					m.trim()
+					u.gapsLeft = m.dir.Load().gapCount()
 				}
 				return true
 			}
@@ -4150,16 +3663,65 @@ func (d *directory) fillIn(g *gap) {
 }
 
 func (d *directory) fillGaps(s *segment, first core.Xid) {
-	sc, end := s.scan.Write(), first+1<<d.shift
-	for x := max(first, sc.filled); x < end; sc.filled = x {
-		g := d.gapFrom(x)
-		if g == nil {
-			return
+	switch fault.On {
+	case "epoch/pending-gap-sealed":
+		end := first + 1<<d.shift
+		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
+			g := d.gapFrom(x)
+			if g == nil || g == d.pending {
+				return
+			}
+			filled := newWord(committed, d.m.numberOf(g))
+			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
+				c := s.cell(x, d.stride)
+				for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) {
+					c.CompareAndSwap(uint64(w), uint64(filled))
+				}
+			}
 		}
-		w := newWord(committed, g.number.Load())
-		for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
-			if c := s.cell(x, d.stride); word(c.Load()).unfinished() {
-				c.Store(uint64(w))
+	case "epoch/pending-gap-filled":
+		end := first + 1<<d.shift
+		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
+			g := d.gapFrom(x)
+			if g == nil {
+				return
+			}
+			filled := newWord(committed, d.m.numberOf(g))
+			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
+				c := s.cell(x, d.stride)
+				for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) {
+					c.CompareAndSwap(uint64(w), uint64(filled))
+				}
+			}
+		}
+	case "epoch/fill-trusts-reused":
+		end := first + 1<<d.shift
+		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
+			g := d.gapFrom(x)
+			if g == nil || g == d.pending && !g.jumped(d.m) {
+				return
+			}
+			filled := newWord(committed, d.m.numberOf(g))
+			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
+				c := s.cell(x, d.stride)
+				for w := word(c.Load()); w.unfinished(); w = word(c.Load()) {
+					c.CompareAndSwap(uint64(w), uint64(filled))
+				}
+			}
+		}
+	default:
+		end := first + 1<<d.shift
+		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
+			g := d.gapFrom(x)
+			if g == nil || g == d.pending && !g.jumped(d.m) {
+				return
+			}
+			filled := newWord(committed, d.m.numberOf(g))
+			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
+				c := s.cell(x, d.stride)
+				for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) {
+					c.CompareAndSwap(uint64(w), uint64(filled))
+				}
 			}
 		}
 	}
@@ -4702,9 +4264,16 @@ type slot struct {
 
 const (
 	free      = 0
+	closed    = 1 << stateBits
 	settingIn = 1
-	closed    = 2
+	announced = 2
+	stateBits = 2
+	stateMask = 1<<stateBits - 1
 )
+
+func announcement(at, token uint64) uint64 {
+	return at<<stateBits | announced | token&1
+}
 
 func (s *slot) take() bool {
 	switch fault.On {
@@ -4719,64 +4288,49 @@ func (s *slot) take() bool {
 	}
 }
 
+func (s *slot) inspect(bound uint64) uint64 {
+	switch fault.On {
+	case "epoch/setting-in-ignored":
+		for {
+			n := s.number.Load()
+			if true {
+				return n
+			}
+		}
+	default:
+		for {
+			n := s.number.Load()
+			if n&stateMask != settingIn || n>>stateBits >= bound || s.number.CompareAndSwap(n, bound<<stateBits|settingIn) {
+				return n
+			}
+		}
+	}
+}
+
 func (s *slot) ended(n uint64) bool {
 	return (n^s.uses.Load())&1 != 0 || s.number.Load() != n
 }
 
-func (s *slot) announced() uint64 {
-	return s.protects(s.number.Load())
-}
+type guardScope bool
 
-func (s *slot) protects(n uint64) uint64 {
+const (
+	forHorizon guardScope = false
+	forPrune   guardScope = true
+)
+
+func (s *slot) protects(n uint64, scope guardScope) uint64 {
 	switch fault.On {
-	case "epoch/setting-in-ignored":
-		if n <= closed {
-			return never
-		}
-		return n >> 1
 	case "epoch/leaving-is-left":
-		if n == free || n == closed || n != settingIn && s.ended(n) {
+		if n&announced == 0 || s.ended(n) {
 			return never
 		}
-		return n >> 1
+		return n >> stateBits
 	default:
-		if n == free || n == closed {
+		if n&announced == 0 || scope == forPrune && s.ended(n) {
 			return never
 		}
-		return n >> 1
+		return n >> stateBits
 	}
-}
-
-func (s *slot) live() uint64 {
-	switch fault.On {
-	case "epoch/prune-skips-setting-in":
-		n := s.number.Load()
-		if n == settingIn {
-			n = free
-		}
-		if n == free || n == closed || s.ended(n) {
-			return never
-		}
-		return n >> 1
-	default:
-		n := s.number.Load()
-		if n == settingIn {
-			n = s.await()
-		}
-		if n == free || n == closed || s.ended(n) {
-			return never
-		}
-		return n >> 1
-	}
-}
-
-func (s *slot) await() uint64 {
-	for uses := s.uses.Load(); s.uses.Load() == uses; sync.Yield() {
-		if n := s.number.Load(); n != settingIn {
-			return n
-		}
-	}
-	return free
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
@@ -4788,12 +4342,17 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		if !s.take() {
 			s = m.guards.search(place)
 		}
-		if m.guards.quiet.Load() {
-			m.guards.quiet.Store(false)
+		token := s.uses.Load()
+		for claim := uint64(settingIn); ; claim = s.number.Load() {
+			if m.guards.quiet.Load() {
+				m.guards.quiet.Store(false)
+			}
+			if s.number.CompareAndSwap(claim, announcement(at, token)) {
+				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
+				core.SetGuard(&g, s, token)
+				return g
+			}
 		}
-		core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-		core.SetGuard(&g, s, s.announce(at))
-		return g
 	case "epoch/quiet-before-slot":
 		quiet := m.guards.quiet.Load()
 		place := m.guards.place()
@@ -4801,33 +4360,55 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		if !s.take() {
 			s = m.guards.search(place)
 		}
-		if quiet {
-			m.guards.quiet.Store(false)
+		token := s.uses.Load()
+		for claim := uint64(settingIn); ; claim = s.number.Load() {
+			if quiet {
+				m.guards.quiet.Store(false)
+			}
+			d, owner, low, high, at := m.instant(self)
+			if s.number.CompareAndSwap(claim, announcement(at, token)) {
+				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
+				core.SetGuard(&g, s, token)
+				return g
+			}
 		}
-		d, owner, low, high, at := m.instant(self)
-		core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-		core.SetGuard(&g, s, s.announce(at))
-		return g
+	case "epoch/announce-overwrites":
+		place := m.guards.place()
+		s := place.last.Load()
+		if !s.take() {
+			s = m.guards.search(place)
+		}
+		token := s.uses.Load()
+		for claim := uint64(settingIn); ; claim = s.number.Load() {
+			if m.guards.quiet.Load() {
+				m.guards.quiet.Store(false)
+			}
+			d, owner, low, high, at := m.instant(self)
+			if s.number.Store(announcement(at, token)); claim != 0 {
+				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
+				core.SetGuard(&g, s, token)
+				return g
+			}
+		}
 	default:
 		place := m.guards.place()
 		s := place.last.Load()
 		if !s.take() {
 			s = m.guards.search(place)
 		}
-		if m.guards.quiet.Load() {
-			m.guards.quiet.Store(false)
+		token := s.uses.Load()
+		for claim := uint64(settingIn); ; claim = s.number.Load() {
+			if m.guards.quiet.Load() {
+				m.guards.quiet.Store(false)
+			}
+			d, owner, low, high, at := m.instant(self)
+			if s.number.CompareAndSwap(claim, announcement(at, token)) {
+				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
+				core.SetGuard(&g, s, token)
+				return g
+			}
 		}
-		d, owner, low, high, at := m.instant(self)
-		core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-		core.SetGuard(&g, s, s.announce(at))
-		return g
 	}
-}
-
-func (s *slot) announce(at uint64) (token uint64) {
-	token = s.uses.Load()
-	s.number.Store(at<<1 | token&1)
-	return token
 }
 
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
@@ -4840,9 +4421,10 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
-		token := s.announce(at)
-		m.guards.retained(s, at)
-		if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
+		token := s.uses.Load()
+		s.number.Store(announcement(at, token))
+		m.guards.retain(guardEntry{announcement(at, token), s})
+		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
@@ -4855,24 +4437,9 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
-		token := s.announce(at)
-		if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
-			s.number.Store(free)
-			m.count(refusals)
-			return core.Guard{}, core.ErrTooOld
-		}
-		return core.NewGuard(snap, s, token), nil
-	case "epoch/retains-collapsed":
-		v, _, _, _, at := snap.Parts()
-		if d, ok := v.(*directory); !ok || d.m != m {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		s := m.guards.acquire()
-		token := s.announce(at)
-		m.guards.retained(s, at)
-		if m.forgot.Load() > at || !m.touchHorizon(at) {
+		token := s.uses.Load()
+		s.number.Store(announcement(at, token))
+		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
@@ -4886,9 +4453,10 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
-		token := s.announce(at)
-		m.guards.retained(s, at)
-		if m.forgot.Load() > at || m.collapsed.Load() > at || !m.touchHorizon(at) {
+		token := s.uses.Load()
+		s.number.Store(announcement(at, token))
+		m.guards.retain(guardEntry{announcement(at, token), s})
+		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
@@ -4900,37 +4468,73 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 func (s *slot) Release(token uint64) bool {
 	switch fault.On {
 	case "epoch/release-looks-early":
-		waiting := s.m.waiting.Load()
+		m := s.m
+		waiting := m.waiting.Load()
 		won := s.uses.CompareAndSwap(token, token+1)
-		if waiting {
-			s.m.turn.Lock()
-			s.m.pruneDeferred()
-			s.m.turn.Unlock()
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+			m.awaitPrunes()
 		}
 		if won {
 			s.number.Store(free)
+		}
+		if waiting != 0 && m.throttled.Load() {
+			m.awaitPrunes()
 		}
 		return won
 	case "epoch/release-loser-returns":
+		m := s.m
 		won := s.uses.CompareAndSwap(token, token+1)
-		if won && s.m.waiting.Load() {
-			s.m.turn.Lock()
-			s.m.pruneDeferred()
-			s.m.turn.Unlock()
+		waiting := m.waiting.Load()
+		if waiting != 0 && won && s.number.Load()>>stateBits <= waiting {
+			m.awaitPrunes()
 		}
 		if won {
 			s.number.Store(free)
+		}
+		if waiting != 0 && m.throttled.Load() {
+			m.awaitPrunes()
+		}
+		return won
+	case "epoch/release-skips-tie":
+		m := s.m
+		won := s.uses.CompareAndSwap(token, token+1)
+		waiting := m.waiting.Load()
+		if waiting != 0 && (!won || s.number.Load()>>stateBits < waiting) {
+			m.awaitPrunes()
+		}
+		if won {
+			s.number.Store(free)
+		}
+		if waiting != 0 && m.throttled.Load() {
+			m.awaitPrunes()
+		}
+		return won
+	case "epoch/prune-chases-guards":
+		m := s.m
+		won := s.uses.CompareAndSwap(token, token+1)
+		waiting := m.waiting.Load()
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+			m.awaitPrunes()
+		}
+		if won {
+			s.number.Store(free)
+		}
+		if false {
+			m.awaitPrunes()
 		}
 		return won
 	default:
+		m := s.m
 		won := s.uses.CompareAndSwap(token, token+1)
-		if s.m.waiting.Load() {
-			s.m.turn.Lock()
-			s.m.pruneDeferred()
-			s.m.turn.Unlock()
+		waiting := m.waiting.Load()
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+			m.awaitPrunes()
 		}
 		if won {
 			s.number.Store(free)
+		}
+		if waiting != 0 && m.throttled.Load() {
+			m.awaitPrunes()
 		}
 		return won
 	}
@@ -5032,21 +4636,6 @@ func (c *hardwareClock) drawAbove(w word) uint64 {
 	return n
 }
 
-func (c *hardwareClock) fence() uint64 {
-	switch fault.On {
-	case "epoch/tsc-fence-ties":
-		var barrier atomic.Uint64
-		barrier.Store(1)
-		return c.draw()
-	case "epoch/tsc-fence-without-barrier":
-		return c.capture()
-	default:
-		var barrier atomic.Uint64
-		barrier.Store(1)
-		return c.capture()
-	}
-}
-
 type horizon struct {
 	xid    core.Xid
 	number uint64
@@ -5082,7 +4671,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
-			if m.guards.oldest(reached.number) < reached.number {
+			if m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5101,7 +4690,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5113,14 +4702,13 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	case "epoch/slots-then-clock":
 		h := m.horizon.Load()
 		pin := core.Xid(m.minPin.Load())
-		n := m.guards.oldest(m.clock.now())
-		n = min(m.guards.oldest(never), m.clock.now())
+		n := min(m.guards.first(m.clock.now(), forHorizon), m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5139,7 +4727,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5159,7 +4747,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
 			reached = m.advanceHorizon(*h, min(pin, next), m.guards.oldest(m.clock.now()))
-			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5179,9 +4767,9 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
 			for _, s := range m.guards.slots() {
-				s.announced()
+				s.number.Load()
 			}
-			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5200,7 +4788,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
 			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldest(reached.number) < reached.number {
+			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
@@ -5637,235 +5225,224 @@ func (m *Manager) touchHorizon(at uint64) bool {
 }
 
 type guardIndex struct {
-	mu    sync.Mutex
-	state sync.Cell[indexState]
-}
-
-type indexState struct {
-	entries guardHeap
-	built   uint64
-	credit  int
-	wasted  int
+	listing  atomic.Pointer[guardListing]
+	retained atomic.Pointer[guardHeap]
 }
 
 type guardEntry struct {
-	key  uint64
+	word uint64
 	slot *slot
 }
 
-const sparse = 8
-
-func (g *guards) indexed(read func(*slot) uint64) (uint64, bool) {
-	x := g.index.state.Write()
-	if x.credit--; x.credit > 0 {
-		if n, ok := x.first(read); ok {
-			return n, true
-		}
-	}
-	g.rebuild(x)
-	return x.first(read)
-}
-
-func (x *indexState) first(read func(*slot) uint64) (n uint64, ok bool) {
+func (e guardEntry) gone() bool {
 	switch fault.On {
 	case "epoch/index-trusts-younger":
-		ending := make([]guardEntry, 0, 4)
-		for !ok && len(x.entries) > 0 {
-			e := x.entries[0]
-			n = read(e.slot)
-			switch {
-			case n <= e.key:
-				ok = true
-			case n != never:
-				x.entries[0].key = n
-				x.entries.down(0)
-			default:
-				x.entries.dropFirst()
-				if e.slot.announced() <= x.built {
-					ending = append(ending, e)
-				}
-			}
-		}
-		for _, e := range ending {
-			x.entries.add(e)
-		}
-		return n, ok
-	case "epoch/index-drops-ending":
-		ending := make([]guardEntry, 0, 4)
-		for !ok && len(x.entries) > 0 {
-			e := x.entries[0]
-			n = read(e.slot)
-			switch {
-			case n <= e.key:
-				ok = true
-			case n <= x.built:
-				x.entries[0].key = n
-				x.entries.down(0)
-			default:
-				x.entries.dropFirst()
-				if e.slot.announced() <= x.built {
-				}
-			}
-		}
-		for _, e := range ending {
-			x.entries.add(e)
-		}
-		return n, ok
+		return e.slot.number.Load()&announced == 0
 	default:
-		ending := make([]guardEntry, 0, 4)
-		for !ok && len(x.entries) > 0 {
-			e := x.entries[0]
-			n = read(e.slot)
-			switch {
-			case n <= e.key:
-				ok = true
-			case n <= x.built:
-				x.entries[0].key = n
-				x.entries.down(0)
-			default:
-				x.entries.dropFirst()
-				if e.slot.announced() <= x.built {
-					ending = append(ending, e)
-				}
-			}
-		}
-		for _, e := range ending {
-			x.entries.add(e)
-		}
-		return n, ok
+		return e.slot.number.Load() != e.word
 	}
 }
 
-func (g *guards) rebuild(x *indexState) {
+func (e guardEntry) protects(scope guardScope) uint64 {
+	switch fault.On {
+	case "epoch/index-trusts-younger":
+		if e.gone() {
+			return never
+		}
+		return e.slot.protects(e.slot.number.Load(), scope)
+	default:
+		if e.gone() {
+			return never
+		}
+		return e.slot.protects(e.word, scope)
+	}
+}
+
+type guardListing struct {
+	entries []guardEntry
+	skip    atomic.Uint64
+}
+
+func (l *guardListing) first(scope guardScope) uint64 {
+	switch fault.On {
+	case "epoch/index-drops-ending":
+		if l == nil {
+			return never
+		}
+		from := l.skip.Load()
+		i := from
+		for i < uint64(len(l.entries)) && l.entries[i].protects(scope) == never {
+			i++
+		}
+		if i != from {
+			l.skip.Store(i)
+		}
+		for _, e := range l.entries[i:] {
+			if n := e.protects(scope); n != never {
+				return n
+			}
+		}
+		return never
+	default:
+		if l == nil {
+			return never
+		}
+		from := l.skip.Load()
+		i := from
+		for i < uint64(len(l.entries)) && l.entries[i].gone() {
+			i++
+		}
+		if i != from {
+			l.skip.Store(i)
+		}
+		for _, e := range l.entries[i:] {
+			if n := e.protects(scope); n != never {
+				return n
+			}
+		}
+		return never
+	}
+}
+
+func (g *guards) indexed(scope guardScope) uint64 {
+	switch fault.On {
+	case "epoch/index-busy-is-empty":
+		if n := g.index.listing.Load().first(scope); n != never {
+			return n
+		}
+		return never
+	case "epoch/index-awaited":
+		if n := g.index.listing.Load().first(scope); n != never {
+			return n
+		}
+		if turn := &g.slots()[0].m.turn; scope == forHorizon {
+			turn.Lock()
+			defer turn.Unlock()
+		}
+		return g.rebuild(scope)
+	default:
+		if n := g.index.listing.Load().first(scope); n != never {
+			return n
+		}
+		return g.rebuild(scope)
+	}
+}
+
+func (g *guards) rebuild(scope guardScope) uint64 {
 	switch fault.On {
 	case "epoch/index-slots-then-clock":
-		x.built = g.clock.now()
+		built := g.clock.now()
 		table := g.slots()
-		x.entries, x.credit = x.entries[:0], len(table)
-		held := 0
+		var entries []guardEntry
+		oldest, held := uint64(never), 0
 		for _, s := range table {
-			n := s.announced()
-			if n != never {
+			n := s.inspect(built)
+			if n&stateMask != 0 {
 				held++
 			}
-			if n <= x.built {
-				x.entries = append(x.entries, guardEntry{n, s})
+			if s.protects(n, forHorizon) <= g.clock.now() {
+				entries = append(entries, guardEntry{n, s})
 			}
+			oldest = min(oldest, s.protects(n, scope))
 		}
-		x.built = g.clock.now()
-		x.entries.init()
-		if x.wasted += len(table); held*sparse >= len(table) {
-			x.wasted = 0
+		if entries != nil {
+			slices.SortFunc(entries, func(a, b guardEntry) int { return cmp.Compare(a.word, b.word) })
+			g.index.listing.Store(&guardListing{entries: entries})
 		}
-		if x.wasted > shrinkAfter {
-			g.shrink(max(len(g.places), 2*held))
-			*x = indexState{}
-		}
-		if !g.grown(table) {
-			*x = indexState{}
-		}
-	case "epoch/prune-chases-guards":
-		x.built = g.clock.now()
-		table := g.slots()
-		x.entries, x.credit = x.entries[:0], len(table)
-		held := 0
-		for _, s := range table {
-			n := s.announced()
-			if n != never {
-				held++
-			}
-			if n <= x.built {
-				x.entries = append(x.entries, guardEntry{n, s})
-			}
-		}
-		x.entries.init()
-		if x.wasted += len(table); held*sparse >= len(table) {
-			x.wasted = 0
-		}
-		if x.wasted > shrinkAfter {
-			*x = indexState{}
-		}
-		if !g.grown(table) {
-			*x = indexState{}
-		}
+		g.review(table, held)
+		return oldest
 	default:
-		x.built = g.clock.now()
+		built := g.clock.now()
 		table := g.slots()
-		x.entries, x.credit = x.entries[:0], len(table)
-		held := 0
+		var entries []guardEntry
+		oldest, held := uint64(never), 0
 		for _, s := range table {
-			n := s.announced()
-			if n != never {
+			n := s.inspect(built)
+			if n&stateMask != 0 {
 				held++
 			}
-			if n <= x.built {
-				x.entries = append(x.entries, guardEntry{n, s})
+			if s.protects(n, forHorizon) <= built {
+				entries = append(entries, guardEntry{n, s})
 			}
+			oldest = min(oldest, s.protects(n, scope))
 		}
-		x.entries.init()
-		if x.wasted += len(table); held*sparse >= len(table) {
-			x.wasted = 0
+		if entries != nil {
+			slices.SortFunc(entries, func(a, b guardEntry) int { return cmp.Compare(a.word, b.word) })
+			g.index.listing.Store(&guardListing{entries: entries})
 		}
-		if x.wasted > shrinkAfter {
-			g.shrink(max(len(g.places), 2*held))
-			*x = indexState{}
-		}
-		if !g.grown(table) {
-			*x = indexState{}
-		}
+		g.review(table, held)
+		return oldest
 	}
 }
 
-func (g *guards) retained(s *slot, at uint64) {
-	if !g.grown(g.slots()) {
-		return
+func (g *guards) retain(e guardEntry) {
+	h := g.index.retained.Load().from(forHorizon)
+	if h.len() > 2*len(g.slots()) {
+		h = h.filtered()
 	}
-	g.index.mu.Lock()
-	defer g.index.mu.Unlock()
-	x := g.index.state.Write()
-	if x.credit--; x.credit > 0 && at < x.built {
-		x.entries.add(guardEntry{at, s})
-	}
+	g.index.retained.Store(h.merge(&guardHeap{guardEntry: e, size: 1}))
 }
 
-func (g *guards) age(uses int) {
-	if g.grown(g.slots()) && g.index.mu.TryLock() {
-		g.index.state.Write().credit -= uses
-		g.index.mu.Unlock()
-	}
-}
-
-type guardHeap []guardEntry
-
-func (h guardHeap) init() {
-	for i := len(h)/2 - 1; i >= 0; i-- {
-		h.down(i)
-	}
-}
-
-func (h guardHeap) down(i int) {
-	for child := 2*i + 1; child < len(h); i, child = child, 2*child+1 {
-		if child+1 < len(h) && h[child+1].key < h[child].key {
-			child++
+func (g *guards) oldestRetained(scope guardScope) uint64 {
+	for {
+		h := g.index.retained.Load()
+		rest := h.from(forHorizon)
+		if rest != h && !g.index.retained.CompareAndSwap(h, rest) {
+			continue
 		}
-		if h[i].key <= h[child].key {
-			return
+		if scope == forPrune {
+			rest = rest.from(forPrune)
 		}
-		h[i], h[child] = h[child], h[i]
+		if rest == nil {
+			return never
+		}
+		return rest.word >> stateBits
 	}
 }
 
-func (h *guardHeap) add(e guardEntry) {
-	*h = append(*h, e)
-	for a, i := *h, len(*h)-1; a[i].key < a[(i-1)/2].key; i = (i - 1) / 2 {
-		a[i], a[(i-1)/2] = a[(i-1)/2], a[i]
-	}
+type guardHeap struct {
+	guardEntry
+	left, right *guardHeap
+	size        int
 }
 
-func (h *guardHeap) dropFirst() {
-	a, last := *h, len(*h)-1
-	a[0], *h = a[last], a[:last]
-	h.down(0)
+func (h *guardHeap) len() int {
+	if h == nil {
+		return 0
+	}
+	return h.size
+}
+
+func (h *guardHeap) merge(with *guardHeap) *guardHeap {
+	if h == nil || with == nil {
+		return cmp.Or(h, with)
+	}
+	if with.word < h.word {
+		h, with = with, h
+	}
+	left, right := h.left, h.right.merge(with)
+	if left.len() < right.len() {
+		left, right = right, left
+	}
+	return &guardHeap{h.guardEntry, left, right, h.size + with.size}
+}
+
+func (h *guardHeap) from(scope guardScope) *guardHeap {
+	for h != nil && h.protects(scope) == never {
+		h = h.left.merge(h.right)
+	}
+	return h
+}
+
+func (h *guardHeap) filtered() *guardHeap {
+	if h == nil {
+		return nil
+	}
+	rest := h.left.filtered().merge(h.right.filtered())
+	if h.gone() {
+		return rest
+	}
+	return rest.merge(&guardHeap{guardEntry: h.guardEntry, size: 1})
 }
 
 func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
@@ -5877,7 +5454,7 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 				if w.tag() == committed {
 					return true, nil
 				}
-				if d.hides(w, at) && !s.retired.Load() {
+				if d.hides(x, w, at) && !s.retired.Load() {
 					return false, nil
 				}
 			}
@@ -5890,7 +5467,7 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 				if !w.unfinished() && w.number() <= at {
 					return true, nil
 				}
-				if d.hides(w, at) && !s.retired.Load() {
+				if d.hides(x, w, at) && !s.retired.Load() {
 					return false, nil
 				}
 			}
@@ -5903,7 +5480,7 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 				if w.committedBy(at) {
 					return true, nil
 				}
-				if d.hides(w, at) && s != nil {
+				if d.hides(x, w, at) && s != nil {
 					return false, nil
 				}
 			}
@@ -5916,7 +5493,7 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 				if w.committedBy(at) {
 					return true, nil
 				}
-				if d.hides(w, at) && !s.retired.Load() {
+				if d.hides(x, w, at) && !s.retired.Load() {
 					return false, nil
 				}
 			}
@@ -5925,14 +5502,14 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 	}
 }
 
-func (d *directory) hides(w word, at uint64) bool {
+func (d *directory) hides(x core.Xid, w word, at uint64) bool {
 	switch fault.On {
 	case "epoch/push-lowers":
 		switch w.tag() {
 		case inProgress, registered:
 			return false
 		case aborted:
-			return d.sweep == nil
+			return !d.prunes.reaches(x)
 		}
 		return w.tag() == committed
 	case "epoch/fast-includes-unpushed":
@@ -5940,7 +5517,7 @@ func (d *directory) hides(w word, at uint64) bool {
 		case inProgress, registered:
 			return true
 		case aborted:
-			return d.sweep == nil
+			return !d.prunes.reaches(x)
 		}
 		return w.tag() == committed
 	case "epoch/fast-includes-ignores-sweep":
@@ -5956,7 +5533,7 @@ func (d *directory) hides(w word, at uint64) bool {
 		case inProgress, registered:
 			return w.number() >= at
 		case aborted:
-			return d.sweep == nil
+			return !d.prunes.reaches(x)
 		}
 		return w.tag() == committed
 	}
@@ -5970,7 +5547,8 @@ func (d *directory) compacted(x core.Xid) (committed, known bool) {
 			return true, x < d.end()
 		}
 		if o := s.outcome; o != nil {
-			return !o.aborted.has(s.place(x, d.shift)), true
+			committed = !o.aborted.has(s.place(x, d.shift))
+			return committed, true
 		}
 		return false, false
 	case "epoch/compacted-beyond-end":
@@ -5978,8 +5556,9 @@ func (d *directory) compacted(x core.Xid) (committed, known bool) {
 		if s == nil {
 			return true, true
 		}
-		if o := s.outcome; o != nil && o.sentences == nil {
-			return !o.aborted.has(s.place(x, d.shift)), true
+		if o := s.outcome; o != nil {
+			committed = !o.aborted.has(s.place(x, d.shift))
+			return committed, committed || !d.prunes.reaches(x)
 		}
 		return false, false
 	default:
@@ -5987,8 +5566,9 @@ func (d *directory) compacted(x core.Xid) (committed, known bool) {
 		if s == nil {
 			return true, x < d.end()
 		}
-		if o := s.outcome; o != nil && o.sentences == nil {
-			return !o.aborted.has(s.place(x, d.shift)), true
+		if o := s.outcome; o != nil {
+			committed = !o.aborted.has(s.place(x, d.shift))
+			return committed, committed || !d.prunes.reaches(x)
 		}
 		return false, false
 	}
@@ -5996,7 +5576,7 @@ func (d *directory) compacted(x core.Xid) (committed, known bool) {
 
 func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 	switch fault.On {
-	case "epoch/includes-awaits-prune":
+	case "epoch/sentence-unchecked":
 		if committed, known := d.compacted(x); known {
 			return committed, nil
 		}
@@ -6008,16 +5588,9 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
+				if !s.reused() && d.m.dir.Load().forgottenAt(x, w, at) <= at {
 					return true, nil
 				}
-			case condemned:
-				sync.Yield()
-				continue
 			default:
 				if c != nil && !d.m.raise(c, w, at) {
 					continue
@@ -6040,19 +5613,7 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
-				number, ok := uint64(never), true
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
+				if false {
 					return true, nil
 				}
 			default:
@@ -6077,23 +5638,11 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
+				if !s.reused() && d.forgottenAt(x, w, at) <= at {
 					return true, nil
 				}
 			default:
-				if false {
+				if c != nil && false {
 					continue
 				}
 			}
@@ -6114,19 +5663,7 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
+				if !s.reused() && d.forgottenAt(x, w, at) <= at {
 					return true, nil
 				}
 			default:
@@ -6151,19 +5688,7 @@ func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
 					return true, nil
 				}
 			case aborted:
-				number, ok := d.swept(x, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
-					return true, nil
-				}
-			case condemned:
-				number, ok := d.m.sentence(x, s, c, w, at)
-				if !ok {
-					continue
-				}
-				if number <= at {
+				if !s.reused() && d.forgottenAt(x, w, at) <= at {
 					return true, nil
 				}
 			default:
@@ -6254,11 +5779,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		for {
 			if x == next {
 				if true {
-					m.advanceOldest(from, x)
+					raiseTo(&m.oldest, uint64(x))
 					return core.None, false
 				}
 				if oldest, active, known := m.oldestSince(x); known {
-					m.advanceOldest(from, oldest)
+					raiseTo(&m.oldest, uint64(oldest))
 					if !active {
 						oldest = core.None
 					}
@@ -6269,7 +5794,7 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 			d := m.dir.Load()
 			start, end, _ := d.skip(x, next, never-1)
 			if x, stuck = m.skipFinished(d, start, end); stuck {
-				m.advanceOldest(from, x)
+				raiseTo(&m.oldest, uint64(x))
 				return x, true
 			}
 		}
@@ -6278,11 +5803,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		for {
 			if x == next {
 				if next = m.PeekNext(); x == next {
-					m.advanceOldest(from, x)
+					raiseTo(&m.oldest, uint64(x))
 					return core.None, false
 				}
 				if oldest, active, known := m.oldestSince(x); known {
-					m.advanceOldest(from, oldest)
+					raiseTo(&m.oldest, uint64(oldest))
 					if !active {
 						oldest = core.None
 					}
@@ -6294,7 +5819,7 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 			start, end, _ := d.skip(x, next, never-1)
 			end = next
 			if x, stuck = m.skipFinished(d, start, end); stuck {
-				m.advanceOldest(from, x)
+				raiseTo(&m.oldest, uint64(x))
 				return x, true
 			}
 		}
@@ -6303,11 +5828,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		for {
 			if x == next {
 				if next = m.PeekNext(); x == next {
-					m.advanceOldest(from, x)
+					raiseTo(&m.oldest, uint64(x))
 					return core.None, false
 				}
 				if oldest, active, known := m.oldestSince(x); known {
-					m.advanceOldest(from, oldest)
+					raiseTo(&m.oldest, uint64(oldest))
 					if !active {
 						oldest = core.None
 					}
@@ -6318,7 +5843,7 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 			d := m.dir.Load()
 			start, end, _ := d.skip(x, next, never-1)
 			if x, stuck = m.skipFinished(d, start, end); stuck {
-				m.advanceOldest(from, x)
+				raiseTo(&m.oldest, uint64(x))
 				return x, true
 			}
 		}
@@ -6676,12 +6201,6 @@ func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, 
 	}
 }
 
-func (m *Manager) advanceOldest(from, to core.Xid) {
-	for old := uint64(from); old < uint64(to) && !m.oldest.CompareAndSwap(old, uint64(to)); {
-		old = m.oldest.Load()
-	}
-}
-
 func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint64) (uint64, bool) {
 	switch fault.On {
 	case "epoch/tsc-retry-trusts-reused":
@@ -6777,51 +6296,64 @@ func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint
 	}
 }
 
-func (r *roundUp) overtake(at uint64, quiet *atomic.Bool) bool {
+func (m *Manager) overtakePrune(p *prune, at uint64, quiet *atomic.Bool) bool {
 	switch fault.On {
 	case "epoch/tsc-prune-retry-reads-counter":
 		for false {
-			w := r.prune.word.Load()
+			w := p.word.Load()
 			at = max(at, word(w).number())
 			if quiet != nil && !quiet.Load() {
 				return false
 			}
-			if r.execute(w, at) {
+			if p.decide(w, at) {
 				return true
 			}
 		}
 		return false
 	case "epoch/tsc-prune-retry-keeps-fence":
-		for r.m.clock.isHardware {
-			w := r.prune.word.Load()
+		for m.clock.isHardware {
+			w := p.word.Load()
 			if quiet != nil && !quiet.Load() {
 				return false
 			}
-			if r.execute(w, at) {
+			if p.decide(w, at) {
 				return true
 			}
 		}
 		return false
 	case "epoch/tsc-prune-retry-past-guard":
-		for r.m.clock.isHardware {
-			w := r.prune.word.Load()
+		for m.clock.isHardware {
+			w := p.word.Load()
 			at = max(at, word(w).number())
 			if false {
 				return false
 			}
-			if r.execute(w, at) {
+			if p.decide(w, at) {
+				return true
+			}
+		}
+		return false
+	case "epoch/tsc-prune-retry-unswept":
+		for m.clock.isHardware {
+			w := p.word.Load()
+			p.rules[0].at = min(p.rules[0].at, at)
+			at = max(at, word(w).number())
+			if quiet != nil && !quiet.Load() {
+				return false
+			}
+			if p.decide(w, at) {
 				return true
 			}
 		}
 		return false
 	default:
-		for r.m.clock.isHardware {
-			w := r.prune.word.Load()
+		for m.clock.isHardware {
+			w := p.word.Load()
 			at = max(at, word(w).number())
 			if quiet != nil && !quiet.Load() {
 				return false
 			}
-			if r.execute(w, at) {
+			if p.decide(w, at) {
 				return true
 			}
 		}
@@ -6832,12 +6364,17 @@ func (r *roundUp) overtake(at uint64, quiet *atomic.Bool) bool {
 const noPin = uint64(1<<64 - 1)
 
 func (m *Manager) Pin(x core.Xid) error {
+	switch {
+	case x > core.MaxXid:
+		return &core.XidError{Op: "pin", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
+	case x == core.None:
+		return nil
+	}
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	if err := m.upkeep.Write().pins.Add(x); err != nil {
-		return err
-	}
-	m.publishPins()
+	u := m.upkeep.Write()
+	u.pins = u.pins.with(x, u.pins.count(x)+1)
+	m.minPin.Store(u.pins.oldest())
 	return nil
 }
 
@@ -6847,34 +6384,30 @@ func (m *Manager) Unpin(x core.Xid) {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		u := m.upkeep.Write()
-		u.pins.Remove(x)
-		m.publishPins()
+		if n := u.pins.count(x); n > 0 {
+			u.pins = u.pins.with(x, n-1)
+			m.minPin.Store(u.pins.oldest())
+		}
 	default:
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		u := m.upkeep.Write()
-		u.pins.Remove(x)
-		u.pruned.unpin(x)
-		m.publishPins()
-	}
-}
-
-func (m *Manager) publishPins() {
-	if x, ok := m.upkeep.Read().pins.Oldest(); ok {
-		m.minPin.Store(uint64(x))
-	} else {
-		m.minPin.Store(noPin)
+		if n := u.pins.count(x); n > 0 {
+			u.pins = u.pins.with(x, n-1)
+			u.pruned.unpin(x)
+			m.minPin.Store(u.pins.oldest())
+		}
 	}
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
 	switch fault.On {
 	case "epoch/pin-count-unlocked":
-		return m.upkeep.Read().pins.Count(x)
+		return m.upkeep.Read().pins.count(x)
 	default:
 		m.turn.Lock()
 		defer m.turn.Unlock()
-		return m.upkeep.Read().pins.Count(x)
+		return m.upkeep.Read().pins.count(x)
 	}
 }
 
@@ -6884,6 +6417,83 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 		return core.None, false
 	}
 	return core.Xid(x), true
+}
+
+type pinSet struct {
+	xid         core.Xid
+	references  int
+	left, right *pinSet
+}
+
+func (p *pinSet) count(x core.Xid) int {
+	for p != nil {
+		switch {
+		case x < p.xid:
+			p = p.left
+		case x > p.xid:
+			p = p.right
+		default:
+			return p.references
+		}
+	}
+	return 0
+}
+
+func (p *pinSet) oldest() uint64 {
+	x := noPin
+	for ; p != nil; p = p.left {
+		x = uint64(p.xid)
+	}
+	return x
+}
+
+func (p *pinSet) with(x core.Xid, references int) *pinSet {
+	switch {
+	case p == nil && references == 0:
+		return nil
+	case p == nil:
+		return &pinSet{xid: x, references: references}
+	case p.xid == x && references == 0:
+		return p.left.join(p.right)
+	}
+	n := *p
+	switch {
+	case x < p.xid:
+		if n.left = p.left.with(x, references); n.left.outranks(p) {
+			top := n.left
+			n.left, top.right = top.right, &n
+			return top
+		}
+	case x > p.xid:
+		if n.right = p.right.with(x, references); n.right.outranks(p) {
+			top := n.right
+			n.right, top.left = top.left, &n
+			return top
+		}
+	default:
+		n.references = references
+	}
+	return &n
+}
+
+func (p *pinSet) join(larger *pinSet) *pinSet {
+	if p == nil || larger == nil {
+		return cmp.Or(p, larger)
+	}
+	if p.outranks(larger) {
+		return &pinSet{p.xid, p.references, p.left, p.right.join(larger)}
+	}
+	return &pinSet{larger.xid, larger.references, p.join(larger.left), larger.right}
+}
+
+func (p *pinSet) outranks(q *pinSet) bool {
+	return p != nil && priority(p.xid) > priority(q.xid)
+}
+
+func priority(x core.Xid) uint64 {
+	const odd = 0x9e3779b97f4a7c15
+	h := uint64(x) * odd
+	return (h ^ h>>32) * odd
 }
 
 type placement bool
@@ -6912,19 +6522,32 @@ func processorIndex(n int) int {
 	return sync.Processor(n)
 }
 
-type prune struct{ word atomic.Uint64 }
+type prune struct {
+	word  atomic.Uint64
+	rules []rule
+}
+
+const never = 1<<64 - 1
 
 type deferral struct {
 	below core.Xid
 	at    uint64
+	back  int
 }
 
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.turn.Lock()
-	defer m.turn.Unlock()
 	forgotten, at, done := m.pruneNow(below)
 	if !done {
-		m.deferPrune(deferral{below, at})
+		m.deferPrune(min(below, m.PeekNext()), at)
+	}
+	m.publishWaiting()
+	if m.throttled.Load() {
+		m.throttled.Store(false)
+	}
+	m.turn.Unlock()
+	if done {
+		m.trim()
 	}
 	return forgotten
 }
@@ -6936,477 +6559,453 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			return 0, at, false
 		}
 		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			w := p.word.Load()
 			at = m.clock.fence()
 			if false {
-				m.waiting.Store(true)
+				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
+					m.conclude(nil)
 					return 0, at, false
 				}
-				continue
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
 		return forgotten, at, true
 	case "epoch/prune-misses-ended-guard":
 		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			w := p.word.Load()
 			at = m.clock.fence()
 			if !m.guards.quiet.Load() {
-				m.waiting.Store(true)
+				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
+					m.conclude(nil)
 					return 0, at, false
 				}
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+				if p.decide(w, at) {
+					break
+				}
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
 		return forgotten, at, true
 	case "epoch/prune-covers-start":
 		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
+		p := m.propose([]rule{m.newRule(below, m.clock.fence())})
+		for {
+			w := p.word.Load()
 			at = m.clock.fence()
 			if !m.guards.quiet.Load() {
-				m.waiting.Store(true)
+				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
+					m.conclude(nil)
 					return 0, at, false
 				}
-				continue
-			}
-			if false {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
+		return forgotten, at, true
+	case "epoch/prune-bound-closed":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
 		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
+		m.pruneDeferred()
+		p := m.propose([]rule{m.newRule(min(below, m.PeekNext()), never)})
+		for {
+			w := p.word.Load()
+			at = m.clock.fence()
+			if !m.guards.quiet.Load() {
+				m.throttled.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					m.conclude(nil)
+					return 0, at, false
+				}
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				break
+			}
+		}
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
+		return forgotten, at, true
+	case "epoch/collapsed-unpardoned":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
+		}
+		m.pruneDeferred()
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			w := p.word.Load()
+			at = m.clock.fence()
+			if !m.guards.quiet.Load() {
+				m.throttled.Store(true)
+				if at, blocked := m.blocked(); blocked {
+					p.decide(p.word.Load(), at)
+					m.conclude(p.decided())
+					return 0, at, false
+				}
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				break
+			}
+		}
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
 		return forgotten, at, true
 	case "epoch/prune-chases-rollbacks":
 		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			for r.open && r.condemn(m.clock.fence()) {
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			for last, n := -1, 0; last != n; {
+				last, n = n, 0
+				m.eachAbort(1, min(below, m.PeekNext()), 0, func(*directory, core.Xid, word) { n++; p.word.Load() })
 			}
-			w := r.prune.word.Load()
+			w := p.word.Load()
 			at = m.clock.fence()
 			if !m.guards.quiet.Load() {
-				m.waiting.Store(true)
+				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
+					m.conclude(nil)
 					return 0, at, false
 				}
-				continue
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
 		return forgotten, at, true
 	case "epoch/prune-walks-after-push":
 		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			w := p.word.Load()
 			at = m.clock.fence()
+			m.eachAbort(1, min(below, m.PeekNext()), at, func(*directory, core.Xid, word) { p.word.Load() })
 			if !m.guards.quiet.Load() {
-				m.waiting.Store(true)
+				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
+					m.conclude(nil)
 					return 0, at, false
 				}
-				continue
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.sweeping {
-				r.condemn(at)
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
-		return forgotten, at, true
-	case "epoch/prune-chases-guards":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
-		}
-		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
-			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
-					return 0, at, false
-				}
-				continue
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
-				break
-			}
-		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
-		return forgotten, at, true
-	case "epoch/tsc-prune-retry-unswept":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
-		}
-		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
-			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.waiting.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
-					return 0, at, false
-				}
-				continue
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if r.overtake(at, &m.guards.quiet) {
-				break
-			}
-		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
 		return forgotten, at, true
 	default:
 		if at, blocked := m.blocked(); blocked {
 			return 0, at, false
 		}
 		m.pruneDeferred()
-		r := m.roundUp(below)
-		r.condemn(m.clock.fence())
-		for ; ; r.startSweep() {
-			w := r.prune.word.Load()
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			w := p.word.Load()
 			at = m.clock.fence()
 			if !m.guards.quiet.Load() {
-				m.waiting.Store(true)
+				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					r.pardon()
-					r.end()
+					m.conclude(nil)
 					return 0, at, false
 				}
-				continue
-			}
-			if r.open && !r.sweeping && r.condemn(at) {
-				continue
-			}
-			if r.execute(w, at) {
-				break
-			}
-			if (r.sweeping || !r.open) && r.overtake(at, &m.guards.quiet) {
+			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		if m.waiting.Load() {
-			m.waiting.Store(false)
-		}
-		forgotten = r.forgotten()
-		r.end()
-		m.trim()
+		forgotten, rules := m.tallyPrune(p)
+		m.conclude(rules)
 		return forgotten, at, true
 	}
 }
 
 func (m *Manager) blocked() (at uint64, blocked bool) {
 	switch fault.On {
+	case "epoch/prune-skips-setting-in":
+		for {
+			if !m.guards.quiet.Load() {
+				m.guards.quiet.Store(true)
+			}
+			at = m.clock.fence()
+			m.waiting.Store(at)
+			oldest := m.guards.first(0, forPrune)
+			if oldest <= at || oldest == never {
+				return at, oldest <= at
+			}
+			m.throttled.Store(true)
+		}
 	case "epoch/defer-unchecked":
 		for {
 			if !m.guards.quiet.Load() {
 				m.guards.quiet.Store(true)
 			}
-			if !m.guarded(never - 1) {
-				return 0, false
-			}
-			m.waiting.Store(true)
 			at = m.clock.fence()
-			if true {
-				return at, true
+			oldest := m.guards.first(at+1, forPrune)
+			m.waiting.Store(at)
+			if oldest <= at || oldest == never {
+				return at, oldest <= at
 			}
+			m.throttled.Store(true)
 		}
 	default:
 		for {
 			if !m.guards.quiet.Load() {
 				m.guards.quiet.Store(true)
 			}
-			if !m.guarded(never - 1) {
-				return 0, false
-			}
-			m.waiting.Store(true)
 			at = m.clock.fence()
-			if m.guarded(at) {
-				return at, true
+			m.waiting.Store(at)
+			oldest := m.guards.first(at+1, forPrune)
+			if oldest <= at || oldest == never {
+				return at, oldest <= at
 			}
+			m.throttled.Store(true)
 		}
 	}
 }
 
-func (m *Manager) deferPrune(d deferral) {
+func (m *Manager) deferPrune(below core.Xid, at uint64) {
 	switch fault.On {
 	case "epoch/deferrals-merged":
 		u := m.upkeep.Write()
 		u.deferred = nil
-		u.deferred = append(u.deferred, d)
+		i := len(u.deferred) - 1
+		for i >= 0 && u.deferred[i].below <= below {
+			i -= u.deferred[i].back
+		}
+		u.deferred = append(u.deferred, deferral{below, at, len(u.deferred) - i})
 	default:
 		u := m.upkeep.Write()
-		u.deferred = append(u.deferred, d)
+		i := len(u.deferred) - 1
+		for i >= 0 && u.deferred[i].below <= below {
+			i -= u.deferred[i].back
+		}
+		u.deferred = append(u.deferred, deferral{below, at, len(u.deferred) - i})
 	}
+}
+
+func (m *Manager) publishWaiting() {
+	at := uint64(0)
+	if ds := m.upkeep.Read().deferred; len(ds) > 0 {
+		at = ds[len(ds)-1].at
+	}
+	if m.waiting.Load() != at {
+		m.waiting.Store(at)
+	}
+}
+
+func (m *Manager) awaitPrunes() {
+	m.turn.Lock()
+	defer m.turn.Unlock()
+	m.pruneDeferred()
 }
 
 func (m *Manager) pruneDeferred() {
 	switch fault.On {
 	case "epoch/waiting-cleared-early":
 		u := m.upkeep.Write()
-		n := 0
-		for n < len(u.deferred) && !m.guarded(u.deferred[n].at) {
-			n++
+		if len(u.deferred) == 0 {
+			return
 		}
+		oldest := m.guards.first(u.deferred[len(u.deferred)-1].at+1, forPrune)
+		n := sort.Search(len(u.deferred), func(i int) bool { return u.deferred[i].at >= oldest })
 		if n == 0 {
 			return
 		}
-		ready := u.deferred[:n]
-		u.deferred = u.deferred[n:]
-		m.waiting.Store(len(u.deferred) > 0)
-		if len(u.deferred) <= n {
-			u.deferred = append([]deferral(nil), u.deferred...)
+		var rules []rule
+		for i := n - 1; i >= 0; i -= u.deferred[i].back {
+			rules = append(rules, m.newRule(u.deferred[i].below, u.deferred[i].at))
 		}
-		r := m.roundUp(0)
-		for _, d := range undominated(ready) {
-			r.below = d.below
-			r.condemn(d.at)
+		slices.Reverse(rules)
+		if u.deferred = u.deferred[n:]; len(u.deferred) == 0 {
+			u.deferred = nil
 		}
+		m.publishWaiting()
+		p := m.propose(rules)
 		for {
-			w, at := r.prune.word.Load(), m.clock.fence()
-			if r.execute(w, at) || r.overtake(at, nil) {
+			w, at := p.word.Load(), m.clock.fence()
+			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
 				break
 			}
 		}
-		m.waiting.Store(len(u.deferred) > 0)
-		forgotten := r.forgotten()
-		r.end()
-		if forgotten > 0 {
-			m.trim()
+		m.conclude(p.decided())
+		m.publishWaiting()
+	case "epoch/deferral-covers-later":
+		u := m.upkeep.Write()
+		if len(u.deferred) == 0 {
+			return
 		}
+		oldest := m.guards.first(u.deferred[len(u.deferred)-1].at+1, forPrune)
+		n := sort.Search(len(u.deferred), func(i int) bool { return u.deferred[i].at >= oldest })
+		if n == 0 {
+			return
+		}
+		var rules []rule
+		for i := n - 1; i >= 0; i -= u.deferred[i].back {
+			rules = append(rules, m.newRule(u.deferred[i].below, never))
+		}
+		slices.Reverse(rules)
+		if u.deferred = u.deferred[n:]; len(u.deferred) == 0 {
+			u.deferred = nil
+		}
+		p := m.propose(rules)
+		for {
+			w, at := p.word.Load(), m.clock.fence()
+			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
+				break
+			}
+		}
+		m.conclude(p.decided())
+		m.publishWaiting()
 	default:
 		u := m.upkeep.Write()
-		n := 0
-		for n < len(u.deferred) && !m.guarded(u.deferred[n].at) {
-			n++
+		if len(u.deferred) == 0 {
+			return
 		}
+		oldest := m.guards.first(u.deferred[len(u.deferred)-1].at+1, forPrune)
+		n := sort.Search(len(u.deferred), func(i int) bool { return u.deferred[i].at >= oldest })
 		if n == 0 {
 			return
 		}
-		ready := u.deferred[:n]
-		u.deferred = u.deferred[n:]
-		if len(u.deferred) <= n {
-			u.deferred = append([]deferral(nil), u.deferred...)
+		var rules []rule
+		for i := n - 1; i >= 0; i -= u.deferred[i].back {
+			rules = append(rules, m.newRule(u.deferred[i].below, u.deferred[i].at))
 		}
-		r := m.roundUp(0)
-		for _, d := range undominated(ready) {
-			r.below = d.below
-			r.condemn(d.at)
+		slices.Reverse(rules)
+		if u.deferred = u.deferred[n:]; len(u.deferred) == 0 {
+			u.deferred = nil
 		}
+		p := m.propose(rules)
 		for {
-			w, at := r.prune.word.Load(), m.clock.fence()
-			if r.execute(w, at) || r.overtake(at, nil) {
+			w, at := p.word.Load(), m.clock.fence()
+			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
 				break
 			}
 		}
-		m.waiting.Store(len(u.deferred) > 0)
-		forgotten := r.forgotten()
-		r.end()
-		if forgotten > 0 {
-			m.trim()
-		}
+		m.conclude(p.decided())
+		m.publishWaiting()
 	}
 }
 
-func undominated(ds []deferral) (kept []deferral) {
-	for _, d := range slices.Backward(ds) {
-		if len(kept) == 0 || d.below > kept[len(kept)-1].below {
-			kept = append(kept, d)
-		}
-	}
-	return kept
+func (m *Manager) newRule(below core.Xid, at uint64) rule {
+	u := m.upkeep.Read()
+	return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
 }
 
-const never = 1<<64 - 1
-
-func (p *prune) number() uint64 {
-	if w := word(p.word.Load()); w.tag() == forgotten {
-		return w.number()
-	}
-	return never
-}
-
-func (m *Manager) sentence(x core.Xid, s *segment, c *atomic.Uint64, w word, at uint64) (number uint64, ok bool) {
+func (m *Manager) propose(rules []rule) *prune {
 	switch fault.On {
-	case "epoch/sentence-unchecked":
-		p := m.prune.Load()
-		if c == nil {
-			p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
-		}
-		return m.verdict(p, at)
-	case "epoch/sentence-of-another":
-		p := m.prune.Load()
-		if c == nil {
-			p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
-		} else if word(c.Load()) != w {
-			return 0, false
-		}
-		return m.verdict(p, at)
+	case "epoch/fence-without-barrier":
+		p := &prune{rules: rules}
+		p.word.Store(uint64(newWord(inProgress, 1<<50)))
+		m.update(func(d *directory) { d.prunes.pending = p })
+		atomic.StorePlain(&p.word, 0)
+		return p
+	case "epoch/condemns-collapsed-late":
+		p := &prune{rules: rules}
+		return p
+	case "epoch/tsc-fence-without-barrier":
+		p := &prune{rules: rules}
+		p.word.Store(uint64(newWord(inProgress, 1<<50)))
+		m.update(func(d *directory) { d.prunes.pending = p })
+		atomic.StorePlain(&p.word, 0)
+		return p
 	default:
-		p := m.prune.Load()
-		if c == nil {
-			p = s.outcome.condemnedBy(uint64(x) & (1<<m.shift - 1))
-		} else if word(c.Load()) != w || m.prune.Load() != p {
-			return 0, false
-		}
-		return m.verdict(p, at)
+		p := &prune{rules: rules}
+		m.update(func(d *directory) { d.prunes.pending = p })
+		return p
 	}
 }
 
-func (m *Manager) verdict(p *prune, at uint64) (number uint64, ok bool) {
+func (m *Manager) conclude(rules []rule) {
+	m.update(func(d *directory) {
+		d.prunes.pending = nil
+		d.prunes.add(rules)
+	})
+}
+
+func (p *prune) decide(w, at uint64) bool {
+	switch fault.On {
+	case "epoch/prune-draws-first":
+		w = p.word.Load()
+		return p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
+	default:
+		return p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
+	}
+}
+
+func (p *prune) decided() []rule {
+	rules, csn := slices.Clone(p.rules), word(p.word.Load()).number()
+	for i := range rules {
+		rules[i].csn, rules[i].at = csn, min(rules[i].at, csn-1)
+	}
+	return rules
+}
+
+func (m *Manager) verdict(p *prune, at uint64) uint64 {
 	switch fault.On {
 	case "epoch/sentence-unpushed":
-		switch v := word(p.word.Load()); {
-		case v.tag() == forgotten:
-			return v.number(), true
-		case v.unfinished():
-			return never, true
+		for {
+			w := word(p.word.Load())
+			if w.tag() == forgotten {
+				return w.number()
+			}
+			if true {
+				return never
+			}
 		}
-		return never, true
+	case "epoch/includes-awaits-prune":
+		for {
+			w := word(p.word.Load())
+			if w.tag() == forgotten {
+				return w.number()
+			}
+			sync.Yield()
+		}
 	default:
-		switch v := word(p.word.Load()); {
-		case v.tag() == forgotten:
-			return v.number(), true
-		case v.unfinished():
-			return never, m.raise(&p.word, v, at)
+		for {
+			w := word(p.word.Load())
+			if w.tag() == forgotten {
+				return w.number()
+			}
+			if m.raise(&p.word, w, at) {
+				return never
+			}
 		}
-		return never, true
 	}
 }
 
 type prunedMark struct {
 	below    core.Xid
 	from, to core.Xid
+}
+
+func (p *prunedMark) first() core.Xid {
+	if p.from < p.to {
+		return p.from
+	}
+	return p.below
 }
 
 func (p *prunedMark) unpin(x core.Xid) {
@@ -7421,6 +7020,196 @@ func (p *prunedMark) unpin(x core.Xid) {
 
 func (p *prunedMark) advance(x core.Xid) {
 	p.below, p.from = max(p.below, x), max(p.from, x)
+}
+
+func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
+	switch fault.On {
+	case "epoch/collapsed-unpinned":
+		rules = p.decided()
+		r, mark := rules[0], &m.upkeep.Write().pruned
+		limit := min(r.below, m.PeekNext())
+		from, below, open := limit, core.None, limit
+		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
+			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
+				if w.number() > r.at {
+					open = min(open, x)
+				} else if d.prunes.listed(x, w.number()) == never {
+					n, from, below = n+1, min(from, x), x+1
+				}
+			})
+			open = min(open, unfinished)
+		}
+		mark.advance(open)
+		if n > 0 {
+			raiseTo(&m.forgot, r.csn)
+		}
+		rules[0].from, rules[0].below = from, below
+		return n, rules
+	case "epoch/pruned-passes-open":
+		rules = p.decided()
+		r, mark := rules[0], &m.upkeep.Write().pruned
+		limit := min(r.below, m.PeekNext())
+		from, below, open := limit, core.None, limit
+		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
+			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
+				if w.number() > r.at {
+					open = min(open, x)
+				} else if r.pinned.count(x) == 0 && d.prunes.listed(x, w.number()) == never {
+					n, from, below = n+1, min(from, x), x+1
+				}
+			})
+			open = min(open, unfinished)
+		}
+		mark.advance(limit)
+		if n > 0 {
+			raiseTo(&m.forgot, r.csn)
+		}
+		rules[0].from, rules[0].below = from, below
+		return n, rules
+	default:
+		rules = p.decided()
+		r, mark := rules[0], &m.upkeep.Write().pruned
+		limit := min(r.below, m.PeekNext())
+		from, below, open := limit, core.None, limit
+		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
+			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
+				if w.number() > r.at {
+					open = min(open, x)
+				} else if r.pinned.count(x) == 0 && d.prunes.listed(x, w.number()) == never {
+					n, from, below = n+1, min(from, x), x+1
+				}
+			})
+			open = min(open, unfinished)
+		}
+		mark.advance(open)
+		if n > 0 {
+			raiseTo(&m.forgot, r.csn)
+		}
+		rules[0].from, rules[0].below = from, below
+		return n, rules
+	}
+}
+
+func (m *Manager) forgotSince(at uint64) bool {
+	switch fault.On {
+	case "epoch/forgot-unexamined":
+		u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
+		if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
+			s, last := sweepOf(rules), rules[len(rules)-1]
+			m.eachAbort(s.next, s.end, last.at, func(d *directory, x core.Xid, w word) {
+				if csn := d.prunes.listed(x, w.number()); csn != never {
+				}
+			})
+			u.examined = last.csn
+		}
+		return m.forgot.Load() > at
+	default:
+		u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
+		if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
+			s, last := sweepOf(rules), rules[len(rules)-1]
+			m.eachAbort(s.next, s.end, last.at, func(d *directory, x core.Xid, w word) {
+				if csn := d.prunes.listed(x, w.number()); csn != never {
+					raiseTo(&m.forgot, csn)
+				}
+			})
+			u.examined = last.csn
+		}
+		return m.forgot.Load() > at
+	}
+}
+
+func (m *Manager) eachAbort(from, to core.Xid, at uint64, visit func(*directory, core.Xid, word)) core.Xid {
+	open := core.Xid(never)
+	for from < to {
+		d, start := m.dir.Load(), from
+		from = to
+		d.spans(start, to, false, nil, func(s *segment, x, end core.Xid) bool {
+			switch {
+			case s == nil:
+				open = min(open, x)
+			case s.collapsed():
+				first := x - core.Xid(s.place(x, d.shift))
+				for place := range s.outcome.aborted.between(uint64(x-first), uint64(end-first)) {
+					visit(d, first+core.Xid(place), s.outcome.word(place))
+				}
+			default:
+				stop, unfinished := d.abortedWords(s, x, end, at, func(x core.Xid, _ *atomic.Uint64, w word) { visit(d, x, w) })
+				if open = min(open, unfinished); stop < end {
+					from = stop
+					return false
+				}
+			}
+			return true
+		})
+	}
+	return open
+}
+
+func (d *directory) abortedWords(s *segment, x, end core.Xid, at uint64, visit func(core.Xid, *atomic.Uint64, word)) (stop, open core.Xid) {
+	switch fault.On {
+	case "epoch/condemn-unpushed":
+		open = never
+		for x < end {
+			c := &s.words[d.offset(x)]
+			w := word(c.Load())
+			switch {
+			case s.retired.Load():
+				return x, open
+			case w.tag() == aborted:
+				visit(x, c, w)
+			case w.unfinished():
+				if false {
+					continue
+				}
+				open = min(open, x)
+			}
+			x++
+		}
+		return end, open
+	case "epoch/count-trusts-reused":
+		open = never
+		for x < end {
+			c := &s.words[d.offset(x)]
+			w := word(c.Load())
+			switch {
+			case false:
+				return x, open
+			case w.tag() == aborted:
+				visit(x, c, w)
+			case w.unfinished():
+				if !d.m.idle(x, w) && !d.m.raise(c, w, at) {
+					continue
+				}
+				open = min(open, x)
+			}
+			x++
+		}
+		return end, open
+	default:
+		open = never
+		for x < end {
+			c := &s.words[d.offset(x)]
+			w := word(c.Load())
+			switch {
+			case s.retired.Load():
+				return x, open
+			case w.tag() == aborted:
+				visit(x, c, w)
+			case w.unfinished():
+				if !d.m.idle(x, w) && !d.m.raise(c, w, at) {
+					continue
+				}
+				open = min(open, x)
+			}
+			x++
+		}
+		return end, open
+	}
+}
+
+func raiseTo(a *atomic.Uint64, n uint64) {
+	for old := a.Load(); old < n && !a.CompareAndSwap(old, n); old = a.Load() {
+	}
 }
 
 type Reclaim int
@@ -7473,7 +7262,7 @@ func (m *Manager) takeSpare() *segment {
 func (m *Manager) retire(collapsed []*segment) {
 	switch fault.On {
 	case "epoch/reuse-unfenced":
-		if !m.recycle {
+		if !m.recycle || m.keeping.Load() != 0 {
 			return
 		}
 		fresh := word(0)
@@ -7493,7 +7282,7 @@ func (m *Manager) retire(collapsed []*segment) {
 			m.putSpare(newSegment(s.words, fresh))
 		}
 	case "epoch/retires-late":
-		if !m.recycle {
+		if !m.recycle || m.keeping.Load() != 0 {
 			return
 		}
 		fresh := word(0)
@@ -7512,7 +7301,7 @@ func (m *Manager) retire(collapsed []*segment) {
 			m.putSpare(newSegment(s.words, fresh))
 		}
 	default:
-		if !m.recycle {
+		if !m.recycle || m.keeping.Load() != 0 {
 			return
 		}
 		fresh := word(0)
@@ -7595,6 +7384,112 @@ func (k *stock) release() {
 	}
 }
 
+type rule struct {
+	from, below core.Xid
+	at          uint64
+	csn         uint64
+	pinned      *pinSet
+}
+
+func (r *rule) covers(x core.Xid, abort uint64) bool {
+	switch fault.On {
+	case "epoch/sweep-covers-pinned":
+		return x < r.below && abort <= r.at
+	default:
+		return x < r.below && abort <= r.at && r.pinned.count(x) == 0
+	}
+}
+
+type pruneList struct {
+	rules   []rule
+	below   core.Xid
+	pending *prune
+	sweep   *sweep
+}
+
+func (l *pruneList) reaches(x core.Xid) bool {
+	return x < l.below || l.pending != nil
+}
+
+func (l *pruneList) add(rules []rule) {
+	switch fault.On {
+	case "epoch/sentences-replaced":
+		for _, r := range rules {
+			if r.from < r.below {
+				l.rules, l.below = []rule{r}, r.below
+			}
+		}
+	default:
+		for _, r := range rules {
+			if r.from < r.below {
+				l.rules, l.below = append(l.rules, r), max(l.below, r.below)
+			}
+		}
+	}
+}
+
+func (l *pruneList) drop(n int) {
+	if l.rules = l.rules[n:]; len(l.rules) == 0 {
+		l.rules, l.below = nil, 0
+	}
+}
+
+func (l *pruneList) upTo(n uint64) int {
+	return sort.Search(len(l.rules), func(i int) bool { return l.rules[i].csn > n })
+}
+
+func (l *pruneList) listed(x core.Xid, abort uint64) uint64 {
+	switch fault.On {
+	case "epoch/sentence-of-another":
+		if x >= l.below {
+			return never
+		}
+		for i := sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }); i < len(l.rules); i++ {
+			if r := &l.rules[i]; r.covers(x, abort) {
+				return l.rules[len(l.rules)-1].csn
+			}
+		}
+		return never
+	default:
+		if x >= l.below {
+			return never
+		}
+		for i := sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }); i < len(l.rules); i++ {
+			if r := &l.rules[i]; r.covers(x, abort) {
+				return r.csn
+			}
+		}
+		return never
+	}
+}
+
+func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
+	switch fault.On {
+	case "epoch/sweep-covers-later":
+		abort, p := w.number(), d.prunes.pending
+		if csn := d.prunes.listed(x, abort); csn != never || p == nil {
+			return csn
+		}
+		if slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+			if csn := d.m.verdict(p, at); true {
+				return csn
+			}
+		}
+		return never
+	default:
+		abort, p := w.number(), d.prunes.pending
+		if csn := d.prunes.listed(x, abort); csn != never || p == nil {
+			return csn
+		}
+		if slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+			if csn := d.m.verdict(p, at); abort < csn {
+				return csn
+			}
+		}
+		return never
+	}
+}
+
 const defaultBlock, defaultSegment = 64, 4096
 
 const (
@@ -7633,7 +7528,7 @@ type segment struct {
 	retired atomic.Bool
 	fused   uint8
 	outcome *outcome
-	scan    *sync.Cell[scan]
+	scan    *scan
 }
 
 func (s *segment) place(x core.Xid, shift uint) uint64 {
@@ -7648,9 +7543,18 @@ func (s *segment) place(x core.Xid, shift uint) uint64 {
 func newSegment(words []atomic.Uint64, fresh word) *segment {
 	var s struct {
 		segment
-		scan sync.Cell[scan]
+		scan scan
 	}
 	s.segment.words, s.fresh, s.segment.scan = words, fresh, &s.scan
+	return &s.segment
+}
+
+func newCollapsed(o outcome) *segment {
+	s := &struct {
+		segment
+		outcome outcome
+	}{outcome: o}
+	s.segment.outcome = &s.outcome
 	return &s.segment
 }
 
@@ -7684,198 +7588,62 @@ func (s *segment) reused() bool {
 }
 
 func (s *segment) unfinal() bool {
-	return s.words != nil || s.outcome.frame != nil || s.outcome.sentences != nil
+	return s.words != nil || s.outcome.frame != nil
 }
 
 type outcome struct {
-	min, max  uint64
+	aborted   bitmap
 	frame     *frame
-	aborted   set
-	sentences *[]sentence
-}
-
-type sentence struct {
-	condemned bitmap
-	prune     *prune
+	min, max  uint64
+	lastAbort uint64
 }
 
 func (o *outcome) word(place uint64) word {
-	w := newWord(committed, 0)
-	switch {
-	case o.frame != nil:
-		w = o.frame.word(place)
-	case o.aborted.has(place):
-		w = newWord(aborted, 0)
-	}
-	if w.tag() == aborted && o.condemnedBy(place) != nil {
-		w = newWord(condemned, w.number())
-	}
-	return w
-}
-
-func (o *outcome) condemnedBy(place uint64) *prune {
-	if o.sentences == nil {
-		return nil
-	}
-	for _, s := range *o.sentences {
-		if s.condemned.has(place) {
-			return s.prune
+	switch fault.On {
+	case "epoch/frame-covers-later":
+		if o.frame != nil {
+			if w := o.frame.word(place); w.tag() != aborted || o.aborted.has(place) {
+				if w.tag() == aborted {
+					w = aborted
+				}
+				return w
+			}
+		} else if o.aborted.has(place) {
+			return newWord(aborted, o.lastAbort)
 		}
+		return newWord(committed, 0)
+	default:
+		if o.frame != nil {
+			if w := o.frame.word(place); w.tag() != aborted || o.aborted.has(place) {
+				return w
+			}
+		} else if o.aborted.has(place) {
+			return newWord(aborted, o.lastAbort)
+		}
+		return newWord(committed, 0)
 	}
-	return nil
 }
 
 func (o *outcome) includes(place, at uint64) (yes, known bool) {
 	switch fault.On {
 	case "epoch/frame-outlived":
-		if o.aborted.has(place) {
-			p := o.condemnedBy(place)
-			return p != nil && p.number() <= at, true
-		}
 		if false {
-			return o.frame.word(place).number() <= at, true
+			w := o.frame.word(place)
+			return w.number() <= at, w.tag() != aborted
 		}
 		return at >= o.max, at >= o.max || at < o.min
 	case "epoch/outlived-guesses":
-		if o.aborted.has(place) {
-			p := o.condemnedBy(place)
-			return p != nil && p.number() <= at, true
-		}
 		if o.frame != nil {
-			return o.frame.word(place).number() <= at, true
+			w := o.frame.word(place)
+			return w.number() <= at, w.tag() != aborted
 		}
 		return at >= o.min, true
 	default:
-		if o.aborted.has(place) {
-			p := o.condemnedBy(place)
-			return p != nil && p.number() <= at, true
-		}
 		if o.frame != nil {
-			return o.frame.word(place).number() <= at, true
+			w := o.frame.word(place)
+			return w.number() <= at, w.tag() != aborted
 		}
 		return at >= o.max, at >= o.max || at < o.min
-	}
-}
-
-func (o *outcome) settles(place, limit uint64) (first uint64) {
-	for place = o.aborted.next(place, limit); place < limit; place = o.aborted.next(place+1, limit) {
-		if p := o.condemnedBy(place); p == nil || p.number() == never {
-			break
-		}
-	}
-	return place
-}
-
-func (o *outcome) forgetting(n uint64) (left *outcome, lost uint64) {
-	switch fault.On {
-	case "epoch/frame-dropped-early":
-		if o.frame != nil {
-			if false {
-				return o, 0
-			}
-			next := *o
-			next.frame = nil
-			o, lost = &next, o.max
-		}
-		if o.sentences == nil {
-			return o, lost
-		}
-		next := outcome{min: o.min, max: o.max}
-		aborts := bitmap(nil)
-		var open []sentence
-		for _, s := range *o.sentences {
-			number := s.prune.number()
-			if number > n {
-				open = append(open, s)
-				continue
-			}
-			next.min, next.max = min(next.min, number), max(next.max, number)
-			if aborts == nil {
-				aborts = o.aborted.bitmap(64 * len(s.condemned))
-			}
-			aborts.remove(s.condemned)
-			lost = max(lost, number)
-		}
-		if aborts == nil {
-			return o, lost
-		}
-		next.aborted = aborts.set()
-		if open != nil {
-			next.sentences = &open
-		}
-		return &next, lost
-	case "epoch/forgets-past-guards":
-		if o.frame != nil {
-			if o.max > n {
-				return o, 0
-			}
-			next := *o
-			next.frame = nil
-			o, lost = &next, o.max
-		}
-		if o.sentences == nil {
-			return o, lost
-		}
-		next := outcome{min: o.min, max: o.max}
-		aborts := bitmap(nil)
-		var open []sentence
-		for _, s := range *o.sentences {
-			number := s.prune.number()
-			if false {
-				open = append(open, s)
-				continue
-			}
-			next.min, next.max = min(next.min, number), max(next.max, number)
-			if aborts == nil {
-				aborts = o.aborted.bitmap(64 * len(s.condemned))
-			}
-			aborts.remove(s.condemned)
-			lost = max(lost, number)
-		}
-		if aborts == nil {
-			return o, lost
-		}
-		next.aborted = aborts.set()
-		if open != nil {
-			next.sentences = &open
-		}
-		return &next, lost
-	default:
-		if o.frame != nil {
-			if o.max > n {
-				return o, 0
-			}
-			next := *o
-			next.frame = nil
-			o, lost = &next, o.max
-		}
-		if o.sentences == nil {
-			return o, lost
-		}
-		next := outcome{min: o.min, max: o.max}
-		aborts := bitmap(nil)
-		var open []sentence
-		for _, s := range *o.sentences {
-			number := s.prune.number()
-			if number > n {
-				open = append(open, s)
-				continue
-			}
-			next.min, next.max = min(next.min, number), max(next.max, number)
-			if aborts == nil {
-				aborts = o.aborted.bitmap(64 * len(s.condemned))
-			}
-			aborts.remove(s.condemned)
-			lost = max(lost, number)
-		}
-		if aborts == nil {
-			return o, lost
-		}
-		next.aborted = aborts.set()
-		if open != nil {
-			next.sentences = &open
-		}
-		return &next, lost
 	}
 }
 
@@ -7975,232 +7743,6 @@ func (m *Manager) finishRegistered(x core.Xid, tag int) uint64 {
 		}
 		m.count(finishRetries)
 	}
-}
-
-type bitmap []uint64
-
-func newBitmap(places int) bitmap {
-	return make(bitmap, (places+63)/64)
-}
-
-func (b bitmap) has(place uint64) bool {
-	return b[place/64]>>(place%64)&1 != 0
-}
-
-func (b bitmap) add(place uint64) {
-	b[place/64] |= 1 << (place % 64)
-}
-
-func (b bitmap) remove(c bitmap) {
-	for i := range b {
-		b[i] &^= c[i]
-	}
-}
-
-func (b bitmap) len() (n int) {
-	for _, w := range b {
-		n += bits.OnesCount64(w)
-	}
-	return n
-}
-
-func (b bitmap) next(place, limit uint64) uint64 {
-	for place < limit {
-		if w := b[place/64] >> (place % 64); w != 0 {
-			return min(limit, place+uint64(bits.TrailingZeros64(w)))
-		}
-		place = (place/64 + 1) * 64
-	}
-	return limit
-}
-
-type set struct {
-	bits  []uint64
-	parts []part
-}
-
-type part struct {
-	at    uint32
-	count uint16
-	low   int8
-}
-
-const (
-	partPlaces = 4096
-	whole      = -1
-)
-
-func shape(n, places int) (low, words int) {
-	if n == 0 {
-		return 0, 0
-	}
-	low = bits.Len(uint(places/n)) - 1
-	if words = (n+places>>low+63)/64 + packedLen(n, uint(low)); words < places/64 {
-		return low, words
-	}
-	return whole, places / 64
-}
-
-func (b bitmap) set() set {
-	parts, n, words := make([]part, 0, (len(b)*64+partPlaces-1)/partPlaces), 0, 0
-	for of := range slices.Chunk(b, partPlaces/64) {
-		count := of.len()
-		low, more := shape(count, 64*len(of))
-		parts = append(parts, part{uint32(words), uint16(count), int8(low)})
-		n, words = n+count, words+more
-	}
-	switch {
-	case n == 0:
-		return set{}
-	case words+len(parts) >= len(b):
-		return set{bits: b}
-	}
-	s := set{make([]uint64, words), parts}
-	i := 0
-	for of := range slices.Chunk(b, partPlaces/64) {
-		if c := s.part(i); c.low == whole {
-			copy(c.bits, of)
-		} else {
-			c.fill(of)
-		}
-		i++
-	}
-	return s
-}
-
-func (s set) empty() bool {
-	return s.bits == nil
-}
-
-func (s set) has(place uint64) bool {
-	if s.parts == nil {
-		return !s.empty() && bitmap(s.bits).has(place)
-	}
-	p := s.part(int(place / partPlaces))
-	place %= partPlaces
-	return p.next(place, place+1) == place
-}
-
-func (s set) next(place, limit uint64) uint64 {
-	if s.parts == nil {
-		if s.empty() {
-			return limit
-		}
-		return bitmap(s.bits).next(place, limit)
-	}
-	for place < limit {
-		first := place &^ (partPlaces - 1)
-		end := min(limit-first, partPlaces)
-		if found := s.part(int(first/partPlaces)).next(place-first, end); found < end {
-			return first + found
-		}
-		place = first + end
-	}
-	return limit
-}
-
-func (s set) addTo(b bitmap, offset uint64) {
-	if s.parts == nil {
-		for i, w := range s.bits {
-			b[offset/64+uint64(i)] |= w << (offset % 64)
-		}
-		return
-	}
-	for i := range s.parts {
-		s.part(i).addTo(b, offset+uint64(i)*partPlaces)
-	}
-}
-
-func (s set) cut(from, places uint64) set {
-	b := newBitmap(int(places))
-	for place := s.next(from, from+places); place < from+places; place = s.next(place+1, from+places) {
-		b.add(place - from)
-	}
-	return b.set()
-}
-
-func (s set) part(i int) coded {
-	p, end := s.parts[i], len(s.bits)
-	if i+1 < len(s.parts) {
-		end = int(s.parts[i+1].at)
-	}
-	return coded{s.bits[p.at:end], p}
-}
-
-type coded struct {
-	bits []uint64
-	part
-}
-
-func (c coded) lows() (bits []uint64, low uint) {
-	low = uint(c.low)
-	return c.bits[len(c.bits)-packedLen(int(c.count), low):], low
-}
-
-func (c coded) fill(b bitmap) {
-	lows, low := c.lows()
-	limit := 64 * uint64(len(b))
-	for i, place := uint64(0), b.next(0, limit); place < limit; i, place = i+1, b.next(place+1, limit) {
-		bitmap(c.bits).add(place>>low + i)
-		pack(lows, low, i, place&(1<<low-1))
-	}
-}
-
-func (c coded) next(place, limit uint64) uint64 {
-	if c.low == whole {
-		return bitmap(c.bits).next(place, limit)
-	}
-	if c.count == 0 {
-		return limit
-	}
-	lows, low := c.lows()
-	at := c.after(place >> low)
-	for i := at - place>>low; i < uint64(c.count); i++ {
-		at = bitmap(c.bits).next(at, 64*uint64(len(c.bits)))
-		if found := (at-i)<<low | unpack(lows, low, i); found >= place {
-			return min(found, limit)
-		}
-		at++
-	}
-	return limit
-}
-
-func (c coded) addTo(b bitmap, offset uint64) {
-	if c.low == whole {
-		set{bits: c.bits}.addTo(b, offset)
-		return
-	}
-	lows, low := c.lows()
-	at := uint64(0)
-	for i := range uint64(c.count) {
-		at = bitmap(c.bits).next(at, 64*uint64(len(c.bits)))
-		b.add(offset + (at-i)<<low | unpack(lows, low, i))
-		at++
-	}
-}
-
-func (c coded) after(zeros uint64) uint64 {
-	if zeros == 0 {
-		return 0
-	}
-	for i, w := range c.bits {
-		here := uint64(64 - bits.OnesCount64(w))
-		if zeros > here {
-			zeros -= here
-			continue
-		}
-		for w = ^w; zeros > 1; zeros-- {
-			w &= w - 1
-		}
-		return uint64(64*i + bits.TrailingZeros64(w) + 1)
-	}
-	panic("epoch: a place is not in the segment of its set")
-}
-
-func (s set) bitmap(places int) bitmap {
-	b := newBitmap(places)
-	s.addTo(b, 0)
-	return b
 }
 
 const (
@@ -8311,6 +7853,8 @@ type guards struct {
 	clock     *clock
 	_         [80]byte
 	index     guardIndex
+	credit    atomic.Int64
+	wasted    atomic.Int64
 }
 
 type guardPlace struct {
@@ -8362,22 +7906,23 @@ func (g *guards) place() *guardPlace {
 }
 
 func (g *guards) search(place *guardPlace) *slot {
-	i := int(place.position.Load())
+	hint := place.position.Load()
+	i, misses := int(uint32(hint)), int(hint>>32)
 	for {
 		table := g.table.Load()
 		n := len(*table)
-		for range max(min(n, 4*len(g.places)), n/2) {
+		for ; i >= n || misses < n-n/4; misses++ {
 			if i++; i >= n {
-				i = 0
+				i, misses = 0, 0
 			}
 			if s := (*table)[i]; s.take() {
 				place.last.Store(s)
-				place.position.Store(uint64(i))
+				place.position.Store(uint64(misses)<<32 | uint64(i))
 				return s
 			}
 		}
 		g.grow(table)
-		i = n - 1
+		i, misses = n-1, 0
 	}
 }
 
@@ -8437,86 +7982,78 @@ func (g *guards) shrink(keep int) {
 	}
 }
 
-func (g *guards) oldest(limit uint64) uint64 {
+const sparse = 8
+
+func (g *guards) review(table []*slot, held int) {
 	switch fault.On {
-	case "epoch/index-busy-is-empty":
-		table := g.slots()
-		if g.grown(table) {
-			if !g.index.mu.TryLock() {
-				return limit
-			}
-			n, ok := g.indexed((*slot).announced)
-			g.index.mu.Unlock()
-			if ok {
-				return min(limit, n)
-			}
-			table = g.slots()
+	case "epoch/prune-chases-guards":
+		g.credit.Store(int64(len(table)))
+		if held*sparse >= len(table) {
+			g.wasted.Store(0)
+		} else if g.wasted.Add(int64(len(table))) > shrinkAfter {
+			g.wasted.Store(0)
+			g.index.listing.Store(nil)
 		}
-		for _, s := range table {
-			if n := s.number.Load(); n != free {
-				limit = min(limit, s.protects(n))
-			}
-		}
-		return limit
-	case "epoch/index-awaited":
-		table := g.slots()
-		if g.grown(table) {
-			if g.index.mu.Lock(); false {
-				return 0
-			}
-			n, ok := g.indexed((*slot).announced)
-			g.index.mu.Unlock()
-			if ok {
-				return min(limit, n)
-			}
-			table = g.slots()
-		}
-		for _, s := range table {
-			if n := s.number.Load(); n != free {
-				limit = min(limit, s.protects(n))
-			}
-		}
-		return limit
 	default:
-		table := g.slots()
-		if g.grown(table) {
-			if !g.index.mu.TryLock() {
-				return 0
-			}
-			n, ok := g.indexed((*slot).announced)
-			g.index.mu.Unlock()
-			if ok {
-				return min(limit, n)
-			}
-			table = g.slots()
+		g.credit.Store(int64(len(table)))
+		if held*sparse >= len(table) {
+			g.wasted.Store(0)
+		} else if g.wasted.Add(int64(len(table))) > shrinkAfter {
+			g.wasted.Store(0)
+			g.shrink(max(len(g.places), 2*held))
+			g.index.listing.Store(nil)
 		}
-		for _, s := range table {
-			if n := s.number.Load(); n != free {
-				limit = min(limit, s.protects(n))
-			}
-		}
-		return limit
 	}
 }
 
-func (m *Manager) guarded(number uint64) bool {
-	g := &m.guards
+func (g *guards) age(slots int64) {
 	table := g.slots()
-	if g.grown(table) {
-		g.index.mu.Lock()
-		n, ok := g.indexed((*slot).live)
-		g.index.mu.Unlock()
-		if ok {
-			return n <= number
-		}
-		table = g.slots()
+	if !g.grown(table) || g.credit.Add(-slots) > 0 {
+		return
 	}
+	held := 0
 	for _, s := range table {
-		if s.live() <= number {
-			return true
+		if s.number.Load()&stateMask != 0 {
+			held++
 		}
 	}
-	return false
+	g.review(table, held)
+}
+
+func (g *guards) oldest(limit uint64) uint64 {
+	return min(limit, g.first(limit, forHorizon))
+}
+
+func (g *guards) first(bound uint64, scope guardScope) uint64 {
+	switch fault.On {
+	case "epoch/scan-misses-handover":
+		n := uint64(never)
+		if table := g.slots(); g.grown(table) {
+			n = g.indexed(scope)
+		} else {
+			for _, s := range table {
+				if s.number.Load() != free {
+					n = min(n, s.protects(s.inspect(bound), scope))
+				}
+			}
+		}
+		if !g.grown(g.slots()) {
+			return n
+		}
+		return min(n, g.oldestRetained(scope))
+	default:
+		n := uint64(never)
+		if table := g.slots(); g.grown(table) {
+			n = g.indexed(scope)
+		} else {
+			for _, s := range table {
+				if s.number.Load() != free {
+					n = min(n, s.protects(s.inspect(bound), scope))
+				}
+			}
+		}
+		return min(n, g.oldestRetained(scope))
+	}
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
@@ -9005,7 +8542,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 				continue
 			}
 			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
+				if d.m.forgot.Load() > at && on.collapsed > at {
 					d.m.count(refusals)
 					return false, core.ErrTooOld
 				}
@@ -9017,13 +8554,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				if number, ok := on.swept(x, w, at); ok {
-					return number > at, nil
-				}
-			case condemned:
-				if number, ok := d.m.sentence(x, s, c, w, at); ok {
-					return number > at, nil
-				}
+				return on.forgottenAt(x, w, at) > at, nil
 			default:
 				if true {
 					return false, nil
@@ -9043,7 +8574,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 				continue
 			}
 			if false {
-				if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
+				if d.m.forgot.Load() > at && on.collapsed > at {
 					d.m.count(refusals)
 					return false, core.ErrTooOld
 				}
@@ -9055,13 +8586,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				if number, ok := on.swept(x, w, at); ok {
-					return number > at, nil
-				}
-			case condemned:
-				if number, ok := d.m.sentence(x, s, c, w, at); ok {
-					return number > at, nil
-				}
+				return on.forgottenAt(x, w, at) > at, nil
 			default:
 				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
 					return false, nil
@@ -9093,13 +8618,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				if number, ok := on.swept(x, w, at); ok {
-					return number > at, nil
-				}
-			case condemned:
-				if number, ok := d.m.sentence(x, s, c, w, at); ok {
-					return number > at, nil
-				}
+				return on.forgottenAt(x, w, at) > at, nil
 			default:
 				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
 					return false, nil
@@ -9114,12 +8633,12 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 				on = d.m.dir.Load()
 			}
 			s, c, w := on.load(x)
-			if false {
+			if s != nil && false {
 				own = false
 				continue
 			}
 			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
+				if d.m.forgot.Load() > at && on.collapsed > at {
 					d.m.count(refusals)
 					return false, core.ErrTooOld
 				}
@@ -9131,13 +8650,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				if number, ok := on.swept(x, w, at); ok {
-					return number > at, nil
-				}
-			case condemned:
-				if number, ok := d.m.sentence(x, s, c, w, at); ok {
-					return number > at, nil
-				}
+				return on.forgottenAt(x, w, at) > at, nil
 			default:
 				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
 					return false, nil
@@ -9157,7 +8670,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 				continue
 			}
 			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at && d.m.collapsed.Load() > at {
+				if d.m.forgot.Load() > at && on.collapsed > at {
 					d.m.count(refusals)
 					return false, core.ErrTooOld
 				}
@@ -9169,13 +8682,7 @@ func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
 			case forgotten:
 				return w.number() > at, nil
 			case aborted:
-				if number, ok := on.swept(x, w, at); ok {
-					return number > at, nil
-				}
-			case condemned:
-				if number, ok := d.m.sentence(x, s, c, w, at); ok {
-					return number > at, nil
-				}
+				return on.forgottenAt(x, w, at) > at, nil
 			default:
 				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
 					return false, nil
@@ -9190,26 +8697,32 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 	case "epoch/in-progress-guesses":
 		var set core.XidSet
 		tooOld := false
-		d.spans(low, high, true, nil, func(s *segment, x, end core.Xid) bool {
-			known := len(set)
-			if s != nil && s.collapsed() {
-				set = s.outcome.appendInProgress(set, x, end, d.place(x), at)
-				return true
+		note := func(x core.Xid, w word) {
+			if w.unfinished() || w.number() > at && w.tag() != forgotten {
+				set = append(set, x)
+				tooOld = tooOld || w.tag() == forgotten
 			}
-			for x := x; x < end; x++ {
-				if c := s.cell(x, d.stride); c == nil || d.m.unfinishedAt(c, at) {
-					set = append(set, x)
+		}
+		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
+			if s == nil || !s.collapsed() {
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.m.wordAt(s.cell(x, d.stride), at))
+				}
+				if !s.reused() {
+					return !tooOld
+				}
+				now := d.m.dir.Load()
+				set, s = set[:known], now.segment(from)
+				if tooOld = false; s == nil || s.passed() {
+					tooOld = now.collapsed > at
+					return !tooOld
 				}
 			}
-			if s.reused() {
-				set = set[:known]
-				if now := d.m.dir.Load().segment(x); now != nil && now.outcome.frame != nil {
-					set = now.outcome.appendInProgress(set, x, end, d.place(x), at)
-				} else {
-					tooOld = tooOld || d.m.collapsed.Load() > at
-				}
+			for x := from; x < end; x++ {
+				note(x, s.outcome.frame.word(d.place(x)))
 			}
-			return true
+			return !tooOld
 		})
 		if tooOld {
 			d.m.count(refusals)
@@ -9219,24 +8732,34 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 	case "epoch/frame-not-in-progress":
 		var set core.XidSet
 		tooOld := false
-		d.spans(low, high, true, nil, func(s *segment, x, end core.Xid) bool {
-			known := len(set)
-			if s != nil && s.collapsed() {
-				set = s.outcome.appendInProgress(set, x, end, d.place(x), at)
-				return true
+		note := func(x core.Xid, w word) {
+			if w.unfinished() || w.number() > at {
+				set = append(set, x)
+				tooOld = tooOld || w.tag() == forgotten
 			}
-			for x := x; x < end; x++ {
-				if c := s.cell(x, d.stride); c == nil || d.m.unfinishedAt(c, at) {
-					set = append(set, x)
+		}
+		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
+			if s == nil || !s.collapsed() {
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.m.wordAt(s.cell(x, d.stride), at))
+				}
+				if !s.reused() {
+					return !tooOld
+				}
+				now := d.m.dir.Load()
+				set, s = set[:known], now.segment(from)
+				if tooOld = false; true {
+					tooOld = now.collapsed > at
+					return !tooOld
 				}
 			}
-			if s.reused() {
-				set = set[:known]
-				tooOld = tooOld || d.m.collapsed.Load() > at
+			for x := from; x < end; x++ {
+				note(x, s.outcome.frame.word(d.place(x)))
 			}
-			return true
+			return !tooOld
 		})
-		if tooOld || d.m.lost.Load() > at {
+		if tooOld {
 			d.m.count(refusals)
 			return nil, core.ErrTooOld
 		}
@@ -9244,28 +8767,34 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 	case "epoch/in-progress-trusts-reused":
 		var set core.XidSet
 		tooOld := false
-		d.spans(low, high, true, nil, func(s *segment, x, end core.Xid) bool {
-			known := len(set)
-			if s != nil && s.collapsed() {
-				set = s.outcome.appendInProgress(set, x, end, d.place(x), at)
-				return true
+		note := func(x core.Xid, w word) {
+			if w.unfinished() || w.number() > at {
+				set = append(set, x)
+				tooOld = tooOld || w.tag() == forgotten
 			}
-			for x := x; x < end; x++ {
-				if c := s.cell(x, d.stride); c == nil || d.m.unfinishedAt(c, at) {
-					set = append(set, x)
+		}
+		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
+			if s == nil || !s.collapsed() {
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.m.wordAt(s.cell(x, d.stride), at))
+				}
+				if true {
+					return !tooOld
+				}
+				now := d.m.dir.Load()
+				set, s = set[:known], now.segment(from)
+				if tooOld = false; s == nil || s.passed() {
+					tooOld = now.collapsed > at
+					return !tooOld
 				}
 			}
-			if false {
-				set = set[:known]
-				if now := d.m.dir.Load().segment(x); now != nil && now.outcome.frame != nil {
-					set = now.outcome.appendInProgress(set, x, end, d.place(x), at)
-				} else {
-					tooOld = tooOld || d.m.collapsed.Load() > at
-				}
+			for x := from; x < end; x++ {
+				note(x, s.outcome.frame.word(d.place(x)))
 			}
-			return true
+			return !tooOld
 		})
-		if tooOld || d.m.lost.Load() > at {
+		if tooOld {
 			d.m.count(refusals)
 			return nil, core.ErrTooOld
 		}
@@ -9273,28 +8802,34 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 	default:
 		var set core.XidSet
 		tooOld := false
-		d.spans(low, high, true, nil, func(s *segment, x, end core.Xid) bool {
-			known := len(set)
-			if s != nil && s.collapsed() {
-				set = s.outcome.appendInProgress(set, x, end, d.place(x), at)
-				return true
+		note := func(x core.Xid, w word) {
+			if w.unfinished() || w.number() > at {
+				set = append(set, x)
+				tooOld = tooOld || w.tag() == forgotten
 			}
-			for x := x; x < end; x++ {
-				if c := s.cell(x, d.stride); c == nil || d.m.unfinishedAt(c, at) {
-					set = append(set, x)
+		}
+		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
+			if s == nil || !s.collapsed() {
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.m.wordAt(s.cell(x, d.stride), at))
+				}
+				if !s.reused() {
+					return !tooOld
+				}
+				now := d.m.dir.Load()
+				set, s = set[:known], now.segment(from)
+				if tooOld = false; s == nil || s.passed() {
+					tooOld = now.collapsed > at
+					return !tooOld
 				}
 			}
-			if s.reused() {
-				set = set[:known]
-				if now := d.m.dir.Load().segment(x); now != nil && now.outcome.frame != nil {
-					set = now.outcome.appendInProgress(set, x, end, d.place(x), at)
-				} else {
-					tooOld = tooOld || d.m.collapsed.Load() > at
-				}
+			for x := from; x < end; x++ {
+				note(x, s.outcome.frame.word(d.place(x)))
 			}
-			return true
+			return !tooOld
 		})
-		if tooOld || d.m.lost.Load() > at {
+		if tooOld {
 			d.m.count(refusals)
 			return nil, core.ErrTooOld
 		}
@@ -9302,124 +8837,302 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 	}
 }
 
-func (o *outcome) appendInProgress(set core.XidSet, x, end core.Xid, place, at uint64) core.XidSet {
-	for ; x < end; x, place = x+1, place+1 {
-		if w := o.frame.word(place); w.number() > at && w.tag() != forgotten {
-			set = append(set, x)
-		}
-	}
-	return set
-}
-
-func (m *Manager) unfinishedAt(c *atomic.Uint64, at uint64) bool {
+func (m *Manager) wordAt(c *atomic.Uint64, at uint64) word {
 	switch fault.On {
 	case "epoch/in-progress-unpushed":
-		for {
-			w := word(c.Load())
-			if !w.unfinished() {
-				return w.number() > at && w.tag() != forgotten
-			}
-			if true {
-				return true
+		for c != nil {
+			if w := word(c.Load()); true {
+				return w
 			}
 		}
+		return reserved
 	default:
-		for {
-			w := word(c.Load())
-			if !w.unfinished() {
-				return w.number() > at && w.tag() != forgotten
-			}
-			if m.raise(c, w, at) {
-				return true
+		for c != nil {
+			if w := word(c.Load()); !w.unfinished() || m.raise(c, w, at) {
+				return w
 			}
 		}
+		return reserved
 	}
 }
 
 type sweep struct {
-	prune  *prune
-	below  core.Xid
-	pinned core.XidSet
+	rules     int
+	next, end core.Xid
 }
 
-func (s *sweep) covers(x core.Xid) bool {
-	switch fault.On {
-	case "epoch/sweep-covers-pinned":
-		return s != nil && x < s.below
-	default:
-		return s != nil && x < s.below && !s.pinned.Has(x)
+func sweepOf(rules []rule) sweep {
+	s := sweep{rules: len(rules), next: rules[0].from}
+	for _, r := range rules {
+		s.next, s.end = min(s.next, r.from), max(s.end, r.below)
 	}
+	return s
 }
 
-func (r *roundUp) startSweep() {
-	if r.sweeping || !r.open {
-		return
-	}
-	r.sweeping = true
-	s := &sweep{r.prune, r.below, r.m.upkeep.Read().pins.Below(r.below)}
-	r.m.update(func(d *directory) { d.sweep = s })
-}
-
-func (r *roundUp) endSweep() {
-	if r.sweeping {
-		r.m.update(func(d *directory) { d.sweep = nil })
-	}
-}
-
-func (d *directory) swept(x core.Xid, w word, at uint64) (number uint64, ok bool) {
+func (c *compaction) sweep() (left *sweep, completed int) {
 	switch fault.On {
 	case "epoch/sweep-unpushed":
-		if !d.sweep.covers(x) {
-			return never, true
+		d, prunes := c.d, &c.d.prunes
+		if prunes.pending != nil {
+			d.m.verdict(prunes.pending, d.m.clock.capture())
 		}
-		number, ok = d.sweep.prune.number(), true
-		if w.number() >= number {
-			return never, true
+		var s sweep
+		if prunes.sweep != nil {
+			s = *prunes.sweep
+		} else if n := prunes.upTo(c.oldest); n > 0 {
+			s = sweepOf(prunes.rules[:n])
+		} else {
+			return nil, 0
 		}
-		return number, ok
-	case "epoch/sweep-covers-later":
-		if !d.sweep.covers(x) {
-			return never, true
+		last := prunes.rules[s.rules-1]
+		c.swept, c.budget = last.csn, d.effort()
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.collapsed():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
+				c.budget -= int(end - x)
+				d.abortedWords(in, x, end, 0, c.forgetWord)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return left, 0
 		}
-		number, ok = d.m.verdict(d.sweep.prune, at)
-		if false {
-			return never, true
+		return nil, s.rules
+	case "epoch/trim-unpushed":
+		d, prunes := c.d, &c.d.prunes
+		if prunes.pending != nil {
 		}
-		return number, ok
+		var s sweep
+		if prunes.sweep != nil {
+			s = *prunes.sweep
+		} else if n := prunes.upTo(c.oldest); n > 0 {
+			s = sweepOf(prunes.rules[:n])
+		} else {
+			return nil, 0
+		}
+		last := prunes.rules[s.rules-1]
+		c.swept, c.budget = last.csn, d.effort()
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.collapsed():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
+				c.budget -= int(end - x)
+				d.abortedWords(in, x, end, last.at, c.forgetWord)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return left, 0
+		}
+		return nil, s.rules
+	case "epoch/forgets-past-guards":
+		d, prunes := c.d, &c.d.prunes
+		if prunes.pending != nil {
+			d.m.verdict(prunes.pending, d.m.clock.capture())
+		}
+		var s sweep
+		if prunes.sweep != nil {
+			s = *prunes.sweep
+		} else if n := prunes.upTo(never); n > 0 {
+			s = sweepOf(prunes.rules[:n])
+		} else {
+			return nil, 0
+		}
+		last := prunes.rules[s.rules-1]
+		c.swept, c.budget = last.csn, d.effort()
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.collapsed():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
+				c.budget -= int(end - x)
+				d.abortedWords(in, x, end, last.at, c.forgetWord)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return left, 0
+		}
+		return nil, s.rules
 	default:
-		if !d.sweep.covers(x) {
-			return never, true
+		d, prunes := c.d, &c.d.prunes
+		if prunes.pending != nil {
+			d.m.verdict(prunes.pending, d.m.clock.capture())
 		}
-		number, ok = d.m.verdict(d.sweep.prune, at)
-		if w.number() >= number {
-			return never, true
+		var s sweep
+		if prunes.sweep != nil {
+			s = *prunes.sweep
+		} else if n := prunes.upTo(c.oldest); n > 0 {
+			s = sweepOf(prunes.rules[:n])
+		} else {
+			return nil, 0
 		}
-		return number, ok
+		last := prunes.rules[s.rules-1]
+		c.swept, c.budget = last.csn, d.effort()
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.collapsed():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
+				c.budget -= int(end - x)
+				d.abortedWords(in, x, end, last.at, c.forgetWord)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return left, 0
+		}
+		return nil, s.rules
 	}
 }
 
-func (m *Manager) abortedStatus(x core.Xid, c *atomic.Uint64, w word) (core.Status, bool) {
+func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
 	switch fault.On {
-	case "epoch/sweep-missed":
-		d := m.dir.Load()
-		if !d.sweep.covers(x) {
-			return core.Aborted, true
+	case "epoch/sweep-unwalked":
+		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
+			raiseTo(&c.d.m.forgot, csn)
 		}
-		number, ok := d.swept(x, w, m.clock.capture())
-		if number != never {
-			return core.Committed, true
+	case "epoch/forgot-unsaid":
+		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
+			cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
 		}
-		return core.Aborted, ok && word(c.Load()) == w
 	default:
-		d := m.dir.Load()
-		if !d.sweep.covers(x) {
-			return core.Aborted, word(c.Load()) == w
+		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
+			raiseTo(&c.d.m.forgot, csn)
+			cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
 		}
-		number, ok := d.swept(x, w, m.clock.capture())
-		if number != never {
-			return core.Committed, true
+	}
+}
+
+func (c *compaction) reduce(s *segment, first core.Xid) {
+	switch fault.On {
+	case "epoch/covered-frame-dropped":
+		d, o := c.d, c.d.apart(s, first)
+		c.budget -= look
+		var left bitmap
+		covered, changed := false, false
+		if d.prunes.reaches(first) {
+			left = append(left, o.aborted...)
+			for place := range o.aborted.between(0, d.mask+1) {
+				c.budget--
+				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
+				if csn > c.swept {
+					covered = covered || csn != never
+					continue
+				}
+				raiseTo(&d.m.forgot, csn)
+				left.remove(place)
+				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+			}
+			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
+				o.aborted = nil
+			}
 		}
-		return core.Aborted, ok && word(c.Load()) == w
+		if o.frame != nil && o.max <= c.oldest {
+			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		}
+		if changed {
+			c.replace(first, o)
+		}
+	case "epoch/frame-dropped-early":
+		d, o := c.d, c.d.apart(s, first)
+		c.budget -= look
+		var left bitmap
+		covered, changed := false, false
+		if d.prunes.reaches(first) {
+			left = append(left, o.aborted...)
+			for place := range o.aborted.between(0, d.mask+1) {
+				c.budget--
+				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
+				if csn > c.swept {
+					covered = covered || csn != never
+					continue
+				}
+				raiseTo(&d.m.forgot, csn)
+				left.remove(place)
+				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+			}
+			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
+				o.aborted = nil
+			}
+		}
+		if o.frame != nil && !covered {
+			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		}
+		if changed {
+			c.replace(first, o)
+		}
+	case "epoch/frame-spares-rest":
+		d, o := c.d, c.d.apart(s, first)
+		c.budget -= look
+		var left bitmap
+		covered, changed := false, false
+		if d.prunes.reaches(first) {
+			left = append(left, o.aborted...)
+			for place := range o.aborted.between(0, d.mask+1) {
+				c.budget--
+				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
+				if csn > c.swept {
+					covered = covered || csn != never
+					break
+				}
+				raiseTo(&d.m.forgot, csn)
+				left.remove(place)
+				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+			}
+			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
+				o.aborted = nil
+			}
+		}
+		if o.frame != nil && o.max <= c.oldest && !covered {
+			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		}
+		if changed {
+			c.replace(first, o)
+		}
+	default:
+		d, o := c.d, c.d.apart(s, first)
+		c.budget -= look
+		var left bitmap
+		covered, changed := false, false
+		if d.prunes.reaches(first) {
+			left = append(left, o.aborted...)
+			for place := range o.aborted.between(0, d.mask+1) {
+				c.budget--
+				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
+				if csn > c.swept {
+					covered = covered || csn != never
+					continue
+				}
+				raiseTo(&d.m.forgot, csn)
+				left.remove(place)
+				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+			}
+			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
+				o.aborted = nil
+			}
+		}
+		if o.frame != nil && o.max <= c.oldest && !covered {
+			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		}
+		if changed {
+			c.replace(first, o)
+		}
 	}
 }
 
@@ -9570,6 +9283,436 @@ func (t *trie) changed(n *node, level uint, changes []change) *node {
 	return next
 }
 
+type compaction struct {
+	d       *directory
+	oldest  uint64
+	swept   uint64
+	lost    uint64
+	budget  int
+	framing bool
+	changes []change
+}
+
+const (
+	look  = 64
+	again = 512
+)
+
+func (d *directory) effort() int {
+	return max(1<<17, 32<<d.shift)
+}
+
+const slotCost = 8
+
+func (m *Manager) collect() {
+	switch fault.On {
+	case "epoch/trylock-ignored":
+		m.guards.age(1 + 1<<m.shift/slotCost)
+		m.upkeep.Write().gapsLeft = 0
+		m.trim()
+	case "epoch/collect-waits":
+		m.guards.age(1 + 1<<m.shift/slotCost)
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		m.trim()
+	default:
+		m.guards.age(1 + 1<<m.shift/slotCost)
+		m.trim()
+	}
+}
+
+func (m *Manager) trim() {
+	switch fault.On {
+	case "epoch/collapse-past-guards":
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.oldest = m.clock.now()
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/collapse-slots-then-clock":
+		c := compaction{oldest: min(m.guards.first(m.clock.now(), forHorizon), m.clock.now())}
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/collapse-unsaid":
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/trim-directory-first":
+		c := compaction{d: m.dir.Load()}
+		c.oldest = m.guards.oldest(m.clock.now())
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/retires-early":
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		for _, change := range c.changes {
+			d.segment(core.Xid(change.index << d.shift)).retired.Store(true)
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/update-repeats-change":
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		if m.dir.Load() != d {
+			m.trim()
+			return
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	default:
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	}
+}
+
+func (c *compaction) install(next *directory, completed int) bool {
+	switch fault.On {
+	case "epoch/update-drops-segments":
+		m, sweep := c.d.m, next.prunes.sweep
+		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
+			if m.guards.oldestRetained(forHorizon) < c.lost {
+				return false
+			}
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+			}
+			if next.pending = d.pending; d.last != c.d.last {
+				next.gaps, next.last = d.gaps, d.last
+			}
+			next.prunes, next.prunes.sweep = d.prunes, sweep
+			next.prunes.drop(completed)
+			if m.dir.CompareAndSwap(d, next) {
+				return true
+			}
+		}
+		return false
+	case "epoch/trim-overwrites":
+		m, sweep := c.d.m, next.prunes.sweep
+		for d := c.d; c.d != nil; d = m.dir.Load() {
+			if m.guards.oldestRetained(forHorizon) < c.lost {
+				return false
+			}
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
+			}
+			if next.pending = d.pending; d.last != c.d.last {
+				next.gaps, next.last = d.gaps, d.last
+			}
+			next.prunes, next.prunes.sweep = d.prunes, sweep
+			next.prunes.drop(completed)
+			if m.dir.CompareAndSwap(d, next) {
+				return true
+			}
+		}
+		return false
+	case "epoch/trim-drops-rules":
+		m, sweep := c.d.m, next.prunes.sweep
+		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
+			if m.guards.oldestRetained(forHorizon) < c.lost {
+				return false
+			}
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
+			}
+			if next.pending = d.pending; d.last != c.d.last {
+				next.gaps, next.last = d.gaps, d.last
+			}
+			next.prunes, next.prunes.sweep = c.d.prunes, sweep
+			next.prunes.drop(completed)
+			if m.dir.CompareAndSwap(d, next) {
+				return true
+			}
+		}
+		return false
+	case "epoch/trim-drops-gaps":
+		m, sweep := c.d.m, next.prunes.sweep
+		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
+			if m.guards.oldestRetained(forHorizon) < c.lost {
+				return false
+			}
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
+			}
+			if next.pending = d.pending; d.last != c.d.last {
+			}
+			next.prunes, next.prunes.sweep = d.prunes, sweep
+			next.prunes.drop(completed)
+			if m.dir.CompareAndSwap(d, next) {
+				return true
+			}
+		}
+		return false
+	case "epoch/trim-misses-retained":
+		m, sweep := c.d.m, next.prunes.sweep
+		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
+			if false {
+				return false
+			}
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
+			}
+			if next.pending = d.pending; d.last != c.d.last {
+				next.gaps, next.last = d.gaps, d.last
+			}
+			next.prunes, next.prunes.sweep = d.prunes, sweep
+			next.prunes.drop(completed)
+			if m.dir.CompareAndSwap(d, next) {
+				return true
+			}
+		}
+		return false
+	default:
+		m, sweep := c.d.m, next.prunes.sweep
+		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
+			if m.guards.oldestRetained(forHorizon) < c.lost {
+				return false
+			}
+			next.newest = slices.Clip(next.newest)
+			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+				next.add(i, s)
+			}
+			if next.pending = d.pending; d.last != c.d.last {
+				next.gaps, next.last = d.gaps, d.last
+			}
+			next.prunes, next.prunes.sweep = d.prunes, sweep
+			next.prunes.drop(completed)
+			if m.dir.CompareAndSwap(d, next) {
+				return true
+			}
+		}
+		return false
+	}
+}
+
+func (m *Manager) touchDirectory(at uint64) (kept bool) {
+	switch fault.On {
+	case "epoch/retains-collapsed":
+		m.update(func(d *directory) { kept = true })
+		return kept
+	case "epoch/directory-untouched":
+		kept = m.dir.Load().collapsed <= at
+		return kept
+	default:
+		m.update(func(d *directory) { kept = d.collapsed <= at })
+		return kept
+	}
+}
+
+func (m *Manager) checkGuards(lost uint64) {
+	if !m.turn.TryLock() {
+		return
+	}
+	defer m.turn.Unlock()
+	for _, s := range m.guards.slots() {
+		if s.protects(s.number.Load(), forPrune) < lost {
+			panic("epoch: collapses what a guard can tell apart")
+		}
+	}
+}
+
 type word uint64
 
 const (
@@ -9578,7 +9721,6 @@ const (
 	registered
 	committed
 	aborted
-	condemned
 	forgotten
 	sealed
 	registeredLink = 14
@@ -9615,4 +9757,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x92f0729fd126ad59
+const Edits = 0xa3bb1689d171d33e
