@@ -61,6 +61,7 @@ type mixRun struct {
 	idle    []core.Xid // stay active until Finish
 	old     []core.Xid // committed before the workers start, below everything active
 	young   []decided  // above something active
+	pages   []page     // of mixes whose workers scan the same rows
 	stored  *storedRun // of mixes on a store
 }
 

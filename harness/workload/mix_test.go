@@ -139,6 +139,80 @@ func (m wrongRelease) Retain(self core.Xid) core.Guard {
 	return g
 }
 
+// fallingHorizon answers a lower horizon each time.
+type fallingHorizon struct {
+	spectest.Full
+	calls atomic.Uint64
+}
+
+func (m *fallingHorizon) OldestRequired() (core.Xid, bool) {
+	return core.MaxXid - core.Xid(m.calls.Add(1)), true
+}
+
+// noHorizon overlooks active transactions.
+type noHorizon struct{ spectest.Full }
+
+func (m noHorizon) OldestRequired() (core.Xid, bool) { return m.PeekNext(), false }
+func (m noHorizon) OldestActive() (core.Xid, bool)   { return core.None, false }
+
+// stalledHorizon stays at the first transaction.
+type stalledHorizon struct{ spectest.Full }
+
+func (m stalledHorizon) OldestRequired() (core.Xid, bool) { return 1, true }
+func (m stalledHorizon) OldestActive() (core.Xid, bool)   { return 1, true }
+
+func TestOneWorkerNoticesAStalledHorizon(t *testing.T) {
+	for _, l := range []*Mix{txnOldestRequired(), txnOldestActive()} {
+		for _, c := range []struct {
+			m       core.Manager
+			stalled bool
+		}{{spectest.New(), false}, {stalledHorizon{spectest.New()}, true}} {
+			r, err := l.Start(c.m, 1, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r.Worker(0).Step(nil)
+			if _, err := r.Finish(); (err != nil) != c.stalled || c.stalled && !strings.Contains(err.Error(), "xid 1 has committed") {
+				t.Errorf("%s on %T: %v", l.Name(), c.m, err)
+			}
+		}
+	}
+}
+
+func TestOldRowsSpanTheHistory(t *testing.T) {
+	t.Parallel()
+	m := spectest.New()
+	r, err := oldRows().Start(m, 1, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	next, excluded := m.CheckpointExcluded()
+	if _, open := m.OldestActive(); open || next != 1_000_001 || len(excluded) != 10_000 {
+		t.Errorf("%d transactions, %d not committed, some open: %v", next-1, len(excluded), open)
+	}
+	stretches := map[core.Xid]bool{}
+	for _, p := range r.Worker(0).(*mixWorker).table.pages {
+		for _, row := range p.rows {
+			stretches[(row.Xmin-1)/1000] = true
+		}
+	}
+	if len(stretches) != 1000 {
+		t.Errorf("the rows come from %d of 1000 stretches of the history", len(stretches))
+	}
+}
+
+// recorded is a PerWorker, as the manager of xbench check is.
+type recorded struct{ spectest.Full }
+
+func (m recorded) Worker(int) core.Manager { return m.Full }
+
+func TestRecordedOldRowsHaveAShortHistory(t *testing.T) {
+	m := recorded{spectest.New()}
+	if _, err := drive(t, oldRows(), m, 2, false); err != nil || m.PeekNext() != 40_001 {
+		t.Errorf("%d transactions, error %v", m.PeekNext()-1, err)
+	}
+}
+
 func TestMixesNoticeBrokenPromises(t *testing.T) {
 	for _, c := range []struct {
 		mix  string
@@ -160,6 +234,10 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 		{"scan", wrongView{spectest.New()}, "visible is"},
 		{"visible/active=256", wrongView{spectest.New()}, "visible is true, want false"},
 		{"visible-batch/active=256", wrongView{spectest.New()}, "visible is true, want false"},
+		{"old-rows", wrongView{spectest.New()}, "visible is true, want false"},
+		{"txn-horizon/oldest=required", &fallingHorizon{Full: spectest.New()}, "went back"},
+		{"txn-horizon/oldest=required", noHorizon{spectest.New()}, "though only xid"},
+		{"txn-horizon/oldest=active", noHorizon{spectest.New()}, "though only xid"},
 		{"status", wrongStatus{spectest.New()}, "are committed by their status"},
 		{"fresh-snapshot/active=4096", wrongView{spectest.New()}, "which is active"},
 		{"oldest-active", wrongOldest{spectest.New()}, "OldestActive is 4096, true; xid 1 is active"},
@@ -189,7 +267,7 @@ func TestMixesSayWhatTheyNeed(t *testing.T) {
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			t.Errorf("%s: %v", l.Name(), err)
 		}
-		if needs := slices.Contains([]string{"retain", "rollback", "mixed", "long-readers", "guard", "serializable"}, l.Name()); needs != (err != nil) {
+		if needs := slices.Contains([]string{"retain", "rollback", "mixed", "long-readers", "guard", "serializable", "txn-horizon/oldest=required"}, l.Name()); needs != (err != nil) {
 			t.Errorf("%s: got %v", l.Name(), err)
 		}
 	}
@@ -225,6 +303,7 @@ func TestFind(t *testing.T) {
 	}{
 		{"txn", 1, ""},
 		{"txn-snapshot", 4, ""},
+		{"txn-horizon", 2, ""},
 		{"txn-snapshot/active=7", 1, ""},
 		{"txn-snapshot/active=-1", 0, "between 0 and"},
 		{"txn-snapshot/active=x", 0, "between 0 and"},
@@ -279,6 +358,10 @@ func (m *counting) OldestActive() (core.Xid, bool) {
 	m.oldest.Add(1)
 	return m.Full.OldestActive()
 }
+func (m *counting) OldestRequired() (core.Xid, bool) {
+	m.oldest.Add(1)
+	return m.Full.OldestRequired()
+}
 func (m *counting) Retain(self core.Xid) core.Guard {
 	m.retains.Add(1)
 	return core.NewGuard(core.Snapshot{}, m, 0)
@@ -321,6 +404,9 @@ func TestOperationsDoWhatTheySay(t *testing.T) {
 		{"visible/active=256", [10]int64{}},
 		{"visible-batch/active=0", [10]int64{}},
 		{"visible-batch/active=256", [10]int64{}},
+		{"old-rows", [10]int64{}},
+		{"txn-horizon/oldest=required", [10]int64{0: 1, 1: 1, 4: 1}},
+		{"txn-horizon/oldest=active", [10]int64{0: 1, 1: 1, 4: 1}},
 		{"status", [10]int64{3: 1}},
 		{"oldest-active", [10]int64{4: 1}},
 		{"guard", [10]int64{5: 1, 6: 1}},

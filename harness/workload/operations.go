@@ -19,6 +19,7 @@ func Operations() []*Mix {
 		readerWriter("writer-reader", true), readerWriter("reader-writer", false),
 		serializable(),
 		visible(0), visible(256), visibleBatch(0), visibleBatch(256),
+		oldRows(), txnOldestRequired(), txnOldestActive(),
 	}
 }
 

@@ -19,19 +19,24 @@ type page struct {
 	want [pageRows]bool
 }
 
-// A table belongs to one worker.
+// A table belongs to one worker. Its pages are read-only, and may be shared.
 type table struct {
 	visible [pageRows]bool // answers for the current page
-	pages   [tablePages]page
+	pages   []page         // their number is a power of two
+	_       [128]byte      // keeps the next worker's answers off these cache lines
 }
 
 func newTable(row func(i int) (v core.Version, visible bool)) *table {
-	t := new(table)
-	for i := range tablePages * pageRows {
-		p := &t.pages[i/pageRows]
+	return &table{pages: newPages(tablePages, row)}
+}
+
+func newPages(n int, row func(i int) (v core.Version, visible bool)) []page {
+	pages := make([]page, n)
+	for i := range n * pageRows {
+		p := &pages[i/pageRows]
 		p.rows[i%pageRows], p.want[i%pageRows] = row(i)
 	}
-	return t
+	return pages
 }
 
 // A pageCheck is core.VisibleBatch or visibleEach.
@@ -49,7 +54,7 @@ func visibleEach(s core.Snapshot, rows []core.Version, visible []bool) error {
 func (w *mixWorker) scan(c *calls, check pageCheck) (rows int) {
 	t, snap := w.table, c.m.Snapshot(core.None)
 	for range pagesPerScan {
-		p := &t.pages[w.at%tablePages]
+		p := &t.pages[w.at&uint(len(t.pages)-1)]
 		w.at++
 		if err := check(snap, p.rows[:], t.visible[:]); err != nil {
 			w.broken("visibility of rows decided before the run: %w", err)
@@ -131,5 +136,52 @@ func recentRows(family, function string, check pageCheck, active int) *Mix {
 			})
 		},
 		step: func(w *mixWorker, c *calls, _ *Sampler) int { return w.scan(c, check) },
+	}
+}
+
+// oldRows checks undeleted rows whose creators are spread over a long history. The unpruned
+// aborts keep a snapshot's low bound near the start, so nearly every row needs a lookup.
+func oldRows() *Mix {
+	const (
+		fullHistory = 1_000_000
+		// Recording and checking the full setup would leave xbench check no time for the workers.
+		recordedHistory = 40_000
+		abortedOneIn    = 100
+		pages           = 256 // enough rows to touch almost every cache line of a bitmap of the history
+	)
+	return &Mix{
+		name: "old-rows",
+		summary: fmt.Sprintf("Visible: xmin scattered over %d finished xids, 1 in %d aborted and not pruned; no xmax; a Snapshot every %d rows",
+			fullHistory, abortedOneIn, pagesPerScan*pageRows),
+		unit: "row",
+		prepare: func(r *mixRun, rng *rand.Rand) error {
+			history := fullHistory
+			if _, recorded := r.m.(PerWorker); recorded {
+				history = recordedHistory
+			}
+			creators := make([]decided, history)
+			for i := range creators {
+				creators[i].committed = i >= history/abortedOneIn
+			}
+			rng.Shuffle(history, func(i, j int) { creators[i], creators[j] = creators[j], creators[i] })
+			for i := range creators {
+				d, finish := &creators[i], r.m.Commit
+				if d.xid = r.m.Begin(); !d.committed {
+					finish = r.m.Rollback
+				}
+				if err := finish(d.xid); err != nil {
+					return err
+				}
+			}
+			r.pages = newPages(pages, func(int) (core.Version, bool) {
+				d := creators[rng.IntN(history)]
+				return core.Version{Xmin: d.xid}, d.committed
+			})
+			return nil
+		},
+		equip: func(r *mixRun, w *mixWorker, rng *rand.Rand) {
+			w.table, w.at = &table{pages: r.pages}, rng.UintN(pages)
+		},
+		step: func(w *mixWorker, c *calls, _ *Sampler) int { return w.scan(c, visibleEach) },
 	}
 }
