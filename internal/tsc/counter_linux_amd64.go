@@ -1,35 +1,38 @@
 package tsc
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"runtime"
-	"slices"
-	"strings"
 	"time"
 )
 
 // read and cpuid are in assembly.
 func read() uint64
 
-func cpuid(leaf uint32) (eax, edx uint32)
+func cpuid(leaf uint32) (r cpuidResult)
+
+var (
+	thisProcessor = identify(cpuid)
+
+	// readFence selects the instructions of read. Supported reports the error.
+	readFence, _ = thisProcessor.fence()
+)
 
 // timeLimit ends a check on a machine that is too busy or too large for it.
 const timeLimit = 3 * time.Second
 
-// thisMachine returns the machine to measure, unless the processor or the kernel rules
-// its counter out.
+// Supported returns why the processor or the kernel rules the counter out, or nil. Unlike
+// [Check], it measures nothing: the counters of two CPUs may still differ.
+func Supported() error {
+	sources, err := os.ReadFile(clockSourcesFile)
+	return supported(thisProcessor, sources, err)
+}
+
+// thisMachine returns the machine to measure, unless its counter is not supported.
 func thisMachine() (machine, error) {
-	const extendedLeaves, powerLeaf, invariantBit = 0x80000000, 0x80000007, 1 << 8
-	last, _ := cpuid(extendedLeaves)
-	if _, features := cpuid(powerLeaf); last < powerLeaf || features&invariantBit == 0 {
-		return machine{}, errors.New("the processor reports no invariant time stamp counter")
-	}
-	// The kernel drops a counter that it has seen drift. A listed one may still be skewed.
-	sources, err := os.ReadFile("/sys/devices/system/clocksource/clocksource0/available_clocksource")
-	if err == nil && !slices.Contains(strings.Fields(string(sources)), "tsc") {
-		return machine{}, errors.New("the kernel has marked the time stamp counter as unstable")
+	if err := Supported(); err != nil {
+		return machine{}, err
 	}
 	if errAtStart != nil {
 		return machine{}, fmt.Errorf("read the allowed CPUs: %w", errAtStart)

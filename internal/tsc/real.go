@@ -4,7 +4,7 @@ package tsc
 
 // Read returns the counter. It is fenced: earlier loads and atomic operations complete
 // before the reading, and later ones start after it. Earlier plain stores may still be
-// buffered. Call it only after [Check] has succeeded.
+// buffered. Call it only after [Check] or [Supported] has succeeded.
 func Read() uint64 { return read() }
 
 // Check returns the skew of the counter in ticks, or the reason why the counter cannot be
