@@ -23,6 +23,9 @@ import (
 // harness/mvcc: its latches are those that the explorer schedules, and it has
 // invariants of its own: it is what is tested there, as variants are.
 //
+// harness/record: its stamps need the same fences as the hardware clock. Other packages of
+// harness cannot share them: the gate copies those into commits that lack internal/tsc.
+//
 // internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
 // internal/ledger: variants may not import each other, and what managers with
@@ -61,6 +64,7 @@ variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine
+harness/record             : core core/spec harness harness/* internal/tsc
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/*
 example/*                  : core
