@@ -209,7 +209,7 @@ func (k *checker) nodes() {
 func (k *checker) clock() {
 	if k.Env.Clock != "tsc" {
 		k.say("clock", Wrong, "no time stamp counter that the kernel trusts; figures are taken with the "+k.Env.Clock+" clock, a read of which may cost more than a call that is timed",
-			"see dmesg for why (clocksource: tsc unstable), and choose another type of machine; latencies below some 100 ns are not to be trusted")
+			"make /sys readable, or see dmesg for why (clocksource: tsc unstable) and choose another type of machine; latencies below some 100 ns are not to be trusted")
 		return
 	}
 	k.say("clock", Good, "the time stamp counter", "")

@@ -3,6 +3,7 @@ package pin
 import (
 	"io/fs"
 	"os"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -34,17 +35,17 @@ const calibration = 100 * time.Millisecond
 // and the kernel trusts it, otherwise the monotonic clock of the system. It
 // calibrates, which takes a little more than 100 ms: make one and share it.
 func NewClock() Clock {
-	if tscTrusted(os.DirFS("/sys")) {
+	if hrtime.TSCSupported() && kernelTrustsTSC(runtime.GOOS, os.DirFS("/sys")) {
 		return newTSC(new(tsc).Now)
 	}
 	return newMonotonic()
 }
 
-// tscTrusted reports whether the counter is invariant, and the kernel, where it
-// says, still lists it: it strikes out a counter that drifts between CPUs.
-func tscTrusted(sys fs.FS) bool {
+// kernelTrustsTSC reports whether Linux lists the counter as a clock source: it drops one
+// that drifts between CPUs. An unreadable list is no evidence. Other systems have no list.
+func kernelTrustsTSC(goos string, sys fs.FS) bool {
 	listed := readLine(sys, "devices/system/clocksource/clocksource0/available_clocksource")
-	return hrtime.TSCSupported() && (listed == "" || slices.Contains(strings.Fields(listed), "tsc"))
+	return goos != "linux" || slices.Contains(strings.Fields(listed), "tsc")
 }
 
 type tsc struct {

@@ -6,8 +6,6 @@ import (
 	"testing/fstest"
 	"testing/synctest"
 	"time"
-
-	"github.com/loov/hrtime"
 )
 
 // TestCalibration runs on a fake system clock, with a 3 GHz counter whose reads take
@@ -59,16 +57,19 @@ func TestClockChoice(t *testing.T) {
 		available string
 		want      bool
 	}{
-		{"tsc kvm-clock acpi_pm", hrtime.TSCSupported()},
+		{"tsc kvm-clock acpi_pm", true},
+		{"", false},
 		{"kvm-clock tsc-early acpi_pm", false}, // the kernel has struck tsc out
 	} {
 		sys := fstest.MapFS{file: {Data: []byte(c.available + "\n")}}
-		if got := tscTrusted(sys); got != c.want {
+		if got := kernelTrustsTSC("linux", sys); got != c.want {
 			t.Errorf("with %q: trusted %v, want %v", c.available, got, c.want)
 		}
 	}
-	if got := tscTrusted(fstest.MapFS{}); got != hrtime.TSCSupported() {
-		t.Errorf("without sysfs: trusted %v", got)
+	for goos, want := range map[string]bool{"linux": false, "darwin": true} {
+		if got := kernelTrustsTSC(goos, fstest.MapFS{}); got != want {
+			t.Errorf("%s without sysfs: trusted %v, want %v", goos, got, want)
+		}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"xidlab/harness/pin"
+	"xidlab/internal/tsc"
 )
 
 // A Clock stamps calls and returns. There are two kinds:
@@ -50,6 +51,9 @@ func NewYieldingCounter() *Clock { return &Clock{yields: true} }
 // The error says why this machine has no such clock: the counter is missing or
 // not trusted, or threads cannot be pinned, without which it cannot be measured.
 func NewTSC(cpus []int) (*Clock, error) {
+	if err := tsc.Supported(); err != nil {
+		return nil, fmt.Errorf("no stamps by the time stamp counter: %w", err)
+	}
 	ticks := pin.NewClock()
 	if ticks.Name() != "tsc" {
 		return nil, errors.New("no stamps by the time stamp counter: it is missing or not trusted on this machine")
@@ -97,6 +101,9 @@ func (c *Clock) Verify() error {
 	}
 	return nil
 }
+
+// fencedTSC reads the time stamp counter. The fences keep an operation between its stamps.
+func fencedTSC() int64 { return int64(tsc.Read()) }
 
 func (c *Clock) now() int64 {
 	if c.ticks != nil {
