@@ -55,8 +55,85 @@ func TestSortedMap(t *testing.T) {
 		if each := moved / (2 * n); each > maxMove*3/4 {
 			t.Errorf("orders %d: an update moves %d entries", i, each)
 		}
-		if cap(m.top.keys) > minCap || cap(m.lower) >= 8 {
+		if cap(m.top.keys) > minCap || m.popped+cap(m.lower) >= 8 {
 			t.Errorf("orders %d: an empty map has room for %d entries and %d chunks", i, cap(m.top.keys), cap(m.lower))
+		}
+	}
+}
+
+// TestOldAbortMovesFewWords rolls back one old transaction after n younger ones, and counts the
+// words whose address changes. The bound holds for that one call, not only on average.
+func TestOldAbortMovesFewWords(t *testing.T) {
+	for n := core.Xid(1000); n <= 1_000_000; n *= 10 {
+		for _, old := range []core.Xid{1, n / 2} {
+			a := NewAborts(Class{}, new(Index))
+			for x := core.Xid(1); x <= n; x++ {
+				if x/64 != old/64 { // so that old needs a new word
+					a.Add(x, 0)
+				}
+			}
+			sets := []*sortedMap[uint64]{&a.aborted.words, &a.prunable.words}
+			addresses := map[*uint64]core.Xid{}
+			for _, m := range sets {
+				for key := range m.all() {
+					addresses[m.get(key)] = key
+				}
+			}
+			a.Add(old, 0)
+			for _, m := range sets {
+				moved := 0
+				for key := range m.all() {
+					if was, ok := addresses[m.get(key)]; !ok || was != key {
+						moved++
+					}
+				}
+				if moved > maxMove+2 { // a full chunk, and the new word
+					t.Errorf("after %d aborts, that of xid %d moves %d words", n, old, moved)
+				}
+			}
+		}
+	}
+}
+
+// TestSortedMapAsQueue counts the chunks that removals at the front move in the list of chunks.
+func TestSortedMapAsQueue(t *testing.T) {
+	const n = 200 * maxMove
+	var m sortedMap[uint64]
+	for x := range core.Xid(n) {
+		m.insert(x, 0)
+	}
+	chunks, moved := len(m.lower), 0
+	slots := chunks // in the array that holds the list, at least
+	for x := core.Xid(0); len(m.lower) > 1; x++ {
+		last := &m.lower[len(m.lower)-1]
+		m.remove(x)
+		if last != &m.lower[len(m.lower)-1] {
+			moved, slots = moved+len(m.lower), len(m.lower)
+		}
+		if len(m.lower) < slots/8 {
+			t.Fatalf("%d chunks keep an array of %d alive", len(m.lower), slots)
+		}
+	}
+	if moved > chunks {
+		t.Errorf("removing %d chunks moved %d", chunks, moved)
+	}
+}
+
+// TestRemovalFromPushedSet: a removal in the middle splits the chunk that Push has filled.
+func TestRemovalFromPushedSet(t *testing.T) {
+	const n = 16 * maxMove
+	var s Ascending
+	var want []core.Xid
+	for x := range core.Xid(n) {
+		s.Push(x)
+		want = append(want, x)
+	}
+	if !s.Remove(n/2) || !slices.Equal(s.AppendTo(nil), slices.Delete(want, n/2, n/2+1)) {
+		t.Fatal("the set has the wrong elements")
+	}
+	for k := range len(s.set.lower) + 1 {
+		if size := s.set.chunk(k).len(); size > maxMove {
+			t.Errorf("chunk %d has %d entries", k, size)
 		}
 	}
 }

@@ -22,16 +22,19 @@ type value interface{ struct{} | uint64 }
 
 // A sortedMap maps Xids to values, in a sequence of sorted chunks. The zero value is empty.
 //
-// While entries arrive near the top and leave near either end, the map is one chunk of any
-// size: an update is O(1) and a copy is one memmove. An update that would shift more than
-// maxMove entries first splits its chunk; the insertions that filled the chunk pay for that.
-// Small neighbours merge, so there are O(n/maxMove) chunks, and their list changes once in
-// about maxMove updates.
+// An insertion first splits a chunk of more than maxMove entries, so an update moves O(maxMove)
+// entries whatever came before it. Small neighbours merge, so there are O(n/maxMove) chunks.
+// Their list changes once in about maxMove updates, in O(1) amortised if entries arrive at the
+// top and leave at either end.
+//
+// Only [Ascending.Push] lets the top chunk grow further, so that a snapshot copies the active
+// set with one memmove. Splitting that chunk costs about as much as one such copy.
 type sortedMap[V value] struct {
 	below  int        // entries in lower; next to the keys of top, which are read with it
 	top    chunk[V]   // keys above every limit; may be empty
 	lower  []chunk[V] // ascending, none empty
 	limits []core.Xid // lower[i] has the keys in (limits[i-1], limits[i]]
+	popped int        // chunks sliced off the front of lower, whose array may still have their slots
 }
 
 // A chunk is a deque: its entries are those from head on.
@@ -122,7 +125,7 @@ func (m *sortedMap[V]) insert(x core.Xid, v V) {
 	if invariants.Enabled && found {
 		panic("ledger: a key is inserted twice")
 	}
-	if c.len()-i > maxMove {
+	if c.len() > maxMove {
 		m.split(k)
 		m.insert(x, v)
 		return
@@ -186,9 +189,16 @@ func (m *sortedMap[V]) merge(k int) {
 		m.lower[k-1].extend(m.lower[k], 0, m.lower[k].len())
 		m.limits[k-1] = m.limits[k]
 	}
-	m.lower = slices.Delete(m.lower, k, k+1)
-	m.limits = slices.Delete(m.limits, k, k+1)
-	if len(m.lower) < cap(m.lower)/8 {
+	if k == 0 { // a queue does not shift the list
+		m.lower[0] = chunk[V]{}
+		m.lower, m.limits = m.lower[1:], m.limits[1:]
+		m.popped++
+	} else {
+		m.lower = slices.Delete(m.lower, k, k+1)
+		m.limits = slices.Delete(m.limits, k, k+1)
+	}
+	if len(m.lower) < (m.popped+cap(m.lower))/8 {
+		m.popped = 0
 		m.lower = append([]chunk[V](nil), m.lower...)
 		m.limits = append([]core.Xid(nil), m.limits...)
 	}
