@@ -26,6 +26,8 @@ import (
 // harness/record: its stamps need the same fences as the hardware clock. Other packages of
 // harness cannot share them: the gate copies those into commits that lack internal/tsc.
 //
+// internal/catalog: the starvation check and the stall check call the same operations.
+//
 // internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
 // internal/ledger: variants may not import each other, and what managers with
@@ -38,7 +40,9 @@ core/spec                  : core
 internal/spectest          : core core/spec
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
 core/coretest              : core core/spec internal/sched
-core/coretest/starvation   : core internal/sched
+core/coretest/starvation   : core internal/catalog internal/sched
+internal/catalog           : core
+internal/stall             : core internal/catalog internal/sched
 internal/testsize          :
 internal/sched             :
 internal/invariants        :
@@ -71,7 +75,7 @@ example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format
 cli/internal/render        : core/coretest harness harness/* internal/format
-cli/internal/search        : core core/coretest core/coretest/starvation internal/sched variants harness/*
+cli/internal/search        : core core/coretest core/coretest/starvation internal/sched internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
 cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile
