@@ -1,64 +1,67 @@
 package starvation
 
-import "xidlab/core"
+import (
+	"xidlab/core"
+	"xidlab/internal/catalog"
+)
 
 // A thread repeats one round for as long as the operation runs. Each does one kind of work,
 // so that one that waits for the operation's lock does not hold up the other kinds.
 type thread struct {
 	name  string
-	needs requirement
-	round func(*fixture)
+	needs catalog.Requirement
+	round func(*catalog.Fixture)
 }
 
-var writer = thread{"commits", always, func(f *fixture) { f.must(f.Commit(f.Begin())) }}
+var writer = thread{"commits", catalog.Always, func(f *catalog.Fixture) { f.Must(f.Commit(f.Begin())) }}
 
 var threads = []thread{
-	{"rollbacks", always, func(f *fixture) { f.must(f.Rollback(f.Begin())) }},
-	{"overlapping transactions", always, func(f *fixture) {
-		previous := f.open
-		if f.open = f.Begin(); previous != core.None {
-			f.must(f.Commit(previous))
+	{"rollbacks", catalog.Always, func(f *catalog.Fixture) { f.Must(f.Rollback(f.Begin())) }},
+	{"overlapping transactions", catalog.Always, func(f *catalog.Fixture) {
+		previous := f.Open
+		if f.Open = f.Begin(); previous != core.None {
+			f.Must(f.Commit(previous))
 		}
 	}},
-	{"group commits", has[core.GroupCommitter], func(f *fixture) {
-		f.must(f.Manager.(core.GroupCommitter).CommitGroup(f.Begin(), f.Begin()))
+	{"group commits", catalog.Has[core.GroupCommitter], func(f *catalog.Fixture) {
+		f.Must(f.Manager.(core.GroupCommitter).CommitGroup(f.Begin(), f.Begin()))
 	}},
-	{"serializable commits", has[core.Serializer], func(f *fixture) {
-		x := f.register(f.Begin())
-		if err := f.CommitSerializable(x, writes); err != nil {
-			f.allow(core.ErrSerialization, err)
-			f.must(f.Rollback(x))
+	{"serializable commits", catalog.Has[core.Serializer], func(f *catalog.Fixture) {
+		x := f.Register(f.Begin())
+		if err := f.CommitSerializable(x, catalog.Writes); err != nil {
+			f.Allow(core.ErrSerialization, err)
+			f.Must(f.Rollback(x))
 		}
 	}},
-	{"replay", has[core.Recoverer], func(f *fixture) { f.allow(core.ErrNotCommitted, f.ObserveCommitted(f.PeekNext())) }},
-	{"reads", always, func(f *fixture) {
+	{"replay", catalog.Has[core.Recoverer], func(f *catalog.Fixture) { f.Allow(core.ErrNotCommitted, f.ObserveCommitted(f.PeekNext())) }},
+	{"reads", catalog.Always, func(f *catalog.Fixture) {
 		s := f.Snapshot(core.None)
-		for _, x := range [...]core.Xid{f.aborted, f.targets[0], f.targets[1], s.Bound() - 1} {
+		for _, x := range [...]core.Xid{f.Aborted, f.Targets[0], f.Targets[1], s.Bound() - 1} {
 			_, err := s.Lookup(x)
-			f.allow(core.ErrTooOld, err)
+			f.Allow(core.ErrTooOld, err)
 			f.Status(x)
 		}
 	}},
-	{"short guards", has[core.Retainer], func(f *fixture) { f.Retain(core.None).Release() }},
-	{"overlapping guards", has[core.Retainer], func(f *fixture) {
-		previous := f.held
-		f.held = f.Retain(core.None)
+	{"short guards", catalog.Has[core.Retainer], func(f *catalog.Fixture) { f.Retain(core.None).Release() }},
+	{"overlapping guards", catalog.Has[core.Retainer], func(f *catalog.Fixture) {
+		previous := f.Held
+		f.Held = f.Retain(core.None)
 		previous.Release()
 	}},
-	{"retained snapshots", has[core.Retainer], func(f *fixture) {
+	{"retained snapshots", catalog.Has[core.Retainer], func(f *catalog.Fixture) {
 		g, err := f.RetainSnapshot(f.Snapshot(core.None))
-		f.allow(core.ErrTooOld, err)
+		f.Allow(core.ErrTooOld, err)
 		g.Release()
 	}},
-	{"pins", has[core.Pinner], func(f *fixture) { f.must(f.Pin(1)); f.Unpin(1) }},
-	{"horizons", always, func(f *fixture) {
+	{"pins", catalog.Has[core.Pinner], func(f *catalog.Fixture) { f.Must(f.Pin(1)); f.Unpin(1) }},
+	{"horizons", catalog.Always, func(f *catalog.Fixture) {
 		f.OldestActive()
 		if f.Retainer != nil {
 			f.OldestRequired()
 		}
 	}},
-	{"prunes", has[core.Pruner], func(f *fixture) { f.PruneAborted(f.PeekNext()) }},
-	{"checkpoints", has[core.Checkpointer], func(f *fixture) { f.CheckpointProjection() }},
+	{"prunes", catalog.Has[core.Pruner], func(f *catalog.Fixture) { f.PruneAborted(f.PeekNext()) }},
+	{"checkpoints", catalog.Has[core.Checkpointer], func(f *catalog.Fixture) { f.CheckpointProjection() }},
 }
 
 // A background is the threads that run beside the operation.
@@ -85,9 +88,9 @@ func backgrounds(m core.Manager) []background {
 var polled = []string{"AllocateCommitted", "Commit", "Rollback", "CommitGroup", "CommitSerializable", "PruneAborted", "Release"}
 
 // poll asks about the operation's transactions, an abort, and the last two xids allocated.
-func (f *fixture) poll() {
+func poll(f *catalog.Fixture) {
 	next := f.PeekNext()
-	for _, x := range [...]core.Xid{f.targets[0], f.targets[1], f.aborted, next - 1, max(next, 2) - 2} {
+	for _, x := range [...]core.Xid{f.Targets[0], f.Targets[1], f.Aborted, next - 1, max(next, 2) - 2} {
 		f.Status(x)
 	}
 }

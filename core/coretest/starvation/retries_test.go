@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/internal/catalog"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -21,7 +22,7 @@ func TestRetries(t *testing.T) {
 	const file = "../../../docs/listings/retries.md"
 	const heading = "| operation | alone | added by one interruption | completes from period |"
 	table := "\n|---|--:|--:|--:|"
-	for _, op := range operations {
+	for _, op := range catalog.Operations {
 		table += retryRow(t, op)
 	}
 	text, err := os.ReadFile(file)
@@ -40,7 +41,7 @@ func TestRetries(t *testing.T) {
 }
 
 // retryRow returns the row of op, or "" if it completes however often it is interrupted.
-func retryRow(t *testing.T, op operation) string {
+func retryRow(t *testing.T, op catalog.Operation) string {
 	const limit = 1000
 	epoch := variants.All[slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == "epoch" })]
 	crowd := []thread{writer}
@@ -52,10 +53,10 @@ func retryRow(t *testing.T, op operation) string {
 	steps := func(first, period int) int {
 		p := sched.NewPacer()
 		defer p.Close()
-		f := scenario{op, states[0], background{threads: crowd}}.start(p, epoch.Small())
-		n, _ := p.Call(sched.Pace{First: first, Period: period, Limit: limit}, op.prepare(f))
-		if f.err != nil {
-			t.Fatalf("%s: %v", op.name, f.err)
+		f := scenario{op, catalog.States[0], background{threads: crowd}}.start(p, epoch.Small())
+		n, _ := p.Call(sched.Pace{First: first, Period: period, Limit: limit}, op.Prepare(f))
+		if f.Err != nil {
+			t.Fatalf("%s: %v", op.Name, f.Err)
 		}
 		return n
 	}
@@ -74,7 +75,7 @@ func retryRow(t *testing.T, op operation) string {
 		period--
 	}
 	if period == Period {
-		t.Errorf("%s starves at period %d", op.name, period)
+		t.Errorf("%s starves at period %d", op.Name, period)
 	}
-	return fmt.Sprintf("\n| `%s` | %d | %d | %d |", op.name, alone, longest(limit)-alone, period+1)
+	return fmt.Sprintf("\n| `%s` | %d | %d | %d |", op.Name, alone, longest(limit)-alone, period+1)
 }

@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/catalog"
 	"xidlab/internal/sched"
 )
 
@@ -32,10 +33,6 @@ const (
 	// Limit is the step limit for a manager of small sizes. One that does its maintenance in
 	// batches of thousands of xids needs a higher one.
 	Limit = 128 * Size
-
-	// calls is how often a scenario calls its operation, at most. Later calls reach amortized
-	// work, and each is first interrupted at a different step.
-	calls = 8
 )
 
 // ErrInvisible means that the manager's steps cannot be counted.
@@ -72,9 +69,9 @@ func Operations(m core.Manager) []string { return operationNames(m, true) }
 func Skipped(m core.Manager) []string { return operationNames(m, false) }
 
 func operationNames(m core.Manager, supported bool) (names []string) {
-	for _, op := range operations {
-		if op.needs(m) == supported {
-			names = append(names, op.name)
+	for _, op := range catalog.Operations {
+		if op.Needs(m) == supported {
+			names = append(names, op.Name)
 		}
 	}
 	return names
@@ -91,9 +88,9 @@ func Check(open func() core.Manager, name string, limit int) (worst Result, err 
 	if err := checkVisible(open); err != nil {
 		return worst, err
 	}
-	op := operations[slices.IndexFunc(operations, func(op operation) bool { return op.name == name })]
-	for _, state := range states {
-		if !state.needs(m) {
+	op := catalog.Operations[slices.IndexFunc(catalog.Operations, func(op catalog.Operation) bool { return op.Name == name })]
+	for _, state := range catalog.States {
+		if !state.Needs(m) {
 			continue
 		}
 		for _, background := range backgrounds(m) {
@@ -139,15 +136,15 @@ func recoverInto(err *error) {
 }
 
 type scenario struct {
-	op         operation
-	state      state
+	op         catalog.Operation
+	state      catalog.State
 	background background
 }
 
 // start builds the state on m and adds the background to p.
-func (s scenario) start(p *sched.Pacer, m core.Manager) *fixture {
-	f := newFixture(m)
-	s.state.build(f)
+func (s scenario) start(p *sched.Pacer, m core.Manager) *catalog.Fixture {
+	f := catalog.NewFixture(m, Size)
+	s.state.Build(f)
 	for _, t := range s.background.threads {
 		p.Repeat(func() { t.round(f) })
 	}
@@ -155,22 +152,23 @@ func (s scenario) start(p *sched.Pacer, m core.Manager) *fixture {
 }
 
 func (s scenario) run(open func() core.Manager, limit int) (r Result, err error) {
-	r = Result{Operation: s.op.name, State: s.state.name, Background: s.background.name}
+	r = Result{Operation: s.op.Name, State: s.state.Name, Background: s.background.name}
 	defer recoverInto(&err)
 	p := sched.NewPacer()
 	defer p.Close()
 	f := s.start(p, open())
+	// Later calls reach amortized work, and each is first interrupted at a different step.
 	// The background adds to the state during each call, so long calls are not repeated.
-	for ; f.call < calls && r.Steps < 2*Size && !r.Starved; f.call++ {
-		pace := sched.Pace{First: f.call, Period: Period, Limit: limit}
-		if f.call == 0 {
+	for ; f.Call < catalog.Calls && r.Steps < 2*Size && !r.Starved; f.Call++ {
+		pace := sched.Pace{First: f.Call, Period: Period, Limit: limit}
+		if f.Call == 0 {
 			pace.First = Period // a head start, or a vacuum would clear the state first
 		}
-		if slices.Contains(polled, s.op.name) {
-			pace.AtReading = f.poll
+		if slices.Contains(polled, s.op.Name) {
+			pace.AtReading = func() { poll(f) }
 		}
-		steps, ok := p.Call(pace, s.op.prepare(f))
+		steps, ok := p.Call(pace, s.op.Prepare(f))
 		r.Steps, r.Starved = max(r.Steps, steps), !ok
 	}
-	return r, f.err
+	return r, f.Err
 }

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/catalog"
 	"xidlab/internal/sched"
 	"xidlab/sim/sync"
 )
@@ -25,8 +26,8 @@ func TestOperationsAreComplete(t *testing.T) {
 		"IsActive", "IsAborted", "IsPinned", // one call of Status or PinCount
 		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch
 	}
-	for _, op := range operations {
-		listed = append(listed, op.name)
+	for _, op := range catalog.Operations {
+		listed = append(listed, op.Name)
 	}
 	var declared []string
 	takesState := func(fields *ast.FieldList) bool {
