@@ -21,4 +21,4 @@ step() {
 
 # The packages that the sim and invariants tags change.
 managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
-explorer=(./harness/explore ./cli/...)
+explorer=(./harness/explore ./internal/stall ./cli/...)

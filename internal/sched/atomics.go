@@ -15,6 +15,14 @@ func current() *Execution {
 	return x
 }
 
+// currentForLoad is current for an access that changes nothing.
+func currentForLoad() *Execution {
+	if p := pacing.Load(); p != nil {
+		p.loading = true
+	}
+	return current()
+}
+
 // access makes an access of kind k the current thread's next, and records it.
 func (x *Execution) access(h *header, k kind, what string) { x.record(x.step(k, h, what), k) }
 
@@ -34,7 +42,7 @@ type Bool struct {
 }
 
 func (a *Bool) Load() bool {
-	x := current()
+	x := currentForLoad()
 	if x == nil {
 		return a.v.Load()
 	}
@@ -144,7 +152,7 @@ type Int64 struct {
 }
 
 func (a *Int64) Load() int64 {
-	if x := current(); x != nil {
+	if x := currentForLoad(); x != nil {
 		return load(x, &a.header, "Int64", &a.v)
 	}
 	return a.v.Load()
@@ -186,7 +194,7 @@ type Uint32 struct {
 }
 
 func (a *Uint32) Load() uint32 {
-	if x := current(); x != nil {
+	if x := currentForLoad(); x != nil {
 		return load(x, &a.header, "Uint32", &a.v)
 	}
 	return a.v.Load()
@@ -228,7 +236,7 @@ type Uint64 struct {
 }
 
 func (a *Uint64) Load() uint64 {
-	if x := current(); x != nil {
+	if x := currentForLoad(); x != nil {
 		return x.loadBuffered(a)
 	}
 	return a.v.Load()
@@ -270,7 +278,7 @@ type Pointer[T any] struct {
 }
 
 func (a *Pointer[T]) Load() *T {
-	x := current()
+	x := currentForLoad()
 	if x == nil {
 		return a.v.Load()
 	}

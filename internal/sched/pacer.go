@@ -24,7 +24,10 @@ type Pacer struct {
 	current *background       // nil while the Pacer's own goroutine runs
 	queues  map[*header][]int // the threads that wait for each lock
 
-	accesses int // of all threads
+	stalled *stalledThread // or nil
+
+	accesses int  // of all threads
+	loading  bool // the next step is an atomic load
 
 	pace    Pace
 	calling bool
@@ -75,6 +78,9 @@ func (p *Pacer) Close() {
 	p.aborted = true
 	for _, t := range p.threads {
 		t.stop()
+	}
+	if p.stalled != nil {
+		p.stalled.stop()
 	}
 }
 
@@ -140,8 +146,12 @@ func (p *Pacer) thread() int {
 // step precedes each access.
 func (p *Pacer) step() {
 	p.accesses++
+	load := p.loading
+	p.loading = false
 	switch t := p.current; {
 	case p.aborted:
+	case p.stalled != nil && t == &p.stalled.background:
+		p.stalled.step(load)
 	case t != nil:
 		if t.steps++; t.steps > timeSlice {
 			p.wait()
@@ -167,6 +177,8 @@ func (p *Pacer) wait() {
 	switch t := p.current; {
 	case p.aborted:
 		panic(unwind{})
+	case p.stalled != nil:
+		panic(Stuck(stallSite()))
 	case t != nil:
 		if !t.yield(struct{}{}) {
 			panic(unwind{})

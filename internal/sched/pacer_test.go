@@ -67,3 +67,24 @@ func TestPacerPreemptsWaitingThreads(t *testing.T) {
 		}
 	}
 }
+
+func TestPacerStallsAfterEachWrite(t *testing.T) {
+	for i, want := range []struct {
+		step    int
+		value   uint64
+		blocked bool
+	}{{1, 0, true}, {3, 1, true}, {4, 1, false}, {0, 1, false}} {
+		p := NewPacer()
+		var mu Mutex
+		var v Uint64
+		point, ok := p.Stall(i+1, func() func() {
+			v.Store(0)
+			return func() { mu.Lock(); defer mu.Unlock(); v.Store(v.Load() + 1) }
+		})
+		value, failure := v.Load(), Sequential(mu.Lock)
+		p.Close()
+		if point.Step != want.step || ok != (want.step > 0) || value != want.value || (failure != nil) != want.blocked {
+			t.Errorf("write %d: stalled: %v, at %v, value %d, Lock: %v; want %+v", i+1, ok, point, value, failure, want)
+		}
+	}
+}

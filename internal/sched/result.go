@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -224,14 +225,14 @@ func isSupport(f *runtime.Frame) bool {
 	return strings.HasPrefix(f.File, root+"sim/") || strings.HasPrefix(f.Function, "runtime.")
 }
 
-// caller returns the innermost frame outside this package.
-func caller() detail {
+// caller returns the innermost frame outside this package and the named functions.
+func caller(wrappers ...string) detail {
 	var pcs [32]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
 	for {
 		f, more := frames.Next()
 		inside := (strings.Contains(f.Function, "internal/sched.") || strings.HasSuffix(f.Function, "atomic.StorePlain") || isSupport(&f)) && !strings.HasSuffix(f.File, "_test.go")
-		if !inside && f.Function != "" {
+		if !inside && f.Function != "" && !slices.Contains(wrappers, f.Function) {
 			name := f.Function[strings.LastIndexByte(f.Function, '/')+1:]
 			return detail{where: fmt.Sprintf("%s (%s:%d)", name, f.File[strings.LastIndexByte(f.File, '/')+1:], f.Line), file: f.File, line: f.Line}
 		}

@@ -1,0 +1,135 @@
+// Package stall checks that a thread that stalls for good inside an operation does not stop
+// reclamation. It counts steps and bytes, so results repeat.
+//
+// One thread stalls after a write of its call. Another thread then ends the transactions
+// and guards that the call does not need, and runs transactions. The memory that the manager
+// reaches must stay bounded, and the horizon must advance. The reference is a second manager
+// in the same state, where the call is replaced by what it may hold, such as a guard.
+//
+// Steps are visible only with -tags sim. The manager must have small sizes, so that a few
+// transactions reach compaction. Nothing else in the process may use a manager during a check.
+package stall
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"xidlab/core"
+	"xidlab/internal/catalog"
+	"xidlab/internal/sched"
+)
+
+// ErrInvisible means that the manager's steps cannot be counted.
+var ErrInvisible = errors.New("the manager makes no visible steps: build with -tags sim and use xidlab/internal/sync")
+
+// A Kind is a consequence of a stall.
+type Kind string
+
+const (
+	Grows         Kind = "memory grows"
+	KeepsHistory  Kind = "older history is not reclaimed"
+	HorizonStalls Kind = "the horizon stalls"
+	Blocks        Kind = "the other thread blocks"
+
+	// BlocksOldRelease is separate because that Release may have to run a deferred prune.
+	BlocksOldRelease Kind = "the Release of an older guard blocks"
+)
+
+// A Finding is a stall that did not pass.
+type Finding struct {
+	Kind                   Kind
+	Operation, State, Load string
+	Call                   int // selects the arguments
+	Point                  sched.StallPoint
+	Detail                 string
+}
+
+func (f Finding) String() string {
+	return fmt.Sprintf("%s stalled after step %d in %s: %s: %s; state: %s, call %d, beside %s",
+		f.Operation, f.Point.Step, f.Point.Where, f.Kind, f.Detail, f.State, f.Call, f.Load)
+}
+
+// A Result counts the stalls of one operation, once for each load.
+type Result struct {
+	Passed, Blocked, Failed int
+
+	// Findings has the first of each kind for each location and load.
+	Findings []Finding
+}
+
+// Failures returns the findings that are faults. Blocking is one only in a lock-free manager.
+func (r Result) Failures(lockFree bool) []Finding {
+	return slices.DeleteFunc(slices.Clone(r.Findings), func(f Finding) bool {
+		return f.Kind == BlocksOldRelease || f.Kind == Blocks && !lockFree
+	})
+}
+
+func (r *Result) add(f Finding) {
+	switch f.Kind {
+	case "":
+		r.Passed++
+		return
+	case Blocks, BlocksOldRelease:
+		r.Blocked++
+	default:
+		r.Failed++
+	}
+	if !r.has(f.Point, f.Load, f.Kind) {
+		r.Findings = append(r.Findings, f)
+	}
+}
+
+func (r *Result) has(at sched.StallPoint, load string, kinds ...Kind) bool {
+	return slices.ContainsFunc(r.Findings, func(f Finding) bool {
+		return f.Point.Where == at.Where && f.Load == load && slices.Contains(kinds, f.Kind)
+	})
+}
+
+// Operations returns the names of the operations that m supports.
+func Operations(m core.Manager) (names []string) {
+	for _, op := range catalog.Operations {
+		if op.Needs(m) {
+			names = append(names, op.Name)
+		}
+	}
+	return names
+}
+
+// A Depth selects the states and arguments of a check.
+type Depth int
+
+const (
+	Quick Depth = iota
+	Full        // all states and all arguments
+)
+
+// Check stalls the named operation after each of its writes, each time on a new manager. An
+// error is an unknown operation, a manager that is no [core.Retainer], [ErrInvisible], a panic,
+// memory that cannot be measured, or a valid call that the manager refused.
+func Check(open func() core.Manager, name string, depth Depth) (r Result, err error) {
+	m := open()
+	if !catalog.Has[core.Retainer](m) {
+		return r, errors.New("the manager has no horizon: it is no core.Retainer")
+	}
+	if !slices.Contains(Operations(m), name) {
+		return r, fmt.Errorf("no operation %q: choose from %v", name, Operations(m))
+	}
+	if !visible(open) {
+		return r, ErrInvisible
+	}
+	for _, s := range scenarios(open, name, depth) {
+		if err := s.check(&r); err != nil {
+			return r, fmt.Errorf("%s; state: %s, call %d, beside %s: %w", name, s.state.Name, s.call, s.load.name, err)
+		}
+	}
+	return r, nil
+}
+
+func visible(open func() core.Manager) bool {
+	p := sched.NewPacer()
+	defer p.Close()
+	m := open()
+	_, wrote := p.Stall(1, func() func() { return func() { m.Begin() } })
+	return wrote
+}

@@ -1,0 +1,34 @@
+//go:build sim
+
+package stall
+
+import (
+	"runtime/debug"
+	"strings"
+	"testing"
+
+	"xidlab/internal/testsize"
+	"xidlab/variants"
+)
+
+func TestVariants(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // many short-lived managers on a tiny heap
+	for _, v := range variants.All {
+		t.Run(v.Name, func(t *testing.T) {
+			var passed, blocked, failed int
+			for _, op := range Operations(v.Small()) {
+				t.Run(op, func(t *testing.T) {
+					r, err := Check(v.Small, op, testsize.Pick(Quick, Full))
+					if err != nil {
+						t.Error(err)
+					}
+					for _, f := range r.Failures(strings.HasPrefix(v.Name, "epoch")) {
+						t.Error(f)
+					}
+					passed, blocked, failed = passed+r.Passed, blocked+r.Blocked, failed+r.Failed
+				})
+			}
+			t.Logf("stalls: %d passed, %d blocked, %d failed", passed, blocked, failed)
+		})
+	}
+}
