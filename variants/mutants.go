@@ -20,6 +20,7 @@ const (
 	Stress   = mutants.Stress
 
 	Starvation = mutants.Starvation
+	Stall      = mutants.Stall
 )
 
 // Mutants lists those of the small manager, which has most of the mistakes that a

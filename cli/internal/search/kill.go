@@ -57,11 +57,17 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 }
 
 // anyBlocks stops a thread in the programs until an operation waits for it that
-// does not if the mutant's fault is switched off. A mutant that claims to starve must starve.
+// does not if the mutant's fault is switched off. A mutant that claims to starve must starve,
+// and one that claims the stall check must fail it.
 func anyBlocks(ctx context.Context, name string) (o Outcome) {
 	m, err := FindMutant(name)
 	if err != nil {
 		return Outcome{Error: err.Error()}
+	}
+	if m.Claims.Has(variants.Stall) {
+		if o := anyStalls(ctx, m); !o.killed() || m.Claims&(variants.Starvation|variants.Progress) == 0 {
+			return o
+		}
 	}
 	if m.Claims.Has(variants.Starvation) {
 		if o := anyStarves(ctx, m); !o.killed() || !m.Claims.Has(variants.Progress) {

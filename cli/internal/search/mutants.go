@@ -65,7 +65,7 @@ func claims(m *variants.Mutant, layer string) bool {
 	case layerKit:
 		return m.Claims.Has(variants.Kit)
 	case layerProgress:
-		return m.Claims.Has(variants.Progress) || m.Claims.Has(variants.Starvation)
+		return m.Claims.Has(variants.Progress) || m.Claims.Has(variants.Starvation) || m.Claims.Has(variants.Stall)
 	case layerStress:
 		return m.Claims.Has(variants.Stress)
 	}

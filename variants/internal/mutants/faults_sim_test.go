@@ -29,7 +29,7 @@ func TestFaultsAreListed(t *testing.T) {
 	programs := slices.Concat(explore.Programs, explore.Crossings())
 	for _, m := range Faults {
 		for layer, name := range m.killers {
-			if layer == Starvation {
+			if layer == Starvation || layer == Stall {
 				if ops := starvation.Operations(m.New()); name != "" && !slices.Contains(ops, name) {
 					t.Errorf("%s: there is no operation %q: choose from %v", m.Name, name, ops)
 				}

@@ -35,9 +35,13 @@ const (
 	// Starvation is package starvation: an operation does not complete beside threads
 	// that never stop. Kill matrices show it in the column of Progress.
 	Starvation
+
+	// Stall is package stall: beside a stalled thread, memory grows, the horizon stalls or
+	// a lock-free operation waits. Kill matrices show it in the column of Progress.
+	Stall
 )
 
-var layerNames = []string{"kit", "explore", "race", "progress", "stress", "starvation"}
+var layerNames = []string{"kit", "explore", "race", "progress", "stress", "starvation", "stall"}
 
 // Has reports whether all of which are in l.
 func (l Layers) Has(which Layers) bool { return l&which == which }

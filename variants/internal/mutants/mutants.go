@@ -20,9 +20,9 @@ type Mutant struct {
 }
 
 // Killer returns the name of an explorer program that is known to kill m in one of the
-// given layers, or "". For Starvation it is the name of the operation that starves.
+// given layers, or "". For Starvation and Stall it is the operation that starves or is stalled.
 func (m Mutant) Killer(in Layers) string {
-	return cmp.Or(m.killers[in&Explore], m.killers[in&Race], m.killers[in&Progress], m.killers[in&Starvation])
+	return cmp.Or(m.killers[in&Explore], m.killers[in&Race], m.killers[in&Progress], m.killers[in&Starvation], m.killers[in&Stall])
 }
 
 // Switch makes the managers that New returns wrong, until off is called. They
