@@ -14,8 +14,7 @@ func (b bitmap) has(place uint64) bool {
 	return place/64 < uint64(len(b)) && b[place/64]>>(place%64)&1 != 0
 }
 
-func (b bitmap) add(place uint64)    { b[place/64] |= 1 << (place % 64) }
-func (b bitmap) remove(place uint64) { b[place/64] &^= 1 << (place % 64) }
+func (b bitmap) add(place uint64) { b[place/64] |= 1 << (place % 64) }
 
 // next returns the first place in b from place on, or limit if there is none
 // below.

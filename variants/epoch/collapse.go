@@ -1,6 +1,8 @@
 package epoch
 
 import (
+	"slices"
+
 	"xidlab/core"
 	"xidlab/internal/sync/atomic"
 )
@@ -33,8 +35,8 @@ func (s *scan) store(decided int, aborts bool, newest uint64) {
 	s.progress.Store(p)
 }
 
-// collapse compacts all the newest segments, and as many of the older ones as its effort pays
-// for, round robin. It returns the index at which the next compaction continues.
+// collapse compacts as many segments as its effort pays for: of the older ones round robin, and of
+// the newest from the first on. It returns the index at which the next compaction continues.
 func (c *compaction) collapse() (round uint64) {
 	d := c.d
 	c.budget, round = d.effort(), d.round
@@ -47,11 +49,15 @@ func (c *compaction) collapse() (round uint64) {
 			round, wrapped = 0, true
 			continue
 		}
-		c.visit(s, core.Xid(i<<d.shift))
+		before := len(c.changes)
+		if c.visit(s, core.Xid(i<<d.shift)); len(c.changes) == before {
+			c.budget -= again
+		}
 		round = i + 1
 	}
+	c.budget = d.effort()
 	for i, s := range d.newest {
-		if s != nil && s.unfinal() {
+		if s != nil && s.unfinal() && c.budget > 0 {
 			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))
 		}
 	}
@@ -60,7 +66,6 @@ func (c *compaction) collapse() (round uint64) {
 
 // visit compacts s, which begins at first, as far as the guards allow.
 func (c *compaction) visit(s *segment, first core.Xid) {
-	before := len(c.changes)
 	switch {
 	case !s.collapsed():
 		c.collapseArray(s, first)
@@ -68,9 +73,6 @@ func (c *compaction) visit(s *segment, first core.Xid) {
 		c.reduce(s, first)
 	default:
 		c.framing = true
-	}
-	if len(c.changes) == before {
-		c.budget -= again
 	}
 }
 
@@ -98,44 +100,50 @@ func (c *compaction) collapseArray(s *segment, first core.Xid) {
 		c.replace(first, outcome{})
 		return
 	}
-	c.budget -= len(s.words)
-	o := outcome{min: never}
-	least, most := uint64(never), uint64(0) // codes
-	covered := false
-	for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-		w := word(s.words[d.offset(core.Xid(place))].Load()) // a sweep may have written since the scan
-		if w == last && w.tag() != aborted {
-			continue
-		}
-		if last = w; w.tag() == aborted {
+	o, covered := c.outcomeOf(s, first, newest > c.oldest)
+	if o.frame == nil && (o.max > c.oldest || covered) {
+		o, _ = c.outcomeOf(s, first, true)
+	}
+	if o.frame == nil {
+		c.lost = max(c.lost, o.max)
+	}
+	c.replace(first, o)
+}
+
+// outcomeOf returns the outcome of s, which begins at first and is decided, and whether a rule covers
+// one of its aborts. It loads each word once, because another compaction's sweep may change it.
+func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outcome, covered bool) {
+	d := c.d
+	c.budget -= rewrite * len(s.words)
+	var buffer [chunkWords]word
+	words := buffer[:min(chunkWords, len(s.words))]
+	if o.min = never; framed {
+		o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+	}
+	for start := 0; start < len(s.words); start += len(words) {
+		for i := range words {
+			x := first + core.Xid(start+i)
+			w := word(s.words[d.offset(x)].Load())
+			words[i], o.max = w, max(o.max, w.number())
+			if w.tag() != aborted {
+				o.min = min(o.min, w.number())
+				continue
+			}
 			if o.aborted == nil {
 				o.aborted = newBitmap(len(s.words))
 			}
-			o.aborted.add(place)
+			o.aborted.add(uint64(x - first))
 			o.lastAbort = max(o.lastAbort, w.number())
-			x := first + core.Xid(place)
 			covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-		} else {
-			o.min = min(o.min, w.number())
 		}
-		o.max = max(o.max, w.number())
-		least, most = min(least, w.code()), max(most, w.code())
+		if framed {
+			o.frame.add(words)
+		}
 	}
-	if o.max <= c.oldest && !covered {
-		c.lost = max(c.lost, o.max)
-		c.replace(first, o)
-		return
+	if framed {
+		c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
 	}
-	c.budget -= len(s.words)
-	torn := false // another compaction's sweep has forgotten an abort between the two passes
-	o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-		w := word(s.words[d.offset(core.Xid(place))].Load())
-		torn = torn || w.tag() == forgotten && o.aborted.has(place)
-		return w
-	})
-	if !torn {
-		c.replace(first, o)
-	}
+	return o, covered
 }
 
 // wordsKept is which part of the newest segments, that is of those of a directory's

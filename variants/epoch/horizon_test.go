@@ -90,7 +90,7 @@ func TestSkipPassesFrames(t *testing.T) {
 	}
 }
 
-// TestGapsBehindAGuard: a segment that is mostly gap shrinks to a few runs, and answers
+// TestGapsBehindAGuard: a segment that is mostly gap shrinks to a few words, and answers
 // as before.
 func TestGapsBehindAGuard(t *testing.T) {
 	for _, block := range []int{1, 2} {
@@ -106,7 +106,7 @@ func TestGapsBehindAGuard(t *testing.T) {
 		d, words := m.dir.Load(), 0
 		for i, s := d.next(0, true); s != nil; i, s = d.next(i+1, true) {
 			if words += len(s.words); s.collapsed() {
-				words += len(s.outcome.frame.bits)
+				words += len(s.outcome.frame.bits) + 2*len(s.outcome.frame.chunks)
 			}
 		}
 		if words > 2*1024+40*2 {

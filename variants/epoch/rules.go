@@ -66,6 +66,17 @@ func (l *pruneList) listed(x core.Xid, abort uint64) uint64 {
 	return never
 }
 
+// whole returns the CSN of a rule that is the first to cover each abort in [from, end), if it finds
+// one quickly. lastAbort is the largest CSN of these aborts.
+func (l *pruneList) whole(from, end core.Xid, lastAbort uint64) (csn uint64, ok bool) {
+	for _, r := range l.rules[:min(len(l.rules), look)] {
+		if r.below > from {
+			return r.csn, r.below >= end && r.at >= lastAbort && r.pinned.oldest() >= uint64(end)
+		}
+	}
+	return never, false
+}
+
 // forgottenAt returns the CSN at which a prune of d forgets x, whose word w is aborted; or never,
 // and then none of them does so at or below at.
 func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {

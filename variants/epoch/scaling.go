@@ -10,7 +10,7 @@ const (
 	blockPerProcessor = 8
 	minBlock          = 256
 	maxBlock          = 512 // larger ones gain little, as one thread allocates each segment
-	minSegment        = 16384
+	minSegment        = 8192 // each preempted goroutine keeps about three alive
 	maxScaled         = 256 // processors, for segments of at most 1 MiB
 )
 

@@ -65,6 +65,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 
 // forgetWord applies the sweep to x, whose word w, loaded from cell, is aborted.
 func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
+	c.budget -= rewrite
 	if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
 		raiseTo(&c.d.m.forgot, csn) // before the abort is gone: see forgotSince
 		cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
@@ -74,26 +75,11 @@ func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
 // reduce applies the sweep to the compacted segment s from first on, and drops its frame if no
 // guard and no rule needs the CSNs in it.
 func (c *compaction) reduce(s *segment, first core.Xid) {
-	d, o := c.d, c.d.apart(s, first)
 	c.budget -= look
-	var left bitmap
-	covered, changed := false, false
-	if d.prunes.reaches(first) {
-		left = append(left, o.aborted...)
-		for place := range o.aborted.between(0, d.mask+1) {
-			c.budget--
-			csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
-			if csn > c.swept {
-				covered = covered || csn != never
-				continue
-			}
-			raiseTo(&d.m.forgot, csn)
-			left.remove(place)
-			o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-		}
-		if o.aborted = left; left.next(0, d.mask+1) > d.mask {
-			o.aborted = nil
-		}
+	o := c.d.apart(s, first)
+	var covered, changed bool
+	if o.aborted != nil && c.d.prunes.reaches(first) {
+		covered, changed = c.forgetAborts(&o, first)
 	}
 	if o.frame != nil && o.max <= c.oldest && !covered {
 		o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -101,4 +87,35 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 	if changed {
 		c.replace(first, o)
 	}
+}
+
+// forgetAborts applies the sweep to o, the outcome of the segment from first on. It reports whether
+// a later rule covers an abort, and whether it has removed any.
+func (c *compaction) forgetAborts(o *outcome, first core.Xid) (covered, changed bool) {
+	d, places := c.d, c.d.mask+1
+	forget := func(csn uint64) bool {
+		if csn > c.swept {
+			covered = covered || csn != never
+			return false
+		}
+		raiseTo(&d.m.forgot, csn)
+		o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+		return true
+	}
+	var left bitmap
+	if csn, ok := d.prunes.whole(first, first+core.Xid(places), o.lastAbort); !ok {
+		for place := range o.aborted.between(0, places) {
+			if c.budget -= rewrite; forget(d.forgottenAt(first+core.Xid(place), o.word(place), 0)) {
+				continue
+			}
+			if left == nil {
+				left = newBitmap(int(places))
+			}
+			left.add(place)
+		}
+	} else if !forget(csn) {
+		left = o.aborted
+	}
+	o.aborted = left
+	return covered, changed
 }

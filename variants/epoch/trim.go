@@ -26,17 +26,21 @@ type compaction struct {
 	budget  int    // see effort
 	framing bool   // a guard needs a frame that was made earlier
 	changes []change
+	scratch []uint64 // for the bits of a frame
 }
 
-// A compaction spends its effort once on the sweep, and once on the older segments. It costs a
-// unit to load a word, look to visit a segment, and again to visit one that stays as it is, of
-// which thousands may wait for one guard. A backlog is worked off by several compactions.
+// A compaction spends its effort three times: on the sweep, the older segments and the newest. It
+// must end well within a time slice. Otherwise every thread that makes a segment would repeat the
+// same work, and be preempted in it too. A backlog is worked off by several compactions.
+//
+// The unit of effort is the time to scan a word.
 const (
-	look  = 64
-	again = 512
+	rewrite = 12  // a word that is copied or swept
+	look    = 64  // a segment that is visited
+	again   = 512 // an older one that stays as it is, of which thousands may wait for one guard
 )
 
-// effort pays for many arrays, whatever their size, so that compaction outruns allocation.
+// effort pays for rewriting three arrays, whatever their size, so that compaction outruns allocation.
 func (d *directory) effort() int { return max(1<<17, 32<<d.shift) }
 
 // slotCost is how many xids pay for reading one guard slot.

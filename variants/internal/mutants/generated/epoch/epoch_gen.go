@@ -256,10 +256,6 @@ func (b bitmap) add(place uint64) {
 	b[place/64] |= 1 << (place % 64)
 }
 
-func (b bitmap) remove(place uint64) {
-	b[place/64] &^= 1 << (place % 64)
-}
-
 func (b bitmap) next(place, limit uint64) uint64 {
 	for place < limit && b != nil {
 		if w := b[place/64] >> (place % 64); w != 0 {
@@ -907,11 +903,15 @@ func (c *compaction) collapse() (round uint64) {
 			round, wrapped = 0, true
 			continue
 		}
-		c.visit(s, core.Xid(i<<d.shift))
+		before := len(c.changes)
+		if c.visit(s, core.Xid(i<<d.shift)); len(c.changes) == before {
+			c.budget -= again
+		}
 		round = i + 1
 	}
+	c.budget = d.effort()
 	for i, s := range d.newest {
-		if s != nil && s.unfinal() {
+		if s != nil && s.unfinal() && c.budget > 0 {
 			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))
 		}
 	}
@@ -921,7 +921,6 @@ func (c *compaction) collapse() (round uint64) {
 func (c *compaction) visit(s *segment, first core.Xid) {
 	switch fault.On {
 	case "epoch/frame-dropped-early":
-		before := len(c.changes)
 		switch {
 		case !s.collapsed():
 			c.collapseArray(s, first)
@@ -930,11 +929,7 @@ func (c *compaction) visit(s *segment, first core.Xid) {
 		default:
 			c.framing = true
 		}
-		if len(c.changes) == before {
-			c.budget -= again
-		}
 	default:
-		before := len(c.changes)
 		switch {
 		case !s.collapsed():
 			c.collapseArray(s, first)
@@ -942,9 +937,6 @@ func (c *compaction) visit(s *segment, first core.Xid) {
 			c.reduce(s, first)
 		default:
 			c.framing = true
-		}
-		if len(c.changes) == before {
-			c.budget -= again
 		}
 	}
 }
@@ -973,95 +965,14 @@ func (c *compaction) collapseArray(s *segment, first core.Xid) {
 			c.replace(first, outcome{})
 			return
 		}
-		c.budget -= len(s.words)
-		o := outcome{min: never}
-		least, most := uint64(never), uint64(0)
-		covered := false
-		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			if w == last && w.tag() != aborted {
-				continue
-			}
-			if last = w; w.tag() == aborted {
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.aborted.add(place)
-				o.lastAbort = max(o.lastAbort, w.number())
-				x := first + core.Xid(place)
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			} else {
-				o.min = min(o.min, w.number())
-			}
-			o.max = max(o.max, w.number())
-			least, most = min(least, w.code()), max(most, w.code())
+		o, covered := c.outcomeOf(s, first, newest > c.oldest)
+		if o.frame == nil && (o.max > c.oldest || covered) {
+			o, _ = c.outcomeOf(s, first, true)
 		}
-		if o.max <= c.oldest && !covered {
+		if o.frame == nil {
 			c.lost = max(c.lost, o.max)
-			c.replace(first, o)
-			return
 		}
-		c.budget -= len(s.words)
-		torn := false
-		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			torn = torn || w.tag() == forgotten && o.aborted.has(place)
-			return w
-		})
-		if !torn {
-			c.replace(first, o)
-		}
-	case "epoch/collapse-forgets-abort":
-		d := c.d
-		if !d.gapless() {
-			d.fillGaps(s, first)
-		}
-		decided, aborts, newest := c.look(s, first)
-		switch {
-		case decided < len(s.words) || newest > c.oldest && c.young(first):
-			return
-		case !aborts && newest <= c.oldest:
-			c.lost = max(c.lost, newest)
-			c.replace(first, outcome{})
-			return
-		}
-		c.budget -= len(s.words)
-		o := outcome{min: never}
-		least, most := uint64(never), uint64(0)
-		covered := false
-		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			if w == last && w.tag() != aborted {
-				continue
-			}
-			if last = w; w.tag() == aborted {
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.lastAbort = max(o.lastAbort, w.number())
-				x := first + core.Xid(place)
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			} else {
-				o.min = min(o.min, w.number())
-			}
-			o.max = max(o.max, w.number())
-			least, most = min(least, w.code()), max(most, w.code())
-		}
-		if o.max <= c.oldest && !covered {
-			c.lost = max(c.lost, o.max)
-			c.replace(first, o)
-			return
-		}
-		c.budget -= len(s.words)
-		torn := false
-		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			torn = torn || w.tag() == forgotten && o.aborted.has(place)
-			return w
-		})
-		if !torn {
-			c.replace(first, o)
-		}
+		c.replace(first, o)
 	case "epoch/gaps-joined-unfilled":
 		d := c.d
 		if !d.gapless() {
@@ -1075,44 +986,14 @@ func (c *compaction) collapseArray(s *segment, first core.Xid) {
 			c.replace(first, outcome{})
 			return
 		}
-		c.budget -= len(s.words)
-		o := outcome{min: never}
-		least, most := uint64(never), uint64(0)
-		covered := false
-		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			if w == last && w.tag() != aborted {
-				continue
-			}
-			if last = w; w.tag() == aborted {
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.aborted.add(place)
-				o.lastAbort = max(o.lastAbort, w.number())
-				x := first + core.Xid(place)
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			} else {
-				o.min = min(o.min, w.number())
-			}
-			o.max = max(o.max, w.number())
-			least, most = min(least, w.code()), max(most, w.code())
+		o, covered := c.outcomeOf(s, first, newest > c.oldest)
+		if o.frame == nil && (o.max > c.oldest || covered) {
+			o, _ = c.outcomeOf(s, first, true)
 		}
-		if o.max <= c.oldest && !covered {
+		if o.frame == nil {
 			c.lost = max(c.lost, o.max)
-			c.replace(first, o)
-			return
 		}
-		c.budget -= len(s.words)
-		torn := false
-		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			torn = torn || w.tag() == forgotten && o.aborted.has(place)
-			return w
-		})
-		if !torn {
-			c.replace(first, o)
-		}
+		c.replace(first, o)
 	case "epoch/covered-array-dropped":
 		d := c.d
 		if !d.gapless() {
@@ -1127,96 +1008,14 @@ func (c *compaction) collapseArray(s *segment, first core.Xid) {
 			c.replace(first, outcome{})
 			return
 		}
-		c.budget -= len(s.words)
-		o := outcome{min: never}
-		least, most := uint64(never), uint64(0)
-		covered := false
-		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			if w == last && w.tag() != aborted {
-				continue
-			}
-			if last = w; w.tag() == aborted {
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.aborted.add(place)
-				o.lastAbort = max(o.lastAbort, w.number())
-				x := first + core.Xid(place)
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			} else {
-				o.min = min(o.min, w.number())
-			}
-			o.max = max(o.max, w.number())
-			least, most = min(least, w.code()), max(most, w.code())
+		o, covered := c.outcomeOf(s, first, newest > c.oldest)
+		if o.frame == nil && (o.max > c.oldest || covered && false) {
+			o, _ = c.outcomeOf(s, first, true)
 		}
-		if o.max <= c.oldest {
+		if o.frame == nil {
 			c.lost = max(c.lost, o.max)
-			c.replace(first, o)
-			return
 		}
-		c.budget -= len(s.words)
-		torn := false
-		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			torn = torn || w.tag() == forgotten && o.aborted.has(place)
-			return w
-		})
-		if !torn {
-			c.replace(first, o)
-		}
-	case "epoch/frame-torn":
-		d := c.d
-		if !d.gapless() {
-			d.fillGaps(s, first)
-		}
-		decided, aborts, newest := c.look(s, first)
-		switch {
-		case decided < len(s.words) || newest > c.oldest && c.young(first):
-			return
-		case !aborts && newest <= c.oldest:
-			c.lost = max(c.lost, newest)
-			c.replace(first, outcome{})
-			return
-		}
-		c.budget -= len(s.words)
-		o := outcome{min: never}
-		least, most := uint64(never), uint64(0)
-		covered := false
-		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			if w == last && w.tag() != aborted {
-				continue
-			}
-			if last = w; w.tag() == aborted {
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.aborted.add(place)
-				o.lastAbort = max(o.lastAbort, w.number())
-				x := first + core.Xid(place)
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			} else {
-				o.min = min(o.min, w.number())
-			}
-			o.max = max(o.max, w.number())
-			least, most = min(least, w.code()), max(most, w.code())
-		}
-		if o.max <= c.oldest && !covered {
-			c.lost = max(c.lost, o.max)
-			c.replace(first, o)
-			return
-		}
-		c.budget -= len(s.words)
-		torn := false
-		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			torn = torn || w.tag() == forgotten && o.aborted.has(place)
-			return w
-		})
-		if true {
-			c.replace(first, o)
-		}
+		c.replace(first, o)
 	default:
 		d := c.d
 		if !d.gapless() {
@@ -1231,44 +1030,117 @@ func (c *compaction) collapseArray(s *segment, first core.Xid) {
 			c.replace(first, outcome{})
 			return
 		}
-		c.budget -= len(s.words)
-		o := outcome{min: never}
-		least, most := uint64(never), uint64(0)
-		covered := false
-		for place, last := uint64(0), word(0); place < uint64(len(s.words)); place++ {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			if w == last && w.tag() != aborted {
-				continue
-			}
-			if last = w; w.tag() == aborted {
+		o, covered := c.outcomeOf(s, first, newest > c.oldest)
+		if o.frame == nil && (o.max > c.oldest || covered) {
+			o, _ = c.outcomeOf(s, first, true)
+		}
+		if o.frame == nil {
+			c.lost = max(c.lost, o.max)
+		}
+		c.replace(first, o)
+	}
+}
+
+func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outcome, covered bool) {
+	switch fault.On {
+	case "epoch/collapse-forgets-abort":
+		d := c.d
+		c.budget -= rewrite * len(s.words)
+		var buffer [chunkWords]word
+		words := buffer[:min(chunkWords, len(s.words))]
+		if o.min = never; framed {
+			o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+		}
+		for start := 0; start < len(s.words); start += len(words) {
+			for i := range words {
+				x := first + core.Xid(start+i)
+				w := word(s.words[d.offset(x)].Load())
+				words[i], o.max = w, max(o.max, w.number())
+				if w.tag() != aborted {
+					o.min = min(o.min, w.number())
+					continue
+				}
 				if o.aborted == nil {
 					o.aborted = newBitmap(len(s.words))
 				}
-				o.aborted.add(place)
 				o.lastAbort = max(o.lastAbort, w.number())
-				x := first + core.Xid(place)
 				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			} else {
-				o.min = min(o.min, w.number())
 			}
-			o.max = max(o.max, w.number())
-			least, most = min(least, w.code()), max(most, w.code())
+			if framed {
+				o.frame.add(words)
+			}
 		}
-		if o.max <= c.oldest && !covered {
-			c.lost = max(c.lost, o.max)
-			c.replace(first, o)
-			return
+		if framed {
+			c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
 		}
-		c.budget -= len(s.words)
-		torn := false
-		o.frame = newFrame(len(s.words), least, most, func(place uint64) word {
-			w := word(s.words[d.offset(core.Xid(place))].Load())
-			torn = torn || w.tag() == forgotten && o.aborted.has(place)
-			return w
-		})
-		if !torn {
-			c.replace(first, o)
+		return o, covered
+	case "epoch/frame-torn":
+		d := c.d
+		c.budget -= rewrite * len(s.words)
+		var buffer [chunkWords]word
+		words := buffer[:min(chunkWords, len(s.words))]
+		if o.min = never; framed {
+			o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
 		}
+		for start := 0; start < len(s.words); start += len(words) {
+			for i := range words {
+				x := first + core.Xid(start+i)
+				w := word(s.words[d.offset(x)].Load())
+				words[i], o.max = w, max(o.max, w.number())
+				if w.tag() != aborted {
+					o.min = min(o.min, w.number())
+					continue
+				}
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(uint64(x - first))
+				o.lastAbort = max(o.lastAbort, w.number())
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
+			}
+			if framed {
+				for i := range words {
+					words[i] = word(s.words[d.offset(first+core.Xid(start+i))].Load())
+				}
+				o.frame.add(words)
+			}
+		}
+		if framed {
+			c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
+		}
+		return o, covered
+	default:
+		d := c.d
+		c.budget -= rewrite * len(s.words)
+		var buffer [chunkWords]word
+		words := buffer[:min(chunkWords, len(s.words))]
+		if o.min = never; framed {
+			o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+		}
+		for start := 0; start < len(s.words); start += len(words) {
+			for i := range words {
+				x := first + core.Xid(start+i)
+				w := word(s.words[d.offset(x)].Load())
+				words[i], o.max = w, max(o.max, w.number())
+				if w.tag() != aborted {
+					o.min = min(o.min, w.number())
+					continue
+				}
+				if o.aborted == nil {
+					o.aborted = newBitmap(len(s.words))
+				}
+				o.aborted.add(uint64(x - first))
+				o.lastAbort = max(o.lastAbort, w.number())
+				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
+			}
+			if framed {
+				o.frame.add(words)
+			}
+		}
+		if framed {
+			c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
+		}
+		return o, covered
 	}
 }
 
@@ -3088,11 +2960,17 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 }
 
 type frame struct {
-	base  uint64
-	width uint
-	bits  []uint64
-	runs  *[]uint32
+	chunks []chunk
+	bits   []uint64
 }
+
+type chunk struct {
+	base  uint64
+	start uint32
+	width uint8
+}
+
+const chunkWords = 128
 
 const decidedTags = sealed - committed + 1
 
@@ -3100,71 +2978,45 @@ func (w word) code() uint64 {
 	return w.number()*decidedTags + uint64(w.tag()-committed)
 }
 
-func newFrame(n int, least, most uint64, at func(place uint64) word) *frame {
-	f := &frame{base: least, width: uint(bits.Len64(most - least))}
-	if runs := findRuns(n, n*int(f.width)/(2*(32+int(f.width))), at); runs != nil {
-		f.runs, f.bits = &runs, make([]uint64, packedLen(len(runs), f.width))
-		for i, last := range runs {
-			pack(f.bits, f.width, uint64(i), at(uint64(last)).code()-least)
-		}
-		return f
+func (f *frame) add(words []word) {
+	least, most := words[0], words[0]
+	for _, w := range words {
+		least, most = min(least, w), max(most, w)
 	}
-	f.bits = make([]uint64, packedLen(n, f.width))
-	for i := range uint64(n) {
-		pack(f.bits, f.width, i, at(i).code()-least)
-	}
-	return f
-}
-
-func findRuns(n, most int, at func(place uint64) word) (runs []uint32) {
-	most = min(most, maxRuns)
-	for i, w := uint64(1), at(0); len(runs) < most; i++ {
-		if i == uint64(n) {
-			return append(runs, uint32(n-1))
-		}
-		if next := at(i); next != w {
-			runs, w = append(runs, uint32(i-1)), next
-		}
-	}
-	return nil
-}
-
-const maxRuns = 32
-
-func (f *frame) word(place uint64) word {
-	if f.runs != nil {
-		run, _ := slices.BinarySearch(*f.runs, uint32(place))
-		place = uint64(run)
-	}
-	code := f.base + unpack(f.bits, f.width, place)
-	return newWord(committed+int(code%decidedTags), code/decidedTags)
-}
-
-func packedLen(n int, width uint) int {
-	return (n*int(width) + 63) / 64
-}
-
-func pack(to []uint64, width uint, i, v uint64) {
+	base := least.code()
+	width := uint(bits.Len64(most.code() - base))
+	f.chunks = append(f.chunks, chunk{base, uint32(len(f.bits)), uint8(width)})
 	if width == 0 {
 		return
 	}
-	at := i * uint64(width)
-	to[at/64] |= v << (at % 64)
-	if at%64+uint64(width) > 64 {
-		to[at/64+1] |= v >> (64 - at%64)
+	packed, used := uint64(0), uint(0)
+	for _, w := range words {
+		offset := w.code() - base
+		packed |= offset << used
+		if used += width; used >= 64 {
+			f.bits = append(f.bits, packed)
+			used -= 64
+			packed = offset >> (width - used)
+		}
+	}
+	if used > 0 {
+		f.bits = append(f.bits, packed)
 	}
 }
 
-func unpack(from []uint64, width uint, i uint64) uint64 {
-	if width == 0 {
-		return 0
+func (f *frame) word(place uint64) word {
+	c := &f.chunks[place/chunkWords]
+	code := c.base
+	if width := uint64(c.width); width > 0 {
+		at := place % chunkWords * width
+		from := f.bits[uint64(c.start)+at/64:]
+		offset := from[0] >> (at % 64)
+		if at%64+width > 64 {
+			offset |= from[1] << (64 - at%64)
+		}
+		code += offset & (1<<width - 1)
 	}
-	at := i * uint64(width)
-	v := from[at/64] >> (at % 64)
-	if at%64+uint64(width) > 64 {
-		v |= from[at/64+1] << (64 - at%64)
-	}
-	return v & (1<<width - 1)
+	return newWord(committed+int(code%decidedTags), code/decidedTags)
 }
 
 func (d *directory) fuse(changes []change) []change {
@@ -7463,6 +7315,15 @@ func (l *pruneList) listed(x core.Xid, abort uint64) uint64 {
 	}
 }
 
+func (l *pruneList) whole(from, end core.Xid, lastAbort uint64) (csn uint64, ok bool) {
+	for _, r := range l.rules[:min(len(l.rules), look)] {
+		if r.below > from {
+			return r.csn, r.below >= end && r.at >= lastAbort && r.pinned.oldest() >= uint64(end)
+		}
+	}
+	return never, false
+}
+
 func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
 	switch fault.On {
 	case "epoch/sweep-covers-later":
@@ -7496,7 +7357,7 @@ const (
 	blockPerProcessor = 8
 	minBlock          = 256
 	maxBlock          = 512
-	minSegment        = 16384
+	minSegment        = 8192
 	maxScaled         = 256
 )
 
@@ -9004,14 +8865,17 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
 	switch fault.On {
 	case "epoch/sweep-unwalked":
+		c.budget -= rewrite
 		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
 			raiseTo(&c.d.m.forgot, csn)
 		}
 	case "epoch/forgot-unsaid":
+		c.budget -= rewrite
 		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
 			cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
 		}
 	default:
+		c.budget -= rewrite
 		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
 			raiseTo(&c.d.m.forgot, csn)
 			cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
@@ -9022,54 +8886,24 @@ func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
 func (c *compaction) reduce(s *segment, first core.Xid) {
 	switch fault.On {
 	case "epoch/covered-frame-dropped":
-		d, o := c.d, c.d.apart(s, first)
 		c.budget -= look
-		var left bitmap
-		covered, changed := false, false
-		if d.prunes.reaches(first) {
-			left = append(left, o.aborted...)
-			for place := range o.aborted.between(0, d.mask+1) {
-				c.budget--
-				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
-				if csn > c.swept {
-					covered = covered || csn != never
-					continue
-				}
-				raiseTo(&d.m.forgot, csn)
-				left.remove(place)
-				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-			}
-			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
-				o.aborted = nil
-			}
+		o := c.d.apart(s, first)
+		var covered, changed bool
+		if o.aborted != nil && c.d.prunes.reaches(first) {
+			covered, changed = c.forgetAborts(&o, first)
 		}
-		if o.frame != nil && o.max <= c.oldest {
+		if o.frame != nil && o.max <= c.oldest && (!covered || true) {
 			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
 		}
 		if changed {
 			c.replace(first, o)
 		}
 	case "epoch/frame-dropped-early":
-		d, o := c.d, c.d.apart(s, first)
 		c.budget -= look
-		var left bitmap
-		covered, changed := false, false
-		if d.prunes.reaches(first) {
-			left = append(left, o.aborted...)
-			for place := range o.aborted.between(0, d.mask+1) {
-				c.budget--
-				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
-				if csn > c.swept {
-					covered = covered || csn != never
-					continue
-				}
-				raiseTo(&d.m.forgot, csn)
-				left.remove(place)
-				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-			}
-			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
-				o.aborted = nil
-			}
+		o := c.d.apart(s, first)
+		var covered, changed bool
+		if o.aborted != nil && c.d.prunes.reaches(first) {
+			covered, changed = c.forgetAborts(&o, first)
 		}
 		if o.frame != nil && !covered {
 			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -9077,27 +8911,12 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 		if changed {
 			c.replace(first, o)
 		}
-	case "epoch/frame-spares-rest":
-		d, o := c.d, c.d.apart(s, first)
+	default:
 		c.budget -= look
-		var left bitmap
-		covered, changed := false, false
-		if d.prunes.reaches(first) {
-			left = append(left, o.aborted...)
-			for place := range o.aborted.between(0, d.mask+1) {
-				c.budget--
-				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
-				if csn > c.swept {
-					covered = covered || csn != never
-					break
-				}
-				raiseTo(&d.m.forgot, csn)
-				left.remove(place)
-				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-			}
-			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
-				o.aborted = nil
-			}
+		o := c.d.apart(s, first)
+		var covered, changed bool
+		if o.aborted != nil && c.d.prunes.reaches(first) {
+			covered, changed = c.forgetAborts(&o, first)
 		}
 		if o.frame != nil && o.max <= c.oldest && !covered {
 			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -9105,34 +8924,67 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 		if changed {
 			c.replace(first, o)
 		}
-	default:
-		d, o := c.d, c.d.apart(s, first)
-		c.budget -= look
+	}
+}
+
+func (c *compaction) forgetAborts(o *outcome, first core.Xid) (covered, changed bool) {
+	switch fault.On {
+	case "epoch/frame-spares-rest":
+		d, places := c.d, c.d.mask+1
+		forget := func(csn uint64) bool {
+			if csn > c.swept {
+				covered = covered || csn != never
+				return false
+			}
+			raiseTo(&d.m.forgot, csn)
+			o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+			return true
+		}
 		var left bitmap
-		covered, changed := false, false
-		if d.prunes.reaches(first) {
-			left = append(left, o.aborted...)
-			for place := range o.aborted.between(0, d.mask+1) {
-				c.budget--
-				csn := d.forgottenAt(first+core.Xid(place), o.word(place), 0)
-				if csn > c.swept {
-					covered = covered || csn != never
+		if csn, ok := d.prunes.whole(first, first+core.Xid(places), o.lastAbort); !ok {
+			for place := range o.aborted.between(0, places) {
+				if c.budget -= rewrite; forget(d.forgottenAt(first+core.Xid(place), o.word(place), 0)) {
 					continue
 				}
-				raiseTo(&d.m.forgot, csn)
-				left.remove(place)
-				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+				if left == nil {
+					left = newBitmap(int(places))
+				}
+				left.add(place)
+				left = o.aborted
+				break
 			}
-			if o.aborted = left; left.next(0, d.mask+1) > d.mask {
-				o.aborted = nil
+		} else if !forget(csn) {
+			left = o.aborted
+		}
+		o.aborted = left
+		return covered, changed
+	default:
+		d, places := c.d, c.d.mask+1
+		forget := func(csn uint64) bool {
+			if csn > c.swept {
+				covered = covered || csn != never
+				return false
 			}
+			raiseTo(&d.m.forgot, csn)
+			o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+			return true
 		}
-		if o.frame != nil && o.max <= c.oldest && !covered {
-			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		var left bitmap
+		if csn, ok := d.prunes.whole(first, first+core.Xid(places), o.lastAbort); !ok {
+			for place := range o.aborted.between(0, places) {
+				if c.budget -= rewrite; forget(d.forgottenAt(first+core.Xid(place), o.word(place), 0)) {
+					continue
+				}
+				if left == nil {
+					left = newBitmap(int(places))
+				}
+				left.add(place)
+			}
+		} else if !forget(csn) {
+			left = o.aborted
 		}
-		if changed {
-			c.replace(first, o)
-		}
+		o.aborted = left
+		return covered, changed
 	}
 }
 
@@ -9291,11 +9143,13 @@ type compaction struct {
 	budget  int
 	framing bool
 	changes []change
+	scratch []uint64
 }
 
 const (
-	look  = 64
-	again = 512
+	rewrite = 12
+	look    = 64
+	again   = 512
 )
 
 func (d *directory) effort() int {
@@ -9757,4 +9611,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xa3bb1689d171d33e
+const Edits = 0xee0c8420d6ae7ee0
