@@ -19,7 +19,14 @@ type probe struct {
 func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
 	var p probe
 	_, p.owner, p.low, p.high, p.at = s.Parts()
-	for i := 0; i < len(rows); i++ {
+	i := 0
+	for visible = visible[:len(rows)]; i < len(rows) && rows[i].Xmin < p.low && rows[i].Xmax == core.None; i++ {
+		visible[i] = true
+	}
+	if i < len(rows) {
+		d.m.catchUpLow(p.high)
+	}
+	for ; i < len(rows); i++ {
 		// Try the fast path unless it would stop at once.
 		if x := rows[i].Xmin; x < p.low || x != p.last && d.index(x) < uint64(len(d.newest)) {
 			if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {

@@ -1,9 +1,6 @@
 package epoch
 
-import (
-	"iter"
-	"math/bits"
-)
+import "math/bits"
 
 // A bitmap is a set of places in a segment. The nil bitmap is empty.
 type bitmap []uint64
@@ -28,29 +25,18 @@ func (b bitmap) next(place, limit uint64) uint64 {
 	return limit
 }
 
-// between yields the places of b in [from, limit), ascending.
-func (b bitmap) between(from, limit uint64) iter.Seq[uint64] {
-	return func(yield func(uint64) bool) {
-		for place := b.next(from, limit); place < limit && yield(place); place = b.next(place+1, limit) {
-		}
+// window returns so many places from one on as a set of bits. They lie in one word of b.
+func (b bitmap) window(from uint64, places int) uint64 {
+	if b == nil {
+		return 0
 	}
+	return b[from/64] >> (from % 64) & (1<<places - 1)
 }
 
-// addTo adds the places of b to another bitmap, offset places on. The offset is a multiple
-// of the number of places that b was made for.
+// addTo adds the places of b to another bitmap, offset places on. That moves none of them across
+// the end of a word.
 func (b bitmap) addTo(to bitmap, offset uint64) {
 	for i, w := range b {
 		to[offset/64+uint64(i)] |= w << (offset % 64)
 	}
-}
-
-// cut returns a copy of so many places from one on, renumbered from 0; nil if none is set.
-func (b bitmap) cut(from, places uint64) (part bitmap) {
-	for place := range b.between(from, from+places) {
-		if part == nil {
-			part = newBitmap(int(places))
-		}
-		part.add(place - from)
-	}
-	return part
 }

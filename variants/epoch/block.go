@@ -61,7 +61,7 @@ func (m *Manager) localBy(index func(placement, int) int) (*atomic.Uint64, core.
 	return c, core.Xid(c.Load())
 }
 
-// take makes x, which is not the first of its block, what the tag says: begun, or
+// take makes x, which has a word unless it is finished, what the tag says: begun, or
 // committed. It reports false if x is somebody else's by now, or has been sealed.
 func (m *Manager) take(x core.Xid, tag int) bool {
 	for {

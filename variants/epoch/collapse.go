@@ -19,6 +19,7 @@ type scan struct {
 	progress atomic.Uint64 // twice the number of decided words, plus 1 if one is aborted
 	max      atomic.Uint64 // at least their largest CSN, but for what sweeps have written since
 	filled   atomic.Uint64 // the words of gaps below this xid are decided
+	sweeps   atomic.Int64  // how many may be about to store to a word
 }
 
 func (s *scan) load() (decided int, aborts bool) {

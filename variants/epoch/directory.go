@@ -239,10 +239,13 @@ func (d *directory) replace(changes []change) {
 	for _, c := range changes[older:] {
 		d.newest[c.index-d.base] = c.s
 	}
-	// What is left behind does not make the slice longer.
-	for len(d.newest) > 1 && (d.newest[0] == nil || d.newest[1] == nil) {
-		d.age(1)
+	// What is left behind does not make the slice longer. Nor does what no guard needs stay in it:
+	// a lookup of an old xid then takes one path, which the processor can predict.
+	n := 0
+	for n < len(d.newest)-1 && (d.newest[n] == nil || d.newest[n+1] == nil || d.newest[n].passed() || d.newest[n+1].passed()) {
+		n++
 	}
+	d.age(n)
 }
 
 // extend makes sure that the segment of x is in the directory, and the one

@@ -218,6 +218,11 @@ func (m *Manager) Begin() core.Xid {
 		atomic.StorePlain(cursor, uint64(x)+1)
 		return x
 	}
+	if m.sealedEarly(x) {
+		if single := m.takeSingle(cursor, x, inProgress); single != core.None {
+			return single
+		}
+	}
 	x, s, c := m.newBlock(cursor, x)
 	if c != nil {
 		c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) // or not: see first
@@ -246,6 +251,11 @@ func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 	if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
 		atomic.StorePlain(cursor, uint64(x)+1)
 		return x
+	}
+	if m.sealedEarly(x) {
+		if single := m.takeSingle(cursor, x, committed); single != core.None {
+			return single
+		}
 	}
 	for {
 		x, s, c := m.newBlock(cursor, x)

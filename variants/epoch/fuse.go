@@ -80,13 +80,3 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 	}
 	return fused
 }
-
-// apart returns what s is the outcome of, as far as the segment that begins at first
-// is concerned.
-func (d *directory) apart(s *segment, first core.Xid) outcome {
-	o := *s.outcome
-	if s.fused != 0 {
-		o.aborted = o.aborted.cut(s.place(first, d.shift), 1<<d.shift)
-	}
-	return o
-}

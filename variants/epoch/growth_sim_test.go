@@ -29,6 +29,26 @@ func TestStepsDoNotGrow(t *testing.T) {
 			}
 			return func() { held[n/2].Release() }
 		},
+		"Release that runs a prune of many aborts": func(m *Manager, n int) func() {
+			g := m.Retain(core.None)
+			for range n {
+				rollback(t, m, m.Begin())
+			}
+			m.PruneAborted(m.PeekNext())
+			return func() { g.Release() }
+		},
+		"Retain after Release in a full table": func(m *Manager, n int) func() {
+			held := hold(m, n)
+			for made := m.guards.made(); uint64(len(held)) < made; {
+				held = append(held, m.Retain(core.None))
+			}
+			return func() {
+				for i := range 8 {
+					held[i*n/8].Release()
+					m.Retain(core.None)
+				}
+			}
+		},
 		"RetainSnapshot, Release and OldestRequired beside guards": func(m *Manager, n int) func() {
 			held := hold(m, n)
 			m.OldestRequired()

@@ -28,7 +28,8 @@ type slot struct {
 	m      *Manager
 	number atomic.Uint64 // free, closed, a claim or an announcement
 	uses   atomic.Uint64 // guards that have ended here: the name of the next one
-	_      [104]byte
+	added  bool          // after the table was made
+	_      [103]byte
 }
 
 // A slot's word is a state in the low bits and a CSN above them.
@@ -141,7 +142,9 @@ func (s *slot) Release(token uint64) bool {
 		m.awaitPrunes()
 	}
 	if won {
-		s.number.Store(free)
+		if s.number.Store(free); s.added {
+			m.guards.offer(s)
+		}
 	}
 	if waiting != 0 && m.throttled.Load() { // after the slot is free: to wait holds nothing back
 		m.awaitPrunes()

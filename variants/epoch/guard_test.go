@@ -128,3 +128,27 @@ func TestFreeSlots(t *testing.T) {
 		t.Errorf("the oldest number is %d after all guards", n)
 	}
 }
+
+// TestRetainedGuardsAreForgotten: the heap of RetainSnapshot does not keep guards that have ended
+// below one that stays.
+func TestRetainedGuardsAreForgotten(t *testing.T) {
+	m := small()
+	retain := func() core.Guard {
+		g, err := m.RetainSnapshot(m.Snapshot(core.None))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return g
+	}
+	retain()
+	for range 1000 {
+		commit(t, m, 1)
+		retain().Release()
+	}
+	if n, most := m.guards.index.retained.Load().len(), 2*len(m.guards.slots())+1; n > most {
+		t.Errorf("%d entries for one guard, want at most %d", n, most)
+	}
+	if x, _ := m.OldestRequired(); x != 1 {
+		t.Errorf("the horizon is %d, above the guard that stays", x)
+	}
+}

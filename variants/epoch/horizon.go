@@ -54,6 +54,9 @@ func (m *Manager) publish(h *horizon, next horizon) bool {
 	return m.horizon.CompareAndSwap(h, &next)
 }
 
+// shortWalk is how many words a scan reads before it sets up a general walk.
+const shortWalk = 4
+
 // advanceHorizon returns h moved on, up to limit, over everything that a guard
 // with number n or more can spare.
 func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
@@ -61,9 +64,20 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		return h
 	}
 	d := m.dir.Load()
-	if _, c := d.recent(h.xid); c != nil {
-		// Fast path: what stopped the last walk still does. To stop is always safe.
-		if w := word(c.Load()); w.tag() == inProgress || w.tag() == committed && w.number() > n {
+	// Fast path: a few recent commits. A word of a reused array is not committed by n.
+	for range shortWalk {
+		_, c := d.recent(h.xid)
+		if c == nil {
+			break
+		}
+		w := word(c.Load())
+		if w.tag() == inProgress || w.tag() == committed && w.number() > n {
+			return h // to stop is always safe
+		}
+		if w.tag() != committed {
+			break
+		}
+		if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
 			return h
 		}
 	}

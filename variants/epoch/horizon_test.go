@@ -131,3 +131,42 @@ func TestLowBoundFollows(t *testing.T) {
 		}
 	}
 }
+
+// TestScansWasteFewXids: a scan after each transaction does not seal a block each time, and blocks
+// are used again once the scans end.
+func TestScansWasteFewXids(t *testing.T) {
+	const n = 10_000
+	for name, scan := range map[string]func(*Manager) (core.Xid, bool){
+		"OldestActive": (*Manager).OldestActive, "OldestRequired": (*Manager).OldestRequired,
+	} {
+		m := With(Options{Cursors: 1})
+		for range n {
+			commit(t, m, 1)
+			if x, ok := scan(m); ok {
+				t.Fatalf("%s is %d with nothing open", name, x)
+			}
+		}
+		if used := m.PeekNext(); used > n+4*defaultBlock {
+			t.Errorf("%s: %d xids for %d transactions", name, used, n)
+		}
+		commit(t, m, 2*defaultBlock)
+		if next := m.PeekNext(); next%defaultBlock != 0 || m.cursors[0].next.Load() == 0 {
+			t.Errorf("%s: without scans the bound is %d, not the end of a block in use", name, next)
+		}
+	}
+}
+
+// TestLowBoundCatchesUp: when writers pause, a page of recent rows moves the low bound up to them.
+func TestLowBoundCatchesUp(t *testing.T) {
+	m := With(Options{Cursors: 1})
+	commit(t, m, 1000)
+	m.Snapshot(core.None)
+	commit(t, m, 100)
+	x := m.AllocateCommitted()
+	if err := core.VisibleBatch(m.Snapshot(core.None), []core.Version{{Xmin: x}}, make([]bool, 1)); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, low, _, _ := m.Snapshot(core.None).Parts(); low != x+1 {
+		t.Errorf("the low bound is %d, want %d", low, x+1)
+	}
+}

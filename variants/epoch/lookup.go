@@ -15,6 +15,8 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 				return false, nil
 			}
 		}
+	} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+		return true, nil // compacted, written out to save two calls
 	}
 	return d.lookup(x, at)
 }

@@ -37,3 +37,11 @@ func (m *Manager) advanceLow(due uint64) {
 		m.low.xid.Store(uint64(d.firstUnsettled(low, min(high, low+2<<d.shift))))
 	}
 }
+
+// catchUpLow makes the next snapshot move the low mark, if the allocator has reached high since the
+// last move. When writers pause, readers of whole pages so get a mark without a lag.
+func (m *Manager) catchUpLow(high core.Xid) {
+	if due := m.low.due.Load(); uint64(high) < due && uint64(high)+m.low.step > due {
+		m.low.due.CompareAndSwap(due, uint64(high))
+	}
+}

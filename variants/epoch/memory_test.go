@@ -168,6 +168,23 @@ func TestMemoryIsBounded(t *testing.T) {
 	}
 }
 
+// TestLargeSegmentsAreFreed: the frames of a guard go when it ends, also if reading the newest
+// segment takes all of a compaction's minimal effort.
+func TestLargeSegmentsAreFreed(t *testing.T) {
+	const segment = 1 << 17
+	m := With(Options{Segment: segment, Fan: 2})
+	g := m.Retain(core.None)
+	commit(t, m, 8*segment)
+	if _, frames, _ := m.dir.Load().kept(); frames < 4 {
+		t.Fatalf("only %d frames behind a guard", frames)
+	}
+	g.Release()
+	commit(t, m, 2*segment)
+	if _, frames, _ := m.dir.Load().kept(); frames != 0 {
+		t.Errorf("%d frames outlive their guard", frames)
+	}
+}
+
 // BenchmarkMemory has an operation for each transaction, at a tenth of -xids and
 // at -xids. "kept" and "left" are bytes a transaction before somebody who keeps
 // them has left, and after.

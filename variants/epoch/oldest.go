@@ -22,6 +22,11 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 	x, next := from, m.PeekNext()
+	for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
+		if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
+			break // a finished word may be another xid's, and then x has finished too
+		}
+	}
 	for {
 		if x == next {
 			// Everything below next was seen finished before this load.

@@ -18,7 +18,7 @@ func (m *Manager) Pin(x core.Xid) error {
 	defer m.turn.Unlock()
 	u := m.upkeep.Write()
 	u.pins = u.pins.with(x, u.pins.count(x)+1)
-	m.minPin.Store(u.pins.oldest())
+	m.minPin.Store(u.pins.first(core.None))
 	return nil
 }
 
@@ -29,7 +29,7 @@ func (m *Manager) Unpin(x core.Xid) {
 	if n := u.pins.count(x); n > 0 {
 		u.pins = u.pins.with(x, n-1)
 		u.pruned.unpin(x)
-		m.minPin.Store(u.pins.oldest())
+		m.minPin.Store(u.pins.first(core.None))
 	}
 }
 

@@ -30,11 +30,15 @@ func (p *pinSet) count(x core.Xid) int {
 	return 0
 }
 
-// oldest returns the smallest xid, or noPin.
-func (p *pinSet) oldest() uint64 {
+// first returns the smallest xid from this one on, or noPin.
+func (p *pinSet) first(from core.Xid) uint64 {
 	x := noPin
-	for ; p != nil; p = p.left {
-		x = uint64(p.xid)
+	for p != nil {
+		if p.xid < from {
+			p = p.right
+		} else {
+			x, p = uint64(p.xid), p.left
+		}
 	}
 	return x
 }

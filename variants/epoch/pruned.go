@@ -1,6 +1,8 @@
 package epoch
 
 import (
+	"math/bits"
+
 	"xidlab/core"
 	"xidlab/internal/sync/atomic"
 )
@@ -41,14 +43,19 @@ func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
 	r, mark := rules[0], &m.upkeep.Write().pruned
 	limit := min(r.below, m.PeekNext()) // after the CSN: it is above all that had aborted by then
 	from, below, open := limit, core.None, limit
-	for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
-		unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
-			if w.number() > r.at {
-				open = min(open, x)
-			} else if r.pinned.count(x) == 0 && d.prunes.listed(x, w.number()) == never {
-				n, from, below = n+1, min(from, x), x+1
+	count := func(first core.Xid, set, csn uint64) {
+		x := first + core.Xid(bits.TrailingZeros64(set))
+		if csn == r.csn {
+			n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
+		}
+		for ; csn == never && set != 0; set &= set - 1 {
+			if x = first + core.Xid(bits.TrailingZeros64(set)); r.pinned.count(x) == 0 {
+				open = min(open, x) // it has aborted after the prune
 			}
-		})
+		}
+	}
+	for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
+		unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, count)
 		open = min(open, unfinished)
 	}
 	mark.advance(open)
@@ -66,68 +73,14 @@ func (m *Manager) forgotSince(at uint64) bool {
 	u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
 	if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
 		s, last := sweepOf(rules), rules[len(rules)-1]
-		m.eachAbort(s.next, s.end, last.at, func(d *directory, x core.Xid, w word) {
-			if csn := d.prunes.listed(x, w.number()); csn != never {
+		m.eachAbort(s.next, s.end, last.at, func(_ core.Xid, _, csn uint64) {
+			if csn != never {
 				raiseTo(&m.forgot, csn)
 			}
 		})
 		u.examined = last.csn
 	}
 	return m.forgot.Load() > at // after the walk: a sweep raises it before it removes an abort
-}
-
-// eachAbort visits the aborts in [from, to), each with the directory that it was found in. No
-// other xid there can still abort at or below the CSN at. It returns the first xid that has not
-// finished, or the largest xid.
-func (m *Manager) eachAbort(from, to core.Xid, at uint64, visit func(*directory, core.Xid, word)) core.Xid {
-	open := core.Xid(never)
-	for from < to {
-		d, start := m.dir.Load(), from
-		from = to
-		d.spans(start, to, false, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				open = min(open, x)
-			case s.collapsed():
-				first := x - core.Xid(s.place(x, d.shift))
-				for place := range s.outcome.aborted.between(uint64(x-first), uint64(end-first)) {
-					visit(d, first+core.Xid(place), s.outcome.word(place))
-				}
-			default:
-				stop, unfinished := d.abortedWords(s, x, end, at, func(x core.Xid, _ *atomic.Uint64, w word) { visit(d, x, w) })
-				if open = min(open, unfinished); stop < end {
-					from = stop // the current directory has the rest of s
-					return false
-				}
-			}
-			return true
-		})
-	}
-	return open
-}
-
-// abortedWords is eachAbort for [x, end) in the array of s. It also returns where it has
-// stopped: before end if the array was reused.
-func (d *directory) abortedWords(s *segment, x, end core.Xid, at uint64, visit func(core.Xid, *atomic.Uint64, word)) (stop, open core.Xid) {
-	open = never
-	for x < end {
-		c := &s.words[d.offset(x)]
-		w := word(c.Load())
-		switch {
-		case s.retired.Load():
-			return x, open
-		case w.tag() == aborted:
-			visit(x, c, w)
-		case w.unfinished():
-			// I1: it may have obtained a CSN already, unless no Begin has taken it yet.
-			if !d.m.idle(x, w) && !d.m.raise(c, w, at) {
-				continue
-			}
-			open = min(open, x)
-		}
-		x++
-	}
-	return end, open
 }
 
 // raiseTo makes a at least n.

@@ -91,6 +91,9 @@ func (m *Manager) retire(collapsed []*segment) {
 			s.checkLife(fresh)
 		}
 		s.retired.Store(true)
+		if s.scan.sweeps.Load() != 0 { // a later one sees the header before it stores
+			continue
+		}
 		fill(s.words, fresh)
 		m.putSpare(newSegment(s.words, fresh))
 	}

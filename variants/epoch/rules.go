@@ -21,6 +21,11 @@ func (r *rule) covers(x core.Xid, abort uint64) bool {
 	return x < r.below && abort <= r.at && r.pinned.count(x) == 0
 }
 
+// coversAll reports whether r covers every xid in [from, end) that has aborted by the CSN last.
+func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
+	return end <= r.below && last <= r.at && r.pinned.first(from) >= uint64(end)
+}
+
 // A pruneList is the prunes of a directory whose aborts may still be in the log. The holder of
 // the turn appends to it, and a sweep removes the first rules.
 type pruneList struct {
@@ -53,41 +58,41 @@ func (l *pruneList) upTo(n uint64) int {
 	return sort.Search(len(l.rules), func(i int) bool { return l.rules[i].csn > n })
 }
 
-// listed returns the CSN of the first rule that covers x, which has aborted at this CSN, or never.
-func (l *pruneList) listed(x core.Xid, abort uint64) uint64 {
-	if x >= l.below {
-		return never
-	}
-	for i := sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }); i < len(l.rules); i++ {
-		if r := &l.rules[i]; r.covers(x, abort) {
-			return r.csn
-		}
-	}
-	return never
-}
-
-// whole returns the CSN of a rule that is the first to cover each abort in [from, end), if it finds
-// one quickly. lastAbort is the largest CSN of these aborts.
-func (l *pruneList) whole(from, end core.Xid, lastAbort uint64) (csn uint64, ok bool) {
-	for _, r := range l.rules[:min(len(l.rules), look)] {
-		if r.below > from {
-			return r.csn, r.below >= end && r.at >= lastAbort && r.pinned.oldest() >= uint64(end)
-		}
-	}
-	return never, false
-}
-
 // forgottenAt returns the CSN at which a prune of d forgets x, whose word w is aborted; or never,
 // and then none of them does so at or below at.
 func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
-	abort, p := w.number(), d.prunes.pending
-	if csn := d.prunes.listed(x, abort); csn != never || p == nil {
-		return csn
+	abort, l := w.number(), &d.prunes
+	if x < l.below {
+		for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
+			if r.covers(x, abort) {
+				return r.csn
+			}
+		}
 	}
-	if slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+	if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
 		if csn := d.m.verdict(p, at); abort < csn {
 			return csn
 		}
 	}
 	return never
+}
+
+// forgetsAll returns the CSN that forgottenAt has for every abort in [from, end), if a look at a few
+// rules shows it. last is the largest CSN of these aborts.
+func (d *directory) forgetsAll(from, end core.Xid, last uint64) (csn uint64, ok bool) {
+	const few = 16
+	l := &d.prunes
+	if from < l.below {
+		for _, r := range l.rules[:min(len(l.rules), few)] {
+			if r.below > from {
+				return r.csn, r.coversAll(from, end, last)
+			}
+		}
+		return never, false
+	}
+	if l.pending == nil {
+		return never, true
+	}
+	csn = d.m.verdict(l.pending, 0)
+	return csn, l.pending.rules[0].coversAll(from, end, last) && last < csn
 }

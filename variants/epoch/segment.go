@@ -42,7 +42,7 @@ type segment struct {
 
 // place returns the place of x in s, of a log with segments of 1<<shift xids.
 func (s *segment) place(x core.Xid, shift uint) uint64 {
-	return uint64(x) & (1<<(shift+uint(s.fused)) - 1)
+	return uint64(x) & (1<<((shift+uint(s.fused))&63) - 1)
 }
 
 // newSegment returns a segment with an array that is filled with fresh.

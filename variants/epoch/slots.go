@@ -31,7 +31,7 @@ type guards struct {
 
 type guardPlace struct {
 	last     atomic.Pointer[slot]
-	position atomic.Uint64 // of last in the table; in the high half, the misses of this pass. A hint
+	position atomic.Uint64 // where the last search ended; in the high half, the misses of its pass
 	_        [112]byte
 }
 
@@ -48,9 +48,10 @@ func (g *guards) init(m *Manager, places int) {
 // withSlots returns a copy of table with n more slots. Each is an allocation of its
 // own, so that a guard that outlives a burst keeps no other slot.
 func withSlots(m *Manager, table []*slot, n int) *[]*slot {
+	added := table != nil
 	table = slices.Grow(slices.Clip(table), n)
 	for range n {
-		table = append(table, &slot{m: m})
+		table = append(table, &slot{m: m, added: added})
 	}
 	return &table
 }
@@ -74,6 +75,14 @@ func (g *guards) acquire() *slot {
 }
 
 func (g *guards) place() *guardPlace { return &g.places[g.placement.index(len(g.places))] }
+
+// offer makes s, which the caller has just freed, the first slot that its next Retain tries. In a
+// large table that saves a search, whose probes miss the cache.
+func (g *guards) offer(s *slot) {
+	if place := g.place(); place.last.Load() != s {
+		place.last.Store(s)
+	}
+}
 
 // search is the slow path of acquire.
 func (g *guards) search(place *guardPlace) *slot {

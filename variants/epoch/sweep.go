@@ -1,6 +1,8 @@
 package epoch
 
 import (
+	"math/bits"
+
 	"xidlab/core"
 	"xidlab/internal/sync/atomic"
 )
@@ -52,8 +54,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 		case in.collapsed():
 			c.reduce(in, x&^core.Xid(d.mask))
 		default:
-			c.budget -= int(end - x)
-			d.abortedWords(in, x, end, last.at, c.forgetWord) // if it is reused, c fails anyway
+			c.forgetWords(in, x, end, last.at)
 		}
 		return left == nil
 	})
@@ -63,23 +64,49 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 	return nil, s.rules
 }
 
-// forgetWord applies the sweep to x, whose word w, loaded from cell, is aborted.
-func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
-	c.budget -= rewrite
-	if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
-		raiseTo(&c.d.m.forgot, csn) // before the abort is gone: see forgotSince
-		cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
+// applies reports whether the sweep applies the prune with this CSN, which may be never, to aborts
+// that the caller has found.
+func (c *compaction) applies(csn uint64) bool {
+	if c.budget -= look / 2; csn <= c.swept {
+		raiseTo(&c.d.m.forgot, csn) // before the aborts are gone: see forgotSince
 	}
+	return csn <= c.swept
+}
+
+// forgetWords applies the sweep to [x, end) in the array of s, and pushes the unfinished to at.
+func (c *compaction) forgetWords(s *segment, x, end core.Xid, at uint64) {
+	c.budget -= 4 * int(end-x)
+	s.scan.sweeps.Add(1) // before the header is read: see retire
+	defer s.scan.sweeps.Add(-1)
+	c.d.aborts(s, x, end, at, func(first core.Xid, set, csn uint64) { // if s is reused, c fails anyway
+		if !c.applies(csn) {
+			return
+		}
+		// Only sweeps change these words, all to this value. Until it is visible, readers have the rule.
+		for array, w := s.words, newWord(forgotten, csn); set != 0; set &= set - 1 {
+			atomic.StorePlain(&array[c.d.offset(first+core.Xid(bits.TrailingZeros64(set)))], uint64(w))
+		}
+	})
 }
 
 // reduce applies the sweep to the compacted segment s from first on, and drops its frame if no
 // guard and no rule needs the CSNs in it.
 func (c *compaction) reduce(s *segment, first core.Xid) {
+	d, o := c.d, *s.outcome
 	c.budget -= look
-	o := c.d.apart(s, first)
-	var covered, changed bool
-	if o.aborted != nil && c.d.prunes.reaches(first) {
-		covered, changed = c.forgetAborts(&o, first)
+	covered, changed := false, false
+	if o.aborted != nil && d.prunes.reaches(first) {
+		o.aborted = nil // s may stand for several segments, and o is for one
+		d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+			if c.applies(csn) {
+				o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+				return
+			}
+			if covered = covered || csn != never; o.aborted == nil {
+				o.aborted = newBitmap(1 << d.shift)
+			}
+			bitmap{set}.addTo(o.aborted, uint64(x-first))
+		})
 	}
 	if o.frame != nil && o.max <= c.oldest && !covered {
 		o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -87,35 +114,4 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 	if changed {
 		c.replace(first, o)
 	}
-}
-
-// forgetAborts applies the sweep to o, the outcome of the segment from first on. It reports whether
-// a later rule covers an abort, and whether it has removed any.
-func (c *compaction) forgetAborts(o *outcome, first core.Xid) (covered, changed bool) {
-	d, places := c.d, c.d.mask+1
-	forget := func(csn uint64) bool {
-		if csn > c.swept {
-			covered = covered || csn != never
-			return false
-		}
-		raiseTo(&d.m.forgot, csn)
-		o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-		return true
-	}
-	var left bitmap
-	if csn, ok := d.prunes.whole(first, first+core.Xid(places), o.lastAbort); !ok {
-		for place := range o.aborted.between(0, places) {
-			if c.budget -= rewrite; forget(d.forgottenAt(first+core.Xid(place), o.word(place), 0)) {
-				continue
-			}
-			if left == nil {
-				left = newBitmap(int(places))
-			}
-			left.add(place)
-		}
-	} else if !forget(csn) {
-		left = o.aborted
-	}
-	o.aborted = left
-	return covered, changed
 }

@@ -20,19 +20,13 @@ type trie struct {
 // stands for them (see directory.fuse), that one.
 type node struct {
 	nodes    []*node
-	segments []*segment
-	one      *segment
-	live     int    // how many of the segments below are unfinal
-	lastCSN  uint64 // the largest of the segments below
+	segments []*segment // all of the fan-out, or one
+	live     int        // how many of the segments below are unfinal
+	lastCSN  uint64     // the largest of the segments below
 }
 
 // segment returns the i-th segment of n, which is on the lowest level.
-func (n *node) segment(i int) *segment {
-	if n.one != nil {
-		return n.one
-	}
-	return n.segments[i]
-}
+func (n *node) segment(i int) *segment { return n.segments[i&(len(n.segments)-1)] }
 
 // A change of the map: s nil takes the entry away.
 type change struct {
@@ -53,17 +47,15 @@ func (t *trie) holds(index uint64) bool { return index>>(t.height*t.bits) == 0 }
 // get returns what the index is mapped to, or nil.
 func (t *trie) get(index uint64) *segment {
 	n := t.root
-	if !t.holds(index) {
+	if n == nil || !t.holds(index) {
 		return nil
 	}
-	for level := t.height; n != nil; {
-		level--
-		if level == 0 {
-			return n.segment(t.place(index, 0))
+	for shift := (t.height - 1) * t.bits; shift != 0; shift -= t.bits {
+		if n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]; n == nil {
+			return nil
 		}
-		n = n.nodes[t.place(index, level)]
 	}
-	return nil
+	return n.segment(int(index))
 }
 
 // next returns the first entry from index on, or nil; of those that are unfinal
@@ -162,7 +154,7 @@ func (t *trie) changed(n *node, level uint, changes []change) *node {
 		return nil
 	}
 	if level == 0 && !slices.ContainsFunc(next.segments, func(s *segment) bool { return s != next.segments[0] }) {
-		next.one, next.segments = next.segments[0], nil
+		next.segments = []*segment{next.segments[0]}
 	}
 	return next
 }

@@ -35,8 +35,8 @@ type compaction struct {
 //
 // The unit of effort is the time to scan a word.
 const (
-	rewrite = 12  // a word that is copied or swept
-	look    = 64  // a segment that is visited
+	rewrite = 12  // a word that is copied
+	look    = 64  // a segment that is visited; half for a set of aborts
 	again   = 512 // an older one that stays as it is, of which thousands may wait for one guard
 )
 

@@ -8,7 +8,6 @@ package epoch
 
 import (
 	"cmp"
-	"iter"
 	"math/bits"
 	"runtime"
 	"slices"
@@ -22,6 +21,184 @@ import (
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
+type abortVisitor func(first core.Xid, set, csn uint64)
+
+func (m *Manager) eachAbort(from, to core.Xid, at uint64, visit abortVisitor) core.Xid {
+	open := core.Xid(never)
+	for from < to {
+		d, start := m.dir.Load(), from
+		from = to
+		d.spans(start, to, false, nil, func(s *segment, x, end core.Xid) bool {
+			stop, unfinished := end, x
+			if s != nil {
+				stop, unfinished = d.aborts(s, x, end, at, visit)
+			}
+			if open = min(open, unfinished); stop < end {
+				from = stop
+			}
+			return stop == end
+		})
+	}
+	return open
+}
+
+func (d *directory) aborts(s *segment, x, end core.Xid, at uint64, visit abortVisitor) (stop, open core.Xid) {
+	switch fault.On {
+	case "epoch/condemns-fused":
+		open = never
+		var buffer [64]word
+		for next := x; x < end; x = next {
+			next = min(end, x|63+1)
+			words := buffer[:next-x]
+			var set, last uint64
+			if s.collapsed() {
+				set, last = s.outcome.aborted.window(d.place(x), len(words)), s.outcome.lastAbort
+			} else {
+				var unfinished core.Xid
+				if set, last, unfinished = d.abortedWords(s, x, words, at); s.reused() {
+					return x, open
+				}
+				open = min(open, unfinished)
+			}
+			if set == 0 {
+				continue
+			}
+			if csn, ok := d.forgetsAll(x, next, last); ok {
+				visit(x, set, csn)
+				continue
+			}
+			for ; set != 0; set &= set - 1 {
+				i := bits.TrailingZeros64(set)
+				y := x + core.Xid(i)
+				if s.collapsed() {
+					words[i] = s.outcome.word(s.place(y, d.shift))
+				}
+				visit(y, 1, d.forgottenAt(y, words[i], 0))
+			}
+		}
+		return end, open
+	case "epoch/count-trusts-reused":
+		open = never
+		var buffer [64]word
+		for next := x; x < end; x = next {
+			next = min(end, x|63+1)
+			words := buffer[:next-x]
+			var set, last uint64
+			if s.collapsed() {
+				set, last = s.outcome.aborted.window(s.place(x, d.shift), len(words)), s.outcome.lastAbort
+			} else {
+				var unfinished core.Xid
+				if set, last, unfinished = d.abortedWords(s, x, words, at); false {
+					return x, open
+				}
+				open = min(open, unfinished)
+			}
+			if set == 0 {
+				continue
+			}
+			if csn, ok := d.forgetsAll(x, next, last); ok {
+				visit(x, set, csn)
+				continue
+			}
+			for ; set != 0; set &= set - 1 {
+				i := bits.TrailingZeros64(set)
+				y := x + core.Xid(i)
+				if s.collapsed() {
+					words[i] = s.outcome.word(s.place(y, d.shift))
+				}
+				visit(y, 1, d.forgottenAt(y, words[i], 0))
+			}
+		}
+		return end, open
+	default:
+		open = never
+		var buffer [64]word
+		for next := x; x < end; x = next {
+			next = min(end, x|63+1)
+			words := buffer[:next-x]
+			var set, last uint64
+			if s.collapsed() {
+				set, last = s.outcome.aborted.window(s.place(x, d.shift), len(words)), s.outcome.lastAbort
+			} else {
+				var unfinished core.Xid
+				if set, last, unfinished = d.abortedWords(s, x, words, at); s.reused() {
+					return x, open
+				}
+				open = min(open, unfinished)
+			}
+			if set == 0 {
+				continue
+			}
+			if csn, ok := d.forgetsAll(x, next, last); ok {
+				visit(x, set, csn)
+				continue
+			}
+			for ; set != 0; set &= set - 1 {
+				i := bits.TrailingZeros64(set)
+				y := x + core.Xid(i)
+				if s.collapsed() {
+					words[i] = s.outcome.word(s.place(y, d.shift))
+				}
+				visit(y, 1, d.forgottenAt(y, words[i], 0))
+			}
+		}
+		return end, open
+	}
+}
+
+func (d *directory) abortedWords(s *segment, x core.Xid, words []word, at uint64) (set, last uint64, open core.Xid) {
+	switch fault.On {
+	case "epoch/condemn-unpushed":
+		var unfinished uint64
+		array, stride, mask := s.words, d.stride, d.mask
+		for i := range words {
+			w := word(array[(uint64(x)+uint64(i))*stride&mask].Load())
+			if words[i] = w; w.tag() == aborted {
+				set, last = set|1<<(i&63), max(last, w.number())
+			} else if w.unfinished() {
+				unfinished |= 1 << (i & 63)
+			}
+		}
+		for open = never; unfinished != 0; unfinished &= unfinished - 1 {
+			i := bits.TrailingZeros64(unfinished)
+			y := x + core.Xid(i)
+			if false {
+				words[i] = d.m.wordAt(&array[d.offset(y)], at)
+			}
+			if w := words[i]; w.tag() == aborted {
+				set, last = set|1<<i, max(last, w.number())
+			} else if w.unfinished() {
+				open = min(open, y)
+			}
+		}
+		return set, last, open
+	default:
+		var unfinished uint64
+		array, stride, mask := s.words, d.stride, d.mask
+		for i := range words {
+			w := word(array[(uint64(x)+uint64(i))*stride&mask].Load())
+			if words[i] = w; w.tag() == aborted {
+				set, last = set|1<<(i&63), max(last, w.number())
+			} else if w.unfinished() {
+				unfinished |= 1 << (i & 63)
+			}
+		}
+		for open = never; unfinished != 0; unfinished &= unfinished - 1 {
+			i := bits.TrailingZeros64(unfinished)
+			y := x + core.Xid(i)
+			if !d.m.idle(y, words[i]) {
+				words[i] = d.m.wordAt(&array[d.offset(y)], at)
+			}
+			if w := words[i]; w.tag() == aborted {
+				set, last = set|1<<i, max(last, w.number())
+			} else if w.unfinished() {
+				open = min(open, y)
+			}
+		}
+		return set, last, open
+	}
+}
+
 var _ core.BatchView = (*directory)(nil)
 
 type probe struct {
@@ -34,7 +211,14 @@ type probe struct {
 func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
 	var p probe
 	_, p.owner, p.low, p.high, p.at = s.Parts()
-	for i := 0; i < len(rows); i++ {
+	i := 0
+	for visible = visible[:len(rows)]; i < len(rows) && rows[i].Xmin < p.low && rows[i].Xmax == core.None; i++ {
+		visible[i] = true
+	}
+	if i < len(rows) {
+		d.m.catchUpLow(p.high)
+	}
+	for ; i < len(rows); i++ {
 		if x := rows[i].Xmin; x < p.low || x != p.last && d.index(x) < uint64(len(d.newest)) {
 			if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
 				break
@@ -266,27 +450,17 @@ func (b bitmap) next(place, limit uint64) uint64 {
 	return limit
 }
 
-func (b bitmap) between(from, limit uint64) iter.Seq[uint64] {
-	return func(yield func(uint64) bool) {
-		for place := b.next(from, limit); place < limit && yield(place); place = b.next(place+1, limit) {
-		}
+func (b bitmap) window(from uint64, places int) uint64 {
+	if b == nil {
+		return 0
 	}
+	return b[from/64] >> (from % 64) & (1<<places - 1)
 }
 
 func (b bitmap) addTo(to bitmap, offset uint64) {
 	for i, w := range b {
 		to[offset/64+uint64(i)] |= w << (offset % 64)
 	}
-}
-
-func (b bitmap) cut(from, places uint64) (part bitmap) {
-	for place := range b.between(from, from+places) {
-		if part == nil {
-			part = newBitmap(int(places))
-		}
-		part.add(place - from)
-	}
-	return part
 }
 
 type cursor struct {
@@ -583,6 +757,13 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 		}
 		d, high, at, cutoff := m.captureCutoff()
 		return high, d.excludedKept(high, at), cutoff
+	case "epoch/checkpoint-holds-horizon":
+		m.OldestRequired()
+		if m.recycle {
+			defer m.Retain(core.None).Release()
+		}
+		d, high, at, cutoff := m.captureCutoff()
+		return high, d.excludedKept(high, at), cutoff
 	default:
 		m.OldestRequired()
 		if m.recycle {
@@ -865,6 +1046,7 @@ type scan struct {
 	progress atomic.Uint64
 	max      atomic.Uint64
 	filled   atomic.Uint64
+	sweeps   atomic.Int64
 }
 
 func (s *scan) load() (decided int, aborts bool) {
@@ -1719,9 +1901,11 @@ func (d *directory) replace(changes []change) {
 	for _, c := range changes[older:] {
 		d.newest[c.index-d.base] = c.s
 	}
-	for len(d.newest) > 1 && (d.newest[0] == nil || d.newest[1] == nil) {
-		d.age(1)
+	n := 0
+	for n < len(d.newest)-1 && (d.newest[n] == nil || d.newest[n+1] == nil || d.newest[n].passed() || d.newest[n+1].passed()) {
+		n++
 	}
+	d.age(n)
 }
 
 func (m *Manager) extend(x core.Xid) {
@@ -1974,6 +2158,11 @@ func (m *Manager) Begin() core.Xid {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
 		}
+		if m.sealedEarly(x) {
+			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
+				return single
+			}
+		}
 		x, s, c := m.newBlock(cursor, x)
 		if false {
 			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
@@ -1990,6 +2179,11 @@ func (m *Manager) Begin() core.Xid {
 		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
+		}
+		if m.sealedEarly(x) {
+			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
+				return single
+			}
 		}
 		x, s, c := m.newBlock(cursor, x)
 		if c != nil {
@@ -2009,6 +2203,11 @@ func (m *Manager) Begin() core.Xid {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
 		}
+		if m.sealedEarly(x) {
+			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
+				return single
+			}
+		}
 		x, s, c := m.newBlock(cursor, x)
 		if c != nil {
 			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
@@ -2025,6 +2224,11 @@ func (m *Manager) Begin() core.Xid {
 		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
+		}
+		if m.sealedEarly(x) {
+			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
+				return single
+			}
 		}
 		x, s, c := m.newBlock(cursor, x)
 		if c != nil {
@@ -2086,6 +2290,11 @@ func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
 		}
+		if m.sealedEarly(x) {
+			if single := m.takeSingle(cursor, x, committed); single != core.None {
+				return single
+			}
+		}
 		for {
 			x, s, c := m.newBlock(cursor, x)
 			if c == nil {
@@ -2103,6 +2312,11 @@ func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
 		if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
 			atomic.StorePlain(cursor, uint64(x)+1)
 			return x
+		}
+		if m.sealedEarly(x) {
+			if single := m.takeSingle(cursor, x, committed); single != core.None {
+				return single
+			}
 		}
 		for {
 			x, s, c := m.newBlock(cursor, x)
@@ -3190,23 +3404,6 @@ func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
 	}
 }
 
-func (d *directory) apart(s *segment, first core.Xid) outcome {
-	switch fault.On {
-	case "epoch/condemns-fused":
-		o := *s.outcome
-		if false {
-			o.aborted = o.aborted.cut(s.place(first, d.shift), 1<<d.shift)
-		}
-		return o
-	default:
-		o := *s.outcome
-		if s.fused != 0 {
-			o.aborted = o.aborted.cut(s.place(first, d.shift), 1<<d.shift)
-		}
-		return o
-	}
-}
-
 type gap struct {
 	from   atomic.Uint64
 	to     core.Xid
@@ -4111,7 +4308,8 @@ type slot struct {
 	m      *Manager
 	number atomic.Uint64
 	uses   atomic.Uint64
-	_      [104]byte
+	added  bool
+	_      [103]byte
 }
 
 const (
@@ -4146,6 +4344,16 @@ func (s *slot) inspect(bound uint64) uint64 {
 		for {
 			n := s.number.Load()
 			if true {
+				return n
+			}
+		}
+	case "epoch/claim-protects-all":
+		for {
+			n := s.number.Load()
+			if n == settingIn {
+				return announced
+			}
+			if n&stateMask != settingIn || n>>stateBits >= bound || s.number.CompareAndSwap(n, bound<<stateBits|settingIn) {
 				return n
 			}
 		}
@@ -4327,7 +4535,9 @@ func (s *slot) Release(token uint64) bool {
 			m.awaitPrunes()
 		}
 		if won {
-			s.number.Store(free)
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
 		}
 		if waiting != 0 && m.throttled.Load() {
 			m.awaitPrunes()
@@ -4341,7 +4551,9 @@ func (s *slot) Release(token uint64) bool {
 			m.awaitPrunes()
 		}
 		if won {
-			s.number.Store(free)
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
 		}
 		if waiting != 0 && m.throttled.Load() {
 			m.awaitPrunes()
@@ -4355,7 +4567,9 @@ func (s *slot) Release(token uint64) bool {
 			m.awaitPrunes()
 		}
 		if won {
-			s.number.Store(free)
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
 		}
 		if waiting != 0 && m.throttled.Load() {
 			m.awaitPrunes()
@@ -4369,9 +4583,27 @@ func (s *slot) Release(token uint64) bool {
 			m.awaitPrunes()
 		}
 		if won {
-			s.number.Store(free)
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
 		}
 		if false {
+			m.awaitPrunes()
+		}
+		return won
+	case "epoch/release-always-waits":
+		m := s.m
+		won := s.uses.CompareAndSwap(token, token+1)
+		waiting := m.waiting.Load()
+		if waiting != 0 {
+			m.awaitPrunes()
+		}
+		if won {
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
+		}
+		if waiting != 0 && m.throttled.Load() {
 			m.awaitPrunes()
 		}
 		return won
@@ -4383,7 +4615,9 @@ func (s *slot) Release(token uint64) bool {
 			m.awaitPrunes()
 		}
 		if won {
-			s.number.Store(free)
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
 		}
 		if waiting != 0 && m.throttled.Load() {
 			m.awaitPrunes()
@@ -4669,15 +4903,84 @@ func (m *Manager) publish(h *horizon, next horizon) bool {
 	}
 }
 
+const shortWalk = 4
+
 func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 	switch fault.On {
+	case "epoch/short-walk-unnumbered":
+		if h.xid >= limit {
+			return h
+		}
+		d := m.dir.Load()
+		for range shortWalk {
+			_, c := d.recent(h.xid)
+			if c == nil {
+				break
+			}
+			w := word(c.Load())
+			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+			if w.tag() != committed {
+				break
+			}
+			if h.xid++; h.xid == limit {
+				return h
+			}
+		}
+		for {
+			from, to, passed := d.skip(h.xid, limit, n)
+			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
+			if h.xid < to || to == limit {
+				return h
+			}
+		}
+	case "epoch/horizon-unnumbered":
+		if h.xid >= limit {
+			return h
+		}
+		d := m.dir.Load()
+		for range shortWalk {
+			_, c := d.recent(h.xid)
+			if c == nil {
+				break
+			}
+			w := word(c.Load())
+			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+			if w.tag() != committed {
+				break
+			}
+			if h.xid++; h.xid == limit {
+				return h
+			}
+		}
+		for {
+			from, to, passed := d.skip(h.xid, limit, n)
+			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
+			if h.xid < to || to == limit {
+				return h
+			}
+		}
 	case "epoch/skip-unnumbered":
 		if h.xid >= limit {
 			return h
 		}
 		d := m.dir.Load()
-		if _, c := d.recent(h.xid); c != nil {
-			if w := word(c.Load()); w.tag() == inProgress || w.tag() == committed && w.number() > n {
+		for range shortWalk {
+			_, c := d.recent(h.xid)
+			if c == nil {
+				break
+			}
+			w := word(c.Load())
+			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+			if w.tag() != committed {
+				break
+			}
+			if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
 				return h
 			}
 		}
@@ -4694,8 +4997,19 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 			return h
 		}
 		d := m.dir.Load()
-		if _, c := d.recent(h.xid); c != nil {
-			if w := word(c.Load()); w.tag() == inProgress || w.tag() == committed && w.number() > n {
+		for range shortWalk {
+			_, c := d.recent(h.xid)
+			if c == nil {
+				break
+			}
+			w := word(c.Load())
+			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+			if w.tag() != committed {
+				break
+			}
+			if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
 				return h
 			}
 		}
@@ -5310,6 +5624,8 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
+		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+			return true, nil
 		}
 		return d.lookup(x, at)
 	case "epoch/fast-includes-aborted":
@@ -5323,6 +5639,8 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
+		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+			return true, nil
 		}
 		return d.lookup(x, at)
 	case "epoch/fast-includes-trusts-reused":
@@ -5336,6 +5654,23 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
+		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+			return true, nil
+		}
+		return d.lookup(x, at)
+	case "epoch/fast-includes-ignores-bitmap":
+		if i := d.index(x); i < uint64(len(d.newest)) {
+			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
+				w := word(s.words[j].Load())
+				if w.committedBy(at) {
+					return true, nil
+				}
+				if d.hides(x, w, at) && !s.retired.Load() {
+					return false, nil
+				}
+			}
+		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil {
+			return true, nil
 		}
 		return d.lookup(x, at)
 	default:
@@ -5349,6 +5684,8 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
+		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+			return true, nil
 		}
 		return d.lookup(x, at)
 	}
@@ -5579,6 +5916,12 @@ func (m *Manager) advanceLow(due uint64) {
 	}
 }
 
+func (m *Manager) catchUpLow(high core.Xid) {
+	if due := m.low.due.Load(); uint64(high) < due && uint64(high)+m.low.step > due {
+		m.low.due.CompareAndSwap(due, uint64(high))
+	}
+}
+
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	switch fault.On {
 	case "epoch/fast-oldest-names-reserved":
@@ -5626,8 +5969,42 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 	switch fault.On {
+	case "epoch/short-walk-passes-reserved":
+		x, next := from, m.PeekNext()
+		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
+			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() && !m.idle(x, word(c.Load())) {
+				break
+			}
+		}
+		for {
+			if x == next {
+				if next = m.PeekNext(); x == next {
+					raiseTo(&m.oldest, uint64(x))
+					return core.None, false
+				}
+				if oldest, active, known := m.oldestSince(x); known {
+					raiseTo(&m.oldest, uint64(oldest))
+					if !active {
+						oldest = core.None
+					}
+					return oldest, active
+				}
+			}
+			var stuck bool
+			d := m.dir.Load()
+			start, end, _ := d.skip(x, next, never-1)
+			if x, stuck = m.skipFinished(d, start, end); stuck {
+				raiseTo(&m.oldest, uint64(x))
+				return x, true
+			}
+		}
 	case "epoch/oldest-bound-once":
 		x, next := from, m.PeekNext()
+		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
+			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
+				break
+			}
+		}
 		for {
 			if x == next {
 				if true {
@@ -5652,6 +6029,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		}
 	case "epoch/oldest-stale-directory":
 		x, next := from, m.PeekNext()
+		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
+			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
+				break
+			}
+		}
 		for {
 			if x == next {
 				if next = m.PeekNext(); x == next {
@@ -5677,6 +6059,11 @@ func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
 		}
 	default:
 		x, next := from, m.PeekNext()
+		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
+			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
+				break
+			}
+		}
 		for {
 			if x == next {
 				if next = m.PeekNext(); x == next {
@@ -6226,7 +6613,7 @@ func (m *Manager) Pin(x core.Xid) error {
 	defer m.turn.Unlock()
 	u := m.upkeep.Write()
 	u.pins = u.pins.with(x, u.pins.count(x)+1)
-	m.minPin.Store(u.pins.oldest())
+	m.minPin.Store(u.pins.first(core.None))
 	return nil
 }
 
@@ -6238,7 +6625,7 @@ func (m *Manager) Unpin(x core.Xid) {
 		u := m.upkeep.Write()
 		if n := u.pins.count(x); n > 0 {
 			u.pins = u.pins.with(x, n-1)
-			m.minPin.Store(u.pins.oldest())
+			m.minPin.Store(u.pins.first(core.None))
 		}
 	default:
 		m.turn.Lock()
@@ -6247,7 +6634,7 @@ func (m *Manager) Unpin(x core.Xid) {
 		if n := u.pins.count(x); n > 0 {
 			u.pins = u.pins.with(x, n-1)
 			u.pruned.unpin(x)
-			m.minPin.Store(u.pins.oldest())
+			m.minPin.Store(u.pins.first(core.None))
 		}
 	}
 }
@@ -6291,10 +6678,14 @@ func (p *pinSet) count(x core.Xid) int {
 	return 0
 }
 
-func (p *pinSet) oldest() uint64 {
+func (p *pinSet) first(from core.Xid) uint64 {
 	x := noPin
-	for ; p != nil; p = p.left {
-		x = uint64(p.xid)
+	for p != nil {
+		if p.xid < from {
+			p = p.right
+		} else {
+			x, p = uint64(p.xid), p.left
+		}
 	}
 	return x
 }
@@ -6529,7 +6920,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			for last, n := -1, 0; last != n; {
 				last, n = n, 0
-				m.eachAbort(1, min(below, m.PeekNext()), 0, func(*directory, core.Xid, word) { n++; p.word.Load() })
+				m.eachAbort(1, min(below, m.PeekNext()), 0, func(_ core.Xid, set, _ uint64) { n += bits.OnesCount64(set) })
 			}
 			w := p.word.Load()
 			at = m.clock.fence()
@@ -6555,7 +6946,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			m.eachAbort(1, min(below, m.PeekNext()), at, func(*directory, core.Xid, word) { p.word.Load() })
+			m.eachAbort(1, min(below, m.PeekNext()), at, func(core.Xid, uint64, uint64) {})
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
@@ -6876,40 +7267,24 @@ func (p *prunedMark) advance(x core.Xid) {
 
 func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
 	switch fault.On {
-	case "epoch/collapsed-unpinned":
-		rules = p.decided()
-		r, mark := rules[0], &m.upkeep.Write().pruned
-		limit := min(r.below, m.PeekNext())
-		from, below, open := limit, core.None, limit
-		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
-			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
-				if w.number() > r.at {
-					open = min(open, x)
-				} else if d.prunes.listed(x, w.number()) == never {
-					n, from, below = n+1, min(from, x), x+1
-				}
-			})
-			open = min(open, unfinished)
-		}
-		mark.advance(open)
-		if n > 0 {
-			raiseTo(&m.forgot, r.csn)
-		}
-		rules[0].from, rules[0].below = from, below
-		return n, rules
 	case "epoch/pruned-passes-open":
 		rules = p.decided()
 		r, mark := rules[0], &m.upkeep.Write().pruned
 		limit := min(r.below, m.PeekNext())
 		from, below, open := limit, core.None, limit
-		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
-			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
-				if w.number() > r.at {
+		count := func(first core.Xid, set, csn uint64) {
+			x := first + core.Xid(bits.TrailingZeros64(set))
+			if csn == r.csn {
+				n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
+			}
+			for ; csn == never && set != 0; set &= set - 1 {
+				if x = first + core.Xid(bits.TrailingZeros64(set)); r.pinned.count(x) == 0 {
 					open = min(open, x)
-				} else if r.pinned.count(x) == 0 && d.prunes.listed(x, w.number()) == never {
-					n, from, below = n+1, min(from, x), x+1
 				}
-			})
+			}
+		}
+		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
+			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, count)
 			open = min(open, unfinished)
 		}
 		mark.advance(limit)
@@ -6923,14 +7298,19 @@ func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
 		r, mark := rules[0], &m.upkeep.Write().pruned
 		limit := min(r.below, m.PeekNext())
 		from, below, open := limit, core.None, limit
-		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
-			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, func(d *directory, x core.Xid, w word) {
-				if w.number() > r.at {
+		count := func(first core.Xid, set, csn uint64) {
+			x := first + core.Xid(bits.TrailingZeros64(set))
+			if csn == r.csn {
+				n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
+			}
+			for ; csn == never && set != 0; set &= set - 1 {
+				if x = first + core.Xid(bits.TrailingZeros64(set)); r.pinned.count(x) == 0 {
 					open = min(open, x)
-				} else if r.pinned.count(x) == 0 && d.prunes.listed(x, w.number()) == never {
-					n, from, below = n+1, min(from, x), x+1
 				}
-			})
+			}
+		}
+		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
+			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, count)
 			open = min(open, unfinished)
 		}
 		mark.advance(open)
@@ -6948,8 +7328,8 @@ func (m *Manager) forgotSince(at uint64) bool {
 		u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
 		if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
 			s, last := sweepOf(rules), rules[len(rules)-1]
-			m.eachAbort(s.next, s.end, last.at, func(d *directory, x core.Xid, w word) {
-				if csn := d.prunes.listed(x, w.number()); csn != never {
+			m.eachAbort(s.next, s.end, last.at, func(_ core.Xid, _, csn uint64) {
+				if csn != never {
 				}
 			})
 			u.examined = last.csn
@@ -6959,103 +7339,14 @@ func (m *Manager) forgotSince(at uint64) bool {
 		u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
 		if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
 			s, last := sweepOf(rules), rules[len(rules)-1]
-			m.eachAbort(s.next, s.end, last.at, func(d *directory, x core.Xid, w word) {
-				if csn := d.prunes.listed(x, w.number()); csn != never {
+			m.eachAbort(s.next, s.end, last.at, func(_ core.Xid, _, csn uint64) {
+				if csn != never {
 					raiseTo(&m.forgot, csn)
 				}
 			})
 			u.examined = last.csn
 		}
 		return m.forgot.Load() > at
-	}
-}
-
-func (m *Manager) eachAbort(from, to core.Xid, at uint64, visit func(*directory, core.Xid, word)) core.Xid {
-	open := core.Xid(never)
-	for from < to {
-		d, start := m.dir.Load(), from
-		from = to
-		d.spans(start, to, false, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-				open = min(open, x)
-			case s.collapsed():
-				first := x - core.Xid(s.place(x, d.shift))
-				for place := range s.outcome.aborted.between(uint64(x-first), uint64(end-first)) {
-					visit(d, first+core.Xid(place), s.outcome.word(place))
-				}
-			default:
-				stop, unfinished := d.abortedWords(s, x, end, at, func(x core.Xid, _ *atomic.Uint64, w word) { visit(d, x, w) })
-				if open = min(open, unfinished); stop < end {
-					from = stop
-					return false
-				}
-			}
-			return true
-		})
-	}
-	return open
-}
-
-func (d *directory) abortedWords(s *segment, x, end core.Xid, at uint64, visit func(core.Xid, *atomic.Uint64, word)) (stop, open core.Xid) {
-	switch fault.On {
-	case "epoch/condemn-unpushed":
-		open = never
-		for x < end {
-			c := &s.words[d.offset(x)]
-			w := word(c.Load())
-			switch {
-			case s.retired.Load():
-				return x, open
-			case w.tag() == aborted:
-				visit(x, c, w)
-			case w.unfinished():
-				if false {
-					continue
-				}
-				open = min(open, x)
-			}
-			x++
-		}
-		return end, open
-	case "epoch/count-trusts-reused":
-		open = never
-		for x < end {
-			c := &s.words[d.offset(x)]
-			w := word(c.Load())
-			switch {
-			case false:
-				return x, open
-			case w.tag() == aborted:
-				visit(x, c, w)
-			case w.unfinished():
-				if !d.m.idle(x, w) && !d.m.raise(c, w, at) {
-					continue
-				}
-				open = min(open, x)
-			}
-			x++
-		}
-		return end, open
-	default:
-		open = never
-		for x < end {
-			c := &s.words[d.offset(x)]
-			w := word(c.Load())
-			switch {
-			case s.retired.Load():
-				return x, open
-			case w.tag() == aborted:
-				visit(x, c, w)
-			case w.unfinished():
-				if !d.m.idle(x, w) && !d.m.raise(c, w, at) {
-					continue
-				}
-				open = min(open, x)
-			}
-			x++
-		}
-		return end, open
 	}
 }
 
@@ -7130,6 +7421,9 @@ func (m *Manager) retire(collapsed []*segment) {
 			}
 			fresh = 0
 			s.retired.Store(true)
+			if s.scan.sweeps.Load() != 0 {
+				continue
+			}
 			fill(s.words, fresh)
 			m.putSpare(newSegment(s.words, fresh))
 		}
@@ -7150,6 +7444,32 @@ func (m *Manager) retire(collapsed []*segment) {
 			}
 			fill(s.words, fresh)
 			s.retired.Store(true)
+			if s.scan.sweeps.Load() != 0 {
+				continue
+			}
+			fill(s.words, fresh)
+			m.putSpare(newSegment(s.words, fresh))
+		}
+	case "epoch/reuses-swept":
+		if !m.recycle || m.keeping.Load() != 0 {
+			return
+		}
+		fresh := word(0)
+		for _, s := range collapsed {
+			if top := m.spares.Load(); top != nil && top.depth == maxSpares {
+				return
+			}
+			if fresh == 0 {
+				fresh = newWord(reserved, m.clock.fence())
+			}
+			if invariants.Enabled {
+				s.checkLife(fresh)
+			}
+			s.retired.Store(true)
+			if false {
+				continue
+			}
+			fill(s.words, fresh)
 			m.putSpare(newSegment(s.words, fresh))
 		}
 	default:
@@ -7168,6 +7488,9 @@ func (m *Manager) retire(collapsed []*segment) {
 				s.checkLife(fresh)
 			}
 			s.retired.Store(true)
+			if s.scan.sweeps.Load() != 0 {
+				continue
+			}
 			fill(s.words, fresh)
 			m.putSpare(newSegment(s.words, fresh))
 		}
@@ -7252,6 +7575,15 @@ func (r *rule) covers(x core.Xid, abort uint64) bool {
 	}
 }
 
+func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
+	switch fault.On {
+	case "epoch/collapsed-unpinned":
+		return end <= r.below && last <= r.at
+	default:
+		return end <= r.below && last <= r.at && r.pinned.first(from) >= uint64(end)
+	}
+}
+
 type pruneList struct {
 	rules   []rule
 	below   core.Xid
@@ -7290,64 +7622,90 @@ func (l *pruneList) upTo(n uint64) int {
 	return sort.Search(len(l.rules), func(i int) bool { return l.rules[i].csn > n })
 }
 
-func (l *pruneList) listed(x core.Xid, abort uint64) uint64 {
-	switch fault.On {
-	case "epoch/sentence-of-another":
-		if x >= l.below {
-			return never
-		}
-		for i := sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }); i < len(l.rules); i++ {
-			if r := &l.rules[i]; r.covers(x, abort) {
-				return l.rules[len(l.rules)-1].csn
-			}
-		}
-		return never
-	default:
-		if x >= l.below {
-			return never
-		}
-		for i := sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }); i < len(l.rules); i++ {
-			if r := &l.rules[i]; r.covers(x, abort) {
-				return r.csn
-			}
-		}
-		return never
-	}
-}
-
-func (l *pruneList) whole(from, end core.Xid, lastAbort uint64) (csn uint64, ok bool) {
-	for _, r := range l.rules[:min(len(l.rules), look)] {
-		if r.below > from {
-			return r.csn, r.below >= end && r.at >= lastAbort && r.pinned.oldest() >= uint64(end)
-		}
-	}
-	return never, false
-}
-
 func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
 	switch fault.On {
-	case "epoch/sweep-covers-later":
-		abort, p := w.number(), d.prunes.pending
-		if csn := d.prunes.listed(x, abort); csn != never || p == nil {
-			return csn
+	case "epoch/sentence-of-another":
+		abort, l := w.number(), &d.prunes
+		if x < l.below {
+			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
+				if r.covers(x, abort) {
+					return l.rules[len(l.rules)-1].csn
+				}
+			}
 		}
-		if slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+		if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+			if csn := d.m.verdict(p, at); abort < csn {
+				return csn
+			}
+		}
+		return never
+	case "epoch/sweep-covers-later":
+		abort, l := w.number(), &d.prunes
+		if x < l.below {
+			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
+				if r.covers(x, abort) {
+					return r.csn
+				}
+			}
+		}
+		if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
 			if csn := d.m.verdict(p, at); true {
 				return csn
 			}
 		}
 		return never
 	default:
-		abort, p := w.number(), d.prunes.pending
-		if csn := d.prunes.listed(x, abort); csn != never || p == nil {
-			return csn
+		abort, l := w.number(), &d.prunes
+		if x < l.below {
+			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
+				if r.covers(x, abort) {
+					return r.csn
+				}
+			}
 		}
-		if slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+		if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
 			if csn := d.m.verdict(p, at); abort < csn {
 				return csn
 			}
 		}
 		return never
+	}
+}
+
+func (d *directory) forgetsAll(from, end core.Xid, last uint64) (csn uint64, ok bool) {
+	switch fault.On {
+	case "epoch/sentence-of-another":
+		const few = 16
+		l := &d.prunes
+		if from < l.below {
+			for _, r := range l.rules[:min(len(l.rules), few)] {
+				if r.below > from {
+					return l.rules[len(l.rules)-1].csn, r.coversAll(from, end, last)
+				}
+			}
+			return never, false
+		}
+		if l.pending == nil {
+			return never, true
+		}
+		csn = d.m.verdict(l.pending, 0)
+		return csn, l.pending.rules[0].coversAll(from, end, last) && last < csn
+	default:
+		const few = 16
+		l := &d.prunes
+		if from < l.below {
+			for _, r := range l.rules[:min(len(l.rules), few)] {
+				if r.below > from {
+					return r.csn, r.coversAll(from, end, last)
+				}
+			}
+			return never, false
+		}
+		if l.pending == nil {
+			return never, true
+		}
+		csn = d.m.verdict(l.pending, 0)
+		return csn, l.pending.rules[0].coversAll(from, end, last) && last < csn
 	}
 }
 
@@ -7397,7 +7755,7 @@ func (s *segment) place(x core.Xid, shift uint) uint64 {
 	case "epoch/fused-unplaced":
 		return uint64(x) & (1<<shift - 1)
 	default:
-		return uint64(x) & (1<<(shift+uint(s.fused)) - 1)
+		return uint64(x) & (1<<((shift+uint(s.fused))&63) - 1)
 	}
 }
 
@@ -7606,6 +7964,110 @@ func (m *Manager) finishRegistered(x core.Xid, tag int) uint64 {
 	}
 }
 
+const singleTries = 4
+
+func (m *Manager) near() uint64 {
+	return (m.blockMask + 3) / 4
+}
+
+func (m *Manager) sealedEarly(x core.Xid) bool {
+	return m.blockMask != 0 && (x == core.None || (uint64(x)-1)&m.blockMask < m.near())
+}
+
+func (m *Manager) takeSingle(c *atomic.Uint64, old core.Xid, tag int) core.Xid {
+	switch fault.On {
+	case "epoch/single-untaken":
+		for range singleTries {
+			x := m.single(c, old)
+			if x == core.None || m.take(x, tag) {
+				return x
+			}
+			if tag == inProgress {
+				return x
+			}
+		}
+		return core.None
+	default:
+		for range singleTries {
+			x := m.single(c, old)
+			if x == core.None || m.take(x, tag) {
+				return x
+			}
+			if m.first(x) && (tag == inProgress || m.Commit(x) == nil) {
+				return x
+			}
+		}
+		return core.None
+	}
+}
+
+func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
+	switch fault.On {
+	case "epoch/single-rest-unallocated":
+		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
+		next := m.next.Load()
+		x, rest := next&^parity, core.None
+		switch {
+		case scanned == 1:
+			return core.None
+		case x < scanned+m.near():
+			x = (m.next.Add(1) - 1) &^ parity
+		case x&m.blockMask == 0:
+			return core.None
+		default:
+			rest = core.Xid(x + 1)
+		}
+		if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
+			m.roomFor(core.Xid(x))
+		}
+		if rest != old {
+			c.CompareAndSwap(uint64(old), uint64(rest))
+		}
+		return core.Xid(x)
+	case "epoch/single-before-segment":
+		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
+		next := m.next.Load()
+		x, rest := next&^parity, core.None
+		switch {
+		case scanned == 1:
+			return core.None
+		case x < scanned+m.near():
+			x = (m.next.Add(1) - 1) &^ parity
+		case x&m.blockMask == 0 || !m.realign(next):
+			return core.None
+		default:
+			rest = core.Xid(x + 1)
+		}
+		if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
+		}
+		if rest != old {
+			c.CompareAndSwap(uint64(old), uint64(rest))
+		}
+		return core.Xid(x)
+	default:
+		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
+		next := m.next.Load()
+		x, rest := next&^parity, core.None
+		switch {
+		case scanned == 1:
+			return core.None
+		case x < scanned+m.near():
+			x = (m.next.Add(1) - 1) &^ parity
+		case x&m.blockMask == 0 || !m.realign(next):
+			return core.None
+		default:
+			rest = core.Xid(x + 1)
+		}
+		if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
+			m.roomFor(core.Xid(x))
+		}
+		if rest != old {
+			c.CompareAndSwap(uint64(old), uint64(rest))
+		}
+		return core.Xid(x)
+	}
+}
+
 const (
 	minPlaces      = 2
 	placesPerCPU   = 0
@@ -7735,9 +8197,10 @@ func (g *guards) init(m *Manager, places int) {
 }
 
 func withSlots(m *Manager, table []*slot, n int) *[]*slot {
+	added := table != nil
 	table = slices.Grow(slices.Clip(table), n)
 	for range n {
-		table = append(table, &slot{m: m})
+		table = append(table, &slot{m: m, added: added})
 	}
 	return &table
 }
@@ -7764,6 +8227,12 @@ func (g *guards) acquire() *slot {
 
 func (g *guards) place() *guardPlace {
 	return &g.places[g.placement.index(len(g.places))]
+}
+
+func (g *guards) offer(s *slot) {
+	if place := g.place(); place.last.Load() != s {
+		place.last.Store(s)
+	}
 }
 
 func (g *guards) search(place *guardPlace) *slot {
@@ -8755,8 +9224,37 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			case in.collapsed():
 				c.reduce(in, x&^core.Xid(d.mask))
 			default:
-				c.budget -= int(end - x)
-				d.abortedWords(in, x, end, 0, c.forgetWord)
+				c.forgetWords(in, x, end, 0)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return left, 0
+		}
+		return nil, s.rules
+	case "epoch/sweep-unwalked":
+		d, prunes := c.d, &c.d.prunes
+		if prunes.pending != nil {
+			d.m.verdict(prunes.pending, d.m.clock.capture())
+		}
+		var s sweep
+		if prunes.sweep != nil {
+			s = *prunes.sweep
+		} else if n := prunes.upTo(c.oldest); n > 0 {
+			s = sweepOf(prunes.rules[:n])
+		} else {
+			return nil, 0
+		}
+		last := prunes.rules[s.rules-1]
+		c.swept, c.budget = last.csn, d.effort()
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.collapsed():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
 			}
 			return left == nil
 		})
@@ -8786,8 +9284,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			case in.collapsed():
 				c.reduce(in, x&^core.Xid(d.mask))
 			default:
-				c.budget -= int(end - x)
-				d.abortedWords(in, x, end, last.at, c.forgetWord)
+				c.forgetWords(in, x, end, last.at)
 			}
 			return left == nil
 		})
@@ -8818,8 +9315,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			case in.collapsed():
 				c.reduce(in, x&^core.Xid(d.mask))
 			default:
-				c.budget -= int(end - x)
-				d.abortedWords(in, x, end, last.at, c.forgetWord)
+				c.forgetWords(in, x, end, last.at)
 			}
 			return left == nil
 		})
@@ -8850,8 +9346,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			case in.collapsed():
 				c.reduce(in, x&^core.Xid(d.mask))
 			default:
-				c.budget -= int(end - x)
-				d.abortedWords(in, x, end, last.at, c.forgetWord)
+				c.forgetWords(in, x, end, last.at)
 			}
 			return left == nil
 		})
@@ -8862,35 +9357,52 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 	}
 }
 
-func (c *compaction) forgetWord(x core.Xid, cell *atomic.Uint64, w word) {
+func (c *compaction) applies(csn uint64) bool {
 	switch fault.On {
-	case "epoch/sweep-unwalked":
-		c.budget -= rewrite
-		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
-			raiseTo(&c.d.m.forgot, csn)
-		}
 	case "epoch/forgot-unsaid":
-		c.budget -= rewrite
-		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
-			cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
+		if c.budget -= look / 2; csn <= c.swept {
 		}
+		return csn <= c.swept
 	default:
-		c.budget -= rewrite
-		if csn := c.d.prunes.listed(x, w.number()); csn <= c.swept {
+		if c.budget -= look / 2; csn <= c.swept {
 			raiseTo(&c.d.m.forgot, csn)
-			cell.CompareAndSwap(uint64(w), uint64(newWord(forgotten, csn)))
 		}
+		return csn <= c.swept
 	}
+}
+
+func (c *compaction) forgetWords(s *segment, x, end core.Xid, at uint64) {
+	c.budget -= 4 * int(end-x)
+	s.scan.sweeps.Add(1)
+	defer s.scan.sweeps.Add(-1)
+	c.d.aborts(s, x, end, at, func(first core.Xid, set, csn uint64) {
+		if !c.applies(csn) {
+			return
+		}
+		for array, w := s.words, newWord(forgotten, csn); set != 0; set &= set - 1 {
+			atomic.StorePlain(&array[c.d.offset(first+core.Xid(bits.TrailingZeros64(set)))], uint64(w))
+		}
+	})
 }
 
 func (c *compaction) reduce(s *segment, first core.Xid) {
 	switch fault.On {
 	case "epoch/covered-frame-dropped":
+		d, o := c.d, *s.outcome
 		c.budget -= look
-		o := c.d.apart(s, first)
-		var covered, changed bool
-		if o.aborted != nil && c.d.prunes.reaches(first) {
-			covered, changed = c.forgetAborts(&o, first)
+		covered, changed := false, false
+		if o.aborted != nil && d.prunes.reaches(first) {
+			o.aborted = nil
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if c.applies(csn) {
+					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+					return
+				}
+				if covered = covered || csn != never; o.aborted == nil {
+					o.aborted = newBitmap(1 << d.shift)
+				}
+				bitmap{set}.addTo(o.aborted, uint64(x-first))
+			})
 		}
 		if o.frame != nil && o.max <= c.oldest && (!covered || true) {
 			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -8899,11 +9411,21 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 			c.replace(first, o)
 		}
 	case "epoch/frame-dropped-early":
+		d, o := c.d, *s.outcome
 		c.budget -= look
-		o := c.d.apart(s, first)
-		var covered, changed bool
-		if o.aborted != nil && c.d.prunes.reaches(first) {
-			covered, changed = c.forgetAborts(&o, first)
+		covered, changed := false, false
+		if o.aborted != nil && d.prunes.reaches(first) {
+			o.aborted = nil
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if c.applies(csn) {
+					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+					return
+				}
+				if covered = covered || csn != never; o.aborted == nil {
+					o.aborted = newBitmap(1 << d.shift)
+				}
+				bitmap{set}.addTo(o.aborted, uint64(x-first))
+			})
 		}
 		if o.frame != nil && !covered {
 			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -8911,12 +9433,22 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 		if changed {
 			c.replace(first, o)
 		}
-	default:
+	case "epoch/frame-spares-rest":
+		d, o := c.d, *s.outcome
 		c.budget -= look
-		o := c.d.apart(s, first)
-		var covered, changed bool
-		if o.aborted != nil && c.d.prunes.reaches(first) {
-			covered, changed = c.forgetAborts(&o, first)
+		covered, changed := false, false
+		if o.aborted != nil && d.prunes.reaches(first) {
+			o.aborted = nil
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if o.aborted == nil && c.applies(csn) {
+					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+					return
+				}
+				if covered = covered || csn != never; o.aborted == nil {
+					o.aborted = newBitmap(1 << d.shift)
+				}
+				bitmap{set}.addTo(o.aborted, uint64(x-first))
+			})
 		}
 		if o.frame != nil && o.max <= c.oldest && !covered {
 			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
@@ -8924,67 +9456,29 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 		if changed {
 			c.replace(first, o)
 		}
-	}
-}
-
-func (c *compaction) forgetAborts(o *outcome, first core.Xid) (covered, changed bool) {
-	switch fault.On {
-	case "epoch/frame-spares-rest":
-		d, places := c.d, c.d.mask+1
-		forget := func(csn uint64) bool {
-			if csn > c.swept {
-				covered = covered || csn != never
-				return false
-			}
-			raiseTo(&d.m.forgot, csn)
-			o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-			return true
-		}
-		var left bitmap
-		if csn, ok := d.prunes.whole(first, first+core.Xid(places), o.lastAbort); !ok {
-			for place := range o.aborted.between(0, places) {
-				if c.budget -= rewrite; forget(d.forgottenAt(first+core.Xid(place), o.word(place), 0)) {
-					continue
-				}
-				if left == nil {
-					left = newBitmap(int(places))
-				}
-				left.add(place)
-				left = o.aborted
-				break
-			}
-		} else if !forget(csn) {
-			left = o.aborted
-		}
-		o.aborted = left
-		return covered, changed
 	default:
-		d, places := c.d, c.d.mask+1
-		forget := func(csn uint64) bool {
-			if csn > c.swept {
-				covered = covered || csn != never
-				return false
-			}
-			raiseTo(&d.m.forgot, csn)
-			o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-			return true
-		}
-		var left bitmap
-		if csn, ok := d.prunes.whole(first, first+core.Xid(places), o.lastAbort); !ok {
-			for place := range o.aborted.between(0, places) {
-				if c.budget -= rewrite; forget(d.forgottenAt(first+core.Xid(place), o.word(place), 0)) {
-					continue
+		d, o := c.d, *s.outcome
+		c.budget -= look
+		covered, changed := false, false
+		if o.aborted != nil && d.prunes.reaches(first) {
+			o.aborted = nil
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if c.applies(csn) {
+					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+					return
 				}
-				if left == nil {
-					left = newBitmap(int(places))
+				if covered = covered || csn != never; o.aborted == nil {
+					o.aborted = newBitmap(1 << d.shift)
 				}
-				left.add(place)
-			}
-		} else if !forget(csn) {
-			left = o.aborted
+				bitmap{set}.addTo(o.aborted, uint64(x-first))
+			})
 		}
-		o.aborted = left
-		return covered, changed
+		if o.frame != nil && o.max <= c.oldest && !covered {
+			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		}
+		if changed {
+			c.replace(first, o)
+		}
 	}
 }
 
@@ -8997,16 +9491,12 @@ type trie struct {
 type node struct {
 	nodes    []*node
 	segments []*segment
-	one      *segment
 	live     int
 	lastCSN  uint64
 }
 
 func (n *node) segment(i int) *segment {
-	if n.one != nil {
-		return n.one
-	}
-	return n.segments[i]
+	return n.segments[i&(len(n.segments)-1)]
 }
 
 type change struct {
@@ -9028,17 +9518,15 @@ func (t *trie) holds(index uint64) bool {
 
 func (t *trie) get(index uint64) *segment {
 	n := t.root
-	if !t.holds(index) {
+	if n == nil || !t.holds(index) {
 		return nil
 	}
-	for level := t.height; n != nil; {
-		level--
-		if level == 0 {
-			return n.segment(t.place(index, 0))
+	for shift := (t.height - 1) * t.bits; shift != 0; shift -= t.bits {
+		if n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]; n == nil {
+			return nil
 		}
-		n = n.nodes[t.place(index, level)]
 	}
-	return nil
+	return n.segment(int(index))
 }
 
 func (t *trie) next(index uint64, live bool) (uint64, *segment) {
@@ -9130,7 +9618,7 @@ func (t *trie) changed(n *node, level uint, changes []change) *node {
 		return nil
 	}
 	if level == 0 && !slices.ContainsFunc(next.segments, func(s *segment) bool { return s != next.segments[0] }) {
-		next.one, next.segments = next.segments[0], nil
+		next.segments = []*segment{next.segments[0]}
 	}
 	return next
 }
@@ -9167,6 +9655,13 @@ func (m *Manager) collect() {
 	case "epoch/collect-waits":
 		m.guards.age(1 + 1<<m.shift/slotCost)
 		m.turn.Lock()
+		defer m.turn.Unlock()
+		m.trim()
+	case "epoch/collect-tries-turn":
+		m.guards.age(1 + 1<<m.shift/slotCost)
+		if !m.turn.TryLock() {
+			return
+		}
 		defer m.turn.Unlock()
 		m.trim()
 	default:
@@ -9366,6 +9861,42 @@ func (m *Manager) trim() {
 		if m.dir.Load() != d {
 			m.trim()
 			return
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/trim-awaits-prune":
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.d = m.dir.Load()
+		if c.d.prunes.pending != nil {
+			return
+		}
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
 		}
 		if !c.install(&next, completed) {
 			return
@@ -9611,4 +10142,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xee0c8420d6ae7ee0
+const Edits = 0xa5c1783fe5243792

@@ -1,0 +1,56 @@
+package epoch
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"xidlab/core"
+)
+
+// TestLongSweep: a deferred prune of a long history takes effect at its Release, and gives the same
+// answers while several compactions apply it. Afterwards only the pinned and later aborts are kept.
+func TestLongSweep(t *testing.T) {
+	for _, reclaim := range []Reclaim{Collect, Recycle} {
+		m, rng := With(Options{Segment: 256, Block: 1, Fan: 4, Reclaim: reclaim}), rand.New(rand.NewPCG(1, 9))
+		g := m.Retain(core.None)
+		want := map[core.Xid]core.Status{}
+		var late []core.Xid
+		for range 300_000 {
+			switch x, r := m.Begin(), rng.IntN(30_000); {
+			case r == 0:
+				late = append(late, x)
+			case r == 1:
+				rollback(t, m, x)
+				want[x] = core.Aborted
+				_ = m.Pin(x)
+			case r < 3000:
+				rollback(t, m, x)
+				want[x] = core.Committed
+			default:
+				_ = m.Commit(x)
+			}
+		}
+		m.PruneAborted(core.MaxXid)
+		for _, x := range late {
+			rollback(t, m, x)
+			want[x] = core.Aborted
+		}
+		g.Release()
+		compactions := 0
+		for done := false; !done; compactions++ {
+			done = m.dir.Load().prunes.rules == nil
+			s := m.Snapshot(core.None)
+			for x, status := range want {
+				if m.Status(x) != status || s.Includes(x) != (status == core.Committed) {
+					t.Fatalf("%v, after %d compactions: xid %d is %v, want %v", reclaim, compactions, x, m.Status(x), status)
+				}
+			}
+			if m.trim(); compactions == 100 {
+				t.Fatalf("%v: the sweep does not end", reclaim)
+			}
+		}
+		if _, entries := segments(m); compactions < 3 || entries > 40 {
+			t.Errorf("%v: %d segments are left after %d compactions; want few, after several", reclaim, entries, compactions)
+		}
+	}
+}
