@@ -47,11 +47,7 @@ var growthCases = []struct {
 		abortAndPrune(m)
 		return timeAfterGC(200, func(int) { abortAndPrune(m) })
 	}},
-	{"required-beside-guards", 10_000, "ns", func(m fullManager, n int) float64 {
-		retainMany(m, n)
-		m.OldestRequired()
-		return timeAfterGC(200, func(int) { m.OldestRequired() })
-	}},
+	{"required-beside-guards", 10_000, "ns", requiredBesideGuardsCost},
 	{"required-after-long-guard", 1_000_000, "ns", func(m fullManager, n int) float64 {
 		g := m.Retain(core.None)
 		for range n {
@@ -77,11 +73,7 @@ var growthCases = []struct {
 	{"unpin-ascending", 5000, "ns", unpinCost(ascending)},
 	{"unpin-descending", 5000, "ns", unpinCost(descending)},
 	{"unpin-shuffled", 5000, "ns", unpinCost(shuffled)},
-	{"rollback-old+snapshot", 10_000, "ns", func(m fullManager, n int) float64 {
-		old := collect(200, m.Begin)
-		collect(n, func() core.Xid { return abortOne(m) })
-		return timeAfterGC(len(old), func(i int) { must(m.Rollback(old[i])); sink = m.Snapshot(core.None) })
-	}},
+	{"rollback-old+snapshot", 10_000, "ns", oldRollbackCost},
 	{"commit-shuffled", 5000, "ns", func(m fullManager, n int) float64 {
 		xs := arrange(collect(n, m.Begin), shuffled)
 		return timeAfterGC(n, func(i int) { must(m.Commit(xs[i])) })
@@ -157,6 +149,18 @@ var burstProbes = []struct {
 		must(m.Commit(x))
 		g.Release()
 	}},
+}
+
+func requiredBesideGuardsCost(m fullManager, n int) float64 {
+	retainMany(m, n)
+	m.OldestRequired()
+	return timeAfterGC(200, func(int) { m.OldestRequired() })
+}
+
+func oldRollbackCost(m fullManager, n int) float64 {
+	old := collect(200, m.Begin)
+	collect(n, func() core.Xid { return abortOne(m) })
+	return timeAfterGC(len(old), func(i int) { must(m.Rollback(old[i])); sink = m.Snapshot(core.None) })
 }
 
 // releaseCost releases n guards while a prune waits for them.

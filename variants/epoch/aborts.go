@@ -81,12 +81,20 @@ func (d *directory) abortedWords(s *segment, x core.Xid, words []word, at uint64
 			unfinished |= 1 << (i & 63)
 		}
 	}
-	for open = never; unfinished != 0; unfinished &= unfinished - 1 {
+	if open = never; unfinished == 0 {
+		return set, last, open
+	}
+	var run sealRun
+	bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
+	for ; unfinished != 0; unfinished &= unfinished - 1 {
 		i := bits.TrailingZeros64(unfinished)
 		y := x + core.Xid(i)
-		// I1: it may have obtained a CSN already, unless no Begin has taken it yet.
-		if !d.m.idle(y, words[i]) {
-			words[i] = d.m.wordAt(&array[d.offset(y)], at)
+		switch c := &array[d.offset(y)]; {
+		case !d.m.idle(y, words[i]):
+			words[i] = d.m.wordAt(c, at) // I1: it may have obtained a CSN already
+		case y+inUse < bound && !s.reused(): // I13
+			d.m.seal(c, words[i], &run) // or every prune would read the log from this idle block on
+			words[i] = d.m.wordAt(c, at)
 		}
 		if w := words[i]; w.tag() == aborted {
 			set, last = set|1<<i, max(last, w.number())

@@ -81,6 +81,7 @@ type Manager struct {
 // An upkeep is what the rare operations hand on to each other.
 type upkeep struct {
 	pins     *pinSet
+	rules    uint64 // how many were made: the generation of pins
 	pruned   prunedMark
 	deferred []deferral
 	examined uint64 // the CSN of the last rule that forgotSince has read the log for

@@ -64,13 +64,9 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		return h
 	}
 	d := m.dir.Load()
-	// Fast path: a few recent commits. A word of a reused array is not committed by n.
+	// Fast path: a few commits. A word of a reused array is not committed by n.
 	for range shortWalk {
-		_, c := d.recent(h.xid)
-		if c == nil {
-			break
-		}
-		w := word(c.Load())
+		_, _, w := d.load(h.xid)
 		if w.tag() == inProgress || w.tag() == committed && w.number() > n {
 			return h // to stop is always safe
 		}

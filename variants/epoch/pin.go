@@ -17,7 +17,7 @@ func (m *Manager) Pin(x core.Xid) error {
 	m.turn.Lock()
 	defer m.turn.Unlock()
 	u := m.upkeep.Write()
-	u.pins = u.pins.with(x, u.pins.count(x)+1)
+	u.pins = u.pins.with(x, u.pins.count(x)+1, u.rules)
 	m.minPin.Store(u.pins.first(core.None))
 	return nil
 }
@@ -27,7 +27,7 @@ func (m *Manager) Unpin(x core.Xid) {
 	defer m.turn.Unlock()
 	u := m.upkeep.Write()
 	if n := u.pins.count(x); n > 0 {
-		u.pins = u.pins.with(x, n-1)
+		u.pins = u.pins.with(x, n-1, u.rules)
 		u.pruned.unpin(x)
 		m.minPin.Store(u.pins.first(core.None))
 	}

@@ -6,13 +6,24 @@ import (
 	"xidlab/core"
 )
 
-// A pinSet is an immutable count of references to xids, so that a prune can keep the pins of
-// its instant in O(1). It is a treap (Seidel and Aragon, 1996) whose priorities are hashes:
-// a change copies one path of expected length O(log n). The nil set is empty.
+// A pinSet counts references to xids. It is a treap (Seidel and Aragon, 1996) whose priorities are
+// hashes, so paths have expected length O(log n). The nil set is empty.
+//
+// A prune keeps the pins of its instant in O(1): it takes the root, and starts a new generation. A
+// change copies the nodes of earlier generations on its path, and so leaves those sets as they are.
 type pinSet struct {
 	xid         core.Xid
 	references  int
+	generation  uint64
 	left, right *pinSet
+}
+
+// writable returns p, or a copy if it belongs to an earlier generation.
+func (p *pinSet) writable(generation uint64) *pinSet {
+	if p.generation == generation {
+		return p
+	}
+	return &pinSet{p.xid, p.references, generation, p.left, p.right}
 }
 
 // count returns the references to x.
@@ -43,46 +54,49 @@ func (p *pinSet) first(from core.Xid) uint64 {
 	return x
 }
 
-// with returns the set in which x has so many references. The root of a result other than a
-// removal is a new node, so the rotations change no older set.
-func (p *pinSet) with(x core.Xid, references int) *pinSet {
+// with returns the set in which x has so many references. Only an insertion rotates, and the root
+// of its result is writable.
+func (p *pinSet) with(x core.Xid, references int, generation uint64) *pinSet {
 	switch {
 	case p == nil && references == 0:
 		return nil
 	case p == nil:
-		return &pinSet{xid: x, references: references}
+		return &pinSet{xid: x, references: references, generation: generation}
 	case p.xid == x && references == 0:
-		return p.left.join(p.right)
+		return p.left.join(p.right, generation)
 	}
-	n := *p
-	switch {
+	switch p = p.writable(generation); {
 	case x < p.xid:
-		if n.left = p.left.with(x, references); n.left.outranks(p) {
-			top := n.left
-			n.left, top.right = top.right, &n
+		if p.left = p.left.with(x, references, generation); p.left.outranks(p) {
+			top := p.left
+			p.left, top.right = top.right, p
 			return top
 		}
 	case x > p.xid:
-		if n.right = p.right.with(x, references); n.right.outranks(p) {
-			top := n.right
-			n.right, top.left = top.left, &n
+		if p.right = p.right.with(x, references, generation); p.right.outranks(p) {
+			top := p.right
+			p.right, top.left = top.left, p
 			return top
 		}
 	default:
-		n.references = references
+		p.references = references
 	}
-	return &n
+	return p
 }
 
 // join returns the union with a set of larger xids.
-func (p *pinSet) join(larger *pinSet) *pinSet {
+func (p *pinSet) join(larger *pinSet, generation uint64) *pinSet {
 	if p == nil || larger == nil {
 		return cmp.Or(p, larger)
 	}
 	if p.outranks(larger) {
-		return &pinSet{p.xid, p.references, p.left, p.right.join(larger)}
+		p = p.writable(generation)
+		p.right = p.right.join(larger, generation)
+		return p
 	}
-	return &pinSet{larger.xid, larger.references, p.join(larger.left), larger.right}
+	larger = larger.writable(generation)
+	larger.left = p.join(larger.left, generation)
+	return larger
 }
 
 // outranks reports whether p, which may be nil, belongs above q.

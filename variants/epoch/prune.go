@@ -165,7 +165,8 @@ func (m *Manager) pruneDeferred() {
 
 // newRule returns the rule of a prune that runs now. Caller has the turn.
 func (m *Manager) newRule(below core.Xid, at uint64) rule {
-	u := m.upkeep.Read()
+	u := m.upkeep.Write()
+	u.rules++ // the pins that the rule keeps do not change any more
 	return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
 }
 

@@ -54,3 +54,17 @@ func TestLongSweep(t *testing.T) {
 		}
 	}
 }
+
+// TestPrunePassesIdleBlock: a block that no goroutine uses any more does not make every prune read
+// the log from there on.
+func TestPrunePassesIdleBlock(t *testing.T) {
+	m := With(Options{Cursors: 1})
+	commit(t, m, 1)
+	m.cursors[0].next.Store(0)
+	commit(t, m, 1000)
+	x := m.AllocateCommitted()
+	m.PruneAborted(x)
+	if first := m.upkeep.Read().pruned.first(); first != x {
+		t.Errorf("the next prune starts at xid %d, want %d", first, x)
+	}
+}

@@ -61,7 +61,7 @@ func (t *trie) get(index uint64) *segment {
 // next returns the first entry from index on, or nil; of those that are unfinal
 // only, if live.
 func (t *trie) next(index uint64, live bool) (uint64, *segment) {
-	if t.root == nil || !t.holds(index) {
+	if t.root == nil || !t.holds(index) || live && t.root.live == 0 {
 		return 0, nil
 	}
 	return t.nextIn(t.root, t.height-1, index, live)

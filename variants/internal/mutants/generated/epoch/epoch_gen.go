@@ -159,11 +159,52 @@ func (d *directory) abortedWords(s *segment, x core.Xid, words []word, at uint64
 				unfinished |= 1 << (i & 63)
 			}
 		}
-		for open = never; unfinished != 0; unfinished &= unfinished - 1 {
+		if open = never; unfinished == 0 {
+			return set, last, open
+		}
+		var run sealRun
+		bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
+		for ; unfinished != 0; unfinished &= unfinished - 1 {
 			i := bits.TrailingZeros64(unfinished)
 			y := x + core.Xid(i)
-			if false {
-				words[i] = d.m.wordAt(&array[d.offset(y)], at)
+			switch c := &array[d.offset(y)]; {
+			case !d.m.idle(y, words[i]):
+			case y+inUse < bound && !s.reused():
+				d.m.seal(c, words[i], &run)
+				words[i] = d.m.wordAt(c, at)
+			}
+			if w := words[i]; w.tag() == aborted {
+				set, last = set|1<<i, max(last, w.number())
+			} else if w.unfinished() {
+				open = min(open, y)
+			}
+		}
+		return set, last, open
+	case "epoch/prune-seals-reused":
+		var unfinished uint64
+		array, stride, mask := s.words, d.stride, d.mask
+		for i := range words {
+			w := word(array[(uint64(x)+uint64(i))*stride&mask].Load())
+			if words[i] = w; w.tag() == aborted {
+				set, last = set|1<<(i&63), max(last, w.number())
+			} else if w.unfinished() {
+				unfinished |= 1 << (i & 63)
+			}
+		}
+		if open = never; unfinished == 0 {
+			return set, last, open
+		}
+		var run sealRun
+		bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
+		for ; unfinished != 0; unfinished &= unfinished - 1 {
+			i := bits.TrailingZeros64(unfinished)
+			y := x + core.Xid(i)
+			switch c := &array[d.offset(y)]; {
+			case !d.m.idle(y, words[i]):
+				words[i] = d.m.wordAt(c, at)
+			case y+inUse < bound:
+				d.m.seal(c, words[i], &run)
+				words[i] = d.m.wordAt(c, at)
 			}
 			if w := words[i]; w.tag() == aborted {
 				set, last = set|1<<i, max(last, w.number())
@@ -183,11 +224,20 @@ func (d *directory) abortedWords(s *segment, x core.Xid, words []word, at uint64
 				unfinished |= 1 << (i & 63)
 			}
 		}
-		for open = never; unfinished != 0; unfinished &= unfinished - 1 {
+		if open = never; unfinished == 0 {
+			return set, last, open
+		}
+		var run sealRun
+		bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
+		for ; unfinished != 0; unfinished &= unfinished - 1 {
 			i := bits.TrailingZeros64(unfinished)
 			y := x + core.Xid(i)
-			if !d.m.idle(y, words[i]) {
-				words[i] = d.m.wordAt(&array[d.offset(y)], at)
+			switch c := &array[d.offset(y)]; {
+			case !d.m.idle(y, words[i]):
+				words[i] = d.m.wordAt(c, at)
+			case y+inUse < bound && !s.reused():
+				d.m.seal(c, words[i], &run)
+				words[i] = d.m.wordAt(c, at)
 			}
 			if w := words[i]; w.tag() == aborted {
 				set, last = set|1<<i, max(last, w.number())
@@ -2046,6 +2096,7 @@ type Manager struct {
 
 type upkeep struct {
 	pins     *pinSet
+	rules    uint64
 	pruned   prunedMark
 	deferred []deferral
 	examined uint64
@@ -4913,11 +4964,7 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		}
 		d := m.dir.Load()
 		for range shortWalk {
-			_, c := d.recent(h.xid)
-			if c == nil {
-				break
-			}
-			w := word(c.Load())
+			_, _, w := d.load(h.xid)
 			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
 				return h
 			}
@@ -4941,11 +4988,7 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		}
 		d := m.dir.Load()
 		for range shortWalk {
-			_, c := d.recent(h.xid)
-			if c == nil {
-				break
-			}
-			w := word(c.Load())
+			_, _, w := d.load(h.xid)
 			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
 				return h
 			}
@@ -4969,11 +5012,7 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		}
 		d := m.dir.Load()
 		for range shortWalk {
-			_, c := d.recent(h.xid)
-			if c == nil {
-				break
-			}
-			w := word(c.Load())
+			_, _, w := d.load(h.xid)
 			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
 				return h
 			}
@@ -4998,11 +5037,7 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 		}
 		d := m.dir.Load()
 		for range shortWalk {
-			_, c := d.recent(h.xid)
-			if c == nil {
-				break
-			}
-			w := word(c.Load())
+			_, _, w := d.load(h.xid)
 			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
 				return h
 			}
@@ -6612,7 +6647,7 @@ func (m *Manager) Pin(x core.Xid) error {
 	m.turn.Lock()
 	defer m.turn.Unlock()
 	u := m.upkeep.Write()
-	u.pins = u.pins.with(x, u.pins.count(x)+1)
+	u.pins = u.pins.with(x, u.pins.count(x)+1, u.rules)
 	m.minPin.Store(u.pins.first(core.None))
 	return nil
 }
@@ -6624,7 +6659,7 @@ func (m *Manager) Unpin(x core.Xid) {
 		defer m.turn.Unlock()
 		u := m.upkeep.Write()
 		if n := u.pins.count(x); n > 0 {
-			u.pins = u.pins.with(x, n-1)
+			u.pins = u.pins.with(x, n-1, u.rules)
 			m.minPin.Store(u.pins.first(core.None))
 		}
 	default:
@@ -6632,7 +6667,7 @@ func (m *Manager) Unpin(x core.Xid) {
 		defer m.turn.Unlock()
 		u := m.upkeep.Write()
 		if n := u.pins.count(x); n > 0 {
-			u.pins = u.pins.with(x, n-1)
+			u.pins = u.pins.with(x, n-1, u.rules)
 			u.pruned.unpin(x)
 			m.minPin.Store(u.pins.first(core.None))
 		}
@@ -6661,7 +6696,15 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 type pinSet struct {
 	xid         core.Xid
 	references  int
+	generation  uint64
 	left, right *pinSet
+}
+
+func (p *pinSet) writable(generation uint64) *pinSet {
+	if p.generation == generation {
+		return p
+	}
+	return &pinSet{p.xid, p.references, generation, p.left, p.right}
 }
 
 func (p *pinSet) count(x core.Xid) int {
@@ -6690,43 +6733,46 @@ func (p *pinSet) first(from core.Xid) uint64 {
 	return x
 }
 
-func (p *pinSet) with(x core.Xid, references int) *pinSet {
+func (p *pinSet) with(x core.Xid, references int, generation uint64) *pinSet {
 	switch {
 	case p == nil && references == 0:
 		return nil
 	case p == nil:
-		return &pinSet{xid: x, references: references}
+		return &pinSet{xid: x, references: references, generation: generation}
 	case p.xid == x && references == 0:
-		return p.left.join(p.right)
+		return p.left.join(p.right, generation)
 	}
-	n := *p
-	switch {
+	switch p = p.writable(generation); {
 	case x < p.xid:
-		if n.left = p.left.with(x, references); n.left.outranks(p) {
-			top := n.left
-			n.left, top.right = top.right, &n
+		if p.left = p.left.with(x, references, generation); p.left.outranks(p) {
+			top := p.left
+			p.left, top.right = top.right, p
 			return top
 		}
 	case x > p.xid:
-		if n.right = p.right.with(x, references); n.right.outranks(p) {
-			top := n.right
-			n.right, top.left = top.left, &n
+		if p.right = p.right.with(x, references, generation); p.right.outranks(p) {
+			top := p.right
+			p.right, top.left = top.left, p
 			return top
 		}
 	default:
-		n.references = references
+		p.references = references
 	}
-	return &n
+	return p
 }
 
-func (p *pinSet) join(larger *pinSet) *pinSet {
+func (p *pinSet) join(larger *pinSet, generation uint64) *pinSet {
 	if p == nil || larger == nil {
 		return cmp.Or(p, larger)
 	}
 	if p.outranks(larger) {
-		return &pinSet{p.xid, p.references, p.left, p.right.join(larger)}
+		p = p.writable(generation)
+		p.right = p.right.join(larger, generation)
+		return p
 	}
-	return &pinSet{larger.xid, larger.references, p.join(larger.left), larger.right}
+	larger = larger.writable(generation)
+	larger.left = p.join(larger.left, generation)
+	return larger
 }
 
 func (p *pinSet) outranks(q *pinSet) bool {
@@ -7153,8 +7199,15 @@ func (m *Manager) pruneDeferred() {
 }
 
 func (m *Manager) newRule(below core.Xid, at uint64) rule {
-	u := m.upkeep.Read()
-	return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
+	switch fault.On {
+	case "epoch/rule-shares-pins":
+		u := m.upkeep.Write()
+		return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
+	default:
+		u := m.upkeep.Write()
+		u.rules++
+		return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
+	}
 }
 
 func (m *Manager) propose(rules []rule) *prune {
@@ -9530,7 +9583,7 @@ func (t *trie) get(index uint64) *segment {
 }
 
 func (t *trie) next(index uint64, live bool) (uint64, *segment) {
-	if t.root == nil || !t.holds(index) {
+	if t.root == nil || !t.holds(index) || live && t.root.live == 0 {
 		return 0, nil
 	}
 	return t.nextIn(t.root, t.height-1, index, live)
@@ -10142,4 +10195,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xa5c1783fe5243792
+const Edits = 0x4548d5472d2c6260
