@@ -152,7 +152,7 @@ var All = []Variant{
 			Snapshot: "reads the time stamp counter; copies no active set",
 			Blocks:   "Begin, commit, abort and Snapshot are lock-free; pins, prunes, RetainSnapshot and recovery share a mutex",
 			Order:    "within a block of xids only: a later Begin may get a smaller xid",
-			Memory:   "as epoch, in segments of 64 KiB to 1 MiB",
+			Memory:   "as epoch, in segments of 128 KiB to 1 MiB",
 			Stale:    "as epoch",
 		},
 		New: func() core.Manager { return epoch.With(epoch.Options{Clock: epoch.Hardware}) },

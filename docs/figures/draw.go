@@ -113,7 +113,7 @@ func log(c *canvas) {
 		x           int
 		class, a, b string
 	}{
-		{0, reserved, "dropped", "all committed"}, {118, gone, "compacted", "set of aborts"}, {236, open, "segment", "an xid is active"},
+		{0, reserved, "dropped", "all committed"}, {118, gone, "compacted", "abort bitmap"}, {236, open, "segment", "an xid is active"},
 		{354, gone, "frame", "a guard needs it"}, {472, plain, "segment", "4096 words"}, {590, plain, "segment", "preallocated"},
 	}
 	for _, s := range seg {
@@ -128,7 +128,7 @@ func log(c *canvas) {
 	c.text(700, 222, "small", "end", "the next xid is in one of the last two segments")
 	c.arrow("faint", 44, 218, 360, 218)
 	c.note(0, 246, "A segment is compacted once all its transactions have finished, at CSNs that every guard has reached.",
-		"While a guard needs its CSNs, a frame stores them in fewer bits. Unpruned aborts take at most about one bit per xid.",
+		"While a guard needs its CSNs, a frame stores them in fewer bits. Unpruned aborts take one bit per xid.",
 		"A snapshot references the directory that was current when it was taken.")
 }
 
@@ -160,8 +160,9 @@ func guard(c *canvas) {
 	heads := []string{"Retain", "its slot", "vacuum"}
 	rows := [][]string{
 		{"", "free", "reads the clock: 30"},
-		{"claims a slot", "claimed (protects everything)", ""},
-		{"takes a snapshot at CSN 31", "", "reads the slot: the horizon stays"},
+		{"claims a slot", "claimed", ""},
+		{"takes a snapshot at CSN 31", "claimed, at least 30", "pushes the claim, uses CSN 30"},
+		{"its CAS fails: a new snapshot", "", ""},
 		{"announces 31", "31", ""},
 		{"", "", "next time: at most 31"},
 		{"Release", "31, released", "a prune no longer sees it"},

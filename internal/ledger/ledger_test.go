@@ -3,7 +3,6 @@ package ledger
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -198,10 +197,6 @@ func TestPins(t *testing.T) {
 		smallest := core.MaxXid + 1
 		for y := range want {
 			smallest = min(smallest, y)
-		}
-		below := slices.DeleteFunc(slices.Sorted(maps.Keys(want)), func(y core.Xid) bool { return y >= x })
-		if got := p.Below(x); !slices.Equal(got, below) {
-			t.Fatalf("Below(%d) = %v, want %v", x, got, below)
 		}
 		oldest, ok := p.Oldest()
 		if p.Count(x) != want[x] || ok != (len(want) > 0) || ok && oldest != smallest {

@@ -60,15 +60,3 @@ func (p *Pins) Oldest() (core.Xid, bool) {
 	}
 	return p.counts.first(), true
 }
-
-// Below returns a new slice of the pinned Xids below x. It only reads.
-func (p *Pins) Below(x core.Xid) core.XidSet {
-	var set core.XidSet
-	for y := range p.counts.all() {
-		if y >= x {
-			break
-		}
-		set = append(set, y)
-	}
-	return set
-}

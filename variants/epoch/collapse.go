@@ -118,8 +118,9 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 	c.budget -= rewrite * len(s.words)
 	var buffer [chunkWords]word
 	words := buffer[:min(chunkWords, len(s.words))]
+	var f *frame
 	if o.min = never; framed {
-		o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+		f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
 	}
 	for start := 0; start < len(s.words); start += len(words) {
 		for i := range words {
@@ -138,11 +139,12 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 			covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 		}
 		if framed {
-			o.frame.add(words)
+			f.add(words)
 		}
 	}
 	if framed {
-		c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
+		c.scratch, f.bits = f.bits, slices.Clone(f.bits)
+		o.frame = refTo(f)
 	}
 	return o, covered
 }
@@ -304,7 +306,7 @@ func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
 			return yes, nil
 		}
 	}
-	if at >= d.collapsed {
+	if at >= m.dir.Load().collapsed { // loaded again: it covers a frame that was cleared meanwhile
 		return true, nil
 	}
 	m.count(refusals)

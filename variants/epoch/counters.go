@@ -89,7 +89,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "too-old", Value: m.tally.Sum(refusals), Meaning: "a snapshot without a guard was told that it is too old"},
 		{Name: "segments-held", Gauge: true, Value: held, Meaning: "segments of which the words are kept: 8 bytes an xid"},
 		{Name: "frames-held", Gauge: true, Value: frames, Meaning: "segments of which the words are kept for a guard in fewer bits: mostly one or two bytes an xid"},
-		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid, or less"},
+		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid"},
 		{Name: "spares", Gauge: true, Value: spares, Meaning: "arrays of collapsed segments that wait to be used again"},
 		{Name: "gaps", Gauge: true, Value: d.gapCount(), Meaning: "observed gaps that the directory lists: every look at an unfinished word searches them"},
 		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},

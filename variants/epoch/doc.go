@@ -35,9 +35,9 @@
 //	    one instant: bound and directory are read before and after the number.
 //	I6  Below a directory's settled mark everything is committed, at a number
 //	    that every snapshot with this directory has reached.
-//	I7  A guard's slot is held, with a number not above the guard's own, before
-//	    its snapshot is captured; a collector reads the clock before it reads
-//	    the slots. So no horizon passes a guard.
+//	I7  A guard's slot is claimed before its snapshot is captured; a vacuum reads
+//	    the clock before the slots. It pushes a claim, and a Retain that was
+//	    pushed captures again. So no horizon passes a guard. See slot.
 //	I8  The published horizon never falls. A retained snapshot is checked
 //	    against it by a compare-and-swap, so that a collector that did not see
 //	    the slot has to start over.
@@ -45,11 +45,11 @@
 //	    and has its number before a snapshot whose bound lies above it returns.
 //	    That it has jumped is told by a bit of next, not by the bound: begins
 //	    may have walked past the gap instead.
-//	I10 Aborts are forgotten at one number: the words are condemned first, then
-//	    the number is drawn, and readers of a condemned word push on the prune
-//	    as they would on a transaction in progress. A prune whose set may have
-//	    grown by then, or at whose number a guard may have lived, tries again,
-//	    with a sweep if its set can still grow.
+//	I10 Aborts are forgotten at one CSN. The prune's rules enter the directory
+//	    first, then it obtains the CSN, and readers of a covered abort push the
+//	    prune as they would a transaction in progress. A prune at whose CSN a
+//	    guard may have lived tries again. A rule stays until a sweep has
+//	    rewritten what it covers.
 //	I11 Of a block the first xid belongs to whoever allocates it, and is active
 //	    from then on. Every other xid is reserved until one compare-and-swap of
 //	    its word makes it begun, committed or sealed. See block.go.
@@ -60,24 +60,28 @@
 //	    replaced, and before the array is filled. See segment.
 //	I14 What has collapsed, and is in no frame, was decided at numbers that
 //	    every guard has reached, and every snapshot with a directory in which
-//	    it has. Whoever retains an older snapshot is refused.
-//	I15 Every guard below the CSN at which the guard index was built has an
-//	    entry in it, with a key that is not above the guard's CSN.
+//	    it has. RetainSnapshot refuses an older snapshot, and otherwise replaces
+//	    the directory, so that a compaction that missed it looks again.
+//	I15 Every guard of Retain below the CSN of a listing has an entry in it, and
+//	    every guard of RetainSnapshot has one in the heap. See guardIndex.
 //	I16 Everything below the low mark was seen committed before the mark was
 //	    stored, and a snapshot loads the mark before the clock.
 //	I17 With the hardware clock, a CSN may be older than the load that I1 names.
 //	    It is still above the bound that it replaces, and not below a CSN that
 //	    the same call has obtained. See overtake and sealRun.
+//	I18 A compaction is installed only if no other was since it loaded its
+//	    directory. Before that it changes no answer and excludes no thread.
 //
 // # What waits for what
 //
 // Begin, Commit, Rollback, CommitGroup, AllocateCommitted, Snapshot, Includes,
 // Status, OldestActive, OldestRequired, Retain and CheckpointExcluded never wait.
 // A retry is always paid for by somebody else's progress: of Commit and Rollback
-// by a reader's push, of Snapshot by a Begin or a new directory. Whoever cannot
+// by a reader's push, of Snapshot by a Begin or a new directory, of Retain also by a
+// vacuum's push. Whoever cannot
 // go on without the end of a group brings it about. The rare
 // operations (Pin, Unpin, PinCount, PruneAborted, ObserveCommitted,
-// RetainSnapshot, CheckpointProjection, and a Release while a prune waits
-// for guards) take turns under one mutex. They also wait for the guard index,
-// whose lock the other operations only try.
+// RetainSnapshot, CheckpointProjection, and a Release that a prune waits for) take
+// turns under one mutex. Compaction and horizons never need it, so a thread that
+// stalls anywhere stops neither: docs/epoch.md has the memory bound.
 package epoch

@@ -107,7 +107,7 @@ type Options struct {
 	// Segment is the number of words that the log grows by: a power of two,
 	// or rounded up to one. A large segment is made seldom, and kept as a
 	// whole while any of its xids is needed. Default 4096 (32 KiB);
-	// with the Hardware clock and no Block, 8192 or a block per processor.
+	// with the Hardware clock and no Block, 16384 or a block per processor.
 	Segment int
 
 	// Block is the number of xids that are reserved at a time, a power of

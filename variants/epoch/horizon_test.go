@@ -106,7 +106,8 @@ func TestGapsBehindAGuard(t *testing.T) {
 		d, words := m.dir.Load(), 0
 		for i, s := d.next(0, true); s != nil; i, s = d.next(i+1, true) {
 			if words += len(s.words); s.collapsed() {
-				words += len(s.outcome.frame.bits) + 2*len(s.outcome.frame.chunks)
+				f := s.outcome.frame.load()
+				words += len(f.bits) + 2*len(f.chunks)
 			}
 		}
 		if words > 2*1024+40*2 {

@@ -9,9 +9,9 @@ const defaultBlock, defaultSegment = 64, 4096
 const (
 	blockPerProcessor = 8
 	minBlock          = 256
-	maxBlock          = 512  // larger ones gain little, as one thread allocates each segment
-	minSegment        = 8192 // each preempted goroutine keeps about three alive
-	maxScaled         = 256  // processors, for segments of at most 1 MiB
+	maxBlock          = 512 // larger ones gain little, as one thread allocates each segment
+	minSegment        = 16384
+	maxScaled         = 256 // processors, for segments of at most 1 MiB
 )
 
 // ticksPerWord of the hardware clock are more than it takes to allocate a segment.

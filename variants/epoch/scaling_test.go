@@ -7,7 +7,7 @@ func TestSizesGrowWithProcessors(t *testing.T) {
 		processors  int
 		given, want Options
 	}{
-		{2, Options{}, Options{Block: 256, Segment: 8192}},
+		{2, Options{}, Options{Block: 256, Segment: 16384}},
 		{48, Options{}, Options{Block: 512, Segment: 32768}},
 		{4096, Options{}, Options{Block: 512, Segment: 1 << 17}},
 		{64, Options{Block: 1}, Options{Block: 1}},

@@ -111,17 +111,17 @@ func (s *segment) unfinal() bool { return s.words != nil || s.outcome.frame != n
 // Without a frame, lastAbort stands for the CSN of each: the rules of that time covered none,
 // and so cover none at a larger CSN, and later rules reach beyond lastAbort.
 type outcome struct {
-	aborted   bitmap // until a sweep removes them; nil if there are none
-	frame     *frame // the words; nil as soon as no guard can tell the numbers apart
-	min, max  uint64 // numbers from which its xids count as committed; max, also of rollbacks
-	lastAbort uint64 // the largest CSN of an abort
+	aborted   bitmap    // until a sweep removes them; nil if there are none
+	frame     *frameRef // the words; nil as soon as no guard can tell the numbers apart
+	min, max  uint64    // numbers from which its xids count as committed; max, also of rollbacks
+	lastAbort uint64    // the largest CSN of an abort
 }
 
 // word returns what the log would say about the xid with this place in the segment. A commit whose
 // CSN is dropped has CSN 0: every snapshot that asks has reached it.
 func (o *outcome) word(place uint64) word {
-	if o.frame != nil {
-		if w := o.frame.word(place); w.tag() != aborted || o.aborted.has(place) {
+	if f := o.frame.load(); f != nil {
+		if w := f.word(place); w.tag() != aborted || o.aborted.has(place) {
 			return w
 		}
 	} else if o.aborted.has(place) {
@@ -133,9 +133,28 @@ func (o *outcome) word(place uint64) word {
 // includes reports whether a snapshot at number at, which may be older than the outcome, includes
 // the xid with this place, which is not in o.aborted; false, false if it is too old to say.
 func (o *outcome) includes(place, at uint64) (yes, known bool) {
-	if o.frame != nil {
-		w := o.frame.word(place)
+	if f := o.frame.load(); f != nil {
+		w := f.word(place)
 		return w.number() <= at, w.tag() != aborted // else a sweep has removed it, at a CSN that is lost
 	}
 	return at >= o.max, at >= o.max || at < o.min
+}
+
+// A frameRef leads to the frame of one outcome. The compaction that replaces the outcome by the same
+// without a frame clears it, or every older snapshot would keep the frames of its directory alive.
+// A thread with such a directory then reads what it would in the current one.
+type frameRef struct{ atomic.Pointer[frame] }
+
+func refTo(f *frame) *frameRef {
+	r := new(frameRef)
+	r.Store(f)
+	return r
+}
+
+// load returns the frame, or nil if r is nil or cleared.
+func (r *frameRef) load() *frame {
+	if r == nil {
+		return nil
+	}
+	return r.Load()
 }

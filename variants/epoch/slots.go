@@ -64,7 +64,7 @@ func (g *guards) made() uint64 { return uint64(len(g.slots())) }
 // grown reports whether a table is larger than the first one.
 func (g *guards) grown(table []*slot) bool { return len(table) > len(g.places) }
 
-// acquire returns a slot that is setting in. Lock-free: a search fails only if other
+// acquire returns a claimed slot. Lock-free: a search fails only if other
 // threads took the slots.
 func (g *guards) acquire() *slot {
 	place := g.place()

@@ -151,24 +151,26 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 		}
 	}
 	d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-		if s == nil || !s.collapsed() {
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.m.wordAt(s.cell(x, d.stride), at))
-			}
-			if !s.reused() {
-				return !tooOld
-			}
-			now := d.m.dir.Load()
-			set, s = set[:known], now.segment(from)
-			// Without a frame all had finished, by a CSN that a guarded snapshot has reached.
-			if tooOld = false; s == nil || s.passed() {
-				tooOld = now.collapsed > at
-				return !tooOld
-			}
+		if s != nil && s.collapsed() {
+			return true // all of it had finished when d was installed
 		}
+		known := len(set)
 		for x := from; x < end; x++ {
-			note(x, s.outcome.frame.word(d.place(x)))
+			note(x, d.m.wordAt(s.cell(x, d.stride), at))
+		}
+		if !s.reused() {
+			return !tooOld
+		}
+		set, tooOld = set[:known], false
+		var f *frame
+		if s = d.m.dir.Load().segment(from); s != nil {
+			f = s.outcome.frame.load()
+		}
+		if f == nil { // all had finished, by a CSN that a guarded snapshot has reached
+			tooOld = d.m.dir.Load().collapsed > at
+		}
+		for x := from; x < end && f != nil; x++ {
+			note(x, f.word(d.place(x)))
 		}
 		return !tooOld
 	})

@@ -108,10 +108,16 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 			bitmap{set}.addTo(o.aborted, uint64(x-first))
 		})
 	}
-	if o.frame != nil && o.max <= c.oldest && !covered {
-		o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+	switch {
+	case o.frame != nil && o.max <= c.oldest && !covered:
+		if !changed { // otherwise older directories have a rule that needs the CSNs
+			c.unused = append(c.unused, o.frame)
+		}
+		o.frame, c.lost = nil, max(c.lost, o.max)
+	case !changed:
+		return
+	case o.frame != nil:
+		o.frame = refTo(o.frame.load()) // the old outcome keeps it for those directories
 	}
-	if changed {
-		c.replace(first, o)
-	}
+	c.replace(first, o)
 }

@@ -68,3 +68,23 @@ func TestPrunePassesIdleBlock(t *testing.T) {
 		t.Errorf("the next prune starts at xid %d, want %d", first, x)
 	}
 }
+
+// TestSnapshotKeepsNoFrames: a snapshot answers without the frames that were dropped after it.
+func TestSnapshotKeepsNoFrames(t *testing.T) {
+	m := small()
+	g, x := m.Retain(core.None), m.Begin()
+	rollback(t, m, x)
+	commit(t, m, 100)
+	s, d := m.Snapshot(core.None), m.dir.Load()
+	if d.segment(x).outcome.frame.load() == nil {
+		t.Fatal("a guard keeps no frame")
+	}
+	g.Release()
+	commit(t, m, 16)
+	if d.segment(x).outcome.frame.load() != nil {
+		t.Error("an old directory keeps a frame that no guard needs")
+	}
+	if s.Includes(x) || !s.Includes(x+1) {
+		t.Error("the snapshot's answers have changed")
+	}
+}

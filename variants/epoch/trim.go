@@ -26,7 +26,8 @@ type compaction struct {
 	budget  int    // see effort
 	framing bool   // a guard needs a frame that was made earlier
 	changes []change
-	scratch []uint64 // for the bits of a frame
+	unused  []*frameRef // to be cleared once the changes are installed
+	scratch []uint64    // for the bits of a frame
 }
 
 // A compaction spends its effort three times: on the sweep, the older segments and the newest. It
@@ -82,6 +83,9 @@ func (m *Manager) trim() {
 		m.checkGuards(c.lost)
 	}
 	m.countTrim(d, c.changes)
+	for _, r := range c.unused {
+		r.Store(nil)
+	}
 	var old []*segment // whose arrays are given up
 	for _, change := range c.changes {
 		if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {

@@ -1280,8 +1280,9 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 		c.budget -= rewrite * len(s.words)
 		var buffer [chunkWords]word
 		words := buffer[:min(chunkWords, len(s.words))]
+		var f *frame
 		if o.min = never; framed {
-			o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+			f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
 		}
 		for start := 0; start < len(s.words); start += len(words) {
 			for i := range words {
@@ -1299,11 +1300,12 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 			}
 			if framed {
-				o.frame.add(words)
+				f.add(words)
 			}
 		}
 		if framed {
-			c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
+			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
+			o.frame = refTo(f)
 		}
 		return o, covered
 	case "epoch/frame-torn":
@@ -1311,8 +1313,9 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 		c.budget -= rewrite * len(s.words)
 		var buffer [chunkWords]word
 		words := buffer[:min(chunkWords, len(s.words))]
+		var f *frame
 		if o.min = never; framed {
-			o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+			f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
 		}
 		for start := 0; start < len(s.words); start += len(words) {
 			for i := range words {
@@ -1334,11 +1337,12 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 				for i := range words {
 					words[i] = word(s.words[d.offset(first+core.Xid(start+i))].Load())
 				}
-				o.frame.add(words)
+				f.add(words)
 			}
 		}
 		if framed {
-			c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
+			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
+			o.frame = refTo(f)
 		}
 		return o, covered
 	default:
@@ -1346,8 +1350,9 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 		c.budget -= rewrite * len(s.words)
 		var buffer [chunkWords]word
 		words := buffer[:min(chunkWords, len(s.words))]
+		var f *frame
 		if o.min = never; framed {
-			o.frame = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
+			f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
 		}
 		for start := 0; start < len(s.words); start += len(words) {
 			for i := range words {
@@ -1366,11 +1371,12 @@ func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outco
 				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
 			}
 			if framed {
-				o.frame.add(words)
+				f.add(words)
 			}
 		}
 		if framed {
-			c.scratch, o.frame.bits = o.frame.bits, slices.Clone(o.frame.bits)
+			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
+			o.frame = refTo(f)
 		}
 		return o, covered
 	}
@@ -1595,21 +1601,40 @@ func (w word) counts() bool {
 }
 
 func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
-	d := m.dir.Load()
-	if s := d.segment(x); s != nil {
-		place := s.place(x, d.shift)
-		if s.outcome.aborted.has(place) {
-			return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
+	switch fault.On {
+	case "epoch/frame-cleared-unnoticed":
+		d := m.dir.Load()
+		if s := d.segment(x); s != nil {
+			place := s.place(x, d.shift)
+			if s.outcome.aborted.has(place) {
+				return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
+			}
+			if yes, known := s.outcome.includes(place, at); known {
+				return yes, nil
+			}
 		}
-		if yes, known := s.outcome.includes(place, at); known {
-			return yes, nil
+		if at >= d.collapsed {
+			return true, nil
 		}
+		m.count(refusals)
+		return false, core.ErrTooOld
+	default:
+		d := m.dir.Load()
+		if s := d.segment(x); s != nil {
+			place := s.place(x, d.shift)
+			if s.outcome.aborted.has(place) {
+				return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
+			}
+			if yes, known := s.outcome.includes(place, at); known {
+				return yes, nil
+			}
+		}
+		if at >= m.dir.Load().collapsed {
+			return true, nil
+		}
+		m.count(refusals)
+		return false, core.ErrTooOld
 	}
-	if at >= d.collapsed {
-		return true, nil
-	}
-	m.count(refusals)
-	return false, core.ErrTooOld
 }
 
 const (
@@ -1684,7 +1709,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "too-old", Value: m.tally.Sum(refusals), Meaning: "a snapshot without a guard was told that it is too old"},
 		{Name: "segments-held", Gauge: true, Value: held, Meaning: "segments of which the words are kept: 8 bytes an xid"},
 		{Name: "frames-held", Gauge: true, Value: frames, Meaning: "segments of which the words are kept for a guard in fewer bits: mostly one or two bytes an xid"},
-		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid, or less"},
+		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid"},
 		{Name: "spares", Gauge: true, Value: spares, Meaning: "arrays of collapsed segments that wait to be used again"},
 		{Name: "gaps", Gauge: true, Value: d.gapCount(), Meaning: "observed gaps that the directory lists: every look at an unfinished word searches them"},
 		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
@@ -7768,7 +7793,7 @@ const (
 	blockPerProcessor = 8
 	minBlock          = 256
 	maxBlock          = 512
-	minSegment        = 8192
+	minSegment        = 16384
 	maxScaled         = 256
 )
 
@@ -7865,7 +7890,7 @@ func (s *segment) unfinal() bool {
 
 type outcome struct {
 	aborted   bitmap
-	frame     *frame
+	frame     *frameRef
 	min, max  uint64
 	lastAbort uint64
 }
@@ -7873,8 +7898,8 @@ type outcome struct {
 func (o *outcome) word(place uint64) word {
 	switch fault.On {
 	case "epoch/frame-covers-later":
-		if o.frame != nil {
-			if w := o.frame.word(place); w.tag() != aborted || o.aborted.has(place) {
+		if f := o.frame.load(); f != nil {
+			if w := f.word(place); w.tag() != aborted || o.aborted.has(place) {
 				if w.tag() == aborted {
 					w = aborted
 				}
@@ -7885,8 +7910,8 @@ func (o *outcome) word(place uint64) word {
 		}
 		return newWord(committed, 0)
 	default:
-		if o.frame != nil {
-			if w := o.frame.word(place); w.tag() != aborted || o.aborted.has(place) {
+		if f := o.frame.load(); f != nil {
+			if w := f.word(place); w.tag() != aborted || o.aborted.has(place) {
 				return w
 			}
 		} else if o.aborted.has(place) {
@@ -7899,24 +7924,39 @@ func (o *outcome) word(place uint64) word {
 func (o *outcome) includes(place, at uint64) (yes, known bool) {
 	switch fault.On {
 	case "epoch/frame-outlived":
-		if false {
-			w := o.frame.word(place)
+		if f := o.frame.load(); false {
+			w := f.word(place)
 			return w.number() <= at, w.tag() != aborted
 		}
 		return at >= o.max, at >= o.max || at < o.min
 	case "epoch/outlived-guesses":
-		if o.frame != nil {
-			w := o.frame.word(place)
+		if f := o.frame.load(); f != nil {
+			w := f.word(place)
 			return w.number() <= at, w.tag() != aborted
 		}
 		return at >= o.min, true
 	default:
-		if o.frame != nil {
-			w := o.frame.word(place)
+		if f := o.frame.load(); f != nil {
+			w := f.word(place)
 			return w.number() <= at, w.tag() != aborted
 		}
 		return at >= o.max, at >= o.max || at < o.min
 	}
+}
+
+type frameRef struct{ atomic.Pointer[frame] }
+
+func refTo(f *frame) *frameRef {
+	r := new(frameRef)
+	r.Store(f)
+	return r
+}
+
+func (r *frameRef) load() *frame {
+	if r == nil {
+		return nil
+	}
+	return r.Load()
 }
 
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -9087,23 +9127,26 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 			}
 		}
 		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s == nil || !s.collapsed() {
-				known := len(set)
-				for x := from; x < end; x++ {
-					note(x, d.m.wordAt(s.cell(x, d.stride), at))
-				}
-				if !s.reused() {
-					return !tooOld
-				}
-				now := d.m.dir.Load()
-				set, s = set[:known], now.segment(from)
-				if tooOld = false; s == nil || s.passed() {
-					tooOld = now.collapsed > at
-					return !tooOld
-				}
+			if s != nil && s.collapsed() {
+				return true
 			}
+			known := len(set)
 			for x := from; x < end; x++ {
-				note(x, s.outcome.frame.word(d.place(x)))
+				note(x, d.m.wordAt(s.cell(x, d.stride), at))
+			}
+			if !s.reused() {
+				return !tooOld
+			}
+			set, tooOld = set[:known], false
+			var f *frame
+			if s = d.m.dir.Load().segment(from); s != nil {
+				f = s.outcome.frame.load()
+			}
+			if f == nil {
+				tooOld = d.m.dir.Load().collapsed > at
+			}
+			for x := from; x < end && f != nil; x++ {
+				note(x, f.word(d.place(x)))
 			}
 			return !tooOld
 		})
@@ -9122,23 +9165,25 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 			}
 		}
 		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s == nil || !s.collapsed() {
-				known := len(set)
-				for x := from; x < end; x++ {
-					note(x, d.m.wordAt(s.cell(x, d.stride), at))
-				}
-				if !s.reused() {
-					return !tooOld
-				}
-				now := d.m.dir.Load()
-				set, s = set[:known], now.segment(from)
-				if tooOld = false; true {
-					tooOld = now.collapsed > at
-					return !tooOld
-				}
+			if s != nil && s.collapsed() {
+				return true
 			}
+			known := len(set)
 			for x := from; x < end; x++ {
-				note(x, s.outcome.frame.word(d.place(x)))
+				note(x, d.m.wordAt(s.cell(x, d.stride), at))
+			}
+			if !s.reused() {
+				return !tooOld
+			}
+			set, tooOld = set[:known], false
+			var f *frame
+			if s = d.m.dir.Load().segment(from); s != nil {
+			}
+			if f == nil {
+				tooOld = d.m.dir.Load().collapsed > at
+			}
+			for x := from; x < end && f != nil; x++ {
+				note(x, f.word(d.place(x)))
 			}
 			return !tooOld
 		})
@@ -9157,23 +9202,26 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 			}
 		}
 		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s == nil || !s.collapsed() {
-				known := len(set)
-				for x := from; x < end; x++ {
-					note(x, d.m.wordAt(s.cell(x, d.stride), at))
-				}
-				if true {
-					return !tooOld
-				}
-				now := d.m.dir.Load()
-				set, s = set[:known], now.segment(from)
-				if tooOld = false; s == nil || s.passed() {
-					tooOld = now.collapsed > at
-					return !tooOld
-				}
+			if s != nil && s.collapsed() {
+				return true
 			}
+			known := len(set)
 			for x := from; x < end; x++ {
-				note(x, s.outcome.frame.word(d.place(x)))
+				note(x, d.m.wordAt(s.cell(x, d.stride), at))
+			}
+			if true {
+				return !tooOld
+			}
+			set, tooOld = set[:known], false
+			var f *frame
+			if s = d.m.dir.Load().segment(from); s != nil {
+				f = s.outcome.frame.load()
+			}
+			if f == nil {
+				tooOld = d.m.dir.Load().collapsed > at
+			}
+			for x := from; x < end && f != nil; x++ {
+				note(x, f.word(d.place(x)))
 			}
 			return !tooOld
 		})
@@ -9192,23 +9240,26 @@ func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, erro
 			}
 		}
 		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s == nil || !s.collapsed() {
-				known := len(set)
-				for x := from; x < end; x++ {
-					note(x, d.m.wordAt(s.cell(x, d.stride), at))
-				}
-				if !s.reused() {
-					return !tooOld
-				}
-				now := d.m.dir.Load()
-				set, s = set[:known], now.segment(from)
-				if tooOld = false; s == nil || s.passed() {
-					tooOld = now.collapsed > at
-					return !tooOld
-				}
+			if s != nil && s.collapsed() {
+				return true
 			}
+			known := len(set)
 			for x := from; x < end; x++ {
-				note(x, s.outcome.frame.word(d.place(x)))
+				note(x, d.m.wordAt(s.cell(x, d.stride), at))
+			}
+			if !s.reused() {
+				return !tooOld
+			}
+			set, tooOld = set[:known], false
+			var f *frame
+			if s = d.m.dir.Load().segment(from); s != nil {
+				f = s.outcome.frame.load()
+			}
+			if f == nil {
+				tooOld = d.m.dir.Load().collapsed > at
+			}
+			for x := from; x < end && f != nil; x++ {
+				note(x, f.word(d.place(x)))
 			}
 			return !tooOld
 		})
@@ -9457,12 +9508,18 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 				bitmap{set}.addTo(o.aborted, uint64(x-first))
 			})
 		}
-		if o.frame != nil && o.max <= c.oldest && (!covered || true) {
-			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		switch {
+		case o.frame != nil && o.max <= c.oldest && (!covered || true):
+			if !changed {
+				c.unused = append(c.unused, o.frame)
+			}
+			o.frame, c.lost = nil, max(c.lost, o.max)
+		case !changed:
+			return
+		case o.frame != nil:
+			o.frame = refTo(o.frame.load())
 		}
-		if changed {
-			c.replace(first, o)
-		}
+		c.replace(first, o)
 	case "epoch/frame-dropped-early":
 		d, o := c.d, *s.outcome
 		c.budget -= look
@@ -9480,12 +9537,18 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 				bitmap{set}.addTo(o.aborted, uint64(x-first))
 			})
 		}
-		if o.frame != nil && !covered {
-			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		switch {
+		case o.frame != nil && !covered:
+			if !changed {
+				c.unused = append(c.unused, o.frame)
+			}
+			o.frame, c.lost = nil, max(c.lost, o.max)
+		case !changed:
+			return
+		case o.frame != nil:
+			o.frame = refTo(o.frame.load())
 		}
-		if changed {
-			c.replace(first, o)
-		}
+		c.replace(first, o)
 	case "epoch/frame-spares-rest":
 		d, o := c.d, *s.outcome
 		c.budget -= look
@@ -9503,12 +9566,75 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 				bitmap{set}.addTo(o.aborted, uint64(x-first))
 			})
 		}
-		if o.frame != nil && o.max <= c.oldest && !covered {
-			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		switch {
+		case o.frame != nil && o.max <= c.oldest && !covered:
+			if !changed {
+				c.unused = append(c.unused, o.frame)
+			}
+			o.frame, c.lost = nil, max(c.lost, o.max)
+		case !changed:
+			return
+		case o.frame != nil:
+			o.frame = refTo(o.frame.load())
 		}
-		if changed {
-			c.replace(first, o)
+		c.replace(first, o)
+	case "epoch/frame-cleared-swept":
+		d, o := c.d, *s.outcome
+		c.budget -= look
+		covered, changed := false, false
+		if o.aborted != nil && d.prunes.reaches(first) {
+			o.aborted = nil
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if c.applies(csn) {
+					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+					return
+				}
+				if covered = covered || csn != never; o.aborted == nil {
+					o.aborted = newBitmap(1 << d.shift)
+				}
+				bitmap{set}.addTo(o.aborted, uint64(x-first))
+			})
 		}
+		switch {
+		case o.frame != nil && o.max <= c.oldest && !covered:
+			if true {
+				c.unused = append(c.unused, o.frame)
+			}
+			o.frame, c.lost = nil, max(c.lost, o.max)
+		case !changed:
+			return
+		case o.frame != nil:
+			o.frame = refTo(o.frame.load())
+		}
+		c.replace(first, o)
+	case "epoch/frame-cleared-shared":
+		d, o := c.d, *s.outcome
+		c.budget -= look
+		covered, changed := false, false
+		if o.aborted != nil && d.prunes.reaches(first) {
+			o.aborted = nil
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if c.applies(csn) {
+					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
+					return
+				}
+				if covered = covered || csn != never; o.aborted == nil {
+					o.aborted = newBitmap(1 << d.shift)
+				}
+				bitmap{set}.addTo(o.aborted, uint64(x-first))
+			})
+		}
+		switch {
+		case o.frame != nil && o.max <= c.oldest && !covered:
+			if !changed {
+				c.unused = append(c.unused, o.frame)
+			}
+			o.frame, c.lost = nil, max(c.lost, o.max)
+		case !changed:
+			return
+		case o.frame != nil:
+		}
+		c.replace(first, o)
 	default:
 		d, o := c.d, *s.outcome
 		c.budget -= look
@@ -9526,12 +9652,18 @@ func (c *compaction) reduce(s *segment, first core.Xid) {
 				bitmap{set}.addTo(o.aborted, uint64(x-first))
 			})
 		}
-		if o.frame != nil && o.max <= c.oldest && !covered {
-			o.frame, c.lost, changed = nil, max(c.lost, o.max), true
+		switch {
+		case o.frame != nil && o.max <= c.oldest && !covered:
+			if !changed {
+				c.unused = append(c.unused, o.frame)
+			}
+			o.frame, c.lost = nil, max(c.lost, o.max)
+		case !changed:
+			return
+		case o.frame != nil:
+			o.frame = refTo(o.frame.load())
 		}
-		if changed {
-			c.replace(first, o)
-		}
+		c.replace(first, o)
 	}
 }
 
@@ -9684,6 +9816,7 @@ type compaction struct {
 	budget  int
 	framing bool
 	changes []change
+	unused  []*frameRef
 	scratch []uint64
 }
 
@@ -9751,6 +9884,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9784,6 +9920,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9816,6 +9955,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9849,6 +9991,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9885,6 +10030,48 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
+		var old []*segment
+		for _, change := range c.changes {
+			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
+				old = append(old, s)
+				m.cached(s.first).CompareAndSwap(s, nil)
+			}
+		}
+		m.retire(old)
+	case "epoch/frame-cleared-early":
+		c := compaction{oldest: m.guards.oldest(m.clock.now())}
+		c.d = m.dir.Load()
+		d, next := c.d, *c.d
+		var completed int
+		next.prunes.sweep, completed = c.sweep()
+		next.round = c.collapse()
+		slices.SortFunc(c.changes, change.compare)
+		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
+		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
+		next.trims++
+		next.collapsed = max(d.collapsed, c.lost)
+		next.replace(c.changes)
+		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
+		next.closeGaps(c.oldest)
+		if invariants.Enabled && next.settled < d.settled {
+			panic("epoch: the settled mark falls")
+		}
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
+		if !c.install(&next, completed) {
+			return
+		}
+		if invariants.Enabled {
+			m.checkGuards(c.lost)
+		}
+		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9922,6 +10109,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9958,6 +10148,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -9991,6 +10184,9 @@ func (m *Manager) trim() {
 			m.checkGuards(c.lost)
 		}
 		m.countTrim(d, c.changes)
+		for _, r := range c.unused {
+			r.Store(nil)
+		}
 		var old []*segment
 		for _, change := range c.changes {
 			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
@@ -10195,4 +10391,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x4548d5472d2c6260
+const Edits = 0xbfafb5961acda9cf
