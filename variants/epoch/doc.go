@@ -81,7 +81,8 @@
 // vacuum's push. Whoever cannot
 // go on without the end of a group brings it about. The rare
 // operations (Pin, Unpin, PinCount, PruneAborted, ObserveCommitted,
-// RetainSnapshot, CheckpointProjection, and a Release that a prune waits for) take
+// RetainSnapshot, CheckpointProjection, and the last Release that a prune waits
+// for) take
 // turns under one mutex. Compaction and horizons never need it, so a thread that
 // stalls anywhere stops neither: docs/epoch.md has the memory bound.
 package epoch

@@ -65,10 +65,11 @@ type Manager struct {
 	_       [80]byte
 
 	// Read by every Release.
-	waiting   atomic.Uint64 // a prune waits for the guards up to this CSN; or 0
-	throttled atomic.Bool   // a prune has had to retry for a guard, so every Release waits for it
-	guards    guards
-	groups    groupPlaces
+	waiting      atomic.Uint64 // a prune waits for the guards up to this CSN; or 0
+	waitingFirst atomic.Uint64 // all deferred prunes wait for those up to this one
+	throttled    atomic.Bool   // a prune has had to retry for a guard, so every Release waits for it
+	guards       guards
+	groups       groupPlaces
 
 	turn   sync.Mutex        // of the rare operations
 	upkeep sync.Cell[upkeep] // belongs to the holder of the turn

@@ -118,19 +118,19 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.turn.Lock() // no prune is under way
 	defer m.turn.Unlock()
 	s := m.guards.acquire()
-	token := s.uses.Load()
-	s.number.Store(announcement(at, token))
+	token := s.uses.Load() + 1 // until it is granted, the guard counts as ended for a prune
 	m.guards.retain(guardEntry{announcement(at, token), s})
 	if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 		s.number.Store(free)
 		m.count(refusals)
 		return core.Guard{}, core.ErrTooOld
 	}
+	s.uses.Store(token)
 	return core.NewGuard(snap, s, token), nil
 }
 
-// Release is a compare-and-swap and a store. If a deferred prune waits for the guard, it also
-// takes the turn and publishes that prune, which reads no word of the log.
+// Release is a compare-and-swap and a store. If the guard is the last that a deferred prune
+// waits for, it also takes the turn and publishes that prune, which reads no word of the log.
 func (s *slot) Release(token uint64) bool {
 	m := s.m
 	won := s.uses.CompareAndSwap(token, token+1)
@@ -138,7 +138,7 @@ func (s *slot) Release(token uint64) bool {
 	// slots: one of the two sees the other. A Release that has lost shows the guard's end
 	// too, and cannot read its CSN any more.
 	waiting := m.waiting.Load()
-	if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+	if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
 		m.awaitPrunes()
 	}
 	if won {

@@ -141,8 +141,10 @@ func TestRetainedGuardsAreForgotten(t *testing.T) {
 		return g
 	}
 	retain()
-	for range 1000 {
-		commit(t, m, 1)
+	for i := range 1000 {
+		if i < 500 { // the others repeat one announcement
+			commit(t, m, 1)
+		}
 		retain().Release()
 	}
 	if n, most := m.guards.index.retained.Load().len(), 2*len(m.guards.slots())+1; n > most {

@@ -97,12 +97,15 @@ func (g *guards) rebuild(scope guardScope) uint64 {
 	return oldest
 }
 
-// retain adds a guard of RetainSnapshot. Caller has the turn.
+// retain announces a guard of RetainSnapshot in its claimed slot, and adds it to the heap. Caller
+// has the turn.
 func (g *guards) retain(e guardEntry) {
+	// Before the announcement, which may equal that of the slot's last guard.
 	h := g.index.retained.Load().from(forHorizon)
 	if h.len() > 2*len(g.slots()) { // most of the entries have ended, below an old one
-		h = h.filtered()
+		h = h.filtered(map[*slot]bool{})
 	}
+	e.slot.number.Store(e.word)
 	g.index.retained.Store(h.merge(&guardHeap{guardEntry: e, size: 1}))
 }
 
@@ -162,14 +165,15 @@ func (h *guardHeap) from(scope guardScope) *guardHeap {
 	return h
 }
 
-// filtered returns h without the guards that are gone.
-func (h *guardHeap) filtered() *guardHeap {
+// filtered returns h without the guards that are gone, and with one entry for each slot not in seen.
+func (h *guardHeap) filtered(seen map[*slot]bool) *guardHeap {
 	if h == nil {
 		return nil
 	}
-	rest := h.left.filtered().merge(h.right.filtered())
-	if h.gone() {
+	rest := h.left.filtered(seen).merge(h.right.filtered(seen))
+	if h.gone() || seen[h.slot] {
 		return rest
 	}
+	seen[h.slot] = true
 	return rest.merge(&guardHeap{guardEntry: h.guardEntry, size: 1})
 }

@@ -117,10 +117,18 @@ func (m *Manager) publishWaiting() {
 	at := uint64(0)
 	if ds := m.upkeep.Read().deferred; len(ds) > 0 {
 		at = ds[len(ds)-1].at
+		raiseTo(&m.waitingFirst, ds[0].at)
 	}
 	if m.waiting.Load() != at {
 		m.waiting.Store(at)
 	}
+}
+
+// stillDeferred reports whether a guard lives for which all deferred prunes wait. A Release that finds
+// one after its own end need not take the turn: that guard's Release comes later.
+func (m *Manager) stillDeferred() bool {
+	first := m.waitingFirst.Load()
+	return m.guards.first(0, forPrune) <= first
 }
 
 // awaitPrunes is the slow path of Release.

@@ -131,12 +131,7 @@ func (m *Manager) touchDirectory(at uint64) (kept bool) {
 }
 
 // checkGuards makes sure that no guard could tell the CSNs apart that a compaction has dropped.
-// It skips the check beside a RetainSnapshot, which may have announced a CSN that it will refuse.
 func (m *Manager) checkGuards(lost uint64) {
-	if !m.turn.TryLock() {
-		return
-	}
-	defer m.turn.Unlock()
 	for _, s := range m.guards.slots() {
 		if s.protects(s.number.Load(), forPrune) < lost {
 			panic("epoch: collapses what a guard can tell apart")

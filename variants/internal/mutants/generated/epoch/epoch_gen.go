@@ -2085,38 +2085,39 @@ func (m *Manager) update(change func(*directory)) {
 }
 
 type Manager struct {
-	dir       atomic.Pointer[directory]
-	shift     uint
-	stride    uint64
-	blockMask uint64
-	cursors   []cursor
-	newest    int
-	recycle   bool
-	placement placement
-	tally     *sync.Tally
-	_         [48]byte
-	cache     segmentCache
-	next      atomic.Uint64
-	_         [120]byte
-	low       lowMark
-	_         [104]byte
-	clock     clock
-	_         [96]byte
-	oldest    atomic.Uint64
-	horizon   atomic.Pointer[horizon]
-	spares    atomic.Pointer[spare]
-	keeping   atomic.Int64
-	minPin    atomic.Uint64
-	forgot    atomic.Uint64
-	_         [80]byte
-	waiting   atomic.Uint64
-	throttled atomic.Bool
-	guards    guards
-	groups    groupPlaces
-	turn      sync.Mutex
-	upkeep    sync.Cell[upkeep]
-	ssi       *ssi.Tracker
-	fallback  error
+	dir          atomic.Pointer[directory]
+	shift        uint
+	stride       uint64
+	blockMask    uint64
+	cursors      []cursor
+	newest       int
+	recycle      bool
+	placement    placement
+	tally        *sync.Tally
+	_            [48]byte
+	cache        segmentCache
+	next         atomic.Uint64
+	_            [120]byte
+	low          lowMark
+	_            [104]byte
+	clock        clock
+	_            [96]byte
+	oldest       atomic.Uint64
+	horizon      atomic.Pointer[horizon]
+	spares       atomic.Pointer[spare]
+	keeping      atomic.Int64
+	minPin       atomic.Uint64
+	forgot       atomic.Uint64
+	_            [80]byte
+	waiting      atomic.Uint64
+	waitingFirst atomic.Uint64
+	throttled    atomic.Bool
+	guards       guards
+	groups       groupPlaces
+	turn         sync.Mutex
+	upkeep       sync.Cell[upkeep]
+	ssi          *ssi.Tracker
+	fallback     error
 }
 
 type upkeep struct {
@@ -4557,15 +4558,15 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
-		token := s.uses.Load()
-		s.number.Store(announcement(at, token))
+		token := s.uses.Load() + 1
 		m.guards.retain(guardEntry{announcement(at, token), s})
 		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
+		s.uses.Store(token)
 		return core.NewGuard(snap, s, token), nil
-	case "epoch/index-misses-retained":
+	case "epoch/refused-guard-lives":
 		v, _, _, _, at := snap.Parts()
 		if d, ok := v.(*directory); !ok || d.m != m {
 			return core.Guard{}, core.ErrForeign
@@ -4574,12 +4575,13 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
 		token := s.uses.Load()
-		s.number.Store(announcement(at, token))
+		m.guards.retain(guardEntry{announcement(at, token), s})
 		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
+		s.uses.Store(token)
 		return core.NewGuard(snap, s, token), nil
 	default:
 		v, _, _, _, at := snap.Parts()
@@ -4589,14 +4591,14 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.turn.Lock()
 		defer m.turn.Unlock()
 		s := m.guards.acquire()
-		token := s.uses.Load()
-		s.number.Store(announcement(at, token))
+		token := s.uses.Load() + 1
 		m.guards.retain(guardEntry{announcement(at, token), s})
 		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
 			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
+		s.uses.Store(token)
 		return core.NewGuard(snap, s, token), nil
 	}
 }
@@ -4607,7 +4609,7 @@ func (s *slot) Release(token uint64) bool {
 		m := s.m
 		waiting := m.waiting.Load()
 		won := s.uses.CompareAndSwap(token, token+1)
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
 			m.awaitPrunes()
 		}
 		if won {
@@ -4655,7 +4657,7 @@ func (s *slot) Release(token uint64) bool {
 		m := s.m
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
 			m.awaitPrunes()
 		}
 		if won {
@@ -4687,7 +4689,7 @@ func (s *slot) Release(token uint64) bool {
 		m := s.m
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) {
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
 			m.awaitPrunes()
 		}
 		if won {
@@ -5021,6 +5023,30 @@ func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
 				break
 			}
 			if h.xid++; h.xid == limit {
+				return h
+			}
+		}
+		for {
+			from, to, passed := d.skip(h.xid, limit, n)
+			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
+			if h.xid < to || to == limit {
+				return h
+			}
+		}
+	case "epoch/horizon-falls-in-gap":
+		if h.xid >= limit {
+			return h
+		}
+		d := m.dir.Load()
+		for range 0 {
+			_, _, w := d.load(h.xid)
+			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
+				return h
+			}
+			if w.tag() != committed {
+				break
+			}
+			if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
 				return h
 			}
 		}
@@ -5602,11 +5628,21 @@ func (g *guards) rebuild(scope guardScope) uint64 {
 }
 
 func (g *guards) retain(e guardEntry) {
-	h := g.index.retained.Load().from(forHorizon)
-	if h.len() > 2*len(g.slots()) {
-		h = h.filtered()
+	switch fault.On {
+	case "epoch/index-misses-retained":
+		h := g.index.retained.Load().from(forHorizon)
+		if h.len() > 2*len(g.slots()) {
+			h = h.filtered(map[*slot]bool{})
+		}
+		e.slot.number.Store(e.word)
+	default:
+		h := g.index.retained.Load().from(forHorizon)
+		if h.len() > 2*len(g.slots()) {
+			h = h.filtered(map[*slot]bool{})
+		}
+		e.slot.number.Store(e.word)
+		g.index.retained.Store(h.merge(&guardHeap{guardEntry: e, size: 1}))
 	}
-	g.index.retained.Store(h.merge(&guardHeap{guardEntry: e, size: 1}))
 }
 
 func (g *guards) oldestRetained(scope guardScope) uint64 {
@@ -5660,14 +5696,15 @@ func (h *guardHeap) from(scope guardScope) *guardHeap {
 	return h
 }
 
-func (h *guardHeap) filtered() *guardHeap {
+func (h *guardHeap) filtered(seen map[*slot]bool) *guardHeap {
 	if h == nil {
 		return nil
 	}
-	rest := h.left.filtered().merge(h.right.filtered())
-	if h.gone() {
+	rest := h.left.filtered(seen).merge(h.right.filtered(seen))
+	if h.gone() || seen[h.slot] {
 		return rest
 	}
+	seen[h.slot] = true
 	return rest.merge(&guardHeap{guardEntry: h.guardEntry, size: 1})
 }
 
@@ -7124,9 +7161,24 @@ func (m *Manager) publishWaiting() {
 	at := uint64(0)
 	if ds := m.upkeep.Read().deferred; len(ds) > 0 {
 		at = ds[len(ds)-1].at
+		raiseTo(&m.waitingFirst, ds[0].at)
 	}
 	if m.waiting.Load() != at {
 		m.waiting.Store(at)
+	}
+}
+
+func (m *Manager) stillDeferred() bool {
+	switch fault.On {
+	case "epoch/release-skips-last":
+		first := m.waiting.Load()
+		return m.guards.first(0, forPrune) <= first
+	case "epoch/release-trusts-ended":
+		first := m.waitingFirst.Load()
+		return m.guards.first(0, forPrune) <= first || slices.IndexFunc(m.guards.slots(), func(s *slot) bool { return s.number.Load() == free }) < 0
+	default:
+		first := m.waitingFirst.Load()
+		return m.guards.first(0, forPrune) <= first
 	}
 }
 
@@ -10336,10 +10388,6 @@ func (m *Manager) touchDirectory(at uint64) (kept bool) {
 }
 
 func (m *Manager) checkGuards(lost uint64) {
-	if !m.turn.TryLock() {
-		return
-	}
-	defer m.turn.Unlock()
 	for _, s := range m.guards.slots() {
 		if s.protects(s.number.Load(), forPrune) < lost {
 			panic("epoch: collapses what a guard can tell apart")
@@ -10391,4 +10439,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xbfafb5961acda9cf
+const Edits = 0xda5744d186f5ef61
