@@ -66,15 +66,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		if !m.guards.quiet.Load() { // a guard may have lived at the fence, the prune's instant
 			m.throttled.Store(true)
 			if at, blocked := m.blocked(); blocked {
-				m.conclude(nil) // p stays undecided for ever
+				m.conclude(p) // p stays undecided for ever
 				return 0, at, false
 			}
 		} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 			break
 		}
 	}
-	forgotten, rules := m.tallyPrune(p)
-	m.conclude(rules)
+	forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+	m.conclude(p, r)
 	return forgotten, at, true
 }
 
@@ -165,7 +165,7 @@ func (m *Manager) pruneDeferred() {
 			break
 		}
 	}
-	m.conclude(p.decided())
+	m.conclude(p, rules...)
 	// Not before: a Release that sees that nothing waits for it returns, and what its guard
 	// kept must have been forgotten by then.
 	m.publishWaiting()
@@ -185,11 +185,13 @@ func (m *Manager) propose(rules []rule) *prune {
 	return p
 }
 
-// conclude replaces the pending prune by rules that have its CSN. Caller has the turn.
-func (m *Manager) conclude(rules []rule) {
+// conclude replaces the pending prune p by these rules, with its CSN. Caller has the turn.
+func (m *Manager) conclude(p *prune, rules ...rule) {
 	m.update(func(d *directory) {
 		d.prunes.pending = nil
-		d.prunes.add(rules)
+		for _, r := range rules {
+			d.prunes.add(p.decided(r))
+		}
 	})
 }
 
@@ -199,13 +201,11 @@ func (p *prune) decide(w, at uint64) bool {
 	return p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
 }
 
-// decided returns the rules of p, which has taken effect, with its CSN.
-func (p *prune) decided() []rule {
-	rules, csn := slices.Clone(p.rules), word(p.word.Load()).number()
-	for i := range rules {
-		rules[i].csn, rules[i].at = csn, min(rules[i].at, csn-1)
-	}
-	return rules
+// decided returns r, a rule of p, with the CSN at which p has taken effect.
+func (p *prune) decided(r rule) rule {
+	r.csn = word(p.word.Load()).number()
+	r.at = min(r.at, r.csn-1)
+	return r
 }
 
 // verdict returns the CSN of p; or never, and then it has made sure that p takes no effect at

@@ -36,11 +36,10 @@ func (p *prunedMark) unpin(x core.Xid) {
 // advance takes note of a prune that has left only pinned aborts below x.
 func (p *prunedMark) advance(x core.Xid) { p.below, p.from = max(p.below, x), max(p.from, x) }
 
-// tallyPrune counts the aborts that p, which is decided and still pending, has forgotten. It
-// also returns its rule, narrowed to these. Caller has the turn.
-func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
-	rules = p.decided()
-	r, mark := rules[0], &m.upkeep.Write().pruned
+// tallyPrune counts the aborts that r, the rule of the decided and still pending prune, has
+// forgotten. It also returns r, narrowed to these. Caller has the turn.
+func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
+	mark := &m.upkeep.Write().pruned
 	limit := min(r.below, m.PeekNext()) // after the CSN: it is above all that had aborted by then
 	from, below, open := limit, core.None, limit
 	count := func(first core.Xid, set, csn uint64) {
@@ -62,8 +61,8 @@ func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
 	if n > 0 {
 		raiseTo(&m.forgot, r.csn)
 	}
-	rules[0].from, rules[0].below = from, below
-	return n, rules
+	r.from, r.below = from, below
+	return n, r
 }
 
 // forgotSince reports whether a prune has forgotten an abort after the CSN at. A Release leaves

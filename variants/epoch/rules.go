@@ -38,11 +38,9 @@ type pruneList struct {
 // reaches reports whether a prune may cover x, or a larger xid.
 func (l *pruneList) reaches(x core.Xid) bool { return x < l.below || l.pending != nil }
 
-func (l *pruneList) add(rules []rule) {
-	for _, r := range rules {
-		if r.from < r.below {
-			l.rules, l.below = append(l.rules, r), max(l.below, r.below)
-		}
+func (l *pruneList) add(r rule) {
+	if r.from < r.below {
+		l.rules, l.below = append(l.rules, r), max(l.below, r.below)
 	}
 }
 

@@ -6917,15 +6917,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if false {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	case "epoch/prune-misses-ended-guard":
 		if at, blocked := m.blocked(); blocked {
@@ -6939,7 +6939,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 				if p.decide(w, at) {
@@ -6949,8 +6949,8 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	case "epoch/prune-covers-start":
 		if at, blocked := m.blocked(); blocked {
@@ -6964,15 +6964,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	case "epoch/prune-bound-closed":
 		if at, blocked := m.blocked(); blocked {
@@ -6986,15 +6986,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	case "epoch/collapsed-unpardoned":
 		if at, blocked := m.blocked(); blocked {
@@ -7009,15 +7009,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
 					p.decide(p.word.Load(), at)
-					m.conclude(p.decided())
+					m.conclude(p, p.rules...)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	case "epoch/prune-chases-rollbacks":
 		if at, blocked := m.blocked(); blocked {
@@ -7035,15 +7035,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	case "epoch/prune-walks-after-push":
 		if at, blocked := m.blocked(); blocked {
@@ -7058,15 +7058,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	default:
 		if at, blocked := m.blocked(); blocked {
@@ -7080,15 +7080,15 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			if !m.guards.quiet.Load() {
 				m.throttled.Store(true)
 				if at, blocked := m.blocked(); blocked {
-					m.conclude(nil)
+					m.conclude(p)
 					return 0, at, false
 				}
 			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
 				break
 			}
 		}
-		forgotten, rules := m.tallyPrune(p)
-		m.conclude(rules)
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
 		return forgotten, at, true
 	}
 }
@@ -7216,7 +7216,7 @@ func (m *Manager) pruneDeferred() {
 				break
 			}
 		}
-		m.conclude(p.decided())
+		m.conclude(p, rules...)
 		m.publishWaiting()
 	case "epoch/deferral-covers-later":
 		u := m.upkeep.Write()
@@ -7243,7 +7243,7 @@ func (m *Manager) pruneDeferred() {
 				break
 			}
 		}
-		m.conclude(p.decided())
+		m.conclude(p, rules...)
 		m.publishWaiting()
 	default:
 		u := m.upkeep.Write()
@@ -7270,7 +7270,7 @@ func (m *Manager) pruneDeferred() {
 				break
 			}
 		}
-		m.conclude(p.decided())
+		m.conclude(p, rules...)
 		m.publishWaiting()
 	}
 }
@@ -7311,10 +7311,12 @@ func (m *Manager) propose(rules []rule) *prune {
 	}
 }
 
-func (m *Manager) conclude(rules []rule) {
+func (m *Manager) conclude(p *prune, rules ...rule) {
 	m.update(func(d *directory) {
 		d.prunes.pending = nil
-		d.prunes.add(rules)
+		for _, r := range rules {
+			d.prunes.add(p.decided(r))
+		}
 	})
 }
 
@@ -7328,12 +7330,10 @@ func (p *prune) decide(w, at uint64) bool {
 	}
 }
 
-func (p *prune) decided() []rule {
-	rules, csn := slices.Clone(p.rules), word(p.word.Load()).number()
-	for i := range rules {
-		rules[i].csn, rules[i].at = csn, min(rules[i].at, csn-1)
-	}
-	return rules
+func (p *prune) decided(r rule) rule {
+	r.csn = word(p.word.Load()).number()
+	r.at = min(r.at, r.csn-1)
+	return r
 }
 
 func (m *Manager) verdict(p *prune, at uint64) uint64 {
@@ -7395,11 +7395,10 @@ func (p *prunedMark) advance(x core.Xid) {
 	p.below, p.from = max(p.below, x), max(p.from, x)
 }
 
-func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
+func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
 	switch fault.On {
 	case "epoch/pruned-passes-open":
-		rules = p.decided()
-		r, mark := rules[0], &m.upkeep.Write().pruned
+		mark := &m.upkeep.Write().pruned
 		limit := min(r.below, m.PeekNext())
 		from, below, open := limit, core.None, limit
 		count := func(first core.Xid, set, csn uint64) {
@@ -7421,11 +7420,10 @@ func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
 		if n > 0 {
 			raiseTo(&m.forgot, r.csn)
 		}
-		rules[0].from, rules[0].below = from, below
-		return n, rules
+		r.from, r.below = from, below
+		return n, r
 	default:
-		rules = p.decided()
-		r, mark := rules[0], &m.upkeep.Write().pruned
+		mark := &m.upkeep.Write().pruned
 		limit := min(r.below, m.PeekNext())
 		from, below, open := limit, core.None, limit
 		count := func(first core.Xid, set, csn uint64) {
@@ -7447,8 +7445,8 @@ func (m *Manager) tallyPrune(p *prune) (n int, rules []rule) {
 		if n > 0 {
 			raiseTo(&m.forgot, r.csn)
 		}
-		rules[0].from, rules[0].below = from, below
-		return n, rules
+		r.from, r.below = from, below
+		return n, r
 	}
 }
 
@@ -7725,19 +7723,15 @@ func (l *pruneList) reaches(x core.Xid) bool {
 	return x < l.below || l.pending != nil
 }
 
-func (l *pruneList) add(rules []rule) {
+func (l *pruneList) add(r rule) {
 	switch fault.On {
 	case "epoch/sentences-replaced":
-		for _, r := range rules {
-			if r.from < r.below {
-				l.rules, l.below = []rule{r}, r.below
-			}
+		if r.from < r.below {
+			l.rules, l.below = []rule{r}, r.below
 		}
 	default:
-		for _, r := range rules {
-			if r.from < r.below {
-				l.rules, l.below = append(l.rules, r), max(l.below, r.below)
-			}
+		if r.from < r.below {
+			l.rules, l.below = append(l.rules, r), max(l.below, r.below)
 		}
 	}
 }
@@ -10439,4 +10433,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xda5744d186f5ef61
+const Edits = 0x46b438fcce4a5df6
