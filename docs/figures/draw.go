@@ -161,7 +161,7 @@ func guard(c *canvas) {
 	rows := [][]string{
 		{"", "free", "reads the clock: 30"},
 		{"claims a slot", "claimed", ""},
-		{"takes a snapshot at CSN 31", "claimed, at least 30", "pushes the claim, uses CSN 30"},
+		{"takes a snapshot at CSN 31", "claimed, at least 30", "pushes 30 on the claim"},
 		{"its CAS fails: a new snapshot", "", ""},
 		{"announces 31", "31", ""},
 		{"", "", "next time: at most 31"},

@@ -63,9 +63,11 @@ func (s *slot) inspect(bound uint64) uint64 {
 }
 
 // ended reports whether the guard that announced n in s has ended for a prune. n was loaded
-// before. Once the next guard has ended too the parity is n's again, but the word is not:
-// that guard was captured after the prune's fence.
-func (s *slot) ended(n uint64) bool { return (n^s.uses.Load())&1 != 0 || s.number.Load() != n }
+// before. Later guards of the slot can repeat n, so the word and uses must be of one instant.
+func (s *slot) ended(n uint64) bool {
+	uses := s.uses.Load()
+	return (n^uses)&1 != 0 || s.number.Load() != n || s.uses.Load() != uses
+}
 
 // A guardScope says which guards a search counts.
 type guardScope bool

@@ -46,11 +46,14 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 		m.throttled.Store(false)
 	}
 	m.turn.Unlock()
-	if done {
+	// Releases add rules, and where nothing begins no other call would drop them.
+	if done || len(m.dir.Load().prunes.rules) > rulesPerTrim {
 		m.trim()
 	}
 	return forgotten
 }
+
+const rulesPerTrim = 16
 
 // pruneNow prunes, if no guard lives. Otherwise the prune has to wait for those announced at or
 // below at. Caller has the turn.
@@ -79,7 +82,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 }
 
 // blocked reports whether a guard lives. If so, one was captured at or below the fence at, and
-// its Release will take the turn. If not, no guard is captured for as long as guards.quiet
+// the last Release of these takes the turn. If not, no guard is captured for as long as guards.quiet
 // stays set: a Retain reads the flag after the scan has passed or pushed its slot.
 //
 // A retry means that a guard was captured after the fence. Once throttled is set, a Release

@@ -88,3 +88,19 @@ func TestSnapshotKeepsNoFrames(t *testing.T) {
 		t.Error("the snapshot's answers have changed")
 	}
 }
+
+// TestRulesGoWithoutTransactions: a vacuum beside readers alone leaves no growing list of rules.
+func TestRulesGoWithoutTransactions(t *testing.T) {
+	m := small()
+	x := m.Begin()
+	rollback(t, m, x)
+	_ = m.Pin(x) // so that every rule has something to look at
+	for range 1000 {
+		g := m.Retain(core.None)
+		m.PruneAborted(m.PeekNext())
+		g.Release()
+	}
+	if n := len(m.dir.Load().prunes.rules); n > rulesPerTrim+1 {
+		t.Errorf("%d rules after the guards have ended", n)
+	}
+}

@@ -4445,7 +4445,8 @@ func (s *slot) inspect(bound uint64) uint64 {
 }
 
 func (s *slot) ended(n uint64) bool {
-	return (n^s.uses.Load())&1 != 0 || s.number.Load() != n
+	uses := s.uses.Load()
+	return (n^uses)&1 != 0 || s.number.Load() != n || s.uses.Load() != uses
 }
 
 type guardScope bool
@@ -6897,11 +6898,13 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 		m.throttled.Store(false)
 	}
 	m.turn.Unlock()
-	if done {
+	if done || len(m.dir.Load().prunes.rules) > rulesPerTrim {
 		m.trim()
 	}
 	return forgotten
 }
+
+const rulesPerTrim = 16
 
 func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 	switch fault.On {
