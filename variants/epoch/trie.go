@@ -44,18 +44,19 @@ func (t *trie) place(index uint64, level uint) int {
 // holds reports whether the tree is high enough for the index.
 func (t *trie) holds(index uint64) bool { return index>>(t.height*t.bits) == 0 }
 
-// get returns what the index is mapped to, or nil.
+// get returns what the index is mapped to, or nil. It is inlined.
 func (t *trie) get(index uint64) *segment {
-	n := t.root
-	if n == nil || !t.holds(index) {
+	n, shift := t.root, t.height*t.bits
+	if index>>shift != 0 {
 		return nil
 	}
-	for shift := (t.height - 1) * t.bits; shift != 0; shift -= t.bits {
-		if n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]; n == nil {
-			return nil
+	for n != nil {
+		if shift -= t.bits; shift == 0 {
+			return n.segment(int(index))
 		}
+		n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]
 	}
-	return n.segment(int(index))
+	return nil
 }
 
 // next returns the first entry from index on, or nil; of those that are unfinal

@@ -9751,16 +9751,17 @@ func (t *trie) holds(index uint64) bool {
 }
 
 func (t *trie) get(index uint64) *segment {
-	n := t.root
-	if n == nil || !t.holds(index) {
+	n, shift := t.root, t.height*t.bits
+	if index>>shift != 0 {
 		return nil
 	}
-	for shift := (t.height - 1) * t.bits; shift != 0; shift -= t.bits {
-		if n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]; n == nil {
-			return nil
+	for n != nil {
+		if shift -= t.bits; shift == 0 {
+			return n.segment(int(index))
 		}
+		n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]
 	}
-	return n.segment(int(index))
+	return nil
 }
 
 func (t *trie) next(index uint64, live bool) (uint64, *segment) {
