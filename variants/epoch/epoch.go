@@ -451,7 +451,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 	if x == core.None {
 		return core.Committed
 	}
-	_, c, w := m.load(x)
+	_, _, w := m.load(x)
 	for {
 		switch w.tag() {
 		case committed, forgotten, sealed:
@@ -461,6 +461,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 				return status
 			}
 		default:
+			var c *atomic.Uint64
 			var allocated bool
 			if _, c, w, allocated = m.current(x); !allocated {
 				return core.Unallocated
@@ -477,7 +478,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 				return core.Active
 			}
 		}
-		_, c, w = m.load(x)
+		_, _, w = m.load(x)
 	}
 }
 

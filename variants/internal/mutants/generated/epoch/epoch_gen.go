@@ -3117,7 +3117,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 		if x == core.None {
 			return core.Committed
 		}
-		_, c, w := m.load(x)
+		_, _, w := m.load(x)
 		for {
 			switch w.tag() {
 			case committed, forgotten, sealed:
@@ -3127,6 +3127,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return status
 				}
 			default:
+				var c *atomic.Uint64
 				var allocated bool
 				if _, c, w, allocated = m.current(x); !allocated {
 					return core.Unallocated
@@ -3141,13 +3142,13 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			_, c, w = m.load(x)
+			_, _, w = m.load(x)
 		}
 	case "epoch/status-unpushed":
 		if x == core.None {
 			return core.Committed
 		}
-		_, c, w := m.load(x)
+		_, _, w := m.load(x)
 		for {
 			switch w.tag() {
 			case committed, forgotten, sealed:
@@ -3157,6 +3158,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return status
 				}
 			default:
+				var c *atomic.Uint64
 				var allocated bool
 				if _, c, w, allocated = m.current(x); !allocated {
 					return core.Unallocated
@@ -3171,13 +3173,13 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			_, c, w = m.load(x)
+			_, _, w = m.load(x)
 		}
 	default:
 		if x == core.None {
 			return core.Committed
 		}
-		_, c, w := m.load(x)
+		_, _, w := m.load(x)
 		for {
 			switch w.tag() {
 			case committed, forgotten, sealed:
@@ -3187,6 +3189,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return status
 				}
 			default:
+				var c *atomic.Uint64
 				var allocated bool
 				if _, c, w, allocated = m.current(x); !allocated {
 					return core.Unallocated
@@ -3201,7 +3204,7 @@ func (m *Manager) statusRare(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			_, c, w = m.load(x)
+			_, _, w = m.load(x)
 		}
 	}
 }
