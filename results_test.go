@@ -74,7 +74,7 @@ func checkResults(dir string) (complaints []string, files int) {
 			}
 			return nil
 		}
-		of, ok := result.ParseName(base)
+		of, ok := result.ParseName(strings.TrimSuffix(base, ".gz"))
 		if !ok {
 			complain("it has no result's name")
 			return nil

@@ -2,6 +2,8 @@ package main
 
 import (
 	"bytes"
+	"cmp"
+	"compress/gzip"
 	"context"
 	"encoding/json"
 	"errors"
@@ -212,7 +214,13 @@ func install(done, old *file, dir string) error {
 			}
 		}
 	}
-	for _, f := range filesOf(done.path) {
+	stored := done.path
+	if done.evidence != nil {
+		if stored, err = compressLarge(done.path); err != nil {
+			return err
+		}
+	}
+	for _, f := range filesOf(stored) {
 		if err := os.Rename(f, filepath.Join(machine, filepath.Base(f))); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
@@ -231,6 +239,21 @@ func compact(path string) error {
 		return err
 	}
 	return atomicfile.Write(path, append(b.Bytes(), '\n'))
+}
+
+// compressLarge replaces a file above a mebibyte by NAME.gz, and returns the name that it has then.
+func compressLarge(path string) (string, error) {
+	raw, err := os.ReadFile(path)
+	if err != nil || len(raw) <= 1<<20 {
+		return path, err
+	}
+	var b bytes.Buffer
+	w := gzip.NewWriter(&b)
+	_, err = w.Write(raw)
+	if err := cmp.Or(err, w.Close(), atomicfile.Write(path+".gz", b.Bytes())); err != nil {
+		return "", err
+	}
+	return path + ".gz", os.Remove(path)
 }
 
 // removeEmpty takes the folder away, as far as nothing is left in it.

@@ -36,7 +36,7 @@ func claimsPage(claims []claim, s *store) []byte {
 		slices.Sort(from)
 		for i, f := range from {
 			from[i] = path.Base(f)
-			if !strings.HasSuffix(f, ".json") {
+			if !strings.HasSuffix(strings.TrimSuffix(f, ".gz"), ".json") {
 				from[i] = f
 			}
 		}

@@ -89,7 +89,7 @@ func (s *store) add(machine, name string) error {
 		return nil
 	case s.loose && (ext == ".svg" || ext == ".png" || ext == ".html"):
 		return nil
-	case ext != ".json":
+	case ext != ".json" && !strings.HasSuffix(name, ".json.gz"):
 		return fmt.Errorf("results: %s is no result of xbench: take it away", at)
 	}
 	run, found, err := evidence.Open(at)

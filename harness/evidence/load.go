@@ -1,9 +1,12 @@
 package evidence
 
 import (
+	"bytes"
+	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -26,7 +29,7 @@ func Load(path string) (*File, error) {
 }
 
 // Open reads a result file of either kind, and returns a run, or evidence. The path
-// may name either of the two files of a run.
+// may name either of the two files of a run, or a JSON file compressed as NAME.gz.
 func Open(path string) (*result.Run, *File, error) {
 	if filepath.Ext(path) == ".bench" {
 		run, err := result.Load(path)
@@ -37,7 +40,25 @@ func Open(path string) (*result.Run, *File, error) {
 		run, err := result.Load(path) // it says what is missing
 		return run, nil, err
 	}
+	if filepath.Ext(path) == ".gz" {
+		if raw, err = decompress(raw); err != nil {
+			return nil, nil, result.Damaged(path, err)
+		}
+	}
 	return decode(path, raw)
+}
+
+func decompress(packed []byte) ([]byte, error) {
+	const limit = 256 << 20
+	r, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, err
+	}
+	raw, err := io.ReadAll(io.LimitReader(r, limit+1))
+	if len(raw) > limit {
+		return nil, fmt.Errorf("it expands to more than %d MiB", limit>>20)
+	}
+	return raw, err
 }
 
 // An Origin says how, when and where a run or a file of evidence was made. The fields
