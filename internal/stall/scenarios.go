@@ -41,9 +41,11 @@ var needs = map[string]need{
 // slot table holds, and several segments of xids.
 const stateSize = 8
 
+const newManager = "a new manager"
+
 // quickStates names the states of the catalog that a [Quick] check uses.
 var quickStates = []string{
-	"a new manager", "many aborts", "many guards", "a history behind a guard",
+	newManager, "many aborts", "many guards", "a history behind a guard",
 	"a prune waiting for a guard", "many gaps",
 }
 

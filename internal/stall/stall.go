@@ -31,6 +31,7 @@ const (
 	KeepsHistory  Kind = "older history is not reclaimed"
 	HorizonStalls Kind = "the horizon stalls"
 	Blocks        Kind = "the other thread blocks"
+	WorksLate     Kind = "memory changes while its xid is active"
 
 	// BlocksOldRelease is separate because that Release may have to run a deferred prune.
 	BlocksOldRelease Kind = "the Release of an older guard blocks"
@@ -58,10 +59,11 @@ type Result struct {
 	Findings []Finding
 }
 
-// Failures returns the findings that are faults. Blocking is one only in a lock-free manager.
+// Failures returns the findings that are faults. Blocking and late work are faults only in a
+// lock-free manager: with a lock, the other threads wait while the horizon does.
 func (r Result) Failures(lockFree bool) []Finding {
 	return slices.DeleteFunc(slices.Clone(r.Findings), func(f Finding) bool {
-		return f.Kind == BlocksOldRelease || f.Kind == Blocks && !lockFree
+		return f.Kind == BlocksOldRelease || (f.Kind == Blocks || f.Kind == WorksLate) && !lockFree
 	})
 }
 
@@ -72,6 +74,7 @@ func (r *Result) add(f Finding) {
 		return
 	case Blocks, BlocksOldRelease:
 		r.Blocked++
+	case WorksLate: // check counts the same stall
 	default:
 		r.Failed++
 	}

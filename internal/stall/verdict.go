@@ -12,6 +12,11 @@ const historySlack = 4 << 10
 
 // check adds every stall of s to r.
 func (s scenario) check(r *Result) error {
+	if s.need&newTransaction != 0 && s.state.Name == newManager && !s.load.guards {
+		if err := s.checkLateWork(r); err != nil {
+			return err
+		}
+	}
 	var references [len(windows)]*measurement
 	for write := 1; ; write++ {
 		f := Finding{Operation: s.op.Name, State: s.state.Name, Load: s.load.name, Call: s.call}

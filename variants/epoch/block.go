@@ -92,16 +92,14 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 // the rest of that block, which stays reserved, and the start of the next: still
 // exactly one first xid (I11).
 func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, *atomic.Uint64) {
+	m.prepare()
 	next := m.next.Add(m.blockMask + 1)
 	start := core.Xid((next - 1) &^ m.blockMask &^ parity)
 	if next&m.blockMask != 0 && !m.realign(next) {
 		c = nil // the rest of the block may belong to another gap
 	}
 	x := max(start, 1)
-	d := m.dir.Load()
-	if !d.covers(x) || m.middle(start) {
-		d = m.roomFor(start)
-	}
+	d := m.allocated(x, start+core.Xid(m.blockMask)+1)
 	if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) { // I4: after the segment
 		m.count(blocksLost)
 	}
@@ -117,25 +115,6 @@ func (m *Manager) realign(next uint64) bool {
 		m.count(blocksLost)
 	}
 	return ok
-}
-
-// roomFor is the rare part of newBlock.
-func (m *Manager) roomFor(start core.Xid) *directory {
-	if !m.middle(start) {
-		m.awaitSegment(start)
-	}
-	m.extend(start) // also if it panics: the last xids may be reserved by now
-	if start > core.MaxXid {
-		// next stays above MaxXid and has 2^63 - 2^60 xids to go.
-		panic(core.ErrExhausted)
-	}
-	// The directory of before the trim: it may drop no segment of an xid that
-	// is in progress, but the reader need not think about it.
-	d := m.dir.Load()
-	if m.middle(start) || d.last != nil { // gaps may cover every middle
-		m.collect()
-	}
-	return d
 }
 
 // seal makes sure that the xid whose word w, loaded from c, is reserved is never

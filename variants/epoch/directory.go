@@ -248,15 +248,9 @@ func (d *directory) replace(changes []change) {
 	d.age(n)
 }
 
-// extend makes sure that the segment of x is in the directory, and the one
-// after it too if x is the middle of its own: whoever gets there makes the
-// next segment ahead of need, so that nobody waits for memory.
+// extend makes sure that the segment of x is in the directory.
 func (m *Manager) extend(x core.Xid) {
-	last := uint64(x) >> m.shift
-	if m.middle(x) {
-		last++
-	}
-	last = min(last, uint64(core.MaxXid)>>m.shift) // so that no xid above it is covered
+	last := uint64(min(x, core.MaxXid)) >> m.shift // so that no xid above it is covered
 	have := stock{m: m}
 	for {
 		d := m.dir.Load()
@@ -314,11 +308,6 @@ func (d *directory) age(n int) {
 	}
 	d.older = d.older.with(changes)
 	d.base, d.newest = d.base+uint64(n), d.newest[n:]
-}
-
-// middle reports whether x is the middle of its segment.
-func (m *Manager) middle(x core.Xid) bool {
-	return uint64(x)&(1<<m.shift-1) == 1<<(m.shift-1)
 }
 
 // update installs a changed copy of the directory. change must be O(1), as it may run again, and

@@ -36,11 +36,12 @@ type Manager struct {
 	stride    uint64 // of consecutive xids' words, see the constant
 	blockMask uint64 // of an xid's place in its block
 	cursors   []cursor
-	newest    int         // segments that a directory keeps in a slice, at most
-	recycle   bool        // arrays are used again
-	placement placement   // of cursors
-	tally     *sync.Tally // see Counters
-	_         [48]byte
+	newest    int           // segments that a directory keeps in a slice, at most
+	recycle   bool          // arrays are used again
+	placement placement     // of cursors
+	tally     *sync.Tally   // see Counters
+	request   atomic.Uint64 // see prepare.go
+	_         [40]byte
 	cache     segmentCache
 
 	// next is the allocator's bound, the line that every Begin writes; its

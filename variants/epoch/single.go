@@ -43,22 +43,23 @@ func (m *Manager) takeSingle(c *atomic.Uint64, old core.Xid, tag int) core.Xid {
 
 // single allocates an xid, or returns None if no scan is close.
 func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
+	m.prepare()
 	scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
 	next := m.next.Load()
 	x, rest := next&^parity, core.None
+	var after uint64 // the allocator's bound after this call
 	switch {
 	case scanned == 1:
 		return core.None
 	case x < scanned+m.near():
-		x = (m.next.Add(1) - 1) &^ parity
+		after = m.next.Add(1) &^ parity
+		x = after - 1
 	case x&m.blockMask == 0 || !m.realign(next):
 		return core.None
 	default:
-		rest = core.Xid(x + 1) // the single xids have left this much of a block
+		rest, after = core.Xid(x+1), x|m.blockMask+1 // the single xids have left this much of a block
 	}
-	if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
-		m.roomFor(core.Xid(x))
-	}
+	m.allocated(core.Xid(x), core.Xid(after))
 	if rest != old {
 		c.CompareAndSwap(uint64(old), uint64(rest)) // I4: after the segment
 	}

@@ -608,6 +608,7 @@ func (m *Manager) take(x core.Xid, tag int) bool {
 func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, *atomic.Uint64) {
 	switch fault.On {
 	case "epoch/cursor-before-segment":
+		m.prepare()
 		next := m.next.Add(m.blockMask + 1)
 		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
 		if next&m.blockMask != 0 && !m.realign(next) {
@@ -617,42 +618,35 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 		if c != nil {
 			c.CompareAndSwap(uint64(old), uint64(x)+1)
 		}
-		d := m.dir.Load()
-		if !d.covers(x) || m.middle(start) {
-			d = m.roomFor(start)
-		}
+		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
 		s := d.from(d.index(x))
 		return x, s, s.cell(x, d.stride)
 	case "epoch/jump-unaligned":
+		m.prepare()
 		next := m.next.Add(m.blockMask + 1)
 		start := core.Xid((next - 1 - m.blockMask) &^ parity)
 		if next&m.blockMask != 0 && !m.realign(next) {
 			c = nil
 		}
 		x := max(start, 1)
-		d := m.dir.Load()
-		if !d.covers(x) || m.middle(start) {
-			d = m.roomFor(start)
-		}
+		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
 		s := d.from(d.index(x))
 		return x, s, s.cell(x, d.stride)
 	case "epoch/allocation-clears":
+		m.prepare()
 		next := m.next.Add(m.blockMask + 1)
 		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
 		if next&m.blockMask != 0 && !m.realign(next) {
 			c = nil
 		}
 		x := max(start, 1)
-		d := m.dir.Load()
-		if !d.covers(x) || m.middle(start) {
-			d = m.roomFor(start)
-		}
+		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
@@ -660,16 +654,14 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 		s := d.from(d.index(x))
 		return x, s, s.cell(x, d.stride)
 	default:
+		m.prepare()
 		next := m.next.Add(m.blockMask + 1)
 		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
 		if next&m.blockMask != 0 && !m.realign(next) {
 			c = nil
 		}
 		x := max(start, 1)
-		d := m.dir.Load()
-		if !d.covers(x) || m.middle(start) {
-			d = m.roomFor(start)
-		}
+		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
@@ -693,21 +685,6 @@ func (m *Manager) realign(next uint64) bool {
 		}
 		return ok
 	}
-}
-
-func (m *Manager) roomFor(start core.Xid) *directory {
-	if !m.middle(start) {
-		m.awaitSegment(start)
-	}
-	m.extend(start)
-	if start > core.MaxXid {
-		panic(core.ErrExhausted)
-	}
-	d := m.dir.Load()
-	if m.middle(start) || d.last != nil {
-		m.collect()
-	}
-	return d
 }
 
 func (m *Manager) seal(c *atomic.Uint64, w word, run *sealRun) {
@@ -1986,11 +1963,7 @@ func (d *directory) replace(changes []change) {
 func (m *Manager) extend(x core.Xid) {
 	switch fault.On {
 	case "epoch/cached-uninstalled":
-		last := uint64(x) >> m.shift
-		if m.middle(x) {
-			last++
-		}
-		last = min(last, uint64(core.MaxXid)>>m.shift)
+		last := uint64(min(x, core.MaxXid)) >> m.shift
 		have := stock{m: m}
 		for {
 			d := m.dir.Load()
@@ -2008,11 +1981,7 @@ func (m *Manager) extend(x core.Xid) {
 		}
 		have.release()
 	default:
-		last := uint64(x) >> m.shift
-		if m.middle(x) {
-			last++
-		}
-		last = min(last, uint64(core.MaxXid)>>m.shift)
+		last := uint64(min(x, core.MaxXid)) >> m.shift
 		have := stock{m: m}
 		for {
 			d := m.dir.Load()
@@ -2068,10 +2037,6 @@ func (d *directory) age(n int) {
 	d.base, d.newest = d.base+uint64(n), d.newest[n:]
 }
 
-func (m *Manager) middle(x core.Xid) bool {
-	return uint64(x)&(1<<m.shift-1) == 1<<(m.shift-1)
-}
-
 func (m *Manager) update(change func(*directory)) {
 	next := new(directory)
 	for {
@@ -2094,7 +2059,8 @@ type Manager struct {
 	recycle      bool
 	placement    placement
 	tally        *sync.Tally
-	_            [48]byte
+	request      atomic.Uint64
+	_            [40]byte
 	cache        segmentCache
 	next         atomic.Uint64
 	_            [120]byte
@@ -6877,6 +6843,87 @@ func processorIndex(n int) int {
 	return sync.Processor(n)
 }
 
+const (
+	noRequest = iota
+	routineRequest
+	urgentRequest
+)
+
+func (d *directory) requestFor(next core.Xid) uint64 {
+	switch {
+	case next&core.Xid(d.mask) == d.half():
+		return routineRequest
+	case !d.covers(next + d.half()/2):
+		return urgentRequest
+	}
+	return noRequest
+}
+
+func (d *directory) half() core.Xid {
+	return core.Xid(d.mask+1) / 2
+}
+
+func (m *Manager) prepare() {
+	if r := m.request.Load(); r != noRequest {
+		m.serve(r)
+	}
+}
+
+func (m *Manager) serve(request uint64) {
+	ahead := m.PeekNext() + m.dir.Load().half()
+	if request == urgentRequest {
+		m.awaitSegment(ahead)
+		m.extend(ahead)
+		if m.request.CompareAndSwap(request, noRequest) {
+			m.collectBesideGaps()
+		}
+	} else if m.request.CompareAndSwap(request, noRequest) {
+		m.extend(ahead)
+		m.collect()
+	}
+}
+
+func (m *Manager) allocated(x, next core.Xid) *directory {
+	switch fault.On {
+	case "epoch/prepares-with-xid":
+		d := m.dir.Load()
+		if !d.covers(x) {
+			d = m.roomFor(x)
+		}
+		if r := d.requestFor(next); r != noRequest {
+			m.request.Store(r)
+			m.prepare()
+		}
+		return d
+	default:
+		d := m.dir.Load()
+		if !d.covers(x) {
+			d = m.roomFor(x)
+		}
+		if r := d.requestFor(next); r != noRequest {
+			m.request.Store(r)
+		}
+		return d
+	}
+}
+
+func (m *Manager) roomFor(x core.Xid) *directory {
+	m.awaitSegment(x)
+	m.extend(x)
+	if x > core.MaxXid {
+		panic(core.ErrExhausted)
+	}
+	d := m.dir.Load()
+	m.collectBesideGaps()
+	return d
+}
+
+func (m *Manager) collectBesideGaps() {
+	if m.dir.Load().last != nil {
+		m.collect()
+	}
+}
+
 type prune struct {
 	word  atomic.Uint64
 	rules []rule
@@ -8149,63 +8196,66 @@ func (m *Manager) takeSingle(c *atomic.Uint64, old core.Xid, tag int) core.Xid {
 func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
 	switch fault.On {
 	case "epoch/single-rest-unallocated":
+		m.prepare()
 		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
 		next := m.next.Load()
 		x, rest := next&^parity, core.None
+		var after uint64
 		switch {
 		case scanned == 1:
 			return core.None
 		case x < scanned+m.near():
-			x = (m.next.Add(1) - 1) &^ parity
+			after = m.next.Add(1) &^ parity
+			x = after - 1
 		case x&m.blockMask == 0:
 			return core.None
 		default:
-			rest = core.Xid(x + 1)
+			rest, after = core.Xid(x+1), x|m.blockMask+1
 		}
-		if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
-			m.roomFor(core.Xid(x))
-		}
+		m.allocated(core.Xid(x), core.Xid(after))
 		if rest != old {
 			c.CompareAndSwap(uint64(old), uint64(rest))
 		}
 		return core.Xid(x)
 	case "epoch/single-before-segment":
+		m.prepare()
 		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
 		next := m.next.Load()
 		x, rest := next&^parity, core.None
+		var after uint64
 		switch {
 		case scanned == 1:
 			return core.None
 		case x < scanned+m.near():
-			x = (m.next.Add(1) - 1) &^ parity
+			after = m.next.Add(1) &^ parity
+			x = after - 1
 		case x&m.blockMask == 0 || !m.realign(next):
 			return core.None
 		default:
-			rest = core.Xid(x + 1)
-		}
-		if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
+			rest, after = core.Xid(x+1), x|m.blockMask+1
 		}
 		if rest != old {
 			c.CompareAndSwap(uint64(old), uint64(rest))
 		}
 		return core.Xid(x)
 	default:
+		m.prepare()
 		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
 		next := m.next.Load()
 		x, rest := next&^parity, core.None
+		var after uint64
 		switch {
 		case scanned == 1:
 			return core.None
 		case x < scanned+m.near():
-			x = (m.next.Add(1) - 1) &^ parity
+			after = m.next.Add(1) &^ parity
+			x = after - 1
 		case x&m.blockMask == 0 || !m.realign(next):
 			return core.None
 		default:
-			rest = core.Xid(x + 1)
+			rest, after = core.Xid(x+1), x|m.blockMask+1
 		}
-		if !m.dir.Load().covers(core.Xid(x)) || m.middle(core.Xid(x)) {
-			m.roomFor(core.Xid(x))
-		}
+		m.allocated(core.Xid(x), core.Xid(after))
 		if rest != old {
 			c.CompareAndSwap(uint64(old), uint64(rest))
 		}
@@ -10440,4 +10490,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x46b438fcce4a5df6
+const Edits = 0xadd1a2f9812e9a52
