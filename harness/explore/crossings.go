@@ -40,6 +40,9 @@ var slowReads = []Program{
 	{Name: "InProgress beside an eviction", Text: "x=Begin s=Snapshot Commit(x) Begin Begin Begin y=Begin; InProgress(s) || Commit(y)"},
 }
 
+// unguardedPrune takes effect at once. After crossingSetup a prune is only deferred.
+var unguardedPrune = Program{Name: "Retain beside an unguarded PruneAborted", Text: "x=Begin Rollback(x); Retain || PruneAborted"}
+
 // Crossings returns the programs in which each operation meets each other one,
 // and itself, in another thread: for [Progress], to see what waits for what. Of
 // those beside serializable ones it has only the usual.
@@ -53,7 +56,7 @@ func Crossings() (programs []Program) {
 	}
 	cross(crossingSetup, forms, nil)
 	cross(serialSetup, serialForms, plainForms)
-	return append(programs, slowReads...)
+	return append(append(programs, slowReads...), unguardedPrune)
 }
 
 // fitSetup removes from a crossing's set-up what m cannot do. Otherwise every crossing would

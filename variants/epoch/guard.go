@@ -98,11 +98,12 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	}
 	token := s.uses.Load() // ours: it changes when this guard ends, and not before
 	for claim := uint64(settingIn); ; claim = s.number.Load() {
-		if m.guards.quiet.Load() { // after the claim, before the capture: see blocked
-			m.guards.quiet.Store(false)
-		}
+		watched := m.guards.activity.reportCapture() // after the claim
 		d, owner, low, high, at := m.instant(self)
 		if s.number.CompareAndSwap(claim, announcement(at, token)) {
+			if watched {
+				m.guards.activity.announced.Store(true)
+			}
 			core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 			core.SetGuard(&g, s, token)
 			return g

@@ -32,12 +32,12 @@ func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint
 
 // overtakePrune retries a prune that a reader has pushed since the fence at, as overtake
 // retries a commit: the reader's capture serves as the next fence. It returns false if the
-// clock is logical, or if quiet, which may be nil, shows that a guard may have lived by then.
-func (m *Manager) overtakePrune(p *prune, at uint64, quiet *atomic.Bool) bool {
+// clock is logical, or if guards, which may be nil, shows that a guard may have lived by then.
+func (m *Manager) overtakePrune(p *prune, at uint64, guards *activity) bool {
 	for m.clock.isHardware {
 		w := p.word.Load()
 		at = max(at, word(w).number())
-		if quiet != nil && !quiet.Load() { // I10: after the capture that w shows
+		if guards != nil && !guards.quiet() { // I10: after the capture that w shows
 			return false
 		}
 		if p.decide(w, at) {

@@ -66,14 +66,19 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 	for {
 		w := p.word.Load()
 		at = m.clock.fence()
-		if !m.guards.quiet.Load() { // a guard may have lived at the fence, the prune's instant
-			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p) // p stays undecided for ever
-				return 0, at, false
+		if m.guards.activity.quiet() { // so no guard lived at the fence, the prune's instant
+			if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+				break
 			}
-		} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+			continue
+		}
+		if m.guards.noneLived(at) && p.decide(w, at) {
 			break
+		}
+		m.throttled.Store(true)
+		if at, blocked := m.blocked(); blocked {
+			m.conclude(p) // p stays undecided for ever
+			return 0, at, false
 		}
 	}
 	forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -82,16 +87,14 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 }
 
 // blocked reports whether a guard lives. If so, one was captured at or below the fence at, and
-// the last Release of these takes the turn. If not, no guard is captured for as long as guards.quiet
-// stays set: a Retain reads the flag after the scan has passed or pushed its slot.
+// the last Release of these takes the turn. If not, no guard is captured for as long as the
+// activity stays quiet.
 //
 // A retry means that a guard was captured after the fence. Once throttled is set, a Release
 // waits for the caller, so each thread causes two retries at most. Caller has the turn.
 func (m *Manager) blocked() (at uint64, blocked bool) {
 	for {
-		if !m.guards.quiet.Load() {
-			m.guards.quiet.Store(true)
-		}
+		m.guards.activity.reset()
 		at = m.clock.fence()
 		m.waiting.Store(at) // before the slots: see slot.Release
 		oldest := m.guards.first(at+1, forPrune)

@@ -20,7 +20,7 @@ import (
 type guards struct {
 	table     atomic.Pointer[[]*slot]
 	places    []guardPlace
-	quiet     atomic.Bool // set by a prune, cleared by the next Retain; see Manager.blocked
+	activity  activity
 	placement placement
 	clock     *clock
 	_         [80]byte

@@ -3,6 +3,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"iter"
@@ -34,6 +35,10 @@ func attempts(programs []explore.Program, killer string, limits ...int) iter.Seq
 	}
 }
 
+// killerPreemptions bounds the search of a large program that a mutant names. Without a bound, the
+// search would not get past the last few steps of its first schedule.
+const killerPreemptions = 3
+
 // anyProgram runs the programs on an active mutant until one finds a violation.
 func anyProgram(ctx context.Context, name string) (o Outcome) {
 	m, err := FindMutant(name)
@@ -41,7 +46,11 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 		return Outcome{Error: err.Error()}
 	}
 	for p, most := range attempts(explore.Programs, m.Killer(variants.Explore|variants.Race), 300, 10_000, 100_000, 0) {
-		r, err := explore.Search(ctx, m.New, p, sched.Config{MaxExecutions: most})
+		cfg := sched.Config{MaxExecutions: most}
+		if p.Large && p.Name == m.Killer(variants.Explore) {
+			cfg.Strategy, cfg.Bound = sched.DFS, killerPreemptions
+		}
+		r, err := explore.Search(ctx, m.New, p, cfg)
 		if errors.Is(err, explore.ErrNoVerdict) {
 			continue
 		}
@@ -74,29 +83,33 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 			return o
 		}
 	}
-	blocked := func(p explore.Program, most int) (list []explore.OpProgress) {
+	blocked := func(p explore.Program, most int) (list []explore.OpProgress, err error) {
 		all, err := explore.Progress(ctx, m.New, p, most)
-		if err != nil && ctx.Err() == nil {
-			o.Error = err.Error()
-		}
 		for _, op := range all {
 			o.Stats.Executions += op.Executions
 			if op.Blocked != "" {
 				list = append(list, op)
 			}
 		}
-		return list
+		return list, err
 	}
 	for p, most := range attempts(slices.Concat(explore.Crossings(), explore.Programs), m.Killer(variants.Progress), 100, explore.ProgressExecutions) {
 		off := m.Switch()
-		wrong := blocked(p, most)
+		wrong, wrongErr := blocked(p, most)
 		off()
-		if len(wrong) == 0 {
+		if len(wrong) == 0 && wrongErr == nil {
 			continue
 		}
-		right := blocked(p, most)
+		right, err := blocked(p, most)
 		if ctx.Err() != nil {
 			break // right may be incomplete
+		}
+		if err == nil && errors.Is(wrongErr, explore.ErrNoVerdict) && p.Name == m.Killer(variants.Progress) {
+			o.Blocked = "a schedule does not end: " + p.Name
+			return o
+		}
+		if err = cmp.Or(err, wrongErr); err != nil {
+			o.Error = err.Error()
 		}
 		for _, op := range wrong {
 			if !slices.ContainsFunc(right, func(r explore.OpProgress) bool { return r.Op == op.Op }) {

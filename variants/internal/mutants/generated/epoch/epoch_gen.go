@@ -249,6 +249,45 @@ func (d *directory) abortedWords(s *segment, x core.Xid, words []word, at uint64
 	}
 }
 
+type activity struct{ capturing, announced atomic.Bool }
+
+func (a *activity) reset() {
+	if a.capturing.Load() {
+		a.capturing.Store(false)
+	}
+	if a.announced.Load() {
+		a.announced.Store(false)
+	}
+}
+
+func (a *activity) quiet() bool {
+	switch fault.On {
+	case "epoch/quiet-after-announcement":
+		return !a.capturing.Load()
+	default:
+		return !a.capturing.Load() && !a.announced.Load()
+	}
+}
+
+func (a *activity) reportCapture() bool {
+	if a.announced.Load() {
+		return false
+	}
+	a.capturing.Store(true)
+	return true
+}
+
+func (g *guards) noneLived(at uint64) bool {
+	switch fault.On {
+	case "epoch/prune-ignores-capture":
+		return !g.activity.announced.Load()
+	case "epoch/prune-ignores-announcement":
+		return g.first(at+1, forPrune) > at
+	default:
+		return g.first(at+1, forPrune) > at && !g.activity.announced.Load()
+	}
+}
+
 var _ core.BatchView = (*directory)(nil)
 
 type probe struct {
@@ -4414,8 +4453,14 @@ func (s *slot) inspect(bound uint64) uint64 {
 }
 
 func (s *slot) ended(n uint64) bool {
-	uses := s.uses.Load()
-	return (n^uses)&1 != 0 || s.number.Load() != n || s.uses.Load() != uses
+	switch fault.On {
+	case "epoch/ended-by-parity":
+		uses := s.uses.Load()
+		return (n^uses)&1 != 0
+	default:
+		uses := s.uses.Load()
+		return (n^uses)&1 != 0 || s.number.Load() != n || s.uses.Load() != uses
+	}
 }
 
 type guardScope bool
@@ -4451,17 +4496,18 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		}
 		token := s.uses.Load()
 		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			if m.guards.quiet.Load() {
-				m.guards.quiet.Store(false)
-			}
+			watched := m.guards.activity.reportCapture()
 			if s.number.CompareAndSwap(claim, announcement(at, token)) {
+				if watched {
+					m.guards.activity.announced.Store(true)
+				}
 				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 				core.SetGuard(&g, s, token)
 				return g
 			}
 		}
 	case "epoch/quiet-before-slot":
-		quiet := m.guards.quiet.Load()
+		watched := m.guards.activity.reportCapture()
 		place := m.guards.place()
 		s := place.last.Load()
 		if !s.take() {
@@ -4469,11 +4515,11 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		}
 		token := s.uses.Load()
 		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			if quiet {
-				m.guards.quiet.Store(false)
-			}
 			d, owner, low, high, at := m.instant(self)
 			if s.number.CompareAndSwap(claim, announcement(at, token)) {
+				if watched {
+					m.guards.activity.announced.Store(true)
+				}
 				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 				core.SetGuard(&g, s, token)
 				return g
@@ -4487,11 +4533,12 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		}
 		token := s.uses.Load()
 		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			if m.guards.quiet.Load() {
-				m.guards.quiet.Store(false)
-			}
+			watched := m.guards.activity.reportCapture()
 			d, owner, low, high, at := m.instant(self)
 			if s.number.Store(announcement(at, token)); claim != 0 {
+				if watched {
+					m.guards.activity.announced.Store(true)
+				}
 				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 				core.SetGuard(&g, s, token)
 				return g
@@ -4505,11 +4552,12 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		}
 		token := s.uses.Load()
 		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			if m.guards.quiet.Load() {
-				m.guards.quiet.Store(false)
-			}
+			watched := m.guards.activity.reportCapture()
 			d, owner, low, high, at := m.instant(self)
 			if s.number.CompareAndSwap(claim, announcement(at, token)) {
+				if watched {
+					m.guards.activity.announced.Store(true)
+				}
 				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
 				core.SetGuard(&g, s, token)
 				return g
@@ -6602,13 +6650,13 @@ func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint
 	}
 }
 
-func (m *Manager) overtakePrune(p *prune, at uint64, quiet *atomic.Bool) bool {
+func (m *Manager) overtakePrune(p *prune, at uint64, guards *activity) bool {
 	switch fault.On {
 	case "epoch/tsc-prune-retry-reads-counter":
 		for false {
 			w := p.word.Load()
 			at = max(at, word(w).number())
-			if quiet != nil && !quiet.Load() {
+			if guards != nil && !guards.quiet() {
 				return false
 			}
 			if p.decide(w, at) {
@@ -6619,7 +6667,7 @@ func (m *Manager) overtakePrune(p *prune, at uint64, quiet *atomic.Bool) bool {
 	case "epoch/tsc-prune-retry-keeps-fence":
 		for m.clock.isHardware {
 			w := p.word.Load()
-			if quiet != nil && !quiet.Load() {
+			if guards != nil && !guards.quiet() {
 				return false
 			}
 			if p.decide(w, at) {
@@ -6644,7 +6692,7 @@ func (m *Manager) overtakePrune(p *prune, at uint64, quiet *atomic.Bool) bool {
 			w := p.word.Load()
 			p.rules[0].at = min(p.rules[0].at, at)
 			at = max(at, word(w).number())
-			if quiet != nil && !quiet.Load() {
+			if guards != nil && !guards.quiet() {
 				return false
 			}
 			if p.decide(w, at) {
@@ -6656,7 +6704,7 @@ func (m *Manager) overtakePrune(p *prune, at uint64, quiet *atomic.Bool) bool {
 		for m.clock.isHardware {
 			w := p.word.Load()
 			at = max(at, word(w).number())
-			if quiet != nil && !quiet.Load() {
+			if guards != nil && !guards.quiet() {
 				return false
 			}
 			if p.decide(w, at) {
@@ -6967,14 +7015,46 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			if false {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
+			if true {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
+			}
+		}
+		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
+		m.conclude(p, r)
+		return forgotten, at, true
+	case "epoch/prune-retries-for-capture":
+		if at, blocked := m.blocked(); blocked {
+			return 0, at, false
+		}
+		m.pruneDeferred()
+		p := m.propose([]rule{m.newRule(below, never)})
+		for {
+			w := p.word.Load()
+			at = m.clock.fence()
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
+				}
+				continue
+			}
+			if false {
+				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -6989,16 +7069,21 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
-				}
-				if p.decide(w, at) {
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
+				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
+			}
+			if p.decide(w, at) {
 				break
 			}
 		}
@@ -7014,14 +7099,19 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -7036,14 +7126,19 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -7058,15 +7153,20 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					p.decide(p.word.Load(), at)
-					m.conclude(p, p.rules...)
-					return 0, at, false
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				p.decide(p.word.Load(), at)
+				m.conclude(p, p.rules...)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -7085,14 +7185,19 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			}
 			w := p.word.Load()
 			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -7108,14 +7213,19 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 			w := p.word.Load()
 			at = m.clock.fence()
 			m.eachAbort(1, min(below, m.PeekNext()), at, func(core.Xid, uint64, uint64) {})
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -7130,14 +7240,19 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 		for {
 			w := p.word.Load()
 			at = m.clock.fence()
-			if !m.guards.quiet.Load() {
-				m.throttled.Store(true)
-				if at, blocked := m.blocked(); blocked {
-					m.conclude(p)
-					return 0, at, false
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
 				}
-			} else if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.quiet) {
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
 				break
+			}
+			m.throttled.Store(true)
+			if at, blocked := m.blocked(); blocked {
+				m.conclude(p)
+				return 0, at, false
 			}
 		}
 		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
@@ -7150,9 +7265,7 @@ func (m *Manager) blocked() (at uint64, blocked bool) {
 	switch fault.On {
 	case "epoch/prune-skips-setting-in":
 		for {
-			if !m.guards.quiet.Load() {
-				m.guards.quiet.Store(true)
-			}
+			m.guards.activity.reset()
 			at = m.clock.fence()
 			m.waiting.Store(at)
 			oldest := m.guards.first(0, forPrune)
@@ -7163,9 +7276,7 @@ func (m *Manager) blocked() (at uint64, blocked bool) {
 		}
 	case "epoch/defer-unchecked":
 		for {
-			if !m.guards.quiet.Load() {
-				m.guards.quiet.Store(true)
-			}
+			m.guards.activity.reset()
 			at = m.clock.fence()
 			oldest := m.guards.first(at+1, forPrune)
 			m.waiting.Store(at)
@@ -7176,9 +7287,7 @@ func (m *Manager) blocked() (at uint64, blocked bool) {
 		}
 	default:
 		for {
-			if !m.guards.quiet.Load() {
-				m.guards.quiet.Store(true)
-			}
+			m.guards.activity.reset()
 			at = m.clock.fence()
 			m.waiting.Store(at)
 			oldest := m.guards.first(at+1, forPrune)
@@ -8366,7 +8475,7 @@ func (t *trie) firstAbove(in *node, level uint, index, n uint64, passed *uint64)
 type guards struct {
 	table     atomic.Pointer[[]*slot]
 	places    []guardPlace
-	quiet     atomic.Bool
+	activity  activity
 	placement placement
 	clock     *clock
 	_         [80]byte
@@ -10490,4 +10599,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xadd1a2f9812e9a52
+const Edits = 0x1ed583bfad98720c
