@@ -36,7 +36,8 @@ type serverMix struct {
 	guards, rollbacks bool
 
 	// steady requires a heap that does not rise, instead of the two limits: a scheduler
-	// round takes seconds, and a preempted transaction holds the horizon for that long.
+	// round takes seconds, and a preempted transaction holds the horizon for that long. The
+	// case runs twice as long, because the heap needs three such rounds to level off.
 	steady bool
 }
 
@@ -62,6 +63,9 @@ func TestServerSoak(t *testing.T) {
 			for _, mix := range serverMixes {
 				t.Run(mix.name, func(t *testing.T) {
 					s := &server{serverMix: mix, m: v.New().(fullManager), length: *serverSoak}
+					if mix.steady {
+						s.length *= 2
+					}
 					s.run()
 					s.report(t)
 				})

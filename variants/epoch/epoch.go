@@ -40,7 +40,7 @@ type Manager struct {
 	recycle   bool          // arrays are used again
 	placement placement     // of cursors
 	tally     *sync.Tally   // see Counters
-	request   atomic.Uint64 // see prepare.go
+	request   atomic.Uint64 // for the next Begin, see routineRequest
 	_         [40]byte
 	cache     segmentCache
 

@@ -47,7 +47,7 @@ func (d *directory) effort() int { return max(1<<17, 32<<d.shift) }
 // slotCost is how many xids pay for reading one guard slot.
 const slotCost = 8
 
-// collect is called once in a segment, by the Begin that makes the next one.
+// collect is called once in a segment, by the Begin that adds the next one.
 func (m *Manager) collect() {
 	m.guards.age(1 + 1<<m.shift/slotCost)
 	m.trim()
