@@ -89,6 +89,7 @@ type server struct {
 	transactions atomic.Int64
 	horizon      atomic.Pointer[horizonSample] // the highest
 	standstill   atomic.Int64                  // the longest, in nanoseconds
+	stalledFrom  atomic.Int64                  // when that began, in nanoseconds
 	heap         [heapWindows]atomic.Int64     // the peak of each window, in bytes
 	readingHeap  atomic.Int64                  // when a worker last started to, in nanoseconds
 }
@@ -154,7 +155,9 @@ func (s *server) sampleHorizon() {
 	xid, _ := s.m.OldestRequired()
 	for {
 		last := s.horizon.Load()
-		raiseTo(&s.standstill, int64(before-last.seen))
+		if raiseTo(&s.standstill, int64(before-last.seen)) {
+			s.stalledFrom.Store(int64(last.seen))
+		}
 		if xid <= last.xid || s.horizon.CompareAndSwap(last, &horizonSample{xid, time.Since(s.start)}) {
 			return
 		}
@@ -182,9 +185,14 @@ func (s *server) sampleHeap() {
 	}
 }
 
-func raiseTo(peak *atomic.Int64, n int64) {
-	for old := peak.Load(); n > old && !peak.CompareAndSwap(old, n); old = peak.Load() {
+// raiseTo reports whether n is the new peak.
+func raiseTo(peak *atomic.Int64, n int64) bool {
+	for old := peak.Load(); n > old; old = peak.Load() {
+		if peak.CompareAndSwap(old, n) {
+			return true
+		}
 	}
+	return false
 }
 
 func (s *server) report(t *testing.T) {
@@ -193,8 +201,8 @@ func (s *server) report(t *testing.T) {
 		heap[i] = float64(s.heap[i].Load()) / mebibyte
 	}
 	peak, standstill := slices.Max(heap[:]), time.Duration(s.standstill.Load()).Round(time.Millisecond)
-	t.Logf("%d goroutines, %.1f s, %d M transactions, peak live heap %.1f MiB (by window %.1f), longest standstill %v",
-		s.goroutines, s.elapsed.Seconds(), s.transactions.Load()/1e6, peak, heap, standstill)
+	t.Logf("%d goroutines, %.1f s, %d M transactions, peak live heap %.1f MiB (by window %.1f), longest standstill %v (from %.1f s)",
+		s.goroutines, s.elapsed.Seconds(), s.transactions.Load()/1e6, peak, heap, standstill, time.Duration(s.stalledFrom.Load()).Seconds())
 	if err := s.err.Load(); err != nil {
 		t.Error(*err)
 	} else if slices.Contains(heap[:], 0) {

@@ -1,6 +1,7 @@
 package epoch
 
 import (
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -49,6 +50,30 @@ func TestLateCommitWidensOneChunk(t *testing.T) {
 	for i, w := range words {
 		if got := f.word(uint64(i)); got != w {
 			t.Fatalf("word(%d) = %#x, want %#x", i, got, w)
+		}
+	}
+}
+
+// TestSteadyCSNs: a chunk takes the bits of its jitter, not those of its range, at any height.
+func TestSteadyCSNs(t *testing.T) {
+	const jitter = 16
+	const mostBits = 10 // two for the tag. A slope is rounded down, which adds up to chunkWords to the jitter
+	r := rand.New(rand.NewPCG(1, 2))
+	for _, first := range []uint64{0, 1 << 40, csnLimit - 1<<32} {
+		for _, step := range []uint64{1, 300, 65_000, 70_000} {
+			words := make([]word, 4096)
+			for i := range words {
+				words[i] = newWord(committed+r.IntN(decidedTags), first+uint64(i)*step+r.Uint64N(jitter))
+			}
+			f := frameOf(words)
+			for i, w := range words {
+				if got := f.word(uint64(i)); got != w {
+					t.Fatalf("from %d by %d: word(%d) = %#x, want %#x", first, step, i, got, w)
+				}
+			}
+			if most := mostBits * len(words) / 64; step <= math.MaxUint16 && len(f.bits) > most {
+				t.Errorf("from %d by %d: %d words, want at most %d", first, step, len(f.bits), most)
+			}
 		}
 	}
 }

@@ -8,6 +8,7 @@ package epoch
 
 import (
 	"cmp"
+	"math"
 	"math/bits"
 	"runtime"
 	"slices"
@@ -3266,6 +3267,7 @@ type frame struct {
 type chunk struct {
 	base  uint64
 	start uint32
+	slope uint16
 	width uint8
 }
 
@@ -3277,20 +3279,37 @@ func (w word) code() uint64 {
 	return w.number()*decidedTags + uint64(w.tag()-committed)
 }
 
-func (f *frame) add(words []word) {
-	least, most := words[0], words[0]
-	for _, w := range words {
-		least, most = min(least, w), max(most, w)
+func fit(words []word, slope uint16) chunk {
+	c := chunk{slope: slope}
+	least, most := int64(math.MaxInt64), int64(math.MinInt64)
+	for i, w := range words {
+		offset := int64(w.code() - c.line(uint64(i)))
+		least, most = min(least, offset), max(most, offset)
 	}
-	base := least.code()
-	width := uint(bits.Len64(most.code() - base))
-	f.chunks = append(f.chunks, chunk{base, uint32(len(f.bits)), uint8(width)})
+	c.base, c.width = uint64(least), uint8(bits.Len64(uint64(most-least)))
+	return c
+}
+
+func (c *chunk) line(i uint64) uint64 {
+	return c.base + i*uint64(c.slope)*decidedTags
+}
+
+func (f *frame) add(words []word) {
+	c := fit(words, 0)
+	if rise := words[len(words)-1].number() - words[0].number(); rise >= chunkWords && rise/(chunkWords-1) <= math.MaxUint16 {
+		if line := fit(words, uint16(rise/(chunkWords-1))); line.width < c.width {
+			c = line
+		}
+	}
+	c.start = uint32(len(f.bits))
+	f.chunks = append(f.chunks, c)
+	width := uint(c.width)
 	if width == 0 {
 		return
 	}
 	packed, used := uint64(0), uint(0)
-	for _, w := range words {
-		offset := w.code() - base
+	for i, w := range words {
+		offset := w.code() - c.line(uint64(i))
 		packed |= offset << used
 		if used += width; used >= 64 {
 			f.bits = append(f.bits, packed)
@@ -3305,7 +3324,7 @@ func (f *frame) add(words []word) {
 
 func (f *frame) word(place uint64) word {
 	c := &f.chunks[place/chunkWords]
-	code := c.base
+	code := c.line(place % chunkWords)
 	if width := uint64(c.width); width > 0 {
 		at := place % chunkWords * width
 		from := f.bits[uint64(c.start)+at/64:]
