@@ -4,6 +4,8 @@ package explore_test
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"testing"
 
 	"xidlab/harness/explore"
@@ -106,6 +108,31 @@ func TestNobodys(t *testing.T) {
 					t.Errorf("%s, %s, asked %v: %s: %s\n%q", v.Name, c.about, asked, r.Violation.Kind, r.Violation.Program.Text, r.Violation.Report.Witness)
 				}
 			}
+		}
+	}
+}
+
+// A horizon retries when another is published first. If sealing costs more than that retry, the
+// ladder hides it, and the progress table calls OldestRequired wait-free.
+func TestHorizonLadderGrows(t *testing.T) {
+	for _, v := range variants.All {
+		if !strings.HasPrefix(v.Name, "epoch") {
+			continue
+		}
+		last := 0
+		for _, p := range explore.Ladders() {
+			if p.Measures != "OldestRequired" {
+				continue
+			}
+			list, err := explore.Progress(t.Context(), v.Small, p, explore.ProgressExecutions)
+			i := slices.IndexFunc(list, func(o explore.OpProgress) bool { return o.Measured })
+			if err != nil || i < 0 || !list[i].Complete || list[i].Steps <= last {
+				t.Fatalf("%s, %s: %+v, %v; want a complete search with more than %d steps", v.Name, p.Name, list, err, last)
+			}
+			last = list[i].Steps
+		}
+		if last == 0 {
+			t.Error("OldestRequired has no ladder")
 		}
 	}
 }
