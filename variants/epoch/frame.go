@@ -10,7 +10,7 @@ import (
 // takes. (Frame of reference: Goldstein, Ramakrishnan, Shaft, ICDE 1998.) Neighbours mostly
 // finish at neighbouring CSNs, and a transaction that finishes late widens only its own chunk.
 //
-// Where CSNs rise steadily, as the hardware clock's do, the offsets are from a line instead.
+// Where CSNs rise steadily, as the hardware clock's do, the offsets are from a linear estimate instead.
 type frame struct {
 	chunks []chunk
 	bits   []uint64
@@ -51,8 +51,8 @@ func (c *chunk) line(i uint64) uint64 { return c.base + i*uint64(c.slope)*decide
 // add appends a chunk of these words. Only a frame's last one may be shorter than chunkWords.
 func (f *frame) add(words []word) {
 	c := fit(words, 0)
-	if rise := words[len(words)-1].number() - words[0].number(); rise >= chunkWords && rise/(chunkWords-1) <= math.MaxUint16 {
-		if line := fit(words, uint16(rise/(chunkWords-1))); line.width < c.width {
+	if slope := (words[len(words)-1].number() - words[0].number()) / (chunkWords - 1); slope > 0 && slope <= math.MaxUint16 {
+		if line := fit(words, uint16(slope)); line.width < c.width {
 			c = line
 		}
 	}

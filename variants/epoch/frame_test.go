@@ -77,3 +77,13 @@ func TestSteadyCSNs(t *testing.T) {
 		}
 	}
 }
+
+func TestConsecutiveCSNsTakeNoBits(t *testing.T) {
+	words := make([]word, chunkWords)
+	for i := range words {
+		words[i] = newWord(committed, uint64(7+i))
+	}
+	if f := frameOf(words); len(f.bits) != 0 || f.word(chunkWords-1) != words[chunkWords-1] {
+		t.Errorf("%d words of bits, and the last word is %#x", len(f.bits), f.word(chunkWords-1))
+	}
+}

@@ -39,7 +39,7 @@ func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 // that, every processor that needs it would allocate its own. The wait is bounded and writes
 // nothing, so Begin stays lock-free and a stalled thread delays it once.
 func (m *Manager) awaitSegment(x core.Xid) {
-	if !m.clock.isHardware || 1<<m.shift <= defaultSegment {
+	if !m.clock.isHardware || 1<<m.shift <= defaultSegment || x > core.MaxXid {
 		return
 	}
 	deadline := m.clock.hardware.read() + ticksPerWord<<m.shift

@@ -3296,8 +3296,8 @@ func (c *chunk) line(i uint64) uint64 {
 
 func (f *frame) add(words []word) {
 	c := fit(words, 0)
-	if rise := words[len(words)-1].number() - words[0].number(); rise >= chunkWords && rise/(chunkWords-1) <= math.MaxUint16 {
-		if line := fit(words, uint16(rise/(chunkWords-1))); line.width < c.width {
+	if slope := (words[len(words)-1].number() - words[0].number()) / (chunkWords - 1); slope > 0 && slope <= math.MaxUint16 {
+		if line := fit(words, uint16(slope)); line.width < c.width {
 			c = line
 		}
 	}
@@ -8037,7 +8037,7 @@ func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 }
 
 func (m *Manager) awaitSegment(x core.Xid) {
-	if !m.clock.isHardware || 1<<m.shift <= defaultSegment {
+	if !m.clock.isHardware || 1<<m.shift <= defaultSegment || x > core.MaxXid {
 		return
 	}
 	deadline := m.clock.hardware.read() + ticksPerWord<<m.shift
