@@ -99,7 +99,10 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 		c = nil // the rest of the block may belong to another gap
 	}
 	x := max(start, 1)
-	d := m.allocated(x, start+core.Xid(m.blockMask)+1)
+	d := m.dir.Load()
+	if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest { // as it is if d lacks x
+		d = m.allocated(x, after)
+	}
 	if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) { // I4: after the segment
 		m.count(blocksLost)
 	}

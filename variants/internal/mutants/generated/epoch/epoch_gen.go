@@ -658,7 +658,10 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 		if c != nil {
 			c.CompareAndSwap(uint64(old), uint64(x)+1)
 		}
-		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
+		d := m.dir.Load()
+		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
+			d = m.allocated(x, after)
+		}
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
@@ -672,7 +675,10 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 			c = nil
 		}
 		x := max(start, 1)
-		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
+		d := m.dir.Load()
+		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
+			d = m.allocated(x, after)
+		}
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
@@ -686,7 +692,10 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 			c = nil
 		}
 		x := max(start, 1)
-		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
+		d := m.dir.Load()
+		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
+			d = m.allocated(x, after)
+		}
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
@@ -701,7 +710,10 @@ func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, 
 			c = nil
 		}
 		x := max(start, 1)
-		d := m.allocated(x, start+core.Xid(m.blockMask)+1)
+		d := m.dir.Load()
+		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
+			d = m.allocated(x, after)
+		}
 		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
 			m.count(blocksLost)
 		}
