@@ -139,6 +139,8 @@ var plainPrograms = []Program{
 		About: "a walk takes an xid from the Begin that has just allocated it"},
 	{Name: "block-shared", Text: "Begin Begin; x=Begin Status(x) || y=Begin Status(y) || AllocateCommitted",
 		About: "two threads with one block: they get the same xid, or one beyond the room that is made"},
+	{Name: "block-taken", Text: "Begin; Begin || Begin || Begin",
+		About: "two Begins at one cursor get the same xid"},
 	{Name: "block-ahead", Text: "ObserveCommitted(7); Begin || PeekNext || Begin",
 		About: "a block whose xids are handed out before there is room for them"},
 	{Name: "cache-race", Text: "ObserveCommitted(7); Begin || Begin; x=Begin Status(x)",
