@@ -57,7 +57,7 @@ func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
 	case x&m.blockMask == 0 || !m.realign(next):
 		return core.None
 	default:
-		rest, after = core.Xid(x+1), x|m.blockMask+1 // the single xids have left this much of a block
+		rest, after = core.Xid(x+1), (x|m.blockMask)+1 // the single xids have left this much of a block
 	}
 	m.allocated(core.Xid(x), core.Xid(after))
 	if rest != old {

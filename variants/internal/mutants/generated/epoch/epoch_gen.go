@@ -8350,7 +8350,7 @@ func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
 		case x&m.blockMask == 0:
 			return core.None
 		default:
-			rest, after = core.Xid(x+1), x|m.blockMask+1
+			rest, after = core.Xid(x+1), (x|m.blockMask)+1
 		}
 		m.allocated(core.Xid(x), core.Xid(after))
 		if rest != old {
@@ -8372,7 +8372,7 @@ func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
 		case x&m.blockMask == 0 || !m.realign(next):
 			return core.None
 		default:
-			rest, after = core.Xid(x+1), x|m.blockMask+1
+			rest, after = core.Xid(x+1), (x|m.blockMask)+1
 		}
 		if rest != old {
 			c.CompareAndSwap(uint64(old), uint64(rest))
@@ -8393,7 +8393,7 @@ func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
 		case x&m.blockMask == 0 || !m.realign(next):
 			return core.None
 		default:
-			rest, after = core.Xid(x+1), x|m.blockMask+1
+			rest, after = core.Xid(x+1), (x|m.blockMask)+1
 		}
 		m.allocated(core.Xid(x), core.Xid(after))
 		if rest != old {
