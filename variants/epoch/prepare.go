@@ -18,8 +18,8 @@ const (
 	// segment and compacts. The others go on.
 	routineRequest
 
-	// The allocator is in the last quarter of the log, so that Begin has probably stalled. Every
-	// Begin tries to add the segment, until one has succeeded.
+	// The allocator is in the last quarter of the last segment, so the routine request was lost
+	// or its Begin has stalled. Every Begin tries to add the segment, and then one compacts.
 	urgentRequest
 )
 
@@ -48,11 +48,9 @@ func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.dir.Load().half()
 	if request == urgentRequest {
 		m.awaitSegment(ahead)
-		m.extend(ahead)
-		if m.request.CompareAndSwap(request, noRequest) {
-			m.collectBesideGaps()
-		}
-	} else if m.request.CompareAndSwap(request, noRequest) {
+		m.extend(ahead) // before the claim, so that the request outlasts a stall here
+	}
+	if m.request.CompareAndSwap(request, noRequest) {
 		m.extend(ahead)
 		m.collect()
 	}
@@ -80,13 +78,8 @@ func (m *Manager) roomFor(x core.Xid) *directory {
 		panic(core.ErrExhausted)
 	}
 	d := m.dir.Load()
-	m.collectBesideGaps()
-	return d
-}
-
-// collectBesideGaps compacts if the log has gaps. They may cover the middle of every segment.
-func (m *Manager) collectBesideGaps() {
-	if m.dir.Load().last != nil {
+	if d.last != nil { // gaps may skip every xid at which a request is due
 		m.collect()
 	}
+	return d
 }

@@ -2,8 +2,8 @@ package epoch
 
 import "testing"
 
-// The log has room for an xid before it is allocated, even if each Begin that claims a routine
-// request stalls.
+// The log has room for an xid before it is allocated, and is compacted, even if every routine
+// request is lost: overwritten, or claimed by a Begin that stalls.
 func TestRoomPrecedesXid(t *testing.T) {
 	for _, block := range []int{1, 2, 8, 32} {
 		for _, stalled := range []bool{false, true} {
@@ -25,6 +25,9 @@ func TestRoomPrecedesXid(t *testing.T) {
 					if scans {
 						m.OldestRequired()
 					}
+				}
+				if held, _, _ := m.dir.Load().kept(); held > 4 {
+					t.Errorf("blocks of %d, stalled %v, scans %v: %d arrays are held, want at most 4", block, stalled, scans, held)
 				}
 			}
 		}

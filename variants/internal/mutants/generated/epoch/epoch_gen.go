@@ -6953,10 +6953,8 @@ func (m *Manager) serve(request uint64) {
 	if request == urgentRequest {
 		m.awaitSegment(ahead)
 		m.extend(ahead)
-		if m.request.CompareAndSwap(request, noRequest) {
-			m.collectBesideGaps()
-		}
-	} else if m.request.CompareAndSwap(request, noRequest) {
+	}
+	if m.request.CompareAndSwap(request, noRequest) {
 		m.extend(ahead)
 		m.collect()
 	}
@@ -6993,14 +6991,10 @@ func (m *Manager) roomFor(x core.Xid) *directory {
 		panic(core.ErrExhausted)
 	}
 	d := m.dir.Load()
-	m.collectBesideGaps()
-	return d
-}
-
-func (m *Manager) collectBesideGaps() {
-	if m.dir.Load().last != nil {
+	if d.last != nil {
 		m.collect()
 	}
+	return d
 }
 
 type prune struct {
