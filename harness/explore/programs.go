@@ -321,6 +321,14 @@ var plainPrograms = []Program{
 		About: "a guard has ended, and what it had kept is being forgotten by somebody else, not yet"},
 	{Name: "prune-release-twice", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Release(g) Status(x)",
 		About: "a Release finds the guard ended, and what it had kept is not forgotten yet"},
+	{Name: "prune-release-pin", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Pin(x) Status(x); Status(x)",
+		About: "a deferred prune forgets an abort that was pinned before it took effect"},
+	{Name: "prune-release-retain", Text: "x=Begin Rollback(x) s=Snapshot g=Retain PruneAborted; Release(g) || RetainSnapshot(s); Status(x)",
+		About: "a deferred prune takes effect although an older snapshot has been retained"},
+	{Name: "prune-release-helped", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Status(x) s=Snapshot Release(g) Includes(s, x)",
+		About: "two threads complete one deferred prune, and its CSN changes"},
+	{Name: "prune-release-next", Text: "x=Begin y=Begin Rollback(x) g=Retain PruneAborted Rollback(y) h=Retain; Release(g) || PruneAborted Release(h) Status(y)",
+		About: "a Release completes one deferred prune late, and disturbs the next"},
 	{Name: "prune-slot-reused", Text: "x=Begin y=Begin Rollback(x) b=Retain; Release(b) Status(x) Rollback(y) c=Retain Release(c) || PruneAborted", Large: true,
 		About: "a prune waits for a guard that has ended, because later guards have used its slot"},
 	{Name: "prune-release-horizon", Text: "x=Begin y=Begin Rollback(y) g=Retain PruneAborted Commit(x); Release(g) || OldestRequired Status(y)",
@@ -403,6 +411,8 @@ var plainPrograms = []Program{
 		About: "a cutoff below a horizon that was answered before"},
 	{Name: "checkpoint-pin", Text: "x=Begin Commit(x); CheckpointProjection || Pin(x) || OldestRequired",
 		About: "a cutoff above a pin, or one that moves back"},
+	{Name: "checkpoint-unpin", Text: "x=Begin y=Begin Commit(x) OldestRequired Pin(x); CheckpointProjection || Commit(y) Unpin(x)",
+		About: "a cutoff misses a pin that was held at the checkpoint's instant"},
 
 	// The log's memory. The numbers of xids are those of segments of 4.
 	{Name: "collapse", Text: "x=Begin y=Begin Rollback(x) AllocateCommitted AllocateCommitted AllocateCommitted; Commit(y) AllocateCommitted || s=Snapshot Includes(s, x) Includes(s, y)",

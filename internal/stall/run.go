@@ -33,8 +33,6 @@ const (
 
 	// horizonPeriod is the number of guarded transactions for each call of OldestRequired.
 	horizonPeriod = 16
-
-	oldRelease = "Release of an older guard"
 )
 
 // run stalls the call after the given write, and runs n transactions on another thread.
@@ -46,9 +44,6 @@ func (s scenario) run(write, n int) (m measurement, err error) {
 		failure := recover()
 		if where, ok := failure.(sched.Stuck); ok && t.op != "" {
 			m.blocked, m.wait = Blocks, fmt.Sprintf("%s waits in %s", t.op, where)
-			if t.op == oldRelease {
-				m.blocked = BlocksOldRelease
-			}
 			err = t.f.Err
 		} else if failure != nil {
 			err = fmt.Errorf("panic: %v", failure)
@@ -161,6 +156,6 @@ func (t *otherThread) endState(n need) {
 		}
 	}
 	for _, g := range f.Guards {
-		t.do(oldRelease, func() { g.Release() })
+		t.do("Release of an older guard", func() { g.Release() })
 	}
 }

@@ -32,9 +32,6 @@ const (
 	HorizonStalls Kind = "the horizon stalls"
 	Blocks        Kind = "the other thread blocks"
 	WorksLate     Kind = "memory changes while its xid is active"
-
-	// BlocksOldRelease is separate because that Release may have to run a deferred prune.
-	BlocksOldRelease Kind = "the Release of an older guard blocks"
 )
 
 // A Finding is a stall that did not pass.
@@ -63,7 +60,7 @@ type Result struct {
 // lock-free manager: with a lock, the other threads wait while the horizon does.
 func (r Result) Failures(lockFree bool) []Finding {
 	return slices.DeleteFunc(slices.Clone(r.Findings), func(f Finding) bool {
-		return f.Kind == BlocksOldRelease || (f.Kind == Blocks || f.Kind == WorksLate) && !lockFree
+		return (f.Kind == Blocks || f.Kind == WorksLate) && !lockFree
 	})
 }
 
@@ -72,7 +69,7 @@ func (r *Result) add(f Finding) {
 	case "":
 		r.Passed++
 		return
-	case Blocks, BlocksOldRelease:
+	case Blocks:
 		r.Blocked++
 	case WorksLate: // check counts the same stall
 	default:

@@ -16,7 +16,7 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 }
 
 // CheckpointProjection moves the horizon on, captures it together with a snapshot, and
-// walks once, without the turn.
+// walks once.
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.OldestRequired()
 	if m.recycle {
@@ -30,13 +30,11 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 // captureCutoff is capture, with the published horizon and the pins of the same instant.
 // A retry is O(1), and means that another thread has published a horizon.
 func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutoff core.Xid) {
-	m.turn.Lock() // no pin changes
-	defer m.turn.Unlock()
 	for {
 		h := m.horizon.Load()
 		d, high, at = m.capture()
 		if m.horizon.Load() == h { // I8
-			return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+			return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
 		}
 	}
 }

@@ -55,13 +55,10 @@ func (m *Manager) countPush(ok bool) {
 	}
 }
 
-// Counters implements [core.Explainer]. It takes its turn among the rare
-// operations, and walks the directory.
+// Counters implements [core.Explainer]. It walks the directory.
 func (m *Manager) Counters() []core.Counter {
-	m.turn.Lock()
-	waiting := len(m.upkeep.Read().deferred)
-	m.turn.Unlock()
 	d, next := m.dir.Load(), m.next.Load()&^parity
+	waiting := len(d.prunes.deferred)
 	if m.blockMask == 0 {
 		next-- // None is in no block
 	}

@@ -311,7 +311,7 @@ func (d *directory) age(n int) {
 }
 
 // update installs a changed copy of the directory. change must be O(1), as it may run again, and
-// must leave the segments alone (see compaction). Caller has the turn.
+// must leave the segments alone (see compaction).
 func (m *Manager) update(change func(*directory)) {
 	next := new(directory)
 	for {

@@ -71,18 +71,20 @@
 //	    the same call has obtained. See overtake and sealRun.
 //	I18 A compaction is installed only if no other was since it loaded its
 //	    directory. Before that it changes no answer and excludes no thread.
+//	I19 A deferred prune is proposed by a compare-and-swap of the directory from
+//	    which it took its deferrals and pins. A Pin, an Unpin, a grant and a new
+//	    deferral replace a directory in which none is pending. See deferral.
 //
 // # What waits for what
 //
 // Begin, Commit, Rollback, CommitGroup, AllocateCommitted, Snapshot, Includes,
-// Status, OldestActive, OldestRequired, Retain and CheckpointExcluded never wait.
+// Status, OldestActive, OldestRequired, Retain, PinCount and checkpoints never wait.
 // A retry is always paid for by somebody else's progress: of Commit and Rollback
 // by a reader's push, of Snapshot by a Begin or a new directory, of Retain also by a
 // vacuum's push. Whoever cannot
 // go on without the end of a group brings it about. The rare
-// operations (Pin, Unpin, PinCount, PruneAborted, ObserveCommitted,
-// RetainSnapshot, CheckpointProjection, and the last Release that a prune waits
-// for) take
-// turns under one mutex. Compaction and horizons never need it, so a thread that
-// stalls anywhere stops neither: docs/epoch.md has the memory bound.
+// operations (Pin, Unpin, PruneAborted, ObserveCommitted, RetainSnapshot) take
+// turns under one mutex. Release waits for it only to throttle guards, after its
+// own has ended (see deferPrune). Compaction and horizons never need it, so a thread
+// that stalls anywhere stops neither: docs/epoch.md has the memory bound.
 package epoch

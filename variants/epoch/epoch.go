@@ -61,9 +61,8 @@ type Manager struct {
 	horizon atomic.Pointer[horizon] // what collectors were told
 	spares  atomic.Pointer[spare]   // arrays that wait for their next life
 	keeping atomic.Int64            // checkpoints under way, during which no array is reused
-	minPin  atomic.Uint64           // the smallest pin, or noPin
 	forgot  atomic.Uint64           // the CSN of the last prune that is known to have forgotten an abort
-	_       [80]byte
+	_       [88]byte
 
 	// Read by every Release.
 	waiting      atomic.Uint64 // a prune waits for the guards up to this CSN; or 0
@@ -82,10 +81,6 @@ type Manager struct {
 
 // An upkeep is what the rare operations hand on to each other.
 type upkeep struct {
-	pins     *pinSet
-	rules    uint64 // how many were made: the generation of pins
-	pruned   prunedMark
-	deferred []deferral
 	examined uint64 // the CSN of the last rule that forgotSince has read the log for
 	gapsLeft uint64 // after the last compaction by ObserveCommitted
 }
@@ -167,7 +162,6 @@ func With(o Options) *Manager {
 	m.low.step = max(minLowStep, uint64(1)<<m.shift/lowSteps, uint64(inUse/2))
 	m.low.due.Store(m.low.step)
 	m.oldest.Store(1)
-	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
 	places := placesFor(runtime.GOMAXPROCS(0))
 	m.guards.init(m, places)
@@ -177,7 +171,7 @@ func With(o Options) *Manager {
 	}
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
-	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
+	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, prunes: pruneList{oldestPin: noPin}, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
 	m.extend(0)
 	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0))) // finished, for misuse
 	return m

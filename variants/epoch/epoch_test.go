@@ -199,7 +199,7 @@ func TestPrunesGoOnTogether(t *testing.T) {
 	for _, below := range []core.Xid{5, 9, 7, 7, 2} {
 		m.PruneAborted(below)
 	}
-	ds := m.upkeep.Read().deferred
+	ds := m.dir.Load().prunes.deferred
 	g.Release()
 	var got [][2]uint64
 	for _, r := range m.dir.Load().prunes.rules {

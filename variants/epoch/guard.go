@@ -118,22 +118,51 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	if d, ok := v.(*directory); !ok || d.m != m {
 		return core.Guard{}, core.ErrForeign
 	}
-	m.turn.Lock() // no prune is under way
+	m.turn.Lock()
 	defer m.turn.Unlock()
 	s := m.guards.acquire()
 	token := s.uses.Load() + 1 // until it is granted, the guard counts as ended for a prune
 	m.guards.retain(guardEntry{announcement(at, token), s})
-	if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
+	if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
 		s.number.Store(free)
 		m.count(refusals)
 		return core.Guard{}, core.ErrTooOld
 	}
-	s.uses.Store(token)
 	return core.NewGuard(snap, s, token), nil
 }
 
+// A grant is the guard of a RetainSnapshot that has succeeded.
+type grant struct {
+	slot  *slot
+	token uint64
+}
+
+// grant puts g into the directory, unless a compaction or a prune has passed its CSN at. One that
+// has missed g cannot install its directory over the new copy without another look (I14, I19).
+// Caller has the turn.
+func (m *Manager) grant(g grant, at uint64) bool {
+	for {
+		d := m.afterDeferredPrune()
+		if d.collapsed > at || m.forgotSince(at) {
+			return false
+		}
+		next := new(*d)
+		if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
+			g.complete()
+			return true
+		}
+	}
+}
+
+// complete makes the guard count for a prune. A late call changes nothing, because uses only grows.
+func (g grant) complete() {
+	if g.slot != nil {
+		g.slot.uses.CompareAndSwap(g.token-1, g.token)
+	}
+}
+
 // Release is a compare-and-swap and a store. If the guard is the last that a deferred prune
-// waits for, it also takes the turn and publishes that prune, which reads no word of the log.
+// waits for, it also runs that prune, which takes no lock and reads no word of the log.
 func (s *slot) Release(token uint64) bool {
 	m := s.m
 	won := s.uses.CompareAndSwap(token, token+1)
@@ -142,7 +171,7 @@ func (s *slot) Release(token uint64) bool {
 	// too, and cannot read its CSN any more.
 	waiting := m.waiting.Load()
 	if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-		m.awaitPrunes()
+		m.pruneDeferred(waiting)
 	}
 	if won {
 		if s.number.Store(free); s.added {
@@ -150,7 +179,7 @@ func (s *slot) Release(token uint64) bool {
 		}
 	}
 	if waiting != 0 && m.throttled.Load() { // after the slot is free: to wait holds nothing back
-		m.awaitPrunes()
+		m.awaitPrune()
 	}
 	return won
 }

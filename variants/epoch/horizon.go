@@ -19,7 +19,7 @@ type horizon struct {
 // means that another thread has published a lower horizon, or retained a snapshot.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	h := m.horizon.Load()
-	pin := core.Xid(m.minPin.Load())
+	pin := core.Xid(m.oldestPin())
 	// I7: the clock before the slots. A guard that is not in its slot yet
 	// captures later, so at this number or above.
 	n := m.guards.oldest(m.clock.now())
@@ -27,7 +27,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	reached := m.advanceHorizon(*h, min(pin, next), n)
 	for reached != *h && !m.publish(h, reached) {
 		h = m.horizon.Load()
-		pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+		pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 		// I8: the walk still holds unless a snapshot that it passed has been retained.
 		if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 			reached = *h
@@ -36,7 +36,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	}
 	// The walk may have passed an xid that was pinned just before it finished, or before
 	// its guard ended.
-	pin = min(pin, core.Xid(m.minPin.Load()))
+	pin = min(pin, core.Xid(m.oldestPin()))
 	if pin < next {
 		return min(reached.xid, pin), true
 	}

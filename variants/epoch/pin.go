@@ -14,34 +14,46 @@ func (m *Manager) Pin(x core.Xid) error {
 	case x == core.None:
 		return nil
 	}
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	u := m.upkeep.Write()
-	u.pins = u.pins.with(x, u.pins.count(x)+1, u.rules)
-	m.minPin.Store(u.pins.first(core.None))
+	m.addPin(x, 1)
 	return nil
 }
 
-func (m *Manager) Unpin(x core.Xid) {
+func (m *Manager) Unpin(x core.Xid) { m.addPin(x, -1) }
+
+// addPin changes the references to x, unless they would fall below 0. The pins are part of the
+// directory, so that a Release reads them without the maintenance mutex, and a prune and a
+// change of the pins have one order (I19).
+func (m *Manager) addPin(x core.Xid, change int) {
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	u := m.upkeep.Write()
-	if n := u.pins.count(x); n > 0 {
-		u.pins = u.pins.with(x, n-1, u.rules)
-		u.pruned.unpin(x)
-		m.minPin.Store(u.pins.first(core.None))
+	pins := m.dir.Load().prunes.pins
+	references := pins.count(x) + change
+	if references < 0 {
+		return
+	}
+	pins = pins.with(x, references)
+	oldest := pins.first(core.None)
+	for next := new(directory); ; {
+		d := m.afterDeferredPrune() // its rules have the old pins, so it takes effect first
+		*next = *d
+		next.prunes.pins, next.prunes.oldestPin = pins, oldest
+		if change < 0 {
+			next.prunes.pruned.unpin(x)
+		}
+		if m.dir.CompareAndSwap(d, next) {
+			return
+		}
 	}
 }
 
-func (m *Manager) PinCount(x core.Xid) int {
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	return m.upkeep.Read().pins.count(x)
-}
+func (m *Manager) PinCount(x core.Xid) int { return m.dir.Load().prunes.pins.count(x) }
+
+// oldestPin returns the smallest pin, or noPin.
+func (m *Manager) oldestPin() uint64 { return m.dir.Load().prunes.oldestPin }
 
 // OldestPinned is one load.
 func (m *Manager) OldestPinned() (core.Xid, bool) {
-	x := m.minPin.Load()
+	x := m.oldestPin()
 	if x == noPin {
 		return core.None, false
 	}

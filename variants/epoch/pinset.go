@@ -9,21 +9,12 @@ import (
 // A pinSet counts references to xids. It is a treap (Seidel and Aragon, 1996) whose priorities are
 // hashes, so paths have expected length O(log n). The nil set is empty.
 //
-// A prune keeps the pins of its instant in O(1): it takes the root, and starts a new generation. A
-// change copies the nodes of earlier generations on its path, and so leaves those sets as they are.
+// A set is immutable: a change copies the nodes on its path. So a prune keeps the pins of its
+// instant in O(1).
 type pinSet struct {
 	xid         core.Xid
 	references  int
-	generation  uint64
 	left, right *pinSet
-}
-
-// writable returns p, or a copy if it belongs to an earlier generation.
-func (p *pinSet) writable(generation uint64) *pinSet {
-	if p.generation == generation {
-		return p
-	}
-	return &pinSet{p.xid, p.references, generation, p.left, p.right}
 }
 
 // count returns the references to x.
@@ -55,25 +46,25 @@ func (p *pinSet) first(from core.Xid) uint64 {
 }
 
 // with returns the set in which x has so many references. Only an insertion rotates, and the root
-// of its result is writable.
-func (p *pinSet) with(x core.Xid, references int, generation uint64) *pinSet {
+// of its result is a new node.
+func (p *pinSet) with(x core.Xid, references int) *pinSet {
 	switch {
 	case p == nil && references == 0:
 		return nil
 	case p == nil:
-		return &pinSet{xid: x, references: references, generation: generation}
+		return &pinSet{xid: x, references: references}
 	case p.xid == x && references == 0:
-		return p.left.join(p.right, generation)
+		return p.left.join(p.right)
 	}
-	switch p = p.writable(generation); {
+	switch p = new(*p); {
 	case x < p.xid:
-		if p.left = p.left.with(x, references, generation); p.left.outranks(p) {
+		if p.left = p.left.with(x, references); p.left.outranks(p) {
 			top := p.left
 			p.left, top.right = top.right, p
 			return top
 		}
 	case x > p.xid:
-		if p.right = p.right.with(x, references, generation); p.right.outranks(p) {
+		if p.right = p.right.with(x, references); p.right.outranks(p) {
 			top := p.right
 			p.right, top.left = top.left, p
 			return top
@@ -85,17 +76,17 @@ func (p *pinSet) with(x core.Xid, references int, generation uint64) *pinSet {
 }
 
 // join returns the union with a set of larger xids.
-func (p *pinSet) join(larger *pinSet, generation uint64) *pinSet {
+func (p *pinSet) join(larger *pinSet) *pinSet {
 	if p == nil || larger == nil {
 		return cmp.Or(p, larger)
 	}
 	if p.outranks(larger) {
-		p = p.writable(generation)
-		p.right = p.right.join(larger, generation)
+		p = new(*p)
+		p.right = p.right.join(larger)
 		return p
 	}
-	larger = larger.writable(generation)
-	larger.left = p.join(larger.left, generation)
+	larger = new(*larger)
+	larger.left = p.join(larger.left)
 	return larger
 }
 

@@ -7,7 +7,7 @@ import (
 	"xidlab/core"
 )
 
-// TestPinSet compares every generation of a set with an array, after all later changes.
+// TestPinSet compares every version of a set with an array, after all later changes.
 func TestPinSet(t *testing.T) {
 	const xids = 64
 	type version struct {
@@ -16,11 +16,11 @@ func TestPinSet(t *testing.T) {
 	}
 	rng := rand.New(rand.NewPCG(1, 7))
 	versions := []version{{}}
-	for generation := range uint64(1000) {
-		v := versions[generation]
+	for i := range 1000 {
+		v := versions[i]
 		for range 1 + rng.IntN(5) {
 			x, n := rng.IntN(xids), rng.IntN(3)
-			v.set, v.want[x] = v.set.with(core.Xid(x), n, generation), n
+			v.set, v.want[x] = v.set.with(core.Xid(x), n), n
 		}
 		versions = append(versions, v)
 	}
@@ -48,7 +48,7 @@ func TestPinSetIsBalanced(t *testing.T) {
 	for _, step := range []core.Xid{1, 64, 4096, 1 << 32} {
 		var p *pinSet
 		for i := range core.Xid(1 << 12) {
-			p = p.with(i*step, 1, 0)
+			p = p.with(i*step, 1)
 		}
 		if depth := p.depth(); depth > 3*12 {
 			t.Errorf("4096 xids that are %d apart: depth %d", step, depth)

@@ -8,7 +8,7 @@ import (
 )
 
 // A prunedMark says which xids a prune need not read again. A pinned abort holds the
-// settled mark back, but not this one. It belongs to the holder of the turn.
+// settled mark back, but not this one.
 type prunedMark struct {
 	below    core.Xid // all xids below it have finished, and their aborts are forgotten or pinned
 	from, to core.Xid // except in this range, where pins have been dropped since
@@ -37,9 +37,9 @@ func (p *prunedMark) unpin(x core.Xid) {
 func (p *prunedMark) advance(x core.Xid) { p.below, p.from = max(p.below, x), max(p.from, x) }
 
 // tallyPrune counts the aborts that r, the rule of the decided and still pending prune, has
-// forgotten. It also returns r, narrowed to these. Caller has the turn.
-func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
-	mark := &m.upkeep.Write().pruned
+// forgotten. It also returns r, narrowed to these, and the next mark. Caller has the turn.
+func (m *Manager) tallyPrune(r rule) (n int, narrowed rule, mark prunedMark) {
+	mark = m.dir.Load().prunes.pruned
 	limit := min(r.below, m.PeekNext()) // after the CSN: it is above all that had aborted by then
 	from, below, open := limit, core.None, limit
 	count := func(first core.Xid, set, csn uint64) {
@@ -62,7 +62,7 @@ func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
 		raiseTo(&m.forgot, r.csn)
 	}
 	r.from, r.below = from, below
-	return n, r
+	return n, r, mark
 }
 
 // forgotSince reports whether a prune has forgotten an abort after the CSN at. A Release leaves

@@ -26,13 +26,26 @@ func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
 	return end <= r.below && last <= r.at && r.pinned.first(from) >= uint64(end)
 }
 
-// A pruneList is the prunes of a directory whose aborts may still be in the log. The holder of
-// the turn appends to it, and a sweep removes the first rules.
+// A pruneList is the prunes of a directory that wait, or whose aborts may still be in the log, and
+// what a new prune has to know. A prune appends its rules, and a sweep removes the first ones.
 type pruneList struct {
 	rules   []rule   // ascending in at and csn; later directories append to the same array
 	below   core.Xid // not below the bound of any of them
-	pending *prune   // the prune whose caller has the turn, or nil. No sweep applies it
+	pending *prune   // the prune that is under way, or nil. No sweep applies it
 	sweep   *sweep   // that is under way, or nil
+
+	// Only the holder of the maintenance mutex changes these, except that any thread takes
+	// the first deferrals out to run them.
+	deferred  []deferral // ascending in at; later directories append to the same array
+	granted   grant      // the last RetainSnapshot that has succeeded
+	pins      *pinSet
+	oldestPin uint64 // or noPin
+	pruned    prunedMark
+}
+
+// newRule returns the rule of a prune that takes effect next after d.
+func (d *directory) newRule(below core.Xid, at uint64) rule {
+	return rule{from: max(d.prunes.pruned.first(), d.settled), below: below, at: at, pinned: d.prunes.pins}
 }
 
 // reaches reports whether a prune may cover x, or a larger xid.

@@ -64,7 +64,7 @@ func TestPrunePassesIdleBlock(t *testing.T) {
 	commit(t, m, 1000)
 	x := m.AllocateCommitted()
 	m.PruneAborted(x)
-	if first := m.upkeep.Read().pruned.first(); first != x {
+	if first := m.dir.Load().prunes.pruned.first(); first != x {
 		t.Errorf("the next prune starts at xid %d, want %d", first, x)
 	}
 }

@@ -122,14 +122,6 @@ func (c *compaction) install(next *directory, completed int) bool {
 	return false
 }
 
-// touchDirectory reports whether compaction has dropped no CSN above at, which a retained snapshot
-// has announced. I14: a compaction that has missed the announcement cannot install its directory
-// over the new copy without another look.
-func (m *Manager) touchDirectory(at uint64) (kept bool) {
-	m.update(func(d *directory) { kept = d.collapsed <= at })
-	return kept
-}
-
 // checkGuards makes sure that no guard could tell the CSNs apart that a compaction has dropped.
 func (m *Manager) checkGuards(lost uint64) {
 	for _, s := range m.guards.slots() {

@@ -857,35 +857,37 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutoff core.Xid) {
 	switch fault.On {
 	case "epoch/cutoff-unchecked":
-		m.turn.Lock()
-		defer m.turn.Unlock()
 		for {
 			h := m.horizon.Load()
 			d, high, at = m.capture()
 			if true {
-				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+				return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
+			}
+		}
+	case "epoch/cutoff-pins-late":
+		for {
+			h := m.horizon.Load()
+			d, high, at = m.capture()
+			if m.horizon.Load() == h {
+				return d, high, at, min(h.xid, core.Xid(m.oldestPin()))
 			}
 		}
 	case "epoch/projection-retries-walk":
-		m.turn.Lock()
-		defer m.turn.Unlock()
 		for {
 			h := m.horizon.Load()
 			m.OldestRequired()
 			m.CheckpointExcluded()
 			d, high, at = m.capture()
 			if m.horizon.Load() == h {
-				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+				return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
 			}
 		}
 	default:
-		m.turn.Lock()
-		defer m.turn.Unlock()
 		for {
 			h := m.horizon.Load()
 			d, high, at = m.capture()
 			if m.horizon.Load() == h {
-				return d, high, at, min(h.xid, core.Xid(m.minPin.Load()))
+				return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
 			}
 		}
 	}
@@ -1707,10 +1709,8 @@ func (m *Manager) countPush(ok bool) {
 }
 
 func (m *Manager) Counters() []core.Counter {
-	m.turn.Lock()
-	waiting := len(m.upkeep.Read().deferred)
-	m.turn.Unlock()
 	d, next := m.dir.Load(), m.next.Load()&^parity
+	waiting := len(d.prunes.deferred)
 	if m.blockMask == 0 {
 		next--
 	}
@@ -1783,6 +1783,390 @@ func (d *directory) gapCount() uint64 {
 		}
 	}
 	return uint64(n)
+}
+
+type deferral struct {
+	below core.Xid
+	at    uint64
+	back  int
+}
+
+func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
+	switch fault.On {
+	case "epoch/prune-skips-setting-in":
+		for {
+			m.guards.activity.reset()
+			at := m.clock.fence()
+			m.waiting.Store(at)
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.first(0, forPrune)
+				if oldest == never {
+					return false
+				}
+				if oldest > at {
+					break
+				}
+				next := new(*d)
+				next.prunes.pending = nil
+				next.prunes.addDeferral(min(below, m.PeekNext()), at)
+				if m.dir.CompareAndSwap(d, next) {
+					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
+					return true
+				}
+			}
+			m.throttled.Store(true)
+		}
+	case "epoch/defer-unchecked":
+		for {
+			m.guards.activity.reset()
+			at := m.clock.fence()
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.first(at+1, forPrune)
+				m.waiting.Store(at)
+				if oldest == never {
+					return false
+				}
+				if oldest > at {
+					break
+				}
+				next := new(*d)
+				next.prunes.pending = nil
+				next.prunes.addDeferral(min(below, m.PeekNext()), at)
+				if m.dir.CompareAndSwap(d, next) {
+					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
+					return true
+				}
+			}
+			m.throttled.Store(true)
+		}
+	case "epoch/defer-loads-directory-late":
+		for {
+			m.guards.activity.reset()
+			at := m.clock.fence()
+			m.waiting.Store(at)
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.first(at+1, forPrune)
+				if oldest == never {
+					return false
+				}
+				if oldest > at {
+					break
+				}
+				d = m.afterDeferredPrune()
+				next := new(*d)
+				next.prunes.pending = nil
+				next.prunes.addDeferral(min(below, m.PeekNext()), at)
+				if m.dir.CompareAndSwap(d, next) {
+					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
+					return true
+				}
+			}
+			m.throttled.Store(true)
+		}
+	default:
+		for {
+			m.guards.activity.reset()
+			at := m.clock.fence()
+			m.waiting.Store(at)
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.first(at+1, forPrune)
+				if oldest == never {
+					return false
+				}
+				if oldest > at {
+					break
+				}
+				next := new(*d)
+				next.prunes.pending = nil
+				next.prunes.addDeferral(min(below, m.PeekNext()), at)
+				if m.dir.CompareAndSwap(d, next) {
+					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
+					return true
+				}
+			}
+			m.throttled.Store(true)
+		}
+	}
+}
+
+func (l *pruneList) addDeferral(below core.Xid, at uint64) {
+	switch fault.On {
+	case "epoch/deferrals-merged":
+		l.deferred = nil
+		i := len(l.deferred) - 1
+		for i >= 0 && l.deferred[i].below <= below {
+			i -= l.deferred[i].back
+		}
+		l.deferred = append(l.deferred, deferral{below, at, len(l.deferred) - i})
+	default:
+		i := len(l.deferred) - 1
+		for i >= 0 && l.deferred[i].below <= below {
+			i -= l.deferred[i].back
+		}
+		l.deferred = append(l.deferred, deferral{below, at, len(l.deferred) - i})
+	}
+}
+
+func (m *Manager) stillDeferred() bool {
+	switch fault.On {
+	case "epoch/release-skips-last":
+		first := m.waiting.Load()
+		return m.guards.first(0, forPrune) <= first
+	case "epoch/release-trusts-ended":
+		first := m.waitingFirst.Load()
+		return m.guards.first(0, forPrune) <= first || slices.IndexFunc(m.guards.slots(), func(s *slot) bool { return s.number.Load() == free }) < 0
+	default:
+		first := m.waitingFirst.Load()
+		return m.guards.first(0, forPrune) <= first
+	}
+}
+
+func (m *Manager) pruneDeferred(waiting uint64) {
+	switch fault.On {
+	case "epoch/waiting-cleared-early":
+		for {
+			d := m.afterDeferredPrune()
+			deferred, last := d.prunes.deferred, waiting
+			if len(deferred) > 0 {
+				last = max(last, deferred[len(deferred)-1].at)
+			}
+			if last == 0 {
+				return
+			}
+			d.prunes.granted.complete()
+			oldest := m.guards.first(last+1, forPrune)
+			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := new(*d)
+			if n > 0 {
+				next.proposeDeferred(n)
+			}
+			if !m.dir.CompareAndSwap(d, next) {
+				continue
+			}
+			if n > 0 {
+				m.publishWaiting(deferred, n)
+				m.complete(next.prunes.pending, true)
+				m.publishWaiting(deferred, n)
+			}
+			return
+		}
+	case "epoch/release-leaves-directory":
+		for {
+			d := m.afterDeferredPrune()
+			deferred, last := d.prunes.deferred, waiting
+			if len(deferred) > 0 {
+				last = max(last, deferred[len(deferred)-1].at)
+			}
+			if last == 0 {
+				return
+			}
+			d.prunes.granted.complete()
+			oldest := m.guards.first(last+1, forPrune)
+			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
+			if n == 0 {
+				return
+			}
+			next := new(*d)
+			if n > 0 {
+				next.proposeDeferred(n)
+			}
+			if !m.dir.CompareAndSwap(d, next) {
+				continue
+			}
+			if n > 0 {
+				m.complete(next.prunes.pending, true)
+				m.publishWaiting(deferred, n)
+			}
+			return
+		}
+	case "epoch/release-skips-pending":
+		for {
+			d := m.dir.Load()
+			deferred, last := d.prunes.deferred, waiting
+			if len(deferred) > 0 {
+				last = max(last, deferred[len(deferred)-1].at)
+			}
+			if last == 0 {
+				return
+			}
+			d.prunes.granted.complete()
+			oldest := m.guards.first(last+1, forPrune)
+			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := new(*d)
+			if n > 0 {
+				next.proposeDeferred(n)
+			}
+			if !m.dir.CompareAndSwap(d, next) {
+				continue
+			}
+			if n > 0 {
+				m.complete(next.prunes.pending, true)
+				m.publishWaiting(deferred, n)
+			}
+			return
+		}
+	case "epoch/grant-not-completed":
+		for {
+			d := m.afterDeferredPrune()
+			deferred, last := d.prunes.deferred, waiting
+			if len(deferred) > 0 {
+				last = max(last, deferred[len(deferred)-1].at)
+			}
+			if last == 0 {
+				return
+			}
+			oldest := m.guards.first(last+1, forPrune)
+			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := new(*d)
+			if n > 0 {
+				next.proposeDeferred(n)
+			}
+			if !m.dir.CompareAndSwap(d, next) {
+				continue
+			}
+			if n > 0 {
+				m.complete(next.prunes.pending, true)
+				m.publishWaiting(deferred, n)
+			}
+			return
+		}
+	default:
+		for {
+			d := m.afterDeferredPrune()
+			deferred, last := d.prunes.deferred, waiting
+			if len(deferred) > 0 {
+				last = max(last, deferred[len(deferred)-1].at)
+			}
+			if last == 0 {
+				return
+			}
+			d.prunes.granted.complete()
+			oldest := m.guards.first(last+1, forPrune)
+			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := new(*d)
+			if n > 0 {
+				next.proposeDeferred(n)
+			}
+			if !m.dir.CompareAndSwap(d, next) {
+				continue
+			}
+			if n > 0 {
+				m.complete(next.prunes.pending, true)
+				m.publishWaiting(deferred, n)
+			}
+			return
+		}
+	}
+}
+
+func (d *directory) proposeDeferred(n int) {
+	switch fault.On {
+	case "epoch/deferral-covers-later":
+		l, p := &d.prunes, &prune{deferred: true}
+		for i := n - 1; i >= 0; i -= l.deferred[i].back {
+			p.rules = append(p.rules, d.newRule(l.deferred[i].below, never))
+		}
+		slices.Reverse(p.rules)
+		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
+			l.deferred = nil
+		}
+	default:
+		l, p := &d.prunes, &prune{deferred: true}
+		for i := n - 1; i >= 0; i -= l.deferred[i].back {
+			p.rules = append(p.rules, d.newRule(l.deferred[i].below, l.deferred[i].at))
+		}
+		slices.Reverse(p.rules)
+		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
+			l.deferred = nil
+		}
+	}
+}
+
+func (m *Manager) publishWaiting(deferred []deferral, n int) {
+	switch fault.On {
+	case "epoch/waiting-cleared-blindly":
+		if n < len(deferred) {
+			raiseTo(&m.waitingFirst, deferred[n].at)
+		} else {
+			m.waiting.Store(0)
+		}
+	default:
+		if n < len(deferred) {
+			raiseTo(&m.waitingFirst, deferred[n].at)
+		} else {
+			m.waiting.CompareAndSwap(deferred[n-1].at, 0)
+		}
+	}
+}
+
+func (m *Manager) afterDeferredPrune() *directory {
+	for {
+		d := m.dir.Load()
+		p := d.prunes.pending
+		if p == nil || !p.deferred {
+			return d
+		}
+		m.complete(p, false)
+	}
+}
+
+func (m *Manager) complete(p *prune, proposer bool) {
+	switch fault.On {
+	case "epoch/prune-concluded-twice":
+		for {
+			w, at := p.word.Load(), m.clock.fence()
+			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
+				break
+			}
+		}
+		for d := m.dir.Load(); d.prunes.pending != nil; d = m.dir.Load() {
+			next := new(*d)
+			if next.prunes.pending = nil; !proposer {
+				next.prunes.rules = slices.Clip(next.prunes.rules)
+			}
+			for _, r := range p.rules {
+				next.prunes.add(p.decided(r))
+			}
+			if m.dir.CompareAndSwap(d, next) {
+				return
+			}
+		}
+	default:
+		for {
+			w, at := p.word.Load(), m.clock.fence()
+			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
+				break
+			}
+		}
+		for d := m.dir.Load(); d.prunes.pending == p; d = m.dir.Load() {
+			next := new(*d)
+			if next.prunes.pending = nil; !proposer {
+				next.prunes.rules = slices.Clip(next.prunes.rules)
+			}
+			for _, r := range p.rules {
+				next.prunes.add(p.decided(r))
+			}
+			if m.dir.CompareAndSwap(d, next) {
+				return
+			}
+		}
+	}
 }
 
 type directory struct {
@@ -2124,9 +2508,8 @@ type Manager struct {
 	horizon      atomic.Pointer[horizon]
 	spares       atomic.Pointer[spare]
 	keeping      atomic.Int64
-	minPin       atomic.Uint64
 	forgot       atomic.Uint64
-	_            [80]byte
+	_            [88]byte
 	waiting      atomic.Uint64
 	waitingFirst atomic.Uint64
 	throttled    atomic.Bool
@@ -2139,10 +2522,6 @@ type Manager struct {
 }
 
 type upkeep struct {
-	pins     *pinSet
-	rules    uint64
-	pruned   prunedMark
-	deferred []deferral
 	examined uint64
 	gapsLeft uint64
 }
@@ -2199,7 +2578,6 @@ func With(o Options) *Manager {
 	m.low.step = max(minLowStep, uint64(1)<<m.shift/lowSteps, uint64(inUse/2))
 	m.low.due.Store(m.low.step)
 	m.oldest.Store(1)
-	m.minPin.Store(noPin)
 	m.horizon.Store(&horizon{xid: 1})
 	places := placesFor(runtime.GOMAXPROCS(0))
 	m.guards.init(m, places)
@@ -2209,7 +2587,7 @@ func With(o Options) *Manager {
 	}
 	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
 	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
-	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
+	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, prunes: pruneList{oldestPin: noPin}, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
 	m.extend(0)
 	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0)))
 	return m
@@ -4609,11 +4987,10 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		s := m.guards.acquire()
 		token := s.uses.Load() + 1
 		m.guards.retain(guardEntry{announcement(at, token), s})
-		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
+		if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
-		s.uses.Store(token)
 		return core.NewGuard(snap, s, token), nil
 	case "epoch/refused-guard-lives":
 		v, _, _, _, at := snap.Parts()
@@ -4625,12 +5002,11 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		s := m.guards.acquire()
 		token := s.uses.Load()
 		m.guards.retain(guardEntry{announcement(at, token), s})
-		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
+		if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
 			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
-		s.uses.Store(token)
 		return core.NewGuard(snap, s, token), nil
 	default:
 		v, _, _, _, at := snap.Parts()
@@ -4642,13 +5018,76 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		s := m.guards.acquire()
 		token := s.uses.Load() + 1
 		m.guards.retain(guardEntry{announcement(at, token), s})
-		if m.forgotSince(at) || !m.touchDirectory(at) || !m.touchHorizon(at) {
+		if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
 			s.number.Store(free)
 			m.count(refusals)
 			return core.Guard{}, core.ErrTooOld
 		}
-		s.uses.Store(token)
 		return core.NewGuard(snap, s, token), nil
+	}
+}
+
+type grant struct {
+	slot  *slot
+	token uint64
+}
+
+func (m *Manager) grant(g grant, at uint64) bool {
+	switch fault.On {
+	case "epoch/retains-collapsed":
+		for {
+			d := m.afterDeferredPrune()
+			if m.forgotSince(at) {
+				return false
+			}
+			next := new(*d)
+			if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
+				g.complete()
+				return true
+			}
+		}
+	case "epoch/directory-untouched":
+		for {
+			d := m.afterDeferredPrune()
+			if d.collapsed > at || m.forgotSince(at) {
+				return false
+			}
+			next := new(*d)
+			if next != nil {
+				g.complete()
+				return true
+			}
+		}
+	case "epoch/grant-passes-pending":
+		for {
+			d := m.dir.Load()
+			if d.collapsed > at || m.forgotSince(at) {
+				return false
+			}
+			next := new(*d)
+			if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
+				g.complete()
+				return true
+			}
+		}
+	default:
+		for {
+			d := m.afterDeferredPrune()
+			if d.collapsed > at || m.forgotSince(at) {
+				return false
+			}
+			next := new(*d)
+			if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
+				g.complete()
+				return true
+			}
+		}
+	}
+}
+
+func (g grant) complete() {
+	if g.slot != nil {
+		g.slot.uses.CompareAndSwap(g.token-1, g.token)
 	}
 }
 
@@ -4659,7 +5098,7 @@ func (s *slot) Release(token uint64) bool {
 		waiting := m.waiting.Load()
 		won := s.uses.CompareAndSwap(token, token+1)
 		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.awaitPrunes()
+			m.pruneDeferred(waiting)
 		}
 		if won {
 			if s.number.Store(free); s.added {
@@ -4667,7 +5106,7 @@ func (s *slot) Release(token uint64) bool {
 			}
 		}
 		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrunes()
+			m.awaitPrune()
 		}
 		return won
 	case "epoch/release-loser-returns":
@@ -4675,7 +5114,7 @@ func (s *slot) Release(token uint64) bool {
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
 		if waiting != 0 && won && s.number.Load()>>stateBits <= waiting {
-			m.awaitPrunes()
+			m.pruneDeferred(waiting)
 		}
 		if won {
 			if s.number.Store(free); s.added {
@@ -4683,7 +5122,7 @@ func (s *slot) Release(token uint64) bool {
 			}
 		}
 		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrunes()
+			m.awaitPrune()
 		}
 		return won
 	case "epoch/release-skips-tie":
@@ -4691,7 +5130,7 @@ func (s *slot) Release(token uint64) bool {
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
 		if waiting != 0 && (!won || s.number.Load()>>stateBits < waiting) {
-			m.awaitPrunes()
+			m.pruneDeferred(waiting)
 		}
 		if won {
 			if s.number.Store(free); s.added {
@@ -4699,7 +5138,7 @@ func (s *slot) Release(token uint64) bool {
 			}
 		}
 		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrunes()
+			m.awaitPrune()
 		}
 		return won
 	case "epoch/prune-chases-guards":
@@ -4707,7 +5146,7 @@ func (s *slot) Release(token uint64) bool {
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
 		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.awaitPrunes()
+			m.pruneDeferred(waiting)
 		}
 		if won {
 			if s.number.Store(free); s.added {
@@ -4715,15 +5154,32 @@ func (s *slot) Release(token uint64) bool {
 			}
 		}
 		if false {
-			m.awaitPrunes()
+			m.awaitPrune()
 		}
 		return won
 	case "epoch/release-always-waits":
 		m := s.m
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
+			m.pruneDeferred(waiting)
+		}
+		if won {
+			if s.number.Store(free); s.added {
+				m.guards.offer(s)
+			}
+		}
 		if waiting != 0 {
-			m.awaitPrunes()
+			m.awaitPrune()
+		}
+		return won
+	case "epoch/last-release-waits":
+		m := s.m
+		won := s.uses.CompareAndSwap(token, token+1)
+		waiting := m.waiting.Load()
+		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
+			m.awaitPrune()
+			m.pruneDeferred(waiting)
 		}
 		if won {
 			if s.number.Store(free); s.added {
@@ -4731,7 +5187,7 @@ func (s *slot) Release(token uint64) bool {
 			}
 		}
 		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrunes()
+			m.awaitPrune()
 		}
 		return won
 	default:
@@ -4739,7 +5195,7 @@ func (s *slot) Release(token uint64) bool {
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := m.waiting.Load()
 		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.awaitPrunes()
+			m.pruneDeferred(waiting)
 		}
 		if won {
 			if s.number.Store(free); s.added {
@@ -4747,7 +5203,7 @@ func (s *slot) Release(token uint64) bool {
 			}
 		}
 		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrunes()
+			m.awaitPrune()
 		}
 		return won
 	}
@@ -4858,51 +5314,51 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	switch fault.On {
 	case "epoch/horizon-republished":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			if reached.xid <= h.xid {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/horizon-republished-lower":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			if m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/pins-read-once":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
@@ -4914,71 +5370,71 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/slots-then-clock":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := min(m.guards.first(m.clock.now(), forHorizon), m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/required-old-bound":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < next
 	case "epoch/required-retries-walk":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			reached = m.advanceHorizon(*h, min(pin, next), m.guards.oldest(m.clock.now()))
 			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < m.PeekNext()
 	case "epoch/required-rescans-slots":
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			for _, s := range m.guards.slots() {
 				s.number.Load()
 			}
@@ -4987,26 +5443,26 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
 		return reached.xid, reached.xid < m.PeekNext()
 	default:
 		h := m.horizon.Load()
-		pin := core.Xid(m.minPin.Load())
+		pin := core.Xid(m.oldestPin())
 		n := m.guards.oldest(m.clock.now())
 		next := m.PeekNext()
 		reached := m.advanceHorizon(*h, min(pin, next), n)
 		for reached != *h && !m.publish(h, reached) {
 			h = m.horizon.Load()
-			pin, next = core.Xid(m.minPin.Load()), m.PeekNext()
+			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
 			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
 				reached = *h
 			}
 			reached.number = max(reached.number, h.number)
 		}
-		pin = min(pin, core.Xid(m.minPin.Load()))
+		pin = min(pin, core.Xid(m.oldestPin()))
 		if pin < next {
 			return min(reached.xid, pin), true
 		}
@@ -6755,49 +7211,110 @@ func (m *Manager) Pin(x core.Xid) error {
 	case x == core.None:
 		return nil
 	}
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	u := m.upkeep.Write()
-	u.pins = u.pins.with(x, u.pins.count(x)+1, u.rules)
-	m.minPin.Store(u.pins.first(core.None))
+	m.addPin(x, 1)
 	return nil
 }
 
 func (m *Manager) Unpin(x core.Xid) {
+	m.addPin(x, -1)
+}
+
+func (m *Manager) addPin(x core.Xid, change int) {
 	switch fault.On {
 	case "epoch/pruned-misses-unpin":
 		m.turn.Lock()
 		defer m.turn.Unlock()
-		u := m.upkeep.Write()
-		if n := u.pins.count(x); n > 0 {
-			u.pins = u.pins.with(x, n-1, u.rules)
-			m.minPin.Store(u.pins.first(core.None))
+		pins := m.dir.Load().prunes.pins
+		references := pins.count(x) + change
+		if references < 0 {
+			return
+		}
+		pins = pins.with(x, references)
+		oldest := pins.first(core.None)
+		for next := new(directory); ; {
+			d := m.afterDeferredPrune()
+			*next = *d
+			next.prunes.pins, next.prunes.oldestPin = pins, oldest
+			if change < 0 {
+			}
+			if m.dir.CompareAndSwap(d, next) {
+				return
+			}
+		}
+	case "epoch/pin-count-unlocked":
+		pins := m.dir.Load().prunes.pins
+		references := pins.count(x) + change
+		if references < 0 {
+			return
+		}
+		pins = pins.with(x, references)
+		oldest := pins.first(core.None)
+		for next := new(directory); ; {
+			d := m.afterDeferredPrune()
+			*next = *d
+			next.prunes.pins, next.prunes.oldestPin = pins, oldest
+			if change < 0 {
+				next.prunes.pruned.unpin(x)
+			}
+			if m.dir.CompareAndSwap(d, next) {
+				return
+			}
+		}
+	case "epoch/pin-passes-pending":
+		m.turn.Lock()
+		defer m.turn.Unlock()
+		pins := m.dir.Load().prunes.pins
+		references := pins.count(x) + change
+		if references < 0 {
+			return
+		}
+		pins = pins.with(x, references)
+		oldest := pins.first(core.None)
+		for next := new(directory); ; {
+			d := m.dir.Load()
+			*next = *d
+			next.prunes.pins, next.prunes.oldestPin = pins, oldest
+			if change < 0 {
+				next.prunes.pruned.unpin(x)
+			}
+			if m.dir.CompareAndSwap(d, next) {
+				return
+			}
 		}
 	default:
 		m.turn.Lock()
 		defer m.turn.Unlock()
-		u := m.upkeep.Write()
-		if n := u.pins.count(x); n > 0 {
-			u.pins = u.pins.with(x, n-1, u.rules)
-			u.pruned.unpin(x)
-			m.minPin.Store(u.pins.first(core.None))
+		pins := m.dir.Load().prunes.pins
+		references := pins.count(x) + change
+		if references < 0 {
+			return
+		}
+		pins = pins.with(x, references)
+		oldest := pins.first(core.None)
+		for next := new(directory); ; {
+			d := m.afterDeferredPrune()
+			*next = *d
+			next.prunes.pins, next.prunes.oldestPin = pins, oldest
+			if change < 0 {
+				next.prunes.pruned.unpin(x)
+			}
+			if m.dir.CompareAndSwap(d, next) {
+				return
+			}
 		}
 	}
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
-	switch fault.On {
-	case "epoch/pin-count-unlocked":
-		return m.upkeep.Read().pins.count(x)
-	default:
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		return m.upkeep.Read().pins.count(x)
-	}
+	return m.dir.Load().prunes.pins.count(x)
+}
+
+func (m *Manager) oldestPin() uint64 {
+	return m.dir.Load().prunes.oldestPin
 }
 
 func (m *Manager) OldestPinned() (core.Xid, bool) {
-	x := m.minPin.Load()
+	x := m.oldestPin()
 	if x == noPin {
 		return core.None, false
 	}
@@ -6807,15 +7324,7 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 type pinSet struct {
 	xid         core.Xid
 	references  int
-	generation  uint64
 	left, right *pinSet
-}
-
-func (p *pinSet) writable(generation uint64) *pinSet {
-	if p.generation == generation {
-		return p
-	}
-	return &pinSet{p.xid, p.references, generation, p.left, p.right}
 }
 
 func (p *pinSet) count(x core.Xid) int {
@@ -6844,45 +7353,74 @@ func (p *pinSet) first(from core.Xid) uint64 {
 	return x
 }
 
-func (p *pinSet) with(x core.Xid, references int, generation uint64) *pinSet {
-	switch {
-	case p == nil && references == 0:
-		return nil
-	case p == nil:
-		return &pinSet{xid: x, references: references, generation: generation}
-	case p.xid == x && references == 0:
-		return p.left.join(p.right, generation)
-	}
-	switch p = p.writable(generation); {
-	case x < p.xid:
-		if p.left = p.left.with(x, references, generation); p.left.outranks(p) {
-			top := p.left
-			p.left, top.right = top.right, p
-			return top
+func (p *pinSet) with(x core.Xid, references int) *pinSet {
+	switch fault.On {
+	case "epoch/rule-shares-pins":
+		switch {
+		case p == nil && references == 0:
+			return nil
+		case p == nil:
+			return &pinSet{xid: x, references: references}
+		case p.xid == x && references == 0:
+			return p.left.join(p.right)
 		}
-	case x > p.xid:
-		if p.right = p.right.with(x, references, generation); p.right.outranks(p) {
-			top := p.right
-			p.right, top.left = top.left, p
-			return top
+		switch {
+		case x < p.xid:
+			if p.left = p.left.with(x, references); p.left.outranks(p) {
+				top := p.left
+				p.left, top.right = top.right, p
+				return top
+			}
+		case x > p.xid:
+			if p.right = p.right.with(x, references); p.right.outranks(p) {
+				top := p.right
+				p.right, top.left = top.left, p
+				return top
+			}
+		default:
+			p.references = references
 		}
+		return p
 	default:
-		p.references = references
+		switch {
+		case p == nil && references == 0:
+			return nil
+		case p == nil:
+			return &pinSet{xid: x, references: references}
+		case p.xid == x && references == 0:
+			return p.left.join(p.right)
+		}
+		switch p = new(*p); {
+		case x < p.xid:
+			if p.left = p.left.with(x, references); p.left.outranks(p) {
+				top := p.left
+				p.left, top.right = top.right, p
+				return top
+			}
+		case x > p.xid:
+			if p.right = p.right.with(x, references); p.right.outranks(p) {
+				top := p.right
+				p.right, top.left = top.left, p
+				return top
+			}
+		default:
+			p.references = references
+		}
+		return p
 	}
-	return p
 }
 
-func (p *pinSet) join(larger *pinSet, generation uint64) *pinSet {
+func (p *pinSet) join(larger *pinSet) *pinSet {
 	if p == nil || larger == nil {
 		return cmp.Or(p, larger)
 	}
 	if p.outranks(larger) {
-		p = p.writable(generation)
-		p.right = p.right.join(larger, generation)
+		p = new(*p)
+		p.right = p.right.join(larger)
 		return p
 	}
-	larger = larger.writable(generation)
-	larger.left = p.join(larger.left, generation)
+	larger = new(*larger)
+	larger.left = p.join(larger.left)
 	return larger
 }
 
@@ -6998,25 +7536,16 @@ func (m *Manager) roomFor(x core.Xid) *directory {
 }
 
 type prune struct {
-	word  atomic.Uint64
-	rules []rule
+	word     atomic.Uint64
+	rules    []rule
+	deferred bool
 }
 
 const never = 1<<64 - 1
 
-type deferral struct {
-	below core.Xid
-	at    uint64
-	back  int
-}
-
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.turn.Lock()
-	forgotten, at, done := m.pruneNow(below)
-	if !done {
-		m.deferPrune(min(below, m.PeekNext()), at)
-	}
-	m.publishWaiting()
+	forgotten, done := m.pruneNow(below)
 	if m.throttled.Load() {
 		m.throttled.Store(false)
 	}
@@ -7029,17 +7558,51 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 
 const rulesPerTrim = 16
 
-func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
+func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 	switch fault.On {
-	case "epoch/prune-guards-once":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+	case "epoch/fence-without-barrier":
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p.word.Store(uint64(newWord(inProgress, 1<<50)))
+		m.update(func(d *directory) { d.prunes.pending = p })
+		atomic.StorePlain(&p.word, 0)
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
+				}
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
+				break
+			}
+			m.throttled.Store(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
+	case "epoch/prune-guards-once":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
+		for {
+			w := p.word.Load()
+			at := m.clock.fence()
 			if true {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7050,23 +7613,27 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/prune-retries-for-capture":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7077,23 +7644,27 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/prune-misses-ended-guard":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7104,26 +7675,30 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 			if p.decide(w, at) {
 				break
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/prune-covers-start":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, m.clock.fence())})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, m.clock.fence())}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7134,23 +7709,27 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/prune-bound-closed":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(min(below, m.PeekNext()), never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(min(below, m.PeekNext()), never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7161,23 +7740,57 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
+	case "epoch/condemns-collapsed-late":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		for {
+			w := p.word.Load()
+			at := m.clock.fence()
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
+				}
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
+				break
+			}
+			m.throttled.Store(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/collapsed-unpardoned":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7188,28 +7801,33 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
+			if m.deferPrune(below) {
 				p.decide(p.word.Load(), at)
-				m.conclude(p, p.rules...)
-				return 0, at, false
+				m.update(func(d *directory) { d.prunes.add(p.decided(p.rules[0])) })
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/prune-chases-rollbacks":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			for last, n := -1, 0; last != n; {
 				last, n = n, 0
 				m.eachAbort(1, min(below, m.PeekNext()), 0, func(_ core.Xid, set, _ uint64) { n += bits.OnesCount64(set) })
 			}
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7220,23 +7838,27 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	case "epoch/prune-walks-after-push":
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			m.eachAbort(1, min(below, m.PeekNext()), at, func(core.Xid, uint64, uint64) {})
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
@@ -7248,23 +7870,29 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
-	default:
-		if at, blocked := m.blocked(); blocked {
-			return 0, at, false
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
+	case "epoch/tsc-fence-without-barrier":
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		m.pruneDeferred()
-		p := m.propose([]rule{m.newRule(below, never)})
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p.word.Store(uint64(newWord(inProgress, 1<<50)))
+		m.update(func(d *directory) { d.prunes.pending = p })
+		atomic.StorePlain(&p.word, 0)
 		for {
 			w := p.word.Load()
-			at = m.clock.fence()
+			at := m.clock.fence()
 			if m.guards.activity.quiet() {
 				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
 					break
@@ -7275,245 +7903,65 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, at uint64, ok bool) {
 				break
 			}
 			m.throttled.Store(true)
-			if at, blocked := m.blocked(); blocked {
-				m.conclude(p)
-				return 0, at, false
+			if m.deferPrune(below) {
+				return 0, false
 			}
 		}
-		forgotten, r := m.tallyPrune(p.decided(p.rules[0]))
-		m.conclude(p, r)
-		return forgotten, at, true
-	}
-}
-
-func (m *Manager) blocked() (at uint64, blocked bool) {
-	switch fault.On {
-	case "epoch/prune-skips-setting-in":
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
+	default:
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.pruneDeferred(0)
+		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
-			m.guards.activity.reset()
-			at = m.clock.fence()
-			m.waiting.Store(at)
-			oldest := m.guards.first(0, forPrune)
-			if oldest <= at || oldest == never {
-				return at, oldest <= at
+			w := p.word.Load()
+			at := m.clock.fence()
+			if m.guards.activity.quiet() {
+				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
+					break
+				}
+				continue
+			}
+			if m.guards.noneLived(at) && p.decide(w, at) {
+				break
 			}
 			m.throttled.Store(true)
-		}
-	case "epoch/defer-unchecked":
-		for {
-			m.guards.activity.reset()
-			at = m.clock.fence()
-			oldest := m.guards.first(at+1, forPrune)
-			m.waiting.Store(at)
-			if oldest <= at || oldest == never {
-				return at, oldest <= at
+			if m.deferPrune(below) {
+				return 0, false
 			}
-			m.throttled.Store(true)
 		}
-	default:
-		for {
-			m.guards.activity.reset()
-			at = m.clock.fence()
-			m.waiting.Store(at)
-			oldest := m.guards.first(at+1, forPrune)
-			if oldest <= at || oldest == never {
-				return at, oldest <= at
-			}
-			m.throttled.Store(true)
-		}
+		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		m.update(func(d *directory) {
+			d.prunes.pending, d.prunes.pruned = nil, mark
+			d.prunes.add(r)
+		})
+		m.waiting.Store(0)
+		return forgotten, true
 	}
 }
 
-func (m *Manager) deferPrune(below core.Xid, at uint64) {
-	switch fault.On {
-	case "epoch/deferrals-merged":
-		u := m.upkeep.Write()
-		u.deferred = nil
-		i := len(u.deferred) - 1
-		for i >= 0 && u.deferred[i].below <= below {
-			i -= u.deferred[i].back
-		}
-		u.deferred = append(u.deferred, deferral{below, at, len(u.deferred) - i})
-	default:
-		u := m.upkeep.Write()
-		i := len(u.deferred) - 1
-		for i >= 0 && u.deferred[i].below <= below {
-			i -= u.deferred[i].back
-		}
-		u.deferred = append(u.deferred, deferral{below, at, len(u.deferred) - i})
-	}
-}
-
-func (m *Manager) publishWaiting() {
-	at := uint64(0)
-	if ds := m.upkeep.Read().deferred; len(ds) > 0 {
-		at = ds[len(ds)-1].at
-		raiseTo(&m.waitingFirst, ds[0].at)
-	}
-	if m.waiting.Load() != at {
-		m.waiting.Store(at)
-	}
-}
-
-func (m *Manager) stillDeferred() bool {
-	switch fault.On {
-	case "epoch/release-skips-last":
-		first := m.waiting.Load()
-		return m.guards.first(0, forPrune) <= first
-	case "epoch/release-trusts-ended":
-		first := m.waitingFirst.Load()
-		return m.guards.first(0, forPrune) <= first || slices.IndexFunc(m.guards.slots(), func(s *slot) bool { return s.number.Load() == free }) < 0
-	default:
-		first := m.waitingFirst.Load()
-		return m.guards.first(0, forPrune) <= first
-	}
-}
-
-func (m *Manager) awaitPrunes() {
+func (m *Manager) awaitPrune() {
 	m.turn.Lock()
 	defer m.turn.Unlock()
-	m.pruneDeferred()
-}
-
-func (m *Manager) pruneDeferred() {
-	switch fault.On {
-	case "epoch/waiting-cleared-early":
-		u := m.upkeep.Write()
-		if len(u.deferred) == 0 {
-			return
-		}
-		oldest := m.guards.first(u.deferred[len(u.deferred)-1].at+1, forPrune)
-		n := sort.Search(len(u.deferred), func(i int) bool { return u.deferred[i].at >= oldest })
-		if n == 0 {
-			return
-		}
-		var rules []rule
-		for i := n - 1; i >= 0; i -= u.deferred[i].back {
-			rules = append(rules, m.newRule(u.deferred[i].below, u.deferred[i].at))
-		}
-		slices.Reverse(rules)
-		if u.deferred = u.deferred[n:]; len(u.deferred) == 0 {
-			u.deferred = nil
-		}
-		m.publishWaiting()
-		p := m.propose(rules)
-		for {
-			w, at := p.word.Load(), m.clock.fence()
-			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
-				break
-			}
-		}
-		m.conclude(p, rules...)
-		m.publishWaiting()
-	case "epoch/deferral-covers-later":
-		u := m.upkeep.Write()
-		if len(u.deferred) == 0 {
-			return
-		}
-		oldest := m.guards.first(u.deferred[len(u.deferred)-1].at+1, forPrune)
-		n := sort.Search(len(u.deferred), func(i int) bool { return u.deferred[i].at >= oldest })
-		if n == 0 {
-			return
-		}
-		var rules []rule
-		for i := n - 1; i >= 0; i -= u.deferred[i].back {
-			rules = append(rules, m.newRule(u.deferred[i].below, never))
-		}
-		slices.Reverse(rules)
-		if u.deferred = u.deferred[n:]; len(u.deferred) == 0 {
-			u.deferred = nil
-		}
-		p := m.propose(rules)
-		for {
-			w, at := p.word.Load(), m.clock.fence()
-			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
-				break
-			}
-		}
-		m.conclude(p, rules...)
-		m.publishWaiting()
-	default:
-		u := m.upkeep.Write()
-		if len(u.deferred) == 0 {
-			return
-		}
-		oldest := m.guards.first(u.deferred[len(u.deferred)-1].at+1, forPrune)
-		n := sort.Search(len(u.deferred), func(i int) bool { return u.deferred[i].at >= oldest })
-		if n == 0 {
-			return
-		}
-		var rules []rule
-		for i := n - 1; i >= 0; i -= u.deferred[i].back {
-			rules = append(rules, m.newRule(u.deferred[i].below, u.deferred[i].at))
-		}
-		slices.Reverse(rules)
-		if u.deferred = u.deferred[n:]; len(u.deferred) == 0 {
-			u.deferred = nil
-		}
-		p := m.propose(rules)
-		for {
-			w, at := p.word.Load(), m.clock.fence()
-			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
-				break
-			}
-		}
-		m.conclude(p, rules...)
-		m.publishWaiting()
-	}
-}
-
-func (m *Manager) newRule(below core.Xid, at uint64) rule {
-	switch fault.On {
-	case "epoch/rule-shares-pins":
-		u := m.upkeep.Write()
-		return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
-	default:
-		u := m.upkeep.Write()
-		u.rules++
-		return rule{from: max(u.pruned.first(), m.dir.Load().settled), below: below, at: at, pinned: u.pins}
-	}
-}
-
-func (m *Manager) propose(rules []rule) *prune {
-	switch fault.On {
-	case "epoch/fence-without-barrier":
-		p := &prune{rules: rules}
-		p.word.Store(uint64(newWord(inProgress, 1<<50)))
-		m.update(func(d *directory) { d.prunes.pending = p })
-		atomic.StorePlain(&p.word, 0)
-		return p
-	case "epoch/condemns-collapsed-late":
-		p := &prune{rules: rules}
-		return p
-	case "epoch/tsc-fence-without-barrier":
-		p := &prune{rules: rules}
-		p.word.Store(uint64(newWord(inProgress, 1<<50)))
-		m.update(func(d *directory) { d.prunes.pending = p })
-		atomic.StorePlain(&p.word, 0)
-		return p
-	default:
-		p := &prune{rules: rules}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		return p
-	}
-}
-
-func (m *Manager) conclude(p *prune, rules ...rule) {
-	m.update(func(d *directory) {
-		d.prunes.pending = nil
-		for _, r := range rules {
-			d.prunes.add(p.decided(r))
-		}
-	})
 }
 
 func (p *prune) decide(w, at uint64) bool {
 	switch fault.On {
 	case "epoch/prune-draws-first":
 		w = p.word.Load()
+		return word(w).tag() == forgotten || p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
+	case "epoch/prune-decided-twice":
 		return p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
 	default:
-		return p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
+		return word(w).tag() == forgotten || p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
 	}
 }
 
@@ -7582,10 +8030,10 @@ func (p *prunedMark) advance(x core.Xid) {
 	p.below, p.from = max(p.below, x), max(p.from, x)
 }
 
-func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
+func (m *Manager) tallyPrune(r rule) (n int, narrowed rule, mark prunedMark) {
 	switch fault.On {
 	case "epoch/pruned-passes-open":
-		mark := &m.upkeep.Write().pruned
+		mark = m.dir.Load().prunes.pruned
 		limit := min(r.below, m.PeekNext())
 		from, below, open := limit, core.None, limit
 		count := func(first core.Xid, set, csn uint64) {
@@ -7608,9 +8056,9 @@ func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
 			raiseTo(&m.forgot, r.csn)
 		}
 		r.from, r.below = from, below
-		return n, r
+		return n, r, mark
 	default:
-		mark := &m.upkeep.Write().pruned
+		mark = m.dir.Load().prunes.pruned
 		limit := min(r.below, m.PeekNext())
 		from, below, open := limit, core.None, limit
 		count := func(first core.Xid, set, csn uint64) {
@@ -7633,7 +8081,7 @@ func (m *Manager) tallyPrune(r rule) (n int, narrowed rule) {
 			raiseTo(&m.forgot, r.csn)
 		}
 		r.from, r.below = from, below
-		return n, r
+		return n, r, mark
 	}
 }
 
@@ -7900,10 +8348,19 @@ func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
 }
 
 type pruneList struct {
-	rules   []rule
-	below   core.Xid
-	pending *prune
-	sweep   *sweep
+	rules     []rule
+	below     core.Xid
+	pending   *prune
+	sweep     *sweep
+	deferred  []deferral
+	granted   grant
+	pins      *pinSet
+	oldestPin uint64
+	pruned    prunedMark
+}
+
+func (d *directory) newRule(below core.Xid, at uint64) rule {
+	return rule{from: max(d.prunes.pruned.first(), d.settled), below: below, at: at, pinned: d.prunes.pins}
 }
 
 func (l *pruneList) reaches(x core.Xid) bool {
@@ -10558,20 +11015,6 @@ func (c *compaction) install(next *directory, completed int) bool {
 	}
 }
 
-func (m *Manager) touchDirectory(at uint64) (kept bool) {
-	switch fault.On {
-	case "epoch/retains-collapsed":
-		m.update(func(d *directory) { kept = true })
-		return kept
-	case "epoch/directory-untouched":
-		kept = m.dir.Load().collapsed <= at
-		return kept
-	default:
-		m.update(func(d *directory) { kept = d.collapsed <= at })
-		return kept
-	}
-}
-
 func (m *Manager) checkGuards(lost uint64) {
 	for _, s := range m.guards.slots() {
 		if s.protects(s.number.Load(), forPrune) < lost {
@@ -10624,4 +11067,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x1ed583bfad98720c
+const Edits = 0x67e60ef8c95d7c9c
