@@ -162,7 +162,8 @@ func (g grant) complete() {
 }
 
 // Release is a compare-and-swap and a store. If the guard is the last that a deferred prune
-// waits for, it also runs that prune, which takes no lock and reads no word of the log.
+// waits for, it also runs that prune, which takes no lock and reads no word of the log. With its slot
+// free, it may wait for a PruneAborted that guards have made retry (see deferPrune).
 func (s *slot) Release(token uint64) bool {
 	m := s.m
 	won := s.uses.CompareAndSwap(token, token+1)
