@@ -43,6 +43,13 @@ var slowReads = []Program{
 // unguardedPrune takes effect at once. After crossingSetup a prune is only deferred.
 var unguardedPrune = Program{Name: "Retain beside an unguarded PruneAborted", Text: "x=Begin Rollback(x); Retain || PruneAborted"}
 
+// retryingPrune has a guard that makes a prune retry, after which a Release may wait for the prune.
+// It measures Release, so that the search ends at the first wait, but it is no rung of a ladder.
+var retryingPrune = Program{
+	Name: "Release beside a PruneAborted that retries", Text: "x=Begin Rollback(x); PruneAborted || g=Retain Release(g)",
+	Measures: "Release", Rounds: rungs + 1,
+}
+
 // Crossings returns the programs in which each operation meets each other one,
 // and itself, in another thread: for [Progress], to see what waits for what. Of
 // those beside serializable ones it has only the usual.
@@ -56,7 +63,7 @@ func Crossings() (programs []Program) {
 	}
 	cross(crossingSetup, forms, nil)
 	cross(serialSetup, serialForms, plainForms)
-	return append(append(programs, slowReads...), unguardedPrune)
+	return append(append(programs, slowReads...), unguardedPrune, retryingPrune)
 }
 
 // fitSetup removes from a crossing's set-up what m cannot do. Otherwise every crossing would

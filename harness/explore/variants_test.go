@@ -136,3 +136,15 @@ func TestHorizonLadderGrows(t *testing.T) {
 		}
 	}
 }
+
+// A Release of an epoch variant waits only for a prune that has retried. Without a crossing that
+// reaches this, the progress table calls it wait-free.
+func TestReleaseWaitsForRetryingPrune(t *testing.T) {
+	v := variants.All[slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == "epoch-ordered" })]
+	crossings := explore.Crossings()
+	p := crossings[slices.IndexFunc(crossings, func(p explore.Program) bool { return p.Measures == "Release" })]
+	list, err := explore.Progress(t.Context(), v.Small, p, explore.ProgressExecutions)
+	if err != nil || !slices.ContainsFunc(list, func(o explore.OpProgress) bool { return o.Op == "Release" && o.Blocked != "" }) {
+		t.Errorf("%s: %+v, %v; want a Release that blocks", p.Name, list, err)
+	}
+}
