@@ -23,7 +23,16 @@ import (
 type deferral struct {
 	below core.Xid
 	at    uint64
-	back  int // how many places earlier the last deferral with a larger bound is, if any
+	reach core.Xid // the largest bound since the list was last empty
+}
+
+// deferrals ascend in at.
+type deferrals []deferral
+
+// cover reports whether one of ds covers the xids below end that have aborted by the CSN last.
+func (ds deferrals) cover(end core.Xid, last uint64) bool {
+	from := sort.Search(len(ds), func(i int) bool { return ds[i].at >= last })
+	return slices.ContainsFunc(ds[from:], func(d deferral) bool { return end <= d.below })
 }
 
 // deferPrune makes a prune wait, if a guard lives. If none does, no guard is captured for as long
@@ -60,11 +69,11 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 // addDeferral appends a deferral. An older one is not merged into it even if it covers more and
 // waits for the same guards: a snapshot from between the two may be retained yet.
 func (l *pruneList) addDeferral(below core.Xid, at uint64) {
-	i := len(l.deferred) - 1
-	for i >= 0 && l.deferred[i].below <= below {
-		i -= l.deferred[i].back
+	reach := below
+	if n := len(l.deferred); n > 0 {
+		reach = max(reach, l.deferred[n-1].reach)
 	}
-	l.deferred = append(l.deferred, deferral{below, at, len(l.deferred) - i})
+	l.deferred = append(l.deferred, deferral{below, at, reach})
 }
 
 // stillDeferred reports whether a guard lives for which all deferred prunes wait. A Release that finds
@@ -111,13 +120,14 @@ func (m *Manager) pruneDeferred(waiting uint64) {
 	}
 }
 
-// proposeDeferred replaces the first n deferrals of d by a pending prune.
+// proposeDeferred replaces the first n deferrals of d by a pending prune. It is O(1): a longer step
+// between the load of the directory and its compare-and-swap would let writers starve a Release.
 func (d *directory) proposeDeferred(n int) {
-	l, p := &d.prunes, &prune{deferred: true}
-	for i := n - 1; i >= 0; i -= l.deferred[i].back { // a later deferral covers those between
-		p.rules = append(p.rules, d.newRule(l.deferred[i].below, l.deferred[i].at))
+	l, last := &d.prunes, d.prunes.deferred[n-1]
+	p := &prune{rule: d.newRule(last.reach, last.at), deferred: true}
+	if last.below < last.reach { // otherwise the last covers what the others do
+		p.rule.parts = l.deferred[:n]
 	}
-	slices.Reverse(p.rules)
 	if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
 		l.deferred = nil // frees the array
 	}
@@ -144,7 +154,7 @@ func (m *Manager) afterDeferredPrune() *directory {
 	}
 }
 
-// complete decides the deferred prune p and replaces it by its rules, unless another thread has.
+// complete decides the deferred prune p and replaces it by its rule, unless another thread has.
 func (m *Manager) complete(p *prune, proposer bool) {
 	for {
 		w, at := p.word.Load(), m.clock.fence()
@@ -157,9 +167,7 @@ func (m *Manager) complete(p *prune, proposer bool) {
 		if next.prunes.pending = nil; !proposer {
 			next.prunes.rules = slices.Clip(next.prunes.rules) // only the proposer appends in place
 		}
-		for _, r := range p.rules {
-			next.prunes.add(p.decided(r))
-		}
+		next.prunes.add(p.decided())
 		if m.dir.CompareAndSwap(d, next) {
 			return
 		}

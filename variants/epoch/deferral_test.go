@@ -1,7 +1,6 @@
 package epoch
 
 import (
-	"slices"
 	"testing"
 
 	"xidlab/core"
@@ -49,7 +48,39 @@ func TestHelperCopiesRules(t *testing.T) {
 	if got := m.Status(x); got != core.Committed {
 		t.Errorf("status after the help: %v, want committed", got)
 	}
-	if !slices.Equal(shared, []rule{{}}) {
+	if shared[0].csn != 0 {
 		t.Errorf("the helper wrote %+v to the shared array", shared)
+	}
+}
+
+// TestFallingBoundsMakeOneRule: a Release must not do work for each deferred prune, and each of
+// them still covers only its own bound and the aborts before it.
+func TestFallingBoundsMakeOneRule(t *testing.T) {
+	const n = 100
+	m := small()
+	var xs []core.Xid
+	for range 2 * n {
+		xs = append(xs, m.Begin())
+	}
+	g := m.Retain(core.None)
+	for i := 2*n - 2; i >= 0; i -= 2 {
+		rollback(t, m, xs[i])
+		m.PruneAborted(xs[i+1] + 1)
+		rollback(t, m, xs[i+1]) // too late for this prune, and above the later bounds
+	}
+	g.Release()
+	if rules := len(m.dir.Load().prunes.rules); rules != 1 {
+		t.Errorf("the Release added %d rules, want 1", rules)
+	}
+	for _, when := range []string{"before", "after"} {
+		for i, x := range xs {
+			if got, want := m.Status(x), [...]core.Status{core.Committed, core.Aborted}[i%2]; got != want {
+				t.Fatalf("%s the sweep: xid %d is %v, want %v", when, x, got, want)
+			}
+		}
+		m.trim()
+	}
+	if rules := len(m.dir.Load().prunes.rules); rules != 0 {
+		t.Errorf("%d rules are left after the sweep", rules)
 	}
 }

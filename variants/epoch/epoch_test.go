@@ -201,12 +201,20 @@ func TestPrunesGoOnTogether(t *testing.T) {
 	}
 	ds := m.dir.Load().prunes.deferred
 	g.Release()
-	var got [][2]uint64
-	for _, r := range m.dir.Load().prunes.rules {
-		got = append(got, [2]uint64{uint64(r.below), r.at})
+	rules := m.dir.Load().prunes.rules
+	if len(rules) != 1 {
+		t.Fatalf("%d rules, want 1", len(rules))
 	}
-	if want := [][2]uint64{{9, ds[1].at}, {7, ds[3].at}, {2, ds[4].at}}; !slices.Equal(got, want) {
-		t.Errorf("bounds and CSNs of the rules: %v, want %v", got, want)
+	var got []core.Xid
+	for _, d := range ds {
+		below := core.None
+		for rules[0].covers(below, d.at) {
+			below++
+		}
+		got = append(got, below)
+	}
+	if want := []core.Xid{9, 9, 7, 7, 2}; !slices.Equal(got, want) {
+		t.Errorf("bounds for an abort just before each prune: %v, want %v", got, want)
 	}
 }
 

@@ -34,7 +34,7 @@ func (m *Manager) addPin(x core.Xid, change int) {
 	pins = pins.with(x, references)
 	oldest := pins.first(core.None)
 	for next := new(directory); ; {
-		d := m.afterDeferredPrune() // its rules have the old pins, so it takes effect first
+		d := m.afterDeferredPrune() // its rule has the old pins, so it takes effect first
 		*next = *d
 		next.prunes.pins, next.prunes.oldestPin = pins, oldest
 		if change < 0 {

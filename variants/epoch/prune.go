@@ -6,17 +6,17 @@ import (
 )
 
 // A prune makes a set of aborted xids count as committed from one CSN on (I10). It changes no
-// word of the log. It puts rules that describe the set into the directory, and then decides its
+// word of the log. It puts a rule that describes the set into the directory, and then decides its
 // own word as a transaction does: in progress with a bound that readers push, then forgotten
 // with its CSN. So a prune takes effect in O(1), whatever it forgets, and compaction rewrites
 // the log later (see sweep).
 //
-// The rules are in the directory before the CSN is obtained. A snapshot at that CSN or above
-// therefore has them (I5), and cannot answer "invisible" first and "visible" later.
+// The rule is in the directory before the CSN is obtained. A snapshot at that CSN or above
+// therefore has it (I5), and cannot answer "invisible" first and "visible" later.
 type prune struct {
 	word     atomic.Uint64
-	rules    []rule // without a CSN
-	deferred bool   // any thread may complete it; otherwise only the PruneAborted that made it
+	rule     rule // without a CSN
+	deferred bool // any thread may complete it; otherwise only the PruneAborted that made it
 }
 
 // never is the CSN of what has not happened.
@@ -47,7 +47,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 		return 0, false
 	}
 	m.pruneDeferred(0) // the Releases of those guards forget this, so it is not counted here
-	p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+	p := &prune{rule: m.dir.Load().newRule(below, never)}
 	m.update(func(d *directory) { d.prunes.pending = p })
 	for {
 		w := p.word.Load()
@@ -66,7 +66,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false // p stays undecided for ever
 		}
 	}
-	forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+	forgotten, r, mark := m.tallyPrune(p.decided())
 	m.update(func(d *directory) {
 		d.prunes.pending, d.prunes.pruned = nil, mark
 		d.prunes.add(r)
@@ -87,8 +87,9 @@ func (p *prune) decide(w, at uint64) bool {
 	return word(w).tag() == forgotten || p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
 }
 
-// decided returns r, a rule of p, with the CSN at which p has taken effect.
-func (p *prune) decided(r rule) rule {
+// decided returns the rule of p with the CSN at which p has taken effect.
+func (p *prune) decided() rule {
+	r := p.rule
 	r.csn = word(p.word.Load()).number()
 	r.at = min(r.at, r.csn-1)
 	return r

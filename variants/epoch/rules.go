@@ -1,7 +1,6 @@
 package epoch
 
 import (
-	"slices"
 	"sort"
 
 	"xidlab/core"
@@ -14,20 +13,26 @@ type rule struct {
 	at          uint64   // the last CSN of an abort that it covers
 	csn         uint64   // of the prune
 	pinned      *pinSet
+	parts       deferrals // if not nil, the rule covers only what one of these does
+}
+
+// spans reports whether r, apart from pins, covers the xids below end that have aborted by the CSN last.
+func (r *rule) spans(end core.Xid, last uint64) bool {
+	return end <= r.below && last <= r.at && (r.parts == nil || r.parts.cover(end, last))
 }
 
 // covers reports whether r covers x, which has aborted at this CSN.
 func (r *rule) covers(x core.Xid, abort uint64) bool {
-	return x < r.below && abort <= r.at && r.pinned.count(x) == 0
+	return r.spans(x+1, abort) && r.pinned.count(x) == 0
 }
 
 // coversAll reports whether r covers every xid in [from, end) that has aborted by the CSN last.
 func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
-	return end <= r.below && last <= r.at && r.pinned.first(from) >= uint64(end)
+	return r.spans(end, last) && r.pinned.first(from) >= uint64(end)
 }
 
 // A pruneList is the prunes of a directory that wait, or whose aborts may still be in the log, and
-// what a new prune has to know. A prune appends its rules, and a sweep removes the first ones.
+// what a new prune has to know. A prune appends its rule, and a sweep removes the first ones.
 type pruneList struct {
 	rules   []rule   // ascending in at and csn; later directories append to the same array
 	below   core.Xid // not below the bound of any of them
@@ -36,8 +41,8 @@ type pruneList struct {
 
 	// Only the holder of the maintenance mutex changes these, except that any thread takes
 	// the first deferrals out to run them.
-	deferred  []deferral // ascending in at; later directories append to the same array
-	granted   grant      // the last RetainSnapshot that has succeeded
+	deferred  deferrals // later directories append to the same array
+	granted   grant     // the last RetainSnapshot that has succeeded
 	pins      *pinSet
 	oldestPin uint64 // or noPin
 	pruned    prunedMark
@@ -80,7 +85,7 @@ func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
 			}
 		}
 	}
-	if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+	if p := l.pending; p != nil && p.rule.covers(x, abort) {
 		if csn := d.m.verdict(p, at); abort < csn {
 			return csn
 		}
@@ -105,5 +110,5 @@ func (d *directory) forgetsAll(from, end core.Xid, last uint64) (csn uint64, ok 
 		return never, true
 	}
 	csn = d.m.verdict(l.pending, 0)
-	return csn, l.pending.rules[0].coversAll(from, end, last) && last < csn
+	return csn, l.pending.rule.coversAll(from, end, last) && last < csn
 }

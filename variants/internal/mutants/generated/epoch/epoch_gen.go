@@ -1788,7 +1788,14 @@ func (d *directory) gapCount() uint64 {
 type deferral struct {
 	below core.Xid
 	at    uint64
-	back  int
+	reach core.Xid
+}
+
+type deferrals []deferral
+
+func (ds deferrals) cover(end core.Xid, last uint64) bool {
+	from := sort.Search(len(ds), func(i int) bool { return ds[i].at >= last })
+	return slices.ContainsFunc(ds[from:], func(d deferral) bool { return end <= d.below })
 }
 
 func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
@@ -1897,17 +1904,17 @@ func (l *pruneList) addDeferral(below core.Xid, at uint64) {
 	switch fault.On {
 	case "epoch/deferrals-merged":
 		l.deferred = nil
-		i := len(l.deferred) - 1
-		for i >= 0 && l.deferred[i].below <= below {
-			i -= l.deferred[i].back
+		reach := below
+		if n := len(l.deferred); n > 0 {
+			reach = max(reach, l.deferred[n-1].reach)
 		}
-		l.deferred = append(l.deferred, deferral{below, at, len(l.deferred) - i})
+		l.deferred = append(l.deferred, deferral{below, at, reach})
 	default:
-		i := len(l.deferred) - 1
-		for i >= 0 && l.deferred[i].below <= below {
-			i -= l.deferred[i].back
+		reach := below
+		if n := len(l.deferred); n > 0 {
+			reach = max(reach, l.deferred[n-1].reach)
 		}
-		l.deferred = append(l.deferred, deferral{below, at, len(l.deferred) - i})
+		l.deferred = append(l.deferred, deferral{below, at, reach})
 	}
 }
 
@@ -2078,20 +2085,20 @@ func (m *Manager) pruneDeferred(waiting uint64) {
 func (d *directory) proposeDeferred(n int) {
 	switch fault.On {
 	case "epoch/deferral-covers-later":
-		l, p := &d.prunes, &prune{deferred: true}
-		for i := n - 1; i >= 0; i -= l.deferred[i].back {
-			p.rules = append(p.rules, d.newRule(l.deferred[i].below, never))
+		l, last := &d.prunes, d.prunes.deferred[n-1]
+		p := &prune{rule: d.newRule(last.reach, never), deferred: true}
+		if last.below < last.reach {
+			p.rule.parts = l.deferred[:n]
 		}
-		slices.Reverse(p.rules)
 		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
 			l.deferred = nil
 		}
 	default:
-		l, p := &d.prunes, &prune{deferred: true}
-		for i := n - 1; i >= 0; i -= l.deferred[i].back {
-			p.rules = append(p.rules, d.newRule(l.deferred[i].below, l.deferred[i].at))
+		l, last := &d.prunes, d.prunes.deferred[n-1]
+		p := &prune{rule: d.newRule(last.reach, last.at), deferred: true}
+		if last.below < last.reach {
+			p.rule.parts = l.deferred[:n]
 		}
-		slices.Reverse(p.rules)
 		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
 			l.deferred = nil
 		}
@@ -2140,9 +2147,7 @@ func (m *Manager) complete(p *prune, proposer bool) {
 			if next.prunes.pending = nil; !proposer {
 				next.prunes.rules = slices.Clip(next.prunes.rules)
 			}
-			for _, r := range p.rules {
-				next.prunes.add(p.decided(r))
-			}
+			next.prunes.add(p.decided())
 			if m.dir.CompareAndSwap(d, next) {
 				return
 			}
@@ -2159,9 +2164,7 @@ func (m *Manager) complete(p *prune, proposer bool) {
 			if next.prunes.pending = nil; !proposer {
 				next.prunes.rules = slices.Clip(next.prunes.rules)
 			}
-			for _, r := range p.rules {
-				next.prunes.add(p.decided(r))
-			}
+			next.prunes.add(p.decided())
 			if m.dir.CompareAndSwap(d, next) {
 				return
 			}
@@ -7177,7 +7180,7 @@ func (m *Manager) overtakePrune(p *prune, at uint64, guards *activity) bool {
 	case "epoch/tsc-prune-retry-unswept":
 		for m.clock.isHardware {
 			w := p.word.Load()
-			p.rules[0].at = min(p.rules[0].at, at)
+			p.rule.at = min(p.rule.at, at)
 			at = max(at, word(w).number())
 			if guards != nil && !guards.quiet() {
 				return false
@@ -7537,7 +7540,7 @@ func (m *Manager) roomFor(x core.Xid) *directory {
 
 type prune struct {
 	word     atomic.Uint64
-	rules    []rule
+	rule     rule
 	deferred bool
 }
 
@@ -7565,7 +7568,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		p.word.Store(uint64(newWord(inProgress, 1<<50)))
 		m.update(func(d *directory) { d.prunes.pending = p })
 		atomic.StorePlain(&p.word, 0)
@@ -7586,7 +7589,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7598,7 +7601,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7617,7 +7620,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7629,7 +7632,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7648,7 +7651,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7660,7 +7663,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7682,7 +7685,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				break
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7694,7 +7697,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, m.clock.fence())}}
+		p := &prune{rule: m.dir.Load().newRule(below, m.clock.fence())}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7713,7 +7716,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7725,7 +7728,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(min(below, m.PeekNext()), never)}}
+		p := &prune{rule: m.dir.Load().newRule(min(below, m.PeekNext()), never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7744,7 +7747,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7756,7 +7759,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		for {
 			w := p.word.Load()
 			at := m.clock.fence()
@@ -7774,7 +7777,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7786,7 +7789,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7803,11 +7806,11 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			m.throttled.Store(true)
 			if m.deferPrune(below) {
 				p.decide(p.word.Load(), at)
-				m.update(func(d *directory) { d.prunes.add(p.decided(p.rules[0])) })
+				m.update(func(d *directory) { d.prunes.add(p.decided()) })
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7819,7 +7822,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			for last, n := -1, 0; last != n; {
@@ -7842,7 +7845,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7854,7 +7857,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7874,7 +7877,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7886,7 +7889,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		p.word.Store(uint64(newWord(inProgress, 1<<50)))
 		m.update(func(d *directory) { d.prunes.pending = p })
 		atomic.StorePlain(&p.word, 0)
@@ -7907,7 +7910,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7919,7 +7922,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 			return 0, false
 		}
 		m.pruneDeferred(0)
-		p := &prune{rules: []rule{m.dir.Load().newRule(below, never)}}
+		p := &prune{rule: m.dir.Load().newRule(below, never)}
 		m.update(func(d *directory) { d.prunes.pending = p })
 		for {
 			w := p.word.Load()
@@ -7938,7 +7941,7 @@ func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
 				return 0, false
 			}
 		}
-		forgotten, r, mark := m.tallyPrune(p.decided(p.rules[0]))
+		forgotten, r, mark := m.tallyPrune(p.decided())
 		m.update(func(d *directory) {
 			d.prunes.pending, d.prunes.pruned = nil, mark
 			d.prunes.add(r)
@@ -7965,7 +7968,8 @@ func (p *prune) decide(w, at uint64) bool {
 	}
 }
 
-func (p *prune) decided(r rule) rule {
+func (p *prune) decided() rule {
+	r := p.rule
 	r.csn = word(p.word.Load()).number()
 	r.at = min(r.at, r.csn-1)
 	return r
@@ -8327,23 +8331,28 @@ type rule struct {
 	at          uint64
 	csn         uint64
 	pinned      *pinSet
+	parts       deferrals
+}
+
+func (r *rule) spans(end core.Xid, last uint64) bool {
+	return end <= r.below && last <= r.at && (r.parts == nil || r.parts.cover(end, last))
 }
 
 func (r *rule) covers(x core.Xid, abort uint64) bool {
 	switch fault.On {
 	case "epoch/sweep-covers-pinned":
-		return x < r.below && abort <= r.at
+		return r.spans(x+1, abort)
 	default:
-		return x < r.below && abort <= r.at && r.pinned.count(x) == 0
+		return r.spans(x+1, abort) && r.pinned.count(x) == 0
 	}
 }
 
 func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
 	switch fault.On {
 	case "epoch/collapsed-unpinned":
-		return end <= r.below && last <= r.at
+		return r.spans(end, last)
 	default:
-		return end <= r.below && last <= r.at && r.pinned.first(from) >= uint64(end)
+		return r.spans(end, last) && r.pinned.first(from) >= uint64(end)
 	}
 }
 
@@ -8352,7 +8361,7 @@ type pruneList struct {
 	below     core.Xid
 	pending   *prune
 	sweep     *sweep
-	deferred  []deferral
+	deferred  deferrals
 	granted   grant
 	pins      *pinSet
 	oldestPin uint64
@@ -8401,7 +8410,7 @@ func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
 				}
 			}
 		}
-		if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+		if p := l.pending; p != nil && p.rule.covers(x, abort) {
 			if csn := d.m.verdict(p, at); abort < csn {
 				return csn
 			}
@@ -8416,7 +8425,7 @@ func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
 				}
 			}
 		}
-		if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+		if p := l.pending; p != nil && p.rule.covers(x, abort) {
 			if csn := d.m.verdict(p, at); true {
 				return csn
 			}
@@ -8431,7 +8440,7 @@ func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
 				}
 			}
 		}
-		if p := l.pending; p != nil && slices.ContainsFunc(p.rules, func(r rule) bool { return r.covers(x, abort) }) {
+		if p := l.pending; p != nil && p.rule.covers(x, abort) {
 			if csn := d.m.verdict(p, at); abort < csn {
 				return csn
 			}
@@ -8457,7 +8466,7 @@ func (d *directory) forgetsAll(from, end core.Xid, last uint64) (csn uint64, ok 
 			return never, true
 		}
 		csn = d.m.verdict(l.pending, 0)
-		return csn, l.pending.rules[0].coversAll(from, end, last) && last < csn
+		return csn, l.pending.rule.coversAll(from, end, last) && last < csn
 	default:
 		const few = 16
 		l := &d.prunes
@@ -8473,7 +8482,7 @@ func (d *directory) forgetsAll(from, end core.Xid, last uint64) (csn uint64, ok 
 			return never, true
 		}
 		csn = d.m.verdict(l.pending, 0)
-		return csn, l.pending.rules[0].coversAll(from, end, last) && last < csn
+		return csn, l.pending.rule.coversAll(from, end, last) && last < csn
 	}
 }
 
@@ -11067,4 +11076,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x67e60ef8c95d7c9c
+const Edits = 0xd4a5d6ad143d9d5b
