@@ -33,3 +33,13 @@ func (t *Tally) Sum(kind int) (n uint64) {
 	}
 	return n
 }
+
+// A Gauge counts the threads in a section. Like a Tally it is no scheduling point, so it may only
+// decide whether a thread yields: the explorer tries every schedule anyway.
+type Gauge struct{ n atomic.Int64 }
+
+// Add changes the count.
+func (g *Gauge) Add(n int64) { g.n.Add(n) }
+
+// Load returns the count.
+func (g *Gauge) Load() int64 { return g.n.Load() }

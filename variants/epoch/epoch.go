@@ -62,7 +62,9 @@ type Manager struct {
 	spares  atomic.Pointer[spare]   // arrays that wait for their next life
 	keeping atomic.Int64            // checkpoints under way, during which no array is reused
 	forgot  atomic.Uint64           // the CSN of the last prune that is known to have forgotten an abort
-	_       [88]byte
+
+	allocating sync.Gauge // threads inside makeSegment
+	_          [80]byte
 
 	// Read by every Release.
 	waiting      atomic.Uint64 // a prune waits for the guards up to this CSN; or 0

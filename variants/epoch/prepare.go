@@ -1,6 +1,10 @@
 package epoch
 
-import "xidlab/core"
+import (
+	"runtime"
+
+	"xidlab/core"
+)
 
 // The log needs a new segment and a compaction once in a segment. A Begin does that work before it
 // allocates its xid. Both allocate memory, so the Go GC may make the goroutine assist and
@@ -48,11 +52,33 @@ func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.dir.Load().half()
 	if request == urgentRequest {
 		m.awaitSegment(ahead)
+		m.yieldToAllocators(ahead, runtime.Gosched)
 		m.extend(ahead) // before the claim, so that the request outlasts a stall here
 	}
 	if m.request.CompareAndSwap(request, noRequest) {
 		m.extend(ahead)
 		m.collect()
+	}
+}
+
+const (
+	maxAllocators = 8
+	maxYields     = 16
+)
+
+// yieldToAllocators lets the threads run that have stalled in the allocation of an array, if there
+// are many and the segment of x is missing.
+//
+// An allocation that starts a GC cycle waits for a lock of the runtime, with its array. If the lock's
+// holder is preempted, every goroutine would come to need the segment and join that queue with
+// another array. The yields lower that peak; the memory bound does not depend on them. Their number is
+// limited, so Begin stays lock-free.
+func (m *Manager) yieldToAllocators(x core.Xid, yield func()) {
+	for range maxYields {
+		if m.allocating.Load() < maxAllocators || m.dir.Load().covers(x) {
+			return
+		}
+		yield()
 	}
 }
 

@@ -33,3 +33,31 @@ func TestRoomPrecedesXid(t *testing.T) {
 		}
 	}
 }
+
+func TestYieldToAllocators(t *testing.T) {
+	for _, c := range []struct {
+		name                   string
+		stalled                int64
+		addedAfter, wantYields int
+	}{
+		{"few have stalled", maxAllocators - 1, 1, 0},
+		{"one of them adds the segment", maxAllocators, 3, 3},
+		{"none of them ever runs", maxAllocators, 0, maxYields},
+	} {
+		m := small()
+		m.allocating.Add(c.stalled)
+		x, yields := m.dir.Load().end(), 0
+		m.yieldToAllocators(x, func() {
+			if yields++; yields == c.addedAfter {
+				m.extend(x)
+			}
+		})
+		if yields != c.wantYields {
+			t.Errorf("%s: %d yields, want %d", c.name, yields, c.wantYields)
+		}
+		commit(t, m, 100)
+		if n := m.allocating.Load(); n != c.stalled {
+			t.Errorf("%s: %d threads count as allocating, want %d", c.name, n, c.stalled)
+		}
+	}
+}

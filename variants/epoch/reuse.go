@@ -131,14 +131,12 @@ type stock struct {
 // which may be below the fence of an array that is reused, and I13 would not hold.
 func (k *stock) segment(d *directory, first core.Xid) *segment {
 	if g := d.gapFrom(first); g != nil && core.Xid(g.from.Load())>>d.shift <= first>>d.shift {
-		k.m.count(segmentsMade)
-		return newSegment(make([]atomic.Uint64, 1<<d.shift), 0)
+		return k.m.makeSegment()
 	}
 	if k.used == len(k.segments) {
 		s := k.m.takeSpare()
 		if s == nil {
-			k.m.count(segmentsMade)
-			s = newSegment(make([]atomic.Uint64, 1<<d.shift), 0)
+			s = k.m.makeSegment()
 		} else {
 			k.m.count(segmentsReused)
 		}
@@ -146,6 +144,14 @@ func (k *stock) segment(d *directory, first core.Xid) *segment {
 	}
 	k.used++
 	return k.segments[k.used-1]
+}
+
+// makeSegment returns a segment with a new array.
+func (m *Manager) makeSegment() *segment {
+	m.count(segmentsMade)
+	m.allocating.Add(1)
+	defer m.allocating.Add(-1)
+	return newSegment(make([]atomic.Uint64, 1<<m.shift), 0)
 }
 
 // release gives back what was not used.
