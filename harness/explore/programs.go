@@ -305,6 +305,8 @@ var plainPrograms = []Program{
 		About: "a prune that waits is lost in a younger one"},
 	{Name: "prune-waits-young", Text: "x=Begin y=Begin Rollback(x) g=Retain PruneAborted Rollback(y); Release(g) || Status(y); Status(y)",
 		About: "a prune that waited and covers what rolled back later"},
+	{Name: "prune-waits-lower", Text: "x=Begin y=Begin Rollback(x) g=Retain PruneAborted Rollback(y) PruneAborted(x); Release(g) || Status(y) Status(x); Status(x) Status(y)",
+		About: "a later prune with a lower bound gets the bound of an earlier one"},
 	{Name: "prune-cached", Text: "x=Begin z=Begin y=Begin Commit(z) Rollback(x) Snapshot g=Retain; PruneAborted h=Retain || Release(g); Status(x)",
 		About: "a guard younger than a prune is taken for an older one"},
 	{Name: "prune-release", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Status(x) s=Snapshot Includes(s, x); Status(x)",

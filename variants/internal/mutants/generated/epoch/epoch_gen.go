@@ -2093,6 +2093,14 @@ func (d *directory) proposeDeferred(n int) {
 		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
 			l.deferred = nil
 		}
+	case "epoch/deferrals-share-bound":
+		l, last := &d.prunes, d.prunes.deferred[n-1]
+		p := &prune{rule: d.newRule(last.reach, last.at), deferred: true}
+		if last.below < last.reach {
+		}
+		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
+			l.deferred = nil
+		}
 	default:
 		l, last := &d.prunes, d.prunes.deferred[n-1]
 		p := &prune{rule: d.newRule(last.reach, last.at), deferred: true}
@@ -2512,7 +2520,8 @@ type Manager struct {
 	spares       atomic.Pointer[spare]
 	keeping      atomic.Int64
 	forgot       atomic.Uint64
-	_            [88]byte
+	allocating   sync.Gauge
+	_            [80]byte
 	waiting      atomic.Uint64
 	waitingFirst atomic.Uint64
 	throttled    atomic.Bool
@@ -7493,11 +7502,26 @@ func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.dir.Load().half()
 	if request == urgentRequest {
 		m.awaitSegment(ahead)
+		m.yieldToAllocators(ahead, runtime.Gosched)
 		m.extend(ahead)
 	}
 	if m.request.CompareAndSwap(request, noRequest) {
 		m.extend(ahead)
 		m.collect()
+	}
+}
+
+const (
+	maxAllocators = 8
+	maxYields     = 16
+)
+
+func (m *Manager) yieldToAllocators(x core.Xid, yield func()) {
+	for range maxYields {
+		if m.allocating.Load() < maxAllocators || m.dir.Load().covers(x) {
+			return
+		}
+		yield()
 	}
 }
 
@@ -8291,8 +8315,7 @@ func (k *stock) segment(d *directory, first core.Xid) *segment {
 		if k.used == len(k.segments) {
 			s := k.m.takeSpare()
 			if s == nil {
-				k.m.count(segmentsMade)
-				s = newSegment(make([]atomic.Uint64, 1<<d.shift), 0)
+				s = k.m.makeSegment()
 			} else {
 				k.m.count(segmentsReused)
 			}
@@ -8302,14 +8325,12 @@ func (k *stock) segment(d *directory, first core.Xid) *segment {
 		return k.segments[k.used-1]
 	default:
 		if g := d.gapFrom(first); g != nil && core.Xid(g.from.Load())>>d.shift <= first>>d.shift {
-			k.m.count(segmentsMade)
-			return newSegment(make([]atomic.Uint64, 1<<d.shift), 0)
+			return k.m.makeSegment()
 		}
 		if k.used == len(k.segments) {
 			s := k.m.takeSpare()
 			if s == nil {
-				k.m.count(segmentsMade)
-				s = newSegment(make([]atomic.Uint64, 1<<d.shift), 0)
+				s = k.m.makeSegment()
 			} else {
 				k.m.count(segmentsReused)
 			}
@@ -8318,6 +8339,13 @@ func (k *stock) segment(d *directory, first core.Xid) *segment {
 		k.used++
 		return k.segments[k.used-1]
 	}
+}
+
+func (m *Manager) makeSegment() *segment {
+	m.count(segmentsMade)
+	m.allocating.Add(1)
+	defer m.allocating.Add(-1)
+	return newSegment(make([]atomic.Uint64, 1<<m.shift), 0)
 }
 
 func (k *stock) release() {
@@ -11076,4 +11104,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0xd4a5d6ad143d9d5b
+const Edits = 0x6b4cb261125d459c
