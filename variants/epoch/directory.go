@@ -1,6 +1,7 @@
 package epoch
 
 import (
+	"runtime"
 	"slices"
 	"sort"
 
@@ -251,6 +252,9 @@ func (d *directory) replace(changes []change) {
 // extend makes sure that the segment of x is in the directory.
 func (m *Manager) extend(x core.Xid) {
 	last := uint64(min(x, core.MaxXid)) >> m.shift // so that no xid above it is covered
+	m.yieldToAllocators(x, runtime.Gosched)
+	m.allocating.Add(1)
+	defer m.allocating.Add(-1)
 	have := stock{m: m}
 	for {
 		d := m.dir.Load()

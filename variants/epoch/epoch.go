@@ -63,7 +63,7 @@ type Manager struct {
 	keeping atomic.Int64            // checkpoints under way, during which no array is reused
 	forgot  atomic.Uint64           // the CSN of the last prune that is known to have forgotten an abort
 
-	allocating sync.Gauge // threads inside makeSegment
+	allocating sync.Gauge // threads inside extend
 	_          [80]byte
 
 	// Read by every Release.

@@ -1,10 +1,6 @@
 package epoch
 
-import (
-	"runtime"
-
-	"xidlab/core"
-)
+import "xidlab/core"
 
 // The log needs a new segment and a compaction once in a segment. A Begin does that work before it
 // allocates its xid. Both allocate memory, so the Go GC may make the goroutine assist and
@@ -52,7 +48,6 @@ func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.dir.Load().half()
 	if request == urgentRequest {
 		m.awaitSegment(ahead)
-		m.yieldToAllocators(ahead, runtime.Gosched)
 		m.extend(ahead) // before the claim, so that the request outlasts a stall here
 	}
 	if m.request.CompareAndSwap(request, noRequest) {
@@ -66,16 +61,21 @@ const (
 	maxYields     = 16
 )
 
-// yieldToAllocators lets the threads run that have stalled in the allocation of an array, if there
-// are many and the segment of x is missing.
+// yieldToAllocators lets the threads run that have stalled in extend, if there are many and the
+// segment of x is missing.
 //
-// An allocation that starts a GC cycle waits for a lock of the runtime, with its array. If the lock's
-// holder is preempted, every goroutine would come to need the segment and join that queue with
-// another array. The yields lower that peak; the memory bound does not depend on them. Their number is
-// limited, so Begin stays lock-free.
+// The runtime parks a goroutine that allocates while a GC cycle starts, or that owes it work. That can
+// last for time slices. Meanwhile every goroutine would come to need the segment, and allocate an
+// array of its own. The yields lower that peak; the memory bound does not depend on them. A call
+// yields at most maxYields times for each stalled thread, so Begin stays lock-free.
 func (m *Manager) yieldToAllocators(x core.Xid, yield func()) {
-	for range maxYields {
-		if m.allocating.Load() < maxAllocators || m.dir.Load().covers(x) {
+	for most, left := int64(0), 0; ; left-- {
+		switch n := m.allocating.Load(); {
+		case n < maxAllocators || m.dir.Load().covers(x):
+			return
+		case n > most: // another has stopped yielding; without this, all would stop in the same round
+			most, left = n, maxYields
+		case left == 0:
 			return
 		}
 		yield()

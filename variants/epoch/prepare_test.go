@@ -38,17 +38,22 @@ func TestYieldToAllocators(t *testing.T) {
 	for _, c := range []struct {
 		name                   string
 		stalled                int64
+		joining                int // one at each of the first yields
 		addedAfter, wantYields int
 	}{
-		{"few have stalled", maxAllocators - 1, 1, 0},
-		{"one of them adds the segment", maxAllocators, 3, 3},
-		{"none of them ever runs", maxAllocators, 0, maxYields},
+		{"few have stalled", maxAllocators - 1, 0, 1, 0},
+		{"one of them adds the segment", maxAllocators, 0, 3, 3},
+		{"none of them ever runs", maxAllocators, 0, 0, maxYields},
+		{"others join them", maxAllocators, 5, 0, 5 + maxYields},
 	} {
 		m := small()
 		m.allocating.Add(c.stalled)
 		x, yields := m.dir.Load().end(), 0
 		m.yieldToAllocators(x, func() {
-			if yields++; yields == c.addedAfter {
+			if yields++; yields <= c.joining {
+				m.allocating.Add(1)
+			}
+			if yields == c.addedAfter {
 				m.extend(x)
 			}
 		})
@@ -56,8 +61,8 @@ func TestYieldToAllocators(t *testing.T) {
 			t.Errorf("%s: %d yields, want %d", c.name, yields, c.wantYields)
 		}
 		commit(t, m, 100)
-		if n := m.allocating.Load(); n != c.stalled {
-			t.Errorf("%s: %d threads count as allocating, want %d", c.name, n, c.stalled)
+		if n := m.allocating.Load(); n != c.stalled+int64(c.joining) {
+			t.Errorf("%s: %d threads count as allocating, want only the stalled ones", c.name, n)
 		}
 	}
 }

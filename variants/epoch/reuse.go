@@ -149,8 +149,6 @@ func (k *stock) segment(d *directory, first core.Xid) *segment {
 // makeSegment returns a segment with a new array.
 func (m *Manager) makeSegment() *segment {
 	m.count(segmentsMade)
-	m.allocating.Add(1)
-	defer m.allocating.Add(-1)
 	return newSegment(make([]atomic.Uint64, 1<<m.shift), 0)
 }
 

@@ -2411,6 +2411,9 @@ func (m *Manager) extend(x core.Xid) {
 	switch fault.On {
 	case "epoch/cached-uninstalled":
 		last := uint64(min(x, core.MaxXid)) >> m.shift
+		m.yieldToAllocators(x, runtime.Gosched)
+		m.allocating.Add(1)
+		defer m.allocating.Add(-1)
 		have := stock{m: m}
 		for {
 			d := m.dir.Load()
@@ -2429,6 +2432,9 @@ func (m *Manager) extend(x core.Xid) {
 		have.release()
 	default:
 		last := uint64(min(x, core.MaxXid)) >> m.shift
+		m.yieldToAllocators(x, runtime.Gosched)
+		m.allocating.Add(1)
+		defer m.allocating.Add(-1)
 		have := stock{m: m}
 		for {
 			d := m.dir.Load()
@@ -7502,7 +7508,6 @@ func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.dir.Load().half()
 	if request == urgentRequest {
 		m.awaitSegment(ahead)
-		m.yieldToAllocators(ahead, runtime.Gosched)
 		m.extend(ahead)
 	}
 	if m.request.CompareAndSwap(request, noRequest) {
@@ -7517,8 +7522,13 @@ const (
 )
 
 func (m *Manager) yieldToAllocators(x core.Xid, yield func()) {
-	for range maxYields {
-		if m.allocating.Load() < maxAllocators || m.dir.Load().covers(x) {
+	for most, left := int64(0), 0; ; left-- {
+		switch n := m.allocating.Load(); {
+		case n < maxAllocators || m.dir.Load().covers(x):
+			return
+		case n > most:
+			most, left = n, maxYields
+		case left == 0:
 			return
 		}
 		yield()
@@ -8343,8 +8353,6 @@ func (k *stock) segment(d *directory, first core.Xid) *segment {
 
 func (m *Manager) makeSegment() *segment {
 	m.count(segmentsMade)
-	m.allocating.Add(1)
-	defer m.allocating.Add(-1)
 	return newSegment(make([]atomic.Uint64, 1<<m.shift), 0)
 }
 
