@@ -1,12 +1,9 @@
 package evidence
 
 import (
-	"bytes"
-	"compress/gzip"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -16,6 +13,7 @@ import (
 	"unicode"
 
 	"xidlab/harness/result"
+	"xidlab/internal/textfile"
 )
 
 // Load reads a file of evidence. An error says in one line whether the file is
@@ -29,36 +27,21 @@ func Load(path string) (*File, error) {
 }
 
 // Open reads a result file of either kind, and returns a run, or evidence. The path
-// may name either of the two files of a run, or a JSON file compressed as NAME.gz.
+// may name either of the two files of a run. A JSON file may be compressed.
 func Open(path string) (*result.Run, *File, error) {
-	if filepath.Ext(path) == ".bench" {
-		run, err := result.Load(path)
-		return run, nil, err
+	file := path
+	if _, err := os.Stat(path); err != nil || filepath.Ext(textfile.TrimExtension(path)) == ".bench" {
+		file = result.Locate(path)
 	}
-	raw, err := os.ReadFile(path)
-	if err != nil {
+	if info, err := os.Stat(file); err != nil || info.IsDir() {
 		run, err := result.Load(path) // it says what is missing
 		return run, nil, err
 	}
-	if filepath.Ext(path) == ".gz" {
-		if raw, err = decompress(raw); err != nil {
-			return nil, nil, result.Damaged(path, err)
-		}
-	}
-	return decode(path, raw)
-}
-
-func decompress(packed []byte) ([]byte, error) {
-	const limit = 256 << 20
-	r, err := gzip.NewReader(bytes.NewReader(packed))
+	raw, err := result.ReadFile(file)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	raw, err := io.ReadAll(io.LimitReader(r, limit+1))
-	if len(raw) > limit {
-		return nil, fmt.Errorf("it expands to more than %d MiB", limit>>20)
-	}
-	return raw, err
+	return decode(file, raw)
 }
 
 // An Origin says how, when and where a run or a file of evidence was made. The fields
@@ -137,24 +120,18 @@ func control(v reflect.Value) (text string, bad bool) {
 // folder it is: the newest run, then the newest file of each kind, as far as there
 // are any.
 func Latest(folder string) ([]string, error) {
-	entries, err := os.ReadDir(folder)
+	files, err := result.List(folder)
 	if err != nil {
 		return nil, fmt.Errorf("look for results: %w", err)
 	}
-	newest := map[string]result.Name{}
-	for _, e := range entries {
-		n, ok := result.ParseName(e.Name())
-		if !ok || e.IsDir() {
-			continue
-		}
-		if last, found := newest[n.Kind]; !found || n.Compare(last) > 0 {
-			newest[n.Kind] = n
-		}
+	newest := map[string]string{}
+	for _, f := range files {
+		newest[f.Kind] = f.Path
 	}
 	var paths []string
 	for _, kind := range append([]string{""}, Kinds...) {
-		if n, ok := newest[kind]; ok {
-			paths = append(paths, filepath.Join(folder, n.String()+".json"))
+		if path, ok := newest[kind]; ok {
+			paths = append(paths, path)
 		}
 	}
 	return paths, nil

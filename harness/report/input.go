@@ -61,20 +61,13 @@ func Find(dirs ...string) ([]File, error) {
 // Folder returns the [Current] files of a folder, newest first. If it has none, they are
 // those of the subfolder with the newest run.
 func Folder(dir string) ([]File, error) {
-	entries, err := os.ReadDir(dir)
+	stored, err := result.List(dir)
 	if err != nil {
 		return nil, fmt.Errorf("read results: %w", err)
 	}
-	var names []result.Name
-	for _, e := range entries {
-		if n, ok := result.ParseName(e.Name()); ok && !e.IsDir() && filepath.Ext(e.Name()) == ".json" {
-			names = append(names, n)
-		}
-	}
-	slices.SortFunc(names, result.Name.Compare)
 	var files []File
-	for _, n := range slices.Backward(names) {
-		f, err := Load(filepath.Join(dir, n.String()+".json"))
+	for _, s := range slices.Backward(stored) {
+		f, err := Load(s.Path)
 		if err != nil {
 			return nil, err
 		}

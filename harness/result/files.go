@@ -8,8 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
+
+	"xidlab/internal/textfile"
 )
 
 // Folder makes, under dir, the folder of a machine, which is named by its fingerprint,
@@ -61,6 +64,25 @@ func (n Name) String() string {
 // Compare orders names by the time.
 func (n Name) Compare(m Name) int {
 	return cmp.Or(cmp.Compare(n.Started, m.Started), cmp.Compare(n.N, m.N), cmp.Compare(n.Kind, m.Kind))
+}
+
+// A Stored is a JSON file of results, which may be compressed.
+type Stored struct {
+	Name
+	Path string
+}
+
+// List returns the JSON files of results in a folder, oldest first. It leaves out compressed copies.
+func List(folder string) ([]Stored, error) {
+	entries, err := os.ReadDir(folder) // by name, so NAME.json precedes NAME.json.gz
+	var files []Stored
+	for _, e := range entries {
+		if n, ok := ParseName(textfile.TrimExtension(e.Name())); ok && !e.IsDir() {
+			files = append(files, Stored{n, filepath.Join(folder, e.Name())})
+		}
+	}
+	slices.SortStableFunc(files, func(a, b Stored) int { return a.Compare(b.Name) })
+	return slices.CompactFunc(files, func(a, b Stored) bool { return a.Name == b.Name }), err
 }
 
 // A Header is what every result file has.

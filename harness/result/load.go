@@ -7,29 +7,64 @@ import (
 	"io/fs"
 	"math"
 	"os"
-	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"unicode"
+
+	"xidlab/internal/textfile"
 )
 
 // Load reads the run of a file that this package wrote; path may name either of
-// the run's two files. An error says whether the file is missing, is damaged or
-// foreign, or has another schema.
+// the run's two files, and the JSON file may be compressed. An error says whether the file is
+// missing, is damaged or foreign, or has another schema.
 func Load(path string) (*Run, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, fmt.Errorf("read results: %s is a folder: name a result file in it", path)
 	}
 	named := path
-	path = trimExt(path) + jsonExt
-	raw, err := os.ReadFile(path)
-	if err != nil && filepath.Ext(named) == benchExt {
-		return nil, fmt.Errorf("read results: %w; %s is read from the %s file beside it", err, named, jsonExt)
+	path = Locate(path)
+	raw, err := ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) && isBench(named) {
+		return nil, fmt.Errorf("%w; %s is read from the %s file beside it", err, named, jsonExt)
 	}
+	if err != nil {
+		return nil, err
+	}
+	return Decode(path, raw)
+}
+
+// ReadFile returns the text of a result file, which may be compressed with gzip, bzip2, zstd or xz.
+func ReadFile(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read results: %w", err)
 	}
-	return Decode(path, raw)
+	text, err := textfile.Decode(content)
+	switch {
+	case errors.Is(err, textfile.ErrTooLarge):
+		return nil, fmt.Errorf("read results: %s: %w", path, err)
+	case err != nil:
+		return nil, Damaged(path, err)
+	}
+	return text, nil
+}
+
+func isBench(path string) bool { return filepath.Ext(textfile.TrimExtension(path)) == benchExt }
+
+// Locate returns the JSON file that path stands for: NAME, NAME.bench and NAME.json stand for NAME.json,
+// or for a compressed copy if only that exists.
+func Locate(path string) string {
+	if textfile.TrimExtension(path) != path && !isBench(path) {
+		return path
+	}
+	plain := trimExt(textfile.TrimExtension(path)) + jsonExt
+	for _, ext := range slices.Concat([]string{""}, textfile.Extensions) {
+		if _, err := os.Stat(plain + ext); !errors.Is(err, fs.ErrNotExist) {
+			return plain + ext
+		}
+	}
+	return plain
 }
 
 // Decode reads the run of a JSON file's content; path is for errors.
@@ -119,19 +154,18 @@ func (s Slice) check(threads int) error {
 // Newest returns the path of the newest run in the folders of machines under dir,
 // whatever its machine.
 func Newest(dir string) (string, error) {
-	files, err := fs.Glob(os.DirFS(dir), "*/*"+jsonExt)
-	if err != nil {
-		return "", fmt.Errorf("look for results: %w", err)
-	}
-	var newest Name
-	found := ""
-	for _, f := range files {
-		if n, ok := ParseName(path.Base(f)); ok && n.Kind == "" && (found == "" || n.Compare(newest) > 0) {
-			newest, found = n, f
+	machines, _ := os.ReadDir(dir) // what cannot be read has no results
+	var newest Stored
+	for _, m := range machines {
+		files, _ := List(filepath.Join(dir, m.Name()))
+		for _, f := range files {
+			if f.Kind == "" && (newest.Path == "" || f.Compare(newest.Name) > 0) {
+				newest = f
+			}
 		}
 	}
-	if found == "" {
+	if newest.Path == "" {
 		return "", fmt.Errorf("look for results: none in %s: make some with xbench run", dir)
 	}
-	return filepath.Join(dir, filepath.FromSlash(found)), nil
+	return newest.Path, nil
 }

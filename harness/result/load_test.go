@@ -124,3 +124,20 @@ func TestNames(t *testing.T) {
 		}
 	}
 }
+
+func TestListPrefersPlainFiles(t *testing.T) {
+	dir := t.TempDir()
+	want := []string{"20260102T030405Z.json", "20260102T030405Z-2.json.zst", "20260102T030406Z-check.json.gz"}
+	for _, name := range append([]string{"20260102T030405Z.json.gz", "20260102T030405Z.bench.gz", "20260102T030407Z.json.zip"}, want...) {
+		testfile.Write(t, filepath.Join(dir, name), "")
+	}
+	files, err := List(dir)
+	if err != nil || len(files) != len(want) {
+		t.Fatalf("%v, %v; want %q", files, err, want)
+	}
+	for i, f := range files {
+		if f.Path != filepath.Join(dir, want[i]) || Locate(filepath.Join(dir, f.Name.String())) != f.Path {
+			t.Errorf("file %d is %s, want %s", i, f.Path, want[i])
+		}
+	}
+}

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"xidlab/internal/textfile"
 )
 
 // A Recorder collects the rows of a run and writes its files, as often as it is
@@ -59,7 +61,7 @@ func Create(dir string, run Run) (*Recorder, error) {
 // Resume goes on with a partial run, whose path is that of one of its two files. The
 // error says so if there is nothing to go on with.
 func Resume(path string) (*Recorder, error) {
-	written, err := os.Stat(trimExt(path) + jsonExt) // before it is read
+	written, err := os.Stat(Locate(path)) // before it is read
 	if err != nil {
 		written = nil // Load says what is wrong
 	}
@@ -70,7 +72,10 @@ func Resume(path string) (*Recorder, error) {
 	if !run.Partial {
 		return nil, fmt.Errorf("resume: %s is complete, there is nothing to go on with", path)
 	}
-	return &Recorder{run: *run, base: trimExt(path), written: written}, nil
+	if file := Locate(path); filepath.Ext(file) != jsonExt { // it would stay partial beside the new file
+		return nil, fmt.Errorf("resume: %s is compressed: decompress it first", file)
+	}
+	return &Recorder{run: *run, base: trimExt(textfile.TrimExtension(path)), written: written}, nil
 }
 
 // Put adds the row, or replaces the row of the same [Row.Name]. The caller may

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -141,10 +140,7 @@ func readTransactions(file, name string) (*isolation.History, error) {
 
 // pageName returns a file's name without its folder and extensions.
 func pageName(file string) string {
-	base := filepath.Base(file)
-	if ext := filepath.Ext(base); slices.Contains([]string{".gz", ".bz2", ".zst", ".xz"}, ext) {
-		base = strings.TrimSuffix(base, ext)
-	}
+	base := textfile.TrimExtension(filepath.Base(file))
 	return cmp.Or(strings.TrimSuffix(base, filepath.Ext(base)), "history")
 }
 

@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/textfile"
 )
 
 func compareCommand(inv *invocation) *ffcli.Command {
@@ -137,7 +138,7 @@ func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, e
 // which may have the name of a variant; or it is named as results are.
 func isFile(side string) bool {
 	info, err := os.Stat(side)
-	return err == nil && !info.IsDir() || slices.Contains([]string{".json", ".bench"}, filepath.Ext(side))
+	return err == nil && !info.IsDir() || slices.Contains([]string{".json", ".bench"}, filepath.Ext(textfile.TrimExtension(side)))
 }
 
 // verdict chooses the exit code.

@@ -4,16 +4,12 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"path/filepath"
-
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/textfile"
 )
 
 // compareFiles compares two results of xbench run, or two outputs of go test.
@@ -53,16 +49,17 @@ func compareFiles(a, b string, o compare.Options) (*compare.Comparison, error) {
 // It reads the file once, so that it may be a pipe.
 func readMeasurements(path string) (*result.Run, *compare.Output, error) {
 	var besideErr error
-	if filepath.Ext(path) == ".bench" { // stands for the run in the .json file beside it, if there is one
+	ext := filepath.Ext(textfile.TrimExtension(path))
+	if ext == ".bench" { // stands for the run in the .json file beside it, if there is one
 		run, err := result.Load(path)
 		if err == nil {
 			return run, nil, nil
 		}
 		besideErr = err
 	}
-	text, err := readUnicode(path)
+	text, err := result.ReadFile(path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("read results: %w", err)
+		return nil, nil, err
 	}
 	if _, err := result.ReadHeader(path, text); err == nil || bytes.HasPrefix(text, []byte(`{"schema"`)) {
 		run, err := result.Decode(path, text)
@@ -79,20 +76,10 @@ func readMeasurements(path string) (*result.Run, *compare.Output, error) {
 	default:
 		err = fmt.Errorf("%s: %s; name the output of go test -bench, or an intact result of xbench run", path, format.Line(err.Error()))
 	}
-	if filepath.Ext(path) != ".json" { // NAME also stands for NAME.json
+	if ext != ".json" { // NAME also stands for NAME.json
 		if run, err := result.Load(path); err == nil {
 			return run, nil, nil
 		}
 	}
 	return nil, nil, err
-}
-
-// readUnicode returns a file as UTF-8. Windows PowerShell redirects output as UTF-16.
-func readUnicode(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return io.ReadAll(transform.NewReader(f, unicode.BOMOverride(transform.Nop)))
 }

@@ -12,6 +12,7 @@ import (
 
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
+	"xidlab/internal/textfile"
 )
 
 // resultsDir is where results go unless -o says otherwise.
@@ -23,8 +24,8 @@ func plotCommand(inv *invocation) *ffcli.Command {
 	kinds := fs.String("kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
 	c := &ffcli.Command{
 		Name: "plot", ShortUsage: "xbench plot [-kind NAMES] [-o DIR|FILE] [RESULT...]", ShortHelp: "Draw the plots and print the tables of stored results.",
-		LongHelp: `RESULT is a .json or .bench file that xbench run wrote; without one it is the
-newest in the folder ` + resultsDir + `.
+		LongHelp: `RESULT is a .json or .bench file that xbench run wrote, and may be compressed;
+without one it is the newest in the folder ` + resultsDir + `.
 
 KINDS
 ` + kindHelp() + `
@@ -168,5 +169,5 @@ func baseIn(dir, file string) (string, error) {
 
 // plotBase is what the pictures of a result file are named after.
 func plotBase(file string) string {
-	return strings.TrimSuffix(strings.TrimSuffix(file, ".json"), ".bench")
+	return strings.TrimSuffix(strings.TrimSuffix(textfile.TrimExtension(file), ".json"), ".bench")
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -58,16 +57,12 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 // savedEvidence loads the current ones of the files that -save wrote into dir.
 // A file that cannot be read gets a note, and must not cost the run its report.
 func savedEvidence(inv *invocation, dir string) (files []report.File) {
-	entries, _ := os.ReadDir(dir) // saving the run has reported any error
-	var names []result.Name
-	for _, e := range entries {
-		if name, ok := result.ParseName(e.Name()); ok && name.Kind != "" && filepath.Ext(e.Name()) == ".json" {
-			names = append(names, name)
+	stored, _ := result.List(dir) // saving the run has reported any error
+	for _, s := range slices.Backward(stored) {
+		if s.Kind == "" {
+			continue
 		}
-	}
-	slices.SortFunc(names, result.Name.Compare)
-	for _, name := range slices.Backward(names) {
-		if file, err := report.Load(filepath.Join(dir, name.String()+".json")); err != nil {
+		if file, err := report.Load(s.Path); err != nil {
 			inv.note("left out of the report: " + err.Error())
 		} else if file.Evidence != nil {
 			files = append(files, file)
