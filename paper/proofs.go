@@ -3,7 +3,6 @@ package main
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"xidlab/harness/evidence"
 )
@@ -52,85 +51,38 @@ func chosen(asked, name string, there *[]string) bool {
 }
 
 func explored(f *file, c *call, s style) (value, error) {
-	variant, program := c.opt("variant"), c.opt("program")
-	t := tally{
-		"searches": 0, "programs": 0, "complete": 0, "bounded": 0, "cut": 0, "lacks": 0, "wrong": 0, "not-searched": 0,
-		"executions": 0, "redundant": 0, "steps": 0, "longest": 0,
-	}
-	var subjects, programs []string
-	seen := map[string]bool{}
-	for _, x := range f.evidence.Explore.Searches {
-		if !chosen(variant, x.Subject, &subjects) || !chosen(program, x.Program, &programs) {
-			continue
-		}
-		t[strings.ReplaceAll(x.State, " ", "-")]++
-		if x.State == evidence.Lacks || x.State == evidence.NotSearched {
-			continue
-		}
-		t["searches"]++
-		seen[x.Program] = true
-		t["executions"] += x.Executions
-		t["redundant"] += x.Redundant
-		t["steps"] += x.Steps
-		t["longest"] = max(t["longest"], x.Longest)
-	}
-	t["programs"] = len(seen)
-	switch {
-	case variant != "" && !slices.Contains(subjects, variant):
+	e, variant, program := f.evidence.Explore, c.opt("variant"), c.opt("program")
+	if subjects := e.Subjects(); variant != "" && !slices.Contains(subjects, variant) {
 		return value{}, unknown("variant in "+f.path, variant, subjects)
-	case program != "" && !slices.Contains(programs, program):
-		return value{}, unknown("program in "+f.path, program, programs)
 	}
-	return t.value(c.args[0], "searches", s, f.path)
+	x := e.Totals(program, variant)
+	if program != "" && len(x.States) == 0 {
+		return value{}, unknown("program in "+f.path, program, distinct(e.Searches, func(s evidence.Search) string { return s.Program }))
+	}
+	return tally{
+		"searches": x.Searched(), "programs": x.Programs, "executions": x.Executions, "redundant": x.Redundant, "steps": x.Steps, "longest": x.Longest,
+		"complete": x.States[evidence.Complete], "bounded": x.States[evidence.Bounded], "cut": x.States[evidence.Cut],
+		"lacks": x.States[evidence.Lacks], "wrong": x.States[evidence.Wrong], "not-searched": x.States[evidence.NotSearched],
+	}.value(c.args[0], "searches", s, f.path)
 }
 
 func mutants(f *file, c *call, s style) (value, error) {
-	layer, variant := c.opt("layer"), c.opt("variant")
+	matrix, layer, variant := f.evidence.Mutants, c.opt("layer"), c.opt("variant")
 	if layer != "" && !slices.Contains(evidence.Layers, layer) {
 		return value{}, unknown("layer", layer, evidence.Layers)
 	}
-	t := tally{"all": 0, "faults": 0, "small": 0, "killed": 0, "survived": 0, "claimed": 0, "only": 0}
-	var variants []string
-	for i := range f.evidence.Mutants.Mutants {
-		m := &f.evidence.Mutants.Mutants[i]
-		of, _, fault := strings.Cut(m.Name, "/")
-		if !fault {
-			of = "small"
-		}
-		if !chosen(variant, of, &variants) {
-			continue
-		}
-		t["all"]++
-		if fault {
-			t["faults"]++
-		} else {
-			t["small"]++
-		}
-		if m.Survived() {
-			t["survived"]++
-		}
-		var killers []string
-		claimed := false
-		for _, l := range m.Layers {
-			if l.Killed {
-				killers = append(killers, l.Name)
-			}
-			claimed = claimed || l.Claimed && (layer == "" || l.Name == layer)
-		}
-		if claimed {
-			t["claimed"]++
-		}
-		if layer == "" && len(killers) > 0 || slices.Contains(killers, layer) {
-			t["killed"]++
-		}
-		if len(killers) == 1 && (layer == "" || killers[0] == layer) {
-			t["only"]++
-		}
+	x := matrix.Totals(layer, variant)
+	if x.Mutants == 0 {
+		return value{}, unknown("variant in "+f.path, variant, distinct(matrix.Mutants, func(m evidence.Mutant) string { return m.Variant() }))
 	}
-	if variant != "" && !slices.Contains(variants, variant) {
-		return value{}, unknown("variant in "+f.path, variant, variants)
+	small := 0
+	if variant == "" || variant == evidence.SmallMutants {
+		small = matrix.Totals("", evidence.SmallMutants).Mutants
 	}
-	return t.value(c.args[0], "mutants", s, f.path)
+	return tally{
+		"all": x.Mutants, "faults": x.Mutants - small, "small": small,
+		"killed": x.Killed, "survived": len(x.Survivors), "claimed": x.Claimed, "only": x.Only,
+	}.value(c.args[0], "mutants", s, f.path)
 }
 
 func checked(f *file, c *call, s style) (value, error) {

@@ -323,7 +323,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 // exploreTable sums up the searches of each variant.
 func exploreTable(out *cells, f *file, _ *call, _ style) grid {
 	g := grid{head: []string{"variant", "programs", "complete", "bounded", "incomplete", "violations", "executions", "redundant", "most steps"}, left: 1}
-	for _, v := range distinct(f.evidence.Explore.Searches, func(s evidence.Search) string { return s.Subject }) {
+	for _, v := range f.evidence.Explore.Subjects() {
 		row := []string{"`" + v + "`"}
 		for _, what := range []string{"searches", "complete", "bounded", "cut", "wrong", "executions", "redundant", "longest"} {
 			row = append(row, out.at("explore %s variant=%s", what, v))

@@ -17,23 +17,16 @@ func (e *Explore) Print(w io.Writer) error {
 	if len(e.Searches) == 0 {
 		return nil
 	}
-	var programs, subjects []string
+	var programs []string
+	subjects, totals := e.Subjects(), e.Totals("", "")
 	cells := map[[2]string]string{}
-	count := map[string]int{}
-	executions, seconds := 0, 0.0
 	for i := range e.Searches {
 		s := &e.Searches[i]
 		program := cmp.Or(s.Program, "(a text)")
 		if !slices.Contains(programs, program) {
 			programs = append(programs, program)
 		}
-		if !slices.Contains(subjects, s.Subject) {
-			subjects = append(subjects, s.Subject)
-		}
 		cells[[2]string{program, s.Subject}] = s.cell()
-		count[s.State]++
-		executions += s.Executions + s.Redundant
-		seconds += s.Seconds
 	}
 	fmt.Fprintf(w, "EXECUTIONS, one for each order of accesses\n\n")
 	t := format.RightColumns(w)
@@ -56,11 +49,11 @@ func (e *Explore) Print(w io.Writer) error {
 		{NotSearched, "not searched: there was no time for them, or no verdict"},
 		{Wrong, "WRONG: some interleaving is not what the contract allows"},
 	} {
-		if n := count[line.state]; n > 0 {
+		if n := totals.States[line.state]; n > 0 {
 			fmt.Fprintf(w, "%4d searches  %s\n", n, line.text)
 		}
 	}
-	if seconds > 0 {
+	if executions, seconds := totals.Executions+totals.Redundant, totals.Seconds; seconds > 0 {
 		took := time.Duration(e.WallSeconds * float64(time.Second)).Round(time.Second)
 		fmt.Fprintf(w, "%d executions in %v, %.0f a second of each process.\n", executions, took, float64(executions)/seconds)
 	}

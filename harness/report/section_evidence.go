@@ -53,43 +53,26 @@ func (m *model) detail(s *Section, id, kind string, write func(*Section, *eviden
 // explored is how completely the interleavings of small programs were searched.
 func (m *model) explored(s *Section, f *evidence.File) {
 	e := f.Explore
-	type tally struct {
-		states                     map[string]int
-		executions, steps, longest int
-	}
-	var names []string
-	of := map[string]*tally{}
-	for _, x := range e.Searches {
-		t := of[x.Subject]
-		if t == nil {
-			t = &tally{states: map[string]int{}}
-			of[x.Subject], names = t, append(names, x.Subject)
-		}
-		t.states[x.State]++
-		t.executions += x.Executions
-		t.steps += x.Steps
-		t.longest = max(t.longest, x.Longest)
-	}
-	if len(names) > 0 {
+	if names := e.Subjects(); len(names) > 0 {
 		t := &Table{Caption: "Programs by extent of the search. Exhaustive: every interleaving. Bounded: up to a preemption bound. Truncated: until the budget ran out."}
 		t.column("Variant")
 		t.figures("Exhaustive", "Bounded", "Truncated", "Not searched", "Lacks an interface", "Violations", "Executions", "Longest, steps")
 		for _, name := range names {
-			x := of[name]
+			x := e.Totals("", name)
 			row := Row{Variant: name, Cells: plain(Text(format.Code(name)))}
 			for _, state := range []string{evidence.Complete, evidence.Bounded, evidence.Cut, evidence.NotSearched, evidence.Lacks, evidence.Wrong} {
-				c := Cell{Text: Text(fmt.Sprint(x.states[state]))}
+				c := Cell{Text: Text(fmt.Sprint(x.States[state]))}
 				switch {
-				case state == evidence.Complete && x.states[state] > 0:
+				case state == evidence.Complete && x.States[state] > 0:
 					c.Mark = Good
-				case state == evidence.Wrong && x.states[state] > 0:
+				case state == evidence.Wrong && x.States[state] > 0:
 					c.Mark = Bad
-				case x.states[state] == 0:
+				case x.States[state] == 0:
 					c.Text = "–"
 				}
 				row.Cells = append(row.Cells, c)
 			}
-			row.Cells = append(row.Cells, plain(Text(thousands(float64(x.executions))), Text(fmt.Sprint(x.longest)))...)
+			row.Cells = append(row.Cells, plain(Text(thousands(float64(x.Executions))), Text(fmt.Sprint(x.Longest)))...)
 			t.Rows = append(t.Rows, row)
 		}
 		if f.Partial {
@@ -233,7 +216,6 @@ func (m *model) mutants(s *Section) {
 		s.note("Not checked: run `xbench mutants -save results`.")
 		return
 	}
-	killed, survived := 0, []string{}
 	t := &Table{
 		Fold:    "All mutants",
 		Caption: "Each mutant has one injected bug. A cell shows what killed it, and after how many operations or executions. A dot: not run.",
@@ -241,35 +223,14 @@ func (m *model) mutants(s *Section) {
 	layers := &Table{Caption: "Mutants by test layer."}
 	layers.column("Layer")
 	layers.figures("Must kill", "Killed", "Killed by no other")
-	tally := make([][3]int, len(evidence.Layers))
 	t.column("Mutant", "Bug")
 	for _, name := range evidence.Layers {
 		t.column(layerTitles[name])
 	}
 	for i := range f.Mutants.Mutants {
 		x := &f.Mutants.Mutants[i]
-		if x.Survived() {
-			survived = append(survived, format.Code(x.Name))
-		} else {
-			killed++
-		}
 		row := Row{Cells: plain(Text(format.Code(x.Name)), literal(x.Mistake))}
-		by := 0
 		for _, l := range x.Layers {
-			if l.Killed {
-				by++
-			}
-		}
-		for k, l := range x.Layers {
-			if l.Claimed {
-				tally[k][0]++
-			}
-			if l.Killed {
-				tally[k][1]++
-				if by == 1 {
-					tally[k][2]++
-				}
-			}
 			switch {
 			case l.Killed:
 				row.Cells = append(row.Cells, Cell{literal(l.How), Good})
@@ -283,13 +244,14 @@ func (m *model) mutants(s *Section) {
 		}
 		t.Rows = append(t.Rows, row)
 	}
-	if len(survived) == 0 {
-		s.say(Text(fmt.Sprintf("**All %d mutants were killed** by every layer that must kill them.", killed)))
+	if all := f.Mutants.Totals("", ""); len(all.Survivors) == 0 {
+		s.say(Text(fmt.Sprintf("**All %d mutants were killed** by every layer that must kill them.", all.Mutants)))
 	} else {
-		s.say(Text(fmt.Sprintf("**%d of %d mutants survived**: %s.", len(survived), killed+len(survived), and(survived))))
+		s.say(Text(fmt.Sprintf("**%d of %d mutants survived**: %s.", len(all.Survivors), all.Mutants, and(format.Codes(all.Survivors)))))
 	}
-	for k, name := range evidence.Layers {
-		layers.Rows = append(layers.Rows, Row{Cells: plain(Text(layerTitles[name]), whole(tally[k][0]), whole(tally[k][1]), whole(tally[k][2]))})
+	for _, name := range evidence.Layers {
+		x := f.Mutants.Totals(name, "")
+		layers.Rows = append(layers.Rows, Row{Cells: plain(Text(layerTitles[name]), whole(x.Claimed), whole(x.Killed), whole(x.Only))})
 	}
 	t.Command = again(f)
 	s.add(layers, t)

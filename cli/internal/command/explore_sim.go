@@ -114,10 +114,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 // searchVerdict returns an error if any job has failed, or every program was skipped. A search
 // is one program on one subject, however many jobs it takes.
 func searchVerdict(e *evidence.Explore, failedVariants int) error {
-	states := map[string]int{}
-	for _, s := range e.Searches {
-		states[s.State]++
-	}
+	states := e.Totals("", "").States
 	switch ran := len(e.Searches) - states[evidence.Lacks]; {
 	case states[evidence.Wrong] > 0:
 		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", states[evidence.Wrong], ran)}

@@ -1,0 +1,105 @@
+package evidence
+
+import (
+	"slices"
+	"strings"
+)
+
+// SearchTotals sum up searches.
+type SearchTotals struct {
+	States   map[string]int // searches by [Search.State]
+	Programs int            // that were searched on a subject
+
+	Executions, Redundant, Steps int
+	Longest                      int
+	Seconds                      float64
+}
+
+// Searched returns the number of searches with a verdict.
+func (t SearchTotals) Searched() int {
+	return t.States[Complete] + t.States[Bounded] + t.States[Cut] + t.States[Wrong]
+}
+
+// Totals sums up the searches of a program on a subject. An empty name stands for all.
+func (e *Explore) Totals(program, subject string) SearchTotals {
+	t := SearchTotals{States: map[string]int{}}
+	programs := map[string]bool{}
+	for _, s := range e.Searches {
+		if program != "" && s.Program != program || subject != "" && s.Subject != subject {
+			continue
+		}
+		if t.States[s.State]++; s.State != Lacks && s.State != NotSearched {
+			programs[s.Program] = true
+		}
+		t.Executions += s.Executions
+		t.Redundant += s.Redundant
+		t.Steps += s.Steps
+		t.Longest = max(t.Longest, s.Longest)
+		t.Seconds += s.Seconds
+	}
+	t.Programs = len(programs)
+	return t
+}
+
+// Subjects returns the subjects of the searches, in the order of their first.
+func (e *Explore) Subjects() (names []string) {
+	for _, s := range e.Searches {
+		if !slices.Contains(names, s.Subject) {
+			names = append(names, s.Subject)
+		}
+	}
+	return names
+}
+
+// SmallMutants is the [Mutant.Variant] of the mutants that are no edit of a variant.
+const SmallMutants = "small"
+
+// Variant returns the variant of which m is an edit, or [SmallMutants].
+func (m *Mutant) Variant() string {
+	if variant, _, ok := strings.Cut(m.Name, "/"); ok {
+		return variant
+	}
+	return SmallMutants
+}
+
+// KillTotals sum up what a layer has done to mutants.
+type KillTotals struct {
+	Mutants   int
+	Survivors []string // see [Mutant.Survived]; whatever the layer
+
+	Claimed, Killed int
+	Only            int // killed by no other layer
+}
+
+// Totals sums up one layer on the mutants of a variant. An empty name stands for all; a mutant
+// then counts once, however many layers claim or kill it.
+func (ms *Mutants) Totals(layer, variant string) (t KillTotals) {
+	for i := range ms.Mutants {
+		m := &ms.Mutants[i]
+		if variant != "" && m.Variant() != variant {
+			continue
+		}
+		if t.Mutants++; m.Survived() {
+			t.Survivors = append(t.Survivors, m.Name)
+		}
+		claimed, killed, killers := false, false, 0
+		for _, l := range m.Layers {
+			if l.Killed {
+				killers++
+			}
+			if layer == "" || l.Name == layer {
+				claimed, killed = claimed || l.Claimed, killed || l.Killed
+			}
+		}
+		if claimed {
+			t.Claimed++
+		}
+		if killed {
+			t.Killed++
+		}
+		if killed && killers == 1 {
+			t.Only++
+		}
+	}
+	return t
+}
