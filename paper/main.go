@@ -95,6 +95,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	results := fs.String("results", defaultResults, "the `FOLDER` of the results")
 	html := fs.String("html", "", "write the paper as one HTML page into `FILE`")
 	pdf := fs.String("pdf", "", "print the paper to the PDF `FILE` with a browser")
+	bench := fs.String("bench", "", "only write the stored runs into the folder `DIR`, as .bench files for benchstat")
 	chromium := fs.String("chromium", "", "`PATH` of the browser for -pdf (default: chromium or chrome, as found)")
 	if err := fs.Parse(args); err != nil {
 		if errors.Is(err, flag.ErrHelp) {
@@ -107,6 +108,9 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	}
 	if *check && (*measure || *html != "" || *pdf != "") {
 		return &coded{exitUsage, errors.New("-check changes nothing: give it alone")}
+	}
+	if *bench != "" && (*check || *measure || *html != "" || *pdf != "") {
+		return &coded{exitUsage, errors.New("-bench only writes .bench files: give it alone, or with -results")}
 	}
 	if !*measure && (*anew || *long || *only != "") {
 		return &coded{exitUsage, errors.New("-anew, -long and -only belong to -measure")}
@@ -138,6 +142,13 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 	}
 	if _, err := os.Stat(j.folder()); err != nil {
 		return &coded{exitUsage, fmt.Errorf("results: %w: make them with go run ./paper -measure, or name their folder with -results", err)}
+	}
+	if *bench != "" {
+		s, err := openStore(filepath.ToSlash(j.folder()))
+		if err != nil {
+			return &coded{exitUsage, err}
+		}
+		return s.writeBench(*bench, stdout)
 	}
 	out, err := j.build()
 	if err != nil {

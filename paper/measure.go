@@ -131,10 +131,8 @@ func (s *step) lineInto(root, staging string) ([]string, error) {
 		return []string{"run", "-resume", old.path}, nil
 	}
 	if old != nil {
-		for _, f := range filesOf(old.path) {
-			if err := os.Remove(f); err != nil && !errors.Is(err, os.ErrNotExist) {
-				return nil, err
-			}
+		if err := removeFiles(filesOf(old.path)); err != nil {
+			return nil, err
 		}
 	}
 	into := "-o"
@@ -150,7 +148,7 @@ func (s *step) lineInto(root, staging string) ([]string, error) {
 
 // filesOf are the files of a result: a run has two.
 func filesOf(path string) []string {
-	return []string{path, strings.TrimSuffix(path, ".json") + ".bench"}
+	return []string{path, baseOf(path) + ".bench"}
 }
 
 // build makes xbench, once for either build.
@@ -187,73 +185,52 @@ func carryOut(ctx context.Context, root, xbench string, args []string, stderr io
 	return nil
 }
 
-// install moves a result into the folder, and takes the older one away.
+// install stores a result in the folder, and removes the older one and all that was written beside it.
 func install(done, old *file, dir string) error {
 	machine := filepath.Join(dir, filepath.Base(filepath.Dir(done.path)))
 	if err := os.MkdirAll(machine, 0o777); err != nil {
 		return err
 	}
-	if err := compact(done.path); err != nil {
+	stored := filepath.Join(machine, filepath.Base(done.path)+".gz")
+	if err := pack(done.path, stored); err != nil {
 		return err
 	}
-	if old != nil {
-		for _, f := range filesOf(old.path) {
-			if err := os.Remove(f); err != nil && !errors.Is(err, os.ErrNotExist) {
-				return err
-			}
-		}
-	}
-	plots, err := filepath.Glob(strings.TrimSuffix(done.path, ".json") + "*.*") // xbench run draws
+	plots, err := filepath.Glob(baseOf(done.path) + "*.*") // xbench run draws
 	if err != nil {
 		return err
 	}
-	for _, p := range plots {
-		if ext := filepath.Ext(p); ext == ".svg" || ext == ".png" || ext == ".html" {
-			if err := os.Remove(p); err != nil {
-				return err
-			}
-		}
+	obsolete := append(filesOf(done.path), slices.DeleteFunc(plots, func(p string) bool { return !isPicture(p) })...)
+	if old != nil && filepath.FromSlash(old.path) != stored {
+		obsolete = append(obsolete, filesOf(old.path)...)
 	}
-	stored := done.path
-	if done.evidence != nil {
-		if stored, err = compressLarge(done.path); err != nil {
-			return err
-		}
-	}
-	for _, f := range filesOf(stored) {
-		if err := os.Rename(f, filepath.Join(machine, filepath.Base(f))); err != nil && !errors.Is(err, os.ErrNotExist) {
+	return removeFiles(obsolete)
+}
+
+func removeFiles(paths []string) error {
+	for _, p := range paths {
+		if err := os.Remove(p); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
 		}
 	}
 	return nil
 }
 
-// compact removes the indentation of a JSON file, which is a fifth of what -save writes.
-func compact(path string) error {
-	raw, err := os.ReadFile(path)
+// pack writes a JSON file without its indentation, and compressed with gzip.
+func pack(from, to string) error {
+	raw, err := os.ReadFile(from)
 	if err != nil {
 		return err
 	}
-	var b bytes.Buffer
-	if err := json.Compact(&b, raw); err != nil {
+	var compact, packed bytes.Buffer
+	if err := json.Compact(&compact, raw); err != nil {
 		return err
 	}
-	return atomicfile.Write(path, append(b.Bytes(), '\n'))
-}
-
-// compressLarge replaces a file above a mebibyte by NAME.gz, and returns the name that it has then.
-func compressLarge(path string) (string, error) {
-	raw, err := os.ReadFile(path)
-	if err != nil || len(raw) <= 1<<20 {
-		return path, err
+	w := gzip.NewWriter(&packed)
+	_, err = w.Write(append(compact.Bytes(), '\n'))
+	if err := cmp.Or(err, w.Close()); err != nil {
+		return err
 	}
-	var b bytes.Buffer
-	w := gzip.NewWriter(&b)
-	_, err = w.Write(raw)
-	if err := cmp.Or(err, w.Close(), atomicfile.Write(path+".gz", b.Bytes())); err != nil {
-		return "", err
-	}
-	return path + ".gz", os.Remove(path)
+	return atomicfile.Write(to, packed.Bytes())
 }
 
 // removeEmpty takes the folder away, as far as nothing is left in it.

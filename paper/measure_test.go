@@ -96,7 +96,7 @@ func TestMeasure(t *testing.T) {
 	}
 	os.Remove(filepath.Join(root, "stop"))
 	call(0, "resumed")
-	const all = "20260102T030405Z-2.bench 20260102T030405Z-2.json 20260102T030405Z-mutants.json"
+	const all = "20260102T030405Z-2.json.gz 20260102T030405Z-mutants.json.gz"
 	if got := files("results/paper"); got != all {
 		t.Errorf("there is %q", got)
 	}

@@ -36,7 +36,7 @@ func claimsPage(claims []claim, s *store) []byte {
 		slices.Sort(from)
 		for i, f := range from {
 			from[i] = path.Base(f)
-			if !strings.HasSuffix(strings.TrimSuffix(f, ".gz"), ".json") {
+			if baseOf(f) == f {
 				from[i] = f
 			}
 		}
@@ -56,7 +56,8 @@ func resultsPage(s *store, dir string) []byte {
 	var b strings.Builder
 	b.WriteString(generated + "# Results\n\n`xbench` writes its results here, in one folder per machine. " +
 		"Git tracks only the files that the paper, the README and the manual use, under `" + path.Base(dir) + "/`. " +
-		"`go run ./paper -measure -anew` measures them again (add `-long` for the gate's self-test), and `go run ./paper` updates the documents.\n")
+		"`go run ./paper -measure -anew` measures them again (add `-long` for the gate's self-test), and `go run ./paper` updates the documents. " +
+		"The files are compressed, and `xbench` reads them as they are. `go run ./paper -bench DIR` writes the runs as `.bench` files for benchstat.\n")
 	if len(s.files) == 0 {
 		b.WriteString("\nThere are none yet.\n")
 		return []byte(b.String())
@@ -70,9 +71,6 @@ func resultsPage(s *store, dir string) []byte {
 	for _, f := range s.files {
 		rel := strings.TrimPrefix(f.path, path.Dir(dir)+"/")
 		what := f.step.about
-		if f.run != nil {
-			what += fmt.Sprintf("; for benchstat: [.bench](%s)", strings.TrimSuffix(rel, ".json")+".bench")
-		}
 		if there := f.Env.Fingerprint(); there != env.Fingerprint() {
 			what += "; on another machine, `" + there + "`"
 		}

@@ -106,7 +106,7 @@ func flagsOf(args []string) map[string]string {
 		args = args[1:]
 		name, isFlag := strings.CutPrefix(arg, "-")
 		if !isFlag {
-			if !strings.HasSuffix(arg, ".json") { // an input
+			if baseOf(arg) == arg { // an input
 				flags[""] += arg + " "
 			}
 			continue

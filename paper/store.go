@@ -1,8 +1,10 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -10,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/atomicfile"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 )
@@ -81,15 +84,16 @@ func order() (names []string) {
 // add reads a file of a machine's folder.
 func (s *store) add(machine, name string) error {
 	at := path.Join(s.dir, machine, name)
-	switch ext := path.Ext(name); {
-	case ext == ".bench": // beside a run, and made from it
-		if _, err := os.Stat(strings.TrimSuffix(at, ext) + ".json"); err != nil {
+	named, isResult := result.ParseName(strings.TrimSuffix(name, ".gz"))
+	switch {
+	case path.Ext(name) == ".bench": // beside a run, and made from it
+		if _, err := result.Load(at); errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("results: %s has no run beside it: take it away", at)
 		}
 		return nil
-	case s.loose && (ext == ".svg" || ext == ".png" || ext == ".html"):
+	case s.loose && isPicture(name):
 		return nil
-	case ext != ".json" && !strings.HasSuffix(name, ".json.gz"):
+	case !isResult:
 		return fmt.Errorf("results: %s is no result of xbench: take it away", at)
 	}
 	run, found, err := evidence.Open(at)
@@ -100,10 +104,49 @@ func (s *store) add(machine, name string) error {
 	if got := f.Env.Fingerprint(); got != machine {
 		return fmt.Errorf("results: %s is of the machine %s: it lies in the wrong folder", at, got)
 	}
+	kind := ""
+	if found != nil {
+		kind = found.Kind
+	}
+	if want := result.NameOf(f.Started, kind); named.Started != want.Started || named.Kind != want.Kind {
+		return fmt.Errorf("results: %s has the content of %s: rename it", at, want)
+	}
+	if slices.ContainsFunc(f.Command, filepath.IsAbs) {
+		return fmt.Errorf("results: the command of %s names a path of one machine: measure again with relative paths", at)
+	}
 	if f.step = match(f.Command); f.step == nil {
 		return fmt.Errorf("results: %s was made by %q, which is none of the commands of the paper: see go run ./paper -list", at, strings.Join(f.Command, " "))
 	}
 	s.files = append(s.files, f)
+	return nil
+}
+
+// baseOf returns the path of a JSON file without its extensions.
+func baseOf(file string) string { return strings.TrimSuffix(strings.TrimSuffix(file, ".gz"), ".json") }
+
+func isPicture(file string) bool {
+	return slices.Contains([]string{".svg", ".png", ".html"}, path.Ext(file))
+}
+
+// writeBench writes every run into dir in the Go benchmark format, and names the files on stdout.
+func (s *store) writeBench(dir string, stdout io.Writer) error {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return err
+	}
+	for _, f := range s.files {
+		if f.run == nil {
+			continue
+		}
+		var text bytes.Buffer
+		if err := result.WriteBench(&text, f.run); err != nil {
+			return err
+		}
+		to := filepath.Join(dir, path.Base(baseOf(f.path))+".bench")
+		if err := atomicfile.Write(to, text.Bytes()); err != nil {
+			return err
+		}
+		fmt.Fprintln(stdout, to)
+	}
 	return nil
 }
 

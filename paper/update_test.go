@@ -93,7 +93,7 @@ func TestRegenerates(t *testing.T) {
 // slower multiplies all times of a variant in the runs of a folder.
 func slower(t *testing.T, dir, variant string, by float64) (changed int) {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(dir, "*", "*.json"))
+	files, err := filepath.Glob(filepath.Join(dir, "*", "*.json*"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,39 +163,6 @@ func TestTextsNotice(t *testing.T) {
 	}
 }
 
-// TestStore: what has no business among the results is refused.
-func TestStore(t *testing.T) {
-	for name, spoil := range map[string]func(dir, machine, run string){
-		"is no result of xbench":    func(dir, machine, run string) { put(t, machine, "notes.txt", "x") },
-		"is no folder of a machine": func(dir, machine, run string) { put(t, dir, "x.json", "{}") },
-		"has no run beside it":      func(dir, machine, run string) { put(t, machine, "20270102T030405Z.bench", "x") },
-		"lies in the wrong folder":  func(dir, machine, run string) { put(t, dir, "other/20260102T030405Z.json", get(t, run, "")) },
-		"are both of main":          func(dir, machine, run string) { put(t, machine, "20270102T030405Z.json", get(t, run, "")) },
-		"none of the commands": func(dir, machine, run string) {
-			put(t, run, "", strings.Replace(get(t, run, ""), "-explain", "-rigorous", 1))
-		},
-		"is damaged":             func(dir, machine, run string) { put(t, run, "", get(t, run, "")[:100]) },
-		"not a result of xbench": func(dir, machine, run string) { put(t, run, "", "{}") },
-	} {
-		dir := filepath.ToSlash(filepath.Join(t.TempDir(), "r"))
-		sampleResults(t, dir)
-		if s, err := openStore(dir); err != nil || len(s.files) != 8 {
-			t.Fatal(err)
-		}
-		runs, err := filepath.Glob(filepath.Join(dir, "*", "20260102T030405Z.json"))
-		if err != nil || len(runs) != 1 {
-			t.Fatal(runs, err)
-		}
-		spoil(dir, filepath.Dir(runs[0]), runs[0])
-		if _, err := openStore(dir); err == nil || !strings.Contains(err.Error(), name) {
-			t.Errorf("%v, want %q", err, name)
-		}
-	}
-	if s, err := openStore(filepath.Join(t.TempDir(), "none")); err != nil || len(s.files) != 0 {
-		t.Errorf("no folder: %v", err)
-	}
-}
-
 // TestStoreMachines: runs are of one machine; evidence may be of another.
 func TestStoreMachines(t *testing.T) {
 	for kind, refused := range map[string]bool{"costs": true, "selftest": false} {
@@ -262,6 +229,8 @@ func TestCommand(t *testing.T) {
 	check(2, "there are only flags", "now")
 	check(2, "-check changes nothing", "-check", "-html", "x.html")
 	check(2, "belong to -measure", "-anew")
+	check(0, "20260102T030405Z-2.bench", "-bench", t.TempDir())
+	check(2, "-bench only writes", "-bench", "x", "-check")
 	check(2, `no result named "everything"`, "-measure", "-only", "everything")
 	check(0, "", "-html", "paper.html")
 	figures, err := filepath.Glob("paper/figures/*.svg")

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"golang.org/x/perf/benchfmt"
+)
+
+// TestStoredResults checks the files behind the paper. They are in the repository, so they must stay small.
+func TestStoredResults(t *testing.T) {
+	const maxFile, maxTotal = 3 << 20, 10 << 20
+	s, err := openStore("../" + defaultResults)
+	if err != nil || len(s.files) == 0 {
+		t.Fatalf("no results: %v", err)
+	}
+	derived := t.TempDir()
+	if err := s.writeBench(derived, io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	total := 0
+	for _, f := range s.files {
+		size := len(get(t, f.path, ""))
+		if total += size; size > maxFile {
+			t.Errorf("%s has %d bytes: measure fewer rows in one run", f.path, size)
+		}
+		if f.Partial {
+			t.Errorf("%s is partial", f.path)
+		}
+		if _, err := os.Stat(baseOf(f.path) + ".bench"); err == nil || !strings.HasSuffix(f.path, ".json.gz") {
+			t.Errorf("%s: store only NAME.json.gz, as go run ./paper -measure does", f.path)
+		}
+		if f.run != nil {
+			checkBench(t, filepath.Join(derived, filepath.Base(baseOf(f.path))+".bench"), f.Env.Fingerprint())
+		}
+	}
+	if total > maxTotal {
+		t.Errorf("%d bytes are too many for a repository", total)
+	}
+	if !strings.Contains(get(t, "..", ".gitignore"), "\n/results/*\n!/results/paper\n!/results/README.md\n") {
+		t.Error("git must ignore all of results/ but the paper's files and the README")
+	}
+}
+
+// checkBench reads a file as benchstat does.
+func checkBench(t *testing.T, name, machine string) {
+	t.Helper()
+	results := 0
+	for r := benchfmt.NewReader(strings.NewReader(get(t, name, "")), name); r.Scan(); {
+		switch record := r.Result().(type) {
+		case *benchfmt.SyntaxError:
+			t.Fatal(record)
+		case *benchfmt.Result:
+			if results++; record.GetConfig("fingerprint") != machine {
+				t.Fatalf("%s: result %d is of the machine %s", name, results, record.GetConfig("fingerprint"))
+			}
+		}
+	}
+	if results == 0 {
+		t.Errorf("%s has no results", name)
+	}
+}
+
+// TestStoreRefuses puts one wrong file into a good store.
+func TestStoreRefuses(t *testing.T) {
+	const run = "20260102T030405Z.json"
+	same := func(text string) string { return text }
+	replace := func(old, with string) func(string) string {
+		return func(text string) string { return strings.Replace(text, old, with, 1) }
+	}
+	for _, c := range []struct {
+		file    string // from the machine's folder
+		content func(ofRun string) string
+		want    string
+	}{
+		{"notes.txt", same, "is no result of xbench"},
+		{"notes.json", same, "is no result of xbench"},
+		{"20260102T030405Z-throughput.svg", same, "is no result of xbench"},
+		{"../" + run, same, "is no folder of a machine"},
+		{"20270102T030405Z.bench", same, "has no run beside it"},
+		{"../other/" + run, same, "lies in the wrong folder"},
+		{"20260102T030405Z-3.json", same, "are both of main"},
+		{"20260102T030406Z.json", same, "has the content of 20260102T030405Z:"},
+		{"20260102T030405Z-check-2.json", same, "has the content of 20260102T030405Z:"},
+		{run, replace("-explain", "-rigorous"), "none of the commands"},
+		{run, replace(`"-quick"`, `"-o","/results"`), "names a path of one machine"},
+		{run, func(text string) string { return text[:100] }, "is damaged"},
+		{run, func(string) string { return "" }, "is damaged"},
+		{run, func(string) string { return "{}" }, "not a result of xbench"},
+	} {
+		dir := filepath.ToSlash(filepath.Join(t.TempDir(), "r"))
+		sampleResults(t, dir)
+		if s, err := openStore(dir); err != nil || len(s.files) != 8 {
+			t.Fatal(err)
+		}
+		good := mustGlob(t, dir, "*/"+run)
+		put(t, filepath.Dir(good), c.file, c.content(get(t, good, "")))
+		if _, err := openStore(dir); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: %v, want %q", c.file, err, c.want)
+		}
+	}
+	if s, err := openStore(filepath.Join(t.TempDir(), "none")); err != nil || len(s.files) != 0 {
+		t.Errorf("no folder: %v", err)
+	}
+}
