@@ -17,12 +17,13 @@ import (
 	"xidlab/harness/history"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
+	"xidlab/internal/predict"
 	"xidlab/internal/testfile"
 )
 
-// unpack makes the released files the content of the working directory.
-func unpack(t *testing.T) {
-	archive := load(t, "testdata/8fed4c3.zip", zip.OpenReader)
+// unpack makes the files of a release the content of the working directory.
+func unpack(t *testing.T, release string) {
+	archive := load(t, "testdata/"+release+".zip", zip.OpenReader)
 	t.Chdir(t.TempDir())
 	if err := errors.Join(os.CopyFS(".", archive), archive.Close()); err != nil {
 		t.Fatal(err)
@@ -79,14 +80,14 @@ func writes(t *testing.T, write func(io.Writer) error, name string) {
 }
 
 func TestResult(t *testing.T) {
-	unpack(t)
+	unpack(t, "8fed4c3")
 	run := load(t, "result.json", result.Load)
 	holds(t, run, testfile.Read(t, "result.json"))
 	writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
 }
 
 func TestEvidence(t *testing.T) {
-	unpack(t)
+	unpack(t, "8fed4c3")
 	for _, kind := range []string{"explore", "mistakes", "mutants", "check", "isolation", "selftest"} {
 		name := "evidence-" + kind + ".json"
 		t.Run(kind, func(t *testing.T) { holds(t, load(t, name, evidence.Load), testfile.Read(t, name)) })
@@ -94,7 +95,7 @@ func TestEvidence(t *testing.T) {
 }
 
 func TestTrace(t *testing.T) {
-	unpack(t)
+	unpack(t, "8fed4c3")
 	tr := load(t, "small.trace", trace.ReadFile)
 	writes(t, tr.Dump, "small.trace.txt")
 	if string(tr.Encode()) != testfile.Read(t, "small.trace") {
@@ -103,13 +104,13 @@ func TestTrace(t *testing.T) {
 }
 
 func TestHistory(t *testing.T) {
-	unpack(t)
+	unpack(t, "8fed4c3")
 	writes(t, load(t, "every.history", history.ReadFile).WriteText, "every.txt")
 	writes(t, load(t, "every.txt", history.ReadFile).WriteBinary, "every.history")
 }
 
 func TestGate(t *testing.T) {
-	unpack(t)
+	unpack(t, "8fed4c3")
 	holds(t, load(t, "gate-state.json", gate.LoadState), testfile.Read(t, "gate-state.json"))
 
 	var r gate.Result
@@ -126,4 +127,25 @@ func TestGate(t *testing.T) {
 	lines := strings.Split(strings.TrimSpace(testfile.Read(t, "gate-selftest.jsonl")), "\n")
 	holds(t, header, lines[0])
 	holds(t, records, "["+strings.Join(lines[1:], ",")+"]")
+}
+
+func TestPredictor(t *testing.T) {
+	unpack(t, "c417ce7")
+	for _, name := range []string{"evidence-prediction.json", "evidence-validation.json"} {
+		holds(t, load(t, name, evidence.Load), testfile.Read(t, name))
+	}
+	profile, err := predict.LoadProfile("profile.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	profile.Basis = strings.TrimPrefix(profile.Basis, `Read from the file "profile.json", which says: `)
+	holds(t, profile, testfile.Read(t, "profile.json"))
+}
+
+func TestOutsideVariant(t *testing.T) {
+	unpack(t, "c417ce7")
+	run := load(t, "with-result.json", result.Load)
+	holds(t, run, testfile.Read(t, "with-result.json"))
+	writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "with-result.bench")
+	holds(t, load(t, "with-check.json", evidence.Load), testfile.Read(t, "with-check.json"))
 }
