@@ -60,6 +60,18 @@ func TestInstallation(t *testing.T) {
 		s.expect(shortened("go tool xbench explore -with ./mine -variant mine"), 0, `complete`)
 	})
 
+	t.Run("module graph", func(t *testing.T) {
+		s := shell{t, t.TempDir(), slices.Concat(clone.env, []string{"GOPROXY=" + proxies})}
+		testfile.Write(t, filepath.Join(s.dir, "main.go"), "package main\n\nimport \"xidlab/variants/epoch\"\n\nfunc main() { epoch.New() }\n")
+		s.expect(`go mod init user && go mod edit -replace=xidlab="$ROOT/xidlab" && go mod tidy`, 0)
+		graph := s.expect("go list -m all", 0, `(?m)^xidlab `)
+		for _, unwanted := range []string{"jackc", "chromedp", "honnef.co"} {
+			if strings.Contains(graph, unwanted) {
+				t.Errorf("an importer of epoch gets %s: require it in a module of its own\n%s", unwanted, graph)
+			}
+		}
+	})
+
 	t.Run("go install", func(t *testing.T) {
 		s := exampleModule(t)
 		s.env = append(s.env, clone.env...)

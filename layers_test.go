@@ -44,6 +44,7 @@ core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
 internal/stall             : core internal/catalog internal/sched
 internal/testsize          :
+internal/integration/*     :
 internal/sched             :
 internal/invariants        :
 internal/fault             :

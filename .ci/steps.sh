@@ -8,6 +8,7 @@ for name in "$@"; do
 	}
 done
 cd "$(dirname "$0")/.."
+root=$PWD
 
 # step NAME COMMAND... runs a step and prints how long it took. A failure ends the script.
 step() {

@@ -1,3 +1,3 @@
-// Package browser has only a test: the page of a report in a real browser. See
-// TestMain of it for the flag.
+// Package browser is empty, and stays because its path is released. The report's browser tests
+// are in the module internal/integration.
 package browser

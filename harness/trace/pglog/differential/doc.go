@@ -1,3 +1,3 @@
-// Package differential has only tests. They run random clients on a private PostgreSQL
-// server, import its logs, and compare the traces with the server's own counters.
+// Package differential is empty, and stays because its path is released. The tests against a
+// PostgreSQL server are in the module internal/integration.
 package differential

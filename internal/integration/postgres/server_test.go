@@ -1,6 +1,6 @@
 //go:build unix
 
-package differential
+package postgres
 
 import (
 	"context"
