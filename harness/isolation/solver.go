@@ -67,11 +67,12 @@ func (v *view) solve(m Model, steps *int) (*solver, Outcome, Anomaly) {
 	for window := 8; window < len(v.in) && m.Order != RealTimeOrder; window *= 2 {
 		attempts = append(attempts, attempt{window, *steps / 8})
 	}
+	factor := 1
 	for _, try := range append(attempts, attempt{0, *steps}) {
 		if *steps <= 0 {
 			break
 		}
-		granted := min(try.steps, *steps)
+		granted := min(factor*try.steps, *steps)
 		left := granted
 		s := &solver{schedule: newSchedule(orderedGraph(v, m.Order, try.window), m.Level, &left), v: v, runs: runs}
 		cycle := s.search(m.Level)
@@ -82,6 +83,8 @@ func (v *view) solve(m Model, steps *int) (*solver, Outcome, Anomaly) {
 			return s, Kept, Anomaly{}
 		case cycle != nil && try.window == 0:
 			return nil, Violated, s.explain(cycle)
+		case cycle == nil && try.window > 0 && len(s.pending) < len(runs)/2:
+			factor *= 2 // it lacked steps, not width: the next window would stop at the same place
 		}
 	}
 	return nil, Undecided, Anomaly{}

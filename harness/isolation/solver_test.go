@@ -278,3 +278,13 @@ func TestWindows(t *testing.T) {
 		t.Errorf("%v %v", outcome, a.Because)
 	}
 }
+
+// TestWindowGetsMoreSteps: a window needs about 50 steps per operation here, more than its first
+// share of the budget and far less than the whole.
+func TestWindowGetsMoreSteps(t *testing.T) {
+	x, _ := newIndex(blindWrites(SnapshotIsolation, 5000, 10, 6))
+	steps := 320 * x.ops
+	if outcome, a := observe(x).decide(Model{Level: SnapshotIsolation}, &steps); outcome != Kept {
+		t.Errorf("%v %v", outcome, a.Because)
+	}
+}
