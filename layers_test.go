@@ -68,7 +68,7 @@ variants/*                 : core core/ssi internal/sync internal/sync/atomic in
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
-harness/evidence           : core harness/* internal/format internal/machine
+harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/*
