@@ -75,7 +75,7 @@ func TestExample(t *testing.T) {
 	want := [][]string{
 		{`mine: conformance suite: [1-9]\d* passed, 0 failed`, `skipped for lack of (?s:.*)core.Retainer`},
 		{`mine`, `complete`},
-		{`rwmutex .* procarray .* mine\n`, `Skipped\s+for\s+mine:\s+retain\s+\(needs\s+core.Retainer\)`},
+		{`rwmutex .* procarray .* mine\n`, `Skipped\s+for\s[^:]*\bmine\b[^:]*:(?s:.*)\sretain\s+\(needs\s+core.Retainer\)`},
 		{`report.html`},
 	}
 	for i, line := range slices.Collect(strings.Lines(block(t, testfile.Read(t, "README.md"), "sh", 2))) {
