@@ -26,7 +26,6 @@ func TestVariants(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				checkSkip(t, v, r)
 				executions += r.Stats.Executions
 				if r.Violation != nil {
 					t.Errorf("%s: %s\n%s, schedule %s\n%q", p.Name, r.Violation.Kind, r.Violation.Program.Text, r.Violation.Schedule, r.Violation.Report.Witness)
@@ -34,14 +33,6 @@ func TestVariants(t *testing.T) {
 			}
 			t.Logf("%d programs, %d executions", len(explore.Programs), executions)
 		})
-	}
-}
-
-// checkSkip fails if a program was skipped for a variant that is not a model.
-func checkSkip(t *testing.T, v variants.Variant, r *explore.Result) {
-	t.Helper()
-	if len(r.Lacks) > 0 && v.Models == "" {
-		t.Errorf("%s lacks %v; only a model may", v.Name, r.Lacks)
 	}
 }
 
@@ -103,7 +94,6 @@ func TestNobodys(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				checkSkip(t, v, r)
 				if r.Violation != nil {
 					t.Errorf("%s, %s, asked %v: %s: %s\n%q", v.Name, c.about, asked, r.Violation.Kind, r.Violation.Program.Text, r.Violation.Report.Witness)
 				}

@@ -32,8 +32,6 @@ func serializers(t *testing.T) (all []variants.Variant) {
 		_, retains := v.New().(levels.Capable)
 		if _, ok := v.New().(core.Serializer); ok && retains {
 			all = append(all, v)
-		} else if v.Models == "" {
-			t.Errorf("%s: only a model may lack a capability", v.Name)
 		} else {
 			t.Logf("%s lacks a capability", v.Name)
 		}

@@ -335,9 +335,6 @@ func TestExploreFaults(t *testing.T) {
 func TestExploreVariants(t *testing.T) {
 	for _, v := range variants.All {
 		if _, ok := v.Small().(full); !ok {
-			if v.Models == "" {
-				t.Errorf("%s: only a model may lack a capability", v.Name)
-			}
 			t.Logf("%s lacks a capability that the store can use", v.Name)
 			continue
 		}

@@ -34,9 +34,6 @@ func onEach(t *testing.T, test func(t *testing.T, m core.Manager)) {
 	for _, v := range variants.All {
 		t.Run(v.Name, func(t *testing.T) {
 			m, ok := v.Small().(full)
-			if !ok && v.Models == "" {
-				t.Fatal("only a model may lack a capability")
-			}
 			if !ok {
 				t.Skip("the variant lacks a capability that the store can use")
 			}

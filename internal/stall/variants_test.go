@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/core"
 	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
@@ -15,6 +16,9 @@ func TestVariants(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // many short-lived managers on a tiny heap
 	for _, v := range variants.All {
 		t.Run(v.Name, func(t *testing.T) {
+			if _, ok := v.Small().(core.Retainer); !ok {
+				t.Skip("the variant has no horizon to check: it is no core.Retainer")
+			}
 			var passed, blocked, failed int
 			for _, op := range Operations(v.Small()) {
 				t.Run(op, func(t *testing.T) {

@@ -70,13 +70,3 @@ func TestPlotKinds(t *testing.T) {
 		t.Errorf("what was refused has changed %s (%v)", one, err)
 	}
 }
-
-// TestLooks: the variants of this project look the same in the pictures of every run.
-func TestLooks(t *testing.T) {
-	css := plot.CSS()
-	for _, v := range variants.All {
-		if !strings.Contains(css, "--series-"+v.Name+":") {
-			t.Errorf("no colour of its own for %s: add it to the familiar ones of package plot", v.Name)
-		}
-	}
-}

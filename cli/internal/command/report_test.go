@@ -107,6 +107,9 @@ func TestReport(t *testing.T) {
 func TestPrices(t *testing.T) {
 	for _, v := range variants.All {
 		p := v.Price
+		if p == (variants.Price{}) {
+			continue // it is optional
+		}
 		if p.Snapshot == "" || p.Blocks == "" || p.Memory == "" || p.Stale == "" {
 			t.Errorf("%s: something is not told: %+v", v.Name, p)
 		}

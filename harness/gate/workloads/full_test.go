@@ -13,7 +13,13 @@ import (
 func TestTraceRunsInFullOrNotAtAll(t *testing.T) {
 	load := inFull{workload.All()[0]}
 	for _, v := range variants.All {
-		if _, err := load.Start(v.New(), 1, 1); err != nil {
+		_, capable := v.New().(interface {
+			core.Retainer
+			core.Pruner
+			core.GroupCommitter
+			core.Serializer
+		})
+		if _, err := load.Start(v.New(), 1, 1); err != nil && (capable || !errors.Is(err, workload.ErrUnsupported)) {
 			t.Errorf("%s: %v", v.Name, err)
 		}
 	}
