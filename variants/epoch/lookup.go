@@ -15,7 +15,15 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 				return false, nil
 			}
 		}
-	} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+		return d.lookup(x, at)
+	}
+	return d.lookupOlder(x, at)
+}
+
+// lookupOlder is the fast path for a commit in a compacted segment. As part of Lookup, its walk of the
+// trie would slow the lookups of recent xids.
+func (d *directory) lookupOlder(x core.Xid, at uint64) (bool, error) {
+	if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
 		return true, nil // compacted, written out to save two calls
 	}
 	return d.lookup(x, at)

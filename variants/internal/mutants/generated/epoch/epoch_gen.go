@@ -6244,10 +6244,9 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
-		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
-			return true, nil
+			return d.lookup(x, at)
 		}
-		return d.lookup(x, at)
+		return d.lookupOlder(x, at)
 	case "epoch/fast-includes-aborted":
 		if i := d.index(x); i < uint64(len(d.newest)) {
 			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
@@ -6259,10 +6258,9 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
-		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
-			return true, nil
+			return d.lookup(x, at)
 		}
-		return d.lookup(x, at)
+		return d.lookupOlder(x, at)
 	case "epoch/fast-includes-trusts-reused":
 		if i := d.index(x); i < uint64(len(d.newest)) {
 			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
@@ -6274,25 +6272,9 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
-		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
-			return true, nil
+			return d.lookup(x, at)
 		}
-		return d.lookup(x, at)
-	case "epoch/fast-includes-ignores-bitmap":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
-				w := word(s.words[j].Load())
-				if w.committedBy(at) {
-					return true, nil
-				}
-				if d.hides(x, w, at) && !s.retired.Load() {
-					return false, nil
-				}
-			}
-		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil {
-			return true, nil
-		}
-		return d.lookup(x, at)
+		return d.lookupOlder(x, at)
 	default:
 		if i := d.index(x); i < uint64(len(d.newest)) {
 			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
@@ -6304,7 +6286,21 @@ func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
 					return false, nil
 				}
 			}
-		} else if s := d.older.get(d.base + i); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
+			return d.lookup(x, at)
+		}
+		return d.lookupOlder(x, at)
+	}
+}
+
+func (d *directory) lookupOlder(x core.Xid, at uint64) (bool, error) {
+	switch fault.On {
+	case "epoch/fast-includes-ignores-bitmap":
+		if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.outcome != nil {
+			return true, nil
+		}
+		return d.lookup(x, at)
+	default:
+		if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
 			return true, nil
 		}
 		return d.lookup(x, at)
@@ -11112,4 +11108,4 @@ func (w word) begun() word {
 	return w | inProgress
 }
 
-const Edits = 0x6b4cb261125d459c
+const Edits = 0x8dc8e75b7f60a50
