@@ -84,7 +84,6 @@ func order() (names []string) {
 // add reads a file of a machine's folder.
 func (s *store) add(machine, name string) error {
 	at := path.Join(s.dir, machine, name)
-	named, isResult := result.ParseName(strings.TrimSuffix(name, ".gz"))
 	switch {
 	case path.Ext(name) == ".bench": // beside a run, and made from it
 		if _, err := result.Load(at); errors.Is(err, fs.ErrNotExist) {
@@ -93,7 +92,7 @@ func (s *store) add(machine, name string) error {
 		return nil
 	case s.loose && isPicture(name):
 		return nil
-	case !isResult:
+	case path.Ext(strings.TrimSuffix(name, ".gz")) != ".json":
 		return fmt.Errorf("results: %s is no result of xbench: take it away", at)
 	}
 	run, found, err := evidence.Open(at)
@@ -103,16 +102,6 @@ func (s *store) add(machine, name string) error {
 	f := &file{Origin: evidence.OriginOf(run, found), path: at, run: run, evidence: found}
 	if got := f.Env.Fingerprint(); got != machine {
 		return fmt.Errorf("results: %s is of the machine %s: it lies in the wrong folder", at, got)
-	}
-	kind := ""
-	if found != nil {
-		kind = found.Kind
-	}
-	if want := result.NameOf(f.Started, kind); named.Started != want.Started || named.Kind != want.Kind {
-		return fmt.Errorf("results: %s has the content of %s: rename it", at, want)
-	}
-	if slices.ContainsFunc(f.Command, filepath.IsAbs) {
-		return fmt.Errorf("results: the command of %s names a path of one machine: measure again with relative paths", at)
 	}
 	if f.step = match(f.Command); f.step == nil {
 		return fmt.Errorf("results: %s was made by %q, which is none of the commands of the paper: see go run ./paper -list", at, strings.Join(f.Command, " "))

@@ -4,10 +4,13 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"golang.org/x/perf/benchfmt"
+
+	"xidlab/harness/result"
 )
 
 // TestStoredResults checks the files behind the paper. They are in the repository, so they must stay small.
@@ -27,8 +30,8 @@ func TestStoredResults(t *testing.T) {
 		if total += size; size > maxFile {
 			t.Errorf("%s has %d bytes: measure fewer rows in one run", f.path, size)
 		}
-		if f.Partial {
-			t.Errorf("%s is partial", f.path)
+		if why := unfitToCommit(f); why != "" {
+			t.Errorf("%s %s", f.path, why)
 		}
 		if _, err := os.Stat(baseOf(f.path) + ".bench"); err == nil || !strings.HasSuffix(f.path, ".json.gz") {
 			t.Errorf("%s: store only NAME.json.gz, as go run ./paper -measure does", f.path)
@@ -42,6 +45,53 @@ func TestStoredResults(t *testing.T) {
 	}
 	if !strings.Contains(get(t, "..", ".gitignore"), "\n/results/*\n!/results/paper\n!/results/README.md\n") {
 		t.Error("git must ignore all of results/ but the paper's files and the README")
+	}
+}
+
+// unfitToCommit says why f does not belong in the repository, or returns "". A folder that is named
+// with -results may have such files.
+func unfitToCommit(f *file) string {
+	kind := ""
+	if f.evidence != nil {
+		kind = f.evidence.Kind
+	}
+	named, _ := result.ParseName(filepath.Base(baseOf(f.path)) + ".json")
+	switch want := result.NameOf(f.Started, kind); {
+	case named.Started != want.Started || named.Kind != want.Kind:
+		return "has the content of " + want.String()
+	case slices.ContainsFunc(f.Command, filepath.IsAbs):
+		return "has a command that names a path of one machine"
+	case f.Partial:
+		return "is partial"
+	}
+	return ""
+}
+
+// TestUnfitFilesOpen: the store reads what only the repository must not have.
+func TestUnfitFilesOpen(t *testing.T) {
+	const run = "20260102T030405Z.json"
+	for _, c := range []struct{ name, old, with, want string }{
+		{"notes.json", "", "", "has the content of 20260102T030405Z"},
+		{"20260102T030406Z.json", "", "", "has the content of 20260102T030405Z"},
+		{"20260102T030405Z-check-2.json", "", "", "has the content of 20260102T030405Z"},
+		{run, `"-quick"`, `"-o","/results"`, "has a command that names a path of one machine"},
+		{run, `"partial":false`, `"partial":true`, "is partial"},
+	} {
+		dir := filepath.ToSlash(t.TempDir())
+		sampleResults(t, dir)
+		good := mustGlob(t, dir, "*/"+run)
+		text := strings.Replace(get(t, good, ""), c.old, c.with, 1)
+		if err := removeFiles(filesOf(good)); err != nil {
+			t.Fatal(err)
+		}
+		put(t, filepath.Dir(good), c.name, text)
+		s, err := openStore(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := unfitToCommit(s.files[0]); got != c.want {
+			t.Errorf("%s: %q, want %q", c.name, got, c.want)
+		}
 	}
 }
 
@@ -77,16 +127,12 @@ func TestStoreRefuses(t *testing.T) {
 		want    string
 	}{
 		{"notes.txt", same, "is no result of xbench"},
-		{"notes.json", same, "is no result of xbench"},
 		{"20260102T030405Z-throughput.svg", same, "is no result of xbench"},
 		{"../" + run, same, "is no folder of a machine"},
 		{"20270102T030405Z.bench", same, "has no run beside it"},
 		{"../other/" + run, same, "lies in the wrong folder"},
 		{"20260102T030405Z-3.json", same, "are both of main"},
-		{"20260102T030406Z.json", same, "has the content of 20260102T030405Z:"},
-		{"20260102T030405Z-check-2.json", same, "has the content of 20260102T030405Z:"},
 		{run, replace("-explain", "-rigorous"), "none of the commands"},
-		{run, replace(`"-quick"`, `"-o","/results"`), "names a path of one machine"},
 		{run, func(text string) string { return text[:100] }, "is damaged"},
 		{run, func(string) string { return "" }, "is damaged"},
 		{run, func(string) string { return "{}" }, "not a result of xbench"},
