@@ -1,7 +1,6 @@
 package variants
 
 import (
-	"reflect"
 	"runtime"
 	"strings"
 	"testing"
@@ -26,15 +25,7 @@ func TestCapabilities(t *testing.T) {
 		}
 		for _, m := range []core.Manager{v.New(), v.Small(), v.Roomy()} {
 			if _, ok := m.(contract.Model); !ok {
-				t.Errorf("%s lacks a capability that the default run uses", v.Name)
-			}
-			for _, optional := range []reflect.Type{
-				reflect.TypeFor[core.Pinner](), reflect.TypeFor[core.Recoverer](),
-				reflect.TypeFor[core.Checkpointer](), reflect.TypeFor[core.KeyReserver](),
-			} {
-				if got, want := reflect.TypeOf(m).Implements(optional), v.Models == ""; got != want {
-					t.Errorf("%s implements %v: %v, want %v", v.Name, optional, got, want)
-				}
+				t.Errorf("%s lacks %v", v.Name, coretest.Lacks(m))
 			}
 		}
 	}

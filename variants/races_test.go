@@ -76,7 +76,7 @@ func oneIsAlwaysActive(t *testing.T, m core.Manager, ask func(func())) {
 func keyIsNeverReserved(t *testing.T, m core.Manager, ask func(func())) {
 	r, ok := m.(core.KeyReserver)
 	if !ok {
-		t.Skip("no core.KeyReserver; TestCapabilities allows that only for models")
+		t.Skip("no core.KeyReserver")
 	}
 	var pair atomic.Pointer[[2]core.Xid]
 	begin := func() (x, y core.Xid) {

@@ -11,8 +11,8 @@
 //
 //   - I1: an xid below nextXid is in the heap or the delayed set until its CSN is published.
 //   - I2: an xid enters the cache before its CSN is published.
-//   - I3: no evicted entry exceeds maxEvictedXid or maxEvictedCSN, and every prepared xid
-//     up to maxEvictedXid is in the delayed set.
+//   - I3: no evicted entry exceeds maxEvictedXid or maxEvictedCSN, no replayed xid exceeds
+//     maxEvictedXid, and every prepared xid up to it is in the delayed set.
 //   - I4: the old-commit map has every evicted entry above its floor, and no registered
 //     snapshot is below that floor.
 //   - I5: a new snapshot is at or above the announced eviction bound.
@@ -39,7 +39,9 @@
 //   - Rollback writes no compensation. It sets a bit in the entry and adds to an aborted set.
 //   - A finish checks for misuse.
 //   - OldestRequired is an exact xid. It takes the commit queue, as do Status, OldestActive,
-//     RetainSnapshot, PruneAborted and a Release that a prune waits for.
+//     RetainSnapshot, PruneAborted, a Release that a prune waits for, pins, checkpoints and
+//     unique-key admission.
+//   - Replay takes both queues, and moves the eviction bound past the replayed xids.
 //
 // Simplifications:
 //

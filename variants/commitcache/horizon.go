@@ -19,15 +19,21 @@ func (m *Manager) unlockBoth() {
 
 // OldestRequired implements [core.Retainer] from the oldest registered snapshot.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	m.lockBoth()
-	defer m.unlockBoth()
+	m.commitQueue.Lock()
+	defer m.commitQueue.Unlock()
+	h := m.horizon()
+	return h, h < m.PeekNext()
+}
+
+// horizon needs commitQueue.
+func (m *Manager) horizon() core.Xid {
+	m.dbMutex.Lock()
+	defer m.dbMutex.Unlock()
 	var oldest contract.Reader
 	if entry := m.snapshots.Read().guards.Oldest(); entry != nil {
 		oldest = entry.State
 	}
-	next := m.PeekNext()
-	h := m.book.Horizon(m.prepared.oldest(next), oldest)
-	return h, h < next
+	return m.book.Horizon(m.prepared.oldest(m.PeekNext()), oldest)
 }
 
 // At implements [contract.Reader].
@@ -35,23 +41,35 @@ func (g *guard) At() uint64 { return g.entry.At }
 
 // FirstHidden implements [contract.Reader].
 func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
-	for x := max(from, g.minUncommitted); x < limit; x++ {
-		if g.m.finishedBy(x, g.At()) == no && g.m.book.Outcome(x) == core.Committed {
+	m := g.m
+	from = max(from, g.minUncommitted)
+	allocated := min(limit, g.bound)
+	for end := min(allocated, from+m.longWalk()); from < end; from++ {
+		if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+			return from
+		}
+	}
+	for _, x := range m.finishedAfter(g.At(), from, allocated) {
+		if m.book.Outcome(x) == core.Committed {
 			return x
 		}
 	}
-	return limit
+	x := max(from, g.bound) // a gap has no CSN, but is hidden if it begins here or later
+	for x < limit && m.book.Outcome(x) == core.Aborted {
+		x++
+	}
+	return min(x, limit)
 }
 
 // RetainSnapshot implements [core.Retainer].
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	v, _, low, _, at := s.Parts()
+	v, _, low, high, at := s.Parts()
 	if v != (*view)(m) {
 		return core.Guard{}, core.ErrForeign
 	}
 	m.lockBoth()
 	defer m.unlockBoth()
-	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low}
+	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
 	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
 		return core.Guard{}, core.ErrTooOld
 	}

@@ -17,7 +17,8 @@ import (
 // map. Each move writes the new place before it clears the old (I1-I4), so
 // [Manager.finishedBy] can follow it without excluding writers.
 //
-// Lock order: either queue, dbMutex, prepared.mutex, prepared.heapMutex. old.mutex is a leaf.
+// Lock order: prepareQueue, commitQueue, dbMutex, prepared.mutex, prepared.heapMutex.
+// old.mutex is a leaf.
 type Manager struct {
 	frontend
 	cache cache
@@ -61,7 +62,7 @@ func New() *Manager { return With(Options{}) }
 // With returns an empty manager with the given sizes.
 func With(o Options) *Manager {
 	m := &Manager{cache: newCache(cmp.Or(o.Entries, 1<<16))}
-	m.frontend = contract.NewFrontend(m, &m.book, m.finish, o.Serializable)
+	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.prepared.below}, o.Serializable)
 	m.book.Init(&m.commitQueue, m.status)
 	m.step = uint64(len(m.cache) / 100)
 	m.nextXid.Store(1)

@@ -125,3 +125,14 @@ func (p *prepared) oldest(next core.Xid) core.Xid {
 	}
 	return x
 }
+
+// below returns the prepared xids below next, in ascending order.
+func (p *prepared) below(next core.Xid) []core.Xid {
+	p.mutex.RLock()
+	defer p.mutex.RUnlock()
+	p.heapMutex.Lock()
+	defer p.heapMutex.Unlock()
+	xids := p.heap.Read().AppendTo(p.delayed.Read().xids.AppendTo(nil))
+	n, _ := ledger.Find(xids, next)
+	return xids[:n]
+}

@@ -20,7 +20,8 @@ type guard struct {
 	m              *Manager
 	entry          ledger.Guard[*guard]
 	minUncommitted core.Xid
-	token          uint64 // advances at each release
+	bound          core.Xid // of its snapshot
+	token          uint64   // advances at each release
 }
 
 // Collapses implements [core.Collapser]: eviction discards CSNs that no guard needs.
@@ -71,7 +72,7 @@ func (m *Manager) lockAndCapture(s *core.Snapshot, self core.Xid) (minUncommitte
 	return minUncommitted, at
 }
 
-// register needs dbMutex.
+// register makes result, whose snapshot is set, a guard. It needs dbMutex.
 func (m *Manager) register(result *core.Guard, minUncommitted core.Xid, at uint64) {
 	list := m.snapshots.Write()
 	if len(list.spare) == 0 {
@@ -79,7 +80,7 @@ func (m *Manager) register(result *core.Guard, minUncommitted core.Xid, at uint6
 	}
 	g := list.spare[len(list.spare)-1]
 	list.spare = list.spare[:len(list.spare)-1]
-	g.entry, g.minUncommitted = ledger.Guard[*guard]{At: at, State: g}, minUncommitted
+	g.entry, g.minUncommitted, g.bound = ledger.Guard[*guard]{At: at, State: g}, minUncommitted, result.Bound()
 	list.guards.Insert(&g.entry)
 	core.SetGuard(result, g, g.token)
 }

@@ -1,6 +1,10 @@
 package commitcache
 
-import "xidlab/core"
+import (
+	"slices"
+
+	"xidlab/core"
+)
 
 // An answer says whether an xid had finished at a snapshot's instant.
 type answer uint8
@@ -87,9 +91,12 @@ func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 // RolledBack implements [core.View].
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) { return v.book.RolledBack(x, at) }
 
-// InProgress implements [core.View] in O(high-low).
+// InProgress implements [core.View] in O(high-low), or the size of the cache and the
+// old-commit map if that is less.
 func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err error) {
-	for x := low; x < high; x++ {
+	m := (*Manager)(v)
+	end := min(high, low+m.longWalk())
+	for x := low; x < end; x++ {
 		finished, err := v.finished(x, at)
 		if err != nil {
 			return nil, err
@@ -98,5 +105,14 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 			set = append(set, x)
 		}
 	}
-	return set, nil
+	if end == high {
+		return set, nil
+	}
+	m.commitQueue.Lock() // no xid moves between the places that are searched
+	defer m.commitQueue.Unlock()
+	if lost := m.lost.Read(); at < lost.maxCSN && high > lost.minXid {
+		return nil, core.ErrTooOld
+	}
+	prepared := slices.DeleteFunc(m.prepared.below(high), func(x core.Xid) bool { return x < end })
+	return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
 }

@@ -11,7 +11,7 @@
 //   - I1: outside an exclusive hold of procArrayLock, an xid below nextXid is active
 //     exactly if it is in the array.
 //   - I2: every finished xid is below xmax, and xmax is at most nextXid.
-//   - I3: the completion count advances at every finish and prune.
+//   - I3: the completion count advances at every finish, prune and replayed commit.
 //   - I4: a nonempty clearGroup has exactly one leader that has yet to detach it.
 //   - I5: a backend's xmin covers a guard before procArrayLock is released.
 //
@@ -30,6 +30,7 @@
 //   - A finish checks for misuse.
 //   - OldestRequired is exact: it skips aborted xids, and records its answer.
 //   - PruneAborted, and a Release that it waits for, lock every connection and the array.
+//   - Pins, checkpoints, unique-key admission and replay take procArrayLock exclusively.
 //
 // Simplifications:
 //

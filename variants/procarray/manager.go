@@ -55,7 +55,7 @@ func New() *Manager { return With(Options{}) }
 // With returns an empty manager with the given sizes.
 func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
-	m.frontend = contract.NewFrontend(m, &m.book, m.finish, o.Serializable)
+	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.procArrayLock, m.status)
 	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
 	m.array.Write().compact(0)

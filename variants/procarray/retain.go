@@ -119,9 +119,14 @@ func (m *Manager) oldestXmin() (oldest contract.Reader, at uint64) {
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.procArrayLock.RLock()
 	defer m.procArrayLock.RUnlock()
-	oldest, _ := m.oldestXmin()
-	h := m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
+	h := m.horizon()
 	return h, h < m.PeekNext()
+}
+
+// horizon needs procArrayLock.
+func (m *Manager) horizon() core.Xid {
+	oldest, _ := m.oldestXmin()
+	return m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
 }
 
 // PruneAborted implements [core.Pruner].

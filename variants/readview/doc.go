@@ -10,7 +10,7 @@
 //
 //   - I1: while mutex is free, ids holds exactly the active xids, in ascending order.
 //   - I2: every open view is in the list of views, which is ordered by instant.
-//   - I3: a view that lists no xid is current until an id is assigned or a prune runs.
+//   - I3: a view that lists no xid is current until nextID advances or a prune runs.
 //   - I4: a view from Retain is open before any commit that it hides.
 //
 // # Departures
@@ -24,6 +24,7 @@
 //   - A finish checks for misuse.
 //   - OldestRequired is an exact xid, derived from the oldest open view without cloning it.
 //   - PruneAborted, and a Release that it waits for, lock every connection and the mutex.
+//   - Pins, checkpoints, unique-key admission and replay take the mutex.
 //
 // Simplifications:
 //

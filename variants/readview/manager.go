@@ -53,7 +53,7 @@ func New() *Manager { return With(Options{}) }
 // With returns an empty manager with the given sizes.
 func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
-	m.frontend = contract.NewFrontend(m, &m.book, m.finish, o.Serializable)
+	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.mutex, m.status)
 	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
 	for i := range m.shards {

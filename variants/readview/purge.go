@@ -9,14 +9,18 @@ import (
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	next := m.PeekNext()
-	h := next
+	h := m.horizon()
+	return h, h < m.PeekNext()
+}
+
+// horizon needs mutex.
+func (m *Manager) horizon() core.Xid {
+	h := m.PeekNext()
 	if ids := *m.ids.Read(); len(ids) > 0 {
 		h = ids[0]
 	}
 	oldest, _ := m.views.Read().oldestOpen()
-	h = m.book.Horizon(h, oldest)
-	return h, h < next
+	return m.book.Horizon(h, oldest)
 }
 
 // PruneAborted implements [core.Pruner].

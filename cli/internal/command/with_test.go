@@ -138,8 +138,8 @@ func TestSkippedWorkNeverPasses(t *testing.T) {
 	expect("check -isolation -variant bare -level snapshot-isolation -duration 500ms", exitOK, "G2-item")
 }
 
-// The models lack capabilities and are default variants, so a skip by one variant must not
-// change the exit code of a released command line.
+// A default variant may lack capabilities, so a skip by one variant must not change the
+// exit code of a released command line.
 func TestOneVariantMaySkipEverything(t *testing.T) {
 	expect := withBare(t, "")
 	expect("check -workload stress/keys -duration 2s -pinned=false -clock counter", exitOK, "bare does not run stress/keys")

@@ -37,6 +37,7 @@ type records struct {
 	deferred   ledger.Prunes
 	pruned     uint64 // the instant of the last prune
 	forgot     uint64 // the last instant at which an abort was forgotten
+	pins       ledger.Pins
 }
 
 // A Locker is a commit lock.
@@ -105,14 +106,18 @@ type Reader interface {
 // Horizon returns the exact horizon and records it. oldest is the oldest guard, or nil:
 // younger guards hide no more than it does. A shared commit lock is enough.
 func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
-	h, last := oldestActive, b.answered.Load()
+	limit := oldestActive
+	if x, pinned := b.state.Read().pins.Oldest(); pinned {
+		limit = min(limit, x)
+	}
+	h, last := limit, b.answered.Load()
 	if oldest != nil {
 		h = oldest.FirstHidden(core.Xid(last), h) // no horizon has passed a live guard
 	}
 	for last < uint64(h) && !b.answered.CompareAndSwap(last, uint64(h)) {
 		last = b.answered.Load()
 	}
-	return max(h, core.Xid(last))
+	return min(max(h, core.Xid(last)), limit) // only a new pin moves it backwards
 }
 
 // TooOld reports whether a horizon or a prune has passed r. It needs the exclusive lock.
@@ -142,7 +147,7 @@ func (b *Book) Awaits(at uint64) bool { return at < *b.awaited.Read() }
 func (b *Book) Settle(oldest uint64) (forgotten int) {
 	s := b.state.Write()
 	if ready := s.deferred.Take(oldest); len(ready) > 0 {
-		forgotten = s.aborts.Forget(ready, s.now+1, &ledger.Pins{}, oldest != NoGuard)
+		forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, oldest != NoGuard)
 	}
 	if forgotten > 0 {
 		s.now++

@@ -1,8 +1,8 @@
 // Package contract holds what package core requires of a manager and the databases
 // behind procarray, readview and commitcache do elsewhere, or not at all:
 //
-//   - [Book]: misuse errors, the aborted set, deferred prunes and the last horizon;
-//   - [Frontend]: the calls that reduce to a model's Begin, Retain and finish, including SSI;
+//   - [Book]: misuse errors, the aborted set, pins, deferred prunes and the last horizon;
+//   - [Frontend]: the calls that reduce to the book and a model's Begin, Retain and [Hooks], including SSI;
 //   - [Copy]: an immutable list of active xids, in place of a reused buffer;
 //   - [Connections]: per-connection state for callers that name no connection.
 //

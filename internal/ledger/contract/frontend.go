@@ -7,31 +7,44 @@ import (
 	"xidlab/core/ssi"
 )
 
-// A Model has the capabilities that the default workloads and the built-in trace use.
+// A Model has every capability of package core.
 type Model interface {
 	core.Manager
 	core.CommittedAllocator
 	core.GroupCommitter
 	core.Retainer
+	core.Pinner
 	core.Pruner
+	core.Recoverer
+	core.Checkpointer
+	core.KeyReserver
 	core.Serializer
 }
 
 // SSIOptions are the sizes of a model's SSI tracker.
 type SSIOptions = ssi.Options
 
+// Hooks are the parts of a model that its [Frontend] calls and that are not exported.
+type Hooks struct {
+	// Finish runs the commit protocol and returns the result of [Book.Decide].
+	Finish func(Finish) (uint64, error)
+	// Horizon returns the result of [Book.Horizon]. The commit lock is held.
+	Horizon func() core.Xid
+	// Active returns a new slice of the active xids below next, in any order. The commit lock is held.
+	Active func(next core.Xid) []core.Xid
+}
+
 // A Frontend is embedded in a model and supplies the methods that are the same in all.
 type Frontend struct {
 	model   Model
 	book    *Book
-	finish  func(Finish) (uint64, error)
+	hooks   Hooks
 	tracker *ssi.Tracker
 }
 
-// NewFrontend returns the frontend of m. finish runs m's commit protocol and returns
-// the result of [Book.Decide].
-func NewFrontend(m Model, b *Book, finish func(Finish) (uint64, error), o SSIOptions) Frontend {
-	return Frontend{m, b, finish, ssi.New(o)}
+// NewFrontend returns the frontend of m.
+func NewFrontend(m Model, b *Book, hooks Hooks, o SSIOptions) Frontend {
+	return Frontend{m, b, hooks, ssi.New(o)}
 }
 
 // Ordered implements [core.Manager]: xids come from one counter.
@@ -39,13 +52,13 @@ func (*Frontend) Ordered() bool { return true }
 
 // Commit implements [core.Manager].
 func (f *Frontend) Commit(x core.Xid) error {
-	_, err := f.finish(Finish{Kind: commit, Xid: x})
+	_, err := f.hooks.Finish(Finish{Kind: commit, Xid: x})
 	return err
 }
 
 // Rollback implements [core.Manager].
 func (f *Frontend) Rollback(x core.Xid) error {
-	_, err := f.finish(Finish{Kind: rollback, Xid: x})
+	_, err := f.hooks.Finish(Finish{Kind: rollback, Xid: x})
 	switch {
 	case err == nil || !errors.Is(err, core.ErrRegistered):
 		return err
@@ -58,7 +71,7 @@ func (f *Frontend) Rollback(x core.Xid) error {
 // CommitGroup implements [core.GroupCommitter].
 func (f *Frontend) CommitGroup(xs ...core.Xid) (err error) {
 	if len(xs) > 0 {
-		_, err = f.finish(Finish{groupCommit, xs[0], xs[1:]})
+		_, err = f.hooks.Finish(Finish{groupCommit, xs[0], xs[1:]})
 	}
 	return err
 }
@@ -71,6 +84,22 @@ func (f *Frontend) AllocateCommitted() core.Xid {
 			return x
 		}
 	}
+}
+
+// ReservesUniqueKey implements [core.KeyReserver]. A Begin between the two reads does not
+// change the answer, because an unallocated xid counts as an active one does.
+func (f *Frontend) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
+	f.book.lock.Lock()
+	creator := f.book.status(xmin)
+	deleter := f.book.status(xmax)
+	f.book.lock.Unlock()
+	switch {
+	case creator == core.Aborted:
+		return false
+	case xmax == core.None || deleter == core.Aborted:
+		return true
+	}
+	return deleter != core.Committed && !own.Has(xmax)
 }
 
 // BeginSerializable implements [core.Serializer].
@@ -114,11 +143,11 @@ func (h *host) Register(x core.Xid) (core.Guard, error) {
 }
 
 func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
-	return h.finish(Finish{serializableCommit, x, subs})
+	return h.hooks.Finish(Finish{serializableCommit, x, subs})
 }
 
 func (h *host) Rollback(x core.Xid) {
-	if _, err := h.finish(Finish{Kind: serializableRollback, Xid: x}); err != nil {
+	if _, err := h.hooks.Finish(Finish{Kind: serializableRollback, Xid: x}); err != nil {
 		panic(err) // only the tracker finishes a registered transaction
 	}
 }

@@ -10,9 +10,9 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/fault"
-	"xidlab/internal/ledger/contract"
 	"xidlab/internal/mutation"
 	"xidlab/variants/internal/mutants/generated/commitcache"
+	"xidlab/variants/internal/mutants/generated/contract"
 	"xidlab/variants/internal/mutants/generated/epoch"
 	"xidlab/variants/internal/mutants/generated/procarray"
 	"xidlab/variants/internal/mutants/generated/readview"
@@ -37,14 +37,13 @@ var Faults = slices.Concat(
 	faultsOf("sharded", func() core.Manager { return sharded.With(2, ssi.Small()) }),
 	faultsOf("ssi", smallEpoch(epoch.Options{Block: 1})), // these need commits that share a CSN
 	faultsOf("rwmutex", func() core.Manager { return rwmutex.With(ssi.Small()) }),
-	faultsOf("procarray", func() core.Manager {
-		return procarray.With(procarray.Options{Connections: 2, IdleSlots: 2, Serializable: contract.SSIOptions(ssi.Small())})
-	}),
+	faultsOf("procarray", smallProcarray),
+	faultsOf("contract", smallProcarray), // these need a Begin and a Release without the commit lock
 	faultsOf("readview", func() core.Manager {
-		return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: contract.SSIOptions(ssi.Small())})
+		return readview.With(readview.Options{Connections: 2, Shards: 4, Serializable: ssi.Small()})
 	}),
 	faultsOf("commitcache", func() core.Manager {
-		return commitcache.With(commitcache.Options{Entries: 4, Serializable: contract.SSIOptions(ssi.Small())})
+		return commitcache.With(commitcache.Options{Entries: 4, Serializable: ssi.Small()})
 	}),
 )
 
@@ -54,7 +53,7 @@ func Check() error { return check(edits) }
 func check(files fs.FS) error {
 	for name, generated := range map[string]uint64{
 		"epoch": epoch.Edits, "rwmutex": rwmutex.Edits, "sharded": sharded.Edits, "ssi": ssi.Edits,
-		"procarray": procarray.Edits, "readview": readview.Edits, "commitcache": commitcache.Edits,
+		"procarray": procarray.Edits, "readview": readview.Edits, "commitcache": commitcache.Edits, "contract": contract.Edits,
 	} {
 		all, err := mutation.Read(files, "edits/"+name+"*")
 		if err != nil {
@@ -76,6 +75,10 @@ func check(files fs.FS) error {
 func smallEpoch(o epoch.Options) func() core.Manager {
 	o.Segment, o.Serializable = 4, ssi.Small()
 	return func() core.Manager { return epoch.With(o) }
+}
+
+func smallProcarray() core.Manager {
+	return procarray.With(procarray.Options{Connections: 2, IdleSlots: 2, Serializable: ssi.Small()})
 }
 
 // faultsOf panics on a malformed file; TestGenerated reports that first.

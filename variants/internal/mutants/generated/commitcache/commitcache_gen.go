@@ -8,12 +8,13 @@ package commitcache
 
 import (
 	"cmp"
+	"slices"
 	"xidlab/core"
 	"xidlab/internal/fault"
 	"xidlab/internal/ledger"
-	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/variants/internal/mutants/generated/contract"
 )
 
 type cache []entry
@@ -172,15 +173,20 @@ func (m *Manager) unlockBoth() {
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	m.lockBoth()
-	defer m.unlockBoth()
+	m.commitQueue.Lock()
+	defer m.commitQueue.Unlock()
+	h := m.horizon()
+	return h, h < m.PeekNext()
+}
+
+func (m *Manager) horizon() core.Xid {
+	m.dbMutex.Lock()
+	defer m.dbMutex.Unlock()
 	var oldest contract.Reader
 	if entry := m.snapshots.Read().guards.Oldest(); entry != nil {
 		oldest = entry.State
 	}
-	next := m.PeekNext()
-	h := m.book.Horizon(m.prepared.oldest(next), oldest)
-	return h, h < next
+	return m.book.Horizon(m.prepared.oldest(m.PeekNext()), oldest)
 }
 
 func (g *guard) At() uint64 {
@@ -188,22 +194,75 @@ func (g *guard) At() uint64 {
 }
 
 func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
-	for x := max(from, g.minUncommitted); x < limit; x++ {
-		if g.m.finishedBy(x, g.At()) == no && g.m.book.Outcome(x) == core.Committed {
-			return x
+	switch fault.On {
+	case "commitcache/gap-not-hidden":
+		m := g.m
+		from = max(from, g.minUncommitted)
+		allocated := limit
+		for end := min(allocated, from+m.longWalk()); from < end; from++ {
+			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+				return from
+			}
 		}
+		for _, x := range m.finishedAfter(g.At(), from, allocated) {
+			if m.book.Outcome(x) == core.Committed {
+				return x
+			}
+		}
+		x := max(from, g.bound)
+		for x < limit && m.book.Outcome(x) == core.Aborted {
+			x++
+		}
+		return min(x, limit)
+	case "commitcache/walk-ends-at-gap":
+		m := g.m
+		from = max(from, g.minUncommitted)
+		allocated := min(limit, g.bound)
+		for end := min(allocated, from+m.longWalk()); from < end; from++ {
+			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+				return from
+			}
+		}
+		for _, x := range m.finishedAfter(g.At(), from, from) {
+			if m.book.Outcome(x) == core.Committed {
+				return x
+			}
+		}
+		x := max(from, g.bound)
+		for x < limit && m.book.Outcome(x) == core.Aborted {
+			x++
+		}
+		return min(x, limit)
+	default:
+		m := g.m
+		from = max(from, g.minUncommitted)
+		allocated := min(limit, g.bound)
+		for end := min(allocated, from+m.longWalk()); from < end; from++ {
+			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
+				return from
+			}
+		}
+		for _, x := range m.finishedAfter(g.At(), from, allocated) {
+			if m.book.Outcome(x) == core.Committed {
+				return x
+			}
+		}
+		x := max(from, g.bound)
+		for x < limit && m.book.Outcome(x) == core.Aborted {
+			x++
+		}
+		return min(x, limit)
 	}
-	return limit
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	v, _, low, _, at := s.Parts()
+	v, _, low, high, at := s.Parts()
 	if v != (*view)(m) {
 		return core.Guard{}, core.ErrForeign
 	}
 	m.lockBoth()
 	defer m.unlockBoth()
-	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low}
+	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
 	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -256,7 +315,7 @@ func New() *Manager {
 
 func With(o Options) *Manager {
 	m := &Manager{cache: newCache(cmp.Or(o.Entries, 1<<16))}
-	m.frontend = contract.NewFrontend(m, &m.book, m.finish, o.Serializable)
+	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.prepared.below}, o.Serializable)
 	m.book.Init(&m.commitQueue, m.status)
 	m.step = uint64(len(m.cache) / 100)
 	m.nextXid.Store(1)
@@ -596,6 +655,107 @@ func (p *prepared) oldest(next core.Xid) core.Xid {
 	return x
 }
 
+func (p *prepared) below(next core.Xid) []core.Xid {
+	p.mutex.RLock()
+	defer p.mutex.RUnlock()
+	p.heapMutex.Lock()
+	defer p.heapMutex.Unlock()
+	xids := p.heap.Read().AppendTo(p.delayed.Read().xids.AppendTo(nil))
+	n, _ := ledger.Find(xids, next)
+	return xids[:n]
+}
+
+func (m *Manager) ObserveCommitted(x core.Xid) error {
+	switch fault.On {
+	case "commitcache/replay-beside-begin":
+		m.commitQueue.Lock()
+		defer m.commitQueue.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if !isNew {
+			return err
+		}
+		m.prepared.delay(x)
+		m.maxEvictedXid.Store(uint64(x))
+		m.dbMutex.Lock()
+		m.nextXid.Store(uint64(x) + 1)
+		m.publish()
+		m.dbMutex.Unlock()
+		return nil
+	case "commitcache/replay-torn":
+		m.prepareQueue.Lock()
+		defer m.prepareQueue.Unlock()
+		m.commitQueue.Lock()
+		defer m.commitQueue.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if !isNew {
+			return err
+		}
+		m.prepared.delay(x)
+		m.maxEvictedXid.Store(uint64(x))
+		m.nextXid.Store(uint64(x) + 1)
+		m.publish()
+		return nil
+	case "commitcache/replay-before-delay":
+		m.prepareQueue.Lock()
+		defer m.prepareQueue.Unlock()
+		m.commitQueue.Lock()
+		defer m.commitQueue.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if !isNew {
+			return err
+		}
+		m.maxEvictedXid.Store(uint64(x))
+		m.prepared.delay(x)
+		m.dbMutex.Lock()
+		m.nextXid.Store(uint64(x) + 1)
+		m.publish()
+		m.dbMutex.Unlock()
+		return nil
+	default:
+		m.prepareQueue.Lock()
+		defer m.prepareQueue.Unlock()
+		m.commitQueue.Lock()
+		defer m.commitQueue.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if !isNew {
+			return err
+		}
+		m.prepared.delay(x)
+		m.maxEvictedXid.Store(uint64(x))
+		m.dbMutex.Lock()
+		m.nextXid.Store(uint64(x) + 1)
+		m.publish()
+		m.dbMutex.Unlock()
+		return nil
+	}
+}
+
+func (m *Manager) longWalk() core.Xid {
+	return core.Xid(2 * len(m.cache))
+}
+
+func (m *Manager) finishedAfter(at uint64, from, limit core.Xid) (xids []core.Xid) {
+	if from >= limit {
+		return nil
+	}
+	consider := func(x core.Xid, csn uint64) {
+		if csn > at && from <= x && x < limit {
+			xids = append(xids, x)
+		}
+	}
+	for i := range m.cache {
+		e := &m.cache[i]
+		consider(core.Xid(e.xid.Load()), e.csn.Load()&^aborted)
+	}
+	for key, p := range m.old.state.Read().pages {
+		for i, csn := range &p.csns {
+			consider(key*pageXids+core.Xid(i), csn)
+		}
+	}
+	slices.Sort(xids)
+	return xids
+}
+
 type snapshotList struct {
 	announced uint64
 	first     uint64
@@ -608,6 +768,7 @@ type guard struct {
 	m              *Manager
 	entry          ledger.Guard[*guard]
 	minUncommitted core.Xid
+	bound          core.Xid
 	token          uint64
 }
 
@@ -684,7 +845,7 @@ func (m *Manager) register(result *core.Guard, minUncommitted core.Xid, at uint6
 	}
 	g := list.spare[len(list.spare)-1]
 	list.spare = list.spare[:len(list.spare)-1]
-	g.entry, g.minUncommitted = ledger.Guard[*guard]{At: at, State: g}, minUncommitted
+	g.entry, g.minUncommitted, g.bound = ledger.Guard[*guard]{At: at, State: g}, minUncommitted, result.Bound()
 	list.guards.Insert(&g.entry)
 	core.SetGuard(result, g, g.token)
 }
@@ -819,16 +980,50 @@ func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
 }
 
 func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err error) {
-	for x := low; x < high; x++ {
-		finished, err := v.finished(x, at)
-		if err != nil {
-			return nil, err
+	switch fault.On {
+	case "commitcache/search-beside-commit":
+		m := (*Manager)(v)
+		end := min(high, low+m.longWalk())
+		for x := low; x < end; x++ {
+			finished, err := v.finished(x, at)
+			if err != nil {
+				return nil, err
+			}
+			if !finished {
+				set = append(set, x)
+			}
 		}
-		if !finished {
-			set = append(set, x)
+		if end == high {
+			return set, nil
 		}
+		if lost := m.lost.Read(); at < lost.maxCSN && high > lost.minXid {
+			return nil, core.ErrTooOld
+		}
+		prepared := slices.DeleteFunc(m.prepared.below(high), func(x core.Xid) bool { return x < end })
+		return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
+	default:
+		m := (*Manager)(v)
+		end := min(high, low+m.longWalk())
+		for x := low; x < end; x++ {
+			finished, err := v.finished(x, at)
+			if err != nil {
+				return nil, err
+			}
+			if !finished {
+				set = append(set, x)
+			}
+		}
+		if end == high {
+			return set, nil
+		}
+		m.commitQueue.Lock()
+		defer m.commitQueue.Unlock()
+		if lost := m.lost.Read(); at < lost.maxCSN && high > lost.minXid {
+			return nil, core.ErrTooOld
+		}
+		prepared := slices.DeleteFunc(m.prepared.below(high), func(x core.Xid) bool { return x < end })
+		return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
 	}
-	return set, nil
 }
 
-const Edits = 0xdbd2ab59efd84f76
+const Edits = 0xdb484ca887171bd7

@@ -11,9 +11,9 @@ import (
 	"xidlab/core"
 	"xidlab/internal/fault"
 	"xidlab/internal/ledger"
-	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/variants/internal/mutants/generated/contract"
 )
 
 type array struct {
@@ -282,7 +282,7 @@ func New() *Manager {
 
 func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
-	m.frontend = contract.NewFrontend(m, &m.book, m.finish, o.Serializable)
+	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.procArrayLock, m.status)
 	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
 	m.array.Write().compact(0)
@@ -384,6 +384,39 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 		return x, true
 	}
 	return core.None, false
+}
+
+func (m *Manager) ObserveCommitted(x core.Xid) error {
+	switch fault.On {
+	case "procarray/replay-beside-begin":
+		m.procArrayLock.Lock()
+		defer m.procArrayLock.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if isNew {
+			m.cleared.Add(uint64(x + 1 - m.PeekNext()))
+			m.nextXid.Store(uint64(x) + 1)
+			*m.xmax.Write() = x + 1
+		}
+		return err
+	default:
+		m.procArrayLock.Lock()
+		defer m.procArrayLock.Unlock()
+		m.xidGenLock.Lock()
+		defer m.xidGenLock.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if isNew {
+			m.cleared.Add(uint64(x + 1 - m.PeekNext()))
+			m.nextXid.Store(uint64(x) + 1)
+			*m.xmax.Write() = x + 1
+		}
+		return err
+	}
+}
+
+func (m *Manager) active(next core.Xid) []core.Xid {
+	a := m.array.Read()
+	xids := make([]core.Xid, len(a.xids))
+	return xids[:a.collect(xids, next)]
 }
 
 type guard struct {
@@ -521,9 +554,13 @@ func (m *Manager) oldestXmin() (oldest contract.Reader, at uint64) {
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.procArrayLock.RLock()
 	defer m.procArrayLock.RUnlock()
-	oldest, _ := m.oldestXmin()
-	h := m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
+	h := m.horizon()
 	return h, h < m.PeekNext()
+}
+
+func (m *Manager) horizon() core.Xid {
+	oldest, _ := m.oldestXmin()
+	return m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
 }
 
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
@@ -601,4 +638,4 @@ func (m *Manager) snapshotData(c *connection) *contract.Copy {
 	}
 }
 
-const Edits = 0x1c89747e79b98d38
+const Edits = 0x481f97912ea584c0

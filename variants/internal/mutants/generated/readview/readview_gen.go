@@ -12,9 +12,9 @@ import (
 	"xidlab/core"
 	"xidlab/internal/fault"
 	"xidlab/internal/ledger"
-	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
+	"xidlab/variants/internal/mutants/generated/contract"
 )
 
 type Manager struct {
@@ -49,7 +49,7 @@ func New() *Manager {
 
 func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
-	m.frontend = contract.NewFrontend(m, &m.book, m.finish, o.Serializable)
+	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.mutex, m.status)
 	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
 	for i := range m.shards {
@@ -175,14 +175,17 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
-	next := m.PeekNext()
-	h := next
+	h := m.horizon()
+	return h, h < m.PeekNext()
+}
+
+func (m *Manager) horizon() core.Xid {
+	h := m.PeekNext()
 	if ids := *m.ids.Read(); len(ids) > 0 {
 		h = ids[0]
 	}
 	oldest, _ := m.views.Read().oldestOpen()
-	h = m.book.Horizon(h, oldest)
-	return h, h < next
+	return m.book.Horizon(h, oldest)
 }
 
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
@@ -254,6 +257,33 @@ func (l *viewList) join(older, newer *view) {
 	} else {
 		newer.older = older
 	}
+}
+
+func (m *Manager) ObserveCommitted(x core.Xid) error {
+	switch fault.On {
+	case "readview/replay-after-unlock":
+		m.mutex.Lock()
+		defer m.mutex.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if isNew {
+			m.mutex.Unlock()
+			m.nextID.Store(uint64(x) + 1)
+			m.mutex.Lock()
+		}
+		return err
+	default:
+		m.mutex.Lock()
+		defer m.mutex.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if isNew {
+			m.nextID.Store(uint64(x) + 1)
+		}
+		return err
+	}
+}
+
+func (m *Manager) active(core.Xid) []core.Xid {
+	return slices.Clone(*m.ids.Read())
 }
 
 func (m *Manager) enlist() uint64 {
@@ -481,4 +511,4 @@ func (v *view) close() {
 	s.closed = append(s.closed, v)
 }
 
-const Edits = 0x310f9107b881b408
+const Edits = 0x1635b87b069a0ca7

@@ -1,0 +1,57 @@
+package commitcache
+
+import (
+	"slices"
+
+	"xidlab/core"
+)
+
+// ObserveCommitted implements [core.Recoverer]. The gap gets no cache entries: the eviction
+// bound passes it, so it reads as evicted long ago. That is right for every snapshot that
+// asks, because the gap is at or above the bound of the earlier ones.
+func (m *Manager) ObserveCommitted(x core.Xid) error {
+	m.prepareQueue.Lock()
+	defer m.prepareQueue.Unlock()
+	m.commitQueue.Lock()
+	defer m.commitQueue.Unlock()
+	isNew, err := m.book.Observe(x, m.status(x))
+	if !isNew {
+		return err
+	}
+	m.prepared.delay(x) // I3
+	m.maxEvictedXid.Store(uint64(x))
+
+	m.dbMutex.Lock() // a snapshot gets both the new bound and the new CSN, or neither
+	m.nextXid.Store(uint64(x) + 1)
+	m.publish()
+	m.dbMutex.Unlock()
+	return nil
+}
+
+// longWalk is the number of xids that a search looks up one by one. It takes the rest from
+// [Manager.finishedAfter], because a range may hold a gap of any length.
+func (m *Manager) longWalk() core.Xid { return core.Xid(2 * len(m.cache)) }
+
+// finishedAfter returns the xids in [from, limit) whose CSN is known and above at, in
+// ascending order. It reads the whole cache and old-commit map, and needs commitQueue.
+func (m *Manager) finishedAfter(at uint64, from, limit core.Xid) (xids []core.Xid) {
+	if from >= limit {
+		return nil
+	}
+	consider := func(x core.Xid, csn uint64) {
+		if csn > at && from <= x && x < limit {
+			xids = append(xids, x)
+		}
+	}
+	for i := range m.cache {
+		e := &m.cache[i]
+		consider(core.Xid(e.xid.Load()), e.csn.Load()&^aborted)
+	}
+	for key, p := range m.old.state.Read().pages {
+		for i, csn := range &p.csns {
+			consider(key*pageXids+core.Xid(i), csn)
+		}
+	}
+	slices.Sort(xids)
+	return xids
+}
