@@ -14,17 +14,18 @@ import (
 	"xidlab/internal/testsize"
 )
 
-// TestReadme runs what README.md says under "More commands", and checks that its
-// "Two commands" are those that CI runs.
-func TestReadme(t *testing.T) {
-	t.Parallel()
-	page := testfile.Read(t, "README.md")
-	if two := block(t, page, "sh", 0); two != "go run ./cmd/xbench run\ngo test ./...\n" {
+// TestQuickStart checks that the README's two commands are those that CI runs.
+func TestQuickStart(t *testing.T) {
+	if two := block(t, testfile.Read(t, "README.md"), "sh", 0); two != "go run ./cmd/xbench run\ngo test ./...\n" {
 		t.Errorf("the two commands are:\n%s", two)
 	}
-	if testing.Short() {
-		t.Skip("the rest builds the command and measures; run without -short")
-	}
+}
+
+// TestReadme runs what README.md says under "More commands".
+func TestReadme(t *testing.T) {
+	testsize.Compiles(t)
+	t.Parallel()
+	page := testfile.Read(t, "README.md")
 	dir := workDir(t)
 	for _, n := range []int{3, 4} {
 		for command := range strings.Lines(block(t, page, "sh", n)) {

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // A shell runs a user's commands in a folder outside the clone.
@@ -53,9 +54,6 @@ func (s shell) manager(folder string, edits ...string) (source string) {
 
 // exampleModule copies the example.
 func exampleModule(t *testing.T) shell {
-	if testing.Short() {
-		t.Skip("builds the command; run without -short")
-	}
 	clone, err := os.Getwd()
 	if err != nil {
 		t.Fatal(err)
@@ -70,6 +68,7 @@ func exampleModule(t *testing.T) shell {
 }
 
 func TestExample(t *testing.T) {
+	testsize.Compiles(t)
 	t.Parallel()
 	s := exampleModule(t)
 	want := [][]string{
@@ -105,6 +104,7 @@ func TestExample(t *testing.T) {
 }
 
 func TestUnusablePackages(t *testing.T) {
+	testsize.Compiles(t)
 	t.Parallel()
 	s := exampleModule(t)
 	s.manager("nameless", "func New(", "func Open(")

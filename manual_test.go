@@ -8,13 +8,12 @@ import (
 	"testing"
 
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // TestManualCommands runs the examples of xbench check.
 func TestManualCommands(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds the command; run without -short")
-	}
+	testsize.Compiles(t)
 	t.Parallel()
 	dir := workDir(t)
 	for _, page := range []string{"docs/verification.md", "docs/isolation.md"} {

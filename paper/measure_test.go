@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"xidlab/internal/testsize"
 )
 
 // fakeXbench is a command that takes its results from the folder made, and is
@@ -50,9 +52,7 @@ func main() {
 // TestMeasure carries out two steps of the plan with a command that is none: what is
 // there stays, what was interrupted goes on, what is made anew replaces the older.
 func TestMeasure(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds a command; run without -short")
-	}
+	testsize.Compiles(t)
 	root := t.TempDir()
 	put(t, root, "go.mod", "module xidlab\n\ngo 1.26\n")
 	put(t, root, "cmd/xbench/main.go", fakeXbench)

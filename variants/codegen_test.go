@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"xidlab/internal/testsize"
 )
 
 // TestMachineCode: what makes the variants explorable costs a normal build
@@ -26,6 +28,7 @@ import (
 // inlining the function that uses it, which then is called, by code that is
 // shorter. So: no function gets longer by more than a few instructions.
 func TestMachineCode(t *testing.T) {
+	testsize.Compiles(t)
 	m := newModule(t)
 	users := m.users(m.packages("./variants/..."))
 	found, want := m.compare(users)
@@ -49,6 +52,7 @@ const guinea = `package guinea
 
 import (
 	"xidlab/internal/sync"
+	"xidlab/internal/testsize"
 	"xidlab/internal/sync/atomic"
 )
 
@@ -80,6 +84,7 @@ func Wait() int { sync.Yield(); return sync.Local(4) }
 // TestMachineCodeComplains shows that the comparison sees the ways in which it
 // would cost something, and does not see what costs nothing.
 func TestMachineCodeComplains(t *testing.T) {
+	testsize.Compiles(t)
 	const (
 		dir     = "variants/guinea/guinea.go"
 		wrapped = `package atomic

@@ -13,6 +13,7 @@ import (
 
 	"xidlab/harness/pin"
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // casesOptions compares the two sides of testdata/cases. Time passes only when that
@@ -87,6 +88,7 @@ func wantOutcomes(t *testing.T, r *Result, verdict Verdict, want map[string]stri
 }
 
 func TestOrdinaryBenchmarks(t *testing.T) {
+	testsize.Compiles(t)
 	o := casesOptions(t, ".")
 	o.Skip, o.AllowNew, o.AllocTolerance, o.ContentionCPUs = "NumCPU", true, 0.01, 2
 	wantOutcomes(t, judge(t, o), Fail, map[string]string{
@@ -118,6 +120,7 @@ func TestOrdinaryBenchmarks(t *testing.T) {
 }
 
 func TestOneCPU(t *testing.T) {
+	testsize.Compiles(t)
 	o := casesOptions(t, "Mutex|NumCPU|Renamed|Bytes")
 	o.AllowRemoved, o.ContentionCPUs = true, 1
 	cpus := runtime.NumCPU()
@@ -137,6 +140,7 @@ func TestOneCPU(t *testing.T) {
 }
 
 func TestFailingTestMain(t *testing.T) {
+	testsize.Compiles(t)
 	o := casesOptions(t, "Healthy")
 	for main, want := range map[string]string{
 		"fails":   "ERROR: the working tree: exit status 1: no database",
@@ -149,6 +153,7 @@ func TestFailingTestMain(t *testing.T) {
 
 // A budget holds with a slow TestMain, and the budget that the note names is enough.
 func TestSlowTestMain(t *testing.T) {
+	testsize.Compiles(t)
 	o := casesOptions(t, "Print$")
 	t.Setenv("CASES_MAIN", "slow")
 	o.Budget, o.ContentionCPUs = 10*time.Second, 2
@@ -166,6 +171,7 @@ func TestSlowTestMain(t *testing.T) {
 }
 
 func TestBrokenPackage(t *testing.T) {
+	testsize.Compiles(t)
 	o := casesOptions(t, "Healthy|Other")
 	testfile.Write(t, filepath.Join(o.Dir, "other/o_test.go"), "package other\nimport \"testing\"\nfunc BenchmarkOther(*testing.B) { missing() }\n")
 	testfile.Write(t, filepath.Join(o.Dir, "unit/u_test.go"), "package unit\nfunc init() { panic(\"has no benchmarks\") }\n")
@@ -174,6 +180,7 @@ func TestBrokenPackage(t *testing.T) {
 }
 
 func TestFirstBenchmark(t *testing.T) {
+	testsize.Compiles(t)
 	o := casesOptions(t, "Healthy")
 	inGit(t, o.Dir, "rm", "-q", "--cached", "*_test.go")
 	inGit(t, o.Dir, "commit", "-q", "-m", "x")
@@ -191,6 +198,7 @@ func TestFirstBenchmark(t *testing.T) {
 
 // A resumed run tries a failed benchmark again.
 func TestResumeAfterError(t *testing.T) {
+	testsize.Compiles(t)
 	e := mustOpen(t, casesOptions(t, "Healthy"))
 	t.Setenv("CASES_MAIN", "fails")
 	s := mustStart(t, e)
@@ -202,6 +210,7 @@ func TestResumeAfterError(t *testing.T) {
 }
 
 func TestBinaryMethods(t *testing.T) {
+	testsize.Compiles(t)
 	e := mustOpen(t, casesOptions(t, "Healthy"))
 	binary := e.binary(B, e.Benchmarks[0].Package, e.First[0])
 	found, skipped, err := binary.List(t.Context(), "p", "Print$|Skips", 2)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // scratch is a repository with the module of testdata/scratch, in one commit.
@@ -95,6 +96,7 @@ func mustStart(t *testing.T, e *Experiment) *State {
 // TestExperiment: both sides are what they should be, are run with the work that
 // they should do, and nothing is left behind.
 func TestExperiment(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	edit(t, filepath.Join(dir, "work.go"), "out := make([]byte, len(text))", "out := append(make([]byte, 0, len(text)+100), text...)")
 	testfile.Write(t, filepath.Join(dir, "untracked.txt"), "")
@@ -143,6 +145,7 @@ func TestExperiment(t *testing.T) {
 // TestEqualSides: what is equal is built to equal files, in each link order, and
 // confirmed in others. Nothing but the coin tells the sides apart.
 func TestEqualSides(t *testing.T) {
+	testsize.Compiles(t)
 	o := options(scratch(t))
 	o.Layouts = 2
 	e := mustOpen(t, o)
@@ -190,6 +193,7 @@ func TestBase(t *testing.T) {
 // benchmark says itself what it has taken, so that nothing else does: a part of it once,
 // and the rest for each iteration.
 func TestInjectedSlowdown(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	testfile.Write(t, filepath.Join(dir, "priced_test.go"), `package scratch
 import "testing"
@@ -224,9 +228,7 @@ func BenchmarkPriced(b *testing.B) { b.ReportMetric(1000+1e6/float64(b.N), "ns/o
 
 // TestRefusals: what cannot be compared is refused with what is wrong.
 func TestRefusals(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds much; run without -short")
-	}
+	testsize.Compiles(t)
 	work := func(dir string) string { return filepath.Join(dir, "work.go") }
 	tests := func(dir string) string { return filepath.Join(dir, "work_test.go") }
 	for _, c := range []struct {
@@ -331,6 +333,7 @@ func TestRefusals(t *testing.T) {
 
 // TestNewBenchmark: -allow-new compares the others.
 func TestNewBenchmark(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
 	o := options(dir)
@@ -356,6 +359,7 @@ func TestNewBenchmark(t *testing.T) {
 
 // TestSkipped: what skips itself on both sides is named, and the others are compared.
 func TestSkipped(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	testfile.Write(t, filepath.Join(dir, "skip_test.go"), `package scratch
 import "testing"
@@ -394,6 +398,7 @@ func BenchmarkParts(b *testing.B) {
 // TestNoTime: a benchmark that prints no time is inconclusive, and says why; the
 // others have their verdicts.
 func TestNoTime(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	testfile.Write(t, filepath.Join(dir, "zero_test.go"), `package scratch
 import "testing"
@@ -428,6 +433,7 @@ func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.Rep
 // TestTimeGone: a time that the base has and the working tree has not is an error, like
 // a benchmark that is gone.
 func TestTimeGone(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	edit(t, filepath.Join(dir, "work_test.go"), "sink = total", `sink = total; b.ReportMetric(0, "ns/op")`)
 	e := mustOpen(t, options(dir))
@@ -439,6 +445,7 @@ func TestTimeGone(t *testing.T) {
 
 // TestSame: what measures is the working tree's on both sides.
 func TestSame(t *testing.T) {
+	testsize.Compiles(t)
 	dir := scratch(t)
 	sub := filepath.Join(dir, "ruler")
 	old := filepath.Join(sub, "old.go")

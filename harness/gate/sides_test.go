@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // A fileSet maps names to contents. $ROOT stands for the folder it is written to, and
@@ -114,6 +115,7 @@ func wantPairs(t *testing.T, e *Experiment, want ...string) {
 }
 
 func TestDeclaredAndBrokenPackages(t *testing.T) {
+	testsize.Compiles(t)
 	_, dir := fileSet{
 		"repo/go.mod":            goModOf("m"),
 		"repo/.gitignore":        "gen\n",
@@ -250,6 +252,7 @@ func TestSourcesOutsideTheBase(t *testing.T) {
 // TestBuiltSides runs both binaries of a module that needs tags, linker flags, generated
 // code and source paths, and that the working tree renames.
 func TestBuiltSides(t *testing.T) {
+	testsize.Compiles(t)
 	const requires = "require x.test/lib v0.0.0\nreplace x.test/lib => $ROOT/repo/lib\n"
 	root, dir := fileSet{
 		"goenv":           `GOFLAGS=-tags=one -ldflags=-X=x.test/m/v2.linked=overridden "--ldflags=x.test/m/v2/...=-X 'x.test/m/v2.linked=a b'" -ldflags=other=-X=x.test/m/v2.linked=other` + "\n",

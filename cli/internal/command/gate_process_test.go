@@ -19,9 +19,7 @@ import (
 // TestGateKilled kills a real gate in the middle, first so that it notices and then
 // so that it does not. Each time the next one goes on.
 func TestGateKilled(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
+	testsize.Compiles(t)
 	dir := scratchModule(t)
 	args := gateArgs("-bench", "Sum", "-json")
 	saved := func(blocks int) {
@@ -51,9 +49,7 @@ func TestGateKilled(t *testing.T) {
 
 // TestGateOtherSources: what an interrupted run left of other sources is not used.
 func TestGateOtherSources(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
+	testsize.Compiles(t)
 	scratchModule(t)
 	leaveState(t)
 	args := gateArgs("-bench", "Sum", "-budget", "1s")
@@ -72,9 +68,7 @@ func TestGateOtherSources(t *testing.T) {
 
 // TestGateOneCPU: on one CPU it works, and says what it leaves out.
 func TestGateOneCPU(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
+	testsize.Compiles(t)
 	if !testsize.Long() { // a small module stands in for this one
 		dir := scratchModule(t)
 		testfile.Write(t, "go.mod", "module xidlab\ngo 1.26\n")

@@ -88,9 +88,7 @@ func leaveState(t *testing.T) {
 // TestGate judges a module that is not ours, with a slowdown in one of its two
 // benchmarks that is in no commit yet, and reports it in every form.
 func TestGate(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
+	testsize.Compiles(t)
 	dir := scratchModule(t)
 	replaceIn(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
 	junit, summary := filepath.Join(dir, "junit.xml"), filepath.Join(dir, "summary.md")
@@ -119,9 +117,7 @@ func TestGate(t *testing.T) {
 
 // TestGatePasses: what has not changed passes, as JSON too.
 func TestGatePasses(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
+	testsize.Compiles(t)
 	scratchModule(t)
 	code, out, log := command(t, gateArgs("-json", "-seed", "7")...)
 	var r gate.Result
@@ -135,6 +131,7 @@ func TestGatePasses(t *testing.T) {
 
 // An error row has exit code 2. The other benchmarks are judged and the reports written.
 func TestGateErrorRow(t *testing.T) {
+	testsize.Compiles(t)
 	scratchModule(t)
 	replaceIn(t, "work_test.go", "sink = Reverse(text)", `panic("no route")`)
 	code, out, log := command(t, gateArgs("-json", "-junit", "gate.xml", "-summary", "gate.md")...)
@@ -276,9 +273,7 @@ func TestGateTargets(t *testing.T) {
 
 // TestGateSelfTest runs the gate on two copies of the scratch module, and resumes it.
 func TestGateSelfTest(t *testing.T) {
-	if testing.Short() {
-		t.Skip("builds and measures; run without -short")
-	}
+	testsize.Compiles(t)
 	file := filepath.Join(t.TempDir(), "self.jsonl")
 	scratchModule(t)
 	args := slices.Concat([]string{"gate", "-self-test", "-bench", "Sum", "-slowdown", "60", "-o", file}, scratchFlags) // the seed is in the file
@@ -311,6 +306,7 @@ func TestGateSelfTest(t *testing.T) {
 // TestGateDefaultBudget: a gate on the built-in benchmarks stops after the block in
 // which the budget ends, and what is undecided by then is inconclusive.
 func TestGateDefaultBudget(t *testing.T) {
+	testsize.Compiles(t)
 	inv := testInvocation(nil, nil)
 	f, o, _, err := parseGate(t, inv, "-self-test -disturbed -pinned=false -slice 1ms -layouts 1 -seed 1")
 	if err != nil {

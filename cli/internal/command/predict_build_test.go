@@ -12,11 +12,13 @@ import (
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/predict"
+	"xidlab/internal/testsize"
 )
 
 // TestSimulator builds the simulator once, with managers of a user. The simulator is a
 // program of its own, so other build tags would test the same.
 func TestSimulator(t *testing.T) {
+	testsize.Compiles(t)
 	inv := testInvocation(nil, nil)
 	inv.log = new(strings.Builder)
 	f := &predictFlags{processes: 2}
