@@ -52,7 +52,6 @@ const guinea = `package guinea
 
 import (
 	"xidlab/internal/sync"
-	"xidlab/internal/testsize"
 	"xidlab/internal/sync/atomic"
 )
 
