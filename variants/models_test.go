@@ -2,26 +2,21 @@ package variants
 
 import (
 	"runtime"
-	"strings"
 	"testing"
 
 	"xidlab/core"
 	"xidlab/core/coretest"
-	"xidlab/harness/plot"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/testsize"
 )
 
-// TestCapabilities holds the released variants to their capabilities, Price and colour. The other
+// TestCapabilities holds the released variants to their capabilities and Price. The other
 // tests skip what a variant lacks, so a new one needs only core.Manager.
 func TestCapabilities(t *testing.T) {
 	for _, name := range []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "epoch-tsc", "procarray", "readview", "commitcache"} {
 		v := variant(t, name)
 		if v.Price == (Price{}) {
 			t.Errorf("%s has no Price", v.Name)
-		}
-		if !strings.Contains(plot.CSS(), "--series-"+name+":") {
-			t.Errorf("%s has no colour of its own in the plots", name)
 		}
 		for _, m := range []core.Manager{v.New(), v.Small(), v.Roomy()} {
 			if _, ok := m.(contract.Model); !ok {

@@ -518,3 +518,11 @@ func TestForPage(t *testing.T) {
 		t.Errorf("%s up to 64 threads has a linear scale", c.Name)
 	}
 }
+
+func TestReleasedVariantsHaveColours(t *testing.T) {
+	for _, name := range []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered", "epoch-tsc", "procarray", "readview", "commitcache"} {
+		if !strings.Contains(CSS(), "--series-"+name+":") {
+			t.Errorf("%s has no colour of its own", name)
+		}
+	}
+}
