@@ -13,18 +13,14 @@ root=$PWD
 # step NAME COMMAND... runs a step and prints how long it took; go test does that for each
 # package. A failure ends the script.
 step() {
-	local name=$1 TIMEFORMAT="--- $1: %0R s, CPU %0U s user and %0S s system"
+	local name=$1 start=$SECONDS
 	shift
 	[[ ${#chosen[@]} -eq 0 || " ${chosen[*]} " == *" $name "* ]] || return 0
 	echo "=== $name: $*"
-	time "$@"
+	"$@"
+	echo "--- $name: $((SECONDS - start)) s"
 }
 
 # The packages that the sim and invariants tags change.
 managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
 explorer=(./harness/explore ./internal/stall ./cli/...)
-
-# The gate's tests that start goroutines, under the race detector with the given flags.
-raced_gate() {
-	XIDLAB_COMPILE=1 go test "$@" ./harness/gate -run '^Test(OrdinaryBenchmarks|SlowTestMain|BrokenPackage|EqualSides)$'
-}
