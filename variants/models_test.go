@@ -2,6 +2,7 @@ package variants
 
 import (
 	"runtime"
+	"slices"
 	"testing"
 
 	"xidlab/core"
@@ -85,5 +86,27 @@ func TestModelsBoundMemory(t *testing.T) {
 			t.Errorf("the heap grew by %.0f bytes, want at most %d", grown, limit)
 		}
 		runtime.KeepAlive(m)
+	})
+}
+
+// TestModelsSkipGaps would not end if a search read each xid of a gap.
+func TestModelsSkipGaps(t *testing.T) {
+	onModels(t, func(t *testing.T, v Variant) {
+		m := v.Roomy().(contract.Model)
+		below := m.Begin()
+		must(m.ObserveCommitted(core.MaxXid / 2))
+		committed, active := m.Begin(), m.Begin()
+		g := m.Retain(core.None)
+		must(m.Rollback(below))
+		must(m.Commit(committed))
+		for range 100 { // evicts both from a commit cache
+			transact(m)
+		}
+		if got, err := g.InProgress(); err != nil || !slices.Equal(got, core.XidSet{below, committed, active}) {
+			t.Errorf("in progress: %v, %v; want %d, %d and %d", got, err, below, committed, active)
+		}
+		if got, _ := m.OldestRequired(); got != committed {
+			t.Errorf("the horizon is %d, want %d", got, committed)
+		}
 	})
 }
