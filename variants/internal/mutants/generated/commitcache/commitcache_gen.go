@@ -731,7 +731,7 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 }
 
 func (m *Manager) longWalk() core.Xid {
-	return core.Xid(2 * len(m.cache))
+	return core.Xid(max(len(m.cache)/16, 8))
 }
 
 func (m *Manager) finishedAfter(at uint64, from, limit core.Xid) (xids []core.Xid) {
