@@ -43,6 +43,8 @@ type crew struct {
 
 	length time.Duration // of the window; written between windows, while the workers wait
 
+	takenAtTimeout int64 // the sum of the workers' taken at the last timeout
+
 	_     [128]byte
 	begun atomic.Int32 // how many have begun the window
 	_     [128]byte
@@ -59,6 +61,9 @@ type hand struct {
 	next chan struct{} // a window begins; closed: the end
 	done chan struct{} // the window is over
 	err  error         // a panic; read after done
+
+	taken atomic.Int64 // counted steps that have ended
+	_     [128]byte
 }
 
 // A brokenError is a promise that was broken in a way that no history shows.
@@ -189,19 +194,39 @@ func (c *crew) windowed(d time.Duration) error {
 	timeout := time.NewTimer(window + patience)
 	defer timeout.Stop()
 	for _, h := range c.workers {
-		select {
-		case <-h.done:
-			if h.err == nil {
-				continue
-			}
-			err = errors.Join(err, h.err)
-		case <-timeout.C:
+		switch {
+		case !h.await(timeout):
 			c.stop.Store(true)
 			err = errors.Join(err, broken("worker %d has not come back for %v: what it is in blocks", h.rec.Number(), patience))
+		case h.err != nil:
+			err = errors.Join(err, h.err)
+		default:
+			continue
 		}
 		timeout.Reset(grace)
 	}
 	return err
+}
+
+// await reports whether h ends its window before the timeout. Counted steps may take any
+// time, so the timeout starts again if some worker has ended one meanwhile.
+func (h *hand) await(timeout *time.Timer) bool {
+	for {
+		select {
+		case <-h.done:
+			return true
+		case <-timeout.C:
+		}
+		var taken int64
+		for _, other := range h.workers {
+			taken += other.taken.Load()
+		}
+		if taken == h.takenAtTimeout {
+			return false
+		}
+		h.takenAtTimeout = taken
+		timeout.Reset(patience)
+	}
 }
 
 // live is the life of a worker.
@@ -230,6 +255,7 @@ func (h *hand) work() (err error) {
 	}
 	for range h.steps {
 		h.w.Step(nil)
+		h.taken.Add(1)
 	}
 	deadline := time.Now().Add(h.length) // from when all were there, which may take long
 	for h.steps == 0 && !h.stop.Load() && !h.rec.Full() && time.Now().Before(deadline) {

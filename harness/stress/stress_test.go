@@ -205,6 +205,24 @@ func TestBlocks(t *testing.T) {
 	}
 }
 
+// verySlow is a manager whose commits take a tenth of the patience each.
+type verySlow struct{ core.Manager }
+
+func (m verySlow) Commit(x core.Xid) error {
+	time.Sleep(patience / 10)
+	return m.Manager.Commit(x)
+}
+
+// TestSlowIsNotBlocked: a window of counted steps may take longer than the patience.
+func TestSlowIsNotBlocked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		rep := run(t, interleaved(func() core.Manager { return verySlow{sound()} }, noticing{}))
+		if rep.Violation != nil {
+			t.Errorf("got %s", rep.Violation.Proof.Text)
+		}
+	})
+}
+
 func TestPanics(t *testing.T) {
 	v := runFailing(t, func() { panic("out of luck") })
 	if v == nil || !strings.Contains(v.Proof.Text, "panicked: out of luck") || !strings.Contains(v.Proof.Text, "stress_test.go") || !strings.Contains(v.Proof.Text, "has not returned from Commit(") {
