@@ -133,6 +133,7 @@ func (b *blocks) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 // TestUnordered: a manager that is not ordered, and right, raises no alarm; one whose
 // blocks leak into older snapshots is found.
 func TestUnordered(t *testing.T) {
+	const specSteps = 200 // each operation of the specification reads its whole history
 	t.Run("sound", func(t *testing.T) {
 		cfg := interleaved(func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New()}) }, scripts()...)
 		cfg.Steps = 10
@@ -140,9 +141,9 @@ func TestUnordered(t *testing.T) {
 		runSound(t, parallel(cfg, testsize.Pick(2, 40)))
 	})
 	t.Run("leaks", func(t *testing.T) {
-		requireProof(t, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), leaks: true}) }, "Snapshot", "Retain")
+		requireProof(t, specSteps, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), leaks: true}) }, "Snapshot", "Retain")
 	})
 	t.Run("quiet", func(t *testing.T) {
-		requireProof(t, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), quiet: true}) }, "Snapshot", "Retain")
+		requireProof(t, specSteps, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), quiet: true}) }, "Snapshot", "Retain")
 	})
 }

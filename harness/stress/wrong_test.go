@@ -87,18 +87,18 @@ func TestWrongManagers(t *testing.T) {
 		"guards that end":       {mistakes{releases: true}, nil}, // whatever shows it first
 	} {
 		t.Run(name, func(t *testing.T) {
-			requireProof(t, func() core.Manager { return &wrong{Manager: rwmutex.New(), mistakes: c.mistakes} }, c.names...)
+			requireProof(t, 1000, func() core.Manager { return &wrong{Manager: rwmutex.New(), mistakes: c.mistakes} }, c.names...)
 		})
 	}
 }
 
 // requireProof stresses a wrong manager until it is caught. The proof must have few
-// operations, among them one of the given kinds, if any are given.
-func requireProof(t *testing.T, open func() core.Manager, kinds ...string) {
+// operations, among them one of the given kinds, if any are given. steps is the size of a long run's windows.
+func requireProof(t *testing.T, steps int, open func() core.Manager, kinds ...string) {
 	t.Helper()
 	cfg := interleaved(open, scripts()...)
 	if testsize.Long() {
-		cfg = parallel(cfg, 1000)
+		cfg = parallel(cfg, steps)
 	}
 	var last *history.History
 	cfg.Rounds, cfg.Seed = 100, 3
