@@ -91,8 +91,8 @@ func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 // RolledBack implements [core.View].
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) { return v.book.RolledBack(x, at) }
 
-// InProgress implements [core.View] in O(high-low), or the size of the cache and the
-// old-commit map if that is less.
+// InProgress implements [core.View] in O(high-low). Beyond [Manager.longWalk] xids it scans
+// the cache and the old-commit map instead.
 func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err error) {
 	m := (*Manager)(v)
 	end := min(high, low+m.longWalk())

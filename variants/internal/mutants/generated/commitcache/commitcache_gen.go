@@ -711,6 +711,22 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		m.publish()
 		m.dbMutex.Unlock()
 		return nil
+	case "commitcache/replay-bound-late":
+		m.prepareQueue.Lock()
+		defer m.prepareQueue.Unlock()
+		m.commitQueue.Lock()
+		defer m.commitQueue.Unlock()
+		isNew, err := m.book.Observe(x, m.status(x))
+		if !isNew {
+			return err
+		}
+		m.prepared.delay(x)
+		m.dbMutex.Lock()
+		m.nextXid.Store(uint64(x) + 1)
+		m.publish()
+		m.dbMutex.Unlock()
+		m.maxEvictedXid.Store(uint64(x))
+		return nil
 	default:
 		m.prepareQueue.Lock()
 		defer m.prepareQueue.Unlock()
@@ -1026,4 +1042,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	}
 }
 
-const Edits = 0xdb484ca887171bd7
+const Edits = 0x9aedd8eb7eeda0a5
