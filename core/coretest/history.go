@@ -121,11 +121,20 @@ func runEach(hs []*history, seed uint64, scripts ...func(*worker)) {
 			workers[i] = append(workers[i], &worker{history: h, id: id + 1, rng: rng})
 		}
 	}
+	started := make([]chan struct{}, len(hs))
+	for i := range started {
+		started[i] = make(chan struct{})
+	}
 	for id, script := range scripts {
 		wg.Go(func() {
 			for i, h := range hs {
-				h.ready.Add(1)
+				if h.ready.Add(1) == int32(len(scripts)) {
+					close(started[i])
+				}
 				for spins := 1; h.ready.Load() < int32(len(scripts)); spins++ {
+					if spins == 1<<15 {
+						<-started[i] // another thread is descheduled: free the CPU for it
+					}
 					backOff(spins)
 				}
 				workers[i][id].guarded(script)
