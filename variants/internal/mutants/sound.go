@@ -26,6 +26,7 @@ type manager struct {
 	pool     span        // set aside for AllocateCommitted
 	void     core.XidSet // was set aside, and given up
 	txs      map[core.Xid]*tx
+	listed   []listedTx // txs again, because a map is slow to scan
 	observed []span
 	pins     map[core.Xid]int
 	guards   map[uint64]*view
@@ -117,7 +118,7 @@ func (m *manager) Begin() core.Xid {
 		x = m.draw(1)
 	}
 	m.pause(counterBeforeSet)
-	m.txs[x] = &tx{status: core.Active}
+	m.add(x, &tx{status: core.Active})
 	return x
 }
 
@@ -146,7 +147,7 @@ func (m *manager) AllocateCommitted() core.Xid {
 	}
 	x := m.pool.from
 	m.pool.from++
-	m.txs[x] = &tx{core.Committed, false, true, m.tick()}
+	m.add(x, &tx{core.Committed, false, true, m.tick()})
 	return x
 }
 
@@ -240,12 +241,11 @@ func (m *manager) isObserved(x core.Xid) bool {
 // where returns the transactions for which keep is true, ascending.
 func (m *manager) where(keep func(core.Xid, *tx) bool) core.XidSet {
 	var set core.XidSet
-	for x, t := range m.txs {
-		if keep(x, t) {
-			set = append(set, x)
+	for _, t := range m.listed {
+		if keep(t.xid, t.tx) {
+			set = append(set, t.xid)
 		}
 	}
-	slices.Sort(set)
 	return set
 }
 
@@ -616,4 +616,20 @@ func (m *manager) hiddenBy(v *view) (core.Xid, bool) {
 	}
 	slices.SortFunc(set, cmp.Compare[core.Xid])
 	return first(set)
+}
+
+type listedTx struct {
+	xid core.Xid
+	*tx
+}
+
+// add records t as the transaction x, and keeps m.listed in ascending order.
+func (m *manager) add(x core.Xid, t *tx) {
+	m.txs[x] = t
+	i, found := slices.BinarySearchFunc(m.listed, x, func(l listedTx, x core.Xid) int { return cmp.Compare(l.xid, x) })
+	if found { // a mutant has handed out x twice
+		m.listed[i].tx = t
+		return
+	}
+	m.listed = slices.Insert(m.listed, i, listedTx{x, t})
 }
