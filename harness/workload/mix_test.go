@@ -10,6 +10,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/spectest"
+	"xidlab/internal/testsize"
 )
 
 // drive runs l on m with two workers at once, and returns what Finish says.
@@ -49,12 +50,21 @@ func drive(t *testing.T, l Load, m core.Manager, steps int, sampled bool) ([]Met
 	return r.Finish()
 }
 
+// quick shortens the history of old-rows, which takes the specification most of a second.
+// TestOldRowsSpanTheHistory runs the full one.
+func quick(l Load) Load {
+	if l.Name() == "old-rows" && !testsize.Long() {
+		return oldRowsOver(40_000)
+	}
+	return l
+}
+
 func TestMixesOnTheSpecification(t *testing.T) {
 	for _, l := range slices.Concat(All(), Operations()) {
 		t.Run(l.Name(), func(t *testing.T) {
 			t.Parallel()
 			for _, sampled := range []bool{false, true} {
-				if _, err := drive(t, l, spectest.New(), 20, sampled); err != nil {
+				if _, err := drive(t, quick(l), spectest.New(), 20, sampled); err != nil {
 					t.Errorf("sampled=%v: %v", sampled, err)
 				}
 			}
@@ -249,7 +259,7 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, err = drive(t, found[0], c.m, 20, false)
+		_, err = drive(t, quick(found[0]), c.m, 20, false)
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s on %T: got %v, want an error with %q", c.mix, c.m, err, c.want)
 		} else if n := strings.Count(err.Error(), "\n"); n > 3 {
@@ -263,7 +273,7 @@ type poor struct{ core.Manager }
 
 func TestMixesSayWhatTheyNeed(t *testing.T) {
 	for _, l := range slices.Concat(All(), Operations()) {
-		_, err := l.Start(poor{spectest.New()}, 1, 1)
+		_, err := quick(l).Start(poor{spectest.New()}, 1, 1)
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			t.Errorf("%s: %v", l.Name(), err)
 		}
@@ -420,7 +430,7 @@ func TestOperationsDoWhatTheySay(t *testing.T) {
 		}
 		tested[c.mix] = true
 		m := &counting{Full: spectest.New()}
-		r, err := found[0].Start(m, 1, 1)
+		r, err := quick(found[0]).Start(m, 1, 1)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -464,7 +474,7 @@ func TestWorkingSets(t *testing.T) {
 			t.Fatal(err)
 		}
 		m := spectest.New()
-		r, err := found[0].Start(m, 1, 1)
+		r, err := quick(found[0]).Start(m, 1, 1)
 		if err != nil {
 			t.Fatal(err)
 		}

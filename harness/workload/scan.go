@@ -141,9 +141,10 @@ func recentRows(family, function string, check pageCheck, active int) *Mix {
 
 // oldRows checks undeleted rows whose creators are spread over a long history. The unpruned
 // aborts keep a snapshot's low bound near the start, so nearly every row needs a lookup.
-func oldRows() *Mix {
+func oldRows() *Mix { return oldRowsOver(1_000_000) }
+
+func oldRowsOver(fullHistory int) *Mix {
 	const (
-		fullHistory = 1_000_000
 		// Recording and checking the full setup would leave xbench check no time for the workers.
 		recordedHistory = 40_000
 		abortedOneIn    = 100
