@@ -95,18 +95,21 @@ func (d *drawing) collected() []*Chart {
 		figure:   figure{text: plain, name: "time per op as a multiple of gc off", log: true, order: -1, rules: []rule{{1, "no overhead"}}},
 	}
 	all := d.rows()
+	named := map[string][]*result.Row{}
+	for _, row := range all {
+		name := row.Name()
+		named[name] = append(named[name], row)
+	}
 	for _, row := range most(all) {
 		off := *row
 		off.GC = "off"
 		if row.GC == "off" {
 			continue
 		}
-		for _, o := range all {
-			if o.Name() == off.Name() {
-				y := d.run.Figures(row).NsPerOp.Median / d.run.Figures(o).NsPerOp.Median
-				c.dot(join(format.Plural(row.Threads, "thread"), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
-					single(y, d.doubtful(row) || d.doubtful(o), ""))
-			}
+		for _, o := range named[off.Name()] {
+			y := d.run.Figures(row).NsPerOp.Median / d.run.Figures(o).NsPerOp.Median
+			c.dot(join(format.Plural(row.Threads, "thread"), row.Mode()), row.FullName(), row.Variant, d.looks[row.Variant],
+				single(y, d.doubtful(row) || d.doubtful(o), ""))
 		}
 	}
 	note := "Ratio of the medians."

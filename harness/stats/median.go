@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/aclements/go-moremath/stats"
 )
@@ -40,10 +41,7 @@ func Summarize(values []float64) Summary { return SummarizeAt(values, DefaultCon
 func SummarizeAt(values []float64, confidence float64) Summary {
 	sorted := slices.Sorted(slices.Values(values))
 	n := len(sorted)
-	r := 1
-	for r < (n+1)/2 && covers(n, r+1) >= confidence {
-		r++
-	}
+	r := 1 + sort.Search((n-1)/2, func(i int) bool { return covers(n, i+2) < confidence }) // covers falls with r
 	return Summary{
 		N: n, Median: (sorted[(n-1)/2] + sorted[n/2]) / 2, Lo: sorted[r-1], Hi: sorted[n-r],
 		Confidence: covers(n, r), Wanted: confidence,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime/debug"
 	"strings"
 	"testing"
 
@@ -27,6 +28,7 @@ func TestMain(m *testing.M) {
 		})
 		os.Exit(inv.main())
 	}
+	debug.SetGCPercent(400) // the plots make much garbage on a small heap
 	m.Run()
 }
 
