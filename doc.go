@@ -1,4 +1,4 @@
-// Package xidlab is a laboratory for MVCC snapshot managers. The contract is
-// package core, the managers are under variants, what drives and measures them
-// is under harness, and the command is cmd/xbench.
+// Package xidlab is a laboratory for MVCC snapshot managers. Package core
+// defines the contract, variants contains the managers, harness contains the
+// code that tests and measures them, and cmd/xbench is the command.
 package xidlab

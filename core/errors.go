@@ -5,18 +5,18 @@ import (
 	"fmt"
 )
 
-// What an operation may answer to misuse. Managers return these wrapped (see
-// [XidError]); test with [errors.Is]. Misuse changes nothing.
+// Errors that report misuse. Managers return them wrapped (see [XidError]), so
+// test with [errors.Is]. A call that returns one has changed nothing.
 var (
-	// ErrNotActive: Commit, Rollback or CommitGroup of an Xid that has
-	// finished, was never handed out though it is below the bound, or is None.
+	// ErrNotActive: Commit, Rollback or CommitGroup was given None, an Xid that has
+	// already finished, or one that is below PeekNext but was never handed out.
 	ErrNotActive = errors.New("not active")
 
 	// ErrUnallocated: the Xid is at or above the allocator's bound.
 	ErrUnallocated = errors.New("not allocated yet")
 
-	// ErrNotCommitted: ObserveCommitted of an Xid below the bound whose
-	// state is something else than committed.
+	// ErrNotCommitted: ObserveCommitted was given an Xid below PeekNext that is not
+	// committed.
 	ErrNotCommitted = errors.New("not committed")
 
 	// ErrDuplicate: CommitGroup was given one Xid twice.
@@ -25,13 +25,13 @@ var (
 	// ErrXidRange: the Xid is above [MaxXid].
 	ErrXidRange = errors.New("above core.MaxXid")
 
-	// ErrTooOld: the snapshot has outlived what it needs. A horizon, a prune
-	// or a collapse has passed it, and nothing was guessed.
+	// ErrTooOld: a horizon, a prune or a compaction (see [Collapser]) has passed
+	// the snapshot, so the state that it needs may be gone.
 	ErrTooOld = errors.New("snapshot too old")
 
 	// ErrForeign: the snapshot was taken from another manager, or from none
 	// (the zero Snapshot).
-	ErrForeign = errors.New("snapshot of another manager, or of none")
+	ErrForeign = errors.New("snapshot is zero or belongs to another manager")
 
 	// ErrExhausted is the value that Begin and AllocateCommitted panic with
 	// once MaxXid has been handed out. Every later call panics again: an Xid
@@ -39,12 +39,12 @@ var (
 	ErrExhausted = errors.New("core: xids exhausted: core.MaxXid has been handed out")
 )
 
-// An XidError says which operation refused which Xid, and in what state it
-// found it.
+// An XidError reports the operation that failed, its Xid, and the state of that
+// Xid.
 type XidError struct {
 	Op     string // "commit", "rollback", …
 	Xid    Xid
-	Status Status // at the instant of the refusal
+	Status Status // the state of Xid when the operation failed
 	Err    error  // one of the errors above
 }
 
@@ -52,11 +52,11 @@ func (e *XidError) Error() string {
 	return fmt.Sprintf("%s of xid %d: %v (it is %v)", e.Op, uint64(e.Xid), e.Err, e.Status)
 }
 
-// Unwrap returns the kind of mistake.
+// Unwrap returns Err.
 func (e *XidError) Unwrap() error { return e.Err }
 
-// FinishError returns the error of finishing (committing, rolling back) an x
-// that was found in the given state, which is not Active.
+// FinishError returns the error for a commit or rollback of x when x is in the
+// given state, which must not be Active.
 func FinishError(op string, x Xid, found Status) error {
 	if found == Unallocated {
 		return &XidError{op, x, found, ErrUnallocated}

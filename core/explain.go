@@ -1,25 +1,25 @@
 package core
 
-// An Explainer can say why it costs what it does. This is diagnosis, no part of
-// the contract: which counters there are is each manager's own affair, nothing is
-// decided by them, and a manager that counts nothing is as good as one that does.
+// An Explainer reports counters that help to explain its performance. They are
+// diagnostics and not part of the contract: each manager chooses its own
+// counters, and may have none.
 type Explainer interface {
-	// Counters returns what the manager has counted, always the same names in
-	// the same order. The values are not those of one instant. It may cost a walk
-	// over all that the manager holds, and wait for rare operations, so it is to
-	// be asked now and then, not on the clock.
+	// Counters returns the manager's counters, always with the same names in the
+	// same order. The values are not read atomically. The call may scan the
+	// manager's whole state and wait for slow operations, so keep it out of timed
+	// code.
 	Counters() []Counter
 }
 
-// A Counter is a figure that says something about a manager's inner life.
+// A Counter is one internal statistic of a manager.
 type Counter struct {
-	// Name is short and in the form of a metric, such as "snapshot-retries": what
-	// is counted, in the plural. Meaning is a sentence that begins in lower case
-	// and has no full stop: what that is, and what it costs whom.
+	// Name is a short metric name in the plural, such as "snapshot-retries".
+	// Meaning says what is counted and what it costs, in a phrase that starts in
+	// lower case and has no full stop.
 	Name, Meaning string
 
-	// Value is how many there were since the manager was made; it never falls.
-	// Of a gauge it is how many there are.
+	// Value is the total since the manager was created, and never decreases. For a
+	// gauge it is the current level.
 	Value uint64
 	Gauge bool
 }

@@ -7,33 +7,31 @@ import (
 	"strings"
 )
 
-// A Serializer makes committed transactions serializable, by serializable
-// snapshot isolation (Cahill, Roehm, Fekete 2008; Ports, Grittner 2012): it
-// knows what its registered transactions read and what they declare to have
-// written, and refuses a commit that could close a cycle among them.
+// A Serializer implements serializable snapshot isolation (Cahill, Roehm, Fekete
+// 2008; Ports, Grittner 2012). It tracks the reads and declared writes of
+// registered transactions, and rejects a commit that could complete a dependency
+// cycle.
 //
-// There is a rw-conflict R -> W if R read something that W, which committed,
-// declares to have written, and the two overlap: the snapshot of neither
-// includes the other. It does not matter whether the read was recorded before
-// or after W committed. A dangerous structure is R -> P -> W of which W committed
-// first; R may be W. If R wrote nothing, the structure is dangerous only if W had
-// committed before R's snapshot.
+// There is an rw-conflict R -> W if R read a key that the committed transaction W
+// wrote, and the two are concurrent: neither is visible to the other's snapshot.
+// The read may be recorded before or after W commits. A dangerous structure is R
+// -> P -> W in which W committed first; R may be W. If R is read-only, the
+// structure is dangerous only if W committed before R's snapshot.
 //
-// A manager may refuse more than complete dangerous structures: it may take
-// commits of nearly the same time for simultaneous, each before the other, and
-// remember many single reads as a read of the whole that contains them. It never
-// refuses x where no other registered transaction overlaps it.
+// False positives are allowed: a manager may treat nearly simultaneous commits as
+// having happened in either order, and may promote many single-key reads to a
+// read of their collection or scope. A transaction that is concurrent with no
+// other registered transaction never gets a serialization failure.
 //
-// That the writes of two transactions do not overwrite each other
-// (first-committer-wins) is the caller's business, and so is to read through no
-// other snapshot than the one of BeginSerializable. Transactions that are not
-// registered take no part.
+// The caller must prevent write-write conflicts (first-committer-wins) and must
+// read only through the snapshot from BeginSerializable. Unregistered
+// transactions are not tracked.
 type Serializer interface {
-	// BeginSerializable registers x, which is active, and then captures its
-	// snapshot, with owner x: no read comes before the registration. The
-	// snapshot is protected as by a [Guard] until x has finished, and no longer
-	// than until the call that finishes it returns.
-	// Errors: ErrNotActive, ErrUnallocated, ErrRegistered.
+	// BeginSerializable registers the active transaction x as serializable, and
+	// then takes a snapshot with owner x, so no read precedes the registration. The
+	// snapshot is protected like a [Guard] until x commits or aborts; the
+	// protection ends before that call returns. Errors: ErrNotActive,
+	// ErrUnallocated, ErrRegistered.
 	BeginSerializable(x Xid) (Snapshot, error)
 
 	// RecordRead notes that x has read, or is about to read, a row, whether it
@@ -46,27 +44,25 @@ type Serializer interface {
 	// ErrNotRegistered.
 	RecordCollectionRead(x Xid, collection string) error
 
-	// RecordVaultRead notes that x reads a key of a vault, or, if key is
-	// Whole, by a predicate over its scope: that conflicts with every write in
-	// the scope, of keys that exist or not. Error: ErrNotRegistered.
+	// RecordVaultRead notes that x reads a vault key (see [VaultKey]). If key.Whole
+	// is set, it is a predicate read of the key's scope, which conflicts with every
+	// write in that scope, including inserts. Error: ErrNotRegistered.
 	RecordVaultRead(x Xid, key VaultKey) error
 
-	// WouldBeDangerous reports whether CommitSerializable of x with these
-	// writes would be refused with ErrSerialization at this instant. It is
-	// advice: it changes nothing, and what is false now may be true at the
-	// commit. It is false if x is not registered.
+	// WouldBeDangerous reports whether CommitSerializable of x with these writes
+	// would fail with ErrSerialization now. It changes nothing, and the commit may
+	// still fail after a false result. It returns false if x is not registered.
 	WouldBeDangerous(x Xid, writes Writes) bool
 
-	// CommitSerializable validates x, which is registered, and commits it
-	// together with its released savepoints, at one instant. It must be called
-	// for transactions that wrote nothing, too. Errors: ErrSerialization, as a
-	// [SerializationError], with nothing changed: x stays active and
-	// registered, and is to be rolled back; ErrNotRegistered for x,
-	// ErrRegistered for one of subs, ErrWholeScope for a write of a scope,
-	// and as CommitGroup. Where several are due it is any of them.
+	// CommitSerializable validates the registered transaction x and commits it
+	// atomically with its released savepoints, subs. Read-only transactions must
+	// call it too. On ErrSerialization (a [SerializationError]) x stays active and
+	// registered, and the caller must roll it back. Other errors: ErrNotRegistered
+	// for x, ErrRegistered for one of subs, ErrWholeScope for a write of a scope,
+	// and those of CommitGroup. If several apply, any one may be returned.
 	//
-	// Commit and CommitGroup refuse a registered x with ErrRegistered.
-	// Rollback ends the registration, and what x has read is forgotten.
+	// Commit and CommitGroup reject a registered x with ErrRegistered. Rollback
+	// ends the registration and discards the reads of x.
 	CommitSerializable(x Xid, writes Writes, subs ...Xid) error
 }
 
@@ -75,20 +71,20 @@ var (
 	// serial order explains. Roll back and try the whole transaction again.
 	ErrSerialization = errors.New("could not serialize")
 
-	// ErrRegistered: the Xid is registered as serializable, and to be finished
-	// by CommitSerializable or Rollback.
+	// ErrRegistered: the Xid is registered as serializable, so only
+	// CommitSerializable or Rollback can finish it.
 	ErrRegistered = errors.New("registered as serializable")
 
-	// ErrNotRegistered: the Xid is not registered as serializable, or not any
-	// more since it has finished.
+	// ErrNotRegistered: the Xid was not registered as serializable, or has
+	// finished.
 	ErrNotRegistered = errors.New("not registered as serializable")
 
-	// ErrWholeScope: a Whole key among the writes. Scopes are read as a whole,
-	// not written.
-	ErrWholeScope = errors.New("a whole scope is not a key to write")
+	// ErrWholeScope: a written VaultKey has Whole set. A scope can only be read.
+	ErrWholeScope = errors.New("a whole scope cannot be written")
 )
 
-// A RowKey names a row: an id in a collection, which is a name space of its own.
+// A RowKey identifies a row by collection and id. Each collection has its own
+// ids.
 type RowKey struct {
 	Collection string
 	ID         uint64
@@ -96,8 +92,9 @@ type RowKey struct {
 
 func (k RowKey) String() string { return k.Collection + "[" + strconv.FormatUint(k.ID, 10) + "]" }
 
-// A VaultKey names an entry of a vault, or a scope of entries: those of one
-// collection and one tenant. Vaults and rows are name spaces of their own.
+// A VaultKey identifies an entry in a vault, a key-value store whose keys never
+// conflict with rows. It can also identify a scope: all entries of one
+// collection and one tenant.
 type VaultKey struct {
 	Collection string
 	Tenant     string
@@ -117,7 +114,7 @@ func (k VaultKey) String() string {
 	return "vault " + k.Collection + "[" + tenant + ", " + key + "]"
 }
 
-// Scope returns the scope that k is in, or is.
+// Scope returns the scope that contains k, or k itself if it is a scope.
 func (k VaultKey) Scope() VaultKey {
 	k.Key, k.Whole = "", true
 	if k.NoTenant {
@@ -126,9 +123,9 @@ func (k VaultKey) Scope() VaultKey {
 	return k
 }
 
-// Writes is what a transaction declares to have written: what it has inserted,
-// changed or deleted, and, of rows whose key it changed, both. Repetitions do no
-// harm. The manager keeps no reference to the slices.
+// Writes lists the keys that a transaction inserted, updated or deleted. If an
+// update changed a row's key, list both the old and the new key. Duplicates are
+// allowed. The manager keeps no reference to the slices.
 type Writes struct {
 	Rows  []RowKey
 	Vault []VaultKey
@@ -138,16 +135,16 @@ type Writes struct {
 func (w Writes) Empty() bool { return len(w.Rows)+len(w.Vault) == 0 }
 
 // A SerializationError says which dangerous structure a commit would have
-// completed: In -> Pivot -> Out, one of which is the refused transaction. It
+// completed: In -> Pivot -> Out, which includes the transaction that failed. It
 // unwraps to [ErrSerialization].
 type SerializationError struct {
-	Xid            Xid // whose commit was refused
+	Xid            Xid // the transaction whose commit failed
 	In, Pivot, Out Xid // Xid is In or Pivot; In may be Out
 
-	// InKey is what In read and Pivot wrote (or writes), OutKey what Pivot read
-	// and Out wrote, in the notation of the keys' String methods (a collection
-	// read is the collection's name). One that concerns only transactions that
-	// had finished may be unknown: "".
+	// InKey is the key that In read and Pivot wrote; OutKey is the key that Pivot
+	// read and Out wrote. Both are formatted by the keys' String methods, and a
+	// collection read by the collection's name. A key is "" if it is no longer
+	// known, which can happen when both transactions have finished.
 	InKey, OutKey string
 }
 

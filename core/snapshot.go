@@ -1,17 +1,17 @@
 package core
 
-// A Snapshot is a set of transactions: all that had committed at one instant,
-// and its owner, the transaction that took it (if any) until it rolls back.
+// A Snapshot is the set of transactions whose writes a reader sees: those that
+// had committed at one instant, and its owner (the transaction that took it, if
+// any) unless the owner rolls back.
 //
-// A Snapshot never changes its mind: Includes(x) has the same answer for as
-// long as the snapshot may be asked, the owner's own Xid aside. One that is
-// held by a [Guard] may be asked until the guard is released. One that is not
-// may be asked until a prune or a collapse has passed it; from then on it
-// answers [ErrTooOld] where it can no longer know. Nothing ever guesses.
+// Includes(x) never changes for any x other than the owner. A snapshot held by
+// a [Guard] is valid until the guard is released. Any other snapshot is valid
+// until a prune or a compaction (see [Collapser]) passes it. After that, each
+// lookup returns either the correct answer or [ErrTooOld].
 //
-// A Snapshot is a small value: it is copied, not shared, and safe for
-// concurrent use. The zero Snapshot belongs to no manager and includes only
-// [None]; asked about anything else it answers [ErrForeign].
+// A Snapshot is a small value that is safe to copy and to use concurrently. The
+// zero Snapshot belongs to no manager. It includes [None], and returns
+// [ErrForeign] for every other Xid.
 type Snapshot struct {
 	view  View
 	owner Xid
@@ -20,10 +20,10 @@ type Snapshot struct {
 	at    uint64 // the instant, in the view's own terms
 }
 
-// A View decides what a [Snapshot] cannot decide from its bounds alone. It is
-// the manager's side of a snapshot; callers of snapshots never see it.
-// Implementations should be pointer-shaped, so that a Snapshot needs no
-// allocation of its own, and must be safe for concurrent use.
+// A View is the manager's part of a [Snapshot]: it answers the lookups that the
+// snapshot's bounds do not decide. Users of snapshots never see it. It must be
+// safe for concurrent use, and should be a pointer, so that creating a Snapshot
+// does not allocate.
 type View interface {
 	// Lookup reports whether x had committed at the instant at. The snapshot
 	// asks only about low <= x < high, never about None or its owner.
@@ -38,27 +38,27 @@ type View interface {
 	InProgress(low, high Xid, at uint64) (XidSet, error)
 }
 
-// NewSnapshot returns the snapshot that view decides, for use by managers:
-// every Xid below low is included, none at or above high, owner aside; in
-// between, and for the owner, view is asked, with the instant at.
+// NewSnapshot builds a snapshot, for use by managers. Xids below low are
+// visible, and xids at or above high are invisible. For the xids in between,
+// and for the owner, the snapshot calls view with the instant at.
 func NewSnapshot(view View, owner, low, high Xid, at uint64) Snapshot {
 	return Snapshot{view, owner, low, high, at}
 }
 
-// SetSnapshot makes s, which is the result of the manager's method, what NewSnapshot
-// returns. That one is built elsewhere, in words of 8 bytes, and copied in words of 16,
-// which wait for the stores: a third of what a snapshot costs that copies nothing.
+// SetSnapshot is [NewSnapshot] in place: s should point to the result of the manager's
+// method. This avoids a copy whose 16-byte loads stall on the preceding 8-byte stores,
+// a third of the cost of a constant-time snapshot.
 func SetSnapshot(s *Snapshot, view View, owner, low, high Xid, at uint64) {
 	s.view, s.owner, s.low, s.high, s.at = view, owner, low, high, at
 }
 
-// Includes reports whether x is in the set: None always; the owner unless it
-// has rolled back; any other x if it committed before the snapshot's instant.
-// It is Lookup for callers whose snapshots are guarded or fresh: where Lookup
-// would return an error, Includes panics with it.
+// Includes reports whether x is visible: None always, the owner unless it has
+// rolled back, and any other x if it committed before the snapshot. It panics
+// where Lookup would return an error, so use it on guarded or fresh snapshots.
 //
-// Cost: one comparison for an x below everything unfinished, aborted or hidden
-// at the snapshot's instant; otherwise what the manager's lookup costs.
+// It costs one comparison if x is below every xid that was active, aborted or
+// otherwise invisible when the snapshot was taken, and a lookup in the manager
+// otherwise.
 func (s Snapshot) Includes(x Xid) bool { return x < s.low || s.includes(x) }
 
 // includes is Lookup, without a call between it and the view for most xids. It is not
@@ -80,8 +80,8 @@ func (s Snapshot) includes(x Xid) bool {
 	return ok
 }
 
-// Lookup reports whether x is in the set, or [ErrTooOld] if that can no longer
-// be known, or [ErrForeign] for the zero Snapshot.
+// Lookup reports whether x is visible, like Includes. It returns [ErrTooOld] if
+// the manager no longer has the answer, and [ErrForeign] for the zero Snapshot.
 func (s Snapshot) Lookup(x Xid) (bool, error) {
 	switch {
 	case x < s.low || x == None:
@@ -97,9 +97,9 @@ func (s Snapshot) Lookup(x Xid) (bool, error) {
 	return s.view.Lookup(x, s.at)
 }
 
-// WithOwner returns s with owner x, for a transaction that draws its Xid late,
-// at its first write: x must be an Xid that the caller has begun. The previous
-// owner, if any, is no longer treated specially.
+// WithOwner returns s with owner x, for a transaction that obtains its Xid
+// late, at its first write: x must be an Xid that the caller has begun. The
+// previous owner, if any, is no longer treated specially.
 func (s Snapshot) WithOwner(x Xid) Snapshot {
 	s.owner = x
 	return s
@@ -114,9 +114,9 @@ func (s Snapshot) Bound() Xid { return s.high }
 // aborted at the snapshot's instant (the owner, if it was active, among them).
 // Together with Bound and the aborted outcomes it gives the same answers as
 // Includes. A manager that is not [Manager.Ordered] may also name Xids that
-// were handed out later. The error is [ErrTooOld] or [ErrForeign]. It costs at
-// least the distance between the oldest unfinished Xid and the bound in some
-// managers, so it is for diagnosis and checking, not for every read.
+// were handed out later. The error is [ErrTooOld] or [ErrForeign]. In some
+// managers it scans every Xid from the oldest active one to the bound, so use
+// it for diagnosis and checking, not for reads.
 func (s Snapshot) InProgress() (XidSet, error) {
 	if s.view == nil {
 		return nil, ErrForeign
@@ -130,31 +130,32 @@ func (s Snapshot) Parts() (view View, owner, low, high Xid, at uint64) {
 	return s.view, s.owner, s.low, s.high, s.at
 }
 
-// A Guard is a snapshot that holds the horizon back until it is released:
-// nothing that the snapshot can tell apart is forgotten, and OldestRequired
-// stays at or below every transaction that it hides and that has committed
-// since. Copies of a Guard are the same guard. The zero Guard guards nothing.
+// A Guard is a registered snapshot. Until it is released, the manager keeps the
+// state that the snapshot needs, and OldestRequired stays at or below every
+// transaction that committed after the snapshot. Copies of a Guard are the same
+// guard. The zero Guard protects nothing.
 type Guard struct {
 	Snapshot
 	holder Holder
 	token  uint64
 }
 
-// A Holder is the manager's side of a [Guard]. Implementations should be
-// pointer-shaped.
+// A Holder is the manager's part of a [Guard]. It should be a pointer, to avoid
+// an allocation.
 type Holder interface {
 	// Release ends the guard that token names. It reports false, and does
 	// nothing, if that guard has ended before.
 	Release(token uint64) bool
 }
 
-// NewGuard returns a guard of s that holder ends, for use by managers. A token
-// names one guard of the holder, for ever: it is not used again.
+// NewGuard builds a guard of s, for use by managers. Releasing it calls holder
+// with token. A holder must never reuse a token.
 func NewGuard(s Snapshot, holder Holder, token uint64) Guard { return Guard{s, holder, token} }
 
-// SetGuard makes g, whose snapshot is set, what NewGuard returns: see [SetSnapshot].
+// SetGuard is [NewGuard] in place, for a g whose snapshot is already set. See
+// [SetSnapshot].
 func SetGuard(g *Guard, holder Holder, token uint64) { g.holder, g.token = holder, token }
 
-// Release ends the guard. A second call, on this or any copy, changes nothing
-// and reports false; of racing ones exactly one reports true.
+// Release ends the guard and reports true. Further calls, on any copy, do
+// nothing and report false. If calls race, exactly one reports true.
 func (g Guard) Release() bool { return g.holder != nil && g.holder.Release(g.token) }

@@ -33,13 +33,12 @@ type Version struct{ Xmin, Xmax Xid }
 type BatchView interface {
 	View
 
-	// VisiblePrefix sets visible[i] to what [Visible] says of rows[i] for all i
-	// below some n, and returns n. The slices have the same length, and s is a
+	// VisiblePrefix sets visible[i] to the result of [Visible] for rows[i], for all
+	// i below some n, and returns n. The slices have the same length, and s is a
 	// snapshot of this view.
 	//
-	// It may stop at any row, such as one that names the snapshot's owner or
-	// whose lookup fails. The caller decides that row and calls again with the
-	// rest.
+	// It may stop at any row, such as one that names the snapshot's owner or whose
+	// lookup fails. The caller decides that row and calls again with the rest.
 	VisiblePrefix(s Snapshot, rows []Version, visible []bool) (n int)
 }
 

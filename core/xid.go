@@ -7,9 +7,8 @@ import (
 
 // An Xid identifies a transaction. A manager hands out each Xid at most once.
 //
-// Xids name transactions; they do not date them. Whether a smaller Xid began
-// earlier depends on the manager (see [Manager.Ordered]); whether it committed
-// earlier is never told by the Xid.
+// A smaller Xid began earlier only if the manager is ordered (see
+// [Manager.Ordered]). Xid order never implies commit order.
 type Xid uint64
 
 const (
@@ -22,15 +21,15 @@ const (
 	MaxXid Xid = 1<<60 - 1
 )
 
-// A Status is what has become of an Xid by now.
+// A Status is the current state of an Xid.
 type Status uint8
 
 const (
 	// Unallocated: at or above the allocator's bound; no transaction yet.
 	Unallocated Status = iota
-	// Reserved: below the allocator's bound, set aside and not handed out. A
-	// manager may give it up: nobody ever gets it then, it counts as
-	// Committed from there on, and holds no horizon back.
+	// Reserved: below the allocator's bound, but not handed out yet. A manager may
+	// discard a reserved Xid. It is then never handed out, counts as Committed, and
+	// does not hold back the horizon.
 	Reserved
 	// Active: begun and not finished.
 	Active
@@ -53,7 +52,7 @@ func (s Status) String() string {
 // An XidSet is a set of Xids: ascending, each once. The zero value is empty.
 type XidSet []Xid
 
-// NewXidSet returns the set of xs, in a slice of its own.
+// NewXidSet returns the set of xs in a newly allocated slice.
 func NewXidSet(xs ...Xid) XidSet {
 	set := slices.Clone(xs)
 	slices.Sort(set)

@@ -76,7 +76,7 @@ func (b *bank) open(rng *rand.Rand) (*deal, error) {
 	d := &deal{b: b, x: b.m.Begin(), reads: map[int]core.Xid{}}
 	var err error
 	if d.snap, err = b.s.BeginSerializable(d.x); err != nil {
-		return nil, fmt.Errorf("BeginSerializable(%s) answers %q, want nil", name(d.x), err)
+		return nil, fmt.Errorf("BeginSerializable(%s) returned %q, want nil", name(d.x), err)
 	}
 	for range 1 + rng.IntN(4) {
 		d.plan = append(d.plan, rng.IntN(bankKeys))
@@ -207,16 +207,16 @@ func (d *deal) end(rng *rand.Rand) error {
 	switch {
 	case errors.As(err, &e):
 		if e.Xid != d.x || e.In != d.x && e.Pivot != d.x || e.In == e.Pivot || e.Pivot == e.Out {
-			return fmt.Errorf("CommitSerializable(%s) names no dangerous structure: %v", name(d.x), err)
+			return fmt.Errorf("CommitSerializable(%s) failed without reporting a dangerous structure: %v", name(d.x), err)
 		}
 		for _, s := range d.subs {
 			if err := d.b.m.Rollback(s); err != nil {
-				return fmt.Errorf("after a refused commit, Rollback(%s) of a savepoint answers %q, want nil", name(s), err)
+				return fmt.Errorf("after a failed commit, Rollback(%s) of a savepoint returned %q, want nil", name(s), err)
 			}
 		}
 		return d.giveUp()
 	case err != nil:
-		return fmt.Errorf("CommitSerializable(%s) answers %q, want nil or %q", name(d.x), err, core.ErrSerialization)
+		return fmt.Errorf("CommitSerializable(%s) returned %q, want nil or %q", name(d.x), err, core.ErrSerialization)
 	}
 	d.b.mu.Lock()
 	d.b.committed = append(d.b.committed, d)
@@ -228,7 +228,7 @@ func (d *deal) end(rng *rand.Rand) error {
 func (d *deal) giveUp() error {
 	d.leave(true)
 	if err := d.b.m.Rollback(d.x); err != nil {
-		return fmt.Errorf("Rollback(%s) of a serializable transaction answers %q, want nil", name(d.x), err)
+		return fmt.Errorf("Rollback(%s) of a serializable transaction returned %q, want nil", name(d.x), err)
 	}
 	return nil
 }
@@ -274,15 +274,15 @@ func (b *bank) acyclic() string {
 	for i, a := range b.keys {
 		for j, v := range a.versions {
 			if j > 0 {
-				add(a.versions[j-1], v, "wrote before it key", i)
+				add(a.versions[j-1], v, "wrote the previous version of key", i)
 			}
 		}
 	}
 	for _, d := range b.committed {
 		for i, v := range d.reads {
-			add(v, d.x, "wrote what it read of key", i)
+			add(v, d.x, "wrote the version that the next one read of key", i)
 			if n := next(i, v); n != d.x {
-				add(d.x, n, "did not see what it wrote of key", i)
+				add(d.x, n, "missed the next one's write of key", i)
 			}
 		}
 	}
@@ -350,7 +350,7 @@ func (t *trial) dealsInTurns(seed uint64, deals int) {
 		}
 	}
 	if cycle := b.acyclic(); cycle != "" {
-		t.Fatalf("seed %d: what committed has no serial order: %s%s", seed, cycle, b.tell())
+		t.Fatalf("seed %d: the committed transactions are not serializable: %s%s", seed, cycle, b.tell())
 	}
 }
 
@@ -377,6 +377,6 @@ func (t *trial) dealsAtOnce(seed uint64, threads, deals int) {
 		t.Fatalf("seed %d: %v", seed, err)
 	}
 	if cycle := b.acyclic(); cycle != "" {
-		t.Fatalf("seed %d, %d threads: what committed has no serial order: %s", seed, threads, cycle)
+		t.Fatalf("seed %d, %d threads: the committed transactions are not serializable: %s", seed, threads, cycle)
 	}
 }

@@ -22,7 +22,7 @@ var cases = []check{
 		t.commit(w)
 		t.hides(s, w)
 	}},
-	{"case 2: old and new (PostgreSQL procarray)", 0, func(t *trial) {
+	{"case 2: an older and a newer xid commit in either order (PostgreSQL procarray)", 0, func(t *trial) {
 		for _, newFirst := range []bool{true, false} {
 			o, r, n := t.begin(), t.begin(), t.begin()
 			first, second := o, n
@@ -41,7 +41,7 @@ var cases = []check{
 			t.commit(r)
 		}
 	}},
-	{"case 2: a snapshot that includes x includes what x saw", 0, func(t *trial) {
+	{"case 2: a snapshot that includes x includes every commit that x saw", 0, func(t *trial) {
 		r := t.begin()
 		y := t.begin()
 		t.commit(y)
@@ -79,7 +79,7 @@ var cases = []check{
 		t.hides(s, a)
 		t.includes(t.snapshot(core.None), a)
 	}},
-	{"case 11: a cached snapshot reused after what must invalidate it (PostgreSQL)", 0, func(t *trial) {
+	{"case 11: a cached snapshot is reused after it became stale (PostgreSQL)", 0, func(t *trial) {
 		// Each makes an xid, and says whether a snapshot taken then includes it.
 		events := []func() (core.Xid, bool){
 			func() (core.Xid, bool) { x := t.begin(); t.snapshot(core.None); t.commit(x); return x, true },
@@ -125,7 +125,7 @@ var cases = []check{
 			}
 		}
 	}},
-	{"case 13: a pool below a reader (TiKV)", allocates, func(t *trial) {
+	{"case 13: a preallocated xid becomes visible to an older reader (TiKV)", allocates, func(t *trial) {
 		for range 150 {
 			x := t.allocate()
 			r := t.begin()
@@ -192,11 +192,11 @@ var cases = []check{
 			}
 			x := t.allocate()
 			if h, _ := r.OldestRequired(); h > d || h > x {
-				t.fail("%s hides %s and %s, which have committed, but OldestRequired() = %s", class.name, name(d), name(x), name(h))
+				t.fail("%s must not see %s and %s, which committed after it, but OldestRequired() = %s", class.name, name(d), name(x), name(h))
 			}
 			if t.have.all(checkpoints) {
 				if _, _, cutoff := t.m.(core.Checkpointer).CheckpointProjection(); cutoff > d {
-					t.fail("%s hides %s, which has committed, but the checkpoint's cutoff is %s", class.name, name(d), name(cutoff))
+					t.fail("%s must not see %s, which committed after it, but the checkpoint's cutoff is %s", class.name, name(d), name(cutoff))
 				}
 			}
 			t.hides(g.snap(), d)
@@ -246,12 +246,12 @@ var cases = []check{
 			h, ok := r.OldestRequired()
 			t.say("OldestRequired() = %s, %v", name(h), ok)
 			if h < last {
-				t.fail("before it was %s, and nothing is pinned", name(last))
+				t.fail("it was %s before, and no xid is pinned", name(last))
 			}
 			last = h
 		}
 	}},
-	{"case 20: two snapshots with equal numbers, one released (RocksDB)", retains, func(t *trial) {
+	{"case 20: two snapshots with equal CSNs, one released (RocksDB)", retains, func(t *trial) {
 		d := t.begin()
 		g, h, i := t.retain(core.None), t.retain(core.None), t.retain(core.None)
 		t.commit(d)
@@ -332,7 +332,7 @@ var cases = []check{
 				finish = t.m.Rollback
 			}
 			if err := finish(x); err != nil {
-				t.fail("finishing %s answers %q", name(x), err)
+				t.fail("finishing %s returned %q", name(x), err)
 			}
 			if i%1000 == 0 {
 				t.ops += 1000
@@ -351,7 +351,7 @@ var cases = []check{
 		t.release(g, true)
 		t.required(core.None)
 	}},
-	{"case 25: collecting by the oldest active transaction", retains, func(t *trial) {
+	{"case 25: vacuum uses the oldest active transaction as its horizon", retains, func(t *trial) {
 		d, r := t.begin(), t.begin()
 		g := t.retain(r)
 		t.commit(d)
@@ -396,7 +396,7 @@ var cases = []check{
 			t.required(core.None)
 		}
 	}},
-	{"case 28: in progress taken for aborted and forgotten (PostgreSQL)", prunes | retains, func(t *trial) {
+	{"case 28: an active transaction is treated as aborted and pruned (PostgreSQL)", prunes | retains, func(t *trial) {
 		x, y := t.begin(), t.begin()
 		g := t.retain(core.None)
 		t.prune(t.m.PeekNext(), 0)
@@ -413,7 +413,7 @@ var cases = []check{
 	}},
 
 	// Xids
-	{"case 32: the end of the xids (OrioleDB)", recovers, func(t *trial) {
+	{"case 32: xid exhaustion (OrioleDB)", recovers, func(t *trial) {
 		r := t.m.(core.Recoverer)
 		t.refused("ObserveCommitted(2^64-1)", r.ObserveCommitted(^core.Xid(0)), ^core.Xid(0), core.Unallocated, core.ErrXidRange)
 		const left = 300
@@ -437,11 +437,11 @@ var cases = []check{
 			}
 			t.say("xid %s", name(x))
 			if x == core.None || x > core.MaxXid || seen[x] || x < core.MaxXid && x > early && x <= core.MaxXid-left && t.m.Ordered() {
-				t.fail("it was handed out or observed before, or is none")
+				t.fail("the xid is None, or was already handed out or replayed")
 			}
 			seen[x] = true
 			if len(seen) > 1<<20 {
-				t.fail("the xids do not end")
+				t.fail("xids are still handed out after MaxXid")
 			}
 		}
 		if n := t.m.PeekNext(); n != core.MaxXid+1 {
@@ -454,7 +454,7 @@ var cases = []check{
 		t.hides(s, ^core.Xid(0))
 		t.is(core.MaxXid+1, core.Unallocated)
 	}},
-	{"case 32: the largest xid can be observed", recovers, func(t *trial) {
+	{"case 32: the largest xid can be replayed", recovers, func(t *trial) {
 		before := t.snapshot(core.None)
 		t.observe(core.MaxXid)
 		t.observe(core.MaxXid)
@@ -471,7 +471,7 @@ var cases = []check{
 			}
 		}
 	}},
-	{"case 33: an observed xid and older snapshots", recovers, func(t *trial) {
+	{"case 33: a replayed xid is invisible to older snapshots", recovers, func(t *trial) {
 		s := t.snapshot(core.None)
 		t.observe(100)
 		t.hides(s, 100)

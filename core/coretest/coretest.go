@@ -1,21 +1,19 @@
-// Package coretest checks implementations of [core.Manager], and of the
-// capabilities beside it, against the contract in package core.
+// Package coretest is the conformance suite: it checks an implementation of [core.Manager], and
+// its optional capabilities, against the contract in package core.
 //
 // A test of a manager is one line, and a fuzz target another:
 //
 //	func TestManager(t *testing.T) { coretest.TestManager(t, func() core.Manager { return New() }) }
 //	func FuzzManager(f *testing.F) { coretest.FuzzManager(f, func() core.Manager { return New() }) }
 //
-// The kit has five layers. Promises are sentences of the contract, each with a
-// few operations that would break it. Cases are faults that other systems had.
-// Misuse is answered with the documented error and changes nothing. Matching
-// runs seeded random programs in lockstep with the sequential specification
-// and shrinks one that differs. Stress runs real threads, records when each
-// operation was called and returned, and judges the history (see history).
+// The suite has five layers. "Promises" tests each guarantee of the contract with a few
+// operations. "Cases" reproduces bugs of other systems. "Misuse" checks that invalid calls return
+// the documented error and change nothing. "Matching" runs seeded random programs in lockstep with
+// the sequential specification, and shrinks a program whose results differ. "Stress" runs real
+// threads, records when each operation was called and returned, and checks that history.
 //
-// What the kit cannot show: that no interleaving is wrong. The stress sees the
-// interleavings that the machine happens to produce; under the sim build tag
-// it perturbs the scheduler, to see more of them.
+// The suite cannot prove that every interleaving is correct. The stress layer sees only those that
+// the machine happens to produce; with the sim build tag it perturbs the scheduler to see more.
 package coretest
 
 import (
@@ -31,8 +29,8 @@ import (
 	"xidlab/internal/sched"
 )
 
-// TestManager checks that the managers that newManager returns keep the
-// promises of [core.Manager] and of every capability they implement; it logs
+// TestManager checks that the managers that newManager returns satisfy the
+// contract of [core.Manager] and of every capability they implement; it logs
 // which those are. Each call of newManager returns a new manager, unrelated to
 // the others. With -short, and under -race, it does a tenth of the random work.
 func TestManager(t *testing.T, newManager func() core.Manager) {
@@ -62,13 +60,13 @@ func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 	}
 }
 
-// Check does what TestManager does with -short, and yields what it finds
-// instead of failing a test: for testing the kit itself, on managers that are
-// known to be wrong. It goes no further than the caller asks.
+// Check runs the checks of TestManager with -short, and yields the failures instead of
+// failing a test. It stops when the caller stops iterating. Use it to test the suite
+// itself on managers with known bugs.
 //
-// Meanwhile the process has one processor: whoever gives way in the middle of an
-// operation then lets another thread in. With two, of which a busy machine runs one at a
-// time, he would go on at once, and hardly anything would overlap.
+// It sets GOMAXPROCS to 1 while it runs, so that a goroutine that yields inside an
+// operation lets another one run. With two processors on a busy machine, the goroutine
+// would resume at once and few operations would overlap.
 func Check(newManager func() core.Manager) iter.Seq[Failure] {
 	return func(yield func(Failure) bool) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -88,11 +86,11 @@ func Check(newManager func() core.Manager) iter.Seq[Failure] {
 	}
 }
 
-// A Failure is a broken promise.
+// A Failure is a violation of the contract.
 type Failure struct {
 	Check string // the layer and the name of the check that failed
-	Ops   int    // operations of the manager that the check had made by then
-	Text  string // the operations, and the sentence that they contradict
+	Ops   int    // the number of manager calls that the check made before it failed
+	Text  string // the operations, and the rule that they violate
 }
 
 func (f Failure) Error() string {

@@ -89,7 +89,7 @@ func (j *judge) each(kinds ...kind) func(func(*event) bool) {
 func (j *judge) begins() string {
 	for e := range j.each(beginning, allocated) {
 		if t := j.txs[e.x]; t != nil || e.x == core.None || e.x > core.MaxXid {
-			return fmt.Sprintf("%s: the xid was handed out before, or is none", e.at())
+			return fmt.Sprintf("%s: the xid is None or was already handed out", e.at())
 		}
 		t := &tx{x: e.x, began: e}
 		if e.kind == allocated {
@@ -118,7 +118,7 @@ func (j *judge) begins() string {
 			returned = returned[1:]
 		}
 		if top != nil && e.x < top.x {
-			return fmt.Sprintf("%s, after %s had returned; want increasing xids of an ordered manager", e.at(), top.at())
+			return fmt.Sprintf("%s, after %s had returned; an ordered manager must return increasing xids", e.at(), top.at())
 		}
 	}
 	return ""
@@ -143,12 +143,12 @@ func (j *judge) finishes() string {
 	for e := range j.each(commits, rollbacks, grouped) {
 		xs := append(slices.Clone(e.xs), e.x)
 		if !e.ok && !slices.ContainsFunc(xs, func(x core.Xid) bool { return x != core.None && j.txs[x].endCall() < e.ret }) {
-			return fmt.Sprintf("%s was refused, but nothing had finished it", e.at())
+			return fmt.Sprintf("%s failed, but no other call had committed or aborted the xid", e.at())
 		}
 	}
 	for e := range j.each(retained) {
 		if e.end != nil && !e.end.ok {
-			return fmt.Sprintf("the guard of %s was released once, and it reports false", e.at())
+			return fmt.Sprintf("the first Release of the guard of %s returned false", e.at())
 		}
 	}
 	return ""
@@ -169,23 +169,23 @@ events:
 				continue events
 			}
 			if err != nil {
-				return fmt.Sprintf("%s: its Lookup(%s) answers %q", e.at(), name(x), err)
+				return fmt.Sprintf("%s: its Lookup(%s) returned %q", e.at(), name(x), err)
 			}
 			if x == owner && yes == t.aborted {
-				return fmt.Sprintf("%s: it includes its owner: %v, which rolled back: %v", e.at(), yes, t.aborted)
+				return fmt.Sprintf("%s: owner visible: %v, owner rolled back: %v", e.at(), yes, t.aborted)
 			}
 			c.has[i] = yes && x != owner
 		}
 		for _, p := range e.probes {
 			if t := j.txs[p.x]; t != nil && p.x != owner && p.yes != c.has[t.i] {
-				return fmt.Sprintf("%s: it first included %s: %v, and later: %v", e.at(), name(p.x), p.yes, c.has[t.i])
+				return fmt.Sprintf("%s: the visibility of %s changed from %v to %v", e.at(), name(p.x), p.yes, c.has[t.i])
 			}
 		}
 		j.cuts = append(j.cuts, c)
 	}
 	for e := range j.each(exclusion, projected) {
 		if !slices.Equal(core.NewXidSet(e.set...), e.set) || len(e.set) > 0 && e.set[len(e.set)-1] >= e.next {
-			return fmt.Sprintf("%s: the excluded xids are not ascending, each once, below the bound", e.at())
+			return fmt.Sprintf("%s: the excluded xids must be strictly ascending and below the bound", e.at())
 		}
 		c := &cut{e, make([]bool, len(j.all)), 0, core.None}
 		for i, t := range j.all {
@@ -220,7 +220,7 @@ func (j *judge) cutsAndFinishes() string {
 			}
 			for _, x := range e.xs[1:] {
 				if c.has[j.txs[x].i] != c.has[j.txs[e.xs[0]].i] {
-					return fmt.Sprintf("%s includes one of %s and %s, which committed at one instant: %s",
+					return fmt.Sprintf("%s includes only one of %s and %s, which committed atomically: %s",
 						c.e.at(), name(e.xs[0]), name(x), e.at())
 				}
 			}
@@ -249,13 +249,13 @@ func (j *judge) chain() string {
 			continue
 		}
 		y := slices.IndexFunc(j.all, func(t *tx) bool { return b.has[t.i] && !a.has[t.i] }) // b is as large
-		return fmt.Sprintf("a long fork: %s includes %s and not %s, %s the other way round",
+		return fmt.Sprintf("long fork: %s includes %s but not %s, and %s sees the opposite",
 			a.e.at(), name(j.all[x].x), name(j.all[y].x), b.e.at())
 	}
 	for _, a := range j.cuts {
 		for _, b := range j.cuts {
 			if a.e.ret < b.e.call && a.size > b.size {
-				return fmt.Sprintf("%s is later than %s, and includes less", b.e.at(), a.e.at())
+				return fmt.Sprintf("%s was taken after %s, but includes fewer transactions", b.e.at(), a.e.at())
 			}
 		}
 	}
@@ -273,7 +273,7 @@ func (j *judge) inProgress() string {
 			continue
 		}
 		if err != nil {
-			return fmt.Sprintf("%s: its InProgress answers %q", c.e.at(), err)
+			return fmt.Sprintf("%s: its InProgress returned %q", c.e.at(), err)
 		}
 		bound := c.e.snap.Bound()
 		for i, t := range j.all {
@@ -284,13 +284,13 @@ func (j *judge) inProgress() string {
 			case ordered && t.began.kind == beginning && t.began.call > c.e.ret && x < bound:
 				return fmt.Sprintf("%s has bound %s, but %s was handed out later", c.e.at(), name(bound), name(x))
 			case has && c.has[i]:
-				return fmt.Sprintf("%s includes %s and calls it in progress", c.e.at(), name(x))
+				return fmt.Sprintf("%s includes %s but also lists it as in progress", c.e.at(), name(x))
 			case has && t.endRet() < c.e.call:
-				return fmt.Sprintf("%s calls %s in progress, which had finished before: %s", c.e.at(), name(x), t.ended.at())
+				return fmt.Sprintf("%s lists %s as in progress, but it had already finished: %s", c.e.at(), name(x), t.ended.at())
 			case has && ordered && t.began.call > c.e.ret:
-				return fmt.Sprintf("%s calls %s in progress, which began later: %s", c.e.at(), name(x), t.began.at())
+				return fmt.Sprintf("%s lists %s as in progress, but it began later: %s", c.e.at(), name(x), t.began.at())
 			case !has && !c.has[i] && t.began.ret < c.e.call && t.endCall() > c.e.ret:
-				return fmt.Sprintf("%s does not call %s in progress, which was active all the while", c.e.at(), name(x))
+				return fmt.Sprintf("%s does not list %s as in progress, but it was active throughout the call", c.e.at(), name(x))
 			}
 		}
 	}
@@ -309,14 +309,14 @@ func (j *judge) statuses() string {
 			wrong = t.endRet() < e.call || t.began.call > e.ret
 			for _, c := range j.cuts {
 				if c.has[t.i] && c.e.ret < e.call {
-					return fmt.Sprintf("%s, but before it %s includes it", e.at(), c.e.at())
+					return fmt.Sprintf("%s, but the earlier snapshot %s includes the xid", e.at(), c.e.at())
 				}
 			}
 		case core.Committed:
 			wrong = !t.committed() || t.endCall() > e.ret
 			for _, c := range j.cuts {
 				if !c.has[t.i] && c.self != e.x && c.e.call > e.ret {
-					return fmt.Sprintf("%s, but after it %s does not include it", e.at(), c.e.at())
+					return fmt.Sprintf("%s, but the later snapshot %s does not include the xid", e.at(), c.e.at())
 				}
 			}
 		case core.Aborted:
@@ -325,7 +325,7 @@ func (j *judge) statuses() string {
 			wrong = t.began.ret < e.call
 		}
 		if wrong {
-			return fmt.Sprintf("%s was true at no instant of the call: it began with %s and ended with %v", e.at(), t.began.at(), t.ended)
+			return fmt.Sprintf("%s was not true at any time during the call: the transaction began with %s and ended with %v", e.at(), t.began.at(), t.ended)
 		}
 	}
 	return ""
@@ -336,7 +336,7 @@ func (j *judge) oldestActives() string {
 		for _, t := range j.all {
 			x := t.x
 			if (!e.ok || x < e.x) && t.began.ret < e.call && t.endCall() > e.ret {
-				return fmt.Sprintf("%s, but %s was active all the while", e.at(), name(x))
+				return fmt.Sprintf("%s, but %s was active throughout the call", e.at(), name(x))
 			}
 		}
 		t := j.txs[e.x]
@@ -344,11 +344,11 @@ func (j *judge) oldestActives() string {
 			continue
 		}
 		if t.endRet() < e.call || t.began.call > e.ret {
-			return fmt.Sprintf("%s, which was active at no instant of the call", e.at())
+			return fmt.Sprintf("%s, but that xid was not active at any time during the call", e.at())
 		}
 		for _, c := range j.cuts {
 			if c.has[t.i] && c.e.ret < e.call {
-				return fmt.Sprintf("%s, but before it %s includes it", e.at(), c.e.at())
+				return fmt.Sprintf("%s, but the earlier snapshot %s includes the xid", e.at(), c.e.at())
 			}
 		}
 	}
@@ -375,14 +375,14 @@ func (j *judge) horizons() string {
 			x := t.x
 			switch {
 			case x < h && t.began.ret < e.call && t.endCall() > e.ret:
-				return fmt.Sprintf("%s is above %s, which was active all the while", e.at(), name(x))
+				return fmt.Sprintf("%s is above %s, which was active throughout the call", e.at(), name(x))
 			case x < h && t.began.call > e.ret && t.began.kind == beginning && len(pinned) == 0:
-				return fmt.Sprintf("%s is above %s, which began later: the horizon must move back, and nothing is pinned", e.at(), name(x))
+				return fmt.Sprintf("%s is above %s, which began later: the horizon would have to move backwards, although no xid is pinned", e.at(), name(x))
 			}
 		}
 		for _, p := range pinned {
 			if p.ok && p.x < h && p.ret < e.call && (p.end == nil || p.end.call > e.ret) {
-				return fmt.Sprintf("%s is above %s, which was pinned all the while", e.at(), name(p.x))
+				return fmt.Sprintf("%s is above %s, which was pinned throughout the call", e.at(), name(p.x))
 			}
 		}
 		for _, c := range j.cuts {
@@ -396,7 +396,7 @@ func (j *judge) horizons() string {
 				// The guard hides x, so it was captured before x committed; so it
 				// lived when the horizon was asked for, even if Retain returned later.
 				if x := t.x; x != c.self && !c.has[i] && t.committed() && t.endRet() < e.call {
-					return fmt.Sprintf("%s is above %s, which had committed before (%s) and which a live guard hides: %s",
+					return fmt.Sprintf("%s is above %s, which had already committed (%s) and is invisible to a live guard: %s",
 						e.at(), name(x), t.ended.at(), c.e.at())
 				}
 			}
@@ -408,7 +408,7 @@ func (j *judge) horizons() string {
 	for _, a := range hs {
 		for _, b := range hs {
 			if a.ret < b.call && a.x > b.x {
-				return fmt.Sprintf("the horizon moved back, and nothing is pinned: %s, then %s", a.at(), b.at())
+				return fmt.Sprintf("the horizon moved backwards although no xid is pinned: %s, then %s", a.at(), b.at())
 			}
 		}
 	}

@@ -150,7 +150,7 @@ func (k *machine) sync() {
 	case n < k.want.PeekNext():
 		k.fail("PeekNext() = %s, want at least %s", name(n), name(k.want.PeekNext()))
 	case n > k.want.PeekNext() && k.replayed:
-		k.fail("PeekNext() = %s, want %s, where ObserveCommitted left it", name(n), name(k.want.PeekNext()))
+		k.fail("PeekNext() = %s, want %s, as set by ObserveCommitted", name(n), name(k.want.PeekNext()))
 	}
 	k.next = n
 	k.want.Reserve(n)
@@ -193,11 +193,11 @@ func (k *machine) begin(op) {
 	}
 	k.say("Begin() = %s", name(x))
 	if k.m.Ordered() && x <= k.lastBegin {
-		k.fail("Begin() = %s, after %s; want increasing xids of an ordered manager", name(x), name(k.lastBegin))
+		k.fail("Begin() = %s, after %s; an ordered manager must return increasing xids", name(x), name(k.lastBegin))
 	}
 	k.lastBegin = x
 	if !k.want.BeginAs(x) {
-		k.fail("Begin() = %s, which is no xid or was %v", name(x), k.want.Status(x))
+		k.fail("Begin() = %s, which is not a valid xid or was already %v", name(x), k.want.Status(x))
 	}
 	k.handedOut(x)
 	k.active = append(k.active, x)
@@ -213,7 +213,7 @@ func (k *machine) allocate(op) {
 	}
 	k.say("AllocateCommitted() = %s", name(x))
 	if !k.want.AllocateCommittedAs(x) {
-		k.fail("AllocateCommitted() = %s, which is no xid or was %v", name(x), k.want.Status(x))
+		k.fail("AllocateCommitted() = %s, which is not a valid xid or was already %v", name(x), k.want.Status(x))
 	}
 	k.handedOut(x)
 }
@@ -247,7 +247,7 @@ func (k *machine) sameError(got, want error) {
 			k.fail("%s", complaint)
 		}
 	} else if got != nil {
-		k.fail("it answers %q, want nil", got)
+		k.fail("the call returned %q, want nil", got)
 	}
 }
 
@@ -315,7 +315,7 @@ func (k *machine) lookup(s *kept, x core.Xid) {
 		k.fail("%s includes %s: %v, want %v", s.name, name(x), got, want)
 	case errors.Is(err, core.ErrTooOld) && k.mayBeTooOld(s):
 	case err != nil:
-		k.fail("%s.Lookup(%s) answers %q, want %v", s.name, name(x), err, want)
+		k.fail("%s.Lookup(%s) returned %q, want %v", s.name, name(x), err, want)
 	}
 	if includes, p := s.includes(x); includes != got || (p == nil) != (err == nil) {
 		k.fail("%s.Lookup(%s) = %v, %v, but Includes is %v, or panics with %v", s.name, name(x), got, err, includes, p)
@@ -360,12 +360,12 @@ func (k *machine) inProgress(o op) {
 		return
 	}
 	if err != nil {
-		k.fail("%s.InProgress() answers %q", s.name, err)
+		k.fail("%s.InProgress() returned %q", s.name, err)
 	}
 	want, _ := s.want.InProgress()
 	ordered := core.NewXidSet(got...)
 	if !slices.Equal(ordered, got) {
-		k.fail("%s.InProgress() = %s, which is not ascending, each once", s.name, nameAll(got))
+		k.fail("%s.InProgress() = %s, which is not strictly ascending", s.name, nameAll(got))
 	}
 	if !k.m.Ordered() {
 		// It may also name xids that were handed out later, or not yet.
@@ -414,12 +414,12 @@ func (k *machine) retainSnapshot(o op) {
 	switch {
 	case err == nil && refused != nil:
 		k.say("RetainSnapshot(%s)", s.name)
-		k.fail("it is granted, want %q", refused)
+		k.fail("the call succeeded, want %q", refused)
 	case err == nil:
 		k.hold(got, want, fmt.Sprintf("RetainSnapshot(%s)", s.name)).step = s.step
 	case !errors.Is(err, core.ErrTooOld) || !may:
 		k.say("RetainSnapshot(%s)", s.name)
-		k.fail("it answers %q, want %v", err, refused)
+		k.fail("the call returned %q, want %v", err, refused)
 	default:
 		k.say("RetainSnapshot(%s) = %v", s.name, err)
 		want.Release()
@@ -453,7 +453,7 @@ func (k *machine) required(op) {
 // horizon checks that h has not moved backwards.
 func (k *machine) horizon(h core.Xid) {
 	if h < k.floor {
-		k.fail("the horizon moved back from %s, and nothing older was pinned anew", name(k.floor))
+		k.fail("the horizon moved backwards from %s, although no older xid was newly pinned", name(k.floor))
 	}
 	k.floor = h
 }
@@ -581,15 +581,15 @@ func (k *machine) group(o op) {
 	err := k.m.(core.GroupCommitter).CommitGroup(xs...)
 	k.say("CommitGroup%s = %v", nameAll(xs), err)
 	if len(wrong) == 0 && err != nil {
-		k.fail("it answers %q, want nil", err)
+		k.fail("the call returned %q, want nil", err)
 	}
 	if len(wrong) > 0 && !slices.ContainsFunc(wrong, func(w *core.XidError) bool {
 		return notXidError(err, w.Xid, w.Status, w.Err) == ""
 	}) {
-		k.fail("it answers %v, want a refusal as %v", err, wrong[0])
+		k.fail("the call returned %v, want an error like %v", err, wrong[0])
 	}
 	if (k.want.CommitGroup(xs...) == nil) != (len(wrong) == 0) {
-		k.fail("the specification disagrees with the kit about the refusal of a group: a mistake of the kit")
+		k.fail("the specification and the conformance suite disagree on whether a group commit fails: this is a bug in the suite")
 	}
 	k.settle()
 }
@@ -623,12 +623,12 @@ func (k *machine) strangers(o op) {
 		s = core.Snapshot{}
 	}
 	g, err := k.m.(core.Retainer).RetainSnapshot(s)
-	k.say("RetainSnapshot of another manager's snapshot, or none's = %v", err)
+	k.say("RetainSnapshot of a zero or foreign snapshot = %v", err)
 	if !errors.Is(err, core.ErrForeign) {
 		k.fail("want %q", core.ErrForeign)
 	}
 	if g.Release() {
-		k.fail("it refuses, but its guard is released with true")
+		k.fail("the call failed, but Release of the returned guard reports true")
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 // matching is the layer of random programs.
-var matching = []check{{"every answer of a random program is the specification's", 0, func(t *trial) {
+var matching = []check{{"random programs return the same results as the specification", 0, func(t *trial) {
 	for seed := range uint64(t.times(1500)) {
 		prog := generate(seed)
 		found := runProgram(t.open, prog)
@@ -27,7 +27,7 @@ func explain(open func() core.Manager, prog []op) string {
 	short := shrink(prog, func(p []op) bool { return runProgram(open, p) != nil })
 	found := runProgram(open, short)
 	if found == nil {
-		return "a failure that comes and goes, though one thread runs: " + fmt.Sprint(runProgram(open, prog))
+		return "the failure is not reproducible, although only one thread runs: " + fmt.Sprint(runProgram(open, prog))
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "%v\n", found)

@@ -10,7 +10,7 @@ import (
 
 // misuses: each is answered with the documented error, and changes nothing.
 var misuses = []check{
-	{"finishing what is not active is refused", 0, func(t *trial) {
+	{"committing or aborting an inactive xid fails", 0, func(t *trial) {
 		w := newWorld(t)
 		next := t.m.PeekNext()
 		for _, c := range []struct {
@@ -39,7 +39,7 @@ var misuses = []check{
 			})
 		}
 	}},
-	{"finishing what is reserved is refused", 0, func(t *trial) {
+	{"committing or aborting a reserved xid fails", 0, func(t *trial) {
 		w := newWorld(t)
 		for x := t.m.PeekNext() - 1; x > 0 && t.m.Status(x) == core.Reserved; x-- {
 			w.unchanged(func() {
@@ -49,7 +49,7 @@ var misuses = []check{
 			t.hides(t.snapshot(x), x)
 		}
 	}},
-	{"a snapshot of nobody in particular is a pure reader's", 0, func(t *trial) {
+	{"a snapshot taken for an inactive xid has no owner", 0, func(t *trial) {
 		w := newWorld(t)
 		for _, self := range []core.Xid{w.committed, w.aborted, t.m.PeekNext(), core.MaxXid, core.MaxXid + 1, ^core.Xid(0)} {
 			w.unchanged(func() {
@@ -62,7 +62,7 @@ var misuses = []check{
 			})
 		}
 	}},
-	{"the zero Snapshot includes None and answers nothing else", 0, func(t *trial) {
+	{"the zero Snapshot includes None and rejects other lookups", 0, func(t *trial) {
 		var s core.Snapshot
 		x := t.begin()
 		for _, owner := range []core.Snapshot{s, s.WithOwner(x)} {
@@ -74,10 +74,10 @@ var misuses = []check{
 			}
 		}
 		if _, err := s.InProgress(); !errors.Is(err, core.ErrForeign) {
-			t.fail("the zero Snapshot's InProgress() answers %v, want %q", err, core.ErrForeign)
+			t.fail("the zero Snapshot's InProgress() returned %v, want %q", err, core.ErrForeign)
 		}
 	}},
-	{"the zero Guard guards nothing", 0, func(t *trial) {
+	{"the zero Guard protects nothing", 0, func(t *trial) {
 		w := newWorld(t)
 		w.unchanged(func() {
 			if (core.Guard{}).Release() {
@@ -85,7 +85,7 @@ var misuses = []check{
 			}
 		})
 	}},
-	{"another manager's snapshot, or none's, is not retained", retains, func(t *trial) {
+	{"RetainSnapshot rejects a zero or foreign snapshot", retains, func(t *trial) {
 		w := newWorld(t)
 		other := t.open()
 		other.Begin()
@@ -104,21 +104,21 @@ var misuses = []check{
 				g, err := r.RetainSnapshot(c.s)
 				t.say("RetainSnapshot(%s)", c.what)
 				if !errors.Is(err, core.ErrForeign) {
-					t.fail("it answers %v, want %q", err, core.ErrForeign)
+					t.fail("the call returned %v, want %q", err, core.ErrForeign)
 				}
 				if g.Release() {
-					t.fail("the guard that it refused is released with true")
+					t.fail("the call failed, but Release of the returned guard reports true")
 				}
 			})
 		}
 	}},
-	{"another manager's guard is the other manager's", retains, func(t *trial) {
+	{"releasing another manager's guard affects only that manager", retains, func(t *trial) {
 		w := newWorld(t)
 		other := t.open()
 		x := other.Begin()
 		theirs := other.(core.Retainer).Retain(core.None)
 		if err := other.Commit(x); err != nil {
-			t.fail("Commit(%s) of the other manager answers %q", name(x), err)
+			t.fail("Commit(%s) of the other manager returned %q", name(x), err)
 		}
 		ours := t.retain(core.None)
 		w.unchanged(func() {
@@ -134,7 +134,7 @@ var misuses = []check{
 		t.release(g, true)
 		w.unchanged(func() { t.release(g, false) })
 	}},
-	{"pins of nothing and of too much do nothing", pins, func(t *trial) {
+	{"pinning None or an xid above MaxXid has no effect", pins, func(t *trial) {
 		w := newWorld(t)
 		p := t.m.(core.Pinner)
 		w.unchanged(func() {
@@ -157,7 +157,7 @@ var misuses = []check{
 		t.pinned(core.MaxXid, 1)
 		t.unpin(core.MaxXid)
 	}},
-	{"what cannot be observed is refused", recovers, func(t *trial) {
+	{"ObserveCommitted rejects invalid xids", recovers, func(t *trial) {
 		w := newWorld(t)
 		r := t.m.(core.Recoverer)
 		w.unchanged(func() {
@@ -171,7 +171,7 @@ var misuses = []check{
 			t.refused("ObserveCommitted(aborted)", r.ObserveCommitted(w.aborted), w.aborted, core.Aborted, core.ErrNotCommitted)
 		})
 	}},
-	{"a prune of nothing and of everything spares what is unfinished", prunes, func(t *trial) {
+	{"a prune with the lowest or highest bound leaves active transactions alone", prunes, func(t *trial) {
 		w := newWorld(t)
 		w.unchanged(func() {
 			t.prune(core.None, 0)

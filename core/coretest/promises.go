@@ -19,7 +19,7 @@ var promises = []check{
 				x = t.allocate()
 			}
 			if seen[x] || x > core.MaxXid {
-				t.fail("xid %s was handed out before, or is none", name(x))
+				t.fail("xid %s is None or was already handed out", name(x))
 			}
 			seen[x] = true
 		}
@@ -47,7 +47,7 @@ var promises = []check{
 		t.is(a, core.Committed)
 		t.is(b, core.Aborted)
 	}},
-	{"every xid handed out is below PeekNext, and what is above is not allocated", 0, func(t *trial) {
+	{"every xid handed out is below PeekNext, and higher xids are unallocated", 0, func(t *trial) {
 		for range 200 {
 			x, y := t.begin(), t.allocate()
 			next := t.m.PeekNext()
@@ -70,7 +70,7 @@ var promises = []check{
 			t.hides(s, later)
 		}
 	}},
-	{"a snapshot never includes a transaction that was active at its instant", 0, func(t *trial) {
+	{"a snapshot never includes a transaction that was active when it was taken", 0, func(t *trial) {
 		a, b := t.begin(), t.begin()
 		s := t.snapshot(core.None)
 		t.hides(s, a)
@@ -79,7 +79,7 @@ var promises = []check{
 		t.hides(s, a)
 		t.hides(s, b)
 	}},
-	{"a snapshot includes what committed before it, in whatever order", 0, func(t *trial) {
+	{"a snapshot includes all earlier commits, whatever their xid order", 0, func(t *trial) {
 		var xs []core.Xid
 		for range 8 {
 			xs = append(xs, t.begin())
@@ -94,7 +94,7 @@ var promises = []check{
 			}
 		}
 	}},
-	{"no snapshot includes what rolled back", 0, func(t *trial) {
+	{"no snapshot includes an aborted transaction", 0, func(t *trial) {
 		x := t.begin()
 		before := t.snapshot(core.None)
 		t.rollback(x)
@@ -114,7 +114,7 @@ var promises = []check{
 		t.rollback(y)
 		t.hides(sy, y)
 	}},
-	{"taking a snapshot again sees what committed in between, larger xids too", 0, func(t *trial) {
+	{"a new snapshot sees the commits since the previous one, including larger xids", 0, func(t *trial) {
 		r := t.begin()
 		first := t.snapshot(r)
 		w := t.begin()
@@ -124,7 +124,7 @@ var promises = []check{
 		t.includes(second, w)
 		t.includes(second, r)
 	}},
-	{"only an active owner counts", 0, func(t *trial) {
+	{"only an active transaction can own a snapshot", 0, func(t *trial) {
 		c, a := t.begin(), t.begin()
 		t.commit(c)
 		t.rollback(a)
@@ -168,7 +168,7 @@ var promises = []check{
 			t.commit(x)
 		}
 	}},
-	{"Snapshot.InProgress is what had begun and not finished", 0, func(t *trial) {
+	{"Snapshot.InProgress lists the transactions that were active", 0, func(t *trial) {
 		a, b, c, d := t.begin(), t.begin(), t.begin(), t.begin()
 		t.commit(b)
 		t.rollback(c)
@@ -180,7 +180,7 @@ var promises = []check{
 		t.inProgress(s, a, d)
 		t.inProgress(t.snapshot(core.None))
 	}},
-	{"WithOwner adds an xid drawn after the snapshot", 0, func(t *trial) {
+	{"WithOwner adds an xid allocated after the snapshot", 0, func(t *trial) {
 		old := t.begin()
 		s := t.snapshot(old)
 		x := t.begin()
@@ -206,14 +206,14 @@ var promises = []check{
 			want       bool
 		}{
 			{"a row older than MVCC is visible", core.None, core.None, true},
-			{"a committed creator shows a row", committed, core.None, true},
+			{"a row with a committed creator is visible", committed, core.None, true},
 			{"a future creator hides a row", future, core.None, false},
 			{"a creator in progress hides a row", active, core.None, false},
 			{"an aborted creator hides a row", aborted, core.None, false},
 			{"a committed deleter hides a row", core.None, committed, false},
-			{"a future deleter does not", committed, future, true},
-			{"a deleter in progress does not", committed, active, true},
-			{"an aborted deleter does not", committed, aborted, true},
+			{"a future deleter does not hide a row", committed, future, true},
+			{"a deleter in progress does not hide a row", committed, active, true},
+			{"an aborted deleter does not hide a row", committed, aborted, true},
 		} {
 			if got := core.Visible(s.Snapshot, rule.xmin, rule.xmax); got != rule.want {
 				t.fail("%s: Visible(%s, %s, %s) = %v", rule.why, s.name, name(rule.xmin), name(rule.xmax), got)
@@ -221,7 +221,7 @@ var promises = []check{
 		}
 	}},
 	{"Visible and VisibleBatch agree with Lookup on every kind of row", 0, everyKindOfRow},
-	{"a snapshot never changes its mind", 0, func(t *trial) {
+	{"a snapshot's answers never change", 0, func(t *trial) {
 		var xs []core.Xid
 		for range 12 {
 			xs = append(xs, t.begin())
@@ -253,7 +253,7 @@ var promises = []check{
 	}},
 
 	// CommittedAllocator
-	{"a born-committed xid is in later snapshots and in no earlier one", allocates, func(t *trial) {
+	{"an xid from AllocateCommitted is visible to later snapshots only", allocates, func(t *trial) {
 		for range 150 {
 			before := t.snapshot(core.None)
 			guarded := before
@@ -269,7 +269,7 @@ var promises = []check{
 			t.forget()
 		}
 	}},
-	{"a born-committed xid is finished", allocates, func(t *trial) {
+	{"an xid from AllocateCommitted is already committed", allocates, func(t *trial) {
 		x := t.allocate()
 		t.refused(fmt.Sprintf("Commit(%s)", name(x)), t.m.Commit(x), x, core.Committed, core.ErrNotActive)
 		t.refused(fmt.Sprintf("Rollback(%s)", name(x)), t.m.Rollback(x), x, core.Committed, core.ErrNotActive)
@@ -277,7 +277,7 @@ var promises = []check{
 	}},
 
 	// Retainer
-	{"nothing is required when nothing is active, pinned or guarded", retains, func(t *trial) {
+	{"OldestRequired reports false without active transactions, pins or guards", retains, func(t *trial) {
 		t.required(core.None)
 		x := t.begin()
 		t.required(x)
@@ -286,7 +286,7 @@ var promises = []check{
 		t.allocate()
 		t.required(core.None)
 	}},
-	{"a guard holds back what it hides and what has committed since", retains, func(t *trial) {
+	{"a guard holds the horizon at transactions that committed after its snapshot", retains, func(t *trial) {
 		d := t.begin()
 		g := t.retain(core.None)
 		t.commit(d)
@@ -298,7 +298,7 @@ var promises = []check{
 		t.release(g, true)
 		t.required(core.None)
 	}},
-	{"a guard does not hold back what it includes, nor what rolled back", retains, func(t *trial) {
+	{"a guard does not hold the horizon at visible or aborted transactions", retains, func(t *trial) {
 		c, r := t.begin(), t.begin()
 		t.commit(c)
 		g := t.retain(core.None)
@@ -326,7 +326,7 @@ var promises = []check{
 		t.release(g, false)
 		t.required(core.None)
 	}},
-	{"a guard's end is not undone by the next guard", retains, func(t *trial) {
+	{"a released guard stays released when a new guard is taken", retains, func(t *trial) {
 		for range 200 {
 			g := t.retain(core.None)
 			t.release(g, true)
@@ -339,7 +339,7 @@ var promises = []check{
 			t.forget()
 		}
 	}},
-	{"RetainSnapshot prolongs what another guard protected", retains, func(t *trial) {
+	{"RetainSnapshot extends the protection that another guard gave a snapshot", retains, func(t *trial) {
 		d := t.begin()
 		g := t.retain(core.None)
 		t.commit(d)
@@ -351,7 +351,7 @@ var promises = []check{
 		t.release(again, true)
 		t.required(core.None)
 	}},
-	{"RetainSnapshot is granted while no horizon has passed the snapshot", retains, func(t *trial) {
+	{"RetainSnapshot succeeds while no horizon has passed the snapshot", retains, func(t *trial) {
 		d := t.begin()
 		s := t.snapshot(core.None)
 		g := t.retainSnapshot(s)
@@ -363,7 +363,7 @@ var promises = []check{
 		t.release(h, true)
 		t.required(core.None)
 	}},
-	{"many guards may live, and each holds for itself", retains, func(t *trial) {
+	{"each of many live guards holds the horizon independently", retains, func(t *trial) {
 		var ds []core.Xid
 		var gs []guard
 		for range 100 {
@@ -395,7 +395,7 @@ var promises = []check{
 	}},
 
 	// Pinner
-	{"a pin is counted, and the smallest is the oldest", pins, func(t *trial) {
+	{"pins are reference-counted, and OldestPinned is the smallest pinned xid", pins, func(t *trial) {
 		x, y := t.begin(), t.begin()
 		x, y = min(x, y), max(x, y)
 		t.pinned(x, 0)
@@ -430,7 +430,7 @@ var promises = []check{
 		t.unpin(b)
 		t.required(core.None)
 	}},
-	{"a pin above the allocator's bound counts once it is passed", pins | retains, func(t *trial) {
+	{"a pin above the allocator's bound takes effect once the allocator passes it", pins | retains, func(t *trial) {
 		h := t.m.PeekNext()
 		t.pin(h)
 		t.required(core.None)
@@ -443,7 +443,7 @@ var promises = []check{
 	}},
 
 	// Pruner
-	{"a forgotten xid counts as committed to later snapshots only", prunes, func(t *trial) {
+	{"a pruned xid counts as committed to later snapshots only", prunes, func(t *trial) {
 		x, y := t.begin(), t.begin()
 		t.rollback(x)
 		before := t.snapshot(core.None)
@@ -457,7 +457,7 @@ var promises = []check{
 			t.fail("%s includes %s, which had rolled back before it", before.name, name(x))
 		}
 	}},
-	{"PruneAborted forgets what is below the bound", prunes, func(t *trial) {
+	{"PruneAborted forgets the aborted xids below its argument", prunes, func(t *trial) {
 		a, b, c := t.begin(), t.begin(), t.begin()
 		xs := core.NewXidSet(a, b, c)
 		for _, x := range xs {
@@ -470,7 +470,7 @@ var promises = []check{
 		t.prune(xs[2]+1, 2)
 		t.is(xs[2], core.Committed)
 	}},
-	{"nothing is forgotten while a guard lives that is older than the prune", prunes | retains, func(t *trial) {
+	{"a prune is deferred while an older guard is live", prunes | retains, func(t *trial) {
 		a, b := t.begin(), t.begin()
 		t.rollback(a)
 		g := t.retain(core.None)
@@ -504,7 +504,7 @@ var promises = []check{
 		t.includes(t.snapshot(core.None), a)
 		t.release(young, true)
 	}},
-	{"a pinned xid is not forgotten, at once or later", prunes | pins | retains, func(t *trial) {
+	{"a pinned xid survives both immediate and deferred prunes", prunes | pins | retains, func(t *trial) {
 		a, b := t.begin(), t.begin()
 		t.rollback(a)
 		t.rollback(b)
@@ -522,7 +522,7 @@ var promises = []check{
 		t.prune(t.m.PeekNext(), 1)
 		t.is(a, core.Committed)
 	}},
-	{"RetainSnapshot refuses what a prune has passed", prunes | retains, func(t *trial) {
+	{"RetainSnapshot rejects a snapshot that a prune has passed", prunes | retains, func(t *trial) {
 		a := t.begin()
 		t.rollback(a)
 		s := t.snapshot(core.None)
@@ -533,7 +533,7 @@ var promises = []check{
 	}},
 
 	// Recoverer
-	{"what is observed is committed to later snapshots, with the gap below it", recovers, func(t *trial) {
+	{"a replayed xid and the gap below it are visible to later snapshots", recovers, func(t *trial) {
 		a := t.begin()
 		before := t.snapshot(a)
 		h := t.m.PeekNext()
@@ -554,8 +554,8 @@ var promises = []check{
 		t.is(x, core.Active)
 		t.oldestActive(min(a, x))
 	}},
-	{"replay shows no commit before it is observed", recovers, replay},
-	{"below the bound only what is committed is observed", recovers, func(t *trial) {
+	{"a commit is invisible until it is replayed", recovers, replay},
+	{"below the bound, ObserveCommitted accepts only committed xids", recovers, func(t *trial) {
 		active, committed, aborted := t.begin(), t.begin(), t.begin()
 		t.commit(committed)
 		t.rollback(aborted)
@@ -566,7 +566,7 @@ var promises = []check{
 		t.is(active, core.Active)
 		t.is(aborted, core.Aborted)
 	}},
-	{"a guard holds back what is observed after it", recovers | retains, func(t *trial) {
+	{"a guard holds the horizon at commits replayed after its snapshot", recovers | retains, func(t *trial) {
 		g := t.retain(core.None)
 		h := t.m.PeekNext()
 		t.observe(h + 1<<40)
@@ -575,7 +575,7 @@ var promises = []check{
 		t.release(g, true)
 		t.required(core.None)
 	}},
-	{"many jumps of any size cost little", recovers, func(t *trial) {
+	{"replaying many large xid gaps is cheap", recovers, func(t *trial) {
 		for i := range 40 {
 			h := t.m.PeekNext()
 			t.observe(h + 1<<(i%50))
@@ -590,7 +590,7 @@ var promises = []check{
 	}},
 
 	// Checkpointer
-	{"a checkpoint leaves out what is active, aborted or reserved, and nothing else", checkpoints, func(t *trial) {
+	{"a checkpoint excludes exactly the active, aborted and reserved xids", checkpoints, func(t *trial) {
 		t.excluded()
 		active, committed, aborted := t.begin(), t.begin(), t.begin()
 		t.commit(committed)
@@ -619,19 +619,19 @@ var promises = []check{
 		t.hides(s, b)
 		t.includes(s, a)
 	}},
-	{"the cutoff of a checkpoint is held back as OldestRequired", checkpoints | retains, func(t *trial) {
+	{"a checkpoint's cutoff is held back like OldestRequired", checkpoints | retains, func(t *trial) {
 		d := t.begin()
 		g := t.retain(core.None)
 		t.commit(d)
 		_, _, cutoff := t.m.(core.Checkpointer).CheckpointProjection()
 		t.say("CheckpointProjection() has cutoff %s", name(cutoff))
 		if cutoff > d {
-			t.fail("a live guard hides %s, which has committed", name(d))
+			t.fail("%s has committed but is invisible to a live guard", name(d))
 		}
 		t.release(g, true)
 		t.excluded()
 	}},
-	{"the cutoff of a checkpoint passes snapshots as OldestRequired does", checkpoints | retains, func(t *trial) {
+	{"a checkpoint's cutoff makes snapshots too old, like OldestRequired", checkpoints | retains, func(t *trial) {
 		d := t.begin()
 		s := t.snapshot(core.None)
 		t.commit(d)
@@ -640,7 +640,7 @@ var promises = []check{
 	}},
 
 	// KeyReserver
-	{"a unique key is held by current outcomes", reserves, func(t *trial) {
+	{"unique-key checks use the current state of transactions", reserves, func(t *trial) {
 		active, committed, aborted, me := t.begin(), t.begin(), t.begin(), t.begin()
 		t.commit(committed)
 		t.rollback(aborted)
@@ -657,7 +657,7 @@ var promises = []check{
 			t.reserves(aborted, xmax, own, false)
 		}
 	}},
-	{"a deleter of one's own that rolled back does not free a key", reserves, func(t *trial) {
+	{"the caller's own aborted delete does not free a unique key", reserves, func(t *trial) {
 		me, savepoint := t.begin(), t.begin()
 		t.reserves(core.None, savepoint, []core.Xid{me, savepoint}, false)
 		t.rollback(savepoint)
@@ -683,7 +683,7 @@ var promises = []check{
 		t.is(b, core.Committed)
 		t.hides(after, b)
 	}},
-	{"a group with a member that is not active commits nobody", groupCommits, func(t *trial) {
+	{"a group with an inactive member commits none of its members", groupCommits, func(t *trial) {
 		g := t.m.(core.GroupCommitter)
 		a, b, done, gone := t.begin(), t.begin(), t.begin(), t.begin()
 		t.commit(done)
@@ -691,7 +691,7 @@ var promises = []check{
 		unborn := t.m.PeekNext() + 3
 		t.refused("CommitGroup(a, b, committed)", g.CommitGroup(a, b, done), done, core.Committed, core.ErrNotActive)
 		t.refused("CommitGroup(aborted, a, b)", g.CommitGroup(gone, a, b), gone, core.Aborted, core.ErrNotActive)
-		t.refused("CommitGroup(a, unborn, b)", g.CommitGroup(a, unborn, b), unborn, core.Unallocated, core.ErrUnallocated)
+		t.refused("CommitGroup(a, unallocated, b)", g.CommitGroup(a, unborn, b), unborn, core.Unallocated, core.ErrUnallocated)
 		t.refused("CommitGroup(a, None, b)", g.CommitGroup(a, core.None, b), core.None, core.Committed, core.ErrNotActive)
 		t.refused("CommitGroup(a, b, a)", g.CommitGroup(a, b, a), a, core.Active, core.ErrDuplicate)
 		s := t.snapshot(core.None)

@@ -11,9 +11,9 @@ import (
 // A Report is the result of [Run]. Every check is counted once.
 type Report struct {
 	Passed   int
-	Failures []Failure // the first of each check that failed
+	Failures []Failure // the first failure of each failed check
 	Skipped  []Skip
-	NotRun   int  // after an interruption or a blocked check
+	NotRun   int  // checks not run because of an interruption or a blocked check
 	Blocked  bool // the last failure is a timeout; its goroutines remain
 }
 

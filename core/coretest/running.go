@@ -93,48 +93,48 @@ func freeRunning(t *trial) {
 		m := r.m
 		x := m.Begin()
 		sx := m.Snapshot(x)
-		r.claim(m.Status(x) == core.Active, "the own xid %s is %v, want active", name(x), m.Status(x))
+		r.claim(m.Status(x) == core.Active, "the thread's own xid %s is %v, want active", name(x), m.Status(x))
 		if oldest, ok := m.OldestActive(); !ok || oldest > x {
-			r.claim(false, "OldestActive() = %s, %v, while the own xid %s is active", name(oldest), ok, name(x))
+			r.claim(false, "OldestActive() = %s, %v, while the thread's own xid %s is active", name(oldest), ok, name(x))
 		}
 		y := m.Begin()
 		r.lookup(sx, x, true, "a snapshot and its owner")
 		r.lookup(sx, y, false, "a snapshot and an xid begun later")
-		r.claim(m.Commit(x) == nil, "Commit of the own xid %s fails", name(x))
+		r.claim(m.Commit(x) == nil, "Commit of the thread's own xid %s failed", name(x))
 		s := m.Snapshot(core.None)
 		r.lookup(s, x, true, "a snapshot and an xid committed before")
 		r.lookup(s, y, false, "a snapshot and an active xid")
-		r.claim(m.Commit(x) != nil && m.Rollback(x) != nil, "a second finish of %s succeeds", name(x))
+		r.claim(m.Commit(x) != nil && m.Rollback(x) != nil, "a second commit or rollback of %s succeeded", name(x))
 		z := core.AllocateCommitted(m)
-		r.lookup(s, z, false, "a snapshot and an xid born later")
-		r.lookup(sx, z, false, "a snapshot and an xid born later")
-		r.lookup(m.Snapshot(y), z, true, "a snapshot and an xid born before")
+		r.lookup(s, z, false, "a snapshot and a later AllocateCommitted")
+		r.lookup(sx, z, false, "a snapshot and a later AllocateCommitted")
+		r.lookup(m.Snapshot(y), z, true, "a snapshot and an earlier AllocateCommitted")
 		if r.have.all(retains) {
 			g := m.(core.Retainer).Retain(y)
 			w := m.Begin()
-			r.claim(m.Commit(w) == nil, "Commit of the own xid %s fails", name(w))
+			r.claim(m.Commit(w) == nil, "Commit of the thread's own xid %s failed", name(w))
 			h, _ := m.(core.Retainer).OldestRequired()
 			r.claim(h <= y, "OldestRequired() = %s, above the active xid %s", name(h), name(y))
-			r.claim(h <= w, "OldestRequired() = %s, above %s, which a live guard hides", name(h), name(w))
+			r.claim(h <= w, "OldestRequired() = %s, above %s, which is invisible to a live guard", name(h), name(w))
 			r.guarded(g, w, false, "a guard and an xid begun later")
 			r.claim(g.Release() && !g.Release(), "a guard is not released exactly once")
 		}
 		if r.have.all(pins) {
 			p := m.(core.Pinner)
-			r.claim(p.Pin(y) == nil && p.PinCount(y) == 1, "Pin(%s) does not count one", name(y))
+			r.claim(p.Pin(y) == nil && p.PinCount(y) == 1, "Pin(%s) did not make the pin count 1", name(y))
 			oldest, ok := p.OldestPinned()
 			r.claim(ok && oldest <= y, "OldestPinned() = %s, %v, while %s is pinned", name(oldest), ok, name(y))
 			p.Unpin(y)
-			r.claim(p.PinCount(y) == 0, "Unpin(%s) leaves a count", name(y))
+			r.claim(p.PinCount(y) == 0, "Unpin(%s) left a nonzero pin count", name(y))
 		}
 		if r.have.all(checkpoints) && i%8 == 0 {
 			next, set := m.(core.Checkpointer).CheckpointExcluded()
 			r.claim(next > y && set.Has(y) && !set.Has(x), "CheckpointExcluded() = %s, %s: %s is active, %s committed", name(next), nameAll(set), name(y), name(x))
 		}
-		r.claim(m.Rollback(y) == nil, "Rollback of the own xid %s fails", name(y))
+		r.claim(m.Rollback(y) == nil, "Rollback of the thread's own xid %s failed", name(y))
 		r.lookup(m.Snapshot(core.None), y, false, "a snapshot and an xid rolled back")
 		r.lookup(s, y, false, "an old snapshot and an xid rolled back")
-		r.claim(core.IsAborted(m, y), "the own xid %s rolled back and is %v", name(y), m.Status(y))
+		r.claim(core.IsAborted(m, y), "the thread's own xid %s rolled back, but its status is %v", name(y), m.Status(y))
 	})
 }
 
@@ -145,18 +145,18 @@ func pruning(t *trial) {
 	t.threads(4, t.times(1500), func(r *runner, i int) {
 		m := r.m
 		before := m.Begin()
-		r.claim(m.Rollback(before) == nil, "Rollback of the own xid %s fails", name(before))
+		r.claim(m.Rollback(before) == nil, "Rollback of the thread's own xid %s failed", name(before))
 		x, y := m.Begin(), m.Begin()
 		g := m.(core.Retainer).Retain(core.None)
 		was, err := g.Lookup(before) // true if another thread's prune came first
-		r.claim(err == nil, "a live guard's Lookup(%s) answers %v", name(before), err)
-		r.claim(m.Rollback(x) == nil, "Rollback of the own xid %s fails", name(x))
-		r.claim(m.Commit(y) == nil, "Commit of the own xid %s fails", name(y))
+		r.claim(err == nil, "a live guard's Lookup(%s) returned %v", name(before), err)
+		r.claim(m.Rollback(x) == nil, "Rollback of the thread's own xid %s failed", name(x))
+		r.claim(m.Commit(y) == nil, "Commit of the thread's own xid %s failed", name(y))
 		m.(core.Pruner).PruneAborted(m.PeekNext())
-		r.claim(core.IsAborted(m, x), "xid %s rolled back, a guard captured before it lives, and it is %v", name(x), m.Status(x))
+		r.claim(core.IsAborted(m, x), "xid %s rolled back and an older guard is live, but its status is %v", name(x), m.Status(x))
 		r.guarded(g, x, false, "a live guard and an xid that rolled back")
 		r.guarded(g, y, false, "a live guard and an xid that committed later")
-		r.guarded(g, before, was, "a live guard that was asked before")
+		r.guarded(g, before, was, "a repeated lookup in a live guard")
 		r.claim(g.Release(), "Release of a live guard reports false")
 	})
 }

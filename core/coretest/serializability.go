@@ -11,7 +11,7 @@ import (
 // together. A commit that must be refused completes a dangerous structure in every
 // reading of the contract; one that must not, in none.
 var serializability = []check{
-	{"case 35: both check, then both commit (PostgreSQL, a Berkeley DB descendant)", serializes, func(t *trial) {
+	{"case 35: two transactions both validate before either commits (PostgreSQL, a Berkeley DB descendant)", serializes, func(t *trial) {
 		for _, on := range []item{aRow(1), anEntry("t", "a")} {
 			other := on.sibling()
 			a, b := t.serial(), t.serial()
@@ -84,7 +84,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"a reader that wrote nothing, and began before the deposit, is in order", serializes, func(t *trial) {
+	{"a read-only transaction that began before the deposit can commit", serializes, func(t *trial) {
 		for _, last := range []string{"pivot", "reader"} {
 			checking, savings := aRow(1), aRow(2)
 			withdraw, report := t.serial(), t.serial()
@@ -142,7 +142,7 @@ var serializability = []check{
 		t.rollback(in)
 		t.commits(old)
 	}},
-	{"who alone is registered is never refused", serializes, func(t *trial) {
+	{"the only registered transaction never gets a serialization failure", serializes, func(t *trial) {
 		for range 20 {
 			x := t.serial()
 			other := t.begin() // takes no part
@@ -154,7 +154,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"what rolled back has read nothing", serializes, func(t *trial) {
+	{"the reads of an aborted transaction cause no conflicts", serializes, func(t *trial) {
 		in, pivot, out := t.serial(), t.serial(), t.serial()
 		t.read(in, aRow(1))
 		t.read(pivot, aRow(2))
@@ -162,15 +162,15 @@ var serializability = []check{
 		t.rollback(in)
 		t.commits(pivot, aRow(1))
 	}},
-	{"case 40: a predicate over a collection, and a row that is new in it", serializes, func(t *trial) {
+	{"case 40: an insert conflicts with a predicate read of its collection", serializes, func(t *trial) {
 		t.phantoms(aRow(1), aRow(2), aCollection())
 	}},
-	{"case 40: a predicate over a vault's scope, and a key that is new in it", serializes, func(t *trial) {
+	{"case 40: an insert conflicts with a predicate read of its vault scope", serializes, func(t *trial) {
 		t.phantoms(anEntry("t", "a"), anEntry("t", "new"), aScope("t"))
 		t.phantoms(anEntry("", "a"), anEntry("", "new"), aScope(""))
 		t.phantoms(anOrphan("a"), anOrphan("new"), item{vault: &core.VaultKey{Collection: "c", NoTenant: true, Whole: true}})
 	}},
-	{"rows, vaults, tenants and their absence are name spaces of their own", serializes, func(t *trial) {
+	{"rows, vaults, each tenant and the no-tenant scope are separate namespaces", serializes, func(t *trial) {
 		all := []item{aCollection(), aScope("t"), aScope(""), {vault: &core.VaultKey{Collection: "c", NoTenant: true, Whole: true}},
 			{vault: &core.VaultKey{Collection: "d", Tenant: "t", Whole: true}}, aRow(1), anEntry("t", "a"), anEntry("", "a"), anOrphan("a")}
 		in := []item{aRow(1), anEntry("t", "a"), anEntry("", "a"), anOrphan("a")}
@@ -188,7 +188,7 @@ var serializability = []check{
 			}
 		}
 	}},
-	{"reads that are too many to be remembered one by one are not forgotten", serializes, func(t *trial) {
+	{"reads still conflict after promotion to a collection or scope read", serializes, func(t *trial) {
 		for _, n := range []uint64{5, 50, 5000} {
 			a, b := t.serial(), t.serial()
 			for i := range n {
@@ -203,7 +203,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"nothing is forgotten that somebody overlaps with", serializes, func(t *trial) {
+	{"a committed transaction is tracked while a concurrent one is active", serializes, func(t *trial) {
 		a, b, c := t.serial(), t.serial(), t.serial()
 		t.read(a, aRow(2))
 		t.read(a, aCollection2())
@@ -241,7 +241,7 @@ var serializability = []check{
 		}
 		t.say("CommitSerializable(%s; %s, %s)", name(x), name(b), name(a))
 		if err := s.CommitSerializable(x, w, b, a); err != nil {
-			t.fail("it answers %q, want nil", err)
+			t.fail("the call returned %q, want nil", err)
 		}
 		after := t.snapshot(core.None)
 		for _, z := range []core.Xid{x, a, b} {
@@ -251,7 +251,7 @@ var serializability = []check{
 		}
 		t.rollback(y)
 	}},
-	{"what is registered is finished by CommitSerializable or Rollback, once", serializes, func(t *trial) {
+	{"only CommitSerializable or Rollback finishes a registered transaction, and only once", serializes, func(t *trial) {
 		s := t.m.(core.Serializer)
 		for range 70 { // across the blocks of a manager that allocates in blocks
 			x, y := t.serial(), t.begin()
@@ -269,7 +269,7 @@ var serializability = []check{
 			t.refused("Rollback", t.m.Rollback(x), x, core.Committed, core.ErrNotActive)
 			t.refused("BeginSerializable", begins(s, x), x, core.Committed, core.ErrNotActive)
 			if begins(s, y) != nil {
-				t.fail("BeginSerializable(%s) is refused", name(y))
+				t.fail("BeginSerializable(%s) failed", name(y))
 			}
 			t.rollback(y)
 			t.refused("CommitSerializable", s.CommitSerializable(y, core.Writes{}), y, core.Aborted, core.ErrNotRegistered)
@@ -277,7 +277,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"what is not registered takes no part", serializes, func(t *trial) {
+	{"unregistered transactions are not tracked", serializes, func(t *trial) {
 		s := t.m.(core.Serializer)
 		w := newWorld(t)
 		registered := t.serial()
@@ -313,7 +313,7 @@ var serializability = []check{
 			x := t.begin()
 			s, err := t.m.(core.Serializer).BeginSerializable(x)
 			if err != nil {
-				t.fail("BeginSerializable(%s) answers %q", name(x), err)
+				t.fail("BeginSerializable(%s) returned %q", name(x), err)
 			}
 			snap := t.named(s)
 			t.say("%s = BeginSerializable(%s)", snap.name, name(x))
@@ -342,12 +342,12 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"what commits has a serial order, in turns", serializes, func(t *trial) {
+	{"committed transactions are serializable when interleaved on one thread", serializes, func(t *trial) {
 		for seed := range uint64(t.times(400)) {
 			t.dealsInTurns(seed, 60)
 		}
 	}},
-	{"what commits has a serial order, among threads", serializes, func(t *trial) {
+	{"committed transactions are serializable on concurrent threads", serializes, func(t *trial) {
 		for seed := range uint64(t.times(40)) {
 			stop := perturb(seed)
 			t.dealsAtOnce(seed, 4, 60)
@@ -423,7 +423,7 @@ func (t *trial) serial() core.Xid {
 	_, err := t.m.(core.Serializer).BeginSerializable(x)
 	t.say("%s = Begin(), BeginSerializable", name(x))
 	if err != nil {
-		t.fail("it answers %q, want nil", err)
+		t.fail("the call returned %q, want nil", err)
 	}
 	return x
 }
@@ -447,7 +447,7 @@ func (t *trial) quietRead(x core.Xid, i item) {
 		err = s.RecordCollectionRead(x, i.collection)
 	}
 	if err != nil {
-		t.fail("it answers %q, want nil", err)
+		t.fail("the call returned %q, want nil", err)
 	}
 }
 
@@ -471,7 +471,7 @@ func (t *trial) commits(x core.Xid, wrote ...item) {
 func (t *trial) quietCommits(x core.Xid, wrote ...item) {
 	t.Helper()
 	if err := t.m.(core.Serializer).CommitSerializable(x, declare(wrote)); err != nil {
-		t.fail("it answers %q, want nil", err)
+		t.fail("the call returned %q, want nil", err)
 	}
 	t.is(x, core.Committed)
 }
@@ -493,10 +493,10 @@ func (t *trial) refusesSome(x core.Xid, wrote ...item) *core.SerializationError 
 	err := t.m.(core.Serializer).CommitSerializable(x, declare(wrote))
 	var e *core.SerializationError
 	if !errors.As(err, &e) || !errors.Is(err, core.ErrSerialization) {
-		t.fail("it answers %v, want a refusal: %v", err, core.ErrSerialization)
+		t.fail("the call returned %v, want a serialization failure: %v", err, core.ErrSerialization)
 	}
 	if e.Xid != x || e.In != x && e.Pivot != x || x == e.In && e.InKey == "" || x == e.Pivot && (e.InKey == "" || e.OutKey == "") {
-		t.fail("it names a structure that %s is not in, or not the keys that it knows: %q", name(x), err)
+		t.fail("the error reports a structure without %s, or the wrong keys: %q", name(x), err)
 	}
 	t.is(x, core.Active)
 	return e

@@ -38,59 +38,59 @@ func race(rounds int, scripts ...script) func(*trial) {
 				all, hit, old = all+len(h.events), hit+h.overlaps(), old+j.old
 			}
 		}
-		t.Logf("%d operations, %d of them while another thread's ran; %d snapshots too old to ask at the end", all, hit, old)
+		t.Logf("%d operations, %d of them concurrent with another thread's; %d snapshots were too old to check at the end", all, hit, old)
 	}
 }
 
 // stresses run real threads. Those named after a case are its concurrent form.
 var stresses = []check{
-	{"case 2: old and new, among threads (PostgreSQL procarray)", 0, race(40, writes(32), writes(32), rereads(32), rereads(32))},
-	{"case 4: counter before set (MariaDB)", 0, race(40, writes(40), writes(40), reads(80))},
+	{"case 2: an older and a newer xid commit in either order, on concurrent threads (PostgreSQL procarray)", 0, race(40, writes(32), writes(32), rereads(32), rereads(32))},
+	{"case 4: the xid counter advances before the active set is updated (MariaDB)", 0, race(40, writes(40), writes(40), reads(80))},
 	{"case 5: OldestActive while others begin (PostgreSQL)", 0, race(40, writes(40), overlappingWrites(40), func(w *worker) {
 		for range 120 {
 			w.oldestActive()
 		}
 	})},
-	{"cases 6 to 8: commit number visible before the mark, a sentinel, clock before mark (OrioleDB, MariaDB, Hekaton)", 0,
+	{"cases 6 to 8: a CSN or timestamp is published before the commit status (OrioleDB, MariaDB, Hekaton)", 0,
 		race(60, writes(48), finishes(48), reads(80))},
-	{"case 9: inactive because it committed, yet not in a later snapshot (PostgreSQL)", 0, race(40, writes(48), writes(48), func(w *worker) {
+	{"case 9: a committed xid is inactive but invisible to a later snapshot (PostgreSQL)", 0, race(40, writes(48), writes(48), func(w *worker) {
 		for range 60 {
 			w.status(w.some())
 			w.snapshot(core.None)
 			w.oldestActive()
 		}
 	})},
-	{"case 12: parent and savepoints", groupCommits, race(50, groupsCommit(24), groupsCommit(24), reads(60))},
-	{"case 14: a horizon between capture and registration (Pebble, LMDB)", retains, race(60, writes(60), retainsReleases(32), horizons(60))},
-	{"case 15: retain and release while the horizon is asked for (WiredTiger)", retains, race(40, writes(60), retainsReleases(40), retainsReleases(40), horizons(80))},
+	{"case 12: a transaction and its savepoints commit atomically", groupCommits, race(50, groupsCommit(24), groupsCommit(24), reads(60))},
+	{"case 14: a horizon is computed between taking and registering a snapshot (Pebble, LMDB)", retains, race(60, writes(60), retainsReleases(32), horizons(60))},
+	{"case 15: Retain and Release race with OldestRequired (WiredTiger)", retains, race(40, writes(60), retainsReleases(40), retainsReleases(40), horizons(80))},
 	{"case 17: a checkpoint's cutoff and guards (PostgreSQL)", retains | checkpoints, race(40, writes(48), retainsReleases(32), func(w *worker) {
 		for range 48 {
 			w.projection()
 			w.required()
 		}
 	})},
-	{"case 26: racing finishes have one winner (DuckDB)", 0, racingFinishes},
+	{"case 26: exactly one of racing commits and rollbacks succeeds (DuckDB)", 0, racingFinishes},
 	{"case 29: a rollback during a checkpoint (OrioleDB)", checkpoints, race(50, finishes(48), func(w *worker) {
 		for range 60 {
 			w.excluded()
 		}
 	})},
-	{"case 30: a checkpoint is one instant, without duplicates (PostgreSQL)", checkpoints, race(40, writes(48), writes(48), finishes(32), func(w *worker) {
+	{"case 30: a checkpoint is atomic and has no duplicates (PostgreSQL)", checkpoints, race(40, writes(48), writes(48), finishes(32), func(w *worker) {
 		for range 48 {
 			w.excluded()
 			w.projection()
 			w.snapshot(core.None)
 		}
 	})},
-	{"case 31: unique-key admission admits one (PostgreSQL)", reserves, uniqueKeys},
-	{"a unique-key answer is that of one instant", reserves, tornKeys},
+	{"case 31: only one concurrent insert of a unique key succeeds (PostgreSQL)", reserves, uniqueKeys},
+	{"a unique-key check is atomic", reserves, tornKeys},
 	{"case 34: a forward cursor overrunning the allocator (OrioleDB)", 0, race(60, writes(80), overlappingWrites(40), func(w *worker) {
 		for range 120 {
 			w.oldestActive()
 			w.peek()
 		}
 	})},
-	{"a pin holds the horizon among threads", pins | retains, race(30, writes(48), horizons(80), func(w *worker) {
+	{"a pin holds the horizon under concurrent calls", pins | retains, race(30, writes(48), horizons(80), func(w *worker) {
 		for range 10 {
 			x := w.begin()
 			unpin := w.pin(x)
@@ -99,9 +99,9 @@ var stresses = []check{
 			unpin()
 		}
 	})},
-	{"everything at once is one history", 0, race(60, everything(100), everything(100), everything(100))},
-	{"guards keep what prunes would forget", retains | prunes, pruning},
-	{"each thread by itself sees the contract kept", 0, freeRunning},
+	{"a concurrent mix of all operations gives a valid history", 0, race(60, everything(100), everything(100), everything(100))},
+	{"guards defer concurrent prunes", retains | prunes, pruning},
+	{"each thread's own results satisfy the contract", 0, freeRunning},
 }
 
 func writes(n int) script {
@@ -321,10 +321,10 @@ func uniqueKeys(t *trial) {
 			}
 		}
 		if live > 1 {
-			t.Fatalf("round %d: %d live rows have one unique key: %v", round, live, rows)
+			t.Fatalf("round %d: %d live rows have the same unique key: %v", round, live, rows)
 		}
 		if admitted == 0 {
-			t.Fatalf("round %d: no row was ever admitted", round)
+			t.Fatalf("round %d: no insert ever passed the unique-key check", round)
 		}
 	}
 }
@@ -367,8 +367,8 @@ func tornKeys(t *trial) {
 			t.Fatalf("%s", *c)
 		}
 		if wrong > 0 {
-			t.Fatalf("round %d: ReservesUniqueKey(%s, %s, own) = true, which was right at no instant: "+
-				"the deleter is one's own and rolls back after the creator", round, name(creator), name(deleter))
+			t.Fatalf("round %d: ReservesUniqueKey(%s, %s, own) = true, which was not correct at any time during the call: "+
+				"the deleter is the caller's own and rolls back after the creator", round, name(creator), name(deleter))
 		}
 	}
 }

@@ -114,7 +114,7 @@ func (t *trial) finish(op string, x core.Xid, err error) {
 	t.Helper()
 	t.say("%s(%s)", op, name(x))
 	if err != nil {
-		t.fail("it answers %q, want nil", err)
+		t.fail("the call returned %q, want nil", err)
 	}
 }
 
@@ -133,11 +133,11 @@ func notXidError(err error, x core.Xid, status core.Status, kind error) string {
 	var e *core.XidError
 	switch {
 	case err == nil:
-		return fmt.Sprintf("it succeeds, want an error: xid %s is %v", name(x), kind)
+		return fmt.Sprintf("the call succeeded, want an error: xid %s is %v", name(x), kind)
 	case !errors.Is(err, kind):
-		return fmt.Sprintf("it answers %q, want %q", err, kind)
+		return fmt.Sprintf("the call returned %q, want %q", err, kind)
 	case !errors.As(err, &e):
-		return fmt.Sprintf("it answers %q, want a *core.XidError", err)
+		return fmt.Sprintf("the call returned %q, want a *core.XidError", err)
 	case e.Xid != x || e.Status != status:
 		return fmt.Sprintf("its error names xid %s, which is %v, want xid %s, which is %v", name(e.Xid), e.Status, name(x), status)
 	case e.Op == "":
@@ -169,7 +169,7 @@ func (t *trial) lookup(s snap, x core.Xid, want bool) {
 	t.ops++
 	got, err := s.Lookup(x)
 	if err != nil {
-		t.fail("%s.Lookup(%s) answers %q, want %v", s.name, name(x), err, want)
+		t.fail("%s.Lookup(%s) returned %q, want %v", s.name, name(x), err, want)
 	}
 	if got != want {
 		t.fail("%s includes %s: %v, want %v", s.name, name(x), got, want)
@@ -187,7 +187,7 @@ func (t *trial) inProgress(s snap, want ...core.Xid) {
 	t.ops++
 	got, err := s.InProgress()
 	if err != nil {
-		t.fail("%s.InProgress() answers %q", s.name, err)
+		t.fail("%s.InProgress() returned %q", s.name, err)
 	}
 	if !slices.Equal(t.known(got), core.NewXidSet(want...)) {
 		t.fail("%s.InProgress() = %s, want %s", s.name, nameAll(got), nameAll(want))
@@ -242,7 +242,7 @@ func (t *trial) group(xs ...core.Xid) {
 	err := t.m.(core.GroupCommitter).CommitGroup(xs...)
 	t.say("CommitGroup%s", nameAll(xs))
 	if err != nil {
-		t.fail("it answers %q, want nil", err)
+		t.fail("the call returned %q, want nil", err)
 	}
 }
 
@@ -267,7 +267,7 @@ func (t *trial) retainSnapshot(s snap) guard {
 	n := t.named(g.Snapshot).name
 	t.say("%s = RetainSnapshot(%s)", n, s.name)
 	if err != nil {
-		t.fail("it answers %q, want nil", err)
+		t.fail("the call returned %q, want nil", err)
 	}
 	return guard{g, n}
 }
@@ -278,10 +278,10 @@ func (t *trial) tooOld(s snap) {
 	g, err := t.m.(core.Retainer).RetainSnapshot(s.Snapshot)
 	t.say("RetainSnapshot(%s)", s.name)
 	if !errors.Is(err, core.ErrTooOld) {
-		t.fail("it answers %v, want %q", err, core.ErrTooOld)
+		t.fail("the call returned %v, want %q", err, core.ErrTooOld)
 	}
 	if g.Release() {
-		t.fail("it refuses, but the guard that it returned is released with true")
+		t.fail("the call failed, but Release of the returned guard reports true")
 	}
 }
 
@@ -354,7 +354,7 @@ func (t *trial) excluded(want ...core.Xid) {
 			return t.m.Status(x) == core.Reserved || !t.has[x] && t.m.Status(x) == core.Committed
 		})
 		if !slices.Equal(set, core.NewXidSet(want...)) {
-			t.fail("want %s and what is reserved", nameAll(want))
+			t.fail("want %s and the reserved xids", nameAll(want))
 		}
 	}
 	if r, ok := t.m.(core.Retainer); ok {

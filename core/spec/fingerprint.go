@@ -9,15 +9,14 @@ import (
 	"xidlab/core"
 )
 
-// Fingerprint appends to buf what decides the answers from now on, of m and of
-// snaps, snapshots of m. If two managers were used in two ways and have the same
-// fingerprint, with snapshots in the same order, then no use that is the same
-// for both tells them apart; so a search need not go on from both. A manager
-// that differs only in the history that nobody can ask for any more has,
-// mostly, the same fingerprint.
+// Fingerprint appends to buf an encoding of the state that determines all future
+// results of m and of its snapshots snaps. Two managers with equal fingerprints
+// (with snapshots in the same order) behave identically from then on, so a
+// search needs to continue from only one. Managers that differ only in history
+// that can no longer be observed usually have equal fingerprints.
 //
-// Instants are compared with those of snapshots and of prunes, and with nothing
-// else: the fingerprint has how many of these are older than each instant.
+// Instants are only ever compared with those of snapshots and prunes, so each
+// instant is encoded as the number of snapshots and prunes that precede it.
 func (m *Manager) Fingerprint(buf []byte, snaps ...core.Snapshot) []byte {
 	readers := make([]uint64, 0, 16)
 	for _, s := range snaps {

@@ -53,16 +53,18 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	return m.guard(s), nil
 }
 
-// MayRefuse reports whether another manager may refuse to retain s although
-// this one would not: OldestRequired has not passed s, but could have, or the
-// other has collapsed what s can tell apart.
+// MayRefuse reports whether the contract lets an implementation reject
+// RetainSnapshot(s) although m accepts it: OldestRequired could have passed s
+// had it been called, or the implementation may have compacted state that s
+// needs.
 func (m *Manager) MayRefuse(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	m.reached = max(m.reached, m.Required())
 	return !ok || m.passed(v, m.reached) || m.mayHaveCollapsed(v)
 }
 
-// LetCollapse makes m follow managers that do, see [core.Collapser].
+// LetCollapse makes m allow for an implementation that compacts its log; see
+// [core.Collapser].
 func (m *Manager) LetCollapse() { m.collapses = true }
 
 // mayHaveCollapsed reports whether another manager may have given up what v can
@@ -96,8 +98,8 @@ func (m *Manager) mayHaveCollapsed(v *view) bool {
 	return false
 }
 
-// GaveUp follows a manager that calls s too old since it has given up x, which nobody
-// ever gets, unseen: after s and after the instant no, and collapsed it. It reports whether that is possible.
+// GaveUp reports whether an implementation's ErrTooOld for s can be explained by the reserved xid x: the
+// implementation discarded x, after both s and the instant no, and then compacted it. If so, m records that.
 func (m *Manager) GaveUp(x core.Xid, s core.Snapshot, no uint64) bool {
 	v, ok := m.own(s)
 	at := m.collapsible() - 1 // the latest that can be: it leaves the most open
@@ -118,8 +120,8 @@ func (m *Manager) collapsible() uint64 {
 	return max(m.collapsed, oldest)
 }
 
-// MayForget reports whether another manager may answer ErrTooOld to questions
-// about s: it may refuse to retain s, and no guard protects what s sees.
+// MayForget reports whether an implementation may return ErrTooOld from lookups
+// in s: it may reject RetainSnapshot(s), and no guard protects s.
 func (m *Manager) MayForget(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	for _, g := range m.guards {
@@ -187,9 +189,9 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	return h, h < m.next
 }
 
-// OldestRequiredAs is OldestRequired with the answer that another manager has
-// given while others used it: a smaller one than the exact one will do, if it
-// has not moved backwards. It reports whether h, ok is such an answer.
+// OldestRequiredAs reports whether h, ok is a valid result of an OldestRequired
+// that ran concurrently with other calls, and if so applies it to m. A horizon
+// below the exact one is valid if it has not moved backwards.
 func (m *Manager) OldestRequiredAs(h core.Xid, ok bool) bool {
 	if h < m.floor || h > m.Required() || ok != (h < m.next) {
 		return false
@@ -198,8 +200,8 @@ func (m *Manager) OldestRequiredAs(h core.Xid, ok bool) bool {
 	return true
 }
 
-// CheckpointProjectionAs is to CheckpointProjection what OldestRequiredAs is to
-// OldestRequired: it reports whether cutoff may be the answer now.
+// CheckpointProjectionAs is like OldestRequiredAs, for the cutoff of
+// CheckpointProjection: it reports whether cutoff is valid now.
 func (m *Manager) CheckpointProjectionAs(cutoff core.Xid) bool {
 	return m.OldestRequiredAs(cutoff, cutoff < m.next)
 }
@@ -210,8 +212,8 @@ func (m *Manager) answer(h core.Xid) {
 	m.floor = h
 }
 
-// Required returns what OldestRequired would answer now, without asking: next, or an active Xid, or a pinned one below
-// next, or one that a live guard hides and that has committed since.
+// Required returns the current result of OldestRequired without recording it as a horizon. It is the minimum of
+// PeekNext, the active xids, the pinned xids, and the xids that committed after the snapshot of a live guard.
 func (m *Manager) Required() core.Xid {
 	h := m.next
 	if x, ok := m.OldestActive(); ok {

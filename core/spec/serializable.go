@@ -204,15 +204,16 @@ func (m *Manager) refusal(x core.Xid, writes core.Writes) (e *core.Serialization
 	return e
 }
 
-// MayRefuseCommit reports whether another manager may refuse to commit x with
-// these writes, or advise against it, although this one would not.
+// MayRefuseCommit reports whether an implementation may report a serialization
+// failure for x with these writes, from CommitSerializable or WouldBeDangerous,
+// even if m would not.
 func (m *Manager) MayRefuseCommit(x core.Xid, writes core.Writes) (may bool) {
 	m.completed(vague, x, writes, func(_, _, _ *serial) bool { may = true; return false })
 	return may
 }
 
-// Explains reports whether e names a structure for which another manager may
-// refuse to commit e.Xid with these writes, and what was read in it.
+// Explains reports whether the structure and the keys in e justify a
+// serialization failure of e.Xid with these writes.
 func (m *Manager) Explains(e *core.SerializationError, writes core.Writes) (ok bool) {
 	m.completed(vague, e.Xid, writes, func(in, pivot, out *serial) bool {
 		named := func(key string, r, w *serial) bool {
@@ -233,8 +234,9 @@ func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return m.Capture(x), nil
 }
 
-// Register is the first half of BeginSerializable, for managers that capture at a
-// later instant: x is registered, and has nothing that is protected.
+// Register is the first half of BeginSerializable, for implementations that take
+// the snapshot at a later instant. It registers x, which has no protected
+// snapshot yet.
 func (m *Manager) Register(x core.Xid) error {
 	switch s := m.Status(x); {
 	case s != core.Active:
@@ -247,7 +249,8 @@ func (m *Manager) Register(x core.Xid) error {
 	return nil
 }
 
-// Capture is the second half of BeginSerializable, of an x that is registered.
+// Capture is the second half of BeginSerializable: it takes the snapshot of the
+// registered x.
 func (m *Manager) Capture(x core.Xid) core.Snapshot {
 	s := m.Snapshot(x)
 	t := m.serials[x]
@@ -282,8 +285,8 @@ func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 	return !wholeScope(writes) && m.refusal(x, writes) != nil
 }
 
-// CommitSerializable refuses no more than the contract demands; see
-// MayRefuseCommit for what others may.
+// CommitSerializable fails only where the contract requires it. MayRefuseCommit
+// describes the false positives that implementations may add.
 func (m *Manager) CommitSerializable(x core.Xid, writes core.Writes, subs ...core.Xid) error {
 	const op = "serializable commit"
 	t := m.serials[x]
@@ -332,9 +335,9 @@ func (m *Manager) unprotect(t *serial) {
 	}
 }
 
-// LetLinger makes m follow managers that protect the snapshot of a registered
-// transaction a little longer than it is active: until the call that has finished
-// it returns. That is when Leave is to be called.
+// LetLinger makes m allow for an implementation that protects a serializable
+// transaction's snapshot until its commit or rollback call returns. Call Leave at
+// that point.
 func (m *Manager) LetLinger() { m.lingers, m.lingering = true, map[core.Xid]*serial{} }
 
 // Leave ends the protection of the snapshot of x, if x has finished.

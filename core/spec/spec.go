@@ -1,10 +1,10 @@
-// Package spec is the sequential specification of a snapshot manager: plain
-// maps, no locks, slow and obvious. Other managers are judged by whether they
-// behave like it.
+// Package spec is the sequential specification of a snapshot manager, written
+// for clarity with plain maps and no locks. Implementations are checked against
+// it.
 //
-// Time is a counter of instants, one more at every event. A transaction is
-// three instants: when it began, when it ended, and from when on it counts as
-// committed. Everything else is read off these.
+// Time is a counter of instants that advances at every event. The specification
+// stores three instants per transaction: when it began, when it ended, and when
+// it started to count as committed. All results are derived from these.
 package spec
 
 import (
@@ -109,9 +109,9 @@ func (m *Manager) allocate() core.Xid {
 	return m.next
 }
 
-// BeginAs is Begin with the Xid that another manager has chosen: a manager that
-// is not ordered may hand out any Xid it never handed out before. It reports
-// whether x is one. Xids below a chosen one that nobody has are Reserved.
+// BeginAs is Begin with the Xid that an implementation chose; an unordered
+// manager may choose any unused Xid. It reports whether x is a valid choice.
+// Unused xids below x become Reserved.
 func (m *Manager) BeginAs(x core.Xid) bool {
 	if s := m.Status(x); x > core.MaxXid || s != core.Unallocated && s != core.Reserved {
 		return false
@@ -121,7 +121,8 @@ func (m *Manager) BeginAs(x core.Xid) bool {
 	return true
 }
 
-// AllocateCommittedAs is to AllocateCommitted what BeginAs is to Begin.
+// AllocateCommittedAs is AllocateCommitted with the Xid that an implementation
+// chose; see BeginAs.
 func (m *Manager) AllocateCommittedAs(x core.Xid) bool {
 	if !m.BeginAs(x) {
 		return false
@@ -130,17 +131,17 @@ func (m *Manager) AllocateCommittedAs(x core.Xid) bool {
 	return true
 }
 
-// Reserve moves the allocator's bound up to next, as a manager does that sets
-// xids aside: those in between are Reserved until BeginAs or
+// Reserve moves the allocator's bound up to next, as an implementation does when it
+// reserves a block of xids. The xids in between are Reserved until BeginAs or
 // AllocateCommittedAs names them. A next below the bound changes nothing.
 //
 // After ObserveCommitted has moved the bound, only a Begin or an AllocateCommitted may
 // reserve xids. The caller checks that, since it knows which calls are under way.
 func (m *Manager) Reserve(next core.Xid) { m.next = max(m.next, next) }
 
-// GiveUp makes x one that nobody will ever have, as a manager may do with what it
-// has set aside: from now on x counts as committed, and holds no horizon back. It
-// reports whether x is Reserved.
+// GiveUp discards the reserved xid x, as an implementation may. From now on x is
+// never handed out, counts as committed, and does not hold back the horizon. It
+// reports whether x was Reserved.
 func (m *Manager) GiveUp(x core.Xid) bool {
 	if m.Status(x) != core.Reserved {
 		return false
@@ -156,9 +157,10 @@ func (m *Manager) giveUpAt(x core.Xid, at uint64) {
 	m.givenUp[x] = at
 }
 
-// HadReserved makes Reserved what lies below x in the gap that x is in, or follows:
-// the manager that observed it had set that aside before, unknown to m. If nothing is
-// left of the gap then the xid that was observed had been given up.
+// HadReserved corrects the gap of an earlier ObserveCommitted, when the
+// implementation turns out to have reserved part of it. In the gap that contains x or
+// ends at x, the xids below x become Reserved. If that is the whole gap, the observed
+// xid was a discarded reserved xid.
 func (m *Manager) HadReserved(x core.Xid) {
 	for i, g := range m.observed {
 		if g.from < x && x <= g.to+1 {

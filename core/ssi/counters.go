@@ -17,8 +17,8 @@ func (k *Tracker) count(e *core.SerializationError) {
 	}
 }
 
-// Counters returns figures for [core.Explainer]. It takes every lock, one after
-// the other.
+// Counters returns the tracker's counters, for [core.Explainer]. It takes each
+// lock in turn.
 func (k *Tracker) Counters() []core.Counter {
 	active, reads, writes := uint64(0), uint64(0), uint64(0)
 	each := func(n int, lock func(i int) interface {
@@ -61,11 +61,11 @@ func (k *Tracker) Counters() []core.Counter {
 	})
 	each(len(k.parts), func(i int) locker { return &k.parts[i].mu }, func(i int) { count(k.parts[i].marks.Read()) })
 	return []core.Counter{
-		{Name: "ssi-registered", Gauge: true, Value: active, Meaning: "transactions registered as serializable, in progress: each keeps what it has read"},
-		{Name: "ssi-reads-kept", Gauge: true, Value: reads, Meaning: "reads of committed serializable transactions that are remembered: 128 bytes each"},
-		{Name: "ssi-writes-kept", Gauge: true, Value: writes, Meaning: "writes of committed serializable transactions that are remembered, at a key or at the whole that it lies in"},
-		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "times that many single reads of a transaction became one of the whole that contains them: less to remember, more to refuse"},
-		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "commits refused in the middle of a dangerous structure"},
-		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "commits refused at the beginning of a dangerous structure, whose other two had committed"},
+		{Name: "ssi-registered", Gauge: true, Value: active, Meaning: "active serializable transactions; each keeps its read set"},
+		{Name: "ssi-reads-kept", Gauge: true, Value: reads, Meaning: "read records kept for committed serializable transactions: 128 bytes each"},
+		{Name: "ssi-writes-kept", Gauge: true, Value: writes, Meaning: "write records kept for committed serializable transactions, per key and per collection or scope"},
+		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "promotions of single-key reads to a collection or scope read: less memory, more false positives"},
+		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "serialization failures of the pivot of a dangerous structure"},
+		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "serialization failures of the first transaction (Tin) of a dangerous structure whose other two had committed"},
 	}
 }

@@ -1,48 +1,48 @@
-// Package ssi knows what serializable transactions read and wrote, and says which
-// of them may commit: serializable snapshot isolation (Cahill, Roehm, Fekete 2008;
-// Ports, Grittner 2012). It is shared by the managers; [Tracker] has the locks,
-// rule.go the rule. docs/serializable.md explains both, and what they cost.
+// Package ssi implements serializable snapshot isolation (Cahill, Roehm, Fekete 2008;
+// Ports, Grittner 2012) for all managers. A [Tracker] records what transactions read
+// and write, and decides which of them may commit. docs/serializable.md explains the
+// rule, the locking and their costs.
 //
 // # The rule
 //
-// R -> W: R read what W wrote, both have committed, and the snapshot of neither
-// includes the other. Fekete et al. (2005) have shown that a cycle of transactions
-// under snapshot isolation has Tin -> Tpivot -> Tout in it, of which Tout is the
-// first of the cycle to commit; Tin may be Tout. So a commit is refused if it would
-// be the last of such three, and no other is.
+// R -> W is an rw-conflict: R read a key that W wrote, both have committed, and neither
+// is visible to the other's snapshot. Fekete et al. (2005) showed that every dependency
+// cycle under snapshot isolation contains a dangerous structure Tin -> Tpivot -> Tout,
+// where Tout is the first of the cycle to commit; Tin may be Tout. A commit fails
+// exactly if it would complete such a structure.
 //
-// It is the last in one of two roles, since Tout is the first:
+// Tout commits first, so the last to commit is either the pivot or Tin:
 //
-//   - Pivot: of those who wrote what it read, and are not in its snapshot, take the one
-//     that committed first, as Tout. Refuse, if somebody read what it wrote, and
-//     committed no earlier than Tout; or, if he wrote nothing, has a snapshot that
-//     includes Tout.
-//   - Tin: refuse, if one of those who wrote what it read, and are not in its snapshot,
-//     had such a Tout when he committed; and, if this one writes nothing, if its
-//     snapshot includes that Tout.
+//   - The pivot's Tout is the earliest committed writer of its reads that is invisible
+//     to its snapshot. The pivot fails if a reader Tin of one of its writes committed
+//     no earlier than Tout. A read-only Tin counts only if its snapshot includes Tout.
+//   - Tin fails if a writer of one of its reads is invisible to its snapshot and
+//     committed with a Tout. A read-only Tin fails only if its snapshot includes that
+//     Tout.
 //
-// So of a committed transaction it is enough to know its number, its snapshot's if it
-// wrote nothing, and the number of its earliest Tout.
+// For a committed transaction the tracker therefore needs only its commit sequence
+// number (CSN), the CSN of its earliest Tout and, if it is read-only, the CSN of its
+// snapshot.
 //
-// # Why reads stay private
+// # Private read sets
 //
-// What a transaction has read nobody else looks at before it commits. A pivot may
-// therefore commit before a Tin that is still active; then Tin, which finds the pivot
-// and that it had a Tout, is refused at its own commit, whether its read was recorded
-// before the pivot's commit or after, and only if it gets that far. (Refusing the
-// pivot instead, as soon as somebody active has read what it writes, refuses more.)
+// A transaction's reads are private until it commits, so a pivot may commit while Tin
+// is still active. If Tin then tries to commit, it finds the pivot and its Tout, and
+// fails, whether it recorded the read before or after the pivot's commit. Failing the
+// pivot as soon as an active transaction has read one of its writes would cause more
+// failures.
 //
-// # Why numbers that are equal count as either
+// # Equal CSNs
 //
-// The numbers are the manager's own: a snapshot includes a commit exactly if its
-// number has reached the commit's. Commits that no snapshot separates may share one.
-// Which of them came first is then known of those that have a key in common, since
-// the later one found the marks of the earlier, but not of Tin and Tout. So Tin is
-// refused with an equal number, which is never wrong, and right whenever it was later.
+// CSNs come from the manager: a commit is visible exactly to the snapshots whose CSN is
+// at least its own. Commits with no snapshot between them may share a CSN. If they have
+// a key in common, their order is still known, because the later one finds the records
+// of the earlier. Tin and Tout may have no key in common, so an equal CSN counts as
+// "Tin is later". That is safe, but may be a false positive.
 //
-// # Who wrote nothing
+// # Read-only transactions
 //
-// A transaction that wrote nothing is in a cycle only because it saw what somebody in
-// the cycle wrote, who committed before its snapshot; and Tout, the first of them to
-// commit, did so too.
+// A read-only transaction can be in a cycle only if it saw a write of another member,
+// which committed before its snapshot. Tout commits first, so it also committed before
+// that snapshot.
 package ssi

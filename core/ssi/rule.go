@@ -18,7 +18,7 @@ type out struct {
 func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	at := t.snapshot()
 	if invariants.Enabled && k.horizon.Load() > at {
-		panic("ssi: what an active transaction overlaps with may have been forgotten")
+		panic("ssi: records of transactions concurrent with an active one may have been freed")
 	}
 	first := out{csn: never}
 	for i := range t.reads.singles {

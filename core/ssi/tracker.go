@@ -10,80 +10,78 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// A Host is what a [Tracker] asks of its manager. The tracker calls Register,
-// Commit and Rollback for one xid at a time, and only for an active one that is
-// registered, or, in Register, is not.
+// A Host is the manager as a [Tracker] uses it. The tracker never makes
+// concurrent calls for the same xid. The xid is always active; it is
+// unregistered in Register, and registered in Commit and Rollback.
 type Host interface {
-	// Register makes x, which is active, one that only the Commit and the
-	// Rollback of this interface finish, and captures its snapshot, guarded.
-	// It changes nothing if it returns an error.
+	// Register marks the active transaction x so that only this interface's Commit
+	// and Rollback can finish it, and takes a guarded snapshot for it. On error it
+	// changes nothing.
 	Register(x core.Xid) (core.Guard, error)
 
-	// Commit commits x, which is registered, together with subs, which are not,
-	// and returns the number of that commit: a snapshot includes it exactly if
-	// its instant (see core.Snapshot.Parts) is that number or a later one. It
-	// changes nothing if it returns an error.
+	// Commit commits the registered transaction x together with the unregistered
+	// subs, and returns the CSN. The commit is visible exactly to the snapshots
+	// whose instant (see core.Snapshot.Parts) is at least that CSN. On error it
+	// changes nothing.
 	Commit(x core.Xid, subs []core.Xid) (csn uint64, err error)
 
-	// Rollback rolls x back, which is registered.
+	// Rollback aborts the registered transaction x.
 	Rollback(x core.Xid)
 
 	Status(x core.Xid) core.Status
 }
 
-// Options are the sizes of a [Tracker]. The zero Options are the usual ones. With
-// small sizes what is rare becomes common, which is what tests want.
+// Options are the sizes of a [Tracker]. A zero field selects the default. Tests
+// use small sizes to reach the slow paths often.
 type Options struct {
-	// Parts is the number of locks that the single keys are spread over, Groups
-	// that of the wholes (collections, scopes), Stripes the number of locks of
-	// each group, of which a writer takes one and a reader of a whole all, and
-	// Buckets the number of locks that the registered transactions are spread
-	// over (a Tracker's user sees only that those of one bucket wait for each
-	// other). Each is rounded up to a power of two.
+	// Parts is the number of lock partitions for single keys, and Groups the number
+	// for collections and scopes. Each group has Stripes locks: a writer takes one,
+	// and a predicate reader takes all. Buckets is the number of lock partitions
+	// for registered transactions; calls in the same bucket wait for each other.
+	// Each is rounded up to a power of two.
 	Parts, Groups, Stripes, Buckets int
 
 	// Block is the number of consecutive xids that one processor is likely to
 	// get, rounded up to a power of two: they share a bucket. Default 1.
 	Block int
 
-	// Reads is the number of single reads of one transaction from which on they
-	// are remembered as reads of wholes. Default 1024.
+	// Reads is the number of single-key reads at which a transaction's reads are
+	// promoted to reads of their collections or scopes. Default 1024.
 	Reads int
 
-	// Least is the number of marks that each part has room for at least. With 1,
-	// what may be forgotten is looked for whenever one is added. Default 8.
+	// Least is the minimum capacity of a partition, in read and write records. With
+	// 1, every insertion looks for obsolete records. Default 8.
 	Least int
 
-	// Unlocked takes no locks: the caller lets in one at a time.
+	// Unlocked disables locking. The caller must serialize all calls.
 	Unlocked bool
 
 	// Collide makes all hashes 0.
 	Collide bool
 }
 
-// Small returns sizes with which what is rare becomes common.
+// Small returns small sizes, with which tests reach the slow paths often.
 func Small() Options {
 	return Options{Parts: 2, Groups: 1, Stripes: 2, Buckets: 16, Block: 1, Reads: 3, Least: 1}
 }
 
-// A Tracker knows what the registered transactions of one manager read, and what
-// those that have committed had read and written, and says which commits would be
-// dangerous. See the package comment.
+// A Tracker records the reads of one manager's registered transactions, and the
+// reads and writes of the committed ones. It rejects a commit that would complete
+// a dangerous structure; see the package comment.
 //
 // # Locks
 //
-// A bucket is locked over each call that concerns one of its transactions, so of
-// racing ones about one transaction one comes first. A commit also locks the part
-// of every key that it read or wrote, one stripe of the group of every whole that
-// it wrote in, and all stripes of the group of every whole that it read; over the
-// judgement, the draw of the number, and the marks that it leaves. So of two
-// commits that one of them reads what the other writes, one comes first in all
-// three: the later one finds what the earlier one left, with its number. Commits
-// without a common key go on side by side, and so do those that write in one
-// collection.
+// Every call locks the bucket of its transaction, which serializes calls for that
+// transaction. A commit also locks the partition of every key that it read or
+// wrote, one stripe for every collection or scope that it wrote in, and all
+// stripes for every one that it read by predicate. It holds these locks while it
+// validates, obtains its CSN and stores its records. If one commit reads what
+// another writes, the later one therefore finds the records and the CSN of the
+// earlier. Commits with no key in common run in parallel, even if they write in
+// the same collection.
 //
-// Order: the bucket, then stripes, then parts, both by their indices, then
-// whatever the host takes.
+// Lock order: the bucket, stripes by index, partitions by index, then the host's
+// locks.
 type Tracker struct {
 	hash     hasher
 	reads    int // the limit
@@ -245,7 +243,8 @@ func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
 	return g.Snapshot, nil
 }
 
-// Registered reports whether x is registered. It is for a tracker without locks.
+// Registered reports whether x is registered. Use it only with
+// [Options.Unlocked].
 func (k *Tracker) Registered(x core.Xid) bool { return k.bucket(x).txs.Read().find(x) != nil }
 
 // enter makes a record for x, setting in.
@@ -336,7 +335,7 @@ func (k *Tracker) WouldBeDangerous(x core.Xid, w core.Writes) bool {
 	return danger != nil
 }
 
-// Commit judges x, and commits it with subs.
+// Commit validates x and commits it together with subs.
 func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) error {
 	b := k.bucket(x)
 	t, err := k.find(h, "serializable commit", b, x)

@@ -1,15 +1,15 @@
-// Package starvation checks that every operation of a manager completes within a bounded
-// number of its own steps beside writers, readers and vacuums that never stop.
+// Package starvation checks that every operation of a manager completes within a bounded number
+// of its own steps while writers, readers and vacuums run continuously.
 //
 // A step is an atomic access, a lock operation or a wait. After every [Period] steps of the
 // operation, each background thread runs a round, such as a whole transaction. A retry loop
-// around constant work fits between two interruptions. A retry loop around a walk of a
-// large state does not, and reaches the limit. The schedule is fixed, so results repeat.
-// A commit, abort or prune that reads the time stamp counter is also polled during every reading.
+// around constant work fits between two interruptions. A retry loop around a walk of a large
+// state does not, and reaches the limit. The schedule is fixed, so results repeat. While a
+// commit, abort or prune reads the time stamp counter, another thread also polls xids.
 //
-// Steps are visible only with -tags sim, in managers that use xidlab/internal/sync or are
-// built by xbench explore -with. Work on plain memory counts as no step. Nothing else in the
-// process may use a manager during a check.
+// Steps are visible only with -tags sim, in managers that use xidlab/internal/sync or are built
+// by xbench explore -with. Work on plain memory counts as no step. Nothing else in the process
+// may use a manager during a check.
 package starvation
 
 import (
@@ -30,25 +30,25 @@ const (
 	// Size is the number of aborts, open transactions, guards, gaps or pins in a large state.
 	Size = 4 * Period
 
-	// Limit is the step limit for a manager of small sizes. One that does its maintenance in
-	// batches of thousands of xids needs a higher one.
+	// Limit is the step limit for a manager configured with small sizes. A manager that does
+	// maintenance in batches of thousands of xids needs a higher limit.
 	Limit = 128 * Size
 )
 
 // ErrInvisible means that the manager's steps cannot be counted.
-var ErrInvisible = errors.New("the manager makes no visible steps: build with -tags sim and use xidlab/internal/sync, or run xbench explore -starvation -with")
+var ErrInvisible = errors.New("the manager's steps cannot be counted: build with -tags sim and use xidlab/internal/sync, or run xbench explore -starvation -with")
 
 // ErrNoVerdict is wrapped by the error of a check that the scheduler could not finish.
 var ErrNoVerdict = errors.New("no verdict")
 
-// A Result is the longest call of an operation.
+// A Result describes the call of an operation that took the most steps.
 type Result struct {
 	Operation  string
 	State      string
 	Background string
 	Steps      int
 	Starved    bool // the call was aborted at the limit, or left a background thread stuck
-	Scenarios  int  // how many were run
+	Scenarios  int  // the number of scenarios run
 }
 
 func (r Result) String() string {
@@ -77,9 +77,10 @@ func operationNames(m core.Manager, supported bool) (names []string) {
 	return names
 }
 
-// Check runs the named operation in every state beside every background, each time on a new
-// manager, until a call exceeds the limit of steps. An error is an unknown operation,
-// [ErrInvisible], [ErrNoVerdict], a deadlock, a panic, or a valid call that the manager refused.
+// Check runs the named operation in every combination of initial state and background load, each
+// on a new manager, until a call exceeds the step limit. It returns an error for an unknown
+// operation, a deadlock, a panic or a valid call that failed, or else [ErrInvisible] or
+// [ErrNoVerdict].
 func Check(open func() core.Manager, name string, limit int) (worst Result, err error) {
 	m := open()
 	if !slices.Contains(Operations(m), name) {

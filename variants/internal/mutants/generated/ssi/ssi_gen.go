@@ -77,12 +77,12 @@ func (k *Tracker) Counters() []core.Counter {
 	})
 	each(len(k.parts), func(i int) locker { return &k.parts[i].mu }, func(i int) { count(k.parts[i].marks.Read()) })
 	return []core.Counter{
-		{Name: "ssi-registered", Gauge: true, Value: active, Meaning: "transactions registered as serializable, in progress: each keeps what it has read"},
-		{Name: "ssi-reads-kept", Gauge: true, Value: reads, Meaning: "reads of committed serializable transactions that are remembered: 128 bytes each"},
-		{Name: "ssi-writes-kept", Gauge: true, Value: writes, Meaning: "writes of committed serializable transactions that are remembered, at a key or at the whole that it lies in"},
-		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "times that many single reads of a transaction became one of the whole that contains them: less to remember, more to refuse"},
-		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "commits refused in the middle of a dangerous structure"},
-		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "commits refused at the beginning of a dangerous structure, whose other two had committed"},
+		{Name: "ssi-registered", Gauge: true, Value: active, Meaning: "active serializable transactions; each keeps its read set"},
+		{Name: "ssi-reads-kept", Gauge: true, Value: reads, Meaning: "read records kept for committed serializable transactions: 128 bytes each"},
+		{Name: "ssi-writes-kept", Gauge: true, Value: writes, Meaning: "write records kept for committed serializable transactions, per key and per collection or scope"},
+		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "promotions of single-key reads to a collection or scope read: less memory, more false positives"},
+		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "serialization failures of the pivot of a dangerous structure"},
+		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "serialization failures of the first transaction (Tin) of a dangerous structure whose other two had committed"},
 	}
 }
 
@@ -328,7 +328,7 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	case "ssi/writer-not-concurrent":
 		at := t.snapshot()
 		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: what an active transaction overlaps with may have been forgotten")
+			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
@@ -377,7 +377,7 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	case "ssi/collection-ignored":
 		at := t.snapshot()
 		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: what an active transaction overlaps with may have been forgotten")
+			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
@@ -429,7 +429,7 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	case "ssi/scope-ignored":
 		at := t.snapshot()
 		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: what an active transaction overlaps with may have been forgotten")
+			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
@@ -481,7 +481,7 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	case "ssi/locks-one-stripe":
 		at := t.snapshot()
 		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: what an active transaction overlaps with may have been forgotten")
+			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
@@ -533,7 +533,7 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	default:
 		at := t.snapshot()
 		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: what an active transaction overlaps with may have been forgotten")
+			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
