@@ -2,7 +2,7 @@ package variants
 
 import "xidlab/variants/epoch"
 
-// CheckHardwareClock returns why this process cannot use [epoch.Hardware], or nil.
+// CheckHardwareClock returns an error if this process cannot use [epoch.Hardware].
 func CheckHardwareClock() error {
 	return epoch.With(epoch.Options{Clock: epoch.Hardware}).Fallback()
 }
@@ -12,7 +12,8 @@ func (v Variant) NeedsHardwareClock() bool { return v.hardwareClock }
 
 // Resolve returns v as it runs on this machine. If v needs the hardware clock, it calls
 // check, which is [CheckHardwareClock] outside tests. If that fails, v's managers use the
-// logical clock, and the result has another name so that its figures cannot pass for v's.
+// logical clock, and the result is renamed so that its measurements are not mistaken for
+// v's.
 func (v Variant) Resolve(check func() error) Variant {
 	if !v.hardwareClock {
 		return v

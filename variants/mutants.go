@@ -8,10 +8,11 @@ import (
 	"xidlab/variants/internal/mutants"
 )
 
-// A Mutant is a manager with one mistake, for the tests of the tests.
+// A Mutant is a manager with one deliberate bug, used to check that the tests
+// find it.
 type Mutant = mutants.Mutant
 
-// The layers of the tests that a Mutant may be claimed by.
+// The test layers that can be expected to kill a Mutant.
 const (
 	Kit      = mutants.Kit
 	Explore  = mutants.Explore
@@ -23,10 +24,10 @@ const (
 	Stall      = mutants.Stall
 )
 
-// Mutants lists those of the small manager, which has most of the mistakes that a
-// contract can be broken by, and the edits of the real variants.
+// Mutants lists the mutants of a small reference manager, which cover most ways
+// to violate the contract, and the mutants made by editing the real variants.
 func Mutants() []Mutant { return slices.Concat(mutants.All, mutants.Faults) }
 
 // CheckMutants returns an error if an edit has changed since the mutants were generated.
-// A verdict on them would then be about other code.
+// Test results for them would then describe outdated code.
 func CheckMutants() error { return mutants.Check() }

@@ -14,7 +14,7 @@ import (
 
 // A Variant is one design of a snapshot manager.
 type Variant struct {
-	Name    string // as in results and on the command line
+	Name    string // the name in results and on the command line
 	Summary string // one line, for xbench list
 	New     func() core.Manager
 	Price   Price
@@ -24,8 +24,8 @@ type Variant struct {
 	// Source identifies the code of a variant from outside xidlab, or is "". Results
 	// with different values are not combined.
 	Source string
-	// Uninstrumented names the imported packages in whose memory the model checker can miss
-	// a data race, or is "".
+	// Uninstrumented names the imported packages in which the model checker can miss a data
+	// race, or is "".
 	Uninstrumented string
 	// Fallback is why the variant runs on the logical clock instead of the hardware clock,
 	// or "". [Variant.Resolve] sets it.
@@ -35,20 +35,20 @@ type Variant struct {
 	small, roomy  func() core.Manager // or nil
 }
 
-// A Price is what a design costs beside time, a clause each, for people who choose:
-// properties of the code, which no measurement shows. "" is not told.
+// A Price describes the trade-offs of a design that benchmarks do not show, in one
+// phrase per field. An empty field is unspecified.
 type Price struct {
 	Snapshot string // what a snapshot costs
-	Blocks   string // who waits for whom
-	Order    string // of xids, see core.Manager.Ordered
-	Memory   string // what is kept, and how it comes back
-	Stale    string // snapshots that are refused, see core.ErrTooOld
-	If       string // a need that decides for it, whatever the times say; or ""
+	Blocks   string // which operations block each other
+	Order    string // the order of xids; see core.Manager.Ordered
+	Memory   string // what the manager stores, and how it is freed
+	Stale    string // when a snapshot fails with core.ErrTooOld
+	If       string // a requirement that calls for this design regardless of speed, or ""
 }
 
-// Small returns a manager of such sizes that what is rare becomes common: for
-// tests, and for exploration, where a program has only a few operations. It is
-// what New returns if the design has no sizes.
+// Small returns a manager with sizes so small that a few operations reach the
+// slow paths, for tests and the model checker. If the design has no sizes, it
+// is the same as New.
 func (v Variant) Small() core.Manager {
 	if v.small == nil {
 		return v.New()
@@ -56,8 +56,8 @@ func (v Variant) Small() core.Manager {
 	return v.small()
 }
 
-// Roomy returns a manager that is quickly made, and yet has room for a dozen
-// transactions before it comes to anything rare: for what is usual.
+// Roomy returns a manager that is cheap to create but stays on its fast paths
+// for about a dozen transactions.
 func (v Variant) Roomy() core.Manager {
 	if v.roomy == nil {
 		return v.Small()

@@ -11,10 +11,10 @@ import (
 
 // A Manager is a model of RocksDB's WritePrepared transactions.
 //
-// A Begin takes effect when it advances nextXid, and a finish when it publishes its commit
-// sequence number (CSN). A snapshot is a published CSN. What is known of an xid moves from
-// the prepared heap, perhaps through the delayed set, to the cache and on to the old-commit
-// map. Each move writes the new place before it clears the old (I1-I4), so
+// A Begin takes effect when it advances nextXid, and a commit or abort when it publishes
+// its commit sequence number (CSN). A snapshot is a published CSN. The record of an xid
+// moves from the prepared heap, perhaps through the delayed set, to the cache and on to the
+// old-commit map. Each move writes the new place before it clears the old (I1-I4), so
 // [Manager.finishedBy] can follow it without excluding writers.
 //
 // Lock order: prepareQueue, commitQueue, dbMutex, prepared.mutex, prepared.heapMutex.
@@ -52,7 +52,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Entries      int // of the commit cache, rounded up to a power of two; default 65,536
+	Entries      int // size of the commit cache, rounded up to a power of two; default 65,536
 	Serializable contract.SSIOptions
 }
 

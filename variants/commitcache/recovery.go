@@ -7,8 +7,8 @@ import (
 )
 
 // ObserveCommitted implements [core.Recoverer]. The gap gets no cache entries: the eviction
-// bound passes it, so it reads as evicted long ago. That is right for every snapshot that
-// asks, because the gap is at or above the bound of the earlier ones.
+// bound passes it, so it reads as evicted long ago. That is correct for later snapshots.
+// Earlier ones never look the gap up, because it is at or above their bound.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.prepareQueue.Lock()
 	defer m.prepareQueue.Unlock()

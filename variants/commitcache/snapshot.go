@@ -27,8 +27,8 @@ type guard struct {
 // Collapses implements [core.Collapser]: eviction discards CSNs that no guard needs.
 func (m *Manager) Collapses() bool { return true }
 
-// Snapshot implements [core.Manager] in O(1). No call ends such a snapshot, so it pays at
-// once for both holds of dbMutex, that of GetSnapshot and that of ReleaseSnapshot.
+// Snapshot implements [core.Manager] in O(1). Such a snapshot is never released, so the
+// call takes dbMutex twice, to model both GetSnapshot and ReleaseSnapshot.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	m.lockAndCapture(&s, self)
 	m.snapshots.Write().unlisted++

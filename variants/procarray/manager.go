@@ -11,10 +11,10 @@ import (
 
 // A Manager is a model of PostgreSQL's process array.
 //
-// A Begin takes effect when it advances nextXid, and a finish while procArrayLock is held
-// exclusively. A snapshot holds that lock shared, so transactions can begin during its
-// scan, but none can finish. Those that begin are at or above xmax and need no listing
-// (I2); the active xids below xmax are all in the array (I1).
+// A Begin takes effect when it advances nextXid, and a commit or abort while
+// procArrayLock is held exclusively. A snapshot holds that lock shared, so transactions
+// can begin during its scan, but none can finish. Those that begin are at or above xmax
+// and need no listing (I2); the active xids below xmax are all in the array (I1).
 //
 // Lock order: connections, procArrayLock, xidGenLock.
 type Manager struct {
@@ -44,7 +44,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // that cache a snapshot; default and maximum 64
+	Connections  int // connections that cache a snapshot; default and maximum 64
 	IdleSlots    int // free slots that never cause a compaction of the array; default 16
 	Serializable contract.SSIOptions
 }

@@ -13,8 +13,9 @@ import (
 
 // A Manager is a model of InnoDB's transaction system.
 //
-// Begin, the decisive step of a finish, and the preparation of a view all take effect
-// under mutex (I1). Only closing and reopening a view do not; see [Manager.reopen].
+// Begin, the linearization point of a commit or abort, and the preparation of a view
+// all take effect under mutex (I1). Only closing and reopening a view do not; see
+// [Manager.reopen].
 //
 // Lock order: connections, mutex. The other locks are held alone.
 type Manager struct {
@@ -42,8 +43,8 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // that keep views for reuse; default and maximum 64
-	Shards       int // of the active transactions, rounded up to a power of two; default 256
+	Connections  int // connections that keep views for reuse; default and maximum 64
+	Shards       int // shards of the active-transaction map, rounded up to a power of two; default 256
 	Serializable contract.SSIOptions
 }
 
@@ -89,7 +90,7 @@ func (m *Manager) finish(f contract.Finish) (uint64, error) {
 }
 
 // AllocateCommitted implements [core.CommittedAllocator] as an insert-only transaction,
-// which leaves nothing to purge and so needs no commit number.
+// which leaves nothing to purge and so needs no CSN.
 func (m *Manager) AllocateCommitted() core.Xid {
 	for {
 		f := contract.Finish{Xid: m.Begin()}

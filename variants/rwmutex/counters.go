@@ -4,17 +4,17 @@ import "xidlab/core"
 
 var _ core.Explainer = (*Manager)(nil)
 
-// Counters implements [core.Explainer], under the lock for reading. Nothing is
-// counted for it: a snapshot holds the lock for reading, and would have to count
-// with atomic operations.
+// Counters implements [core.Explainer] under the read lock. It reports only
+// existing state, because counting events under the read lock would need atomic
+// operations.
 func (m *Manager) Counters() []core.Counter {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	s := m.state.Read()
 	return append([]core.Counter{
-		{Name: "instants", Value: s.now, Meaning: "changes of what a snapshot includes, each under the lock for writing: the next snapshot copies the active set again"},
-		{Name: "active", Gauge: true, Value: uint64(s.active.Len()), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(s.aborts.Len()), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
+		{Name: "instants", Value: s.now, Meaning: "changes to the set of visible transactions, each under the write lock; the next snapshot copies the active set again"},
+		{Name: "active", Gauge: true, Value: uint64(s.active.Len()), Meaning: "active transactions: 8 bytes each when a snapshot copies the active set"},
+		{Name: "aborted", Gauge: true, Value: uint64(s.aborts.Len()), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(s.deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, m.ssi.Counters()...)
 }

@@ -13,26 +13,23 @@ import (
 )
 
 // A Manager keeps its whole state behind one lock: the allocator's bound, the
-// active Xids, the aborted ones. What is below the bound and in neither set has
-// committed, so commits leave nothing behind and a gap of observed Xids costs
-// nothing.
+// active Xids and the aborted Xids. An Xid below the bound that is in neither
+// set has committed, so commits and gaps between replayed Xids take no memory.
 //
-// Writers (Begin, the finishes, everything about horizons) exclude everybody;
-// readers (Snapshot, Status) exclude writers. So every operation happens at one
-// instant, any while it holds the lock, and that is the whole argument for
-// linearizability. It is also the cost: a finish waits for the copy that a
-// snapshot makes, and a snapshot for every finish; nobody gets on while the
-// holder of the lock is not running.
+// Begin, commit, abort and the horizon operations take the write lock; Snapshot
+// and Status take the read lock. Every operation takes effect while it holds
+// the lock, which makes it linearizable. The cost is that commits and snapshots
+// wait for each other, and that all threads stall if the lock holder is
+// descheduled.
 //
-// A snapshot copies the active set: O(active). Nothing is copied, and nothing
-// allocated, if nothing is active, if everything from the oldest unfinished Xid
-// on is, or if nothing has finished since the last copy (see [view]). Whether
-// an Xid had aborted is not copied but looked up, without the lock, in a
-// [ledger.Index].
+// A snapshot copies the active set in O(active). It neither copies nor
+// allocates if no transaction is active, if all Xids from the oldest active one
+// onwards are active, or if no transaction has finished since the last copy
+// (see [view]). Aborted Xids are not copied: a snapshot looks them up in a
+// [ledger.Index], without the lock.
 //
-// Born-committed Xids need no pool: one increment under the lock is exact, and
-// snapshots have no reserved window to hide (the package comment has the
-// measurement).
+// AllocateCommitted is one increment under the lock. The package comment
+// explains why it uses no pool.
 type Manager struct {
 	mu    sync.RWMutex
 	state sync.Cell[state] // guarded by mu
@@ -78,8 +75,8 @@ var (
 // New returns a manager that has seen no transactions.
 func New() *Manager { return With(ssi.Options{}) }
 
-// With returns one with other sizes of what serializable transactions need. It
-// has no use for the numbers of locks.
+// With is New with the given options for serializable transactions. The lock
+// counts in the options are ignored.
 func With(o ssi.Options) *Manager {
 	o.Least = cmp.Or(o.Least, 512) // all marks are in one place
 	o.Parts, o.Groups, o.Stripes, o.Unlocked = 1, 1, 1, true
@@ -89,8 +86,8 @@ func With(o ssi.Options) *Manager {
 	return m
 }
 
-// Ordered implements [core.Manager]: Xids are ordered, being handed out under
-// the lock.
+// Ordered implements [core.Manager]. It is true, because Xids are allocated
+// under the lock.
 func (m *Manager) Ordered() bool { return true }
 
 // Begin implements [core.Manager] in O(1), amortised.
@@ -246,8 +243,8 @@ func (m *Manager) PeekNext() core.Xid {
 	return m.state.Read().next
 }
 
-// ObserveCommitted implements [core.Recoverer] in O(log n): what is below the
-// bound and in no set has committed, so a gap is nothing to remember.
+// ObserveCommitted implements [core.Recoverer] in O(log n). An Xid below the
+// bound that is in neither set has committed, so a gap needs no record.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -288,8 +285,8 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 	return s.next, s.excluded()
 }
 
-// CheckpointProjection implements [core.Checkpointer]. It excludes readers, as
-// OldestRequired does.
+// CheckpointProjection implements [core.Checkpointer]. Like OldestRequired, it
+// takes the write lock.
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -312,6 +309,6 @@ func (s *state) check(x core.Xid) {
 	}
 	a := &s.active
 	if a.Has(x) || s.aborts.Has(x) || a.Len() > 1 && a.Min() >= a.Max() || a.Len() > 0 && a.Max() >= s.next {
-		panic("rwmutex: active is out of order, or an xid is there twice")
+		panic("rwmutex: the active set is unsorted or has a duplicate xid")
 	}
 }

@@ -52,7 +52,7 @@ func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
 func (s *state) passes(x core.Xid) bool {
 	ok := s.aborts.Has(x)
 	if invariants.Enabled && (s.active.Has(x) || ok && !s.aborts.Aborted(x)) {
-		panic("rwmutex: a guard's candidate is active, or was forgotten under it")
+		panic("rwmutex: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
 	}
 	return ok
 }
@@ -86,10 +86,10 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 	return s.register(m.guarding(snap), snap)
 }
 
-// RetainSnapshot implements [core.Retainer]. It refuses exactly if a horizon
-// that was answered has passed s, or something was forgotten since s was taken.
-// It costs O(log guards) and, unless a guard as old as s lives, a walk over the
-// aborted Xids that s hides.
+// RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
+// horizon has passed s, or an xid was pruned since s was taken. It costs O(log
+// guards), plus a scan of the aborted Xids that are invisible to s unless a
+// guard at least as old as s is live.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -143,7 +143,7 @@ func (g *guard) release() bool {
 }
 
 // OldestRequired implements [core.Retainer]: exact, and O(1) amortised (see
-// [guard]). It excludes readers, since it records its answer.
+// [guard]). It takes the write lock to record the result.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -168,8 +168,8 @@ func (s *state) answer() core.Xid {
 	return h
 }
 
-// PruneAborted implements [core.Pruner] in O(log n) amortised for each abort. Under
-// a guard it is put on a list, which is 16 bytes a call.
+// PruneAborted implements [core.Pruner] in O(log n) amortised for each abort. A
+// prune that a guard defers is queued, at 16 bytes per call.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()

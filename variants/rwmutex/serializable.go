@@ -5,8 +5,8 @@ import (
 	"xidlab/internal/ledger"
 )
 
-// BeginSerializable implements [core.Serializer] under the lock for writing, as
-// all of its operations do: at the cost of a Retain.
+// BeginSerializable implements [core.Serializer] at the cost of a Retain. All
+// Serializer methods take the write lock.
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -41,9 +41,9 @@ func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 	return m.ssi.WouldBeDangerous(x, writes)
 }
 
-// CommitSerializable implements [core.Serializer]: a commit, and a look at every
-// key that x has read or written, and at the transactions that read or wrote it
-// and overlap with x.
+// CommitSerializable implements [core.Serializer]. It costs a commit, plus a
+// check of every key that x read or wrote against the concurrent transactions
+// that used that key.
 func (m *Manager) CommitSerializable(x core.Xid, writes core.Writes, subs ...core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -8,9 +8,8 @@ import (
 // Snapshot implements [core.Manager]: O(active) if something has finished since
 // the last one, and O(log active) otherwise.
 //
-// An Xid is above every finished one, and so needs no copy to be known as in
-// progress, if it is at or above the bound of a copy at whose instant the
-// manager still is: since then, Xids have only begun (I3).
+// If no transaction has finished since the last copy, the snapshot reuses it:
+// every Xid at or above that copy's bound must still be active (I3).
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	m.mu.RLock()
 	m.captureInto(&snap, m.state.Read(), self)

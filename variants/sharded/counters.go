@@ -4,8 +4,8 @@ import "xidlab/core"
 
 var _ core.Explainer = (*Manager)(nil)
 
-// Counters implements [core.Explainer], under all locks. What is counted is
-// counted where they are held anyway.
+// Counters implements [core.Explainer] under all locks. Events are counted only
+// where the locks are already held.
 func (m *Manager) Counters() []core.Counter {
 	serializable := m.ssi.Counters() // its locks come first
 	m.horizon.Lock()
@@ -24,11 +24,11 @@ func (m *Manager) Counters() []core.Counter {
 		aborted += f.aborts.Len()
 	}
 	return append([]core.Counter{
-		{Name: "cuts", Value: c.taken, Meaning: "snapshots for which all shards were locked, since something had finished; the others took no lock"},
-		{Name: "copies", Value: c.copied, Meaning: "cuts that copied what the shards list as active"},
-		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, written while nothing can finish"},
-		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
+		{Name: "cuts", Value: c.taken, Meaning: "snapshots that locked all shards because a transaction had finished; the others took no lock"},
+		{Name: "copies", Value: c.copied, Meaning: "snapshots that copied the shards' active lists"},
+		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, copied while commits and aborts are blocked"},
+		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions: 8 bytes each when a snapshot copies the active set"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }

@@ -1,66 +1,61 @@
-// Package sharded is a snapshot manager that spreads what has become of
-// transactions over many locks, and takes a snapshot by holding all of them.
-// See [Manager] for the argument.
+// Package sharded is a snapshot manager that partitions transaction state into shards with one
+// lock each, and takes a snapshot by holding all the locks. [Manager] has the correctness
+// argument.
 //
 // # Invariants
 //
-// The class of an Xid is its remainder by the number of shards; an Xid belongs
-// to the shard of its class, for ever.
+// An Xid belongs to the shard numbered Xid modulo the number of shards. A shard has records
+// only for its Xids below a bound called its frontier.
 //
-//   - I1: whatever becomes of x is written only under the lock of its shard. An
-//     Xid below next of which its shard knows nothing, because it is not below
-//     the shard's frontier, is active.
-//   - I2: an Xid of the class below the frontier is in active, or in aborts, or
-//     has committed. Only one of the first two, and both are strictly ascending.
-//   - I3: next only grows. An allocation is one addition to it, and begins there.
-//   - I4: now moves only while every shard is locked. So it may be read under
-//     any shard's lock, and whatever happens under one falls between the same
-//     two of its values for everybody.
-//   - I5: a shard's version grows, under its lock, whenever something finishes
-//     there, is observed, or a prune passes; never otherwise.
-//   - I6: horizon is taken before any shard, and shards in ascending order.
-//   - I7: the smallest active Xid never goes down while something is active, and
-//     is never below a horizon that was answered.
-//   - I8: an Xid that aborted after a live guard was captured is in aborts,
-//     unforgotten, for as long as that guard lives; one that was forgotten after
-//     a live guard was captured is still there, marked with the instant.
+//   - I1: the state of x is written only under the lock of its shard. An Xid at or above its
+//     shard's frontier and below next is active.
+//   - I2: an Xid below its shard's frontier is in active, in aborts, or committed. The two
+//     lists are disjoint and strictly ascending.
+//   - I3: next only grows. A transaction begins at the atomic increment of next.
+//   - I4: now moves only while every shard is locked. It may therefore be read under any
+//     shard's lock, and is constant while that lock is held.
+//   - I5: a shard's version grows, under its lock, exactly when one of its transactions
+//     finishes or is replayed, or a prune passes it.
+//   - I6: the horizon lock is taken before any shard, and shards in ascending order.
+//   - I7: the smallest active Xid never decreases while a transaction is active, and is never
+//     below a horizon already returned.
+//   - I8: an Xid that aborted after a live guard was captured stays in aborts, unpruned, until
+//     that guard is released. One that was pruned after the capture also stays, marked with the
+//     instant of the prune.
 //
-// # What was measured
+// # Measurements
 //
-// Go 1.26, two virtual CPUs of an AMD EPYC (family 25) that others used too;
-// nanoseconds of wall time per operation of all threads together, medians of 11
-// runs of
+// Times are wall-clock nanoseconds per operation over all threads, with Go 1.26 on two shared
+// virtual CPUs of an AMD EPYC (family 25). Each is the median of 11 runs of
 //
 //	go test -run xxx -bench NAME -cpu 1,2 -benchtime 40ms -count 11 ./variants ./variants/sharded
 //
-// of which the first package has the comparisons, here with nothing else active:
+// with no other transaction active:
 //
-//   - BenchmarkBeginCommit: 18 at one thread and 23 at two; rwmutex takes 27 and
-//     41. Most of the gain is that Begin takes no lock.
-//   - BenchmarkBeginSnapshotCommit at two threads: 200, rwmutex 134. A snapshot
-//     must fetch every shard from whoever finished there last: what this design
-//     gains at a finish it pays at a snapshot.
-//   - BenchmarkShards, begin+commit at two threads (not through an interface, as
-//     above): 13 with 1 shard, 14 with 2, 43 with 4, 48 with 8 and more. With
-//     fewer locks than threads would like, one thread does a run of operations
-//     while the other waits, and the lines stay where they are; with more, every
-//     shard's line travels. With a snapshot in each turn the locks add up: 45,
-//     60, 94, 167, 591 at one thread with 2, 4, 8, 16, 64 shards. So the default
-//     is as many shards as processors, or the next power of two.
+//   - BenchmarkBeginCommit: 18 at one thread and 23 at two; rwmutex takes 27 and 41. Most of
+//     the gain is that Begin takes no lock.
+//   - BenchmarkBeginSnapshotCommit at two threads: 200, rwmutex 134. A snapshot must fetch each
+//     shard's cache lines from the CPU that last wrote them, so cheaper commits mean more
+//     expensive snapshots.
+//   - BenchmarkShards, begin+commit at two threads (not through an interface, as above): 13
+//     with 1 shard, 14 with 2, 43 with 4, 48 with 8 and more. With few shards, one thread runs
+//     many operations while the other waits, and cache lines stay on one CPU; with more, they
+//     move between CPUs. With a snapshot in each transaction, the cost grows with the number of
+//     locks: 45, 60, 94, 167, 591 at one thread with 2, 4, 8, 16, 64 shards. So the default is
+//     as many shards as processors, or the next power of two.
 //
-// (These are from before atomic operations and locks were inlined, see
-// docs/verification.md; BenchmarkBeginCommit has lost up to a third since.)
+// (These are from before atomic operations and locks were inlined, see docs/verification.md;
+// BenchmarkBeginCommit now takes up to a third less time.)
 //
-// # What was tried and not kept
+// # Rejected alternatives
 //
-// Prototypes of begin+commit alone, as above, when the one that was kept took 9
-// at one thread and 20 at two, with 2 shards:
+// These prototypes implemented only begin+commit. With 2 shards, the chosen design then took 9
+// at one thread and 20 at two.
 //
-//   - Listing an active Xid at once, by locking the shard of next and advancing
-//     next with a compare-and-swap: 15 and 28, and Begin waits.
-//   - A shard per processor (procPin), in whose lock the Xid is drawn and listed:
-//     22 and 24, whatever the number of shards. It would scale best, since a
-//     finish touches its own lines only; but whoever asks about somebody else's
-//     Xid has to look into every shard, or an index that is one more shared line
-//     for each Begin to write.
+//   - Listing an active Xid at once, by locking the shard of next and advancing next with a
+//     compare-and-swap: 15 and 28, and Begin waits.
+//   - A shard per processor (procPin), with the Xid allocated and listed under its lock: 22 and
+//     24, for any number of shards. It would scale best, because a commit touches only local
+//     cache lines. But a lookup of another thread's Xid would have to search every shard, or
+//     use an index that adds a shared write to each Begin.
 package sharded

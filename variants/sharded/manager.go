@@ -13,56 +13,53 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// A Manager spreads outcomes over shards, each with a lock and on cache lines
-// of its own; the shard of x is x modulo their number.
+// A Manager partitions transaction state into shards, each with its own lock
+// and cache lines. The shard of x is x modulo the number of shards.
 //
 // # Begin
 //
-// The race that a design with many locks must avoid is an Xid that is drawn but
-// not in its shard yet: a snapshot that reads the shard in between takes it for
-// finished. Here there is no such moment, because there is nothing to insert: a
-// shard lists the active Xids only below its frontier, and one that is not
-// below it is active because the allocator has passed it and nobody has written
-// that it finished (I1). Begin is one addition, takes no lock, and is ordered
-// because the allocator is (I3). The frontier moves when something finishes
-// beyond it; the Xids that it passes on the way, active all of them, are
-// written down then. One that finishes before the next of its class does is
-// never written down at all.
+// A sharded design must avoid this race: an Xid is allocated but not yet in its
+// shard, so a snapshot treats it as finished. Here Begin inserts nothing. A
+// shard lists active Xids only below its frontier, and every allocated Xid at
+// or above the frontier is implicitly active (I1). Begin is one atomic
+// increment, so it takes no lock and its Xids are ordered (I3). When an Xid
+// beyond the frontier finishes, the frontier advances and the shard lists the
+// active Xids that it passes. An Xid that finishes before any later Xid of its
+// shard is never listed.
 //
-// # The cut
+// # Snapshots
 //
-// A snapshot locks every shard, in ascending order, then reads next, then the
-// shards, then unlocks. While it holds all locks nothing finishes (I1), and
-// what begins gets an Xid at or above the bound that it read (I3): so what it
-// sees is the state at the instant of that read. In the other order, next
-// before the last lock, x may begin and commit in between, and then an older y:
-// x is above the bound, hence hidden, but y, whose commit came later, is not.
-// The same holds for every operation that looks at the whole state.
+// A snapshot locks every shard in ascending order, reads next, reads the
+// shards, and unlocks. While it holds all locks, no transaction finishes (I1),
+// and new transactions get Xids at or above the bound that it read (I3). It
+// therefore sees a consistent cut: the state at the instant when it read next.
+// Reading next before taking the last lock would be wrong: x could begin and
+// commit in between, followed by the commit of an older y. Then x would be
+// invisible, being above the bound, while the later commit y is visible. The
+// same applies to every operation that reads the whole state.
 //
-// Begin takes effect at its addition. Commit, Rollback and Status take effect
-// at any moment while they hold the lock of their shard: no cut falls between,
-// and operations on other shards do not show it. Status compares x with next
-// while it holds the lock; next can only have grown since (I3), so that x was
-// unallocated is true of the instant of the comparison. AllocateCommitted is a
-// Begin and a Commit. CommitGroup and ReservesUniqueKey hold the locks of all
-// the shards that they touch.
+// Begin takes effect at its increment. Commit, Rollback and Status take effect
+// while they hold their shard's lock, which excludes a cut. Status compares x
+// with next under the lock; next only grows (I3), so Unallocated is correct at
+// the instant of that comparison. AllocateCommitted is a Begin and a Commit.
+// CommitGroup and ReservesUniqueKey lock all the shards that they touch.
 //
-// # The cut, again
+// # Snapshot reuse
 //
-// If nothing has finished since a cut, its copy still serves. The second
-// snapshot of a quiet phase publishes it; from then on a snapshot reads next,
-// then every shard's version, and if they add up to the cut's sum it takes no
-// lock. Versions only grow (I5), so an equal sum means that each is equal, and
-// was so from the cut until it was read: all of them at the instant when next
-// was read, which is the snapshot's. This is a double collect whose first half
-// was done by somebody else. A double collect of the sets themselves would need
-// them to be readable beside a writer, and has no bound under writers.
+// A cut stays valid until a transaction finishes. The second snapshot with no
+// commit or abort in between publishes its cut. Later snapshots read next and
+// then every shard's version, and take no lock if the versions add up to the
+// cut's sum. Versions only grow (I5), so an equal sum means that no version
+// changed between the cut and the read of next, which is the snapshot's
+// instant. This is a double collect whose first pass was made by an earlier
+// snapshot. A double collect of the sets themselves would require reading them
+// during writes, and could retry forever.
 //
-// # Who waits for whom
+// # Blocking
 //
-// Begin and PeekNext wait for nobody. A finish waits for its shard. A snapshot
-// waits for every shard, and makes all finishes wait for its copy, which is the
-// price of this design; so do the horizons and the checkpoints.
+// Begin and PeekNext never wait. A commit or abort waits for its shard.
+// Snapshots, horizons and checkpoints wait for every shard and block all
+// commits and aborts while they run, which is the main cost of this design.
 type Manager struct {
 	_       [line]byte
 	next    atomic.Uint64 // the allocator's bound, or more once it is exhausted
@@ -104,16 +101,16 @@ var (
 	_ core.Serializer         = (*Manager)(nil)
 )
 
-// New returns a manager that has seen no transactions, with as many shards as
-// GOMAXPROCS says, rounded up to a power of two.
+// New returns an empty manager with GOMAXPROCS shards, rounded up to a power of
+// two.
 func New() *Manager { return NewShards(runtime.GOMAXPROCS(0)) }
 
-// NewShards returns a manager with at least n shards: n is rounded up to a
-// power of two, and to 1. More shards let more finishes run at once; a snapshot
+// NewShards returns a manager with n shards, rounded up to a power of two and
+// at least 1. More shards let more commits run in parallel, but a snapshot
 // locks all of them.
 func NewShards(n int) *Manager { return With(n, ssi.Options{}) }
 
-// With is NewShards, with other sizes of what serializable transactions need.
+// With is NewShards with the given options for serializable transactions.
 func With(n int, o ssi.Options) *Manager {
 	m := &Manager{ssi: ssi.New(o), shift: uint(bits.Len(uint(max(n, 1) - 1)))}
 	m.shards = make([]shard, 1<<m.shift)
@@ -157,7 +154,7 @@ func (m *Manager) tick() uint64 {
 	return c.now
 }
 
-// Ordered implements [core.Manager]: Xids are ordered, being drawn from one
+// Ordered implements [core.Manager]. It is true, because Xids come from one
 // counter.
 func (m *Manager) Ordered() bool { return true }
 
@@ -171,7 +168,7 @@ func (m *Manager) Begin() core.Xid {
 }
 
 // AllocateCommitted implements [core.CommittedAllocator]: a Begin and a Commit. It
-// tries again if somebody has guessed its xid and finished it.
+// retries if another caller guessed the xid and finished it first.
 func (m *Manager) AllocateCommitted() core.Xid {
 	for {
 		x := m.Begin()
@@ -188,7 +185,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 }
 
 // Commit implements [core.Manager]: O(log n) among the active Xids of one shard,
-// amortised; O(1) if none younger has finished.
+// amortised; O(1) if no later Xid of that shard has finished.
 func (m *Manager) Commit(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
@@ -356,10 +353,10 @@ func (m *Manager) oldestActive(bound core.Xid) core.Xid {
 func (m *Manager) PeekNext() core.Xid { return m.bound() }
 
 // ObserveCommitted implements [core.Recoverer] in O(shards + active), under all
-// locks: a gap is nothing to remember, but the frontiers must pass it, and the
-// active Xids before it are written down. It retries one compare-and-swap for each
-// Begin that intervenes; nothing can finish meanwhile, so a thread that finishes
-// each transaction before its next causes at most one retry.
+// locks. A gap needs no record, but the frontiers advance past it, so the active
+// Xids before it are listed. It retries one compare-and-swap for each concurrent
+// Begin. No transaction can finish meanwhile, so a thread that runs one
+// transaction at a time causes at most one retry.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	refuse := func(s core.Status, err error) error {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
@@ -464,7 +461,7 @@ func (m *Manager) check(f *fates) {
 	}
 	a := &f.active
 	if n := a.Len(); n > 0 && a.Max() >= f.frontier || n > 1 && a.Min() >= a.Max() || f.frontier > m.bound()+m.stride() {
-		panic("sharded: a frontier is behind what is active, or beyond the allocator")
+		panic("sharded: a frontier is below a listed active xid, or above the allocator's bound")
 	}
 	if _, hi := f.aborts.Bounds(); hi >= f.frontier {
 		panic("sharded: an aborted xid is beyond the frontier")

@@ -97,7 +97,7 @@ func (w *walk) seek(x core.Xid) core.Xid {
 func (m *Manager) passes(f *fates, x core.Xid) bool {
 	ok := f.aborts.Has(x)
 	if invariants.Enabled && (m.status(f, x) == core.Active || ok && !f.aborts.Aborted(x)) {
-		panic("sharded: a guard's candidate is active, or was forgotten under it")
+		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
 	}
 	return ok
 }
@@ -121,9 +121,9 @@ func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
 	return &ledger.Guard[hidden]{At: at, State: h}
 }
 
-// Retain implements [core.Retainer], at the cost of a Snapshot. Whoever
-// computes a horizon, or prunes, waits meanwhile: so none falls between the
-// capture and the registration.
+// Retain implements [core.Retainer], at the cost of a Snapshot. It blocks
+// horizon computations and prunes, so none runs between taking the snapshot and
+// registering it.
 func (m *Manager) Retain(self core.Xid) core.Guard {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
@@ -131,10 +131,10 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 	return m.register(m.guarding(s), s)
 }
 
-// RetainSnapshot implements [core.Retainer]. It refuses exactly if a horizon
-// that was answered has passed s, or something was forgotten since s was taken.
-// It costs O(log guards) and, unless a guard as old as s lives, all locks and a
-// walk over the aborted Xids that s hides.
+// RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
+// horizon has passed s, or an xid was pruned since s was taken. It costs O(log
+// guards). Unless a guard at least as old as s is live, it also takes all locks
+// and scans the aborted Xids that are invisible to s.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	g := m.guarding(s)
 	if g == nil {
@@ -237,7 +237,8 @@ func (m *Manager) answer(next core.Xid) core.Xid {
 }
 
 // PruneAborted implements [core.Pruner] in O(shards), and O(log n) amortised for
-// each abort, under all locks. Under a guard it is put on a list: 16 bytes a call.
+// each abort, under all locks. A prune that a guard defers is queued, at 16 bytes
+// per call.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()

@@ -9,8 +9,8 @@ func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return m.ssi.Begin((*host)(m), x)
 }
 
-// RecordRead implements [core.Serializer] in O(1) amortised, under one lock of
-// the tracker's.
+// RecordRead implements [core.Serializer] in O(1) amortised, under one of the
+// tracker's locks.
 func (m *Manager) RecordRead(x core.Xid, row core.RowKey) error {
 	return m.ssi.RecordRead((*host)(m), x, row)
 }
@@ -30,8 +30,9 @@ func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 	return m.ssi.WouldBeDangerous(x, writes)
 }
 
-// CommitSerializable implements [core.Serializer]: a commit, and a look at every
-// key that x has read or written, under their locks (see [ssi.Tracker]).
+// CommitSerializable implements [core.Serializer]. It costs a commit, plus a
+// check of every key that x read or wrote, under their locks (see
+// [ssi.Tracker]).
 func (m *Manager) CommitSerializable(x core.Xid, writes core.Writes, subs ...core.Xid) error {
 	return m.ssi.Commit((*host)(m), x, writes, subs)
 }

@@ -7,9 +7,10 @@ import (
 	"xidlab/internal/ledger"
 )
 
-// Snapshot implements [core.Manager]. If nothing has finished since the last
-// but one, it takes no lock and costs O(shards); otherwise it locks all shards
-// and copies what they list as active. See [Manager] for why both are cuts.
+// Snapshot implements [core.Manager]. If no transaction has finished since the
+// last two snapshots, it takes no lock and costs O(shards). Otherwise it locks
+// all shards and copies their active lists. [Manager] explains why both results
+// are consistent.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	if v := m.recent.Load(); v != nil {
 		high := m.bound() // before the versions: this is the instant

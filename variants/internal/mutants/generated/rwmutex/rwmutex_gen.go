@@ -48,9 +48,9 @@ func (m *Manager) Counters() []core.Counter {
 	defer m.mu.RUnlock()
 	s := m.state.Read()
 	return append([]core.Counter{
-		{Name: "instants", Value: s.now, Meaning: "changes of what a snapshot includes, each under the lock for writing: the next snapshot copies the active set again"},
-		{Name: "active", Gauge: true, Value: uint64(s.active.Len()), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(s.aborts.Len()), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
+		{Name: "instants", Value: s.now, Meaning: "changes to the set of visible transactions, each under the write lock; the next snapshot copies the active set again"},
+		{Name: "active", Gauge: true, Value: uint64(s.active.Len()), Meaning: "active transactions: 8 bytes each when a snapshot copies the active set"},
+		{Name: "aborted", Gauge: true, Value: uint64(s.aborts.Len()), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(s.deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, m.ssi.Counters()...)
 }
@@ -449,7 +449,7 @@ func (s *state) check(x core.Xid) {
 	}
 	a := &s.active
 	if a.Has(x) || s.aborts.Has(x) || a.Len() > 1 && a.Min() >= a.Max() || a.Len() > 0 && a.Max() >= s.next {
-		panic("rwmutex: active is out of order, or an xid is there twice")
+		panic("rwmutex: the active set is unsorted or has a duplicate xid")
 	}
 }
 
@@ -520,7 +520,7 @@ func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
 func (s *state) passes(x core.Xid) bool {
 	ok := s.aborts.Has(x)
 	if invariants.Enabled && (s.active.Has(x) || ok && !s.aborts.Aborted(x)) {
-		panic("rwmutex: a guard's candidate is active, or was forgotten under it")
+		panic("rwmutex: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
 	}
 	return ok
 }

@@ -68,11 +68,11 @@ func (m *Manager) Counters() []core.Counter {
 		aborted += f.aborts.Len()
 	}
 	return append([]core.Counter{
-		{Name: "cuts", Value: c.taken, Meaning: "snapshots for which all shards were locked, since something had finished; the others took no lock"},
-		{Name: "copies", Value: c.copied, Meaning: "cuts that copied what the shards list as active"},
-		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, written while nothing can finish"},
-		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "transactions in progress: 8 bytes each in a snapshot's copy, if it makes one"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids that are not pruned: snapshots look up what lies between the first and the last"},
+		{Name: "cuts", Value: c.taken, Meaning: "snapshots that locked all shards because a transaction had finished; the others took no lock"},
+		{Name: "copies", Value: c.copied, Meaning: "snapshots that copied the shards' active lists"},
+		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, copied while commits and aborts are blocked"},
+		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions: 8 bytes each when a snapshot copies the active set"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the first and the last"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }
@@ -708,7 +708,7 @@ func (m *Manager) check(f *fates) {
 	}
 	a := &f.active
 	if n := a.Len(); n > 0 && a.Max() >= f.frontier || n > 1 && a.Min() >= a.Max() || f.frontier > m.bound()+m.stride() {
-		panic("sharded: a frontier is behind what is active, or beyond the allocator")
+		panic("sharded: a frontier is below a listed active xid, or above the allocator's bound")
 	}
 	if _, hi := f.aborts.Bounds(); hi >= f.frontier {
 		panic("sharded: an aborted xid is beyond the frontier")
@@ -831,7 +831,7 @@ func (w *walk) seek(x core.Xid) core.Xid {
 func (m *Manager) passes(f *fates, x core.Xid) bool {
 	ok := f.aborts.Has(x)
 	if invariants.Enabled && (m.status(f, x) == core.Active || ok && !f.aborts.Aborted(x)) {
-		panic("sharded: a guard's candidate is active, or was forgotten under it")
+		panic("sharded: the xid at which a guard holds the horizon is active, or was pruned while the guard was live")
 	}
 	return ok
 }
