@@ -50,7 +50,7 @@ var contractErrors = [...]error{
 	duplicate: core.ErrDuplicate, xidRange: core.ErrXidRange, tooOld: core.ErrTooOld, foreign: core.ErrForeign,
 	registered: core.ErrRegistered, notRegistered: core.ErrNotRegistered, wholeScope: core.ErrWholeScope,
 	serialization: core.ErrSerialization,
-	strange:       errors.New("an error that is not of the contract"),
+	strange:       errors.New("an error that the contract does not define"),
 }
 
 func refusalOf(err error) (r refusal) {
@@ -121,7 +121,7 @@ func (a *answer) text(op opcode) string {
 		case a.x == core.None: // nobody asked, see Program.Asked
 			return "a snapshot"
 		case a.yes:
-			return fmt.Sprintf("a snapshot below %s (too old to be asked in the end)", nameXid(a.x))
+			return fmt.Sprintf("a snapshot below %s (too old for the final checks)", nameXid(a.x))
 		}
 		return fmt.Sprintf("%s below %s", nameXids(a.set), nameXid(a.x))
 	case opIncludes, opScan:

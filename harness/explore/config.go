@@ -16,7 +16,7 @@ type (
 	Decision = sched.Decision
 	// An Event is a memory access in a [Report].
 	Event = sched.Event
-	// A Suspension stalls a Thread for ever, After a number of accesses.
+	// A Suspension stalls a Thread permanently, After a given number of accesses.
 	Suspension = sched.Suspension
 )
 

@@ -9,8 +9,8 @@ import (
 	"xidlab/internal/sched"
 )
 
-// ErrNoVerdict is wrapped by the error of a search that shows the manager neither right nor
-// wrong: it is nondeterministic, hides its synchronization, or exceeds a limit.
+// ErrNoVerdict is wrapped by the error of an inconclusive search: the manager is
+// nondeterministic, uses uninstrumented synchronization, or exceeds a limit.
 var ErrNoVerdict = errors.New("no verdict")
 
 // ErrInvisible is the [ErrNoVerdict] of a manager whose threads communicate through

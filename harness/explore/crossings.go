@@ -50,9 +50,9 @@ var retryingPrune = Program{
 	Measures: "Release", Rounds: rungs + 1,
 }
 
-// Crossings returns the programs in which each operation meets each other one,
-// and itself, in another thread: for [Progress], to see what waits for what. Of
-// those beside serializable ones it has only the usual.
+// Crossings returns a program for each pair of operations, run in two threads,
+// so that [Progress] can find which operations block which. Serializable
+// operations are paired only with the common operations.
 func Crossings() (programs []Program) {
 	cross := func(setup string, as, bs []string) {
 		for i, a := range as {

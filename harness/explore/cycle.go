@@ -39,13 +39,13 @@ func (c *client) anomaly() (cycle []string) {
 				continue
 			}
 			if k := meet(a.reads, b.writes); k != nil && a.known && !a.sees.Has(b.xid) {
-				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s as it was before %s wrote it", nameXid(a.xid), keyText(k), nameXid(b.xid))})
+				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s before %s wrote it", nameXid(a.xid), keyText(k), nameXid(b.xid))})
 			}
 			if k := meet(b.reads, a.writes); k != nil && b.known && b.sees.Has(a.xid) {
-				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s as it was after %s wrote it", nameXid(b.xid), keyText(k), nameXid(a.xid))})
+				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s read %s after %s wrote it", nameXid(b.xid), keyText(k), nameXid(a.xid))})
 			}
 			if k := meet(a.writes, b.writes); k != nil && b.known && b.sees.Has(a.xid) {
-				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s wrote %s after %s had", nameXid(b.xid), keyText(k), nameXid(a.xid))})
+				edges[i] = append(edges[i], edge{j, fmt.Sprintf("%s wrote %s after %s wrote it", nameXid(b.xid), keyText(k), nameXid(a.xid))})
 			}
 		}
 	}

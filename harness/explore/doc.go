@@ -1,32 +1,30 @@
-// Package explore runs small programs over a snapshot manager in every
-// interleaving that package sched finds, and judges each by the sequential
-// specification.
+// Package explore is a stateless model checker. It runs small programs on a snapshot
+// manager in every interleaving that package sched finds, and checks each execution
+// against the sequential specification.
 //
-// # What is judged
+// # What is checked
 //
-// A [Program] is data: a text such as
+// A [Program] is a text such as
 //
 //	x=Begin; Commit(x) || s=Snapshot Includes(s, x)
 //
-// Its operations are called by the threads of an execution. When these have
-// ended, the explorer asks a list of questions about everything, releases the
-// guards, and asks again. All the answers, and the real-time order of the calls,
-// have to be those of core/spec, with every operation taking effect at one
-// instant between its call and its return: linearizability (Herlihy and Wing
-// 1990). AllocateCommitted has two instants, since it begins and commits. Where
-// the contract lets a manager choose (xids set aside, which of several reasons
-// to refuse, when a snapshot is too old, horizons that lag while something else
-// runs), the specification follows the choice if it is one of those allowed.
+// After the program's threads have ended, the model checker queries the manager's
+// whole state, releases the guards, and queries it again. The execution must be
+// linearizable (Herlihy and Wing 1990): all results must match core/spec, with every
+// operation taking effect at one instant between its call and its return.
+// AllocateCommitted has two instants, one to begin and one to commit. Where the
+// contract leaves a choice (which xids are reserved, which of several errors is
+// returned, when a snapshot is too old, how far a horizon lags under concurrency),
+// the specification follows any valid choice of the manager.
 //
-// An execution stands for all interleavings with the same order of dependent
-// accesses, and they may differ in the order of calls and returns, which are no
-// accesses. So the check looks for a real-time order, of all those that some of
-// them has, for which there is no sequence of instants.
+// One execution represents all interleavings with the same order of dependent memory
+// accesses. These may order calls and returns differently, so the check fails if any
+// of their real-time orders has no linearization.
 //
-// Xids that a program names, and that nobody is given, need care: a manager that
-// hands out blocks may set them aside and give them up unseen, and an
-// AllocateCommitted may lose one to a thread that has guessed it. What is not known
-// of them is left open until an answer decides it.
+// A program may name an xid that no call returns. A manager that allocates in blocks
+// may reserve and discard such an xid unobserved, and an AllocateCommitted may lose
+// it to a thread that guessed it. Its state is left undetermined until a result
+// decides it.
 //
 // # Builds
 //

@@ -99,11 +99,11 @@ func TestViolations(t *testing.T) {
 		{deadlocks, "checkpoint-begin", "deadlock", "Begin || AllocateCommitted", "A waits for"},
 		{leaks, "double-finish", "leaked lock", "x=Begin; Commit(x) || Rollback(x)", "held at the end"},
 		{readsForgotten, "serial-skew", NotSerializable, "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
-			"1 read a[1] as it was before 2 wrote it\n2 read a[2] as it was before 1 wrote it"},
+			"1 read a[1] before 2 wrote it\n2 read a[2] before 1 wrote it"},
 		{alwaysRefuses, "serial-one-way", NotLinearizable, "x=Begin y=Begin BeginSerializable(y); CommitSerializable(x, a[2])",
 			"A: CommitSerializable(x, a[2]) -> refused: 2 -?-> 1 -?-> 2, want ok"},
 		{registersLate, "serial-begin", NotSerializable, "x=Begin y=Begin BeginSerializable(x) RecordRead(x, a[1]); CommitSerializable(x, a[2]) || BeginSerializable(y) RecordRead(y, a[2]) CommitSerializable(y, a[1])",
-			"1 read a[1] as it was before 2 wrote it\n2 read a[2] as it was before 1 wrote it"},
+			"1 read a[1] before 2 wrote it\n2 read a[2] before 1 wrote it"},
 		{panics, "writers", "panic", "x=Begin y=Begin; Commit(x) || Commit(y)", "somebody else is here"},
 	} {
 		p := mustFind(t, c.program)
@@ -151,7 +151,7 @@ func TestReplaySetup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "in the setup, where nothing runs at once: OldestRequired = 1, want 2 exactly, since nothing else ran"
+	want := "in the sequential setup: OldestRequired = 1, want exactly 2, since no other call was running"
 	if r.Failure != NotLinearizable || !slices.Equal(r.Witness, []string{want}) {
 		t.Errorf("%q %q, want %q", r.Failure, r.Witness, want)
 	}
@@ -304,23 +304,23 @@ func TestParse(t *testing.T) {
 		{"Begin ||", "thread 2 of program"},
 		{"a; b; c; d", "3 semicolons"},
 		{"Begin || Begin; Begin || Begin", "threads in two parts"},
-		{"Begun", `thread 1: "Begun" is no operation; the operations are Begin, Alloc`},
+		{"Begun", `thread 1: "Begun" is not an operation; the operations are Begin, Alloc`},
 		{"Commit", "thread 1: Commit has 0 arguments, want 1"},
 		{"Snapshot(1, 2)", "want 0 or 1"},
 		{"ReservesUniqueKey(1)", "want 2 to 8"},
-		{"Commit(x)", `argument 1 of Commit: "x" is no transaction that is known here`},
-		{"x=Begin || Commit(x)", "x is another thread's"},
-		{"x=Begin x=Begin", `"x" is the name of two answers`},
-		{"x=Commit(1)", "the answer of Commit gets no name"},
+		{"Commit(x)", `argument 1 of Commit: "x" is not a known transaction`},
+		{"x=Begin || Commit(x)", "x belongs to another thread"},
+		{"x=Begin x=Begin", `"x" names two results`},
+		{"x=Commit(1)", "the result of Commit cannot be named"},
 		{"s=Snapshot Commit(s)", "s is a snapshot, want a transaction"},
 		{"s=Snapshot Release(s)", "s is a snapshot, want a guard"},
-		{"1x=Begin", "is no name"},
-		{"None=Begin", "is no name"},
+		{"1x=Begin", "is not a valid name"},
+		{"None=Begin", "is not a valid name"},
 		{"Commit(1", "is not closed"},
 		{"CommitGroup(1,,2)", "empty argument"},
 		{"Commit(99999999999999999999)", "value out of range"},
-		{"Commit(MaxXidder)", "want MaxXid, or MaxXid+1"},
-		{"Insert(1, 2)", "is no key"},
+		{"Commit(MaxXidder)", "want MaxXid, or an offset such as MaxXid+1"},
+		{"Insert(1, 2)", "is not a valid key"},
 		{strings.Repeat("Begin || ", 8) + "Begin", "at most 8 and 64"},
 		{strings.Repeat("Begin ", 65), "at most 8 and 64"},
 	} {

@@ -116,14 +116,14 @@ func (f *follower) follow(st *step, a *answer, p phase, alone bool) bool {
 	switch st.op {
 	case opBegin:
 		if f.ordered && a.x < f.m.PeekNext() {
-			return f.no("at least %s, since everything below was allocated before", nameXid(f.m.PeekNext()))
+			return f.no("at least %s, since all lower xids were already allocated", nameXid(f.m.PeekNext()))
 		}
 		return f.begin(a.x)
 	case opAllocateCommitted:
 		if p == first {
 			return f.begin(a.x)
 		} else if err := f.m.Commit(a.x); err != nil {
-			return f.no("an xid that nobody else finishes: %v", err)
+			return f.no("an xid that no other call commits or aborts: %v", err)
 		}
 	case opCommit:
 		return f.finish(st, a, f.m.Commit)
@@ -487,10 +487,10 @@ func (f *follower) required(h core.Xid, ok, alone bool) bool {
 		}
 	}
 	if alone && (h != want || ok != (want < f.m.PeekNext())) {
-		return f.no("%s exactly, since nothing else ran", nameXid(want))
+		return f.no("exactly %s, since no other call was running", nameXid(want))
 	}
 	if !f.m.OldestRequiredAs(h, ok) {
-		return f.no("at most %s, and not below an earlier answer", nameXid(want))
+		return f.no("at most %s, and not below an earlier result", nameXid(want))
 	}
 	return true
 }
@@ -565,5 +565,5 @@ func (f *follower) ends(got []uint64) bool {
 			return f.no("%s", q.difference(i))
 		}
 	}
-	return f.no("in the end something is missing")
+	return f.no("a result of the final checks is missing")
 }

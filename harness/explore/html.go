@@ -14,8 +14,8 @@ var reportTemplate = template.Must(template.New("report").Funcs(template.FuncMap
 	"ending": func(o ReportOp) string { return o.ending() },
 }).Parse(reportPage))
 
-// WriteHTML shows the report as one HTML page that needs nothing else: no other
-// file, no script. It follows the reader's choice of light or dark, and prints.
+// WriteHTML writes the report as a self-contained HTML page without scripts.
+// The page supports light and dark themes, and printing.
 func (r *Report) WriteHTML(w io.Writer) error {
 	p := pageData{Report: r, Title: r.title()}
 	for t := range r.threads() {

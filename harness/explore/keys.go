@@ -16,7 +16,7 @@ type collection string
 func parseKey(text string, want sort) (any, error) {
 	if want == collectionName {
 		if !isName(text) {
-			return nil, fmt.Errorf("%q is no collection: want a letter, then letters and digits", text)
+			return nil, fmt.Errorf("%q is not a collection name: want a letter, then letters and digits", text)
 		}
 		return collection(text), nil
 	}

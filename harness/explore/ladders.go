@@ -58,9 +58,10 @@ const writerRound = "w#=Begin Commit(w#)"
 // besideWriter ends the name of a program whose rounds are writerRound.
 const besideWriter = "-writers"
 
-// Ladders returns the programs that [Progress] measures bounds with: of each
-// operation one alone, and up to three rounds of interference. If these rounds commit
-// nothing, a second ladder has rounds that do.
+// Ladders returns the programs with which [Progress] measures step bounds. A ladder
+// is a series of programs that run one operation against zero to three rounds of
+// interference from another thread. If those rounds commit nothing, a second ladder
+// has rounds that do.
 func Ladders() (programs []Program) {
 	for _, l := range ladders {
 		programs = append(programs, l.programs("")...)
@@ -78,7 +79,7 @@ func (l ladder) programs(suffix string) (programs []Program) {
 	for rung := range rungs + 1 {
 		p := Program{
 			Name: fmt.Sprintf("%s+%d%s", name, rung, suffix), Text: l.setup + "; " + l.own,
-			About:    fmt.Sprintf("how many accesses %s makes beside %d rounds of interference", name, rung),
+			About:    fmt.Sprintf("counts the memory accesses of %s during %d rounds of interference", name, rung),
 			Measures: name, Rounds: rung,
 		}
 		if rung > 0 {

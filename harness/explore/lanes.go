@@ -14,9 +14,9 @@ const (
 	numberWidth = 4 // of the column with the numbers of the accesses
 )
 
-// WriteText shows the report in a terminal of at least 100 columns: what failed,
-// why, the lanes, and how to see it again. Time runs downwards, each thread has a
-// column. The frame of an operation to look at is drawn with heavy lines.
+// WriteText writes the report for a terminal of at least 100 columns: what
+// failed, why, a timeline, and how to replay it. Time runs downwards, with one
+// column per thread. The failing operation has a heavy border.
 func (r *Report) WriteText(w io.Writer) error {
 	var b strings.Builder
 	if r.Failure == "" {

@@ -105,7 +105,7 @@ func (s *script) without(n int) *script {
 	}
 	w, err := parse(setup + ";" + strings.Join(threads, "||") + ";" + kept(s.end))
 	if err != nil {
-		panic("explore: a smaller script is none: " + err.Error())
+		panic("explore: a minimised program is invalid: " + err.Error())
 	}
 	w.asked = s.asked
 	return w

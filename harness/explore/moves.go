@@ -1,16 +1,18 @@
 package explore
 
-// A Move is one thing that a thread does in a Report.
+// A Move is one step of a thread in a Report: a call, a return or a memory
+// access.
 type Move struct {
 	Thread int
 	Op     int // index of Report.Ops, -1 outside operations
 	Kind   MoveKind
 
-	// Of an access: what it does, such as "Load() = 5", to what, and where in the code.
+	// For a memory access: the operation, such as "Load() = 5", the variable, and the
+	// source position.
 	What, On, Where string
 }
 
-// A MoveKind says what a thread does.
+// A MoveKind is the kind of a Move.
 type MoveKind int
 
 const (
@@ -19,9 +21,9 @@ const (
 	Returns
 )
 
-// Moves returns what the threads do, in order: their accesses, and the calls and
-// returns of operations where the threads made them. What does not return, or is not
-// called, is in Ops only.
+// Moves returns the threads' memory accesses, calls and returns in execution order.
+// A call or return that never happened has no move; its operation appears only in
+// Ops.
 func (r *Report) Moves() (moves []Move) {
 	for _, row := range r.rows() {
 		m := Move{Thread: row.thread, Op: row.op}

@@ -112,7 +112,7 @@ func (p *parser) step(word string, args []string) (step, error) {
 	}
 	i := slices.IndexFunc(operations[:], func(o operation) bool { return o.name == opName })
 	if i < 0 {
-		return step{}, fmt.Errorf("%q is no operation; the operations are %s", opName, operationNames())
+		return step{}, fmt.Errorf("%q is not an operation; the operations are %s", opName, operationNames())
 	}
 	o := &operations[i]
 	st := step{op: opcode(i), dst: -1}
@@ -129,11 +129,11 @@ func (p *parser) step(word string, args []string) (step, error) {
 	p.needs |= o.needs
 	switch {
 	case named && o.gives == 0:
-		return step{}, fmt.Errorf("the answer of %s gets no name: write %s, not %s", o.name, opName, word)
+		return step{}, fmt.Errorf("the result of %s cannot be named: write %s, not %s", o.name, opName, word)
 	case named && !isName(name):
-		return step{}, fmt.Errorf("%q is no name: want a letter, then letters and digits", name)
+		return step{}, fmt.Errorf("%q is not a valid name: want a letter, then letters and digits", name)
 	case named && slices.ContainsFunc(p.vars, func(v variable) bool { return v.name == name }):
-		return step{}, fmt.Errorf("%q is the name of two answers", name)
+		return step{}, fmt.Errorf("%q names two results", name)
 	case o.gives != 0:
 		st.dst = len(p.vars)
 		p.vars = append(p.vars, variable{name, o.gives, p.owner(&st)})
@@ -160,7 +160,7 @@ func (p *parser) owner(st *step) arg {
 func (p *parser) arg(text string, want sort) (arg, error) {
 	if want == key {
 		if !isName(text) {
-			return arg{}, fmt.Errorf("%q is no key: want a letter, then letters and digits", text)
+			return arg{}, fmt.Errorf("%q is not a valid key: want a letter, then letters and digits", text)
 		}
 		i := slices.Index(p.keys, text)
 		if i < 0 {
@@ -191,7 +191,7 @@ func (p *parser) arg(text string, want sort) (arg, error) {
 	if offset, ok := strings.CutPrefix(text, "MaxXid"); want == xid && ok {
 		n, err := strconv.ParseUint(strings.TrimPrefix("0"+offset, "0+"), 10, 32)
 		if err != nil {
-			return arg{}, fmt.Errorf("transaction %q: want MaxXid, or MaxXid+1 and the like", text)
+			return arg{}, fmt.Errorf("transaction %q: want MaxXid, or an offset such as MaxXid+1", text)
 		}
 		return arg{v: -1, x: core.MaxXid + core.Xid(n)}, nil
 	}
@@ -203,9 +203,9 @@ func (p *parser) arg(text string, want sort) (arg, error) {
 		return arg{v: -1, x: core.Xid(n)}, nil
 	}
 	if slices.ContainsFunc(p.vars, func(v variable) bool { return v.name == text }) {
-		return arg{}, fmt.Errorf("%s is another thread's: a thread may use the names of the setup and its own", text)
+		return arg{}, fmt.Errorf("%s belongs to another thread: a thread may use only its own names and those of the setup", text)
 	}
-	return arg{}, fmt.Errorf("%q is no %v that is known here", text, want)
+	return arg{}, fmt.Errorf("%q is not a known %v", text, want)
 }
 
 func isName(s string) bool {

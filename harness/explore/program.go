@@ -8,26 +8,24 @@ import (
 	"xidlab/core"
 )
 
-// A Program is a small client of a manager, as data: what is done first, what
-// threads do at once, and what is done in the end.
+// A Program is a small client of a manager, in three parts: a sequential setup, concurrent threads, and a
+// sequential end.
 //
 // Its text is
 //
 //	setup; thread || thread ...; end
 //
-// where each part is a sequence of operations, named like the methods of
-// package core and separated by spaces. There are 1 to 8 threads. Setup and end
-// may be empty, and are left out if no doubt can arise: what is before a single
-// semicolon is the setup, unless there are threads in it. An operation's answer gets a name with name=Operation, once; a
-// thread may use the names of the setup and its own, the end may use all. Where
-// a transaction is wanted, a number, None, MaxXid or MaxXid+1 will do as well:
+// where each part is a sequence of operations, named like the methods of package core and separated by spaces.
+// There are 1 to 8 threads. Setup and end may be empty, and may be omitted if that is unambiguous: the part
+// before a single semicolon is the setup, unless it contains threads. name=Operation names a result, and each
+// name is defined once. A thread may use its own names and those of the setup; the end may use all. A
+// transaction may also be given as a number, None, MaxXid or MaxXid+1:
 //
 //	x=Begin; Commit(x) || s=Snapshot Includes(s, x); Status(x)
 //
-// The operations, with x, y for transactions, s for snapshots and guards, g for
-// guards, and k for the name of a unique key; a[1] is row 1 of collection a, and
-// v[t/k] is entry k of tenant t in the vault of collection v, v[-/k] one that
-// belongs to no tenant, v[t/*] the whole scope:
+// The operations, with x, y for transactions, s for snapshots and guards, g for guards, and k for the name of a
+// unique key; a[1] is row 1 of collection a, and v[t/k] is entry k of tenant t in the vault of collection v,
+// v[-/k] one that belongs to no tenant, v[t/*] the whole scope:
 //
 //	Begin  AllocateCommitted  Commit(x)  Rollback(x)  CommitGroup(x, y, ...)
 //	Snapshot  Snapshot(x)  WithOwner(s, x)  Includes(s, x)  Scan(s, x)  InProgress(s)
@@ -41,26 +39,25 @@ import (
 //	RecordVaultRead(x, v[t/*])  WouldBeDangerous(x, a[1], v[t/k], ...)
 //	CommitSerializable(x, a[1], v[t/k], ..., y, ...)
 //
-// Scan is Includes, asked through core.VisibleBatch of a row that x created.
-// PruneAborted without a bound forgets all it may. Insert and Delete are the
-// client's: under a lock of the key, Insert asks ReservesUniqueKey about every
-// version of the key and adds one by x if none reserves it; Delete makes x the
-// deleter of the version that does. What a CommitSerializable names is what x
-// wrote, and its released savepoints.
+// Scan is Includes through core.VisibleBatch, on a row that x created. PruneAborted without a bound prunes all
+// that it can. Insert and Delete model a client that holds a lock on the key. Insert calls ReservesUniqueKey for
+// every version of the key, and adds a version created by x if none reserves it. Delete makes x the deleter of
+// the version that reserves it. The arguments of CommitSerializable after x are its writes and its released
+// savepoints.
 type Program struct {
 	Name  string // one word, for the command line
 	Text  string
-	About string // what could go wrong
+	About string // the bug that the program looks for
 	Large bool   // too many schedules for a complete search in a CI run
 
-	// Asked is for programs that show a mistake as a client sees it: only the answers
-	// that the program asks for are judged. Otherwise the explorer looks at everything:
-	// what each snapshot contains and its bound, the allocator's bound after every
-	// operation that runs alone, and, in the end, all that a manager can be asked.
+	// Asked limits the check to the results of the program's own operations, to show a
+	// bug as a client sees it. Otherwise the model checker also checks the contents and
+	// bound of each snapshot, the allocator's bound after every operation that runs
+	// alone, and the manager's whole final state.
 	Asked bool
 
-	// Of a ladder's rung (see Ladders): the operation of the first thread that
-	// it measures, and how many rounds of interference the second one makes.
+	// For a program from [Ladders]: the measured operation of the first thread, and
+	// the number of rounds of interference in the second.
 	Measures string
 	Rounds   int
 }

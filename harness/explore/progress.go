@@ -13,39 +13,38 @@ import (
 	"xidlab/internal/sched"
 )
 
-// An OpProgress is what the executions of one program show of the progress of
-// one operation, whether or not a thread was stopped for ever.
+// An OpProgress summarizes the progress of one operation over the executions of
+// one program, with and without a stalled thread.
 type OpProgress struct {
 	Program  string
 	Op       string // its name, as in package core
-	Steps    int    // the most accesses that one call made, of those that returned
-	Blocked  string // how it waited for ever while another thread stood still, or ""
-	On       string // what for: a lock, or another variable
-	Measured bool   // the program is a rung of this operation's ladder,
-	Rounds   int    // this one
+	Steps    int    // the most memory accesses made by a call that returned
+	Blocked  string // how it blocked while another thread was stalled, or ""
+	On       string // the lock or other variable that it waited for
+	Measured bool   // the program belongs to this operation's ladder; see Ladders
+	Rounds   int    // the rounds of interference in that program
 
 	Executions int
-	Complete   bool // nothing was left out
+	Complete   bool // the search covered every schedule
 }
 
-// ProgressExecutions bounds each of the searches of a Progress well enough for
-// programs of two short threads to be complete.
+// ProgressExecutions is an execution limit for [Progress] that is high enough
+// for a complete search of two short threads.
 const ProgressExecutions = 3000
 
 // progressSteps bounds their executions: an operation that makes more accesses
 // than this does not end.
 const progressSteps = 1000
 
-// Progress runs a program, and then again with each thread stopped for ever after
-// each number of its accesses: the others have to finish. It returns what it has
-// seen of each operation of the manager, in the order of the notation's list;
-// nothing if the manager lacks an interface that the program needs. Each of these
-// searches ends after so many executions.
+// Progress runs a program, and then runs it again with each thread stalled
+// permanently after each possible number of accesses, to see whether the other
+// threads finish. It returns one result per operation, in the order of the list
+// in [Program], or none if the manager lacks an interface that the program needs.
+// Each search stops at the given number of executions.
 //
-// Three things can be told apart. An operation blocks if it ever waits for a
-// thread that stands still. Otherwise it is lock-free: somebody always finishes.
-// It is wait-free, so far as these programs show, if the number of its accesses
-// has a bound however much others interfere; see Ladders.
+// An operation is blocking if it ever waits for a stalled thread, and lock-free
+// otherwise. It is wait-free, as far as these programs show, if its number of
+// accesses stays bounded as interference grows; see [Ladders].
 func Progress(ctx context.Context, open func() core.Manager, p Program, executions int) ([]OpProgress, error) {
 	defer sched.Control()()
 	m := open()
@@ -123,7 +122,7 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 	stats := sched.Explore(ctx, cfg, g.c.start, func(x *sched.Execution) bool {
 		if f := x.Failure(); f != nil && !g.c.started {
 			text, _, _ := strings.Cut(f.Error(), "\n")
-			g.undecided = fmt.Errorf("the set-up fails: %s", text)
+			g.undecided = fmt.Errorf("the setup fails: %s", text)
 			if f.Kind == sched.Uncontrolled {
 				g.undecided = fmt.Errorf("%w: %s", ErrNoVerdict, f.Text)
 			}
@@ -185,13 +184,13 @@ func (g *progress) explain(op opcode, schedule sched.Schedule, suspend *sched.Su
 	x := sched.Replay(g.c.start, schedule, suspend)
 	f := x.Failure()
 	if f == nil {
-		return "", "it does not when the schedule is run again"
+		return "", "it does not block when the schedule is replayed"
 	}
 	steps := g.c.stepsOfThreads()
 	events := x.Events()
 	if f.Kind == sched.Livelock {
 		last := events[len(events)-1]
-		return unnumbered(last.Object), "it reads the same again and again: " + last.Where
+		return unnumbered(last.Object), "it spins on " + last.Where
 	}
 	for _, w := range f.Waiting {
 		if w.Op < 0 || steps[w.Op].op != op {
@@ -287,15 +286,15 @@ func (v *verdict) String() string {
 	case v.measured:
 		text := fmt.Sprintf("wait-free: %d%s", slices.Max(v.rungs[:]), unsure)
 		if v.steps > slices.Max(v.rungs[:]) {
-			text += fmt.Sprintf(", seldom %d", v.steps)
+			text += fmt.Sprintf(", slow path %d", v.steps)
 		}
 		return text
 	}
 	return fmt.Sprintf("at most %d", v.steps)
 }
 
-// WriteProgress writes, for each operation and each of the managers, whether it
-// is wait-free, lock-free or blocks, and then on what.
+// WriteProgress writes a table that classifies each operation of each manager
+// as wait-free, lock-free or blocking, and says what a blocking one waits for.
 func WriteProgress(w io.Writer, managers []string, of map[string][]OpProgress) error {
 	t := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(t, "operation\t%s\n", strings.Join(managers, "\t"))
@@ -328,13 +327,13 @@ func WriteProgress(w io.Writer, managers []string, of map[string][]OpProgress) e
 		return err
 	}
 	fmt.Fprint(w, `
-wait-free: k    at most k accesses of its own, however much others interfered
-                (k?: among the executions that were tried, which are not all;
-                seldom n: more where a program meets what is rare, such as the end
-                of a segment; that part is not measured for a bound)
-lock-free: ...  the most accesses beside 0, 1, 2, 3 rounds of interference; they grow
-blocks          it waits for a thread that was stopped
-at most k       not measured beside more and more interference
+wait-free: k    at most k memory accesses, regardless of interference
+                (k?: the search was incomplete;
+                slow path n: up to n accesses in rare cases, such as the end of a
+                segment; the slow path is not tested for a bound)
+lock-free: ...  maximum accesses with 0, 1, 2, 3 rounds of interference; the count grows
+blocks          the operation waits for a stalled thread
+at most k       maximum accesses seen; not tested with growing interference
 `)
 	for _, m := range managers { // in this order
 		for _, k := range waits {

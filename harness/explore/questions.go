@@ -83,7 +83,7 @@ func (q *questions) ask(m core.Manager, of traits, vars []variable, snaps []core
 		if q.explain {
 			name = vars[i].name
 			if name == "" {
-				name = "the snapshot without a name"
+				name = "the unnamed snapshot"
 			}
 		}
 		q.snapshot(snaps[i], name, of.ordered, known, next)
@@ -95,7 +95,7 @@ func (q *questions) ask(m core.Manager, of traits, vars []variable, snaps []core
 		}
 		x, ok := p.OldestPinned()
 		q.put(uint64(x), "OldestPinned")
-		q.put(truth(ok), "OldestPinned, whether there is one")
+		q.put(truth(ok), "OldestPinned, whether any xid is pinned")
 	}
 	q.required(m, of)
 	if of.have&checkpoints != 0 {
@@ -131,7 +131,7 @@ func (q *questions) outcomes(m core.Manager, of traits, known []core.Xid, next c
 	}
 	x, ok := m.OldestActive()
 	q.put(uint64(x), "OldestActive")
-	q.put(truth(ok), "OldestActive, whether there is one")
+	q.put(truth(ok), "OldestActive, whether any xid is active")
 }
 
 func (q *questions) snapshot(s core.Snapshot, name string, ordered bool, known []core.Xid, next core.Xid) {
@@ -187,7 +187,7 @@ const (
 // difference says how the words differ from those that are followed, first at i.
 func (q *questions) difference(i int) string {
 	if !q.explain || i >= len(q.follow) {
-		return "in the end something is missing"
+		return "a result of the final checks is missing"
 	}
 	name := q.names[i]
 	what, member := strings.CutPrefix(name, memberOf)
@@ -225,7 +225,7 @@ func wordText(name string, word uint64) string {
 		case wordTooOld:
 			return core.ErrTooOld.Error()
 		}
-		return "an error that is not of the contract"
+		return "an error that the contract does not define"
 	}
 	return nameXid(core.Xid(word))
 }
@@ -237,7 +237,7 @@ func (q *questions) required(m core.Manager, of traits) {
 		}
 		h, ok := m.(core.Retainer).OldestRequired()
 		q.put(uint64(h), "OldestRequired")
-		q.put(truth(ok), "OldestRequired, whether something is")
+		q.put(truth(ok), "OldestRequired, whether any xid is required")
 	}
 }
 

@@ -43,7 +43,7 @@ func (f *follower) step(st *step, a *answer, p phase, alone bool) bool {
 }
 
 func (f *follower) notBeyond(bound core.Xid) bool {
-	return f.no("nothing allocated from %s on, where ObserveCommitted left the bound", nameXid(bound))
+	return f.no("no xid allocated at or above %s, the bound that ObserveCommitted set", nameXid(bound))
 }
 
 // mayAllocate reports whether another thread than that of op may be inside a Begin or

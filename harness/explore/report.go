@@ -7,22 +7,22 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Report is an execution in words, one that fails as a rule: what a person needs
-// to see the mistake and to see it again. It knows nothing of the search that found it.
-// WriteText and WriteHTML show it.
+// A Report describes one execution, usually a failing one, with enough detail to
+// understand the bug and replay it. It is independent of the search that found it.
+// WriteText and WriteHTML format it.
 type Report struct {
-	Variant string   // of the manager
-	Program string   // its name, "" if it has none
-	About   string   // what the program is there to find
+	Variant string   // the manager's name
+	Program string   // the program's name, or ""
+	About   string   // the bug that the program looks for
 	Text    string   // the program, minimised
 	Failure string   // what went wrong, in one line; "" if nothing did
-	Witness []string // why that is wrong, in words; a line each
+	Witness []string // the explanation of the failure, one line per entry
 
-	Before, After []ReportOp // the setup and the end, one after the other
-	Ops           []ReportOp // of the threads, by the number that events give
+	Before, After []ReportOp // the sequential operations of the setup and of the end
+	Ops           []ReportOp // the threads' operations, indexed as in the events
 	Events        []sched.Event
 
-	Found    string // how: the strategy, the bound, after how many executions; "" if by nobody
+	Found    string // the strategy, bound and number of executions that found it, or ""
 	Seed     uint64
 	Schedule string // as sched.ParseSchedule reads it
 	Replay   string // the command that shows this execution again
@@ -30,11 +30,11 @@ type Report struct {
 
 // A ReportOp is an operation of a Report.
 type ReportOp struct {
-	Thread           int    // from 0; people see A, B, ...
+	Thread           int    // from 0; shown as A, B, ...
 	Text             string // such as "s=Snapshot"
 	Answer           string // such as "bound 3, hides {1}"; or what it waits for
 	Called, Returned bool
-	Failing          bool // this is the one to look at
+	Failing          bool // the operation to highlight as wrong
 }
 
 // A row is one line of the lanes: one thread does one thing.

@@ -9,13 +9,13 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Result is what a search of one program on one manager has found.
+// A Result is the outcome of a search of one program on one manager.
 type Result struct {
 	Stats     Stats
-	Histories int // different answers, or orders of calls, that were judged
+	Histories int // distinct histories (results and call orders) checked
 
 	// Lacks names the interfaces that the program needs and the manager does not
-	// have. Then nothing was run.
+	// implement. If there are any, the program was not run.
 	Lacks []string
 
 	Violation *Violation // the first, or nil
@@ -24,30 +24,30 @@ type Result struct {
 // A Violation is an execution that the contract does not allow.
 type Violation struct {
 	Kind       string // NotLinearizable, NotSerializable, or a failure of the execution itself
-	Executions int    // that it took to find it
+	Executions int    // executions needed to find it
 	Program    Program
-	Schedule   Schedule // of Program
-	Report     *Report  // Variant, Found, Seed and Replay are the caller's
-	Cut        bool     // the time was up before Program and Schedule were as small as they get
+	Schedule   Schedule // the schedule of Program that shows it
+	Report     *Report  // the caller fills in Variant, Found, Seed and Replay
+	Cut        bool     // time ran out before Program and Schedule were fully minimised
 }
 
 // NotLinearizable is the kind of a violation whose answers are wrong.
 const NotLinearizable = "not linearizable"
 
-// NotSerializable is the kind of a violation in which serializable transactions
-// have committed that no serial order explains.
+// NotSerializable is the kind of a violation in which the committed
+// serializable transactions have no serial order.
 const NotSerializable = "not serializable"
 
 // ScheduleMismatch is the Failure of a replay whose schedule was recorded on other code.
 const ScheduleMismatch = "the schedule does not fit this program on this manager"
 
-// Run explores a program on managers that open makes, as cfg says, until it
-// finds a violation, which it minimises for as long as ctx lasts. If the manager
-// cannot be judged, the error wraps [ErrNoVerdict].
+// Run explores a program as cfg specifies, on managers created by open, and
+// stops at the first violation. It minimises the violation until ctx ends. If
+// the search is inconclusive, the error wraps [ErrNoVerdict].
 //
-// An execution is judged for all interleavings that have the same order of
-// accesses. Its managers have to be alike, and to do the same when used in the
-// same way. One Run at a time: see package sched.
+// Each execution is checked for all interleavings with the same order of
+// accesses. The managers must be identical and deterministic. Calls of Run must
+// not overlap; see package sched.
 func Run(ctx context.Context, open func() core.Manager, p Program, cfg Config) (*Result, error) {
 	r, err := Search(ctx, open, p, cfg)
 	if err == nil && r.Violation != nil {
@@ -92,12 +92,12 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	return r, nil
 }
 
-// Minimise makes v smaller, for as long as ctx lasts, by searches like the one with
-// cfg that has found it. If v is Cut it goes on from there.
+// Minimise shrinks v until ctx ends, using searches like the one with cfg that
+// found it. If v.Cut is set, it resumes the earlier minimisation.
 func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg Config) {
 	s, err := v.Program.parse()
 	if err != nil {
-		panic("explore: a program that was searched is none: " + err.Error())
+		panic("explore: a program that was already searched is invalid: " + err.Error())
 	}
 	defer sched.Control()()
 	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind}

@@ -24,7 +24,7 @@ func (f *follower) commitSerializable(st *step, a *answer) bool {
 	}
 	if a.refused.kind == serialization {
 		if a.why.Xid != x || !f.m.Explains(a.why, w) {
-			return f.no("ok, or a structure of transactions that are in one")
+			return f.no("ok, or an error that reports a real dangerous structure")
 		}
 		return true
 	}

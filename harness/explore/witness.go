@@ -23,7 +23,7 @@ type proof struct {
 // up at, or -1.
 func (j *judge) witness(ctx context.Context, called []uint64) (lines []string, failing int) {
 	if j.setupWrong != "" {
-		return []string{"in the setup, where nothing runs at once: " + j.setupWrong}, -1
+		return []string{"in the sequential setup: " + j.setupWrong}, -1
 	}
 	ok, returns := j.linearizable(called)
 	if ok {
@@ -42,7 +42,7 @@ func (j *judge) witness(ctx context.Context, called []uint64) (lines []string, f
 		lines = append(lines, fmt.Sprintf("Nothing else ran during %s.", j.name(bits.TrailingZeros64(left))))
 	}
 	if len(lines) == 0 {
-		lines = append(lines, "These answers are wrong in every order.")
+		lines = append(lines, "No order of the operations explains these results.")
 	}
 	closest, failing := p.closest()
 	return append(lines, closest...), failing

@@ -137,7 +137,7 @@ func Explore(ctx context.Context, cfg Config, program Program, visit func(*Execu
 			if runs%repeatEvery == 0 && x.failure == nil {
 				stats.Repeated++
 				if again.run(program, &replay{schedule: x.decisions}); again.Trace() != x.Trace() {
-					x.fail(Uncontrolled, nil, "the same schedule, run again, led to another execution: the program depends on something that is not controlled")
+					x.fail(Uncontrolled, nil, "replaying the same schedule gave a different execution: the program is nondeterministic")
 				}
 			}
 			if x.failure != nil {

@@ -94,7 +94,7 @@ func TestFailures(t *testing.T) {
 				},
 			}
 		}},
-		{BadUnlock, "nobody holds", func() []func() {
+		{BadUnlock, "Unlock of an unlocked Mutex", func() []func() {
 			var mu Mutex
 			var a Uint64
 			return []func(){func() { a.Store(1) }, func() {

@@ -84,7 +84,7 @@ func (m *Mutex) Unlock() {
 	if x := schedules(m.mu.Unlock); x != nil {
 		o := x.step(unlock, &m.header, "Mutex")
 		if o.writer < 0 {
-			x.badUnlock("Unlock of a Mutex that nobody holds")
+			x.badUnlock("Unlock of an unlocked Mutex")
 		}
 		x.record(o, unlock)
 		o.writer = -1

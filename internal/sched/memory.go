@@ -84,7 +84,7 @@ func (x *Execution) touchBlock(block uintptr, a memoryAccess) {
 			}
 		case old.atomic && a.atomic, !old.writes && !a.writes:
 		case old.epoch > x.cur.sync[old.thread]:
-			x.fail(DataRace, x.cur, old.String()+", "+a.String()+", and nothing orders the two")
+			x.fail(DataRace, x.cur, old.String()+", "+a.String()+", without synchronization")
 		}
 	}
 	if !replaced {

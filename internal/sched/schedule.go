@@ -72,7 +72,7 @@ func ParseSchedule(text string) (Schedule, error) {
 			digits, _, ok := strings.Cut(text[i+1:], ".")
 			n, err := strconv.Atoi(digits)
 			if !ok || err != nil || n < 0 || n >= maxChoices {
-				return bad("a choice is # and a number and a dot")
+				return bad("a choice is written as #, a number and a dot")
 			}
 			s = append(s, Decision{Choice: true, N: n})
 			i += 2 + len(digits)
@@ -84,7 +84,7 @@ func ParseSchedule(text string) (Schedule, error) {
 			n, err := strconv.Atoi(digits)
 			at := i + len(digits)
 			if err != nil || n < 1 || n > mostRepeats || at == len(text) || !isThread(text[at]) {
-				return bad("a number, at most a million, repeats the letter of a thread that follows it")
+				return bad("a repeat count must be at most a million and be followed by a thread letter")
 			}
 			for range n {
 				s = append(s, access(text[at]))

@@ -80,7 +80,7 @@ func (t *tree) pick(x *Execution, enabled mask) int {
 	if t.depth < len(t.nodes) {
 		n := &t.nodes[t.depth]
 		if n.enabled != enabled || n.choices != 0 || int(n.event) != len(x.events) {
-			x.fail(Uncontrolled, nil, "the same schedule led to another state: the program depends on something that is not controlled")
+			x.fail(Uncontrolled, nil, "the same schedule led to a different state: the program is nondeterministic")
 			return -1
 		}
 		x.node = int32(t.depth)
@@ -159,7 +159,7 @@ func (t *tree) choose(x *Execution, n int) int {
 		c := &t.nodes[t.depth]
 		t.depth++
 		if int(c.choices) != n {
-			x.fail(Uncontrolled, nil, "the same schedule led to another choice: the program depends on something that is not controlled")
+			x.fail(Uncontrolled, nil, "the same schedule led to a different choice: the program is nondeterministic")
 			return 0
 		}
 		return int(c.choice)

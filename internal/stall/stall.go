@@ -21,7 +21,7 @@ import (
 )
 
 // ErrInvisible means that the manager's steps cannot be counted.
-var ErrInvisible = errors.New("the manager makes no visible steps: build with -tags sim and use xidlab/internal/sync")
+var ErrInvisible = errors.New("the manager's steps cannot be counted: build with -tags sim and use xidlab/internal/sync")
 
 // A Kind is a consequence of a stall.
 type Kind string
@@ -110,7 +110,7 @@ const (
 func Check(open func() core.Manager, name string, depth Depth) (r Result, err error) {
 	m := open()
 	if !catalog.Has[core.Retainer](m) {
-		return r, errors.New("the manager has no horizon: it is no core.Retainer")
+		return r, errors.New("the manager has no horizon: it does not implement core.Retainer")
 	}
 	if !slices.Contains(Operations(m), name) {
 		return r, fmt.Errorf("no operation %q: choose from %v", name, Operations(m))

@@ -11,25 +11,29 @@ import (
 
 // The hooks of this file are inserted only for xbench predict.
 
-// Work precedes a statement, and charges its operators and calls.
+// Work is inserted before a statement, and charges simulated time for its
+// operators and calls.
 func Work(ops, calls int) { live.Work(ops, calls) }
 
-// Round begins the body of a loop, and charges its clauses.
+// Round is inserted at the start of a loop body, and charges simulated time for
+// the loop's clauses.
 func Round(ops, calls int) { live.Iterate(ops, calls) }
 
-// Next is Round in a workload, whose loops repeat operations and never spin.
+// Next is Round for a workload's loops, which repeat operations and are never
+// spin loops.
 func Next(ops, calls int) {
 	live.Progress()
 	live.Iterate(ops, calls)
 }
 
-// New charges the allocation of *p, if it is on the heap and new.
+// New charges simulated time for the allocation of *p, if it is a new heap
+// object.
 func New[T any](p *T, site string) *T {
 	live.Allocated(unsafe.Pointer(p), reflect.TypeFor[T](), 0, site)
 	return p
 }
 
-// Made is New for the array of s.
+// Made is like [New], for the backing array of s.
 func Made[S ~[]E, E any](s S, site string) S {
 	if cap(s) > 0 {
 		live.Allocated(unsafe.Pointer(unsafe.SliceData(s)), reflect.TypeFor[E](), cap(s), site)
@@ -43,13 +47,15 @@ func Variable[T any](p *T, name string) { live.Global(unsafe.Pointer(p), reflect
 // stepOps is the number of operators in one step of a search or sort in the standard library.
 const stepOps = 8
 
-// Scanned charges one pass of a standard function over s.
+// Scanned charges simulated time for one pass of a standard library function
+// over s.
 func Scanned[S ~[]E, E any](s S, site string) S {
 	live.Work(len(s)*stepOps/2, 0)
 	return ReadSlice(s, site)
 }
 
-// Searched charges a binary search in s, along a random path.
+// Searched charges simulated time for a binary search in s, along a random
+// path.
 func Searched[S ~[]E, E any](s S, site string) S {
 	for rest, turns := s, live.Draw(); len(rest) > 0; turns >>= 1 {
 		middle := len(rest) / 2
@@ -63,13 +69,14 @@ func Searched[S ~[]E, E any](s S, site string) S {
 	return s
 }
 
-// Sorted charges a sort of s.
+// Sorted charges simulated time for a sort of s.
 func Sorted[S ~[]E, E any](s S, site string) S {
 	live.Work(len(s)*bits.Len(uint(len(s)))*stepOps/2, 0)
 	return WriteSlice(ReadSlice(s, site), site)
 }
 
-// Traversed charges one pass of a standard function over m.
+// Traversed charges simulated time for one pass of a standard library function
+// over m.
 func Traversed[M ~map[K]V, K comparable, V any](m M, site string) M {
 	for range len(m) + 1 {
 		ReadMap(m, site)
@@ -97,17 +104,19 @@ func Delete[S ~[]E, E any](s S, i, j int) S {
 	return slices.Delete(s, i, j)
 }
 
-// Local replaces the stack hash of xidlab's own variants.
+// Local replaces the stack-address hash with which xidlab's variants pick
+// per-thread state.
 func Local(n int) int { return live.StackHash() & (n - 1) }
 
-// Processor replaces their lookup of the current processor.
+// Processor replaces the variants' lookup of the current processor.
 func Processor(n int) int {
 	live.Work(0, 2)
 	return live.Processor() & (n - 1)
 }
 
-// ReadCounter replaces their reading of the time stamp counter.
+// ReadCounter replaces the variants' read of the time stamp counter.
 func ReadCounter() uint64 { return live.ReadCounter() }
 
-// CheckCounter replaces their check of it. The simulated counter has no skew.
+// CheckCounter replaces the variants' check of the time stamp counter. The
+// simulated counter has no skew.
 func CheckCounter() (skew uint64, err error) { return 0, nil }

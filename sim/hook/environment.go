@@ -7,10 +7,12 @@ import (
 	"xidlab/internal/sched"
 )
 
-// Wait is the body of a loop that only polls one atomic variable or lock.
+// Wait is inserted as the body of a loop that only polls one atomic variable or
+// lock.
 func Wait() { sched.Wait() }
 
-// Iterate begins the body of a loop that has no other hook, so that an endless one is stopped.
+// Iterate is inserted in a loop body that has no other hook, so that an endless loop can be
+// stopped.
 func Iterate() { sched.Iterate() }
 
 // Gosched replaces runtime.Gosched.

@@ -49,7 +49,8 @@ func Write[T any](p *T, site string) *T {
 	return p
 }
 
-// Lend records a call of an uninstrumented method: it reads *p, and writes what it changes.
+// Lend records a call of an uninstrumented method, as a read of *p and a write of the parts
+// that the call changes.
 func Lend[T any](p *T, site string) *T {
 	lend(unsafe.Pointer(p), unsafe.Sizeof(*p), site)
 	return Read(p, site)

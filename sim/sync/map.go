@@ -12,7 +12,7 @@ import (
 )
 
 // A Map is a scheduled [sync.Map]. For the search it is one variable, so a Range depends on
-// every insertion. A write happens before later operations on its own key only.
+// every insertion. A write synchronizes only with later operations on the same key.
 type Map struct {
 	entries map[any]any
 	_       [unsafe.Sizeof(sync.Map{}) - unsafe.Sizeof(uintptr(0))]byte

@@ -10,7 +10,7 @@ import (
 )
 
 // A Pool is a scheduled [sync.Pool]. The search tries each pooled item, and none, as the
-// result of Get. A Put happens before only the Get that returns its item. Outside an
+// result of Get. A Put synchronizes only with the Get that returns its item. Outside an
 // exploration the pool keeps nothing.
 type Pool struct {
 	_ [unsafe.Sizeof(sync.Pool{}) - unsafe.Sizeof(uintptr(0))]byte

@@ -105,7 +105,7 @@ func anyBlocks(ctx context.Context, name string) (o Outcome) {
 			break // right may be incomplete
 		}
 		if err == nil && errors.Is(wrongErr, explore.ErrNoVerdict) && p.Name == m.Killer(variants.Progress) {
-			o.Blocked = "a schedule does not end: " + p.Name
+			o.Blocked = "an execution does not terminate: " + p.Name
 			return o
 		}
 		if err = cmp.Or(err, wrongErr); err != nil {

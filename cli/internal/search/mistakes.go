@@ -16,13 +16,13 @@ var mistakes = []struct {
 	{"OffByOne", explore.Program{Name: "off-by-one", Text: "x=Begin || s=Snapshot; Includes(s, x)",
 		About: "the next transaction, still active, is visible to a snapshot taken before it began"}},
 	{"OwnCeiling", explore.Program{Name: "own-ceiling", Text: "x=Begin y=Begin; Commit(y) || s=Snapshot(x) Includes(s, y)",
-		About: "a statement of an older transaction does not see what a younger one had committed before"}},
+		About: "a statement of an older transaction does not see an earlier commit of a newer one"}},
 	{"LeakyPool", explore.Program{Name: "leaky-pool", Text: "AllocateCommitted; s=Snapshot || y=AllocateCommitted; Includes(s, y)",
-		About: "an xid that was reserved before a snapshot, and born committed after it, is visible to it"}},
+		About: "an xid that is reserved before a snapshot, and returned by AllocateCommitted after it, is visible to the snapshot"}},
 	{"ssi/check-apart", explore.Program{Name: "check-then-commit", Text: "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
-		About: "two transactions pass the check together, and both commit: write skew"}},
+		About: "write skew: two transactions validate concurrently, and both commit"}},
 	{"OldestActiveDecides", explore.Program{Name: "oldest-active", Text: "d=Begin r=Begin; g=Retain(r) OldestRequired || Commit(d)",
-		About: "the collector may remove what a live guard still needs"}},
+		About: "vacuum may remove versions that a live guard still needs"}},
 }
 
 // Mistakes returns the jobs of xbench explore -mistakes.

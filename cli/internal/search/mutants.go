@@ -53,7 +53,7 @@ func (r *MutantRun) Run(ctx context.Context) (matrix *evidence.Mutants, survivor
 			}
 		}
 		if m.Claims == 0 {
-			survivors = append(survivors, m.Name+" (no layer claims it)")
+			survivors = append(survivors, m.Name+" (no layer is expected to kill it)")
 		}
 	}
 	return r.evidence(deaths, time.Since(started)), survivors, err

@@ -54,7 +54,7 @@ func Replay(ctx context.Context, name, command string, list []variants.Variant) 
 	}
 	var s saved
 	if err := json.Unmarshal(text, &s); err != nil {
-		return nil, fmt.Errorf("%s is no file of a violation: %w", name, err)
+		return nil, fmt.Errorf("%s is not a saved violation: %w", name, err)
 	}
 	schedule, err := sched.ParseSchedule(s.Schedule)
 	if err != nil {
@@ -105,7 +105,7 @@ func (s *saved) searchAgain(ctx context.Context, open opener, replayed *explore.
 	case err != nil:
 		return nil, err
 	case r.Violation != nil:
-		r.Violation.Report.Found = fmt.Sprintf("%s; the stored %s no longer shows it", describeFinding(&cfg, r.Violation), outdated)
+		r.Violation.Report.Found = fmt.Sprintf("%s; the stored %s no longer reproduces it", describeFinding(&cfg, r.Violation), outdated)
 		return r.Violation.Report, nil
 	case complete && replayed.Failure != "":
 		return &explore.Report{

@@ -18,8 +18,8 @@ const released = "testdata/8fed4c3/"
 func TestReleasedReplays(t *testing.T) {
 	for _, c := range []struct{ file, mutant, program, outdated string }{
 		{"rwmutex-group-one-by-one-group.json", "rwmutex/group-one-by-one", "group", ""},
-		{"epoch-retry-keeps-number-snapshot.json", "epoch/retry-keeps-number", "snapshot", "the stored schedule no longer shows it"},
-		{"epoch-oldest-bound-once-always-active.json", "epoch/oldest-bound-once", "oldest-walk-always", "the stored program no longer shows it"},
+		{"epoch-retry-keeps-number-snapshot.json", "epoch/retry-keeps-number", "snapshot", "the stored schedule no longer reproduces it"},
+		{"epoch-oldest-bound-once-always-active.json", "epoch/oldest-bound-once", "oldest-walk-always", "the stored program no longer reproduces it"},
 	} {
 		r, err := Replay(t.Context(), released+c.file, "xbench", variants.All)
 		if err != nil {

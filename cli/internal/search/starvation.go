@@ -40,7 +40,7 @@ func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Varian
 		}
 	}
 	if skipped := starvation.Skipped(open()); len(skipped) > 0 {
-		_, err = fmt.Fprintf(w, "%s: skipped for lack of a capability, also in the background: %s\n", j.subject(), strings.Join(skipped, ", "))
+		_, err = fmt.Fprintf(w, "%s: skipped for lack of a capability, also as background load: %s\n", j.subject(), strings.Join(skipped, ", "))
 	}
 	return starved, err
 }

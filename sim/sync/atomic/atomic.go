@@ -15,7 +15,7 @@ import (
 	"xidlab/internal/sched"
 )
 
-// These are the scheduled forms of the standard types.
+// Scheduled versions of the standard atomic types.
 type (
 	Bool struct {
 		_ [0]uint32
