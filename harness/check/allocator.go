@@ -93,7 +93,7 @@ func (c *checker) allocator() {
 	for k := range c.txns {
 		t := &c.txns[k]
 		if c.h.Ordered && t.begun() && t.x < c.past.bound && !t.old && !c.isPast(t.op) {
-			c.bad(fmt.Sprintf("%s, but the bound had been %d before, and xids are ordered", c.say(t.op), c.past.bound), int(t.op))
+			c.bad(fmt.Sprintf("%s, but the allocator's bound was already %d, and xids are ordered", c.say(t.op), c.past.bound), int(t.op))
 		}
 		if t.begin != none && !t.born && t.finish != none {
 			c.edge(t.begin, t.finish, becauseBegun, int32(k))
@@ -124,7 +124,7 @@ func (c *checker) atLeast(q int32, v core.Xid) {
 // atMost: the bound was v or less, at q.
 func (c *checker) atMost(q int32, v core.Xid) {
 	if v < c.past.bound {
-		c.bad(fmt.Sprintf("%s, but the bound had been %d before", c.say(q), c.past.bound), int(q))
+		c.bad(fmt.Sprintf("%s, but the allocator's bound was already %d", c.say(q), c.past.bound), int(q))
 	}
 	if i := c.gates.values.rank(v + 1); int(i) < len(c.gates.nodes) {
 		c.edge(q, c.gates.nodes[i], becauseBound, none)

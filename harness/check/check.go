@@ -5,25 +5,25 @@ import (
 	"xidlab/harness/history"
 )
 
-// A Verdict is what came out of a check.
+// A Verdict is the result of a check.
 type Verdict struct {
-	Ops     int // how many operations were judged
-	Windows int // in how many pieces; 1, except by a Stream
+	Ops     int // the number of operations checked
+	Windows int // the number of windows checked; always 1 except for a Stream
 
-	// Violation is nil if the history is one that the contract allows, as far
-	// as the package comment says.
+	// Violation is nil if the history satisfies the contract, within the limits
+	// given in the package comment.
 	Violation *Violation
 
-	// Undecided counts answers that allow several orders and that the order
-	// found does not explain, though another one might. They are given the
-	// benefit of the doubt. It is 0 for histories of ordered managers in which
-	// nobody saw an xid of AllocateCommitted active.
+	// Undecided counts results that the checker's chosen order does not explain,
+	// although another order might. They are not reported as violations. It is 0
+	// for an ordered manager unless a call saw an xid of AllocateCommitted as
+	// active.
 	Undecided int
 }
 
-// Check judges a history, which must be valid (see history.Validate). It does
-// not change it. Cost: O(n log n), and the sizes of the recorded sets. Checks of
-// several histories may run at once.
+// Check checks a history, which must be valid (see history.Validate), and does
+// not modify it. It costs O(n log n) plus the sizes of the recorded sets.
+// Several histories may be checked concurrently.
 func Check(h *history.History) *Verdict {
 	c := newChecker(h, newPast())
 	v := &Verdict{Ops: len(h.Ops), Windows: 1}

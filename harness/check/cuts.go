@@ -191,7 +191,7 @@ func (c *checker) fork(s, u *cut, lost, gained int32, why reason, event func(*tx
 func (c *checker) neverHappened(u *cut, k int32) {
 	x := c.txns[k].x
 	if c.txns[k].finish == none {
-		c.bad(fmt.Sprintf("%s: it has %d as finished, but nobody finished it", c.say(u.node), x), c.with(u.node, k)...)
+		c.bad(fmt.Sprintf("%s: it treats %d as finished, but no call committed or aborted that xid", c.say(u.node), x), c.with(u.node, k)...)
 	}
-	c.neverCommitted(fmt.Sprintf("%s: it has %d as committed", c.say(u.node), x), u.node, k, x)
+	c.neverCommitted(fmt.Sprintf("%s: it treats %d as committed", c.say(u.node), x), u.node, k, x)
 }

@@ -1,83 +1,81 @@
-// Package check decides whether a history of a snapshot manager is one that the
-// contract of package core allows: whether each operation can have taken effect
-// at one instant between its call and its return, so that all answers are right.
+// Package check decides whether a recorded history of a snapshot manager is
+// linearizable with respect to the contract of package core: whether each operation
+// can have taken effect at one instant between its call and its return, so that all
+// results are correct.
 //
-// # Why no search is needed
+// # Algorithm
 //
-// General checkers of linearizability try orders, and take exponential time in
-// the number of operations that overlap or never return. Here almost every answer
-// says, of two instants, which came first. A snapshot includes x: x's commit came
-// before it. It does not: the commit came after. OldestActive is x: x began
-// before, finished after, and whatever else had begun before finished before. So
-// a history is a graph of instants with real time on top, and it is allowed
-// exactly if there is no circle. A circle is the counterexample, and is short:
-// of two steps in real time one can be left out, and so of two steps along one
-// chain, so that 2 to 4 operations mostly suffice. (Where an answer says that a
-// transaction was not active, some more may have to show that it had begun.)
+// General linearizability checkers search over orders, in time exponential in the
+// number of operations that overlap or never return. Here almost every result fixes
+// the order of two events. If a snapshot includes x, then x committed before it;
+// otherwise x committed after it. If OldestActive returns x, then x began before the
+// call and finished after it, and every older transaction finished before it. These
+// constraints and real-time order form a graph, and the history is valid exactly if
+// the graph has no cycle. A cycle is the counterexample. Consecutive edges of real
+// time, or of one chain, can be merged, so 2 to 4 operations usually suffice. A result
+// of "not active" may need a few more, to show that the transaction had begun.
 //
-// Snapshots with their whole hidden sets are not compared one by one with every
-// transaction. The sets of finished transactions are states of one sequence, so
-// they contain one another; they are sorted by size, neighbours are compared, and
-// each finish lies between two neighbours. The same goes for checkpoints and the
-// committed transactions, and for everything that shows the allocator's bound.
+// Snapshots that record their full set of invisible xids are not compared with every
+// transaction. Their sets of finished transactions must be nested, so the checker
+// sorts them by size, compares neighbours, and places each commit or abort between two
+// neighbours. It treats checkpoints and observations of the allocator's bound in the
+// same way.
 //
-// Three kinds of answers are an "or", and are decided while an order is built,
-// which needs no search either (see schedule): that a transaction is not active
-// (not begun, or finished), that none is, and which is the oldest. Hung calls
-// cost nothing: a finish that never returned has a beginning and no end.
+// Three results are disjunctions: that a transaction is not active (not begun, or
+// finished), that none is active, and which one is the oldest. The checker resolves
+// them while it builds an order, again without a search. A call that never returned
+// simply has no upper time limit.
 //
-// Cost: O(n log n) plus the sizes of the recorded sets, in time and in memory.
+// Time and memory are O(n log n) plus the sizes of the recorded sets.
 //
-// # What is decided
+// # Coverage
 //
-// Exactly, for ordered managers, where each xid is finished by who was told it:
-// Begin, AllocateCommitted (a begin and a finish in one call; its xid may have
-// been set aside before), Commit, Rollback, CommitGroup with all refusals,
-// Snapshot and Retain with whole hidden sets or probes or both, their owners,
-// RetainSnapshot when granted, Release, Lookup, Status, IsActive, OldestActive,
-// PeekNext, CheckpointExcluded, CheckpointProjection, OldestRequired without
-// pins (where guards record all that they hide), and ReservesUniqueKey where the
-// deleter is not one's own. For managers that are not ordered: the same, but for
-// guards and horizons. Tests compare with porcupine on millions of small histories
-// of these.
+// For ordered managers whose xids are finished only by callers that received them, the
+// check is exact for: Begin, AllocateCommitted (a begin and a commit in one call; its
+// xid may have been reserved earlier), Commit, Rollback and CommitGroup with all their
+// errors, Snapshot and Retain with their owners and with full invisible sets or probes
+// or both, successful RetainSnapshot, Release, Lookup, Status, IsActive, OldestActive,
+// PeekNext, CheckpointExcluded, CheckpointProjection, OldestRequired without pins (if
+// guards record their full invisible sets), and ReservesUniqueKey if the deleter is
+// not the caller's own. For unordered managers the same holds, except for guards and
+// horizons. Tests compare the checker with porcupine on millions of small histories of
+// these operations.
 //
-// Where an answer allows several orders, and the one that was chosen does not
-// explain it, the answer is given the benefit of the doubt and counted
-// (Verdict.Undecided). That is seldom: it takes a manager that is not ordered, or
-// somebody who saw an AllocateCommitted's xid active while it ran.
+// If a result allows several orders and the chosen order does not explain it, it is
+// accepted and counted in Verdict.Undecided. This is rare: it needs an unordered
+// manager, or a call that saw the xid of a running AllocateCommitted as active.
 //
-// By necessary conditions, which raise no false alarm and do not notice
-// everything:
-//   - OldestRequired and cutoffs are one-sided: too low an answer is not noticed
-//     (a manager that is used by others at the same time may give one), moving
-//     back is.
-//   - Horizons with pins: never above what was surely pinned all the while;
-//     backwards only if something as old was pinned meanwhile. Those of managers
-//     that are not ordered: above nothing that had surely begun and was active, or
-//     was hidden by a guard surely live. (Of small random violations one in some
-//     thousands is missed.)
-//   - PruneAborted: what was rolled back counts as committed from one instant on,
-//     which lies after a prune's call and after the guards and pins that surely
-//     held it back; and no more is forgotten than was rolled back. That something
-//     is forgotten in time is not asked.
-//   - ObserveCommitted: an observed xid and its gap count as committed from an
-//     instant after the call of the first observation that can have covered it.
-//     One that surely moved the bound left it at the next xid: nothing beyond is
-//     allocated until a Begin, an AllocateCommitted or a larger observation is called.
-//   - Refusals as too old: something may have finished, or been forgotten, since
-//     the snapshot, and no guard that was captured with it lives.
-//   - Of a manager that is not ordered, an xid that nobody was handed out may count as
-//     committed from any instant on at which the bound is above it: it was set aside
-//     and given up. Of an ordered one that is taken not to happen.
-//   - ReservesUniqueKey with a deleter of one's own that rolled back, or an xid
-//     that may have been forgotten.
-//   - PinCount, OldestPinned: within what Pins and Unpins that have surely, or
-//     possibly, taken effect allow.
-//   - Xids that no returned call had handed out, where several calls that never
-//     returned may explain it.
+// The rest is checked by necessary conditions, which give no false positives but can
+// miss violations:
+//   - OldestRequired and cutoffs: a horizon that moves backwards is detected. One that
+//     is too low is not, because concurrent calls may cause that.
+//   - Horizons with pins must not exceed an xid that was pinned throughout the call,
+//     and may move backwards only if an xid that old was pinned meanwhile. For
+//     unordered managers they must not exceed an xid that was certainly active, or
+//     invisible to a guard that was certainly live. One in a few thousand small random
+//     violations is missed.
+//   - PruneAborted: an aborted xid counts as committed from a single instant, after
+//     the prune's call and after the guards and pins that certainly deferred it. The
+//     count must not exceed the number of aborts. The checker does not require a prune
+//     to take effect promptly.
+//   - ObserveCommitted: a replayed xid and its gap count as committed from an instant
+//     after the first call that can have covered it. If a call certainly moved the
+//     bound, no higher xid is allocated until a Begin, an AllocateCommitted or a
+//     higher ObserveCommitted is called.
+//   - ErrTooOld: a transaction may have finished or been pruned since the snapshot,
+//     and no guard taken with the snapshot is live.
+//   - In an unordered manager, an xid that was never handed out may count as committed
+//     once the bound is above it, as a discarded reserved xid. The checker assumes
+//     that ordered managers do not discard xids.
+//   - ReservesUniqueKey with an aborted deleter of the caller's own, or an xid that
+//     may have been pruned.
+//   - PinCount and OldestPinned must be consistent with the Pin and Unpin calls that
+//     have certainly or possibly taken effect.
+//   - Xids that no completed call handed out, if several calls that never returned
+//     could explain them.
 //
-// A hidden set is taken at its word. An xid below the bound and not in it had
-// finished, or no Begin hands it out, ever; an AllocateCommitted may, since what was
-// set aside for that need not be named. An xid in it had not finished; it may have
-// been set aside only.
+// The checker trusts a recorded invisible set. An xid below the bound and not in the
+// set has finished, or is never returned by Begin (AllocateCommitted may return it,
+// because xids reserved for it need not be listed). An xid in the set has not
+// finished, and may be only reserved.
 package check

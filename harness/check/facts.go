@@ -30,7 +30,7 @@ func (c *checker) facts() {
 			c.bound(q, o.Next)
 			if o.Full {
 				if n := len(o.Set); n > 0 && o.Set[n-1] >= o.Next {
-					c.bad(fmt.Sprintf("%s: it hides %d, which is not below its bound", c.say(q), o.Set[n-1]), i)
+					c.bad(fmt.Sprintf("%s: it lists %d as invisible, which is not below its bound", c.say(q), o.Set[n-1]), i)
 				}
 				finished = append(finished, cut{node: q, bound: c.rank(o.Next), set: o.Set})
 				c.unnamed(q)
@@ -124,7 +124,7 @@ func (c *checker) status(q int32, x core.Xid, s core.Status) {
 		c.has(q, k, x)
 	case core.Aborted:
 		if k == none || c.txns[k].abort == none {
-			c.bad(fmt.Sprintf("%s, but nobody rolled %d back", c.say(q), x), c.with(q, k)...)
+			c.bad(fmt.Sprintf("%s, but no call rolled back %d", c.say(q), x), c.with(q, k)...)
 		}
 		c.edge(c.txns[k].abort, q, becauseAborted, k)
 		c.edge(q, c.txns[k].commit, becauseLacks, k) // not forgotten yet
@@ -198,9 +198,9 @@ func (c *checker) neverCommitted(says string, q, k int32, x core.Xid) {
 	case k == none:
 		c.bad(fmt.Sprintf("%s, but %d was never handed out", says, x), ops...)
 	case c.txns[k].abort != none:
-		c.bad(fmt.Sprintf("%s, but %d was rolled back, and not forgotten by then", says, x), ops...)
+		c.bad(fmt.Sprintf("%s, but %d was rolled back and not yet pruned", says, x), ops...)
 	}
-	text := fmt.Sprintf("%s, but nobody committed %d", says, x)
+	text := fmt.Sprintf("%s, but no call committed %d", says, x)
 	for i := range c.ops {
 		if o := &c.ops[i]; o.Kind == history.CommitGroup && o.Result != history.OK && slices.Contains(o.Set, x) {
 			c.bad(fmt.Sprintf("%s: %s was refused", text, c.say(int32(i))), append(ops, i)...)
@@ -219,7 +219,7 @@ func (c *checker) probe(q, s int32, x core.Xid, yes bool) {
 			c.bad(fmt.Sprintf("%s, but %s", c.say(q), c.say(s)), int(s), int(q))
 		}
 	case x == core.None && !yes:
-		c.bad(fmt.Sprintf("%s: it does not include the xid 0, which every snapshot does", c.say(q)), int(q))
+		c.bad(fmt.Sprintf("%s: it does not include xid 0, which is visible to every snapshot", c.say(q)), int(q))
 	case x == core.None:
 	case x == o.Other:
 		// It is included until it rolls back.
@@ -271,14 +271,14 @@ func (c *checker) lookup(q int32) {
 	switch {
 	case o.Result == history.Foreign:
 		if s >= 0 {
-			c.bad(fmt.Sprintf("%s, but the manager made that snapshot: %s", c.say(q), c.say(s)), int(q), int(s))
+			c.bad(fmt.Sprintf("%s, but the snapshot belongs to this manager: %s", c.say(q), c.say(s)), int(q), int(s))
 		}
 	case o.Result == history.TooOld:
 		c.tooOld(q, s)
 	case s >= 0:
 		c.probe(q, s, o.Xid, o.Yes)
 	case o.Yes && o.Xid != core.None && o.Of == 0:
-		c.bad(fmt.Sprintf("%s: a snapshot that the manager did not make includes nothing", c.say(q)), int(q))
+		c.bad(fmt.Sprintf("%s: a foreign snapshot must not include any transaction", c.say(q)), int(q))
 	}
 }
 
@@ -303,14 +303,14 @@ func (c *checker) refusal(q int32, x core.Xid) {
 			c.bad(fmt.Sprintf("%s: %d is not in the group", c.say(q), x), int(q))
 		}
 		if o.Status == core.Active || o.Status == core.Unallocated {
-			c.bad(fmt.Sprintf("%s: the state is no reason to refuse it so", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the reported state does not justify this error", c.say(q)), int(q))
 		}
 		c.status(q, x, o.Status)
 	case history.Unallocated:
 		c.status(q, x, core.Unallocated)
 	case history.Duplicate:
 		if n := slices.Index(o.Set, x); n < 0 || !slices.Contains(o.Set[n+1:], x) {
-			c.bad(fmt.Sprintf("%s: it was given once", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the xid is not a duplicate", c.say(q)), int(q))
 		}
 	}
 }
@@ -320,13 +320,13 @@ func (c *checker) observation(q int32) {
 	switch k := c.find(o.Xid); {
 	case o.Result == history.XidRange:
 		if o.Xid <= core.MaxXid {
-			c.bad(fmt.Sprintf("%s: it is in range", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the xid is in range", c.say(q)), int(q))
 		}
 	case o.Xid > core.MaxXid:
-		c.bad(fmt.Sprintf("%s: it is out of range", c.say(q)), int(q))
+		c.bad(fmt.Sprintf("%s: the xid is out of range", c.say(q)), int(q))
 	case o.Result == history.NotCommitted:
 		if o.Status == core.Committed || o.Status == core.Unallocated {
-			c.bad(fmt.Sprintf("%s: the state is no reason to refuse it", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the reported state does not justify an error", c.say(q)), int(q))
 		}
 		c.status(q, o.Xid, o.Status)
 	case o.Xid == core.None:
@@ -365,7 +365,7 @@ func (c *checker) uniqueKey(q int32) {
 		case !own:
 			c.edge(q, node(deleter, committed), becauseLacks, deleter)
 		case gone == none:
-			c.bad(fmt.Sprintf("%s, but the deleter %d is one's own and was not rolled back", c.say(q), o.Other), c.with(q, deleter)...)
+			c.bad(fmt.Sprintf("%s, but the deleter %d is the caller's own and was not rolled back", c.say(q), o.Other), c.with(q, deleter)...)
 		default:
 			c.edge(gone, q, becauseAborted, deleter)
 			c.edge(q, node(deleter, committed), becauseLacks, deleter)
@@ -395,7 +395,7 @@ func (c *checker) uniqueKey(q int32) {
 	}
 	switch len(either) {
 	case 0:
-		c.bad(fmt.Sprintf("%s, but neither did the creator roll back nor the deleter commit", c.say(q)),
+		c.bad(fmt.Sprintf("%s, but the creator did not roll back and the deleter did not commit", c.say(q)),
 			append(c.with(q, creator), c.with(q, deleter)[1:]...)...)
 	case 1:
 		k, why := creator, becauseAborted

@@ -43,13 +43,13 @@ func (c *checker) snapshots() {
 				continue
 			}
 			if b, ok := c.snaps[o.Snap]; ok {
-				c.bad(fmt.Sprintf("two snapshots have the number s%d", o.Snap), int(b), i)
+				c.bad(fmt.Sprintf("two snapshots have the id s%d", o.Snap), int(b), i)
 			}
 			b := q
 			if o.Kind == history.RetainSnapshot {
 				if b = c.base(o.Of); b == none {
 					if o.Of == 0 {
-						c.bad(fmt.Sprintf("%s: it was granted, though the manager did not make that snapshot", c.say(q)), i)
+						c.bad(fmt.Sprintf("%s: it succeeded, although the snapshot does not belong to this manager", c.say(q)), i)
 					}
 					continue
 				}
@@ -82,7 +82,7 @@ func (c *checker) snapshots() {
 			g.releases = append(g.releases, q)
 			g.ended = min(g.ended, o.Call)
 		} else if _, ok := c.snaps[o.Of]; o.Yes && (ok || o.Of == 0) {
-			c.bad(fmt.Sprintf("%s: that is no guard", c.say(q)), i)
+			c.bad(fmt.Sprintf("%s: that snapshot is not a guard", c.say(q)), i)
 		}
 	}
 }
@@ -119,7 +119,7 @@ func (c *checker) releases(g *guard) {
 		g.release = granted[0]
 		g.ended = c.ops[g.release].Call
 	case len(pending) == 0 && len(refused) > 0:
-		c.bad(fmt.Sprintf("%s, but nobody else released the guard: %s", c.say(refused[0]), c.say(g.op)), int(g.op), int(refused[0]))
+		c.bad(fmt.Sprintf("%s, but no other call released the guard: %s", c.say(refused[0]), c.say(g.op)), int(g.op), int(refused[0]))
 	case len(pending) > 0:
 		g.release = pending[0]
 		if len(pending) > 1 {
@@ -153,7 +153,7 @@ func (c *checker) guards() {
 		case o.Result == history.TooOld:
 			c.tooOld(q, s)
 		case s != none:
-			c.bad(fmt.Sprintf("%s, but the manager made that snapshot: %s", c.say(q), c.say(s)), int(q), int(s))
+			c.bad(fmt.Sprintf("%s, but the snapshot belongs to this manager: %s", c.say(q), c.say(s)), int(q), int(s))
 		}
 	}
 }
@@ -291,7 +291,7 @@ func (c *checker) tooOld(q, s int32) {
 			continue // before it was granted, a horizon may have passed the snapshot that nobody asked for
 		}
 		if c.ops[g.op].Return < o.Call && (g.ended == history.Pending || g.ended > o.Return) {
-			c.bad(fmt.Sprintf("%s, but a guard protected the snapshot all the while: %s", c.say(q), c.say(g.op)), int(s), int(g.op), int(q))
+			c.bad(fmt.Sprintf("%s, but a guard protected the snapshot the whole time: %s", c.say(q), c.say(g.op)), int(s), int(g.op), int(q))
 		}
 	}
 	if c.isPast(s) || c.past.pruned > 1 {
@@ -303,7 +303,7 @@ func (c *checker) tooOld(q, s int32) {
 	if c.firstPrune <= o.Return {
 		return
 	}
-	c.bad(fmt.Sprintf("%s, but nothing has finished since, and nothing was pruned", c.say(q)), c.pair(s, q)...)
+	c.bad(fmt.Sprintf("%s, but no transaction has finished or been pruned since the snapshot", c.say(q)), c.pair(s, q)...)
 }
 
 // A horizon is an answer of OldestRequired, or the cutoff of a checkpoint.
@@ -339,7 +339,7 @@ func (c *checker) horizons() {
 		}
 		c.pinnedBelow(h.q, h.x)
 		if h.x < c.past.horizon && !c.past.pinned && len(c.pinEvents) == 0 {
-			c.bad(fmt.Sprintf("%s, but the horizon had been %d before, and nothing is pinned", c.say(h.q), c.past.horizon), int(h.q))
+			c.bad(fmt.Sprintf("%s, but the horizon was already %d, and no xid is pinned", c.say(h.q), c.past.horizon), int(h.q))
 		}
 	}
 	slices.SortStableFunc(hs, func(a, b horizon) int { return cmp.Compare(a.x, b.x) })
@@ -368,7 +368,7 @@ func (c *checker) prefixes(hs []horizon) {
 				continue
 			}
 			if t.finish == none {
-				c.bad(fmt.Sprintf("%s, which is above %d, but nobody finished that", c.say(h.q), t.x), c.with(h.q, int32(k))...)
+				c.bad(fmt.Sprintf("%s, which is above %d, but no call committed or aborted that xid", c.say(h.q), t.x), c.with(h.q, int32(k))...)
 			}
 			j := c.join()
 			c.edge(joint, j, becausePrefix, none)
@@ -384,7 +384,7 @@ func (c *checker) prefixes(hs []horizon) {
 func (c *checker) passed(hs []horizon) {
 	for _, g := range c.guarded {
 		if g.hides != none && !c.isPast(g.op) && c.txns[g.hides].x < c.past.horizon {
-			c.bad(fmt.Sprintf("%s, but the horizon had been %d before, above %d, which the snapshot hides", c.say(g.op), c.past.horizon, c.txns[g.hides].x),
+			c.bad(fmt.Sprintf("%s, but the horizon was already %d, above %d, which is invisible to the snapshot", c.say(g.op), c.past.horizon, c.txns[g.hides].x),
 				int(g.base), int(g.op))
 		}
 	}
@@ -395,7 +395,7 @@ func (c *checker) passed(hs []horizon) {
 		for ; len(gs) > 0 && c.txns[gs[0].hides].x < h.x; gs = gs[1:] {
 			g := gs[0]
 			if g.release == none {
-				c.bad(fmt.Sprintf("%s, which is above %d, but a guard that was never released hides that: %s",
+				c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a guard that was never released: %s",
 					c.say(h.q), c.txns[g.hides].x, c.say(g.op)), append(c.with(h.q, g.hides), int(g.op))...)
 			}
 			j := c.join()
@@ -437,7 +437,7 @@ func (c *checker) surelyGuarded(hs []horizon) {
 	for _, h := range hs {
 		if i := guarded.covers(h.x, c.ops[h.q].Call, c.ops[h.q].Return); i != none {
 			g, x := c.guarded[guarded.list[i].op], guarded.list[i].x
-			c.bad(fmt.Sprintf("%s, which is above %d, but a live guard hides that: %s", c.say(h.q), x, c.say(g.op)),
+			c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a live guard: %s", c.say(h.q), x, c.say(g.op)),
 				append(c.with(h.q, c.find(x)), int(g.op))...)
 		}
 	}

@@ -15,10 +15,10 @@ var page string
 
 var pageTemplate = template.Must(template.New("violation").Parse(page))
 
-// WriteHTML shows the violation as one HTML page that needs nothing else: no
-// other file, no script. Time runs downwards, each worker has a lane; the
-// operations that prove the violation stand out from those around them. It
-// follows the reader's choice of light or dark, and prints.
+// WriteHTML writes the violation as a self-contained HTML page without scripts.
+// Time runs downwards, with one column per worker, and the operations that
+// prove the violation are highlighted. The page supports light and dark themes,
+// and printing.
 func (v *Violation) WriteHTML(w io.Writer) error { return pageTemplate.Execute(w, v.page()) }
 
 // pageData is the page's grid: the first row names the workers, the first column

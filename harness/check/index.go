@@ -189,7 +189,7 @@ func (u *claim) strongest() int {
 			return u.by[i]
 		}
 	}
-	panic("check: a claim of nothing") // claim makes none
+	panic("check: internal error: empty claim") // claim makes none
 }
 
 func (c *checker) claim(op int, x core.Xid, s sight) {
@@ -522,7 +522,7 @@ func (c *checker) groupCan(i int32) bool {
 // neverHandedOut objects to what operation i claims of x, and names the observation
 // that jumped over x, if one did.
 func (c *checker) neverHandedOut(x core.Xid, i int) {
-	text := fmt.Sprintf("%s, but no call handed out %d, and no call that never returned can have", c.say(int32(i)), x)
+	text := fmt.Sprintf("%s, but no call handed out %d, not even one that never returned", c.say(int32(i)), x)
 	for j := range c.ops { // by call
 		o := &c.ops[j]
 		if o.Kind == history.ObserveCommitted && o.Granted() && o.Xid >= x && c.find(o.Xid) == none && j != i {

@@ -50,10 +50,10 @@ func (c *checker) pins() {
 		case o.Kind == history.PinCount && o.Xid != core.None:
 			least, most := c.pinCount(q, false), c.pinCount(q, true)
 			if o.Count < least || o.Count > most {
-				c.bad(fmt.Sprintf("%s, but between %d and %d references can have been held then", c.say(q), max(least, 0), max(most, 0)), i)
+				c.bad(fmt.Sprintf("%s, but the pin count was between %d and %d at that time", c.say(q), max(least, 0), max(most, 0)), i)
 			}
 		case o.Kind == history.PinCount && o.Count != 0:
-			c.bad(fmt.Sprintf("%s: nobody can pin 0", c.say(q)), i)
+			c.bad(fmt.Sprintf("%s: xid 0 cannot be pinned", c.say(q)), i)
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (c *checker) pinSpans() {
 func (c *checker) pinnedBelow(q int32, x core.Xid) {
 	if i := c.pinsBelow.covers(x, c.ops[q].Call, c.ops[q].Return); i != none {
 		s := &c.pinned[i]
-		c.bad(fmt.Sprintf("%s, but %d was pinned all the while: %s", c.say(q), s.x, c.say(s.op)), int(s.op), int(q))
+		c.bad(fmt.Sprintf("%s, but %d was pinned throughout the call: %s", c.say(q), s.x, c.say(s.op)), int(s.op), int(q))
 	}
 }
 
@@ -235,7 +235,7 @@ func (c *checker) backwards(hs []horizon) {
 		// A pin that is an excuse also begins a new era. h is part of it once it has
 		// returned: until then others may be asked before it.
 		if excuses.covers(h.x+1, c.ops[h.q].Return+1, c.ops[top.q].Call-1) == none {
-			c.bad(fmt.Sprintf("%s, below what %s, and nothing that old was pinned in between", c.say(h.q), c.say(top.q)), int(top.q), int(h.q))
+			c.bad(fmt.Sprintf("%s, which is below the earlier %s, although no xid that old was pinned in between", c.say(h.q), c.say(top.q)), int(top.q), int(h.q))
 		}
 		top = nil
 	}

@@ -143,7 +143,7 @@ func (c *checker) prunes() {
 			most += counts[i]
 		}
 		if o.Count > int(most) {
-			c.bad(fmt.Sprintf("%s, but at most %d below its bound had been rolled back", c.say(p), most), int(p))
+			c.bad(fmt.Sprintf("%s, but at most %d xids below its bound had been rolled back", c.say(p), most), int(p))
 		}
 	}
 }

@@ -4,20 +4,18 @@ import (
 	"xidlab/harness/history"
 )
 
-// A Stream judges a history that need not fit into memory, window by window. It
-// cuts where no operation is running, other than those that never return: all
-// before a cut comes before all after it, so the windows can be judged one after
-// the other.
+// A Stream checks a history that need not fit in memory, one window at a time. It
+// ends a window where no operation is running, apart from those that never
+// return, so every operation of a window precedes those of the next.
 //
-// What is carried over is the state at the cut: which transactions are active,
-// what became of the others (one byte per Xid of a history), the allocator's
-// bound, the largest horizon, pins, live guards and what they hide, and the calls
-// that have not returned. Plain snapshots are known for one more window. Some
-// things are then not noticed that [Check] would: a Lookup of an older snapshot,
-// that a guard is released again after the window of its release, what an old
-// snapshot hides of what finished in its own window, a wrong PinCount of an Xid
-// pinned before. Where operations always overlap there is no place to cut, and
-// the window is the whole history.
+// It carries this state between windows: the active transactions, the outcomes of
+// the others (one byte per Xid), the allocator's bound, the highest horizon,
+// pins, live guards with their invisible sets, and unreturned calls. Unregistered
+// snapshots are kept for one more window. A Stream therefore misses some
+// violations that [Check] finds: a wrong Lookup in an older snapshot, a second
+// Release in a later window, an old snapshot's visibility of transactions that
+// finished in its own window, and a wrong PinCount of an Xid pinned in an earlier
+// window. If operations always overlap, the whole history is one window.
 //
 // A Stream is not safe for concurrent use.
 type Stream struct {
@@ -31,20 +29,18 @@ type Stream struct {
 	verdict Verdict
 }
 
-// WindowSize is how many operations a Stream gathers, at least, before it looks
-// for a place to cut.
+// WindowSize is the minimum number of operations in a window of a Stream.
 const WindowSize = 1 << 18
 
-// NewStream begins the check of a history with that header.
+// NewStream starts checking a history with the given header.
 func NewStream(h history.Header) *Stream { return newStream(h, WindowSize) }
 
 func newStream(h history.Header, limit int) *Stream {
 	return &Stream{head: h, limit: limit, window: history.History{Header: h}, past: newPast(), latest: first}
 }
 
-// Add takes the next operation, in the order of the calls, and keeps its slices.
-// It reports whether all is well so far: after a violation was found it does
-// nothing.
+// Add adds the next operation, in call order, and retains its slices. It returns
+// false once a violation has been found, and then ignores further operations.
 func (s *Stream) Add(o *history.Op) bool {
 	if s.verdict.Violation != nil {
 		return false
@@ -61,8 +57,8 @@ func (s *Stream) Add(o *history.Op) bool {
 	return s.verdict.Violation == nil
 }
 
-// Verdict judges what has not been judged, and returns the verdict on the whole.
-// The stream is of no further use.
+// Verdict checks the remaining operations and returns the verdict on the whole
+// history. The stream must not be used afterwards.
 func (s *Stream) Verdict() *Verdict {
 	if s.verdict.Violation == nil && len(s.window.Ops) > s.past.carried {
 		s.cut(false)
@@ -70,7 +66,7 @@ func (s *Stream) Verdict() *Verdict {
 	return &s.verdict
 }
 
-// Windows returns how many windows have been judged.
+// Windows returns how many windows have been checked.
 func (s *Stream) Windows() int { return s.verdict.Windows }
 
 func (s *Stream) cut(more bool) {

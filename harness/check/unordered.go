@@ -63,7 +63,7 @@ func (c *checker) grantedTooLate(hs []horizon) {
 			continue
 		}
 		if t := &c.txns[g.hides]; t.x < top.x && c.ret[t.commit] < o.Call {
-			c.bad(fmt.Sprintf("%s, but a horizon had passed the snapshot, which hides %d: %s", c.say(g.op), t.x, c.say(top.q)),
+			c.bad(fmt.Sprintf("%s, but a horizon had passed the snapshot, to which %d is invisible: %s", c.say(g.op), t.x, c.say(top.q)),
 				append(c.with(g.op, g.hides), int(g.base), int(top.q))...)
 		}
 	}
@@ -102,7 +102,7 @@ func (c *checker) surelyActive(hs []horizon) {
 	for _, h := range hs {
 		if i := active.covers(h.x, c.ops[h.q].Call, c.ops[h.q].Return); i != none {
 			s := &active.list[i]
-			c.bad(fmt.Sprintf("%s, which is above %d, but that was active all the while", c.say(h.q), s.x), c.with(h.q, s.op)...)
+			c.bad(fmt.Sprintf("%s, which is above %d, but that xid was active throughout the call", c.say(h.q), s.x), c.with(h.q, s.op)...)
 		}
 	}
 }

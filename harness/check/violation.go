@@ -8,29 +8,29 @@ import (
 	"xidlab/harness/history"
 )
 
-// A Violation is a proof that a history breaks the contract, from few of its
-// operations.
+// A Violation is a short proof that a history breaks the contract.
 type Violation struct {
 	Manager string `json:"manager,omitempty"`
-	Clock   string `json:"clock"` // what stamps count: "ns" or "steps"
+	Clock   string `json:"clock"` // the unit of timestamps: "ns" or "steps"
 
-	// Text is all of it in one sentence.
+	// Text is the whole explanation in one sentence.
 	Text string `json:"text"`
 
-	// Because are the parts of it: each says that one operation came before
-	// another, and why; together they are a circle. Empty where one operation
-	// is wrong by itself.
+	// Because lists the steps of the proof. Each says why one operation preceded
+	// another, and together they form a cycle. It is empty if a single operation is
+	// wrong by itself.
 	Because []string `json:"because,omitempty"`
 
 	// Ops are the operations that prove it, mostly 2 to 4, in the order of
 	// their calls.
 	Ops []Operation `json:"operations"`
 
-	// Around are others that overlapped these, for the picture.
+	// Around lists other operations that overlapped Ops, as context for the
+	// diagram.
 	Around []Operation `json:"around,omitempty"`
 }
 
-// An Operation is one of a history, as a violation shows it.
+// An Operation is an operation of a history, as shown in a Violation.
 type Operation struct {
 	Index  int    `json:"index"` // in the history, from 0
 	Worker int    `json:"worker"`

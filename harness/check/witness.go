@@ -117,7 +117,7 @@ func (w *waits) each(v int32, yield func(step) bool) {
 			continue
 		}
 		if c.txns[k].finish == none {
-			c.bad(fmt.Sprintf("%s, but %d had begun and nobody finished it", c.say(v), c.txns[k].x), c.with(v, k)...)
+			c.bad(fmt.Sprintf("%s, but %d had begun and no call committed or aborted it", c.say(v), c.txns[k].x), c.with(v, k)...)
 		}
 		if !yield(step{c.txns[k].finish, v, becauseOldest, k}) {
 			return
@@ -148,7 +148,7 @@ func (w *waits) circle() []int32 {
 			next = w.byReturn[0]
 		}
 		if next == none {
-			panic("check: nothing can come next, and nothing waits") // a mistake of this package
+			panic("check: internal error: no event is ready and none is waiting") // a mistake of this package
 		}
 		v = next
 	}

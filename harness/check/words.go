@@ -72,7 +72,7 @@ func (c *checker) nameNode(n int32) string {
 		return "some moment"
 	}
 	if c.forgets(n) {
-		return "what was forgotten after " + c.name(o)
+		return "the prune after " + c.name(o)
 	}
 	return c.name(o)
 }
@@ -107,7 +107,7 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 		}
 	}
 	n := len(facts) - 1
-	last := "; and " + facts[n] + ": no order of these allows all of it"
+	last := "; and " + facts[n] + ": no order of these operations explains all results"
 	if circle[n].why == becauseRealTime {
 		last = "; but " + facts[n]
 	}
@@ -141,7 +141,7 @@ func (c *checker) lookupBehind(st step) int32 {
 }
 
 // thus stands in a clause before what follows from the fact.
-const thus = ", so that it came "
+const thus = ", so it came "
 
 // clause says why one step's from came before its to.
 func (c *checker) clause(st step) string {
@@ -158,9 +158,9 @@ func (c *checker) clause(st step) string {
 				for _, h := range held {
 					names = append(names, c.name(h))
 				}
-				return fmt.Sprintf("it cannot have been forgotten before %s returned: %s held it back", a, strings.Join(names, " and "))
+				return fmt.Sprintf("the xid cannot have been pruned before %s returned: %s deferred the prune", a, strings.Join(names, " and "))
 			}
-			return fmt.Sprintf("it cannot have been forgotten before %s returned: %s was called later", a, c.name(c.opOf(st.to)))
+			return fmt.Sprintf("the xid cannot have been pruned before %s returned: %s was called later", a, c.name(c.opOf(st.to)))
 		}
 		gap := c.call[st.to] - c.ret[st.from]
 		if st.from == c.pastNode {
@@ -171,55 +171,55 @@ func (c *checker) clause(st step) string {
 		}
 		return fmt.Sprintf("%s was called after %s had returned", b, a)
 	case becauseBegun:
-		return fmt.Sprintf("%d began, %s, before it was finished, %s", x, a, b)
+		return fmt.Sprintf("%d began in %s before it finished in %s", x, a, b)
 	case becauseHas:
 		if o := c.opOf(st.to); o != none && !c.isSnapshot(o) {
-			return fmt.Sprintf("%s counts %d as committed, so that it came after %s", b, x, a)
+			return fmt.Sprintf("%s counts %d as committed, so it came after %s", b, x, a)
 		}
-		return fmt.Sprintf("%s includes %d, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s includes %d, so it came after %s", b, x, a)
 	case becauseLacks:
 		if o := c.opOf(st.from); o != none && !c.isSnapshot(o) {
-			return fmt.Sprintf("%s does not count %d as committed, so that it came before %s", a, x, b)
+			return fmt.Sprintf("%s does not count %d as committed, so it came before %s", a, x, b)
 		}
-		return fmt.Sprintf("%s does not include %d, so that it came before %s", a, x, b)
+		return fmt.Sprintf("%s does not include %d, so it came before %s", a, x, b)
 	case becauseActive:
-		return fmt.Sprintf("%s saw %d active, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s saw %d active, so it came after %s", b, x, a)
 	case becauseStill:
-		return fmt.Sprintf("%s saw %d active, so that it came before %s", a, x, b)
+		return fmt.Sprintf("%s saw %d active, so it came before %s", a, x, b)
 	case becauseGone:
-		return fmt.Sprintf("%s found %d not active, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s found %d not active, so it came after %s", b, x, a)
 	case becauseNotYet:
-		return fmt.Sprintf("%s found %d not handed out, so that it came before %s", a, x, b)
+		return fmt.Sprintf("%s found %d not handed out, so it came before %s", a, x, b)
 	case becauseBound:
 		return c.boundClause(st, a, b)
 	case becauseAborted:
-		return fmt.Sprintf("%s found %d rolled back, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s found %d rolled back, so it came after %s", b, x, a)
 	case becauseNotGone:
-		return fmt.Sprintf("%s did not find %d rolled back, so that it came before %s", a, x, b)
+		return fmt.Sprintf("%s did not find %d rolled back, so it came before %s", a, x, b)
 	case becauseFinishedC, becauseCommitted:
 		return c.cutClause(st, a, b, x)
 	case becausePrefix:
-		return fmt.Sprintf("%s is above %d, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s is above %d, so it came after %s", b, x, a)
 	case becauseGuard:
-		return fmt.Sprintf("%s is above %d, which a guard hides, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s is above %d, which is invisible to a guard, so it came after %s", b, x, a)
 	case becauseMonotone:
-		return fmt.Sprintf("the horizon of %s is below that of %s, so that it came before, as horizons do not move backwards", a, b)
+		return fmt.Sprintf("%s returned a lower horizon than %s, so it came first, because horizons do not move backwards", a, b)
 	case becauseWorker:
-		return fmt.Sprintf("worker %d made %s before %s", c.ops[c.opOf(st.to)].Worker, a, b)
+		return fmt.Sprintf("worker %d called %s before %s", c.ops[c.opOf(st.to)].Worker, a, b)
 	case becauseMade:
-		return fmt.Sprintf("%s is about what %s made", b, a)
+		return fmt.Sprintf("%s uses the result of %s", b, a)
 	case becauseRelease:
-		return fmt.Sprintf("%s was told that the guard had been released, so that it came after %s", b, a)
+		return fmt.Sprintf("%s found the guard already released, so it came after %s", b, a)
 	case becauseFinish:
-		return fmt.Sprintf("what finished %d was %s or another call", x, a)
+		return fmt.Sprintf("%d was finished by %s or another call", x, a)
 	case becauseForgotten:
-		return fmt.Sprintf("%d was rolled back, %s, before it was forgotten", x, a)
+		return fmt.Sprintf("%d was rolled back by %s before it was pruned", x, a)
 	case becauseObserved:
-		return fmt.Sprintf("%s found %d committed, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s found %d committed, so it came after %s", b, x, a)
 	case becauseEither:
-		return fmt.Sprintf("%s needs that the creator has rolled back or the deleter has committed, and so %s or another", b, a)
+		return fmt.Sprintf("%s requires an aborted creator or a committed deleter, and therefore follows %s or another such call", b, a)
 	case becauseOldest:
-		return fmt.Sprintf("%s saw nothing older active, and %d had begun, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s saw no older active xid although %d had begun, so it came after %s", b, x, a)
 	}
 	return a + " came before " + b
 }
@@ -232,17 +232,17 @@ func (c *checker) cutClause(st step, a, b string, x core.Xid) string {
 	}
 	switch fromCut, toCut := c.isCut(c.opOf(st.from)), c.isCut(c.opOf(st.to)); {
 	case fromCut && toCut && st.txn != none:
-		return fmt.Sprintf("%s has %d as %s and %s has not, so that it came later", b, x, state, a)
+		return fmt.Sprintf("%s sees %d as %s and %s does not, so it came later", b, x, state, a)
 	case fromCut && toCut:
-		return fmt.Sprintf("%s has more as %s than %s, so that it came later", b, state, a)
+		return fmt.Sprintf("%s sees more xids as %s than %s, so it came later", b, state, a)
 	case toCut && c.includes(c.opOf(st.to), st.txn):
-		return fmt.Sprintf("%s includes %d, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s includes %d, so it came after %s", b, x, a)
 	case toCut:
-		return fmt.Sprintf("%s has %d as %s, so that it came after %s", b, x, state, a)
+		return fmt.Sprintf("%s sees %d as %s, so it came after %s", b, x, state, a)
 	case c.isSnapshot(c.opOf(st.from)):
-		return fmt.Sprintf("%s hides %d, so that it came before %s", a, x, b)
+		return fmt.Sprintf("%s does not include %d, so it came before %s", a, x, b)
 	default:
-		return fmt.Sprintf("%s does not have %d as %s, so that it came before %s", a, x, state, b)
+		return fmt.Sprintf("%s does not see %d as %s, so it came before %s", a, x, state, b)
 	}
 }
 
@@ -262,13 +262,13 @@ func (c *checker) boundClause(st step, a, b string) string {
 	y, handedTo := c.handsOut(st.to)
 	switch {
 	case handedFrom && handedTo:
-		return fmt.Sprintf("xids are ordered and %d is below %d, so that it came first: %s before %s", x, y, a, b)
+		return fmt.Sprintf("xids are ordered and %d is below %d, so it came first: %s before %s", x, y, a, b)
 	case handedTo:
-		return fmt.Sprintf("%s found %d not allocated yet, so that it came before %s", a, y, b)
+		return fmt.Sprintf("%s found %d not allocated yet, so it came before %s", a, y, b)
 	case handedFrom:
-		return fmt.Sprintf("%s found %d allocated already, so that it came after %s", b, x, a)
+		return fmt.Sprintf("%s found %d already allocated, so it came after %s", b, x, a)
 	}
-	return fmt.Sprintf("the bound of %s is below that of %s, so that it came before", a, b)
+	return fmt.Sprintf("%s has a lower bound than %s, so it came first", a, b)
 }
 
 // handsOut returns the Xid that is handed out at a node, if one is.

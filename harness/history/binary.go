@@ -44,13 +44,13 @@ const (
 	maxBlock  = 1 << 28 // what a reader believes
 )
 
-// What is wrong with a binary file; see [FormatError]. Test with [errors.Is].
+// Errors in a binary file; see [FormatError]. Test with [errors.Is].
 var (
-	// ErrNotHistory: the file begins as neither form does.
+	// ErrNotHistory: the file is in neither the binary nor the text form.
 	ErrNotHistory = errors.New(`not a history: neither the binary form nor text that begins with "xidlab history 1"`)
-	// ErrVersion: the file is of another version of the format.
+	// ErrVersion: the file uses another version of the format.
 	ErrVersion = errors.New("made by a newer version of this program; update it, or record again")
-	// ErrTruncated: the file ends too early; what was read so far is good.
+	// ErrTruncated: the file ends too early; the operations read so far are valid.
 	ErrTruncated = errors.New("the history file is cut off; copy it again or record again")
 	// ErrCorrupt: the file is damaged.
 	ErrCorrupt = errors.New("the history file is damaged; copy it again or record again")
@@ -67,7 +67,7 @@ func (e *FormatError) Error() string {
 	return fmt.Sprintf("%s: offset %d: %v", e.File, e.Offset, e.Err)
 }
 
-// Unwrap returns the kind of damage.
+// Unwrap returns Err.
 func (e *FormatError) Unwrap() error { return e.Err }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
@@ -84,7 +84,8 @@ type Writer struct {
 	err   error
 }
 
-// NewWriter begins a history. An error of w is reported by every later call.
+// NewWriter starts writing a history to w. After a write error, every later
+// call returns that error.
 func NewWriter(w io.Writer, h Header) (*Writer, error) {
 	if err := h.validate(); err != nil {
 		return nil, err
@@ -99,8 +100,8 @@ func NewWriter(w io.Writer, h Header) (*Writer, error) {
 	return b, b.err
 }
 
-// Write adds an operation, which must be valid, and called no earlier than the
-// one before.
+// Write adds an operation. It must be valid, and its Call must not precede that
+// of the previous one.
 func (w *Writer) Write(o *Op) error {
 	if w.err != nil {
 		return w.err
@@ -118,8 +119,8 @@ func (w *Writer) Write(o *Op) error {
 	return w.err
 }
 
-// Close ends the history: a file without this is known to be cut off. It does
-// not close the underlying writer.
+// Close writes the end marker, without which readers report a truncated file.
+// It does not close the underlying writer.
 func (w *Writer) Close() error {
 	if len(w.block) > 0 {
 		w.flush()
@@ -307,7 +308,7 @@ func (b *binaryReader) next(o *Op) error {
 		if len(b.block) == 0 {
 			b.done = true
 			if _, err := b.r.ReadByte(); !errors.Is(err, io.EOF) {
-				return b.fail(fmt.Errorf("more follows the end: %w", ErrCorrupt))
+				return b.fail(fmt.Errorf("data follows the end marker: %w", ErrCorrupt))
 			}
 		}
 	}

@@ -1,17 +1,17 @@
-// Package history holds what some threads did to a snapshot manager, and when:
-// one [Op] for each call, with the stamps of a clock before the call and after
-// the return. A recorder makes histories, a checker judges them; people write
-// small ones by hand.
+// Package history represents the calls that threads made to a snapshot manager:
+// one [Op] per call, with timestamps taken before the call and after the
+// return. Package record produces histories and package check checks them.
+// Small ones can be written by hand.
 //
-// # Stamps
+// # Timestamps
 //
-// An operation came before another in real time if its Return is smaller than
-// the other's Call. Everything else overlaps, equal stamps included. Stamps are
-// nanoseconds or the steps of a counter (see [Header]). Where clocks of several
-// CPUs disagree by up to Skew, a recorder widens its intervals: Call is early
-// and Return late by no more than Skew, so that "came before" stays true of the
-// real order. What one worker did is ordered by its place in the history
-// whatever the stamps say.
+// An operation precedes another in real time if its Return is smaller than the
+// other's Call. Otherwise they overlap, even if the timestamps are equal.
+// Timestamps are nanoseconds or counter steps (see [Header]). If the clocks of
+// different CPUs disagree, the recorder moves each Call earlier and each Return
+// later by up to Skew, so that recorded precedence is always true. One worker's
+// operations are ordered by their position in the history, regardless of
+// timestamps.
 //
 // # Text
 //
@@ -30,12 +30,12 @@
 // The first line is fixed, the lines "manager NAME", "xids ordered" or "xids
 // unordered", "stamps ns" or "stamps steps", and "skew N" follow in any order;
 // only xids is required. A return of "-" is a call that never returned; it has
-// no answer. The lines are in the order of the calls. All kinds are listed in
+// no result. The lines are in the order of the calls. All kinds are listed in
 // [Kind]; testdata/every.txt shows each of them.
 //
 // # Binary form
 //
-// [Writer] writes, and [Reader] reads, the same in about a tenth of the space,
-// in blocks with a checksum each, so that a history larger than memory can be
-// read as a stream and damage is found where it is.
+// The binary form of [Writer] and [Reader] takes about a tenth of the space. It
+// consists of checksummed blocks, so a history larger than memory can be
+// streamed and corruption can be located.
 package history

@@ -5,9 +5,9 @@ import (
 	"slices"
 )
 
-// A Kind says which operation of a manager an [Op] is. The comments give its
-// arguments, and its answer after the arrow; an error that is not listed is none
-// that the operation has.
+// A Kind says which manager operation an [Op] is. Each comment gives the
+// arguments and, after the arrow, the possible results. The operation has no
+// other errors.
 type Kind uint8
 
 const (
@@ -17,9 +17,9 @@ const (
 	Commit                 // Xid → ok | not-active Status | unallocated
 	Rollback               // Xid → ok | not-active Status | unallocated
 	CommitGroup            // Set → ok | not-active Other Status | unallocated Other | duplicate Other
-	// Snapshot: Xid is self, Other the owner that it got. Next is its bound.
-	// If Full, Set is what InProgress answers; Probes are answers of Lookup,
-	// besides or instead.
+	// Snapshot: Xid is the argument self, Other is the resulting owner, and Next is
+	// the bound. If Full, Set is the result of InProgress. Probes are results of
+	// Lookup, recorded with or without Set.
 	Snapshot             // Xid → Snap, Other, Next, Set, Probes
 	Retain               // as Snapshot; Snap is also the guard
 	RetainSnapshot       // Of → Snap | too-old | foreign; Snap is a guard of the same snapshot

@@ -11,31 +11,31 @@ import (
 // is later than every other stamp.
 const Pending int64 = math.MaxInt64
 
-// An Op is one operation, from its call to its return. Which fields mean
-// something depends on its Kind, as the comments there say; the others are zero.
+// An Op is one operation, from its call to its return. The comments on [Kind]
+// say which fields each operation uses; the others are zero.
 type Op struct {
-	Call, Return int64 // stamps; Call < Pending
-	Worker       int32 // who called, from 0
+	Call, Return int64 // timestamps; Call < Pending
+	Worker       int32 // the calling worker, from 0
 	Kind         Kind
 	Result       Result      // how it ended; OK if it is pending
-	Status       core.Status // an answer, or what a refusal found
-	Full         bool        // Set is everything that the snapshot hid
-	Yes          bool        // an answer
+	Status       core.Status // the result of Status, or the state reported by an error
+	Full         bool        // Set holds all xids in progress for the snapshot
+	Yes          bool        // a boolean result
 
-	Xid   core.Xid // the argument or, where there is none, the answer
+	Xid   core.Xid // the argument or, if there is none, the result
 	Other core.Xid // a second Xid
 	Next  core.Xid // a bound: the first Xid not allocated; 0 if not recorded
-	Count int      // an answer
+	Count int      // a boolean result
 
-	// Snapshots and guards are numbered, from 1, by whoever records them.
-	Snap uint64 // the one that this operation made
-	Of   uint64 // the one that it is about; 0 for one of another manager
+	// The recorder numbers snapshots and guards from 1.
+	Snap uint64 // the snapshot or guard that this operation created
+	Of   uint64 // the one that it used; 0 for another manager's
 
-	Set    core.XidSet // ascending, each once (of CommitGroup: as given)
-	Probes []Probe     // what a snapshot answered at once, or later
+	Set    core.XidSet // strictly ascending, except for CommitGroup's arguments
+	Probes []Probe     // lookups in the snapshot, made immediately or later
 }
 
-// A Probe is one answer of a snapshot: whether it includes Xid.
+// A Probe is the result of one lookup: whether the snapshot includes Xid.
 type Probe struct {
 	Xid core.Xid
 	Yes bool
@@ -44,7 +44,7 @@ type Probe struct {
 // IsPending reports whether the operation never returned.
 func (o *Op) IsPending() bool { return o.Return == Pending }
 
-// Granted reports whether the operation returned, and did not refuse.
+// Granted reports whether the operation returned without an error.
 func (o *Op) Granted() bool { return o.Return != Pending && o.Result == OK }
 
 // A Result is how an operation ended.
@@ -83,20 +83,20 @@ func (r Result) String() string {
 // Err returns the error of package core that r stands for; nil for OK.
 func (r Result) Err() error { return resultErrors[r] }
 
-// A Header says what holds for all operations of a history.
+// A Header holds the properties of a whole history.
 type Header struct {
-	Manager string // its name, for people; without line breaks
-	Ordered bool   // what the manager's Ordered answers
-	Clock   Clock  // what stamps count
-	Skew    int64  // by how much intervals may have been widened, at each end
+	Manager string // its display name, without line breaks
+	Ordered bool   // the result of the manager's Ordered
+	Clock   Clock  // the unit of timestamps
+	Skew    int64  // the most by which each end of an interval was widened
 }
 
-// A Clock says what stamps count.
+// A Clock is the unit of timestamps.
 type Clock uint8
 
 const (
-	Steps       Clock = iota // an order without a unit
-	Nanoseconds              // from some moment on
+	Steps       Clock = iota // logical steps, which give only an order
+	Nanoseconds              // nanoseconds since an arbitrary origin
 )
 
 var clockNames = [...]string{"steps", "ns"}
@@ -108,8 +108,8 @@ func (c Clock) String() string {
 	return fmt.Sprintf("Clock(%d)", uint8(c))
 }
 
-// A History is what was recorded. Ops are in the order of their calls, which
-// for each worker is the order in which it made them.
+// A History is a recording of operations. Ops are in call order, which for each
+// worker is its program order.
 type History struct {
 	Header
 	Ops []Op

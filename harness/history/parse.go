@@ -72,7 +72,7 @@ func newTextReader(file string, r io.Reader) (t *textReader, err error) {
 			break
 		}
 		if seen[key] {
-			l.fail(l.at, fmt.Sprintf("one line %q only", key), "another")
+			l.fail(l.at, fmt.Sprintf("only one %q line", key), "another")
 		}
 		seen[key] = true
 		at := l.at
@@ -88,7 +88,7 @@ func newTextReader(file string, r io.Reader) (t *textReader, err error) {
 		case "stamps":
 			t.head.Clock = Clock(l.oneOf(clockNames[:]...))
 		case "skew":
-			t.head.Skew = l.stamp("the largest disagreement of clocks, in the unit of the stamps")
+			t.head.Skew = l.stamp("the maximum clock skew, in the unit of the timestamps")
 		default:
 			l.fail(at, "manager, xids, stamps, skew, or the number of a worker", l.rest(at))
 		}
@@ -160,14 +160,14 @@ func (t *textReader) next(o *Op) (err error) {
 func (l *lexer) op(o *Op) {
 	o.Worker = int32(l.number("the number of a worker", 1<<31-1))
 	l.callAt = l.skip()
-	o.Call = l.stamp("the stamp of the call")
+	o.Call = l.stamp("the timestamp of the call")
 	l.space()
 	if o.Return = Pending; l.peekWord() == "-" {
 		l.at++
 	} else {
 		at := l.at
-		if o.Return = l.stamp(`the stamp of the return, or "-" if it never returned`); o.Return < o.Call {
-			l.fail(at, fmt.Sprintf("a return at %d, the call, or later", o.Call), strconv.FormatInt(o.Return, 10))
+		if o.Return = l.stamp(`the timestamp of the return, or "-" if it never returned`); o.Return < o.Call {
+			l.fail(at, fmt.Sprintf("a return no earlier than the call at %d", o.Call), strconv.FormatInt(o.Return, 10))
 		}
 	}
 	l.space()
@@ -188,7 +188,7 @@ func (l *lexer) op(o *Op) {
 	l.token(")")
 	if o.Return == Pending {
 		if l.space(); l.at < len(l.s) {
-			l.fail(l.at, `the end of the line, as "-" says that the call never returned`, l.rest(l.at))
+			l.fail(l.at, `the end of the line, because a call that never returned ("-") has no result`, l.rest(l.at))
 		}
 		return
 	}
@@ -251,7 +251,7 @@ func (l *lexer) part(o *Op, p part) {
 		at := l.skip()
 		o.Snap = l.snap(false)
 		if line := l.r.snaps[o.Snap]; line != 0 {
-			l.fail(at, "a number of its own for each snapshot and guard", fmt.Sprintf("s%d, which line %d made", o.Snap, line))
+			l.fail(at, "a unique number for each snapshot and guard", fmt.Sprintf("s%d, which line %d made", o.Snap, line))
 		}
 		l.r.snaps[o.Snap] = l.r.line
 	case partYes:
@@ -312,7 +312,7 @@ func (l *lexer) set() core.XidSet {
 		at := l.at
 		x := l.xid("an xid or }")
 		if n := len(set); n > 0 && set[n-1] >= x {
-			l.fail(at, fmt.Sprintf("an xid above %d, as a set is ascending", set[n-1]), strconv.FormatUint(uint64(x), 10))
+			l.fail(at, fmt.Sprintf("an xid above %d, because a set must be ascending", set[n-1]), strconv.FormatUint(uint64(x), 10))
 		}
 		set = append(set, x)
 	}

@@ -8,16 +8,17 @@ import (
 	"os"
 )
 
-// A Reader reads a history of either form, operation by operation. What it
-// returns is valid (see [History.Validate]). It is not safe for concurrent use.
+// A Reader reads a history of either form, operation by operation. It returns
+// only valid histories (see [History.Validate]). It is not safe for concurrent
+// use.
 type Reader struct {
 	head Header
 	next func(*Op) error
 	err  error
 }
 
-// NewReader reads the header. The name is for errors, which are [*SyntaxError]
-// and [*FormatError], and those of r, wrapped.
+// NewReader reads the header. The name is used in errors. Errors are a
+// [*SyntaxError], a [*FormatError], or a wrapped error of r.
 func NewReader(name string, r io.Reader) (*Reader, error) {
 	b := bufio.NewReaderSize(r, 1<<16)
 	start, err := b.Peek(len(binaryMagic))
@@ -41,11 +42,11 @@ func NewReader(name string, r io.Reader) (*Reader, error) {
 	return &Reader{head: tr.head, next: tr.next}, nil
 }
 
-// Header returns what holds for all operations.
+// Header returns the history's header.
 func (r *Reader) Header() Header { return r.head }
 
 // Next reads the next operation into o, overwriting all of it. At the end it
-// returns io.EOF. After an error it returns the same again.
+// returns io.EOF. After an error it keeps returning that error.
 func (r *Reader) Next(o *Op) error {
 	if r.err == nil {
 		r.err = r.next(o)

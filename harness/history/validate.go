@@ -8,13 +8,14 @@ import (
 	"xidlab/core"
 )
 
-// ErrInvalid is what Validate, Writer and Reader answer, wrapped, if the
-// operations are no history.
+// ErrInvalid is wrapped by the errors of Validate, Writer and Reader if the
+// operations do not form a valid history.
 var ErrInvalid = errors.New("not a history")
 
-// Validate reports whether h is one history: the operations in the order of
-// their calls, each worker's one after the other, nothing after one that never
-// returned, and what each Kind needs. It does not judge answers.
+// Validate returns an error unless h is well formed: operations are in call
+// order, a worker's operations do not overlap or follow one that never
+// returned, and each has the fields that its Kind needs. It does not check that
+// results are correct.
 func (h *History) Validate() error {
 	v := newValidator(h.Header)
 	if err := h.Header.validate(); err != nil {
@@ -61,15 +62,15 @@ func (v *validator) op(o *Op) error {
 	last, busy := v.workers[o.Worker]
 	switch {
 	case o.Worker < 0:
-		return fmt.Errorf("a worker's number of 0 or more, not %d", o.Worker)
+		return fmt.Errorf("a worker number of 0 or more, not %d", o.Worker)
 	case o.Call < v.latest:
 		return fmt.Errorf("operations in the order of their calls, but one at %d comes after one at %d", o.Call, v.latest)
 	case o.Call == Pending || o.Return < o.Call:
 		return fmt.Errorf("a call before its return, not %d and %d", o.Call, o.Return)
 	case busy && last == Pending:
-		return fmt.Errorf("nothing more of worker %d, whose last operation never returned", o.Worker)
+		return fmt.Errorf("no further operation of worker %d, whose last operation never returned", o.Worker)
 	case busy && last-v.skew > o.Call+v.skew:
-		return fmt.Errorf("a call of worker %d after its last return, at %d: one worker does one thing at a time", o.Worker, last)
+		return fmt.Errorf("a call of worker %d after its last return at %d: a worker's operations cannot overlap", o.Worker, last)
 	}
 	v.latest = o.Call
 	v.workers[o.Worker] = o.Return
@@ -93,9 +94,9 @@ func (v *validator) fields(o *Op) error {
 	case o.Status > core.Aborted:
 		return fmt.Errorf("a status, not %v", o.Status)
 	case o.Granted() && o.Kind.has(partSnap) != (o.Snap != 0):
-		return errors.New("a number for each snapshot or guard that is made, and only for these")
+		return errors.New("a snapshot number on exactly the operations that create a snapshot or guard")
 	case o.Full && o.Next == core.None:
-		return errors.New("a bound, without which the hidden set says nothing about the other xids")
+		return errors.New("a bound, without which the invisible set says nothing about the other xids")
 	case o.Kind != CommitGroup && !ascending():
 		return errors.New("an ascending set")
 	}

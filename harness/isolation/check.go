@@ -6,22 +6,22 @@ import (
 	"sync"
 )
 
-// A Verdict is what a history shows.
+// A Verdict is the result of checking a history.
 type Verdict struct {
 	History *History
 
-	// Anomalies has one of each [Anomaly.Name] that was found, the smallest that
-	// was found of it, in the order of the phenomena; of a history whose
-	// transactions ask for several levels, one for each level.
+	// Anomalies holds the smallest example found of each [Anomaly.Name], ordered by
+	// phenomenon. If the transactions request several levels, there is one example
+	// per level.
 	Anomalies []Anomaly
 
-	Committed, Aborted, Unknown int // transactions; Unknown are those that nothing proves committed
+	Committed, Aborted, Unknown int // transaction counts; Unknown counts those not proven committed
 	Ops                         int
-	Dependencies                int // edges of the graph of all of them
+	Dependencies                int // edges in the dependency graph
 
-	// Partial: there was so much to look for that a cycle may be longer than
-	// necessary, and a kind of cycles may be missing that no level forbids
-	// without also forbidding one that is there.
+	// Partial is set if the search for cycles hit its limit. A reported cycle may
+	// then not be the shortest. A kind of cycle may also be missing, but only if
+	// every level that forbids it also forbids a reported one.
 	Partial bool
 
 	view      *view
@@ -31,17 +31,16 @@ type Verdict struct {
 	sessions  [numLevels]func() Judgment // each decides a strong-session model, once
 }
 
-// Check judges a history. It reports what Validate does.
+// Check finds the anomalies in a history. It returns the same errors as Validate.
 //
-// Where the history gives the order of all versions, Check takes time proportional to
-// its length (with a factor of the logarithm where real time is known), and finds one
-// of every kind of cycles that some level forbids. Elsewhere it also searches for an
-// order, within a budget of steps. Every anomaly is real, but the absence of anomalies
-// proves nothing: [Verdict.Judge] tells a kept level from an undecided one.
+// If the history gives the order of all versions, Check takes linear time (O(n log n)
+// with real-time order) and finds one cycle of every kind that some level forbids.
+// Otherwise it also searches for a version order, within a step budget. Every reported
+// anomaly is real, but finding none proves nothing: [Verdict.Judge] distinguishes a
+// satisfied level from an undecided one.
 //
-// A level is a promise to the transactions that ask for it about each other: in a
-// history of several levels the anomalies of each are those among the transactions
-// that ask for it or for a higher one.
+// If a history mixes levels, each level is checked among the transactions that request
+// it or a higher one.
 func Check(h *History) (*Verdict, error) {
 	x, wrong := newIndex(h)
 	if wrong != nil {
@@ -117,8 +116,8 @@ func (v *view) levels() (out []Level) {
 	return out
 }
 
-// Forbidden returns the anomalies that the levels forbid which their transactions
-// asked for, or the strict forms of these levels.
+// Forbidden returns the anomalies that are forbidden by the levels that their
+// transactions requested, or by the strict forms of those levels.
 func (v *Verdict) Forbidden(strict bool) (out []Anomaly) {
 	for _, a := range v.Anomalies {
 		if a.Level.Forbids(&a, strict) {
@@ -128,9 +127,9 @@ func (v *Verdict) Forbidden(strict bool) (out []Anomaly) {
 	return out
 }
 
-// Holds reports whether the history is shown to be one of level l, or of its strict form,
-// whatever the transactions asked for. A transaction without times is taken to overlap all
-// others, where [Verdict.Judge] would leave the strict form undecided.
+// Holds reports whether the history is proven to satisfy level l, or its strict form,
+// regardless of the requested levels. A transaction without timestamps is assumed to
+// overlap all others, whereas [Verdict.Judge] would leave the strict form undecided.
 func (v *Verdict) Holds(l Level, strict bool) bool {
 	return (v.History == nil || v.History.Skipped == 0) && v.holds(l, strict)
 }

@@ -1,33 +1,29 @@
-// Package isolation judges what transactions read and wrote: it finds the
-// anomalies by which isolation levels are defined (Adya 1999; Adya, Liskov,
-// O'Neil 2000) in a recorded [History], and says which levels forbid them.
+// Package isolation checks transaction histories. It finds the anomalies by which isolation
+// levels are defined (Adya 1999; Adya, Liskov, O'Neil 2000) in a recorded [History], and says
+// which levels forbid them.
 //
-// It infers, as Elle does (Kingsbury, Alvaro, VLDB 2020), in which order the
-// versions of each key were installed, from what was read; then which
-// transaction depends on which; and looks for cycles. What it reports happened:
-// each anomaly is a few transactions that anybody can check by hand. Where the
-// history leaves the order of versions open, it searches for one; [Verdict.Judge]
-// says whether a level is kept, violated or undecided.
+// Like Elle (Kingsbury, Alvaro, VLDB 2020), it infers each key's version order from the reads,
+// builds the dependency graph of the transactions, and looks for cycles. There are no false
+// positives, and each anomaly is small enough to check by hand. If the history leaves the
+// version order open, the checker searches for one. [Verdict.Judge] reports whether a level is
+// kept, violated or undecided.
 //
 // # Histories
 //
-// A key is a list, to which transactions append and which they read whole, or a
-// register, which they write, read and delete. A list tells the order of its
-// versions exactly: whoever read [1 2 3] has read of all three. The order of a
-// register's versions is known where transactions read before they wrote, and
-// where the history says what a write replaced ([Op].Over), as a store knows
-// when it installs a version.
+// A key is a list, to which transactions append and which they read whole, or a register,
+// which they write, read and delete. A list read gives the exact version order: a read of [1 2
+// 3] orders all three appends. A register's version order is known where transactions read
+// before they wrote, or where the history records which version a write replaced ([Op].Over).
 //
-// Registers may stand in scopes, sets of keys that are read as a whole by a scan,
-// which is a predicate read: it depends also on the keys that were not there.
+// Registers may belong to scopes. A scan reads all keys of a scope. It is a predicate read, so
+// it also depends on the keys that were absent.
 //
-// The versions of a key have numbers, unique among those of that key and
-// not 0, which is the version before the first: an empty list, a register that
-// nobody has written.
+// Versions have nonzero numbers that are unique per key. Version 0 is the initial state: an
+// empty list or an unwritten register.
 //
 // # The text form
 //
-// For people to read and write:
+// The text form is easy to read and to write by hand:
 //
 //	xidlab isolation 1
 //	title write skew on call
@@ -39,10 +35,10 @@
 //	    append log 3, list log [1 2 3],
 //	    scan shift/night {alice=1 bob=gone 9}, delete shift/night/carol 12
 //
-// A transaction is its name, then, each if it is not the default: process and
-// a number (0); at and two instants, the second of them "-" for never (0 0: not
-// known); its level; committed, aborted or unknown (committed); then ":" and
-// its operations. Lines that begin with space go on with those of the line before.
+// A transaction starts with its name. Optional attributes follow: "process" and a number
+// (default 0); "at" and the invocation and completion times ("-" if it never completed;
+// default 0 0, unknown); its level; and committed (the default), aborted or unknown. Then come
+// ":" and its operations. An indented line continues the previous line.
 //
 //	append KEY VERSION              list KEY [VERSION …]
 //	write KEY VERSION [over VERSION]
@@ -50,8 +46,7 @@
 //	read KEY VERSION                read KEY initial                read KEY gone VERSION
 //	scan SCOPE {NAME=VERSION … NAME=gone VERSION …} [rest initial]
 //
-// A version is a number; "initial" is that before the first. A key is a name, or a
-// scope, "/" and a name; what stands before the last "/" is the scope. A name that
-// does not consist of letters, digits and any of _.-:$@+*!? is quoted as in Go; so is
-// that of a transaction which is called level or title.
+// A version is a number; "initial" is version 0. A key is NAME or SCOPE/NAME, split at the
+// last "/". A name with characters other than letters, digits and _.-:$@+*!? is quoted as in
+// Go, and so is a transaction named level or title.
 package isolation

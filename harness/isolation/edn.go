@@ -160,7 +160,7 @@ func (l *lexer) next() token {
 		case '\\':
 			l.advance()
 			if l.peek() == eof {
-				l.fail(t.position, "a character that does not end")
+				l.fail(t.position, "unterminated character literal")
 			}
 			l.text = append(l.text, l.advance())
 			t.kind, t.text = tokenOther, l.word()
@@ -180,7 +180,7 @@ func (l *lexer) next() token {
 				tag, tagged = shortened(string(l.word())), t.position
 				continue
 			default:
-				l.fail(t.position, `"#" that begins nothing`)
+				l.fail(t.position, `"#" is not followed by a set or a tag`)
 			}
 		default:
 			l.atom(&t)
@@ -216,7 +216,7 @@ func (l *lexer) begin(t token, kind tokenKind, closer byte) token {
 func (l *lexer) close(c int) {
 	if len(l.open) == 0 {
 		if c != eof {
-			l.fail(l.position, fmt.Sprintf("%q ends nothing that has begun", byte(c)))
+			l.fail(l.position, fmt.Sprintf("unmatched closing %q", byte(c)))
 		}
 		return
 	}
@@ -224,11 +224,11 @@ func (l *lexer) close(c int) {
 	case c == eof && len(l.open) == 1 && top.kind == tokenVector:
 		l.fail(l.position, "the file ends inside a vector of operations; it is cut off")
 	case c == eof:
-		l.fail(top.position, fmt.Sprintf("no %q ends what begins here", top.closer))
+		l.fail(top.position, fmt.Sprintf("missing %q for the bracket that opens here", top.closer))
 	case byte(c) != top.closer:
 		l.fail(l.position, fmt.Sprintf("expected %q, found %q", top.closer, byte(c)))
 	case top.kind == tokenMap && top.values%2 != 0:
-		l.fail(top.position, "a map with a key without a value")
+		l.fail(top.position, "a map key has no value")
 	}
 	l.advance()
 	l.open = l.open[:len(l.open)-1]
@@ -241,7 +241,7 @@ func (l *lexer) discard(at position) {
 	l.checkDepth(at)
 	t := l.next()
 	if t.kind == tokenEnd {
-		l.fail(at, `"#_" discards a value, and none follows`)
+		l.fail(at, `"#_" is not followed by a value to discard`)
 	}
 	l.skip(t)
 	l.count(-1)
@@ -267,7 +267,7 @@ func (l *lexer) str(t *token) {
 	escapes := false
 	for escaped := false; ; {
 		if l.peek() == eof {
-			l.fail(t.position, "a string that does not end")
+			l.fail(t.position, "unterminated string")
 		}
 		c := l.advance()
 		l.text = append(l.text, c)
@@ -307,7 +307,7 @@ func (l *lexer) atom(t *token) {
 	digit := func(i int) bool { return i < len(s) && s[i] >= '0' && s[i] <= '9' }
 	switch {
 	case len(s) == 0:
-		l.fail(t.position, fmt.Sprintf("a character that begins no value: %q", l.advance()))
+		l.fail(t.position, fmt.Sprintf("unexpected character %q at the start of a value", l.advance()))
 	case string(s) == "nil" || l.json && string(s) == "null":
 		t.kind = tokenNil
 	case s[0] == ':':

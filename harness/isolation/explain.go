@@ -87,7 +87,7 @@ func (s *solver) inference(c *choice) string {
 	}
 	b.WriteString(s.claim(c))
 	if c.otherwise == nil {
-		b.WriteString(", because the history gives all versions up to the former.")
+		b.WriteString(", because the history gives the version order up to the earlier of these.")
 		return b.String()
 	}
 	b.WriteString(", because the opposite order closes this cycle:")

@@ -6,42 +6,43 @@ import (
 	"strconv"
 )
 
-// A History is what transactions did and saw. Its transactions stand in any
-// order. It may be built by several goroutines, each its own Txns, joined at the
-// end; Keys and Scopes are what their operations refer to by index.
+// A History records the operations of transactions and their results. Txns may
+// be in any order, so goroutines can record separately and concatenate their
+// lists. Operations refer to Keys and Scopes by index.
 type History struct {
-	Title  string   // what it is, in a few words
-	Keys   []Key    // of lists and registers
+	Title  string   // a short description
+	Keys   []Key    // the lists and registers
 	Scopes []string // names of sets of registers
 	Txns   []Txn
 
-	// Values names the versions whose value in the file cannot be their number: 0, strings
-	// and keywords. Explanations show the name; the text form keeps only the number.
+	// Values holds the original values that cannot serve as version numbers: 0, strings
+	// and keywords. Explanations show these values; the text form keeps only the version
+	// numbers.
 	Values map[int64]string
 
-	// Skipped counts the operations of clients that the reader could not read as
-	// transactions; SkippedLine is the line of the first. With any, no level is shown to be kept.
+	// Skipped counts the client operations that could not be parsed as transactions, and
+	// SkippedLine is the line of the first. If there are any, no level can be proven kept.
 	Skipped, SkippedLine int
 }
 
 // A Key names a list or a register.
 type Key struct {
 	Name  string
-	Scope uint32 // an index of History.Scopes, plus one; 0: the key is in none
+	Scope uint32 // an index into History.Scopes plus one, or 0 for no scope
 }
 
 // A Txn is one attempt of a transaction.
 type Txn struct {
-	Name    string // for people; "": T and its index
+	Name    string // the display name; if empty, T followed by its index
 	Process int32  // the worker or session
-	Level   Level  // the isolation that it asked for
+	Level   Level  // the requested isolation level
 	Status  Status
 
-	// Invoked and Completed are instants of one clock, of any unit: the first
-	// is not after its first operation, the second not before its commit. What
-	// completed below another's Invoked came before it in real time; with all
-	// of them 0 the history knows no real time. Completed is Never if it did
-	// not complete.
+	// Invoked and Completed are timestamps from one clock, in any unit. Invoked is
+	// no later than the first operation, and Completed no earlier than the commit.
+	// A transaction precedes another in real time if its Completed is below the
+	// other's Invoked. If all timestamps are 0, the history has no real-time order.
+	// Completed is Never if the transaction did not complete.
 	Invoked, Completed int64
 
 	Ops []Op // in order
@@ -54,16 +55,16 @@ type Txn struct {
 func (tx *Txn) timed() bool     { return tx.Invoked != 0 || tx.Completed != 0 }
 func (tx *Txn) sequenced() bool { return tx.Sequence != 0 }
 
-// Never is when a transaction completes of which nobody heard again.
+// Never is the completion time of a transaction that never completed.
 const Never = math.MaxInt64
 
-// A Status is what became of a transaction.
+// A Status is the outcome of a transaction.
 type Status uint8
 
 const (
 	Committed Status = iota // it is known to have committed
 	Aborted                 // it is known to have no effect
-	Unknown                 // it may have committed, as one whose commit did not return
+	Unknown                 // it may have committed, for example if its commit did not return
 )
 
 var statusNames = [...]string{"committed", "aborted", "unknown"}
@@ -78,19 +79,19 @@ func (s Status) String() string {
 // An Op is one operation of a transaction.
 type Op struct {
 	Kind Kind
-	Gone bool   // of ReadRegister: there was no value, as Value deleted it
-	Knew bool   // of Write and Delete: Over is known; of Scan: what is not Seen is known
-	Key  uint32 // an index of History.Keys; of Scan, of History.Scopes
+	Gone bool   // ReadRegister: there was no value, because version Value is a deletion
+	Knew bool   // Write, Delete: Over is known; Scan: keys not in Seen were at their initial version
+	Key  uint32 // an index into History.Keys, or History.Scopes for a Scan
 
 	// Value is the version that was written (Append, Write, Delete) or read
-	// (ReadRegister; 0 is the initial one, which is no value either).
+	// (ReadRegister). Version 0 is the initial one, which has no value.
 	Value int64
-	// Over is the version that a Write or Delete replaced: the one right below
-	// it in the order in which versions of the key are installed, be it this
-	// transaction's own, among those of transactions that commit.
+	// Over is the version that a Write or Delete replaced: its immediate
+	// predecessor in the key's version order, counting committed versions and this
+	// transaction's own.
 	Over int64
-	List []int64 // of ReadList: the elements, the oldest first
-	Seen []Seen  // of Scan
+	List []int64 // ReadList: the elements, oldest first
+	Seen []Seen  // Scan: the registers found
 }
 
 // A Kind says what an Op does.
@@ -99,17 +100,16 @@ type Kind uint8
 const (
 	// Append adds Value to the end of a list.
 	Append Kind = iota
-	// ReadList returns a list as a whole.
+	// ReadList reads a whole list.
 	ReadList
-	// Write gives a register the value, that is the version, Value: it inserts
-	// or updates.
+	// Write inserts or updates a register, installing version Value.
 	Write
-	// Delete takes the register's value away. Value names the version without
-	// value that it installs.
+	// Delete removes a register's value. Value is the version number of the
+	// tombstone.
 	Delete
 	// ReadRegister returns the version of a register.
 	ReadRegister
-	// Scan returns which registers of a scope have a value, and which.
+	// Scan reads the versions of all registers in a scope that have a value.
 	Scan
 
 	numKinds
@@ -127,12 +127,12 @@ func (k Kind) String() string {
 // writes reports whether k installs a version.
 func (k Kind) writes() bool { return k == Append || k == Write || k == Delete }
 
-// A Seen is what a scan found of one register. A register of the scope that is
-// not among those seen had no value: it was its initial version if the scan's Knew
-// says so, or if nobody in the history deletes it; otherwise it is not known which.
+// A Seen is one register in the result of a scan. A register of the scope that is
+// not listed had no value. It was at its initial version if the scan's Knew is set
+// or if no transaction deletes it; otherwise its version is unknown.
 type Seen struct {
 	Key   uint32
-	Gone  bool // it had no value, as the version Value deleted it
+	Gone  bool // it had no value, because version Value is a deletion
 	Value int64
 }
 

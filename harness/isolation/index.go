@@ -35,7 +35,7 @@ func newIndex(h *History) (*index, *invalidError) {
 	x.scope = make([][]uint32, len(h.Scopes))
 	for k, key := range h.Keys {
 		if int(key.Scope) > len(h.Scopes) {
-			return nil, &invalidError{0, -1, fmt.Sprintf("key %q is in scope %d of %d", key.Name, key.Scope, len(h.Scopes))}
+			return nil, &invalidError{0, -1, fmt.Sprintf("key %q refers to scope %d, but the history has %d", key.Name, key.Scope, len(h.Scopes))}
 		}
 		if key.Scope > 0 {
 			x.scope[key.Scope-1] = append(x.scope[key.Scope-1], uint32(k))
@@ -81,9 +81,9 @@ func (x *index) misuse(o *Op, used []bool) string {
 			case int(s.Key) >= len(h.Keys):
 				return fmt.Sprintf("there is no key %d: the history has %d", s.Key, len(h.Keys))
 			case h.Keys[s.Key].Scope != o.Key+1:
-				return fmt.Sprintf("the scan of %s saw %s, which is not in it", h.Scopes[o.Key], h.KeyName(s.Key))
+				return fmt.Sprintf("the scan of %s saw %s, which is not in that scope", h.Scopes[o.Key], h.KeyName(s.Key))
 			case s.Value == 0:
-				return fmt.Sprintf("the scan saw version 0 of %s, the one before the first; leave out what it did not see", h.KeyName(s.Key))
+				return fmt.Sprintf("the scan lists the initial version (0) of %s; omit keys that it did not find", h.KeyName(s.Key))
 			case used[s.Key] && x.lists[s.Key]:
 				return fmt.Sprintf("%s is a list and was scanned as a register", h.KeyName(s.Key))
 			}
@@ -103,11 +103,11 @@ func (x *index) misuse(o *Op, used []bool) string {
 	case list && h.Keys[o.Key].Scope > 0:
 		return fmt.Sprintf("%s is a list; scopes contain registers", h.KeyName(o.Key))
 	case o.Kind.writes() && o.Value == 0:
-		return "version 0 is the one before the first and cannot be written"
+		return "version 0 is the initial version and cannot be written"
 	case o.Knew && o.Over == o.Value:
 		return fmt.Sprintf("version %d replaces itself", o.Value)
 	case o.Kind == ReadRegister && o.Gone && o.Value == 0:
-		return "version 0 was there before anything could be deleted"
+		return "version 0 is the initial version and cannot be a deletion"
 	}
 	if o.Kind == Delete {
 		x.loose[o.Key] = true
@@ -160,7 +160,7 @@ func (x *index) number() *invalidError {
 		}
 		for i := 1; i < len(vs); i++ {
 			if a, b := &vs[i-1], &vs[i]; a.value == b.value && (dup == nil || int(b.txn) < dup.txn) {
-				dup = &invalidError{int(b.txn), int(b.op), fmt.Sprintf("version %s of %s is written by %s, too; give each write of a key a value of its own",
+				dup = &invalidError{int(b.txn), int(b.op), fmt.Sprintf("version %s of %s is also written by %s; each write of a key needs a unique value",
 					x.h.valueName(b.value), x.h.KeyName(uint32(k)), x.h.TxnName(int(a.txn)))}
 			}
 		}

@@ -12,28 +12,28 @@ import (
 	"time"
 )
 
-// ReadEDN reads a history as Jepsen writes it, in EDN or JSON: maps of operations, one after
-// the other or in one vector, such as
+// ReadEDN reads a history as Jepsen writes it, in EDN or JSON: a sequence or a vector of
+// operation maps, such as
 //
 //	{:process 0, :type :invoke, :f :txn, :value [[:append :x 1] [:r :y nil]], :time 10}
 //	{"process": 0, "type": "ok", "f": "txn", "value": [["append", "x", 1], ["r", "y", [2]]]}
 //
-// An operation is a transaction: of list appends and reads, or of register writes
-// (:w) and reads. What is :ok committed; :fail aborted; :info, or an invocation that
-// nothing completes, is unknown, and so are its reads. Other keys are skipped, and the
-// operations of the nemesis. An operation whose :f is not :txn and whose :value is no
-// transaction is counted in [History].Skipped, unless it failed.
+// Each operation is a transaction of list appends and reads, or of register writes (:w) and
+// reads. Type :ok means committed and :fail aborted. With :info, or with no completion, the
+// outcome and the reads are unknown. Other map keys and nemesis operations are ignored. An
+// operation whose :f is not :txn and whose :value is not a transaction is counted in
+// [History].Skipped, unless it failed.
 //
-// Values are integers, strings or keywords. A read of 0 from a register to which nobody
-// writes 0 is a read of its initial version.
+// Values are integers, strings or keywords. A read of 0 from a register to which no
+// transaction writes 0 is a read of its initial version.
 //
-// Operations are ordered by :time if all have one, then by :index if all have one, then as
-// they stand. A :time is a number or an RFC 3339 string. An instant is rounded down, and
-// increased by one if it ties with the one before. Without
-// invocations the history knows no real time.
+// Operations are ordered by :time if all have one, otherwise by :index if all have one,
+// otherwise by position in the file. A :time is a number or an RFC 3339 string. A time is
+// rounded down, and increased by one if it ties with the previous one. Without invocations
+// the history has no real-time order.
 //
-// Transactions ask for Serializable, as the file does not say. Errors in the contents
-// are of type *SyntaxError.
+// The format has no isolation levels, so all transactions request Serializable. Errors in
+// the contents are of type *SyntaxError.
 func ReadEDN(file string, r io.Reader) (h *History, err error) {
 	defer recoverRead(&err)
 	j := &jepsen{lexer: newLexer(file, r), h: &History{}, invoked: map[int32]*operation{}}
@@ -165,11 +165,11 @@ func (t token) time() (whole int64, fraction float64, ok bool) {
 func (j *jepsen) add(o *operation) {
 	switch {
 	case o.kind == "":
-		j.fail(o.position, "an operation without :type, which is :invoke, :ok, :fail or :info")
+		j.fail(o.position, "an operation has no :type; expected :invoke, :ok, :fail or :info")
 	case o.nemesis, o.named && !o.txn && !o.value.isTransaction():
 		return
 	case o.named:
-		j.fail(o.position, "a transaction whose :process is no integer; number the clients")
+		j.fail(o.position, "a transaction's :process is not an integer; number the clients")
 	case o.process < 0 && o.other && !o.value.isTransaction():
 		return // Jepsen's number for the nemesis
 	case o.process < 0 || o.process > math.MaxInt32:
@@ -181,7 +181,7 @@ func (j *jepsen) add(o *operation) {
 	switch o.kind {
 	case "invoke":
 		if invoked != nil && !invoked.other {
-			j.fail(o.position, fmt.Sprintf("process %d invokes a transaction before it has completed the one before", process))
+			j.fail(o.position, fmt.Sprintf("process %d invokes a transaction before its previous one has completed", process))
 		}
 		if invoked != nil {
 			j.transaction(invoked, nil, Unknown)
@@ -222,7 +222,7 @@ func (j *jepsen) transaction(invoked, completed *operation, status Status) {
 	case answered && value.readErr != nil:
 		panic(value.readErr)
 	case !answered && status == Committed && slices.ContainsFunc(value.ops, isRead):
-		j.fail(last.position, "an :ok without :value, so that its reads are not known; record what it read")
+		j.fail(last.position, "an :ok operation has no :value, so its reads are unknown; record what it read")
 	case !answered:
 		value.ops = slices.DeleteFunc(value.ops, isRead)
 	}

@@ -134,7 +134,7 @@ func (r *valueReader) result(t token, o *Op) *SyntaxError {
 		o.Kind, o.List = ReadList, append([]int64{}, r.list...)
 	default:
 		if o.Value = r.version(t); o.Value == 0 {
-			return r.errorAt(t.position, "expected what was read: nil, a 64-bit integer, a string, a keyword, or a vector of those")
+			return r.errorAt(t.position, "expected a read result: nil, a 64-bit integer, a string, a keyword, or a vector of those")
 		}
 	}
 	return nil

@@ -7,13 +7,13 @@ import (
 	"xidlab/internal/format"
 )
 
-// An Outcome says whether a history keeps a model.
+// An Outcome says whether a history satisfies a model.
 type Outcome uint8
 
 const (
-	Undecided Outcome = iota // neither is shown
+	Undecided Outcome = iota // neither outcome could be proven
 	Kept                     // some order of the versions has no forbidden anomaly
-	Violated                 // every order of the versions has one
+	Violated                 // every order of the versions has a forbidden anomaly
 )
 
 func (o Outcome) String() string {
@@ -40,7 +40,8 @@ const (
 	stepsPerOp = 2_000
 )
 
-// Judge decides whether the whole history keeps m, whatever its transactions asked for.
+// Judge decides whether the whole history satisfies m, regardless of the requested
+// levels.
 func (v *Verdict) Judge(m Model) Judgment {
 	if m.Level >= numLevels || m.Order >= numOrders {
 		return Judgment{Reason: fmt.Sprintf("there is no model %v", m)}
@@ -97,7 +98,7 @@ func (v *Verdict) settled(forbidden []Anomaly) (j Judgment, ok bool) {
 // keptUnless is Kept, unless there is a reason for doubt or the reader skipped operations.
 func (v *Verdict) keptUnless(reason string) Judgment {
 	if h := v.History; h.Skipped > 0 {
-		reason = fmt.Sprintf("%s could not be read as a transaction, the first in line %d; remove what neither reads nor writes, and give the others a :value such as [[:r 1 2]]",
+		reason = fmt.Sprintf("%s could not be read as a transaction, the first in line %d; remove operations that neither read nor write, and give the others a :value such as [[:r 1 2]]",
 			format.Plural(h.Skipped, "client operation"), h.SkippedLine)
 	}
 	if reason != "" {

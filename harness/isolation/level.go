@@ -2,14 +2,14 @@ package isolation
 
 import "fmt"
 
-// A Level is an isolation level: a promise that some phenomena do not happen. The
-// zero Level promises least.
+// A Level is an isolation level, defined by the phenomena that it forbids. The
+// zero Level is the weakest.
 type Level uint8
 
 const (
 	ReadCommitted     Level = iota // Adya's PL-2
-	RepeatableRead                 // Adya's PL-2.99: serializable but for phantoms
-	SnapshotIsolation              // Adya's PL-SI: each reads of one instant, and the first committer wins
+	RepeatableRead                 // Adya's PL-2.99: serializable except for phantoms
+	SnapshotIsolation              // Adya's PL-SI: reads use one snapshot, and the first committer wins
 	Serializable                   // Adya's PL-3
 
 	numLevels
@@ -52,12 +52,12 @@ const (
 	all = rc | rr | si | sr
 )
 
-// Forbids reports whether l forbids the anomaly, whatever level its transactions
-// asked for. Strict levels forbid also what contradicts real time: that a
-// transaction which began after another had completed does not see it as past.
+// Forbids reports whether l forbids the anomaly, regardless of the requested
+// levels. The strict form of a level also forbids violations of real-time order,
+// in which a transaction is ordered before one that completed before it began.
 //
-// The order of two writes tells real time apart at every level. Strict snapshot
-// isolation is the one whose snapshots are of the instant of the begin.
+// At every level, the order of two writes can violate real-time order. Strict
+// snapshot isolation takes each snapshot at the transaction's begin.
 func (l Level) Forbids(a *Anomaly, strict bool) bool {
 	if a.RealTime && !strict {
 		return false
@@ -73,6 +73,6 @@ func (l Level) Forbids(a *Anomaly, strict bool) bool {
 	return set&(1<<l) != 0
 }
 
-// Levels are all of them, the weakest first, but that neither of RepeatableRead and
-// SnapshotIsolation is weaker than the other.
+// Levels lists all levels, weakest first. RepeatableRead and SnapshotIsolation are
+// incomparable.
 var Levels = [...]Level{ReadCommitted, RepeatableRead, SnapshotIsolation, Serializable}

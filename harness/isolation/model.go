@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// An Order says which transactions a level must order as they ran.
+// An Order says which transactions must be serialized in the order in which
+// they ran.
 type Order uint8
 
 const (
@@ -32,7 +33,7 @@ func (m Model) String() string {
 	return orderPrefixes[m.Order] + m.Level.String()
 }
 
-// Models returns all models. None implies a later one.
+// Models returns all models, ordered so that none implies a later one.
 func Models() (all []Model) {
 	for _, l := range Levels {
 		for o := range numOrders {

@@ -180,7 +180,7 @@ func (v *view) write(t int32, o *Op) {
 	switch {
 	case o.Kind == Append: // the reads tell
 		if mine && v.pos[w] >= 0 && v.pos[v.prev[w]] < 0 {
-			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s appended %s to %s before %s, and %s read the latter without the former.",
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s appended %s to %s before %s, but %s read the second element without the first.",
 				v.name(t), v.versionName(v.prev[w]), v.h.KeyName(o.Key), v.versionName(w), v.name(v.longest[o.Key].txn)))
 		}
 	case o.Knew:
@@ -199,7 +199,7 @@ func (v *view) write(t int32, o *Op) {
 func (v *view) replaced(t int32, o *Op, w int32) {
 	before := v.find(o.Key, o.Over)
 	if before < 0 {
-		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s replaced version %s of %s by %s, and nobody wrote %s.",
+		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s replaced version %s of %s by %s, but no transaction wrote %s.",
 			v.name(t), v.h.valueName(o.Over), v.h.KeyName(o.Key), v.h.valueName(o.Value), v.h.valueName(o.Over)))
 		return
 	}
@@ -215,13 +215,13 @@ func (v *view) replaced(t int32, o *Op, w int32) {
 func (v *view) saw(t int32, key uint32, value int64, predicate bool) {
 	ver := v.find(key, value)
 	if ver < 0 {
-		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read version %s of %s, which nobody wrote.", v.name(t), v.h.valueName(value), v.h.KeyName(key)))
+		v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read version %s of %s, which no transaction wrote.", v.name(t), v.h.valueName(value), v.h.KeyName(key)))
 		return
 	}
 	by, middle := v.writer(ver), false
 	switch {
 	case by == t:
-		v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read version %s of %s before it wrote that.", v.name(t), v.h.valueName(value), v.h.KeyName(key)))
+		v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read version %s of %s before writing that version itself.", v.name(t), v.h.valueName(value), v.h.KeyName(key)))
 		return
 	case by >= 0 && !v.in[by]:
 		v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read version %s of %s, which %s wrote, and %[4]s aborted.",
@@ -229,7 +229,7 @@ func (v *view) saw(t int32, key uint32, value int64, predicate bool) {
 		return
 	case by >= 0 && !v.vers[ver].last:
 		middle = true
-		v.found(G1b, []int{int(t), int(by)}, fmt.Sprintf("%s read version %s of %s, which %s wrote and then replaced itself.",
+		v.found(G1b, []int{int(t), int(by)}, fmt.Sprintf("%s read version %s of %s, which %s wrote and then overwrote in the same transaction.",
 			v.name(t), v.h.valueName(value), v.h.KeyName(key), v.name(by)))
 	}
 	v.reads = append(v.reads, observation{txn: t, ver: ver, predicate: predicate, middle: middle})
@@ -260,7 +260,7 @@ func (v *view) unrepeated(t int32, key uint32, a, b int32) {
 	}
 	v.fuzzy = append(v.fuzzy, Anomaly{
 		Phenomenon: GSingle, Level: l, Count: 1, Txns: []int{int(t), int(wa), int(wb)},
-		Because: []string{fmt.Sprintf("%s read version %s of %s, which %s wrote, and then version %s, which %s wrote: it saw one of them, and not that the other came after it.",
+		Because: []string{fmt.Sprintf("%s read version %s of %s, which %s wrote, and then version %s, which %s wrote. In either version order, it saw the later write in one read and missed it in the other.",
 			v.name(t), v.versionName(a), v.h.KeyName(key), v.name(wa), v.versionName(b), v.name(wb))},
 	})
 }

@@ -57,7 +57,7 @@ func (v *view) orderList(key uint32) {
 		ver := v.element(key, e)
 		switch {
 		case ver < 0:
-			v.found(Garbage, []int{int(p.txn)}, fmt.Sprintf("%s read %s in %s, which nobody appended.", v.name(p.txn), v.h.valueName(e), v.h.KeyName(key)))
+			v.found(Garbage, []int{int(p.txn)}, fmt.Sprintf("%s read %s in %s, which no transaction appended.", v.name(p.txn), v.h.valueName(e), v.h.KeyName(key)))
 			continue
 		case v.pos[ver] >= 0:
 			v.found(Duplicate, []int{int(p.txn), int(v.writer(ver))}, fmt.Sprintf("%s read %s twice in %s, to which %s appended it once.",
@@ -71,7 +71,7 @@ func (v *view) orderList(key uint32) {
 			continue
 		}
 		if v.writer(latest) == by && v.vers[latest].op > v.vers[ver].op {
-			v.found(Internal, []int{int(by)}, fmt.Sprintf("%s appended %s to %s before %s, and they stand there the other way round.",
+			v.found(Internal, []int{int(by)}, fmt.Sprintf("%s appended %s to %s before %s, but the list has them in the opposite order.",
 				v.name(by), v.h.valueName(e), v.h.KeyName(key), v.versionName(latest)))
 		}
 		v.pairs = append(v.pairs, pair{latest, ver})
@@ -93,7 +93,7 @@ func (v *view) readList(t, i int32, o *Op) {
 		if other == int(t) {
 			txns = txns[:1]
 		}
-		v.found(IncompatibleOrder, txns, fmt.Sprintf("%s read %s as %v, and %s as %v: neither begins as the other does.",
+		v.found(IncompatibleOrder, txns, fmt.Sprintf("%s read %s as %v, and %s read it as %v: neither is a prefix of the other.",
 			v.h.TxnName(other), v.h.KeyName(o.Key), v.h.excerpt(longest, o.List), v.name(t), v.h.excerpt(o.List, longest)))
 		v.stray(t, o)
 	} else if at := v.aborted[o.Key]; int(at) < len(o.List) {
@@ -115,7 +115,7 @@ func (v *view) readList(t, i int32, o *Op) {
 		}
 		by := v.writer(ver)
 		if by == t && v.vers[ver].op > i {
-			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read %s in %s before it appended that.", v.name(t), v.h.valueName(o.List[end-1]), v.h.KeyName(o.Key)))
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s read %s in %s before appending that element itself.", v.name(t), v.h.valueName(o.List[end-1]), v.h.KeyName(o.Key)))
 		}
 		if by != t && v.in[by] {
 			break
@@ -148,7 +148,7 @@ func (v *view) ownElements(t int32, o *Op) {
 	}
 	for ver := v.own[o.Key]; ver >= 0; ver = v.prev[ver] {
 		if e := v.value(ver); !read[e] {
-			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s had appended %s to %s itself, and then read it without.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
+			v.found(Internal, []int{int(t)}, fmt.Sprintf("%s appended %s to %s, and then read the list without that element.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
 			return
 		}
 	}
@@ -163,7 +163,7 @@ func (v *view) stray(t int32, o *Op) {
 		case seen[e]:
 			v.found(Duplicate, []int{int(t)}, fmt.Sprintf("%s read %s twice in %s.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
 		case ver < 0:
-			v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read %s in %s, which nobody appended.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
+			v.found(Garbage, []int{int(t)}, fmt.Sprintf("%s read %s in %s, which no transaction appended.", v.name(t), v.h.valueName(e), v.h.KeyName(o.Key)))
 		case !v.in[v.writer(ver)]:
 			by := v.writer(ver)
 			v.found(G1a, []int{int(t), int(by)}, fmt.Sprintf("%s read %s in %s, which %s appended, and %[4]s aborted.",

@@ -12,7 +12,7 @@ func (v *view) readRegister(t int32, key uint32, value int64, gone, predicate bo
 		return
 	}
 	if ver := v.find(key, value); ver >= 0 && v.deletes(ver) != gone && value != 0 {
-		v.found(Garbage, []int{int(t), int(v.writer(ver))}, fmt.Sprintf("%s read %s of %s, but of that version %s made the opposite.",
+		v.found(Garbage, []int{int(t), int(v.writer(ver))}, fmt.Sprintf("%s read %s of %s, but %s, which wrote that version, disagrees on whether it is a deletion.",
 			v.name(t), v.said(value, gone), v.h.KeyName(key), v.name(v.writer(ver))))
 		return
 	}
@@ -155,7 +155,7 @@ func (v *view) rings() {
 			if a != b {
 				txns = append(txns, int(b))
 			}
-			v.found(IncompatibleOrder, txns, fmt.Sprintf("version %s of %s, which %s wrote over version %s, is before itself.",
+			v.found(IncompatibleOrder, txns, fmt.Sprintf("version %s of %s, which %s wrote over version %s, precedes itself in the version order.",
 				v.versionName(p.after), v.h.KeyName(key), v.name(b), v.versionName(p.before)))
 		}
 	}

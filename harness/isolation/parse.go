@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// A SyntaxError says what is wrong with a file of a history, and where.
+// A SyntaxError describes an error in a history file, and its position.
 type SyntaxError struct {
 	File         string
 	Line, Column int // from 1; a column counts bytes
@@ -31,10 +31,10 @@ const (
 
 const notHistory = "expected %q in the first line, or a Jepsen history in EDN or JSON"
 
-// Read reads a history in the text form or in Jepsen's EDN or JSON (see ReadEDN); file is its
-// name in errors, which are of type *SyntaxError where the contents are wrong. It is
-// valid. A line of the text form and an operation of Jepsen's may have up to 64 MiB, and
-// values may be nested 1000 deep.
+// Read reads a history in the text form or in Jepsen's EDN or JSON (see ReadEDN); file is the
+// name used in errors. Errors in the contents are of type *SyntaxError. A returned history is
+// valid. A line of text or a Jepsen operation may have up to 64 MiB, and values may be nested
+// 1000 deep.
 func Read(file string, r io.Reader) (*History, error) {
 	b := bufio.NewReaderSize(r, 1<<16)
 	head, err := b.Peek(b.Size())
@@ -94,7 +94,7 @@ func readText(file string, r io.Reader) (h *History, err error) {
 			first = false
 		case t.s[0] == ' ' || t.s[0] == '\t':
 			if len(t.h.Txns) == 0 {
-				t.fail(0, "expected a transaction; this line goes on with one, as it begins with space")
+				t.fail(0, "expected a transaction; an indented line can only continue one")
 			}
 			t.ops(&t.h.Txns[len(t.h.Txns)-1])
 		default:
@@ -211,23 +211,23 @@ func (t *textReader) head() {
 			tx.Process = int32(t.number("the number of a process", 0, math.MaxInt32))
 		case word == "at":
 			t.space()
-			tx.Invoked = t.number("the instant of the invocation", math.MinInt64, math.MaxInt64)
+			tx.Invoked = t.number("the invocation time", math.MinInt64, math.MaxInt64)
 			to := t.space()
 			if t.at < len(t.s) && t.s[t.at] == '-' && (t.at+1 == len(t.s) || t.s[t.at+1] < '0' || t.s[t.at+1] > '9') {
 				t.at++
 				tx.Completed = Never
-			} else if tx.Completed = t.number(`the instant of the completion, or "-" for never`, math.MinInt64, math.MaxInt64); tx.Completed < tx.Invoked {
-				t.fail(to, "expected %d, when it was invoked, or later", tx.Invoked)
+			} else if tx.Completed = t.number(`the completion time, or "-" for never`, math.MinInt64, math.MaxInt64); tx.Completed < tx.Invoked {
+				t.fail(to, "expected a time no earlier than the invocation at %d", tx.Invoked)
 			}
 		case slices.Contains(levelNames[:], word):
 			kind, tx.Level = "level", Level(slices.Index(levelNames[:], word))
 		case slices.Contains(statusNames[:], word):
 			kind, tx.Status = "status", Status(slices.Index(statusNames[:], word))
 		default:
-			t.fail(at, `expected ":" and operations, or before it process, at, a level, committed, aborted or unknown`)
+			t.fail(at, `expected ":" and operations, or an attribute: process, at, a level, committed, aborted or unknown`)
 		}
 		if seen[kind] {
-			t.fail(at, "a transaction has one %s", kind)
+			t.fail(at, "a transaction can have only one %s", kind)
 		}
 		seen[kind] = true
 	}
@@ -272,14 +272,14 @@ func (t *textReader) op() (o Op) {
 			t.token('=')
 			t.space()
 			s.Gone = t.maybe("gone")
-			s.Value = t.number("the number of a version, or gone and that", math.MinInt64, math.MaxInt64)
+			s.Value = t.number("a version number, or gone and a version number", math.MinInt64, math.MaxInt64)
 			o.Seen = append(o.Seen, s)
 		}
 		t.token('}')
 		if t.space(); t.maybe("rest") {
 			t.space()
 			if at := t.at; !t.maybe("initial") {
-				t.fail(at, "expected initial: the rest of the scope had not been written")
+				t.fail(at, "expected initial after rest, meaning that the scope's other keys were unwritten")
 			}
 			o.Knew = true
 		}
@@ -369,7 +369,7 @@ func (t *textReader) name(what string) string {
 	if t.is('"') {
 		q, err := strconv.QuotedPrefix(t.s[from:])
 		if err != nil {
-			t.fail(from, "a quoted name that does not end, or is not quoted as in Go")
+			t.fail(from, "a quoted name is unterminated, or is not a valid Go string")
 		}
 		t.at += len(q)
 		s, _ := strconv.Unquote(q)
@@ -426,7 +426,7 @@ func (t *textReader) version(initial bool) int64 {
 	}
 	n := t.number("the number of a version", math.MinInt64, math.MaxInt64)
 	if n == 0 {
-		t.fail(from, "version 0 is the one before the first: it cannot be written, and is read as initial")
+		t.fail(from, "version 0 is the initial version: it cannot be written, and a read of it is spelled initial")
 	}
 	return n
 }

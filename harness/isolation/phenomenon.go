@@ -2,41 +2,43 @@ package isolation
 
 import "fmt"
 
-// A Phenomenon is a kind of anomaly. The names are Adya's, where he has one.
+// A Phenomenon is a kind of anomaly. Adya's names are used where they exist.
 type Phenomenon uint8
 
 const (
-	// Garbage: a version was read that nobody wrote.
+	// Garbage: a transaction read a version that no transaction wrote.
 	Garbage Phenomenon = iota
-	// Duplicate: a list was read in which an element stands twice.
+	// Duplicate: a list read contains an element twice.
 	Duplicate
-	// IncompatibleOrder: no one order of the versions of a key explains what
-	// was read and replaced.
+	// IncompatibleOrder: no single version order of a key explains its reads and
+	// overwrites.
 	IncompatibleOrder
-	// Internal: a transaction did not see what it had itself written, or saw
-	// what it had yet to write.
+	// Internal: a transaction missed its own earlier write, or saw its own later
+	// write.
 	Internal
-	// G1a: a committed transaction read, or replaced, what an aborted one wrote.
+	// G1a: a committed transaction read or replaced a version that an aborted one
+	// wrote.
 	G1a
-	// G1b: a transaction read a version that its writer replaced itself.
+	// G1b: a transaction read an intermediate version, which its writer later
+	// overwrote.
 	G1b
 	// G0: a cycle of write-write dependencies.
 	G0
-	// G1c: a cycle of write-write and write-read dependencies, with one of the
-	// latter at least.
+	// G1c: a cycle of write-write and write-read dependencies, with at least one
+	// write-read dependency.
 	G1c
-	// LostUpdate: a transaction wrote a key over what another had written, and
-	// had read only the version before that; or two read the same version of a
-	// key, and both wrote the key.
+	// LostUpdate: a transaction overwrote another's write after reading only the
+	// version before it; or two transactions read the same version of a key and
+	// both wrote the key.
 	LostUpdate
-	// GSingle: a cycle with exactly one anti-dependency that is no lost update, as
-	// read skew is. Where updates are lost it is not always found. Two versions of
-	// one register, read one after the other, are one in whatever order they were
-	// installed.
+	// GSingle: a cycle with exactly one anti-dependency, other than a lost update;
+	// for example, read skew. It may be missed in a history with lost updates. A
+	// transaction that reads two different versions of one register is a GSingle in
+	// either version order.
 	GSingle
-	// LongFork: a cycle with several anti-dependencies, no two of which follow
-	// each other, as when two readers see two writes in different orders. Where
-	// cycles with one of them are found, this one is not always.
+	// LongFork: a cycle with several anti-dependencies, no two of them consecutive,
+	// as when two readers see two writes in different orders. It may be missed if
+	// there are cycles with a single anti-dependency.
 	LongFork
 	// G2: a cycle in which two anti-dependencies follow each other, as in write
 	// skew.
@@ -57,36 +59,34 @@ func (p Phenomenon) String() string {
 	return fmt.Sprintf("Phenomenon(%d)", uint8(p))
 }
 
-// An Anomaly is something that some isolation level forbids, and the
-// transactions that show it.
+// An Anomaly is an occurrence of a phenomenon, with the transactions involved.
 type Anomaly struct {
 	Phenomenon Phenomenon
 
-	// Predicate: one of the cycle's anti-dependencies is that of a scan which
-	// did not see a key. A level that forbids the phenomenon for single keys only
-	// allows that.
+	// Predicate: one of the cycle's anti-dependencies comes from a scan that missed
+	// a key. Levels that forbid the phenomenon only for single keys allow it.
 	Predicate bool
-	// RealTime: the cycle is one only because a transaction came after another
-	// had completed. Levels forbid that in their strict forms.
+	// RealTime: the cycle needs a real-time edge, so only the strict forms of
+	// levels forbid it.
 	RealTime bool
-	// Session: the cycle is one only because of the order of a process's transactions.
-	// The strong-session and strict forms of levels forbid that.
+	// Session: the cycle needs a process-order edge, so only the strong-session and
+	// strict forms of levels forbid it.
 	Session bool
 
-	// Level is the lowest that one of the transactions asked for.
+	// Level is the lowest level that any of the transactions requested.
 	Level Level
 
-	// Count is how many were found: of cycles, the sets of transactions that are
-	// connected by them, so that there are at least so many.
+	// Count is the number of occurrences. For cycles it counts strongly connected
+	// components, so it is a lower bound.
 	Count int
 
-	// Txns are the transactions that show one of them, by their indices, none
-	// twice: for a cycle, in its order.
+	// Txns holds the distinct indices of the transactions in one occurrence, in
+	// cycle order if it is a cycle.
 	Txns []int
-	// Cycle has, for each of Txns, why the next one comes after it (of the
-	// last, the first one). It is nil if the phenomenon is no cycle.
+	// Cycle holds the dependency from each of Txns to the next, wrapping around at
+	// the end. It is nil if the phenomenon is not a cycle.
 	Cycle []Dependency
-	// Because says in words what happened, a sentence each. If the cycle needs version
+	// Because explains the anomaly, one sentence per entry. If the cycle needs version
 	// orders that the history does not state, their reasons follow.
 	Because []string
 }
@@ -110,29 +110,29 @@ func (a *Anomaly) Name() string {
 	return s
 }
 
-// A Dependency is why one transaction comes after another in every serial order
-// that explains the history.
+// A Dependency is the reason why one transaction precedes another in every
+// serial order that explains the history.
 type Dependency struct {
 	Why EdgeKind
-	// Key is an index of History.Keys; of RealTime it means nothing.
+	// Key is an index into History.Keys. It is unused for RealTime.
 	Key uint32
-	// Before is the version of Key that the earlier transaction wrote, or, of an
-	// anti-dependency, read; After the one that the later transaction wrote, or,
-	// of WriteRead, read, which then equals Before.
+	// Before is the version of Key that the earlier transaction wrote or, for an
+	// anti-dependency, read. After is the version that the later transaction wrote
+	// or, for WriteRead, read (it then equals Before).
 	Before, After int64
-	Text          string // in words
+	Text          string // the explanation
 }
 
 // An EdgeKind is a kind of [Dependency].
 type EdgeKind uint8
 
 const (
-	WriteWrite    EdgeKind = iota // it wrote the version before the one that the next wrote
-	WriteRead                     // it wrote the version that the next read
-	ReadWrite                     // it read the version before the one that the next wrote: an anti-dependency
-	PredicateRead                 // its scan did not see the key, of which the next wrote the version after
-	RealTime                      // it had completed when the next was invoked
-	ProcessOrder                  // its process ran it before the next
+	WriteWrite    EdgeKind = iota // the next transaction overwrote this one's write
+	WriteRead                     // the next transaction read this one's write
+	ReadWrite                     // the next transaction overwrote this one's read: an anti-dependency
+	PredicateRead                 // the next transaction wrote a key that this one's scan did not find
+	RealTime                      // this transaction completed before the next was invoked
+	ProcessOrder                  // one process ran this transaction before the next
 	follows                       // out of a node that stands between transactions
 
 	numEdgeKinds

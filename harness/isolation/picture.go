@@ -13,10 +13,9 @@ var page string
 
 var pageTemplate = template.Must(template.New("anomalies").Parse(page))
 
-// WriteHTML shows anomalies of the history as one HTML page that needs nothing else:
-// no other file, no script. Each cycle is a picture: its transactions with
-// what they did, and arrows from the operations that make one come before the next.
-// It follows the reader's choice of light or dark, and prints.
+// WriteHTML writes anomalies of the history as a self-contained HTML page without
+// scripts. Each cycle is a diagram of its transactions and their operations, with an
+// arrow for each dependency. The page supports light and dark themes, and printing.
 func (v *Verdict) WriteHTML(w io.Writer, anomalies []Anomaly) error {
 	p := pageData{Title: v.History.Title, Verdict: v}
 	for i := range anomalies {

@@ -8,8 +8,8 @@ type invalidError struct {
 	what    string
 }
 
-// Validate reports whether h makes sense: indices name what there is, each version
-// of a key is written once, lists are not registers.
+// Validate returns an error if h is malformed: an index is out of range, a version
+// of a key is written twice, or a key is used as both a list and a register.
 func (h *History) Validate() error {
 	_, wrong := newIndex(h)
 	if wrong == nil {

@@ -1,11 +1,10 @@
-// Package levels runs recorded workloads on the store of package mvcc, at an
-// isolation level, over a manager of the caller's: what it returns is a history for
-// package isolation to judge, and how often transactions were refused, and which of
-// the refusals were needless.
+// Package levels runs workloads on the store of package mvcc, at a given isolation
+// level and over a given manager. It returns a history for package isolation to
+// check, and counts serialization failures and false positives.
 //
-// What refuses, and what goes wrong, depends on how transactions overlap. By default
-// one goroutine takes steps of the workers' transactions in an order drawn from the
-// seed: however few processors there are, all workers' transactions are open at
-// once, and the same seed gives the same history, as far as the manager decides the
-// same. In parallel, each worker is a goroutine that gives way after many steps.
+// Failures and anomalies depend on how transactions overlap. By default one
+// goroutine interleaves the workers' steps in an order derived from the seed. All
+// workers then have open transactions at once on any machine, and the same seed
+// gives the same history if the manager is deterministic. With Parallel, each worker
+// is a goroutine that yields frequently.
 package levels

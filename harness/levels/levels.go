@@ -18,36 +18,38 @@ type Config struct {
 	Workload Workload
 	Level    mvcc.Level
 	Workers  int // 0: 8
-	Txns     int // attempts of transactions, of all workers; 0: 1000
-	Keys     int // of each kind that the workload has; 0: as many as it likes
+	Txns     int // transaction attempts over all workers; 0: 1000
+	Keys     int // keys of each kind that the workload uses; 0: the workload's default
 	Seed     uint64
-	Parallel bool // each worker is a goroutine: the seed decides less
+	Parallel bool // each worker is a goroutine, so runs are not reproducible
 
-	// Vacuum is how many transactions end between two vacuums; 0: 16, negative:
-	// there is none.
+	// Vacuum is the number of transactions that end between two vacuums; 0: 16,
+	// negative: no vacuum.
 	Vacuum int
 
-	// Handover has some transactions, at mvcc.Snapshot only, read through the
-	// snapshot of another worker's. Their instant of invocation is that one's.
+	// Handover makes some transactions read through another worker's snapshot, at
+	// level mvcc.Snapshot only. They take the invocation time of that snapshot's
+	// transaction.
 	Handover bool
 }
 
-// A Result is what a run has done.
+// A Result summarizes a run.
 type Result struct {
 	History isolation.History
 
 	Attempts, Committed int   // transactions
-	RolledBack          int   // because the workload says so
+	RolledBack          int   // transactions that the workload chose to roll back
 	Conflicts           int   // attempts ended by mvcc.ErrConflict
 	Duplicates          int   // attempts ended by mvcc.ErrDuplicate
-	Retreats            int   // rollbacks to savepoints, of either
-	Refused             []int // by core.ErrSerialization: indices of History.Txns
-	Removed             int   // versions, by the vacuum
+	Retreats            int   // rollbacks to a savepoint after either error
+	Refused             []int // serialization failures, as indices into History.Txns
+	Removed             int   // versions removed by vacuum
 }
 
-// Run runs a workload on a new store over m, whose xids it goes on to use. The
-// error is of a store or a manager that broke a promise which needs no history to
-// be seen, or that lacks what the level needs ([errors.ErrUnsupported]).
+// Run runs a workload on a new store over m, which may have been used before. It
+// returns an error if the store or the manager visibly violates its contract
+// during the run, or lacks a capability that the level needs
+// ([errors.ErrUnsupported]).
 func Run(m core.Manager, cfg Config) (*Result, error) {
 	cfg.Workers, cfg.Txns = cmp.Or(cfg.Workers, 8), cmp.Or(cfg.Txns, 1000)
 	cfg.Handover = cfg.Handover && cfg.Level == mvcc.Snapshot

@@ -8,23 +8,25 @@ import (
 	"xidlab/harness/isolation"
 )
 
-// Count is how many refusals need not have been.
+// Count holds two measures of how many serialization failures were false
+// positives.
 type Count struct {
-	// Needless are those whose transaction, alone, could be added to what did
-	// commit, as it was, and that would still be serializable.
+	// Needless counts the failed transactions that could each be added, unchanged,
+	// to the committed ones without breaking serializability.
 	Needless int
 
-	// Avoidable are those of which that holds if who began after the refusal, and
-	// read what the transaction had written over, had read what it wrote. (That
-	// they might then have written something else is not known.) Most needless
-	// ones are among them, and it is the larger number where keys are hot.
+	// Avoidable is like Needless, but assumes that transactions that began after
+	// the failure would have read the failed transaction's writes instead of the
+	// versions that those replaced. It ignores that they might then have written
+	// something else. It includes most Needless failures, and is larger when keys
+	// are contended.
 	Avoidable int
 }
 
-// Needless returns how many of the refused transactions, which are indices of
-// h.Txns, need not have been refused. h is of registers, and whatever is written is
-// said to be over something. The error is of other histories, and of one whose
-// committed transactions are not serializable.
+// Needless counts the false positives among the failed transactions, given as
+// indices into h.Txns. h must contain only registers, and every write must record
+// the version that it replaced. Needless returns an error for other histories, and
+// if the committed transactions are not serializable.
 func Needless(h *isolation.History, refused []int) (n Count, err error) {
 	g, err := newGraph(h)
 	if err != nil {
@@ -58,7 +60,7 @@ type graph struct {
 	rank    map[int]int       // in an order that has all edges forward
 }
 
-var errNotRegisters = errors.New("levels: only histories of reads and writes of registers are understood")
+var errNotRegisters = errors.New("levels: only histories of register reads and writes are supported")
 
 func newGraph(h *isolation.History) (*graph, error) {
 	g := &graph{h, map[version]int{}, map[version]int{}, map[version][]int{}, map[int][]int{}, map[int]int{}}
@@ -139,7 +141,7 @@ func (g *graph) order() error {
 		}
 	}
 	if len(g.rank) < committed {
-		return fmt.Errorf("levels: %d committed transactions are in cycles, or after them", committed-len(g.rank))
+		return fmt.Errorf("levels: %d committed transactions are in a dependency cycle or depend on one", committed-len(g.rank))
 	}
 	return nil
 }

@@ -7,7 +7,7 @@ import (
 	"xidlab/core"
 )
 
-// Capable is what PivotRule needs, beside what it adds.
+// Capable is the set of capabilities that PivotRule requires of a manager.
 type Capable interface {
 	core.Manager
 	core.Retainer
@@ -16,12 +16,12 @@ type Capable interface {
 	core.GroupCommitter
 }
 
-// PivotRule returns m with serializable transactions by the plainest sound rule:
-// a transaction commits only if neither it, nor by its commit another that has
-// committed, is a pivot, which has a conflict from an overlapping transaction and
-// one to an overlapping transaction (Cahill, Roehm, Fekete 2008, without regard to
-// who committed first). It is a yardstick for better rules: slow, under one lock,
-// and without a limit on what is remembered of reads.
+// PivotRule adds serializable transactions to m, using the simplest sound rule: a
+// commit fails if it would make itself or an already committed transaction a
+// pivot. A pivot has both an incoming and an outgoing rw-conflict with concurrent
+// transactions (Cahill, Roehm, Fekete 2008, ignoring commit order). It is a
+// baseline for better rules: it is slow, uses one lock, and keeps unbounded read
+// sets.
 func PivotRule(m Capable) core.Manager { return &pivotRule{Capable: m, txns: map[core.Xid]*pivotTxn{}} }
 
 type pivotRule struct {

@@ -9,7 +9,7 @@ import (
 	"xidlab/harness/mvcc"
 )
 
-// A Workload draws transactions.
+// A Workload generates random transactions.
 type Workload struct {
 	Name, About string
 
@@ -21,7 +21,7 @@ type Workload struct {
 	draw   func(d *draw) // the next transaction
 }
 
-// Workloads are what a level is checked with.
+// Workloads lists the workloads used to check an isolation level.
 var Workloads = []Workload{
 	{Name: "lists", About: "transactions append to lists and read them", keys: 16, period: 200, uses: []kind{list}, draw: func(d *draw) {
 		for range 2 + d.rng.IntN(4) {
@@ -33,17 +33,17 @@ var Workloads = []Workload{
 			d.either(d.read, d.read, d.write, d.write, d.delete)(register)
 		}
 	}},
-	{Name: "scopes", About: "transactions scan vault scopes, and read, insert, change and delete what is in them", keys: 16, uses: []kind{entry}, draw: func(d *draw) {
+	{Name: "scopes", About: "transactions scan vault scopes, and read, insert, update and delete their entries", keys: 16, uses: []kind{entry}, draw: func(d *draw) {
 		for range 1 + d.rng.IntN(4) {
 			d.either(d.scan, d.scan, d.read, d.write, d.delete)(entry)
 		}
 	}},
-	{Name: "names", About: "transactions give entries unique names, which others may hold, and scan for them", keys: 12, uses: []kind{named}, draw: func(d *draw) {
+	{Name: "names", About: "transactions compete for unique names for their entries, and scan for them", keys: 12, uses: []kind{named}, draw: func(d *draw) {
 		for range 1 + d.rng.IntN(3) {
 			d.either(d.write, d.write, d.delete, d.scan)(named)
 		}
 	}},
-	{Name: "savepoints", About: "transactions of all these operations, with savepoints, and rollbacks to them", keys: 16, period: 200, uses: []kind{list, register, entry, named}, draw: func(d *draw) {
+	{Name: "savepoints", About: "transactions mix all operations with savepoints and partial rollbacks", keys: 16, period: 200, uses: []kind{list, register, entry, named}, draw: func(d *draw) {
 		depth := 0
 		for range 4 + d.rng.IntN(6) {
 			switch n := d.rng.IntN(8); {
@@ -63,9 +63,10 @@ var Workloads = []Workload{
 	}},
 }
 
-// Rows is what refusals are measured with: transactions read and then write so many
-// different rows, all equally likely, or, with a skew, the i'th with a likelihood
-// of 1/i^skew.
+// Rows returns the workload used to measure serialization failures. Each
+// transaction reads and then writes the given numbers of distinct rows. Rows are
+// chosen uniformly or, with a skew, row i with probability proportional to
+// 1/i^skew.
 func Rows(reads, writes int, skew float64) Workload {
 	w := Workload{Name: "rows", About: fmt.Sprintf("transactions read %d rows and write %d", reads, writes), keys: 1000, least: reads + writes, uses: []kind{register}, skew: skew}
 	if skew != 0 {

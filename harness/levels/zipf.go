@@ -7,9 +7,9 @@ import (
 	"sort"
 )
 
-// A Zipf draws numbers from 0 below n, i with a likelihood in proportion to
-// 1/(i+1)^skew, in O(log n). (The standard library's wants a skew above 1.) It does
-// not change, and may be shared.
+// A Zipf draws a number i in [0, n) with probability proportional to 1/(i+1)^skew,
+// in O(log n). Unlike the standard library's, it allows a skew of 1 or less. It is
+// immutable and safe for concurrent use.
 type Zipf struct{ sums []float64 }
 
 // NewZipf returns the distribution. With a skew of 0 it is uniform.
@@ -29,7 +29,8 @@ func (z *Zipf) Draw(rng *rand.Rand) int {
 	return min(sort.Search(len(z.sums), func(i int) bool { return z.sums[i] > u }), len(z.sums)-1)
 }
 
-// Distinct draws n different numbers, of which there must be as many.
+// Distinct draws n distinct numbers. The distribution must have at least n
+// values.
 func (z *Zipf) Distinct(rng *rand.Rand, n int) []uint32 {
 	drawn := make([]uint32, 0, n)
 	for len(drawn) < n {

@@ -1,36 +1,34 @@
-// Package mvcc is a small multiversion store on any [core.Manager]: what a user of
-// a snapshot manager writes, and no more. It keeps rows and vaults in memory, in
-// chains of versions, and offers read committed, snapshot isolation with
-// first-committer-wins, and serializable transactions, with savepoints, unique
-// keys and a vacuum. There is no log and there are no indexes but that of the
-// unique keys.
+// Package mvcc is a minimal multiversion store that runs on any [core.Manager]. It
+// keeps rows and vaults in memory as version chains. It offers read committed,
+// snapshot isolation with first-committer-wins, and serializable transactions,
+// with savepoints, unique keys and vacuum. It has no log, and its only index is
+// that of the unique keys.
 //
 // # Latches
 //
-// Chains are spread over stripes. A stripe's latch guards its map, every chain in
-// it, and every version of these: whoever looks at a version, or changes it, holds
-// the latch. No operation holds two latches, and under one nothing is called but
-// the manager, which calls nobody back. So nothing here can deadlock.
+// Version chains are partitioned into stripes. A stripe's latch protects its map,
+// its chains and their versions, for both reads and writes. No operation holds two
+// latches. Code that holds one calls only the manager, which never calls back, so
+// the store cannot deadlock.
 //
-// # Writers never wait
+// # Write conflicts
 //
-// A writer that meets the version of an active transaction is refused at once,
-// with [ErrConflict], and not made to wait. First-committer-wins would refuse it
-// anyway if the other commits, which most do; a wait needs a lock table and the
-// detection of deadlocks, and makes what a test sees depend on who is woken when.
-// The price is a refusal where the other would have rolled back.
+// A writer that finds a version of an active transaction fails immediately with
+// [ErrConflict]. First-committer-wins would reject it anyway if the other
+// transaction commits, as most do. Waiting would need a lock table and deadlock
+// detection, and would make tests depend on wake-up order. The cost is an
+// unnecessary failure when the other transaction rolls back.
 //
-// # Who protects a snapshot
+// # Snapshot protection
 //
-// Snapshot isolation reads through a guard (Retain, or RetainSnapshot for a
-// snapshot that somebody hands over); the xid comes with the first write, and with
-// it WithOwner. Serializable transactions are protected by their registration.
-// Under read committed each statement that reads has a guard of its own. It would
-// not do to take a plain Snapshot under the latch: what the vacuum removes, such a
-// snapshot does not need, but the manager may refuse to answer it once a prune has
-// passed it ([core.ErrTooOld]). This was tried.
+// Snapshot isolation reads through a guard (Retain, or RetainSnapshot for an
+// imported snapshot). The first write allocates the xid and adds it with
+// WithOwner. Serializable transactions are protected by their registration. Under
+// read committed, each reading statement takes its own guard. An unregistered
+// Snapshot under the latch is not enough: vacuum removes nothing that it needs,
+// but its lookups may fail with [core.ErrTooOld] once a prune has passed it.
 //
-// # What the vacuum removes
+// # Vacuum
 //
 // See [Store.Vacuum].
 package mvcc

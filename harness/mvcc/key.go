@@ -8,9 +8,8 @@ import (
 	"xidlab/core"
 )
 
-// A Key names what can be read and written: a row of a collection, or an entry of
-// a vault; or a whole collection, or the scope of a vault, for a scan. Keys are
-// comparable.
+// A Key identifies a row of a collection or an entry of a vault. For a scan, it
+// identifies a whole collection or a vault scope. Keys are comparable.
 type Key struct {
 	kind  kind
 	row   core.RowKey
@@ -28,7 +27,7 @@ const (
 // Row returns the key of a row.
 func Row(k core.RowKey) Key { return Key{kind: row, row: k} }
 
-// Collection returns all rows of a collection, for [Txn.Scan].
+// Collection returns the key of a whole collection, for [Txn.Scan].
 func Collection(name string) Key {
 	return Key{kind: collection, row: core.RowKey{Collection: name}}
 }
@@ -52,10 +51,12 @@ func (k Key) String() string {
 	return k.vault.String()
 }
 
-// IsScope reports whether k is to be scanned, not read or written.
+// IsScope reports whether k is a collection or a scope, which can only be
+// scanned.
 func (k Key) IsScope() bool { return k.kind == collection || k.vault.Whole }
 
-// Scope returns the collection, or the scope, that k is in, or is.
+// Scope returns the collection or scope that contains k, or k itself if it is
+// one.
 func (k Key) Scope() Key {
 	switch k.kind {
 	case row:

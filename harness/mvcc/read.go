@@ -7,18 +7,18 @@ import (
 	"xidlab/core"
 )
 
-// A Found is what a read found.
+// A Found is the result of a read.
 type Found[V any] struct {
 	Key     Key
 	Value   V
-	OK      bool    // there is a value
-	Version Version // that was read: if there is no value, the deletion (see Options.Buried)
+	OK      bool    // the key has a value
+	Version Version // the version read; without a value, that of the deletion (see Options.Buried)
 }
 
 // Get reads a key.
 func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	if k.IsScope() {
-		return f, fmt.Errorf("mvcc: %v is to be scanned, not read", k)
+		return f, fmt.Errorf("mvcc: %v is a scope; use Scan to read it", k)
 	}
 	if t.failed != nil {
 		return f, t.failed
@@ -76,9 +76,9 @@ func found[V any](k Key, c *chain[V], sees func(core.Xid) bool) (f Found[V]) {
 	return f
 }
 
-// Scan reads a collection or a scope as a whole, in the order of keys. What it
-// returns has values; with Options.Buried keys that had one, or may get one, are
-// among it without.
+// Scan reads a whole collection or scope, in key order. It returns the keys that
+// have values. With Options.Buried it also returns, without a value, keys that
+// were deleted or whose insert is not visible.
 func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 	if !scope.IsScope() {
 		return nil, fmt.Errorf("mvcc: %v is a key, not a scope", scope)

@@ -7,17 +7,16 @@ import (
 	"xidlab/core"
 )
 
-// A Savepoint is a point that a transaction can go back to. It is a transaction of
-// the manager's, with an xid of its own, which writes what comes after it and
-// commits together with the whole ([core.GroupCommitter]), unless it was rolled
-// back before.
+// A Savepoint is a point that a transaction can roll back to. It is a
+// subtransaction with its own xid, which is used for all later writes. Unless it
+// is rolled back, it commits together with its parent ([core.GroupCommitter]).
 type Savepoint struct {
 	xid         core.Xid
 	subs        int // how many there were before
 	rows, vault int // what was declared before
 }
 
-// Savepoint sets one. It is within those that are set.
+// Savepoint sets a savepoint, nested inside the current ones.
 func (t *Txn[V]) Savepoint() (Savepoint, error) {
 	if t.failed != nil {
 		return Savepoint{}, t.failed
@@ -32,8 +31,8 @@ func (t *Txn[V]) Savepoint() (Savepoint, error) {
 	return p, nil
 }
 
-// Release takes the savepoint away, and those within it: what was written since
-// belongs to what is around it, and goes where that goes.
+// Release removes the savepoint and those nested in it. Their writes now commit
+// or roll back with the enclosing savepoint or transaction.
 func (t *Txn[V]) Release(p Savepoint) error {
 	if t.failed != nil {
 		return t.failed
@@ -46,8 +45,8 @@ func (t *Txn[V]) Release(p Savepoint) error {
 	return nil
 }
 
-// RollbackTo takes the savepoint away and what was written since, also by released
-// savepoints within it. What was read stays read.
+// RollbackTo removes the savepoint and undoes all writes since it was set,
+// including those of released nested savepoints. Reads stay recorded.
 func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	i, err := t.point(p)
 	if err != nil {

@@ -32,16 +32,16 @@ type Options struct {
 	// Stripes is how many latches each table has: 0 means 64.
 	Stripes int
 
-	// Buried keeps the number of the last deletion of a key for good, also where
-	// the vacuum has removed all its versions, so that a read of what is not
-	// there says which version that was: for recording histories.
+	// Buried keeps the version number of each key's last deletion, even after
+	// vacuum has removed all its versions. A read of a missing key can then report
+	// which version it saw, as recorded histories require.
 	Buried bool
 }
 
-// Open returns an empty store. It uses the capabilities of m that it finds. Without
-// a Retainer the vacuum removes only what rolled back; without a KeyReserver,
-// GroupCommitter, Serializer there are no unique keys, savepoints, serializable
-// transactions: these answer [errors.ErrUnsupported].
+// Open returns an empty store that uses the capabilities of m. Without a Retainer,
+// vacuum removes only aborted versions. Unique keys need a KeyReserver, savepoints
+// a GroupCommitter, and serializable transactions a Serializer; otherwise they
+// return [errors.ErrUnsupported].
 func Open[V any](m core.Manager, opt Options) *Store[V] {
 	if opt.Stripes == 0 {
 		opt.Stripes = 64
@@ -96,13 +96,14 @@ func (s *Store[V]) scope(k Key) *scope[V] {
 // a savepoint, and try again.
 var ErrConflict = errors.New("write conflict")
 
-// ErrDuplicate: another row holds the unique key, or may come to hold it. Roll back,
-// at least to a savepoint. (As ErrConflict, this tells of others what the snapshot does
-// not: what a transaction does about it, other than roll back as a whole, is not
-// covered by its isolation.)
+// ErrDuplicate: another row holds the unique key, or will if its transaction commits.
+// Roll back, at least to a savepoint. Like ErrConflict, this error reveals state
+// outside the snapshot, so isolation is not guaranteed for a transaction that acts on
+// it other than by a full rollback.
 var ErrDuplicate = errors.New("duplicate unique key")
 
-// A KeyError says which key was refused, and because of whom.
+// A KeyError reports the key of a failed write, and the transaction that it
+// conflicts with.
 type KeyError struct {
 	Key Key
 	Xid core.Xid // the other transaction, or savepoint
@@ -113,11 +114,11 @@ func (e *KeyError) Error() string {
 	return fmt.Sprintf("%v: %v with xid %d", e.Key, e.Err, uint64(e.Xid))
 }
 
-// Unwrap returns the kind of refusal.
+// Unwrap returns Err.
 func (e *KeyError) Unwrap() error { return e.Err }
 
 func unsupported(what string) error {
-	return fmt.Errorf("mvcc: the manager is no %s: %w", what, errors.ErrUnsupported)
+	return fmt.Errorf("mvcc: the manager does not implement %s: %w", what, errors.ErrUnsupported)
 }
 
 // Versions returns how many versions of rows and vault entries the store holds. It

@@ -9,7 +9,7 @@ import (
 )
 
 // A Version numbers the versions of one key in the order in which they were
-// written, deletions among them. 0 is the version before the first.
+// written, including deletions. 0 is the initial state.
 type Version uint64
 
 // A version of a key is created by xmin and ended by xmax: deleted, or replaced by

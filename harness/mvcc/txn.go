@@ -17,7 +17,8 @@ const (
 	// Snapshot isolation: all statements see what had committed when the
 	// transaction began, and the first committer of a key wins.
 	Snapshot
-	// Serializable is Snapshot by a [core.Serializer].
+	// Serializable is snapshot isolation with commits validated by a
+	// [core.Serializer].
 	Serializable
 )
 
@@ -25,8 +26,9 @@ var levelNames = [...]string{"read committed", "snapshot isolation", "serializab
 
 func (l Level) String() string { return levelNames[l] }
 
-// A Txn is a transaction. It belongs to one goroutine. After a refused write every
-// operation repeats the refusal, until it is rolled back, at least to a savepoint.
+// A Txn is a transaction. It belongs to one goroutine. After a write fails, every
+// operation returns the same error until the transaction is rolled back, at least
+// to a savepoint.
 type Txn[V any] struct {
 	s      *Store[V]
 	level  Level
@@ -79,8 +81,8 @@ func (s *Store[V]) BeginAt(snap core.Snapshot) (*Txn[V], error) {
 	return t, nil
 }
 
-// Snapshot returns what t reads through, for BeginAt. At ReadCommitted that is the
-// last statement's, which nobody protects any more.
+// Snapshot returns t's snapshot, for BeginAt. At ReadCommitted it is the last
+// statement's snapshot, which is no longer protected from vacuum.
 func (t *Txn[V]) Snapshot() core.Snapshot { return t.snap }
 
 func (t *Txn[V]) watch() {
@@ -112,8 +114,8 @@ func (t *Txn[V]) writer() core.Xid {
 	return t.xid
 }
 
-// Commit ends t. If that is refused (by a [core.SerializationError], or because a
-// write was refused before), t has been rolled back.
+// Commit commits t. If it fails, with a [core.SerializationError] or because an
+// earlier write failed, t has been rolled back.
 func (t *Txn[V]) Commit() error {
 	if err := t.failed; err != nil {
 		return errors.Join(err, t.Rollback())
@@ -136,7 +138,7 @@ func (t *Txn[V]) Commit() error {
 	return nil
 }
 
-// Rollback ends t as if it had never been.
+// Rollback aborts t and discards its writes.
 func (t *Txn[V]) Rollback() error {
 	t.unwatch()
 	var errs []error

@@ -10,26 +10,25 @@ import (
 	"xidlab/internal/sync"
 )
 
-// Vacuum removes versions that nobody can see, and returns how many. Any number
-// may run beside everything else.
+// Vacuum removes the versions that no snapshot can see, and returns their number. It
+// may run concurrently with all operations, including other vacuums.
 //
-// It may remove a version
-//   - whose creator has aborted: no snapshot includes it, and whoever rolled it
-//     back has no business with it any more;
-//   - whose deleter has committed and is below the bound that OldestRequired gave
-//     before the first latch was taken. The bound is above no active xid and no xid
-//     that committed after the snapshot of a live guard or of a registered
-//     transaction: so the deleter had committed, before each of these snapshots,
-//     which include it, and so does every later one. Nothing is read through other
-//     snapshots; BeginAt asks the manager for a guard, who knows what bound it gave.
+// It removes a version in two cases:
+//   - Its creator aborted, so no snapshot includes it.
+//   - Its deleter committed and is below the horizon, which Vacuum gets from
+//     OldestRequired before it takes any latch. The horizon is at or below every
+//     active xid, and every xid that committed after the snapshot of a live guard or
+//     registered transaction. The deletion is therefore visible to all those
+//     snapshots and to later ones. The store reads through no others: BeginAt needs
+//     a guard, which the manager refuses if the horizon has passed the snapshot.
 //
-// A deleter that has aborted is taken off its version. Then no version names an xid
-// that had aborted below the bound: it had finished when the bound was given, so
-// what it wrote was there, and nobody will ever get an xid below. So these are for
-// PruneAborted to forget; one that names them now would be taken for committed.
+// Vacuum also clears aborted deleters. After that, no version refers to an aborted
+// xid below the horizon: such a transaction had finished writing before the scan,
+// and no new xid is that low. PruneAborted can then forget these xids, which makes
+// them count as committed.
 //
-// Without a Retainer nobody knows what snapshots there are: then what has aborted
-// is removed, and nothing forgotten.
+// Without a Retainer the live snapshots are unknown, so Vacuum removes only aborted
+// versions and prunes nothing.
 func (s *Store[V]) Vacuum() (removed int) {
 	var bound core.Xid // None: nothing is below
 	if s.retainer != nil {

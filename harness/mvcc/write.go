@@ -6,8 +6,8 @@ import (
 	"xidlab/core"
 )
 
-// A Wrote is what a write did: it installed a version right above another, its own
-// or one that had committed.
+// A Wrote is the result of a write: the version that it installed, and the one
+// that it replaced, which was committed or the transaction's own.
 type Wrote struct{ Version, Over Version }
 
 // Put writes a key, whether it has a value or not. Errors: ErrConflict, as a
@@ -16,14 +16,15 @@ func (t *Txn[V]) Put(k Key, value V) (Wrote, error) {
 	return t.write(k, func(*V) V { return value }, "")
 }
 
-// Update is Put of what f makes of the value that is replaced, nil if there is
-// none: that is the last committed one, or one's own, also at ReadCommitted. It is
-// no read: one that the write depends on is to be made besides. f is called under a
-// latch, and must not use the store.
+// Update writes the result of f applied to the value being replaced, or to nil if
+// there is none. That value is the latest committed one or the transaction's own,
+// even at ReadCommitted. Update does not count as a read, so call Get as well if
+// the write depends on one. f runs under a latch and must not use the store.
 func (t *Txn[V]) Update(k Key, f func(*V) V) (Wrote, error) { return t.write(k, f, "") }
 
-// PutUnique is Put of what holds a unique key, a name within the scope of k, until
-// it is deleted or written again. Errors: ErrConflict, ErrDuplicate.
+// PutUnique is Put for a value that holds a unique key: a name that is reserved
+// within the scope of k until k is deleted or overwritten. Errors: ErrConflict,
+// ErrDuplicate.
 func (t *Txn[V]) PutUnique(k Key, value V, name string) (Wrote, error) {
 	if t.s.reserver == nil {
 		return Wrote{}, unsupported("KeyReserver")
@@ -31,8 +32,9 @@ func (t *Txn[V]) PutUnique(k Key, value V, name string) (Wrote, error) {
 	return t.write(k, func(*V) V { return value }, name)
 }
 
-// Delete takes a key's value away. Where there is none it does nothing, and
-// Version is 0. As it says which it was, it is a read, too. Errors: ErrConflict.
+// Delete removes a key's value. If there is none, it does nothing and Version is
+// 0. Because the result reveals whether the key existed, Delete also counts as a
+// read. Errors: ErrConflict.
 func (t *Txn[V]) Delete(k Key) (Wrote, error) {
 	if err := t.record(k); err != nil {
 		return Wrote{}, err

@@ -10,17 +10,16 @@ import (
 	"xidlab/internal/tsc"
 )
 
-// A Clock stamps calls and returns. There are two kinds:
+// A Clock timestamps calls and returns. There are two kinds:
 //
-//   - a counter, which every stamp increments ([NewCounter]). The order of the
-//     stamps is exact, so that it misses nothing; but all workers write one
-//     cache line at every call and return, which slows them down, keeps them in
-//     step and orders their memory. What it hides is for the other kind to meet.
-//   - the processor's time stamp counter ([NewTSC]). Workers share nothing. The
-//     counters of two CPUs may disagree, by at most what is measured before the
-//     recording; every operation is widened by that, so that one is said to be
-//     over before another began only if that is certain. Widening loses some
-//     order; it never makes a wrong one.
+//   - A shared counter that every timestamp increments ([NewCounter]). Its order
+//     is exact, but all workers write one cache line at every call and return.
+//     That slows them down and synchronizes them, which can hide bugs that the
+//     other kind finds.
+//   - The processor's time stamp counter ([NewTSC]). Workers share nothing. The
+//     skew between CPUs is measured before the recording, and every operation's
+//     interval is widened to cover it. Widening loses some ordering information,
+//     but never records a wrong order.
 //
 // It is safe for concurrent use.
 type Clock struct {
@@ -36,31 +35,30 @@ type Clock struct {
 	_     [128]byte
 }
 
-// NewCounter returns the clock that counts.
+// NewCounter returns a clock that is a shared counter.
 func NewCounter() *Clock { return &Clock{} }
 
 // NewYieldingCounter returns a counter that yields the processor after every stamp,
 // so that the operations of workers that share one processor overlap.
 func NewYieldingCounter() *Clock { return &Clock{yields: true} }
 
-// NewTSC returns the clock that reads the time stamp counters of the CPUs: all
-// those on which a recorded worker may run. It measures how far these counters
-// may be apart, which takes some milliseconds a CPU, beside the 100 ms of
-// calibrating their rate.
+// NewTSC returns a clock that reads the time stamp counters of the given CPUs,
+// which must include all on which a recorded worker may run. Measuring their
+// skew takes a few milliseconds per CPU, plus 100 ms to calibrate the rate.
 //
-// The error says why this machine has no such clock: the counter is missing or
-// not trusted, or threads cannot be pinned, without which it cannot be measured.
+// It returns an error if the counter is missing or unreliable, or if threads
+// cannot be pinned, which the measurement requires.
 func NewTSC(cpus []int) (*Clock, error) {
 	if err := tsc.Supported(); err != nil {
-		return nil, fmt.Errorf("no stamps by the time stamp counter: %w", err)
+		return nil, fmt.Errorf("cannot use the time stamp counter: %w", err)
 	}
 	ticks := pin.NewClock()
 	if ticks.Name() != "tsc" {
-		return nil, errors.New("no stamps by the time stamp counter: it is missing or not trusted on this machine")
+		return nil, errors.New("cannot use the time stamp counter: it is missing or not trusted on this machine")
 	}
 	apart, err := measureSkew(cpus, fencedTSC)
 	if err != nil {
-		return nil, fmt.Errorf("no stamps by the time stamp counter: its skew between CPUs cannot be measured: %w", err)
+		return nil, fmt.Errorf("cannot use the time stamp counter: its skew between CPUs cannot be measured: %w", err)
 	}
 	return &Clock{ticks: ticks, cpus: cpus, apart: apart, widen: widening(apart), origin: fencedTSC()}, nil
 }
@@ -73,8 +71,8 @@ func (c *Clock) Name() string {
 	return c.ticks.Name()
 }
 
-// Widening is by how many nanoseconds the call of each operation is moved back,
-// and its return forward. It is 0 for the counter.
+// Widening returns the nanoseconds by which each call is moved earlier and each
+// return later. It is 0 for the shared counter.
 func (c *Clock) Widening() float64 {
 	if c.ticks == nil {
 		return 0
@@ -82,9 +80,9 @@ func (c *Clock) Widening() float64 {
 	return c.ticks.Nanoseconds(c.widen)
 }
 
-// Verify measures the skew once more. The error says that it has changed, as it
-// does if the machine was suspended or moved to another host: the order of what
-// was recorded since is then not to be trusted.
+// Verify measures the skew again, and returns an error if it has changed, as
+// happens when the machine is suspended or migrated. The order of the
+// operations recorded since the last measurement is then unreliable.
 func (c *Clock) Verify() error {
 	if c.ticks == nil {
 		return nil
@@ -95,7 +93,7 @@ func (c *Clock) Verify() error {
 	}
 	for i, was := range c.apart {
 		if now[i].lo > was.hi || now[i].hi < was.lo {
-			return fmt.Errorf("the time stamp counters of CPU %d and %d have moved: they were between %d and %d ticks apart, and are between %d and %d; what was recorded in between is not to be trusted",
+			return fmt.Errorf("the skew between the time stamp counters of CPU %d and %d has changed: it was %d to %d ticks, and is now %d to %d; the recording made in between is unreliable",
 				c.cpus[0], c.cpus[i], was.lo, was.hi, now[i].lo, now[i].hi)
 		}
 	}

@@ -130,7 +130,7 @@ func TestVerify(t *testing.T) {
 		t.Errorf("widened by %v ns", w)
 	}
 	c.apart[1] = interval{c.apart[1].lo + 1e15, c.apart[1].hi + 1e15} // as before a move
-	if err := c.Verify(); err == nil || !strings.Contains(err.Error(), "have moved") {
+	if err := c.Verify(); err == nil || !strings.Contains(err.Error(), "has changed") {
 		t.Errorf("after a move: %v", err)
 	}
 	if err := NewCounter().Verify(); err != nil {

@@ -1,21 +1,18 @@
-// Package record writes down what threads do to a snapshot manager, as they do it,
-// in the form of package history.
+// Package record records the calls that threads make to a snapshot manager, as a history of
+// package history.
 //
-// A [Recorder] gives each worker a manager of its own, a [Worker], which calls the
-// one that is recorded. A worker notes a call before it makes it, so that one that
-// never returns is in the recording too, and shares nothing with the others while
-// it does: its notes go into memory that was reserved before. [Recorder.Take]
-// collects them while all workers pause.
+// A [Recorder] gives each worker a proxy, a [Worker], that forwards calls to the manager. A
+// worker logs each call before making it, so calls that never return are recorded too. Each
+// worker has its own preallocated log. [Recorder.Take] collects the logs while all workers
+// pause.
 //
-// # Stamps
+// # Timestamps
 //
-// Every operation is stamped before its call and after its return, by a [Clock].
-// There are two kinds. The counter is exact, but all workers write it, which keeps
-// them in step. The time stamp counters of the processors cost them nothing but
-// time; but those of two CPUs may disagree. How far is measured: a message that
-// passes from one to the other and back bounds the difference from both sides.
-// Every operation is then widened, its call moved back and its return forward,
-// each by half of what any two counters may differ by:
+// A [Clock] timestamps every operation before its call and after its return. A shared
+// counter is exact, but it synchronizes the workers. The processors' time stamp counters do
+// not, but those of two CPUs may disagree. A message round trip between two CPUs bounds
+// their skew from both sides. Each call is then moved earlier, and each return later, by
+// half of the largest skew:
 //
 //	real time          |---- a ----|   |---- b ----|
 //	CPU 0's counter    |---- a ----|
@@ -23,21 +20,20 @@
 //	widened          <---- a ---->
 //	                             <---- b ---->         they overlap: nothing is claimed
 //
-// If the widened return of a is before the widened call of b, then a had returned
-// before b was called, whatever the difference is within its bounds. So an order
-// that is claimed is true, and a checker that relies on it raises no false alarm;
-// an order that is true may not be claimed, and what depends on it goes unnoticed.
+// If the widened return of a is before the widened call of b, then a had returned before b
+// was called, for any skew within the bounds. Every recorded order is therefore true, and
+// the checker reports no false positives. A true order may be lost, so a violation that
+// depends on it may be missed.
 //
 // # Memory
 //
-// An operation takes [BytesPerOp], each xid of a set and each answer of a snapshot
-// [BytesPerXid]. [Limits] say how many are reserved; a worker that is [Worker.Full]
-// should pause.
+// An operation takes [BytesPerOp], and each xid in a set and each snapshot lookup takes
+// [BytesPerXid]. [Limits] sets how much is preallocated. A worker should pause when it is
+// [Worker.Full].
 //
-// # What is not recorded
+// # Omissions
 //
-// A snapshot's answers about its owner, where it is not certain whether it had one:
-// the transaction was just then beginning or finishing. Such a snapshot is recorded
-// as one that was taken for nobody. The same goes for answers about owners that the
-// holder has replaced (see core.Snapshot.WithOwner).
+// If a snapshot's intended owner was beginning or finishing concurrently, the snapshot is
+// recorded without an owner, and lookups of that xid are not recorded. Nor are lookups of
+// owners changed by core.Snapshot.WithOwner.
 package record

@@ -36,7 +36,7 @@ func (w *Worker) refused(e *entry, err error) {
 	}
 	e.result = resultOf(err)
 	if e.result == history.OK {
-		w.broken("%v answers an error that it does not have: %w", e.kind, err)
+		w.broken("%v returned an error that the contract does not allow: %w", e.kind, err)
 	}
 	var named *core.XidError
 	if errors.As(err, &named) {

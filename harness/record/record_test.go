@@ -272,7 +272,7 @@ func exhaust(w *Worker) {
 func TestUnknownAnswers(t *testing.T) {
 	r := New(strange{Manager: spec.New()}, NewCounter(), 1, few)
 	_ = r.Worker(0).Commit(r.Worker(0).Begin())
-	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "worker 0: Commit answers an error that it does not have: it is Sunday") {
+	if err := r.Err(); err == nil || !strings.Contains(err.Error(), "worker 0: Commit returned an error that the contract does not allow: it is Sunday") {
 		t.Errorf("got %v", err)
 	}
 }

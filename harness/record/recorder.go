@@ -39,19 +39,19 @@ func (o *offers) all() bool {
 
 // Limits bound what a recorder holds between two Takes.
 type Limits struct {
-	Ops  int // operations of a worker
-	Xids int // of a worker: xids in sets and groups, and questions to snapshots
+	Ops  int // operations per worker
+	Xids int // per worker: xids in sets and groups, plus snapshot lookups
 }
 
-// Bytes is the memory that the logs of so many workers reserve.
+// Bytes returns the memory preallocated for the logs of the given number of
+// workers.
 func (l Limits) Bytes(workers int) int {
 	return (workers + 1) * (l.Ops*entryBytes + l.Xids*arenaBytes)
 }
 
-// BytesPerOp is what one operation takes in a log; every xid of a set or a
-// group, and every question to a snapshot, takes [BytesPerXid] more. (A snapshot
-// and a guard also take some 200 bytes of the heap for as long as they are held:
-// what notes whatever they are asked.)
+// BytesPerOp is the size of one operation in a log. Every xid in a set or group,
+// and every snapshot lookup, adds [BytesPerXid]. Each live snapshot or guard
+// also takes about 200 bytes of heap for the wrapper that records its lookups.
 const (
 	BytesPerOp  = entryBytes
 	BytesPerXid = arenaBytes
@@ -66,8 +66,9 @@ type Recorder struct {
 	open map[core.Xid]struct{} // what was begun and not finished before the last Take
 }
 
-// New returns a recorder of that many workers on m, and reserves what limits
-// says. Each worker should pause when it is Full; then Take empties the logs.
+// New returns a recorder for the given number of workers on m, with logs sized
+// by limits. Each worker should pause when it is Full; then Take empties the
+// logs.
 func New(m core.Manager, clock *Clock, workers int, limits Limits) *Recorder {
 	r := &Recorder{m: m, clock: clock, open: map[core.Xid]struct{}{}}
 	for i := range workers + 1 {
@@ -82,10 +83,11 @@ func New(m core.Manager, clock *Clock, workers int, limits Limits) *Recorder {
 // Worker returns the i'th worker, 0 <= i < workers.
 func (r *Recorder) Worker(i int) *Worker { return r.workers[i] }
 
-// Manager returns what a [workload.Load] is started on: calls of the load itself
-// are those of a worker beside the others, and its workers get theirs. It offers
-// what the manager offers if that is everything, or everything but groups;
-// otherwise it is a plain [core.Manager], in which [workload.Capability] finds the rest.
+// Manager returns the manager to start a [workload.Load] on. The load's own calls are
+// recorded as those of an extra worker, and each of its workers gets its own [Worker].
+// If the recorded manager has every capability, or all but group commit, so does the
+// result. Otherwise the result is a plain [core.Manager], and [workload.Capability]
+// finds the capabilities.
 func (r *Recorder) Manager() workload.PerWorker {
 	own := r.workers[len(r.workers)-1]
 	switch {
@@ -97,7 +99,8 @@ func (r *Recorder) Manager() workload.PerWorker {
 	return bare{own, r}
 }
 
-// WorkerOf returns the worker behind what a [workload.Load] gets for its worker.
+// WorkerOf returns the Worker behind the manager that a [workload.Load] gets for
+// one of its workers.
 func WorkerOf(m core.Manager) (*Worker, bool) {
 	if b, ok := m.(interface{ recording() *Worker }); ok {
 		return b.recording(), true

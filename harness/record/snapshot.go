@@ -176,8 +176,8 @@ func (v *view) InProgress(core.Xid, core.Xid, uint64) (core.XidSet, error) {
 	return v.w.inProgress(v)
 }
 
-// Lookup asks a snapshot that any worker has taken. Of others, the answer is not
-// recorded.
+// Lookup looks up an xid in a snapshot that any worker took. Lookups in other
+// snapshots are not recorded.
 func (w *Worker) Lookup(s core.Snapshot, x core.Xid) (bool, error) {
 	return w.askAny(s, x, core.Snapshot.Lookup)
 }
@@ -202,8 +202,8 @@ func (w *Worker) askAny(s core.Snapshot, x core.Xid, lookup lookupFunc) (bool, e
 	return w.ask(v, inner, x, lookup)
 }
 
-// InProgress asks a snapshot that any worker has taken. Of others, the answer is
-// not recorded. A guard must not have been released.
+// InProgress calls InProgress on a snapshot that any worker took. Calls on other
+// snapshots are not recorded. A guard must not have been released.
 func (w *Worker) InProgress(s core.Snapshot) (core.XidSet, error) {
 	v, _ := inside(s)
 	if v == nil {
@@ -278,7 +278,7 @@ func (w *Worker) declined(e *entry, err error) {
 	switch e.result = resultOf(err); e.result {
 	case history.TooOld, history.Foreign:
 	default:
-		w.broken("Lookup(%d) answers an error that it does not have: %w", e.x, err)
+		w.broken("Lookup(%d) returned an error that the contract does not allow: %w", e.x, err)
 		e.result = history.Foreign
 	}
 }
@@ -293,7 +293,7 @@ func (w *Worker) inProgress(v *view) (core.XidSet, error) {
 	if err != nil {
 		e.result = history.TooOld
 		if v.g != nil || resultOf(err) != history.TooOld {
-			w.broken("InProgress of a snapshot (guarded: %v) answers: %w", v.g != nil, err)
+			w.broken("InProgress of a snapshot (guarded: %v) failed: %w", v.g != nil, err)
 		}
 		return set, err
 	}

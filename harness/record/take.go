@@ -9,12 +9,12 @@ import (
 	"xidlab/harness/history"
 )
 
-// Take returns what has been recorded since the last Take, and empties the logs.
-// All workers must have paused, and what they do next must come after. (The one
-// for whoever prepares and finishes is the caller's.)
+// Take returns the operations recorded since the last Take, and empties the logs.
+// All workers must have paused, and must not resume before Take returns. The
+// caller itself uses the extra worker that prepares and finishes the load.
 //
-// A worker that does not come back cannot pause. The operation that it is in is
-// then the last of its own, and has not returned: such a recording is at its end.
+// A worker that is stuck in a call cannot pause. That call is recorded as its
+// last operation, with no return, and the recording cannot continue.
 func (r *Recorder) Take() *history.History {
 	r.workers[len(r.workers)-1].Pause()
 	h := &history.History{Header: r.header()}
@@ -41,9 +41,9 @@ func (r *Recorder) Take() *history.History {
 	return h
 }
 
-// Err returns the first answer of the manager that no history can hold, because
-// the contract knows no such answer: an error of a kind that an operation does
-// not have. It is to be asked as Take is.
+// Err returns the first error of the manager that the contract does not allow
+// for its operation, and that a history therefore cannot represent. Call it
+// under the same conditions as Take.
 func (r *Recorder) Err() error {
 	for _, w := range r.workers {
 		if w.err != nil {

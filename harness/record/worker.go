@@ -8,14 +8,14 @@ import (
 	"xidlab/harness/history"
 )
 
-// A Worker calls a manager, and notes what it calls and what comes back. It
-// implements [core.Manager] and every capability; where the manager lacks one,
-// its methods panic (see [Recorder.Worker]).
+// A Worker forwards calls to a manager, and records their arguments and results.
+// It implements [core.Manager] and every capability; the methods of a capability
+// that the manager lacks panic (see [Recorder.Worker]).
 //
-// It belongs to one goroutine, and so do the snapshots and guards that it
-// returns: whatever they are asked is noted by the worker that took them. To ask
-// a snapshot or to release a guard of another worker, use Lookup, InProgress and
-// Release of one's own.
+// A Worker belongs to one goroutine. So do the snapshots and guards that it
+// returns, because their calls are recorded in its log. To use another worker's
+// snapshot or guard, call Lookup, InProgress or Release on the current
+// goroutine's Worker.
 type Worker struct {
 	_     [128]byte
 	id    int
@@ -90,16 +90,16 @@ func (w *Worker) keep(e *entry, xs []core.Xid) {
 	}
 }
 
-// Number is the worker's in histories, from 0.
+// Number returns the worker's number in histories, from 0.
 func (w *Worker) Number() int { return w.id }
 
-// Recorded returns the manager itself, to see what it offers. What is called there
-// is not recorded.
+// Recorded returns the underlying manager, for checking its capabilities. Direct
+// calls to it are not recorded.
 func (w *Worker) Recorded() core.Manager { return w.m }
 
-// Full reports whether the worker should pause soon, so that its log can be
-// taken: what it has reserved is nearly used up. It may finish what it is about;
-// what goes beyond is kept too.
+// Full reports whether the worker's preallocated log is nearly full, so that it
+// should pause soon. It may finish its current work; extra operations are still
+// recorded.
 func (w *Worker) Full() bool { return len(w.log) >= w.limit || len(w.arena) >= w.room }
 
 // Pause is called by the worker's goroutine before its log is taken, and before
@@ -188,7 +188,7 @@ func (w *Worker) PeekNext() core.Xid {
 	return x
 }
 
-// Ordered implements [core.Manager]. It is a constant, and not noted.
+// Ordered implements [core.Manager]. It is a constant, so it is not recorded.
 func (w *Worker) Ordered() bool { return w.m.Ordered() }
 
 // OldestRequired implements [core.Retainer].

@@ -124,7 +124,7 @@ func (c *cell) continues(windows int, until time.Time) bool {
 
 // start starts the load. What it notices while it prepares is a broken promise.
 func (c *cell) start(r *record.Recorder) (run workload.Run, err error) {
-	defer caught("a load that prepares", &err)
+	defer caught("the load's setup", &err)
 	if run, err = c.load.Start(r.Manager(), c.mode.Workers, c.seed); err != nil && !errors.Is(err, workload.ErrUnsupported) {
 		err = &brokenError{err}
 	}
@@ -133,7 +133,7 @@ func (c *cell) start(r *record.Recorder) (run workload.Run, err error) {
 
 // finish ends the load, and hears what it has noticed.
 func (c *crew) finish() (err error) {
-	defer caught("a load that finishes", &err)
+	defer caught("the load's cleanup", &err)
 	defer func() {
 		for _, h := range c.workers {
 			h.rec.Pause() // they are idle, and the load may have used them
@@ -197,7 +197,7 @@ func (c *crew) windowed(d time.Duration) error {
 		switch {
 		case !h.await(timeout):
 			c.stop.Store(true)
-			err = errors.Join(err, broken("worker %d has not come back for %v: what it is in blocks", h.rec.Number(), patience))
+			err = errors.Join(err, broken("worker %d has not returned for %v: its current call is blocked", h.rec.Number(), patience))
 		case h.err != nil:
 			err = errors.Join(err, h.err)
 		default:

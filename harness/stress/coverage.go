@@ -4,21 +4,21 @@ import (
 	"xidlab/harness/history"
 )
 
-// Coverage is what a recording has seen happen at once. What did not happen has
-// not been tested.
+// Coverage counts the kinds of concurrency that occurred in a recording, to
+// show what was tested.
 type Coverage struct {
 	Ops        int // operations
-	Answers    int // of snapshots, about one xid each, and xids that they called in progress
-	Overlapped int // operations during which another worker was in one
-	MetFinish  int // snapshots that were taken while another worker's transaction finished
-	MetGuard   int // horizons that were asked for while a guard came or went
-	Raced      int // finishes of one transaction by two workers at once
-	Refused    int // operations that were refused
-	TooOld     int // snapshots that were too old to answer, or to be retained
-	Outlasted  int // guards that lived while the horizon moved
+	Answers    int // snapshot lookups, plus xids that snapshots listed as in progress
+	Overlapped int // operations that ran concurrently with another worker's
+	MetFinish  int // snapshots taken during another worker's commit or abort
+	MetGuard   int // horizons computed while a guard was being taken or released
+	Raced      int // concurrent commits or aborts of one transaction by two workers
+	Refused    int // operations that returned an error
+	TooOld     int // snapshots that were too old for a lookup or for RetainSnapshot
+	Outlasted  int // guards that were live while the horizon advanced
 }
 
-// Add adds what another recording has seen.
+// Add adds the counts of another recording.
 func (c *Coverage) Add(o Coverage) {
 	c.Ops += o.Ops
 	c.Answers += o.Answers
@@ -31,11 +31,12 @@ func (c *Coverage) Add(o Coverage) {
 	c.Outlasted += o.Outlasted
 }
 
-// LeastOverlap is the share of operations that have to overlap if a stress is to
-// prove anything.
+// LeastOverlap is the fraction of operations that must overlap for a stress test
+// to be meaningful.
 const LeastOverlap = 1e-3
 
-// Idle reports whether so little overlapped that nothing is proved.
+// Idle reports whether too few operations overlapped for the test to be
+// meaningful.
 func (c *Coverage) Idle() bool {
 	return float64(c.Overlapped) < LeastOverlap*float64(c.Ops) || c.Ops == 0
 }

@@ -1,17 +1,16 @@
-// Package stress makes real threads use a snapshot manager in many ways at once,
-// records what they do, and has every answer judged.
+// Package stress runs concurrent workloads on a snapshot manager with real
+// threads, records the calls, and checks every result.
 //
-// A stress is a number of short recordings, each of one load on a fresh manager.
-// Loads are those of package workload, recorded traces, and [Scripts], which are
-// made to break managers. Modes say how the workers run: pinned to CPUs or not, as
-// many as CPUs or more, beside a garbage collector that is calm or busy.
+// A stress test is a series of short recordings, each of one load on a new
+// manager. A load is a workload of package workload, a recorded trace, or one of
+// [Scripts], which are designed to expose bugs. A [Mode] says how the workers run:
+// pinned to CPUs or not, one per CPU or more, and with the Go GC idle or busy.
 //
-// A recording is made in windows of some milliseconds, between which all workers
-// pause and give away what they noted, so that little memory is reserved for
-// logs. What is open at a pause (transactions, guards, snapshots) stays open. The
-// recording is judged as a whole, before the next one begins.
+// A recording consists of windows of a few milliseconds. Between windows all
+// workers pause and hand over their logs, which keeps the logs small.
+// Transactions, guards and snapshots stay open across pauses. Each recording is
+// checked as a whole before the next begins.
 //
-// What has not happened has not been tested. [Coverage] says how many operations
-// overlapped, and of what kinds; a stress in which hardly any did proves nothing,
-// and says so.
+// [Coverage] reports how many operations overlapped, and of which kinds. If almost
+// none did, the test is reported as inconclusive.
 package stress

@@ -9,21 +9,21 @@ import (
 	"sync/atomic"
 )
 
-// A Mode is how the workers of a stress run.
+// A Mode says how the workers of a stress test run.
 type Mode struct {
 	Workers  int
-	CPUs     []int // worker i is pinned to the i'th, and so on around; nil: not pinned
-	Pressure bool  // the garbage collector runs all the time, not between windows
+	CPUs     []int // workers are pinned to these CPUs round-robin; nil: not pinned
+	Pressure bool  // the Go GC runs continuously, instead of between windows
 }
 
-// String describes m: "2 workers, pinned, collector under pressure".
+// String describes m: "2 workers, pinned, under GC pressure".
 func (m Mode) String() string {
 	parts := []string{fmt.Sprintf("%d workers", m.Workers)}
 	if m.CPUs != nil {
 		parts = append(parts, "pinned")
 	}
 	if m.Pressure {
-		parts = append(parts, "collector under pressure")
+		parts = append(parts, "under GC pressure")
 	}
 	return strings.Join(parts, ", ")
 }

@@ -12,10 +12,10 @@ import (
 	"xidlab/harness/workload"
 )
 
-// A Script is a [workload.Load] that is made to break managers, not to measure
-// them: its workers do a few kinds of things, in random order, to the same few
-// transactions, and never look at an answer. It can be started on what
-// [record.Recorder.Manager] returns only.
+// A Script is a [workload.Load] designed to expose bugs, not to measure speed.
+// Its workers run a few kinds of operation in random order on the same few
+// transactions, and ignore the results. It runs only on the manager that
+// [record.Recorder.Manager] returns.
 type Script struct {
 	name, summary string
 	roles         []role // worker i has the i'th, and so on around
@@ -27,7 +27,7 @@ type role map[string]int
 // Name implements [workload.Load].
 func (s *Script) Name() string { return s.name }
 
-// Summary is one line for people.
+// Summary returns a one-line description.
 func (s *Script) Summary() string { return s.summary }
 
 // actions are what a role may name, and the capability that it needs.
@@ -71,55 +71,55 @@ var actions = map[string]struct {
 func offers[C any](m core.Manager) bool  { _, ok := m.(C); return ok }
 func both[C, D any](m core.Manager) bool { return offers[C](m) && offers[D](m) }
 
-// Scripts returns the scripts, one for each group of promises that threads can
-// break together, and one that does everything.
+// Scripts returns one script for each group of related guarantees, and one that
+// mixes all operations.
 //
-// Those that guess xids do not allocate committed ones: the contract does not say
-// what becomes of an AllocateCommitted whose xid somebody guesses and rolls back
-// before it returns.
+// Scripts that guess xids do not call AllocateCommitted, because the contract
+// does not define its result if another thread rolls back its xid before it
+// returns.
 func Scripts() []*Script {
 	writer := role{"begin": 4, "commit": 4}
 	reader := role{"snapshot": 6, "reread": 1, "status": 1, "oldest-active": 1}
 	return []*Script{
-		{"stress/snapshots", "writers, and readers who ask about what is just now committing", []role{writer, reader}},
-		{"stress/finishes", "everybody finishes what anybody has begun, or is about to, and asks what became of it", []role{
+		{"stress/snapshots", "readers look up transactions that writers are committing", []role{writer, reader}},
+		{"stress/finishes", "workers commit, abort and query each other's transactions, including ones about to begin", []role{
 			{"begin": 4, "commit": 2, "rollback": 2, "steal": 4, "guess": 2, "status": 2, "snapshot": 1},
 		}},
 		{"stress/statements", "each worker writes, and refreshes its own snapshot", []role{
 			{"begin": 3, "commit": 3, "snapshot": 4, "allocate": 2},
 		}},
-		{"stress/groups", "transactions commit with their savepoints, before readers", []role{{"group": 4, "begin": 1, "misuse-group": 1}, reader}},
-		{"stress/autocommit", "born-committed xids beside ordinary ones, before readers", []role{{"allocate": 6, "begin": 2, "commit": 2}, reader}},
-		{"stress/guards", "guards come and go beside writers and whoever asks for the horizon", []role{
+		{"stress/groups", "transactions commit with their savepoints while readers take snapshots", []role{{"group": 4, "begin": 1, "misuse-group": 1}, reader}},
+		{"stress/autocommit", "AllocateCommitted runs alongside ordinary transactions and readers", []role{{"allocate": 6, "begin": 2, "commit": 2}, reader}},
+		{"stress/guards", "guards are taken and released alongside writers and OldestRequired", []role{
 			{"retain": 4, "release": 5, "retain-older": 3, "snapshot": 2, "reread": 1},
 			{"write": 4, "required": 3, "projection": 1},
 		}},
-		{"stress/horizons", "transactions of all lengths, and whoever asks for the oldest", []role{
+		{"stress/horizons", "OldestActive runs alongside short and long transactions", []role{
 			{"begin": 2, "commit": 3, "write": 2, "allocate": 1},
 			{"oldest-active": 4, "required": 2, "snapshot": 1, "peek": 1, "begin": 1, "commit": 2},
 		}},
-		{"stress/prunes", "rollbacks and prunes beside guards, pins and readers", []role{
+		{"stress/prunes", "rollbacks and prunes run alongside guards, pins and readers", []role{
 			{"abort": 6, "prune": 3, "status": 2, "pin": 1, "unpin": 2, "snapshot": 1},
 			{"retain": 3, "release": 4, "status": 2, "prune": 1, "abort": 1, "reread": 1, "retain-older": 1},
 		}},
-		{"stress/pins", "pins and horizons beside writers", []role{
+		{"stress/pins", "pins and horizons run alongside writers", []role{
 			{"pin": 4, "unpin": 4, "pinned": 2, "required": 2},
 			{"begin": 2, "commit": 3, "write": 4, "required": 2, "pin": 1, "unpin": 2},
 		}},
-		{"stress/checkpoints", "checkpoints beside everything that finishes", []role{
+		{"stress/checkpoints", "checkpoints run alongside all kinds of commits and aborts", []role{
 			{"begin": 3, "commit": 3, "rollback": 2, "write": 2, "allocate": 1, "retain": 1, "release": 2, "prune": 1},
 			{"excluded": 3, "projection": 3, "required": 1, "snapshot": 1},
 		}},
-		{"stress/observes", "xids are observed, beyond the bound and below it, beside begins and readers", []role{
+		{"stress/observes", "xids above and below the bound are replayed alongside begins and readers", []role{
 			{"begin": 4, "commit": 3, "rollback": 1, "observe": 1, "status": 3},
 			{"observe": 4, "snapshot": 3, "peek": 1, "status": 1, "allocate": 1},
 		}},
-		{"stress/replay", "a replica observes commits beside readers, and nothing begins", []role{
+		{"stress/replay", "a replica replays commits alongside readers, and no transaction begins", []role{
 			{"replay": 4, "snapshot": 1, "required": 1},
 			{"snapshot": 4, "reread": 1, "status": 2, "retain": 1, "release": 2},
 		}},
-		{"stress/keys", "unique-key admission while creator and deleter finish", []role{{"finish-pair": 2, "write": 1}, {"key": 1}}},
-		{"stress/everything", "a bit of everything, by everybody", []role{{
+		{"stress/keys", "unique-key checks run while the creator and deleter commit or abort", []role{{"finish-pair": 2, "write": 1}, {"key": 1}}},
+		{"stress/everything", "every worker runs a mix of all operations", []role{{
 			"begin": 8, "commit": 6, "rollback": 3, "steal": 1, "write": 2, "abort": 1, "allocate": 2, "group": 1, "snapshot": 5, "reread": 1, "retain": 2, "retain-older": 1, "release": 2,
 			"status": 2, "oldest-active": 1, "peek": 1, "required": 2, "pin": 1, "unpin": 1, "pinned": 1, "prune": 1, "observe": 1, "excluded": 1, "projection": 1,
 			"finish-pair": 1, "key": 2, "misuse": 1, "misuse-group": 1, "misuse-range": 1,
@@ -127,8 +127,8 @@ func Scripts() []*Script {
 	}
 }
 
-// Start implements [workload.Load]. What needs a capability that the manager
-// lacks is left out.
+// Start implements [workload.Load]. It omits operations that need a capability
+// that the manager lacks.
 func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
 	r := &scriptRun{board: &board{}}
 	for i := range workers {
@@ -146,7 +146,7 @@ func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, 
 }
 
 // errNotRecorded: nobody would judge the answers.
-var errNotRecorded = errors.New("it runs on the manager of a recorder only")
+var errNotRecorded = errors.New("it runs only on the manager of a record.Recorder")
 
 // of returns the actions of a worker on m, each as often as it weighs, always in
 // the same order, so that a seed repeats what a worker does.

@@ -19,18 +19,18 @@ import (
 
 // A Config says what to stress, and for how long.
 type Config struct {
-	Name    string // of the manager, for people
+	Name    string // the manager's display name
 	Manager func() core.Manager
 	Loads   []workload.Load
 	Modes   []Mode
-	Clocks  []*record.Clock // one for each recording, by chance
-	Budget  time.Duration   // recording and judging; more, while hardly anything has overlapped
+	Clocks  []*record.Clock // each recording picks one at random
+	Budget  time.Duration   // time for recording and checking; extended while almost nothing has overlapped
 	Seed    uint64
 
-	// Recorded, if not nil, gets every recording, as it was made, before the
-	// next one begins. Its error ends the stress.
+	// Recorded, if not nil, is called with each recording before the next one
+	// begins. If it returns an error, the test ends.
 	Recorded func(Cell, *history.History) error
-	// Progress, if not nil, is told of every recording that begins.
+	// Progress, if not nil, is called at the start of each recording.
 	Progress func(done float64, what string)
 
 	// Rounds, if positive, bounds the run by count, and Budget is ignored. Each load
@@ -38,9 +38,9 @@ type Config struct {
 	// worker takes Steps steps of the load in each (at least one). A worker that
 	// needs more than a minute for them counts as blocked.
 	Rounds, Steps int
-	// Interleave runs all workers on one processor and switches between them at
-	// every call and return. Operations then overlap on any machine, but never run in
-	// parallel. Clocks, pinning and collector pressure are ignored. Use it with Rounds.
+	// Interleave runs all workers on one processor and switches between them at every
+	// call and return. Operations then overlap on any machine, but never run in
+	// parallel. Clocks, pinning and GC pressure are ignored. Use it with Rounds.
 	Interleave bool
 }
 
@@ -49,7 +49,7 @@ type Cell struct {
 	Manager string
 	Load    string
 	Mode    Mode
-	Clock   string // its name
+	Clock   string // the clock's name
 	Seed    uint64
 }
 
@@ -58,25 +58,25 @@ func (c Cell) String() string {
 	return fmt.Sprintf("%s, %s, %v, stamps by %s, seed %d", c.Manager, c.Load, c.Mode, c.Clock, c.Seed)
 }
 
-// A Report is what came of a stress.
+// A Report is the result of a stress test.
 type Report struct {
 	Coverage
 	Cells     int           // recordings
-	Left      int           // loads and modes for which no time was left
-	Recording time.Duration // by all workers at once
+	Left      int           // combinations of load and mode skipped for lack of time
+	Recording time.Duration // wall-clock time spent recording
 	Judging   time.Duration
-	Undecided int        // answers that got the benefit of the doubt; see check.Verdict
-	Memory    int        // bytes that the logs of one recording reserve, at most
-	Notes     []string   // what was not done as asked, and why
-	Violation *Violation // that ended it; nil if there was none
+	Undecided int        // results accepted without proof; see check.Verdict
+	Memory    int        // the most bytes preallocated for the logs of one recording
+	Notes     []string   // deviations from the Config, with reasons
+	Violation *Violation // the violation that ended the test, or nil
 }
 
-// A Violation is a broken promise, and the recording that shows it.
+// A Violation is a breach of the contract, with the recording that shows it.
 type Violation struct {
 	Cell
-	// Proof is what the history shows, or, if that shows nothing, what has
-	// been noticed otherwise: a worker that blocks or panics, a promise that
-	// the load itself watches, an error that the contract does not know.
+	// Proof is the violation found in the history. If the history has none, it
+	// describes another failure: a worker that blocked or panicked, a failed check
+	// in the load itself, or an error that the contract does not allow.
 	Proof   *check.Violation
 	History *history.History // from the manager's first operation on
 }
@@ -98,12 +98,13 @@ func limits(workers int) record.Limits {
 	return record.Limits{Ops: ops, Xids: 4 * ops}
 }
 
-// Run records and judges, in rounds in which each load is run once in each mode,
-// until the time is over or a promise is found broken. A violation is in the
-// report, and no error. The error is ctx's, or that of an environment that does
-// not allow what was asked for; the report then says what was done by then.
+// Run records and checks until the time is up or it finds a violation. Each
+// round runs every load once in every mode. A violation is returned in the
+// report, not as an error. An error means that ctx ended or that the environment
+// does not support the configuration; the report then covers the work done so
+// far.
 //
-// It sets GOMAXPROCS and the garbage collector for the whole process while it
+// It changes GOMAXPROCS and the Go GC settings of the whole process while it
 // runs.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if cfg.Interleave {
