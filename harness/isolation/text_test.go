@@ -108,18 +108,18 @@ func TestMistakes(t *testing.T) {
 // TestInvalid: histories that are made, not read, are looked at, too.
 func TestInvalid(t *testing.T) {
 	for want, h := range map[string]*History{
-		"transaction T0: there is no level 9":                        {Txns: []Txn{{Level: 9}}},
-		"transaction T0: there is no status 9":                       {Txns: []Txn{{Status: 9}}},
-		"transaction T0: it completed at 1, before":                  {Txns: []Txn{{Invoked: 2, Completed: 1}}},
-		"transaction T0, operation 1: there is no key 3":             {Txns: []Txn{{Ops: []Op{{Kind: Write, Key: 3, Value: 1}}}}},
-		"transaction T0, operation 1: there is no scope 0":           {Txns: []Txn{{Ops: []Op{{Kind: Scan}}}}},
-		"transaction T0, operation 1: there is no kind of operation": {Txns: []Txn{{Ops: []Op{{Kind: 77}}}}},
-		"operation 1: there is no key 5":                             {Scopes: []string{"s"}, Txns: []Txn{{Ops: []Op{{Kind: Scan, Seen: []Seen{{Key: 5, Value: 1}}}}}}},
-		"operation 1: the scan of s saw x, which is not in that scope":       {Scopes: []string{"s"}, Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: Scan, Seen: []Seen{{Key: 0, Value: 1}}}}}}},
-		"operation 1: the scan lists the initial version (0) of s/x":                 {Scopes: []string{"s"}, Keys: []Key{{"x", 1}}, Txns: []Txn{{Ops: []Op{{Kind: Scan, Seen: []Seen{{Key: 0}}}}}}},
-		"operation 1: version 0 is the initial version":         {Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: Write}}}}},
-		"operation 1: version 0 is the initial version and cannot be a deletion":                    {Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: ReadRegister, Gone: true}}}}},
-		`key "x" refers to scope 2, but the history has 1`:                                 {Scopes: []string{"s"}, Keys: []Key{{"x", 2}}},
+		"transaction T0: there is no level 9":                                    {Txns: []Txn{{Level: 9}}},
+		"transaction T0: there is no status 9":                                   {Txns: []Txn{{Status: 9}}},
+		"transaction T0: it completed at 1, before":                              {Txns: []Txn{{Invoked: 2, Completed: 1}}},
+		"transaction T0, operation 1: there is no key 3":                         {Txns: []Txn{{Ops: []Op{{Kind: Write, Key: 3, Value: 1}}}}},
+		"transaction T0, operation 1: there is no scope 0":                       {Txns: []Txn{{Ops: []Op{{Kind: Scan}}}}},
+		"transaction T0, operation 1: there is no kind of operation":             {Txns: []Txn{{Ops: []Op{{Kind: 77}}}}},
+		"operation 1: there is no key 5":                                         {Scopes: []string{"s"}, Txns: []Txn{{Ops: []Op{{Kind: Scan, Seen: []Seen{{Key: 5, Value: 1}}}}}}},
+		"operation 1: the scan of s saw x, which is not in that scope":           {Scopes: []string{"s"}, Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: Scan, Seen: []Seen{{Key: 0, Value: 1}}}}}}},
+		"operation 1: the scan lists the initial version (0) of s/x":             {Scopes: []string{"s"}, Keys: []Key{{"x", 1}}, Txns: []Txn{{Ops: []Op{{Kind: Scan, Seen: []Seen{{Key: 0}}}}}}},
+		"operation 1: version 0 is the initial version":                          {Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: Write}}}}},
+		"operation 1: version 0 is the initial version and cannot be a deletion": {Keys: []Key{{"x", 0}}, Txns: []Txn{{Ops: []Op{{Kind: ReadRegister, Gone: true}}}}},
+		`key "x" refers to scope 2, but the history has 1`:                       {Scopes: []string{"s"}, Keys: []Key{{"x", 2}}},
 	} {
 		err := h.Validate()
 		if err == nil || !strings.Contains(err.Error(), want) {
