@@ -10,58 +10,55 @@ import (
 	"xidlab/harness/workload"
 )
 
-// A Config says what to measure. It is not changed.
+// A Config specifies what to measure. [Measure] does not modify it.
 type Config struct {
-	Variants []Variant       // rows are in this order
-	Loads    []workload.Load // those that a variant does not support are left out
+	Variants []Variant       // results are in this order
+	Loads    []workload.Load // a variant skips the workloads that it does not support
 	Threads  []int           // numbers of workers, each at least 1
 	CPUs     []int           // for pinned workers, best first; worker i is on CPUs[i % len(CPUs)]
-	Modes    []Mode          // reference rows are measured in the first; latencies in it and in the headline mode
-	Seed     uint64          // of everything random: loads, and the order of slices
+	Modes    []Mode          // reference cases use the first mode; latencies use the first and the headline mode
+	Seed     uint64          // seeds the workloads and the order of samples
 
-	// Budget is about how long it all may take. It decides on the number of
-	// slices of a row and on their length, within limits: a few rows take less,
-	// too many take more. Most of it goes to the headline mode (see
-	// [result.ModeRank]) at the fewest and the most threads.
+	// Budget is the approximate total time. It determines the number and length of the samples, within
+	// limits: a few benchmark cases take less time, and too many take more. Most of it goes to the
+	// headline mode (see [result.ModeRank]) at the lowest and highest thread counts.
 	Budget time.Duration
-	// Wanted, if it is not nil, says whether there is to be a row of that variant
-	// and load at that number of threads. (Reference rows there always are.)
+	// Wanted, if not nil, reports whether to measure a variant on a workload at a thread count. The
+	// reference cases are always measured.
 	Wanted func(variant, load string, threads int) bool
-	// Untimed: no latencies are sampled.
+	// Untimed turns latency sampling off.
 	Untimed bool
 
-	// ReadReferences adds the reference rows that reads are judged by, with one thread.
+	// ReadReferences adds the one-thread reference cases that read operations are compared with.
 	ReadReferences bool
-	// Explained: managers that can are asked for their counters, before each slice
-	// and after it.
+	// Explained reads a manager's internal counters, if it has any, before and after each sample.
 	Explained bool
-	// Slices, if it is not 0, is the number of slices of a row.
+	// Slices, if not 0, is the number of samples per benchmark case.
 	Slices int
-	// Paced: the loads do what is due, not what they can. Slices are few and as
-	// long as the budget permits, to get far into a trace, and no call goes
-	// untimed when latencies are sampled.
+	// Paced means that the workloads follow a schedule instead of running at full speed. Samples are
+	// then few and as long as the budget permits, to cover much of a trace, and latency sampling times
+	// every call.
 	Paced bool
 
-	// Rates are numbers of units that all workers together are to do in a second: at
-	// each, and without one, the response times of requests are measured, in the
-	// first mode. See [result.Response].
+	// Rates are target rates, in units of work per second over all workers. Response times are
+	// measured in the first mode, at each rate and in a closed loop. See [result.Response].
 	Rates []float64
 
-	Clock    pin.Clock      // of windows and latencies
-	Progress func(Progress) // may be nil; called before each slice
+	Clock    pin.Clock      // times the measurement windows and latencies
+	Progress func(Progress) // may be nil; called before each sample
 }
 
-// A Mode is how workers run.
+// A Mode specifies how workers run: pinned or not, and with which Go GC setting.
 type Mode struct {
-	Pinned bool // each worker on a thread and a CPU of its own
+	Pinned bool // each worker has its own thread and CPU
 	GC     GC
 }
 
-// Progress is how far the measuring has come.
+// Progress reports how far a measurement has advanced.
 type Progress struct {
-	Done, Total int           // slices
-	Left        time.Duration // estimate, from what slices took so far
-	Row         string        // that is measured now
+	Done, Total int           // numbers of samples
+	Left        time.Duration // estimated from the samples so far
+	Row         string        // the benchmark case being measured
 }
 
 func (c *Config) check() error {
@@ -71,15 +68,15 @@ func (c *Config) check() error {
 	case len(c.Loads) == 0:
 		return errors.New("no workloads to measure")
 	case len(c.Threads) == 0:
-		return errors.New("no numbers of threads to measure with")
+		return errors.New("no thread counts to measure")
 	case len(c.Modes) == 0:
 		return errors.New("no modes to measure in")
 	case c.Budget <= 0:
 		return fmt.Errorf("a duration of %v measures nothing: give a positive one", c.Budget)
 	case c.Slices < 0:
-		return fmt.Errorf("%d slices of each row: give a positive number", c.Slices)
+		return fmt.Errorf("%d samples per benchmark case: give a positive number", c.Slices)
 	case len(c.Rates) > 0 && c.Paced:
-		return errors.New("a load with a pace of its own has no other rate")
+		return errors.New("a paced workload cannot also run at a fixed rate")
 	case c.Clock == nil:
 		return errors.New("no clock")
 	}

@@ -1,29 +1,27 @@
 // Package harness measures snapshot managers.
 //
-// [Measure] runs every [Variant] with every workload at every number of threads,
-// a slice of some ten milliseconds at a time, and hands what it saw to a
-// recorder of package result. Three things make the figures worth printing:
+// [Measure] runs every [Variant] on every workload at every thread count, in samples of about ten
+// milliseconds, and passes the samples to a [result.Recorder]. Identifiers call a sample a slice, and
+// a benchmark case a row. The measurements have three properties:
 //
-//   - The clock is around the right interval. Workers gather at a barrier before
-//     the start is read, ramp up outside the window, note their own first and
-//     last tick of it, and go on until the last of them has left it, unless
-//     there are more of them than CPUs.
-//   - Variants are interleaved. A machine's speed drifts over seconds, so all
-//     variants of one row have their slice before any has its next, in an order
-//     that the seed draws anew each time. What the machine itself can do, the
-//     reference rows, is measured among them.
-//   - Nothing else is on the clock. Random choices are on tapes before it
-//     starts, every slice has a fresh manager, and latencies are sampled in
-//     slices of their own.
+//   - Only steady work is timed. Workers meet at a barrier, ramp up before the
+//     measurement window, and record their own start and end times. Unless they
+//     outnumber the CPUs, they keep working until the last window has closed.
+//   - Variants are interleaved. A machine's speed drifts over seconds, so every
+//     variant of a workload runs one sample before any runs its next, in a new
+//     random order each round. The reference cases, which measure the machine
+//     itself, are interleaved with them.
+//   - Setup is not timed. Random choices are generated beforehand, every sample
+//     has a fresh manager, and latencies are measured in separate samples.
 //
-// What disturbed a slice is recorded with it.
+// Each sample records the external load that affected it.
 package harness
 
 import "xidlab/core"
 
-// A Variant is a design of a snapshot manager, as package variants lists them.
+// A Variant is a snapshot manager design, such as those in package variants.
 type Variant struct {
 	Name    string              // as in results and on the command line
 	Summary string              // one line
-	New     func() core.Manager // returns a fresh one; called once a slice
+	New     func() core.Manager // returns a fresh manager; called once per sample
 }

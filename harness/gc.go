@@ -8,27 +8,25 @@ import (
 	"time"
 )
 
-// A GC is what Go's garbage collector does while a slice is measured.
+// A GC is the setting of the Go GC while a sample is measured.
 type GC string
 
 const (
-	// GCOff: it does not run, so that its work is not charged to whoever
-	// happens to be measured; unless memory becomes short.
+	// GCOff turns the Go GC off unless memory runs short, so that its work is not charged to an
+	// arbitrary sample.
 	GCOff GC = "off"
-	// GCBallast: it runs as usual in a program with a live heap of some size,
-	// not after every few megabytes as in a program without. The heap carries
-	// over from one slice to the next, so a slice meets collections in proportion
-	// to what it allocates, however short it is.
+	// GCBallast runs the Go GC with a large live heap, as in a server, instead of after every few
+	// megabytes. The heap carries over between samples, so even a short sample meets collections in
+	// proportion to what it allocates.
 	GCBallast GC = "ballast"
 )
 
 const ballastBytes = 64 << 20
 
-// ParseGC reads "off", "ballast", or a percentage as of GOGC, 1 or more. The
-// error says so.
+// ParseGC parses "off", "ballast", or a GOGC percentage of at least 1. The error lists these choices.
 func ParseGC(s string) (GC, error) {
 	if n, err := strconv.Atoi(s); GC(s) != GCOff && GC(s) != GCBallast && (err != nil || n < 1) {
-		return "", fmt.Errorf("garbage collection %q: want off, ballast, or a percentage as of GOGC", s)
+		return "", fmt.Errorf("Go GC setting %q: want off, ballast, or a GOGC percentage", s)
 	}
 	return GC(s), nil
 }

@@ -17,8 +17,8 @@ import (
 	"xidlab/harness/workload"
 )
 
-// ErrBroken is wrapped by the error of Measure if a variant broke a promise.
-var ErrBroken = errors.New("a promise was broken")
+// ErrBroken is wrapped by the error of Measure if a variant violated the contract.
+var ErrBroken = errors.New("contract violation")
 
 // capability finds the interface that an error wrapping [workload.ErrUnsupported] names.
 var capability = regexp.MustCompile(`core\.\w+`)
@@ -37,20 +37,20 @@ const retainedMetric = "retained-B/op"
 // That takes forced collections, which relieve the slice of the GC's cost.
 const retainedEvery = 16
 
-// Measure measures what cfg says and puts the rows into rec, which it saves
-// after every round and leaves partial: the caller finishes it. notes says in
-// words what was not measured as asked, and why.
+// Measure runs the benchmark cases that cfg specifies and stores them in rec. It saves rec after every
+// round and leaves it marked partial; the caller finishes it. The notes describe anything that was not
+// measured as requested, and why.
 //
-// If ctx ends, Measure returns its error within a slice, with what was measured
-// so far in rec. If a variant broke a promise, which wraps [ErrBroken], its row
-// is left out, and everything else is measured. An error that wraps neither
-// means that nothing sensible can be measured here.
+// If ctx ends, Measure returns its error within one sample, and rec holds the results so far. If a
+// variant violates the contract, Measure omits that case, measures the others, and returns an error
+// that wraps [ErrBroken]. Any other error means that no useful measurement is possible on this
+// machine.
 //
-// What rec has already, as after [result.Resume], is gone on with: only the rounds
-// that are missing are measured, and the latencies.
+// If rec already has results, as after [result.Resume], Measure measures only the missing rounds and
+// the latencies.
 //
-// It sets the garbage collector while it runs, so that only one Measure should
-// run in a process. GOMAXPROCS it leaves to the caller.
+// Measure changes the Go GC settings, so a process should run only one call at a time. The caller sets
+// GOMAXPROCS.
 func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []string, err error) {
 	if err := cfg.check(); err != nil {
 		return nil, err

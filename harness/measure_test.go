@@ -472,13 +472,13 @@ func TestConfigIsChecked(t *testing.T) {
 	for want, spoil := range map[string]func(*Config){
 		"no variants":      func(c *Config) { c.Variants = nil },
 		"no workloads":     func(c *Config) { c.Loads = nil },
-		"no numbers":       func(c *Config) { c.Threads = nil },
+		"no thread counts": func(c *Config) { c.Threads = nil },
 		"at least 1":       func(c *Config) { c.Threads = []int{0} },
 		"no modes":         func(c *Config) { c.Modes = nil },
 		"no CPUs to pin":   func(c *Config) { c.Modes = []Mode{{Pinned: true}} },
 		"measures nothing": func(c *Config) { c.Budget = 0 },
 		"no clock":         func(c *Config) { c.Clock = nil },
-		"-1 slices":        func(c *Config) { c.Slices = -1 },
+		"-1 samples":       func(c *Config) { c.Slices = -1 },
 	} {
 		cfg := small(t, []Variant{good()}, "txn")
 		spoil(&cfg)

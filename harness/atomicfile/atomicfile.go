@@ -1,4 +1,4 @@
-// Package atomicfile writes files that are never seen half written.
+// Package atomicfile writes files atomically, so that readers never see a partial file.
 package atomicfile
 
 import (
@@ -9,15 +9,15 @@ import (
 	"path/filepath"
 )
 
-// Write replaces the file as a whole, or, on an error, not at all: a
-// temporary file beside it is written, synced and renamed.
+// Write replaces the file atomically: it writes, syncs and renames a temporary file in the same
+// folder. After an error the file is unchanged.
 func Write(path string, data []byte) (err error) {
 	defer func() {
 		if err != nil {
 			if at := new(fs.PathError); errors.As(err, &at) {
 				err = at.Err // the temporary file's name says nothing to anybody
 			}
-			err = fmt.Errorf("write %s: %w; what was there before is unchanged", path, err)
+			err = fmt.Errorf("write %s: %w; any existing file is unchanged", path, err)
 		}
 	}()
 	dir := filepath.Dir(path)

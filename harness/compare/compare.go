@@ -14,21 +14,21 @@ import (
 	"xidlab/internal/format"
 )
 
-// Options are how to compare. The zero value is of no use; see [DefaultOptions].
+// Options specify how to compare. The zero value is not usable; see [DefaultOptions].
 type Options struct {
-	Confidence float64        // of all intervals together, above 0 and below 1
-	Margin     float64        // share, above 0, by which sides may differ and still be the same
-	Rows       *regexp.Regexp // only rows with such a [result.Row.Name]; nil: all
-	Across     bool           // runs may be of different machines; then ratios only
-	Disturbed  bool           // slices that other work disturbed count too
+	Confidence float64        // joint confidence of all intervals, between 0 and 1
+	Margin     float64        // relative difference, above 0, up to which the sides count as the same
+	Rows       *regexp.Regexp // selects benchmark cases by [result.Row.Name]; nil: all
+	Across     bool           // allows runs from different machines, and then compares only ratios
+	Disturbed  bool           // includes samples affected by external load
 }
 
-// DefaultOptions are 95 % for all intervals together, and a margin of 5 %.
+// DefaultOptions specify a joint confidence of 95 % and a margin of 5 %.
 func DefaultOptions() Options {
 	return Options{Confidence: stats.DefaultConfidence, Margin: 0.05}
 }
 
-// A Verdict says what B is, compared with A.
+// A Verdict says how B compares with A.
 type Verdict string
 
 // The verdicts.
@@ -36,31 +36,31 @@ const (
 	Slower    Verdict = "slower"
 	Faster    Verdict = "faster"
 	Same      Verdict = "same"      // within the margin
-	Undecided Verdict = "undecided" // the reason is beside it
+	Undecided Verdict = "undecided" // Line.Why gives the reason
 )
 
-// A Side is one of the two that are compared.
+// A Side describes A or B in a comparison.
 type Side struct {
-	File    string    `json:"file,omitempty"` // the caller's to fill in
+	File    string    `json:"file,omitempty"` // set by the caller
 	Variant string    `json:"variant,omitempty"`
-	Machine string    `json:"machine"` // its fingerprint
+	Machine string    `json:"machine"` // the machine's fingerprint
 	Started time.Time `json:"started"`
 	Partial bool      `json:"partial,omitempty"`
 }
 
-// A Comparison is what came of it.
+// A Comparison is the result of comparing two sides.
 type Comparison struct {
 	A      Side `json:"a"`
 	B      Side `json:"b"`
-	Paired bool `json:"paired"` // within each row, by slices of the same round
-	// Relative: A and B of a line are ratios to the baseline in the same run, as the
-	// machines differ; otherwise nanoseconds.
+	Paired bool `json:"paired"` // samples of the same round were compared in pairs
+	// Relative is set if the machines differ. Line.A and Line.B are then ratios to the baseline of the
+	// same run, instead of nanoseconds.
 	Relative   bool     `json:"relative,omitempty"`
-	Confidence float64  `json:"confidence"` // of all intervals of Ratio together
-	Each       float64  `json:"each"`       // of each of them
+	Confidence float64  `json:"confidence"` // joint confidence of all intervals of Line.Ratio
+	Each       float64  `json:"each"`       // confidence of each interval
 	Margin     float64  `json:"margin"`
 	Lines      []Line   `json:"lines"`
-	OnlyA      []string `json:"only_a,omitempty"` // rows with nothing to compare with
+	OnlyA      []string `json:"only_a,omitempty"` // benchmark cases that only one side has
 	OnlyB      []string `json:"only_b,omitempty"`
 	Warnings   []string `json:"warnings,omitempty"`
 
@@ -68,45 +68,45 @@ type Comparison struct {
 	Problems []string `json:"problems,omitempty"` // failures and damage in the output of go test
 }
 
-// A Line compares a row with its counterpart.
+// A Line compares one benchmark case on the two sides.
 type Line struct {
-	Row      string  `json:"row"`      // name of both, less what they differ in
+	Row      string  `json:"row"`      // the case's name, without the part in which the sides differ
 	Workload string  `json:"workload"` // with parameters
 	Variant  string  `json:"variant,omitempty"`
 	Threads  int     `json:"threads"`
 	Mode     string  `json:"mode"`
-	A        float64 `json:"a"` // median ns/op of a worker, or ratio; 0 if nothing undisturbed is there
+	A        float64 `json:"a"` // median ns/op per worker, or ratio; 0 if external load affected every sample
 	B        float64 `json:"b"`
-	Ratio    float64 `json:"ratio"`   // B over A, of pairs the median of theirs; 0 if there is none
-	Lo       float64 `json:"lo"`      // of the interval for it
+	Ratio    float64 `json:"ratio"`   // B/A, or the median of the paired ratios; 0 if there is none
+	Lo       float64 `json:"lo"`      // confidence interval of Ratio
 	Hi       float64 `json:"hi"`      //
-	N        int     `json:"n"`       // pairs, or slices of the side with fewer
-	Dropped  int     `json:"dropped"` // of these, others that were disturbed
-	// Lag is the autocorrelation of the ratios at lag 1; of the worse side, if they
-	// are no pairs. Nil if there are too few.
+	N        int     `json:"n"`       // number of pairs, or of samples on the side with fewer
+	Dropped  int     `json:"dropped"` // further pairs or samples, dropped because of external load
+	// Lag is the lag-1 autocorrelation of the ratios or, for unpaired samples, of the worse side. It
+	// is nil if there are too few values.
 	Lag *float64 `json:"lag1,omitempty"`
-	// Allocations per op, which are counted: no noise is in them. -1 if unknown.
+	// Allocations per op, or -1 if unknown. They are counted exactly, so they have no noise.
 	AllocsA float64 `json:"allocs_a"`
 	AllocsB float64 `json:"allocs_b"`
 	Verdict Verdict `json:"verdict"`
-	Why     string  `json:"why,omitempty"` // it is undecided
+	Why     string  `json:"why,omitempty"` // the reason, if the verdict is Undecided
 
 	// Set by [Outputs], which leaves Threads and Mode empty, and Lo and Hi 0 if there is no interval.
 	Package string      `json:"package,omitempty"`
 	Bytes   *[2]float64 `json:"bytes,omitempty"` // median B/op of A and B; -1 if unknown
 }
 
-// ErrNothing is wrapped by the error for sides without a row in common.
+// ErrNothing is wrapped by the error if the sides have no benchmark case in common.
 var ErrNothing = errors.New("nothing to compare")
 
-// ErrMachines is wrapped by the error for runs of different machines.
+// ErrMachines is wrapped by the error for runs from different machines.
 var ErrMachines = errors.New("measured on different machines")
 
-// Variants compares two variants of a run, a and b, row by row, in pairs.
+// Variants compares the variants a and b of one run on each benchmark case, using paired samples.
 func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	for _, v := range []string{a, b} {
 		if !slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == v && len(row.Slices) > 0 }) {
-			return nil, fmt.Errorf("%w: the run has no rows of %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 20), "none"))
+			return nil, fmt.Errorf("%w: the run has no results for %s; it has %s", ErrNothing, v, cmp.Or(format.First(r.Variants(), 20), "none"))
 		}
 	}
 	c := newComparison(r, r, o)
@@ -118,7 +118,7 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 		return ""
 	}, a, b)
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("%w: %s and %s have no row in common%s", ErrNothing, a, b, o.among())
+		return nil, fmt.Errorf("%w: %s and %s have no benchmark case in common%s", ErrNothing, a, b, o.among())
 	}
 	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
 	for _, m := range rows {
@@ -132,8 +132,8 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	return c, nil
 }
 
-// Runs compares two runs, row by row. The error wraps [ErrMachines] if their
-// fingerprints differ and o does not permit that.
+// Runs compares two runs, case by case. The error wraps [ErrMachines] if their fingerprints differ and
+// o does not permit that.
 func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	c := newComparison(a, b, o)
 	if c.A.Machine != c.B.Machine {
@@ -141,7 +141,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 			return nil, fmt.Errorf("%w: %s", ErrMachines, difference(a.Env, b.Env))
 		}
 		c.Relative = true
-		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and what differs may be the machine's: %s.", result.Baseline, difference(a.Env, b.Env)))
+		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", result.Baseline, difference(a.Env, b.Env)))
 	}
 	rows := c.match(a, b, o, func(row *result.Row) string {
 		if row.Variant == result.Reference || c.Relative && row.Variant == result.Baseline {
@@ -150,7 +150,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		return row.Name()
 	}, "", "")
 	if len(rows) == 0 {
-		return nil, fmt.Errorf("%w: the runs have no row in common%s", ErrNothing, o.among())
+		return nil, fmt.Errorf("%w: the runs have no benchmark case in common%s", ErrNothing, o.among())
 	}
 	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
 	mostMoved := [2]float64{1, 1}
@@ -175,15 +175,15 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 			l.A, l.B, l.Ratio = sa.Median, sb.Median, sb.Median/sa.Median
 			l.Lo, l.Hi, l.Lag = sb.Lo/sa.Hi/most, sb.Hi/sa.Lo/least, worse(lag(va), lag(vb))
 		}
-		l.judge(c, "slices of each side")
+		l.judge(c, "samples of each side")
 		if !known {
-			l.Verdict, l.Why = Undecided, "no reference row is in both runs, so nothing tells how far the machine itself moved"
+			l.Verdict, l.Why = Undecided, "the runs share no reference case, so the machine's drift between them is unknown"
 		}
 		l.requireEqualWork(m)
 		c.Lines = append(c.Lines, l)
 	}
 	if !c.Relative {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("Not paired: the runs are of different minutes. Between them the machine itself moved: its reference\nrows are ×%.2f to ×%.2f. Intervals are wider by that, of the same number of threads.", mostMoved[0], mostMoved[1]))
+		c.Warnings = append(c.Warnings, fmt.Sprintf("Not paired: the runs were measured at different times. The machine's reference cases changed by\n×%.2f to ×%.2f between them, and each interval is widened by the change at its thread count.", mostMoved[0], mostMoved[1]))
 	}
 	c.warn(a, b)
 	return c, nil
@@ -264,7 +264,7 @@ func (l *Line) judge(c *Comparison, what string) {
 	margin := 1 + c.Margin
 	switch {
 	case l.N < need:
-		l.Verdict, l.Why = Undecided, fmt.Sprintf("need at least %d undisturbed %s for an interval of %s, have %d", need, what, stats.Percent(c.Each), l.N)
+		l.Verdict, l.Why = Undecided, fmt.Sprintf("need at least %d %s without external load for a %s interval, have %d", need, what, stats.Percent(c.Each), l.N)
 		if l.Dropped > 0 {
 			l.Why += fmt.Sprintf(" of %d", l.N+l.Dropped)
 		}
@@ -275,7 +275,7 @@ func (l *Line) judge(c *Comparison, what string) {
 	case l.Hi < 1:
 		l.Verdict = Faster
 	default:
-		l.Verdict, l.Why = Undecided, fmt.Sprintf("the interval has 1 in it, and does not lie within the margin of %g %%", 100*c.Margin)
+		l.Verdict, l.Why = Undecided, fmt.Sprintf("the interval contains 1 and extends beyond the margin of %g %%", 100*c.Margin)
 	}
 }
 
@@ -289,8 +289,8 @@ func (c *Comparison) Count(v Verdict) (n int) {
 	return n
 }
 
-// Complete reports whether all rows were decided, none was without a
-// counterpart, and there are no Problems.
+// Complete reports whether every benchmark case is on both sides and was decided, and there are no
+// Problems.
 func (c *Comparison) Complete() bool {
 	return c.Count(Undecided) == 0 && len(c.OnlyA)+len(c.OnlyB)+len(c.Problems) == 0
 }
@@ -321,7 +321,7 @@ func (c *Comparison) warn(runs ...*result.Run) {
 		rows []string
 	}{{"A", c.OnlyA}, {"B", c.OnlyB}} {
 		if len(only.rows) > 0 {
-			c.Warnings = append(c.Warnings, fmt.Sprintf("Only in %s, with nothing to compare with: %s.", only.side, cmp.Or(format.First(only.rows, 5), "none")))
+			c.Warnings = append(c.Warnings, fmt.Sprintf("Only in %s, so not compared: %s.", only.side, cmp.Or(format.First(only.rows, 5), "none")))
 		}
 	}
 	c.warnDependent()
@@ -336,6 +336,6 @@ func (c *Comparison) warnDependent() {
 		}
 	}
 	if few := len(c.Lines)/10 + 1; dependent > few {
-		c.Warnings = append(c.Warnings, fmt.Sprintf("In %d of %d rows one value says much about the next (lag-1): their intervals are too narrow.", dependent, len(c.Lines)))
+		c.Warnings = append(c.Warnings, fmt.Sprintf("In %d of %d cases consecutive values are correlated (lag-1), so their intervals are too narrow.", dependent, len(c.Lines)))
 	}
 }

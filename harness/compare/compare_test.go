@@ -78,7 +78,7 @@ func TestVariants(t *testing.T) {
 			t.Errorf("%+v: pairs cancel the drift", l)
 		}
 	}
-	if l := c.Lines[3]; l.Dropped != 4 || l.Why != "need at least 8 undisturbed pairs for an interval of 98.7 %, have 6 of 10" || l.Row != "U/threads=1/pinned=true/gc=off" {
+	if l := c.Lines[3]; l.Dropped != 4 || l.Why != "need at least 8 pairs without external load for a 98.7 % interval, have 6 of 10" || l.Row != "U/threads=1/pinned=true/gc=off" {
 		t.Errorf("%+v: a pair is left out as a whole", l)
 	}
 	if strings.Join(c.OnlyB, " ") != "Alone/threads=1/pinned=true/gc=off" || c.OnlyA != nil || c.Complete() {
@@ -135,7 +135,7 @@ func TestRuns(t *testing.T) {
 		t.Errorf("paired %v, only in A %q", c.Paired, c.OnlyA)
 	}
 	text := strings.Join(c.Warnings, "\n")
-	for _, want := range []string{"Not paired", "×1.00 to ×2.00", "Partial: the run of 2026-01-02", "Only in A, with nothing to compare with: Gone/variant=v"} {
+	for _, want := range []string{"Not paired", "×1.00 to ×2.00", "Partial: the run of 2026-01-02", "Only in A, so not compared: Gone/variant=v"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no warning with %q in:\n%s", want, text)
 		}
@@ -172,7 +172,7 @@ func TestNoReference(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if l := c.Lines[0]; l.Verdict != Undecided || !strings.Contains(l.Why, "no reference row is in both runs") {
+	if l := c.Lines[0]; l.Verdict != Undecided || !strings.Contains(l.Why, "the runs share no reference case") {
 		t.Errorf("%+v; want undecided, whatever the times", l)
 	}
 }
@@ -300,7 +300,7 @@ func TestWrite(t *testing.T) {
 	}
 	for _, want := range []string{
 		"A  old, 2026-01-02 03:04:05Z\n", "\npinned, gc off\n", "\npinned, gc ballast\n", "2.00 0", "  slower\n", "undecided 1\n",
-		"6/10", "\nundecided 1: need at least 7 undisturbed pairs for an interval of 97.5 %, have 6 of 10\n",
+		"6/10", "\nundecided 1: need at least 7 pairs without external load for a 97.5 % interval, have 6 of 10\n",
 		"B against A: 1 slower, 0 faster, 0 the same within 5 %, 1 undecided.\n",
 	} {
 		if !strings.Contains(out.String(), want) {

@@ -4,24 +4,22 @@
 //
 // # What is compared
 //
-// Inside a run the slices of two variants are pairs: they were measured next to one
-// another, in an order that a coin decided. If nothing differs, which of a pair took
-// longer is a fair coin too, whatever the machine does meanwhile; so the interval of
-// the median ratio is exact.
+// Within a run, the samples of two variants are paired: they were measured back to back in random
+// order. If the variants are equally fast, the slower sample of a pair is a fair coin flip, whatever
+// the noise. The confidence interval of the median ratio is therefore exact.
 //
-// Two runs are of different minutes, and what differs may be the machine. Their
-// slices are no pairs, and tests that take them for independent samples find
-// differences that are not there. So the interval is widened by as far as the
-// machine itself moved: the reference rows, in both runs, say how far.
+// Two runs are measured at different times, so a difference may come from the machine. Their samples
+// are unpaired, and a test that treats them as independent finds false differences. The interval is
+// therefore widened by the machine's drift, which the reference cases of both runs measure.
 //
-// Two machines have no times in common. What may be compared is the ratio of each
-// variant to the baseline, which is of pairs on each machine.
+// Times from two machines are not comparable. Instead, the package compares each variant's ratio to
+// the baseline, which comes from paired samples on each machine.
 //
 // # The verdict
 //
-// All intervals together hold with the given confidence (95 %), so each is wider,
-// by the number of rows (Bonferroni). A row is [Same] if its interval lies within
-// the margin (5 %), [Slower] or [Faster] if it lies on one side of 1, and otherwise
-// [Undecided], which more slices may change. Slices that other work disturbed are
-// left out, the pair as a whole; the rule does not look at the times.
+// All intervals hold jointly with the given confidence (95 %), so each is widened for the number of
+// benchmark cases (Bonferroni). A case is [Same] if its interval lies within the margin (5 %),
+// [Slower] or [Faster] if it excludes 1, and otherwise [Undecided]; more samples may decide it. A
+// sample affected by external load is dropped together with its pair, by a rule that does not use the
+// measured times.
 package compare

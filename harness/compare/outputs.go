@@ -11,9 +11,9 @@ import (
 	"xidlab/internal/format"
 )
 
-// Outputs compares the ns/op of two outputs of go test -bench. The runs are unpaired and
-// have no reference rows, so a row is [Slower] or [Faster] only if its whole interval lies
-// beyond the margin. Across and Disturbed do not apply. The error wraps [ErrMachines] or [ErrNothing].
+// Outputs compares the ns/op of two outputs of go test -bench. The runs are unpaired and have no
+// reference cases, so a case is [Slower] or [Faster] only if its whole interval lies beyond the
+// margin. Across and Disturbed do not apply. The error wraps [ErrMachines] or [ErrNothing].
 func Outputs(a, b *Output, o Options) (*Comparison, error) {
 	c := &Comparison{GoTest: true, Confidence: o.Confidence, Margin: o.Margin, Warnings: []string{
 		"The runs are unpaired: a change in machine load between them looks like a change in the code. For paired measurements use xbench gate -pkg.",
@@ -59,7 +59,7 @@ func Outputs(a, b *Output, o Options) (*Comparison, error) {
 	}
 	delete(units, "ns/op")
 	if len(units) > 0 {
-		c.Warnings = append(c.Warnings, "Only ns/op is judged. Not judged: "+strings.Join(slices.Sorted(maps.Keys(units)), ", ")+".")
+		c.Warnings = append(c.Warnings, "Only ns/op is compared. Not compared: "+strings.Join(slices.Sorted(maps.Keys(units)), ", ")+".")
 	}
 	c.warnDependent()
 	return c, nil
@@ -148,7 +148,7 @@ func (c *Comparison) unpairedLine(name string, a, b []sample, test rankSum) Line
 	switch need, margin := test.need(), 1+c.Margin; {
 	case len(problems) > 0:
 		l.Lo, l.Hi = 0, 0
-		l.Why = "it " + format.List(problems, "and") + "; fix it, or select other rows with -row"
+		l.Why = "it " + format.List(problems, "and") + "; fix it, or select other cases with -row"
 	case l.N < need:
 		l.Lo, l.Hi = 0, 0
 		l.Why = fmt.Sprintf("need at least %d samples of each side, have %d; run go test with -count %d", need, l.N, max(need, 10))

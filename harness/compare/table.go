@@ -12,8 +12,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// Write writes the comparison for people: a table for each mode, with the reasons of
-// what is undecided below, and at the end what the columns mean.
+// Write writes the comparison as text: a table for each mode, followed by the reasons for undecided
+// cases, and a legend at the end.
 func Write(w io.Writer, c *Comparison) error {
 	if c.GoTest {
 		return writeOutputs(w, c)
@@ -65,17 +65,17 @@ func Write(w io.Writer, c *Comparison) error {
 		fmt.Fprintf(&b, "\n%s\n%s", mode, &t)
 	}
 	writeTotals(&b, c, whys)
-	what, sample := "time of a worker per op, median over slices", "slices"
+	what, sample := "a worker's time per op, median over samples", "samples"
 	if c.Relative {
-		what = "time per op over that of " + result.Baseline + " on the same machine, median over pairs of slices"
+		what = "time per op relative to " + result.Baseline + " on the same machine, median over pairs of samples"
 	}
 	if c.Paired {
-		sample = "pairs of neighbouring slices"
+		sample = "pairs of adjacent samples"
 	}
-	legend := fmt.Sprintf("A, B: %s. The intervals of B/A all hold together with %s, each with %s. n: %s, of all that there are, disturbed ones too. lag-1: autocorrelation.",
+	legend := fmt.Sprintf("A, B: %s. The intervals of B/A hold jointly with %s confidence, each with %s. n: %s, used/total (the total includes those under external load). lag-1: autocorrelation.",
 		what, stats.Percent(c.Confidence), stats.Percent(c.Each), sample)
 	if allocs {
-		legend += " allocs/op: of A and of B, counted."
+		legend += " allocs/op: exact counts for A and B."
 	}
 	b.WriteString(format.Paragraph("", 0, legend))
 	for _, warning := range c.Warnings {
@@ -113,7 +113,7 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 	for _, problem := range c.Problems {
 		fmt.Fprintf(&b, "Problem in %s\n", format.Line(problem))
 	}
-	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: medians. n: samples of the side with fewer. The intervals of B/A all hold together with %s, each with %s, if the samples are independent.",
+	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: medians. n: samples of the side with fewer. The intervals of B/A hold jointly with %s confidence, each with %s, if the samples are independent.",
 		stats.Percent(c.Confidence), stats.Percent(c.Each))))
 	for _, warning := range c.Warnings {
 		for line := range strings.Lines(format.Paragraph("", 0, warning)) {

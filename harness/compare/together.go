@@ -4,17 +4,16 @@ import (
 	"xidlab/harness/result"
 )
 
-// Together compares two variants of a run, a and b, over several rows at once: those
-// that chosen holds of, and that both have. The line is of the pairs of all these rows
-// together, with an interval of the given confidence; rows is how many there were. N is
-// 0, and the verdict [Undecided], if there was nothing to compare.
+// Together compares the variants a and b of one run over several benchmark cases at once: those that
+// chosen selects and both variants have. The line pools the pairs of all these cases and has an
+// interval of the given confidence; rows is the number of cases. If there is nothing to compare, N is
+// 0 and the verdict is [Undecided].
 //
-// The ratio of the line is the median of a mixture, each row as often in it as it has
-// pairs. Its interval is not too narrow: how many of n independent ratios lie below that
-// median is a sum of coins that are fair on the average but not each, and beyond one of
-// its mean the tails of such a sum are no heavier than those of n fair ones (Hoeffding
-// 1956, theorem 4). So a line may be decided that no row alone has pairs enough for. What it does not say is
-// that b is slower than a in each row.
+// The line's ratio is the median of a mixture in which each case is weighted by its number of pairs. Its
+// interval is conservative: the number of n independent ratios below that median is a sum of Bernoulli
+// variables with mean probability 1/2, and at distance one or more from the mean its tails are no heavier
+// than the binomial's (Hoeffding 1956, theorem 4). The pooled line may thus be decided even if no single
+// case has enough pairs. It does not show that b is slower than a in every case.
 func Together(r *result.Run, a, b string, chosen func(*result.Row) bool, o Options) (l Line, rows int) {
 	c := newComparison(r, r, o)
 	c.Paired, c.Each = true, o.Confidence
@@ -36,8 +35,8 @@ func Together(r *result.Run, a, b string, chosen func(*result.Row) bool, o Optio
 	return l, len(matching)
 }
 
-// Share returns options for one of n statements that are to hold together with the
-// confidence of o, at least one (Bonferroni).
+// Share returns the options for one of n comparisons (at least one) that must hold jointly with the
+// confidence of o (Bonferroni).
 func (o Options) Share(n int) Options {
 	o.Confidence = 1 - (1-o.Confidence)/float64(max(n, 1))
 	return o

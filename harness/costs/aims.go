@@ -9,18 +9,19 @@ import (
 	"xidlab/harness/workload"
 )
 
-// A Bound is the most that an operation is meant to cost: a sum of multiples of
-// other figures of the same run. The zero Bound is none.
+// A Bound is a performance target: the most that an operation should cost, as a sum of multiples of
+// other measurements in the same run. Each field is the factor for one measurement. The zero Bound is
+// no target.
 type Bound struct {
-	F1    float64 // of an uncontended fetch-add with one thread
-	L     float64 // of the transfer of a cache line between two CPUs: half of a ping-pong
-	Alone float64 // of the same operation with one thread
-	Idle  float64 // of the same operation with as many threads and no other transaction open
-	C     float64 // of an interface call that loads and tests a word
-	R     float64 // of a load and a comparison
+	F1    float64 // an uncontended fetch-add with one thread
+	L     float64 // a cache-line transfer between two CPUs: half of a ping-pong
+	Alone float64 // the same operation with one thread
+	Idle  float64 // the same operation and thread count with no other transaction open
+	C     float64 // an interface call that loads and tests a word
+	R     float64 // a load and a comparison
 }
 
-// String is such as "8 F1 + 0.5 L"; "" for the zero Bound.
+// String returns a formula such as "8 F1 + 0.5 L", or "" for the zero Bound.
 func (b Bound) String() string {
 	var terms []string
 	for _, t := range []struct {
@@ -137,10 +138,10 @@ func aimsOf(variant string) (lines []aim) {
 	return lines
 }
 
-// Variants returns the names of the variants that there are aims for.
+// Variants returns the names of the variants that have performance targets.
 func Variants() []string { return []string{blocks, ordered, recycled} }
 
-// Loads returns the workloads of all lines, each once.
+// Loads returns the workloads that the cost table needs, each once.
 func Loads() (loads []workload.Load) {
 	var names []string
 	for _, l := range aims() {
@@ -157,14 +158,14 @@ func Loads() (loads []workload.Load) {
 	return loads
 }
 
-// Threads returns the numbers of threads of the lines that can be measured on so
-// many CPUs, at least one.
+// Threads returns the thread counts of the cost table that can be measured on the given number of
+// CPUs. It returns at least one.
 func Threads(cpus int) []int {
 	return slices.DeleteFunc(slices.Clone(threads[:]), func(n int) bool { return n > max(cpus, 1) })
 }
 
-// Wanted reports whether a line of the variant needs the row, as Config.Wanted of
-// package harness asks.
+// Wanted reports whether the cost table needs the benchmark case. It is meant for Config.Wanted of
+// package harness.
 func Wanted(variant, load string, _ int) bool {
 	return slices.ContainsFunc(aimsOf(variant), func(l aim) bool { return l.load == load })
 }

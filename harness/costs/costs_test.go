@@ -171,10 +171,10 @@ func TestUnknown(t *testing.T) {
 	}{
 		{"all is well", 25, 2, func(made) {}, Pass, ""},
 		{"five rounds", 5, 2, func(made) {}, Pass, ""},
-		{"four rounds", 4, 2, func(made) {}, Unknown, "4 repetitions, a verdict takes 5"},
-		{"one CPU", 25, 1, func(made) {}, Unknown, "it takes 2 CPUs, and there is 1"},
+		{"four rounds", 4, 2, func(made) {}, Unknown, "4 repetitions, but a verdict needs 5"},
+		{"one CPU", 25, 1, func(made) {}, Unknown, "it needs 2 CPUs, but only 1 is available"},
 		{"five calm ones are enough", 25, 2, func(m made) { disturb(row(m, blocks, load, 2), 5, waited) }, Pass, ""},
-		{"four are not", 25, 2, func(m made) { disturb(row(m, blocks, load, 2), 4, waited) }, Unknown, "only 4 of 25 repetitions were undisturbed"},
+		{"four are not", 25, 2, func(m made) { disturb(row(m, blocks, load, 2), 4, waited) }, Unknown, "only 4 of 25 repetitions were free of external load"},
 		{"the yardstick was disturbed", 25, 2, func(m made) {
 			disturb(row(m, result.Reference, result.FetchAddPadded, 1), 3, waited)
 		}, Unknown, "only 3 of 25"},
@@ -204,9 +204,9 @@ func TestUnknown(t *testing.T) {
 
 	m := machineOf(5)
 	m.put(blocks, "txn", 2, times(5, 1)...)
-	judged(t, m, "Begin, Commit", 2, 2).wants(t, "nothing to compare with", Unknown, "the figure with one thread was not measured")
+	judged(t, m, "Begin, Commit", 2, 2).wants(t, "nothing to compare with", Unknown, "the one-thread cost was not measured")
 	m.put(blocks, "txn-snapshot/active=16", 1, times(5, 1)...)
-	judged(t, m, "Begin, Snapshot, Commit, 16 active", 1, 2).wants(t, "nothing to compare with", Unknown, "the figure with none active was not measured")
+	judged(t, m, "Begin, Snapshot, Commit, 16 active", 1, 2).wants(t, "nothing to compare with", Unknown, "the cost with no open transactions was not measured")
 	for _, l := range Judge(m.Run, Variants(), func(v string) bool { return v != ordered }, 2) {
 		if l.Variant == ordered && l.Operation != memory {
 			l.wants(t, "a variant that is not there", Unknown, "there is no variant epoch-ordered in this build")

@@ -1,11 +1,9 @@
-// Package costs judges what the operations of a snapshot manager cost in a run
-// by what they are meant to cost.
+// Package costs checks the measured cost of a snapshot manager's operations against their performance
+// targets.
 //
-// The aims are multiples of what the machine itself can do: see [Bound] for
-// their terms and aims.go for the table. Each line is judged by paired rounds:
-// the ratio of figure and aim is taken from slices of the same round, which lie
-// seconds apart, and the median of the ratios decides. Rounds in which a slice
-// that matters was disturbed are left out; with too few of the others the
-// verdict is unknown, and says why. Nothing looks at a figure before it decides
-// whether to believe it.
+// The targets, which identifiers call aims, are multiples of the machine's primitive costs: see
+// [Bound] for the terms and aims.go for the table. The ratio of cost to target is computed from
+// samples of the same round, which lie seconds apart, and the median ratio decides. Rounds in which
+// external load affected a needed sample are dropped, by a rule that does not use the measured times.
+// If too few rounds remain, the verdict is unknown and gives the reason.
 package costs

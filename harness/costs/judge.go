@@ -8,31 +8,31 @@ import (
 	"xidlab/harness/stats"
 )
 
-// A Verdict is what becomes of an aim.
+// A Verdict says whether an operation met its performance target.
 type Verdict string
 
 const (
 	Pass    Verdict = "pass"
 	Miss    Verdict = "miss"
-	Unknown Verdict = "unknown" // the figure says nothing; see Line.Reason
-	Shown   Verdict = "no aim"  // there is nothing to judge by
+	Unknown Verdict = "unknown" // the measurement is unusable; see Line.Reason
+	Shown   Verdict = "no aim"  // the operation has no target
 )
 
-// A Line is an operation of a variant with a number of threads, and how it fared.
-// Figures that there are none of are 0.
+// A Line is the cost and verdict of one operation of a variant at one thread count. Missing figures
+// are 0.
 type Line struct {
 	Variant   string  `json:"variant"`
 	Operation string  `json:"operation"`
 	Threads   int     `json:"threads"`
-	NsPerOp   float64 `json:"ns_per_op"`     // of a worker, median
-	Spread    float64 `json:"spread"`        // far end of its interval, as a share of it; see stats.Summary
-	Multiple  float64 `json:"multiple"`      // of F1, median over rounds
-	Bytes     float64 `json:"bytes_per_op"`  // allocated; -1 if unknown
-	Aim       string  `json:"aim,omitempty"` // see [Bound]
-	OfAim     float64 `json:"of_aim"`        // the figure as a multiple of the aim, median over rounds
-	Rounds    int     `json:"rounds"`        // that the verdict is from
+	NsPerOp   float64 `json:"ns_per_op"`     // median time per op of a worker
+	Spread    float64 `json:"spread"`        // relative half-width of its interval; see stats.Summary
+	Multiple  float64 `json:"multiple"`      // the cost as a multiple of F1, median over rounds
+	Bytes     float64 `json:"bytes_per_op"`  // bytes allocated per op; -1 if unknown
+	Aim       string  `json:"aim,omitempty"` // the performance target; see [Bound]
+	OfAim     float64 `json:"of_aim"`        // the cost as a multiple of the target, median over rounds
+	Rounds    int     `json:"rounds"`        // number of rounds that the verdict is based on
 	Verdict   Verdict `json:"verdict"`
-	Reason    string  `json:"reason,omitempty"` // why it is unknown
+	Reason    string  `json:"reason,omitempty"` // why the verdict is Unknown
 }
 
 // enough is how many undisturbed rounds a verdict takes.
@@ -45,9 +45,9 @@ const noBytes = 0.5
 // memory is the label of the lines about bytes allocated.
 const memory = "bytes allocated, most of all lines"
 
-// Judge returns the lines of the variants, in the order of the table, as r has
-// them. cpus is how many CPUs there were to measure on. A variant that is not in
-// the build has no rows: known says which are.
+// Judge returns the lines of the cost table for the variants, computed from r. The argument cpus is
+// the number of CPUs that were available, and known identifies the variants in this build; the others
+// have no measurements.
 func Judge(r *result.Run, variants []string, known func(variant string) bool, cpus int) (lines []Line) {
 	j := judge{r, cpus}
 	for _, v := range variants {
@@ -115,7 +115,7 @@ func (j judge) line(l *Line, a aim, b Bound) {
 	own := j.series(a.variant, a.load, l.Threads, a.first)
 	switch {
 	case l.Threads > j.cpus:
-		l.unknown("it takes %d CPUs, and there is %d", l.Threads, j.cpus)
+		l.unknown("it needs %d CPUs, but only %d is available", l.Threads, j.cpus)
 		return
 	case own == nil:
 		l.unknown("%s with %d threads was not measured: see the notes", a.load, l.Threads)
@@ -142,8 +142,8 @@ func (j judge) line(l *Line, a aim, b Bound) {
 		{b.C, func() *series { return j.series(result.Reference, result.InterfaceCall, 1, false) }, "C"},
 		{b.R, func() *series { return j.series(result.Reference, result.LoadCompare, 1, false) }, "R"},
 		{b.L, func() *series { return j.series(result.Reference, result.PingPong, 2, false) }, "L"},
-		{b.Alone, func() *series { return j.series(a.variant, a.load, 1, a.first) }, "the figure with one thread"},
-		{b.Idle, func() *series { return j.series(a.variant, a.idle, l.Threads, a.first) }, "the figure with none active"},
+		{b.Alone, func() *series { return j.series(a.variant, a.load, 1, a.first) }, "the one-thread cost"},
+		{b.Idle, func() *series { return j.series(a.variant, a.idle, l.Threads, a.first) }, "the cost with no open transactions"},
 	} {
 		if t.times == 0 {
 			continue
@@ -162,11 +162,11 @@ func (j judge) line(l *Line, a aim, b Bound) {
 	}
 	switch {
 	case len(all) < enough:
-		l.unknown("%d repetitions, a verdict takes %d", len(all), enough)
+		l.unknown("%d repetitions, but a verdict needs %d", len(all), enough)
 	case len(clean) < enough && 2*apart >= len(all):
 		l.unknown("in %d of %d repetitions the threads may never have run at the same time", apart, len(all))
 	case len(clean) < enough:
-		l.unknown("only %d of %d repetitions were undisturbed", len(clean), len(all))
+		l.unknown("only %d of %d repetitions were free of external load", len(clean), len(all))
 	case l.OfAim <= 1:
 		l.Verdict = Pass
 	default:

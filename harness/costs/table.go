@@ -13,8 +13,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// Write writes the figures of the machine and the lines, a block for each
-// variant, with the reasons of what is unknown below.
+// Write writes the machine's primitive costs and a block of lines for each variant, followed by the
+// reasons for unknown verdicts.
 func Write(w io.Writer, r *result.Run, lines []Line) error {
 	var b strings.Builder
 	machine(&b, r)
@@ -24,7 +24,7 @@ func Write(w io.Writer, r *result.Run, lines []Line) error {
 		if i == 0 || lines[i-1].Variant != l.Variant {
 			head := fmt.Sprintf("%-34s thr     ns     ±    ×F1  B/op", l.Variant)
 			if slices.Contains(Variants(), l.Variant) {
-				head += "  aim, at most       of it"
+				head += "  target           ×target"
 			}
 			b.WriteString("\n" + head + "\n")
 		}
@@ -51,15 +51,15 @@ func Write(w io.Writer, r *result.Run, lines []Line) error {
 		}
 	}
 	if judged := counts[Pass] + counts[Miss] + counts[Unknown]; judged > 0 {
-		fmt.Fprintf(&b, "\n%d lines with an aim: %d pass, %d miss, %d unknown\n", judged, counts[Pass], counts[Miss], counts[Unknown])
+		fmt.Fprintf(&b, "\n%d performance targets: %d pass, %d miss, %d unknown\n", judged, counts[Pass], counts[Miss], counts[Unknown])
 	}
 	for i, reason := range reasons {
 		fmt.Fprintf(&b, "unknown %d: %s\n", i+1, reason)
 	}
 	b.WriteString(`
-ns: time of a worker per operation, median of the undisturbed repetitions, through the interface
-core.Manager and with the loop around it; ±: far end of its 95 % interval; ×F1, of it: multiples of
-F1 and of the aim, medians over repetitions in which both were measured, seconds apart, undisturbed.
+ns: a worker's median time per operation, including the core.Manager interface call and the loop;
+±: far end of its 95 % interval; ×F1, ×target: median ratios to F1 and to the target (an upper
+limit) within a repetition. Repetitions affected by external load are left out.
 `)
 	if r.Partial {
 		b.WriteString("\nThis run is partial: it was interrupted before everything was measured.\n")
@@ -78,10 +78,10 @@ func machine(b *strings.Builder, r *result.Run) {
 	}{
 		{"F1, fetch-add, uncontended", result.FetchAddPadded, 1},
 		{"F2, fetch-add, contended", result.FetchAdd, 2},
-		{"L, transfer of a line between CPUs", result.PingPong, 2},
+		{"L, cache-line transfer", result.PingPong, 2},
 		{"C, interface call and load", result.InterfaceCall, 1},
 		{"R, load and comparison", result.LoadCompare, 1},
-		{"the loop alone", result.EmptyLoop, 1},
+		{"empty loop", result.EmptyLoop, 1},
 	} {
 		l := Line{}
 		if s := j.series(result.Reference, ref.workload, ref.threads, false); s != nil {

@@ -5,51 +5,50 @@ import (
 	"fmt"
 )
 
-// Check is what real threads did to managers, recorded and judged.
+// Check is the result of xbench check, which records and checks histories of real threads.
 type Check struct {
 	Seed          uint64    `json:"seed"`
-	BudgetSeconds float64   `json:"budget_s"` // of all subjects together
+	BudgetSeconds float64   `json:"budget_s"` // total for all managers
 	WallSeconds   float64   `json:"wall_s"`
 	Workloads     []string  `json:"workloads"`
 	Modes         []string  `json:"modes"` // "2 workers, pinned", ...
 	Clocks        []Clock   `json:"clocks"`
-	BytesPerOp    int       `json:"bytes_per_op"`     // of a recording
-	BytesPerXid   int       `json:"bytes_per_answer"` // more, for each xid of a set and each answer of a snapshot
+	BytesPerOp    int       `json:"bytes_per_op"`     // memory per recorded operation
+	BytesPerXid   int       `json:"bytes_per_answer"` // additional memory per xid in a set and per visibility check
 	Subjects      []Checked `json:"subjects"`
 }
 
-// A Clock stamps the calls and returns of recordings.
+// A Clock describes a source of timestamps for recorded calls and returns.
 type Clock struct {
 	Name string `json:"name"`
-	// WideningNanoseconds is by how much operations are made longer at either end,
-	// as the CPUs may disagree by twice that; 0: the stamps are exact.
+	// WideningNanoseconds is added to each end of an operation, because the CPUs' clocks may differ by
+	// twice that. It is 0 if the timestamps are exact.
 	WideningNanoseconds float64 `json:"widening_ns"`
 }
 
-// A Checked is one manager: what was recorded of it. What did not happen has not
-// been tested.
+// A Checked is the result for one manager. Its counts show which situations the check covered.
 type Checked struct {
 	Subject    string `json:"subject"`
 	Recordings int    `json:"recordings"`
 	Operations int    `json:"operations"`
-	Answers    int    `json:"answers"`    // of snapshots, each about one xid
-	Overlapped int    `json:"overlapped"` // operations during which another worker was in one
-	Snapshots  int    `json:"snapshots"`  // taken while another worker's transaction finished
-	Horizons   int    `json:"horizons"`   // asked for while another worker's guard came or went
-	Raced      int    `json:"raced"`      // finishes of one transaction by two workers at once
-	Refused    int    `json:"refused"`    // operations
-	TooOld     int    `json:"too_old"`    // snapshots that could not be asked, or retained, any more
-	Outlasted  int    `json:"outlasted"`  // guards that lived while the horizon moved
-	Undecided  int    `json:"undecided"`  // answers that got the benefit of the doubt
+	Answers    int    `json:"answers"`    // visibility checks, each of one xid in one snapshot
+	Overlapped int    `json:"overlapped"` // operations that ran concurrently with another worker's
+	Snapshots  int    `json:"snapshots"`  // snapshots taken while another worker committed or aborted
+	Horizons   int    `json:"horizons"`   // horizon queries while another worker acquired or released a guard
+	Raced      int    `json:"raced"`      // concurrent attempts to commit or abort one transaction
+	Refused    int    `json:"refused"`    // operations that the manager rejected with an error
+	TooOld     int    `json:"too_old"`    // snapshots that were too old to query or retain
+	Outlasted  int    `json:"outlasted"`  // guards that were held while the horizon advanced
+	Undecided  int    `json:"undecided"`  // answers that the checker could neither confirm nor refute
 
-	RecordingSeconds float64  `json:"recording_s"` // by all workers at once
+	RecordingSeconds float64  `json:"recording_s"` // wall time spent recording
 	JudgingSeconds   float64  `json:"judging_s"`
-	MemoryBytes      int      `json:"memory_bytes"` // that the logs of one recording reserve, at most
-	Left             int      `json:"left"`         // recordings of the first round that there was no time for
-	Idle             bool     `json:"idle"`         // hardly anything overlapped: nothing is proved
+	MemoryBytes      int      `json:"memory_bytes"` // peak memory reserved for one recording
+	Left             int      `json:"left"`         // first-round recordings skipped for lack of time
+	Idle             bool     `json:"idle"`         // the check is vacuous: hardly any operations overlapped
 	Notes            []string `json:"notes,omitempty"`
-	Violation        string   `json:"violation,omitempty"` // the broken promise, in a line; "" if none was
-	In               string   `json:"in,omitempty"`        // the recording that shows it
+	Violation        string   `json:"violation,omitempty"` // the contract violation, in one line; "" if there was none
+	In               string   `json:"in,omitempty"`        // the recording that contains the violation
 
 	Conformance *Conformance `json:"conformance,omitempty"` // nil if the suite was not run
 	Lacks       []string     `json:"lacks,omitempty"`       // interfaces of package core whose operations were skipped
@@ -59,10 +58,10 @@ type Checked struct {
 type Conformance struct {
 	Passed  int      `json:"passed"`
 	Failed  int      `json:"failed"`
-	Skipped []string `json:"skipped,omitempty"` // each with the capabilities that it needs
+	Skipped []string `json:"skipped,omitempty"` // the skipped checks, each with the capabilities that it needs
 }
 
-// Rate returns the operations that are judged in a second of judging.
+// Rate returns the number of operations checked per second of checking time.
 func (c *Checked) Rate() float64 {
 	if c.JudgingSeconds <= 0 {
 		return 0
@@ -80,7 +79,7 @@ func (c *Check) check() error {
 		case s.Subject == "":
 			return fmt.Errorf("subject %d has no name", i)
 		case s.Recordings < 0 || s.Operations < 0 || s.Answers < 0 || s.Overlapped < 0 || s.Overlapped > s.Operations || !(s.JudgingSeconds >= 0):
-			return fmt.Errorf("the figures of %s cannot be: %d operations, %d of them overlapped", s.Subject, s.Operations, s.Overlapped)
+			return fmt.Errorf("invalid counts for %s: %d operations, %d of them overlapped", s.Subject, s.Operations, s.Overlapped)
 		}
 	}
 	return nil

@@ -121,7 +121,7 @@ func TestOpen(t *testing.T) {
 			t.Errorf("%s: %v, %v, %v", path, run, f, err)
 		}
 	}
-	if _, err := Load(rec.JSONPath()); err == nil || !strings.Contains(err.Error(), "is of a run") {
+	if _, err := Load(rec.JSONPath()); err == nil || !strings.Contains(err.Error(), "is a benchmark run") {
 		t.Errorf("a run as evidence: %v", err)
 	}
 	path, err := samples()[KindMutants].Write(dir)
@@ -132,7 +132,7 @@ func TestOpen(t *testing.T) {
 	if err != nil || run != nil || f == nil || f.Mutants.Mutants[0].Survived() {
 		t.Errorf("%s: %v, %v, %v", path, run, f, err)
 	}
-	if _, err := result.Load(path); err == nil || !strings.Contains(err.Error(), `is of the kind "mutants", not of a run`) {
+	if _, err := result.Load(path); err == nil || !strings.Contains(err.Error(), `has the kind "mutants" and is not a benchmark run`) {
 		t.Errorf("evidence as a run: %v", err)
 	}
 	// A later file of evidence is not the newest run, and both are in a report.
@@ -163,23 +163,23 @@ func TestLoadErrors(t *testing.T) {
 	}
 	for _, c := range []struct{ name, kind, old, new, want string }{
 		{"a later version", KindExplore, `"schema":1`, `"schema":2`, "has schema 2, this xbench reads schema 1: use"},
-		{"another kind", KindExplore, `"kind":"explore"`, `"kind":"dance"`, `of the kind "dance"`},
-		{"two kinds", KindExplore, `"explore":{`, `"mutants":{},"explore":{`, "nothing else"},
-		{"the wrong kind", KindExplore, `"kind":"explore"`, `"kind":"check"`, "needs what that is about"},
+		{"another kind", KindExplore, `"kind":"explore"`, `"kind":"dance"`, `has the kind "dance"`},
+		{"two kinds", KindExplore, `"explore":{`, `"mutants":{},"explore":{`, "and no other"},
+		{"the wrong kind", KindExplore, `"kind":"explore"`, `"kind":"check"`, "must contain the result of that kind"},
 		{"no version", KindExplore, `"schema":1,`, ``, "no schema version"},
 		{"a wrong type", KindExplore, `"executions":12`, `"executions":"many"`, "executions"},
 		{"a state of its own", KindExplore, `"state":"complete"`, `"state":"fine"`, `the state "fine"`},
-		{"wrong and complete", KindExplore, `"state":"wrong"`, `"state":"complete"`, "contradicts"},
-		{"a move of nobody", KindExplore, `"call":2,"kind":"call"`, `"call":9,"kind":"call"`, "is of call 9"},
-		{"a thread of nobody", KindExplore, `{"thread":0,"call":0`, `{"thread":5,"call":0`, "is of thread 5"},
-		{"too many threads", KindExplore, `{"thread":1,"text"`, `{"thread":99999999,"text"`, "is of thread 99999999"},
+		{"wrong and complete", KindExplore, `"state":"wrong"`, `"state":"complete"`, "does not match its violation"},
+		{"a move of nobody", KindExplore, `"call":2,"kind":"call"`, `"call":9,"kind":"call"`, "refers to the invalid call 9"},
+		{"a thread of nobody", KindExplore, `{"thread":0,"call":0`, `{"thread":5,"call":0`, "has the invalid thread 5"},
+		{"too many threads", KindExplore, `{"thread":1,"text"`, `{"thread":99999999,"text"`, "has the invalid thread 99999999"},
 		{"for the terminal", KindExplore, `"subject":"epoch"`, `"subject":"\u001b[31m"`, "control characters"},
 		{"killed without a run", KindMutants, `"ran":true`, `"ran":false`, "did not run"},
 		{"a layer too few", KindMutants, `{"name":"progress","claimed":false,"ran":false,"killed":false},`, ``, "has 3 layers"},
-		{"more overlap than operations", KindCheck, `"overlapped":700`, `"overlapped":7000`, "cannot be"},
+		{"more overlap than operations", KindCheck, `"overlapped":700`, `"overlapped":7000`, "invalid counts"},
 		{"more runs than there were", KindIsolation, `"runs":4`, `"runs":40`, "in 40 of 10 runs"},
 		{"a negative count", KindSelfTest, `"pass":9`, `"pass":-9`, "negative"},
-		{"no start", KindSelfTest, `"started":"2026-01-02T03:04:05Z"`, `"started":"0001-01-01T00:00:00Z"`, "when it started"},
+		{"no start", KindSelfTest, `"started":"2026-01-02T03:04:05Z"`, `"started":"0001-01-01T00:00:00Z"`, "no start time"},
 		{"cut off", KindCheck, `}}`, ``, "damaged"},
 	} {
 		content := strings.Replace(good[c.kind], c.old, c.new, 1)

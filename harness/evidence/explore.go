@@ -6,68 +6,68 @@ import (
 	"slices"
 )
 
-// Explore is what a search of the interleavings of small programs has seen.
+// Explore is the result of xbench explore, which model checks small programs.
 type Explore struct {
-	Seed           uint64   `json:"seed"` // of the strategies that draw
+	Seed           uint64   `json:"seed"` // seed of the randomized strategies
 	Processes      int      `json:"processes"`
-	BudgetSeconds  float64  `json:"budget_s"` // as asked for
-	WallSeconds    float64  `json:"wall_s"`   // as it took
+	BudgetSeconds  float64  `json:"budget_s"` // the requested time limit
+	WallSeconds    float64  `json:"wall_s"`   // the time actually taken
 	Searches       []Search `json:"searches"`
-	Waits          []Wait   `json:"waits,omitempty"` // progress: what waits for what
-	ProgramsChosen bool     `json:"programs_chosen"` // the command named programs: these are not all
+	Waits          []Wait   `json:"waits,omitempty"` // results of the progress check
+	ProgramsChosen bool     `json:"programs_chosen"` // the command selected a subset of the programs
 }
 
 // The states of a search.
 const (
-	Complete    = "complete"     // every interleaving has been judged, and none is wrong
-	Bounded     = "bounded"      // every schedule with at most Bound preemptions
-	Cut         = "cut"          // as far as the strategy, or the budget, went
-	Lacks       = "lacks"        // the subject lacks an interface that the program needs
-	Wrong       = "wrong"        // an interleaving is not allowed by the contract
-	NotSearched = "not searched" // there was no time for it, or it has no verdict
+	Complete    = "complete"     // every interleaving was checked, with no violation
+	Bounded     = "bounded"      // every schedule with at most Bound preemptions was checked
+	Cut         = "cut"          // incomplete: limited by the strategy or the budget
+	Lacks       = "lacks"        // the manager lacks an interface that the program needs
+	Wrong       = "wrong"        // an interleaving violates the contract
+	NotSearched = "not searched" // the search was skipped for lack of time, or has no verdict
 )
 
-// A Search is one program on one manager, the parts of its search together.
+// A Search is the result of model checking one program on one manager, summed over all parts of the search.
 type Search struct {
-	Program string `json:"program"` // its name, "" if the command gave a text
-	Text    string `json:"text"`    // the program
+	Program string `json:"program"` // the program's name; "" if it was given as text
+	Text    string `json:"text"`    // the program's source
 	About   string `json:"about,omitempty"`
 	Subject string `json:"subject"` // a variant or a mutant
 
-	Asked    bool   `json:"asked,omitempty"` // only what the program asks for was judged
-	State    string `json:"state"`           // Complete, ...
-	Strategy string `json:"strategy"`        // of the search: dpor, dfs, pct, random
-	Bound    int    `json:"bound"`           // of dfs, in preemptions, -1 for any number; of pct its depth
+	Asked    bool   `json:"asked,omitempty"` // only the program's own calls were checked (-asked)
+	State    string `json:"state"`           // one of the states above, such as Complete
+	Strategy string `json:"strategy"`        // dpor, dfs, pct or random
+	Bound    int    `json:"bound"`           // dfs: maximum preemptions, -1 for no limit; pct: bug depth
 
-	Executions int     `json:"executions"` // judged, one for each order of dependent accesses if dpor
-	Redundant  int     `json:"redundant"`  // that led to an order seen before
-	CutOff     int     `json:"cut_off"`    // executions that were longer than permitted
-	Steps      int     `json:"steps"`      // accesses, of all executions
-	Longest    int     `json:"longest"`    // accesses of the longest execution
-	Seconds    float64 `json:"seconds"`    // of its processes together
+	Executions int     `json:"executions"` // executions checked; with dpor, one per order of dependent accesses
+	Redundant  int     `json:"redundant"`  // executions that repeated an earlier order
+	CutOff     int     `json:"cut_off"`    // executions that exceeded the step limit
+	Steps      int     `json:"steps"`      // memory accesses in all executions
+	Longest    int     `json:"longest"`    // memory accesses in the longest execution
+	Seconds    float64 `json:"seconds"`    // summed over the search's processes
 
-	Lacks     []string      `json:"lacks,omitempty"`      // interfaces
-	Violation *Interleaving `json:"violation,omitempty"`  // minimised, if the state is Wrong
-	Error     string        `json:"error,omitempty"`      // why the process of the search failed
+	Lacks     []string      `json:"lacks,omitempty"`      // interfaces that the manager lacks
+	Violation *Interleaving `json:"violation,omitempty"`  // the minimized counterexample, if State is Wrong
+	Error     string        `json:"error,omitempty"`      // why the search's process failed
 	NoVerdict string        `json:"no_verdict,omitempty"` // why the search, or a part of it, decided nothing
 }
 
-// A Wait is what stopping one thread for ever did to one operation of a manager,
-// in all programs that call it.
+// A Wait is the result of the progress check for one operation of a manager: how the operation behaves
+// while another thread is stalled, over all programs that call it.
 type Wait struct {
 	Subject    string `json:"subject"`
 	Program    string `json:"program"`
 	Operation  string `json:"operation"`
-	Steps      int    `json:"steps"`             // the most accesses of one call that returned
-	Blocked    string `json:"blocked,omitempty"` // how it waited for ever, "" if it never did
-	On         string `json:"on,omitempty"`      // for what: a lock, or another variable
+	Steps      int    `json:"steps"`             // the most memory accesses in one call that returned
+	Blocked    string `json:"blocked,omitempty"` // how the operation blocked; "" if it never did
+	On         string `json:"on,omitempty"`      // the lock or other variable that it blocked on
 	Measured   bool   `json:"measured,omitempty"`
-	Rounds     int    `json:"rounds,omitempty"` // of interference, if Measured
+	Rounds     int    `json:"rounds,omitempty"` // rounds of interference by other threads, if Measured
 	Executions int    `json:"executions"`
 	Complete   bool   `json:"complete"`
 }
 
-// Find returns the search of a program on a subject, nil if there is none.
+// Find returns the search of a program on a variant or mutant, or nil if there is none.
 func (e *Explore) Find(program, subject string) *Search {
 	for i := range e.Searches {
 		if s := &e.Searches[i]; s.Program == program && s.Subject == subject {
@@ -90,7 +90,7 @@ func (e *Explore) check() error {
 		case !slices.Contains([]string{Complete, Bounded, Cut, Lacks, Wrong, NotSearched}, s.State):
 			return fmt.Errorf("search %d has the state %q", i, s.State)
 		case s.State != Wrong && (s.Violation != nil || s.Error != ""), s.State == Wrong && s.Violation == nil && s.Error == "":
-			return fmt.Errorf("search %d is %q, which its violation contradicts", i, s.State)
+			return fmt.Errorf("search %d has the state %q, which does not match its violation field", i, s.State)
 		case s.Executions < 0 || s.Redundant < 0 || s.Steps < 0 || !(s.Seconds >= 0):
 			return fmt.Errorf("search %d has negative figures", i)
 		}

@@ -10,10 +10,10 @@ import (
 // that it reads. It changes with the meaning of any field.
 const Schema = 1
 
-// The kinds of evidence, each by the command that writes it with -save.
+// The kinds of file, each with the command that writes it.
 const (
 	KindExplore   = "explore"   // xbench explore
-	KindMistakes  = "mistakes"  // xbench explore -mistakes, or -mutant: with Explore as its body
+	KindMistakes  = "mistakes"  // xbench explore -mistakes or -mutant; the result is in File.Explore
 	KindMutants   = "mutants"   // xbench mutants
 	KindCheck     = "check"     // xbench check
 	KindIsolation = "isolation" // xbench check -isolation
@@ -23,19 +23,18 @@ const (
 	KindValidation = "validation" // xbench predict -validate
 )
 
-// Kinds lists them, in the order in which a report shows them.
+// Kinds lists the kinds of file in the order in which a report shows them.
 var Kinds = []string{KindExplore, KindMistakes, KindMutants, KindCheck, KindIsolation, KindSelfTest, KindPrediction, KindValidation}
 
-// A File is what one invocation of a command found out. Exactly one of its last
-// fields is set, the one of its kind.
+// A File is the result of one command. Of its result fields, only the one that matches Kind is set.
 type File struct {
 	Schema   int        `json:"schema"`
 	Kind     string     `json:"kind"`
 	Xbench   string     `json:"xbench"`  // version of the command
-	Command  []string   `json:"command"` // as typed, with which it can be run again
+	Command  []string   `json:"command"` // the command line, for repeating the run
 	Started  time.Time  `json:"started"`
 	Finished time.Time  `json:"finished,omitzero"`
-	Partial  bool       `json:"partial"` // interrupted, or ended by an error: something is missing
+	Partial  bool       `json:"partial"` // incomplete because of an interruption or an error
 	Env      result.Env `json:"env"`
 
 	Designs result.Designs `json:"designs,omitempty"`

@@ -5,56 +5,56 @@ import (
 	"slices"
 )
 
-// An Interleaving is an execution of a program that the contract does not allow,
-// minimised: no operation can be left out, and no fewer switches will do.
+// An Interleaving is an execution of a program that violates the contract. It is minimized: the
+// violation needs all of its operations and thread switches.
 type Interleaving struct {
 	Subject string `json:"subject"`
-	Program string `json:"program,omitempty"` // the name of the one it was found in
-	About   string `json:"about,omitempty"`   // what that program is there to find
-	Text    string `json:"text"`              // the program, minimised
+	Program string `json:"program,omitempty"` // name of the program in which it was found
+	About   string `json:"about,omitempty"`   // the bug that this program targets
+	Text    string `json:"text"`              // source of the minimized program
 	Kind    string `json:"kind"`              // "not linearizable", "not serializable", ...
-	Failure string `json:"failure"`           // what is wrong, in one line
+	Failure string `json:"failure"`           // the violation, in one line
 
-	// Why says, in sentences, why no serial order explains the answers: what of the
-	// real-time order contradicts them, and how far the specification can follow.
+	// Why explains why no serial order produces the answers: which real-time ordering contradicts
+	// them, and how many of the calls the specification can match.
 	Why []string `json:"why"`
 
-	Mistake string `json:"mistake,omitempty"` // of a mutant
+	Mistake string `json:"mistake,omitempty"` // the injected bug, if the subject is a mutant
 
-	Before []Call `json:"before,omitempty"` // one after the other, before the threads start
-	Calls  []Call `json:"calls"`            // of the threads; Moves refers to them
-	After  []Call `json:"after,omitempty"`  // one after the other, when the threads have ended
-	Moves  []Move `json:"moves"`            // what happened, in this order
+	Before []Call `json:"before,omitempty"` // calls made sequentially before the threads start
+	Calls  []Call `json:"calls"`            // the threads' calls; Moves refers to them
+	After  []Call `json:"after,omitempty"`  // calls made sequentially after the threads end
+	Moves  []Move `json:"moves"`            // the steps of the execution, in order
 
-	Schedule   string `json:"schedule"`   // with which it can be replayed
-	Found      string `json:"found"`      // how: the strategy, and after how many executions
-	Executions int    `json:"executions"` // until then
+	Schedule   string `json:"schedule"`   // the schedule that replays the execution
+	Found      string `json:"found"`      // the strategy that found it, and after how many executions
+	Executions int    `json:"executions"` // executions until it was found
 	Replay     string `json:"replay,omitempty"`
 }
 
 // A Call is one operation.
 type Call struct {
-	Thread   int    `json:"thread"` // from 0; people see A, B, ...
+	Thread   int    `json:"thread"` // counted from 0; printed as A, B, ...
 	Text     string `json:"text"`   // such as "s=Snapshot"
 	Answer   string `json:"answer,omitempty"`
 	Called   bool   `json:"called"`
 	Returned bool   `json:"returned"`
-	Failing  bool   `json:"failing,omitempty"` // its answer is the one to look at
+	Failing  bool   `json:"failing,omitempty"` // this call's answer shows the violation
 }
 
 // The kinds of a Move.
 const (
 	MoveCall   = "call"
-	MoveAccess = "access" // of memory that threads share
+	MoveAccess = "access" // an access to shared memory
 	MoveReturn = "return"
 )
 
-// A Move is one thing that one thread does.
+// A Move is one step of one thread.
 type Move struct {
 	Thread int    `json:"thread"`
 	Call   int    `json:"call"` // index of Interleaving.Calls; -1 outside operations
 	Kind   string `json:"kind"`
-	What   string `json:"what,omitempty"`  // of an access: "Load() = 5"
+	What   string `json:"what,omitempty"`  // describes an access, such as "Load() = 5"
 	On     string `json:"on,omitempty"`    // the variable, or the lock
 	Where  string `json:"where,omitempty"` // "epoch.go:120"
 }
@@ -76,17 +76,17 @@ func (x *Interleaving) check() error {
 	}
 	for i, c := range x.Calls {
 		if c.Thread < 0 || c.Thread >= mostThreads {
-			return fmt.Errorf("call %d is of thread %d", i, c.Thread)
+			return fmt.Errorf("call %d has the invalid thread %d", i, c.Thread)
 		}
 	}
 	for i, m := range x.Moves {
 		switch {
 		case !slices.Contains([]string{MoveCall, MoveAccess, MoveReturn}, m.Kind):
-			return fmt.Errorf("move %d is a %q", i, m.Kind)
+			return fmt.Errorf("move %d has the unknown kind %q", i, m.Kind)
 		case m.Call < -1 || m.Call >= len(x.Calls) || m.Call == -1 && m.Kind != MoveAccess:
-			return fmt.Errorf("move %d is of call %d", i, m.Call)
+			return fmt.Errorf("move %d refers to the invalid call %d", i, m.Call)
 		case m.Call >= 0 && x.Calls[m.Call].Thread != m.Thread, m.Thread < 0 || m.Thread >= x.Threads():
-			return fmt.Errorf("move %d is of thread %d", i, m.Thread)
+			return fmt.Errorf("move %d has the invalid thread %d", i, m.Thread)
 		}
 	}
 	return nil

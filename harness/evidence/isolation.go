@@ -5,54 +5,54 @@ import (
 	"fmt"
 )
 
-// Isolation is which anomalies transactions on a store showed at each isolation
-// level, over each manager.
+// Isolation is the result of xbench check -isolation: the anomalies that transactions on an MVCC store
+// showed, by manager and isolation level.
 type Isolation struct {
 	Seed          uint64     `json:"seed"`
-	BudgetSeconds float64    `json:"budget_s"` // of all subjects together
+	BudgetSeconds float64    `json:"budget_s"` // total for all managers
 	WallSeconds   float64    `json:"wall_s"`
 	Workloads     []string   `json:"workloads"`
 	Subjects      []Surveyed `json:"subjects"`
 }
 
-// A Surveyed is one manager.
+// A Surveyed is the isolation result for one manager.
 type Surveyed struct {
 	Subject   string  `json:"subject"`
 	Levels    []Level `json:"levels"`
-	Left      int     `json:"left"`                // runs of the first round that there was no time for
-	Violation string  `json:"violation,omitempty"` // what a level forbids and showed, in a line; "" if nothing
+	Left      int     `json:"left"`                // first-round runs skipped for lack of time
+	Violation string  `json:"violation,omitempty"` // a forbidden anomaly that occurred, in one line; "" if none did
 }
 
-// A Level is what one isolation level showed.
+// A Level is the result for one isolation level.
 type Level struct {
 	Name       string    `json:"name"`     // "snapshot-isolation"
-	Expected   string    `json:"expected"` // what it has to show and what it must not, in words
+	Expected   string    `json:"expected"` // describes the anomalies that must and must not occur
 	Supported  bool      `json:"supported"`
-	Blind      bool      `json:"blind"` // it did not show what it has to, or did not run: nothing is proved
+	Blind      bool      `json:"blind"` // the check is vacuous: the level did not run, or an expected anomaly did not occur
 	Runs       int       `json:"runs"`
-	Committed  int       `json:"committed"`  // transactions
-	Conflicts  int       `json:"conflicts"`  // transactions that a write conflict or a duplicate key ended
-	Refused    int       `json:"refused"`    // transactions that could not be serialized
-	Operations int       `json:"operations"` // of all of them
+	Committed  int       `json:"committed"`  // committed transactions
+	Conflicts  int       `json:"conflicts"`  // transactions aborted by a write conflict or a duplicate key
+	Refused    int       `json:"refused"`    // transactions aborted by a serialization failure
+	Operations int       `json:"operations"` // operations of all transactions
 	Anomalies  []Anomaly `json:"anomalies,omitempty"`
 	Skipped    []string  `json:"skipped,omitempty"` // workloads that need a capability which the manager lacks
 }
 
-// Unsupported reports whether the manager could run no workload at this level. Older files
-// clear Supported as soon as it could not run one.
+// Unsupported reports whether the manager could run no workload at this level. Use it instead of
+// Supported, which is false in older files if even one workload was skipped.
 func (l *Level) Unsupported() bool { return !l.Supported && l.Runs == 0 }
 
 // An Anomaly is one kind of anomaly that was seen.
 type Anomaly struct {
 	Name      string   `json:"name"`      // "G2-item", "lost-update", ...
-	Runs      int      `json:"runs"`      // that showed it
-	Forbidden bool     `json:"forbidden"` // at this level
-	Because   []string `json:"because"`   // one of them, in sentences
+	Runs      int      `json:"runs"`      // number of runs in which it occurred
+	Forbidden bool     `json:"forbidden"` // the level forbids it
+	Because   []string `json:"because"`   // explanation of one occurrence
 }
 
 func (l *Isolation) check() error {
 	if len(l.Subjects) == 0 {
-		return errors.New("nothing was surveyed")
+		return errors.New("no manager was checked")
 	}
 	for i := range l.Subjects {
 		s := &l.Subjects[i]
@@ -61,7 +61,7 @@ func (l *Isolation) check() error {
 		}
 		for _, level := range s.Levels {
 			if level.Name == "" || level.Runs < 0 || level.Committed < 0 {
-				return fmt.Errorf("%s has a level that cannot be: %q, %d runs", s.Subject, level.Name, level.Runs)
+				return fmt.Errorf("%s has an invalid level: %q, %d runs", s.Subject, level.Name, level.Runs)
 			}
 			for _, a := range level.Anomalies {
 				if a.Name == "" || a.Runs < 1 || a.Runs > level.Runs {

@@ -16,18 +16,18 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// Load reads a file of evidence. An error says in one line whether the file is
-// missing, is damaged or foreign, is of a run, or has another schema.
+// Load reads a [File]. The error says in one line whether the file is missing, is damaged, was not
+// written by xbench, holds a benchmark run, or has another schema.
 func Load(path string) (*File, error) {
 	run, f, err := Open(path)
 	if err == nil && run != nil {
-		return nil, fmt.Errorf("read results: %s is of a run, not of what -save writes", path)
+		return nil, fmt.Errorf("read results: %s is a benchmark run, not a file written by -save", path)
 	}
 	return f, err
 }
 
-// Open reads a result file of either kind, and returns a run, or evidence. The path
-// may name either of the two files of a run. A JSON file may be compressed.
+// Open reads a result file of either kind, and returns a benchmark run or a [File]. The path may name
+// either of the two files of a run. A JSON file may be compressed.
 func Open(path string) (*result.Run, *File, error) {
 	file := path
 	if _, err := os.Stat(path); err != nil || filepath.Ext(textfile.TrimExtension(path)) == ".bench" {
@@ -44,8 +44,8 @@ func Open(path string) (*result.Run, *File, error) {
 	return decode(file, raw)
 }
 
-// An Origin says how, when and where a run or a file of evidence was made. The fields
-// are those of [File].
+// An Origin says how, when and where a benchmark run or a [File] was made. The fields are those of
+// [File].
 type Origin struct {
 	Xbench            string
 	Command           []string
@@ -54,7 +54,7 @@ type Origin struct {
 	Env               result.Env
 }
 
-// OriginOf returns the origin of what [Open] returned.
+// OriginOf returns the origin of the run or file that [Open] returned.
 func OriginOf(run *result.Run, f *File) Origin {
 	if run != nil {
 		return Origin{run.Xbench, run.Command, run.Started, run.Finished, run.Partial, run.Env}
@@ -71,7 +71,7 @@ func decode(path string, raw []byte) (*result.Run, *File, error) {
 		run, err := result.Decode(path, raw)
 		return run, nil, err
 	case !slices.Contains(Kinds, h.Kind):
-		return nil, nil, fmt.Errorf("read results: %s is of the kind %q, which this xbench does not know: use the xbench that wrote it", path, h.Kind)
+		return nil, nil, fmt.Errorf("read results: %s has the kind %q, which this xbench does not know: use the xbench that wrote it", path, h.Kind)
 	case h.Schema != Schema:
 		return nil, nil, result.WrongSchema(path, h.Schema, Schema)
 	}
@@ -88,17 +88,17 @@ func decode(path string, raw []byte) (*result.Run, *File, error) {
 // check refuses what a report would have to stumble over.
 func (f *File) check() error {
 	if !slices.Contains(Kinds, f.Kind) {
-		return fmt.Errorf("%q is no kind", f.Kind)
+		return fmt.Errorf("unknown kind %q", f.Kind)
 	}
 	body := f.body()
 	if body == nil || f.bodies() != 1 {
-		return fmt.Errorf("a file of the kind %s needs what that is about, and nothing else", f.Kind)
+		return fmt.Errorf("a file of kind %s must contain the result of that kind and no other", f.Kind)
 	}
 	if text, bad := control(reflect.ValueOf(f).Elem()); bad { // it would end up on a terminal
 		return fmt.Errorf("the text %q has control characters", text)
 	}
 	if f.Started.IsZero() {
-		return errors.New("it does not say when it started")
+		return errors.New("it has no start time")
 	}
 	return body.check()
 }
@@ -116,9 +116,8 @@ func control(v reflect.Value) (text string, bad bool) {
 	return "", false
 }
 
-// Latest returns the paths of what belongs in a report about the machine whose
-// folder it is: the newest run, then the newest file of each kind, as far as there
-// are any.
+// Latest returns the paths of the files that a report should use from a machine's folder: the newest
+// run, then the newest file of each kind, where these exist.
 func Latest(folder string) ([]string, error) {
 	files, err := result.List(folder)
 	if err != nil {

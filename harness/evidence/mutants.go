@@ -5,44 +5,43 @@ import (
 	"fmt"
 )
 
-// Mutants is the matrix of who kills whom: managers with one mistake each, and the
-// layers of the tests.
+// Mutants is the kill matrix: which test layers killed which mutants.
 type Mutants struct {
-	Full          bool     `json:"full"`   // every layer ran on every mutant, not only those that claim it
-	Chosen        bool     `json:"chosen"` // the command named mutants: these are not all
+	Full          bool     `json:"full"`   // every layer ran on every mutant, not only the layers required to kill it
+	Chosen        bool     `json:"chosen"` // the command selected a subset of the mutants
 	BudgetSeconds float64  `json:"budget_s"`
 	WallSeconds   float64  `json:"wall_s"`
 	Processes     int      `json:"processes"`
 	Mutants       []Mutant `json:"mutants"`
 }
 
-// A Mutant is a manager with one mistake.
+// A Mutant is a manager with one deliberate bug.
 type Mutant struct {
-	Name    string  `json:"name"`    // that of its variant comes first: "epoch/retry-keeps-number"
-	Mistake string  `json:"mistake"` // what is wrong with it
-	Layers  []Layer `json:"layers"`  // all of them, in the order explore, progress, kit, stress
+	Name    string  `json:"name"`    // prefixed with its variant: "epoch/retry-keeps-number"
+	Mistake string  `json:"mistake"` // describes the bug
+	Layers  []Layer `json:"layers"`  // one result per layer, in the order of [Layers]
 }
 
-// The layers.
+// The test layers.
 const (
-	LayerExplore  = "explore"  // an interleaving of a program has wrong answers; Cost is executions
-	LayerProgress = "progress" // an operation waits for a thread that stands still
-	LayerKit      = "kit"      // the conformance kit; Cost is operations of one of its checks
-	LayerStress   = "stress"   // real threads; Cost is operations, and varies
+	LayerExplore  = "explore"  // the model checker; Cost counts executions
+	LayerProgress = "progress" // the progress check, which finds operations that wait for a stalled thread
+	LayerKit      = "kit"      // the conformance suite; Cost counts the operations of one check
+	LayerStress   = "stress"   // the stress check on real threads; Cost counts operations, and varies
 )
 
-// Layers lists them in the order of Mutant.Layers.
+// Layers lists the test layers in the order of Mutant.Layers.
 var Layers = []string{LayerExplore, LayerProgress, LayerKit, LayerStress}
 
-// A Layer is what one layer of the tests did to one mutant.
+// A Layer is the result of one test layer on one mutant.
 type Layer struct {
 	Name    string  `json:"name"`
-	Claimed bool    `json:"claimed"` // it has to kill the mutant
+	Claimed bool    `json:"claimed"` // the layer is required to kill the mutant
 	Ran     bool    `json:"ran"`
 	Killed  bool    `json:"killed"`
-	How     string  `json:"how,omitempty"`   // in a few words, as xbench mutants prints it
-	Where   string  `json:"where,omitempty"` // the program, the check or the workload that did it
-	Cost    int     `json:"cost,omitempty"`  // until then; what it counts depends on the layer
+	How     string  `json:"how,omitempty"`   // the result in a few words, as xbench mutants prints it
+	Where   string  `json:"where,omitempty"` // the program, check or workload that killed the mutant
+	Cost    int     `json:"cost,omitempty"`  // work until the kill; the unit depends on the layer
 	Seconds float64 `json:"seconds,omitempty"`
 }
 
@@ -58,7 +57,7 @@ func (m *Mutant) Survived() bool {
 	return !claimed
 }
 
-// Layer returns what the layer of that name did.
+// Layer returns the result of the named layer.
 func (m *Mutant) Layer(name string) (Layer, bool) {
 	for _, l := range m.Layers {
 		if l.Name == name {
@@ -76,7 +75,7 @@ func (ms *Mutants) check() error {
 	for i := range ms.Mutants {
 		m := &ms.Mutants[i]
 		if m.Name == "" || seen[m.Name] {
-			return fmt.Errorf("mutant %d has no name of its own: %q", i, m.Name)
+			return fmt.Errorf("mutant %d has an empty or duplicate name: %q", i, m.Name)
 		}
 		seen[m.Name] = true
 		if len(m.Layers) != len(Layers) {

@@ -22,10 +22,10 @@ type Prediction struct {
 
 	Curves   []Curve          `json:"curves"`
 	Skipped  []result.Skip    `json:"skipped,omitempty"`
-	Failures []result.Failure `json:"failures,omitempty"` // such a variant has no curve for the workload
+	Failures []result.Failure `json:"failures,omitempty"` // a variant that failed has no curve for that workload
 }
 
-// A Curve is one variant on one workload.
+// A Curve is the predicted throughput of one variant on one workload, by core count.
 type Curve struct {
 	Variant  string  `json:"variant"`
 	Workload string  `json:"workload"`
@@ -37,7 +37,8 @@ type Curve struct {
 type Point struct {
 	Cores int     `json:"cores"`
 	Rate  float64 `json:"predicted_rate"` // the median over the seeds
-	// Low and High are the extremes over the seeds and their second halves, widened by the profile's band.
+	// Low and High are the lowest and highest rates over all seeds, counting each simulation's second half
+	// separately too, and widened by the profile's error band.
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
 
@@ -52,13 +53,13 @@ type Point struct {
 type HotLine struct {
 	Field     string  `json:"field"`
 	Transfers float64 `json:"transfers_per_op"`
-	Waiting   float64 `json:"waiting"` // the share of the cores' time, with waits for a lock on the line
+	Waiting   float64 `json:"waiting"` // share of the cores' time spent waiting for the line, or for a lock on it
 }
 
-// LimitingShare is the share of waiting from which a line limits throughput.
+// LimitingShare is the share of waiting time at or above which a cache line counts as limiting throughput.
 const LimitingShare = 0.05
 
-// Limit returns the line that limits throughput, or nil.
+// Limit returns the cache line that limits throughput, or nil.
 func (p Point) Limit() *HotLine {
 	if p.Line == nil || p.Line.Waiting < LimitingShare {
 		return nil
@@ -83,7 +84,7 @@ func (p *Prediction) Workloads() [][]Curve {
 	return groupBy(p.Curves, func(c Curve) string { return c.Workload })
 }
 
-// Variants returns those that have a curve, in order of appearance.
+// Variants returns the variants that have a curve, in order of appearance.
 func (p *Prediction) Variants() (names []string) {
 	for _, curves := range groupBy(p.Curves, func(c Curve) string { return c.Variant }) {
 		names = append(names, curves[0].Variant)
@@ -102,18 +103,18 @@ func groupBy[S ~[]E, E Curve | Case](list S, key func(E) string) (groups []S) {
 	return groups
 }
 
-// A Crossover says from how many cores on the last leader of a workload is predicted to be fastest.
+// A Crossover gives the variant that is fastest with the most cores, and the core count at which it takes the lead.
 type Crossover struct {
 	Variant  string
 	From     int
 	Overtook string   // the fastest variant with fewer cores, or "" if there are no such points
-	Tied     []string // those that are as fast as Variant with the most cores
-	Clear    int      // from so many cores on its band lies above all others; 0 if it never does
+	Tied     []string // other variants that are as fast as Variant with the most cores
+	Clear    int      // core count from which its error band lies above all others; 0 if it never does
 }
 
 const tiedWithin = 1.05
 
-// CrossoverOf compares the curves of one workload. It needs two.
+// CrossoverOf compares the curves of one workload. It needs at least two curves.
 func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
 	if len(curves) < 2 {
 		return x, false
@@ -156,7 +157,7 @@ func (p *Prediction) check() error {
 		below := 0
 		for i, pt := range c.Points {
 			if pt.Cores <= below || pt.Cores != p.Curves[0].Points[i].Cores || !(minRate <= pt.Low && pt.Low <= pt.Rate && pt.Rate <= pt.High && pt.High <= maxRate) {
-				return fmt.Errorf("the point of %s on %s with %d cores cannot be", c.Variant, c.Workload, pt.Cores)
+				return fmt.Errorf("the point of %s on %s with %d cores is invalid", c.Variant, c.Workload, pt.Cores)
 			}
 			below = pt.Cores
 		}

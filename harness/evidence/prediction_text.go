@@ -10,7 +10,7 @@ import (
 // Millions formats a rate in millions.
 func Millions(rate float64) string { return format.Significant(rate/1e6, 3) }
 
-// Describe names the simulated machine and explains the error band, in some sentences.
+// Describe names the simulated machine and explains the error band, in a few sentences.
 func (p *Prediction) Describe() string {
 	return fmt.Sprintf("Simulated machine: %s, %s. %s A figure is the median of %s; its band is their range, widened %v× for the model's error.",
 		p.Machine.Name, format.Plural(p.Machine.Cores(), "core"), p.Machine.Basis, format.Plural(p.Seeds, "seed"), p.Machine.Band)
@@ -24,7 +24,7 @@ func (p Point) Mark() string {
 	return ""
 }
 
-// LimitCells returns the limiting line of p as the cells of a table.
+// LimitCells returns the limiting cache line of p as the cells of a table.
 func (p Point) LimitCells() (field, transfers, waiting string) {
 	l := p.Limit()
 	if l == nil {
@@ -33,7 +33,7 @@ func (p Point) LimitCells() (field, transfers, waiting string) {
 	return format.Line(l.Field), format.Significant(l.Transfers, 2), fmt.Sprintf("%.0f %%", 100*l.Waiting)
 }
 
-// PredictionCaveats returns what limits the prediction in f, a sentence each.
+// PredictionCaveats returns the limitations of the prediction in f, one sentence each.
 func (f *File) PredictionCaveats() (sentences []string) {
 	p := f.Prediction
 	for _, x := range p.Failures {

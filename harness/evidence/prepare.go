@@ -10,9 +10,8 @@ import (
 	"xidlab/harness/result"
 )
 
-// Prepare makes the folder of the machine under dir and sees that a file can be
-// written there, so that a folder that cannot be written is an error before the work
-// and not after it.
+// Prepare creates the machine's folder under dir and verifies that it is writable, so that a command
+// can fail before it does its work.
 func Prepare(dir string, env result.Env) error {
 	folder, err := result.Folder(dir, env)
 	if err != nil {

@@ -11,8 +11,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// Print writes the executions of each program on each subject, and what they mean.
-// It writes nothing if no program was searched.
+// Print writes the number of executions of each program on each manager, and a legend. It writes
+// nothing if no program was searched.
 func (e *Explore) Print(w io.Writer) error {
 	if len(e.Searches) == 0 {
 		return nil
@@ -22,13 +22,13 @@ func (e *Explore) Print(w io.Writer) error {
 	cells := map[[2]string]string{}
 	for i := range e.Searches {
 		s := &e.Searches[i]
-		program := cmp.Or(s.Program, "(a text)")
+		program := cmp.Or(s.Program, "(custom)")
 		if !slices.Contains(programs, program) {
 			programs = append(programs, program)
 		}
 		cells[[2]string{program, s.Subject}] = s.cell()
 	}
-	fmt.Fprintf(w, "EXECUTIONS, one for each order of accesses\n\n")
+	fmt.Fprintf(w, "EXECUTIONS checked, one per order of memory accesses\n\n")
 	t := format.RightColumns(w)
 	fmt.Fprintf(t, "program\t%s\t\n", strings.Join(subjects, "\t"))
 	for _, p := range programs {
@@ -43,11 +43,11 @@ func (e *Explore) Print(w io.Writer) error {
 	}
 	fmt.Fprintln(w)
 	for _, line := range []struct{ state, text string }{
-		{Complete, "complete: every interleaving has been judged"},
+		{Complete, "complete: every interleaving was checked"},
 		{Bounded, "n/b, complete within the bound: every schedule with at most b preemptions"},
-		{Cut, ">n: as far as the strategy, or the budget, went"},
-		{NotSearched, "not searched: there was no time for them, or no verdict"},
-		{Wrong, "WRONG: some interleaving is not what the contract allows"},
+		{Cut, ">n: incomplete, limited by the strategy or the budget"},
+		{NotSearched, "not searched: skipped for lack of time, or no verdict"},
+		{Wrong, "WRONG: an interleaving violates the contract"},
 	} {
 		if n := totals.States[line.state]; n > 0 {
 			fmt.Fprintf(w, "%4d searches  %s\n", n, line.text)
@@ -55,7 +55,7 @@ func (e *Explore) Print(w io.Writer) error {
 	}
 	if executions, seconds := totals.Executions+totals.Redundant, totals.Seconds; seconds > 0 {
 		took := time.Duration(e.WallSeconds * float64(time.Second)).Round(time.Second)
-		fmt.Fprintf(w, "%d executions in %v, %.0f a second of each process.\n", executions, took, float64(executions)/seconds)
+		fmt.Fprintf(w, "%d executions in %v, %.0f per second and process.\n", executions, took, float64(executions)/seconds)
 	}
 	_, err := fmt.Fprintln(w)
 	return err
@@ -77,20 +77,19 @@ func (s *Search) cell() string {
 	return fmt.Sprintf(">%d", s.Executions)
 }
 
-// Print writes who kills whom.
+// Print writes the kill matrix.
 func (ms *Mutants) Print(w io.Writer) error {
-	fmt.Fprint(w, `WHO KILLS WHOM, and after how many
+	fmt.Fprint(w, `KILL MATRIX: how each test layer killed each mutant, and after how much work
 
-explore   a program has an interleaving with wrong answers, or worse; executions of
-          all programs until then
-progress  an operation waits for a thread that stands still, and should not; or it starves
-kit       of the conformance kit, this layer; operations of one of its checks
-stress    xbench check, this workload; operations of real threads until then, which
-          vary
+explore   model checker: the program with a violation, and the executions of all
+          programs until the kill
+progress  progress check: an operation starves, or waits for a stalled thread but must not
+suite     conformance suite: the group of the failing check, and that check's operations
+stress    xbench check: the workload, and the operations until the kill (varies by run)
 
 `)
 	t := format.Columns(w)
-	fmt.Fprintf(t, "mutant\t%s\n", strings.Join(Layers, "\t"))
+	fmt.Fprintf(t, "mutant\t%s\n", strings.Replace(strings.Join(Layers, "\t"), LayerKit, "suite", 1))
 	for i := range ms.Mutants {
 		m := &ms.Mutants[i]
 		row := []string{m.Name}

@@ -14,18 +14,18 @@ func TestPrint(t *testing.T) {
 		{Program: "groups", Text: "b", Subject: "epoch", State: Cut, Executions: 40, Seconds: 3},
 		{Text: "c", Subject: "rwmutex", State: NotSearched},
 	}}
-	const want = `EXECUTIONS, one for each order of accesses
+	const want = `EXECUTIONS checked, one per order of memory accesses
 
    program       rwmutex  epoch
   snapshot            12    5/2
     groups             -    >40
-  (a text)  not searched       
+  (custom)  not searched       
 
-   1 searches  complete: every interleaving has been judged
+   1 searches  complete: every interleaving was checked
    1 searches  n/b, complete within the bound: every schedule with at most b preemptions
-   1 searches  >n: as far as the strategy, or the budget, went
-   1 searches  not searched: there was no time for them, or no verdict
-60 executions in 4s, 10 a second of each process.
+   1 searches  >n: incomplete, limited by the strategy or the budget
+   1 searches  not searched: skipped for lack of time, or no verdict
+60 executions in 4s, 10 per second and process.
 
 `
 	var b strings.Builder
@@ -41,7 +41,7 @@ func TestPrint(t *testing.T) {
 	}}}}
 	b.Reset()
 	const row = `
-mutant    explore   progress  kit          stress
+mutant    explore   progress  suite        stress
 OffByOne  bound, 7            promises, 6  lives
 `
 	if err := ms.Print(&b); err != nil || !strings.HasSuffix(b.String(), row) {

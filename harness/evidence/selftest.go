@@ -5,29 +5,29 @@ import (
 	"fmt"
 )
 
-// SelfTest is how often the gate was right about builds of the same sources: as
-// they are, where nothing may FAIL, and with a third of the benchmarks slowed, where
-// those must.
+// SelfTest holds the gate's error rates on two builds of the same sources. In unchanged runs no
+// benchmark should FAIL; in the other runs a third of the benchmarks are slowed, and those should
+// FAIL.
 type SelfTest struct {
-	Threshold     float64 `json:"threshold"`     // of the gate's rule, a share
-	Alpha         float64 `json:"alpha"`         // of the gate's rule: the chance of a false FAIL
-	Slowdown      float64 `json:"slowdown"`      // injected, a share
-	BudgetSeconds float64 `json:"budget_s"`      // of a run
-	SliceSeconds  float64 `json:"slice_s"`       // of a measurement
-	Seed          uint64  `json:"seed"`          // of the first run
-	MeanSeconds   float64 `json:"mean_s"`        // that a run took
-	Records       string  `json:"records"`       // the file with each run; "" if none was kept
-	Wanted        int     `json:"wanted"`        // runs that were asked for
-	Verdict       string  `json:"verdict"`       // PASS, FAIL or INCONCLUSIVE, of the gate
-	MostFalse     float64 `json:"most_false"`    // share of false FAILs that it may have
-	MostLost      float64 `json:"most_lost"`     // share of the slowed ones that may PASS
-	SameRuns      Tally   `json:"same_runs"`     // with nothing slowed: each FAIL is false
-	SlowedRuns    Tally   `json:"slowed_runs"`   // with something slowed: each PASS has lost it
-	SlowedBench   Tally   `json:"slowed_bench"`  // benchmarks that were slowed, in all runs
-	OtherBench    Tally   `json:"other_bench"`   // those that were not: each FAIL is false
-	Benchmarks    []Bench `json:"benchmarks"`    // each alone
-	BlocksPerRun  float64 `json:"blocks_mean"`   // that a run took
-	DroppedShare  float64 `json:"dropped_share"` // of the blocks: something else ran
+	Threshold     float64 `json:"threshold"`     // the gate's threshold, as a fraction
+	Alpha         float64 `json:"alpha"`         // the gate's limit on the probability of a false FAIL
+	Slowdown      float64 `json:"slowdown"`      // the injected slowdown, as a fraction
+	BudgetSeconds float64 `json:"budget_s"`      // time limit of one run
+	SliceSeconds  float64 `json:"slice_s"`       // duration of one sample
+	Seed          uint64  `json:"seed"`          // seed of the first run
+	MeanSeconds   float64 `json:"mean_s"`        // mean duration of a run
+	Records       string  `json:"records"`       // the file that records each run; "" if none was kept
+	Wanted        int     `json:"wanted"`        // number of runs requested
+	Verdict       string  `json:"verdict"`       // the self-test's verdict: PASS, FAIL or INCONCLUSIVE
+	MostFalse     float64 `json:"most_false"`    // maximum allowed rate of false FAILs
+	MostLost      float64 `json:"most_lost"`     // maximum allowed rate of false PASSes
+	SameRuns      Tally   `json:"same_runs"`     // unchanged runs: each FAIL is false
+	SlowedRuns    Tally   `json:"slowed_runs"`   // runs with a slowdown: each PASS is false
+	SlowedBench   Tally   `json:"slowed_bench"`  // slowed benchmarks, over all runs
+	OtherBench    Tally   `json:"other_bench"`   // unchanged benchmarks: each FAIL is false
+	Benchmarks    []Bench `json:"benchmarks"`    // results per benchmark
+	BlocksPerRun  float64 `json:"blocks_mean"`   // mean number of blocks in a run
+	DroppedShare  float64 `json:"dropped_share"` // fraction of blocks dropped because of external load
 }
 
 // A Tally counts verdicts.
@@ -37,17 +37,17 @@ type Tally struct {
 	Inconclusive int `json:"inconclusive"`
 }
 
-// All returns how many there are.
+// All returns the total number of verdicts.
 func (t Tally) All() int { return t.Pass + t.Fail + t.Inconclusive }
 
-// Share returns n as a share of all, 0 if there are none.
+// Share returns n as a fraction of all verdicts, or 0 if there are none.
 func (t Tally) Share(n int) float64 { return float64(n) / float64(max(t.All(), 1)) }
 
-// A Bench is one benchmark in all runs.
+// A Bench counts the verdicts of one benchmark over all runs.
 type Bench struct {
 	Name   string `json:"name"`
-	Same   Tally  `json:"same"`   // where it was not slowed
-	Slowed Tally  `json:"slowed"` // where it was
+	Same   Tally  `json:"same"`   // runs in which it was not slowed
+	Slowed Tally  `json:"slowed"` // runs in which it was slowed
 }
 
 func (s *SelfTest) check() error {

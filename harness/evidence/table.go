@@ -7,22 +7,21 @@ import (
 	"xidlab/internal/format"
 )
 
-// A Row is a line of an interleaving's table: what one thread does without another
-// in between.
+// A Row is a line of an interleaving's table: an uninterrupted part of one operation.
 type Row struct {
 	Thread  int
-	Text    string // of the operation, such as "s=Snapshot"
-	Note    string // what becomes of it here: "begins", "goes on", "-> {1} below 3"
-	Failing bool   // the answer to look at
+	Text    string // the operation, such as "s=Snapshot"
+	Note    string // its progress or answer: "begins", "continues", "-> {1} below 3"
+	Failing bool   // this answer shows the violation
 }
 
 // sameCall reports whether next continues the row that first began. A flush of the store
 // buffer belongs to no call, and does not interrupt one.
 func sameCall(first, next Move) bool { return next.Call == first.Call || next.Call < 0 }
 
-// Rows returns the interleaving with a row for each time that another thread has the
-// turn, or another operation: an operation that nothing interrupts is one row with its
-// answer, another has a row where it begins and one where it returns.
+// Rows returns the table of the interleaving. A new row starts at each switch of thread or operation.
+// An uninterrupted operation is one row with its answer; an interrupted one has rows where it begins
+// and returns.
 func (x *Interleaving) Rows() (rows []Row) {
 	for i := 0; i < len(x.Moves); {
 		first := x.Moves[i]
@@ -47,7 +46,7 @@ func (x *Interleaving) Rows() (rows []Row) {
 		case begins:
 			row.Note = "begins"
 		default:
-			row.Text, row.Note = "… "+row.Text, "goes on"
+			row.Text, row.Note = "… "+row.Text, "continues"
 		}
 		rows = append(rows, row)
 	}
@@ -76,7 +75,7 @@ func arrow(c Call) string {
 // ThreadName returns the name of a thread: A, B, ...
 func ThreadName(thread int) string { return string(rune('A' + thread)) }
 
-// Switches returns how often another thread has the turn.
+// Switches returns the number of thread switches.
 func (x *Interleaving) Switches() (n int) {
 	rows := x.Rows()
 	for i := 1; i < len(rows); i++ {
@@ -87,8 +86,8 @@ func (x *Interleaving) Switches() (n int) {
 	return n
 }
 
-// Markdown returns the interleaving as a table in Markdown with a column for each
-// thread, what was done before and afterwards, and why the answers are wrong.
+// Markdown returns the interleaving as a Markdown table with a column for each thread, along with the
+// calls before and after the threads and an explanation of the violation.
 func (x *Interleaving) Markdown() string {
 	var b strings.Builder
 	if len(x.Before) > 0 {

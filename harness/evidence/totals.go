@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// SearchTotals sum up searches.
+// SearchTotals holds totals over several searches.
 type SearchTotals struct {
 	States   map[string]int // searches by [Search.State]
-	Programs int            // that were searched on a subject
+	Programs int            // programs searched on at least one manager
 
 	Executions, Redundant, Steps int
 	Longest                      int
@@ -20,7 +20,7 @@ func (t SearchTotals) Searched() int {
 	return t.States[Complete] + t.States[Bounded] + t.States[Cut] + t.States[Wrong]
 }
 
-// Totals sums up the searches of a program on a subject. An empty name stands for all.
+// Totals sums the searches of a program on a variant or mutant. An empty name matches all.
 func (e *Explore) Totals(program, subject string) SearchTotals {
 	t := SearchTotals{States: map[string]int{}}
 	programs := map[string]bool{}
@@ -41,7 +41,7 @@ func (e *Explore) Totals(program, subject string) SearchTotals {
 	return t
 }
 
-// Subjects returns the subjects of the searches, in the order of their first.
+// Subjects returns the variants and mutants that were searched, in order of appearance.
 func (e *Explore) Subjects() (names []string) {
 	for _, s := range e.Searches {
 		if !slices.Contains(names, s.Subject) {
@@ -51,10 +51,10 @@ func (e *Explore) Subjects() (names []string) {
 	return names
 }
 
-// SmallMutants is the [Mutant.Variant] of the mutants that are no edit of a variant.
+// SmallMutants is the [Mutant.Variant] of the mutants that are not derived from a variant.
 const SmallMutants = "small"
 
-// Variant returns the variant of which m is an edit, or [SmallMutants].
+// Variant returns the variant from which m is derived, or [SmallMutants].
 func (m *Mutant) Variant() string {
 	if variant, _, ok := strings.Cut(m.Name, "/"); ok {
 		return variant
@@ -62,17 +62,17 @@ func (m *Mutant) Variant() string {
 	return SmallMutants
 }
 
-// KillTotals sum up what a layer has done to mutants.
+// KillTotals holds the totals of one test layer over several mutants.
 type KillTotals struct {
 	Mutants   int
-	Survivors []string // see [Mutant.Survived]; whatever the layer
+	Survivors []string // mutants that survived any layer, not only this one; see [Mutant.Survived]
 
 	Claimed, Killed int
-	Only            int // killed by no other layer
+	Only            int // mutants that no other layer killed
 }
 
-// Totals sums up one layer on the mutants of a variant. An empty name stands for all; a mutant
-// then counts once, however many layers claim or kill it.
+// Totals sums the results of one layer on the mutants of a variant. An empty name matches all; a
+// mutant then counts once, however many layers kill it or are required to.
 func (ms *Mutants) Totals(layer, variant string) (t KillTotals) {
 	for i := range ms.Mutants {
 		m := &ms.Mutants[i]

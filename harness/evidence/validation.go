@@ -25,17 +25,17 @@ type Validation struct {
 type Trial struct {
 	Machine Profile  `json:"machine"`
 	Cases   []Case   `json:"cases"`
-	Omitted []string `json:"omitted,omitempty"` // what was left out and why, a sentence each
+	Omitted []string `json:"omitted,omitempty"` // omitted measurements and the reasons, one sentence each
 }
 
 // A Case is a measured and a predicted throughput, in operations per second.
 type Case struct {
 	Workload  string  `json:"workload"`
-	Subject   string  `json:"subject"` // the variant, or the source of a published row
+	Subject   string  `json:"subject"` // the variant, or the source of a published measurement
 	Threads   int     `json:"threads"`
 	Measured  float64 `json:"measured_rate"`
 	Predicted float64 `json:"predicted_rate"`
-	Fitted    bool    `json:"fitted"`            // it was used for the fit, so it is not judged
+	Fitted    bool    `json:"fitted"`            // it was used for the fit, so it is excluded from validation
 	Private   bool    `json:"private,omitempty"` // its threads share nothing, so it is easy to predict
 }
 
@@ -45,21 +45,21 @@ func (c Case) Error() float64 { return c.Predicted/c.Measured - 1 }
 // Factor returns the larger rate over the smaller.
 func (c Case) Factor() float64 { return max(c.Predicted/c.Measured, c.Measured/c.Predicted) }
 
-// The targets of a validation.
+// The accuracy targets of a validation.
 const (
 	MaxMedianError = 0.25
-	MaxFactor      = 2 // on TargetChip
+	MaxFactor      = 2 // largest allowed error factor on TargetChip
 	TargetChip     = "graviton2"
 	OrderedFrom    = 2 // variants that differ by this factor must be predicted in the right order
 )
 
-// Cases is a list of them.
+// Cases is a list of validation cases.
 type Cases []Case
 
 // Judged returns the cases that were not used for the fit.
 func (t *Trial) Judged() Cases { return Cases(t.Cases).Without(func(c Case) bool { return c.Fitted }) }
 
-// Without returns the other cases.
+// Without returns the cases for which drop is false.
 func (cases Cases) Without(drop func(Case) bool) Cases {
 	return slices.DeleteFunc(slices.Clone(cases), drop)
 }
@@ -116,7 +116,7 @@ func (t Target) Verdict() string {
 	return "MISSED"
 }
 
-// Targets judges the validation.
+// Targets evaluates the validation against each accuracy target.
 func (v *Validation) Targets() (targets []Target) {
 	median := func(name string, cases Cases) {
 		e := cases.MedianError()
@@ -126,10 +126,10 @@ func (v *Validation) Targets() (targets []Target) {
 	for _, t := range v.Published {
 		published = append(published, t.Judged()...)
 	}
-	median("published rows", published)
+	median("published cases", published)
 	for _, t := range v.Published {
 		if worst := t.Judged().ByFactor()[0].Factor(); t.Machine.Name == TargetChip {
-			targets = append(targets, Target{TargetChip + ": worst row", fmt.Sprintf("≤ %d×", MaxFactor), fmt.Sprintf("%.2f×", worst), worst <= MaxFactor})
+			targets = append(targets, Target{TargetChip + ": worst case", fmt.Sprintf("≤ %d×", MaxFactor), fmt.Sprintf("%.2f×", worst), worst <= MaxFactor})
 		}
 	}
 	if v.Run != nil {
@@ -143,7 +143,7 @@ func (v *Validation) Targets() (targets []Target) {
 
 func (v *Validation) check() error {
 	if len(v.Published) == 0 {
-		return errors.New("it has no published rows")
+		return errors.New("it has no published measurements")
 	}
 	trials := slices.Clone(v.Published)
 	if v.Run != nil {
@@ -154,11 +154,11 @@ func (v *Validation) check() error {
 			return fmt.Errorf("a machine: %w", err)
 		}
 		if len(t.Judged()) == 0 {
-			return fmt.Errorf("no row of %s was judged", t.Machine.Name)
+			return fmt.Errorf("no case of %s was validated", t.Machine.Name)
 		}
 		for _, c := range t.Cases {
 			if !(min(c.Measured, c.Predicted) >= minRate && max(c.Measured, c.Predicted) <= maxRate) {
-				return fmt.Errorf("the rates of %s on %s cannot be", c.Subject, c.Workload)
+				return fmt.Errorf("the rates of %s on %s are invalid", c.Subject, c.Workload)
 			}
 		}
 	}

@@ -13,10 +13,9 @@ import (
 	"xidlab/harness/result"
 )
 
-// Write writes the file into the folder, under dir, of the machine's fingerprint,
-// and returns its path. It sets the Schema and makes spaces of control characters.
-// What is there already stays: two commands may start within a second. What could not
-// be read back is an error.
+// Write writes f into the machine's folder under dir and returns its path. It sets Schema and replaces
+// control characters with spaces. It never overwrites a file, even if two commands start in the same
+// second. It returns an error if [Load] would reject f.
 func (f *File) Write(dir string) (path string, err error) {
 	f.Schema = Schema
 	tidy(reflect.ValueOf(f).Elem())

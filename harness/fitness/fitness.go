@@ -1,5 +1,5 @@
-// Package fitness says how fit a machine is for measuring: what is wrong with it,
-// what cannot be known, and what to do about each.
+// Package fitness checks whether a machine is suitable for benchmarking. It reports problems, unknown
+// settings, and a remedy for each.
 package fitness
 
 import (
@@ -20,27 +20,26 @@ type Level string
 
 // The levels, the worst first.
 const (
-	Wrong   Level = "wrong"   // figures will be in doubt
-	Unknown Level = "unknown" // the system does not tell, and it may be wrong
+	Wrong   Level = "wrong"   // a problem that makes measurements unreliable
+	Unknown Level = "unknown" // the system does not report the setting, which may be a problem
 	Good    Level = "good"
 )
 
-// A Finding is what is known of one property of the machine.
+// A Finding is the result of checking one property of the machine.
 type Finding struct {
 	Subject string `json:"subject"`
 	Level   Level  `json:"level"`
 	What    string `json:"what"`
-	Do      string `json:"do,omitempty"` // about it; empty if it is good
+	Do      string `json:"do,omitempty"` // the remedy; empty if the level is Good
 }
 
-// A Machine is what there is to know.
+// A Machine holds the inputs of the checks.
 type Machine struct {
-	Root     fs.FS // with proc and sys
+	Root     fs.FS // the file system root that contains proc and sys
 	Env      result.Env
 	Topology pin.Topology
-	PinErr   error // of an attempt to pin to each CPU
-	// Pause lets about a second pass, in which this process does nothing. The load
-	// of others is what happens meanwhile.
+	PinErr   error // the error from trying to pin to each CPU
+	// Pause idles for about a second. External load is measured during the pause.
 	Pause func()
 }
 
@@ -48,8 +47,7 @@ type Machine struct {
 // a slice counts as disturbed.
 const tolerated = 0.05
 
-// Check returns a finding for each property, the worst first, in an order that does
-// not change otherwise.
+// Check returns a finding for each property, worst first and otherwise in a fixed order.
 func Check(m Machine) []Finding {
 	k := &checker{Machine: m, order: m.Topology.Order()}
 	for _, check := range []func(){k.cpus, k.pinning, k.quota, k.load, k.steal, k.governor, k.turbo, k.siblings, k.nodes, k.clock, k.accounting, k.counters} {
@@ -60,7 +58,7 @@ func Check(m Machine) []Finding {
 	return k.found
 }
 
-// Count returns how many findings are of the level.
+// Count returns how many findings have the level.
 func Count(list []Finding, of Level) (n int) {
 	for _, f := range list {
 		if f.Level == of {
@@ -70,7 +68,7 @@ func Count(list []Finding, of Level) (n int) {
 	return n
 }
 
-// Write writes the findings for people.
+// Write writes the findings as text.
 func Write(w io.Writer, list []Finding) error {
 	var b strings.Builder
 	const indent = 21
@@ -102,8 +100,8 @@ func (k *checker) guest() bool { return k.Env.Hypervisor != "none" }
 func (k *checker) cpus() {
 	switch n := len(k.order); n {
 	case 1:
-		k.say("CPUs", Wrong, "there is one: threads take turns on it, so no figure says anything about contention",
-			"allow more (taskset, cpuset, size of the virtual machine), or read the rows of one thread only")
+		k.say("CPUs", Wrong, "only one: threads cannot run in parallel, so contention cannot be measured",
+			"allow more (taskset, cpuset, size of the virtual machine), or use only the one-thread results")
 	default:
 		k.say("CPUs", Good, fmt.Sprintf("%d, in the order %s", n, strings.Trim(fmt.Sprint(k.order), "[]")), "")
 	}
@@ -112,7 +110,7 @@ func (k *checker) cpus() {
 func (k *checker) pinning() {
 	if k.PinErr != nil {
 		k.say("pinning", Wrong, k.PinErr.Error(),
-			"permit sched_setaffinity (in a container: its seccomp profile); until then rows are unpinned, and the scheduler is in the figures")
+			"permit sched_setaffinity (in a container: its seccomp profile); until then workers run unpinned, and the figures include the scheduler")
 		return
 	}
 	k.say("pinning", Good, "permitted, and verified on each CPU", "")
@@ -121,12 +119,12 @@ func (k *checker) pinning() {
 func (k *checker) quota() {
 	switch cpus, err := strconv.ParseFloat(strings.TrimSuffix(k.Env.Quota, " CPUs"), 64); {
 	case err == nil && cpus < float64(len(k.order)):
-		k.say("CPU quota", Wrong, fmt.Sprintf("a cgroup limits this process to %g of %d CPUs: the kernel stops all workers for some ten milliseconds when it is used up", cpus, len(k.order)),
+		k.say("CPU quota", Wrong, fmt.Sprintf("a cgroup limits this process to %g of %d CPUs: the kernel stops all workers for tens of milliseconds when the quota is used up", cpus, len(k.order)),
 			"raise the limit (cpu.max), or use fewer CPUs: -cpus and -threads")
 	case err == nil || k.Env.Quota == "none":
-		k.say("CPU quota", Good, "none that matters", "")
+		k.say("CPU quota", Good, "none that limits the workers", "")
 	default:
-		k.say("CPU quota", Unknown, "no cgroup is to be seen", "look for involuntary context switches in the JSON results; ask who runs the container")
+		k.say("CPU quota", Unknown, "no cgroup is visible", "look for involuntary context switches in the JSON results; ask the container's administrator")
 	}
 }
 
@@ -145,9 +143,9 @@ func (k *checker) governor() {
 	}
 	switch {
 	case len(others) > 0:
-		k.say("governor", Wrong, "not performance, but "+format.First(others, 3)+": the frequency follows the load, some milliseconds late", "cpupower frequency-set -g performance")
+		k.say("governor", Wrong, "not performance, but "+format.First(others, 3)+": the frequency follows the load with a delay of some milliseconds", "cpupower frequency-set -g performance")
 	case known < len(k.order):
-		k.say("governor", Unknown, "the system does not tell who sets the frequency"+k.asGuest(), "compare ratios of one run only; the reference rows show how far the frequency moved")
+		k.say("governor", Unknown, "the system does not report the frequency governor"+k.asGuest(), "compare ratios only within a run; the reference cases show how much the frequency changed")
 	default:
 		k.say("governor", Good, "performance", "")
 	}
@@ -156,11 +154,11 @@ func (k *checker) governor() {
 func (k *checker) turbo() {
 	switch k.Env.Turbo {
 	case "on":
-		k.say("turbo", Wrong, "on: one busy core runs faster than all of them, which looks like bad scaling", "switch it off: echo 1 > /sys/devices/system/cpu/intel_pstate/no_turbo, or echo 0 > /sys/devices/system/cpu/cpufreq/boost")
+		k.say("turbo", Wrong, "on: a core runs faster when the others are idle, which looks like bad scaling", "switch it off: echo 1 > /sys/devices/system/cpu/intel_pstate/no_turbo, or echo 0 > /sys/devices/system/cpu/cpufreq/boost")
 	case "off":
 		k.say("turbo", Good, "off", "")
 	default:
-		k.say("turbo", Unknown, "the system does not tell whether it is on"+k.asGuest(), "read scaling against the padded fetch-add of as many threads (×ref), which turbo speeds up alike")
+		k.say("turbo", Unknown, "the system does not report whether it is on"+k.asGuest(), "compare scaling with the padded fetch-add at the same thread count (×ref), which turbo speeds up equally")
 	}
 }
 
@@ -183,24 +181,24 @@ func (k *checker) siblings() {
 	}
 	switch {
 	case unknown:
-		k.say("SMT", Unknown, "the system does not tell which CPUs share a core", "compare the ping-pong row between pairs of CPUs (-cpus A,B): siblings are several times faster")
+		k.say("SMT", Unknown, "the system does not report which CPUs share a core", "compare the ping-pong time between pairs of CPUs (-cpus A,B): SMT siblings are several times faster")
 	case len(first) < len(k.order):
 		slices.Sort(first)
-		k.say("SMT", Wrong, fmt.Sprintf("%d CPUs are %d cores: with more than %d threads two share one, and each is slower", len(k.order), len(first), len(first)),
+		k.say("SMT", Wrong, fmt.Sprintf("%d CPUs share %d cores: with more than %d threads, two share a core and both are slower", len(k.order), len(first), len(first)),
 			"use one CPU of each core, -cpus "+pin.FormatCPUList(first)+", or switch it off: echo off > /sys/devices/system/cpu/smt/control")
 	case k.guest():
-		k.say("SMT", Unknown, "each CPU is a core to this guest; on the host two of them may share one", "ask for dedicated cores; the empty loop slows down with two threads if they share")
+		k.say("SMT", Unknown, "this virtual machine sees each CPU as a core, but two may share a core on the host", "ask for dedicated cores; the empty loop slows down with two threads if they share a core")
 	default:
-		k.say("SMT", Good, "each CPU is a core of its own", "")
+		k.say("SMT", Good, "each CPU is a separate core", "")
 	}
 }
 
 func (k *checker) nodes() {
 	switch n := k.Env.Nodes; {
 	case n == pin.Unknown:
-		k.say("NUMA", Unknown, "the system does not tell how many nodes there are", "see the ping-pong row: above some 100 ns a line crosses nodes")
+		k.say("NUMA", Unknown, "the system does not report the number of NUMA nodes", "check the ping-pong time: above about 100 ns, the cache line crosses nodes")
 	case n > 1:
-		k.say("NUMA", Good, fmt.Sprintf("%d nodes; workers fill one before the next, and where they cross the curve has a knee", n), "")
+		k.say("NUMA", Good, fmt.Sprintf("%d nodes; workers fill one node before the next, so scaling changes where a second node is used", n), "")
 	default:
 		k.say("NUMA", Good, "one node", "")
 	}
@@ -208,8 +206,8 @@ func (k *checker) nodes() {
 
 func (k *checker) clock() {
 	if k.Env.Clock != "tsc" {
-		k.say("clock", Wrong, "no time stamp counter that the kernel trusts; figures are taken with the "+k.Env.Clock+" clock, a read of which may cost more than a call that is timed",
-			"make /sys readable, or see dmesg for why (clocksource: tsc unstable) and choose another type of machine; latencies below some 100 ns are not to be trusted")
+		k.say("clock", Wrong, "the kernel trusts no time stamp counter; measurements use the "+k.Env.Clock+" clock, which may cost more to read than the call being timed",
+			"make /sys readable, or see dmesg for why (clocksource: tsc unstable) and choose another type of machine; latencies below about 100 ns are unreliable")
 		return
 	}
 	k.say("clock", Good, "the time stamp counter", "")
@@ -227,15 +225,15 @@ func (k *checker) accounting() {
 		hidden = append(hidden, "use of CPUs (/proc/stat)")
 	}
 	if len(hidden) > 0 {
-		k.say("accounting", Unknown, "the kernel does not tell "+strings.Join(hidden, ", ")+": slices may be disturbed and not be marked", "boot a kernel that tells; until then repeat runs, and trust what repeats")
+		k.say("accounting", Unknown, "the kernel does not report "+strings.Join(hidden, ", ")+": external load may go undetected", "boot a kernel that reports it; until then repeat runs, and trust only results that reproduce")
 		return
 	}
-	k.say("accounting", Good, "disturbed slices are noticed, and marked", "")
+	k.say("accounting", Good, "samples affected by external load are detected and marked", "")
 }
 
 // counters: nothing here needs them, but who asks why a figure is as it is does.
 func (k *checker) counters() {
-	const do = "xbench does without: -explain shows what variants count themselves; perf stat needs a machine that permits it"
+	const do = "xbench does not need them: -explain shows the variants' internal counters; perf stat needs a machine that provides them"
 	entries, _ := fs.ReadDir(k.Root, "sys/bus/event_source/devices") // no such folder: no PMU
 	found := slices.ContainsFunc(entries, func(e fs.DirEntry) bool {
 		return strings.HasPrefix(e.Name(), "cpu") || strings.HasPrefix(e.Name(), "arm")
@@ -243,11 +241,11 @@ func (k *checker) counters() {
 	paranoid, err := strconv.Atoi(k.text("proc/sys/kernel/perf_event_paranoid"))
 	switch {
 	case !found:
-		k.say("PMU", Unknown, "no hardware counters: cache misses and cycles cannot be known"+k.asGuest(), do)
+		k.say("PMU", Unknown, "no hardware counters: cache misses and cycles cannot be measured"+k.asGuest(), do)
 	case err == nil && paranoid > 2:
 		k.say("PMU", Unknown, fmt.Sprintf("hardware counters are not permitted (perf_event_paranoid is %d)", paranoid), "sysctl kernel.perf_event_paranoid=2")
 	default:
-		k.say("PMU", Good, "hardware counters are there, for perf", "")
+		k.say("PMU", Good, "hardware counters are available to perf", "")
 	}
 }
 

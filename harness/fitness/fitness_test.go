@@ -57,7 +57,7 @@ func TestFit(t *testing.T) {
 			t.Errorf("%+v: want good, and nothing to do", f)
 		}
 	}
-	if f := get(t, list, "load"); f.What != "others used 0.02 of the 2 CPUs during a second" {
+	if f := get(t, list, "load"); f.What != "other processes used 0.02 of the 2 CPUs during a second" {
 		t.Errorf("two ticks of the second were used: %q", f.What)
 	}
 }
@@ -84,7 +84,7 @@ func TestUnfit(t *testing.T) {
 		level    Level
 		what, do string
 	}{
-		{"one CPU", func(m *Machine, _ fstest.MapFS) { m.Topology.Allowed = []int{1} }, "CPUs", Wrong, "there is one", "taskset"},
+		{"one CPU", func(m *Machine, _ fstest.MapFS) { m.Topology.Allowed = []int{1} }, "CPUs", Wrong, "only one", "taskset"},
 		{"no permission to pin", func(m *Machine, _ fstest.MapFS) { m.PinErr = errors.New("pin to CPU 0: no") }, "pinning", Wrong, "pin to CPU 0: no", "seccomp"},
 		{"a tight quota", func(m *Machine, _ fstest.MapFS) { m.Env.Quota = "1.5 CPUs" }, "CPU quota", Wrong, "limits this process to 1.5 of 2 CPUs", "cpu.max"},
 		{"a wide quota", func(m *Machine, _ fstest.MapFS) { m.Env.Quota = "2 CPUs" }, "CPU quota", Good, "", ""},
@@ -93,19 +93,19 @@ func TestUnfit(t *testing.T) {
 		{"a hidden governor", both(remove("sys/devices/system/cpu/cpu1/cpufreq/scaling_governor"), guest), "governor", Unknown, "as usual in a virtual machine", "ratios"},
 		{"turbo", func(m *Machine, _ fstest.MapFS) { m.Env.Turbo = "on" }, "turbo", Wrong, "bad scaling", "no_turbo"},
 		{"hidden turbo", func(m *Machine, _ fstest.MapFS) { m.Env.Turbo = "unknown" }, "turbo", Unknown, "", "×ref"},
-		{"siblings", func(m *Machine, _ fstest.MapFS) { m.Topology.Allowed, m.Topology.CPUs[1].Core = nil, 0 }, "SMT", Wrong, "3 CPUs are 2 cores", "-cpus 0,7,"},
+		{"siblings", func(m *Machine, _ fstest.MapFS) { m.Topology.Allowed, m.Topology.CPUs[1].Core = nil, 0 }, "SMT", Wrong, "3 CPUs share 2 cores", "-cpus 0,7,"},
 		{"hidden cores", func(m *Machine, _ fstest.MapFS) { m.Topology.CPUs[1].Core = pin.Unknown }, "SMT", Unknown, "", "ping-pong"},
-		{"cores of a guest", guest, "SMT", Unknown, "on the host two of them may share one", "dedicated"},
+		{"cores of a guest", guest, "SMT", Unknown, "two may share a core on the host", "dedicated"},
 		{"hidden nodes", func(m *Machine, _ fstest.MapFS) { m.Env.Nodes = pin.Unknown }, "NUMA", Unknown, "", "ping-pong"},
 		{"two nodes", func(m *Machine, _ fstest.MapFS) { m.Env.Nodes = 2 }, "NUMA", Good, "2 nodes", ""},
 		{"no TSC", func(m *Machine, _ fstest.MapFS) { m.Env.Clock = "monotonic" }, "clock", Wrong, "monotonic", "dmesg"},
-		{"load", set("after", "cpu0 1030 0 100 5070 10 5 5 0 0 0\ncpu1 1000 0 100 5100 10 5 5 0 0 0"), "load", Wrong, "others used 0.30 of the 2 CPUs during a second, up to 30 % of one", "top"},
+		{"load", set("after", "cpu0 1030 0 100 5070 10 5 5 0 0 0\ncpu1 1000 0 100 5100 10 5 5 0 0 0"), "load", Wrong, "other processes used 0.30 of the 2 CPUs during a second, up to 30 % of one", "top"},
 		{"load of the last minute", set("proc/pressure/cpu", "some avg10=0.00 avg60=12.30 avg300=0 total=1"), "load", Wrong, "waited for a CPU 12 % of the time (load average 0.07)", "top"},
-		{"waiting for a disk is idle", set("after", "cpu0 1000 0 100 5000 110 5 5 0 0 0\ncpu1 1000 0 100 5100 10 5 5 0 0 0"), "load", Good, "others used 0.00", ""},
+		{"waiting for a disk is idle", set("after", "cpu0 1000 0 100 5000 110 5 5 0 0 0\ncpu1 1000 0 100 5100 10 5 5 0 0 0"), "load", Good, "other processes used 0.00", ""},
 		{"hidden load", remove("proc/stat"), "load", Unknown, "", "top"},
 		{"load in another form", set("after", "cpu0 1 2\ncpu1 x\ncpux"), "load", Unknown, "", "top"},
 		{"steal", set("after", "cpu0 1000 0 100 5090 10 5 5 10 0 0\ncpu1 1000 0 100 5100 10 5 5 0 0 0"), "steal", Wrong, "took up to 10 % of a CPU", "dedicated"},
-		{"never any steal, in a guest", guest, "steal", Unknown, "none was ever reported", "empty loop"},
+		{"never any steal, in a guest", guest, "steal", Unknown, "no steal time was ever reported", "empty loop"},
 		{"some steal, long ago", both(guest, set("proc/stat", "cpu0 1000 0 100 5000 10 5 5 3 0 0"), set("after", "cpu0 1000 0 100 5100 10 5 5 3 0 0")), "steal", Good, "at most 0 %", ""},
 		{"no accounting", both(remove("proc/self/schedstat"), remove("proc/pressure/cpu")), "accounting", Unknown, "run delay (CONFIG_SCHED_INFO), pressure (CONFIG_PSI, psi=1)", "repeat"},
 		{"no PMU", remove("sys/bus/event_source/devices/cpu/type"), "PMU", Unknown, "no hardware counters", "-explain"},

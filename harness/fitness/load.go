@@ -49,25 +49,25 @@ func (k *checker) load() {
 		k.used.everStolen = k.used.everStolen || a[ticksSteal] > 0
 	}
 	waited, pressure := k.pressure()
-	const do = "stop what runs beside (top, systemctl list-timers), or run longer: disturbed slices are marked, and compare leaves them out"
+	const do = "stop other processes (top, systemctl list-timers), or run longer: samples affected by external load are marked, and compare leaves them out"
 	switch {
 	case !k.used.known:
-		k.say("load", Unknown, "the kernel does not tell how much others use the CPUs", "look at what runs beside (top)")
+		k.say("load", Unknown, "the kernel does not report the CPU use of other processes", "check for other running processes (top)")
 	case k.used.busy > tolerated:
-		k.say("load", Wrong, fmt.Sprintf("others used %.2f of the %d CPUs during a second, up to %.0f %% of one", k.used.total, len(k.order), 100*k.used.busy), do)
+		k.say("load", Wrong, fmt.Sprintf("other processes used %.2f of the %d CPUs during a second, up to %.0f %% of one", k.used.total, len(k.order), 100*k.used.busy), do)
 	case pressure && waited > 100*tolerated:
 		k.say("load", Wrong, fmt.Sprintf("in the last minute some task waited for a CPU %.0f %% of the time (load average %s)", waited, k.average()), do)
 	default:
-		k.say("load", Good, fmt.Sprintf("others used %.2f of the %d CPUs during a second", k.used.total, len(k.order)), "")
+		k.say("load", Good, fmt.Sprintf("other processes used %.2f of the %d CPUs during a second", k.used.total, len(k.order)), "")
 	}
 }
 
 func (k *checker) steal() {
 	switch {
 	case k.used.steal > tolerated:
-		k.say("steal", Wrong, fmt.Sprintf("the hypervisor took up to %.0f %% of a CPU during a second", 100*k.used.steal), "measure at another time, or ask for dedicated CPUs; slices with steal are marked")
+		k.say("steal", Wrong, fmt.Sprintf("the hypervisor took up to %.0f %% of a CPU during a second", 100*k.used.steal), "measure at another time, or ask for dedicated CPUs; samples with steal time are marked")
 	case !k.used.known || k.guest() && !k.used.everStolen:
-		k.say("steal", Unknown, "none was ever reported: either the host is idle, or it does not tell", "watch the interval of the empty loop: if it is wide and nothing is marked, the host disturbs")
+		k.say("steal", Unknown, "no steal time was ever reported: either the host is idle, or it does not report it", "watch the interval of the empty loop: if it is wide and no sample is marked, the host is interfering")
 	default:
 		k.say("steal", Good, fmt.Sprintf("the hypervisor took at most %.0f %% of a CPU during a second", 100*k.used.steal), "")
 	}

@@ -10,23 +10,23 @@ import (
 	"time"
 )
 
-// A Binary is a test binary, as go test -c makes it.
+// A Binary is a test binary, as built by go test -c.
 type Binary struct {
-	Path string // of the file
-	Dir  string // of the package, where it runs
+	Path string // path of the executable
+	Dir  string // the package's directory, in which it runs
 }
 
-// A Benchmark names a leaf: one that prints a result.
+// A Benchmark identifies a leaf benchmark, which is one that prints a result.
 type Benchmark struct {
 	Package string `json:"package"` // its import path
-	Bench   string `json:"bench"`   // as it is printed, without "-N" at the end: BenchmarkX/size=4
+	Bench   string `json:"bench"`   // the printed name without the "-N" suffix: BenchmarkX/size=4
 	CPUs    int    `json:"cpus"`    // GOMAXPROCS, and how many CPUs it is pinned to
 }
 
-// ID is unique in a run.
+// ID returns an identifier that is unique within a run.
 func (b Benchmark) ID() string { return b.Package + "." + b.String() }
 
-// String is the name, as it is printed.
+// String returns the benchmark's printed name.
 func (b Benchmark) String() string {
 	name := cmp.Or(strings.TrimPrefix(b.Bench, "Benchmark"), b.Bench, "(package)")
 	if b.CPUs > 1 {
@@ -50,11 +50,11 @@ const patience = 2 * time.Minute
 // A Skipped is a benchmark that calls b.Skip.
 type Skipped struct {
 	Benchmark Benchmark `json:"benchmark"`
-	Reason    string    `json:"reason,omitempty"` // what it says
+	Reason    string    `json:"reason,omitempty"` // the message passed to b.Skip
 }
 
-// List returns the leaves that match the pattern, in the order of the binary, and
-// those that skip themselves. It runs each once.
+// List returns the leaf benchmarks that match the pattern, in the binary's order, and those that skip
+// themselves. It runs each once.
 func (b Binary) List(ctx context.Context, pkg, pattern string, procs int) (found []Benchmark, skipped []Skipped, err error) {
 	p, err := runner{b, nil, procs, 10 * patience, time.Now}.pass(ctx, query{bench: pattern}, &budget{})
 	for _, x := range p.entries {
@@ -83,8 +83,8 @@ func (b Binary) sampler(ctx context.Context, bench Benchmark, cpus []int) sample
 	}
 }
 
-// Calibrate returns how many iterations of the benchmark take about that long, and
-// what its processes lose by themselves.
+// Calibrate returns the iteration count at which the benchmark takes about the given time, and the CPU
+// waits that its processes cause themselves (see [Usual]).
 func (b Binary) Calibrate(ctx context.Context, bench Benchmark, cpus []int, slice time.Duration) (n int, usual Usual, err error) {
 	run := b.sampler(ctx, bench, cpus)
 	if n, err = ramp(run, slice, mostIterations); err != nil {
@@ -94,7 +94,7 @@ func (b Binary) Calibrate(ctx context.Context, bench Benchmark, cpus []int, slic
 	return n, best.usual, err
 }
 
-// Slice runs n iterations in a process of its own.
+// Slice takes one sample: it runs n iterations in a new process.
 func (b Binary) Slice(ctx context.Context, bench Benchmark, cpus []int, n int, usual Usual, meant time.Duration) (Slice, error) {
 	s, err := b.sampler(ctx, bench, cpus)(n)
 	if err != nil {

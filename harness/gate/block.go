@@ -15,29 +15,29 @@ type Side int
 
 const (
 	A Side = iota // the base
-	B             // what is judged
+	B             // the build under test
 )
 
-// A Slice is what one process did.
+// A Slice is one sample: the result of one benchmark process.
 type Slice struct {
 	Nanoseconds float64 `json:"ns"`                  // time per iteration
 	Allocs      float64 `json:"allocs"`              // objects allocated per iteration, or Unknown
 	Bytes       float64 `json:"bytes"`               // bytes allocated per iteration, or Unknown
-	Disturbed   string  `json:"disturbed,omitempty"` // by what, see [Disturbance]
+	Disturbed   string  `json:"disturbed,omitempty"` // the external load that affected it, or ""; see [Disturbance]
 }
 
-// Unknown is a count that nobody told.
+// Unknown marks a value that was not reported.
 const Unknown = -1
 
-// A Block is four slices, each of a process of its own; or fewer, of which the last
-// was disturbed: the others would have counted for nothing.
+// A Block is four samples, each from a separate process. It ends early at a sample that was affected
+// by external load, because the block is then dropped anyway.
 type Block struct {
 	Swapped bool    `json:"swapped,omitempty"` // BAAB instead of ABBA
-	Layout  uint64  `json:"layout"`            // the seed of the link order of both sides
-	Slices  []Slice `json:"slices"`            // in the order of time
+	Layout  uint64  `json:"layout"`            // seed of the link order of both sides
+	Slices  []Slice `json:"slices"`            // in the order of measurement
 }
 
-// Side returns whose slice i is.
+// Side returns the side to which sample i belongs.
 func (b *Block) Side(i int) Side {
 	inner := i == 1 || i == 2
 	if inner != b.Swapped {
@@ -46,8 +46,8 @@ func (b *Block) Side(i int) Side {
 	return A
 }
 
-// Disturbed says what disturbed one of the slices, or "". One is enough to drop
-// the block: its slices are comparable only with each other.
+// Disturbed describes the external load that affected a sample of the block, or returns "". One
+// affected sample drops the whole block, because its samples are comparable only with each other.
 func (b *Block) Disturbed() string {
 	for _, s := range b.Slices {
 		if s.Disturbed != "" {
@@ -57,9 +57,8 @@ func (b *Block) Disturbed() string {
 	return ""
 }
 
-// X, of a block that nothing disturbed, is the mean of the two ln(tB/tA) of the block: above 0 if B is slower. In
-// either order the mean position of A in the block is that of B, so that a drift
-// that is linear over the block cancels.
+// X returns the mean of the block's two values of ln(tB/tA), which is positive if B is slower. The block must be
+// unaffected by external load. A and B have the same mean position in both orders, so linear drift cancels.
 func (b *Block) X() float64 {
 	x := 0.0
 	for i, s := range b.Slices {

@@ -47,7 +47,7 @@ func workingTree(ctx context.Context, dir string) (b *tree, workspace string, er
 	out, err := b.goTool(ctx, "env", "-json", "GOVERSION", "GOWORK", "GOMOD", "GOFLAGS", "GOMODCACHE")
 	if err != nil {
 		if errors.Is(err, exec.ErrNotFound) {
-			return nil, "", &EnvironmentError{errors.New("there is no go here, which both sides are built with: install it")}
+			return nil, "", &EnvironmentError{errors.New("the go command is needed to build both sides, but was not found: install it")}
 		}
 		return nil, "", err
 	}
@@ -83,7 +83,7 @@ func baseWorkspace(workspace, top, dir, baseTop, baseDir string) (string, error)
 	if workspace != "" {
 		at, err := filepath.Rel(resolved(top), resolved(workspace))
 		if err != nil || !filepath.IsLocal(at) {
-			return "", fmt.Errorf("the workspace %s lies outside of the repository, so the base is not in it: set GOWORK=off to build both sides without it", workspace)
+			return "", fmt.Errorf("the workspace %s is outside the repository, so it does not include the base: set GOWORK=off to build both sides without it", workspace)
 		}
 		if resolved(findUp("go.work", dir, top)) != resolved(workspace) { // it was asked for by name
 			return filepath.Join(baseTop, at), nil

@@ -139,8 +139,8 @@ func (e *Experiment) Start(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// Calibrate calibrates the subjects that still need it, cheapest first, and times the new
-// benchmarks. It leaves a third of the remaining budget for blocks. Start calls it; call it
+// Calibrate calibrates the benchmarks that still need it, cheapest first, and times the new
+// benchmarks. It leaves a third of the remaining budget for blocks. Start calls it; call it directly
 // for a resumed state.
 func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 	reserve := e.Left() / 3

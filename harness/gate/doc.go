@@ -1,23 +1,19 @@
-// Package gate decides whether one build of a program is slower than another, on
-// a machine that nobody can vouch for.
+// Package gate decides whether one build of a program is slower than another, even on a noisy machine.
 //
-// A benchmark is measured in blocks of four fresh processes, in the order ABBA or
-// BAAB by a fair coin, that each do the same work; A is the base, B what is
-// judged. A block yields one number, x, half of the logarithm of (B·B)/(A·A) in
-// times. Only its sign, and on which side of a limit it lies, count as evidence
-// ([Evidence]); [Rule] says what follows from them. What disturbed a block is
-// found out without a look at its times (see [Disturbed]), and drops it whole.
+// A benchmark is measured in blocks of four fresh processes that do the same work. A fair coin chooses
+// the order ABBA or BAAB, where A is the base and B is the build under test. A block yields one
+// number, x = ln((B·B)/(A·A))/2, from the four times. The tests use only the sign of x and whether x
+// is below a limit. [Evidence] computes their e-values, and [Rule] turns those into a verdict. A block
+// affected by external load is dropped; that decision does not use its times (see [Disturbance]).
 //
-// The argument, in short: if nothing has changed, the four processes of a block
-// are four runs of the same thing, however noisy, drifting or autocorrelated the
-// machine is. Which of them are called A is decided by the coin alone, and the
-// other outcome of the coin turns x into -x. So the signs are independent fair
-// coins, whatever the noise, and the evidence is a martingale: by Ville's
-// inequality the chance that it ever reaches m/alpha is alpha/m, and that any of m
-// benchmarks does is alpha, at whatever moment the run is stopped. That is all
-// that a FAIL rests on. How often a real slowdown is found depends on the noise,
-// and is measured: see [SelfTest].
+// False FAILs are bounded as follows. If the builds are equal, the four processes of a block run the
+// same code, however noisy, drifting or autocorrelated the machine is. The coin alone decides which of
+// them are called A, and its other outcome turns x into -x. The signs are therefore independent fair
+// coin flips, and the e-value is a martingale. By Ville's inequality it reaches m/alpha with
+// probability at most alpha/m, so any of m benchmarks does so with probability at most alpha, whenever
+// the run stops. A FAIL needs no other assumption. The rate at which real slowdowns are detected
+// depends on the noise; [SelfTest] measures it.
 //
-// The measuring is done by Go test binaries with equal settings, whose
-// output and resource usage are all that is read: any module can be judged.
+// The gate runs Go test binaries with equal settings and reads only their output and resource usage,
+// so it works on any module.
 package gate

@@ -1,8 +1,7 @@
 package gate
 
-// Evidence is how much the outcomes of n coins, k of them heads, speak for a coin
-// that favours heads: the e-process of the fair coin against a coin whose chance
-// p of heads is uniform on (1/2, 1),
+// Evidence returns the e-value of k heads in n coin flips. It tests a fair coin against a coin whose
+// probability p of heads is uniform on (1/2, 1):
 //
 //	E = 2^n ∫ 2 p^k (1-p)^(n-k) dp,  p from 1/2 to 1
 //	  = 2^(n+1) · B(k+1, n-k+1) · (1 - I_{1/2}(k+1, n-k+1))
@@ -16,9 +15,9 @@ package gate
 //
 //	E = Σ_{j=0..k} C(n+1, j) / ((n+1) C(n, k))
 //
-// which is added up from j = k downward, each term a ratio of its neighbour, in
-// O(k) without cancellation. It needs 0 <= k <= n <= 1000; beyond that it
-// overflows to +Inf where all are heads.
+// The sum runs from j = k downward and computes each term from the previous one, in O(k) time and
+// without cancellation. Evidence requires 0 <= k <= n <= 1000; for larger n it overflows to +Inf if
+// all flips are heads.
 func Evidence(k, n int) float64 {
 	term := float64(n+1) / float64(n+1-k) // C(n+1, k) / C(n, k)
 	sum := 0.0

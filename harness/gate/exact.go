@@ -8,11 +8,11 @@ import (
 // An Exact is a metric that is counted, not timed.
 type Exact struct {
 	Unit   string  `json:"unit"` // "allocs/op" or "B/op"
-	A      float64 `json:"a"`    // least and largest are the same on each side where it is
-	B      float64 `json:"b"`    // exact; otherwise these are the medians
+	A      float64 `json:"a"`    // A and B are the values of the two sides,
+	B      float64 `json:"b"`    // or their medians if the samples vary
 	Exact  bool    `json:"exact"`
-	Grew   bool    `json:"grew"`   // every slice of B has more than every slice of A
-	Shrank bool    `json:"shrank"` // every slice of B has less
+	Grew   bool    `json:"grew"`   // every sample of B exceeds every sample of A
+	Shrank bool    `json:"shrank"` // every sample of B is below every sample of A
 	// Tolerated is set if it grew by no more than [Options.AllocTolerance].
 	Tolerated bool `json:"tolerated,omitempty"`
 }
@@ -22,9 +22,9 @@ type Exact struct {
 // 1/C(28, 14), one in 40 million, if it is chance.
 const exactBlocks = 7
 
-// Exacts compares what the slices of the blocks counted. No disturbance changes a
-// count, so all blocks that are whole count. A metric that not every slice has, or that is zero
-// in all, is left out; with less than seven blocks all are.
+// Exacts compares the allocation counts of the two sides. External load does not change a count, so it
+// uses all complete blocks. It omits a metric that some sample lacks or that is always zero, and
+// returns nothing for fewer than seven blocks.
 func Exacts(blocks []Block) (found []Exact) {
 	blocks = slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return len(b.Slices) < sliceCount })
 	if len(blocks) < exactBlocks {

@@ -17,7 +17,7 @@ func lock(file string) (unlock func(), err error) {
 	}
 	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		f.Close()
-		return nil, &EnvironmentError{errors.New("another xbench gate runs in this working tree: wait for it to end")}
+		return nil, &EnvironmentError{errors.New("another xbench gate is running in this working tree: wait for it to end")}
 	}
 	return func() { f.Close() }, nil
 }

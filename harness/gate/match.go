@@ -79,9 +79,9 @@ func (e *Experiment) nothingMatches() error {
 	for _, t := range e.Targets {
 		patterns = append(patterns, t.Bench)
 	}
-	text := "no benchmark of both sides matches " + strings.Join(slices.Compact(patterns), " or ")
+	text := "no benchmark present on both sides matches " + strings.Join(slices.Compact(patterns), " or ")
 	if n := len(e.Skipped); n > 0 {
-		text += fmt.Sprintf(", but for %d that skip themselves, as %v does", n, e.Skipped[0].Benchmark)
+		text += fmt.Sprintf(", except %d that skip themselves, such as %v", n, e.Skipped[0].Benchmark)
 	}
 	return errors.New(text + ": check -pkg, -bench, -skip and -tags")
 }

@@ -98,7 +98,7 @@ func (e *Experiment) disturbance(b *Subject, used footprint) string {
 	return why
 }
 
-// Config is how the experiment is run, but for its budget, saving and progress.
+// Config returns the run configuration of the experiment, without Budget, Save and Progress.
 func (e *Experiment) Config() *Config {
 	return &Config{
 		Rule: e.Rule, Seed: e.Seed, Layouts: e.First, Confirm: e.Confirm,

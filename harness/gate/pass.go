@@ -69,7 +69,7 @@ func (p *pass) end(x entry) {
 	p.open, p.running = slices.DeleteFunc(p.open, func(o entry) bool { return within(o.name, x.name) }), false
 }
 
-const sameName = "another benchmark has its name, or TestMain runs it twice: give each a name of its own"
+const sameName = "another benchmark has its name, or TestMain runs it twice: give each a unique name"
 
 // completed returns the functions that have run to their end as often as they are declared.
 // A package and its external tests may declare the same name.

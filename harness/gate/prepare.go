@@ -10,76 +10,76 @@ import (
 	"time"
 )
 
-// A Target is some benchmarks.
+// A Target selects benchmarks.
 type Target struct {
-	Packages []string // patterns of the go tool
-	Bench    string   // as of go test -bench
+	Packages []string // package patterns, as for the go command
+	Bench    string   // a pattern, as for go test -bench
 	CPUs     int      // GOMAXPROCS
 }
 
-// Options say what is compared, and how.
+// Options specify which builds and benchmarks to compare, and how.
 type Options struct {
-	Dir     string // of the module that is judged, or a folder in it
+	Dir     string // the root of the module under test, or a folder in it
 	Base    string // a commit; empty: the working tree is compared with itself
 	Targets []Target
-	// Same are folders of the repository that the base gets from the working tree:
-	// what measures, as opposed to what is measured.
+	// Same lists repository folders that are copied from the working tree to the base, so that both
+	// sides use the same benchmark harness.
 	Same []string
 	// Tests maps the absolute folder of a package to a source file that replaces its test
 	// files on both sides. Nothing is written to the folder.
 	Tests map[string][]byte
-	// AllowNew: a benchmark that only the working tree has is no error.
+	// AllowNew permits benchmarks that only the working tree has.
 	AllowNew bool
-	// MayBeNew, if set, selects benchmarks to which that applies even without AllowNew.
+	// MayBeNew, if set, selects benchmarks that may be new even without AllowNew.
 	MayBeNew func(Benchmark) bool
 	// AllowRemoved permits benchmarks that only the base has.
 	AllowRemoved bool
-	// KeepGoing gives a benchmark that cannot be compared the verdict Error, and judges
-	// the others. Without it, the first such benchmark is an error of Open, Start or Run.
+	// KeepGoing gives a benchmark that cannot be compared the verdict Error, and continues with the
+	// others. Without it, the first such benchmark is an error of Open, Start or Run.
 	KeepGoing bool
 	// Skip leaves benchmarks out, as go test -skip does.
 	Skip string
-	// AllocTolerance is the share by which B/op and allocs/op may grow.
+	// AllocTolerance is the fraction by which B/op and allocs/op may grow.
 	AllocTolerance float64
-	// ContentionCPUs is the number of CPUs on which concurrent benchmarks are measured in
-	// addition to their targets. With 1 they are only detected; with 0 not even that.
+	// ContentionCPUs is the number of CPUs on which concurrent benchmarks are measured in addition to
+	// their targets. With 1, concurrent benchmarks are only detected; 0 turns detection off too.
 	ContentionCPUs int
 
-	Budget  time.Duration     // from the call of Open, see [Experiment.Left]; 0: no limit
-	Timeout time.Duration     // after which a benchmark counts as hung; 0: two minutes
-	Now     func() time.Time  // the clock of both, safe for concurrent use; nil: time.Now
+	Budget  time.Duration     // time limit from the call of Open, see [Experiment.Left]; 0: no limit
+	Timeout time.Duration     // a benchmark that runs this long counts as hung; 0: two minutes
+	Now     func() time.Time  // clock for Budget and Timeout, safe for concurrent use; nil: time.Now
 	OnNote  func(text string) // if set, receives each note at once
 
 	Tags  string // build tags of both sides, as for go test -tags
 	Setup string // a shell command that runs in Dir on each side before it is built
 
-	// Disturbed: what other work disturbed counts too.
+	// Disturbed includes blocks that were affected by external load.
 	Disturbed bool
 
-	CPUs    []int // to pin to, best first; none: unpinned
+	CPUs    []int // CPUs to pin to, best first; empty: unpinned
 	Slice   time.Duration
-	Layouts int // link orders of each phase
+	Layouts int // number of link orders in each phase
 	Seed    uint64
-	Rule    Rule // but for Benchmarks
+	Rule    Rule // its Benchmarks field is ignored
 }
 
-// An Experiment is two sides, built, and the benchmarks that both have.
+// An Experiment holds the builds of both sides and the benchmarks that both have.
 type Experiment struct {
 	Options
 	Work       string // the folder with binaries, the base, and the state
-	Commit     string // of the base
-	Dirty      int    // files of the working tree that are in no commit
-	Unchanged  bool   // the working tree is the base
+	Commit     string // the base commit
+	Dirty      int    // number of uncommitted files in the working tree
+	Unchanged  bool   // the working tree equals the base
 	Benchmarks []Benchmark
 	New        []Benchmark // only the working tree has these
 	Skipped    []Skipped   // these skip themselves, on both sides
 	Removed    []Benchmark // only the base has these
 	Notes      []string    // limits of the comparison, for the reports
-	First      []uint64    // link orders
+	First      []uint64    // seeds of the link orders of the two phases
 	Confirm    []uint64
 
-	// Slow, of a benchmark, is how many iterations B does more than it says: an
-	// injected slowdown. Counts of allocations are left out there.
+	// Slow injects slowdowns: it maps a benchmark's ID to the number of extra iterations that B runs
+	// without reporting them. Allocation counts are omitted for those benchmarks.
 	Slow map[string]int
 
 	repo     *repo
@@ -95,9 +95,9 @@ type Experiment struct {
 	advised    time.Duration // the budget that a note has named
 }
 
-// Open finds out what is compared, builds it as the first phase needs it, and
-// lists the benchmarks. Its errors are of the command line or of the sources,
-// unless they are an [EnvironmentError]. Close it.
+// Open resolves the two sides, builds them for the first phase, and lists the benchmarks. An error is
+// caused by the options or the sources, unless it is an [EnvironmentError]. The caller must close the
+// experiment.
 func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if o.Now == nil {
 		o.Now = time.Now
@@ -160,8 +160,8 @@ func (e *Experiment) note(text string) {
 	}
 }
 
-// Close gives back what the experiment holds. What a later run could resume is
-// kept if keep is true.
+// Close releases the experiment's resources. If keep is true, it keeps the files that a later run
+// needs to resume.
 func (e *Experiment) Close(keep bool) (err error) {
 	defer func() {
 		err = errors.Join(err, e.trees[A].removeAlias())
@@ -190,8 +190,8 @@ func remove(file string) error {
 	return nil
 }
 
-// FindState returns where the state of a run of the working tree that has the
-// folder is kept, whether there is one or not.
+// FindState returns the path of the state file for the working tree that contains the folder. The file
+// need not exist.
 func FindState(ctx context.Context, dir string) (string, error) {
 	r, err := findRepo(ctx, dir)
 	if err != nil {
@@ -202,7 +202,7 @@ func FindState(ctx context.Context, dir string) (string, error) {
 
 const workFolder, stateFile = "xbench-gate", "state.json"
 
-// StatePath is where the state of a run is kept.
+// StatePath returns the path of the run's state file.
 func (e *Experiment) StatePath() string { return filepath.Join(e.Work, stateFile) }
 
 func (e *Experiment) bin() string { return filepath.Join(e.Work, "bin") }

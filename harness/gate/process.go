@@ -103,7 +103,7 @@ type measurement struct {
 	footprint
 }
 
-const noTime = "printed no time: what does not report ns/op cannot be judged"
+const noTime = "printed no time: the gate needs a result in ns/op"
 
 var (
 	errNoTime   = &failedError{why: noTime}

@@ -32,14 +32,14 @@ type repo struct {
 // findRepo finds the repository of the folder.
 func findRepo(ctx context.Context, dir string) (*repo, error) {
 	if _, err := exec.LookPath("git"); err != nil {
-		return nil, &EnvironmentError{errors.New("there is no git here, which the base is checked out with: install it")}
+		return nil, &EnvironmentError{errors.New("git is needed to check out the base, but was not found: install it")}
 	}
 	top, err := git(ctx, dir, "rev-parse", "--show-toplevel")
 	if err != nil && strings.Contains(err.Error(), "dubious ownership") {
 		return nil, fmt.Errorf("%w; if you trust it, add it to git's safe.directory", err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%s is in no git repository, so there is no base to compare with: %w", dir, err)
+		return nil, fmt.Errorf("%s is not in a git repository, so there is no base to compare with: %w", dir, err)
 	}
 	at, err := git(ctx, dir, "rev-parse", "--show-prefix")
 	if err != nil {
@@ -62,14 +62,14 @@ func (r *repo) base(ctx context.Context, ref string) (string, error) {
 		if r.shallow(ctx) {
 			hint = "; this clone is shallow: fetch more of the history (actions/checkout: fetch-depth: 0)"
 		}
-		return "", fmt.Errorf("there is no commit %q: git branch -a lists what there is%s", ref, hint)
+		return "", fmt.Errorf("there is no commit %q: git branch -a lists the branches%s", ref, hint)
 	}
 	commit, err := git(ctx, r.top, "merge-base", ref, "HEAD")
 	if err != nil && !strings.HasSuffix(err.Error(), "exit status 1") { // git gave a reason
 		return "", fmt.Errorf("cannot find the merge base of %s and HEAD: %w", ref, err)
 	}
 	if err != nil {
-		hint := "are they of one history?"
+		hint := "their histories may be unrelated"
 		if r.shallow(ctx) {
 			hint = "this clone is shallow: fetch more of the history (actions/checkout: fetch-depth: 0)"
 		}
@@ -109,7 +109,7 @@ func (r *repo) checkOut(ctx context.Context, dir, commit string, same []string) 
 	}
 	for _, folder := range same {
 		if err := r.copyFolder(ctx, dir, folder); err != nil {
-			return fmt.Errorf("cannot give the base the %s of the working tree: %w", folder, err)
+			return fmt.Errorf("cannot copy %s from the working tree to the base: %w", folder, err)
 		}
 	}
 	return nil

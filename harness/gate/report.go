@@ -13,7 +13,7 @@ import (
 	"xidlab/internal/format"
 )
 
-// Headline says in one line how it went.
+// Headline returns a one-line summary of the result.
 func (r *Result) Headline() string {
 	n := map[Verdict]int{}
 	for _, o := range r.outcomes() {
@@ -71,7 +71,7 @@ func (r *Result) table(literal func(string) string) *format.Table {
 	return t
 }
 
-// String says in a line how far a benchmark is.
+// String describes the progress of a benchmark in one line.
 func (b Report) String() string {
 	name := format.Line(b.Benchmark.String())
 	if b.Verdict == Error {
@@ -85,7 +85,7 @@ func (b Report) String() string {
 	if t.N > 0 {
 		change = percentOrFactor(t.Slowdown)
 	}
-	line := fmt.Sprintf("%v: %s%d blocks, %s, evidence %s for slower, %s for not slower", name, phase, t.N, change, evidence(t.ForFail), evidence(t.ForPass))
+	line := fmt.Sprintf("%v: %s%d blocks, %s, e-value %s for slower, %s for not slower", name, phase, t.N, change, evidence(t.ForFail), evidence(t.ForPass))
 	if b.Dropped > 0 {
 		line += fmt.Sprintf(", %d dropped", b.Dropped)
 	}
@@ -133,11 +133,11 @@ func (r *Result) explanation() string {
 	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error }) {
 		return "No benchmark was measured on both sides."
 	}
-	return fmt.Sprintf("FAIL takes evidence of %.4g for slower and a change of %s, and a confirmation; PASS takes 20 for not slower by %s.",
+	return fmt.Sprintf("FAIL needs an e-value of %.4g for slower, a change of %s and a confirmation; PASS needs 20 for not slower by %s.",
 		r.Rule.FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
 }
 
-// WriteTable writes the table for people.
+// WriteTable writes the result as a text table.
 func (r *Result) WriteTable(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n%s\n", r.table(format.Line), r.explanation())
@@ -149,7 +149,7 @@ func (r *Result) WriteTable(w io.Writer) error {
 	return err
 }
 
-// WriteMarkdown writes a summary for a page.
+// WriteMarkdown writes a summary in Markdown.
 func (r *Result) WriteMarkdown(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "### %s\n\n%s\n%s\n\n", format.MarkdownText(r.Headline()), r.table(format.MarkdownText).Markdown(), r.explanation())
@@ -161,16 +161,16 @@ func (r *Result) WriteMarkdown(w io.Writer) error {
 	return err
 }
 
-// WriteJSON writes everything that is known.
+// WriteJSON writes the complete result as JSON.
 func (r *Result) WriteJSON(w io.Writer) error {
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", " ")
 	return enc.Encode(r)
 }
 
-// WriteAnnotations writes commands of GitHub Actions: an error for each FAIL and ERROR, and
-// a notice for every other outcome but a PASS without a reason or tolerated growth.
-// The worst come first, because GitHub shows only ten of each level.
+// WriteAnnotations writes GitHub Actions annotations: an error for each FAIL and ERROR, and a notice
+// for every other outcome except a plain PASS (one with no reason and no tolerated growth). The worst
+// come first, because GitHub shows only ten of each level.
 func (r *Result) WriteAnnotations(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	annotate := func(level string, o outcome) {

@@ -6,17 +6,17 @@ import (
 	"time"
 )
 
-// A Result is what a run came to.
+// A Result is the outcome of a gate run.
 type Result struct {
 	Schema     int           `json:"schema"`
 	Verdict    Verdict       `json:"verdict"`
-	Base       string        `json:"base"`   // as asked for
-	Commit     string        `json:"commit"` // what it is compared with
-	Dirty      int           `json:"dirty"`  // files of the working tree in no commit
+	Base       string        `json:"base"`   // the base, as the user named it
+	Commit     string        `json:"commit"` // the commit that was used as the base
+	Dirty      int           `json:"dirty"`  // number of uncommitted files in the working tree
 	Rule       Rule          `json:"rule"`
-	Seed       uint64        `json:"seed"` // replays the coins and the link orders
+	Seed       uint64        `json:"seed"` // reproduces the block orders and link orders
 	Layouts    []uint64      `json:"layouts"`
-	CPUs       []int         `json:"cpus"` // pinned to; empty: unpinned
+	CPUs       []int         `json:"cpus"` // the CPUs pinned to; empty: unpinned
 	Slice      time.Duration `json:"slice_ns"`
 	Took       time.Duration `json:"took_ns"`
 	Resumed    bool          `json:"resumed,omitempty"`
@@ -27,13 +27,13 @@ type Result struct {
 
 	Removed        []Benchmark        `json:"removed,omitempty"`         // only in the base
 	NewNanos       map[string]float64 `json:"new_ns,omitempty"`          // one sample of ns/op for new benchmarks, by ID
-	AllocTolerance float64            `json:"alloc_tolerance,omitempty"` // as a share
+	AllocTolerance float64            `json:"alloc_tolerance,omitempty"` // as a fraction
 }
 
 // ResultSchema is the version of [Result].
 const ResultSchema = 1
 
-// Result judges s, to which no blocks will be added.
+// Result returns the final verdicts for s. No blocks may be added afterwards.
 func (e *Experiment) Result(s *State) *Result {
 	r := &Result{
 		Schema: ResultSchema, Base: e.Base, Commit: e.Commit, Dirty: e.Dirty, Rule: e.Rule, Seed: e.Seed,

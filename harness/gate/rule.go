@@ -6,17 +6,16 @@ import (
 	"slices"
 )
 
-// A Rule says what follows from the x of a benchmark's blocks.
+// A Rule turns the blocks of a benchmark into a verdict, using their values of [Block.X].
 type Rule struct {
-	// Threshold is the slowdown from which a benchmark may FAIL, as a share: 0.05.
-	// One of twice that passes at most one time in twenty.
+	// Threshold is the smallest slowdown that can FAIL, as a fraction such as 0.05. A slowdown of
+	// twice the threshold passes at most one time in twenty.
 	Threshold float64 `json:"threshold"`
-	// Alpha bounds the chance of any false FAIL in a run: 0.01.
+	// Alpha bounds the probability of any false FAIL in a run, such as 0.01.
 	Alpha float64 `json:"alpha"`
-	// Benchmarks is how many share Alpha.
+	// Benchmarks is the number of benchmarks among which Alpha is divided.
 	Benchmarks int `json:"benchmarks"`
-	// Blocks is how many undisturbed blocks a benchmark gets at most, in each
-	// phase, up to MostBlocks.
+	// Blocks is the maximum number of valid blocks per benchmark and phase. It is at most MostBlocks.
 	Blocks int `json:"blocks"`
 }
 
@@ -32,7 +31,7 @@ const (
 // by chance one time in twenty.
 const sufficient = 20
 
-// Check returns what is wrong with the rule.
+// Check returns an error if the rule is invalid.
 func (r Rule) Check() error {
 	switch {
 	case !(r.Threshold > 0 && r.Threshold <= 1):
@@ -40,7 +39,7 @@ func (r Rule) Check() error {
 	case !(r.Alpha > 0 && r.Alpha <= 0.5):
 		return fmt.Errorf("an alpha of %v: want more than 0 and at most 0.5", r.Alpha)
 	case r.Benchmarks < 1:
-		return fmt.Errorf("there is nothing to judge")
+		return fmt.Errorf("there are no benchmarks to compare")
 	case r.Blocks < 1 || r.Blocks > MostBlocks:
 		return fmt.Errorf("%d blocks: want 1 to %d", r.Blocks, MostBlocks)
 	}
@@ -55,20 +54,20 @@ func (r Rule) Check() error {
 	return nil
 }
 
-// FailAt is the evidence that a FAIL takes: Benchmarks over Alpha (Bonferroni).
+// FailAt returns the e-value that a FAIL requires: Benchmarks/Alpha (Bonferroni correction).
 func (r Rule) FailAt() float64 { return float64(r.Benchmarks) / r.Alpha }
 
-// A Tally is what a number of blocks say.
+// A Tally summarizes a sequence of blocks.
 type Tally struct {
-	N        int     `json:"n"`        // blocks that count
-	Slower   int     `json:"slower"`   // of them, those with x > 0
-	Tolerant int     `json:"tolerant"` // those with x < ln(1 + 2·threshold)
-	Slowdown float64 `json:"slowdown"` // estimate, as a share: 0.1 is ten percent slower; 0 if N is 0
-	ForFail  float64 `json:"for_fail"` // evidence that B is slower
-	ForPass  float64 `json:"for_pass"` // evidence that B is not slower by twice the threshold
+	N        int     `json:"n"`        // valid blocks
+	Slower   int     `json:"slower"`   // valid blocks with x > 0
+	Tolerant int     `json:"tolerant"` // valid blocks with x < ln(1 + 2·threshold)
+	Slowdown float64 `json:"slowdown"` // estimate, as a fraction: 0.1 is ten percent slower; 0 if N is 0
+	ForFail  float64 `json:"for_fail"` // e-value for "B is slower"
+	ForPass  float64 `json:"for_pass"` // e-value for "B is not slower by twice the threshold"
 }
 
-// Tally counts. A tie counts against either conclusion.
+// Tally summarizes the blocks. A tie counts against both conclusions.
 func (r Rule) Tally(xs []float64) Tally {
 	t := Tally{N: len(xs)}
 	limit := math.Log1p(2 * r.Threshold)
@@ -88,23 +87,23 @@ func (r Rule) Tally(xs []float64) Tally {
 	return t
 }
 
-// A Verdict is what becomes of a benchmark, and of a run.
+// A Verdict is the outcome for a benchmark or a whole run.
 type Verdict string
 
 const (
 	Undecided    Verdict = ""
 	Pass         Verdict = "PASS"
 	Fail         Verdict = "FAIL"
-	Inconclusive Verdict = "INCONCLUSIVE" // neither, and no more blocks
+	Inconclusive Verdict = "INCONCLUSIVE" // neither Pass nor Fail, and no more blocks will be run
 	Error        Verdict = "ERROR"        // it could not be compared; the reason names the cause
 )
 
-// Judge says what t means in the first phase of a run. A FAIL takes evidence and
-// size: what is surely slower, but by less than the threshold, may still pass.
+// Judge returns the verdict for t in the first phase of a run. A FAIL needs both a large e-value and a
+// slowdown of at least the threshold, so a significant but smaller slowdown may still pass.
 func (r Rule) Judge(t Tally) Verdict { return r.judge(t, r.FailAt()) }
 
-// Confirm says what t means in the second phase, of blocks of its own, that a FAIL
-// must survive. It cannot turn anything into a FAIL, so it takes no correction.
+// Confirm returns the verdict for t in the second phase, which retests a FAIL on new blocks. This
+// phase cannot create a FAIL, so it needs no Bonferroni correction.
 func (r Rule) Confirm(t Tally) Verdict { return r.judge(t, sufficient) }
 
 func (r Rule) judge(t Tally, fail float64) Verdict {

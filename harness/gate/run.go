@@ -8,34 +8,33 @@ import (
 	"time"
 )
 
-// A Config says how a run is done. It is not changed.
+// A Config specifies how to run the gate. [Run] does not modify it.
 type Config struct {
 	Rule   Rule
-	Seed   uint64        // of the coins, and of the order of benchmarks
-	Budget time.Duration // about how long it may take, what it took before an interruption included
-	// Layouts are the seeds of link orders that blocks of the first phase use in
-	// turn; Confirm are those of confirmations, which should be others: a slowdown
-	// that comes with a link order is none of the code's.
+	Seed   uint64        // seeds the block orders and the order of benchmarks
+	Budget time.Duration // approximate time limit, including the time spent before an interruption
+	// Layouts are the seeds of the link orders that blocks rotate over in the first phase; Confirm are
+	// those for the second phase. They should differ, so that a slowdown caused by a link order is not
+	// confirmed.
 	Layouts, Confirm []uint64
-	// Slice does the work of the benchmark once, in a process of its own, as that
-	// side does it when it is linked in that order. An error ends the run,
-	// unless Slice has set the Error of b.
+	// Slice takes one sample of the benchmark in a new process, for the given side and link order. An
+	// error ends the run, unless Slice has set b.Error.
 	Slice func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
 	// Prepare, if it is not nil, is called before the first block of a
 	// confirmation.
 	Prepare func(ctx context.Context) error
-	// Save, if it is not nil, is called now and then, and at the end.
+	// Save, if it is not nil, is called periodically and at the end.
 	Save func(*State) error
 	// Progress, if it is not nil, is called after each block.
 	Progress func(Progress)
-	// Now is the clock of the budget: time.Now.
+	// Now is the clock for the budget, normally time.Now.
 	Now func() time.Time
 }
 
-// A State is all that a run has come to: enough to go on after an interruption.
+// A State holds the progress of a run, so that it can resume after an interruption.
 type State struct {
 	Schema   int           `json:"schema"`
-	Key      string        `json:"key"` // of what is measured, and how
+	Key      string        `json:"key"` // identifies the sources and settings; see [Experiment.Key]
 	Seed     uint64        `json:"seed"`
 	Spent    time.Duration `json:"spent_ns"`
 	Subjects []*Subject    `json:"benchmarks"`
@@ -44,17 +43,17 @@ type State struct {
 // StateSchema is the version of [State].
 const StateSchema = 1
 
-// A Subject is a benchmark on its way to a verdict.
+// A Subject is a benchmark with its calibration and the blocks measured so far.
 type Subject struct {
 	Benchmark
-	Iterations int     `json:"iterations"` // of each process
+	Iterations int     `json:"iterations"` // iterations per process
 	Usual      Usual   `json:"usual"`
 	Untimed    string  `json:"untimed,omitempty"` // why its time cannot be measured, or ""
-	First      []Block `json:"first"`             // in the order of time
+	First      []Block `json:"first"`             // blocks of each phase, in the order of measurement
 	Confirming []Block `json:"confirming,omitempty"`
 
 	Error        string        `json:"error,omitempty"`        // why it cannot be compared, or ""
-	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small for it
+	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small to calibrate it
 	Cost         time.Duration `json:"block_ns,omitempty"`     // expected duration of a block
 	// ByTime lets package testing choose the iterations of each process. RunParallel
 	// needs that to size its batches; otherwise its shared counter outweighs a tiny body.
@@ -64,13 +63,13 @@ type Subject struct {
 	Gross bool `json:"gross,omitempty"`
 }
 
-// A Progress is the last block, and how far the run has come.
+// A Progress describes the latest block and how far the run has advanced.
 type Progress struct {
 	Subject *Subject
-	Report  Report // of the subject
-	Decided int    // subjects
+	Report  Report // the current report for the benchmark
+	Decided int    // numbers of benchmarks
 	Total   int
-	Left    time.Duration // of the budget
+	Left    time.Duration // remaining budget
 }
 
 // mostDropped is how many of the blocks of a phase may be dropped for each that is
@@ -80,9 +79,9 @@ const mostDropped = 2
 // saveEvery is how much work an interruption that gives no warning may cost.
 const saveEvery = 2 * time.Second
 
-// Run measures until every benchmark of the state has its verdict or the budget is
-// spent. Blocks go round: who is decided drops out, and the time is spent on the
-// others. An error leaves the state as it was after the last whole block.
+// Run measures until every benchmark in the state has a verdict or the budget is spent. The undecided
+// benchmarks take turns to run a block. After an error, the state is as it was after the last complete
+// block.
 func Run(ctx context.Context, cfg *Config, s *State) error {
 	began, before := cfg.Now(), s.Spent
 	saved := began

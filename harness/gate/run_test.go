@@ -77,7 +77,7 @@ func TestRun(t *testing.T) {
 	if r := got["Slower"]; r.First.N != 12 || r.Confirmed.N != 7 || !strings.Contains(r.Reason, "confirmed") {
 		t.Errorf("%v (%s); want 12 blocks, and 7 to confirm", r, r.Reason)
 	}
-	if r := got["Layout"]; !strings.Contains(r.Reason, "not in blocks of its own") {
+	if r := got["Layout"]; !strings.Contains(r.Reason, "not in the confirmation blocks") {
 		t.Errorf("what is slower in some link orders only: %s", r.Reason)
 	}
 	for _, b := range s.Subjects { // all link orders have their turn, and each phase its own coins
@@ -109,7 +109,7 @@ func TestBudget(t *testing.T) {
 		blocks int
 		want   Verdict
 		reason string
-	}{{5, Inconclusive, "time up after 5 blocks"}, {12, Fail, "no time was left to confirm it"}, {400, Fail, "confirmed"}} {
+	}{{5, Inconclusive, "out of time after 5 blocks"}, {12, Fail, "no time was left to confirm it"}, {400, Fail, "confirmed"}} {
 		cfg, s := steady([]string{"Slower"}, func(_ *Subject, side Side, _ uint64) float64 { return 1 + 0.2*float64(side) })
 		cfg.Rule.Benchmarks = 5
 		cfg.Budget = time.Duration(c.blocks) * 4 * 45 * time.Millisecond
@@ -241,7 +241,7 @@ func TestOneSidedDisturbance(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := reports(cfg, s)["X"]
-		if r.Verdict != Inconclusive || strings.Contains(r.Reason, "30 of them in the working tree's turn") != (of == B) {
+		if r.Verdict != Inconclusive || strings.Contains(r.Reason, "30 of them while the working tree ran") != (of == B) {
 			t.Errorf("all of side %d: %v (%s)", of, r, r.Reason)
 		}
 	}

@@ -279,8 +279,8 @@ func TestRefusals(t *testing.T) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			commit(t, dir)
 			o.Targets[0].Bench = "Sum"
-		}, false, "no benchmark of both sides matches Sum, but for 1 that skip themselves, as Sum/size=1000 does"},
-		{"nothing that matches", func(t *testing.T, dir string, o *Options) { o.Targets[0].Bench = "Nothing" }, false, "no benchmark of both sides matches Nothing"},
+		}, false, "no benchmark present on both sides matches Sum, except 1 that skip themselves, such as Sum/size=1000"},
+		{"nothing that matches", func(t *testing.T, dir string, o *Options) { o.Targets[0].Bench = "Nothing" }, false, "no benchmark present on both sides matches Nothing"},
 		{"no such commit", func(t *testing.T, dir string, o *Options) { o.Base = "nowhere" }, false, `there is no commit "nowhere"`},
 		{"a history of its own", func(t *testing.T, dir string, o *Options) {
 			inGit(t, dir, "checkout", "-q", "--orphan", "other")
@@ -288,8 +288,8 @@ func TestRefusals(t *testing.T) {
 			commit(t, dir)
 			o.Base = "main"
 		}, false, "main and HEAD have no commit in common"},
-		{"no repository", func(t *testing.T, dir string, o *Options) { os.RemoveAll(filepath.Join(dir, ".git")) }, false, "is in no git repository"},
-		{"no git", func(t *testing.T, dir string, o *Options) { t.Setenv("PATH", t.TempDir()) }, true, "there is no git"},
+		{"no repository", func(t *testing.T, dir string, o *Options) { os.RemoveAll(filepath.Join(dir, ".git")) }, false, "is not in a git repository"},
+		{"no git", func(t *testing.T, dir string, o *Options) { t.Setenv("PATH", t.TempDir()) }, true, "git is needed"},
 		{"no go", func(t *testing.T, dir string, o *Options) {
 			git, err := exec.LookPath("git")
 			if err != nil {
@@ -300,7 +300,7 @@ func TestRefusals(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Setenv("PATH", bin)
-		}, true, "there is no go"},
+		}, true, "the go command is needed"},
 		{"a full disk", func(t *testing.T, dir string, o *Options) {
 			bin := t.TempDir()
 			testfile.Write(t, filepath.Join(bin, "go"), "#!/bin/sh\necho '# example.com/scratch' >&2\necho 'write /tmp/x.a: no space left on device' >&2\nexit 1\n")
@@ -438,7 +438,7 @@ func TestTimeGone(t *testing.T) {
 	edit(t, filepath.Join(dir, "work_test.go"), "sink = total", `sink = total; b.ReportMetric(0, "ns/op")`)
 	e := mustOpen(t, options(dir))
 	var refused *EnvironmentError
-	if _, err := e.Start(t.Context()); err == nil || errors.As(err, &refused) || err.Error() != "the working tree: Sum/size=1000: printed no time: what does not report ns/op cannot be judged" {
+	if _, err := e.Start(t.Context()); err == nil || errors.As(err, &refused) || err.Error() != "the working tree: Sum/size=1000: printed no time: the gate needs a result in ns/op" {
 		t.Errorf("got %v", err)
 	}
 }
@@ -560,7 +560,7 @@ func TestWorkspace(t *testing.T) {
 		{"gone", "", []string{"tree/.git/base/go.work"}, "go.work"},
 		{"switched off", "off", []string{"tree/go.work", "tree/.git/base/go.work"}, "off"},
 		{"asked for", "tree/ci/go.work", []string{"tree/go.work", "tree/ci/go.work", "tree/.git/base/go.work"}, "ci/go.work"},
-		{"of a parent", "go.work", []string{"go.work", "tree/.git/base/go.work"}, "lies outside of the repository.*GOWORK=off"},
+		{"of a parent", "go.work", []string{"go.work", "tree/.git/base/go.work"}, "is outside the repository.*GOWORK=off"},
 	} {
 		if err := errors.Join(os.RemoveAll(root), os.MkdirAll(filepath.Join(base, "m/p"), 0o777), os.MkdirAll(filepath.Join(top, "m/p"), 0o777)); err != nil {
 			t.Fatal(err)

@@ -15,19 +15,19 @@ import (
 	"xidlab/internal/format"
 )
 
-// A SelfTest runs the whole gate many times on two builds of the same sources:
-// once as they are, where nothing may FAIL, and once with some benchmarks of B
-// slowed by work that is injected, which must.
+// A SelfTest measures the gate's error rates by running it many times on two builds of the same
+// sources. In unchanged runs no benchmark should FAIL; in the other runs some benchmarks of B are
+// slowed by extra work, and those should FAIL.
 type SelfTest struct {
-	Same, Slowed int     // runs of the two kinds
-	Slowdown     float64 // injected, as a share
+	Same, Slowed int     // numbers of unchanged and of slowed runs
+	Slowdown     float64 // the injected slowdown, as a fraction
 	Budget       time.Duration
-	File         string // a record for each run is appended; what it has already is not run again
+	File         string // each run is appended to this file; runs already in it are not repeated
 	Header       Header
 	Progress     func(done, total int, r *Record)
 }
 
-// A Header is the first line of the file of a self-test.
+// A Header is the first line of a self-test's file.
 type Header struct {
 	Schema  int           `json:"schema"`
 	Key     string        `json:"key"`
@@ -42,17 +42,17 @@ type Header struct {
 	Slow    float64       `json:"slow"`
 }
 
-// A Record is one run.
+// A Record is the result of one run of a self-test.
 type Record struct {
 	Run        int             `json:"run"`
-	Slowed     bool            `json:"slowed"` // some benchmarks are
+	Slowed     bool            `json:"slowed"` // some benchmarks were slowed
 	Seed       uint64          `json:"seed"`
 	Verdict    Verdict         `json:"verdict"`
 	Took       time.Duration   `json:"took_ns"`
 	Benchmarks []RecordedBench `json:"benchmarks"`
 }
 
-// A RecordedBench is a benchmark in a run.
+// A RecordedBench is the result of one benchmark in a [Record].
 type RecordedBench struct {
 	Name     string  `json:"name"`
 	Slowed   bool    `json:"slowed,omitempty"`
@@ -63,7 +63,7 @@ type RecordedBench struct {
 	Reason   string  `json:"reason,omitempty"`
 }
 
-// String says in a line how a run went.
+// String summarizes the run in one line.
 func (r *Record) String() string {
 	kind := "A against A"
 	if r.Slowed {
@@ -87,13 +87,13 @@ func (r *Record) String() string {
 		line += fmt.Sprintf(", found %d of %d", found, slowed)
 	}
 	if wrong > 0 {
-		line += fmt.Sprintf(", WRONGLY NAMED %d", wrong)
+		line += fmt.Sprintf(", FALSE FAIL %d", wrong)
 	}
 	return line
 }
 
-// Run does what is left of the self-test with e, which compares the working tree
-// with itself, and returns all records.
+// Run performs the remaining runs of the self-test and returns all records. The experiment e must
+// compare the working tree with itself.
 func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, err error) {
 	key, err := e.Key()
 	if err != nil {
@@ -212,7 +212,7 @@ func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 	}
 	want := t.Header
 	if whole > 0 && (h.Key != want.Key || h.Rule != want.Rule || h.Budget != want.Budget || h.Slow != want.Slow || h.Machine != want.Machine) {
-		return nil, nil, fmt.Errorf("%s is of another build, machine or setting: choose another one with -o", t.File)
+		return nil, nil, fmt.Errorf("%s was recorded with another build, machine or setting: choose another file with -o", t.File)
 	}
 	f, err := os.OpenFile(t.File, os.O_CREATE|os.O_WRONLY, 0o666)
 	if err == nil {
@@ -230,8 +230,8 @@ func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 	return f, records, nil
 }
 
-// ReadSelfTest reads the file of a self-test: its header and the records of the runs
-// that are whole. Of a file that is not there both are empty.
+// ReadSelfTest reads the header and the complete records from a self-test's file. Both are empty if
+// the file does not exist.
 func ReadSelfTest(file string) (Header, []Record, error) {
 	h, records, _, err := readRecords(file)
 	return h, records, err
@@ -249,7 +249,7 @@ func readRecords(file string) (h Header, records []Record, whole int, err error)
 	for n := 0; lines.Scan(); n++ {
 		if n == 0 {
 			if json.Unmarshal(lines.Bytes(), &h) != nil || h.Key == "" {
-				return h, nil, 0, fmt.Errorf("%s is no file of a self-test: choose another one with -o", file)
+				return h, nil, 0, fmt.Errorf("%s is not a self-test file: choose another file with -o", file)
 			}
 			continue
 		}
@@ -262,8 +262,7 @@ func readRecords(file string) (h Header, records []Record, whole int, err error)
 	return h, records, whole, nil
 }
 
-// SelfTestSeed returns the seed of the self-test that the file has records of, if
-// there is one.
+// SelfTestSeed returns the seed of the self-test that is recorded in the file, if any.
 func SelfTestSeed(file string) (seed uint64, ok bool, err error) {
 	f, err := os.Open(file)
 	if errors.Is(err, os.ErrNotExist) {
@@ -285,14 +284,14 @@ type discard struct{}
 func (discard) Write(p []byte) (int, error) { return len(p), nil }
 func (discard) Close() error                { return nil }
 
-// Rates are how often the gate was right.
+// Rates counts the gate's verdicts in a self-test.
 type Rates struct {
-	Runs         map[bool]map[Verdict]int // by whether something was slowed
-	Slowed, Same map[Verdict]int          // benchmarks, in all runs
-	Took         time.Duration            // a run, on average
+	Runs         map[bool]map[Verdict]int // verdicts of whole runs, by whether they had a slowdown
+	Slowed, Same map[Verdict]int          // verdicts of benchmarks, over all runs
+	Took         time.Duration            // mean duration of a run
 }
 
-// Count counts.
+// Count computes the rates from the records.
 func Count(records []Record) Rates {
 	r := Rates{Runs: map[bool]map[Verdict]int{false: {}, true: {}}, Slowed: map[Verdict]int{}, Same: map[Verdict]int{}}
 	for _, rec := range records {
@@ -314,14 +313,14 @@ func share(n int, of map[Verdict]int) float64 {
 	return float64(n) / float64(max(of[Pass]+of[Fail]+of[Inconclusive], 1))
 }
 
-// The rates that a self-test must keep.
+// The maximum error rates that a self-test accepts.
 const (
-	MostFalse = 0.01 // of the runs with nothing slowed that FAIL
-	MostLost  = 0.05 // of the runs with something slowed that PASS, and of the slowed benchmarks
+	MostFalse = 0.01 // fraction of unchanged runs that FAIL
+	MostLost  = 0.05 // fraction of slowed runs, and of slowed benchmarks, that PASS
 )
 
-// Verdict is FAIL if the rates are worse than promised, and INCONCLUSIVE if most
-// of the runs are.
+// Verdict returns FAIL if an error rate exceeds its limit, and INCONCLUSIVE if most runs are
+// inconclusive.
 func (r Rates) Verdict() Verdict {
 	same, slowed := r.Runs[false], r.Runs[true]
 	switch {
@@ -333,7 +332,7 @@ func (r Rates) Verdict() Verdict {
 	return Pass
 }
 
-// Write writes the rates for people.
+// Write writes the rates as a text table.
 func (r Rates) Write(out io.Writer, slowdown float64) error {
 	w := format.RightColumns(out)
 	fmt.Fprint(w, "\tPASS\tFAIL\tINCONCLUSIVE\t\n")
@@ -356,6 +355,6 @@ func (r Rates) Write(out io.Writer, slowdown float64) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "slowed: a third of the benchmarks, by %s; %v a run\n", signed(slowdown), r.Took.Round(time.Second/10))
+	_, err := fmt.Fprintf(out, "slowed: a third of the benchmarks, by %s; %v per run\n", signed(slowdown), r.Took.Round(time.Second/10))
 	return err
 }

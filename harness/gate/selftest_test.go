@@ -53,7 +53,7 @@ func TestRates(t *testing.T) {
 	if err := r.Write(&b, 0.12); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{`A against A +3 +0 +1 +0\.0 % false FAIL`, `slowed +0 +2 +0 +100\.0 % found`, `slowed benchmarks +0 +2 +0`, `other benchmarks +9 +0 +1`, `\+12\.0 %; 1s a run`} {
+	for _, want := range []string{`A against A +3 +0 +1 +0\.0 % false FAIL`, `slowed +0 +2 +0 +100\.0 % found`, `slowed benchmarks +0 +2 +0`, `other benchmarks +9 +0 +1`, `\+12\.0 %; 1s per run`} {
 		if !regexp.MustCompile(want).MatchString(b.String()) {
 			t.Errorf("no %s in\n%s", want, b.String())
 		}
@@ -62,7 +62,7 @@ func TestRates(t *testing.T) {
 	if !strings.Contains(line, "found 1 of 1") || strings.Contains(line, "WRONG") {
 		t.Errorf("a slowed run: %s", line)
 	}
-	if line := records(1, false, Fail)[0].String(); !strings.Contains(line, "WRONGLY NAMED 1") {
+	if line := records(1, false, Fail)[0].String(); !strings.Contains(line, "FALSE FAIL 1") {
 		t.Errorf("a false FAIL: %s", line)
 	}
 }
@@ -71,8 +71,8 @@ func TestRates(t *testing.T) {
 func TestSelfTestFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "x")
 	for content, want := range map[string]string{
-		"hello\n":                "is no file of a self-test",
-		`{"key": "1"}` + "\n":    "is of another build",
+		"hello\n":                "is not a self-test file",
+		`{"key": "1"}` + "\n":    "was recorded with another build",
 		`{"key": "2"}` + "\n}\n": "x:2 is damaged",
 	} {
 		testfile.Write(t, file, content)

@@ -43,7 +43,7 @@ func (e *Experiment) setUpWorkingTree(ctx context.Context) error {
 func (e *Experiment) setUpBase(ctx context.Context) (bool, error) {
 	a, b := e.trees[A], e.trees[B]
 	if mod := b.goEnv.GOMOD; mod == "" || mod != os.DevNull && findUp("go.mod", resolved(b.dir), e.repo.top) == "" {
-		return false, errors.New("the working tree is no Go module of this repository, so the base cannot be built: add a go.mod, and unset GO111MODULE")
+		return false, errors.New("the working tree is not a Go module in this repository, so the base cannot be built: add a go.mod, and unset GO111MODULE")
 	}
 	if err := a.follow(b); err != nil {
 		return false, err

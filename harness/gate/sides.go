@@ -63,7 +63,7 @@ func (e *Experiment) openBase(ctx context.Context) (err error) {
 			return &EnvironmentError{err}
 		}
 		a.name += fmt.Sprintf(" (with %s of the working tree)", strings.Join(e.Same, ", "))
-		a.hint = "; -pkg PATTERN -bench REGEXP compares benchmarks that both sides have themselves"
+		a.hint = "; -pkg PATTERN -bench REGEXP compares each side's own benchmarks"
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func (e *Experiment) findPackages(ctx context.Context) error {
 	}
 	e.pairPackages(base.packages, work.packages)
 	if len(e.packages) == 0 {
-		why := fmt.Sprintf("no package of %s has tests, and so benchmarks", strings.Join(patterns, " "))
+		why := fmt.Sprintf("no package of %s has test files, so there are no benchmarks", strings.Join(patterns, " "))
 		return errors.New(strings.Join(append([]string{why}, e.Notes...), "; "))
 	}
 	return e.inspectSources(ctx)

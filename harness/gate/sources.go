@@ -60,7 +60,7 @@ func (e *Experiment) applyFacts(p *pair, f sourceFacts) {
 		p.sides[A].needsPaths, p.sides[B].needsPaths = true, true
 		// An overlay names files by their real paths.
 		if a := e.trees[A]; a != e.trees[B] && (len(a.overlay) > 0 || !a.checkout.makeAlias()) {
-			e.note("packages that link a use of runtime.Caller keep their source paths, which differ in length between the sides; if a benchmark formats them and finds no files by them, set GOFLAGS=-trimpath")
+			e.note("packages that link runtime.Caller keep their source paths, whose lengths differ between the sides; if a benchmark formats these paths and does not use them to find files, set GOFLAGS=-trimpath")
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"xidlab/harness/atomicfile"
 )
 
-// Save writes the state as a whole, or leaves the file as it was.
+// Save writes the state atomically: after an error the file is unchanged.
 func (s *State) Save(file string) error {
 	data, err := json.Marshal(s)
 	if err == nil {
@@ -20,8 +20,8 @@ func (s *State) Save(file string) error {
 	return nil
 }
 
-// LoadState reads what an interrupted run has left: nil if there is none, or none
-// that this version can read.
+// LoadState reads the state of an interrupted run. It returns nil if there is none that this version
+// can read.
 func LoadState(file string) (*State, error) {
 	data, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {

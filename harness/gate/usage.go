@@ -5,20 +5,20 @@ import (
 	"time"
 )
 
-// A Usage is what the system tells about a process that has ended, and about the
-// CPUs that it ran on in the meantime. Each field may be Unknown.
+// A Usage holds the operating system's statistics for a finished process and for the CPUs that it ran
+// on. Each field may be Unknown.
 type Usage struct {
 	RunDelay time.Duration // how long its first thread was runnable but had no CPU
 	Steal    time.Duration // taken from these CPUs by the hypervisor, in ticks of 10 ms
 	CoRun    float64       // the smallest share of a CPU that a worker got, if the benchmark reports the unit "co-run"
 }
 
-// A Usual is what a process of a benchmark loses by itself: its own threads (the
-// runtime's monitor, the collector) take turns on the CPUs that it is pinned to.
-// It is known before the first block, from some runs of each side.
+// A Usual is the CPU time that a benchmark process loses without external load, because its own
+// threads (the runtime's monitor, the Go GC) share the CPUs that it is pinned to. Calibration measures
+// it on a few runs of each side.
 type Usual struct {
-	RunDelay time.Duration `json:"run_delay_ns"` // the least of these runs, or Unknown
-	CoRun    float64       `json:"co_run"`       // the largest, or Unknown
+	RunDelay time.Duration `json:"run_delay_ns"` // the minimum over these runs, or Unknown
+	CoRun    float64       `json:"co_run"`       // the maximum over these runs, or Unknown
 }
 
 // learn takes another run into u.
@@ -36,13 +36,11 @@ const (
 	chance    = time.Millisecond / 2
 )
 
-// Disturbance says in a few words what disturbed a process, which was meant to
-// take so long, so much that its time is in doubt; or "" if nothing is known to
-// have.
+// Disturbance describes in a few words the external load that makes a process's time unreliable, given
+// its intended duration. It returns "" if no such load was detected.
 //
-// It sees neither how long the benchmark took nor which side it was: so it cannot
-// favour one. (What the process loses because it blocks is no disturbance: it may
-// be the regression.)
+// It uses neither the measured time nor the side, so it cannot favour a side. Time that the process
+// spends blocked is not external load, because it may be the regression itself.
 func Disturbance(u Usage, usual Usual, meant time.Duration) string {
 	switch {
 	case u.Steal != Unknown && u.Steal > time.Duration(tolerated*float64(meant)):

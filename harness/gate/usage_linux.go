@@ -31,7 +31,7 @@ func start(cmd *exec.Cmd, cpus []int) error {
 	}
 	err := cmd.Start()
 	if undo := unix.SchedSetaffinity(0, &was); err == nil && undo != nil {
-		err = fmt.Errorf("give back affinity: %w", undo)
+		err = fmt.Errorf("restore affinity: %w", undo)
 	}
 	return err
 }

@@ -8,23 +8,23 @@ import (
 	"xidlab/internal/format"
 )
 
-// A Report is what the blocks of a subject say.
+// A Report is the verdict and statistics of one benchmark.
 type Report struct {
 	Benchmark  `json:"benchmark"`
 	Verdict    Verdict    `json:"verdict"`
 	Reason     string     `json:"reason,omitempty"`
 	First      Tally      `json:"first"`
-	Confirming bool       `json:"confirming,omitempty"` // there is a second phase
+	Confirming bool       `json:"confirming,omitempty"` // a FAIL is being retested in the second phase
 	Confirmed  Tally      `json:"confirmed,omitzero"`
-	Nanos      [2]float64 `json:"ns"`            // medians of the sides, of undisturbed blocks
-	Dropped    int        `json:"dropped"`       // blocks
-	DroppedB   int        `json:"dropped_b"`     // of these, those where a slice of B was disturbed
-	Why        string     `json:"why,omitempty"` // the last one was dropped
+	Nanos      [2]float64 `json:"ns"`            // median ns/op of each side, over the valid blocks
+	Dropped    int        `json:"dropped"`       // blocks dropped because of external load
+	DroppedB   int        `json:"dropped_b"`     // dropped blocks in which a sample of B was affected
+	Why        string     `json:"why,omitempty"` // why the last dropped block was dropped
 	Exact      []Exact    `json:"exact,omitempty"`
 }
 
-// Report judges the blocks of b as far as there are any. Undecided is what could
-// still be decided; see [Rule.Final].
+// Report evaluates the blocks of b so far. The verdict is Undecided if more blocks could still decide
+// it; see [Rule.Final].
 func (r Rule) Report(b *Subject) Report {
 	out := Report{Benchmark: b.Benchmark}
 	if b.Error != "" {
@@ -41,7 +41,7 @@ func (r Rule) Report(b *Subject) Report {
 		out.Verdict = Inconclusive
 	}
 	if out.Verdict == Inconclusive {
-		out.Reason = fmt.Sprintf("neither conclusion after %d blocks", out.First.N) + r.disturbed(&out, b)
+		out.Reason = fmt.Sprintf("still undecided after %d blocks", out.First.N) + r.disturbed(&out, b)
 	}
 	if out.Verdict != Fail {
 		return out
@@ -52,7 +52,7 @@ func (r Rule) Report(b *Subject) Report {
 	case v == Fail:
 		out.Reason = fmt.Sprintf("%s slower, confirmed: %s", format.Percent(out.First.Slowdown), format.Percent(out.Confirmed.Slowdown))
 	case v == Pass:
-		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not in blocks of its own: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
+		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not in the confirmation blocks: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
 	case v == Inconclusive || len(b.Confirming) >= r.Blocks*(1+mostDropped):
 		out.Reason = fmt.Sprintf("%s slower; %d more blocks neither confirm nor refute it", format.Percent(out.First.Slowdown), out.Confirmed.N)
 	default:
@@ -61,9 +61,9 @@ func (r Rule) Report(b *Subject) Report {
 	return out
 }
 
-// Final is Report when there will be no more blocks. What is undecided is
-// inconclusive; a FAIL that was not confirmed in time stands, as the confirmation
-// may only refute it. What allocates more fails, whatever its time.
+// Final is like Report, for when no more blocks will be run. Undecided becomes Inconclusive. A FAIL
+// whose confirmation ran out of time stands, because confirmation can only refute it. A benchmark that
+// allocates more fails, regardless of its time.
 func (r Rule) Final(b *Subject) Report { return r.final(b, 0) }
 
 // final is Final with a share by which allocations may grow.
@@ -77,7 +77,7 @@ func (r Rule) final(b *Subject, tolerance float64) Report {
 		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
 	default:
 		out.Verdict = Inconclusive
-		out.Reason = fmt.Sprintf("time up after %d blocks", out.First.N) + r.disturbed(&out, b)
+		out.Reason = fmt.Sprintf("out of time after %d blocks", out.First.N) + r.disturbed(&out, b)
 	}
 	out.Exact = Exacts(slices.Concat(b.First, b.Confirming))
 	for i, e := range out.Exact {
@@ -103,9 +103,9 @@ func (r Rule) disturbed(out *Report, b *Subject) string {
 	if 2*out.Dropped <= len(b.First) {
 		return ""
 	}
-	text := fmt.Sprintf(", %d disturbed (%s)", out.Dropped, out.Why)
+	text := fmt.Sprintf(", %d affected by external load (%s)", out.Dropped, out.Why)
 	if Evidence(out.DroppedB, out.Dropped) >= r.FailAt() {
-		text += fmt.Sprintf(", %d of them in the working tree's turn: it may do so itself, look at it", out.DroppedB)
+		text += fmt.Sprintf(", %d of them while the working tree ran: check whether it causes the load itself", out.DroppedB)
 	}
 	return text
 }
@@ -136,8 +136,8 @@ func (r *Report) clean(blocks []Block) (xs []float64) {
 
 func signed(share float64) string { return fmt.Sprintf("%+.1f %%", 100*share) }
 
-// Overall is the verdict of a run: the worst of its benchmarks', in the order Fail,
-// Error, Inconclusive, Pass.
+// Overall returns the verdict of a run: the worst verdict of its benchmarks, in the order Fail, Error,
+// Inconclusive, Pass.
 func Overall(reports []Report) Verdict {
 	worst := Pass
 	for _, r := range reports {

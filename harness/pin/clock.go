@@ -20,10 +20,9 @@ type Clock interface {
 	Name() string
 	// Now reads the clock, in ticks from an arbitrary origin.
 	Now() int64
-	// Nanoseconds converts a number of ticks.
+	// Nanoseconds converts ticks to nanoseconds.
 	Nanoseconds(ticks int64) float64
-	// Overhead is what one read costs, in ticks; subtract it from an interval
-	// between two reads.
+	// Overhead is the cost of one read, in ticks; subtract it from an interval between two reads.
 	Overhead() int64
 }
 

@@ -1,14 +1,11 @@
-// Package pin puts measuring threads on CPUs of their own and says how much of
-// those CPUs they got.
+// Package pin pins benchmark threads to CPUs and reports how much CPU time they received.
 //
-// It knows the topology of the machine ([ReadTopology]), pins an OS thread and
-// verifies the pin ([Thread]), reads a cheap clock ([NewClock]) and accounts for
-// what a thread did not get: run delay, context switches, steal and pressure
-// ([ThreadUsage], [ProcessUsage], [MachineUsage]).
+// It reads the machine's topology ([ReadTopology]), pins an OS thread and verifies the pin ([Thread]),
+// reads a cheap clock ([NewClock]) and accounts for lost CPU time: run delay, context switches, steal
+// and pressure ([ThreadUsage], [ProcessUsage], [MachineUsage]).
 //
-// A guest hides part of this and other systems than Linux hide all of it. What
-// cannot be known is [Unknown] in a number and "unknown" in a text; nothing is
-// guessed.
+// A virtual machine hides some of this information, and systems other than Linux hide all of it. An
+// unavailable value is never guessed: it is [Unknown] if numeric, and otherwise "unknown".
 package pin
 
 // Unknown stands for a number that the system does not reveal.

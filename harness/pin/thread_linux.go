@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Thread locks the calling goroutine to its OS thread, restricts that thread to
-// the CPU and verifies both the mask and the place it runs at.
+// Thread locks the calling goroutine to its OS thread, restricts that thread to the CPU and verifies
+// both the affinity mask and the CPU that it runs on.
 //
 // The error says which of these failed, and wraps [errors.ErrUnsupported]
 // outside of Linux. After an error the goroutine is as it was, unlocked and free
@@ -49,9 +49,9 @@ func Thread(cpu int) (*Pin, error) {
 	return nil, fmt.Errorf("pin to CPU %d: %w", cpu, err)
 }
 
-// Verify reports whether the thread still has exactly the CPU of p and runs on
-// it now. Call it from the pinned goroutine, after a slice: an administrator or
-// a cpuset may have moved the thread.
+// Verify reports whether the thread is still restricted to the CPU of p and is running on it. Call it
+// from the pinned goroutine after each sample, because an administrator or a cpuset may have moved the
+// thread.
 func (p *Pin) Verify() error {
 	var have unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &have); err != nil {

@@ -21,16 +21,15 @@ type CPU struct {
 	Node    int // NUMA node
 }
 
-// A Topology is what is known of the CPUs of this machine.
+// A Topology describes the CPUs of this machine.
 type Topology struct {
 	CPUs    []CPU  // online, ascending by ID
 	Allowed []int  // IDs that this process may run on, ascending; nil if unknown
 	SMT     string // "on", "off" or "unknown"
 }
 
-// ReadTopology reads the topology from sysfs. It always returns one: where
-// sysfs is missing it holds the allowed CPUs, or failing that as many as the Go
-// runtime reports, with everything else unknown.
+// ReadTopology reads the topology from sysfs, and never fails. Without sysfs, the result lists the
+// allowed CPUs or else as many as the Go runtime reports, and everything else is unknown.
 func ReadTopology() Topology {
 	allowed, err := Allowed()
 	if err != nil {
@@ -74,10 +73,9 @@ func (t Topology) Nodes() int {
 	return len(seen)
 }
 
-// Order returns the CPUs to give to workers, best first: all distinct cores
-// before the first SMT sibling, and within each of the two one NUMA node (and
-// package) after the next. Only CPUs that are online and allowed appear. CPUs
-// whose core is unknown count as cores of their own.
+// Order returns the online, allowed CPUs in the order in which workers should use them. One CPU of
+// every core comes before any SMT sibling, and each of these two groups is ordered by NUMA node and
+// package. A CPU whose core is unknown counts as a separate core.
 func (t Topology) Order() []int {
 	type place struct{ pkg, core int }
 	type ranked struct {

@@ -8,9 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ThreadUsage reads the usage of the calling OS thread: only a goroutine that is
-// locked to its thread can make sense of it. It costs tens of microseconds; call
-// it outside the measured window.
+// ThreadUsage reads the usage of the calling OS thread, so the goroutine must be locked to its thread.
+// It costs tens of microseconds; call it outside the measured window.
 func ThreadUsage() Usage {
 	u := usage(unix.CLOCK_THREAD_CPUTIME_ID, unix.RUSAGE_THREAD)
 	if proc, err := procfs.NewDefaultFS(); err == nil {
@@ -21,9 +20,8 @@ func ThreadUsage() Usage {
 	return u
 }
 
-// ProcessUsage reads the usage of all threads of this process together. Its run
-// delay is of the threads that are alive: an interval in which many end has it
-// too low.
+// ProcessUsage reads the total usage of all threads of this process. Its run delay covers only live
+// threads, so it is too low for an interval in which many threads exit.
 func ProcessUsage() Usage {
 	u := usage(unix.CLOCK_PROCESS_CPUTIME_ID, unix.RUSAGE_SELF)
 	proc, err := procfs.NewDefaultFS()
@@ -65,7 +63,7 @@ func usage(clock int32, who int) Usage {
 	return u
 }
 
-// MachineUsage reads what the machine as a whole has lost to others.
+// MachineUsage reads the machine's steal time and CPU pressure.
 func MachineUsage() Disturbance {
 	d := Disturbance{Steal: Unknown, Pressure: Unknown}
 	proc, err := procfs.NewDefaultFS()

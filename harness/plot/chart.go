@@ -16,14 +16,14 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
-// A Chart is one picture: panels side by side with common axes.
+// A Chart is one plot: panels side by side with common axes.
 type Chart struct {
-	// Name tells the chart from the others of its run and is fit for a
-	// file's name, such as "throughput-short-transactions".
+	// Name identifies the chart within its run and is valid in a file name, such as
+	// "throughput-short-transactions".
 	Name string
 	// Kind is the name of its [Kind].
 	Kind string
-	// Workload is the one that the chart is of, "" if it is of several.
+	// Workload is the workload that the chart shows, or "" if it shows several.
 	Workload string
 
 	title, subtitle string
@@ -74,7 +74,7 @@ func (c *Chart) Encode(format string) ([]byte, error) {
 	case "png":
 		canvas = vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(w, h), vgimg.UseDPI(150))}
 	default:
-		return nil, fmt.Errorf("draw %s: unknown format %q; there are %s", c.Name, format, strings.Join(formats, " and "))
+		return nil, fmt.Errorf("draw %s: unknown format %q; choose from %s", c.Name, format, strings.Join(formats, " and "))
 	}
 	c.draw(draw.New(canvas))
 	var out bytes.Buffer

@@ -17,13 +17,13 @@ import (
 	"xidlab/internal/format"
 )
 
-// Charts returns the pictures of a run, of those [Kinds] that it has figures for. Rows
-// without slices are left out; a run without any has no pictures.
+// Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores
+// benchmark cases without samples, so a run without samples has no plots.
 func Charts(r *result.Run) []*Chart { return newDrawing(r).charts() }
 
-// ForPage is [Charts] reduced for a page: throughput and cost show only the headline
-// mode, without scalability fits, and throughput over many threads has a log scale.
-// variants lists all variants on the page, so that each keeps its look across runs.
+// ForPage is [Charts] reduced for a page: throughput and cost show only the headline mode, without
+// scalability fits, and throughput over many threads has a log scale. variants lists all variants on
+// the page, so that each keeps its colour and marker across runs.
 func ForPage(r *result.Run, variants []string) []*Chart {
 	d := newDrawing(r)
 	maps.Copy(d.looks, assignLooks(variants))
@@ -235,7 +235,7 @@ func medianOf(least, most int, samples string) string {
 	case most < 6:
 		whiskers = "their range"
 	case least < 6:
-		whiskers += ", or the range of fewer than 6"
+		whiskers += ", or the range with fewer than 6 samples"
 	}
 	return "Median of " + count + " " + samples + "; whiskers: " + whiskers + "."
 }

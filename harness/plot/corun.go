@@ -21,7 +21,7 @@ func (d *drawing) corun() []*Chart {
 		grouped:  true,
 		figure: figure{
 			text: func(y float64) string { return plain(y) + " %" }, name: "smallest share of a CPU", fixed: true, order: 1,
-			rules: []rule{{100 * (1 - result.Tolerated), "in doubt"}, {50, "apart"}},
+			rules: []rule{{100 * (1 - result.Tolerated), "external load"}, {50, "no overlap"}},
 		},
 	}
 	for _, row := range fewAndMany(rows) {

@@ -45,7 +45,7 @@ func (d *drawing) costsOf(variant string) []*Chart {
 		subtitle: "time per operation as a multiple of the target; to pass, at most 1 (dashed)",
 		yLabel:   "multiple of the target",
 		verdicts: true,
-		figure:   figure{text: plain, name: "time per operation as a multiple of the target", log: true, fixed: true, order: -1, rules: []rule{{1, "aim"}}},
+		figure:   figure{text: plain, name: "time per operation as a multiple of the target", log: true, fixed: true, order: -1, rules: []rule{{1, "target"}}},
 	}
 	lines := costs.Judge(d.run, []string{variant}, func(string) bool { return true }, d.run.Env.CPUs())
 	counts := map[costs.Verdict]int{}

@@ -1,12 +1,10 @@
-// Package plot draws the pictures of a run, of the kinds that [Kinds] lists, as files and
-// for pages.
+// Package plot draws the plots of a run, as files or for HTML pages. [Kinds] lists the kinds of plot.
 //
-// Each variant has the same colour, dash and marker in every picture. The hues are those
-// of Okabe and Ito, which the colour-blind can tell apart; dash and marker carry the same
-// information for greyscale. Lines are labelled at their ends, the markers of dot plots
-// in a legend. Whiskers show the interval of the median, hollow markers stand for figures
-// in doubt.
+// Each variant has the same colour, dash and marker in every plot. The colours are the
+// colour-blind-safe palette of Okabe and Ito; dashes and markers distinguish the variants in
+// greyscale. Lines are labelled at their ends, and dot plots have a legend. Whiskers show the
+// confidence interval of the median, and hollow markers show unreliable measurements.
 //
-// [Chart.Encode] draws for files. [Chart.Inline] draws for a page with the style sheet
-// [CSS]; [Chart.Alt] and [Chart.Table] say the same to those who do not see it.
+// [Chart.Encode] draws for files. [Chart.Inline] draws for a page with the style sheet [CSS];
+// [Chart.Alt] and [Chart.Table] provide text alternatives.
 package plot

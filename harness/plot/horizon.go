@@ -20,7 +20,7 @@ func (d *drawing) horizon() []*Chart {
 		title:    "Horizon lag",
 		subtitle: "xids from the horizon to the newest xid, whose versions vacuum must keep; lower is better (" + mode + ")",
 		yLabel:   "xids",
-		figure:   figure{text: plain, name: "xids that the horizon is behind", log: true, fixed: true, order: -1, floor: 0.5},
+		figure:   figure{text: plain, name: "xids behind the newest xid", log: true, fixed: true, order: -1, floor: 0.5},
 	}
 	median := false
 	var rows []*result.Row

@@ -13,14 +13,13 @@ import (
 	"gonum.org/v1/plot/vg/vgsvg"
 )
 
-// Inline draws the chart as a part of an HTML page: an svg for each panel, in a div of
-// the class "panels" where there are several. It is the business of the page to show
-// the title, the subtitle and the caption, as text.
+// Inline draws the chart as an HTML fragment: an svg for each panel, inside a div of class "panels" if
+// there are several. The page must show the title, subtitle and caption itself.
 //
-// An svg has a viewBox and no size of its own: it is legible from 280 CSS pixels on.
-// It has role="img", a title and a desc, the colours of [CSS], and below the points,
-// in the class "pt", circles with native tooltips. id is what its ids begin with; it
-// must be unique in the page. Equal charts give equal fragments.
+// Each svg has a viewBox but no fixed size, and is legible at 280 CSS pixels or wider. It has
+// role="img", a title, a desc and the colours of [CSS]. Circles of class "pt" give the points native
+// tooltips. All element ids start with id, which must be unique in the page. Equal charts give equal
+// fragments.
 func (c *Chart) Inline(id string) (string, error) {
 	if len(c.panels) == 1 {
 		return c.inlinePanel(id, c.panels[0])
@@ -44,8 +43,8 @@ const (
 	inlineHeight = vg.Length(205)
 )
 
-// InlineWide is [Chart.Inline] in landscape format: one svg with all panels, legible
-// from 800 CSS pixels on. It returns "" for a chart that has no such layout.
+// InlineWide is [Chart.Inline] in landscape format: one svg with all panels, legible at 800 CSS pixels
+// or wider. It returns "" for a chart that has no such layout.
 func (c *Chart) InlineWide(id string) (string, error) {
 	if !c.grouped {
 		return "", nil
@@ -156,7 +155,7 @@ func (in *inline) fragment(document string, w, h vg.Length, title, desc string) 
 		return in.expressions[c]
 	})
 	if unknown != "" {
-		return "", fmt.Errorf("the colour %s stands for nothing", unknown)
+		return "", fmt.Errorf("unknown colour %s", unknown)
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, `<svg xmlns="http://www.w3.org/2000/svg" class="chart" role="img" viewBox="0 0 %g %g" aria-labelledby="%s-title" aria-describedby="%[3]s-desc">`+"\n",

@@ -8,10 +8,10 @@ import (
 	"xidlab/harness/result"
 )
 
-// A Kind is a sort of picture.
+// A Kind is a type of plot.
 type Kind struct {
 	Name  string
-	Shows string // in a line
+	Shows string // a one-line description
 	draw  func(d *drawing) []*Chart
 }
 
@@ -45,9 +45,9 @@ func each(draw func(d *drawing, workload string, rows []*result.Row) *Chart) fun
 	}
 }
 
-// Select returns the charts that are named, in the order of charts; all if no names are
-// given. A name is that of a kind, or of one chart or its twin. A name of neither is an
-// error that lists the kinds there are; so is one that there are no figures for.
+// Select returns the named charts in their original order, or all charts if no names are given. A name
+// identifies a kind, a chart, or a chart's [Chart.Twin]. An unknown name is an error that lists the
+// kinds, and a name without data is an error too.
 func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 	if len(names) == 0 {
 		return charts, nil
@@ -77,7 +77,7 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 		case slices.Contains(kinds, name):
 			return nil, fmt.Errorf("no data for a plot of %s%s", name, wanting[name])
 		default:
-			return nil, fmt.Errorf("there is no kind of plot %q; there are %s", name, strings.Join(kinds, ", "))
+			return nil, fmt.Errorf("unknown kind of plot %q; choose from %s", name, strings.Join(kinds, ", "))
 		}
 	}
 	return list, nil
@@ -91,5 +91,5 @@ var wanting = map[string]string{
 	"costs":    ": measure them with xbench run -costs",
 	"trace":    ": replay one with xbench run -trace",
 	"cost":     ": measure txn-snapshot with several numbers of active transactions",
-	"horizon":  ": measure a workload that asks for it, such as retain",
+	"horizon":  ": measure a workload that queries the horizon, such as retain",
 }

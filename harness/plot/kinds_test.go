@@ -224,8 +224,8 @@ func TestSelect(t *testing.T) {
 		{[]string{"horizon", "trace"}, "trace-shop horizon", ""},
 		{[]string{"trace", "trace-shop"}, "trace-shop", ""},
 		{[]string{"trace-shop-log"}, "trace-shop-log", ""},
-		{[]string{"pie"}, "", `no kind of plot "pie"; there are throughput, cost, latency, response, trace, why, horizon, memory, corun, costs`},
-		{[]string{"horizon", ""}, "", `no kind of plot ""`},
+		{[]string{"pie"}, "", `unknown kind of plot "pie"; choose from throughput, cost, latency, response, trace, why, horizon, memory, corun, costs`},
+		{[]string{"horizon", ""}, "", `unknown kind of plot ""`},
 	} {
 		got, err := Select(charts, c.names...)
 		var names []string

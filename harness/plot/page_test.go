@@ -154,7 +154,7 @@ func TestTooltip(t *testing.T) {
 		{"throughput-short-transactions", "; unreliable</title>"},
 		{"horizon", "sharded, shop, 1 thread: 20 (20 to 500); median and maximum</title>"},
 		{"why-short-transactions", "rwmutex, ticks: 167; the clock &lt;moved&gt; &amp; went on</title>"},
-		{"costs-epoch", "unknown, Status, decided, 1 thread: 10; 40 ns, target at most 2 C; only 0 of 6 repetitions were undisturbed; unreliable</title>"},
+		{"costs-epoch", "unknown, Status, decided, 1 thread: 10; 40 ns, target at most 2 C; only 0 of 6 repetitions were free of external load; unreliable</title>"},
 	} {
 		got, err := only(richCharts(), c.chart)[0].Inline("x")
 		if err != nil {

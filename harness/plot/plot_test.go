@@ -147,7 +147,7 @@ func TestCaptionFitsTheSlices(t *testing.T) {
 		want   string
 	}{
 		{[2]int{3, 3}, "Median of 3 samples; whiskers: their range."},
-		{[2]int{3, 7}, "Median of 3 to 7 samples; whiskers: 95 % confidence interval, or the range of fewer than 6."},
+		{[2]int{3, 7}, "Median of 3 to 7 samples; whiskers: 95 % confidence interval, or the range with fewer than 6 samples."},
 		{[2]int{7, 7}, "Median of 7 samples; whiskers: 95 % confidence interval."},
 	} {
 		r := sampleRun(1)

@@ -14,8 +14,8 @@ import (
 // KindPredicted is the Kind of the charts of a prediction.
 const KindPredicted = "predicted"
 
-// Predicted returns a chart for each workload of the prediction in f, if it has one. onPage
-// lists the variants of other charts on the same page, so that each keeps its look.
+// Predicted returns a chart for each workload of the prediction in f, if it has one. onPage lists the
+// variants of other charts on the same page, so that each keeps its colour and marker.
 func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 	p := f.Prediction
 	if p == nil {

@@ -51,15 +51,14 @@ func (t theme) declarations() string {
 	return b.String()
 }
 
-// CSS returns the style sheet of a page with charts of [Chart.Inline]: the colours
-// in light and dark (as the reader prefers, or as data-theme="light" or "dark" of
-// the root says) and for print, and how panels are laid out.
+// CSS returns the style sheet for a page that uses [Chart.Inline]. It defines the panel layout and the
+// light, dark and print colours. The theme follows the reader's preference, unless the root element
+// sets data-theme to "light" or "dark".
 //
-// --paper, --ink, --faint, --pale and --hairline are of the page as of the charts.
-// --series-NAME is the colour of a variant, set for those of this project; for any
-// other there is [Series]. --label-NAME is that of its name and --hollow-NAME that of
-// the inside of its markers in doubt: where the page does not set them, --ink and
-// --paper.
+// The page and the charts share the variables --paper, --ink, --faint, --pale and --hairline.
+// --series-NAME is a variant's colour, and is set for the built-in variants; for others, see [Series].
+// --label-NAME is the colour of its label (default --ink), and --hollow-NAME the fill of its hollow
+// markers (default --paper).
 func CSS() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ":root{color-scheme:light;%s}\n", light().declarations())
@@ -80,19 +79,19 @@ svg.chart .pt:hover{stroke:var(--faint)}
 	return b.String()
 }
 
-// Hide returns the rules by which a variant is not drawn within what the selector
-// selects: its variables are transparent, and its points have no tooltips.
+// Hide returns CSS rules that hide a variant inside the elements that the selector matches: they make
+// its colours transparent and remove its tooltips.
 func Hide(selector, variant string) string {
 	id := identifier(variant)
 	return fmt.Sprintf("%s{--series-%s:transparent;--label-%s:transparent;--hollow-%s:transparent}\n%s .pt-%s{display:none}\n",
 		selector, id, id, id, selector, id)
 }
 
-// A Series is a variant of a chart, for legends and switches of a page.
+// A Series describes one variant in a chart, for a page's legends and toggles.
 type Series struct {
-	Name  string // as it is labelled
-	ID    string // in the names of its CSS variables and classes
-	Color string // a CSS value: its variable, or its look where that is not set
+	Name  string // its label
+	ID    string // used in the names of its CSS variables and classes
+	Color string // a CSS value: its variable, with its default colour as fallback
 }
 
 func seriesOf(name string, l look) Series {

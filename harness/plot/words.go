@@ -9,18 +9,18 @@ import (
 	"xidlab/internal/format"
 )
 
-// Title says what the chart is of: "txn: throughput".
+// Title returns the chart's title, such as "txn: throughput".
 func (c *Chart) Title() string { return c.title }
 
 // Subtitle says what is drawn, in which unit, which way is better, and under which
 // conditions.
 func (c *Chart) Subtitle() string { return c.subtitle }
 
-// Caption says how to read the points, and on which machine they were measured: some
-// sentences.
+// Caption explains in a few sentences how to read the points, and names the machine that they were
+// measured on.
 func (c *Chart) Caption() []string { return slices.Clone(c.caption) }
 
-// Alt says what the chart shows in a few sentences, for those who do not see it.
+// Alt returns the chart's alternative text, in a few sentences.
 func (c *Chart) Alt() string { return c.alt(c.panels) }
 
 func (c *Chart) alt(panels []panel) string {
@@ -154,9 +154,8 @@ func (c *Chart) value(pt point) string {
 	return s
 }
 
-// Table returns the figures of the chart as text, a row for each place of a panel,
-// a column for each variant. "?" marks figures in doubt, and a cell is empty where
-// there is no figure.
+// Table returns the chart's data as text, with a row for each position in a panel and a column for
+// each variant. "?" marks an unreliable value, and a missing value is an empty cell.
 func (c *Chart) Table() (head []string, rows [][]string) {
 	titles := len(c.panels) > 1
 	if titles {
@@ -209,8 +208,8 @@ func (c *Chart) cell(p panel, name string, x float64) string {
 	return ""
 }
 
-// Twin returns the chart with the other scale of the figures, linear for logarithmic
-// and the other way round; nil where that makes no sense.
+// Twin returns the same chart with a logarithmic value axis instead of a linear one, or the reverse.
+// It returns nil if the other scale does not suit the chart.
 func (c *Chart) Twin() *Chart {
 	if c.figure.fixed {
 		return nil

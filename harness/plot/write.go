@@ -8,8 +8,8 @@ import (
 	"xidlab/harness/atomicfile"
 )
 
-// Write draws charts into files BASE-NAME.svg and BASE-NAME.png, each replaced as a
-// whole, and returns their paths. On an error those written so far stand.
+// Write draws charts into the files BASE-NAME.svg and BASE-NAME.png, replacing each atomically, and
+// returns their paths. After an error, the files already written remain.
 func Write(charts []*Chart, base string) (paths []string, err error) {
 	for _, c := range charts {
 		for _, format := range formats {
@@ -23,8 +23,8 @@ func Write(charts []*Chart, base string) (paths []string, err error) {
 	return paths, nil
 }
 
-// WriteFile draws the chart into a file, replaced as a whole, in the format that its
-// name ends in.
+// WriteFile draws the chart into a file, which it replaces atomically. The file's extension selects
+// the format.
 func (c *Chart) WriteFile(path string) error {
 	data, err := c.Encode(strings.TrimPrefix(filepath.Ext(path), "."))
 	if err != nil {
@@ -33,7 +33,7 @@ func (c *Chart) WriteFile(path string) error {
 	return atomicfile.Write(path, data)
 }
 
-// IsFile reports whether a path is that of a picture, by its ending.
+// IsFile reports whether the path has the extension of a plot file.
 func IsFile(path string) bool {
 	return slices.Contains(formats, strings.TrimPrefix(filepath.Ext(path), "."))
 }

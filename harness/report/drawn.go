@@ -48,8 +48,7 @@ func inline(c *plot.Chart, id string) (template.HTML, error) {
 	return template.HTML(s), err
 }
 
-// Caption is how to read the points; on which machine they were measured is told once,
-// above.
+// Caption explains how to read the points. It omits the machine, which the report names once.
 func (f *Figure) Caption() []string {
 	return slices.DeleteFunc(f.Chart.Caption(), func(line string) bool { return strings.Contains(line, f.machine) })
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// HTML returns the text with its marks as elements.
+// HTML returns the text with its Markdown markup converted to HTML.
 func (t Text) HTML() template.HTML {
 	var b strings.Builder
 	bold := false
@@ -38,7 +38,7 @@ func (t Text) HTML() template.HTML {
 	return template.HTML(b.String())
 }
 
-// Plain returns the text without its marks.
+// Plain returns the text without its markup.
 func (t Text) Plain() string {
 	return strings.NewReplacer("`", "", "**", "").Replace(string(t))
 }

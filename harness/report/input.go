@@ -15,37 +15,36 @@ import (
 	"xidlab/internal/format"
 )
 
-// A File is a file of results: a run, or evidence.
+// A File is a result file: a benchmark run, or a file of package evidence.
 type File struct {
 	Path     string
 	Run      *result.Run
 	Evidence *evidence.File
 }
 
-// A Variant is what a reader must know of a design beside its figures. It is the
-// caller's to tell.
+// A Variant describes the properties of a design that benchmarks do not show. The caller supplies it.
 type Variant struct {
 	Name    string
-	Summary string // a line
-	// What each costs, a clause each; "" is not told.
-	Snapshot string // what a snapshot costs
-	Blocks   string // who waits for whom
-	Order    string // of xids
-	Memory   string // what is kept, and how it comes back
-	Stale    string // which snapshots are refused
-	If       string // a need that decides for it, whatever the times say; or ""
+	Summary string // one line
+	// The design's trade-offs, one clause each; "" if not given.
+	Snapshot string // the cost of a snapshot
+	Blocks   string // which operations can block which
+	Order    string // the ordering guarantee for xids
+	Memory   string // what memory is retained, and how it is reclaimed
+	Stale    string // which snapshots are rejected as too old
+	If       string // a requirement that favours this design regardless of speed, or ""
 }
 
-// Load reads a file of results, of whatever kind. The error is a line that names it.
+// Load reads a result file of any kind. An error is one line and names the file.
 func Load(path string) (File, error) {
 	run, found, err := evidence.Open(path)
 	return File{Path: path, Run: run, Evidence: found}, err
 }
 
-// Find returns the files to report on if none is named: of the machine of the newest run
-// under the folders, the first of which that has one is taken, the newest file of each
-// kind. Runs are of one kind if they are of the same workloads, with the same flags in so
-// far as they ask for other figures.
+// Find returns the default files for a report. It takes the first of the folders that contains a run,
+// selects the machine of the newest run there, and returns that machine's newest file of each kind.
+// Two runs are of the same kind if they have the same workloads and agree on the flags that change
+// what is measured.
 func Find(dirs ...string) ([]File, error) {
 	var first error
 	for _, dir := range dirs {
@@ -58,8 +57,8 @@ func Find(dirs ...string) ([]File, error) {
 	return nil, first
 }
 
-// Folder returns the [Current] files of a folder, newest first. If it has none, they are
-// those of the subfolder with the newest run.
+// Folder returns the [Current] files of a folder, newest first. If it has none, Folder uses the
+// subfolder with the newest run.
 func Folder(dir string) ([]File, error) {
 	stored, err := result.List(dir)
 	if err != nil {
@@ -79,7 +78,7 @@ func Folder(dir string) ([]File, error) {
 		if newest, err := result.Newest(dir); err == nil && filepath.Dir(newest) != filepath.Clean(dir) {
 			return Folder(filepath.Dir(newest))
 		}
-		return nil, fmt.Errorf("look for results: none in %s: make some with xbench run", dir)
+		return nil, fmt.Errorf("no result files in %s: create some with xbench run", dir)
 	}
 	return Current(files), nil
 }
@@ -166,12 +165,12 @@ func judged(r *result.Run) bool {
 // is right everywhere.
 func oneMachine(files []File) error {
 	if len(files) == 0 {
-		return errors.New("report: no files of results: make some with xbench run")
+		return errors.New("report: no result files: create some with xbench run")
 	}
 	a := measured(files)
 	for _, b := range files {
 		if d := a.origin().Env.Differences(b.origin().Env); d != nil && b.Run != nil {
-			return fmt.Errorf("report: %s and %s are of different machines (%s): make a report for each", a.Path, b.Path, strings.Join(d[:min(len(d), 3)], "; "))
+			return fmt.Errorf("report: %s and %s are from different machines (%s): make a report for each", a.Path, b.Path, strings.Join(d[:min(len(d), 3)], "; "))
 		}
 	}
 	return nil

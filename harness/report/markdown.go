@@ -22,9 +22,9 @@ type piece struct {
 	rank int // 0: never left out; of the others the highest go first
 }
 
-// WriteMarkdown writes the report for a pull request: words and tables. Of figures it
-// has the description and the numbers. Where that is more than a pull request takes, the
-// long lists are left out, and then figures, the longest first; a line says so.
+// WriteMarkdown writes the report as text and tables for a pull request. Each plot is replaced by its
+// description and data. If the result is too long for a pull request, WriteMarkdown omits the long
+// lists and then the plots, longest first, and adds a note that says so.
 func WriteMarkdown(w io.Writer, r *Report) error {
 	b := &strings.Builder{}
 	fmt.Fprintf(b, "# %s\n\n%s\n\n%s\n", r.Title, escaped(Text(r.Subtitle)), escaped(r.Asked))

@@ -22,13 +22,13 @@ type model struct {
 	drawn       int // figures
 }
 
-// Options are what only the caller knows.
+// Options hold the information that result files do not contain.
 type Options struct {
-	// Variants are the designs of the build, in its order.
+	// Variants describes the variants in this build, in their listed order.
 	Variants []Variant
 }
 
-// New makes the report of files of one machine.
+// New builds a report from the result files of one machine.
 func New(files []File, o Options) (*Report, error) {
 	if err := oneMachine(files); err != nil {
 		return nil, err

@@ -7,55 +7,54 @@ import (
 	"xidlab/internal/format"
 )
 
-// A Report is a page, in the order in which it is read.
+// A Report is the content of a report page, in reading order.
 type Report struct {
 	Title    string
 	Subtitle string
-	Asked    Text    // the question, for whom
-	Answer   []Text  // a sentence each
-	Caveats  []Text  // what limits the answer, a sentence each
+	Asked    Text    // states what the report compares
+	Answer   []Text  // the recommendation, one sentence each
+	Caveats  []Text  // limitations of the recommendation, one sentence each
 	Overview *Figure // nil unless two variants were compared
 	Sections []*Section
 	Variants []string          // in the order of the legend
-	Colours  map[string]string // of the variants, as values of CSS
+	Colours  map[string]string // the variants' colours, as CSS values
 }
 
-// A Text is words in which `code` and **what matters** are marked as in Markdown.
+// A Text is a string with Markdown markup for `code` and **emphasis**.
 type Text string
 
 // A Section is a part of the page with a heading.
 type Section struct {
-	ID     string // fit for a link
+	ID     string // usable as a link anchor
 	Title  string
 	Blocks []Block
-	Folded bool // closed at first
+	Folded bool // initially collapsed
 }
 
 // A Block is a [Paragraph], [Note], [List], [*Table], [*Figure] or [Heading].
 type Block interface{ block() }
 
-// A Paragraph is some sentences.
+// A Paragraph is a block of running text.
 type Paragraph struct{ Text Text }
 
-// A Note is what a section without data says instead, or a caveat beside one with
-// data.
+// A Note is a caveat, or the explanation of why a section has no data.
 type Note struct{ Text Text }
 
-// A List is points of equal rank.
+// A List is an unordered list.
 type List struct{ Items []Text }
 
 // A Heading divides a section.
 type Heading struct{ ID, Title string }
 
-// A Command is how to make again what stands above it.
+// A Command is the command that reproduces a table or plot.
 type Command struct {
-	Text  string // for a shell
-	Makes string // what, in a few words
+	Text  string // the shell command
+	Makes string // what it produces, in a few words
 }
 
 // A Table has a heading for each column, and for each row if its first cells are names.
 type Table struct {
-	Fold    string // if not "", it is closed at first, and this is what one opens
+	Fold    string // if not "", the table is initially collapsed under this label
 	Caption Text
 	Columns []Column
 	Rows    []Row
@@ -66,14 +65,14 @@ type Table struct {
 // A Column of a table.
 type Column struct {
 	Head    Text
-	Number  bool   // figures, which are aligned to the right
-	Variant string // whose column it is, so that it can be hidden; or ""
+	Number  bool   // the column is numeric and right-aligned
+	Variant string // hiding this variant hides the column; may be ""
 }
 
 // A Row of a table.
 type Row struct {
-	Variant string // whose row it is, so that it can be hidden; or ""
-	Group   bool   // the first of a group
+	Variant string // hiding this variant hides the row; may be ""
+	Group   bool   // the row starts a group
 	Cells   []Cell
 }
 
@@ -83,19 +82,19 @@ type Cell struct {
 	Mark Mark
 }
 
-// A Mark is what a cell is beside its words, for colours.
+// A Mark classifies a cell, and determines its colour.
 type Mark string
 
 // The marks of cells.
 const (
 	Plain    Mark = ""
-	Best     Mark = "best"     // shown to be
+	Best     Mark = "best"     // significantly the best
 	Good     Mark = "good"     // a pass
 	Bad      Mark = "bad"      // a miss
-	Doubtful Mark = "doubtful" // disturbed, or undecided
+	Doubtful Mark = "doubtful" // affected by external load, or undecided
 )
 
-// A Figure is a chart with its words.
+// A Figure is a chart with its caption.
 type Figure struct {
 	ID      string // unique in the report
 	Chart   *plot.Chart
@@ -148,10 +147,10 @@ func plain(texts ...Text) (cells []Cell) {
 	return cells
 }
 
-// Terms are words and what they mean.
+// Terms is a glossary.
 type Terms []Term
 
-// A Term is a word and what it means.
+// A Term is a glossary entry.
 type Term struct{ Name, Means Text }
 
 func (Terms) block() {}

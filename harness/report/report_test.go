@@ -251,7 +251,7 @@ func TestMachines(t *testing.T) {
 	a, b := sample.Run(), sample.Run()
 	b.Env.Kernel = "another"
 	_, err := New([]File{{Path: "a.json", Run: a}, {Path: "b.json", Run: b}}, Options{})
-	if err == nil || !strings.Contains(err.Error(), "a.json and b.json are of different machines (kernel: ") || strings.Contains(err.Error(), "\n") {
+	if err == nil || !strings.Contains(err.Error(), "a.json and b.json are from different machines (kernel: ") || strings.Contains(err.Error(), "\n") {
 		t.Error(err)
 	}
 	found := sample.Evidence()[0]

@@ -193,7 +193,7 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 	for i, f := range files {
 		for subject, c := range verdicts(f.Evidence) {
 			if c.Mark != Bad && f.Evidence.Designs.Changed(designs, subject) {
-				c = Cell{"not checked: the saved check is of other code", Doubtful}
+				c = Cell{"not checked: the code has changed since the saved check", Doubtful}
 			}
 			if f.kind() == evidence.KindExplore {
 				switch newer, known := all[subject][f.kind()]; {

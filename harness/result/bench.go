@@ -15,16 +15,14 @@ import (
 	"xidlab/harness/pin"
 )
 
-// WriteBench writes the run in the Go benchmark format: one line per slice,
-// under a name such as
+// WriteBench writes the run in the Go benchmark format: one line per sample, under a name such as
 //
 //	BenchmarkShortTransactions/variant=epoch/threads=2/pinned=true/gc=off-2
 //
-// so that slices are samples and each part of the name can be a column or a
-// filter of benchstat. The configuration lines describe the machine only: they
-// are equal in all runs on it, and benchstat compares what has equal ones. What
-// describes the run is in comments at the top. Metrics, and what
-// the garbage collector did, stand on the first line of their row; latencies are in the JSON file only.
+// Each part of the name can be a column or a filter in benchstat. The configuration lines describe only
+// the machine, because benchstat compares results whose configuration is equal. Comments at the top
+// describe the run. Metrics and Go GC statistics are on the first line of their benchmark case;
+// latencies are only in the JSON file.
 func WriteBench(w io.Writer, r *Run) error {
 	buf := bufio.NewWriter(w)
 	state := "complete"

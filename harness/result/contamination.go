@@ -7,24 +7,24 @@ import (
 	"xidlab/harness/pin"
 )
 
-// A Contamination is what disturbed a slice. Unknown (-1) stands for what the
-// system does not tell.
+// A Contamination records the external load during a sample. A value that the system does not report
+// is Unknown (-1).
 type Contamination struct {
-	RunDelay    time.Duration `json:"run_delay_ns"` // workers runnable but waiting for a CPU, summed over them
-	Own         time.Duration `json:"own_ns"`       // CPU time of the process's other threads: the collector's, the scheduler's
+	RunDelay    time.Duration `json:"run_delay_ns"` // time that workers were runnable but waiting for a CPU, summed
+	Own         time.Duration `json:"own_ns"`       // CPU time of the process's other threads, such as the Go GC and scheduler
 	Voluntary   int64         `json:"voluntary"`    // context switches of workers that blocked
 	Involuntary int64         `json:"involuntary"`  // context switches of workers that lost their CPU
-	Faults      int64         `json:"faults"`       // pages of memory that the system had to map for workers
+	Faults      int64         `json:"faults"`       // page faults of workers
 	Steal       time.Duration `json:"steal_ns"`     // taken by the hypervisor, summed over the machine's CPUs
-	Pressure    time.Duration `json:"pressure_ns"`  // some task of the machine waited for a CPU
+	Pressure    time.Duration `json:"pressure_ns"`  // time in which some task on the machine waited for a CPU
 	CoRun       float64       `json:"co_run"`       // smallest share, 0 to 1, of a CPU that a worker got
 	Moved       bool          `json:"moved"`        // a pinned worker was found on another CPU
 }
 
-// NewContamination sums up what disturbed a slice of that wall time and number
-// of threads. For pinned workers, usages are the differences, over the slice, of
-// [pin.ThreadUsage] of each, and process that of [pin.ProcessUsage]. For unpinned
-// ones, which have no threads of their own, usages is the process's alone.
+// NewContamination summarizes the external load during a sample with the given wall time and thread
+// count. For pinned workers, usages holds each worker's change in [pin.ThreadUsage] over the sample,
+// and process the change in [pin.ProcessUsage]. Unpinned workers have no threads of their own, so
+// usages then holds only the usage of the process.
 func NewContamination(wall time.Duration, threads int, usages []pin.Usage, process pin.Usage, machine pin.Disturbance) Contamination {
 	c := Contamination{Steal: machine.Steal, Pressure: machine.Pressure, CoRun: pin.Unknown}
 	if len(usages) == 0 {
@@ -59,17 +59,17 @@ func plus[T ~int64](a, b T) T {
 }
 
 const (
-	// Tolerated is the share of a worker's CPU time that others may take before
-	// a slice counts as contaminated.
+	// Tolerated is the fraction of a worker's CPU time that other processes may take before a sample
+	// counts as affected by external load.
 	Tolerated = 0.05
 	// stealTick is the resolution of steal: one tick of it may have been stolen
 	// before the slice began.
 	stealTick = 10 * time.Millisecond
 )
 
-// Contaminated says in a few words what disturbed the slice so much that its
-// figures are in doubt, or "" if nothing is known to have. It does not look at
-// how many ops there were, so leaving such slices out biases nothing.
+// Contaminated describes in a few words the external load that makes the sample unreliable, or returns
+// "" if none was detected. It does not use the number of ops, so omitting such samples introduces no
+// bias.
 func (s Slice) Contaminated() string {
 	c := s.Contamination
 	switch {
@@ -88,9 +88,8 @@ func (s Slice) Contaminated() string {
 	return ""
 }
 
-// Apart reports whether the workers of the slice may never have run at the same
-// time: with a half of a CPU each, two threads may have taken turns. The figures
-// of such a slice say nothing about contention.
+// Apart reports whether the sample's workers may never have run at the same time: two threads with
+// half a CPU each may have alternated. Such a sample does not measure contention.
 func (s Slice) Apart() bool {
 	return len(s.WorkerOps) > 1 && s.Contamination.CoRun != pin.Unknown && s.Contamination.CoRun <= 0.5
 }

@@ -6,12 +6,12 @@ import (
 	"xidlab/internal/format"
 )
 
-// A Design describes a variant to readers that were built without it.
+// A Design describes a variant, for programs that read a result but do not include that variant.
 type Design struct {
 	Variant string `json:"variant"`
 	Summary string `json:"summary,omitempty"`
 	Models  string `json:"models,omitempty"` // the database whose design it models
-	Source  string `json:"source,omitempty"` // a hash of its code, if that is not xidlab's
+	Source  string `json:"source,omitempty"` // a hash of its code, if the variant is not part of xidlab
 
 	Uninstrumented string `json:"uninstrumented,omitempty"` // packages in which the model checker can miss a data race
 	Fallback       string `json:"fallback,omitempty"`       // why it ran on the logical clock instead of the hardware clock

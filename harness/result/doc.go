@@ -1,19 +1,17 @@
-// Package result holds what a run measured: its types, its files, its
-// statistics and its tables.
+// Package result defines the results of a benchmark run, with their files, statistics and tables.
 //
-// A [Run] is one invocation of the laboratory on one machine, made of a [Row]
-// for each combination of workload, variant, parameters and thread count. A row
-// is made of the raw samples, each a [Slice]. A [Recorder] writes the run while
-// it grows, [Load] reads it back, [Run.Figures] and [WriteTables] make sense of
-// it.
+// A [Run] is one invocation of xbench run on one machine. It has a [Row], or benchmark case, for each
+// combination of workload, variant, parameters and thread count. A row holds the raw samples, each a
+// [Slice]. A [Recorder] writes a run as it progresses, [Load] reads it back, and [Run.Figures] and
+// [WriteTables] summarize it.
 //
 // # Files
 //
-// Each machine, by its fingerprint, has a folder; each run has two files there.
-// The one in the Go benchmark format is for benchstat and its kin:
+// Each machine has a folder named by its fingerprint, and each run has two files there. The file in
+// the Go benchmark format is for benchstat and similar tools:
 //
 //	benchstat -col /variant results/FINGERPRINT/RUN.bench
 //
-// The one in JSON has everything: the environment, every slice and what
-// disturbed it. [Schema] is its version.
+// The JSON file has everything: the environment, and every sample with its external load. [Schema] is
+// its version.
 package result

@@ -17,8 +17,8 @@ import (
 	"xidlab/harness/pin"
 )
 
-// An Env describes the machine that a run was measured on. What cannot be known
-// is "unknown", or -1.
+// An Env describes the machine on which a run was measured. A value that cannot be determined is
+// "unknown" or -1.
 type Env struct {
 	OS          string `json:"os"`
 	Arch        string `json:"arch"`
@@ -28,16 +28,16 @@ type Env struct {
 	SMT         string `json:"smt"`          // "on" or "off"
 	Nodes       int    `json:"nodes"`        // NUMA nodes
 	Caches      string `json:"caches"`       // of CPU 0, such as "L1d 32K, L1i 32K, L2 512K, L3 32768K"
-	Governor    string `json:"governor"`     // of the frequency
+	Governor    string `json:"governor"`     // CPU frequency governor
 	Turbo       string `json:"turbo"`        // "on" or "off"
-	Hypervisor  string `json:"hypervisor"`   // "none", or what is known of it
-	Kernel      string `json:"kernel"`       // release
-	Mitigations string `json:"mitigations"`  // of flaws of the processor, as far as it has them
-	Quota       string `json:"quota"`        // "none", or a number of CPUs, by cgroup
+	Hypervisor  string `json:"hypervisor"`   // "none", or a description of the hypervisor
+	Kernel      string `json:"kernel"`       // kernel release
+	Mitigations string `json:"mitigations"`  // mitigations of the CPU vulnerabilities that affect this processor
+	Quota       string `json:"quota"`        // cgroup CPU quota: "none", or a number of CPUs
 	Go          string `json:"go"`           // version of the toolchain
-	GOMAXPROCS  int    `json:"gomaxprocs"`   // when read
-	ClockSource string `json:"clock_source"` // of the kernel
-	Clock       string `json:"clock"`        // that the figures were taken with
+	GOMAXPROCS  int    `json:"gomaxprocs"`   // its value when the Env was read
+	ClockSource string `json:"clock_source"` // the kernel's clock source
+	Clock       string `json:"clock"`        // the clock used for the measurements
 }
 
 const unknown = "unknown"
@@ -79,9 +79,8 @@ func readEnv(root fs.FS, top pin.Topology, clock pin.Clock) Env {
 	}
 }
 
-// Fingerprint names the machine: readable words and a hash of all fields. It is
-// fit for a folder's name. Absolute figures may be compared under equal
-// fingerprints only.
+// Fingerprint identifies the machine by a few readable words and a hash of all fields. It is a valid
+// folder name. Absolute figures are comparable only between equal fingerprints.
 func (e Env) Fingerprint() string {
 	h := sha256.New()
 	for _, field := range []string{
@@ -93,8 +92,8 @@ func (e Env) Fingerprint() string {
 	return slug(e.CPU) + "-" + strconv.Itoa(e.CPUs()) + "cpu-" + hex.EncodeToString(h.Sum(nil))[:10]
 }
 
-// Differences says in what machines differ, "governor: performance, powersave", in
-// the order of the fields; nil exactly if their fingerprints are equal.
+// Differences lists the fields in which two machines differ, in field order, such as "governor:
+// performance, powersave". It returns nil if and only if their fingerprints are equal.
 func (e Env) Differences(other Env) (list []string) {
 	a, b := reflect.ValueOf(e), reflect.ValueOf(other)
 	for i := range a.NumField() {

@@ -15,28 +15,27 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// Folder makes, under dir, the folder of a machine, which is named by its fingerprint,
-// and returns its path.
+// Folder creates a machine's folder under dir, named by its fingerprint, and returns its path.
 func Folder(dir string, env Env) (string, error) {
 	folder := filepath.Join(dir, env.Fingerprint())
 	return folder, os.MkdirAll(folder, 0o777)
 }
 
-// A Name is what the name of a result file says.
+// A Name is the parsed name of a result file.
 type Name struct {
 	Started string // such as "20260102T030405Z"
 	Kind    string // "" for a run
-	N       int    // from 1: of those that started within one second
+	N       int    // distinguishes files started in the same second; counts from 1
 }
 
-// NameOf returns the first name of what started then.
+// NameOf returns the name for a result with the given start time and kind, with N = 1.
 func NameOf(started time.Time, kind string) Name {
 	return Name{started.UTC().Format("20060102T150405Z"), kind, 1}
 }
 
 var fileName = regexp.MustCompile(`^(\d{8}T\d{6}Z)(?:-([a-z]+))?(?:-(\d{1,9}))?\.json$`)
 
-// ParseName returns what the name of a JSON file says; false if it is no result's.
+// ParseName parses the name of a JSON result file. It returns false for any other name.
 func ParseName(file string) (n Name, ok bool) {
 	m := fileName.FindStringSubmatch(file)
 	if m == nil {
@@ -61,7 +60,7 @@ func (n Name) String() string {
 	return s
 }
 
-// Compare orders names by the time.
+// Compare orders names by start time.
 func (n Name) Compare(m Name) int {
 	return cmp.Or(cmp.Compare(n.Started, m.Started), cmp.Compare(n.N, m.N), cmp.Compare(n.Kind, m.Kind))
 }
@@ -85,14 +84,14 @@ func List(folder string) ([]Stored, error) {
 	return slices.CompactFunc(files, func(a, b Stored) bool { return a.Name == b.Name }), err
 }
 
-// A Header is what every result file has.
+// A Header holds the fields that are common to all result files.
 type Header struct {
 	Schema int    `json:"schema"`
 	Kind   string `json:"kind"` // "" for a run
 }
 
-// ReadHeader returns the header of the file's content. The error says whether it is
-// damaged or foreign.
+// ReadHeader returns the header of a file's content. The error says whether the file is damaged or was
+// not written by xbench.
 func ReadHeader(path string, raw []byte) (h Header, err error) {
 	err = json.Unmarshal(raw, &h)
 	foreign := new(json.UnmarshalTypeError)
@@ -105,12 +104,12 @@ func ReadHeader(path string, raw []byte) (h Header, err error) {
 	return h, nil
 }
 
-// WrongSchema is the error of a file of another version than the one that is read.
+// WrongSchema returns the error for a file with an unsupported schema version.
 func WrongSchema(path string, has, want int) error {
 	return fmt.Errorf("read results: %s has schema %d, this xbench reads schema %d: use the xbench that wrote it, or measure again", path, has, want)
 }
 
-// Damaged is the error of a file that cannot be what xbench wrote.
+// Damaged returns the error for a corrupt result file.
 func Damaged(path string, err error) error {
 	at := ""
 	if syntax := new(json.SyntaxError); errors.As(err, &syntax) {

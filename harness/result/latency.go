@@ -11,12 +11,12 @@ import (
 // from a sample of the calls.
 type Latency struct {
 	Op        string     `json:"op"`        // such as "commit"
-	Count     int64      `json:"count"`     // of the sample
+	Count     int64      `json:"count"`     // number of sampled calls
 	Quantiles []Quantile `json:"quantiles"` // ascending
-	Max       float64    `json:"max_ns"`    // of the sample, in nanoseconds
+	Max       float64    `json:"max_ns"`    // the longest sampled call, in nanoseconds
 }
 
-// A Quantile says that a share Q of the calls took at most so long.
+// A Quantile is the latency that a fraction Q of the calls did not exceed.
 type Quantile struct {
 	Q           float64 `json:"q"`
 	Nanoseconds float64 `json:"ns"`
@@ -25,10 +25,9 @@ type Quantile struct {
 // ladder are the quantiles that are kept, for a plot by the number of nines.
 var ladder = []float64{0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.999, 0.9995, 0.9999, 0.99999, 0.999999}
 
-// NewLatency summarises the merged histograms of all workers. It keeps only
-// quantiles that at least ten of the sampled calls lie beyond: a higher one
-// would say no more than the maximum. nanoseconds converts the histogram's
-// values.
+// NewLatency summarises the merged histograms of all workers. It keeps a quantile only if at least ten
+// sampled calls exceed it; a higher one would add nothing to the maximum. The function nanoseconds
+// converts the histogram's values.
 func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int64) float64) Latency {
 	l := Latency{Op: op, Count: h.TotalCount()}
 	if l.Count == 0 {
@@ -58,24 +57,22 @@ func (l Latency) At(q float64) (ns float64, ok bool) {
 // A Response is the distribution of the response times of requests, each of which is
 // a batch of ops.
 //
-// In a closed loop a worker begins a request when its last one has ended, and a
-// response time is from there to its end: while a worker stands still it asks for
-// nothing, so a stall counts once. At a rate, requests are due whether or not a
-// worker is free, and a response time is from when it was due: a stall counts for
-// each request that it delayed.
+// In a closed loop, a worker starts a request when its previous one ends, and the response time counts
+// from that start. A stalled worker issues no requests, so a stall counts once. At a fixed rate,
+// requests are scheduled whether or not a worker is free, and the response time counts from the
+// scheduled start. A stall then counts for every request that it delayed.
 type Response struct {
 	Rate     float64 `json:"rate"`     // target, ops per second of all workers together; 0: a closed loop
-	Requests int64   `json:"requests"` // served
-	// Unserved is how many were due and never served, as the rate is beyond what can
-	// be done. Their times, so far, are in Latency.
+	Requests int64   `json:"requests"` // number of requests served
+	// Unserved counts the requests that were scheduled but never served because the rate was too high.
+	// Latency includes the time that they had waited.
 	Unserved int64   `json:"unserved,omitempty"`
 	Latency  Latency `json:"latency"`
-	Slices   []Slice `json:"slices"`            // that Latency is from: each request was timed in them
-	Dropped  int     `json:"dropped,omitempty"` // other slices, which were disturbed
+	Slices   []Slice `json:"slices"`            // the samples that Latency is from; every request in them was timed
+	Dropped  int     `json:"dropped,omitempty"` // number of samples dropped because of external load
 }
 
-// Loop says in a few words what the requests were asked for by: "closed loop",
-// "100000/s".
+// Loop describes how requests were issued: "closed loop", or a rate such as "100000/s".
 func (r Response) Loop() string {
 	switch {
 	case r.Rate == 0:
@@ -86,7 +83,7 @@ func (r Response) Loop() string {
 	return strconv.FormatFloat(r.Rate, 'g', -1, 64) + "/s"
 }
 
-// Ops returns how many ops a request was, on the average.
+// Ops returns the mean number of ops per request.
 func (r Response) Ops() float64 {
 	ops := int64(0)
 	for _, s := range r.Slices {
@@ -95,16 +92,16 @@ func (r Response) Ops() float64 {
 	return float64(ops) / float64(max(r.Requests, 1))
 }
 
-// Saturated reports whether the rate is beyond what could be done. Then response
-// times grow for as long as it lasts, and say nothing but that.
+// Saturated reports whether the variant could not sustain the rate. Response times then grow with the
+// length of the run, and show only the overload.
 func (r Response) Saturated() bool {
 	// After a short window, workers can clear the backlog and leave nothing unserved.
 	keptUp := func(s Slice) bool { return s.Rate() >= 0.9*r.Rate }
 	return r.Unserved > 0 || len(r.Slices) > 0 && !slices.ContainsFunc(r.Slices, keptUp)
 }
 
-// Doubtful reports whether the slices were disturbed, as all were, or their workers
-// may never have run at the same time.
+// Doubtful reports whether the response times are unreliable: all samples were affected by external
+// load, or their workers may never have run at the same time.
 func (r Response) Doubtful() bool {
 	for _, s := range r.Slices {
 		if s.Contaminated() != "" || s.Apart() {

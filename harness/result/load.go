@@ -15,9 +15,9 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// Load reads the run of a file that this package wrote; path may name either of
-// the run's two files, and the JSON file may be compressed. An error says whether the file is
-// missing, is damaged or foreign, or has another schema.
+// Load reads the run of a file that this package wrote; path may name either of the run's two files,
+// and the JSON file may be compressed. An error says whether the file is missing, is damaged, was not
+// written by xbench, or has another schema.
 func Load(path string) (*Run, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, fmt.Errorf("read results: %s is a folder: name a result file in it", path)
@@ -67,14 +67,14 @@ func Locate(path string) string {
 	return plain
 }
 
-// Decode reads the run of a JSON file's content; path is for errors.
+// Decode parses a run from the content of a JSON file. It uses path only in error messages.
 func Decode(path string, raw []byte) (*Run, error) {
 	h, err := ReadHeader(path, raw)
 	switch {
 	case err != nil:
 		return nil, err
 	case h.Kind != "":
-		return nil, fmt.Errorf("read results: %s is of the kind %q, not of a run: xbench report reads it", path, h.Kind)
+		return nil, fmt.Errorf("read results: %s has the kind %q and is not a benchmark run: xbench report reads it", path, h.Kind)
 	case h.Schema != Schema:
 		return nil, WrongSchema(path, h.Schema, Schema)
 	}
@@ -123,23 +123,23 @@ func (r *Row) check() error {
 	}
 	for i, s := range r.Slices {
 		if err := s.check(r.Threads); err != nil {
-			return fmt.Errorf("slice %d %w", i, err)
+			return fmt.Errorf("sample %d %w", i, err)
 		}
 	}
 	for _, response := range r.Responses {
 		for i, s := range response.Slices {
 			if err := s.check(r.Threads); err != nil {
-				return fmt.Errorf("slice %d of the response times %w", i, err)
+				return fmt.Errorf("sample %d of the response times %w", i, err)
 			}
 		}
 	}
 	switch {
 	case r.Sampled != nil:
 		if err := r.Sampled.check(r.Threads); err != nil {
-			return fmt.Errorf("the slice of the latencies %w", err)
+			return fmt.Errorf("the latency sample %w", err)
 		}
 	case len(r.Latencies) > 0:
-		return errors.New("there are latencies, but not the slice that they are from")
+		return errors.New("there are latencies, but their sample is missing")
 	}
 	return nil
 }
@@ -151,8 +151,7 @@ func (s Slice) check(threads int) error {
 	return nil
 }
 
-// Newest returns the path of the newest run in the folders of machines under dir,
-// whatever its machine.
+// Newest returns the path of the newest run in any machine's folder under dir.
 func Newest(dir string) (string, error) {
 	machines, _ := os.ReadDir(dir) // what cannot be read has no results
 	var newest Stored
@@ -165,7 +164,7 @@ func Newest(dir string) (string, error) {
 		}
 	}
 	if newest.Path == "" {
-		return "", fmt.Errorf("look for results: none in %s: make some with xbench run", dir)
+		return "", fmt.Errorf("no result files in %s: create some with xbench run", dir)
 	}
 	return newest.Path, nil
 }

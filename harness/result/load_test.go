@@ -30,7 +30,7 @@ func TestLoadErrors(t *testing.T) {
 		{"foreign", `{"name":"x"}`, "not a result of xbench"},
 		{"future", strings.Replace(string(good), `"schema":1`, `"schema":2`, 1), "has schema 2, this xbench reads schema 1: use"},
 		{"wrong type", strings.Replace(string(good), `"threads":1`, `"threads":"one"`, 1), "threads"},
-		{"no ops", strings.Replace(string(good), `"ops":`, `"ops":-`, 1), "row 0: slice 0 has -"},
+		{"no ops", strings.Replace(string(good), `"ops":`, `"ops":-`, 1), "row 0: sample 0 has -"},
 		{"a row twice", string(twice), "repeats RefFetchAdd"},
 		{"for the terminal", strings.Replace(string(good), `"variant":"`, `"variant":"\u001b[31m`, 1), "control characters"},
 	} {

@@ -13,9 +13,8 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// A Recorder collects the rows of a run and writes its files, as often as it is
-// told. The files are replaced as a whole: whatever happens meanwhile, what was
-// saved before stays readable. It is safe for concurrent use.
+// A Recorder collects the rows of a run and writes its files on request. It replaces each file
+// atomically, so saved results stay readable after a crash. It is safe for concurrent use.
 type Recorder struct {
 	mu   sync.Mutex
 	run  Run
@@ -26,10 +25,9 @@ type Recorder struct {
 	written fs.FileInfo
 }
 
-// Create begins the files of a run in the folder, under dir, of the machine's
-// fingerprint. It sets the run's Schema and Partial, and writes the files at
-// once, so that a folder that cannot be written is an error now and not after
-// the measuring. The rows that run may already have are kept.
+// Create starts recording a run in the machine's folder under dir. It sets the run's Schema and
+// Partial, and writes the files at once, so that an unwritable folder is detected before measuring. It
+// keeps any rows that run already has.
 func Create(dir string, run Run) (*Recorder, error) {
 	folder, err := Folder(dir, run.Env)
 	if err != nil {
@@ -58,8 +56,8 @@ func Create(dir string, run Run) (*Recorder, error) {
 	}
 }
 
-// Resume goes on with a partial run, whose path is that of one of its two files. The
-// error says so if there is nothing to go on with.
+// Resume continues recording a partial run; path names either of its two files. It returns an error if
+// the run is complete.
 func Resume(path string) (*Recorder, error) {
 	written, err := os.Stat(Locate(path)) // before it is read
 	if err != nil {
@@ -70,7 +68,7 @@ func Resume(path string) (*Recorder, error) {
 		return nil, err
 	}
 	if !run.Partial {
-		return nil, fmt.Errorf("resume: %s is complete, there is nothing to go on with", path)
+		return nil, fmt.Errorf("resume: %s is already complete", path)
 	}
 	if file := Locate(path); filepath.Ext(file) != jsonExt { // it would stay partial beside the new file
 		return nil, fmt.Errorf("resume: %s is compressed: decompress it first", file)
@@ -78,9 +76,8 @@ func Resume(path string) (*Recorder, error) {
 	return &Recorder{run: *run, base: trimExt(textfile.TrimExtension(path)), written: written}, nil
 }
 
-// Put adds the row, or replaces the row of the same [Row.Name]. The caller may
-// go on appending to its own row and put it again. A row that could not be read
-// back, such as one with a slice without ops, is an error and is left out.
+// Put adds the row, or replaces the row with the same [Row.Name]. The caller may append to its row and
+// put it again. Put rejects a row that [Load] would reject, such as one with a sample of zero ops.
 func (r *Recorder) Put(row Row) error {
 	if err := row.check(); err != nil {
 		return fmt.Errorf("record %s: %w", row.Name(), err)
@@ -106,7 +103,7 @@ func (r *Recorder) Fail(row *Row, err error) {
 	r.run.Failures = append(r.run.Failures, Failure{row.Variant, row.FullName(), row.Threads, row.Name(), err.Error()})
 }
 
-// Caveat adds a sentence to [Run.Caveats], unless it is there.
+// Caveat adds a sentence to [Run.Caveats], unless it is already there.
 func (r *Recorder) Caveat(sentence string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -124,12 +121,10 @@ func (r *Recorder) Skip(s Skip) {
 	}
 }
 
-// Save writes the files as they stand, marked partial. After an error the
-// JSON file is as it was.
+// Save writes the results so far, marked partial. After an error the JSON file is unchanged.
 func (r *Recorder) Save() error { return r.save(true, time.Time{}) }
 
-// Finish writes the files for good, as Save does: at finished everything was
-// measured.
+// Finish is like Save, but marks the run as complete at the time finished.
 func (r *Recorder) Finish(finished time.Time) error { return r.save(false, finished) }
 
 func (r *Recorder) save(partial bool, finished time.Time) error {
@@ -140,15 +135,14 @@ func (r *Recorder) save(partial bool, finished time.Time) error {
 		r.run.Rows = []Row{} // readers of JSON iterate over it
 	}
 	if now, err := os.Stat(r.JSONPath()); err == nil && r.written != nil && !(os.SameFile(now, r.written) && now.ModTime().Equal(r.written.ModTime())) {
-		return fmt.Errorf("%s: another xbench goes on with this run too: what it has measured is kept, this one stops", r.JSONPath())
+		return fmt.Errorf("%s: another xbench is resuming the same run: its results are kept, and this process stops", r.JSONPath())
 	}
 	err := r.run.write(r.base)
 	r.written, _ = os.Stat(r.JSONPath())
 	return err
 }
 
-// Run returns a copy of the run as it stands. Its rows are shared and must not
-// be changed.
+// Run returns a copy of the run so far. Its rows are shared and must not be changed.
 func (r *Recorder) Run() *Run {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -157,8 +151,8 @@ func (r *Recorder) Run() *Run {
 	return &run
 }
 
-// JSONPath is the file of the run that has everything.
+// JSONPath returns the path of the run's JSON file, which has the full results.
 func (r *Recorder) JSONPath() string { return r.base + jsonExt }
 
-// BenchPath is the file of the run in the Go benchmark format.
+// BenchPath returns the path of the run's file in the Go benchmark format.
 func (r *Recorder) BenchPath() string { return r.base + benchExt }

@@ -12,7 +12,7 @@ import (
 // one that it reads. It changes with the meaning of any field.
 const Schema = 1
 
-// Variants and workloads with a role of their own.
+// Names of variants and workloads with a special role.
 const (
 	// Baseline is the variant that the others are compared with.
 	Baseline = "rwmutex"
@@ -20,10 +20,9 @@ const (
 	// Reference is the variant of the rows that measure the machine itself.
 	Reference = "reference"
 
-	// The workloads of the reference rows. FetchAddPadded is the yardstick: what
-	// the cheapest atomic operation costs while as many threads run. (The
-	// contended one flatters: the owner of a line does several before it loses
-	// the line.)
+	// The workloads of the reference rows. FetchAddPadded is the unit of comparison: the cost of the
+	// cheapest atomic operation at the same thread count. FetchAdd understates the cost of contention,
+	// because a CPU does several increments before it loses the cache line.
 	FetchAddPadded = "ref-fetch-add-padded" // each worker increments a word on a cache line of its own
 	FetchAdd       = "ref-fetch-add"        // all workers increment one word
 	PingPong       = "ref-ping-pong"        // a cache line goes back and forth between two workers; one op is one transfer
@@ -32,25 +31,25 @@ const (
 	LoadCompare    = "ref-load"             // a load and a comparison; with one thread only
 )
 
-// A Run is one invocation of the laboratory.
+// A Run holds the results of one invocation of xbench run.
 type Run struct {
 	Schema   int       `json:"schema"`
 	Xbench   string    `json:"xbench"`  // version of the command
-	Command  []string  `json:"command"` // as typed, with which it can be run again
+	Command  []string  `json:"command"` // the command line, for repeating the run
 	Seed     uint64    `json:"seed"`
 	Started  time.Time `json:"started"`
 	Finished time.Time `json:"finished,omitzero"`
-	Partial  bool      `json:"partial"` // interrupted or still going: rows or slices are missing
+	Partial  bool      `json:"partial"` // interrupted or still running: rows or samples are missing
 	Env      Env       `json:"env"`
 	Rows     []Row     `json:"rows"`
 
-	Failures []Failure `json:"failures,omitempty"` // a run with any stays Partial
+	Failures []Failure `json:"failures,omitempty"` // a run with a failure stays Partial
 	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, a sentence each
 	Designs  Designs   `json:"designs,omitempty"`
 	Skipped  []Skip    `json:"skipped,omitempty"`
 }
 
-// A Failure is a contract violation that a workload detected. Its row has no slices.
+// A Failure is a contract violation that a workload detected. Its row has no samples.
 type Failure struct {
 	Variant  string `json:"variant"`
 	Workload string `json:"workload"` // as [Row.FullName]
@@ -59,7 +58,7 @@ type Failure struct {
 	Error    string `json:"error"`
 }
 
-// Measured returns the rows that have slices, without the reference rows.
+// Measured returns the rows that have samples, without the reference rows.
 func (r *Run) Measured() (rows []*Row) {
 	for i := range r.Rows {
 		if row := &r.Rows[i]; row.Variant != Reference && len(row.Slices) > 0 {
@@ -79,37 +78,35 @@ func (r *Run) Variants() (names []string) {
 	return names
 }
 
-// A Row is one benchmark: a workload on a variant with fixed parameters.
+// A Row is one benchmark case: a workload on a variant with fixed parameters.
 type Row struct {
 	Workload string  `json:"workload"` // such as "short-transactions"
 	Params   []Param `json:"params,omitempty"`
 	Variant  string  `json:"variant"` // [Reference] in a reference row
 	Threads  int     `json:"threads"`
 	Pinned   bool    `json:"pinned"`
-	GC       string  `json:"gc"`   // mode of the collector: "off", "ballast" or a GOGC percentage
+	GC       string  `json:"gc"`   // Go GC setting: "off", "ballast" or a GOGC percentage
 	Unit     string  `json:"unit"` // what one op is: "transaction", "snapshot", "increment"
 
-	// Slices are in the order of measurement. Slice i of all rows that differ
-	// only in the variant were measured next to one another.
+	// Slices are the samples, in the order of measurement. Rows that differ only in the variant are
+	// paired: their samples with the same index were measured back to back.
 	Slices []Slice `json:"slices"`
 
-	// Over all slices. Unknown (-1) where not measured.
+	// These statistics cover all samples. They are Unknown (-1) if they were not measured.
 	AllocsPerOp float64       `json:"allocs_per_op"`
 	BytesPerOp  float64       `json:"bytes_per_op"`
 	GCCycles    int64         `json:"gc_cycles"`
 	GCPause     time.Duration `json:"gc_pause_ns"`
 
 	Latencies []Latency `json:"latencies,omitempty"`
-	// Sampled is the slice that Latencies are from. Calls were timed in it, so
-	// that it is slower than the others, and not among them.
+	// Sampled is the sample that Latencies are from. Timing its calls made it slower, so it is not in
+	// Slices.
 	Sampled *Slice `json:"sampled,omitempty"`
-	// Responses are the response times of requests, in a closed loop and at rates:
-	// only if they were asked for.
+	// Responses are the response times in a closed loop and at fixed rates, if they were requested.
 	Responses []Response `json:"responses,omitempty"`
 
 	Metrics []Metric `json:"metrics,omitempty"`
-	// Counters are what the manager itself counted, those left out that are 0:
-	// only if they were asked for, and if the variant has any.
+	// Counters are the manager's nonzero internal counters, if they were requested.
 	Counters []Counter `json:"counters,omitempty"`
 }
 
@@ -125,29 +122,27 @@ type Metric struct {
 	Value float64 `json:"value"`
 }
 
-// A Counter is a figure by which a variant says why it costs what it does.
+// A Counter is an internal counter of a variant, such as retries, that helps to explain its cost.
 type Counter struct {
 	Name    string `json:"name"`
-	Meaning string `json:"meaning"` // a sentence, for people
-	// Value is the number per 1000 ops, over all slices (the time outside their
-	// windows included). Of a Gauge it is how many there were at the end of a
-	// slice, the median.
+	Meaning string `json:"meaning"` // a one-sentence description
+	// Value is the count per 1000 ops over all samples, including the time outside their measurement
+	// windows. For a Gauge it is the median of the values at the end of each sample.
 	Value float64 `json:"value"`
 	Gauge bool    `json:"gauge,omitempty"`
 }
 
-// DoubtfulLatencies reports whether the slice that the latencies are from is
-// contaminated, or its workers may never have run at the same time; see
-// [Slice.Contaminated] and [Slice.Apart].
+// DoubtfulLatencies reports whether the latency sample was affected by external load, or its workers
+// may never have run at the same time; see [Slice.Contaminated] and [Slice.Apart].
 func (r *Row) DoubtfulLatencies() bool {
 	return r.Sampled != nil && (r.Sampled.Contaminated() != "" || r.Sampled.Apart())
 }
 
-// A Slice is one sample of a row: what all workers did in one measured window.
+// A Slice is one sample of a benchmark case: the work of all workers in one measurement window.
 type Slice struct {
 	Ops           int64         `json:"ops"`        // units of work, at least 1
-	Seconds       float64       `json:"seconds"`    // of the window, wall time
-	WorkerOps     []int64       `json:"worker_ops"` // of each worker; they add up to Ops
+	Seconds       float64       `json:"seconds"`    // wall time of the window
+	WorkerOps     []int64       `json:"worker_ops"` // ops of each worker; they add up to Ops
 	Contamination Contamination `json:"contamination"`
 }
 

@@ -11,27 +11,26 @@ import (
 	"xidlab/harness/stats"
 )
 
-// A Scaling says how a variant's throughput grows with threads, on one workload in
-// one mode. Numbers of threads that had to share CPUs are left out: their figures
-// are of the scheduler too.
+// A Scaling describes how a variant's throughput grows with the thread count, on one workload in one
+// mode. It omits thread counts at which threads shared CPUs, because those also measure the scheduler.
 type Scaling struct {
 	Workload string `json:"workload"` // with its parameters, as on the command line
 	Variant  string `json:"variant"`
 	Mode     string `json:"mode"`
-	// Threads are ascending, at least two; the first is 1, or Speedup is of that.
+	// Threads holds at least two thread counts, ascending. Speedup is relative to the first, which is normally 1.
 	Threads []int     `json:"threads"`
-	Speedup []float64 `json:"speedup"` // median throughput over that of the first
-	// Fit is the curve through the median throughputs, in ops per second. It is nil
-	// where there is none; Unfit then says why.
+	Speedup []float64 `json:"speedup"` // median throughput relative to that at Threads[0]
+	// Fit is the Universal Scalability Law fitted to the median throughputs, in ops per second. If it
+	// is nil, Unfit gives the reason.
 	Fit   *stats.USL `json:"fit,omitempty"`
 	Unfit string     `json:"unfit,omitempty"`
-	// Doubtful: a point is of slices that others disturbed, or in which the threads
-	// may never have run at the same time.
+	// Doubtful is set if a point was affected by external load, or its threads may never have run at
+	// the same time.
 	Doubtful bool `json:"doubtful,omitempty"`
 }
 
-// Scalings returns those of all variants, of rows measured with two numbers of
-// threads or more, in the order of the rows.
+// Scalings returns a Scaling for each variant, workload and mode that was measured at two or more
+// thread counts, in the order of the rows.
 func (r *Run) Scalings() (list []Scaling) {
 	curves := map[string][]*Row{}
 	var names []string
@@ -70,7 +69,7 @@ func (r *Run) Scalings() (list []Scaling) {
 	return list
 }
 
-// String is a few words: the fit, or the ratios, "×1.70 with 2".
+// String briefly describes the fit, or else the speed-ups, such as "×1.70 with 2".
 func (s Scaling) String() string {
 	mark := ""
 	if s.Doubtful {

@@ -60,7 +60,7 @@ func TestWarnings(t *testing.T) {
 		half = append(half, x/2+0.01*float64(i%2))
 	}
 	r.Rows = []Row{row("w", Baseline, 1, slow...), row("w", "fast", 1, half...)}
-	if w := Warnings(r); len(w) != 1 || !strings.HasPrefix(w[0], "Lag-1 autocorrelation of the slices of a row, median over rows: 0.7") || !strings.Contains(w[0], ", -0.8") || !strings.Contains(w[0], "not independent, so ± is too small") {
+	if w := Warnings(r); len(w) != 1 || !strings.HasPrefix(w[0], "Lag-1 autocorrelation of a row's samples, median over rows: 0.7") || !strings.Contains(w[0], ", -0.8") || !strings.Contains(w[0], "not independent, so ± is too small") {
 		t.Errorf("%q", w)
 	}
 }

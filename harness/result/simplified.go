@@ -17,8 +17,8 @@ var simplifications = []struct{ metric, lacks string }{
 	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
 }
 
-// Lacks returns the capabilities for want of which r skipped work that another row of the
-// same workload did. If there are any, their figures cannot be compared.
+// Lacks returns the missing capabilities that made r skip work that another row of the same workload
+// did. If there are any, the two rows are not comparable.
 func (r *Row) Lacks(others ...*Row) (capabilities []string) {
 	for _, s := range simplifications {
 		full := func(row *Row) bool {

@@ -6,7 +6,7 @@ import (
 	"xidlab/harness/stats"
 )
 
-// Figures are what a table says about a row.
+// Figures are the summary statistics of a benchmark case.
 type Figures struct {
 	NsPerOp stats.Summary // see [Slice.NsPerOp]
 	Rate    stats.Summary // see [Slice.Rate]
@@ -15,21 +15,20 @@ type Figures struct {
 	// the same number of threads in the same run; 0 if there is none.
 	Multiple float64
 
-	// Ratio is the time per op over that of [Baseline] in the same conditions;
-	// its N is 0 if there is none. It is the median over pairs of slices that
-	// were measured next to one another, which the slow noise of a shared
-	// machine hits alike; in a run that was interrupted one may lack its pair.
+	// Ratio is the time per op divided by that of [Baseline] under the same conditions; its N is 0 if
+	// there is no baseline. It is the median over pairs of adjacent samples, so slow drift of the
+	// machine cancels. In an interrupted run, a sample may be unpaired.
 	Ratio stats.Summary
 
-	// Lag is the autocorrelation, at lag 1, of the logarithms of the times per op,
-	// and RatioLag that of the ratios; not a number of too few. See [stats.Lag1].
+	// Lag is the lag-1 autocorrelation of the logarithms of the times per op, and RatioLag that of the
+	// ratios. Both are NaN if there are too few samples. See [stats.Lag1].
 	Lag, RatioLag float64
 
-	Contaminated int // slices, see [Slice.Contaminated]
-	Apart        int // slices, see [Slice.Apart]
+	Contaminated int // number of samples affected by external load; see [Slice.Contaminated]
+	Apart        int // number of samples whose workers may not have overlapped; see [Slice.Apart]
 }
 
-// Figures returns the figures of a row of r that has at least one slice.
+// Figures returns the figures of a row of r that has at least one sample.
 func (r *Run) Figures(row *Row) Figures {
 	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: stats.Summarize(row.rates()), RatioLag: math.NaN()}
 	f.Lag = stats.Lag1(stats.Logs(row.nsPerOp()))
@@ -51,12 +50,12 @@ func (r *Run) Figures(row *Row) Figures {
 	return f
 }
 
-// Doubtful reports whether half of the slices or more are contaminated, so that
-// the median may be too.
+// Doubtful reports whether at least half of the samples were affected by external load, so that the
+// median is unreliable.
 func (f Figures) Doubtful() bool { return 2*f.Contaminated >= f.NsPerOp.N }
 
-// NeverTogether reports whether in half of the slices or more the workers may
-// have taken turns instead of running at the same time.
+// NeverTogether reports whether, in at least half of the samples, the workers may have alternated
+// instead of running at the same time.
 func (f Figures) NeverTogether() bool { return 2*f.Apart >= f.NsPerOp.N }
 
 func ratios(row, base []float64) []float64 {
@@ -84,8 +83,8 @@ func (r *Run) yardstick(row *Row) (ref *Row) {
 	return ref
 }
 
-// BaselineOf returns the [Baseline] row that differs from row in the variant only,
-// nil if there is none with slices.
+// BaselineOf returns the [Baseline] row that differs from row only in the variant, or nil if no such
+// row has samples.
 func (r *Run) BaselineOf(row *Row) *Row {
 	want := *row
 	want.Variant = Baseline

@@ -18,17 +18,15 @@ const (
 	markNeverTogether = "†"
 )
 
-// WriteTables writes a table for each workload of r, reference rows first, under
-// each the footnotes that it needs, and at the end what the columns mean. Rows
-// without slices are left out. Lines have at most 100 columns unless names are
-// very long.
+// WriteTables writes a table with footnotes for each workload of r, reference rows first, and then a
+// legend. It omits rows without samples. Lines have at most 100 columns unless names are very long.
 func WriteTables(w io.Writer, r *Run) error {
 	var b strings.Builder
 	for _, rows := range r.workloads() {
 		b.WriteString(r.table(rows) + "\n")
 	}
-	b.WriteString(`ns/op: time of a worker per op, median over slices; ±: far end of its 95 % interval (the range,
-of fewer than 6 slices); ×ref: multiple of the padded fetch-add by as many threads.
+	b.WriteString(`ns/op: a worker's time per op, median over samples; ±: far end of its 95 % interval (of the range,
+with fewer than 6 samples); ×ref: multiple of the padded fetch-add at the same thread count.
 `)
 	for _, warning := range append(Warnings(r), r.Designs.Notes(r.Variants())...) {
 		b.WriteString(warning + "\n")
@@ -146,10 +144,10 @@ func (r *Run) table(rows []*Row) string {
 func footnotes(notes map[string]int, rows int) string {
 	var b strings.Builder
 	if n := notes[markDoubtful]; n > 0 {
-		fmt.Fprintf(&b, "%s %d of %d rows: half of the slices or more lost over %.0f %% of a CPU to others;\n  the figures are in doubt.\n", markDoubtful, n, rows, 100*Tolerated)
+		fmt.Fprintf(&b, "%s %d of %d rows: at least half of the samples lost over %.0f %% of a CPU to external load;\n  the figures are unreliable.\n", markDoubtful, n, rows, 100*Tolerated)
 	}
 	if n := notes[markNeverTogether]; n > 0 {
-		fmt.Fprintf(&b, "%s %d of %d rows: the threads may never have run at the same time; these are not\n  figures of contention.\n", markNeverTogether, n, rows)
+		fmt.Fprintf(&b, "%s %d of %d rows: the threads may never have run at the same time; these figures\n  do not measure contention.\n", markNeverTogether, n, rows)
 	}
 	return b.String()
 }

@@ -10,9 +10,8 @@ import (
 	"xidlab/harness/stats"
 )
 
-// Warnings returns what a reader of the figures of r must know of all of them: that
-// rows have too few slices for an interval, and how far the slices are from being
-// independent. Each is a line or two.
+// Warnings returns the caveats that apply to all figures of r: too few samples for an interval, and
+// autocorrelation of the samples. Each is one or two lines.
 func Warnings(r *Run) (warnings []string) {
 	var short []stats.Summary
 	var lags, ratioLags []float64
@@ -41,13 +40,13 @@ func Warnings(r *Run) (warnings []string) {
 	}
 	if len(lags) > 0 {
 		lag := stats.Summarize(lags).Median
-		line := fmt.Sprintf("Lag-1 autocorrelation of the slices of a row, median over rows: %s of ns/op", signed(lag))
+		line := fmt.Sprintf("Lag-1 autocorrelation of a row's samples, median over rows: %s of ns/op", signed(lag))
 		if len(ratioLags) > 0 {
 			line += fmt.Sprintf(", %s of ÷%s", signed(stats.Summarize(ratioLags).Median), Baseline)
 		}
 		// The median of many rows scatters less than one row does.
 		if doubt := 2 / math.Sqrt(float64(fewest)*float64(len(lags))); lag > max(doubt, 0.1) {
-			line += ":\nslices are not independent, so ± is too small; compare by ratios, which are of neighbours."
+			line += ":\nsamples are not independent, so ± is too small; compare the ratios, which pair adjacent samples."
 		} else {
 			line += "."
 		}

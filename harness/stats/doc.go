@@ -1,11 +1,9 @@
-// Package stats makes sense of samples that were taken on a machine that others
-// use too.
+// Package stats summarizes benchmark samples from a noisy, shared machine.
 //
-// Nothing here assumes a distribution: the figure of a sample is its median, and
-// the interval for it is between two of its order statistics ([Summarize]). What a
-// sample is too small for is said, not estimated ([Summary.Warning]). That the
-// values are independent is assumed, and seldom true of slices that follow one
-// another; [Lag1] says how far from it they are.
+// The summaries assume no distribution: the estimate is the median, and its confidence interval lies
+// between two order statistics ([Summarize]). If there are too few values for an interval,
+// [Summary.Warning] says so. The values are assumed to be independent, which is seldom true of
+// consecutive samples; [Lag1] measures their dependence.
 //
 // [FitUSL] fits a scaling curve, or says why there is none.
 package stats

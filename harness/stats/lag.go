@@ -2,13 +2,11 @@ package stats
 
 import "math"
 
-// Lag1 returns the autocorrelation of a series at lag 1, from -1 to 1: about 0 if
-// each value says nothing about the next, near 1 if the machine drifts slowly
-// compared with the time between two. It is not a number for fewer than three
-// values, or if all are equal.
+// Lag1 returns the lag-1 autocorrelation of a series, from -1 to 1. It is about 0 if consecutive
+// values are independent, and near 1 if the machine drifts slowly relative to the sampling interval.
+// It is NaN for fewer than three values, or if all are equal.
 //
-// Of n independent values it lies within 2/sqrt(n) of 0 in 95 cases of 100
-// (Bartlett 1946).
+// For n independent values, it lies within 2/sqrt(n) of 0 with probability 95 % (Bartlett 1946).
 func Lag1(series []float64) float64 {
 	if len(series) < 3 {
 		return math.NaN()
@@ -27,8 +25,8 @@ func Lag1(series []float64) float64 {
 	return next / own // 0/0 if all are equal
 }
 
-// Logs returns the natural logarithms of positive values. Times of slices are
-// skewed, and ratios are not symmetric; their logarithms are better behaved.
+// Logs returns the natural logarithms of positive values. Sample times are skewed, and ratios are not
+// symmetric; their logarithms are better behaved.
 func Logs(values []float64) []float64 {
 	logs := make([]float64, len(values))
 	for i, x := range values {

@@ -9,32 +9,30 @@ import (
 	"github.com/aclements/go-moremath/stats"
 )
 
-// DefaultConfidence is that of the intervals of [Summarize].
+// DefaultConfidence is the confidence level that [Summarize] uses.
 const DefaultConfidence = 0.95
 
-// A Summary is a median and an interval for it that assumes nothing about the
-// distribution, only that the values are independent. Slices that follow one
-// another on a shared machine are not quite, so the true confidence is lower.
+// A Summary is a median with a distribution-free confidence interval. The interval assumes independent
+// values. Consecutive samples on a shared machine are correlated, so the true confidence is lower.
 type Summary struct {
-	N          int     // of values
+	N          int     // number of values
 	Median     float64 // in the unit of the values, as are Lo and Hi
 	Lo, Hi     float64 // ends of the interval
-	Confidence float64 // that the true median lies between Lo and Hi
-	Wanted     float64 // the confidence that was asked for
+	Confidence float64 // probability that the interval contains the true median
+	Wanted     float64 // the requested confidence
 }
 
 // Summarize returns the summary of at least one value, with
 // [DefaultConfidence].
 func Summarize(values []float64) Summary { return SummarizeAt(values, DefaultConfidence) }
 
-// SummarizeAt returns the summary of at least one value with an interval of at
-// least that confidence, above 0 and below 1: the shortest of those that lie
-// between the r'th smallest and the r'th largest value. It contains 1 exactly if
-// a two-sided sign test against 1 does not reject at 1 - confidence.
+// SummarizeAt summarizes one or more values with at least the given confidence, which must lie
+// strictly between 0 and 1. The interval is the shortest such interval from the r'th smallest to the
+// r'th largest value. It contains 1 if and only if a two-sided sign test against 1 does not reject at
+// level 1 - confidence.
 //
-// There is no such interval of fewer than [Need] values. Then it is the range of
-// the values, which holds the median with confidence 1 - 2^(1-n), and Warning
-// says so.
+// With fewer than [Need] values there is no such interval. The interval is then the range of the
+// values, which contains the median with confidence 1 - 2^(1-n), and Warning says so.
 //
 // It takes O(n log n). See Conover, Practical Nonparametric Statistics, 1999,
 // section 3.2.
@@ -55,7 +53,7 @@ func covers(n, r int) float64 {
 	return max(1-2*stats.BinomialDist{N: n, P: 0.5}.CDF(float64(r-1)), 0)
 }
 
-// Need returns how many values an interval of that confidence, below 1, takes.
+// Need returns the number of values needed for an interval with the given confidence, which must be below 1.
 func Need(confidence float64) int {
 	// The range of n values misses the median with a chance of 2 / 2^n. The last
 	// bit of 1 - confidence must not ask for one more.
@@ -66,7 +64,7 @@ func Need(confidence float64) int {
 // asked for.
 func (s Summary) Short() bool { return s.N < Need(s.Wanted) }
 
-// Warning says in a few words what a reader of the interval must know, or "".
+// Warning returns a short caveat about the interval, or "" if there is none.
 func (s Summary) Warning() string {
 	if s.Short() {
 		return fmt.Sprintf("need at least %d samples for a %s interval, have %d: the range is shown", Need(s.Wanted), Percent(s.Wanted), s.N)
@@ -74,11 +72,11 @@ func (s Summary) Warning() string {
 	return ""
 }
 
-// Spread is the farther end of the interval, as a share of the median.
+// Spread returns the distance from the median to the farther end of the interval, as a fraction of the median.
 func (s Summary) Spread() float64 { return max(s.Hi-s.Median, s.Median-s.Lo) / s.Median }
 
-// Percent writes a share such as 0.95 or 0.9995 as "95 %" or "99.95 %", with three
-// digits beyond the nines.
+// Percent formats a fraction such as 0.95 or 0.9995 as "95 %" or "99.95 %", with three digits beyond
+// the nines.
 func Percent(share float64) string {
 	p := 100 * share
 	if rest := 100 - p; rest > 0 && rest < 1 {

@@ -14,16 +14,16 @@ import (
 //	X(n) = Lambda n / (1 + Sigma (n-1) + Kappa n (n-1))
 type USL struct {
 	Lambda float64 // throughput of one thread, in the unit of the throughputs
-	Sigma  float64 // contention, 0 to below 1: what one thread does at a time
-	Kappa  float64 // coherency, at least 0: what each thread costs each other one
+	Sigma  float64 // contention, from 0 to below 1: the serial fraction of the work
+	Kappa  float64 // coherency, at least 0: the cost per pair of threads
 	// Residual is the standard error of the residuals, in the unit of the
 	// throughputs, with three parameters fitted.
 	Residual float64
-	Points   int // that were fitted
+	Points   int // number of points fitted
 }
 
-// MinPoints is the least number of different thread counts that a curve with
-// three parameters is fitted to: two more than it would go through in any case.
+// MinPoints is the minimum number of distinct thread counts for a fit: two more than the curve's three
+// parameters.
 const MinPoints = 5
 
 // mostOff is by how much a curve may miss the points, as a share of their mean: of
@@ -31,7 +31,7 @@ const MinPoints = 5
 // but it says nothing. Noise of ten or fifteen percent is no reason to refuse.
 const mostOff = 0.25
 
-// Why there is no fit. Errors of [FitUSL] wrap one of these.
+// The reasons why a fit can fail. Errors of [FitUSL] wrap one of these.
 var (
 	ErrFewPoints = errors.New("too few thread counts for a curve")
 	ErrNoScaling = errors.New("the curve does not describe these points")
@@ -40,8 +40,8 @@ var (
 // At returns the fitted throughput of n threads.
 func (u USL) At(n float64) float64 { return u.Lambda * n / denominator(n, u.Sigma, u.Kappa) }
 
-// Peak returns at how many threads the throughput is largest, and how large; an
-// infinite number, and the limit, if more threads always help.
+// Peak returns the thread count with the highest throughput, and that throughput. If more threads
+// always help, it returns infinity and the limit.
 func (u USL) Peak() (threads, throughput float64) {
 	switch {
 	case u.Kappa > 0:
@@ -55,18 +55,17 @@ func (u USL) Peak() (threads, throughput float64) {
 
 func denominator(n, sigma, kappa float64) float64 { return 1 + sigma*(n-1) + kappa*n*(n-1) }
 
-// FitUSL fits the law to throughputs, positive, measured with numbers of threads,
-// at least 1, by least squares under the constraints Sigma >= 0 and Kappa >= 0.
+// FitUSL fits the law to positive throughputs at thread counts of at least 1, by least squares under
+// the constraints Sigma >= 0 and Kappa >= 0.
 //
-// The error says why there is no fit: fewer than [MinPoints] different numbers of
-// threads; or Sigma >= 1, with which the law has its peak below one thread, as where
-// the step from one thread to two is a jump, as of one contended line; or residuals of
-// more than a quarter of the mean throughput.
+// It returns an error if there are fewer than [MinPoints] distinct thread counts, if the residuals
+// exceed a quarter of the mean throughput, or if Sigma >= 1. The last puts the peak below one thread,
+// and happens when throughput drops sharply from one thread to two, as with a contended cache line.
 //
-// Lambda is linear and follows from the other two (variable projection, Golub and
-// Pereyra 1973). These are sought by Nelder and Mead's simplex (1965), as squares,
-// from several starts; and on each edge of what is allowed, so that what is 0 at
-// the optimum is exactly 0.
+// Lambda is linear and is computed from Sigma and Kappa (variable projection, Golub and Pereyra 1973).
+// These two are parameterized as squares and found by the Nelder-Mead method (1965) from several
+// starting points. Each boundary is also searched, so that a parameter whose optimum is 0 is exactly
+// 0.
 func FitUSL(threads, throughput []float64) (USL, error) {
 	different := map[float64]bool{}
 	for i, n := range threads {

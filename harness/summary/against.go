@@ -12,8 +12,8 @@ type Comparison struct {
 	Threads           int
 	Ratio             stats.Summary // throughput over the rival's, with its own 95 % interval
 	Unreliable        bool
-	// Faster: the variant leads by more than [Margin]. These claims of one call of
-	// [Summary.Against] hold together with 95 % confidence.
+	// Faster is set if the variant leads by more than [Margin]. All such claims from one call of
+	// [Summary.Against] hold jointly with 95 % confidence.
 	Faster bool
 }
 

@@ -142,7 +142,7 @@ func (s *Summary) paced() bool {
 	return pace != "max"
 }
 
-// Caveats returns what limits the figures, one short sentence of plain text each.
+// Caveats returns the limitations of the figures, one short sentence of plain text each.
 func (s *Summary) Caveats() (caveats []string) {
 	caveats = slices.Concat(s.Run.Designs.Notes(s.Variants), s.Run.Caveats, s.skipped())
 	cells := s.compared()

@@ -1,6 +1,6 @@
-// Package survey runs the workloads of package levels at every isolation level over a
-// manager, again and again, and judges the histories: which anomalies each level
-// shows, and whether one of them is forbidden.
+// Package survey repeatedly runs the workloads of package levels on a manager at every isolation
+// level, and checks the histories. It reports which anomalies each level shows, and whether any of
+// them is forbidden.
 package survey
 
 import (
@@ -17,17 +17,16 @@ import (
 	"xidlab/harness/mvcc"
 )
 
-// Levels are those of the store, the weakest first.
+// Levels lists the store's isolation levels, weakest first.
 var Levels = []mvcc.Level{mvcc.ReadCommitted, mvcc.Snapshot, mvcc.Serializable}
 
-// Judged returns the level of package isolation that promises what the store
-// promises at a level of its own.
+// Judged returns the level of package isolation that corresponds to a level of the store.
 func Judged(l mvcc.Level) isolation.Level {
 	return [...]isolation.Level{isolation.ReadCommitted, isolation.SnapshotIsolation, isolation.Serializable}[l]
 }
 
-// Shows is the phenomenon that a level allows, forbids to those above it, and has to
-// show, or else the survey proves nothing; false for the highest level.
+// Shows returns the phenomenon that a level allows and the stronger levels forbid. The survey of the
+// level is vacuous unless it occurs. Shows returns false for the strongest level.
 func Shows(l mvcc.Level) (isolation.Phenomenon, bool) {
 	switch l {
 	case mvcc.ReadCommitted:
@@ -41,14 +40,14 @@ func Shows(l mvcc.Level) (isolation.Phenomenon, bool) {
 // A Config says what to survey.
 type Config struct {
 	Name      string
-	Managers  []func() core.Manager // that take turns, by the seed, each of the same design
+	Managers  []func() core.Manager // configurations of one design; the seed selects one for each run
 	Levels    []mvcc.Level
 	Workloads []levels.Workload
-	Seed      uint64        // of the first round; the others count up
-	Budget    time.Duration // more, while a level has not shown what it has to
+	Seed      uint64        // seed of the first round; later rounds increment it
+	Budget    time.Duration // time limit; extended while a level has not shown its expected anomaly
 
-	// Progress, if not nil, is told of each run: the part of the budget that is
-	// spent, and what comes next.
+	// Progress, if not nil, is called for each run with the fraction of the budget spent and a
+	// description of the run.
 	Progress func(done float64, what string)
 }
 
@@ -60,21 +59,21 @@ const txns = 1000
 // the CPUs.
 const grace = time.Minute
 
-// A Tally is what was seen at one level.
+// A Tally holds the results of one isolation level.
 type Tally struct {
 	Level     mvcc.Level
 	Runs      int
-	Committed int // transactions
-	Conflicts int // transactions that ended by a write conflict, or a duplicate key
-	Refused   int // transactions that could not be serialized
-	Ops       int // operations, of committed transactions and others
+	Committed int // committed transactions
+	Conflicts int // transactions aborted by a write conflict or a duplicate key
+	Refused   int // transactions aborted by a serialization failure
+	Ops       int // operations of all transactions, committed or not
 
-	// Shown has one anomaly of each name, whose Count is how many runs showed it, in
-	// the order of the phenomena.
+	// Shown has one example of each kind of anomaly, in the order of the phenomena. Its Count is the
+	// number of runs that showed that kind.
 	Shown []isolation.Anomaly
 
 	Skipped     []string // the workloads that need a capability which the manager lacks
-	Unsupported bool     // so does every workload that was tried
+	Unsupported bool     // every workload that was tried was skipped
 }
 
 // show counts an anomaly that a run showed.
@@ -90,30 +89,30 @@ func (t *Tally) show(a isolation.Anomaly) {
 	t.Shown = slices.Insert(t.Shown, i, a)
 }
 
-// A Violation is a run that showed what its level forbids, or whose manager or store
-// broke a promise that needs no history to be seen.
+// A Violation is a run that showed an anomaly that its level forbids, or in which the manager or store
+// violated its contract in a way that was detected without a history.
 type Violation struct {
-	Name     string // of the variant
+	Name     string // the variant's name
 	Level    mvcc.Level
 	Workload string
 	Seed     uint64
 	Small    bool // the manager was not the first of Config.Managers
-	Parallel bool // workers were goroutines: its seed may not show it again
+	Parallel bool // workers ran as goroutines, so the seed may not reproduce it
 
-	Verdict   *isolation.Verdict  // nil if it is an error
-	Forbidden []isolation.Anomaly // of the verdict
+	Verdict   *isolation.Verdict  // nil if the violation is an error rather than an anomaly
+	Forbidden []isolation.Anomaly // the forbidden anomalies in Verdict
 	Err       error
 }
 
-// A Report is what came of a survey.
+// A Report is the result of a survey.
 type Report struct {
 	Name      string
 	Tallies   []Tally
-	Violation *Violation // nil: none
-	Left      int        // runs of the first round that there was no time for
+	Violation *Violation // nil if there was none
+	Left      int        // first-round runs skipped for lack of time
 }
 
-// Blind returns the levels that did not show what they have to, or were not run.
+// Blind returns the levels whose check was vacuous: they did not run, or their expected anomaly did not occur.
 func (r *Report) Blind() (blind []mvcc.Level) {
 	for i := range r.Tallies {
 		t := &r.Tallies[i]
@@ -130,9 +129,8 @@ func (r *Report) Unsupported() bool {
 	return r.Left == 0 && !slices.ContainsFunc(r.Tallies, func(t Tally) bool { return !t.Unsupported })
 }
 
-// Run surveys, round after round, each with a run of every level, workload and
-// mode, until the budget is spent or something is wrong. The error is the context's;
-// the report tells what was seen until then.
+// Run repeats rounds until the budget is spent or a violation is found. A round runs every combination
+// of level, workload and mode. If the context ends, Run returns its error and the report so far.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	r := &Report{Name: cfg.Name}
 	for _, l := range cfg.Levels {

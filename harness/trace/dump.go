@@ -12,8 +12,7 @@ import (
 // text keeps a name from a log on one line, and its control characters inert.
 func text(s string) string { return strings.ReplaceAll(format.Printable(s), "\n", `\n`) }
 
-// Dump writes t as text for people, one operation a line: time in seconds,
-// session, transaction, operation.
+// Dump writes t as text, one operation per line: time in seconds, session, transaction, operation.
 func (t *Trace) Dump(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	fmt.Fprintf(b, "# %s, %d sessions, %d operations\n", text(t.Source), len(t.Sessions), len(t.Ops))

@@ -38,19 +38,19 @@ const (
 	footerSize = 4
 )
 
-// What is wrong with a file; see [FormatError]. Test with [errors.Is].
+// The kinds of error in a trace file; see [FormatError]. Test with [errors.Is].
 var (
-	// ErrNotTrace: the file does not begin as a trace file does.
+	// ErrNotTrace: the file does not start with a trace header.
 	ErrNotTrace = errors.New("not a trace file")
-	// ErrVersion: the file is of a later version of the format.
-	ErrVersion = errors.New("made by a newer version of this program; update it, or import the trace again")
+	// ErrVersion: the file uses a later version of the format.
+	ErrVersion = errors.New("written by a newer version of this program; update it, or import the trace again")
 	// ErrTruncated: the file ends too early.
-	ErrTruncated = errors.New("the trace file is cut off; copy it again or import the trace again")
+	ErrTruncated = errors.New("the trace file is truncated; copy it again or import the trace again")
 	// ErrCorrupt: the file is damaged.
 	ErrCorrupt = errors.New("the trace file is damaged; copy it again or import the trace again")
 )
 
-// A FormatError says what is wrong with a trace file, and where.
+// A FormatError describes an error in a trace file and its position.
 type FormatError struct {
 	File   string
 	Offset int64 // in bytes
@@ -99,8 +99,8 @@ func (t *Trace) Encode() []byte {
 	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
 }
 
-// Decode reads the contents of a trace file; name is for errors, each of which
-// is a [FormatError]. What it returns is valid.
+// Decode parses the contents of a trace file and returns a valid trace. Every error is a [FormatError]
+// that mentions name.
 func Decode(name string, data []byte) (*Trace, error) {
 	fail := func(offset int, err error) (*Trace, error) {
 		return nil, &FormatError{name, int64(offset), err}
@@ -123,7 +123,7 @@ func Decode(name string, data []byte) (*Trace, error) {
 	case rest < 0 || length > uint64(rest):
 		return fail(len(data), fmt.Errorf("%d bytes of %d: %w", max(len(data)-headerSize, 0), length, ErrTruncated))
 	case length < uint64(rest):
-		return fail(headerSize+int(length)+footerSize, fmt.Errorf("more follows: %w", ErrCorrupt))
+		return fail(headerSize+int(length)+footerSize, fmt.Errorf("unexpected trailing data: %w", ErrCorrupt))
 	}
 	end := headerSize + int(length)
 	if binary.LittleEndian.Uint32(data[end:]) != crc32.Checksum(data[:end], castagnoli) {
@@ -135,7 +135,7 @@ func Decode(name string, data []byte) (*Trace, error) {
 		return fail(d.At, ErrCorrupt)
 	}
 	if d.At != end {
-		return fail(d.At, fmt.Errorf("more follows the operations: %w", ErrCorrupt))
+		return fail(d.At, fmt.Errorf("unexpected data after the operations: %w", ErrCorrupt))
 	}
 	if err := t.Validate(); err != nil {
 		return fail(headerSize, fmt.Errorf("%v: %w", err, ErrCorrupt))
@@ -189,7 +189,7 @@ func (d *decoder) trace() *Trace {
 	return t
 }
 
-// ReadFile reads a trace file. What is wrong in it is a [FormatError].
+// ReadFile reads a trace file. An error in its contents is a [FormatError].
 func ReadFile(name string) (*Trace, error) {
 	data, err := os.ReadFile(name)
 	if err != nil {
@@ -198,7 +198,7 @@ func ReadFile(name string) (*Trace, error) {
 	return Decode(name, data)
 }
 
-// WriteFile replaces the file name by t as a whole, or, on an error, not at all.
+// WriteFile atomically replaces the named file with t. After an error the file is unchanged.
 func WriteFile(name string, t *Trace) error {
 	if err := t.Validate(); err != nil {
 		return fmt.Errorf("trace: not written: %w", err)

@@ -2,28 +2,28 @@ package trace
 
 import "time"
 
-// Stats says what is in a trace.
+// Stats summarizes a trace.
 type Stats struct {
 	Sessions     int
-	Transactions int // all of them, autocommit among them
-	Commits      int // those that ended by Commit
+	Transactions int // all transactions, including autocommit
+	Commits      int // transactions that ended with Commit
 	Rollbacks    int
-	Allocated    int                // AllocateCommitted
-	ReadOnly     int                // without an xid
-	ByIsolation  [numIsolations]int // those that Begin, by Isolation
+	Allocated    int                // AllocateCommitted operations
+	ReadOnly     int                // transactions without an xid
+	ByIsolation  [numIsolations]int // transactions with a Begin, by Isolation
 	Snapshots    int
-	Draws        int // xids drawn, by transactions and savepoints
+	Draws        int // xids allocated by transactions and savepoints
 	Reads        int
 	Writes       int
 	Savepoints   int
 	RollbacksTo  int
 
-	SerializableSessions int           // with a serializable transaction
+	SerializableSessions int           // sessions with a serializable transaction
 	Span                 time.Duration // from the first operation to the last
 	Longest              time.Duration // the longest transaction
 }
 
-// Stats counts what is in t, in time proportional to it. t must be valid.
+// Stats computes the statistics of t in linear time. t must be valid.
 func (t *Trace) Stats() Stats {
 	st := Stats{Sessions: len(t.Sessions), Span: t.Span()}
 	type session struct {

@@ -8,10 +8,10 @@ import (
 // A Trace is a recorded workload. It is immutable once built, and then safe for
 // concurrent use.
 type Trace struct {
-	Source   string    // where it comes from, in words
-	Start    time.Time // what the times of Ops count from, in UTC, in the years 1678 to 2262
+	Source   string    // describes where the trace came from
+	Start    time.Time // the origin of the times in Ops, in UTC, in the years 1678 to 2262
 	Sessions []string  // names, by number
-	Objects  []Object  // what is read and written, by number
+	Objects  []Object  // the objects read and written, by number
 	Ops      []Op      // in global order; At never decreases
 }
 
@@ -30,23 +30,23 @@ func (o Object) String() string {
 // An Op is one operation of one session.
 type Op struct {
 	At        time.Duration // since the trace's Start
-	Session   uint32        // which of the trace's Sessions
-	Tx        uint32        // the transaction, numbered by first operations
-	Object    uint32        // of Read, Write and AllocateCommitted
-	Level     uint16        // of Draw, Savepoint, Release and RollbackTo
+	Session   uint32        // index into the trace's Sessions
+	Tx        uint32        // the transaction; numbered in the order of first operations
+	Object    uint32        // for Read, Write and AllocateCommitted: index into Objects
+	Level     uint16        // for Draw, Savepoint, Release and RollbackTo: the savepoint level
 	Kind      Kind
-	Isolation Isolation // of Begin
+	Isolation Isolation // for Begin
 }
 
 // A Kind says what an Op does.
 type Kind uint8
 
 const (
-	// Begin starts a transaction. It draws no xid.
+	// Begin starts a transaction. It allocates no xid.
 	Begin Kind = iota
 	// Snapshot takes the snapshot that the following reads and writes use.
 	Snapshot
-	// Draw takes an xid for Level and adds it to the snapshot if Level is 0.
+	// Draw allocates an xid for Level and adds it to the snapshot if Level is 0.
 	Draw
 	// Read looks at Object through the snapshot.
 	Read
@@ -101,10 +101,10 @@ type Isolation uint8
 const (
 	// ReadCommitted takes a snapshot for every statement.
 	ReadCommitted Isolation = iota
-	// RepeatableRead takes one for the transaction: snapshot isolation.
+	// RepeatableRead takes one snapshot for the transaction: snapshot isolation.
 	RepeatableRead
-	// Serializable takes one for the transaction, and was recorded on a
-	// server that looked for dangerous structures.
+	// Serializable takes one snapshot for the transaction. The recorded server also checked it for
+	// dangerous structures (SSI).
 	Serializable
 
 	numIsolations

@@ -123,7 +123,7 @@ func TestDamagedFiles(t *testing.T) {
 	future[8] = 7
 	check("a future version", future, trace.ErrVersion, 8)
 	_, err := trace.Decode("f.trace", future)
-	if want := "f.trace: offset 8: version 7, this program reads up to 1: made by a newer version of this program; update it, or import the trace again"; err.Error() != want {
+	if want := "f.trace: offset 8: version 7, this program reads up to 1: written by a newer version of this program; update it, or import the trace again"; err.Error() != want {
 		t.Errorf("got %q, want %q", err, want)
 	}
 }
@@ -136,20 +136,20 @@ func TestValidate(t *testing.T) {
 		want string
 		edit func(tr *trace.Trace)
 	}{
-		{"operation 2 (Kind(77) of session 0, transaction 0): no such kind", func(tr *trace.Trace) { tr.Ops[2].Kind = 77 }},
-		{"an isolation level", func(tr *trace.Trace) { tr.Ops[0].Isolation = 3 }},
-		{"an isolation level", func(tr *trace.Trace) { tr.Ops[1].Isolation = 1 }},
+		{"operation 2 (Kind(77) of session 0, transaction 0): unknown kind of operation", func(tr *trace.Trace) { tr.Ops[2].Kind = 77 }},
+		{"invalid isolation level", func(tr *trace.Trace) { tr.Ops[0].Isolation = 3 }},
+		{"invalid isolation level", func(tr *trace.Trace) { tr.Ops[1].Isolation = 1 }},
 		{"earlier", func(tr *trace.Trace) { tr.Ops[3].At = 0 }},
 		{"no such session", func(tr *trace.Trace) { tr.Ops[1].Session = 2 }},
-		{"an object", func(tr *trace.Trace) { tr.Ops[2].Object = 2 }},
-		{"an object", func(tr *trace.Trace) { tr.Ops[1].Object = 1 }},
-		{"a level that cannot be", func(tr *trace.Trace) { tr.Ops[1].Level = 1 }},
+		{"invalid object", func(tr *trace.Trace) { tr.Ops[2].Object = 2 }},
+		{"invalid object", func(tr *trace.Trace) { tr.Ops[1].Object = 1 }},
+		{"invalid savepoint level", func(tr *trace.Trace) { tr.Ops[1].Level = 1 }},
 		{"has not ended", func(tr *trace.Trace) { tr.Ops[3].Session = 0 }},
 		{"numbered", func(tr *trace.Trace) { tr.Ops[3].Tx = 2 }},
 		{"open transaction", func(tr *trace.Trace) { tr.Ops[4].Tx = 1 }},
 		{"no snapshot yet", func(tr *trace.Trace) { tr.Ops[1].Kind, tr.Ops[1].At = trace.Draw, 0 }},
-		{"may draw", func(tr *trace.Trace) { tr.Ops[4].Level = 1 }},
-		{"may draw", func(tr *trace.Trace) { tr.Ops[7].Level = 0 }},
+		{"cannot allocate an xid", func(tr *trace.Trace) { tr.Ops[4].Level = 1 }},
+		{"cannot allocate an xid", func(tr *trace.Trace) { tr.Ops[7].Level = 0 }},
 		{"no xid yet", func(tr *trace.Trace) { tr.Ops[4].Kind = trace.Snapshot }},
 		{"not one above", func(tr *trace.Trace) { tr.Ops[6].Level = 2 }},
 		{"no such level", func(tr *trace.Trace) { tr.Ops[9].Level = 2 }},

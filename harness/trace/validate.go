@@ -6,12 +6,11 @@ import (
 	"time"
 )
 
-// Validate reports the first operation that breaks the model, or nil. What
-// replays a trace relies on it: sessions and objects exist; times do not
-// decrease; transactions are numbered by their first operations, one at a time
-// in a session, and all of them end; nothing is read before there is a
-// snapshot, or written before there is an xid; levels are opened before they
-// are closed. It takes time in proportion to the trace.
+// Validate returns an error for the first operation that violates the model, or nil. Replay relies on
+// these rules: sessions and objects exist; times do not decrease; transactions are numbered in the
+// order of their first operations, run one at a time per session, and all end; a read follows a
+// snapshot, and a write follows an xid; levels are opened before they are closed. Validate takes
+// linear time.
 func (t *Trace) Validate() error {
 	if uint64(len(t.Ops)) > math.MaxUint32 || uint64(len(t.Sessions)) > math.MaxUint32 || uint64(len(t.Objects)) > math.MaxUint32 {
 		return fmt.Errorf("trace of %d operations: at most %d are supported", len(t.Ops), uint32(math.MaxUint32))
@@ -46,17 +45,17 @@ type sessionState struct {
 func (v *validator) step(op Op) string {
 	switch {
 	case op.Kind >= numKinds:
-		return "no such kind"
+		return "unknown kind of operation"
 	case op.Isolation >= numIsolations || op.Isolation != 0 && op.Kind != Begin:
-		return "an isolation level that cannot be"
+		return "invalid isolation level"
 	case op.At < v.now:
 		return "earlier than the operation before it"
 	case uint64(op.Session) >= uint64(len(v.sessions)):
 		return "no such session"
 	case op.Kind.hasObject() && op.Object >= v.objects || !op.Kind.hasObject() && op.Object != 0:
-		return "an object that cannot be"
+		return "invalid object"
 	case !op.Kind.hasLevel() && op.Level != 0:
-		return "a level that cannot be"
+		return "invalid savepoint level"
 	}
 	v.now = op.At
 	s := &v.sessions[op.Session]
@@ -81,7 +80,7 @@ func (v *validator) step(op Op) string {
 		s.snapshot = true
 	case Draw:
 		if level > inner || s.drawn[level] || level > 0 && !s.drawn[level-1] {
-			return "not a level that may draw an xid now"
+			return "this level cannot allocate an xid now"
 		}
 		s.drawn[level] = true
 	case Read:

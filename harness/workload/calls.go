@@ -7,9 +7,9 @@ import (
 	"xidlab/core"
 )
 
-// ErrUnsupported is what Start answers, wrapped, if the manager lacks a
-// capability without which the load makes no sense.
-var ErrUnsupported = errors.New("capability not offered")
+// ErrUnsupported is wrapped by the error of Start if the manager lacks a capability that the workload
+// requires.
+var ErrUnsupported = errors.New("capability not supported")
 
 // calls is a manager with its capabilities looked up once: a type assertion on
 // the clock costs as much as a good Begin.

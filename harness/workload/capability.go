@@ -2,9 +2,10 @@ package workload
 
 import "xidlab/core"
 
-// A Proxy stands for a manager whose set of optional interfaces its own type cannot mirror.
+// A Proxy wraps a manager, but its own type does not have the same set of optional interfaces. Use [Capability] to
+// test for them.
 type Proxy interface {
-	// Proxied returns the manager, and a wrapper of it that has methods for any such set.
+	// Proxied returns the wrapped manager, and a wrapper that has the methods of all optional interfaces.
 	Proxied() (manager, wrapper core.Manager)
 }
 

@@ -13,7 +13,7 @@ const horizonBatch = 16
 func txnOldestRequired() *Mix {
 	return &Mix{
 		name:    "txn-horizon/oldest=required",
-		summary: "a horizon after each transaction: Begin, Commit, OldestRequired",
+		summary: "a horizon query after each transaction: Begin, Commit, OldestRequired",
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
@@ -41,7 +41,7 @@ func txnOldestRequired() *Mix {
 func txnOldestActive() *Mix {
 	return &Mix{
 		name:    "txn-horizon/oldest=active",
-		summary: "a horizon after each transaction: Begin, Commit, OldestActive",
+		summary: "a horizon query after each transaction: Begin, Commit, OldestActive",
 		unit:    "transaction",
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
 			alone := len(w.run.workers) == 1

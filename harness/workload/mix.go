@@ -9,7 +9,7 @@ import (
 	"xidlab/core"
 )
 
-// A Mix is a named [Load]. Its zero value is of no use; see [All] and [Find].
+// A Mix is a named [Load]. Its zero value is not usable; see [All] and [Find].
 type Mix struct {
 	name, summary string
 	unit          string
@@ -21,17 +21,17 @@ type Mix struct {
 	finish  func(r *mixRun) ([]Metric, error) // may be nil
 }
 
-// Name is as in results and on the command line.
+// Name returns the name used in results and on the command line.
 func (l *Mix) Name() string { return l.name }
 
-// Summary is one line for xbench list.
+// Summary returns the one-line description that xbench list prints.
 func (l *Mix) Summary() string { return l.summary }
 
 // Unit says what one unit of work is.
 func (l *Mix) Unit() string { return l.unit }
 
-// Start implements [Load]. The error of a manager that lacks what the mix is
-// about wraps [ErrUnsupported].
+// Start implements [Load]. The error wraps [ErrUnsupported] if the manager lacks a capability that the
+// mix requires.
 func (l *Mix) Start(m core.Manager, workers int, seed uint64) (Run, error) {
 	r := &mixRun{mix: l, calls: newCalls(m), workers: make([]*mixWorker, workers)}
 	rng := rand.New(rand.NewPCG(seed, 0))
@@ -128,7 +128,7 @@ func (w *mixWorker) broken(format string, args ...any) {
 // committed notes that x has committed, or that it was refused.
 func (w *mixWorker) committed(x core.Xid, err error) {
 	if err != nil {
-		w.broken("own transaction refused: %w", err)
+		w.broken("the manager rejected an operation on an open transaction: %w", err)
 	}
 	w.ring[w.n%ringSize] = x
 	w.n++
@@ -154,7 +154,7 @@ func (r *mixRun) Finish() ([]Metric, error) {
 		for k := range min(w.n, ringSize) {
 			x := w.latest(k)
 			if seen[x] {
-				errs = append(errs, fmt.Errorf("worker %d: xid %d was handed out twice", i, x))
+				errs = append(errs, fmt.Errorf("worker %d: xid %d was allocated twice", i, x))
 			}
 			seen[x] = true
 			if !s.Includes(x) {
@@ -172,7 +172,7 @@ func (r *mixRun) Finish() ([]Metric, error) {
 			errs = append(errs, fmt.Errorf("a snapshot includes xid %d, which never finished", x))
 		}
 		if err := r.m.Commit(x); err != nil {
-			errs = append(errs, fmt.Errorf("a transaction that was idle all along: %w", err))
+			errs = append(errs, fmt.Errorf("finishing an idle transaction: %w", err))
 		}
 	}
 	var metrics []Metric

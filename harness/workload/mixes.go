@@ -23,10 +23,10 @@ func All() []*Mix {
 	return append(mixes, readMostly(), longReaders(), rollback(), retain(), everything(), scan())
 }
 
-// Find returns the mixes of that name, of All, [Operations] and [Stored]: one, or a
-// whole family, such as "ssi", or "txn-snapshot", whose members are
-// "txn-snapshot/active=N" with any N up to 2^20. The error of an unknown name suggests the nearest, or one of others, which the
-// caller looks for elsewhere.
+// Find returns the mixes with the given name from [All], [Operations] and [Stored]. The name selects one mix or a
+// family, such as "ssi" or "txn-snapshot". The members of the latter are "txn-snapshot/active=N", for any N up to
+// 2^20. For an unknown name, the error suggests the closest mix or the closest of others, which are further names that
+// the caller accepts.
 func Find(name string, others ...string) ([]*Mix, error) {
 	if n, ok := strings.CutPrefix(name, idleFamily); ok {
 		active, err := strconv.Atoi(n)
@@ -122,7 +122,7 @@ func txnSnapshot(active int) *Mix {
 			}
 			err := c.m.Commit(x)
 			if err == nil && !s.Includes(x) {
-				w.broken("the snapshot of xid %d has forgotten its own write", x)
+				w.broken("the snapshot of xid %d no longer includes its own write", x)
 			}
 			w.committed(x, err)
 			return batch

@@ -5,9 +5,8 @@ import (
 	"strings"
 )
 
-// CheckName returns nil if name is one of known, otherwise an error that
-// suggests the nearest one, if one is near. kind is what is named: "workload",
-// "variant".
+// CheckName returns nil if name is in known, and otherwise an error that suggests a similar name if
+// there is one. The error calls the name a kind, such as "workload" or "variant".
 func CheckName(kind, name string, known []string) error {
 	best, distance := "", 1+max(2, len(name)/2)
 	for _, k := range known {

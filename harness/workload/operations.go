@@ -8,9 +8,9 @@ import (
 	"xidlab/core"
 )
 
-// Operations returns mixes of one operation each, and a writer beside a reader:
-// what a table of costs has a line for. [Find] knows them, [All] lacks them. How
-// a design fares shows in the mixes of All; why, in these.
+// Operations returns the microbenchmarks of the cost table: mixes of a single operation, and a writer
+// beside a reader. They help to explain the results of [All], which does not include them. [Find]
+// finds them by name.
 func Operations() []*Mix {
 	return []*Mix{
 		freshSnapshot(0), freshSnapshot(4096),
@@ -90,7 +90,7 @@ func askIncludes(w *mixWorker, _ *calls, s *Sampler) int {
 		}
 	}
 	if hits != b.hits {
-		w.broken("of %d xids a snapshot includes %d, not %d, which had committed before it", blockSize, hits, b.hits)
+		w.broken("of %d xids, a snapshot includes %d, but %d had committed before it", blockSize, hits, b.hits)
 	}
 	return blockSize
 }
@@ -109,7 +109,7 @@ func countIncluded(snap *core.Snapshot, xids *[blockSize]core.Xid) (hits int) {
 func includesLog() *Mix {
 	return &Mix{
 		name:    "includes-log",
-		summary: fmt.Sprintf("Includes of one snapshot: %d committed xids above one that is still open", workingSet),
+		summary: fmt.Sprintf("Includes on one snapshot: %d committed xids newer than an open transaction", workingSet),
 		unit:    "lookup",
 		active:  1,
 		prepare: func(r *mixRun, rng *rand.Rand) error { return finishSome(r, rng, 0) },
@@ -121,7 +121,7 @@ func includesLog() *Mix {
 func includesActive() *Mix {
 	return &Mix{
 		name:    "includes-active",
-		summary: fmt.Sprintf("Includes of one snapshot, again and again: %d xids that are still open", workingSet),
+		summary: fmt.Sprintf("Includes on one snapshot, repeatedly: %d xids that are still open", workingSet),
 		unit:    "lookup",
 		active:  workingSet,
 		prepare: func(r *mixRun, _ *rand.Rand) error {
@@ -140,7 +140,7 @@ func includesOld() *Mix {
 	const later = 4 * workingSet
 	return &Mix{
 		name:    "includes-old",
-		summary: fmt.Sprintf("Includes of one snapshot: %d committed xids, long before everything unfinished", workingSet),
+		summary: fmt.Sprintf("Includes on one snapshot: %d committed xids much older than any open transaction", workingSet),
 		unit:    "lookup",
 		prepare: func(r *mixRun, rng *rand.Rand) error {
 			if err := finishSome(r, rng, 0); err != nil {
@@ -161,7 +161,7 @@ func includesOld() *Mix {
 func status() *Mix {
 	return &Mix{
 		name:    "status",
-		summary: fmt.Sprintf("Status: %d xids above one that is still open, %d of them rolled back", workingSet, youngAbort),
+		summary: fmt.Sprintf("Status of %d xids newer than an open transaction, %d of them rolled back", workingSet, youngAbort),
 		unit:    "lookup",
 		active:  1,
 		prepare: func(r *mixRun, rng *rand.Rand) error { return finishSome(r, rng, youngAbort) },
@@ -174,7 +174,7 @@ func status() *Mix {
 				}
 			}
 			if hits != b.hits {
-				w.broken("of %d xids %d are committed by their status, not %d", blockSize, hits, b.hits)
+				w.broken("of %d xids, Status reports %d as committed, want %d", blockSize, hits, b.hits)
 			}
 			return blockSize
 		},
@@ -184,7 +184,7 @@ func status() *Mix {
 func freshSnapshot(active int) *Mix {
 	return &Mix{
 		name:    "fresh-snapshot/active=" + strconv.Itoa(active),
-		summary: fmt.Sprintf("Snapshot(None) while nobody writes, beside %d idle open transactions", active),
+		summary: fmt.Sprintf("Snapshot(None) with no writers, beside %d idle open transactions", active),
 		unit:    "snapshot",
 		active:  active,
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
@@ -226,14 +226,14 @@ func oldestActive() *Mix {
 func guard() *Mix {
 	return &Mix{
 		name:    "guard",
-		summary: "Retain, Release, and nothing else",
+		summary: "Retain and Release only",
 		unit:    "guard",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		step: func(w *mixWorker, c *calls, s *Sampler) int {
 			const batch = 64
 			for range batch {
 				if g := c.r.Retain(core.None); !release(g, s) {
-					w.broken("the release of a live guard reports that it had ended")
+					w.broken("Release of a live guard reports that it was already released")
 				}
 			}
 			return batch

@@ -2,8 +2,8 @@ package workload
 
 import "xidlab/core"
 
-// PerWorker is a manager that is told which worker calls it: one that writes
-// down, without sharing anything between workers, who called what.
+// PerWorker is a manager that gives each worker its own handle, for example to record calls without
+// sharing state between workers.
 type PerWorker interface {
 	core.Manager
 	// Worker returns the manager that the i'th worker of a run calls. It is
@@ -11,9 +11,8 @@ type PerWorker interface {
 	Worker(i int) core.Manager
 }
 
-// For returns the manager that the i'th worker of a run on m calls: m, unless it
-// is a [PerWorker]. Every [Load] asks it; what a load does before and after its
-// workers run, it does to m itself.
+// For returns the manager that the i'th worker of a run on m calls: m itself, unless m is a
+// [PerWorker]. Every [Load] uses it for its workers, and calls m directly during setup and cleanup.
 func For(m core.Manager, i int) core.Manager {
 	if p, ok := m.(PerWorker); ok {
 		return p.Worker(i)

@@ -101,7 +101,7 @@ func (w *mixWorker) read(snap *core.Snapshot, s *Sampler) {
 		}
 	}
 	if hits != p.hits {
-		w.broken("of %d xids decided before the run a snapshot includes %d, not %d", probesPerRead, hits, p.hits)
+		w.broken("of %d xids finished before the run, a snapshot includes %d, want %d", probesPerRead, hits, p.hits)
 	}
 }
 
@@ -149,7 +149,7 @@ func (w *mixWorker) startLongRead(c *calls) {
 func longReaders() *Mix {
 	return &Mix{
 		name:    "long-readers",
-		summary: fmt.Sprintf("each worker holds a snapshot over %d short transactions (Begin, Snapshot, Commit) and asks it 4 Includes at each", longReadUnits),
+		summary: fmt.Sprintf("each worker holds a snapshot over %d short transactions (Begin, Snapshot, Commit) and calls Includes on it 4 times in each", longReadUnits),
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		equip: func(r *mixRun, w *mixWorker, rng *rand.Rand) {
@@ -177,7 +177,7 @@ func longReaders() *Mix {
 				}
 				if g.left--; g.left == 0 {
 					if !release(g.Guard, s) {
-						w.broken("the release of a live guard reports that it had ended")
+						w.broken("Release of a live guard reports that it was already released")
 					}
 					w.startLongRead(c)
 				}
@@ -187,7 +187,7 @@ func longReaders() *Mix {
 		finish: func(r *mixRun) ([]Metric, error) {
 			for _, w := range r.workers {
 				if !w.guard.Release() {
-					return nil, fmt.Errorf("the release of a live guard reports that it had ended")
+					return nil, fmt.Errorf("Release of a live guard reports that it was already released")
 				}
 			}
 			return nil, nil

@@ -5,7 +5,7 @@ import "github.com/HdrHistogram/hdrhistogram-go"
 // An Op is a kind of manager call, for latencies.
 type Op uint8
 
-// The kinds, named after the methods of package core that they are calls of.
+// The kinds of call, named after the methods in package core.
 const (
 	OpBegin Op = iota
 	OpSnapshot
@@ -19,7 +19,7 @@ const (
 	OpOldestRequired
 	OpPruneAborted
 	OpStatus
-	NumOps // how many there are
+	NumOps // the number of kinds
 )
 
 var opNames = [NumOps]string{
@@ -31,8 +31,8 @@ var opNames = [NumOps]string{
 // [NumOps].
 func (o Op) String() string { return opNames[o] }
 
-// A Sampler times one manager call in every N of one worker: the clock costs
-// more than most calls do. It belongs to one goroutine.
+// A Sampler times one in every N manager calls of one worker, because reading the clock costs more
+// than most calls. It is not safe for concurrent use.
 type Sampler struct {
 	every, left uint32
 	clock       func() int64
@@ -40,9 +40,9 @@ type Sampler struct {
 	hists       [NumOps]*hdrhistogram.Histogram
 }
 
-// NewSampler returns a sampler of one call in every (at least 1), timed by
-// clock in ticks of its own. Reading it costs overhead: of the two reads around
-// a call, half of the first and half of the second fall into what is timed.
+// NewSampler returns a sampler that times one call out of every (at least 1), in ticks of clock. The
+// argument overhead is the cost of one clock read; a timed interval includes half of each of its two
+// reads.
 func NewSampler(every int, clock func() int64, overhead int64) *Sampler {
 	s := &Sampler{every: uint32(max(every, 1)), clock: clock, overhead: overhead}
 	s.left = s.every
@@ -82,6 +82,5 @@ func (s *Sampler) Record(op Op, start int64) {
 	_ = s.hists[op].RecordValue(d) // in range by the clamp
 }
 
-// Histogram returns what was recorded for op, in ticks of the clock. It is shared
-// with s.
+// Histogram returns the durations recorded for op, in clock ticks. The histogram is shared with s.
 func (s *Sampler) Histogram(op Op) *hdrhistogram.Histogram { return s.hists[op] }

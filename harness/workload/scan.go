@@ -57,7 +57,7 @@ func (w *mixWorker) scan(c *calls, check pageCheck) (rows int) {
 		p := &t.pages[w.at&uint(len(t.pages)-1)]
 		w.at++
 		if err := check(snap, p.rows[:], t.visible[:]); err != nil {
-			w.broken("visibility of rows decided before the run: %w", err)
+			w.broken("visibility of rows finished before the run: %w", err)
 		} else if t.visible != p.want {
 			i := 0
 			for t.visible[i] == p.want[i] {

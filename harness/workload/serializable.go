@@ -36,14 +36,14 @@ func serializable() *Mix {
 				x := c.m.Begin()
 				s, err := c.s.BeginSerializable(x)
 				if err != nil {
-					w.broken("own transaction refused: %w", err)
+					w.broken("the manager rejected an operation on an open transaction: %w", err)
 				}
 				if s.Bound() == 0 {
 					w.broken("a snapshot with bound 0")
 				}
 				for range serializableReads {
 					if err := c.s.RecordRead(x, w.nextRows(1)[0]); err != nil {
-						w.broken("own transaction refused: %w", err)
+						w.broken("the manager rejected an operation on an open transaction: %w", err)
 					}
 				}
 				err = c.s.CommitSerializable(x, core.Writes{Rows: w.nextRows(serializableWrites)})
@@ -52,11 +52,11 @@ func serializable() *Mix {
 					continue
 				}
 				if !errors.Is(err, core.ErrSerialization) {
-					w.broken("own transaction refused: %w", err)
+					w.broken("the manager rejected an operation on an open transaction: %w", err)
 				}
 				w.rolled++
 				if err := c.m.Rollback(x); err != nil {
-					w.broken("own transaction refused: %w", err)
+					w.broken("the manager rejected an operation on an open transaction: %w", err)
 				}
 			}
 			return batch

@@ -10,9 +10,8 @@ import (
 	"xidlab/harness/mvcc"
 )
 
-// Stored returns the mixes of transactions that read and write rows of a store, see
-// package mvcc, serializable and, to compare, at the levels below. They are run when
-// they are asked for.
+// Stored returns the mixes whose transactions read and write rows of an MVCC store (package mvcc), at
+// the serializable level and, for comparison, at weaker levels. They run only when named.
 func Stored() []*Mix {
 	return []*Mix{
 		stored("ssi/keys=uniform", mvcc.Serializable, 0),
@@ -67,13 +66,13 @@ type storedTxn struct {
 }
 
 func stored(name string, level mvcc.Level, skew float64) *Mix {
-	draws := "all rows are as likely"
+	draws := "chosen uniformly"
 	if skew > 0 {
-		draws = fmt.Sprintf("row i with a likelihood of 1/i^%g", skew)
+		draws = fmt.Sprintf("row i chosen with weight 1/i^%g", skew)
 	}
 	return &Mix{
 		name: name,
-		summary: fmt.Sprintf("%v transactions on a store: each reads %d of %d rows and writes %d others, %s; a worker has %d open",
+		summary: fmt.Sprintf("%v transactions on a store: each reads %d of %d rows and writes %d others, %s; each worker keeps %d open",
 			level, storedReads, storedRows, storedPuts, draws, overlap),
 		unit: "commit",
 		prepare: func(r *mixRun, rng *rand.Rand) error {
@@ -229,7 +228,7 @@ func (r *storedRun) finish(run *mixRun) ([]Metric, error) {
 		sum += row.Value
 	}
 	if want := int64(commits) * storedPuts; sum != want {
-		return nil, fmt.Errorf("%d writes of rows have committed, and %d are there", want, sum)
+		return nil, fmt.Errorf("%d row writes committed, but the store has %d", want, sum)
 	}
 	percent := func(n, of uint64) float64 { return 100 * float64(n) / float64(max(of, 1)) }
 	metrics := []Metric{{"write-conflicts-percent", percent(conflicts, attempts)}}

@@ -59,7 +59,7 @@ func TestStoredNoticesBrokenPromises(t *testing.T) {
 		want string
 	}{
 		{strict{rwmutex.New()}, core.ErrNotActive.Error()},
-		{forgetful{rwmutex.New()}, "writes of rows have committed, and 0 are there"},
+		{forgetful{rwmutex.New()}, "row writes committed, but the store has 0"},
 		{poor{rwmutex.New()}, ErrUnsupported.Error()},
 	} {
 		r, err := found[0].Start(c.m, 1, 1)

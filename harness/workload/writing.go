@@ -19,7 +19,7 @@ func (w *mixWorker) prune(c *calls) {
 func rollback() *Mix {
 	return &Mix{
 		name:    "rollback",
-		summary: fmt.Sprintf("transactions that fail: Begin, Rollback; each worker calls PruneAborted every %d", pruneEvery),
+		summary: fmt.Sprintf("aborting transactions: Begin, Rollback; each worker calls PruneAborted every %d", pruneEvery),
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needPruner() },
 		equip:   func(_ *mixRun, w *mixWorker, rng *rand.Rand) { w.tick = rng.UintN(pruneEvery) },
@@ -28,7 +28,7 @@ func rollback() *Mix {
 			for range batch {
 				x := c.m.Begin()
 				if err := c.m.Rollback(x); err != nil {
-					w.broken("own transaction refused: %w", err)
+					w.broken("the manager rejected an operation on an open transaction: %w", err)
 				}
 			}
 			w.rolled += batch
@@ -46,7 +46,7 @@ func rollback() *Mix {
 				pruned += w.pruned
 			}
 			if pruned != rolled {
-				return nil, fmt.Errorf("%d transactions rolled back, %d were forgotten by PruneAborted", rolled, pruned)
+				return nil, fmt.Errorf("%d transactions rolled back, but PruneAborted pruned %d", rolled, pruned)
 			}
 			return nil, nil
 		},
@@ -82,27 +82,27 @@ func (r *mixRun) lagMetric() []Metric {
 func retain() *Mix {
 	return &Mix{
 		name:    "retain",
-		summary: "Retain, Release beside a collector: at 1 in 16 units a transaction commits under the guard, and OldestRequired is asked",
+		summary: "Retain, Release beside a vacuum: in 1 of 16 units, a transaction commits under the guard and OldestRequired is called",
 		unit:    "guard",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		step: func(w *mixWorker, c *calls, s *Sampler) int {
 			const batch = 16
 			for range batch - 1 {
 				if g := c.r.Retain(core.None); !release(g, s) {
-					w.broken("the release of a live guard reports that it had ended")
+					w.broken("Release of a live guard reports that it was already released")
 				}
 			}
 			g := c.r.Retain(core.None)
 			x := c.m.Begin()
 			w.committed(x, c.m.Commit(x))
 			if h := w.collect(c); h > x {
-				w.broken("OldestRequired is %d, though a live guard hides xid %d, which has committed", h, x)
+				w.broken("OldestRequired is %d, though committed xid %d is invisible to a live guard", h, x)
 			}
 			if g.Includes(x) {
 				w.broken("a guard includes xid %d, which began after it", x)
 			}
 			if !release(g, s) || g.Release() {
-				w.broken("of two releases of a guard not exactly the first reports true")
+				w.broken("a guard was released twice: want true from the first Release and false from the second")
 			}
 			return batch
 		},
@@ -135,7 +135,7 @@ const tapeKinds = 1 << 12
 func everything() *Mix {
 	return &Mix{
 		name: "mixed",
-		summary: fmt.Sprintf("%d%% autocommit, %d%% writers under a guard, %d%% readers with %d Includes under a guard, %d%% rollback, %d%% OldestActive; a prune and a horizon every %d",
+		summary: fmt.Sprintf("%d%% autocommit, %d%% writers under a guard, %d%% readers with %d Includes under a guard, %d%% rollback, %d%% OldestActive; a prune and a horizon query every %d",
 			mixedShares[mixedAutocommit], mixedShares[mixedWrite], mixedShares[mixedRead], probesPerRead, mixedShares[mixedRollback], mixedShares[mixedOldestActive], pruneEvery),
 		unit: "transaction",
 		prepare: func(r *mixRun, rng *rand.Rand) error {
@@ -199,7 +199,7 @@ func stepMixed(w *mixWorker, c *calls, s *Sampler) int {
 			x := c.m.Begin()
 			g := c.r.Retain(core.None)
 			if err := c.m.Rollback(x); err != nil {
-				w.broken("own transaction refused: %w", err)
+				w.broken("the manager rejected an operation on an open transaction: %w", err)
 			}
 			if g.Includes(x) {
 				w.broken("a snapshot includes xid %d, which has rolled back", x)

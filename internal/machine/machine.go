@@ -63,7 +63,7 @@ func (r Result) Rate() float64 { return r.Units / r.Time * 1e9 }
 // Errors of a simulated program.
 var (
 	ErrDeadlock = errors.New("deadlock: every thread waits for a lock")
-	ErrStuck    = errors.New("an operation does not end, even after the other threads have stopped")
+	ErrStuck    = errors.New("an operation does not return, even after the other threads have stopped")
 )
 
 const (

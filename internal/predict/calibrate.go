@@ -58,7 +58,7 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 		}
 	}
 	for _, reason := range reasons {
-		m.omitted = append(m.omitted, fmt.Sprintf("%s left out: %s.", format.Plural(counts[reason], "row"), reason))
+		m.omitted = append(m.omitted, fmt.Sprintf("%s left out: %s.", format.Plural(counts[reason], "case"), reason))
 	}
 	has := func(test func(*result.Row) bool) bool { return slices.ContainsFunc(m.rows, test) }
 	hasReference := func(name string) bool {
@@ -67,11 +67,11 @@ func NewMeasurement(r *result.Run, find func(variant, workload string) (w Worklo
 	lacks := ""
 	switch {
 	case !has(func(row *result.Row) bool { return row.Threads == 1 }):
-		lacks = "no usable row with one thread to calibrate on"
+		lacks = "no usable one-thread case to calibrate on"
 	case !has(func(row *result.Row) bool { return row.Threads > 1 }):
-		lacks = "no usable row with several threads to judge"
+		lacks = "no usable case with several threads to validate on"
 	case m.atomic == 0 || !hasReference(result.FetchAdd) || !hasReference(result.PingPong):
-		lacks = "no usable reference rows with 1 and 2 threads"
+		lacks = "no usable reference cases with 1 and 2 threads"
 	default:
 		return m, nil
 	}

@@ -183,9 +183,9 @@ func TestCalibration(t *testing.T) {
 
 func TestUnusableRuns(t *testing.T) {
 	for want, drop := range map[string]func(result.Row) bool{
-		"one thread":      func(r result.Row) bool { return r.Threads == 1 },
+		"one-thread case": func(r result.Row) bool { return r.Threads == 1 },
 		"several threads": func(r result.Row) bool { return r.Threads == 2 },
-		"reference rows":  func(r result.Row) bool { return r.Workload == result.PingPong },
+		"reference cases": func(r result.Row) bool { return r.Workload == result.PingPong },
 	} {
 		r := measuredOn(t, profile(t, DefaultProfile), 1)
 		r.Rows = slices.DeleteFunc(r.Rows, drop)

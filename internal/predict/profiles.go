@@ -49,7 +49,7 @@ func LoadProfile(name string) (machine.Profile, error) {
 		p, err = decodeProfile(data)
 	}
 	if err != nil {
-		return p, fmt.Errorf("%q is no machine profile: %w; xbench predict -validate RESULT -fit FILE writes one", name, err)
+		return p, fmt.Errorf("%q is not a machine profile: %w; xbench predict -validate RESULT -fit FILE writes one", name, err)
 	}
 	if own { // it may be an edited copy
 		p.Basis = fmt.Sprintf("Read from the file %q, which says: %s", filepath.Base(name), p.Basis)

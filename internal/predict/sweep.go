@@ -91,7 +91,7 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 }
 
 // ErrTooShort marks a simulation that counted no work. That says nothing about the variant.
-var ErrTooShort = errors.New("no operation fell into the simulated time: raise -length")
+var ErrTooShort = errors.New("no operation completed in the simulated time: raise -length")
 
 // run returns outcomes that each have a rate, a failure or a missing capability.
 func (simulate Simulator) run(ctx context.Context, jobs []job.Job) ([]job.Outcome, error) {

@@ -1,3 +1,3 @@
-// Package browser is empty, and stays because its path is released. The report's browser tests
-// are in the module internal/integration.
+// Package browser is empty, and is kept because its import path has been released. The report's
+// browser tests are in the module internal/integration.
 package browser

@@ -1,6 +1,5 @@
-// Package sample makes results that were never measured, for the tests of reports: runs
-// in which what is faster is known, and files of evidence. Equal calls give equal
-// results.
+// Package sample generates synthetic results for testing reports: runs with known speeds, and files of
+// package evidence. Equal calls give equal results.
 package sample
 
 import (
@@ -16,10 +15,10 @@ import (
 	"xidlab/harness/result"
 )
 
-// Variants are those of all samples.
+// Variants are the variants in all synthetic results.
 var Variants = []string{"rwmutex", "sharded", "epoch", "epoch-recycle", "epoch-ordered"}
 
-// Machine is where the samples say that they were measured.
+// Machine is the machine that the synthetic results name.
 var Machine = result.Env{
 	OS: "linux", Arch: "amd64", CPU: "AMD EPYC 7R13 Processor", Online: "0-1", Allowed: "0-1", SMT: "off", Nodes: 1,
 	Caches: "L1d 32K, L1i 32K, L2 512K, L3 32768K", Governor: "unknown", Turbo: "unknown", Hypervisor: "kvm", Kernel: "6.1.0",
@@ -27,29 +26,29 @@ var Machine = result.Env{
 	Go: "go1.26.0", GOMAXPROCS: 2, ClockSource: "tsc", Clock: "tsc",
 }
 
-// Started is when.
+// Started is the start time of the synthetic results.
 var Started = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// Work is rows that differ in the variant only.
+// Work specifies benchmark cases that differ only in the variant.
 type Work struct {
 	Workload  string
 	Params    []result.Param
 	Threads   int
 	Mode      Mode
-	Slices    int                // 20 if 0
+	Slices    int                // number of samples; 20 if 0
 	Times     map[string]float64 // ns per op of each variant
-	Noise     float64            // as a share, 0.03 if 0
-	Disturbed int                // the last so many slices were, by other work
-	Apart     int                // in the last so many the threads may have taken turns
+	Noise     float64            // relative noise; 0.03 if 0
+	Disturbed int                // number of final samples affected by external load
+	Apart     int                // number of final samples whose threads may not have overlapped
 }
 
-// Mode is how rows are measured; the zero value is pinned, without a collector.
+// Mode is a measurement mode; the zero value is pinned, with the Go GC off.
 type Mode struct {
 	Unpinned bool
 	GC       string
 }
 
-// Run returns a run of the work, whose slices are pairs across the variants.
+// Run returns a run of the given work, with samples paired across the variants.
 func Run(works ...Work) *result.Run {
 	r := &result.Run{
 		Schema: result.Schema, Xbench: "v0.1.0", Command: []string{"xbench", "run"}, Seed: 1,
@@ -59,7 +58,7 @@ func Run(works ...Work) *result.Run {
 	return r
 }
 
-// Add adds the rows of the work.
+// Add adds the benchmark cases of the given work to a run.
 func Add(r *result.Run, works ...Work) {
 	for k, w := range works {
 		rng := rand.New(rand.NewPCG(uint64(len(r.Rows)), uint64(k)))
@@ -106,7 +105,7 @@ func times(ns ...float64) map[string]float64 {
 	return m
 }
 
-// Full returns a run of every workload with all that a row can have.
+// Full returns a run of every workload, with all optional data present.
 func Full() *result.Run {
 	r := Run()
 	for threads := 1; threads <= 2; threads++ {
@@ -216,7 +215,7 @@ func Costs() *result.Run {
 	return r
 }
 
-// Evidence returns a file of each kind, on nothing wrong.
+// Evidence returns a file of each kind in package evidence, with no violations.
 func Evidence() []*evidence.File {
 	explore, mutants := &evidence.Explore{Seed: 1, Processes: 2, BudgetSeconds: 20, WallSeconds: 12}, &evidence.Mutants{Processes: 2}
 	check, isolation := &evidence.Check{Seed: 1, Workloads: []string{"stress/guards"}}, &evidence.Isolation{Seed: 1}

@@ -81,7 +81,7 @@ func (a *xidAudit) warn(ns notes, concurrent int) {
 		return
 	}
 	span, drawn, slack := int(a.high)-int(a.low)+1, a.last-a.first+1, 2*(concurrent-1)
-	detail := fmt.Sprintf("the log's xids span %d, and the trace draws %d in that span", span, drawn)
+	detail := fmt.Sprintf("the log's xids span %d, and the trace allocates %d in that span", span, drawn)
 	switch {
 	case span > min(a.draws, drawn+slack):
 		ns.explain(UnseenXids, span-drawn, detail)

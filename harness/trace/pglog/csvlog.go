@@ -138,13 +138,13 @@ func (s *csvSource) fields() ([]string, error) {
 	n, cut := len(fields), s.in.last != '\n' && s.in.exhausted()
 	switch first := s.columns == 0; {
 	case first && n < fewestColumns && cut:
-		return nil, s.in.torn(fmt.Sprintf("the only line has %d columns and no end", n))
+		return nil, s.in.torn(fmt.Sprintf("the only line has %d columns and no newline", n))
 	case first && (n <= colMessage || !sessionID(fields[colSession]) && fields[colTime] != "log_time"):
 		return nil, &Error{start, fmt.Errorf("%w: the first line has %d columns and no session id; for a stderr log, give its log_line_prefix with -prefix", ErrForeign, n)}
 	case first && n < fewestColumns:
 		return nil, &Error{s.pos(n - 1), fmt.Errorf("%w: %d columns, but every version writes at least %d; import the file as the server wrote it", ErrVersion, n, fewestColumns)}
 	case cut:
-		return nil, s.in.torn("the last line has no end")
+		return nil, s.in.torn("the last line has no newline")
 	case first:
 		s.columns = n
 	case n != s.columns:

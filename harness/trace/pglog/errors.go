@@ -5,17 +5,17 @@ import (
 	"fmt"
 )
 
-// What is wrong with a log; see [Error]. Test with [errors.Is].
+// The kinds of error in a log; see [Error]. Test with [errors.Is].
 var (
-	// ErrForeign: the file is in no format that is read.
+	// ErrForeign: the file is not in a supported format.
 	ErrForeign = errors.New("not a PostgreSQL csvlog, jsonlog or stderr log")
-	// ErrVersion: the csvlog is of a version that is not supported.
+	// ErrVersion: the csvlog is from an unsupported PostgreSQL version.
 	ErrVersion = errors.New("csvlog of an unsupported version of PostgreSQL")
 	// ErrTruncated: the file ends inside a line, or a compressed stream.
-	ErrTruncated = errors.New("the file is cut off")
+	ErrTruncated = errors.New("the file is truncated")
 	// ErrDamaged: a line is not in the format of its file, or appears twice.
 	ErrDamaged = errors.New("damaged")
-	// ErrNoStatements: there is nothing to import.
+	// ErrNoStatements: the log contains no statements to import.
 	ErrNoStatements = errors.New("no statements in the log; was it written with log_statement = all?")
 	// ErrPrefix: the log_line_prefix of a stderr log is unknown or lacks a needed escape.
 	ErrPrefix = errors.New("log_line_prefix")
@@ -25,7 +25,7 @@ var (
 	ErrLimit = errors.New("exceeds the limit")
 )
 
-// An Error says what is wrong with a log, and where.
+// An Error describes an error in a log and its position.
 type Error struct {
 	Position
 	Err error
@@ -33,7 +33,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Position.String() + ": " + e.Err.Error() }
 
-// Unwrap returns the kind of mistake.
+// Unwrap returns the kind of error.
 func (e *Error) Unwrap() error { return e.Err }
 
 func damaged(at Position, f logFormat, what string) error {

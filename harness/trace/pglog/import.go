@@ -38,10 +38,10 @@ type Options struct {
 // Import is [Options.Import] with the default options.
 func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.Import(files...) }
 
-// Import reads log files and makes one trace of them. It recognises the format and the
-// compression of each. Files of one server may come in any order; a session may go on
-// from one to the next. Errors in a file are an [Error]. The log is held in memory,
-// without the texts of the statements.
+// Import reads log files and converts them to one trace. It recognises the format and the compression
+// of each. Files of one server may come in any order; a session may continue from one file to the
+// next. Errors in a file are an [Error]. The log is held in memory, without the texts of the
+// statements.
 func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 	im := newImporter()
 	im.maxRecord = cmp.Or(o.MaxRecord, im.maxRecord)
@@ -251,7 +251,7 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	var xids xidAudit
 	t.Start, t.Ops = time.Unix(0, int64(start)).UTC(), merge(sessions, start, &xids)
 	if err := t.Validate(); err != nil {
-		return nil, nil, fmt.Errorf("made an invalid trace, please report this: %w", err)
+		return nil, nil, fmt.Errorf("produced an invalid trace, please report this: %w", err)
 	}
 	im.notes.add(SerializableReplay, t.Stats().ByIsolation[trace.Serializable], Position{})
 	im.audit.warn(im.notes)

@@ -704,13 +704,13 @@ func TestBadFiles(t *testing.T) {
 		kind       error
 		want       string
 	}{
-		{"cut off in a quoted field", good[:strings.Index(good, "a,b")], ErrTruncated, "f.csv:2:5: the line that starts at line 1 is not complete: the file is cut off; copy the log again, or delete its last line"},
+		{"cut off in a quoted field", good[:strings.Index(good, "a,b")], ErrTruncated, "f.csv:2:5: the line that starts at line 1 is not complete: the file is truncated; copy the log again, or delete its last line"},
 		{"cut off in another field", good[:len(good)-12], ErrTruncated, "f.csv:3:"},
-		{"cut off before its end of line", good[:len(good)-1], ErrTruncated, "the last line has no end"},
+		{"cut off before its end of line", good[:len(good)-1], ErrTruncated, "the last line has no newline"},
 		{"cut off in the first line", good[:30], ErrTruncated, "f.csv:1:31: the only line has 3 columns"},
-		{"gzip, cut off in its header", zipped[:5], ErrTruncated, "f.csv:1:1: gzip: the file is cut off"},
+		{"gzip, cut off in its header", zipped[:5], ErrTruncated, "f.csv:1:1: gzip: the file is truncated"},
 		{"gzip, cut off", zipped[:len(zipped)-9], ErrTruncated, "f.csv:"},
-		{"gzip, cut off in its checksum", zipped[:len(zipped)-3], ErrTruncated, "f.csv:4:1: reading: the file is cut off"},
+		{"gzip, cut off in its checksum", zipped[:len(zipped)-3], ErrTruncated, "f.csv:4:1: reading: the file is truncated"},
 		{"gzip, damaged", zipped[:len(zipped)-8] + "12345678", gzip.ErrChecksum, "f.csv:4:1: reading: gzip: invalid checksum"},
 		{"too few columns", logOf(21, row{msg: "statement: select 1"}), ErrVersion, "f.csv:1:125: csvlog of an unsupported version of PostgreSQL: 21 columns, but every version writes at least 22"},
 		{"a foreign csv", "a,b\n1,2\n", ErrForeign, "f.csv:1:1: not a PostgreSQL csvlog"},

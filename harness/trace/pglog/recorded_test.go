@@ -76,7 +76,7 @@ func TestRecordedCases(t *testing.T) {
 		"long-statement.csv.gz":  {"1/0/1", nil, []string{"write ev"}},
 		// The server did 4/1/4 and 5/0/5.
 		"only-writes.csv": {"1/3/4", []Kind{UnloggedControl, UnloggedTransactions}, []string{"log_statement = all (mod"}},
-		"unseen-xids.csv": {"5/0/2", []Kind{FunctionCall, UnseenXids}, []string{"xids span 5, and the trace draws 2"}},
+		"unseen-xids.csv": {"5/0/2", []Kind{FunctionCall, UnseenXids}, []string{"xids span 5, and the trace allocates 2"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,8 +9,7 @@ import (
 	"xidlab/internal/format"
 )
 
-// A Kind names something in a log that is not understood, or for which
-// something near is put into the trace.
+// A Kind is a category of log entries that the importer does not understand, omits or approximates.
 type Kind string
 
 // The kinds that a [Report] may count.
@@ -43,7 +42,7 @@ const (
 	LateStart          Kind = "sessions that began before the log"
 	OtherBackend       Kind = "lines of processes that serve no client, left out"
 	ServerMessage      Kind = "messages that are no statement and no error (connections, warnings, …), left out"
-	WithDuration       Kind = "statements logged by their duration, at their end, left out (set log_statement = all)" // never counted: they are read
+	WithDuration       Kind = "statements logged by their duration, at their end, left out (set log_statement = all)" // never counted: these statements are imported
 	SerializableReplay Kind = "serializable transactions, replayed as snapshot isolation where the manager does not track conflicts"
 	Databases          Kind = "databases, whose tables are named DATABASE/TABLE"
 )
@@ -75,7 +74,7 @@ var warnings = []Kind{
 	NotUnderstood, OpaqueBody, TwoPhase, AmbiguousError, ZoneChange, MissingLines, MissingError,
 }
 
-// Warning reports whether the trace may differ from what the server did, where k was counted.
+// Warning reports whether entries of kind k mean that the trace may differ from what the server did.
 func (k Kind) Warning() bool { return slices.Contains(warnings, k) }
 
 // A Report says what an import found.
@@ -84,14 +83,14 @@ type Report struct {
 	Records    int // lines of the log; one may span several lines of the file
 	Statements int // one record may hold several
 	Sessions   int
-	Notes      []Note // sorted by falling count
+	Notes      []Note // sorted by descending count
 }
 
 // A Note counts one kind.
 type Note struct {
 	Kind  Kind
 	Count int
-	First Position // where it was seen first
+	First Position // position of the first occurrence
 	// Detail has the figures behind a count that concerns the whole log, or is empty.
 	Detail string
 }
@@ -120,7 +119,7 @@ func (r *Report) Count(k Kind) int {
 	return 0
 }
 
-// WriteTo writes r as text for people, with the warnings last.
+// WriteTo writes r as text, with the warnings last.
 func (r *Report) WriteTo(w io.Writer) (int64, error) {
 	n, err := fmt.Fprintf(w, "%d files, %d records, %d statements, %d sessions\n", r.Files, r.Records, r.Statements, r.Sessions)
 	total := int64(n)

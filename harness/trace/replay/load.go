@@ -16,15 +16,13 @@ import (
 	"xidlab/harness/workload"
 )
 
-// A Load is a trace as a [workload.Load]: sessions spread over the workers, each
-// replaying its own over and over with fresh xids. A unit of work is a finished
-// transaction.
+// A Load replays a trace as a [workload.Load]. The sessions are distributed over the workers, and each
+// worker replays its sessions repeatedly with fresh xids. A unit of work is a finished transaction.
 //
-// While it runs, each worker checks what it can know: snapshots include what it
-// committed before them and its own writes, hide what it committed, drew or
-// rolled back otherwise, and do not change their minds about anybody's xid;
-// horizons stay at or below its unfinished xids and what its guards hide, and do
-// not move backwards. A broken promise is the error of the run's Finish.
+// Each worker checks the answers that it can verify alone. A snapshot must include its own writes and
+// the worker's earlier commits, must exclude the worker's other xids, and must never change its answer
+// for any xid. Horizons must not move backwards, nor pass the worker's active xids or the xids that
+// are invisible to its guards. The run's Finish returns any contract violation as an error.
 type Load struct {
 	name    string
 	trace   *trace.Trace
@@ -76,9 +74,9 @@ func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 // Name returns the name that NewLoad was given.
 func (l *Load) Name() string { return l.name }
 
-// Start spreads the sessions over the workers, so that all have about the same
-// number of operations; among equals the seed decides. If there are more workers
-// than sessions, further copies of all sessions are replayed.
+// Start distributes the sessions so that all workers have about the same number of operations; the
+// seed breaks ties. If there are more workers than sessions, further copies of all sessions are
+// replayed.
 func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
 	if workers < 1 {
 		return nil, fmt.Errorf("replay: %d workers: want at least 1", workers)

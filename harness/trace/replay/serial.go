@@ -10,7 +10,7 @@ import (
 	"xidlab/harness/trace"
 )
 
-// Outcomes is what a manager answered in a serial replay.
+// Outcomes holds a manager's answers in a serial replay.
 type Outcomes struct {
 	trace  *trace.Trace
 	events []event
@@ -35,7 +35,7 @@ const (
 )
 
 var answerNames = [...]string{
-	"committed", "rolled back", "refused by its commit", "in the snapshot", "not in the snapshot",
+	"committed", "rolled back", "aborted by a serialization failure", "in the snapshot", "not in the snapshot",
 	"committed in the end", "aborted in the end",
 }
 
@@ -60,8 +60,8 @@ func (o *Outcomes) Count() (commits, rollbacks, yes, no int) {
 	return
 }
 
-// Refused returns how many commits of the trace were refused, as the transaction could
-// not be serialized. They are among the rollbacks of Count.
+// Refused returns the number of commits that ended in a serialization failure. Count includes them
+// among the rollbacks.
 func (o *Outcomes) Refused() (n int) {
 	for _, e := range o.events {
 		if e.what == cannotSerialize {
@@ -76,11 +76,11 @@ func (o *Outcomes) Refused() (n int) {
 func Diff(a, b *Outcomes) string {
 	for i := range min(len(a.events), len(b.events)) {
 		if x, y := a.events[i], b.events[i]; x != y {
-			return fmt.Sprintf("%s; the other says: %s", a.describe(x), b.describe(y))
+			return fmt.Sprintf("%s; the other replay says: %s", a.describe(x), b.describe(y))
 		}
 	}
 	if len(a.events) != len(b.events) {
-		return fmt.Sprintf("%d answers; the other has %d", len(a.events), len(b.events))
+		return fmt.Sprintf("%d answers; the other replay has %d", len(a.events), len(b.events))
 	}
 	return ""
 }
@@ -94,25 +94,23 @@ func (o *Outcomes) describe(e event) string {
 		e.op, op.Kind, o.trace.Sessions[op.Session], op.At, op.Tx, e.tx, answerNames[e.what])
 }
 
-// Probes says how much a serial replay asks.
+// Probes specifies how many queries a serial replay makes.
 type Probes struct {
-	// PerUse is how many transactions are asked about each time a snapshot
-	// is used: half of them recent ones, the others any before.
+	// PerUse is the number of transactions whose visibility is checked each time a snapshot is used.
+	// Half of them are recent; the others are any earlier ones.
 	PerUse int
-	// HorizonEvery is after how many uses of a snapshot the horizons are
-	// compared with exact ones, which takes time in proportion to the trace;
-	// 0 is never.
+	// HorizonEvery is the number of snapshot uses between checks of the horizons against their exact
+	// values; 0 means never. Each check takes time proportional to the trace.
 	HorizonEvery int
-	// Seed draws the transactions.
+	// Seed seeds the choice of transactions to check.
 	Seed uint64
 }
 
-// Serial plays t on m, a fresh manager, in the one global order, from one
-// goroutine. Besides writing down the answers it checks what needs no second
-// manager: nothing is refused but commits of what could not be serialized, xids are
-// fresh, savepoints stand and fall with their transaction, horizons are exact (as
-// nothing else runs), and CheckpointExcluded, where there is one, names exactly the
-// unfinished and the aborted. The first broken promise is the error.
+// Serial replays t on the fresh manager m in global order, from one goroutine, and records the
+// answers. It also checks that only serializable commits fail, xids are fresh, savepoints commit or
+// abort with their transaction, horizons are exact (because nothing else runs), and
+// CheckpointExcluded, if supported, lists exactly the active and aborted xids. It returns the first
+// contract violation as an error.
 func Serial(m core.Manager, t *trace.Trace, p Probes) (*Outcomes, error) {
 	if err := t.Validate(); err != nil {
 		return nil, fmt.Errorf("replay: %w", err)
@@ -295,7 +293,7 @@ func (s *serial) draw(ss *serialSession, level int) error {
 			ss.snap = ss.snap.WithOwner(x)
 		}
 	} else if s.seen[x] {
-		return fmt.Errorf("xid %d was handed out before", x)
+		return fmt.Errorf("xid %d was allocated twice", x)
 	}
 	s.seen[x] = true
 	s.active[x] = true
@@ -367,7 +365,7 @@ func (s *serial) use(ss *serialSession) error {
 			if in, err := ss.snap.Lookup(x); err != nil {
 				return fmt.Errorf("its own xid %d: %w", x, err)
 			} else if in != (x == top) {
-				return fmt.Errorf("its own xid %d (that of a savepoint: %v) is in its snapshot: %v", x, x != top, in)
+				return fmt.Errorf("visibility of its own xid %d (a savepoint's: %v) in its snapshot is %v", x, x != top, in)
 			}
 		}
 	}
@@ -396,7 +394,7 @@ func (s *serial) use(ss *serialSession) error {
 			return fmt.Errorf("xids %d and %d: %w", f.sub, f.top, err)
 		}
 		if sub != (top && !f.undone) {
-			return fmt.Errorf("savepoint's xid %d (rolled back: %v) is in the snapshot: %v; its transaction's %d: %v",
+			return fmt.Errorf("visibility of savepoint xid %d (rolled back: %v) is %v; that of its transaction %d is %v",
 				f.sub, f.undone, sub, f.top, top)
 		}
 	}
@@ -472,7 +470,7 @@ func (s *serial) end(ss *serialSession, k trace.Kind) error {
 
 func (ss *serialSession) release() error {
 	if ss.guarded && !ss.guard.Release() {
-		return errors.New("its guard was gone before its release")
+		return errors.New("Release reports that its guard was already released")
 	}
 	ss.guarded = false
 	return nil

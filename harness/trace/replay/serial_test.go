@@ -148,13 +148,13 @@ type mutant struct {
 
 func mutants() map[string]mutant {
 	return map[string]mutant{
-		"off by one":                  {&faulty{Manager: spec.New(), offByOne: true}, "in the snapshot", "a snapshot includes xid"},
-		"the snapshot of the moment":  {&faulty{Manager: spec.New(), changesMind: true}, "is in the snapshot; the other says", "a snapshot"},
-		"no owner":                    {&faulty{Manager: spec.New(), forgetsOwner: true}, "is in its snapshot: false", "does not include its owner"},
-		"half a group":                {&faulty{Manager: spec.New(), splitsGroup: true}, "savepoint's xid", "a snapshot includes xid"},
-		"horizon by active":           {&faulty{Manager: spec.New(), byActive: true}, "OldestRequired = ", "but a snapshot hides xid"},
-		"rollback is commit":          {&faulty{Manager: spec.New(), keepsAborted: true}, "savepoint's xid", "a snapshot includes xid"},
-		"lost commits":                {&faulty{Manager: spec.New(), losesCommits: true}, "is not in the snapshot; the other says", "a snapshot includes xid"},
+		"off by one":                  {&faulty{Manager: spec.New(), offByOne: true}, "visibility of savepoint xid", "in a snapshot taken at step"},
+		"the snapshot of the moment":  {&faulty{Manager: spec.New(), changesMind: true}, "is in the snapshot; the other replay says", "a snapshot"},
+		"no owner":                    {&faulty{Manager: spec.New(), forgetsOwner: true}, "in its snapshot is false", "does not include its owner"},
+		"half a group":                {&faulty{Manager: spec.New(), splitsGroup: true}, "visibility of savepoint xid", "in a snapshot taken at step"},
+		"horizon by active":           {&faulty{Manager: spec.New(), byActive: true}, "OldestRequired = ", "is invisible to a guard"},
+		"rollback is commit":          {&faulty{Manager: spec.New(), keepsAborted: true}, "visibility of savepoint xid", "in a snapshot taken at step"},
+		"lost commits":                {&faulty{Manager: spec.New(), losesCommits: true}, "is not in the snapshot; the other replay says", "in a snapshot taken at step"},
 		"horizons that move backward": {&faulty{Manager: spec.New(), backwards: true}, "OldestRequired = 1", "moved backwards"},
 	}
 }

@@ -259,7 +259,7 @@ func (w *worker) leave(i uint32, ss *session, s *workload.Sampler) {
 	ok := ss.guard.Release()
 	w.record(s, workload.OpRelease, t)
 	if !ok {
-		w.broken("a guard was gone before its release")
+		w.broken("Release of a live guard reports that it was already released")
 	}
 }
 
@@ -386,7 +386,7 @@ func (w *worker) check(ss *session, v version, s *workload.Sampler) {
 	case own:
 		w.broken("a snapshot does not include its owner %d", v.xid)
 	default:
-		w.broken("a snapshot includes xid %d: %v; it was taken at instant %d, the xid is %v at %d",
+		w.broken("visibility of xid %d is %v in a snapshot taken at step %d, but the xid was %v at step %d",
 			v.xid, in, ss.taken, wr.fate, wr.ended)
 	}
 }
@@ -397,7 +397,7 @@ func (w *worker) recall(ss *session, s *workload.Sampler) {
 		return
 	}
 	if in, ok := w.ask(ss, ss.witness, s); ok && in != ss.saw {
-		w.broken("a snapshot changed its mind about xid %d: included %v, then %v", ss.witness, ss.saw, in)
+		w.broken("a snapshot changed its answer for xid %d: included %v, then %v", ss.witness, ss.saw, in)
 	}
 }
 
@@ -410,7 +410,7 @@ func (w *worker) ask(ss *session, x core.Xid, s *workload.Sampler) (in, ok bool)
 	w.record(s, workload.OpIncludes, t)
 	if err != nil {
 		if ss.holds || !errors.Is(err, core.ErrTooOld) {
-			w.broken("a snapshot was asked about xid %d: %w", x, err)
+			w.broken("visibility check of xid %d: %w", x, err)
 		}
 		w.tooOld++
 		return false, false
@@ -455,7 +455,7 @@ func (w *worker) vacuum(s *workload.Sampler) {
 	case h > oldest:
 		w.broken("OldestRequired = %d, but xid %d is active", h, oldest)
 	case h > guarded:
-		w.broken("OldestRequired = %d, but a snapshot hides xid %d, which has committed since", h, guarded)
+		w.broken("OldestRequired = %d, but xid %d is invisible to a guard and has since committed", h, guarded)
 	case h < w.horizon:
 		w.broken("OldestRequired moved backwards from %d to %d", w.horizon, h)
 	case h > next:
@@ -483,7 +483,7 @@ func (w *worker) lagging(xids core.Xid) { _ = w.lag.RecordValue(int64(xids) + 1)
 // broken keeps the first broken promise.
 func (w *worker) broken(format string, args ...any) {
 	if w.err == nil {
-		w.err = fmt.Errorf("step %d of lap %d: "+format, append([]any{w.next, w.lap}, args...)...)
+		w.err = fmt.Errorf("step %d of pass %d: "+format, append([]any{w.next, w.lap}, args...)...)
 	}
 }
 
