@@ -86,7 +86,7 @@ func TestExample(t *testing.T) {
 	// The saved checks do not cover edited code, and its prints stay out of the JSON.
 	s.manager("mine", `"sync"`, `"sync"; "fmt"`, "return &Manager", "fmt.Println(1)\n\treturn &Manager")
 	s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false")+" 2>/dev/null", 0, `^\{`)
-	s.expect("go tool xbench report && cat report.html", 0, `the saved check is of other code`)
+	s.expect("go tool xbench report && cat report.html", 0, `the code has changed since the saved check`)
 
 	// Begin writes under a read lock.
 	source := s.manager("internal/racy", "m.mu.Lock()\n\tdefer m.mu.Unlock()", "m.mu.RLock()\n\tdefer m.mu.RUnlock()")
@@ -118,7 +118,7 @@ func TestUnusablePackages(t *testing.T) {
 	for args, want := range map[string]string{
 		"run -with ./nameless":              `package mine has no New: add func New`,
 		"check -with ./broken":              `does not compile: broken/mine.go:\d+:\d+: m.cns undefined`,
-		"gate -base HEAD -with ./partial":   `is no core.Manager: give it the method Ordered\(\) bool`,
+		"gate -base HEAD -with ./partial":   `does not implement core.Manager: add the method Ordered\(\) bool`,
 		"list -with ./sized":                `mine.go:\d+: the type of New is func\(size int\)`,
 		"list -with ./value":                `let New return \*mine.Manager`,
 		"explore -with ./command":           `package main cannot be imported`,

@@ -60,7 +60,7 @@ func TestOutsideVariants(t *testing.T) {
 	dir := t.TempDir()
 	expect(t, "list", 0, `^VARIANTS\n  mine +an outside design\n  plain *\n  lossy *\n\n`)
 	expect(t, "run -variant epoch", 2, `known are mine, plain, lossy\n$`)
-	expect(t, "check -variant lossy -workload stress/snapshots -clock counter -pinned=false -gc calm -duration 1h -o "+dir, 1, `broken by lossy`)
-	expect(t, "check -isolation -variant lossy -duration 1h -o "+dir, 1, `broken by lossy`)
+	expect(t, "check -variant lossy -workload stress/snapshots -clock counter -pinned=false -gc calm -duration 1h -o "+dir, 1, `contract violation by lossy`)
+	expect(t, "check -isolation -variant lossy -duration 1h -o "+dir, 1, `contract violation by lossy`)
 	expect(t, "gate -base HEAD", 2, `^xbench gate: variant "mine" is not in xidlab's built-in benchmarks.*-pkg.*\n$`)
 }

@@ -40,7 +40,7 @@ func exhibitsOf(found []part) (list []exhibit, err error) {
 			continue
 		}
 		if slices.ContainsFunc(list, func(x exhibit) bool { return x.name == words[1] && x.kind == kind }) {
-			return nil, fmt.Errorf("line %d: %s %s is there twice", p.line, words[0], words[1])
+			return nil, fmt.Errorf("line %d: %s %s appears twice", p.line, words[0], words[1])
 		}
 		count[kind]++
 		list = append(list, exhibit{kind, words[1], count[kind]})
@@ -79,7 +79,7 @@ func exhibitVerbs() map[string]verb {
 			}
 			name := path.Clean(c.args[0])
 			if path.Ext(name) != ".svg" {
-				return value{}, fmt.Errorf("%s is no .svg", name)
+				return value{}, fmt.Errorf("%s is not an .svg file", name)
 			}
 			if _, err := fs.Stat(e.root, name); err != nil {
 				return value{}, err
@@ -206,7 +206,7 @@ func (e *engine) table(c *call, s style) (value, error) {
 		return value{}, unknown("table", name, slices.Collect(maps.Keys(all)))
 	}
 	if len(c.args) > 2 {
-		return value{}, fmt.Errorf("table has no use for %q", c.args[2])
+		return value{}, fmt.Errorf("table does not accept %q", c.args[2])
 	}
 	f, err := e.store.find(t.result)
 	if err != nil {

@@ -27,7 +27,7 @@ func fields(key string) (list []string, quoted []bool, err error) {
 		if rest[0] == '"' {
 			field, after, ok := strings.Cut(rest[1:], `"`)
 			if !ok {
-				return nil, nil, fmt.Errorf("a quote has no end")
+				return nil, nil, fmt.Errorf("a quote is not closed")
 			}
 			list, quoted, rest = append(list, field), append(quoted, true), after
 			continue
@@ -88,7 +88,7 @@ func (c *call) want(names ...string) error {
 func (c *call) unused() error {
 	for _, name := range slices.Sorted(maps.Keys(c.opts)) {
 		if !c.used[name] {
-			return fmt.Errorf("%s has no use for %s=%s; it knows %s", c.verb, name, c.opts[name], cmp.Or(strings.Join(slices.Sorted(maps.Keys(c.used)), ", "), "no options"))
+			return fmt.Errorf("%s does not accept %s=%s; it accepts %s", c.verb, name, c.opts[name], cmp.Or(strings.Join(slices.Sorted(maps.Keys(c.used)), ", "), "no options"))
 		}
 	}
 	return nil
@@ -97,5 +97,5 @@ func (c *call) unused() error {
 // unknown is an error that names what there is.
 func unknown(what, got string, there []string) error {
 	list := slices.Compact(slices.Sorted(slices.Values(there)))
-	return fmt.Errorf("no %s %q; there is %s", what, got, cmp.Or(format.First(list, 40), "none"))
+	return fmt.Errorf("no %s %q; choose from %s", what, got, cmp.Or(format.First(list, 40), "none"))
 }

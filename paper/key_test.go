@@ -78,14 +78,14 @@ func TestOutput(t *testing.T) {
 	for name, want := range map[string]string{
 		"explore":  "  snapshot  1200000        3       WRONG\n     bound       >7        -",
 		"progress": "operation  epoch\nCommit     at most 4",
-		"mutants":  "mutant       explore  progress  kit  stress\noff-by-one",
+		"mutants":  "mutant       explore  progress  suite  stress\noff-by-one",
 	} {
 		v, err := e.eval("output " + name)
 		if err != nil || !v.block || !strings.HasPrefix(v.text, "```text\n") || !strings.HasSuffix(v.text, "\n```") || !strings.Contains(v.text, want) {
 			t.Errorf("%s: %v, %+v", name, err, v)
 		}
 	}
-	if _, err := e.eval("output check"); err == nil || !strings.Contains(err.Error(), "there is explore, mutants, progress") {
+	if _, err := e.eval("output check"); err == nil || !strings.Contains(err.Error(), "choose from explore, mutants, progress") {
 		t.Errorf("the output of a command that is not shown: %v", err)
 	}
 }
@@ -111,31 +111,31 @@ func TestCounts(t *testing.T) {
 func TestUnknownKeys(t *testing.T) {
 	e := sampleEngine(t)
 	for _, c := range []struct{ key, want string }{
-		{"nanoseconds txn epoch", `no verb "nanoseconds"; there is`},
-		{"ns txm epoch threads=1", `no workload "txm"; there is ref-empty-loop, ref-fetch-add, ref-fetch-add-padded, ref-ping-pong, txn, txn-snapshot/active=256`},
-		{"ns txn epochs threads=1", `no variant of txn "epochs"; there is epoch, rwmutex, sharded`},
+		{"nanoseconds txn epoch", `no verb "nanoseconds"; choose from`},
+		{"ns txm epoch threads=1", `no workload "txm"; choose from ref-empty-loop, ref-fetch-add, ref-fetch-add-padded, ref-ping-pong, txn, txn-snapshot/active=256`},
+		{"ns txn epochs threads=1", `no variant of txn "epochs"; choose from epoch, rwmutex, sharded`},
 		{"ns txn epoch", "ambiguous: choose one of threads=1 pinned=true gc=ballast; threads=2"},
-		{"ns txn epoch threads=3", "no row"},
-		{"ns txn epoch threads=1 color=red", "no use for color=red"},
-		{"ns txn epoch now threads=1", `no use for "now"`},
+		{"ns txn epoch threads=3", "no benchmark case"},
+		{"ns txn epoch threads=1 color=red", "does not accept color=red"},
+		{"ns txn epoch now threads=1", `does not accept "now"`},
 		{"ns txn", "needs a workload and a variant"},
 		{"ns txn epoch threads=1 in=gc", "has no result of gc: make it with"},
-		{"ns txn epoch threads=1 in=never", `no result named "never"; there is check, costs`},
+		{"ns txn epoch threads=1 in=never", `no result named "never"; choose from check, costs`},
 		{"ns txn epoch threads=1 digits=12", "give 1 to 9"},
-		{"latency txn epoch begin 0.5 threads=1", "there is commit"},
-		{"latency txn epoch commit 0.75 threads=1", "there is 0.5, 0.99, 0.999"},
-		{"metric txn epoch size threads=1", "there is retained-B/op"},
+		{"latency txn epoch begin 0.5 threads=1", "choose from commit"},
+		{"latency txn epoch commit 0.75 threads=1", "choose from 0.5, 0.99, 0.999"},
+		{"metric txn epoch size threads=1", "choose from retained-B/op"},
 		{"ratio txn epoch threads=1", "compares two variants"},
-		{"machine price", "there is arch, caches"},
+		{"machine price", "choose from arch, caches"},
 		{"count sheep", "no count of"},
-		{"explore complete variant=epochs", "there is epoch, epoch/late, rwmutex"},
-		{"mutants all layer=magic", "there is explore, kit, progress, stress"},
-		{`interleaving none "x"`, "there is epoch/late"},
+		{"explore complete variant=epochs", "choose from epoch, epoch/late, rwmutex"},
+		{"mutants all layer=magic", "choose from explore, kit, progress, stress"},
+		{`interleaving none "x"`, "choose from epoch/late"},
 		{"table nothing \"x\"", "no table"},
 		{"figure nothing \"x\"", "no chart of"},
 		{"diagram docs/none.svg \"x\"", "none.svg"},
 		{"number none", "no figure or table"},
-		{`figure x "y`, "a quote has no end"},
+		{`figure x "y`, "a quote is not closed"},
 	} {
 		if v, err := e.eval(c.key); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: got %q, %v; want an error with %q", c.key, v.text, err, c.want)

@@ -44,8 +44,8 @@ func (f finding) String() string {
 }
 
 const (
-	typedDigit = "a number that no marker makes: generate it, or take it out (go run ./paper -keys)"
-	typedWord  = "a number in words that no marker makes: generate it, or take it out"
+	typedDigit = "a number outside a marker: generate it, or remove it (go run ./paper -keys)"
+	typedWord  = "a number in words outside a marker: generate it, or remove it"
 )
 
 // lint finds the numbers of a text that were typed by hand. Code, the addresses of

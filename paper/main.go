@@ -104,7 +104,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 		return &coded{exitUsage, err}
 	}
 	if fs.NArg() > 0 {
-		return &coded{exitUsage, fmt.Errorf("unexpected %q: there are only flags, see -h", fs.Arg(0))}
+		return &coded{exitUsage, fmt.Errorf("unexpected %q: the command takes only flags, see -h", fs.Arg(0))}
 	}
 	if *check && (*measure || *html != "" || *pdf != "") {
 		return &coded{exitUsage, errors.New("-check changes nothing: give it alone")}
@@ -113,7 +113,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 		return &coded{exitUsage, errors.New("-bench only writes .bench files: give it alone, or with -results")}
 	}
 	if !*measure && (*anew || *long || *only != "") {
-		return &coded{exitUsage, errors.New("-anew, -long and -only belong to -measure")}
+		return &coded{exitUsage, errors.New("-anew, -long and -only require -measure")}
 	}
 	here, err := os.Getwd()
 	if err != nil {
@@ -166,7 +166,7 @@ func command(ctx context.Context, args []string, stdout, stderr io.Writer) error
 			fmt.Fprintln(stdout, d)
 		}
 		if len(differences)+len(out.refuted) > 0 {
-			return &coded{exitFailed, fmt.Errorf("%d files differ, %d parts are not supported: run go run ./paper, and see to the rest by hand", len(differences), len(out.refuted))}
+			return &coded{exitFailed, fmt.Errorf("%d files differ, and %d claims or values are not supported by the results: run go run ./paper, and fix the rest by hand", len(differences), len(out.refuted))}
 		}
 		return nil
 	}

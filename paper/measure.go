@@ -46,7 +46,7 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 			return &coded{exitUsage, err}
 		}
 		if there != nil && !there.Partial && !anew {
-			fmt.Fprintf(stdout, "%-10s is there: %s\n", s.name, filepath.Base(there.path))
+			fmt.Fprintf(stdout, "%-10s exists: %s\n", s.name, filepath.Base(there.path))
 			continue
 		}
 		xbench, err := build(ctx, j.root, tools, s.sim, stderr)

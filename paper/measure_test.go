@@ -106,7 +106,7 @@ func TestMeasure(t *testing.T) {
 	if text := get(t, root, paperText); !strings.Contains(text, "run -costs`<!--/-->, and <!--=mutants all-->3<!--/-->") {
 		t.Errorf("the text is\n%s", text)
 	}
-	call(0, "costs      is there")
+	call(0, "costs      exists")
 
 	later := strings.ReplaceAll(get(t, root, filepath.Join("made/mutants", filepath.Base(mustGlob(t, root, "made/mutants/*")), "20260102T030405Z-mutants.json")), "2026-01-02", "2026-05-06")
 	machine := filepath.Base(mustGlob(t, root, "made/mutants/*"))
@@ -119,7 +119,7 @@ func TestMeasure(t *testing.T) {
 		t.Errorf("anew: there is %q", got)
 	}
 	put(t, root, "made/mutants/"+machine+"/20260506T030405Z-mutants.json", strings.Replace(later, `"xbench",`, `"xbench", "-x",`, 1))
-	call(4, "none of the commands", "-anew")
+	call(4, "not one of the paper's commands", "-anew")
 }
 
 func mustGlob(t *testing.T, root, pattern string) string {

@@ -90,7 +90,7 @@ func rootOf(dir string) (string, error) {
 			return at, nil
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("%s lies in no module: run this in the repository", dir)
+			return "", fmt.Errorf("%s is not in a Go module: run this in the repository", dir)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func parts(file, text string) ([]part, error) {
 		where := fmt.Sprintf("%s:%d", file, line)
 		if m[2] < 0 { // an end
 			if len(open) == 0 {
-				return nil, fmt.Errorf("%s: an end of a part, <!--/-->, without a beginning", where)
+				return nil, fmt.Errorf("%s: an end marker, <!--/-->, has no opening marker", where)
 			}
 			p := &found[open[len(open)-1]]
 			open = open[:len(open)-1]
@@ -85,7 +85,7 @@ func parts(file, text string) ([]part, error) {
 	}
 	if len(open) > 0 {
 		p := found[open[len(open)-1]]
-		return nil, fmt.Errorf("%s:%d: the part %q has no end, <!--/-->", file, p.line, p.key)
+		return nil, fmt.Errorf("%s:%d: the part %q has no end marker, <!--/-->", file, p.line, p.key)
 	}
 	return found, nil
 }

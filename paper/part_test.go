@@ -31,7 +31,7 @@ func TestParts(t *testing.T) {
 func TestPartErrors(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"a <!--=k-->1", `x.md:1: the part "k" has no end`},
-		{"a\nb <!--/-->", "x.md:2: an end of a part"},
+		{"a\nb <!--/-->", "x.md:2: an end marker"},
 		{"a <!--=-->1<!--/-->", "without a key"},
 		{"a <!--=k-->1 <!--=l-->2<!--/--><!--/-->", "begins before the generated part"},
 		{"<!--=k-->1<!--/--> is", "begins with the marker"},

@@ -51,7 +51,7 @@ func (e *engine) curves(in, workload string) ([]evidence.Curve, *file, error) {
 		return nil, nil, err
 	}
 	if f.evidence.Prediction == nil {
-		return nil, nil, fmt.Errorf("%s is no prediction", in)
+		return nil, nil, fmt.Errorf("%s is not a prediction", in)
 	}
 	var there []string
 	for _, curves := range f.evidence.Prediction.Workloads() {
@@ -125,7 +125,7 @@ func targetsTable(_ *cells, f *file, _ *call, _ style) grid {
 
 // errorsTable has the errors by published benchmark, and by variant of the run.
 func errorsTable(_ *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"machine", "benchmark", "worst row", "rows", "median error", "worst row: predicted / measured"}, left: 3}
+	g := grid{head: []string{"machine", "benchmark", "worst case", "cases", "median error", "worst case: predicted / measured"}, left: 3}
 	add := func(machine string, groups []evidence.Cases, name func(evidence.Case) string) {
 		for _, cases := range groups {
 			worst := cases.ByFactor()[0]
@@ -148,6 +148,6 @@ func errorsTable(_ *cells, f *file, _ *call, _ style) grid {
 		add("lab", v.Run.Judged().GroupBy(name), name)
 	}
 	shared := published.Contended()
-	g.note = fmt.Sprintf("The %d published rows whose threads share a cache line have a median error of %s.", len(shared), format.RoundPercent(shared.MedianError()))
+	g.note = fmt.Sprintf("The %d published cases whose threads share a cache line have a median error of %s.", len(shared), format.RoundPercent(shared.MedianError()))
 	return g
 }

@@ -153,7 +153,7 @@ func inlined(content string, file func(string) ([]byte, error)) (string, error) 
 		name := path.Join(path.Dir(paperText), src)
 		data, err := file(name)
 		if err != nil || path.Ext(name) != ".svg" {
-			failed = errors.Join(failed, fmt.Errorf("the picture %s: %w", name, cmp.Or(err, errors.New("it is no .svg"))))
+			failed = errors.Join(failed, fmt.Errorf("the image %s: %w", name, cmp.Or(err, errors.New("it is not an .svg file"))))
 			return tag
 		}
 		return `<img src="data:image/svg+xml;base64,` + base64.StdEncoding.EncodeToString(data) + `"`

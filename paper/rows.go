@@ -54,7 +54,7 @@ func (f filter) pick(run *result.Run) (*result.Row, error) {
 			f.pinned != "" && strconv.FormatBool(r.Pinned) != f.pinned || f.gc != "" && r.GC != f.gc
 	})
 	if len(fit) == 0 {
-		return nil, unknown("row", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), distinct(of, mode))
+		return nil, unknown("benchmark case", fmt.Sprintf("%s threads=%s pinned=%s gc=%s", f.workload, cmp.Or(f.threads, "any"), cmp.Or(f.pinned, "any"), cmp.Or(f.gc, "any")), distinct(of, mode))
 	}
 	for _, better := range []func(*result.Row) bool{
 		func(r *result.Row) bool { return r.Pinned },
@@ -105,7 +105,7 @@ func rowVerb(name, more string, eval func(r *result.Row, f result.Figures, c *ca
 		c.args = c.args[2:]
 		num, text, err := eval(row, figures, c, s)
 		if err == nil && len(c.args) > 0 {
-			err = fmt.Errorf("%s has no use for %q", c.verb, c.args[0])
+			err = fmt.Errorf("%s does not accept %q", c.verb, c.args[0])
 		}
 		if err != nil {
 			return value{}, err
@@ -230,7 +230,7 @@ func quantile(l result.Latency, q string, s style) (float64, string, error) {
 	}
 	x, err := strconv.ParseFloat(q, 64)
 	if err != nil {
-		return 0, "", fmt.Errorf("%q is no quantile: give max, or a share such as 0.99", q)
+		return 0, "", fmt.Errorf("%q is not a quantile: give max, or a fraction such as 0.99", q)
 	}
 	ns, ok := l.At(x)
 	if !ok {

@@ -49,7 +49,7 @@ func openFolder(s *store) (*store, error) {
 	}
 	for _, m := range machines {
 		if !m.IsDir() {
-			return nil, fmt.Errorf("results: %s is no folder of a machine: take it away", path.Join(dir, m.Name()))
+			return nil, fmt.Errorf("results: %s is not a machine's folder: remove it", path.Join(dir, m.Name()))
 		}
 		entries, err := os.ReadDir(filepath.Join(dir, m.Name()))
 		if err != nil {
@@ -64,11 +64,11 @@ func openFolder(s *store) (*store, error) {
 	slices.SortFunc(s.files, func(a, b *file) int { return slices.Index(order(), a.step.name) - slices.Index(order(), b.step.name) })
 	for i := 1; i < len(s.files); i++ {
 		if a, b := s.files[i-1], s.files[i]; a.step == b.step {
-			return nil, fmt.Errorf("results: %s and %s are both of %s: take the older one away", a.path, b.path, a.step.name)
+			return nil, fmt.Errorf("results: %s and %s are both results of %s: remove the older one", a.path, b.path, a.step.name)
 		}
 		a, b := s.files[0], s.files[i] // runs come before evidence
 		if x, y := a.Env.Fingerprint(), b.Env.Fingerprint(); x != y && b.run != nil && !s.loose {
-			return nil, fmt.Errorf("results: %s and %s were measured on two machines, %s and %s: the texts speak of one", a.path, b.path, x, y)
+			return nil, fmt.Errorf("results: %s and %s were measured on two machines, %s and %s: the documents describe only one", a.path, b.path, x, y)
 		}
 	}
 	return s, nil
@@ -87,13 +87,13 @@ func (s *store) add(machine, name string) error {
 	switch {
 	case path.Ext(name) == ".bench": // beside a run, and made from it
 		if _, err := result.Load(at); errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("results: %s has no run beside it: take it away", at)
+			return fmt.Errorf("results: %s has no run beside it: remove it", at)
 		}
 		return nil
 	case s.loose && isPicture(name):
 		return nil
 	case path.Ext(strings.TrimSuffix(name, ".gz")) != ".json":
-		return fmt.Errorf("results: %s is no result of xbench: take it away", at)
+		return fmt.Errorf("results: %s is not an xbench result: remove it", at)
 	}
 	run, found, err := evidence.Open(at)
 	if err != nil {
@@ -101,10 +101,10 @@ func (s *store) add(machine, name string) error {
 	}
 	f := &file{Origin: evidence.OriginOf(run, found), path: at, run: run, evidence: found}
 	if got := f.Env.Fingerprint(); got != machine {
-		return fmt.Errorf("results: %s is of the machine %s: it lies in the wrong folder", at, got)
+		return fmt.Errorf("results: %s is from the machine %s, so it is in the wrong folder", at, got)
 	}
 	if f.step = match(f.Command); f.step == nil {
-		return fmt.Errorf("results: %s was made by %q, which is none of the commands of the paper: see go run ./paper -list", at, strings.Join(f.Command, " "))
+		return fmt.Errorf("results: %s was made by %q, which is not one of the paper's commands: see go run ./paper -list", at, strings.Join(f.Command, " "))
 	}
 	s.files = append(s.files, f)
 	return nil
@@ -158,7 +158,7 @@ func (s *store) find(name string) (*file, error) {
 func (s *store) runOf(name string) (*file, error) {
 	f, err := s.find(name)
 	if err == nil && f.run == nil {
-		err = fmt.Errorf("%s is no run", name)
+		err = fmt.Errorf("%s is not a benchmark run", name)
 	}
 	return f, err
 }
@@ -166,7 +166,7 @@ func (s *store) runOf(name string) (*file, error) {
 func (s *store) evidenceOf(kind string) (*file, error) {
 	f, err := s.find(kind)
 	if err == nil && f.evidence == nil {
-		err = fmt.Errorf("%s is a run", kind)
+		err = fmt.Errorf("%s is a benchmark run", kind)
 	}
 	return f, err
 }

@@ -126,13 +126,13 @@ func TestStoreRefuses(t *testing.T) {
 		content func(ofRun string) string
 		want    string
 	}{
-		{"notes.txt", same, "is no result of xbench"},
-		{"20260102T030405Z-throughput.svg", same, "is no result of xbench"},
-		{"../" + run, same, "is no folder of a machine"},
+		{"notes.txt", same, "is not an xbench result"},
+		{"20260102T030405Z-throughput.svg", same, "is not an xbench result"},
+		{"../" + run, same, "is not a machine's folder"},
 		{"20270102T030405Z.bench", same, "has no run beside it"},
-		{"../other/" + run, same, "lies in the wrong folder"},
-		{"20260102T030405Z-3.json", same, "are both of main"},
-		{run, replace("-explain", "-rigorous"), "none of the commands"},
+		{"../other/" + run, same, "is in the wrong folder"},
+		{"20260102T030405Z-3.json", same, "are both results of main"},
+		{run, replace("-explain", "-rigorous"), "not one of the paper's commands"},
 		{run, func(text string) string { return text[:100] }, "is damaged"},
 		{run, func(string) string { return "" }, "is damaged"},
 		{run, func(string) string { return "{}" }, "not a result of xbench"},

@@ -335,9 +335,9 @@ func exploreTable(out *cells, f *file, _ *call, _ style) grid {
 
 // mutantsTable sums up what each layer of the tests kills.
 func mutantsTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"layer", "claimed", "killed", "by this layer only"}, left: 1}
+	g := grid{head: []string{"layer", "must kill", "killed", "by this layer only"}, left: 1}
 	for _, l := range evidence.Layers {
-		g.rows = append(g.rows, []string{l, out.at("mutants claimed layer=%s", l), out.at("mutants killed layer=%s", l), out.at("mutants only layer=%s", l)})
+		g.rows = append(g.rows, []string{strings.Replace(l, evidence.LayerKit, "suite", 1), out.at("mutants claimed layer=%s", l), out.at("mutants killed layer=%s", l), out.at("mutants only layer=%s", l)})
 	}
 	return g
 }

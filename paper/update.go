@@ -154,7 +154,7 @@ func (e *engine) rewrite(name, text string, out *outcome) error {
 			case err != nil:
 				c.refuted = err.Error()
 			case !v.holds:
-				c.refuted = "the results do not say so: " + v.found
+				c.refuted = "the results do not support this claim: " + v.found
 			}
 			c.from = v.from
 			out.claims = append(out.claims, c)
@@ -217,7 +217,7 @@ func (o *outcome) differences(root string) (list []string, err error) {
 		}
 	}
 	for _, name := range o.stale {
-		list = append(list, name+" is shown by no text any more")
+		list = append(list, name+" is no longer used by any document")
 	}
 	return list, nil
 }
@@ -263,7 +263,7 @@ func (o *outcome) write(root string) (changed []string, err error) {
 		if err := os.Remove(filepath.Join(root, filepath.FromSlash(name))); err != nil {
 			return changed, err
 		}
-		changed = append(changed, name+" (taken away)")
+		changed = append(changed, name+" (removed)")
 	}
 	return changed, nil
 }

@@ -66,7 +66,7 @@ func TestRegenerates(t *testing.T) {
 
 	// Nothing is shown of a figure that no text has.
 	put(t, root, "paper/figures/old.svg", "<svg/>")
-	if d, err := build1(t, root).differences(root); err != nil || len(d) != 1 || !strings.Contains(d[0], "old.svg is shown by no text") {
+	if d, err := build1(t, root).differences(root); err != nil || len(d) != 1 || !strings.Contains(d[0], "old.svg is no longer used by any document") {
 		t.Errorf("a stale figure: %v, %q", err, d)
 	}
 	if _, err := build1(t, root).write(root); err != nil {
@@ -226,9 +226,9 @@ func TestCommand(t *testing.T) {
 	check(0, "", "-check")
 	check(0, "ns WORKLOAD VARIANT", "-keys")
 	check(0, "go run -tags sim ./cmd/xbench explore -save results/paper", "-list")
-	check(2, "there are only flags", "now")
+	check(2, "takes only flags", "now")
 	check(2, "-check changes nothing", "-check", "-html", "x.html")
-	check(2, "belong to -measure", "-anew")
+	check(2, "require -measure", "-anew")
 	check(0, "20260102T030405Z-2.bench", "-bench", t.TempDir())
 	check(2, "-bench only writes", "-bench", "x", "-check")
 	check(2, `no result named "everything"`, "-measure", "-only", "everything")
@@ -253,8 +253,8 @@ func TestCommand(t *testing.T) {
 	put(t, root, readmeText, "x <!--=ns-->")
 	check(2, `README.md:1: the part "ns" has no end`)
 	put(t, root, readmeText, "x <!--?mutants survived = 0-->all die<!--/-->")
-	check(1, "README.md:1: \"all die\"\n\tclaims mutants survived = 0\n\tthe results do not say so: 1 = 0")
-	check(1, "1 parts are not supported", "-check")
+	check(1, "README.md:1: \"all die\"\n\tclaims mutants survived = 0\n\tthe results do not support this claim: 1 = 0")
+	check(1, "1 claims or values are not supported", "-check")
 }
 
 // TestPage: the page needs nothing else, and has what the text has.

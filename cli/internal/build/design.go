@@ -91,5 +91,5 @@ func checkNew(constructor types.Type, manager *types.Interface) error {
 	case types.Implements(types.NewPointer(result), manager):
 		return fmt.Errorf("the methods of %s have pointer receivers: let New return *%[1]s", text(result))
 	}
-	return fmt.Errorf("%s is no core.Manager: give it the method %s%s", text(result), missing.Name(), text(missing.Type())[len("func"):])
+	return fmt.Errorf("%s does not implement core.Manager: add the method %s%s", text(result), missing.Name(), text(missing.Type())[len("func"):])
 }

@@ -51,7 +51,7 @@ func Open(ctx context.Context, dir, tags string) (*Module, error) {
 	m.goMod, m.goWork, m.goFlags = env[0], env[1], gotool.ParseFlags(env[2]).WithTags(tags)
 	m.userTags = gotool.ParseFlags(env[2]).Last("tags")
 	if m.goMod == "" || m.goMod == os.DevNull && !m.inWorkspace() {
-		return nil, fmt.Errorf("%s is in no Go module: create one with go mod init, and %s", dir, requireHint)
+		return nil, fmt.Errorf("%s is not in a Go module: create one with go mod init, and %s", dir, requireHint)
 	}
 	if m.goFlags.Last("overlay") != "" {
 		return nil, errors.New("GOFLAGS has -overlay, which would conflict with the overlay of xbench: remove it")

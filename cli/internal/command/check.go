@@ -77,7 +77,7 @@ With -isolation, runs transactions on an MVCC store and looks for isolation
 anomalies; see the manual. FILEs are then transaction histories, as text
 (go doc xidlab/harness/isolation) or in Jepsen's EDN or JSON, compressed or not;
 - is standard input. -level then also takes strong-session-LEVEL and strict-LEVEL.
-If the level is shown neither to be kept nor to be violated, the exit code is 3.
+If the check cannot decide whether the level holds, the exit code is 3.
 
 EXAMPLES
   xbench check                            all variants, in 90 s
@@ -99,10 +99,10 @@ EXAMPLES
 				return err
 			}
 			if !f.isolation && f.levels != "" {
-				return usageError(errors.New("-level is for -isolation"))
+				return usageError(errors.New("-level requires -isolation"))
 			}
 			if len(f.with) > 0 && (len(files) > 0 || f.mutant != "") {
-				return usageError(errors.New("-with adds a manager to run, which FILEs and -mutant do not use: leave one of them out"))
+				return usageError(errors.New("-with adds a manager to run, but FILEs and -mutant do not use it: leave one of them out"))
 			}
 			if len(files) > 0 {
 				if f.isolation {
@@ -194,7 +194,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	}))
 	switch {
 	case errors.Is(err, context.Canceled):
-		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was recorded and judged by then")}
+		err = &codedError{exitInterrupted, errors.New("interrupted: the results cover only the histories checked so far")}
 	case err != nil:
 		err = environmentError(err)
 	default:
@@ -237,7 +237,7 @@ func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conform
 	if idle == nil {
 		return nil
 	}
-	return environmentError(fmt.Errorf("hardly any operations overlapped on %s, so that nothing is proved: give it two CPUs that are not busy, or -threads 8 and more time", strings.Join(idle, ", ")))
+	return environmentError(fmt.Errorf("vacuous check: hardly any operations overlapped on %s; use two idle CPUs, or -threads 8 and a longer -duration", strings.Join(idle, ", ")))
 }
 
 // checkSubjects returns what to stress, and switches a mutant on until off is
@@ -248,7 +248,7 @@ func checkSubjects(inv *invocation, f *checkFlags) (subjects []variants.Variant,
 		return inv.resolved(subjects), func() {}, err
 	}
 	if f.variant != "" {
-		return nil, nil, errors.New("-variant and -mutant: one of the two")
+		return nil, nil, errors.New("-variant and -mutant cannot be combined: leave one of them out")
 	}
 	open, off, err := openMutant(f.mutant)
 	return []variants.Variant{{Name: f.mutant, New: open}}, off, err
@@ -285,7 +285,7 @@ func (inv *invocation) configureCheck(f *checkFlags, top pin.Topology) (cfg *str
 	if pinned[0] {
 		if err := inv.tryPins(cpus); err != nil {
 			if f.pinned != pinnedAuto {
-				return nil, nil, environmentError(fmt.Errorf("%w; -pinned=false does without", err))
+				return nil, nil, environmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
 			}
 			notes = append(notes, fmt.Sprintf("%v: everything is recorded unpinned", err))
 			pinned = []bool{false}
@@ -324,7 +324,7 @@ func checkWorkers(list string, cpus int) ([]int, error) {
 	}
 	workers, err := chosenThreads(list, cpus)
 	if err == nil && workers[0] < 2 {
-		err = fmt.Errorf("-threads %s: one worker overlaps nothing; give 2 or more", list)
+		err = fmt.Errorf("-threads %s: operations cannot overlap with one worker; give 2 or more", list)
 	}
 	return workers, err
 }
@@ -341,9 +341,9 @@ func checkClocks(name string, top pin.Topology) (clocks []*record.Clock, note st
 		case err == nil:
 			clocks = append(clocks, tsc)
 		case name == "tsc":
-			return nil, "", environmentError(fmt.Errorf("%w; -clock counter does without", err))
+			return nil, "", environmentError(fmt.Errorf("%w; use -clock counter instead", err))
 		default:
-			note = fmt.Sprintf("%v: all stamps are from the atomic counter", err)
+			note = fmt.Sprintf("%v: all timestamps come from the atomic counter", err)
 		}
 	}
 	if name != "tsc" {

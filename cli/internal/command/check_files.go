@@ -24,12 +24,12 @@ const historyExt = ".history"
 // checkFiles judges histories that have been recorded, or written by hand.
 func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
 	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick"); name != "" {
-		return usageError(fmt.Errorf("-%s is for recording; files have been recorded", name))
+		return usageError(fmt.Errorf("-%s applies only to recording, not to checking FILEs: leave it out", name))
 	}
 	var wrong []string
 	for _, name := range files {
 		if ctx.Err() != nil {
-			return &codedError{exitInterrupted, errors.New("interrupted: the files that are not shown have not been judged")}
+			return &codedError{exitInterrupted, errors.New("interrupted: the remaining files were not checked")}
 		}
 		j, err := judgeFile(name)
 		if err != nil {
@@ -37,7 +37,7 @@ func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []str
 		}
 		v := j.verdict
 		if v.Violation == nil {
-			fmt.Fprintf(inv.out, "%s: %v: every answer is right%s\n", name, j, undecided(v.Undecided))
+			fmt.Fprintf(inv.out, "%s: %v: no violation%s\n", name, j, undecided(v.Undecided))
 			continue
 		}
 		wrong = append(wrong, name)
@@ -127,14 +127,14 @@ func (j *judgement) String() string {
 	if j.windows > 1 {
 		in = fmt.Sprintf(" in %d windows", j.windows)
 	}
-	return fmt.Sprintf("%d operations of %d workers%s, judged%s in %v", j.verdict.Ops, len(j.workers), of, in, j.took.Round(100*time.Microsecond))
+	return fmt.Sprintf("%d operations of %d workers%s, checked%s in %v", j.verdict.Ops, len(j.workers), of, in, j.took.Round(100*time.Microsecond))
 }
 
 func undecided(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return fmt.Sprintf(" (%d got the benefit of the doubt)", n)
+	return fmt.Sprintf(" (%d answers undecided)", n)
 }
 
 // saveInto returns what keeps recordings in a folder.
@@ -163,9 +163,9 @@ func writeProof(inv *invocation, dir, base string, v *check.Violation, h *histor
 	if err == nil && h != nil {
 		err = writeFileAll(file+historyExt, h.WriteBinary)
 		if check.Check(h).Violation == nil { // a panic or a blocked call
-			written += fmt.Sprintf("; %s has the calls up to then", file+historyExt)
+			written += fmt.Sprintf("; %s has the history up to the violation", file+historyExt)
 		} else {
-			written += fmt.Sprintf("; %s check %s finds it again", selfCommand(), file+historyExt)
+			written += fmt.Sprintf("; %s check %s reproduces it", selfCommand(), file+historyExt)
 		}
 	}
 	if err != nil {

@@ -80,7 +80,7 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 	inv.labelModels(f.variant, f.mutant)
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Isolation = isolationEvidence(f, loads, reports, time.Since(began)) }))
 	if err != nil {
-		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was recorded and judged by then")}
+		err = &codedError{exitInterrupted, errors.New("interrupted: the results cover only the histories checked so far")}
 	} else {
 		err = blind(reports)
 	}
@@ -107,7 +107,7 @@ func blind(reports []*survey.Report) error {
 	if names == nil {
 		return nil
 	}
-	return environmentError(fmt.Errorf("%s did not show what it allows, or did not run, so that nothing is proved: give it a longer -duration, or all workloads", strings.Join(names, ", ")))
+	return environmentError(fmt.Errorf("vacuous check: %s did not run, or an expected anomaly did not occur; use a longer -duration, or all workloads", strings.Join(names, ", ")))
 }
 
 // writeSurveyed shows a violation, writes its history and picture, and says how to
@@ -128,7 +128,7 @@ func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(inv.out, "  %s runs it again; %s check -isolation %s judges this history again\n\n", again, selfCommand(), file)
+	fmt.Fprintf(inv.out, "  %s runs it again; %s check -isolation %s checks this history again\n\n", again, selfCommand(), file)
 	return nil
 }
 
@@ -148,7 +148,7 @@ func writeAnomalies(out io.Writer, dir, base string, v *isolation.Verdict, anoma
 		err = writeFile(file+".txt", v.History.WriteText)
 	}
 	if err != nil {
-		return "", environmentError(fmt.Errorf("what is shown above could not be written: %w", err))
+		return "", environmentError(fmt.Errorf("the violation above could not be written: %w", err))
 	}
 	fmt.Fprintf(out, "  %s.html shows it\n", format.Printable(file))
 	return file + ".txt", nil

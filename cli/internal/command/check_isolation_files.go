@@ -22,7 +22,7 @@ import (
 // isolationFiles judges histories of transactions.
 func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
 	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick", "trace"); name != "" {
-		return usageError(fmt.Errorf("-%s is for running transactions; files are what has been run", name))
+		return usageError(fmt.Errorf("-%s applies only to running transactions, not to checking FILEs: leave it out", name))
 	}
 	by, err := judgeBy(f.levels)
 	if err != nil {
@@ -33,7 +33,7 @@ func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files [
 	pages := map[string]int{} // files of several folders may have one name
 	for _, file := range files {
 		if ctx.Err() != nil {
-			return &codedError{exitInterrupted, errors.New("interrupted: the files that are not shown have not been judged")}
+			return &codedError{exitInterrupted, errors.New("interrupted: the remaining files were not checked")}
 		}
 		name := format.Printable(file)
 		if file == "-" {
@@ -81,7 +81,7 @@ func judgeTransactions(out io.Writer, name string, h *isolation.History, by *iso
 		return nil, j, err
 	}
 	if v.Committed == 0 {
-		return nil, j, fmt.Errorf("none of %d transactions committed, so there is nothing to judge (a transaction of Jepsen's has a :value such as [[:append 1 2] [:r 3 [4]]])", len(h.Txns))
+		return nil, j, fmt.Errorf("none of %d transactions committed, so there is nothing to check (a Jepsen transaction has a :value such as [[:append 1 2] [:r 3 [4]]])", len(h.Txns))
 	}
 	if by != nil {
 		j = v.Judge(*by)
@@ -89,14 +89,14 @@ func judgeTransactions(out io.Writer, name string, h *isolation.History, by *iso
 		j = v.JudgeAsked()
 	}
 	lines := render.Strongest(v)
-	verdict := map[isolation.Outcome]string{isolation.Kept: "nothing that is forbidden", isolation.Violated: "ANOMALIES", isolation.Undecided: "UNDECIDED"}[j.Outcome]
-	fmt.Fprintf(out, "%s: %d transactions (%d committed), %d operations, judged in %v: %s\n",
+	verdict := map[isolation.Outcome]string{isolation.Kept: "no forbidden anomaly", isolation.Violated: "ANOMALIES", isolation.Undecided: "UNDECIDED"}[j.Outcome]
+	fmt.Fprintf(out, "%s: %d transactions (%d committed), %d operations, checked in %v: %s\n",
 		name, len(h.Txns), v.Committed, v.Ops, time.Since(began).Round(100*time.Microsecond), verdict)
 	if h.Skipped > 0 {
-		fmt.Fprintf(out, "  skipped: %s with no transaction as :value, the first in line %d\n", format.Plural(h.Skipped, "client operation"), h.SkippedLine)
+		fmt.Fprintf(out, "  skipped: %s whose :value is not a transaction, the first on line %d\n", format.Plural(h.Skipped, "client operation"), h.SkippedLine)
 	}
 	if v.Partial {
-		lines = append(lines, "there is so much that shorter cycles may have been missed")
+		lines = append(lines, "the search reached its limit, so shorter cycles may have been missed")
 	}
 	if j.Outcome != isolation.Violated {
 		for _, a := range v.Anomalies {
@@ -105,7 +105,7 @@ func judgeTransactions(out io.Writer, name string, h *isolation.History, by *iso
 			}
 			because := a.Because
 			if n := len(a.Cycle); n > 0 && len(because) > n+1 {
-				because = append(because[:n:n], "A -level that forbids it shows all reasons.")
+				because = append(because[:n:n], "To see the full explanation of an anomaly, give a -level that forbids it.")
 			}
 			lines = append(lines, fmt.Sprintf("allowed: %s: %s", a.Name(), strings.Join(because, " ")))
 		}
@@ -133,7 +133,7 @@ func readTransactions(file, name string) (*isolation.History, error) {
 	defer text.Close()
 	h, err := isolation.Read(name, text)
 	if errors.Is(err, io.ErrUnexpectedEOF) {
-		err = fmt.Errorf("%s: the compressed file is cut off; copy it again", name)
+		err = fmt.Errorf("%s: the compressed file is truncated; copy it again", name)
 	}
 	return h, err
 }

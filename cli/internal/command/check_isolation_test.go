@@ -21,23 +21,23 @@ func TestCheckIsolationFiles(t *testing.T) {
 		code int
 		want []string // in the output, or, of code 2 and 4, in the one line of stderr
 	}{
-		{[]string{literature + "write-skew.txt"}, exitOK, []string{"3 transactions (3 committed)", "nothing that is forbidden", "keeps strict-read-committed, strict-snapshot-isolation\n", "allowed: G2-item: alice read bob = 1"}},
+		{[]string{literature + "write-skew.txt"}, exitOK, []string{"3 transactions (3 committed)", "no forbidden anomaly", "satisfies strict-read-committed, strict-snapshot-isolation\n", "allowed: G2-item: alice read bob = 1"}},
 		{[]string{literature + "write-skew.txt", "-level", "serializable"}, exitFailed, []string{"ANOMALIES", "  G2-item\n    alice read bob = 1; bob wrote bob = 2 after that.\n", filepath.Join(out, "write-skew.html") + " shows it"}},
-		{[]string{literature + "stale-read.txt"}, exitOK, []string{"keeps strict-read-committed, repeatable-read, snapshot-isolation, serializable"}},
+		{[]string{literature + "stale-read.txt"}, exitOK, []string{"satisfies strict-read-committed, repeatable-read, snapshot-isolation, serializable"}},
 		{[]string{literature + "stale-read.txt", "-level", "strict-serializable"}, exitFailed, []string{"G-single, real time"}},
 		{[]string{literature + "elle.edn"}, exitFailed, []string{"5 transactions (4 committed)", "lost update", "T2 appended 5 to 34, and T1 appended 4 to 34 after that"}},
 		{[]string{literature + "write-skew.txt", literature + "elle.edn"}, exitFailed, []string{"write-skew.txt: ", "elle.edn: "}},
 		{[]string{literature + "long-fork.txt", literature + "long-fork.txt"}, exitFailed, []string{filepath.Join(out, "long-fork.html") + " shows it", filepath.Join(out, "long-fork-2.html") + " shows it"}},
 		{[]string{jepsen + "register-stale.edn", "-level", "strict-serializable"}, exitFailed, []string{"3 transactions", "strong-session-serializable\n", "  G-single, real time\n", "Inferred: :stock has version 10 before version 20"}},
-		{[]string{jepsen + "register-stale.edn"}, exitOK, []string{"nothing that is forbidden"}},
+		{[]string{jepsen + "register-stale.edn"}, exitOK, []string{"no forbidden anomaly"}},
 		{[]string{jepsen + "other-f.edn"}, exitFailed, []string{"2 transactions (2 committed), 4 operations", "  G-single\n"}},
 		{[]string{jepsen + "equal-times.edn", "-level", "strong-serializable"}, exitFailed, []string{"3 transactions", "  G-single, real time\n"}},
 		{[]string{jepsen + "zero.edn"}, exitOK, []string{"3 transactions (3 committed), 4 operations", "strict-serializable\n"}},
 		{[]string{jepsen + "history.json"}, exitFailed, []string{"2 transactions (2 committed), 4 operations", "  G2-item\n"}},
 		{[]string{jepsen + "session.edn", "-level", "strong-session-snapshot-isolation"}, exitFailed, []string{"3 transactions", "  G-single, process order\n    Process 0 ran T0 before T1.\n"}},
-		{[]string{literature + "phantom.txt", "-level", "strict-repeatable-read"}, exitInconclusive, []string{"UNDECIDED", "keeps read-committed, repeatable-read\n", "undecided: strong-session-read-committed, strong-session-repeatable-read: the history does not say when"}},
+		{[]string{literature + "phantom.txt", "-level", "strict-repeatable-read"}, exitInconclusive, []string{"UNDECIDED", "satisfies read-committed, repeatable-read\n", "undecided: strong-session-read-committed, strong-session-repeatable-read: the history does not say when"}},
 		{[]string{literature + "phantom.txt", literature + "elle.edn", "-level", "strict-repeatable-read"}, exitFailed, []string{"UNDECIDED", "ANOMALIES"}},
-		{[]string{literature + "dirty-write.txt"}, exitFailed, []string{"as a whole it keeps no level"}},
+		{[]string{literature + "dirty-write.txt"}, exitFailed, []string{"the history satisfies no level"}},
 	} {
 		code, stdout, stderr := command(t, append([]string{"check", "-isolation", "-o", out}, c.args...)...)
 		if code != c.code || (code == exitFailed) != strings.Contains(stderr, "in "+c.args[0]) && len(c.args) == 1 {
@@ -84,12 +84,12 @@ func TestCheckIsolationInputs(t *testing.T) {
 		code int
 		want string
 	}{
-		{"h.json.gz", exitFailed, `T0 read version 1 of \x1b[2J<b>, which nobody wrote.`},
+		{"h.json.gz", exitFailed, `T0 read version 1 of \x1b[2J<b>, which no transaction wrote.`},
 		{"-", exitFailed, "stdin.html shows it"},
-		{"cut.gz", exitUsage, "cut.gz: the compressed file is cut off"},
+		{"cut.gz", exitUsage, "cut.gz: the compressed file is truncated"},
 		{"zeros.gz", exitUsage, "or a Jepsen history in EDN or JSON"},
-		{"twice", exitUsage, `version 1 of \x1b is written`},
-		{"skip.edn", exitInconclusive, "UNDECIDED\n  skipped: 1 client operation with no transaction as :value, the first in line 2\n  undecided: "},
+		{"twice", exitUsage, `version 1 of \x1b is also written`},
+		{"skip.edn", exitInconclusive, "UNDECIDED\n  skipped: 1 client operation whose :value is not a transaction, the first on line 2\n  undecided: "},
 	} {
 		file := c.file
 		if file != "-" {
@@ -122,7 +122,7 @@ func TestCheckIsolationBadInput(t *testing.T) {
 		want string
 	}{
 		{[]string{"-isolation", at("mistake.txt")}, exitUsage, "mistake.txt:2:5: expected an operation: append, list"},
-		{[]string{"-isolation", at("twice.txt")}, exitUsage, "twice.txt:3:5: version 1 of x is written by T1, too"},
+		{[]string{"-isolation", at("twice.txt")}, exitUsage, "twice.txt:3:5: version 1 of x is also written by T1"},
 		{[]string{"-isolation", at("cut.edn")}, exitUsage, "cut.edn:1:37: the file ends inside a vector"},
 		{[]string{"-isolation", at("else.bin")}, exitUsage, `else.bin:1:1: expected "xidlab isolation 1" in the first line`},
 		{[]string{"-isolation", at("none.txt")}, exitUsage, "no such file"},
@@ -130,16 +130,16 @@ func TestCheckIsolationBadInput(t *testing.T) {
 		{[]string{"-isolation", at("aborted.txt")}, exitUsage, "aborted.txt: none of 1 transactions committed"},
 		{[]string{"-isolation", dir}, exitUsage, "is a directory"},
 		{[]string{"-isolation", literature + "write-skew.txt", "-level", "serialisable"}, exitUsage, `did you mean "serializable"`},
-		{[]string{"-isolation", literature + "write-skew.txt", "-variant", "epoch"}, exitUsage, "-variant is for running transactions"},
+		{[]string{"-isolation", literature + "write-skew.txt", "-variant", "epoch"}, exitUsage, "-variant applies only to running transactions"},
 		{[]string{"-isolation", literature + "elle.edn", "-o", at("a-file")}, exitFailed, "could not be written"},
-		{[]string{"-level", "serializable"}, exitUsage, "-level is for -isolation"},
+		{[]string{"-level", "serializable"}, exitUsage, "-level requires -isolation"},
 		{[]string{"-isolation", "-level", "serialisable"}, exitUsage, `did you mean "serializable"`},
 		{[]string{"-isolation", "-workload", "registres"}, exitUsage, `did you mean "registers"`},
 		{[]string{"-isolation", "-variant", "epohc"}, exitUsage, `did you mean "epoch"`},
 		{[]string{"-isolation", "-duration", "0s"}, exitUsage, "checks nothing"},
 		{[]string{"-isolation", "-threads", "4"}, exitUsage, "-threads has no meaning with -isolation"},
-		{[]string{"-isolation", "-variant", "rwmutex", "-level", "serializable", "-duration", "1ns"}, exitEnvironment, "rwmutex at serializable did not show what it allows, or did not run"},
-		{[]string{"-isolation", "-variant", "rwmutex", "-level", "read-committed", "-duration", "1ns"}, exitEnvironment, "rwmutex at read-committed did not show what it allows"},
+		{[]string{"-isolation", "-variant", "rwmutex", "-level", "serializable", "-duration", "1ns"}, exitEnvironment, "rwmutex at serializable did not run, or an expected anomaly did not occur"},
+		{[]string{"-isolation", "-variant", "rwmutex", "-level", "read-committed", "-duration", "1ns"}, exitEnvironment, "rwmutex at read-committed did not run, or an expected anomaly did not occur"},
 	} {
 		code, _, stderr := command(t, append([]string{"check"}, c.args...)...)
 		if code != c.code || !strings.Contains(stderr, c.want) || strings.Count(stderr, "\n") != 1 {
@@ -153,7 +153,7 @@ func TestCheckIsolation(t *testing.T) {
 	if code != exitOK {
 		t.Errorf("exit code %d, log %q", code, stderr)
 	}
-	contains(t, stdout, "VARIANT", "rwmutex  serializable", "none", "shows none of them")
+	contains(t, stdout, "VARIANT", "rwmutex  serializable", "none", "shows no anomaly")
 	code, stdout, _ = command(t, "check", "-isolation", "-list")
 	if code != exitOK || !strings.Contains(stdout, "savepoints") || !strings.Contains(stdout, "write skew") {
 		t.Errorf("exit code %d:\n%s", code, stdout)

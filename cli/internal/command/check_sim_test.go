@@ -156,5 +156,5 @@ func proves(t *testing.T, mutant, dir string) {
 // TestCheckUnknownMutant: its name is corrected.
 func TestCheckUnknownMutant(t *testing.T) {
 	refuses(t, exitUsage, `did you mean "epoch/finish-overwrites"`, "check", "-mutant", "epoch/finish-overwrite")
-	refuses(t, exitUsage, "one of the two", "check", "-mutant", "OffByOne", "-variant", "epoch")
+	refuses(t, exitUsage, "cannot be combined", "check", "-mutant", "OffByOne", "-variant", "epoch")
 }

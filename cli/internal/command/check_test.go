@@ -49,7 +49,7 @@ func TestCheckFiles(t *testing.T) {
 	dir := inDir(t, map[string]string{"right.txt": rightHistory, "wrong.txt": wrongHistory})
 	right, wrong, out := filepath.Join(dir, "right.txt"), filepath.Join(dir, "wrong.txt"), filepath.Join(dir, "out")
 	code, stdout, stderr := command(t, "check", right)
-	if code != exitOK || !strings.Contains(stdout, "right.txt: 3 operations of 2 workers on mine, judged in ") || !strings.Contains(stdout, "every answer is right") {
+	if code != exitOK || !strings.Contains(stdout, "right.txt: 3 operations of 2 workers on mine, checked in ") || !strings.Contains(stdout, ": no violation") {
 		t.Errorf("exit code %d, output %q, log %q", code, stdout, stderr)
 	}
 	code, stdout, stderr = command(t, "check", right, wrong, "-o", out)
@@ -85,14 +85,14 @@ func TestCheckBadInput(t *testing.T) {
 		"else.bin: ":                             {file("else.bin")},
 		"cut off":                                {file("cut.history")},
 		"no such file":                           {file("nowhere.txt")},
-		"-quick is for recording":                {"-quick", file("right.txt")},
-		"-variant is for recording":              {file("right.txt"), "-variant", "epoch"},
+		"-quick applies only to recording":       {"-quick", file("right.txt")},
+		"-variant applies only to recording":     {file("right.txt"), "-variant", "epoch"},
 		`unknown variant "epo"`:                  {"-variant", "epo"},
 		`unknown workload "stress/guard"`:        {"-workload", "stress/guard"},
 		`did you mean "stress/guards"`:           {"-workload", "stress/guard"},
 		"checks nothing":                         {"-duration", "0s"},
 		"give a number with a unit":              {"-duration", "3"},
-		"overlaps nothing":                       {"-threads", "1"},
+		"cannot overlap with one worker":         {"-threads", "1"},
 		`unknown clock "sundial"`:                {"-clock", "sundial"},
 		`-gc "off": want calm, pressure or both`: {"-gc", "off"},
 		"-cpus":                                  {"-cpus", "9999"},
@@ -134,11 +134,11 @@ func TestCheck(t *testing.T) {
 			t.Fatalf("%s: %d recordings, %v", v.Name, len(files), err)
 		}
 		code, stdout, stderr := command(t, append([]string{"check"}, files...)...)
-		if code != exitOK || strings.Count(stdout, "every answer is right") != len(files) || !strings.Contains(stdout, "on "+v.Name) {
+		if code != exitOK || strings.Count(stdout, ": no violation") != len(files) || !strings.Contains(stdout, "on "+v.Name) {
 			t.Errorf("exit code %d, log %q, output %q", code, stderr, stdout)
 		}
 	}
-	contains(t, stdout, "overlapped", "checked/s", "an operation takes 64 bytes", "stamps by the counter are exact")
+	contains(t, stdout, "overlapped", "checked/s", "recording takes 64 bytes per operation", "timestamps from the counter are exact")
 	if _, err := os.Stat(out); err == nil {
 		t.Error("violations were written where there are none")
 	}
@@ -172,8 +172,8 @@ func TestCheckVerdicts(t *testing.T) {
 		says    string
 	}{
 		{[]*stress.Report{busy, busy}, exitOK, ""},
-		{[]*stress.Report{busy, idle}, exitEnvironment, "overlapped on b, so that nothing is proved"},
-		{[]*stress.Report{wrong, idle}, exitFailed, "broken by a"},
+		{[]*stress.Report{busy, idle}, exitEnvironment, "vacuous check: hardly any operations overlapped on b"},
+		{[]*stress.Report{wrong, idle}, exitFailed, "contract violation by a"},
 	} {
 		subjects := []variants.Variant{{Name: "a"}, {Name: "b"}}
 		err := join(brokenBy(subjects, c.reports, nil), idleOn(subjects, c.reports, nil))

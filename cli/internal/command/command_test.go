@@ -47,7 +47,7 @@ func TestRun(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-workload", "txn,txn-snapshot/active=16,txn-snapshot/active=0", "-plots", "-details")...)
 	file := resultFile(t, dir)
-	contains(t, out, "txn (op: transaction)", "÷rwmutex", "allocs/op", "active=16", "In detail", file, strings.TrimSuffix(file, ".json")+".bench")
+	contains(t, out, "txn (op: transaction)", "÷rwmutex", "allocs/op", "active=16", "Latencies of single calls", file, strings.TrimSuffix(file, ".json")+".bench")
 	for _, v := range variants.All {
 		contains(t, out, v.Name)
 	}
@@ -207,11 +207,11 @@ func TestBadInput(t *testing.T) {
 		{"run -duration 10", exitUsage, `give a number with a unit, such as 30s`},
 		{"run -workload txn -pace 1x", exitUsage, `no trace is replayed; add -trace FILE`},
 		{"-quick", exitUsage, `flags come after the command`},
-		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exitUsage, `would replace a log`},
+		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exitUsage, `would replace an input log`},
 		{"run -tread 1", exitUsage, `unknown flag "tread": did you mean "threads"\?`},
 		{"run txn", exitUsage, `unexpected "txn"`},
 		{"run -trace " + noTrace, exitUsage, `x\.trace.*not a trace file`},
-		{"run -trace " + cut, exitUsage, `cut\.trace.*(cut off|damaged)`},
+		{"run -trace " + cut, exitUsage, `cut\.trace.*(truncated|damaged)`},
 		{"run -trace " + filepath.Join(dir, "missing"), exitUsage, `no such file`},
 		{"run -workload txn -threads 1 -pinned=false -o " + inFolder, exitEnvironment, `a-file.*choose another one with -o`},
 		{"rnu", exitUsage, `unknown command "rnu": did you mean "run"\?`},
@@ -224,7 +224,7 @@ func TestBadInput(t *testing.T) {
 		{"plot " + filepath.Join(dir, "missing.json"), exitUsage, `no such file`},
 		{"import", exitUsage, `xbench import FILE`},
 		{"import pg-csvlg " + notLog, exitUsage, `did you mean "pg-csvlog"\?`},
-		{"import pg-csvlog -o t.trace", exitUsage, `no files`},
+		{"import pg-csvlog -o t.trace", exitUsage, `no input files`},
 		{"import pg-csvlog " + notLog, exitUsage, `add -o FILE.trace, or -dump`},
 		{"import pg-csvlog " + notLog + " -o " + dir + "/t.trace", exitUsage, `x\.csv:1`},
 		{"import pg-csvlog " + truncated + " -o " + dir + "/t.trace", exitUsage, `cut\.csv\.gz:\d+`},
@@ -288,7 +288,7 @@ func TestList(t *testing.T) {
 
 func TestEnvAndVersion(t *testing.T) {
 	code, out, _ := onHost(t, "env")
-	contains(t, out, "fingerprint", "pinning", "governor", "clock of figures")
+	contains(t, out, "fingerprint", "pinning", "governor", "benchmark clock")
 	if code != exitOK {
 		t.Errorf("env: exit code %d", code)
 	}

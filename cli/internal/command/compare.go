@@ -37,8 +37,8 @@ machine's drift between the runs.
 A default run has few samples outside its headline mode; use run -slices for more.
 
 A and B may also be two outputs of go test -bench (plain, -v or -json), best with
--count 10. Such runs are unpaired: a row is slower or faster only if its whole interval
-lies beyond the margin. Only ns/op is compared. Files are recognised by their content.
+-count 10. Such runs are unpaired: a benchmark case is slower or faster only if its whole
+interval lies beyond the margin. Only ns/op is compared. Files are recognised by their content.
 
 EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn -slices 25
@@ -49,10 +49,10 @@ EXAMPLES
   xbench compare old.txt new.txt
 
 EXIT CODES
-  0    all rows are decided, and B is slower in none
-  1    B is slower in some row
+  0    all benchmark cases are decided, and B is slower in none
+  1    B is slower in some case
   2    invalid arguments or input file, or two machines without -across
-  3    inconclusive: B is slower in no row, but rows are undecided, or only on one side,
+  3    inconclusive: B is slower in no case, but some are undecided or only on one side,
        or the output of go test shows a failure or is truncated`,
 		FlagSet: fs,
 	}
@@ -62,10 +62,10 @@ EXIT CODES
 			return err
 		}
 		if len(sides) != 2 {
-			return usageError(fmt.Errorf("%d sides: name two variants, or two result files", len(sides)))
+			return usageError(fmt.Errorf("got %d arguments: name two variants, or two result files", len(sides)))
 		}
 		if !(*margin > 0) || *margin > 1000 {
-			return usageError(fmt.Errorf("-margin %v: give a positive number of percent, such as 5", *margin))
+			return usageError(fmt.Errorf("-margin %v: give a positive percentage, such as 5", *margin))
 		}
 		o.Margin = *margin / 100
 		if *rows != "" {
@@ -96,7 +96,7 @@ func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 		if isFile(a) {
 			a, b = b, a
 		}
-		return nil, fmt.Errorf("%s is not a file, unlike %s: want two variants, or two result files that are there", a, b)
+		return nil, fmt.Errorf("%s is not a file, but %s is: name two variants, or two existing result files", a, b)
 	}
 	if isFile(a) {
 		if in != "" {
@@ -106,7 +106,7 @@ func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 	}
 	c, err := compareVariants(a, b, in, o)
 	if err != nil && in == "" && strings.ContainsAny(a, "./") {
-		return nil, fmt.Errorf("%s and %s are not files; as variants: %w", a, b, err)
+		return nil, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
 	}
 	return c, err
 }
@@ -144,12 +144,12 @@ func isFile(side string) bool {
 // verdict chooses the exit code.
 func verdict(c *compare.Comparison) error {
 	if n := c.Count(compare.Slower); n > 0 {
-		return &codedError{exitFailed, fmt.Errorf("%d of %d rows are slower in B", n, len(c.Lines))}
+		return &codedError{exitFailed, fmt.Errorf("%d of %d benchmark cases are slower in B", n, len(c.Lines))}
 	}
 	if !c.Complete() {
 		hint := ""
 		if slices.ContainsFunc(c.Lines, func(l compare.Line) bool { return l.Verdict == compare.Undecided && l.Dropped > 0 }) {
-			hint = "; -disturbed counts slices that other work disturbed too"
+			hint = "; -disturbed includes the samples affected by external load"
 		}
 		few := func(l compare.Line) bool { return l.N+l.Dropped < stats.Need(c.Each) }
 		headline := func(l compare.Line) bool { return !few(l) && strings.Contains(l.Row, "gc=ballast") }
@@ -159,7 +159,7 @@ func verdict(c *compare.Comparison) error {
 		if len(c.Problems) > 0 {
 			hint = "; problem in " + format.Line(format.First(c.Problems, 1))
 		}
-		return &codedError{exitInconclusive, fmt.Errorf("inconclusive: %d of %d rows are undecided, %d are on one side only%s", c.Count(compare.Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint)}
+		return &codedError{exitInconclusive, fmt.Errorf("inconclusive: %d of %d benchmark cases are undecided, %d are on one side only%s", c.Count(compare.Undecided), len(c.Lines), len(c.OnlyA)+len(c.OnlyB), hint)}
 	}
 	return nil
 }

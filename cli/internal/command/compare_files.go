@@ -69,7 +69,7 @@ func readMeasurements(path string) (*result.Run, *compare.Output, error) {
 	switch {
 	case bytes.HasPrefix(text, []byte("# xbench ")):
 		if err = besideErr; err == nil {
-			err = fmt.Errorf("%s is the text form of a run, which does not say what was disturbed: name the run's .json file", path)
+			err = fmt.Errorf("%s is the text form of a run, which does not record external load: name the run's .json file", path)
 		}
 	case err == nil:
 		return nil, out, nil

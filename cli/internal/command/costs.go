@@ -27,7 +27,7 @@ const (
 // costsAlone reports flags that say what -costs says itself.
 func costsAlone(f *runFlags) error {
 	if name := firstChanged(f.set, "workload", "trace", "pace", "rate", "threads"); name != "" {
-		return errors.New("-costs measures workloads of its own, with 1 and 2 threads: leave out -" + name)
+		return errors.New("-costs measures its own workloads, with 1 and 2 threads: leave out -" + name)
 	}
 	if f.pinned == pinnedBoth || strings.Contains(f.gc, ",") {
 		return errors.New("-costs measures in one mode: choose one of -pinned=true and false, and one -gc")

@@ -24,8 +24,8 @@ func briefCosts(dir string, more ...string) []string {
 func TestCosts(t *testing.T) {
 	dir := t.TempDir()
 	out, _ := succeed(t, briefCosts(dir)...)
-	contains(t, out, "F1, fetch-add", "Begin, Snapshot, Commit, 4096 active", "1.25 x 0 active", " unknown ", "repetitions, a verdict takes 5", "lines with an aim", resultFile(t, dir))
-	for _, not := range []string{"÷rwmutex", "In detail", "plots "} {
+	contains(t, out, "F1, fetch-add", "Begin, Snapshot, Commit, 4096 active", "1.25 x 0 active", " unknown ", "repetitions, but a verdict needs 5", "performance targets: ", resultFile(t, dir))
+	for _, not := range []string{"÷rwmutex", "Latencies of single calls", "plots "} {
 		if strings.Contains(out, not) {
 			t.Errorf("the output has %q:\n%s", not, out)
 		}

@@ -17,7 +17,7 @@ import (
 // told of in full.
 func TestEnvCheck(t *testing.T) {
 	code, out, log := command(t, "env", "-check")
-	if (code != exitOK || log != "") && (code != exitEnvironment || !strings.HasSuffix(log, " things are wrong with this machine for measuring\n")) {
+	if (code != exitOK || log != "") && (code != exitEnvironment || !strings.HasSuffix(log, " checks found a problem that makes measurements unreliable\n")) {
 		t.Errorf("exit code %d, %q", code, log)
 	}
 	for _, subject := range []string{"CPUs", "pinning", "CPU quota", "load", "steal", "governor", "turbo", "SMT", "NUMA", "clock", "accounting", "PMU"} {
@@ -28,7 +28,7 @@ func TestEnvCheck(t *testing.T) {
 			t.Errorf("%d columns: %s", n, line)
 		}
 	}
-	if code, _, log := command(t, "env", "-json"); code != exitUsage || log != "xbench env: -json is for -check: leave it out\n" {
+	if code, _, log := command(t, "env", "-json"); code != exitUsage || log != "xbench env: -json requires -check\n" {
 		t.Errorf("exit code %d, %q", code, log)
 	}
 }

@@ -38,7 +38,7 @@ func TestExplain(t *testing.T) {
 				}
 				return
 			}
-			why := strings.Index(out, "\nWhy: ")
+			why := strings.Index(out, "\nInternal counters: ")
 			if (why >= 0) != c.want {
 				t.Fatalf("the output says why: %v, want %v:\n%s", why >= 0, c.want, out)
 			}

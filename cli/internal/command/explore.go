@@ -102,7 +102,7 @@ func mutantsCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("mutants", &inv.help)
 	fs.StringVar(&f.mutant, "mutant", "", "only mutants whose names contain one of `TEXT,...`")
 	fs.BoolVar(&f.list, "list", false, "list the mutants and exit")
-	fs.BoolVar(&f.full, "full", false, "run every layer on every mutant, not only those that claim it")
+	fs.BoolVar(&f.full, "full", false, "run every test layer on every mutant, not only the layers required to kill it")
 	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "approximate total time limit")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "run in `N` processes")
 	saveFlag(fs, &f.save)

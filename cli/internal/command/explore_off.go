@@ -30,5 +30,5 @@ func (*invocation) serveIfWorker() {}
 
 // needsSim says how to run a command that only the sim build has.
 func needsSim(command string) error {
-	return usageError(fmt.Errorf("this build does not schedule threads: %s %s", simCommand(), command))
+	return usageError(fmt.Errorf("this build does not include the model checker: %s %s", simCommand(), command))
 }

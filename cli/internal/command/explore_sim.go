@@ -46,7 +46,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	}
 	if f.mistakes {
 		if f.variant != "" || f.mutant != "" || f.program != "" || f.strategy != "" || f.asked {
-			return usageError(errors.New("-mistakes chooses what is searched and how: leave -variant, -mutant, -program, -strategy and -asked out"))
+			return usageError(errors.New("-mistakes runs a fixed set of searches: leave out -variant, -mutant, -program, -strategy and -asked"))
 		}
 		if err := checkPool(f.budget, f.processes); err != nil {
 			return usageError(err)
@@ -82,7 +82,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	})
 	p.Clear()
 	if errors.Is(err, context.Canceled) {
-		fmt.Fprintln(inv.log, "interrupted: what follows is what had been searched by then")
+		fmt.Fprintln(inv.log, "interrupted: the results below cover only the searches so far")
 	}
 	search.Print(inv.out, seen)
 	if len(waits.Subjects) > 0 {
@@ -117,9 +117,9 @@ func searchVerdict(e *evidence.Explore, failedVariants int) error {
 	states := e.Totals("", "").States
 	switch ran := len(e.Searches) - states[evidence.Lacks]; {
 	case states[evidence.Wrong] > 0:
-		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found something wrong", states[evidence.Wrong], ran)}
+		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found a violation", states[evidence.Wrong], ran)}
 	case failedVariants > 0:
-		return &codedError{exitFailed, errors.New("the progress check found something wrong")}
+		return &codedError{exitFailed, errors.New("the progress check found a violation")}
 	case ran == 0 && len(e.Searches) > 0:
 		return usageError(errors.New("no verdict: every chosen program needs a missing capability: choose others with -program"))
 	}
@@ -212,7 +212,7 @@ func (f *exploreFlags) command() string { return simCommand() + " explore" + f.w
 // checkPool validates -budget and -processes.
 func checkPool(budget time.Duration, processes int) error {
 	if budget <= 0 {
-		return fmt.Errorf("-budget %v is no time at all", budget)
+		return fmt.Errorf("-budget %v: give a positive duration", budget)
 	}
 	if processes < 1 {
 		return fmt.Errorf("-processes %d: give a positive number", processes)
@@ -224,7 +224,7 @@ func checkPool(budget time.Duration, processes int) error {
 func chosenSubjects(inv *invocation, f *exploreFlags) (subjects []search.Job, err error) {
 	if f.mutant != "" {
 		if f.variant != "" {
-			return nil, errors.New("-variant and -mutant: one of the two")
+			return nil, errors.New("-variant and -mutant cannot be combined: leave one of them out")
 		}
 		_, err := search.FindMutant(f.mutant)
 		return []search.Job{{Mutant: f.mutant}}, err
@@ -260,13 +260,13 @@ func chosenSearch(f *exploreFlags, large bool) (cfg sched.Config, err error) {
 	}
 	switch {
 	case f.strategy == "":
-		err = errors.New("-bound is for -strategy dfs and -strategy pct; say which")
+		err = errors.New("-bound requires -strategy dfs or -strategy pct")
 	case cfg.Strategy == sched.DFS && cfg.Bound < -1:
-		err = fmt.Errorf("-bound %d: of dfs it is a number of preemptions, or -1 for any", cfg.Bound)
+		err = fmt.Errorf("-bound %d: for dfs, give a number of preemptions, or -1 for no limit", cfg.Bound)
 	case cfg.Strategy == sched.PCT && cfg.Bound < 1:
-		err = fmt.Errorf("-bound %d: of pct it is at least 1", cfg.Bound)
+		err = fmt.Errorf("-bound %d: for pct, give a depth of at least 1", cfg.Bound)
 	case cfg.Strategy != sched.DFS && cfg.Strategy != sched.PCT:
-		err = fmt.Errorf("-bound is for dfs and pct; %v has none", cfg.Strategy)
+		err = fmt.Errorf("-bound applies only to dfs and pct, not to %v", cfg.Strategy)
 	}
 	return cfg, err
 }
@@ -311,7 +311,7 @@ func replayFile(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	if r.Failure != "" {
 		return &codedError{exitFailed, fmt.Errorf("%s on %s: %s", cmp.Or(r.Program, "the program"), r.Variant, r.Failure)}
 	}
-	fmt.Fprintf(inv.out, "\nnothing is wrong any more\n")
+	fmt.Fprintf(inv.out, "\nthe violation no longer occurs\n")
 	return nil
 }
 
@@ -327,7 +327,7 @@ func showMistakes(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	unsaved := join(unwritten, save.save(inv, err != nil, func(to *evidence.File) { to.Explore = e }))
 	switch {
 	case errors.Is(err, context.Canceled):
-		err = &codedError{exitInterrupted, errors.New("interrupted: what is shown was found by then")}
+		err = &codedError{exitInterrupted, errors.New("interrupted: the results cover only the searches so far")}
 	case err == nil && missed != nil:
 		err = &codedError{exitFailed, fmt.Errorf("not found: %s", strings.Join(missed, ", "))}
 	}

@@ -91,7 +91,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "maximum probability of a false FAIL per run")
 	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "at most `N` valid blocks per benchmark")
 	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of one sample")
-	fs.IntVar(&f.layouts, "layouts", gateLayouts, "link each side in `N` orders, and as many for confirmations")
+	fs.IntVar(&f.layouts, "layouts", gateLayouts, "build each side with `N` link orders, and as many more to confirm a FAIL")
 	fs.Uint64Var(&f.seed, "seed", 0, "seed for run order and link layout (default: random, printed)")
 	fs.Var(&f.pinned, "pinned", "pin processes to CPUs: true or false (default: true where the system\n\tpermits it)")
 	fs.BoolVar(&f.disturbed, "disturbed", false, "include blocks affected by external load, for busy machines;\n\ta verdict then needs more blocks")
@@ -222,13 +222,13 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 		notes = append(notes, fmt.Sprintf("benchmarks that match -skip %s are left out", f.skip))
 	}
 	if f.pkg == "" && len(order) == 1 && f.cpu == "" {
-		notes = append(notes, "there is one CPU: benchmarks with two threads are left out, and every process shares it with xbench and all else")
+		notes = append(notes, "only one CPU is available: benchmarks with two threads are left out, and the others share the CPU with xbench and all other processes")
 	}
 	if f.pinned != pinnedFalse {
 		if err := inv.tryPins(order); err == nil {
 			o.CPUs = order
 		} else if f.pinned == pinnedTrue {
-			return nil, nil, environmentError(fmt.Errorf("%w; without -pinned it is done unpinned", err))
+			return nil, nil, environmentError(fmt.Errorf("%w; leave out -pinned to run unpinned", err))
 		} else {
 			notes = append(notes, fmt.Sprintf("%v: processes are not pinned, which takes more blocks to decide", err))
 		}
@@ -243,7 +243,7 @@ func ownModule(dir string) (string, error) {
 			return at, nil
 		}
 		if at == filepath.Dir(at) {
-			return "", fmt.Errorf("%s is in another module than the workloads of xbench: add -pkg ./... to judge its Go benchmarks, or -with PACKAGE for a manager", dir)
+			return "", fmt.Errorf("%s is not in the module of xbench's workloads: add -pkg ./... to compare its Go benchmarks, or -with PACKAGE for a manager", dir)
 		}
 	}
 }
@@ -258,7 +258,7 @@ func (f *gateFlags) check(o *gate.Options) error {
 	case f.budget <= 0 || f.slice <= 0:
 		return errors.New("-budget and -slice must be positive, such as 5m and 30ms")
 	case f.slice > f.budget/leastSlices:
-		return fmt.Errorf("-slice %v: no verdict takes fewer than %d slices, for which a budget of %v is too small", f.slice, leastSlices, f.budget)
+		return fmt.Errorf("-slice %v: a verdict needs at least %d samples, which do not fit in a budget of %v", f.slice, leastSlices, f.budget)
 	case f.timeout < 0:
 		return fmt.Errorf("-timeout %v: want a positive duration, such as 1m", f.timeout)
 	case !(f.allocTolerance >= 0) || math.IsInf(f.allocTolerance, 0):
@@ -268,7 +268,7 @@ func (f *gateFlags) check(o *gate.Options) error {
 	case f.bench != "" && f.pkg == "":
 		return errors.New("-bench chooses among the benchmarks of -pkg: name packages, as with -pkg ./... -bench X")
 	case f.pkg != "" && (f.variant != "" || f.workload != ""):
-		return errors.New("-variant and -workload choose among the workloads of xbench: leave them out, or -pkg")
+		return errors.New("-variant and -workload select built-in workloads and cannot be combined with -pkg: leave them out, or leave out -pkg")
 	case f.pinned == pinnedBoth:
 		return errors.New("-pinned=both: want true or false")
 	case f.selfTest && (f.same < 0 || f.slowed < 0 || f.same+f.slowed == 0):
@@ -276,9 +276,9 @@ func (f *gateFlags) check(o *gate.Options) error {
 	case f.selfTest && !(f.slow > 0 && f.slow <= 1000):
 		return fmt.Errorf("-slowdown %v: want a percentage above 0", f.slow)
 	case !f.selfTest && f.out != "":
-		return errors.New("-o is for -self-test; a gate has -json, -junit and -summary")
+		return errors.New("-o requires -self-test; otherwise use -json, -junit or -summary")
 	case !f.selfTest && f.save != "":
-		return errors.New("-save is for -self-test; a gate has -json, -junit and -summary")
+		return errors.New("-save requires -self-test; otherwise use -json, -junit or -summary")
 	}
 	return o.Rule.Check()
 }
@@ -289,7 +289,7 @@ func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, e
 	for _, s := range split(cmp.Or(f.cpu, "1")) {
 		n, err := strconv.Atoi(s)
 		if err != nil || n < 1 || n > cpus {
-			return nil, fmt.Errorf("-cpu %s: %q is not a number of CPUs from 1 to %d, as many as there are", f.cpu, s, cpus)
+			return nil, fmt.Errorf("-cpu %s: %q is not a number from 1 to %d, the number of available CPUs", f.cpu, s, cpus)
 		}
 		counts = append(counts, n)
 	}

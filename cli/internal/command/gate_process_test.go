@@ -29,7 +29,7 @@ func TestGateKilled(t *testing.T) {
 		}
 	}
 	_, _, log := signalled(t, syscall.SIGINT, args...)
-	contains(t, log, "interrupted: the same command goes on")
+	contains(t, log, "interrupted: run the same command to resume")
 	saved(1)
 	_, log, _ = signalled(t, syscall.SIGKILL, args...)
 	contains(t, log, "resuming an interrupted run")
@@ -54,11 +54,11 @@ func TestGateOtherSources(t *testing.T) {
 	leaveState(t)
 	args := gateArgs("-bench", "Sum", "-budget", "1s")
 	code, _, log := command(t, append(args, "-junit", "no such folder/x.xml")...)
-	if !strings.Contains(log, "it is not used") || strings.Contains(log, "resuming") {
+	if !strings.Contains(log, "ignoring the interrupted run") || strings.Contains(log, "resuming") {
 		t.Errorf("exit code %d, %s", code, log)
 	}
 	// Where the result could not be written, nothing is lost.
-	if code != exitEnvironment || !strings.Contains(log, "goes on with what was measured\n") {
+	if code != exitEnvironment || !strings.Contains(log, "to reuse the measurements\n") {
 		t.Errorf("a report that cannot be written: exit code %d, %s", code, log)
 	}
 	if code, _, log := command(t, args...); code != exitInconclusive || !strings.Contains(log, "resuming an interrupted run") {
@@ -82,7 +82,7 @@ func BenchmarkWorkload(b *testing.B) {
 	inv := testInvocation(nil, nil)
 	inv.topology = func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{}}} }
 	code, out, log := inv.capture(t.Context(), gateArgs("-pkg=", "-workload", "txn", "-variant", "rwmutex", "-budget", "1s")...)
-	if code != exitInconclusive || strings.Count(out+log, "there is one CPU") != 2 { // in the log, and in the report
+	if code != exitInconclusive || strings.Count(out+log, "only one CPU is available") != 2 { // in the log, and in the report
 		t.Errorf("exit code %d\n%s%s", code, out, log)
 	}
 }

@@ -41,7 +41,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		case old == nil:
 			return &codedError{exitInterrupted, errors.New("interrupted before anything was measured")}
 		}
-		return &codedError{exitInterrupted, errors.New("interrupted: the same command goes on")}
+		return &codedError{exitInterrupted, errors.New("interrupted: run the same command to resume")}
 	}
 	if old, o, err = f.resumable(ctx, o); err != nil {
 		return failed(err)
@@ -68,10 +68,10 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		o.OnNote(text)
 	}
 	if e.Dirty > 0 {
-		note("%s in the working tree that no commit has: judged as the rest", format.Plural(e.Dirty, "change"))
+		note("the comparison includes %s in the working tree", format.Plural(e.Dirty, "uncommitted change"))
 	}
 	if e.Unchanged {
-		note("the working tree is the base, %s: both sides are the same; -base HEAD~1 asks about the last commit", e.Commit[:12])
+		note("the working tree equals the base, %s, so both sides are the same; -base HEAD~1 tests the last commit", e.Commit[:12])
 	}
 	for _, b := range e.New {
 		note("%v is new: there is nothing to compare it with", b)
@@ -94,7 +94,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		}
 	default:
 		if old != nil {
-			note("what an interrupted run left is of other sources or settings: it is not used")
+			note("ignoring the interrupted run: its sources or settings were different")
 		}
 		old = nil
 		show.Say("calibrating")
@@ -122,7 +122,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	r.Took, r.Notes, r.Resumed = time.Since(began), notes, old != nil
 	if err := f.report(inv, r); err != nil {
 		keep = true
-		return environmentError(fmt.Errorf("%w; the same command, with an output that can be written, goes on with what was measured", err))
+		return environmentError(fmt.Errorf("%w; run the same command with a writable output to reuse the measurements", err))
 	}
 	if r.Verdict == gate.Error {
 		return usageError(fmt.Errorf("%s; %s", r.Headline(), format.Line(r.Cause())))
@@ -231,7 +231,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Option
 		if ctx.Err() != nil {
 			hint := ""
 			if f.out != "" {
-				hint = ": the same command goes on"
+				hint = ": run the same command to resume"
 			}
 			return &codedError{exitInterrupted, fmt.Errorf("interrupted after %d runs%s", len(records), hint)}
 		}
@@ -244,7 +244,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Option
 func selfTestError(rates gate.Rates) error {
 	switch v := rates.Verdict(); v {
 	case gate.Fail:
-		return verdictError(v, "the gate is wrong more often than it promises")
+		return verdictError(v, "the gate's error rates exceed their limits")
 	case gate.Inconclusive:
 		return verdictError(v, "most runs are inconclusive: this machine is too noisy, or the budget too small")
 	}

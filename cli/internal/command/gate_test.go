@@ -93,7 +93,7 @@ func TestGate(t *testing.T) {
 	replaceIn(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
 	junit, summary := filepath.Join(dir, "junit.xml"), filepath.Join(dir, "summary.md")
 	code, out, log := command(t, gateArgs("-junit", junit, "-summary", summary, "-annotate")...)
-	if code != exitFailed || !strings.Contains(log, "note: 1 change in the working tree that no commit has") || !strings.Contains(log, "FAIL: against HEAD (") {
+	if code != exitFailed || !strings.Contains(log, "note: the comparison includes 1 uncommitted change in the working tree") || !strings.Contains(log, "FAIL: against HEAD (") {
 		t.Errorf("exit code %d, log %s", code, log)
 	}
 	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +PASS`, `::error title=FAIL%3A Sum/size=1000::`, `seed \d+`} {
@@ -124,7 +124,7 @@ func TestGatePasses(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &r); code != exitOK || err != nil {
 		t.Fatalf("exit code %d, %v: %s", code, err, log)
 	}
-	if r.Verdict != gate.Pass || len(r.Benchmarks) != 2 || r.Seed != 7 || r.Dirty != 0 || strings.Count(log, "note:") != 1 || !strings.Contains(log, "note: the working tree is the base") {
+	if r.Verdict != gate.Pass || len(r.Benchmarks) != 2 || r.Seed != 7 || r.Dirty != 0 || strings.Count(log, "note:") != 1 || !strings.Contains(log, "note: the working tree equals the base") {
 		t.Errorf("%+v; log %s", r, log)
 	}
 }
@@ -180,26 +180,26 @@ func TestGateRefusals(t *testing.T) {
 		{here, "-base HEAD extra", exitUsage, `unexpected "extra"`},
 		{here, "-base HEAD -self-test", exitUsage, `leave -base out`},
 		{here, "-base HEAD -bench X", exitUsage, `name packages`},
-		{here, "-base HEAD -pkg . -variant epoch", exitUsage, `leave them out, or -pkg`},
+		{here, "-base HEAD -pkg . -variant epoch", exitUsage, `leave them out, or leave out -pkg`},
 		{here, "-base HEAD -variant epch", exitUsage, `did you mean "epoch"`},
 		{here, "-base HEAD -workload tnx", exitUsage, `did you mean "txn"`},
-		{here, "-base HEAD -cpu 9999", exitUsage, `-cpu 9999.* as many as there are`},
-		{here, "-base HEAD -cpu none", exitUsage, `not a number of CPUs`},
+		{here, "-base HEAD -cpu 9999", exitUsage, `-cpu 9999.* the number of available CPUs`},
+		{here, "-base HEAD -cpu none", exitUsage, `not a number from 1 to`},
 		{here, "-base HEAD -threshold 0", exitUsage, `threshold`},
 		{here, "-base HEAD -alpha 2", exitUsage, `alpha`},
 		{here, "-base HEAD -blocks 0", exitUsage, `blocks`},
 		{here, "-base HEAD -layouts 0", exitUsage, `layouts`},
 		{here, "-base HEAD -budget 0s", exitUsage, `-budget and -slice must be positive`},
-		{here, "-base HEAD -slice 1s -budget 20s", exitUsage, `no verdict takes fewer than 28 slices`},
+		{here, "-base HEAD -slice 1s -budget 20s", exitUsage, `a verdict needs at least 28 samples`},
 		{here, "-base HEAD -timeout -1s", exitUsage, `-timeout -1s: want`},
 		{here, "-base HEAD -alloc-tolerance NaN", exitUsage, `-alloc-tolerance NaN: want`},
 		{elsewhere, "-base HEAD -pkg . -skip (", exitUsage, `-skip: error parsing regexp`},
 		{here, "-base HEAD -pinned=both", exitUsage, `want true or false`},
-		{here, "-base HEAD -o x", exitUsage, `-o is for -self-test`},
+		{here, "-base HEAD -o x", exitUsage, `-o requires -self-test`},
 		{here, "-base HEAD -tread 1", exitUsage, `unknown flag "tread"`},
 		{here, "-self-test -runs 0 -slowed 0", exitUsage, `nothing to run`},
 		{here, "-self-test -slowdown 0", exitUsage, `a percentage above 0`},
-		{elsewhere, "-base HEAD", exitUsage, `another module .*add -pkg`},
+		{elsewhere, "-base HEAD", exitUsage, `not in the module of .*add -pkg`},
 		{elsewhere, "-base HEAD -pkg . -bench (", exitUsage, `-bench: error parsing regexp`},
 		{elsewhere, "-base nowhere -pkg .", exitUsage, `there is no commit "nowhere"`},
 		{elsewhere, "-base HEAD -pkg . -bench Nothing", exitUsage, `matches Nothing`},
@@ -212,7 +212,7 @@ func TestGateRefusals(t *testing.T) {
 	}
 	t.Chdir(elsewhere)
 	t.Setenv("PATH", t.TempDir())
-	refuses(t, exitEnvironment, "there is no git", "gate", "-base", "HEAD", "-pkg", ".")
+	refuses(t, exitEnvironment, "git is needed", "gate", "-base", "HEAD", "-pkg", ".")
 }
 
 // TestGateUnpinned: where pinning is not permitted it is done without, and said; or
@@ -300,7 +300,7 @@ func TestGateSelfTest(t *testing.T) {
 	if err != nil || strings.Count(string(after), "\n") != 3 || !strings.HasPrefix(string(after), string(before[:strings.LastIndexByte(strings.TrimSpace(string(before)), '\n')])) {
 		t.Errorf("%v; resumed:\n%s\nfrom\n%s", err, after, before)
 	}
-	refuses(t, exitUsage, "choose another one with -o", append(args, "-slowdown", "30")...)
+	refuses(t, exitUsage, "choose another file with -o", append(args, "-slowdown", "30")...)
 }
 
 // TestGateDefaultBudget: a gate on the built-in benchmarks stops after the block in
@@ -337,7 +337,7 @@ func TestGateDefaultBudget(t *testing.T) {
 		t.Fatalf("a budget of %v took %v (%v); want two blocks of four minutes", f.budget, s.Spent, err)
 	}
 	for _, b := range e.Result(s).Benchmarks {
-		if b.Verdict != gate.Inconclusive || !strings.HasPrefix(b.Reason, "time up after ") {
+		if b.Verdict != gate.Inconclusive || !strings.HasPrefix(b.Reason, "out of time after ") {
 			t.Errorf("%v (%s); want it inconclusive for lack of time", b, b.Reason)
 		}
 	}

@@ -51,15 +51,15 @@ EXAMPLES
 		}
 		switch {
 		case len(files) == 0:
-			return usageError(errors.New("no files: say xbench import FILE... -o T.trace"))
+			return usageError(errors.New("no input files: use xbench import FILE... -o T.trace"))
 		case *output == "" && !*dump:
-			return usageError(errors.New("no name for the trace: add -o FILE.trace, or -dump to read it"))
+			return usageError(errors.New("no output file: add -o FILE.trace, or -dump to print the trace"))
 		case *maxRecord < 1 || *maxRecord > 4096:
 			return usageError(fmt.Errorf("-max-record %d: give 1 to 4096 MiB", *maxRecord))
 		case slices.ContainsFunc(files, func(file string) bool {
 			return sameFile(file, *output) || file == "-" && sameFile("/dev/stdin", *output)
 		}):
-			return usageError(fmt.Errorf("-o %s would replace a log that is to be imported: give the trace another name", *output))
+			return usageError(fmt.Errorf("-o %s would replace an input log: give the trace another name", *output))
 		}
 		t, report, err := importLogs(ctx, pglog.Options{Prefix: *prefix, MaxRecord: int64(*maxRecord) << 20, Stdin: os.Stdin}, files)
 		if err != nil {
@@ -91,7 +91,7 @@ func withoutFormat(args []string) (files []string, err error) {
 	}
 	if len(args) > 1 && strings.HasPrefix(args[0], "pg-") && !strings.ContainsAny(args[0], "./") {
 		if _, err := os.Stat(args[0]); err != nil {
-			return nil, fmt.Errorf("%w; every format is recognised without a name", workload.CheckName("format", args[0], []string{formatPgCSVLog}))
+			return nil, fmt.Errorf("%w; the format is detected automatically", workload.CheckName("format", args[0], []string{formatPgCSVLog}))
 		}
 	}
 	return args, nil

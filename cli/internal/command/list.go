@@ -60,7 +60,7 @@ EXIT CODES
 				}, *asJSON)
 			}
 			if *asJSON {
-				return usageError(errors.New("-json is for -check: leave it out"))
+				return usageError(errors.New("-json requires -check"))
 			}
 			return render.Env(inv.out, e, top.Order(), pinErr, clock)
 		}),
@@ -77,7 +77,7 @@ func checkFitness(inv *invocation, m fitness.Machine, asJSON bool) error {
 		err = fitness.Write(inv.out, list)
 	}
 	if n := fitness.Count(list, fitness.Wrong); err == nil && n > 0 {
-		err = fmt.Errorf("%d of %d things are wrong with this machine for measuring", n, len(list))
+		err = fmt.Errorf("%d of %d checks found a problem that makes measurements unreliable", n, len(list))
 	}
 	if err != nil {
 		return environmentError(err)

@@ -64,7 +64,7 @@ func killMutants(ctx context.Context, inv *invocation, f *mutantsFlags) error {
 	matrix, survivors, err := run.Run(ctx)
 	p.Clear()
 	if errors.Is(err, context.Canceled) {
-		fmt.Fprintln(inv.log, "interrupted: what follows is what had been run by then")
+		fmt.Fprintln(inv.log, "interrupted: the results below cover only the tests run so far")
 	}
 	matrix.Chosen = f.mutant != ""
 	matrix.Print(inv.out)
@@ -74,9 +74,9 @@ func killMutants(ctx context.Context, inv *invocation, f *mutantsFlags) error {
 		return join(err, unsaved)
 	}
 	if len(survivors) > 0 {
-		return join(&codedError{exitFailed, fmt.Errorf("survived what claims to kill them: %s", strings.Join(survivors, ", "))}, unsaved)
+		return join(&codedError{exitFailed, fmt.Errorf("mutants survived a layer that must kill them: %s", strings.Join(survivors, ", "))}, unsaved)
 	}
-	fmt.Fprintf(inv.out, "\nall %d mutants die\n", len(chosen))
+	fmt.Fprintf(inv.out, "\nall %d mutants were killed\n", len(chosen))
 	return unsaved
 }
 

@@ -54,7 +54,7 @@ EXAMPLES
 			return drawSome(inv, files, strings.Split(*kinds, ","), *out)
 		}
 		if plot.IsFile(*out) {
-			return usageError(fmt.Errorf("-o %s: name the plot too, with -kind; or a folder for all of them", *out))
+			return usageError(fmt.Errorf("-o %s is a single file: select one plot with -kind, or name a folder for all of them", *out))
 		}
 		return drawAll(inv, files, *out)
 	}
@@ -89,7 +89,7 @@ func drawAll(inv *invocation, files []string, dir string) error {
 			return environmentError(err)
 		}
 		if len(paths) == 0 {
-			return usageError(errors.New(files[i] + " has no rows to draw"))
+			return usageError(errors.New(files[i] + " has no measurements to plot"))
 		}
 		for _, p := range paths {
 			fmt.Fprintln(inv.out, p)
@@ -120,7 +120,7 @@ func drawSome(inv *invocation, files, names []string, out string) error {
 	}
 	if plot.IsFile(out) {
 		if len(titles) != 1 {
-			return usageError(fmt.Errorf("-o %s: these are %d plots: name a folder, or one of them with -kind: %s", out, len(titles), strings.Join(titles, ", ")))
+			return usageError(fmt.Errorf("-o %s is a single file, but there are %d plots: name a folder, or select one with -kind: %s", out, len(titles), strings.Join(titles, ", ")))
 		}
 		if err := all[0][0].WriteFile(out); err != nil {
 			return environmentError(err)

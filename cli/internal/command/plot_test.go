@@ -59,10 +59,10 @@ func TestPlotKinds(t *testing.T) {
 		args []string
 		want string
 	}{
-		{[]string{"-kind", "pie", "-o", one, file}, `no kind of plot "pie"; there are throughput, cost,`},
+		{[]string{"-kind", "pie", "-o", one, file}, `unknown kind of plot "pie"; choose from throughput, cost,`},
 		{[]string{"-kind", "why", "-o", one, file}, "no data for a plot of why: measure them with xbench run -explain"},
-		{[]string{"-kind", "throughput,cost", "-o", one, file}, "these are 2 plots: name a folder"},
-		{[]string{"-o", one, file}, "name the plot too, with -kind"},
+		{[]string{"-kind", "throughput,cost", "-o", one, file}, "there are 2 plots: name a folder"},
+		{[]string{"-o", one, file}, "select one plot with -kind"},
 	} {
 		refuses(t, exitUsage, c.want, append([]string{"plot"}, c.args...)...)
 	}

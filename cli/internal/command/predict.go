@@ -121,7 +121,7 @@ func (f *predictFlags) settings(files []string) (s predict.Settings, err error) 
 	case len(files) > 1:
 		return s, errors.New("-validate reads one result file: run it for each")
 	case f.fit != "" && !f.validate, f.validate && len(files) == 0 && ofFile != "":
-		return s, fmt.Errorf("-%s needs a result here: use -validate RUN.json, with a file of xbench run", ofFile)
+		return s, fmt.Errorf("-%s needs a result file: use -validate RUN.json, with a file from xbench run", ofFile)
 	case f.validate && f.cores != "":
 		return s, errors.New("-validate uses the thread counts that were measured: leave out -cores")
 	case s.Seeds < 1 || s.Seeds > maxSeeds:

@@ -58,7 +58,7 @@ func (s *simulator) build(ctx context.Context, inv *invocation, f *predictFlags,
 	}
 	for _, v := range compiledIn {
 		if !hasVariant(inv.variants, v.Name) && (f.variant == "" || slices.Contains(split(f.variant), v.Name)) {
-			return "", fmt.Errorf("the simulator is compiled from source, and cannot find that of %s: add -with %[1]s=PACKAGE, or choose others with -variant", v.Name)
+			return "", fmt.Errorf("the simulator is compiled from source, but the source of %s was not found: add -with %[1]s=PACKAGE, or choose others with -variant", v.Name)
 		}
 	}
 	if designs, err = inv.chosenDesigns(designs, f.variant); err != nil {

@@ -60,10 +60,10 @@ func TestPredictionsAreLabelled(t *testing.T) {
 	succeed(t, "predict", "-validate")
 	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn")...)
 	pages, _ := filepath.Glob("results/*/*.html")
-	contains(t, testfile.Read(t, pages[0]), "predictions, not measurements", "&lt;b&gt;.mu", "overtake", "graviton2: worst row", "Hatching")
+	contains(t, testfile.Read(t, pages[0]), "predictions, not measurements", "&lt;b&gt;.mu", "overtake", "graviton2: worst case", "Hatching")
 
 	for _, line := range []string{"compare " + saved + " " + saved, "predict -validate " + saved} {
-		refuses(t, exitUsage, `of the kind "prediction"`, strings.Fields(line)...)
+		refuses(t, exitUsage, `has the kind "prediction"`, strings.Fields(line)...)
 	}
 }
 

@@ -65,7 +65,7 @@ func validateRun(ctx context.Context, inv *invocation, f *predictFlags, s predic
 	}
 	if _, err := os.Stat(f.fit); err == nil {
 		if _, err := predict.LoadProfile(f.fit); err != nil {
-			return nil, usageError(fmt.Errorf("-fit %s would replace a file that is no profile: choose another name", f.fit))
+			return nil, usageError(fmt.Errorf("-fit %s would replace a file that is not a profile: choose another name", f.fit))
 		}
 	}
 	if err := os.MkdirAll(filepath.Dir(f.fit), 0o777); err != nil {
@@ -111,7 +111,7 @@ func validateRun(ctx context.Context, inv *invocation, f *predictFlags, s predic
 		return nil, usageError(fmt.Errorf("%s cannot validate the model: %w", path, err))
 	}
 	if run.Xbench != version {
-		inv.note(fmt.Sprintf("the run is of xbench %q and the simulated code of %q: changes to a variant count as errors", run.Xbench, version))
+		inv.note(fmt.Sprintf("the run was measured with xbench %q, but the simulated code is from %q: changes to a variant count as model errors", run.Xbench, version))
 	}
 	t, err := m.Trial(ctx, sim.run, s)
 	if errors.Is(err, predict.ErrFailed) {

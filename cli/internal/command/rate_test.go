@@ -37,7 +37,7 @@ func TestRunRate(t *testing.T) {
 	}
 	for _, c := range []struct{ args, want string }{
 		{"-rate 0", `-rate "0": want ops per second, such as 50000, 200k or 1.5M`},
-		{"-rate 1k -workload pgbench-mixed -pace 1x", "-rate and -pace: a trace at its own pace has no other rate; leave out one of them"},
+		{"-rate 1k -workload pgbench-mixed -pace 1x", "-rate and -pace both set the request rate: leave one of them out"},
 		{"-rate 1k -costs", "leave out -rate"},
 	} {
 		refuses(t, exitUsage, c.want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(c.args)...)...)

@@ -36,7 +36,7 @@ func TestReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	future := filepath.Join(t.TempDir(), "future.json")
 	testfile.Write(t, future, `{"schema":99}`)
-	if code, out, log := command(t, "report"); code != exitUsage || out != "" || log != "xbench report: look for results: none in results: make some with xbench run\n" {
+	if code, out, log := command(t, "report"); code != exitUsage || out != "" || log != "xbench report: no result files in results: create some with xbench run\n" {
 		t.Errorf("without results: %d, %q, %q", code, out, log)
 	}
 	paper := runFile(t, paperDir, run)
@@ -67,10 +67,10 @@ func TestReport(t *testing.T) {
 		{"a folder", []string{filepath.Dir(file)}, exitOK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
 		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exitOK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costs)},
 		{"only costs", []string{costs}, exitOK, "No recommendation", "", []string{costs}, ""},
-		{"two machines", []string{file, foreign}, exitUsage, "", "of different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
+		{"two machines", []string{file, foreign}, exitUsage, "", "from different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
 		{"a future file", []string{file, future}, exitUsage, "", "has schema 99", nil, ""},
 		{"no file", []string{"none.json"}, exitUsage, "", "none.json", nil, ""},
-		{"an empty folder", []string{t.TempDir()}, exitUsage, "", "make some with xbench run", nil, ""},
+		{"an empty folder", []string{t.TempDir()}, exitUsage, "", "create some with xbench run", nil, ""},
 		{"no form", []string{"-o", "report.pdf", file}, exitUsage, "", "-o report.pdf: want a name that ends in .html or .md", nil, ""},
 		{"nowhere", []string{"-o", "no/such/report.html", file}, exitEnvironment, "", "no/such", nil, ""},
 	} {

@@ -32,7 +32,7 @@ func TestRunResume(t *testing.T) {
 		}
 	}
 
-	refuses(t, exitUsage, "is complete, there is nothing to go on with\n", "run", "-resume", file)
+	refuses(t, exitUsage, "is already complete\n", "run", "-resume", file)
 	refuses(t, exitUsage, "leave out -quick -seed\n", "run", "-resume", file, "-quick", "-seed=3")
 	if code, _, log := command(t, "run", "-resume", filepath.Join(dir, "none.json")); code != exitUsage || strings.Count(log, "\n") != 1 {
 		t.Errorf("no file: exit code %d, %q", code, log)
@@ -46,8 +46,8 @@ func TestRunResume(t *testing.T) {
 		from, to, want string
 		code           int
 	}{
-		"another machine": {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was begun on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exitEnvironment},
-		"another command": {`"run",`, `"jump",`, "which is no xbench run: start a new one\n", exitUsage},
+		"another machine": {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exitEnvironment},
+		"another command": {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exitUsage},
 	} {
 		changed := filepath.Join(t.TempDir(), "run.json")
 		testfile.Write(t, changed, strings.Replace(text, c.from, c.to, 1))

@@ -67,7 +67,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: from 1 to the number of CPUs)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
 	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget; exceeded if the minimum of samples does not fit\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per thread count beyond two;\n\t-quick "+quickDuration.String()+", -costs "+costsDuration.String()+", both "+quickCostsDuration.String()+", -pace "+pacedDuration.String()+")")
-	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every row (default: as many as fit)")
+	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
 	fs.StringVar(&f.out, "o", resultsDir, "write the results into this machine's folder under `DIR`")
@@ -127,7 +127,7 @@ func resumed(now *runFlags) (*result.Recorder, *runFlags, error) {
 		}
 	})
 	if others != "" {
-		return nil, nil, fmt.Errorf("-resume goes on as the run was begun: leave out%s", others)
+		return nil, nil, fmt.Errorf("-resume uses the run's original flags: leave out%s", others)
 	}
 	rec, err := result.Resume(path)
 	if err != nil {
@@ -136,7 +136,7 @@ func resumed(now *runFlags) (*result.Recorder, *runFlags, error) {
 	line := rec.Run().Command
 	f, began := newRunFlags(io.Discard)
 	if len(line) < 2 || line[0] != "xbench" || line[1] != "run" || began.Parse(line[2:]) != nil || f.resume != "" {
-		return nil, nil, fmt.Errorf("resume: %s was begun with %q, which is no xbench run: start a new one", path, strings.Join(line, " "))
+		return nil, nil, fmt.Errorf("resume: %s was started with %q, which is not an xbench run command: start a new run", path, strings.Join(line, " "))
 	}
 	f.details = f.details || now.details
 	return rec, f, nil
@@ -167,7 +167,7 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 		return err
 	}
 	if cfg.Paced {
-		notes = append(notes, "at a pace, ns/op is mostly waiting: read the latencies; -duration says how far into the trace a slice gets")
+		notes = append(notes, "in a paced replay, ns/op is mostly waiting: read the latencies instead; -duration determines how much of the trace a sample covers")
 	}
 	inv.note(notes...)
 	defer setProcs(top)()
@@ -175,7 +175,7 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	env := result.ReadEnv(top, cfg.Clock)
 	most := slices.Max(cfg.Threads)
 	if quota, err := strconv.ParseFloat(env.Quota, 64); err == nil && quota < float64(most) {
-		fmt.Fprintf(inv.log, "note: a cgroup limits this process to %v CPUs: with %d threads it will be stopped now and then\n", quota, most)
+		fmt.Fprintf(inv.log, "note: a cgroup limits this process to %v CPUs: with %d threads it will be throttled\n", quota, most)
 	}
 	if rec == nil {
 		rec, err = result.Create(f.out, result.Run{
@@ -186,11 +186,11 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 			return environmentError(err)
 		}
 	} else if d := rec.Run().Env.Differences(env); d != nil {
-		return environmentError(fmt.Errorf("resume: %s was begun on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
+		return environmentError(fmt.Errorf("resume: %s was started on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
 	}
 	for _, v := range cfg.Variants {
 		if rec.Run().Designs.Changed(designsOf(inv.known()), v.Name) {
-			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was begun: restore it, or start a new run", v.Name, rec.JSONPath()))
+			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
 		}
 	}
 	show := render.NewProgress(inv.log)
@@ -206,7 +206,7 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	}
 	switch {
 	case errors.Is(err, context.Canceled):
-		err = &codedError{exitInterrupted, fmt.Errorf("interrupted: what was measured so far is saved; go on with %s run -resume %s", selfCommand(), format.Command([]string{rec.JSONPath()}))}
+		err = &codedError{exitInterrupted, fmt.Errorf("interrupted: the results so far are saved; resume with %s run -resume %s", selfCommand(), format.Command([]string{rec.JSONPath()}))}
 	case err != nil && !errors.Is(err, harness.ErrBroken):
 		err = environmentError(err)
 	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
@@ -232,7 +232,7 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 		return nil, nil, usageError(err)
 	}
 	if cfg.Rates != nil && cfg.Paced {
-		return nil, nil, usageError(errors.New("-rate and -pace: a trace at its own pace has no other rate; leave out one of them"))
+		return nil, nil, usageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
 	}
 	variant, ofLoads := f.variant, chosenLoads
 	if f.costs {
@@ -278,9 +278,9 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 	if pinned != pinnedFalse {
 		if err := inv.tryPins(cfg.CPUs); err != nil {
 			if f.pinned != pinnedAuto {
-				return nil, nil, environmentError(fmt.Errorf("%w; -pinned=false does without", err))
+				return nil, nil, environmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
 			}
-			notes = append(notes, fmt.Sprintf("%v: everything is measured unpinned, and marked so", err))
+			notes = append(notes, fmt.Sprintf("%v: everything is measured unpinned, and marked as such", err))
 			pinned = pinnedFalse
 		}
 	}

@@ -23,7 +23,7 @@ func (f *gateFlags) summarise(inv *invocation, save *saver) (done bool, err erro
 		return false, nil
 	}
 	if here := save.file.Env.Fingerprint(); h.Machine != here {
-		return false, usageError(fmt.Errorf("%s was made on %s, and this is %s: save it there", f.out, h.Machine, here))
+		return false, usageError(fmt.Errorf("%s was recorded on %s, but this machine is %s: save it on the original machine", f.out, h.Machine, here))
 	}
 	rates := gate.Count(records)
 	if err := rates.Write(inv.out, h.Slow); err != nil {

@@ -60,5 +60,5 @@ func TestSaveSelfTest(t *testing.T) {
 	if wanted, _ := json.Marshal(want); string(got) != string(wanted) {
 		t.Errorf("got\n%s\nwant\n%s", got, wanted)
 	}
-	refuses(t, exitUsage, "was made on elsewhere, and this is", "gate", "-self-test", "-runs", "2", "-slowed", "1", "-cpu", "1", "-o", selfTestFile(t, "elsewhere"), "-save", dir)
+	refuses(t, exitUsage, "was recorded on elsewhere, but this machine is", "gate", "-self-test", "-runs", "2", "-slowed", "1", "-cpu", "1", "-o", selfTestFile(t, "elsewhere"), "-save", dir)
 }

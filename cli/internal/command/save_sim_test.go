@@ -88,7 +88,7 @@ func TestMistakes(t *testing.T) {
 			t.Errorf("%q: exit code %d\n%s\n%s", args, code, text, log)
 		}
 	}
-	refuses(t, exitUsage, "-mistakes chooses", "explore", "-mistakes", "-variant", "epoch")
+	refuses(t, exitUsage, "-mistakes runs a fixed set", "explore", "-mistakes", "-variant", "epoch")
 	if missed, err := render.Mistakes(io.Discard, search.Evidence(search.Mistakes(), make([]*search.Outcome, 5), "")); err != nil || len(missed) != 5 {
 		t.Errorf("of nothing, %q are missing, %v", missed, err)
 	}

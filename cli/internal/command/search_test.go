@@ -55,7 +55,7 @@ func TestExploreStarvation(t *testing.T) {
 func TestViolation(t *testing.T) {
 	dir := t.TempDir()
 	code, text, log := command(t, "explore", "-o", dir, "-mutant", "epoch/retry-keeps-number", "-program", "x=Begin; Commit(x) || s=Snapshot Includes(s, x)", "-processes", "2", "-progress=false", "-budget", searches)
-	if code != exitFailed || !strings.Contains(text, "FAIL") || !strings.Contains(text, "schedule") || !strings.Contains(log, "found something wrong") {
+	if code != exitFailed || !strings.Contains(text, "FAIL") || !strings.Contains(text, "schedule") || !strings.Contains(log, "found a violation") {
 		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
 	}
 	file := filepath.Join(dir, "epoch-retry-keeps-number-program.json")
@@ -73,7 +73,7 @@ func TestViolation(t *testing.T) {
 	}
 	mended := strings.Replace(strings.Replace(string(saved), `"Variant": ""`, `"Variant": "epoch"`, 1), "epoch/retry-keeps-number", "", 1)
 	testfile.Write(t, file, mended)
-	if code, again, log := command(t, "explore", "-replay", file); code != exitOK || !strings.Contains(again, "nothing is wrong any more") {
+	if code, again, log := command(t, "explore", "-replay", file); code != exitOK || !strings.Contains(again, "the violation no longer occurs") {
 		t.Errorf("mended, and replayed: exit code %d\n%s\n%s", code, again, log)
 	}
 }
@@ -89,7 +89,7 @@ func TestViolationsFolder(t *testing.T) {
 
 func TestMutants(t *testing.T) {
 	code, text, log := command(t, "mutants", "-mutant", "OwnCeiling,sharded/stale-cut,epoch/collect-waits", "-budget", searches)
-	if code != exitOK || !strings.Contains(text, "all 3 mutants die") || !strings.Contains(text, "promises, ") || !strings.Contains(text, "writers, ") || !strings.Contains(text, "Begin waits: ") {
+	if code != exitOK || !strings.Contains(text, "all 3 mutants were killed") || !strings.Contains(text, "promises, ") || !strings.Contains(text, "writers, ") || !strings.Contains(text, "Begin waits: ") {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
 	}
 	if code, text, _ := command(t, "mutants", "-list"); code != exitOK || strings.Count(text, "\n") < 100 {
@@ -122,24 +122,24 @@ func TestSearchUsage(t *testing.T) {
 	}{
 		{[]string{"-variant", "epok"}, `did you mean`},
 		{[]string{"-mutant", "nobody"}, "mutant"},
-		{[]string{"-mutant", "OffByOne", "-variant", "epoch"}, "one of the two"},
+		{[]string{"-mutant", "OffByOne", "-variant", "epoch"}, "cannot be combined"},
 		{[]string{"-program", "snapshoot"}, "no program"},
 		{[]string{"-program", "x=Begin; Comit(x)"}, "Comit"},
 		{[]string{"-strategy", "dfss"}, "strategy"},
-		{[]string{"-strategy", "dpor", "-bound", "3"}, "has none"},
-		{[]string{"-bound", "3"}, "say which"},
+		{[]string{"-strategy", "dpor", "-bound", "3"}, "not to dpor"},
+		{[]string{"-bound", "3"}, "-bound requires -strategy"},
 		{[]string{"-strategy", "pct", "-bound", "few"}, "give a number"},
 		{[]string{"-strategy", "pct", "-bound", "0"}, "at least 1"},
 		{[]string{"-strategy", "dfs", "-bound", "-2"}, "preemptions"},
-		{[]string{"-budget", "0s"}, "no time"},
+		{[]string{"-budget", "0s"}, "give a positive duration"},
 		{[]string{"-processes", "0"}, "positive"},
 		{[]string{"-replay", garbage + "x"}, "no such file"},
-		{[]string{"-replay", garbage}, "no file of a violation"},
+		{[]string{"-replay", garbage}, "not a saved violation"},
 	} {
 		refuses(t, exitUsage, c.want, append([]string{"explore"}, c.args...)...)
 	}
 	for _, c := range []struct{ line, want string }{
-		{"-mutant nobody", "no mutant's name"}, {"-budget -1s", "no time"}, {"-processes -1", "positive"},
+		{"-mutant nobody", "no mutant's name"}, {"-budget -1s", "give a positive duration"}, {"-processes -1", "positive"},
 	} {
 		refuses(t, exitUsage, c.want, append([]string{"mutants"}, strings.Fields(c.line)...)...)
 	}

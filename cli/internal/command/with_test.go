@@ -33,7 +33,7 @@ func TestConformanceFailureReachesTheReport(t *testing.T) {
 	if code != exitFailed {
 		t.Errorf("exit code %d", code)
 	}
-	contains(t, out+log, "  FAIL ", "broken by lenient")
+	contains(t, out+log, "  FAIL ", "contract violation by lenient")
 	files, _ := filepath.Glob("results/*")
 	out, _ = succeed(t, append([]string{"report"}, files...)...)
 	contains(t, out, "Excluded for failing a correctness check: lenient")
@@ -158,7 +158,7 @@ func TestResumeRefusesChangedCode(t *testing.T) {
 func TestPanicIsNotOfferedAsAReplay(t *testing.T) {
 	var out strings.Builder
 	err := writeProof(testInvocation(&out, nil), t.TempDir(), "x", &check.Violation{Text: "worker 0 panicked"}, new(history.History))
-	if err != nil || !strings.Contains(out.String(), "x.history has the calls") {
+	if err != nil || !strings.Contains(out.String(), "x.history has the history") {
 		t.Errorf("%v: %s", err, &out)
 	}
 }

@@ -29,30 +29,31 @@ func Check(out io.Writer, cfg *stress.Config, subjects []harness.Variant, report
 		return err
 	}
 	b.WriteString(`
-answers     of snapshots, each about one xid
-overlapped  operations during which another worker was in one
-snapshots   that were taken while another worker's transaction finished
-horizons    that were asked for while another worker's guard came or went
-raced       finishes of one transaction by two workers at once
-too old     snapshots that could not be asked, or retained, any more
-outlasted   guards that lived while the horizon moved
-checked/s   operations judged in a second of judging
+answers     visibility checks, each of one xid in one snapshot
+overlapped  operations that ran concurrently with another worker's
+snapshots   snapshots taken while another worker committed or aborted
+horizons    horizon queries while another worker acquired or released a guard
+raced       concurrent attempts by two workers to commit or abort one transaction
+refused     operations that the manager rejected with an error
+too old     snapshots that were too old to query or retain
+outlasted   guards that were held while the horizon advanced
+checked/s   operations checked per second of checking time
 
 `)
 	for _, c := range cfg.Clocks {
 		switch c.Widening() {
 		case 0:
-			fmt.Fprintf(&b, "stamps by the %s are exact\n", c.Name())
+			fmt.Fprintf(&b, "timestamps from the %s are exact\n", c.Name())
 		default:
-			fmt.Fprintf(&b, "stamps by the %s: operations are widened by %.0f ns at either end, as the CPUs may disagree by twice that\n", c.Name(), c.Widening())
+			fmt.Fprintf(&b, "timestamps from the %s: operations are widened by %.0f ns at each end, because the CPUs' clocks may differ by twice that\n", c.Name(), c.Widening())
 		}
 	}
 	memory := 0
 	for i, r := range reports {
 		memory = max(memory, r.Memory)
-		fmt.Fprintf(&b, "%s: recorded for %v, judged for %v\n", subjects[i].Name, r.Recording.Round(10*time.Millisecond), r.Judging.Round(10*time.Millisecond))
+		fmt.Fprintf(&b, "%s: recorded for %v, checked for %v\n", subjects[i].Name, r.Recording.Round(10*time.Millisecond), r.Judging.Round(10*time.Millisecond))
 		if r.Undecided > 0 {
-			fmt.Fprintf(&b, "%s: %d answers got the benefit of the doubt: they allow several orders, and the one that was built does not explain them\n", subjects[i].Name, r.Undecided)
+			fmt.Fprintf(&b, "%s: %d answers are undecided and not counted as violations: they allow several orders, and the one that the checker built does not explain them\n", subjects[i].Name, r.Undecided)
 		}
 		if names := lacks[subjects[i].Name]; len(names) > 0 {
 			fmt.Fprintf(&b, "%s: skipped the operations of %s, which it lacks\n", subjects[i].Name, format.List(names, "and"))
@@ -61,9 +62,9 @@ checked/s   operations judged in a second of judging
 			fmt.Fprintf(&b, "note: %s\n", n)
 		}
 	}
-	fmt.Fprintf(&b, "an operation takes %d bytes while it is recorded, and %d for each xid of a set and each answer of a snapshot: %.1f MB at most\n", record.BytesPerOp, record.BytesPerXid, float64(memory)/1e6)
+	fmt.Fprintf(&b, "recording takes %d bytes per operation, plus %d per xid in a set and per visibility check: at most %.1f MB\n", record.BytesPerOp, record.BytesPerXid, float64(memory)/1e6)
 	if left > 0 {
-		fmt.Fprintf(&b, "note: there was no time for %d recordings of the first round: give it a longer -duration\n", left)
+		fmt.Fprintf(&b, "note: %d recordings of the first round did not fit in the time limit: use a longer -duration\n", left)
 	}
 	_, err := out.Write([]byte(b.String()))
 	return err

@@ -104,7 +104,7 @@ func writeCollections(out io.Writer, r *result.Run) error {
 		return nil
 	}
 	w := format.Columns(out)
-	fmt.Fprintf(w, "\nGarbage collection, where it ran: cycles per second, and the share of the time that all stood still.\n")
+	fmt.Fprintf(w, "\nGo GC, where it ran: cycles per second, and the share of time in stop-the-world pauses.\n")
 	s.table(w)
 	return w.Flush()
 }
@@ -121,9 +121,9 @@ func writeDetails(out io.Writer, r *result.Run) error {
 	doubtful := false
 	longest := ""
 	if slices.ContainsFunc(groups, func(g group) bool { return crowded(r, g.threads) }) {
-		longest = "\n(< the longest, and all timed, where threads outnumber CPUs)"
+		longest = "\n(< precedes the maximum; all calls are timed if threads outnumber CPUs)"
 	}
-	fmt.Fprintf(w, "\nIn detail: latencies of single calls (one in many timed) as p50, p99, p99.9 in ns%s, and metrics.\n", longest)
+	fmt.Fprintf(w, "\nLatencies of single calls (sampled) as p50, p99, p99.9 in ns%s, and metrics.\n", longest)
 	for _, g := range groups {
 		s := newSheet(g, variants)
 		for _, row := range g.rows {
@@ -147,7 +147,7 @@ func writeDetails(out io.Writer, r *result.Run) error {
 		s.write(w)
 	}
 	if doubtful {
-		fmt.Fprintf(w, "\n* Other work disturbed the one slice that these were sampled in: they are in doubt.\n")
+		fmt.Fprintf(w, "\n* These latencies are unreliable: their only sample was affected by external load.\n")
 	}
 	return w.Flush()
 }

@@ -52,7 +52,7 @@ func TestWriteScaling(t *testing.T) {
 	if err := writeScaling(&out, r); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"Scaling, pinned, gc off:", "×2.00 with 2\n", "No curve: too few thread counts for a curve: need at least 5, have 2.\n"} {
+	for _, want := range []string{"Scaling, pinned, gc off:", "×2.00 with 2\n", "No fit: too few thread counts for a curve: need at least 5, have 2.\n"} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no %q in:\n%s", want, out.String())
 		}
@@ -92,8 +92,8 @@ func TestDoubtfulDetails(t *testing.T) {
 		rows []result.Row
 		want string
 	}{
-		{[]result.Row{crowd}, `in ns\n\(< the longest, and all timed, where threads outnumber(?s).*commit +40 < 5000000\n`},
-		{[]result.Row{row("a", 1, 1), row("b", 1, .4)}, `(?s)commit +40 +40 \*\n +lag +3 +3\n.*\* Other work`},
+		{[]result.Row{crowd}, `in ns\n\(< precedes the maximum; all calls are timed if threads outnumber(?s).*commit +40 < 5000000\n`},
+		{[]result.Row{row("a", 1, 1), row("b", 1, .4)}, `(?s)commit +40 +40 \*\n +lag +3 +3\n.*\* These latencies are unreliable`},
 		{[]result.Row{row("a", .4, 1), row("b", .4, 1)}, `^[^*]*commit +40 +40\n[^*]*$`},
 	} {
 		var out bytes.Buffer

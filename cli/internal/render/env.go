@@ -21,7 +21,7 @@ func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock
 		{"processor", e.CPU},
 		{"CPUs online", e.Online},
 		{"CPUs allowed", e.Allowed},
-		{"order of workers", fmt.Sprint(order)},
+		{"CPU order", fmt.Sprint(order)},
 		{"pinning", pinnable},
 		{"SMT", e.SMT},
 		{"NUMA nodes", number(e.Nodes)},
@@ -35,7 +35,7 @@ func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock
 		{"Go", e.Go},
 		{"GOMAXPROCS", number(e.GOMAXPROCS)},
 		{"clock source", e.ClockSource},
-		{"clock of figures", fmt.Sprintf("%s; a read costs %.1f ns, it advances in steps of %.1f ns", e.Clock, clock.Nanoseconds(clock.Overhead()), clock.Nanoseconds(step(clock)))},
+		{"benchmark clock", fmt.Sprintf("%s; a read costs %.1f ns, it advances in steps of %.1f ns", e.Clock, clock.Nanoseconds(clock.Overhead()), clock.Nanoseconds(step(clock)))},
 		{"run delay", known(pin.ThreadUsage().RunDelay != pin.Unknown)},
 		{"steal", known(pin.MachineUsage().Steal != pin.Unknown)},
 		{"pressure (PSI)", known(pin.MachineUsage().Pressure != pin.Unknown)},
@@ -70,5 +70,5 @@ func known(ok bool) string {
 	if ok {
 		return "reported by this system"
 	}
-	return "unknown: this system does not tell"
+	return "unknown: not reported by this system"
 }

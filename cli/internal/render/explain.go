@@ -14,7 +14,7 @@ import (
 // what that means. Variants may mean different things by one name.
 func Explanation(out io.Writer, r *result.Run) error {
 	w := format.Columns(out)
-	fmt.Fprintf(w, "\nWhy: what the variants counted per 1000 ops, and (=) how many there were at the end.\n")
+	fmt.Fprintf(w, "\nInternal counters: events per 1000 ops, or (=) the value at the end of a sample.\n")
 	groups, variants := largest(r)
 	type meaning struct {
 		name, text string
@@ -46,7 +46,7 @@ func Explanation(out io.Writer, r *result.Run) error {
 		return err
 	}
 	if len(meanings) == 0 {
-		_, err := io.WriteString(out, "Nothing: these variants count nothing, or what they count did not happen.\n")
+		_, err := io.WriteString(out, "None: these variants have no counters, or all counters are zero.\n")
 		return err
 	}
 	var b strings.Builder

@@ -48,7 +48,7 @@ func TestExplanation(t *testing.T) {
 		}
 	}
 	out.Reset()
-	if err := Explanation(&out, &result.Run{}); err != nil || !strings.Contains(out.String(), "count nothing") {
+	if err := Explanation(&out, &result.Run{}); err != nil || !strings.Contains(out.String(), "have no counters") {
 		t.Errorf("%v: of nothing it says\n%s", err, out.String())
 	}
 }

@@ -31,7 +31,7 @@ func Expected(l mvcc.Level) string {
 	p, has := survey.Shows(l)
 	switch {
 	case !has:
-		return "shows none of them"
+		return "shows no anomaly"
 	case p == isolation.G2:
 		return "shows G2 (write skew), and nothing worse"
 	}
@@ -42,7 +42,7 @@ func Expected(l mvcc.Level) string {
 func Survey(out io.Writer, reports []*survey.Report) error {
 	var b strings.Builder
 	w := format.Columns(&b)
-	fmt.Fprintln(w, "VARIANT\tLEVEL\tRUNS\tCOMMITTED\tCONFLICTS\tREFUSED\tSHOWN, IN SO MANY RUNS")
+	fmt.Fprintln(w, "VARIANT\tLEVEL\tRUNS\tCOMMITTED\tCONFLICTS\tREFUSED\tANOMALIES (RUNS)")
 	left := 0
 	var shownLevels []mvcc.Level
 	for _, r := range reports {
@@ -75,9 +75,9 @@ func Survey(out io.Writer, reports []*survey.Report) error {
 	for _, l := range shownLevels {
 		fmt.Fprintf(&b, "  %-20s%s\n", survey.Judged(l), Expected(l))
 	}
-	b.WriteString("conflicts are transactions that ended by a write conflict or a duplicate key, refused\nare those that could not be serialized; the manual's page on isolation explains the anomalies\n")
+	b.WriteString("conflicts: transactions aborted by a write conflict or a duplicate key; refused: serialization\nfailures; the manual's page on isolation explains the anomalies\n")
 	if left > 0 {
-		fmt.Fprintf(&b, "note: there was no time for %d runs of the first round: give it a longer -duration\n", left)
+		fmt.Fprintf(&b, "note: %d runs of the first round did not fit in the time limit: use a longer -duration\n", left)
 	}
 	_, err := io.WriteString(out, b.String())
 	return err
@@ -111,9 +111,9 @@ func Strongest(v *isolation.Verdict) []string {
 	var lines []string
 	switch {
 	case kept != nil:
-		lines = append(lines, "as a whole it keeps "+strings.Join(kept, ", "))
+		lines = append(lines, "the history satisfies "+strings.Join(kept, ", "))
 	case reasons == nil:
-		lines = append(lines, "as a whole it keeps no level")
+		lines = append(lines, "the history satisfies no level")
 	}
 	for _, reason := range reasons {
 		lines = append(lines, fmt.Sprintf("undecided: %s: %s", strings.Join(undecided[reason], ", "), reason))

@@ -21,14 +21,14 @@ func List(out io.Writer, variants []harness.Variant, builtinTrace string) error 
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
 	fmt.Fprintf(w, "  %s\t%s\n", builtinTrace, "a recorded PostgreSQL server: pgbench at several isolation levels, savepoints, a long reader")
-	fmt.Fprintf(w, "\nOF ONE OPERATION, for -costs and by name\n")
+	fmt.Fprintf(w, "\nSINGLE OPERATIONS, run by -costs or when named\n")
 	for _, l := range workload.Operations() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
-	fmt.Fprintf(w, "\nON A STORE, by name; ssi is all of them\n")
+	fmt.Fprintf(w, "\nON AN MVCC STORE, run only when named; ssi selects all of them\n")
 	for _, l := range workload.Stored() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
-	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot is the four above; -trace FILE replays another trace\n")
+	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot selects the four above; -trace FILE replays another trace\n")
 	return w.Flush()
 }

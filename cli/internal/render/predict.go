@@ -58,15 +58,15 @@ func limits(w io.Writer, curves []evidence.Curve, cores string) {
 // Validation prints the errors of the simulated machine, and whether they meet their targets.
 func Validation(w io.Writer, v *evidence.Validation) {
 	fmt.Fprint(w, format.Paragraph("", 2, "Published measurements by Travis Downs (concurrency-hierarchy-bench) and Andrey Pechkurov "+
-		"(xsync). Each chip is fitted on up to 4 threads and judged on 8 and more."))
+		"(xsync). Each chip is fitted on up to 4 threads and validated on 8 or more."))
 	for _, t := range v.Published {
 		trial(w, &t, func(c evidence.Case) string { return c.Workload + " (" + c.Subject + ")" })
 	}
 	if v.Run != nil {
-		fmt.Fprint(w, "\nThe result file, fitted on one-thread and reference rows and judged on the others.\n")
+		fmt.Fprint(w, "\nThe result file, fitted on the one-thread and reference cases and validated on the others.\n")
 		trial(w, v.Run, func(c evidence.Case) string { return c.Subject })
 		fitted := evidence.Cases(v.Run.Cases).Without(func(c evidence.Case) bool { return c.Threads > 1 })
-		fmt.Fprintf(w, "The fitted one-thread rows have a median error of %s.\n", format.Percent(fitted.MedianError()))
+		fmt.Fprintf(w, "The fitted one-thread cases have a median error of %s.\n", format.Percent(fitted.MedianError()))
 		_, wrong := v.Run.Judged().Order()
 		for _, pair := range wrong {
 			fmt.Fprintf(w, "Wrong order: %s was measured %.1f× as fast as %s on %s with %d threads.\n",
@@ -86,7 +86,7 @@ func Validation(w io.Writer, v *evidence.Validation) {
 
 func trial(w io.Writer, x *evidence.Trial, group func(evidence.Case) string) {
 	t := format.Columns(w)
-	fmt.Fprintf(t, "\n%s\trows\tmedian error\tworst row: predicted / measured, million per second\n", x.Machine.Name)
+	fmt.Fprintf(t, "\n%s\tcases\tmedian error\tworst case: predicted / measured, million per second\n", x.Machine.Name)
 	row := func(name string, cases evidence.Cases) {
 		worst := cases.ByFactor()[0]
 		fmt.Fprintf(t, "  %s\t%4d\t%12s\t%s / %s (%s, %d threads)\n", name, len(cases), format.Percent(cases.MedianError()),
@@ -97,7 +97,7 @@ func trial(w io.Writer, x *evidence.Trial, group func(evidence.Case) string) {
 	}
 	row("all", x.Judged())
 	if shared := x.Judged().Contended(); len(shared) > 0 && len(shared) < len(x.Judged()) {
-		row("those that share a line", shared)
+		row("those sharing a cache line", shared)
 	}
 	t.Flush()
 }

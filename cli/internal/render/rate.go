@@ -31,15 +31,15 @@ func Responses(out io.Writer, r *result.Run) error {
 			}
 		}
 		if len(s.whats) > 0 && g.name == groups[0].name {
-			fmt.Fprintf(w, "\nResponse times of requests, which are batches: p50, p99, p99.9 < the longest, in µs. In a closed\nloop a thread begins the next when the last has ended; at a rate, times count since each was due.\n")
+			fmt.Fprintf(w, "\nResponse times of requests (batches of ops): p50, p99, p99.9 < maximum, in µs. In a closed loop, a\nrequest starts when the previous one ends; at a fixed rate, it is timed from its scheduled start.\n")
 		}
 		s.write(w)
 	}
 	if saturated {
-		fmt.Fprintf(w, "\n! The rate is beyond what could be done: times grow for as long as it lasts.\n")
+		fmt.Fprintf(w, "\n! The variant cannot sustain this rate: response times grow with the length of the run.\n")
 	}
 	if doubtful {
-		fmt.Fprintf(w, "\n* In doubt: other work disturbed all of the slices. A stall of the machine counts as one of the\n  variant.\n")
+		fmt.Fprintf(w, "\n* Unreliable: all samples were affected by external load. A stall of the machine is charged to\n  the variant.\n")
 	}
 	return w.Flush()
 }

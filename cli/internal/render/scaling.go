@@ -19,7 +19,7 @@ func writeScaling(out io.Writer, r *result.Run) error {
 	}
 	mode := list[0].Mode
 	w := format.Columns(out)
-	fmt.Fprintf(w, "\nScaling, %s: throughput as a multiple of that of %s;\nwhere there is a curve, its fit by the Universal Scalability Law (σ contention, κ coherency).\n", mode, format.Plural(list[0].Threads[0], "thread"))
+	fmt.Fprintf(w, "\nScaling, %s: throughput relative to %s and, where possible,\na fit of the Universal Scalability Law (σ contention, κ coherency).\n", mode, format.Plural(list[0].Threads[0], "thread"))
 	s := newSheet(group{}, r.Variants())
 	doubtful := false
 	var whys []string
@@ -35,10 +35,10 @@ func writeScaling(out io.Writer, r *result.Run) error {
 	}
 	s.table(w)
 	for _, why := range whys {
-		fmt.Fprintf(w, "No curve: %s.\n", why)
+		fmt.Fprintf(w, "No fit: %s.\n", why)
 	}
 	if doubtful {
-		fmt.Fprintln(w, "* In doubt: other work disturbed a point, or its threads may never have run at the same time.")
+		fmt.Fprintln(w, "* Unreliable: a point was affected by external load, or its threads may not have overlapped.")
 	}
 	return w.Flush()
 }
