@@ -30,6 +30,9 @@ import (
 //
 // internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
+// variants/epoch/internal: each mechanism imports only those listed above it, and none
+// imports the protocol in variants/epoch.
+//
 // internal/ledger: variants may not import each other, and what managers with
 // locks write down under them is the same; it stays free of locks itself.
 const layers = `
@@ -63,6 +66,16 @@ internal/gotool            :
 internal/textfile          :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
+variants/epoch/internal/sizes      :
+variants/epoch/internal/counter    : internal/sync/atomic
+variants/epoch/internal/placement  : internal/sync
+variants/epoch/internal/clock      : internal/sync/atomic internal/invariants internal/tsc variants/epoch/internal/sizes
+variants/epoch/internal/status     : core internal/sync internal/sync/atomic internal/invariants variants/epoch/internal/clock variants/epoch/internal/counter
+variants/epoch/internal/allocator  : core internal/sync internal/sync/atomic variants/epoch/internal/counter variants/epoch/internal/placement
+variants/epoch/internal/guards     : core internal/sync/atomic variants/epoch/internal/clock variants/epoch/internal/counter variants/epoch/internal/placement variants/epoch/internal/sizes
+variants/epoch/internal/prunes     : core variants/epoch/internal/clock variants/epoch/internal/guards variants/epoch/internal/status
+variants/epoch/internal/commitlog  : core internal/sync internal/sync/atomic internal/invariants variants/epoch/internal/*
+variants/epoch                     : core core/ssi internal/sync internal/sync/atomic internal/invariants internal/tsc variants/epoch/internal/*
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc
 variants                   : core core/ssi variants/*
@@ -124,6 +137,7 @@ func TestLayersComplain(t *testing.T) {
 	for _, c := range []struct{ name, source, want string }{
 		{"core/x.go", `package core; import "xidlab/harness"`, "core may not import harness"},
 		{"variants/epoch/x.go", `package epoch; import "xidlab/variants/rwmutex"`, "variants/epoch may not import variants/rwmutex"},
+		{"variants/epoch/internal/guards/x.go", `package guards; import "xidlab/variants/epoch/internal/commitlog"`, "guards may not import"},
 		{"variants/epoch/x.go", `package epoch; import "sync/atomic"`, "import xidlab/internal/sync/atomic"},
 		{"harness/plot/x.go", `package plot; import "xidlab/variants"`, "harness/plot may not import variants"},
 		{"stray/x.go", `package stray`, "stray is in no layer"},
