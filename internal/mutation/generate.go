@@ -41,7 +41,7 @@ func Load(dir string, tags ...string) (*Package, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Package{name: listed.Name, imports: map[string]bool{`"xidlab/internal/fault"`: true}}
+	p := &Package{name: listed.Name, imports: map[string]bool{}}
 	for _, name := range listed.GoFiles {
 		if err := p.read(filepath.Join(dir, name)); err != nil {
 			return nil, err
@@ -121,7 +121,11 @@ func Generate(p *Package, mutants []Mutant) ([]byte, error) {
 	if err := errors.Join(errs...); err != nil {
 		return nil, err
 	}
-	text := fmt.Appendf(nil, "package %s\n\nimport (\n%s\n)\n", p.name, strings.Join(slices.Sorted(maps.Keys(p.imports)), "\n"))
+	imports := maps.Clone(p.imports)
+	if len(mutants) > 0 {
+		imports[`"xidlab/internal/fault"`] = true
+	}
+	text := fmt.Appendf(nil, "package %s\n\nimport (\n%s\n)\n", p.name, strings.Join(slices.Sorted(maps.Keys(imports)), "\n"))
 	for i, d := range p.decls {
 		text = fmt.Appendf(text, "\n%s\n", d.switched(versions[i]))
 	}

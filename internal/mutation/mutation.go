@@ -4,16 +4,17 @@
 //	# A comment.
 //	mutant epoch/push-overwrites -- a push stores its bound unconditionally
 //	killers explore=snapshot; stress
-//	@ Manager.push
-//	  raised := newWord(w.tag(), n)
-//	- ok := c.CompareAndSwap(uint64(w), uint64(raised))
-//	+ c.Store(uint64(raised))
+//	@ push
+//	  raised := New(w.State(), csn)
+//	- ok := c.CompareAndSwap(w, raised)
+//	+ c.Store(raised)
 //	+ ok := true
 //
 // The description and the killers are optional. Each @ line starts a hunk in a
 // function, method or package variable. As in a diff, a line is kept (space),
 // removed (-) or added (+). The kept and removed lines must match exactly one place
 // in that declaration; indentation, blank lines and the source's comments are ignored.
+// "@ clock/Clock.Now" names a declaration in an internal package: see [Split].
 //
 // [Generate] combines a package and its mutants into one file in which package fault
 // selects a mutant at run time, so that one build serves all of them.
@@ -104,6 +105,31 @@ func (m *Mutant) parseLine(where, line string) bool {
 		h.new = append(h.new, strings.TrimSpace(line[1:]))
 	}
 	return true
+}
+
+// Split distributes the hunks of mutants over a package and its internal packages. A hunk in
+// "p/name" goes to the key p if that is one of internal, and every other hunk to the key "".
+func Split(mutants []Mutant, internal []string) map[string][]Mutant {
+	split := map[string][]Mutant{}
+	for _, m := range mutants {
+		hunks := map[string][]hunk{}
+		if len(m.hunks) == 0 {
+			hunks[""] = nil // for Generate to report
+		}
+		for _, h := range m.hunks {
+			p, decl, _ := strings.Cut(h.decl, "/")
+			if !slices.Contains(internal, p) {
+				p, decl = "", h.decl
+			}
+			h.decl = decl
+			hunks[p] = append(hunks[p], h)
+		}
+		for p := range hunks {
+			m.hunks = hunks[p]
+			split[p] = append(split[p], m)
+		}
+	}
+	return split
 }
 
 // Fingerprint identifies the names and edits of mutants, so that generated code can record

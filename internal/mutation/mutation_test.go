@@ -72,3 +72,23 @@ func TestBadEdits(t *testing.T) {
 		}
 	}
 }
+
+func TestSplit(t *testing.T) {
+	mutants, err := parse("f", []byte("mutant both\n@ one\n@ sub/T.two\nmutant empty\nmutant typo\n@ sbu/three"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	split := Split(mutants, []string{"sub"})
+	for p, want := range map[string]string{"": "both one empty typo sbu/three", "sub": "both T.two"} {
+		var got []string
+		for _, m := range split[p] {
+			got = append(got, m.Name)
+			for _, h := range m.hunks {
+				got = append(got, h.decl)
+			}
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("package %q has %q, want %s", p, got, want)
+		}
+	}
+}
