@@ -36,7 +36,7 @@ func TestMachineCode(t *testing.T) {
 		t.Error(d)
 	}
 	for _, f := range []string{
-		"epoch.(*Manager).Begin", "epoch.(*Manager).Commit", "epoch.(*Manager).Snapshot", "epoch.(*directory).Lookup",
+		"epoch.(*Manager).Begin", "epoch.(*Manager).Commit", "epoch.(*Manager).Snapshot", "epoch/internal/commitlog.(*Directory).Lookup",
 		"sharded.(*Manager).Begin", "sharded.(*Manager).Commit", "sharded.(*Manager).Snapshot",
 		"rwmutex.(*Manager).Begin", "rwmutex.(*Manager).Commit", "rwmutex.(*Manager).Snapshot",
 	} {

@@ -14,18 +14,18 @@ func TestFallback(t *testing.T) {
 		t.Errorf("by default: the %v clock, fallback %v", m.Clock(), m.Fallback())
 	}
 	cause := errors.New("no counter")
-	m.useHardware(0, cause)
+	m = newManager(Options{Clock: Hardware}, func() (uint64, error) { return 0, cause })
 	if m.Clock() != Logical || m.Fallback() != cause {
 		t.Errorf("after a failed check: the %v clock, fallback %v", m.Clock(), m.Fallback())
 	}
 	x := m.Begin()
 	before := m.Snapshot(0)
-	if err := m.Commit(x); err != nil || before.Includes(x) || !m.Snapshot(0).Includes(x) || m.clock.logical.now() == firstTick {
+	if err := m.Commit(x); err != nil || before.Includes(x) || !m.Snapshot(0).Includes(x) || m.clock.Ticks() == 0 {
 		t.Errorf("the commit did not use the logical clock (error %v)", err)
 	}
 }
 
-// TestFastPathsAreInlined: the choice between the clocks costs the logical one no call.
+// TestFastPathsAreInlined: neither the choice between the clocks nor a package boundary costs a call.
 func TestFastPathsAreInlined(t *testing.T) {
 	out, err := exec.Command("go", "build", "-tags=", "-race=false", "-gcflags=-m", ".").CombinedOutput()
 	if err != nil {
@@ -37,8 +37,9 @@ func TestFastPathsAreInlined(t *testing.T) {
 		inlined[m[1]] += m[2] + "\n"
 	}
 	for outer, inner := range map[string]string{
-		"(*clock).capture": "(*logicalClock).capture", "(*clock).present": "(*logicalClock).present",
-		"(*clock).drawAbove": "(*logicalClock).tick", "(*Manager).local": "sync.Local", "(*guards).place": "sync.Local",
+		"clock.(*Clock).Capture": "clock.(*logicalClock).capture", "clock.(*Clock).LatestSnapshot": "clock.(*logicalClock).latestSnapshot",
+		"status.Decide": "clock.(*logicalClock).tick", "allocator.(*Allocator).Cursor": "sync.Local", "guards.(*Table).Place": "sync.Local",
+		"commitlog.(*Directory).Segment": "commitlog.(*Directory).at", "status.(*Words).Push": "status.Word.CSN",
 	} {
 		sites := 0
 		for line, calls := range inlined {

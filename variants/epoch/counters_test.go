@@ -10,6 +10,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/invariants"
+	"xidlab/variants/epoch/internal/status"
 )
 
 // counted returns the counters of m by name, those that are 0 left out.
@@ -29,8 +30,8 @@ func pushesAt(numbers ...uint64) (n uint64) {
 		switch {
 		case invariants.Enabled:
 			n++
-		case pushCounts(number):
-			n += pushSample
+		case status.PushIsSampled(number):
+			n += status.PushSample
 		}
 	}
 	return n
@@ -39,7 +40,7 @@ func pushesAt(numbers ...uint64) (n uint64) {
 // TestCounters: what one thread does is counted exactly (of pushes, those that are
 // counted at all).
 func TestCounters(t *testing.T) {
-	places := New().guards.made()
+	places := uint64(New().guards.Len())
 	ordered, blocks := Options{Segment: 8, Block: 1}, Options{Segment: 8, Block: 4, Cursors: 1}
 	finish := func(m *Manager, xs ...core.Xid) {
 		for _, x := range xs {
@@ -154,12 +155,12 @@ func TestCounters(t *testing.T) {
 func TestRetriesAreCounted(t *testing.T) {
 	m := small()
 	x := m.Begin()
-	_, c, w := m.dir.Load().load(x)
+	_, c, w := m.log.Current().Load(x)
 	m.Snapshot(core.None).Includes(x) // a push after the load
-	if m.push(c, w, 7) {
+	if m.words.Push(c, w, 7) {
 		t.Error("pushed a word that has changed")
 	}
-	if !m.finish(nil, c, w, committed) {
+	if !m.finishWord(nil, c, w, status.Committed) {
 		t.Error("not finished")
 	}
 	got := counted(m)
@@ -169,9 +170,9 @@ func TestRetriesAreCounted(t *testing.T) {
 
 	m = small()
 	x, y := m.Begin(), m.Begin() // of a group that has come as far as its first member
-	g := newGroup([]core.Xid{x, y})
-	m.groups.enter(g)
-	if !m.linkTo(g, x) {
+	g := status.NewGroup([]core.Xid{x, y})
+	m.words.Enter(g)
+	if !m.link(g, x) {
 		t.Error("not linked")
 	}
 	if err := m.Rollback(x); err == nil {
@@ -182,27 +183,11 @@ func TestRetriesAreCounted(t *testing.T) {
 	}
 
 	m = With(Options{Segment: 8, Block: 4, Cursors: 1})
-	cursor := &m.cursors[0].next
-	m.newBlock(cursor, core.Xid(cursor.Load()))
+	cursor, at := m.xids.Cursor()
+	m.newBlock(cursor, at)
 	m.newBlock(cursor, 0) // as it was
 	if got := counted(m)["blocks-lost"]; got != 1 {
 		t.Errorf("%d blocks lost, want 1", got)
-	}
-}
-
-// TestPushesAreEstimated: the share of them that is counted is a fair one, though
-// the clock has a rhythm.
-func TestPushesAreEstimated(t *testing.T) {
-	for _, step := range []uint64{1, 2, eagerTicks, eagerTicks + 1, 1000} {
-		n := 0
-		for i := range uint64(64_000) {
-			if pushCounts(firstTick + i*step) {
-				n++
-			}
-		}
-		if want := 64_000 / pushSample; !invariants.Enabled && (n < want*9/10 || n > want*11/10) {
-			t.Errorf("numbers %d apart: %d are counted, want about %d", step, n, want)
-		}
 	}
 }
 

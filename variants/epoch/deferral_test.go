@@ -24,33 +24,15 @@ func abortBehindGuard(t *testing.T) (m *Manager, x core.Xid, g core.Guard) {
 
 func TestLastReleaseNeedsNoMutex(t *testing.T) {
 	m, x, g := abortBehindGuard(t)
-	m.turn.Lock()
-	defer m.turn.Unlock()
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
 	g.Release()
 	if got := m.Status(x); got != core.Committed {
 		t.Errorf("status after the Release: %v, want committed", got)
 	}
-	if waiting := m.waiting.Load(); waiting != 0 {
-		t.Errorf("Release still sees a prune that waits for CSN %d", waiting)
-	}
-}
-
-// TestHelperCopiesRules: the proposer may be appending to the shared array, so a second
-// writer would be a data race.
-func TestHelperCopiesRules(t *testing.T) {
-	m, x, _ := abortBehindGuard(t)
-	shared := make([]rule, 1)
-	m.update(func(d *directory) {
-		d.prunes.rules = shared[:0]
-		d.proposeDeferred(1)
-	})
-	m.afterDeferredPrune()
-	if got := m.Status(x); got != core.Committed {
-		t.Errorf("status after the help: %v, want committed", got)
-	}
-	if shared[0].csn != 0 {
-		t.Errorf("the helper wrote %+v to the shared array", shared)
-	}
+	// If Release still saw a waiting prune, it would now wait for the mutex that this test holds.
+	m.guards.SetThrottled(true)
+	m.Retain(core.None).Release()
 }
 
 // TestFallingBoundsMakeOneRule: a Release must not do work for each deferred prune, and each of
@@ -69,7 +51,7 @@ func TestFallingBoundsMakeOneRule(t *testing.T) {
 		rollback(t, m, xs[i+1]) // too late for this prune, and above the later bounds
 	}
 	g.Release()
-	if rules := len(m.dir.Load().prunes.rules); rules != 1 {
+	if rules := len(m.log.Current().Prunes().Rules()); rules != 1 {
 		t.Errorf("the Release added %d rules, want 1", rules)
 	}
 	for _, when := range []string{"before", "after"} {
@@ -78,9 +60,9 @@ func TestFallingBoundsMakeOneRule(t *testing.T) {
 				t.Fatalf("%s the sweep: xid %d is %v, want %v", when, x, got, want)
 			}
 		}
-		m.trim()
+		m.log.Compact(&m.guards)
 	}
-	if rules := len(m.dir.Load().prunes.rules); rules != 0 {
+	if rules := len(m.log.Current().Prunes().Rules()); rules != 0 {
 		t.Errorf("%d rules are left after the sweep", rules)
 	}
 }

@@ -1,15 +1,14 @@
 package epoch
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"sync"
 	"testing"
 
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/internal/testsize"
+	"xidlab/variants/epoch/internal/status"
 )
 
 // TestSmall runs the kit where the rare paths are common: a segment is made,
@@ -36,7 +35,7 @@ func TestOptions(t *testing.T) {
 		{Options{Segment: 4, Block: 1}, 4, 1}, {Options{Segment: 5, Block: 3}, 8, 4}, {Options{Segment: 64}, 128, 64},
 	} {
 		m := With(c.o)
-		if segment, block := 1<<m.shift, int(m.blockMask)+1; segment != c.segment || block != c.block {
+		if segment, block := int(2*m.halfSegment), int(m.xids.BlockSize()); segment != c.segment || block != c.block {
 			t.Errorf("With(%+v): segments of %d, blocks of %d, want %d, %d", c.o, segment, block, c.segment, c.block)
 		}
 	}
@@ -50,18 +49,23 @@ func small() *Manager { return With(Options{Segment: 8, Block: 1, Fan: 2}) }
 func TestGuessedAllocation(t *testing.T) {
 	for _, block := range []int{1, 4} {
 		m := With(Options{Block: block})
-		c := m.dir.Load().segment(1).cell(1, m.stride)
-		c.Store(uint64(newWord(aborted, m.clock.draw())))
+		_, c, _ := m.log.Load(1)
+		c.Store(uint64(status.New(status.Aborted, m.clock.Obtain())))
 		if x := m.AllocateCommitted(); x == 1 || m.Status(x) != core.Committed || m.Status(1) != core.Aborted {
 			t.Errorf("blocks of %d: AllocateCommitted() = %d, which is %v", block, x, m.Status(x))
 		}
 	}
 }
 
+func kept(m *Manager) (arrays, frames, bitmaps uint64) {
+	u := m.log.Usage()
+	return u.Arrays, u.Frames, u.Bitmaps
+}
+
 // segments counts the segments in m's directory that have words, and all that
 // something is left of.
 func segments(m *Manager) (held, entries int) {
-	words, frames, outcomes := m.dir.Load().kept()
+	words, frames, outcomes := kept(m)
 	return int(words), int(words + frames + outcomes)
 }
 
@@ -138,34 +142,6 @@ func TestAbortKeepsItsOutcome(t *testing.T) {
 	}
 }
 
-// TestFusedKnowsBoth: two segments share a header, and all of the first finished after a
-// snapshot that has outlived its words. What had committed in the second before is not
-// taken for what came after, as it would be with the numbers of the first alone.
-func TestFusedKnowsBoth(t *testing.T) {
-	m := With(Options{Segment: 4, Block: 1, Fan: 2, Reclaim: Recycle})
-	commit(t, m, 7)
-	first := []core.Xid{m.Begin(), m.Begin(), m.Begin(), m.Begin()}
-	if first[0] != 8 {
-		t.Fatalf("%v are not a segment", first)
-	}
-	x := m.AllocateCommitted()
-	s := m.Snapshot(core.None)
-	for _, x := range append(first[1:], m.Begin(), m.Begin()) {
-		if err := m.Commit(x); err != nil {
-			t.Fatal(err)
-		}
-	}
-	rollback(t, m, first[0])
-	rollback(t, m, m.Begin())
-	commit(t, m, 8)
-	if o := m.dir.Load().segment(x); o == nil || o.fused == 0 {
-		t.Fatal("the segments do not share a header")
-	}
-	if yes, err := s.Lookup(x); !yes && !errors.Is(err, core.ErrTooOld) {
-		t.Errorf("what had committed before the snapshot is not included: %v", err)
-	}
-}
-
 // TestPrunesWaitApart: two prunes that wait for the same guard need not wait for
 // the same guards in the end, since a snapshot from between them may be retained.
 func TestPrunesWaitApart(t *testing.T) {
@@ -187,34 +163,6 @@ func TestPrunesWaitApart(t *testing.T) {
 			t.Errorf("they are %v and %v, want committed and %v", a, b, want)
 		}
 		g = between
-	}
-}
-
-// TestPrunesGoOnTogether: what waits under a guard costs no walk of the log each.
-func TestPrunesGoOnTogether(t *testing.T) {
-	m := small()
-	m.Begin() // keeps the settled mark below the bounds
-	commit(t, m, 10)
-	g := m.Retain(core.None)
-	for _, below := range []core.Xid{5, 9, 7, 7, 2} {
-		m.PruneAborted(below)
-	}
-	ds := m.dir.Load().prunes.deferred
-	g.Release()
-	rules := m.dir.Load().prunes.rules
-	if len(rules) != 1 {
-		t.Fatalf("%d rules, want 1", len(rules))
-	}
-	var got []core.Xid
-	for _, d := range ds {
-		below := core.None
-		for rules[0].covers(below, d.at) {
-			below++
-		}
-		got = append(got, below)
-	}
-	if want := []core.Xid{9, 9, 7, 7, 2}; !slices.Equal(got, want) {
-		t.Errorf("bounds for an abort just before each prune: %v, want %v", got, want)
 	}
 }
 
@@ -247,8 +195,8 @@ func TestJump(t *testing.T) {
 	m.PruneAborted(m.PeekNext())
 	commit(t, m, 40)
 	wantSegments(t, m, 3, "after the open transaction ended")
-	if d := m.dir.Load(); !d.gapless() || d.older.root != nil {
-		t.Errorf("%d gaps left, or older segments", d.gapCount())
+	if d := m.log.Current(); !d.Gapless() {
+		t.Errorf("%d gaps left", d.Gaps())
 	}
 	for _, x := range []core.Xid{2, 100, 102, 1 << 20, 1 << 49, 1<<50 + 20} {
 		status(x, core.Committed)
@@ -263,7 +211,7 @@ func TestReplayedLogIsOneGap(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if n := m.dir.Load().gapCount(); n != 1 {
+	if n := m.log.Current().Gaps(); n != 1 {
 		t.Errorf("%d gaps after 1000 adjacent observations without a snapshot, want 1", n)
 	}
 }
@@ -280,7 +228,7 @@ func TestReplayWithReaders(t *testing.T) {
 			t.Fatalf("after %d: Includes(%d) = %v, Includes(1) = %v", x, x, s.Includes(x), s.Includes(1))
 		}
 	}
-	if n := m.dir.Load().gapCount(); n > 100 {
+	if n := m.log.Current().Gaps(); n > 100 {
 		t.Errorf("%d gaps after 2000 adjacent observations with a snapshot each", n)
 	}
 	g := m.Retain(core.None)

@@ -10,6 +10,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/sched"
+	"xidlab/variants/epoch/internal/sizes"
+	"xidlab/variants/epoch/internal/status"
 )
 
 func begin(m *Manager, n int) []core.Xid {
@@ -69,11 +71,11 @@ func TestGroupOfMany(t *testing.T) {
 
 // stopped is a group that its committer has left in the middle: with links to its
 // first members (all, if n is that many).
-func stopped(m *Manager, n int, xs ...core.Xid) *group {
-	g := newGroup(xs)
-	m.groups.enter(g)
-	for _, x := range g.members[:n] {
-		m.linkTo(g, x)
+func stopped(m *Manager, n int, xs ...core.Xid) *status.Group {
+	g := status.NewGroup(xs)
+	m.words.Enter(g)
+	for _, x := range g.Members[:n] {
+		m.link(g, x)
 	}
 	return g
 }
@@ -110,7 +112,7 @@ func TestStoppedCommitter(t *testing.T) {
 	t.Run("committed", func(t *testing.T) {
 		m := small()
 		xs := begin(m, 100)
-		m.settle(stopped(m, 0, xs...))
+		m.decideGroup(stopped(m, 0, xs...))
 		commit(t, m, 8)
 		wantSegments(t, m, 3, "with links to a committed group")
 		if required, ok := m.OldestRequired(); ok {
@@ -123,7 +125,7 @@ func TestStoppedCommitter(t *testing.T) {
 		xs := begin(m, 100)
 		g := stopped(m, 99, xs...)
 		rollback(t, m, xs[99])
-		if m.settle(g).tag() != aborted {
+		if m.decideGroup(g).State() != status.Aborted {
 			t.Fatal("a group with a member that has rolled back is not aborted")
 		}
 		wantStatus(t, m, core.Active, xs[:50]...)
@@ -141,46 +143,34 @@ func TestStoppedCommitter(t *testing.T) {
 // TestGroupPlaces: as many groups at once as there are, and no id twice.
 func TestGroupPlaces(t *testing.T) {
 	m := small()
-	ids := map[uint64]bool{}
+	ids, entries := map[uint64]bool{}, map[*status.Group]interface{ Store(*status.Group) }{}
 	for range 3 {
-		var groups []*group
+		var groups []*status.Group
 		for range 100 {
 			x, y := m.Begin(), m.Begin()
-			g := stopped(m, 2, x, y)
-			if ids[g.id] || m.groups.find(g.link(core.None)) != g {
-				t.Fatalf("the group with the id %d is not found, or the id is not new", g.id)
+			g := status.NewGroup([]core.Xid{x, y})
+			entries[g] = m.words.Enter(g)
+			m.link(g, x)
+			m.link(g, y)
+			id := g.Link(x).CSN()
+			if ids[id] || m.words.Group(g.Link(core.None)) != g {
+				t.Fatalf("the group with the id %d is not found, or the id is not new", id)
 			}
-			ids[g.id] = true
+			ids[id] = true
 			groups = append(groups, g)
 		}
 		for _, g := range groups {
-			x, y := g.members[0], g.members[1]
+			x, y := g.Members[0], g.Members[1]
 			if err := m.CommitGroup(y, x); !errors.Is(err, core.ErrNotActive) {
 				t.Fatalf("a second group with the members of one in the making: %v", err)
 			}
 			wantStatus(t, m, core.Committed, x, y)
-			for p := &m.groups; p != nil; p = p.next.Load() {
-				for i := range p.places {
-					p.places[i].group.CompareAndSwap(g, nil)
-				}
-			}
-			if m.groups.find(g.link(core.None)) != nil {
+			entries[g].Store(nil)
+			if m.words.Group(g.Link(core.None)) != nil {
 				t.Fatal("a group that is over is found")
 			}
 		}
 	}
-	for i := range m.groups.places {
-		m.groups.places[i].uses.Store(maxUses)
-	}
-	x, y := m.Begin(), m.Begin()
-	g := stopped(m, 2, x, y)
-	if at := int(g.id & (1<<placeBits - 1)); at < len(m.groups.places) {
-		t.Errorf("place %d gives ids though it has run out of them", at)
-	}
-	if err := m.Commit(x); !errors.Is(err, core.ErrNotActive) {
-		t.Error(err)
-	}
-	wantStatus(t, m, core.Committed, y)
 }
 
 // TestGroupsRace: groups that overlap, and lone finishes, from several threads. Of
@@ -255,11 +245,11 @@ func TestGroupsRace(t *testing.T) {
 	}
 }
 
-// TestGroupAllocations: one object; two for more than few members.
+// TestGroupAllocations: one object; two for more than five members.
 func TestGroupAllocations(t *testing.T) {
 	m := New()
 	xs := begin(m, 10_000)
-	for size, want := range map[int]float64{1: 0, 2: 1, len(group{}.few): 1, len(group{}.few) + 1: 2} {
+	for size, want := range map[int]float64{1: 0, 2: 1, 5: 1, 6: 2} {
 		if n := testing.AllocsPerRun(100, func() {
 			if err := m.CommitGroup(xs[:size]...); err != nil {
 				t.Fatal(err)
@@ -319,16 +309,16 @@ func TestGivenBack(t *testing.T) {
 	x, finished := m.Begin(), m.Begin()
 	rollback(t, m, finished)
 	bound := uint64(0)
-	for i := range 3 * eagerTicks {
-		g := newGroup([]core.Xid{x, finished})
-		place := m.groups.enter(g)
-		outcome := m.settle(g)
-		_, c, w := m.load(x)
-		w = m.resolve(c, w)
+	for i := range 3 * sizes.EagerTicks {
+		g := status.NewGroup([]core.Xid{x, finished})
+		place := m.words.Enter(g)
+		outcome := m.decideGroup(g)
+		_, c, w := m.log.Load(x)
+		w = m.words.Resolve(c, w)
 		place.Store(nil)
-		if outcome.tag() != aborted || w.tag() != inProgress || w.number() <= bound {
-			t.Fatalf("refusal %d: %d with bound %d, after %d", i, w.tag(), w.number(), bound)
+		if outcome.State() != status.Aborted || w.State() != status.InProgress || w.CSN() <= bound {
+			t.Fatalf("refusal %d: %d with bound %d, after %d", i, w.State(), w.CSN(), bound)
 		}
-		bound = w.number()
+		bound = w.CSN()
 	}
 }

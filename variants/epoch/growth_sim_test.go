@@ -39,7 +39,7 @@ func TestStepsDoNotGrow(t *testing.T) {
 		},
 		"Retain after Release in a full table": func(m *Manager, n int) func() {
 			held := hold(m, n)
-			for made := m.guards.made(); uint64(len(held)) < made; {
+			for made := uint64(m.guards.Len()); uint64(len(held)) < made; {
 				held = append(held, m.Retain(core.None))
 			}
 			return func() {

@@ -4,13 +4,13 @@ package epoch
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"xidlab/core"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/testsize"
+	"xidlab/variants/epoch/internal/counter"
 )
 
 // hardwareEvents returns the accesses of op on a manager with the modelled counter.
@@ -68,30 +68,9 @@ func TestScanSealsWithOneReading(t *testing.T) {
 			m.AllocateCommitted()
 			return func() { c.scan(m) }
 		})
-		if sealed := m.tally.Sum(seals); sealed != 62 || kinds["counter reading"] != c.readings {
+		if sealed := m.tally.Sum(counter.Seals); sealed != 62 || kinds["counter reading"] != c.readings {
 			t.Errorf("%s sealed %d words with %d readings, want 62 with %d", name, sealed, kinds["counter reading"], c.readings)
 		}
-	}
-}
-
-// A larger base stands for a counter that has jumped back, as after a suspend.
-func TestRegressionPanics(t *testing.T) {
-	defer sched.Control()()
-	for _, jump := range []uint64{50, 1 << 40} { // below the word's bound; below the base
-		m := With(Options{Clock: Hardware})
-		x := m.Begin()
-		for range 100 {
-			m.Status(x)
-		}
-		m.clock.hardware.base += jump
-		func() {
-			defer func() {
-				if p := fmt.Sprint(recover()); !strings.Contains(p, "went backwards") {
-					t.Errorf("back by %d: panic %s", jump, p)
-				}
-			}()
-			_ = m.Commit(x)
-		}()
 	}
 }
 
@@ -118,12 +97,14 @@ func TestBeginOutwaitsAStalledAllocation(t *testing.T) {
 	defer sched.Control()()
 	const segment = 2 * defaultSegment
 	m := With(Options{Clock: Hardware, Segment: segment})
-	m.next.Store(segment)
-	before := m.clock.now()
+	for m.PeekNext() < segment {
+		m.xids.NewBlock()
+	}
+	before := m.clock.Now()
 	if x := m.Begin(); x != segment || m.Commit(x) != nil {
 		t.Errorf("xid %d is %v", x, m.Status(x))
 	}
-	if waited := m.clock.now() - before; waited < ticksPerWord*segment {
+	if waited := m.clock.Now() - before; waited < cyclesPerWord*segment {
 		t.Errorf("Begin waited for %d ticks", waited)
 	}
 }

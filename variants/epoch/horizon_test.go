@@ -2,10 +2,10 @@ package epoch
 
 import (
 	"math/rand/v2"
-	"slices"
 	"testing"
 
 	"xidlab/core"
+	"xidlab/variants/epoch/internal/sizes"
 )
 
 func observe(t *testing.T, m *Manager, x core.Xid) {
@@ -13,6 +13,12 @@ func observe(t *testing.T, m *Manager, x core.Xid) {
 	if err := m.ObserveCommitted(x); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// cursorAt returns the xid at the cursor of a manager that has only one.
+func cursorAt(m *Manager) core.Xid {
+	_, x := m.xids.Cursor()
+	return x
 }
 
 // TestHorizonOfManyGuards: the horizon is exact while the table of slots grows and
@@ -56,69 +62,21 @@ func TestHorizonOfManyGuards(t *testing.T) {
 // when transactions are all that runs.
 func TestSlotsShrink(t *testing.T) {
 	m := small()
-	before := m.guards.made()
+	before := uint64(m.guards.Len())
 	var burst []core.Guard
-	for range before + shrinkAfter + 100 {
+	for range before + sizes.ShrinkAfter + 100 {
 		burst = append(burst, m.Retain(core.None))
 	}
 	m.OldestRequired()
 	for _, g := range burst[1:] {
 		g.Release()
 	}
-	commit(t, m, int(slotCost*m.guards.made()))
-	if after := m.guards.made(); after > before+1 {
+	commit(t, m, int(slotCost*uint64(m.guards.Len())))
+	if after := uint64(m.guards.Len()); after > before+1 {
 		t.Errorf("%d slots for one guard, %d before the burst", after, before)
 	}
 	if x, _ := m.OldestRequired(); x != 1 {
 		t.Errorf("the horizon is %d, above the guard that stays", x)
-	}
-}
-
-// TestSkipPassesFrames: after a long guard, a walk reads only the segments with words.
-func TestSkipPassesFrames(t *testing.T) {
-	m := small()
-	m.Retain(core.None)
-	commit(t, m, 4000)
-	middle := m.Retain(core.None)
-	commit(t, m, 4000)
-	_, _, _, _, at := middle.Parts()
-	for n, stop := range map[uint64]core.Xid{at: middle.Bound(), m.clock.now(): m.PeekNext()} {
-		from, _, passed := m.dir.Load().skip(1, m.PeekNext(), n)
-		if from > stop || from+16 < stop || passed == 0 || passed > n {
-			t.Errorf("at CSN %d: skipped to xid %d and CSN %d, want a little below xid %d", n, from, passed, stop)
-		}
-	}
-}
-
-// TestGapsBehindAGuard: a segment that is mostly gap shrinks to a few words, and answers
-// as before.
-func TestGapsBehindAGuard(t *testing.T) {
-	for _, block := range []int{1, 2} {
-		m := With(Options{Segment: 1024, Block: block, Cursors: 1, Fan: 2, Reclaim: Recycle})
-		var guards []core.Guard
-		var xids []core.Xid
-		for range 40 {
-			guards = append(guards, m.Retain(core.None))
-			xids = append(xids, m.PeekNext()+2500)
-			observe(t, m, m.PeekNext()+2500)
-			xids = append(xids, m.AllocateCommitted())
-		}
-		d, words := m.dir.Load(), 0
-		for i, s := d.next(0, true); s != nil; i, s = d.next(i+1, true) {
-			if words += len(s.words); s.collapsed() {
-				f := s.outcome.frame.load()
-				words += len(f.bits) + 2*len(f.chunks)
-			}
-		}
-		if words > 2*1024+40*2 {
-			t.Errorf("blocks of %d: 40 gaps keep %d words", block, words)
-		}
-		for i, g := range guards {
-			hidden := func(x core.Xid) bool { return !g.Includes(x) }
-			if slices.ContainsFunc(xids[:2*i], hidden) || slices.ContainsFunc(xids[2*i:], g.Includes) {
-				t.Errorf("blocks of %d: guard %d does not include exactly what came before it", block, i)
-			}
-		}
 	}
 }
 
@@ -151,7 +109,7 @@ func TestScansWasteFewXids(t *testing.T) {
 			t.Errorf("%s: %d xids for %d transactions", name, used, n)
 		}
 		commit(t, m, 2*defaultBlock)
-		if next := m.PeekNext(); next%defaultBlock != 0 || m.cursors[0].next.Load() == 0 {
+		if next := m.PeekNext(); next%defaultBlock != 0 || cursorAt(m) == core.None {
 			t.Errorf("%s: without scans the bound is %d, not the end of a block in use", name, next)
 		}
 	}

@@ -175,12 +175,12 @@ func TestLargeSegmentsAreFreed(t *testing.T) {
 	m := With(Options{Segment: segment, Fan: 2})
 	g := m.Retain(core.None)
 	commit(t, m, 8*segment)
-	if _, frames, _ := m.dir.Load().kept(); frames < 4 {
+	if _, frames, _ := kept(m); frames < 4 {
 		t.Fatalf("only %d frames behind a guard", frames)
 	}
 	g.Release()
 	commit(t, m, 2*segment)
-	if _, frames, _ := m.dir.Load().kept(); frames != 0 {
+	if _, frames, _ := kept(m); frames != 0 {
 		t.Errorf("%d frames outlive their guard", frames)
 	}
 }

@@ -14,9 +14,9 @@ func TestRoomPrecedesXid(t *testing.T) {
 						m.request.CompareAndSwap(routineRequest, noRequest)
 					}
 					m.prepare()
-					d := m.dir.Load()
+					d := m.log.Current()
 					x := m.Begin()
-					if !d.covers(x) || m.dir.Load() != d {
+					if !d.Covers(x) || m.log.Current() != d {
 						t.Fatalf("blocks of %d, stalled %v, scans %v: Begin changes the directory with xid %d", block, stalled, scans, x)
 					}
 					if err := m.Commit(x); err != nil {
@@ -26,43 +26,10 @@ func TestRoomPrecedesXid(t *testing.T) {
 						m.OldestRequired()
 					}
 				}
-				if held, _, _ := m.dir.Load().kept(); held > 4 {
+				if held, _, _ := kept(m); held > 4 {
 					t.Errorf("blocks of %d, stalled %v, scans %v: %d arrays are held, want at most 4", block, stalled, scans, held)
 				}
 			}
-		}
-	}
-}
-
-func TestYieldToAllocators(t *testing.T) {
-	for _, c := range []struct {
-		name                   string
-		stalled                int64
-		joining                int // one at each of the first yields
-		addedAfter, wantYields int
-	}{
-		{"few have stalled", maxAllocators - 1, 0, 1, 0},
-		{"one of them adds the segment", maxAllocators, 0, 3, 3},
-		{"none of them ever runs", maxAllocators, 0, 0, maxYields},
-		{"others join them", maxAllocators, 5, 0, 5 + maxYields},
-	} {
-		m := small()
-		m.allocating.Add(c.stalled)
-		x, yields := m.dir.Load().end(), 0
-		m.yieldToAllocators(x, func() {
-			if yields++; yields <= c.joining {
-				m.allocating.Add(1)
-			}
-			if yields == c.addedAfter {
-				m.extend(x)
-			}
-		})
-		if yields != c.wantYields {
-			t.Errorf("%s: %d yields, want %d", c.name, yields, c.wantYields)
-		}
-		commit(t, m, 100)
-		if n := m.allocating.Load(); n != c.stalled+int64(c.joining) {
-			t.Errorf("%s: %d threads count as allocating, want only the stalled ones", c.name, n)
 		}
 	}
 }

@@ -10,12 +10,12 @@ import (
 	"xidlab/core"
 )
 
-// TestCondemnedIsSeen checks on real hardware what the explorer checks with its store
+// TestPruneIsSeen checks on real hardware what the explorer checks with its store
 // buffer: no snapshot at a prune's CSN finds an abort unmarked. One goroutine prunes. The
 // other advances the clock and asks about the xid that is marked last, while the earlier
 // stores wait for cache lines that it has read.
-func TestCondemnedIsSeen(t *testing.T) {
-	const aborts = 40 // in lines of their own, see stride
+func TestPruneIsSeen(t *testing.T) {
+	const aborts = 40 // in lines of their own, see commitlog.orderedStride
 	m := With(Options{Block: 1})
 	var last atomic.Uint64
 	var stop atomic.Bool
@@ -34,7 +34,7 @@ func TestCondemnedIsSeen(t *testing.T) {
 			}
 			a.x = core.Xid(last.Load())
 			for x := a.x; x > 0 && x+aborts > a.x; x-- {
-				m.load(x)
+				m.log.Load(x)
 			}
 			_ = m.Commit(m.Begin())
 			a.s = m.Snapshot(core.None)

@@ -19,7 +19,7 @@ import (
 
 var (
 	soakRounds = flag.Int("rounds", 14, "minimum number of rounds of TestSoak")
-	soak       = flag.Duration("soak", 0, "minimum duration of TestSoak and TestCondemnedIsSeen")
+	soak       = flag.Duration("soak", 0, "minimum duration of TestSoak and TestPruneIsSeen")
 )
 
 // soaked are sizes at which what is rare happens all the time.
@@ -122,7 +122,7 @@ func soakRound(o Options, seed uint64) (ops int, err error) {
 // at most so many guards were held at a time.
 func soakEnds(m *Manager, guards uint64) error {
 	m.PruneAborted(m.PeekNext())
-	for range 4<<m.shift + 2*slotCost*m.guards.made() { // so that segments are made, and others collected
+	for range 8*uint64(m.halfSegment) + 2*slotCost*uint64(m.guards.Len()) { // so that segments are made, and others collected
 		if err := m.Commit(m.Begin()); err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func soakEnds(m *Manager, guards uint64) error {
 	}
 	for _, c := range m.Counters() {
 		most, bounded := map[string]uint64{
-			"segments-held": 4, "frames-held": 0, "outcomes-held": 4, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*uint64(len(m.guards.places)),
+			"segments-held": 4, "frames-held": 0, "outcomes-held": 4, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*uint64(placesFor(runtime.GOMAXPROCS(0))),
 		}[c.Name]
 		if bounded && c.Value > most {
 			return fmt.Errorf("at the end %s is %d, want %d at most", c.Name, c.Value, most)

@@ -38,14 +38,14 @@ func TestLongSweep(t *testing.T) {
 		g.Release()
 		compactions := 0
 		for done := false; !done; compactions++ {
-			done = m.dir.Load().prunes.rules == nil
+			done = m.log.Current().Prunes().Rules() == nil
 			s := m.Snapshot(core.None)
 			for x, status := range want {
 				if m.Status(x) != status || s.Includes(x) != (status == core.Committed) {
 					t.Fatalf("%v, after %d compactions: xid %d is %v, want %v", reclaim, compactions, x, m.Status(x), status)
 				}
 			}
-			if m.trim(); compactions == 100 {
+			if m.log.Compact(&m.guards); compactions == 100 {
 				t.Fatalf("%v: the sweep does not end", reclaim)
 			}
 		}
@@ -60,32 +60,13 @@ func TestLongSweep(t *testing.T) {
 func TestPrunePassesIdleBlock(t *testing.T) {
 	m := With(Options{Cursors: 1})
 	commit(t, m, 1)
-	m.cursors[0].next.Store(0)
+	cursor, at := m.xids.Cursor()
+	cursor.Replace(at, core.None)
 	commit(t, m, 1000)
 	x := m.AllocateCommitted()
 	m.PruneAborted(x)
-	if first := m.dir.Load().prunes.pruned.first(); first != x {
+	if first := m.log.Current().Prunes().Mark.First(); first != x {
 		t.Errorf("the next prune starts at xid %d, want %d", first, x)
-	}
-}
-
-// TestSnapshotKeepsNoFrames: a snapshot answers without the frames that were dropped after it.
-func TestSnapshotKeepsNoFrames(t *testing.T) {
-	m := small()
-	g, x := m.Retain(core.None), m.Begin()
-	rollback(t, m, x)
-	commit(t, m, 100)
-	s, d := m.Snapshot(core.None), m.dir.Load()
-	if d.segment(x).outcome.frame.load() == nil {
-		t.Fatal("a guard keeps no frame")
-	}
-	g.Release()
-	commit(t, m, 16)
-	if d.segment(x).outcome.frame.load() != nil {
-		t.Error("an old directory keeps a frame that no guard needs")
-	}
-	if s.Includes(x) || !s.Includes(x+1) {
-		t.Error("the snapshot's answers have changed")
 	}
 }
 
@@ -100,7 +81,7 @@ func TestRulesGoWithoutTransactions(t *testing.T) {
 		m.PruneAborted(m.PeekNext())
 		g.Release()
 	}
-	if n := len(m.dir.Load().prunes.rules); n > rulesPerTrim+1 {
+	if n := len(m.log.Current().Prunes().Rules()); n > maxRules+1 {
 		t.Errorf("%d rules after the guards have ended", n)
 	}
 }

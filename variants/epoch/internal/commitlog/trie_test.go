@@ -1,4 +1,4 @@
-package epoch
+package commitlog
 
 import (
 	"maps"
@@ -13,25 +13,25 @@ import (
 func TestTrie(t *testing.T) {
 	type version struct {
 		trie trie
-		want map[uint64]*segment
+		want map[uint64]*Segment
 	}
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 1))
-		now := version{trie{bits: 1 + uint(seed)%3}, map[uint64]*segment{}}
+		now := version{trie{bits: 1 + uint(seed)%3}, map[uint64]*Segment{}}
 		versions := []version{now}
 		span := []uint64{3, 40, 1 << 20, 1 << 52}[seed%4]
 		for range 30 {
 			next := version{want: maps.Clone(now.want)}
-			edits := map[uint64]*segment{}
+			edits := map[uint64]*Segment{}
 			for range r.IntN(6) {
 				i := r.Uint64N(span)
 				if r.IntN(2) == 0 && len(now.want) > 0 {
 					i = slices.Sorted(maps.Keys(now.want))[r.IntN(len(now.want))]
 				}
-				edits[i] = []*segment{nil, {outcome: &outcome{}}, {words: make([]atomic.Uint64, 1)}}[r.IntN(3)]
+				edits[i] = []*Segment{nil, {summary: &summary{}}, {array: make([]atomic.Uint64, 1)}}[r.IntN(3)]
 			}
 			if leaf := uint64(1) << now.trie.bits; r.IntN(4) == 0 { // one for all of a leaf
-				one, first := &segment{outcome: &outcome{}}, r.Uint64N(span)/leaf*leaf
+				one, first := &Segment{summary: &summary{}}, r.Uint64N(span)/leaf*leaf
 				for i := range leaf {
 					edits[first+i] = one
 				}
@@ -73,9 +73,9 @@ func TestTrie(t *testing.T) {
 	}
 }
 
-func firstFrom(m map[uint64]*segment, sorted []uint64, i uint64, live bool) (uint64, *segment) {
+func firstFrom(m map[uint64]*Segment, sorted []uint64, i uint64, live bool) (uint64, *Segment) {
 	for _, k := range sorted {
-		if k >= i && (m[k].unfinal() || !live) {
+		if k >= i && (m[k].hasCSNs() || !live) {
 			return k, m[k]
 		}
 	}

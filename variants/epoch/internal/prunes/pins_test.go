@@ -1,4 +1,4 @@
-package epoch
+package prunes
 
 import (
 	"math/rand/v2"
@@ -25,10 +25,10 @@ func TestPinSet(t *testing.T) {
 		versions = append(versions, v)
 	}
 	for i, v := range versions {
-		first := noPin
+		first := NoPin
 		for x := xids - 1; x >= 0; x-- {
 			if v.want[x] > 0 {
-				first = uint64(x)
+				first = core.Xid(x)
 			}
 			if n, from := v.set.count(core.Xid(x)), v.set.first(core.Xid(x)); n != v.want[x] || from != first {
 				t.Fatalf("version %d, xid %d: count %d and first %d, want %d and %d", i, x, n, from, v.want[x], first)

@@ -8,1044 +8,1655 @@ package epoch
 
 import (
 	"cmp"
-	"math"
 	"math/bits"
 	"runtime"
-	"slices"
-	"sort"
 	"xidlab/core"
 	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/internal/tsc"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/allocator"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/clock"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/commitlog"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/counter"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/guards"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/placement"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/prunes"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/sizes"
+	"xidlab/variants/internal/mutants/generated/epoch/internal/status"
 	"xidlab/variants/internal/mutants/generated/ssi"
 )
 
-type abortVisitor func(first core.Xid, set, csn uint64)
-
-func (m *Manager) eachAbort(from, to core.Xid, at uint64, visit abortVisitor) core.Xid {
-	open := core.Xid(never)
-	for from < to {
-		d, start := m.dir.Load(), from
-		from = to
-		d.spans(start, to, false, nil, func(s *segment, x, end core.Xid) bool {
-			stop, unfinished := end, x
-			if s != nil {
-				stop, unfinished = d.aborts(s, x, end, at, visit)
-			}
-			if open = min(open, unfinished); stop < end {
-				from = stop
-			}
-			return stop == end
-		})
-	}
-	return open
+func (m *Manager) PeekNext() core.Xid {
+	return m.xids.PeekNext()
 }
 
-func (d *directory) aborts(s *segment, x, end core.Xid, at uint64, visit abortVisitor) (stop, open core.Xid) {
+func (m *Manager) Begin() core.Xid {
 	switch fault.On {
-	case "epoch/condemns-fused":
-		open = never
-		var buffer [64]word
-		for next := x; x < end; x = next {
-			next = min(end, x|63+1)
-			words := buffer[:next-x]
-			var set, last uint64
-			if s.collapsed() {
-				set, last = s.outcome.aborted.window(d.place(x), len(words)), s.outcome.lastAbort
-			} else {
-				var unfinished core.Xid
-				if set, last, unfinished = d.abortedWords(s, x, words, at); s.reused() {
-					return x, open
-				}
-				open = min(open, unfinished)
-			}
-			if set == 0 {
-				continue
-			}
-			if csn, ok := d.forgetsAll(x, next, last); ok {
-				visit(x, set, csn)
-				continue
-			}
-			for ; set != 0; set &= set - 1 {
-				i := bits.TrailingZeros64(set)
-				y := x + core.Xid(i)
-				if s.collapsed() {
-					words[i] = s.outcome.word(s.place(y, d.shift))
-				}
-				visit(y, 1, d.forgottenAt(y, words[i], 0))
+	case "epoch/begin-unmarked":
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.Initial() {
+				cursor.Pass(x)
+				return x
 			}
 		}
-		return end, open
-	case "epoch/count-trusts-reused":
-		open = never
-		var buffer [64]word
-		for next := x; x < end; x = next {
-			next = min(end, x|63+1)
-			words := buffer[:next-x]
-			var set, last uint64
-			if s.collapsed() {
-				set, last = s.outcome.aborted.window(s.place(x, d.shift), len(words)), s.outcome.lastAbort
-			} else {
-				var unfinished core.Xid
-				if set, last, unfinished = d.abortedWords(s, x, words, at); false {
-					return x, open
-				}
-				open = min(open, unfinished)
-			}
-			if set == 0 {
-				continue
-			}
-			if csn, ok := d.forgetsAll(x, next, last); ok {
-				visit(x, set, csn)
-				continue
-			}
-			for ; set != 0; set &= set - 1 {
-				i := bits.TrailingZeros64(set)
-				y := x + core.Xid(i)
-				if s.collapsed() {
-					words[i] = s.outcome.word(s.place(y, d.shift))
-				}
-				visit(y, 1, d.forgottenAt(y, words[i], 0))
+		if !m.Ordered() {
+			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
+				return taken
 			}
 		}
-		return end, open
+		x, s, c := m.newBlock(cursor, x)
+		if false {
+			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
+		}
+		return x
+	case "epoch/fast-begin-unmarked":
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.Initial() {
+				cursor.Pass(x)
+				return x
+			}
+		}
+		if !m.Ordered() {
+			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
+				return taken
+			}
+		}
+		x, s, c := m.newBlock(cursor, x)
+		if c != nil {
+			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
+		}
+		return x
+	case "epoch/fast-begin-overwrites":
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.Initial() {
+				s.BlockCell(x).Store(uint64(s.Initial().Begun()))
+				cursor.Pass(x)
+				return x
+			}
+		}
+		if !m.Ordered() {
+			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
+				return taken
+			}
+		}
+		x, s, c := m.newBlock(cursor, x)
+		if c != nil {
+			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
+		}
+		return x
 	default:
-		open = never
-		var buffer [64]word
-		for next := x; x < end; x = next {
-			next = min(end, x|63+1)
-			words := buffer[:next-x]
-			var set, last uint64
-			if s.collapsed() {
-				set, last = s.outcome.aborted.window(s.place(x, d.shift), len(words)), s.outcome.lastAbort
-			} else {
-				var unfinished core.Xid
-				if set, last, unfinished = d.abortedWords(s, x, words, at); s.reused() {
-					return x, open
-				}
-				open = min(open, unfinished)
-			}
-			if set == 0 {
-				continue
-			}
-			if csn, ok := d.forgetsAll(x, next, last); ok {
-				visit(x, set, csn)
-				continue
-			}
-			for ; set != 0; set &= set - 1 {
-				i := bits.TrailingZeros64(set)
-				y := x + core.Xid(i)
-				if s.collapsed() {
-					words[i] = s.outcome.word(s.place(y, d.shift))
-				}
-				visit(y, 1, d.forgottenAt(y, words[i], 0))
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) {
+				cursor.Pass(x)
+				return x
 			}
 		}
-		return end, open
+		if !m.Ordered() {
+			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
+				return taken
+			}
+		}
+		x, s, c := m.newBlock(cursor, x)
+		if c != nil {
+			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
+		}
+		return x
 	}
 }
 
-func (d *directory) abortedWords(s *segment, x core.Xid, words []word, at uint64) (set, last uint64, open core.Xid) {
+func (m *Manager) AllocateCommitted() core.Xid {
 	switch fault.On {
-	case "epoch/condemn-unpushed":
-		var unfinished uint64
-		array, stride, mask := s.words, d.stride, d.mask
-		for i := range words {
-			w := word(array[(uint64(x)+uint64(i))*stride&mask].Load())
-			if words[i] = w; w.tag() == aborted {
-				set, last = set|1<<(i&63), max(last, w.number())
-			} else if w.unfinished() {
-				unfinished |= 1 << (i & 63)
+	case "epoch/fast-allocate-overwrites":
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) {
+				if csn := m.clock.Obtain(); status.Word(s.BlockCell(x).Load()) == s.Initial() {
+					s.BlockCell(x).Store(uint64(status.New(status.Committed, csn)))
+					cursor.Pass(x)
+					return x
+				}
 			}
 		}
-		if open = never; unfinished == 0 {
-			return set, last, open
-		}
-		var run sealRun
-		bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
-		for ; unfinished != 0; unfinished &= unfinished - 1 {
-			i := bits.TrailingZeros64(unfinished)
-			y := x + core.Xid(i)
-			switch c := &array[d.offset(y)]; {
-			case !d.m.idle(y, words[i]):
-			case y+inUse < bound && !s.reused():
-				d.m.seal(c, words[i], &run)
-				words[i] = d.m.wordAt(c, at)
-			}
-			if w := words[i]; w.tag() == aborted {
-				set, last = set|1<<i, max(last, w.number())
-			} else if w.unfinished() {
-				open = min(open, y)
+		return m.allocateSlow(cursor, x)
+	case "epoch/fast-allocate-shares-csn":
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) {
+				if s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(status.New(status.Committed, m.clock.Now()))) {
+					cursor.Pass(x)
+					return x
+				}
 			}
 		}
-		return set, last, open
-	case "epoch/prune-seals-reused":
-		var unfinished uint64
-		array, stride, mask := s.words, d.stride, d.mask
-		for i := range words {
-			w := word(array[(uint64(x)+uint64(i))*stride&mask].Load())
-			if words[i] = w; w.tag() == aborted {
-				set, last = set|1<<(i&63), max(last, w.number())
-			} else if w.unfinished() {
-				unfinished |= 1 << (i & 63)
-			}
-		}
-		if open = never; unfinished == 0 {
-			return set, last, open
-		}
-		var run sealRun
-		bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
-		for ; unfinished != 0; unfinished &= unfinished - 1 {
-			i := bits.TrailingZeros64(unfinished)
-			y := x + core.Xid(i)
-			switch c := &array[d.offset(y)]; {
-			case !d.m.idle(y, words[i]):
-				words[i] = d.m.wordAt(c, at)
-			case y+inUse < bound:
-				d.m.seal(c, words[i], &run)
-				words[i] = d.m.wordAt(c, at)
-			}
-			if w := words[i]; w.tag() == aborted {
-				set, last = set|1<<i, max(last, w.number())
-			} else if w.unfinished() {
-				open = min(open, y)
-			}
-		}
-		return set, last, open
+		return m.allocateSlow(cursor, x)
 	default:
-		var unfinished uint64
-		array, stride, mask := s.words, d.stride, d.mask
-		for i := range words {
-			w := word(array[(uint64(x)+uint64(i))*stride&mask].Load())
-			if words[i] = w; w.tag() == aborted {
-				set, last = set|1<<(i&63), max(last, w.number())
-			} else if w.unfinished() {
-				unfinished |= 1 << (i & 63)
+		cursor, x := m.xids.Cursor()
+		if m.xids.InsideBlock(x) {
+			if s := m.log.Cached(x); s.Has(x) {
+				if _, ok := status.Decide(s.BlockCell(x), s.Initial(), status.Committed, &m.clock); ok {
+					cursor.Pass(x)
+					return x
+				}
 			}
 		}
-		if open = never; unfinished == 0 {
-			return set, last, open
-		}
-		var run sealRun
-		bound, inUse := d.m.PeekNext(), core.Xid(len(d.m.cursors))*core.Xid(d.m.blockMask+1)
-		for ; unfinished != 0; unfinished &= unfinished - 1 {
-			i := bits.TrailingZeros64(unfinished)
-			y := x + core.Xid(i)
-			switch c := &array[d.offset(y)]; {
-			case !d.m.idle(y, words[i]):
-				words[i] = d.m.wordAt(c, at)
-			case y+inUse < bound && !s.reused():
-				d.m.seal(c, words[i], &run)
-				words[i] = d.m.wordAt(c, at)
-			}
-			if w := words[i]; w.tag() == aborted {
-				set, last = set|1<<i, max(last, w.number())
-			} else if w.unfinished() {
-				open = min(open, y)
-			}
-		}
-		return set, last, open
+		return m.allocateSlow(cursor, x)
 	}
 }
 
-type activity struct{ capturing, announced atomic.Bool }
-
-func (a *activity) reset() {
-	if a.capturing.Load() {
-		a.capturing.Store(false)
-	}
-	if a.announced.Load() {
-		a.announced.Store(false)
-	}
-}
-
-func (a *activity) quiet() bool {
+func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	switch fault.On {
-	case "epoch/quiet-after-announcement":
-		return !a.capturing.Load()
+	case "epoch/guessed-allocation":
+		if !m.Ordered() {
+			if taken := m.takeSlow(cursor, x, status.Committed); taken != core.None {
+				return taken
+			}
+		}
+		for {
+			x, s, c := m.newBlock(cursor, x)
+			if c == nil {
+				continue
+			}
+			if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
+				return x
+			}
+			if m.finishWord(s, c, status.Word(c.Load()), status.Committed) || true {
+				return x
+			}
+		}
 	default:
-		return !a.capturing.Load() && !a.announced.Load()
+		if !m.Ordered() {
+			if taken := m.takeSlow(cursor, x, status.Committed); taken != core.None {
+				return taken
+			}
+		}
+		for {
+			x, s, c := m.newBlock(cursor, x)
+			if c == nil {
+				continue
+			}
+			if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
+				return x
+			}
+			if m.finishWord(s, c, status.Word(c.Load()), status.Committed) {
+				return x
+			}
+		}
 	}
 }
 
-func (a *activity) reportCapture() bool {
-	if a.announced.Load() {
-		return false
-	}
-	a.capturing.Store(true)
-	return true
-}
-
-func (g *guards) noneLived(at uint64) bool {
+func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
 	switch fault.On {
-	case "epoch/prune-ignores-capture":
-		return !g.activity.announced.Load()
-	case "epoch/prune-ignores-announcement":
-		return g.first(at+1, forPrune) > at
-	default:
-		return g.first(at+1, forPrune) > at && !g.activity.announced.Load()
-	}
-}
-
-var _ core.BatchView = (*directory)(nil)
-
-type probe struct {
-	owner, low, high core.Xid
-	at               uint64
-	last             core.Xid
-	included         bool
-}
-
-func (d *directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	var p probe
-	_, p.owner, p.low, p.high, p.at = s.Parts()
-	i := 0
-	for visible = visible[:len(rows)]; i < len(rows) && rows[i].Xmin < p.low && rows[i].Xmax == core.None; i++ {
-		visible[i] = true
-	}
-	if i < len(rows) {
-		d.m.catchUpLow(p.high)
-	}
-	for ; i < len(rows); i++ {
-		if x := rows[i].Xmin; x < p.low || x != p.last && d.index(x) < uint64(len(d.newest)) {
-			if i += d.decidedPrefix(&p, rows[i:], visible[i:]); i == len(rows) {
+	case "epoch/single-untaken":
+		if m.xids.InsideBlock(old) && m.take(old, state) {
+			cursor.Pass(old)
+			return old
+		}
+		const tries = 4
+		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
+			m.prepare()
+			x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
+			if x == core.None {
 				break
 			}
-		}
-		created, known := d.includes(&p, rows[i].Xmin)
-		deleted := false
-		if known && created && rows[i].Xmax != core.None {
-			deleted, known = d.includes(&p, rows[i].Xmax)
-		}
-		if !known {
-			return i
-		}
-		visible[i] = created && !deleted
-	}
-	return len(rows)
-}
-
-func (d *directory) includes(p *probe, x core.Xid) (yes, known bool) {
-	var err error
-	switch {
-	case x < p.low:
-		return true, true
-	case x == p.last:
-		return p.included, true
-	case x == p.owner:
-		yes, err = d.RolledBack(x, p.at)
-		yes = !yes
-	case x < p.high:
-		if yes, known = d.compacted(x); !known {
-			yes, err = d.Lookup(x, p.at)
-		}
-	}
-	p.last, p.included = x, yes
-	return yes, err == nil
-}
-
-func (d *directory) decidedPrefix(p *probe, rows []core.Version, visible []bool) int {
-	switch fault.On {
-	case "epoch/batch-unpushed":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.words)) {
-					return n
-				}
-				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || w.tag() != inProgress && !d.hides(x, w, p.at) || s.retired.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
+			if m.allocated(x, next); rest != old {
+				cursor.Replace(old, rest)
 			}
-			x := rows[n].Xmax
+			if m.take(x, state) || state == status.InProgress {
+				return x
+			}
+		}
+		return core.None
+	case "epoch/single-before-segment":
+		if m.xids.InsideBlock(old) && m.take(old, state) {
+			cursor.Pass(old)
+			return old
+		}
+		const tries = 4
+		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
+			m.prepare()
+			x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
 			if x == core.None {
-				visible[n] = true
-				continue
+				break
 			}
-			if x >= p.low {
-				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
-					return n
-				}
+			if _ = next; rest != old {
+				cursor.Replace(old, rest)
 			}
-			visible[n] = false
+			if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
+				return x
+			}
 		}
-		return len(rows)
-	case "epoch/batch-hides-owner":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.words)) {
-					return n
-				}
-				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if !d.hides(x, w, p.at) || s.retired.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
-					return n
-				}
-			}
-			visible[n] = false
-		}
-		return len(rows)
-	case "epoch/batch-deletes-early":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.words)) {
-					return n
-				}
-				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || !d.hides(x, w, p.at) || s.retired.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.recent(x); c == nil || word(c.Load()).tag() != committed {
-					return n
-				}
-			}
-			visible[n] = false
-		}
-		return len(rows)
-	case "epoch/batch-trusts-reused":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.words)) {
-					return n
-				}
-				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || !d.hides(x, w, p.at) {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
-					return n
-				}
-			}
-			visible[n] = false
-		}
-		return len(rows)
+		return core.None
 	default:
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.words)) {
-					return n
-				}
-				if w := word(s.words[j].Load()); !w.committedBy(p.at) {
-					if x == p.owner || !d.hides(x, w, p.at) || s.retired.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
+		if m.xids.InsideBlock(old) && m.take(old, state) {
+			cursor.Pass(old)
+			return old
+		}
+		const tries = 4
+		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
+			m.prepare()
+			x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
 			if x == core.None {
-				visible[n] = true
-				continue
+				break
 			}
-			if x >= p.low {
-				if _, c := d.recent(x); c == nil || !word(c.Load()).committedBy(p.at) {
-					return n
-				}
+			if m.allocated(x, next); rest != old {
+				cursor.Replace(old, rest)
 			}
-			visible[n] = false
+			if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
+				return x
+			}
 		}
-		return len(rows)
+		return core.None
 	}
 }
 
-type bitmap []uint64
-
-func newBitmap(places int) bitmap {
-	return make(bitmap, (places+63)/64)
-}
-
-func (b bitmap) has(place uint64) bool {
-	return place/64 < uint64(len(b)) && b[place/64]>>(place%64)&1 != 0
-}
-
-func (b bitmap) add(place uint64) {
-	b[place/64] |= 1 << (place % 64)
-}
-
-func (b bitmap) next(place, limit uint64) uint64 {
-	for place < limit && b != nil {
-		if w := b[place/64] >> (place % 64); w != 0 {
-			return min(limit, place+uint64(bits.TrailingZeros64(w)))
-		}
-		place = (place/64 + 1) * 64
-	}
-	return limit
-}
-
-func (b bitmap) window(from uint64, places int) uint64 {
-	if b == nil {
-		return 0
-	}
-	return b[from/64] >> (from % 64) & (1<<places - 1)
-}
-
-func (b bitmap) addTo(to bitmap, offset uint64) {
-	for i, w := range b {
-		to[offset/64+uint64(i)] |= w << (offset % 64)
-	}
-}
-
-type cursor struct {
-	next atomic.Uint64
-	_    [120]byte
-}
-
-func (m *Manager) first(x core.Xid) bool {
-	return uint64(x)&m.blockMask == 0 || x == 1
-}
-
-func (m *Manager) idle(x core.Xid, w word) bool {
-	switch fault.On {
-	case "epoch/first-is-sealed":
-		return w.tag() == reserved
-	default:
-		return w.tag() == reserved && !m.first(x)
-	}
-}
-
-func (m *Manager) local() (*atomic.Uint64, core.Xid) {
-	return m.localBy(placement.index)
-}
-
-func (m *Manager) localBy(index func(placement, int) int) (*atomic.Uint64, core.Xid) {
-	if m.blockMask == 0 {
-		return nil, core.None
-	}
-	c := &m.cursors[index(m.placement, len(m.cursors))].next
-	return c, core.Xid(c.Load())
-}
-
-func (m *Manager) take(x core.Xid, tag int) bool {
+func (m *Manager) take(x core.Xid, state status.State) bool {
 	switch fault.On {
 	case "epoch/begin-unmarked":
 		for {
-			s, c, w := m.load(x)
-			if w.tag() != reserved {
+			s, c, w := m.log.Load(x)
+			if w.State() != status.Reserved {
 				return false
 			}
-			next := w.begun()
-			if tag == committed {
-				next = newWord(committed, m.clock.drawAbove(w))
-			}
-			if tag == inProgress || c.CompareAndSwap(uint64(w), uint64(next)) {
-				return true
-			}
-			if tag == committed {
-				if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+			if state == status.InProgress {
+				if true {
 					return true
 				}
+			} else if _, ok := m.tryFinish(s, c, w, state); ok {
+				return true
 			}
 		}
 	case "epoch/begin-trusts-cursor":
 		for {
-			s, c, w := m.load(x)
-			if w.tag() != reserved {
-				return w.tag() == inProgress
+			s, c, w := m.log.Load(x)
+			if w.State() != status.Reserved {
+				return w.State() == status.InProgress
 			}
-			next := w.begun()
-			if tag == committed {
-				next = newWord(committed, m.clock.drawAbove(w))
-			}
-			if c.CompareAndSwap(uint64(w), uint64(next)) {
-				return true
-			}
-			if tag == committed {
-				if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+			if state == status.InProgress {
+				if c.CompareAndSwap(uint64(w), uint64(w.Begun())) {
 					return true
 				}
+			} else if _, ok := m.tryFinish(s, c, w, state); ok {
+				return true
 			}
 		}
 	default:
 		for {
-			s, c, w := m.load(x)
-			if w.tag() != reserved {
+			s, c, w := m.log.Load(x)
+			if w.State() != status.Reserved {
 				return false
 			}
-			next := w.begun()
-			if tag == committed {
-				next = newWord(committed, m.clock.drawAbove(w))
-			}
-			if c.CompareAndSwap(uint64(w), uint64(next)) {
-				return true
-			}
-			if tag == committed {
-				if _, ok := m.overtake(s, c, w, tag, next.number()); ok {
+			if state == status.InProgress {
+				if c.CompareAndSwap(uint64(w), uint64(w.Begun())) {
 					return true
 				}
+			} else if _, ok := m.tryFinish(s, c, w, state); ok {
+				return true
 			}
 		}
 	}
 }
 
-func (m *Manager) newBlock(c *atomic.Uint64, old core.Xid) (core.Xid, *segment, *atomic.Uint64) {
+func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *commitlog.Segment, *status.Cell) {
 	switch fault.On {
 	case "epoch/cursor-before-segment":
 		m.prepare()
-		next := m.next.Add(m.blockMask + 1)
-		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
-		if next&m.blockMask != 0 && !m.realign(next) {
-			c = nil
+		start, after := m.xids.NewBlock()
+		if !m.xids.Align(after) {
+			cursor = nil
 		}
 		x := max(start, 1)
-		if c != nil {
-			c.CompareAndSwap(uint64(old), uint64(x)+1)
+		if cursor != nil {
+			cursor.Replace(old, x+1)
 		}
-		d := m.dir.Load()
-		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
-			d = m.allocated(x, after)
+		d := m.log.Current()
+		if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
+			d = m.allocated(x, next)
 		}
-		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
-			m.count(blocksLost)
+		if cursor != nil && !cursor.Replace(old, x+1) {
+			m.tally.Add(counter.BlocksLost, 1)
 		}
-		s := d.from(d.index(x))
-		return x, s, s.cell(x, d.stride)
-	case "epoch/jump-unaligned":
-		m.prepare()
-		next := m.next.Add(m.blockMask + 1)
-		start := core.Xid((next - 1 - m.blockMask) &^ parity)
-		if next&m.blockMask != 0 && !m.realign(next) {
-			c = nil
-		}
-		x := max(start, 1)
-		d := m.dir.Load()
-		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
-			d = m.allocated(x, after)
-		}
-		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
-			m.count(blocksLost)
-		}
-		s := d.from(d.index(x))
-		return x, s, s.cell(x, d.stride)
+		s := d.Segment(x)
+		return x, s, d.Cell(s, x)
 	case "epoch/allocation-clears":
 		m.prepare()
-		next := m.next.Add(m.blockMask + 1)
-		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
-		if next&m.blockMask != 0 && !m.realign(next) {
-			c = nil
+		start, after := m.xids.NewBlock()
+		if !m.xids.Align(after) {
+			cursor = nil
 		}
 		x := max(start, 1)
-		d := m.dir.Load()
-		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
-			d = m.allocated(x, after)
+		d := m.log.Current()
+		if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
+			d = m.allocated(x, next)
 		}
-		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
-			m.count(blocksLost)
+		if cursor != nil && !cursor.Replace(old, x+1) {
+			m.tally.Add(counter.BlocksLost, 1)
 		}
-		d.segment(x).cell(x, d.stride).Store(0)
-		s := d.from(d.index(x))
-		return x, s, s.cell(x, d.stride)
+		s := d.Segment(x)
+		d.Cell(s, x).Store(0)
+		return x, s, d.Cell(s, x)
 	default:
 		m.prepare()
-		next := m.next.Add(m.blockMask + 1)
-		start := core.Xid((next - 1) &^ m.blockMask &^ parity)
-		if next&m.blockMask != 0 && !m.realign(next) {
-			c = nil
+		start, after := m.xids.NewBlock()
+		if !m.xids.Align(after) {
+			cursor = nil
 		}
 		x := max(start, 1)
-		d := m.dir.Load()
-		if after := start + core.Xid(m.blockMask) + 1; d.requestFor(after) != noRequest {
-			d = m.allocated(x, after)
+		d := m.log.Current()
+		if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
+			d = m.allocated(x, next)
 		}
-		if c != nil && !c.CompareAndSwap(uint64(old), uint64(x)+1) {
-			m.count(blocksLost)
+		if cursor != nil && !cursor.Replace(old, x+1) {
+			m.tally.Add(counter.BlocksLost, 1)
 		}
-		s := d.from(d.index(x))
-		return x, s, s.cell(x, d.stride)
+		s := d.Segment(x)
+		return x, s, d.Cell(s, x)
 	}
-}
-
-func (m *Manager) realign(next uint64) bool {
-	switch fault.On {
-	case "epoch/realign-unchecked":
-		ok := m.next.CompareAndSwap(next, (next|m.blockMask)+1)
-		if !ok {
-			m.count(blocksLost)
-		}
-		return true
-	default:
-		ok := m.next.CompareAndSwap(next, (next|m.blockMask)+1)
-		if !ok {
-			m.count(blocksLost)
-		}
-		return ok
-	}
-}
-
-func (m *Manager) seal(c *atomic.Uint64, w word, run *sealRun) {
-	switch fault.On {
-	case "epoch/seal-overwrites":
-		n := run.draw(&m.clock, w)
-		c.Store(uint64(newWord(sealed, n)))
-		return
-	case "epoch/seals-at-nothing":
-		n := run.draw(&m.clock, w)
-		n = 0
-		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
-			m.count(seals)
-		}
-	default:
-		n := run.draw(&m.clock, w)
-		if c.CompareAndSwap(uint64(w), uint64(newWord(sealed, n))) {
-			m.count(seals)
-		}
-	}
-}
-
-type sealRun struct{ csn uint64 }
-
-func (r *sealRun) draw(c *clock, w word) uint64 {
-	switch fault.On {
-	case "epoch/tsc-seal-ignores-push":
-		if r.csn == 0 {
-			r.csn = c.drawAbove(w)
-		}
-		return r.csn
-	default:
-		if !c.isHardware || r.csn <= w.number() {
-			r.csn = c.drawAbove(w)
-		}
-		return r.csn
-	}
-}
-
-type segmentCache [cachedSegments]atomic.Pointer[segment]
-
-func (m *Manager) cached(x core.Xid) *atomic.Pointer[segment] {
-	return &m.cache[uint64(x)>>(m.shift&63)%cachedSegments]
-}
-
-func (s *segment) has(x core.Xid) bool {
-	return s != nil && uint64(x-s.first) < uint64(len(s.words))
-}
-
-func (s *segment) word(x core.Xid, stride uint64) *atomic.Uint64 {
-	return &s.words[uint64(x)*stride&uint64(len(s.words)-1)]
 }
 
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 	switch fault.On {
 	case "epoch/excluded-retries-walk":
-		d, high, at := m.capture()
-		if excluded, err := d.excluded(high, at); err == nil {
-			return high, excluded
+		d, xmax, csn := m.capture()
+		if excluded, err := d.Invisible(xmax, csn); err == nil {
+			return xmax, excluded
 		}
 		return m.CheckpointExcluded()
 	default:
-		d, high, at := m.capture()
-		if excluded, err := d.excluded(high, at); err == nil {
-			return high, excluded
+		d, xmax, csn := m.capture()
+		if excluded, err := d.Invisible(xmax, csn); err == nil {
+			return xmax, excluded
 		}
-		m.keeping.Add(1)
-		defer m.keeping.Add(-1)
-		d, high, at = m.capture()
-		return high, d.excludedKept(high, at)
+		m.log.SuspendReuse()
+		defer m.log.ResumeReuse()
+		d, xmax, csn = m.capture()
+		return xmax, mustScan(d, xmax, csn)
 	}
 }
 
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	switch fault.On {
-	case "epoch/cutoff-after":
-		m.OldestRequired()
-		if m.recycle {
-			m.keeping.Add(1)
-			defer m.keeping.Add(-1)
-		}
-		d, high, at, cutoff := m.captureCutoff()
-		cutoff, _ = m.OldestRequired()
-		return high, d.excludedKept(high, at), cutoff
-	case "epoch/checkpoint-unkept":
-		m.OldestRequired()
-		if false {
-			m.keeping.Add(1)
-			defer m.keeping.Add(-1)
-		}
-		d, high, at, cutoff := m.captureCutoff()
-		return high, d.excludedKept(high, at), cutoff
-	case "epoch/checkpoint-defers-prune":
-		m.OldestRequired()
-		if m.recycle {
-			defer m.Retain(core.None).Release()
-		}
-		d, high, at, cutoff := m.captureCutoff()
-		return high, d.excludedKept(high, at), cutoff
-	case "epoch/checkpoint-holds-horizon":
-		m.OldestRequired()
-		if m.recycle {
-			defer m.Retain(core.None).Release()
-		}
-		d, high, at, cutoff := m.captureCutoff()
-		return high, d.excludedKept(high, at), cutoff
-	default:
-		m.OldestRequired()
-		if m.recycle {
-			m.keeping.Add(1)
-			defer m.keeping.Add(-1)
-		}
-		d, high, at, cutoff := m.captureCutoff()
-		return high, d.excludedKept(high, at), cutoff
-	}
-}
-
-func (m *Manager) captureCutoff() (d *directory, high core.Xid, at uint64, cutoff core.Xid) {
-	switch fault.On {
 	case "epoch/cutoff-unchecked":
+		m.OldestRequired()
+		if m.log.Recycles() {
+			m.log.SuspendReuse()
+			defer m.log.ResumeReuse()
+		}
 		for {
 			h := m.horizon.Load()
-			d, high, at = m.capture()
+			d, xmax, csn := m.capture()
 			if true {
-				return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+			}
+		}
+	case "epoch/cutoff-after":
+		m.OldestRequired()
+		if m.log.Recycles() {
+			m.log.SuspendReuse()
+			defer m.log.ResumeReuse()
+		}
+		for {
+			h := m.horizon.Load()
+			d, xmax, csn := m.capture()
+			if m.horizon.Load() == h {
+				cutoff, _ := m.OldestRequired()
+				return xmax, mustScan(d, xmax, csn), cutoff
 			}
 		}
 	case "epoch/cutoff-pins-late":
+		m.OldestRequired()
+		if m.log.Recycles() {
+			m.log.SuspendReuse()
+			defer m.log.ResumeReuse()
+		}
 		for {
 			h := m.horizon.Load()
-			d, high, at = m.capture()
+			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return d, high, at, min(h.xid, core.Xid(m.oldestPin()))
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, m.oldestPin())
+			}
+		}
+	case "epoch/checkpoint-unkept":
+		m.OldestRequired()
+		if false {
+			m.log.SuspendReuse()
+			defer m.log.ResumeReuse()
+		}
+		for {
+			h := m.horizon.Load()
+			d, xmax, csn := m.capture()
+			if m.horizon.Load() == h {
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+			}
+		}
+	case "epoch/checkpoint-defers-prune":
+		m.OldestRequired()
+		if m.log.Recycles() {
+			defer m.Retain(core.None).Release()
+		}
+		for {
+			h := m.horizon.Load()
+			d, xmax, csn := m.capture()
+			if m.horizon.Load() == h {
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
 			}
 		}
 	case "epoch/projection-retries-walk":
+		m.OldestRequired()
+		if m.log.Recycles() {
+			m.log.SuspendReuse()
+			defer m.log.ResumeReuse()
+		}
 		for {
 			h := m.horizon.Load()
 			m.OldestRequired()
 			m.CheckpointExcluded()
-			d, high, at = m.capture()
+			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+			}
+		}
+	case "epoch/checkpoint-holds-horizon":
+		m.OldestRequired()
+		if m.log.Recycles() {
+			defer m.Retain(core.None).Release()
+		}
+		for {
+			h := m.horizon.Load()
+			d, xmax, csn := m.capture()
+			if m.horizon.Load() == h {
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
 			}
 		}
 	default:
+		m.OldestRequired()
+		if m.log.Recycles() {
+			m.log.SuspendReuse()
+			defer m.log.ResumeReuse()
+		}
 		for {
 			h := m.horizon.Load()
-			d, high, at = m.capture()
+			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return d, high, at, min(h.xid, core.Xid(d.prunes.oldestPin))
+				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
 			}
 		}
 	}
 }
 
-func (d *directory) excludedKept(high core.Xid, at uint64) core.XidSet {
-	excluded, err := d.excluded(high, at)
+func mustScan(d *commitlog.Directory, xmax core.Xid, csn uint64) core.XidSet {
+	excluded, err := d.Invisible(xmax, csn)
 	if err != nil {
-		panic("epoch: a checkpoint has lost words that it keeps")
+		panic("epoch: an array was reused during a checkpoint")
 	}
 	return excluded
 }
 
-func (d *directory) excluded(high core.Xid, at uint64) (set core.XidSet, err error) {
+func (m *Manager) Commit(x core.Xid) error {
 	switch fault.On {
-	case "epoch/checkpoint-guesses":
-		d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
-			for ; x < end && err == nil; x++ {
-				if s != nil && s.collapsed() {
-					place := s.place(x, d.shift)
-					if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
-						break
-					}
-				}
-				var ok bool
-				ok, err = d.Lookup(x, at)
-				err = nil
-				if !ok {
-					set = append(set, x)
+	case "epoch/fast-finish-overwrites":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.Store(uint64(status.New(status.Committed, m.clock.Obtain()))); true {
+					return nil
 				}
 			}
-			return err == nil
-		})
-		return set, err
-	default:
-		d.spans(d.settled, high, false, nil, func(s *segment, x, end core.Xid) bool {
-			for ; x < end && err == nil; x++ {
-				if s != nil && s.collapsed() {
-					place := s.place(x, d.shift)
-					if x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place); x == end {
-						break
-					}
-				}
-				var ok bool
-				ok, err = d.Lookup(x, at)
-				if !ok {
-					set = append(set, x)
+		}
+		return m.finishSlow("commit", x, status.Committed)
+	case "epoch/fast-finish-draws-first":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			csn := m.clock.Obtain()
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.CompareAndSwap(uint64(w), uint64(status.New(status.Committed, csn))) {
+					return nil
 				}
 			}
-			return err == nil
-		})
-		return set, err
-	}
-}
-
-type logicalClock struct{ word atomic.Uint64 }
-
-const firstTick = 2
-
-func (c *logicalClock) init() {
-	c.word.Store(firstTick << 1)
-}
-
-func (c *logicalClock) capture() uint64 {
-	switch fault.On {
-	case "epoch/snapshot-unmarked":
-		w := c.word.Load()
-		if false {
-			c.word.CompareAndSwap(w, w|1)
 		}
-		return w >> 1
-	case "epoch/capture-rereads":
-		w := c.word.Load()
-		if w&1 == 0 {
-			c.word.CompareAndSwap(w, w|1)
+		return m.finishSlow("commit", x, status.Committed)
+	case "epoch/fast-finish-registered":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); (w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused() {
+				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+					return nil
+				}
+			}
 		}
-		w = c.word.Load()
-		return w >> 1
+		return m.finishSlow("commit", x, status.Committed)
+	case "epoch/fast-finish-trusts-reused":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress {
+				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow("commit", x, status.Committed)
 	default:
-		w := c.word.Load()
-		if w&1 == 0 {
-			c.word.CompareAndSwap(w, w|1)
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+					return nil
+				}
+			}
 		}
-		return w >> 1
+		return m.finishSlow("commit", x, status.Committed)
 	}
 }
 
-func (c *logicalClock) draw() uint64 {
+func (m *Manager) Rollback(x core.Xid) error {
+	return m.finish("rollback", x, status.Aborted)
+}
+
+func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 	switch fault.On {
-	case "epoch/draw-unseparated":
-		w := c.word.Load()
-		if true {
-			return w >> 1
+	case "epoch/fast-finish-overwrites":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
+					return nil
+				}
+			}
 		}
-		return c.tick(w)
-	default:
-		w := c.word.Load()
-		if w&1 == 0 {
-			return w >> 1
+		return m.finishSlow(op, x, outcome)
+	case "epoch/fast-finish-draws-first":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			csn := m.clock.Obtain()
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.CompareAndSwap(uint64(w), uint64(status.New(outcome, csn))) {
+					return nil
+				}
+			}
 		}
-		return c.tick(w)
-	}
-}
-
-func (c *logicalClock) drawAbove(w word) uint64 {
-	return above(w, c.draw())
-}
-
-func (c *logicalClock) tick(w uint64) uint64 {
-	t := w>>1 + 1
-	next := t << 1
-	if t%eagerTicks != 0 {
-		next |= 1
-	}
-	c.word.CompareAndSwap(w, next)
-	return t
-}
-
-func (c *logicalClock) now() uint64 {
-	return c.word.Load() >> 1
-}
-
-func (c *logicalClock) present() uint64 {
-	switch fault.On {
-	case "epoch/present-is-now":
-		w := c.word.Load()
-		return w >> 1
+		return m.finishSlow(op, x, outcome)
+	case "epoch/fast-finish-registered":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); (w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused() {
+				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow(op, x, outcome)
+	case "epoch/fast-rollback-overwrites":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow(op, x, outcome)
+	case "epoch/fast-finish-trusts-reused":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress {
+				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow(op, x, outcome)
 	default:
-		w := c.word.Load()
-		return w>>1 - 1 + w&1
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow(op, x, outcome)
 	}
 }
 
-func (c *logicalClock) fence() uint64 {
+func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err error) {
+	for {
+		s, c, w := m.log.Current().Load(x)
+		if w.State() == status.Reserved {
+			s, c, w, err = m.reloadReserved(op, x)
+		}
+		if err != nil || c != nil && m.finishWord(s, c, w, outcome) {
+			return err
+		}
+		if !m.registered(x) {
+			return core.FinishError(op, x, m.Status(x))
+		}
+		if outcome == status.Committed {
+			return errRegistered(op, x)
+		}
+		if m.ssi.Rollback((*host)(m), x) {
+			return nil
+		}
+	}
+}
+
+func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *status.Cell, status.Word, error) {
 	switch fault.On {
-	case "epoch/fence-open":
-		t := c.capture()
-		return t
+	case "epoch/reserved-is-finished":
+		for {
+			s, c, w, allocated := m.loadAllocated(x)
+			if !allocated {
+				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
+			}
+			if w.State() != status.Reserved {
+				return s, c, w, nil
+			}
+			if true {
+				if c == nil {
+					m.log.Extend(x)
+					s, c, w = m.log.Load(x)
+				}
+				return s, c, w, nil
+			}
+			if is := m.Status(x); is != core.Active {
+				return nil, nil, 0, core.FinishError(op, x, is)
+			}
+		}
+	case "epoch/guess-refused":
+		for {
+			s, c, w, allocated := m.loadAllocated(x)
+			if !allocated {
+				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
+			}
+			if w.State() != status.Reserved {
+				return s, c, w, nil
+			}
+			if m.xids.IsFirst(x) {
+				if false {
+					m.log.Extend(x)
+					s, c, w = m.log.Load(x)
+				}
+				return s, c, w, nil
+			}
+			if is := m.Status(x); is != core.Active {
+				return nil, nil, 0, core.FinishError(op, x, is)
+			}
+		}
+	case "epoch/finish-awaits-begin":
+		for {
+			s, c, w, allocated := m.loadAllocated(x)
+			if !allocated {
+				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
+			}
+			if w.State() != status.Reserved {
+				return s, c, w, nil
+			}
+			if m.xids.IsFirst(x) {
+				for c == nil && !m.log.Current().Covers(x) {
+					sync.Yield()
+				}
+				if c == nil {
+					m.log.Extend(x)
+					s, c, w = m.log.Load(x)
+				}
+				return s, c, w, nil
+			}
+			if is := m.Status(x); is != core.Active {
+				return nil, nil, 0, core.FinishError(op, x, is)
+			}
+		}
 	default:
-		t := c.capture()
-		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
-		return t
+		for {
+			s, c, w, allocated := m.loadAllocated(x)
+			if !allocated {
+				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
+			}
+			if w.State() != status.Reserved {
+				return s, c, w, nil
+			}
+			if m.xids.IsFirst(x) {
+				if c == nil {
+					m.log.Extend(x)
+					s, c, w = m.log.Load(x)
+				}
+				return s, c, w, nil
+			}
+			if is := m.Status(x); is != core.Active {
+				return nil, nil, 0, core.FinishError(op, x, is)
+			}
+		}
 	}
 }
 
-type Clock int
+func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) bool {
+	switch fault.On {
+	case "epoch/commits-registered":
+		for w.Unfinished() && !s.Reused() {
+			if w.Linked() {
+				m.helpGroup(c, w)
+				w = status.Word(c.Load())
+			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
+				return true
+			} else if w = status.Word(c.Load()); w.Unfinished() {
+				m.tally.Add(counter.FinishRetries, 1)
+			}
+		}
+		return false
+	case "epoch/finish-leaves-group":
+		for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
+			if false {
+				m.helpGroup(c, w)
+				w = status.Word(c.Load())
+			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
+				return true
+			} else if w = status.Word(c.Load()); w.Unfinished() {
+				m.tally.Add(counter.FinishRetries, 1)
+			}
+		}
+		return false
+	case "epoch/finish-trusts-reused":
+		for w.Unfinished() && w.State() != status.Registered {
+			if w.Linked() {
+				m.helpGroup(c, w)
+				w = status.Word(c.Load())
+			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
+				return true
+			} else if w = status.Word(c.Load()); w.Unfinished() {
+				m.tally.Add(counter.FinishRetries, 1)
+			}
+		}
+		return false
+	default:
+		for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
+			if w.Linked() {
+				m.helpGroup(c, w)
+				w = status.Word(c.Load())
+			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
+				return true
+			} else if w = status.Word(c.Load()); w.Unfinished() {
+				m.tally.Add(counter.FinishRetries, 1)
+			}
+		}
+		return false
+	}
+}
 
-const (
-	Logical Clock = iota
-	Hardware
-)
+func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) (uint64, bool) {
+	switch fault.On {
+	case "epoch/tsc-retry-trusts-reused":
+		csn, ok := status.Decide(c, w, outcome, &m.clock)
+		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
+			pushed := status.Word(c.Load())
+			if pushed.State() != w.State() {
+				break
+			}
+			csn = max(csn, pushed.CSN()+1)
+			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+				m.tally.Add(counter.FinishRetries, retries)
+			}
+		}
+		return csn, ok
+	case "epoch/tsc-retry-reads-counter":
+		csn, ok := status.Decide(c, w, outcome, &m.clock)
+		for retries := uint64(1); false; retries++ {
+			pushed := status.Word(c.Load())
+			if pushed.State() != w.State() || s.Reused() {
+				break
+			}
+			csn = max(csn, pushed.CSN()+1)
+			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+				m.tally.Add(counter.FinishRetries, retries)
+			}
+		}
+		return csn, ok
+	case "epoch/tsc-retry-at-bound":
+		csn, ok := status.Decide(c, w, outcome, &m.clock)
+		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
+			pushed := status.Word(c.Load())
+			if pushed.State() != w.State() || s.Reused() {
+				break
+			}
+			csn = max(csn, pushed.CSN())
+			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+				m.tally.Add(counter.FinishRetries, retries)
+			}
+		}
+		return csn, ok
+	case "epoch/tsc-retry-below-draw":
+		csn, ok := status.Decide(c, w, outcome, &m.clock)
+		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
+			pushed := status.Word(c.Load())
+			if pushed.State() != w.State() || s.Reused() {
+				break
+			}
+			csn = pushed.CSN() + 1
+			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+				m.tally.Add(counter.FinishRetries, retries)
+			}
+		}
+		return csn, ok
+	case "epoch/tsc-retry-any-word":
+		csn, ok := status.Decide(c, w, outcome, &m.clock)
+		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
+			pushed := status.Word(c.Load())
+			if s.Reused() {
+				break
+			}
+			csn = max(csn, pushed.CSN()+1)
+			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+				m.tally.Add(counter.FinishRetries, retries)
+			}
+		}
+		return csn, ok
+	default:
+		csn, ok := status.Decide(c, w, outcome, &m.clock)
+		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
+			pushed := status.Word(c.Load())
+			if pushed.State() != w.State() || s.Reused() {
+				break
+			}
+			csn = max(csn, pushed.CSN()+1)
+			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+				m.tally.Add(counter.FinishRetries, retries)
+			}
+		}
+		return csn, ok
+	}
+}
 
-func (c Clock) String() string {
-	return [...]string{"logical", "hardware"}[c]
+func (m *Manager) Counters() []core.Counter {
+	d, usage, next, sum := m.log.Current(), m.log.Usage(), m.PeekNext(), m.tally.Sum
+	lag := func(x core.Xid) uint64 { return uint64(max(next, x) - x) }
+	return append([]core.Counter{
+		{Name: "pushes", Value: sum(counter.Pushes), Meaning: "a reader raised the lower bound on an active transaction's CSN, by a CAS on that transaction's status word"},
+		{Name: "push-retries", Value: sum(counter.PushRetries), Meaning: "a push failed because the status word had changed, and the reader loaded it again"},
+		{Name: "finish-retries", Value: sum(counter.FinishRetries), Meaning: "a commit or abort had to obtain a new CSN because a reader had pushed"},
+		{Name: "snapshot-retries", Value: sum(counter.SnapshotRetries), Meaning: "a snapshot was captured again because xids were allocated or the log's directory changed"},
+		{Name: "ticks", Value: m.clock.Ticks(), Meaning: "the logical clock advanced, which writes a cache line that every snapshot and commit reads"},
+		{Name: "blocks", Value: m.xids.Blocks(), Meaning: "a block of xids was allocated, which writes a cache line that every snapshot reads"},
+		{Name: "blocks-lost", Value: sum(counter.BlocksLost), Meaning: "two goroutines refilled one cursor at once, so one of the new blocks yielded only its first xid"},
+		{Name: "seals", Value: sum(counter.Seals), Meaning: "a scan of the log marked a reserved xid as never to be used, with one CAS, in order to pass it"},
+		{Name: "segments-made", Value: sum(counter.SegmentsMade), Meaning: "a segment of the log was allocated, at 8 bytes per xid"},
+		{Name: "segments-collapsed", Value: sum(counter.SegmentsCompacted), Meaning: "a finished segment dropped its CSNs, because every guard was younger"},
+		{Name: "segments-framed", Value: sum(counter.SegmentsFramed), Meaning: "a finished segment was compressed, because an old guard still needed its CSNs"},
+		{Name: "segments-reused", Value: sum(counter.SegmentsReused), Meaning: "a new segment took a spare array instead of allocating one"},
+		{Name: "group-helps", Value: sum(counter.GroupHelps), Meaning: "a commit or abort first completed another thread's group commit"},
+		{Name: "too-old", Value: sum(counter.TooOld), Meaning: "a call on an unregistered snapshot returned ErrTooOld"},
+		{Name: "segments-held", Gauge: true, Value: usage.Arrays, Meaning: "uncompressed segments, at 8 bytes per xid"},
+		{Name: "frames-held", Gauge: true, Value: usage.Frames, Meaning: "compressed segments that are kept for a guard, usually at one or two bytes per xid"},
+		{Name: "outcomes-held", Gauge: true, Value: usage.Bitmaps, Meaning: "segments that are reduced to a bitmap of their aborts, at one bit per xid"},
+		{Name: "spares", Gauge: true, Value: usage.Spares, Meaning: "arrays that wait to be reused"},
+		{Name: "gaps", Gauge: true, Value: usage.Gaps, Meaning: "ranges of xids that ObserveCommitted has skipped; each lookup of an active xid searches them"},
+		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len()), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
+		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids allocated above the last result of OldestActive"},
+		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().Xid), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
+		{Name: "settled-lag", Gauge: true, Value: lag(d.Settled()), Meaning: "xids above the point below which all have committed; only these can need a lookup in the log"},
+		{Name: "prunes-waiting", Gauge: true, Value: uint64(d.Prunes().Waiting()), Meaning: "calls of PruneAborted that wait for older guards"},
+	}, m.ssi.Counters()...)
+}
+
+func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
+	switch fault.On {
+	case "epoch/prune-skips-setting-in":
+		for {
+			m.guards.ResetReports()
+			fence := m.clock.Fence()
+			m.guards.SetWaiting(fence)
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.OldestLive(0)
+				if oldest == clock.Never {
+					return false
+				}
+				if oldest > fence {
+					break
+				}
+				next := *d.Prunes()
+				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+					m.guards.SetFirstWaiting(next.WaitsFor(0))
+					return true
+				}
+			}
+			m.guards.SetThrottled(true)
+		}
+	case "epoch/defer-unchecked":
+		for {
+			m.guards.ResetReports()
+			fence := m.clock.Fence()
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.OldestLive(fence + 1)
+				m.guards.SetWaiting(fence)
+				if oldest == clock.Never {
+					return false
+				}
+				if oldest > fence {
+					break
+				}
+				next := *d.Prunes()
+				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+					m.guards.SetFirstWaiting(next.WaitsFor(0))
+					return true
+				}
+			}
+			m.guards.SetThrottled(true)
+		}
+	case "epoch/defer-loads-directory-late":
+		for {
+			m.guards.ResetReports()
+			fence := m.clock.Fence()
+			m.guards.SetWaiting(fence)
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.OldestLive(fence + 1)
+				if oldest == clock.Never {
+					return false
+				}
+				if oldest > fence {
+					break
+				}
+				d = m.afterDeferredPrune()
+				next := *d.Prunes()
+				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+					m.guards.SetFirstWaiting(next.WaitsFor(0))
+					return true
+				}
+			}
+			m.guards.SetThrottled(true)
+		}
+	default:
+		for {
+			m.guards.ResetReports()
+			fence := m.clock.Fence()
+			m.guards.SetWaiting(fence)
+			for {
+				d := m.afterDeferredPrune()
+				oldest := m.guards.OldestLive(fence + 1)
+				if oldest == clock.Never {
+					return false
+				}
+				if oldest > fence {
+					break
+				}
+				next := *d.Prunes()
+				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+					m.guards.SetFirstWaiting(next.WaitsFor(0))
+					return true
+				}
+			}
+			m.guards.SetThrottled(true)
+		}
+	}
+}
+
+func (m *Manager) runDeferred(waiting uint64) {
+	switch fault.On {
+	case "epoch/waiting-cleared-early":
+		for {
+			d := m.afterDeferredPrune()
+			list, last := d.Prunes(), waiting
+			if n := list.Waiting(); n > 0 {
+				last = max(last, list.WaitsFor(n-1))
+			}
+			if last == 0 {
+				return
+			}
+			list.Granted.Complete()
+			oldest := m.guards.OldestLive(last + 1)
+			n := list.Ready(oldest)
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := *list
+			if n > 0 {
+				next.StartDeferred(&m.words, d.Settled(), n)
+			}
+			if !m.log.SwapPrunes(d, &next) {
+				continue
+			}
+			if n > 0 {
+				m.clearWaiting(list, n)
+				m.completePrune(next.Pending(), false)
+				m.clearWaiting(list, n)
+			}
+			return
+		}
+	case "epoch/release-leaves-directory":
+		for {
+			d := m.afterDeferredPrune()
+			list, last := d.Prunes(), waiting
+			if n := list.Waiting(); n > 0 {
+				last = max(last, list.WaitsFor(n-1))
+			}
+			if last == 0 {
+				return
+			}
+			list.Granted.Complete()
+			oldest := m.guards.OldestLive(last + 1)
+			n := list.Ready(oldest)
+			if n == 0 {
+				return
+			}
+			next := *list
+			if n > 0 {
+				next.StartDeferred(&m.words, d.Settled(), n)
+			}
+			if !m.log.SwapPrunes(d, &next) {
+				continue
+			}
+			if n > 0 {
+				m.completePrune(next.Pending(), false)
+				m.clearWaiting(list, n)
+			}
+			return
+		}
+	case "epoch/release-skips-pending":
+		for {
+			d := m.log.Current()
+			list, last := d.Prunes(), waiting
+			if n := list.Waiting(); n > 0 {
+				last = max(last, list.WaitsFor(n-1))
+			}
+			if last == 0 {
+				return
+			}
+			list.Granted.Complete()
+			oldest := m.guards.OldestLive(last + 1)
+			n := list.Ready(oldest)
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := *list
+			if n > 0 {
+				next.StartDeferred(&m.words, d.Settled(), n)
+			}
+			if !m.log.SwapPrunes(d, &next) {
+				continue
+			}
+			if n > 0 {
+				m.completePrune(next.Pending(), false)
+				m.clearWaiting(list, n)
+			}
+			return
+		}
+	case "epoch/grant-not-completed":
+		for {
+			d := m.afterDeferredPrune()
+			list, last := d.Prunes(), waiting
+			if n := list.Waiting(); n > 0 {
+				last = max(last, list.WaitsFor(n-1))
+			}
+			if last == 0 {
+				return
+			}
+			oldest := m.guards.OldestLive(last + 1)
+			n := list.Ready(oldest)
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := *list
+			if n > 0 {
+				next.StartDeferred(&m.words, d.Settled(), n)
+			}
+			if !m.log.SwapPrunes(d, &next) {
+				continue
+			}
+			if n > 0 {
+				m.completePrune(next.Pending(), false)
+				m.clearWaiting(list, n)
+			}
+			return
+		}
+	default:
+		for {
+			d := m.afterDeferredPrune()
+			list, last := d.Prunes(), waiting
+			if n := list.Waiting(); n > 0 {
+				last = max(last, list.WaitsFor(n-1))
+			}
+			if last == 0 {
+				return
+			}
+			list.Granted.Complete()
+			oldest := m.guards.OldestLive(last + 1)
+			n := list.Ready(oldest)
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := *list
+			if n > 0 {
+				next.StartDeferred(&m.words, d.Settled(), n)
+			}
+			if !m.log.SwapPrunes(d, &next) {
+				continue
+			}
+			if n > 0 {
+				m.completePrune(next.Pending(), false)
+				m.clearWaiting(list, n)
+			}
+			return
+		}
+	}
+}
+
+func (m *Manager) clearWaiting(list *prunes.List, n int) {
+	if n < list.Waiting() {
+		m.guards.SetFirstWaiting(list.WaitsFor(n))
+	} else {
+		m.guards.ClearWaiting(list.WaitsFor(n - 1))
+	}
+}
+
+func (m *Manager) afterDeferredPrune() *commitlog.Directory {
+	for {
+		d := m.log.Current()
+		p := d.Prunes().Pending()
+		if !p.Deferred() {
+			return d
+		}
+		m.completePrune(p, true)
+	}
+}
+
+func (m *Manager) completePrune(p *prunes.Pending, helper bool) {
+	switch fault.On {
+	case "epoch/prune-concluded-twice":
+		for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
+		}
+		for d := m.log.Current(); d.Prunes().Pending() != nil; d = m.log.Current() {
+			next := *d.Prunes()
+			if next.Finish(p.Rule(), helper); m.log.SwapPrunes(d, &next) {
+				return
+			}
+		}
+	default:
+		for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
+		}
+		for d := m.log.Current(); d.Prunes().Pending() == p; d = m.log.Current() {
+			next := *d.Prunes()
+			if next.Finish(p.Rule(), helper); m.log.SwapPrunes(d, &next) {
+				return
+			}
+		}
+	}
+}
+
+func (m *Manager) CommitGroup(xs ...core.Xid) error {
+	const op = "group commit"
+	switch len(xs) {
+	case 0:
+		return nil
+	case 1:
+		return m.finish(op, xs[0], status.Committed)
+	}
+	_, err := m.commitGroup(op, status.NewGroup(xs))
+	return err
+}
+
+func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
+	switch fault.On {
+	case "epoch/group-leaves-early":
+		for i, x := range g.Members {
+			if x != g.Registered || x == core.None {
+				if err := m.checkMember(op, x); err != nil {
+					return 0, err
+				}
+			}
+			if i > 0 && x == g.Members[i-1] {
+				if x == g.Registered {
+					return 0, errRegistered(op, x)
+				}
+				if s := m.Status(x); s != core.Active {
+					return 0, core.FinishError(op, x, s)
+				}
+				return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
+			}
+		}
+		entry := m.words.Enter(g)
+		outcome := m.decideGroup(g)
+		entry.Store(nil)
+		for _, x := range g.Members {
+			if _, c, w := m.log.Load(x); w == g.Link(x) {
+				c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
+			}
+		}
+		entry.Store(nil)
+		if outcome.State() == status.Committed {
+			return outcome.CSN(), nil
+		}
+		for _, x := range g.Members {
+			if x != g.Registered && m.registered(x) {
+				return 0, errRegistered(op, x)
+			}
+			if s := m.Status(x); s != core.Active {
+				return 0, core.FinishError(op, x, s)
+			}
+		}
+		panic("epoch: a group failed although all its members are active")
+	default:
+		for i, x := range g.Members {
+			if x != g.Registered || x == core.None {
+				if err := m.checkMember(op, x); err != nil {
+					return 0, err
+				}
+			}
+			if i > 0 && x == g.Members[i-1] {
+				if x == g.Registered {
+					return 0, errRegistered(op, x)
+				}
+				if s := m.Status(x); s != core.Active {
+					return 0, core.FinishError(op, x, s)
+				}
+				return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
+			}
+		}
+		entry := m.words.Enter(g)
+		outcome := m.decideGroup(g)
+		for _, x := range g.Members {
+			if _, c, w := m.log.Load(x); w == g.Link(x) {
+				c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
+			}
+		}
+		entry.Store(nil)
+		if outcome.State() == status.Committed {
+			return outcome.CSN(), nil
+		}
+		for _, x := range g.Members {
+			if x != g.Registered && m.registered(x) {
+				return 0, errRegistered(op, x)
+			}
+			if s := m.Status(x); s != core.Active {
+				return 0, core.FinishError(op, x, s)
+			}
+		}
+		panic("epoch: a group failed although all its members are active")
+	}
+}
+
+func (m *Manager) checkMember(op string, x core.Xid) (err error) {
+	_, c, w := m.log.Load(x)
+	if w.State() == status.Reserved {
+		_, c, w, err = m.reloadReserved(op, x)
+	}
+	switch {
+	case err != nil:
+		return err
+	case c == nil || !w.Unfinished():
+		return core.FinishError(op, x, m.Status(x))
+	case m.registered(x):
+		return errRegistered(op, x)
+	}
+	return nil
+}
+
+func (m *Manager) decideGroup(g *status.Group) status.Word {
+	switch fault.On {
+	case "epoch/group-draws-early":
+		n := m.clock.Obtain()
+		for _, x := range g.Members {
+			m.link(g, x)
+		}
+		g.Cell.CompareAndSwap(uint64(g.Load()), uint64(status.New(status.Committed, n)))
+		for _, x := range g.Members {
+			if !m.link(g, x) {
+				m.words.Abort(g)
+				return g.Load()
+			}
+		}
+		m.finishWord(nil, &g.Cell, g.Load(), status.Committed)
+		return g.Load()
+	default:
+		for _, x := range g.Members {
+			if !m.link(g, x) {
+				m.words.Abort(g)
+				return g.Load()
+			}
+		}
+		m.finishWord(nil, &g.Cell, g.Load(), status.Committed)
+		return g.Load()
+	}
+}
+
+func (m *Manager) link(g *status.Group, x core.Xid) bool {
+	switch fault.On {
+	case "epoch/commits-registered":
+		for {
+			_, c, w := m.log.Load(x)
+			if w == g.Link(x) {
+				return true
+			}
+			if !w.Unfinished() {
+				return false
+			}
+			if !g.Load().Unfinished() {
+				return false
+			}
+			if w.Linked() {
+				m.helpGroup(c, w)
+			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
+				return true
+			}
+		}
+	case "epoch/link-unchecked":
+		for {
+			_, c, w := m.log.Load(x)
+			if w == g.Link(x) {
+				return true
+			}
+			if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
+				return false
+			}
+			if false {
+				return false
+			}
+			if w.Linked() {
+				m.helpGroup(c, w)
+			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
+				return true
+			}
+		}
+	case "epoch/link-overwrites":
+		for {
+			_, c, w := m.log.Load(x)
+			if w == g.Link(x) {
+				return true
+			}
+			if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
+				return false
+			}
+			if !g.Load().Unfinished() {
+				return false
+			}
+			if false {
+				m.helpGroup(c, w)
+			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
+				return true
+			}
+		}
+	default:
+		for {
+			_, c, w := m.log.Load(x)
+			if w == g.Link(x) {
+				return true
+			}
+			if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
+				return false
+			}
+			if !g.Load().Unfinished() {
+				return false
+			}
+			if w.Linked() {
+				m.helpGroup(c, w)
+			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
+				return true
+			}
+		}
+	}
+}
+
+func (m *Manager) helpGroup(c *status.Cell, w status.Word) {
+	switch fault.On {
+	case "epoch/finish-commits-group":
+		if g := m.words.Group(w); g != nil {
+			m.finishWord(nil, &g.Cell, g.Load(), status.Committed)
+			m.tally.Add(counter.GroupHelps, 1)
+			m.decideGroup(g)
+			m.words.Resolve(c, w)
+		}
+	case "epoch/finish-awaits-group":
+		if g := m.words.Group(w); g != nil {
+			for g.Load().Unfinished() {
+				sync.Yield()
+			}
+			m.tally.Add(counter.GroupHelps, 1)
+			m.decideGroup(g)
+			m.words.Resolve(c, w)
+		}
+	default:
+		if g := m.words.Group(w); g != nil {
+			m.tally.Add(counter.GroupHelps, 1)
+			m.decideGroup(g)
+			m.words.Resolve(c, w)
+		}
+	}
+}
+
+func (m *Manager) OldestRequired() (core.Xid, bool) {
+	switch fault.On {
+	case "epoch/horizon-republished":
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			if reached.Xid <= h.Xid {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < m.PeekNext()
+	case "epoch/horizon-republished-lower":
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			if m.guards.OldestRetained() < reached.CSN {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < m.PeekNext()
+	case "epoch/pins-read-once":
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < m.PeekNext()
+	case "epoch/required-old-bound":
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < next
+	case "epoch/required-retries-walk":
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			reached = m.log.Advance(*h, min(pin, next), m.guards.Oldest())
+			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < m.PeekNext()
+	case "epoch/required-rescans-slots":
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			m.guards.CheckReached(0)
+			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < m.PeekNext()
+	default:
+		h := m.horizon.Load()
+		pin := m.oldestPin()
+		oldest := m.guards.Oldest()
+		next := m.PeekNext()
+		reached := m.log.Advance(*h, min(pin, next), oldest)
+		for reached != *h && !m.publish(h, reached) {
+			h = m.horizon.Load()
+			pin, next = m.oldestPin(), m.PeekNext()
+			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
+				reached = *h
+			}
+			reached.CSN = max(reached.CSN, h.CSN)
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(reached.Xid, pin), true
+		}
+		return reached.Xid, reached.Xid < m.PeekNext()
+	}
+}
+
+func (m *Manager) publish(h *commitlog.Horizon, next commitlog.Horizon) bool {
+	switch fault.On {
+	case "epoch/horizon-overwritten":
+		if invariants.Enabled && (next.Xid < h.Xid || next.CSN < h.CSN) {
+			panic("epoch: the horizon fell")
+		}
+		m.horizon.Store(&next)
+		return true
+	default:
+		if invariants.Enabled && (next.Xid < h.Xid || next.CSN < h.CSN) {
+			panic("epoch: the horizon fell")
+		}
+		return m.horizon.CompareAndSwap(h, &next)
+	}
+}
+
+type Manager struct {
+	log         commitlog.Log
+	xids        allocator.Allocator
+	clock       clock.Clock
+	oldest      atomic.Uint64
+	horizon     atomic.Pointer[commitlog.Horizon]
+	_           [112]byte
+	request     atomic.Uint64
+	halfSegment core.Xid
+	words       status.Words
+	tally       *sync.Tally
+	ssi         *ssi.Tracker
+	fallback    error
+	_           [32]byte
+	guards      guards.Table
+	maintenance sync.Mutex
+	gapsLeft    sync.Cell[uint64]
+}
+
+var _ interface {
+	core.Manager
+	core.CommittedAllocator
+	core.Retainer
+	core.Collapser
+	core.Pinner
+	core.Pruner
+	core.Recoverer
+	core.Checkpointer
+	core.KeyReserver
+	core.GroupCommitter
+	core.Serializer
+	core.Explainer
+} = (*Manager)(nil)
+
+func New() *Manager {
+	return With(Options{})
+}
+
+func With(o Options) *Manager {
+	return newManager(o, tsc.Check)
+}
+
+func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manager {
+	m := &Manager{tally: new(sync.Tally)}
+	cpus, policy, inUse := runtime.GOMAXPROCS(0), placement.ByStack, 0
+	if m.clock.Init(); o.Clock == Hardware {
+		var skew uint64
+		if skew, m.fallback = checkCounter(); m.fallback == nil {
+			m.clock.UseHardware(skew)
+			o, inUse = o.scaledTo(cpus)
+			policy = placement.ByProcessor
+		}
+	}
+	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
+	segment := powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block))
+	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
+	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(segment/2)
+	m.oldest.Store(1)
+	m.horizon.Store(&commitlog.Horizon{Xid: 1})
+	m.xids.Init(block, powerOfTwo(cmp.Or(o.Cursors, 4*cpus)), policy, m.tally)
+	m.words.Init(&m.clock, m.tally, placesFor(cpus)/2)
+	m.guards.Init(&m.clock, placesFor(cpus), policy, m.runDeferred, m.awaitPrune)
+	config := commitlog.Config{Segment: segment, Fan: powerOfTwo(max(cmp.Or(o.Fan, 64), 2)), LowStep: inUse / 2, Recycle: o.Reclaim == Recycle}
+	m.log.Init(config, &m.clock, &m.xids, &m.words, m.tally)
+	return m
+}
+
+func (m *Manager) Ordered() bool {
+	return m.xids.BlockSize() == 1
+}
+
+func (m *Manager) Collapses() bool {
+	return true
 }
 
 func (m *Manager) Clock() Clock {
-	if m.clock.isHardware {
+	if m.clock.IsHardware() {
 		return Hardware
 	}
 	return Logical
@@ -1055,1508 +1666,93 @@ func (m *Manager) Fallback() error {
 	return m.fallback
 }
 
-func (m *Manager) useHardware(skew uint64, err error) {
-	if m.fallback = err; err != nil {
-		return
-	}
-	m.clock.isHardware = true
-	m.clock.hardware.init(skew)
-	m.placement, m.guards.placement = byProcessor, byProcessor
-}
-
-type clock struct {
-	logical    logicalClock
-	hardware   hardwareClock
-	isHardware bool
-}
-
-func (c *clock) capture() uint64 {
-	return c.either((*logicalClock).capture, (*hardwareClock).capture)
-}
-
-func (c *clock) draw() uint64 {
-	return c.either((*logicalClock).draw, (*hardwareClock).draw)
-}
-
-func (c *clock) now() uint64 {
+func (m *Manager) OldestActive() (core.Xid, bool) {
 	switch fault.On {
-	case "epoch/tsc-now-no-wait":
-		return c.either((*logicalClock).now, (*hardwareClock).read)
+	case "epoch/fast-oldest-names-reserved":
+		from := core.Xid(m.oldest.Load())
+		d := m.log.Current()
+		s := d.Segment(from)
+		if c := d.Cell(s, from); c != nil && d.Gapless() {
+			if w := status.Word(c.Load()); w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+				return from, true
+			}
+		}
+		return m.oldestSlow(from)
+	case "epoch/fast-oldest-unpushed":
+		from := core.Xid(m.oldest.Load())
+		d := m.log.Current()
+		s := d.Segment(from)
+		if c := d.Cell(s, from); c != nil && d.Gapless() {
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				return from, true
+			}
+		}
+		return m.oldestSlow(from)
+	case "epoch/fast-oldest-trusts-reused":
+		from := core.Xid(m.oldest.Load())
+		d := m.log.Current()
+		s := d.Segment(from)
+		if c := d.Cell(s, from); c != nil && d.Gapless() {
+			if w := status.Word(c.Load()); w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+				return from, true
+			}
+		}
+		return m.oldestSlow(from)
 	default:
-		return c.either((*logicalClock).now, (*hardwareClock).draw)
+		from := core.Xid(m.oldest.Load())
+		d := m.log.Current()
+		s := d.Segment(from)
+		if c := d.Cell(s, from); c != nil && d.Gapless() {
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+				return from, true
+			}
+		}
+		return m.oldestSlow(from)
 	}
 }
 
-func (c *clock) present() uint64 {
+func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
 	switch fault.On {
-	case "epoch/tsc-present-ties":
-		return c.either((*logicalClock).present, (*hardwareClock).draw)
-	default:
-		return c.either((*logicalClock).present, (*hardwareClock).capture)
-	}
-}
-
-func (c *clock) fence() uint64 {
-	switch fault.On {
-	case "epoch/tsc-fence-ties":
-		return c.either((*logicalClock).fence, (*hardwareClock).draw)
-	default:
-		return c.either((*logicalClock).fence, (*hardwareClock).capture)
-	}
-}
-
-func (c *clock) either(logical func(*logicalClock) uint64, hardware func(*hardwareClock) uint64) uint64 {
-	if c.isHardware {
-		return hardware(&c.hardware)
-	}
-	return logical(&c.logical)
-}
-
-func (c *clock) drawAbove(w word) uint64 {
-	return c.eitherAbove(w, (*logicalClock).drawAbove, (*hardwareClock).drawAbove)
-}
-
-func (c *clock) eitherAbove(w word, logical func(*logicalClock, word) uint64, hardware func(*hardwareClock, word) uint64) uint64 {
-	if c.isHardware {
-		return hardware(&c.hardware, w)
-	}
-	return logical(&c.logical, w)
-}
-
-type scan struct {
-	progress atomic.Uint64
-	max      atomic.Uint64
-	filled   atomic.Uint64
-	sweeps   atomic.Int64
-}
-
-func (s *scan) load() (decided int, aborts bool) {
-	p := s.progress.Load()
-	return int(p >> 1), p&1 != 0
-}
-
-func (s *scan) store(decided int, aborts bool, newest uint64) {
-	switch fault.On {
-	case "epoch/scan-progress-first":
-		p := uint64(decided) << 1
-		if aborts {
-			p |= 1
-		}
-		s.progress.Store(p)
-		raiseTo(&s.max, newest)
-	default:
-		raiseTo(&s.max, newest)
-		p := uint64(decided) << 1
-		if aborts {
-			p |= 1
-		}
-		s.progress.Store(p)
-	}
-}
-
-func (c *compaction) collapse() (round uint64) {
-	d := c.d
-	c.budget, round = d.effort(), d.round
-	for wrapped := false; c.budget > 0; {
-		i, s := d.older.next(round, true)
-		if s == nil || wrapped && i >= d.round {
-			if wrapped {
-				break
-			}
-			round, wrapped = 0, true
-			continue
-		}
-		before := len(c.changes)
-		if c.visit(s, core.Xid(i<<d.shift)); len(c.changes) == before {
-			c.budget -= again
-		}
-		round = i + 1
-	}
-	c.budget = d.effort()
-	for i, s := range d.newest {
-		if s != nil && s.unfinal() && c.budget > 0 {
-			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))
-		}
-	}
-	return round
-}
-
-func (c *compaction) visit(s *segment, first core.Xid) {
-	switch fault.On {
-	case "epoch/frame-dropped-early":
-		switch {
-		case !s.collapsed():
-			c.collapseArray(s, first)
-		case true:
-			c.reduce(s, first)
-		default:
-			c.framing = true
-		}
-	default:
-		switch {
-		case !s.collapsed():
-			c.collapseArray(s, first)
-		case s.outcome.max <= c.oldest:
-			c.reduce(s, first)
-		default:
-			c.framing = true
-		}
-	}
-}
-
-func (c *compaction) replace(first core.Xid, o outcome) {
-	var s *segment
-	if o.frame != nil || o.aborted != nil {
-		s = newCollapsed(o)
-	}
-	c.changes = append(c.changes, change{uint64(first) >> c.d.shift, s})
-}
-
-func (c *compaction) collapseArray(s *segment, first core.Xid) {
-	switch fault.On {
-	case "epoch/gap-sealed":
-		d := c.d
-		if false {
-			d.fillGaps(s, first)
-		}
-		decided, aborts, newest := c.look(s, first)
-		switch {
-		case decided < len(s.words) || newest > c.oldest && c.young(first):
-			return
-		case !aborts && newest <= c.oldest:
-			c.lost = max(c.lost, newest)
-			c.replace(first, outcome{})
-			return
-		}
-		o, covered := c.outcomeOf(s, first, newest > c.oldest)
-		if o.frame == nil && (o.max > c.oldest || covered) {
-			o, _ = c.outcomeOf(s, first, true)
-		}
-		if o.frame == nil {
-			c.lost = max(c.lost, o.max)
-		}
-		c.replace(first, o)
-	case "epoch/gaps-joined-unfilled":
-		d := c.d
-		if !d.gapless() {
-		}
-		decided, aborts, newest := c.look(s, first)
-		switch {
-		case decided < len(s.words) || newest > c.oldest && c.young(first):
-			return
-		case !aborts && newest <= c.oldest:
-			c.lost = max(c.lost, newest)
-			c.replace(first, outcome{})
-			return
-		}
-		o, covered := c.outcomeOf(s, first, newest > c.oldest)
-		if o.frame == nil && (o.max > c.oldest || covered) {
-			o, _ = c.outcomeOf(s, first, true)
-		}
-		if o.frame == nil {
-			c.lost = max(c.lost, o.max)
-		}
-		c.replace(first, o)
-	case "epoch/covered-array-dropped":
-		d := c.d
-		if !d.gapless() {
-			d.fillGaps(s, first)
-		}
-		decided, aborts, newest := c.look(s, first)
-		switch {
-		case decided < len(s.words) || newest > c.oldest && c.young(first):
-			return
-		case !aborts && newest <= c.oldest:
-			c.lost = max(c.lost, newest)
-			c.replace(first, outcome{})
-			return
-		}
-		o, covered := c.outcomeOf(s, first, newest > c.oldest)
-		if o.frame == nil && (o.max > c.oldest || covered && false) {
-			o, _ = c.outcomeOf(s, first, true)
-		}
-		if o.frame == nil {
-			c.lost = max(c.lost, o.max)
-		}
-		c.replace(first, o)
-	default:
-		d := c.d
-		if !d.gapless() {
-			d.fillGaps(s, first)
-		}
-		decided, aborts, newest := c.look(s, first)
-		switch {
-		case decided < len(s.words) || newest > c.oldest && c.young(first):
-			return
-		case !aborts && newest <= c.oldest:
-			c.lost = max(c.lost, newest)
-			c.replace(first, outcome{})
-			return
-		}
-		o, covered := c.outcomeOf(s, first, newest > c.oldest)
-		if o.frame == nil && (o.max > c.oldest || covered) {
-			o, _ = c.outcomeOf(s, first, true)
-		}
-		if o.frame == nil {
-			c.lost = max(c.lost, o.max)
-		}
-		c.replace(first, o)
-	}
-}
-
-func (c *compaction) outcomeOf(s *segment, first core.Xid, framed bool) (o outcome, covered bool) {
-	switch fault.On {
-	case "epoch/collapse-forgets-abort":
-		d := c.d
-		c.budget -= rewrite * len(s.words)
-		var buffer [chunkWords]word
-		words := buffer[:min(chunkWords, len(s.words))]
-		var f *frame
-		if o.min = never; framed {
-			f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
-		}
-		for start := 0; start < len(s.words); start += len(words) {
-			for i := range words {
-				x := first + core.Xid(start+i)
-				w := word(s.words[d.offset(x)].Load())
-				words[i], o.max = w, max(o.max, w.number())
-				if w.tag() != aborted {
-					o.min = min(o.min, w.number())
-					continue
-				}
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.lastAbort = max(o.lastAbort, w.number())
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			}
-			if framed {
-				f.add(words)
-			}
-		}
-		if framed {
-			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
-			o.frame = refTo(f)
-		}
-		return o, covered
-	case "epoch/frame-torn":
-		d := c.d
-		c.budget -= rewrite * len(s.words)
-		var buffer [chunkWords]word
-		words := buffer[:min(chunkWords, len(s.words))]
-		var f *frame
-		if o.min = never; framed {
-			f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
-		}
-		for start := 0; start < len(s.words); start += len(words) {
-			for i := range words {
-				x := first + core.Xid(start+i)
-				w := word(s.words[d.offset(x)].Load())
-				words[i], o.max = w, max(o.max, w.number())
-				if w.tag() != aborted {
-					o.min = min(o.min, w.number())
-					continue
-				}
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.aborted.add(uint64(x - first))
-				o.lastAbort = max(o.lastAbort, w.number())
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			}
-			if framed {
-				for i := range words {
-					words[i] = word(s.words[d.offset(first+core.Xid(start+i))].Load())
-				}
-				f.add(words)
-			}
-		}
-		if framed {
-			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
-			o.frame = refTo(f)
-		}
-		return o, covered
-	default:
-		d := c.d
-		c.budget -= rewrite * len(s.words)
-		var buffer [chunkWords]word
-		words := buffer[:min(chunkWords, len(s.words))]
-		var f *frame
-		if o.min = never; framed {
-			f = &frame{make([]chunk, 0, len(s.words)/len(words)), c.scratch[:0]}
-		}
-		for start := 0; start < len(s.words); start += len(words) {
-			for i := range words {
-				x := first + core.Xid(start+i)
-				w := word(s.words[d.offset(x)].Load())
-				words[i], o.max = w, max(o.max, w.number())
-				if w.tag() != aborted {
-					o.min = min(o.min, w.number())
-					continue
-				}
-				if o.aborted == nil {
-					o.aborted = newBitmap(len(s.words))
-				}
-				o.aborted.add(uint64(x - first))
-				o.lastAbort = max(o.lastAbort, w.number())
-				covered = covered || d.prunes.reaches(x) && d.forgottenAt(x, w, 0) != never
-			}
-			if framed {
-				f.add(words)
-			}
-		}
-		if framed {
-			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
-			o.frame = refTo(f)
-		}
-		return o, covered
-	}
-}
-
-const wordsKept = 4
-
-func (c *compaction) young(first core.Xid) bool {
-	kept := uint64(c.d.m.newest) / wordsKept
-	if c.framing {
-		kept = min(kept, 1)
-	}
-	return uint64(first)>>c.d.shift+kept >= uint64(c.d.end())>>c.d.shift-1
-}
-
-func (c *compaction) look(s *segment, first core.Xid) (i int, aborts bool, newest uint64) {
-	switch fault.On {
-	case "epoch/look-trusts-reused":
-		d := c.d
-		from, aborts := s.scan.load()
-		i, newest = from, s.scan.max.Load()
-		var run sealRun
-		for last := word(0); i < len(s.words); i++ {
-			if i%8 == 0 {
-				n, csn := committedRun(s.words[i:])
-				if i, newest = i+n, max(newest, csn); i == len(s.words) {
-					break
-				}
-			}
-			cell := &s.words[i]
-			w := word(cell.Load())
-			if w == last && w != 0 {
+	case "epoch/oldest-bound-once":
+		next := m.PeekNext()
+		for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
+			if x < next {
 				continue
 			}
-			if w.linked() {
-				w = d.m.resolve(cell, w)
-			}
-			if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) {
-				d.m.seal(cell, w, &run)
-				w = word(cell.Load())
-			}
-			if !w.decided() {
-				break
-			}
-			aborts = aborts || w.tag() == aborted
-			newest = max(newest, w.number())
-			last = w
-		}
-		if c.budget -= look + i - from; i > from {
-			s.scan.store(i, aborts, newest)
-		}
-		return i, aborts, newest
-	default:
-		d := c.d
-		from, aborts := s.scan.load()
-		i, newest = from, s.scan.max.Load()
-		var run sealRun
-		for last := word(0); i < len(s.words); i++ {
-			if i%8 == 0 {
-				n, csn := committedRun(s.words[i:])
-				if i, newest = i+n, max(newest, csn); i == len(s.words) {
-					break
-				}
-			}
-			cell := &s.words[i]
-			w := word(cell.Load())
-			if w == last && w != 0 {
-				continue
-			}
-			if w.linked() {
-				w = d.m.resolve(cell, w)
-			}
-			if x := first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.m.idle(x, w) && !s.reused() {
-				d.m.seal(cell, w, &run)
-				w = word(cell.Load())
-			}
-			if !w.decided() {
-				break
-			}
-			aborts = aborts || w.tag() == aborted
-			newest = max(newest, w.number())
-			last = w
-		}
-		if c.budget -= look + i - from; i > from {
-			s.scan.store(i, aborts, newest)
-		}
-		return i, aborts, newest
-	}
-}
-
-func committedRun(words []atomic.Uint64) (n int, newest uint64) {
-	for last := uint64(committed); n+8 <= len(words); n += 8 {
-		line := (*[8]atomic.Uint64)(words[n:])
-		a, b, c, d := line[0].Load(), line[1].Load(), line[2].Load(), line[3].Load()
-		e, f, g, h := line[4].Load(), line[5].Load(), line[6].Load(), line[7].Load()
-		if a == last && b == last && c == last && d == last && e == last && f == last && g == last && h == last {
-			continue
-		}
-		if (a|b|c|d|e|f|g|h)&tagMask != committed || a&b&c&d&e&f&g&h&tagMask != committed {
-			break
-		}
-		last = max(a, b, c, d, e, f, g, h)
-		newest = max(newest, word(last).number())
-	}
-	return n, newest
-}
-
-func (w word) decided() bool {
-	switch fault.On {
-	case "epoch/collapse-open":
-		switch w.tag() {
-		case committed, aborted, forgotten, sealed:
-			return true
-		}
-		return w.tag() == inProgress
-	default:
-		switch w.tag() {
-		case committed, aborted, forgotten, sealed:
-			return true
-		}
-		return false
-	}
-}
-
-func (d *directory) afterScanned(x core.Xid) core.Xid {
-	if _, s := d.next(uint64(x)>>d.shift, false); s != nil && !s.collapsed() && d.stride == 1 {
-		if decided, aborts := s.scan.load(); !aborts {
-			return max(x, s.first+core.Xid(decided))
-		}
-	}
-	return x
-}
-
-func (d *directory) firstUnsettled(from, to core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/low-trusts-reused":
-		first := to
-		d.spans(from, to, false, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-			case s.collapsed():
-				place := s.place(x, d.shift)
-				x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place)
-			default:
-				start := x
-				if d.stride == 1 {
-					n, _ := committedRun(s.words[d.place(x):][:end-x])
-					x += core.Xid(n)
-				}
-				for last := word(0); x < end; x++ {
-					c := s.cell(x, d.stride)
-					w := word(c.Load())
-					if w == last && w != 0 {
-						continue
-					}
-					if w.linked() {
-						w = d.m.resolve(c, w)
-					}
-					if !w.counts() {
-						break
-					}
-					last = w
-				}
-				if false {
-					x = start
-				}
-			}
-			if x < end {
-				first = x
-			}
-			return x == end
-		})
-		return first
-	default:
-		first := to
-		d.spans(from, to, false, nil, func(s *segment, x, end core.Xid) bool {
-			switch {
-			case s == nil:
-			case s.collapsed():
-				place := s.place(x, d.shift)
-				x += core.Xid(s.outcome.aborted.next(place, place+uint64(end-x)) - place)
-			default:
-				start := x
-				if d.stride == 1 {
-					n, _ := committedRun(s.words[d.place(x):][:end-x])
-					x += core.Xid(n)
-				}
-				for last := word(0); x < end; x++ {
-					c := s.cell(x, d.stride)
-					w := word(c.Load())
-					if w == last && w != 0 {
-						continue
-					}
-					if w.linked() {
-						w = d.m.resolve(c, w)
-					}
-					if !w.counts() {
-						break
-					}
-					last = w
-				}
-				if s.reused() {
-					x = start
-				}
-			}
-			if x < end {
-				first = x
-			}
-			return x == end
-		})
-		return first
-	}
-}
-
-func (w word) counts() bool {
-	switch fault.On {
-	case "epoch/aborts-settle":
-		return w.tag() == committed || w.tag() == forgotten || w.tag() == sealed || w.tag() == aborted
-	default:
-		return w.tag() == committed || w.tag() == forgotten || w.tag() == sealed
-	}
-}
-
-func (m *Manager) outlived(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/frame-cleared-unnoticed":
-		d := m.dir.Load()
-		if s := d.segment(x); s != nil {
-			place := s.place(x, d.shift)
-			if s.outcome.aborted.has(place) {
-				return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
-			}
-			if yes, known := s.outcome.includes(place, at); known {
-				return yes, nil
-			}
-		}
-		if at >= d.collapsed {
-			return true, nil
-		}
-		m.count(refusals)
-		return false, core.ErrTooOld
-	default:
-		d := m.dir.Load()
-		if s := d.segment(x); s != nil {
-			place := s.place(x, d.shift)
-			if s.outcome.aborted.has(place) {
-				return d.forgottenAt(x, s.outcome.word(place), at) <= at, nil
-			}
-			if yes, known := s.outcome.includes(place, at); known {
-				return yes, nil
-			}
-		}
-		if at >= m.dir.Load().collapsed {
-			return true, nil
-		}
-		m.count(refusals)
-		return false, core.ErrTooOld
-	}
-}
-
-const (
-	pushes = iota
-	pushRetries
-	finishRetries
-	snapshotRetries
-	blocksLost
-	seals
-	segmentsMade
-	segmentsCollapsed
-	segmentsFramed
-	segmentsReused
-	groupHelps
-	jumped
-	refusals
-)
-
-const pushSample = 16
-
-var _ core.Explainer = (*Manager)(nil)
-
-func (m *Manager) count(kind int) {
-	m.tally.Add(kind, 1)
-}
-
-func pushCounts(n uint64) bool {
-	const fibonacci = 0x9e3779b97f4a7c15
-	return invariants.Enabled || n*fibonacci>>60 == 0
-}
-
-func (m *Manager) countPush(ok bool) {
-	switch {
-	case !ok:
-		m.count(pushRetries)
-	case invariants.Enabled:
-		m.count(pushes)
-	default:
-		m.tally.Add(pushes, pushSample)
-	}
-}
-
-func (m *Manager) Counters() []core.Counter {
-	d, next := m.dir.Load(), m.next.Load()&^parity
-	waiting := len(d.prunes.deferred)
-	if m.blockMask == 0 {
-		next--
-	}
-	held, frames, outcomes := d.kept()
-	spares := uint64(0)
-	if top := m.spares.Load(); top != nil {
-		spares = uint64(top.depth)
-	}
-	bound := m.PeekNext()
-	lag := func(of core.Xid) uint64 { return uint64(max(bound, of) - of) }
-	return append([]core.Counter{
-		{Name: "pushes", Value: m.tally.Sum(pushes), Meaning: "a reader met a transaction in progress and raised the bound in its word: a compare-and-swap on a line that the transaction needs to finish"},
-		{Name: "push-retries", Value: m.tally.Sum(pushRetries), Meaning: "the word that a reader was about to push had changed: it looked again"},
-		{Name: "finish-retries", Value: m.tally.Sum(finishRetries), Meaning: "a reader pushed between a finish's draw and its compare-and-swap: it drew again"},
-		{Name: "snapshot-retries", Value: m.tally.Sum(snapshotRetries), Meaning: "a block was allocated, or the directory changed, while a snapshot was captured: it captured again"},
-		{Name: "ticks", Value: m.clock.logical.now() - firstTick, Meaning: "the commit clock moved: a write of the line that every snapshot and every finish reads"},
-		{Name: "blocks", Value: (next + m.blockMask - m.tally.Sum(jumped)) >> bits.Len64(m.blockMask), Meaning: "blocks of xids allocated: a fetch-add of the line that all begins share, and that every snapshot reads"},
-		{Name: "blocks-lost", Value: m.tally.Sum(blocksLost), Meaning: "a new block found its cursor taken by another goroutine's: all but its first xid are left to be sealed"},
-		{Name: "seals", Value: m.tally.Sum(seals), Meaning: "a walk or a collapse had to get past an xid that was set aside, and gave it up: a compare-and-swap, and a begin there finds another"},
-		{Name: "segments-made", Value: m.tally.Sum(segmentsMade), Meaning: "a segment of the log was allocated: 8 bytes an xid, cleared"},
-		{Name: "segments-collapsed", Value: m.tally.Sum(segmentsCollapsed), Meaning: "everything in a segment was decided and no guard could tell when: its words were given up"},
-		{Name: "segments-framed", Value: m.tally.Sum(segmentsFramed), Meaning: "everything in a segment was decided, and guards went on for long that can tell when: its words were put together in fewer bits"},
-		{Name: "segments-reused", Value: m.tally.Sum(segmentsReused), Meaning: "an array that was at hand became a segment, mostly one of a collapsed or framed segment: filled, and not allocated"},
-		{Name: "group-helps", Value: m.tally.Sum(groupHelps), Meaning: "a finish met a member of another's undecided group, and brought that to its end"},
-		{Name: "too-old", Value: m.tally.Sum(refusals), Meaning: "a snapshot without a guard was told that it is too old"},
-		{Name: "segments-held", Gauge: true, Value: held, Meaning: "segments of which the words are kept: 8 bytes an xid"},
-		{Name: "frames-held", Gauge: true, Value: frames, Meaning: "segments of which the words are kept for a guard in fewer bits: mostly one or two bytes an xid"},
-		{Name: "outcomes-held", Gauge: true, Value: outcomes, Meaning: "collapsed segments of which it is kept who has aborted: a bit an xid"},
-		{Name: "spares", Gauge: true, Value: spares, Meaning: "arrays of collapsed segments that wait to be used again"},
-		{Name: "gaps", Gauge: true, Value: d.gapCount(), Meaning: "observed gaps that the directory lists: every look at an unfinished word searches them"},
-		{Name: "guard-slots", Gauge: true, Value: m.guards.made(), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
-		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids between the bound and where OldestActive goes on looking"},
-		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().xid), Meaning: "xids between the bound and the horizon that was last asked for; all of them, if nobody asks"},
-		{Name: "settled-lag", Gauge: true, Value: lag(d.settled), Meaning: "xids between the bound and the settled mark: a snapshot asks the log about these at most"},
-		{Name: "prunes-waiting", Gauge: true, Value: uint64(waiting), Meaning: "calls of PruneAborted that wait for older guards"},
-	}, m.ssi.Counters()...)
-}
-
-func (d *directory) kept() (held, frames, outcomes uint64) {
-	for i, s := d.next(0, false); s != nil; i, s = d.next(i+1, false) {
-		switch {
-		case !s.collapsed():
-			held++
-		case s.outcome.frame != nil:
-			frames++
-		default:
-			outcomes++
-		}
-	}
-	return held, frames, outcomes
-}
-
-func (m *Manager) countTrim(d *directory, changes []change) {
-	for _, c := range changes {
-		was := d.segment(core.Xid(c.index << d.shift))
-		switch {
-		case c.s != nil && c.s.outcome.frame != nil:
-			m.count(segmentsFramed)
-		case !was.passed():
-			m.count(segmentsCollapsed)
-		}
-	}
-}
-
-func (d *directory) gapCount() uint64 {
-	n := len(d.gaps)
-	for _, g := range []*gap{d.last, d.pending} {
-		if g != nil {
-			n++
-		}
-	}
-	return uint64(n)
-}
-
-type deferral struct {
-	below core.Xid
-	at    uint64
-	reach core.Xid
-}
-
-type deferrals []deferral
-
-func (ds deferrals) cover(end core.Xid, last uint64) bool {
-	from := sort.Search(len(ds), func(i int) bool { return ds[i].at >= last })
-	return slices.ContainsFunc(ds[from:], func(d deferral) bool { return end <= d.below })
-}
-
-func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
-	switch fault.On {
-	case "epoch/prune-skips-setting-in":
-		for {
-			m.guards.activity.reset()
-			at := m.clock.fence()
-			m.waiting.Store(at)
-			for {
-				d := m.afterDeferredPrune()
-				oldest := m.guards.first(0, forPrune)
-				if oldest == never {
-					return false
-				}
-				if oldest > at {
-					break
-				}
-				next := new(*d)
-				next.prunes.pending = nil
-				next.prunes.addDeferral(min(below, m.PeekNext()), at)
-				if m.dir.CompareAndSwap(d, next) {
-					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
-					return true
-				}
-			}
-			m.throttled.Store(true)
-		}
-	case "epoch/defer-unchecked":
-		for {
-			m.guards.activity.reset()
-			at := m.clock.fence()
-			for {
-				d := m.afterDeferredPrune()
-				oldest := m.guards.first(at+1, forPrune)
-				m.waiting.Store(at)
-				if oldest == never {
-					return false
-				}
-				if oldest > at {
-					break
-				}
-				next := new(*d)
-				next.prunes.pending = nil
-				next.prunes.addDeferral(min(below, m.PeekNext()), at)
-				if m.dir.CompareAndSwap(d, next) {
-					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
-					return true
-				}
-			}
-			m.throttled.Store(true)
-		}
-	case "epoch/defer-loads-directory-late":
-		for {
-			m.guards.activity.reset()
-			at := m.clock.fence()
-			m.waiting.Store(at)
-			for {
-				d := m.afterDeferredPrune()
-				oldest := m.guards.first(at+1, forPrune)
-				if oldest == never {
-					return false
-				}
-				if oldest > at {
-					break
-				}
-				d = m.afterDeferredPrune()
-				next := new(*d)
-				next.prunes.pending = nil
-				next.prunes.addDeferral(min(below, m.PeekNext()), at)
-				if m.dir.CompareAndSwap(d, next) {
-					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
-					return true
-				}
-			}
-			m.throttled.Store(true)
-		}
-	default:
-		for {
-			m.guards.activity.reset()
-			at := m.clock.fence()
-			m.waiting.Store(at)
-			for {
-				d := m.afterDeferredPrune()
-				oldest := m.guards.first(at+1, forPrune)
-				if oldest == never {
-					return false
-				}
-				if oldest > at {
-					break
-				}
-				next := new(*d)
-				next.prunes.pending = nil
-				next.prunes.addDeferral(min(below, m.PeekNext()), at)
-				if m.dir.CompareAndSwap(d, next) {
-					raiseTo(&m.waitingFirst, next.prunes.deferred[0].at)
-					return true
-				}
-			}
-			m.throttled.Store(true)
-		}
-	}
-}
-
-func (l *pruneList) addDeferral(below core.Xid, at uint64) {
-	switch fault.On {
-	case "epoch/deferrals-merged":
-		l.deferred = nil
-		reach := below
-		if n := len(l.deferred); n > 0 {
-			reach = max(reach, l.deferred[n-1].reach)
-		}
-		l.deferred = append(l.deferred, deferral{below, at, reach})
-	default:
-		reach := below
-		if n := len(l.deferred); n > 0 {
-			reach = max(reach, l.deferred[n-1].reach)
-		}
-		l.deferred = append(l.deferred, deferral{below, at, reach})
-	}
-}
-
-func (m *Manager) stillDeferred() bool {
-	switch fault.On {
-	case "epoch/release-skips-last":
-		first := m.waiting.Load()
-		return m.guards.first(0, forPrune) <= first
-	case "epoch/release-trusts-ended":
-		first := m.waitingFirst.Load()
-		return m.guards.first(0, forPrune) <= first || slices.IndexFunc(m.guards.slots(), func(s *slot) bool { return s.number.Load() == free }) < 0
-	default:
-		first := m.waitingFirst.Load()
-		return m.guards.first(0, forPrune) <= first
-	}
-}
-
-func (m *Manager) pruneDeferred(waiting uint64) {
-	switch fault.On {
-	case "epoch/waiting-cleared-early":
-		for {
-			d := m.afterDeferredPrune()
-			deferred, last := d.prunes.deferred, waiting
-			if len(deferred) > 0 {
-				last = max(last, deferred[len(deferred)-1].at)
-			}
-			if last == 0 {
-				return
-			}
-			d.prunes.granted.complete()
-			oldest := m.guards.first(last+1, forPrune)
-			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := new(*d)
-			if n > 0 {
-				next.proposeDeferred(n)
-			}
-			if !m.dir.CompareAndSwap(d, next) {
-				continue
-			}
-			if n > 0 {
-				m.publishWaiting(deferred, n)
-				m.complete(next.prunes.pending, true)
-				m.publishWaiting(deferred, n)
-			}
-			return
-		}
-	case "epoch/release-leaves-directory":
-		for {
-			d := m.afterDeferredPrune()
-			deferred, last := d.prunes.deferred, waiting
-			if len(deferred) > 0 {
-				last = max(last, deferred[len(deferred)-1].at)
-			}
-			if last == 0 {
-				return
-			}
-			d.prunes.granted.complete()
-			oldest := m.guards.first(last+1, forPrune)
-			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
-			if n == 0 {
-				return
-			}
-			next := new(*d)
-			if n > 0 {
-				next.proposeDeferred(n)
-			}
-			if !m.dir.CompareAndSwap(d, next) {
-				continue
-			}
-			if n > 0 {
-				m.complete(next.prunes.pending, true)
-				m.publishWaiting(deferred, n)
-			}
-			return
-		}
-	case "epoch/release-skips-pending":
-		for {
-			d := m.dir.Load()
-			deferred, last := d.prunes.deferred, waiting
-			if len(deferred) > 0 {
-				last = max(last, deferred[len(deferred)-1].at)
-			}
-			if last == 0 {
-				return
-			}
-			d.prunes.granted.complete()
-			oldest := m.guards.first(last+1, forPrune)
-			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := new(*d)
-			if n > 0 {
-				next.proposeDeferred(n)
-			}
-			if !m.dir.CompareAndSwap(d, next) {
-				continue
-			}
-			if n > 0 {
-				m.complete(next.prunes.pending, true)
-				m.publishWaiting(deferred, n)
-			}
-			return
-		}
-	case "epoch/grant-not-completed":
-		for {
-			d := m.afterDeferredPrune()
-			deferred, last := d.prunes.deferred, waiting
-			if len(deferred) > 0 {
-				last = max(last, deferred[len(deferred)-1].at)
-			}
-			if last == 0 {
-				return
-			}
-			oldest := m.guards.first(last+1, forPrune)
-			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := new(*d)
-			if n > 0 {
-				next.proposeDeferred(n)
-			}
-			if !m.dir.CompareAndSwap(d, next) {
-				continue
-			}
-			if n > 0 {
-				m.complete(next.prunes.pending, true)
-				m.publishWaiting(deferred, n)
-			}
-			return
-		}
-	default:
-		for {
-			d := m.afterDeferredPrune()
-			deferred, last := d.prunes.deferred, waiting
-			if len(deferred) > 0 {
-				last = max(last, deferred[len(deferred)-1].at)
-			}
-			if last == 0 {
-				return
-			}
-			d.prunes.granted.complete()
-			oldest := m.guards.first(last+1, forPrune)
-			n := sort.Search(len(deferred), func(i int) bool { return deferred[i].at >= oldest })
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := new(*d)
-			if n > 0 {
-				next.proposeDeferred(n)
-			}
-			if !m.dir.CompareAndSwap(d, next) {
-				continue
-			}
-			if n > 0 {
-				m.complete(next.prunes.pending, true)
-				m.publishWaiting(deferred, n)
-			}
-			return
-		}
-	}
-}
-
-func (d *directory) proposeDeferred(n int) {
-	switch fault.On {
-	case "epoch/deferral-covers-later":
-		l, last := &d.prunes, d.prunes.deferred[n-1]
-		p := &prune{rule: d.newRule(last.reach, never), deferred: true}
-		if last.below < last.reach {
-			p.rule.parts = l.deferred[:n]
-		}
-		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-			l.deferred = nil
-		}
-	case "epoch/deferrals-share-bound":
-		l, last := &d.prunes, d.prunes.deferred[n-1]
-		p := &prune{rule: d.newRule(last.reach, last.at), deferred: true}
-		if last.below < last.reach {
-		}
-		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-			l.deferred = nil
-		}
-	default:
-		l, last := &d.prunes, d.prunes.deferred[n-1]
-		p := &prune{rule: d.newRule(last.reach, last.at), deferred: true}
-		if last.below < last.reach {
-			p.rule.parts = l.deferred[:n]
-		}
-		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-			l.deferred = nil
-		}
-	}
-}
-
-func (m *Manager) publishWaiting(deferred []deferral, n int) {
-	switch fault.On {
-	case "epoch/waiting-cleared-blindly":
-		if n < len(deferred) {
-			raiseTo(&m.waitingFirst, deferred[n].at)
-		} else {
-			m.waiting.Store(0)
-		}
-	default:
-		if n < len(deferred) {
-			raiseTo(&m.waitingFirst, deferred[n].at)
-		} else {
-			m.waiting.CompareAndSwap(deferred[n-1].at, 0)
-		}
-	}
-}
-
-func (m *Manager) afterDeferredPrune() *directory {
-	for {
-		d := m.dir.Load()
-		p := d.prunes.pending
-		if p == nil || !p.deferred {
-			return d
-		}
-		m.complete(p, false)
-	}
-}
-
-func (m *Manager) complete(p *prune, proposer bool) {
-	switch fault.On {
-	case "epoch/prune-concluded-twice":
-		for {
-			w, at := p.word.Load(), m.clock.fence()
-			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
-				break
-			}
-		}
-		for d := m.dir.Load(); d.prunes.pending != nil; d = m.dir.Load() {
-			next := new(*d)
-			if next.prunes.pending = nil; !proposer {
-				next.prunes.rules = slices.Clip(next.prunes.rules)
-			}
-			next.prunes.add(p.decided())
-			if m.dir.CompareAndSwap(d, next) {
-				return
-			}
-		}
-	default:
-		for {
-			w, at := p.word.Load(), m.clock.fence()
-			if p.decide(w, at) || m.overtakePrune(p, at, nil) {
-				break
-			}
-		}
-		for d := m.dir.Load(); d.prunes.pending == p; d = m.dir.Load() {
-			next := new(*d)
-			if next.prunes.pending = nil; !proposer {
-				next.prunes.rules = slices.Clip(next.prunes.rules)
-			}
-			next.prunes.add(p.decided())
-			if m.dir.CompareAndSwap(d, next) {
-				return
-			}
-		}
-	}
-}
-
-type directory struct {
-	m             *Manager
-	settled       core.Xid
-	shift         uint
-	stride        uint64
-	mask          uint64
-	base          uint64
-	newest        []*segment
-	older         trie
-	gaps          []*gap
-	last, pending *gap
-	prunes        pruneList
-	trims         uint64
-	round         uint64
-	collapsed     uint64
-}
-
-func (d *directory) end() core.Xid {
-	return core.Xid((d.base + uint64(len(d.newest))) << d.shift)
-}
-
-func (d *directory) segment(x core.Xid) *segment {
-	return d.from(d.index(x))
-}
-
-func (d *directory) index(x core.Xid) uint64 {
-	return uint64(x)>>(d.shift&63) - d.base
-}
-
-func (d *directory) from(i uint64) *segment {
-	if i < uint64(len(d.newest)) {
-		return d.newest[i]
-	}
-	return d.olderSegment(i)
-}
-
-func (d *directory) recent(x core.Xid) (*segment, *atomic.Uint64) {
-	if i := d.index(x); i < uint64(len(d.newest)) {
-		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
-			return s, &s.words[j]
-		}
-	}
-	return nil, nil
-}
-
-func (d *directory) offset(x core.Xid) uint64 {
-	return uint64(x) * d.stride & d.mask
-}
-
-func (d *directory) olderSegment(i uint64) *segment {
-	return d.older.get(d.base + i)
-}
-
-func (d *directory) place(x core.Xid) uint64 {
-	return uint64(x) & (1<<d.shift - 1)
-}
-
-func (d *directory) load(x core.Xid) (*segment, *atomic.Uint64, word) {
-	s := d.from(d.index(x))
-	c := s.cell(x, d.stride)
-	if c != nil {
-		if w := word(c.Load()); !w.unfinished() || d.gapless() {
-			return s, c, w
-		}
-	}
-	return d.loadRare(x, s, c)
-}
-
-func (d *directory) loadRare(x core.Xid, s *segment, c *atomic.Uint64) (*segment, *atomic.Uint64, word) {
-	switch fault.On {
-	case "epoch/unmade-is-dropped":
-		switch g := d.gapAt(x); {
-		case g != nil:
-			return nil, nil, newWord(committed, d.m.numberOf(g))
-		case c != nil:
-			return s, c, word(c.Load())
-		case s != nil:
-			return s, nil, s.outcome.word(s.place(x, d.shift))
-		case false:
-			return nil, nil, 0
-		}
-		return nil, nil, newWord(committed, 0)
-	default:
-		switch g := d.gapAt(x); {
-		case g != nil:
-			return nil, nil, newWord(committed, d.m.numberOf(g))
-		case c != nil:
-			return s, c, word(c.Load())
-		case s != nil:
-			return s, nil, s.outcome.word(s.place(x, d.shift))
-		case x >= d.end():
-			return nil, nil, 0
-		}
-		return nil, nil, newWord(committed, 0)
-	}
-}
-
-func (m *Manager) load(x core.Xid) (*segment, *atomic.Uint64, word) {
-	switch fault.On {
-	case "epoch/load-trusts-reused":
-		for {
-			s, c, w := m.dir.Load().load(x)
 			if true {
-				return s, c, w
+				break
+			}
+			d, xmax, csn := m.capture()
+			if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
+				x, active = oldest, found
+				break
 			}
 		}
+		if counter.RaiseTo(&m.oldest, uint64(x)); !active {
+			return core.None, false
+		}
+		return x, true
 	default:
-		for {
-			s, c, w := m.dir.Load().load(x)
-			if !s.reused() {
-				return s, c, w
-			}
-		}
-	}
-}
-
-func (d *directory) gapAt(x core.Xid) *gap {
-	if g := d.gapFrom(x); g != nil && g.holds(d.m, x) {
-		return g
-	}
-	return nil
-}
-
-func (d *directory) gapFrom(x core.Xid) *gap {
-	i := sort.Search(len(d.gaps), func(i int) bool { return d.gaps[i].to >= x })
-	switch {
-	case i < len(d.gaps):
-		return d.gaps[i]
-	case d.last != nil && d.last.to >= x:
-		return d.last
-	case d.pending != nil && d.pending.to >= x:
-		return d.pending
-	}
-	return nil
-}
-
-func (d *directory) gapless() bool {
-	return d.last == nil && d.pending == nil
-}
-
-func (d *directory) spans(from, to core.Xid, live bool, onGap func(*gap) bool, yield func(s *segment, x, end core.Xid) bool) {
-	for x := from; x < to; {
-		end := min(to, (x>>d.shift+1)<<d.shift)
-		if g := d.gapFrom(x); g != nil {
-			if g.holds(d.m, x) {
-				if onGap != nil && !onGap(g) {
-					return
-				}
-				x = g.to + 1
+		next := m.PeekNext()
+		for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
+			if x < next {
 				continue
 			}
-			end = min(end, max(x+1, core.Xid(g.from.Load())))
-		}
-		s := d.segment(x)
-		if s == nil && x < d.end() {
-			x = d.afterMissing(x, live)
-			continue
-		}
-		if (!live || !s.passed()) && !yield(s, x, end) {
-			return
-		}
-		x = end
-	}
-}
-
-func (d *directory) words(from, to core.Xid, yield func(core.Xid, *segment, *atomic.Uint64) bool) {
-	d.spans(from, to, true, nil, func(s *segment, x, end core.Xid) bool {
-		if s != nil && s.collapsed() {
-			return true
-		}
-		for ; x < end; x++ {
-			if !yield(x, s, s.cell(x, d.stride)) {
-				return false
-			}
-		}
-		return true
-	})
-}
-
-func (d *directory) afterMissing(x core.Xid, live bool) core.Xid {
-	after := uint64(x)>>d.shift + 1
-	next := d.end()
-	if i, s := d.next(after, live); s != nil {
-		next = core.Xid(i << d.shift)
-	}
-	if g := d.gapFrom(x); g != nil {
-		next = min(next, max(core.Xid(after<<d.shift), core.Xid(g.from.Load())))
-	}
-	return next
-}
-
-func (d *directory) next(index uint64, live bool) (uint64, *segment) {
-	if index < d.base {
-		if i, s := d.older.next(index, live); s != nil {
-			return i, s
-		}
-		index = d.base
-	}
-	for i := index - d.base; i < uint64(len(d.newest)); i++ {
-		if s := d.newest[i]; s != nil && (s.unfinal() || !live) {
-			return d.base + i, s
-		}
-	}
-	return 0, nil
-}
-
-func (d *directory) covers(x core.Xid) bool {
-	return x < d.end()
-}
-
-func (d *directory) replace(changes []change) {
-	older := sort.Search(len(changes), func(i int) bool { return changes[i].index >= d.base })
-	d.older = d.older.with(changes[:older])
-	if older == len(changes) {
-		return
-	}
-	d.newest = slices.Clone(d.newest)
-	for _, c := range changes[older:] {
-		d.newest[c.index-d.base] = c.s
-	}
-	n := 0
-	for n < len(d.newest)-1 && (d.newest[n] == nil || d.newest[n+1] == nil || d.newest[n].passed() || d.newest[n+1].passed()) {
-		n++
-	}
-	d.age(n)
-}
-
-func (m *Manager) extend(x core.Xid) {
-	switch fault.On {
-	case "epoch/cached-uninstalled":
-		last := uint64(min(x, core.MaxXid)) >> m.shift
-		m.yieldToAllocators(x, runtime.Gosched)
-		m.allocating.Add(1)
-		defer m.allocating.Add(-1)
-		have := stock{m: m}
-		for {
-			d := m.dir.Load()
-			have.used = 0
-			end := d.base + uint64(len(d.newest))
-			if last < end {
+			if next = m.PeekNext(); x == next {
 				break
 			}
-			if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) || m.dir.Load().covers(x) {
-				for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
-					m.cached(s.first).Store(s)
-				}
+			d, xmax, csn := m.capture()
+			if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
+				x, active = oldest, found
 				break
 			}
 		}
-		have.release()
-	default:
-		last := uint64(min(x, core.MaxXid)) >> m.shift
-		m.yieldToAllocators(x, runtime.Gosched)
-		m.allocating.Add(1)
-		defer m.allocating.Add(-1)
-		have := stock{m: m}
-		for {
-			d := m.dir.Load()
-			have.used = 0
-			end := d.base + uint64(len(d.newest))
-			if last < end {
-				break
-			}
-			if next := d.extended(last, &have); m.dir.CompareAndSwap(d, next) {
-				for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
-					m.cached(s.first).Store(s)
-				}
-				break
-			}
+		if counter.RaiseTo(&m.oldest, uint64(x)); !active {
+			return core.None, false
 		}
-		have.release()
+		return x, true
 	}
 }
-
-func (d *directory) extended(last uint64, have *stock) *directory {
-	next := *d
-	next.newest = slices.Clip(d.newest)
-	for i := d.base + uint64(len(d.newest)); i <= last; i++ {
-		if g := d.gapAt(core.Xid(i << d.shift)); g != nil {
-			i = uint64(d.runEnd(g)) >> d.shift
-		}
-		s := have.segment(&next, core.Xid(i<<d.shift))
-		s.first = core.Xid(i << d.shift)
-		next.add(i, s)
-	}
-	return &next
-}
-
-func (d *directory) add(index uint64, s *segment) {
-	if index > d.base+uint64(len(d.newest)) {
-		d.age(len(d.newest))
-		d.base = index
-	}
-	if len(d.newest) == d.m.newest {
-		d.age((d.m.newest + 1) / 2)
-	}
-	d.newest = append(d.newest, s)
-}
-
-func (d *directory) age(n int) {
-	var changes []change
-	for i, s := range d.newest[:n] {
-		if s != nil {
-			changes = append(changes, change{d.base + uint64(i), s})
-		}
-	}
-	d.older = d.older.with(changes)
-	d.base, d.newest = d.base+uint64(n), d.newest[n:]
-}
-
-func (m *Manager) update(change func(*directory)) {
-	next := new(directory)
-	for {
-		d := m.dir.Load()
-		*next = *d
-		change(next)
-		if m.dir.CompareAndSwap(d, next) {
-			return
-		}
-	}
-}
-
-type Manager struct {
-	dir          atomic.Pointer[directory]
-	shift        uint
-	stride       uint64
-	blockMask    uint64
-	cursors      []cursor
-	newest       int
-	recycle      bool
-	placement    placement
-	tally        *sync.Tally
-	request      atomic.Uint64
-	_            [40]byte
-	cache        segmentCache
-	next         atomic.Uint64
-	_            [120]byte
-	low          lowMark
-	_            [104]byte
-	clock        clock
-	_            [96]byte
-	oldest       atomic.Uint64
-	horizon      atomic.Pointer[horizon]
-	spares       atomic.Pointer[spare]
-	keeping      atomic.Int64
-	forgot       atomic.Uint64
-	allocating   sync.Gauge
-	_            [80]byte
-	waiting      atomic.Uint64
-	waitingFirst atomic.Uint64
-	throttled    atomic.Bool
-	guards       guards
-	groups       groupPlaces
-	turn         sync.Mutex
-	upkeep       sync.Cell[upkeep]
-	ssi          *ssi.Tracker
-	fallback     error
-}
-
-type upkeep struct {
-	examined uint64
-	gapsLeft uint64
-}
-
-var (
-	_ core.Manager            = (*Manager)(nil)
-	_ core.CommittedAllocator = (*Manager)(nil)
-	_ core.Retainer           = (*Manager)(nil)
-	_ core.Collapser          = (*Manager)(nil)
-	_ core.Pinner             = (*Manager)(nil)
-	_ core.Pruner             = (*Manager)(nil)
-	_ core.Recoverer          = (*Manager)(nil)
-	_ core.Checkpointer       = (*Manager)(nil)
-	_ core.KeyReserver        = (*Manager)(nil)
-	_ core.GroupCommitter     = (*Manager)(nil)
-	_ core.Serializer         = (*Manager)(nil)
-)
 
 type Options struct {
 	Segment      int
@@ -2566,5590 +1762,6 @@ type Options struct {
 	Reclaim      Reclaim
 	Clock        Clock
 	Serializable ssi.Options
-}
-
-func New() *Manager {
-	return With(Options{})
-}
-
-func With(o Options) *Manager {
-	var skew uint64
-	var fallback error
-	var inUse int
-	if o.Clock == Hardware {
-		if skew, fallback = tsc.Check(); fallback == nil {
-			o, inUse = o.scaledTo(runtime.GOMAXPROCS(0))
-		}
-	}
-	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
-	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
-	m := &Manager{blockMask: uint64(block - 1), tally: new(sync.Tally), ssi: ssi.New(o.Serializable)}
-	m.shift = uint(bits.TrailingZeros(uint(powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block)))))
-	m.stride = 1
-	if block == 1 {
-		m.stride = stride
-		m.next.Store(1)
-	} else {
-		m.cursors = make([]cursor, powerOfTwo(cmp.Or(o.Cursors, 4*runtime.GOMAXPROCS(0))))
-	}
-	m.clock.logical.init()
-	m.low.step = max(minLowStep, uint64(1)<<m.shift/lowSteps, uint64(inUse/2))
-	m.low.due.Store(m.low.step)
-	m.oldest.Store(1)
-	m.horizon.Store(&horizon{xid: 1})
-	places := placesFor(runtime.GOMAXPROCS(0))
-	m.guards.init(m, places)
-	m.groups.init(places / 2)
-	if o.Clock == Hardware {
-		m.useHardware(skew, fallback)
-	}
-	fan := powerOfTwo(max(cmp.Or(o.Fan, 64), 2))
-	m.newest, m.recycle = 2*fan, o.Reclaim == Recycle
-	m.dir.Store(&directory{m: m, settled: 1, shift: m.shift, mask: 1<<m.shift - 1, stride: m.stride, prunes: pruneList{oldestPin: noPin}, older: trie{bits: uint(bits.TrailingZeros(uint(fan)))}})
-	m.extend(0)
-	m.dir.Load().segment(core.None).cell(core.None, m.stride).Store(uint64(newWord(committed, 0)))
-	return m
-}
-
-func placesFor(cpus int) int {
-	return max(minPlaces, powerOfTwo(placesPerCPU*cpus))
-}
-
-func powerOfTwo(n int) int {
-	return 1 << bits.Len(uint(max(n, 1)-1))
-}
-
-func (m *Manager) Ordered() bool {
-	return m.blockMask == 0
-}
-
-func (m *Manager) Collapses() bool {
-	return true
-}
-
-func (m *Manager) PeekNext() core.Xid {
-	return bound(m.next.Load())
-}
-
-func bound(next uint64) core.Xid {
-	return max(min(core.Xid(next&^parity), core.MaxXid+1), 1)
-}
-
-func (m *Manager) Begin() core.Xid {
-	switch fault.On {
-	case "epoch/begin-unmarked":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
-			atomic.StorePlain(cursor, uint64(x)+1)
-			return x
-		}
-		if m.sealedEarly(x) {
-			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
-				return single
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if false {
-			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		return x
-	case "epoch/fast-begin-unmarked":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
-			atomic.StorePlain(cursor, uint64(x)+1)
-			return x
-		}
-		if m.sealedEarly(x) {
-			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
-				return single
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		return x
-	case "epoch/fast-begin-overwrites":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && word(s.words[x-s.first].Load()) == s.fresh {
-				s.words[x-s.first].Store(uint64(s.fresh.begun()))
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
-			atomic.StorePlain(cursor, uint64(x)+1)
-			return x
-		}
-		if m.sealedEarly(x) {
-			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
-				return single
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		return x
-	default:
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) && s.words[x-s.first].CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun())) {
-				atomic.StorePlain(cursor, uint64(x)+1)
-				return x
-			}
-		}
-		if uint64(x)&m.blockMask != 0 && m.take(x, inProgress) {
-			atomic.StorePlain(cursor, uint64(x)+1)
-			return x
-		}
-		if m.sealedEarly(x) {
-			if single := m.takeSingle(cursor, x, inProgress); single != core.None {
-				return single
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.fresh), uint64(s.fresh.begun()))
-		}
-		return x
-	}
-}
-
-func (m *Manager) AllocateCommitted() core.Xid {
-	switch fault.On {
-	case "epoch/fast-allocate-overwrites":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) {
-				c := &s.words[x-s.first]
-				n := m.clock.drawAbove(s.fresh)
-				if word(c.Load()) == s.fresh {
-					c.Store(uint64(newWord(committed, n)))
-					atomic.StorePlain(cursor, uint64(x)+1)
-					return x
-				}
-			}
-		}
-		return m.allocateRare(cursor, x)
-	case "epoch/fast-allocate-shares-csn":
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) {
-				c := &s.words[x-s.first]
-				n := m.clock.now()
-				if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
-					atomic.StorePlain(cursor, uint64(x)+1)
-					return x
-				}
-			}
-		}
-		return m.allocateRare(cursor, x)
-	default:
-		cursor, x := m.local()
-		if uint64(x)&m.blockMask != 0 {
-			if s := m.cached(x).Load(); s.has(x) {
-				c := &s.words[x-s.first]
-				n := m.clock.drawAbove(s.fresh)
-				if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
-					atomic.StorePlain(cursor, uint64(x)+1)
-					return x
-				}
-			}
-		}
-		return m.allocateRare(cursor, x)
-	}
-}
-
-func (m *Manager) allocateRare(cursor *atomic.Uint64, x core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/guessed-allocation":
-		if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
-			atomic.StorePlain(cursor, uint64(x)+1)
-			return x
-		}
-		if m.sealedEarly(x) {
-			if single := m.takeSingle(cursor, x, committed); single != core.None {
-				return single
-			}
-		}
-		for {
-			x, s, c := m.newBlock(cursor, x)
-			if c == nil {
-				continue
-			}
-			n := m.clock.drawAbove(s.fresh)
-			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
-				return x
-			}
-			if m.finish(s, c, word(c.Load()), committed) || true {
-				return x
-			}
-		}
-	default:
-		if uint64(x)&m.blockMask != 0 && m.take(x, committed) {
-			atomic.StorePlain(cursor, uint64(x)+1)
-			return x
-		}
-		if m.sealedEarly(x) {
-			if single := m.takeSingle(cursor, x, committed); single != core.None {
-				return single
-			}
-		}
-		for {
-			x, s, c := m.newBlock(cursor, x)
-			if c == nil {
-				continue
-			}
-			n := m.clock.drawAbove(s.fresh)
-			if c.CompareAndSwap(uint64(s.fresh), uint64(newWord(committed, n))) {
-				return x
-			}
-			if m.finish(s, c, word(c.Load()), committed) {
-				return x
-			}
-		}
-	}
-}
-
-func (m *Manager) Commit(x core.Xid) error {
-	switch fault.On {
-	case "epoch/draws-before-load":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if again := word(c.Load()); again.tag() == inProgress {
-					w = again
-				}
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/retry-keeps-number":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-				if w = word(c.Load()); w.tag() == inProgress && c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/publishes-then-ticks":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.present() + 1
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					m.clock.fence()
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/finish-overwrites":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.Store(uint64(newWord(committed, n))); true {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/fast-finish-overwrites":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.Store(uint64(newWord(committed, n))); true {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/fast-finish-draws-first":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			n := m.clock.draw()
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/fast-finish-registered":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); (w.tag() == inProgress || w.tag() == registered) && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	case "epoch/fast-finish-trusts-reused":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	default:
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(committed, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare("commit", x, committed)
-	}
-}
-
-func (m *Manager) Rollback(x core.Xid) error {
-	return m.decide("rollback", x, aborted)
-}
-
-func (m *Manager) decide(op string, x core.Xid, tag int) error {
-	switch fault.On {
-	case "epoch/draws-before-load":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if again := word(c.Load()); again.tag() == inProgress {
-					w = again
-				}
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/retry-keeps-number":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-				if w = word(c.Load()); w.tag() == inProgress && c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/publishes-then-ticks":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.present() + 1
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					m.clock.fence()
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/rollback-unnumbered":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if tag == aborted {
-					n = 0
-				}
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/finish-overwrites":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.Store(uint64(newWord(tag, n))); true {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/fast-finish-overwrites":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.Store(uint64(newWord(tag, n))); true {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/fast-finish-draws-first":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			n := m.clock.draw()
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/fast-finish-registered":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); (w.tag() == inProgress || w.tag() == registered) && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/fast-rollback-overwrites":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.Store(uint64(newWord(tag, n))); true {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	case "epoch/fast-finish-trusts-reused":
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	default:
-		if s := m.cached(x).Load(); s.has(x) {
-			c := s.word(x, m.stride)
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				n := m.clock.drawAbove(w)
-				if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-					return nil
-				}
-			}
-		}
-		return m.decideRare(op, x, tag)
-	}
-}
-
-func (m *Manager) decideRare(op string, x core.Xid, tag int) error {
-	for {
-		s, c, w := m.dir.Load().load(x)
-		if w.tag() == reserved {
-			var err error
-			if s, c, w, err = m.unmarked(op, x); err != nil {
-				return err
-			}
-		}
-		if c != nil && m.finish(s, c, w, tag) {
-			return nil
-		}
-		if !m.registered(x) {
-			return core.FinishError(op, x, m.Status(x))
-		}
-		if tag == committed {
-			return errRegistered(op, x)
-		}
-		if m.ssi.Rollback((*host)(m), x) {
-			return nil
-		}
-	}
-}
-
-func (m *Manager) unmarked(op string, x core.Xid) (*segment, *atomic.Uint64, word, error) {
-	switch fault.On {
-	case "epoch/reserved-is-finished":
-		for {
-			s, c, w, allocated := m.current(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.tag() != reserved {
-				return s, c, w, nil
-			}
-			if false {
-				if is := m.Status(x); is != core.Active {
-					return nil, nil, 0, core.FinishError(op, x, is)
-				}
-				continue
-			}
-			if c == nil {
-				m.extend(x)
-				s, c, w = m.load(x)
-			}
-			return s, c, w, nil
-		}
-	case "epoch/guess-refused":
-		for {
-			s, c, w, allocated := m.current(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.tag() != reserved {
-				return s, c, w, nil
-			}
-			if !m.first(x) {
-				if is := m.Status(x); is != core.Active {
-					return nil, nil, 0, core.FinishError(op, x, is)
-				}
-				continue
-			}
-			if false {
-				m.extend(x)
-				s, c, w = m.load(x)
-			}
-			return s, c, w, nil
-		}
-	case "epoch/finish-awaits-begin":
-		for {
-			s, c, w, allocated := m.current(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.tag() != reserved {
-				return s, c, w, nil
-			}
-			if !m.first(x) {
-				if is := m.Status(x); is != core.Active {
-					return nil, nil, 0, core.FinishError(op, x, is)
-				}
-				continue
-			}
-			for c == nil && !m.dir.Load().covers(x) {
-				sync.Yield()
-			}
-			if c == nil {
-				m.extend(x)
-				s, c, w = m.load(x)
-			}
-			return s, c, w, nil
-		}
-	default:
-		for {
-			s, c, w, allocated := m.current(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.tag() != reserved {
-				return s, c, w, nil
-			}
-			if !m.first(x) {
-				if is := m.Status(x); is != core.Active {
-					return nil, nil, 0, core.FinishError(op, x, is)
-				}
-				continue
-			}
-			if c == nil {
-				m.extend(x)
-				s, c, w = m.load(x)
-			}
-			return s, c, w, nil
-		}
-	}
-}
-
-func (m *Manager) current(x core.Xid) (s *segment, c *atomic.Uint64, w word, allocated bool) {
-	switch fault.On {
-	case "epoch/bound-after-word":
-		allocated = x < m.PeekNext()
-		s, c, w = m.load(x)
-		allocated = x < m.PeekNext()
-		return s, c, w, allocated
-	default:
-		allocated = x < m.PeekNext()
-		s, c, w = m.load(x)
-		return s, c, w, allocated
-	}
-}
-
-func (m *Manager) finish(s *segment, c *atomic.Uint64, w word, tag int) bool {
-	switch fault.On {
-	case "epoch/draws-before-load":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if word(c.Load()).unfinished() {
-				w = word(c.Load())
-			}
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	case "epoch/retry-keeps-number":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-			if w.unfinished() && c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-		}
-		return false
-	case "epoch/publishes-then-ticks":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.present() + 1
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				m.clock.fence()
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	case "epoch/rollback-unnumbered":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if tag == aborted {
-				n = 0
-			}
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	case "epoch/finish-overwrites":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			c.Store(uint64(newWord(tag, n)))
-			return true
-		}
-		return false
-	case "epoch/commits-registered":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if false {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	case "epoch/finish-leaves-group":
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if false {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	case "epoch/finish-trusts-reused":
-		for w.unfinished() {
-			if false {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	default:
-		for w.unfinished() {
-			if s.reused() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				w = word(c.Load())
-				continue
-			}
-			if w.tag() == registered {
-				return false
-			}
-			n := m.clock.drawAbove(w)
-			if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-				return true
-			}
-			if _, ok := m.overtake(s, c, w, tag, n); ok {
-				return true
-			}
-			if w = word(c.Load()); w.unfinished() {
-				m.count(finishRetries)
-			}
-		}
-		return false
-	}
-}
-
-func above(w word, n uint64) uint64 {
-	if invariants.Enabled && n <= w.number() {
-		panic("epoch: drew a number at or below a reader's bound")
-	}
-	return n
-}
-
-func (m *Manager) raise(c *atomic.Uint64, w word, n uint64) bool {
-	switch fault.On {
-	case "epoch/push-lowers":
-		return m.push(c, w, n)
-	default:
-		return w.number() >= n && !w.linked() ||
-			m.push(c, w, n)
-	}
-}
-
-func (m *Manager) push(c *atomic.Uint64, w word, n uint64) bool {
-	switch fault.On {
-	case "epoch/push-overwrites":
-		if w.linked() {
-			return m.pushLink(c, w, n)
-		}
-		raised := newWord(w.tag(), n)
-		c.Store(uint64(raised))
-		return true
-	default:
-		if w.linked() {
-			return m.pushLink(c, w, n)
-		}
-		raised := newWord(w.tag(), n)
-		ok := c.CompareAndSwap(uint64(w), uint64(raised))
-		if !ok || pushCounts(n) {
-			m.countPush(ok)
-		}
-		return ok
-	}
-}
-
-func (m *Manager) Status(x core.Xid) core.Status {
-	switch fault.On {
-	case "epoch/fast-status-ignores-sweep":
-		d := m.dir.Load()
-		if s, c := d.recent(x); c != nil {
-			switch w := word(c.Load()); {
-			case s.retired.Load():
-			case w.tag() == committed:
-				return core.Committed
-			case w.tag() == aborted:
-				return core.Aborted
-			}
-		} else if x < d.settled {
-			return core.Committed
-		}
-		return m.statusRare(x)
-	case "epoch/fast-status-trusts-reused":
-		d := m.dir.Load()
-		if s, c := d.recent(x); c != nil {
-			switch w := word(c.Load()); {
-			case s == nil:
-			case w.tag() == committed:
-				return core.Committed
-			case w.tag() == aborted && !d.prunes.reaches(x):
-				return core.Aborted
-			}
-		} else if x < d.settled {
-			return core.Committed
-		}
-		return m.statusRare(x)
-	default:
-		d := m.dir.Load()
-		if s, c := d.recent(x); c != nil {
-			switch w := word(c.Load()); {
-			case s.retired.Load():
-			case w.tag() == committed:
-				return core.Committed
-			case w.tag() == aborted && !d.prunes.reaches(x):
-				return core.Aborted
-			}
-		} else if x < d.settled {
-			return core.Committed
-		}
-		return m.statusRare(x)
-	}
-}
-
-func (m *Manager) statusRare(x core.Xid) core.Status {
-	switch fault.On {
-	case "epoch/reserved-is-active":
-		if x == core.None {
-			return core.Committed
-		}
-		_, _, w := m.load(x)
-		for {
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				return core.Committed
-			case aborted:
-				if status, ok := m.abortedStatus(x); ok {
-					return status
-				}
-			default:
-				var c *atomic.Uint64
-				var allocated bool
-				if _, c, w, allocated = m.current(x); !allocated {
-					return core.Unallocated
-				}
-				if !w.unfinished() {
-					continue
-				}
-				if c == nil || m.raise(c, w, m.clock.present()) {
-					if false {
-						return core.Reserved
-					}
-					return core.Active
-				}
-			}
-			_, _, w = m.load(x)
-		}
-	case "epoch/status-unpushed":
-		if x == core.None {
-			return core.Committed
-		}
-		_, _, w := m.load(x)
-		for {
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				return core.Committed
-			case aborted:
-				if status, ok := m.abortedStatus(x); ok {
-					return status
-				}
-			default:
-				var c *atomic.Uint64
-				var allocated bool
-				if _, c, w, allocated = m.current(x); !allocated {
-					return core.Unallocated
-				}
-				if !w.unfinished() {
-					continue
-				}
-				if c == nil || true {
-					if w.tag() == reserved && !m.first(x) {
-						return core.Reserved
-					}
-					return core.Active
-				}
-			}
-			_, _, w = m.load(x)
-		}
-	default:
-		if x == core.None {
-			return core.Committed
-		}
-		_, _, w := m.load(x)
-		for {
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				return core.Committed
-			case aborted:
-				if status, ok := m.abortedStatus(x); ok {
-					return status
-				}
-			default:
-				var c *atomic.Uint64
-				var allocated bool
-				if _, c, w, allocated = m.current(x); !allocated {
-					return core.Unallocated
-				}
-				if !w.unfinished() {
-					continue
-				}
-				if c == nil || m.raise(c, w, m.clock.present()) {
-					if w.tag() == reserved && !m.first(x) {
-						return core.Reserved
-					}
-					return core.Active
-				}
-			}
-			_, _, w = m.load(x)
-		}
-	}
-}
-
-func (m *Manager) abortedStatus(x core.Xid) (core.Status, bool) {
-	switch fault.On {
-	case "epoch/status-pushes-present":
-		d := m.dir.Load()
-		s, _, w := d.load(x)
-		if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.present()) == never {
-			return core.Aborted, ok
-		}
-		return core.Committed, true
-	case "epoch/sweep-missed":
-		d := m.dir.Load()
-		s, _, w := d.load(x)
-		d = m.dir.Load()
-		if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.capture()) == never {
-			return core.Aborted, ok
-		}
-		return core.Committed, true
-	default:
-		d := m.dir.Load()
-		s, _, w := d.load(x)
-		if ok := w.tag() == aborted && !s.reused(); !ok || !d.prunes.reaches(x) || d.forgottenAt(x, w, m.clock.capture()) == never {
-			return core.Aborted, ok
-		}
-		return core.Committed, true
-	}
-}
-
-func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	switch fault.On {
-	case "epoch/key-reads-once":
-		return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted
-	default:
-		return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted && !m.deletes(xmax, own)
-	}
-}
-
-func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
-	if xmax == core.None {
-		return false
-	}
-	s := m.Status(xmax)
-	return s == core.Committed || s != core.Aborted && own.Has(xmax)
-}
-
-type frame struct {
-	chunks []chunk
-	bits   []uint64
-}
-
-type chunk struct {
-	base  uint64
-	start uint32
-	slope uint16
-	width uint8
-}
-
-const chunkWords = 128
-
-const decidedTags = sealed - committed + 1
-
-func (w word) code() uint64 {
-	return w.number()*decidedTags + uint64(w.tag()-committed)
-}
-
-func fit(words []word, slope uint16) chunk {
-	c := chunk{slope: slope}
-	least, most := int64(math.MaxInt64), int64(math.MinInt64)
-	for i, w := range words {
-		offset := int64(w.code() - c.line(uint64(i)))
-		least, most = min(least, offset), max(most, offset)
-	}
-	c.base, c.width = uint64(least), uint8(bits.Len64(uint64(most-least)))
-	return c
-}
-
-func (c *chunk) line(i uint64) uint64 {
-	return c.base + i*uint64(c.slope)*decidedTags
-}
-
-func (f *frame) add(words []word) {
-	c := fit(words, 0)
-	if slope := (words[len(words)-1].number() - words[0].number()) / (chunkWords - 1); slope > 0 && slope <= math.MaxUint16 {
-		if line := fit(words, uint16(slope)); line.width < c.width {
-			c = line
-		}
-	}
-	c.start = uint32(len(f.bits))
-	f.chunks = append(f.chunks, c)
-	width := uint(c.width)
-	if width == 0 {
-		return
-	}
-	packed, used := uint64(0), uint(0)
-	for i, w := range words {
-		offset := w.code() - c.line(uint64(i))
-		packed |= offset << used
-		if used += width; used >= 64 {
-			f.bits = append(f.bits, packed)
-			used -= 64
-			packed = offset >> (width - used)
-		}
-	}
-	if used > 0 {
-		f.bits = append(f.bits, packed)
-	}
-}
-
-func (f *frame) word(place uint64) word {
-	c := &f.chunks[place/chunkWords]
-	code := c.line(place % chunkWords)
-	if width := uint64(c.width); width > 0 {
-		at := place % chunkWords * width
-		from := f.bits[uint64(c.start)+at/64:]
-		offset := from[0] >> (at % 64)
-		if at%64+width > 64 {
-			offset |= from[1] << (64 - at%64)
-		}
-		code += offset & (1<<width - 1)
-	}
-	return newWord(committed+int(code%decidedTags), code/decidedTags)
-}
-
-func (d *directory) fuse(changes []change) []change {
-	var fused []change
-	for k, c := range changes {
-		leaf := c.index >> d.older.bits
-		if k == 0 || changes[k-1].index>>d.older.bits != leaf {
-			fused = append(fused, d.fuseLeaf(leaf, changes)...)
-		}
-	}
-	if fused == nil {
-		return changes
-	}
-	changes = slices.DeleteFunc(changes, func(c change) bool {
-		_, again := slices.BinarySearchFunc(fused, c, change.compare)
-		return again
-	})
-	changes = append(changes, fused...)
-	slices.SortFunc(changes, change.compare)
-	return changes
-}
-
-func (d *directory) fuseLeaf(leaf uint64, changes []change) []change {
-	switch fault.On {
-	case "epoch/fused-max":
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if d.prunes.reaches(core.Xid(first << d.shift)) {
-			return nil
-		}
-		var fused []change
-		for i := first; i < first+n; i++ {
-			s := d.segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.unfinal() || s.fused != 0 {
-				return nil
-			}
-			fused = append(fused, change{i, s})
-		}
-		if uint64(len(fused)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
-		one.fused = uint8(d.older.bits)
-		o := one.outcome
-		for k, c := range fused {
-			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
-			o.min = min(o.min, c.s.outcome.min)
-			if k == 0 {
-				o.max = max(o.max, c.s.outcome.max)
-			}
-			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
-			fused[k].s = one
-		}
-		return fused
-	case "epoch/fuses-unfinal":
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if d.prunes.reaches(core.Xid(first << d.shift)) {
-			return nil
-		}
-		var fused []change
-		for i := first; i < first+n; i++ {
-			s := d.segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.unfinal() && s.words != nil || s.fused != 0 {
-				return nil
-			}
-			fused = append(fused, change{i, s})
-		}
-		if uint64(len(fused)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
-		one.fused = uint8(d.older.bits)
-		o := one.outcome
-		for k, c := range fused {
-			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
-			o.min = min(o.min, c.s.outcome.min)
-			o.max = max(o.max, c.s.outcome.max)
-			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
-			fused[k].s = one
-		}
-		return fused
-	case "epoch/fuses-covered":
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if false {
-			return nil
-		}
-		var fused []change
-		for i := first; i < first+n; i++ {
-			s := d.segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.unfinal() || s.fused != 0 {
-				return nil
-			}
-			fused = append(fused, change{i, s})
-		}
-		if uint64(len(fused)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
-		one.fused = uint8(d.older.bits)
-		o := one.outcome
-		for k, c := range fused {
-			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
-			o.min = min(o.min, c.s.outcome.min)
-			o.max = max(o.max, c.s.outcome.max)
-			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
-			fused[k].s = one
-		}
-		return fused
-	default:
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if d.prunes.reaches(core.Xid(first << d.shift)) {
-			return nil
-		}
-		var fused []change
-		for i := first; i < first+n; i++ {
-			s := d.segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.unfinal() || s.fused != 0 {
-				return nil
-			}
-			fused = append(fused, change{i, s})
-		}
-		if uint64(len(fused)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCollapsed(outcome{aborted: newBitmap(int(n << d.shift)), min: never})
-		one.fused = uint8(d.older.bits)
-		o := one.outcome
-		for k, c := range fused {
-			c.s.outcome.aborted.addTo(o.aborted, (c.index-first)<<d.shift)
-			o.min = min(o.min, c.s.outcome.min)
-			o.max = max(o.max, c.s.outcome.max)
-			o.lastAbort = max(o.lastAbort, c.s.outcome.lastAbort)
-			fused[k].s = one
-		}
-		return fused
-	}
-}
-
-type gap struct {
-	from   atomic.Uint64
-	to     core.Xid
-	parity uint64
-	number atomic.Uint64
-	run    uint64
-}
-
-const parity = 1 << 63
-
-func (g *gap) jumped(m *Manager) bool {
-	switch fault.On {
-	case "epoch/gap-by-bound":
-		if g.number.Load() != 0 {
-			return true
-		}
-		return m.PeekNext() > g.to
-	case "epoch/gap-number-once":
-		if g.number.Load() != 0 {
-			return true
-		}
-		if m.next.Load()&parity == g.parity {
-			return false
-		}
-		return core.Xid(g.from.Load()) <= g.to
-	default:
-		if g.number.Load() != 0 {
-			return true
-		}
-		if m.next.Load()&parity == g.parity {
-			return g.number.Load() != 0
-		}
-		return core.Xid(g.from.Load()) <= g.to
-	}
-}
-
-func (g *gap) holds(m *Manager, x core.Xid) bool {
-	switch fault.On {
-	case "epoch/gap-from-early":
-		return x <= g.to && x >= core.Xid(g.from.Load()) && g.jumped(m)
-	default:
-		return x <= g.to && g.jumped(m) && x >= core.Xid(g.from.Load())
-	}
-}
-
-func (m *Manager) numberOf(g *gap) uint64 {
-	switch fault.On {
-	case "epoch/gap-numbered-twice":
-		if g.number.Load() == 0 {
-			g.number.Store(m.clock.draw())
-			g.number.CompareAndSwap(0, m.clock.draw())
-		}
-		return g.number.Load()
-	default:
-		if g.number.Load() == 0 {
-			g.number.CompareAndSwap(0, m.clock.draw())
-		}
-		return g.number.Load()
-	}
-}
-
-func (m *Manager) ObserveCommitted(x core.Xid) error {
-	m.turn.Lock()
-	defer m.turn.Unlock()
-	if x > core.MaxXid {
-		return &core.XidError{Op: "observe committed", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
-	}
-	if x >= m.PeekNext() && m.jumpOver(x) {
-		return nil
-	}
-	if s := m.Status(x); s != core.Committed {
-		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
-	}
-	return nil
-}
-
-func (m *Manager) jumpOver(x core.Xid) bool {
-	switch fault.On {
-	case "epoch/jump-rounded-up":
-		x |= core.Xid(m.blockMask)
-		g := m.announceGap(x)
-		for {
-			next := m.next.Load()
-			from := next &^ parity
-			if core.Xid(from) > x {
-				g.from.Store(uint64(x) + 1)
-				m.update(func(d *directory) { d.pending = nil })
-				return false
-			}
-			g.from.Store(from)
-			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
-				m.numberOf(g)
-				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
-				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
-					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
-				}
-				return true
-			}
-		}
-	case "epoch/gap-failure-unsaid":
-		g := m.announceGap(x)
-		for {
-			next := m.next.Load()
-			from := next &^ parity
-			if core.Xid(from) > x {
-				m.update(func(d *directory) { d.pending = nil })
-				return false
-			}
-			g.from.Store(from)
-			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
-				m.numberOf(g)
-				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
-				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
-					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
-				}
-				return true
-			}
-		}
-	case "epoch/gap-numbered-early":
-		g := m.announceGap(x)
-		for {
-			next := m.next.Load()
-			from := next &^ parity
-			if core.Xid(from) > x {
-				g.from.Store(uint64(x) + 1)
-				m.update(func(d *directory) { d.pending = nil })
-				return false
-			}
-			g.from.Store(from)
-			m.numberOf(g)
-			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
-				m.numberOf(g)
-				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
-				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
-					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
-				}
-				return true
-			}
-		}
-	default:
-		g := m.announceGap(x)
-		for {
-			next := m.next.Load()
-			from := next &^ parity
-			if core.Xid(from) > x {
-				g.from.Store(uint64(x) + 1)
-				m.update(func(d *directory) { d.pending = nil })
-				return false
-			}
-			g.from.Store(from)
-			if m.next.CompareAndSwap(next, (uint64(x)+1)|next&parity^parity) {
-				m.tally.Add(jumped, (uint64(x)|m.blockMask)-((from-1)|m.blockMask))
-				m.numberOf(g)
-				m.update(func(d *directory) { d.pending = nil; d.addGap(g) })
-				u, gaps := m.upkeep.Write(), m.dir.Load().gapCount()
-				if u.gapsLeft = min(u.gapsLeft, gaps); gaps > u.gapsLeft+gapsPerTrim {
-					m.trim()
-					u.gapsLeft = m.dir.Load().gapCount()
-				}
-				return true
-			}
-		}
-	}
-}
-
-const gapsPerTrim = 16
-
-func (m *Manager) announceGap(x core.Xid) *gap {
-	next := m.next.Load()
-	g := &gap{to: x, parity: next & parity}
-	g.from.Store(next &^ parity)
-	m.update(func(d *directory) { d.pending = g })
-	return g
-}
-
-func (d *directory) addGap(g *gap) {
-	switch fault.On {
-	case "epoch/gaps-merged":
-		if a := d.last; a != nil {
-			g.run = a.run
-			if uint64(a.to)+1 != g.from.Load() {
-				g.run++
-			}
-			if a.run == g.run {
-				g = join(a, g)
-			} else {
-				d.gaps = append(d.gaps, a)
-			}
-		}
-		d.last = g
-	default:
-		if a := d.last; a != nil {
-			g.run = a.run
-			if uint64(a.to)+1 != g.from.Load() {
-				g.run++
-			}
-			if a.run == g.run && a.number.Load() == g.number.Load() {
-				g = join(a, g)
-			} else {
-				d.gaps = append(d.gaps, a)
-			}
-		}
-		d.last = g
-	}
-}
-
-func (d *directory) gap(i int) *gap {
-	switch {
-	case i == len(d.gaps):
-		return d.last
-	case i < 0 || i > len(d.gaps):
-		return nil
-	}
-	return d.gaps[i]
-}
-
-func (d *directory) searchGaps(f func(*gap) bool) int {
-	if d.last == nil {
-		return 0
-	}
-	return sort.Search(len(d.gaps)+1, func(i int) bool { return f(d.gap(i)) })
-}
-
-func (d *directory) gapsReached(n uint64) int {
-	return d.searchGaps(func(g *gap) bool { return g.number.Load() > n })
-}
-
-func (d *directory) gapsUpTo(n uint64) uint64 {
-	if g := d.gap(d.gapsReached(n) - 1); g != nil {
-		return g.number.Load()
-	}
-	return 0
-}
-
-func (d *directory) runEnd(g *gap) core.Xid {
-	if g == d.pending {
-		return g.to
-	}
-	return d.gap(d.searchGaps(func(h *gap) bool { return h.run > g.run }) - 1).to
-}
-
-func (d *directory) closeGaps(n uint64) {
-	switch fault.On {
-	case "epoch/gaps-joined-unfilled":
-		if reached := d.gapsReached(n); 2*reached <= len(d.gaps) {
-			return
-		}
-		var kept []*gap
-		for _, g := range append(slices.Clip(d.gaps), d.last) {
-			switch k := len(kept) - 1; {
-			case g.number.Load() > n:
-				kept = append(kept, g)
-			case g.to < d.end():
-				d.fillIn(g)
-			case k >= 0 && kept[k].run == g.run:
-				kept[k] = join(kept[k], g)
-			default:
-				kept = append(kept, g)
-			}
-		}
-		d.gaps, d.last = nil, nil
-		if k := len(kept) - 1; k >= 0 {
-			d.gaps, d.last = kept[:k:k], kept[k]
-		}
-	default:
-		if reached := d.gapsReached(n); 2*reached <= len(d.gaps) {
-			return
-		}
-		var kept []*gap
-		for _, g := range append(slices.Clip(d.gaps), d.last) {
-			switch k := len(kept) - 1; {
-			case g.number.Load() > n:
-				kept = append(kept, g)
-			case g.to < d.end():
-				d.fillIn(g)
-			case k >= 0 && kept[k].run == g.run:
-				d.fillIn(kept[k])
-				kept[k] = join(kept[k], g)
-			default:
-				kept = append(kept, g)
-			}
-		}
-		d.gaps, d.last = nil, nil
-		if k := len(kept) - 1; k >= 0 {
-			d.gaps, d.last = kept[:k:k], kept[k]
-		}
-	}
-}
-
-func (d *directory) fillIn(g *gap) {
-	from := core.Xid(g.from.Load())
-	for i, s := d.next(uint64(from)>>d.shift, true); s != nil && i <= uint64(g.to)>>d.shift; i, s = d.next(i+1, true) {
-		if !s.collapsed() {
-			d.fillGaps(s, core.Xid(i<<d.shift))
-		}
-	}
-}
-
-func (d *directory) fillGaps(s *segment, first core.Xid) {
-	switch fault.On {
-	case "epoch/pending-gap-sealed":
-		end := first + 1<<d.shift
-		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil || g == d.pending {
-				return
-			}
-			filled := newWord(committed, d.m.numberOf(g))
-			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
-				c := s.cell(x, d.stride)
-				for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
-		}
-	case "epoch/pending-gap-filled":
-		end := first + 1<<d.shift
-		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil {
-				return
-			}
-			filled := newWord(committed, d.m.numberOf(g))
-			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
-				c := s.cell(x, d.stride)
-				for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
-		}
-	case "epoch/fill-trusts-reused":
-		end := first + 1<<d.shift
-		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil || g == d.pending && !g.jumped(d.m) {
-				return
-			}
-			filled := newWord(committed, d.m.numberOf(g))
-			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
-				c := s.cell(x, d.stride)
-				for w := word(c.Load()); w.unfinished(); w = word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
-		}
-	default:
-		end := first + 1<<d.shift
-		for x := max(first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil || g == d.pending && !g.jumped(d.m) {
-				return
-			}
-			filled := newWord(committed, d.m.numberOf(g))
-			for x = max(x, core.Xid(g.from.Load())); x <= g.to && x < end; x++ {
-				c := s.cell(x, d.stride)
-				for w := word(c.Load()); w.unfinished() && !s.reused(); w = word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
-		}
-	}
-}
-
-func join(a, b *gap) *gap {
-	both := &gap{to: b.to, run: b.run}
-	both.from.Store(a.from.Load())
-	both.number.Store(max(a.number.Load(), b.number.Load()))
-	return both
-}
-
-type group struct {
-	word    atomic.Uint64
-	id      uint64
-	members []core.Xid
-	few     [5]core.Xid
-	self    core.Xid
-}
-
-func newGroup(xs []core.Xid) *group {
-	switch fault.On {
-	case "epoch/group-as-given":
-		g := new(group)
-		g.members = append(g.few[:0], xs...)
-		g.word.Store(uint64(newWord(inProgress, 0)))
-		return g
-	default:
-		g := new(group)
-		g.members = append(g.few[:0], xs...)
-		slices.Sort(g.members)
-		g.word.Store(uint64(newWord(inProgress, 0)))
-		return g
-	}
-}
-
-func (g *group) load() word {
-	return word(g.word.Load())
-}
-
-func (m *Manager) CommitGroup(xs ...core.Xid) error {
-	const op = "group commit"
-	switch len(xs) {
-	case 0:
-		return nil
-	case 1:
-		return m.decide(op, xs[0], committed)
-	}
-	_, err := m.commitGroup(op, newGroup(xs))
-	return err
-}
-
-func (m *Manager) commitGroup(op string, g *group) (uint64, error) {
-	switch fault.On {
-	case "epoch/group-leaves-early":
-		for i, x := range g.members {
-			if x != g.self || x == core.None {
-				if err := m.refuse(op, x); err != nil {
-					return 0, err
-				}
-			}
-			if i > 0 && x == g.members[i-1] {
-				if x == g.self {
-					return 0, errRegistered(op, x)
-				}
-				if s := m.Status(x); s != core.Active {
-					return 0, core.FinishError(op, x, s)
-				}
-				return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
-			}
-		}
-		place := m.groups.enter(g)
-		outcome := m.settle(g)
-		place.Store(nil)
-		for _, x := range g.members {
-			if _, c, w := m.load(x); w == g.link(x) {
-				c.CompareAndSwap(uint64(w), uint64(memberOf(w, outcome)))
-			}
-		}
-		place.Store(nil)
-		if outcome.tag() == committed {
-			return outcome.number(), nil
-		}
-		for _, x := range g.members {
-			if x != g.self && m.registered(x) {
-				return 0, errRegistered(op, x)
-			}
-			if s := m.Status(x); s != core.Active {
-				return 0, core.FinishError(op, x, s)
-			}
-		}
-		panic("epoch: a group was aborted, and all its members are active")
-	default:
-		for i, x := range g.members {
-			if x != g.self || x == core.None {
-				if err := m.refuse(op, x); err != nil {
-					return 0, err
-				}
-			}
-			if i > 0 && x == g.members[i-1] {
-				if x == g.self {
-					return 0, errRegistered(op, x)
-				}
-				if s := m.Status(x); s != core.Active {
-					return 0, core.FinishError(op, x, s)
-				}
-				return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
-			}
-		}
-		place := m.groups.enter(g)
-		outcome := m.settle(g)
-		for _, x := range g.members {
-			if _, c, w := m.load(x); w == g.link(x) {
-				c.CompareAndSwap(uint64(w), uint64(memberOf(w, outcome)))
-			}
-		}
-		place.Store(nil)
-		if outcome.tag() == committed {
-			return outcome.number(), nil
-		}
-		for _, x := range g.members {
-			if x != g.self && m.registered(x) {
-				return 0, errRegistered(op, x)
-			}
-			if s := m.Status(x); s != core.Active {
-				return 0, core.FinishError(op, x, s)
-			}
-		}
-		panic("epoch: a group was aborted, and all its members are active")
-	}
-}
-
-func (m *Manager) refuse(op string, x core.Xid) (err error) {
-	_, c, w := m.load(x)
-	if w.tag() == reserved {
-		if _, c, w, err = m.unmarked(op, x); err != nil {
-			return err
-		}
-	}
-	if c == nil || !w.unfinished() {
-		return core.FinishError(op, x, m.Status(x))
-	}
-	if m.registered(x) {
-		return errRegistered(op, x)
-	}
-	return nil
-}
-
-func (g *group) link(x core.Xid) word {
-	if x == g.self {
-		return newWord(registeredLink, g.id)
-	}
-	return newWord(link, g.id)
-}
-
-func memberOf(w, outcome word) word {
-	switch fault.On {
-	case "epoch/group-unregisters":
-		if outcome.tag() == committed {
-			return outcome
-		}
-		if false {
-			return newWord(registered, outcome.number())
-		}
-		return newWord(inProgress, outcome.number())
-	case "epoch/group-lowers":
-		if outcome.tag() == committed {
-			return outcome
-		}
-		return newWord(inProgress, 0)
-	default:
-		if outcome.tag() == committed {
-			return outcome
-		}
-		if w.tag() == registeredLink {
-			return newWord(registered, outcome.number())
-		}
-		return newWord(inProgress, outcome.number())
-	}
-}
-
-func (m *Manager) settle(g *group) word {
-	switch fault.On {
-	case "epoch/group-draws-early":
-		n := m.clock.draw()
-		for _, x := range g.members {
-			m.linkTo(g, x)
-		}
-		g.word.CompareAndSwap(uint64(g.load()), uint64(newWord(committed, n)))
-		for _, x := range g.members {
-			if !m.linkTo(g, x) {
-				m.abort(g)
-				return g.load()
-			}
-		}
-		m.finish(nil, &g.word, g.load(), committed)
-		return g.load()
-	default:
-		for _, x := range g.members {
-			if !m.linkTo(g, x) {
-				m.abort(g)
-				return g.load()
-			}
-		}
-		m.finish(nil, &g.word, g.load(), committed)
-		return g.load()
-	}
-}
-
-func (m *Manager) linkTo(g *group, x core.Xid) bool {
-	switch fault.On {
-	case "epoch/commits-registered":
-		for {
-			_, c, w := m.load(x)
-			if w == g.link(x) {
-				return true
-			}
-			if !w.unfinished() {
-				return false
-			}
-			if !g.load().unfinished() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				continue
-			}
-			if c.CompareAndSwap(uint64(w), uint64(g.link(x))) {
-				return true
-			}
-		}
-	case "epoch/link-unchecked":
-		for {
-			_, c, w := m.load(x)
-			if w == g.link(x) {
-				return true
-			}
-			if !w.unfinished() || w.tag() == registered && x != g.self {
-				return false
-			}
-			if false {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				continue
-			}
-			if c.CompareAndSwap(uint64(w), uint64(g.link(x))) {
-				return true
-			}
-		}
-	case "epoch/link-overwrites":
-		for {
-			_, c, w := m.load(x)
-			if w == g.link(x) {
-				return true
-			}
-			if !w.unfinished() || w.tag() == registered && x != g.self {
-				return false
-			}
-			if !g.load().unfinished() {
-				return false
-			}
-			if false {
-				m.help(c, w)
-				continue
-			}
-			if c.CompareAndSwap(uint64(w), uint64(g.link(x))) {
-				return true
-			}
-		}
-	default:
-		for {
-			_, c, w := m.load(x)
-			if w == g.link(x) {
-				return true
-			}
-			if !w.unfinished() || w.tag() == registered && x != g.self {
-				return false
-			}
-			if !g.load().unfinished() {
-				return false
-			}
-			if w.linked() {
-				m.help(c, w)
-				continue
-			}
-			if c.CompareAndSwap(uint64(w), uint64(g.link(x))) {
-				return true
-			}
-		}
-	}
-}
-
-func (m *Manager) abort(g *group) {
-	switch fault.On {
-	case "epoch/group-gives-back-same":
-		for w := g.load(); w.unfinished(); w = g.load() {
-			bound := w.number()
-			if invariants.Enabled && bound <= w.number() {
-				panic("epoch: a group gives its members back with a bound that they had")
-			}
-			g.word.CompareAndSwap(uint64(w), uint64(newWord(aborted, bound)))
-		}
-	default:
-		for w := g.load(); w.unfinished(); w = g.load() {
-			m.clock.draw()
-			bound := m.clock.capture()
-			if invariants.Enabled && bound <= w.number() {
-				panic("epoch: a group gives its members back with a bound that they had")
-			}
-			g.word.CompareAndSwap(uint64(w), uint64(newWord(aborted, bound)))
-		}
-	}
-}
-
-func (m *Manager) help(c *atomic.Uint64, w word) {
-	switch fault.On {
-	case "epoch/finish-commits-group":
-		g := m.groups.find(w)
-		if g == nil {
-			return
-		}
-		m.finish(nil, &g.word, g.load(), committed)
-		m.count(groupHelps)
-		m.settle(g)
-		m.resolve(c, w)
-	case "epoch/finish-awaits-group":
-		g := m.groups.find(w)
-		if g == nil {
-			return
-		}
-		for g.load().unfinished() {
-			sync.Yield()
-		}
-		m.count(groupHelps)
-		m.settle(g)
-		m.resolve(c, w)
-	default:
-		g := m.groups.find(w)
-		if g == nil {
-			return
-		}
-		m.count(groupHelps)
-		m.settle(g)
-		m.resolve(c, w)
-	}
-}
-
-func (m *Manager) outcome(c *atomic.Uint64) word {
-	w := word(c.Load())
-	if w.linked() {
-		return m.resolve(c, w)
-	}
-	return w
-}
-
-func (m *Manager) resolve(c *atomic.Uint64, w word) word {
-	switch fault.On {
-	case "epoch/resolve-overwrites":
-		if g := m.groups.find(w); g != nil {
-			outcome := g.load()
-			if outcome.unfinished() {
-				return w
-			}
-			c.Store(uint64(memberOf(w, outcome)))
-			c.CompareAndSwap(uint64(w), uint64(memberOf(w, outcome)))
-		}
-		return word(c.Load())
-	default:
-		if g := m.groups.find(w); g != nil {
-			outcome := g.load()
-			if outcome.unfinished() {
-				return w
-			}
-			c.CompareAndSwap(uint64(w), uint64(memberOf(w, outcome)))
-		}
-		return word(c.Load())
-	}
-}
-
-func (m *Manager) pushLink(c *atomic.Uint64, w word, n uint64) bool {
-	switch fault.On {
-	case "epoch/link-unpushed":
-		g := m.groups.find(w)
-		if g == nil {
-			return false
-		}
-		if v := g.load(); v.unfinished() {
-			return true
-		}
-		m.resolve(c, w)
-		return false
-	case "epoch/reader-awaits-group":
-		g := m.groups.find(w)
-		if g == nil {
-			return false
-		}
-		for g.load().unfinished() {
-			sync.Yield()
-		}
-		if v := g.load(); v.unfinished() {
-			return m.raise(&g.word, v, n)
-		}
-		m.resolve(c, w)
-		return false
-	default:
-		g := m.groups.find(w)
-		if g == nil {
-			return false
-		}
-		if v := g.load(); v.unfinished() {
-			return m.raise(&g.word, v, n)
-		}
-		m.resolve(c, w)
-		return false
-	}
-}
-
-type groupPlaces struct {
-	places []groupPlace
-	next   atomic.Pointer[groupPlaces]
-}
-
-type groupPlace struct {
-	group atomic.Pointer[group]
-	uses  atomic.Uint64
-	_     [112]byte
-}
-
-const (
-	placeBits = 24
-	maxUses   = 1<<(64-tagBits-placeBits) - 1
-)
-
-func (p *groupPlaces) init(n int) {
-	p.places = make([]groupPlace, n)
-}
-
-func (p *groupPlaces) enter(g *group) *atomic.Pointer[group] {
-	switch fault.On {
-	case "epoch/group-place-overwritten":
-		for first := uint64(0); ; {
-			start := sync.Local(len(p.places))
-			for i := range p.places {
-				at := (start + i) & (len(p.places) - 1)
-				place := &p.places[at]
-				if place.group.Load() != nil {
-					continue
-				}
-				use := place.uses.Add(1)
-				g.id = use<<placeBits | first + uint64(at)
-				place.group.Store(g)
-				return &place.group
-			}
-			next := p.next.Load()
-			if next == nil {
-				next = new(groupPlaces)
-				next.init(2 * len(p.places))
-				if !p.next.CompareAndSwap(nil, next) {
-					next = p.next.Load()
-				}
-			}
-			first += uint64(len(p.places))
-			p = next
-		}
-	case "epoch/group-id-again":
-		for first := uint64(0); ; {
-			start := sync.Local(len(p.places))
-			for i := range p.places {
-				at := (start + i) & (len(p.places) - 1)
-				place := &p.places[at]
-				if place.group.Load() != nil {
-					continue
-				}
-				use := place.uses.Add(1)
-				use = 1
-				g.id = use<<placeBits | first + uint64(at)
-				if use <= maxUses && place.group.CompareAndSwap(nil, g) {
-					return &place.group
-				}
-			}
-			next := p.next.Load()
-			if next == nil {
-				next = new(groupPlaces)
-				next.init(2 * len(p.places))
-				if !p.next.CompareAndSwap(nil, next) {
-					next = p.next.Load()
-				}
-			}
-			first += uint64(len(p.places))
-			p = next
-		}
-	default:
-		for first := uint64(0); ; {
-			start := sync.Local(len(p.places))
-			for i := range p.places {
-				at := (start + i) & (len(p.places) - 1)
-				place := &p.places[at]
-				if place.group.Load() != nil {
-					continue
-				}
-				use := place.uses.Add(1)
-				g.id = use<<placeBits | first + uint64(at)
-				if use <= maxUses && place.group.CompareAndSwap(nil, g) {
-					return &place.group
-				}
-			}
-			next := p.next.Load()
-			if next == nil {
-				next = new(groupPlaces)
-				next.init(2 * len(p.places))
-				if !p.next.CompareAndSwap(nil, next) {
-					next = p.next.Load()
-				}
-			}
-			first += uint64(len(p.places))
-			p = next
-		}
-	}
-}
-
-func (p *groupPlaces) find(w word) *group {
-	at := w.number() & (1<<placeBits - 1)
-	for ; at >= uint64(len(p.places)); p = p.next.Load() {
-		at -= uint64(len(p.places))
-	}
-	if g := p.places[at].group.Load(); g != nil && g.id == w.number() {
-		return g
-	}
-	return nil
-}
-
-type slot struct {
-	m      *Manager
-	number atomic.Uint64
-	uses   atomic.Uint64
-	added  bool
-	_      [103]byte
-}
-
-const (
-	free      = 0
-	closed    = 1 << stateBits
-	settingIn = 1
-	announced = 2
-	stateBits = 2
-	stateMask = 1<<stateBits - 1
-)
-
-func announcement(at, token uint64) uint64 {
-	return at<<stateBits | announced | token&1
-}
-
-func (s *slot) take() bool {
-	switch fault.On {
-	case "epoch/slot-unclaimed":
-		if s.number.Load() == free {
-			s.number.Store(settingIn)
-			return true
-		}
-		return s.number.Load() == free && s.number.CompareAndSwap(free, settingIn)
-	default:
-		return s.number.Load() == free && s.number.CompareAndSwap(free, settingIn)
-	}
-}
-
-func (s *slot) inspect(bound uint64) uint64 {
-	switch fault.On {
-	case "epoch/setting-in-ignored":
-		for {
-			n := s.number.Load()
-			if true {
-				return n
-			}
-		}
-	case "epoch/claim-protects-all":
-		for {
-			n := s.number.Load()
-			if n == settingIn {
-				return announced
-			}
-			if n&stateMask != settingIn || n>>stateBits >= bound || s.number.CompareAndSwap(n, bound<<stateBits|settingIn) {
-				return n
-			}
-		}
-	default:
-		for {
-			n := s.number.Load()
-			if n&stateMask != settingIn || n>>stateBits >= bound || s.number.CompareAndSwap(n, bound<<stateBits|settingIn) {
-				return n
-			}
-		}
-	}
-}
-
-func (s *slot) ended(n uint64) bool {
-	switch fault.On {
-	case "epoch/ended-by-parity":
-		uses := s.uses.Load()
-		return (n^uses)&1 != 0
-	default:
-		uses := s.uses.Load()
-		return (n^uses)&1 != 0 || s.number.Load() != n || s.uses.Load() != uses
-	}
-}
-
-type guardScope bool
-
-const (
-	forHorizon guardScope = false
-	forPrune   guardScope = true
-)
-
-func (s *slot) protects(n uint64, scope guardScope) uint64 {
-	switch fault.On {
-	case "epoch/leaving-is-left":
-		if n&announced == 0 || s.ended(n) {
-			return never
-		}
-		return n >> stateBits
-	default:
-		if n&announced == 0 || scope == forPrune && s.ended(n) {
-			return never
-		}
-		return n >> stateBits
-	}
-}
-
-func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	switch fault.On {
-	case "epoch/captures-then-registers":
-		d, owner, low, high, at := m.instant(self)
-		place := m.guards.place()
-		s := place.last.Load()
-		if !s.take() {
-			s = m.guards.search(place)
-		}
-		token := s.uses.Load()
-		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			watched := m.guards.activity.reportCapture()
-			if s.number.CompareAndSwap(claim, announcement(at, token)) {
-				if watched {
-					m.guards.activity.announced.Store(true)
-				}
-				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-				core.SetGuard(&g, s, token)
-				return g
-			}
-		}
-	case "epoch/quiet-before-slot":
-		watched := m.guards.activity.reportCapture()
-		place := m.guards.place()
-		s := place.last.Load()
-		if !s.take() {
-			s = m.guards.search(place)
-		}
-		token := s.uses.Load()
-		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			d, owner, low, high, at := m.instant(self)
-			if s.number.CompareAndSwap(claim, announcement(at, token)) {
-				if watched {
-					m.guards.activity.announced.Store(true)
-				}
-				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-				core.SetGuard(&g, s, token)
-				return g
-			}
-		}
-	case "epoch/announce-overwrites":
-		place := m.guards.place()
-		s := place.last.Load()
-		if !s.take() {
-			s = m.guards.search(place)
-		}
-		token := s.uses.Load()
-		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			watched := m.guards.activity.reportCapture()
-			d, owner, low, high, at := m.instant(self)
-			if s.number.Store(announcement(at, token)); claim != 0 {
-				if watched {
-					m.guards.activity.announced.Store(true)
-				}
-				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-				core.SetGuard(&g, s, token)
-				return g
-			}
-		}
-	default:
-		place := m.guards.place()
-		s := place.last.Load()
-		if !s.take() {
-			s = m.guards.search(place)
-		}
-		token := s.uses.Load()
-		for claim := uint64(settingIn); ; claim = s.number.Load() {
-			watched := m.guards.activity.reportCapture()
-			d, owner, low, high, at := m.instant(self)
-			if s.number.CompareAndSwap(claim, announcement(at, token)) {
-				if watched {
-					m.guards.activity.announced.Store(true)
-				}
-				core.SetSnapshot(&g.Snapshot, d, owner, low, high, at)
-				core.SetGuard(&g, s, token)
-				return g
-			}
-		}
-	}
-}
-
-func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
-	switch fault.On {
-	case "epoch/slot-leaked":
-		v, _, _, _, at := snap.Parts()
-		if d, ok := v.(*directory); !ok || d.m != m {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		s := m.guards.acquire()
-		token := s.uses.Load() + 1
-		m.guards.retain(guardEntry{announcement(at, token), s})
-		if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
-			m.count(refusals)
-			return core.Guard{}, core.ErrTooOld
-		}
-		return core.NewGuard(snap, s, token), nil
-	case "epoch/refused-guard-lives":
-		v, _, _, _, at := snap.Parts()
-		if d, ok := v.(*directory); !ok || d.m != m {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		s := m.guards.acquire()
-		token := s.uses.Load()
-		m.guards.retain(guardEntry{announcement(at, token), s})
-		if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
-			s.number.Store(free)
-			m.count(refusals)
-			return core.Guard{}, core.ErrTooOld
-		}
-		return core.NewGuard(snap, s, token), nil
-	default:
-		v, _, _, _, at := snap.Parts()
-		if d, ok := v.(*directory); !ok || d.m != m {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		s := m.guards.acquire()
-		token := s.uses.Load() + 1
-		m.guards.retain(guardEntry{announcement(at, token), s})
-		if !m.touchHorizon(at) || !m.grant(grant{s, token}, at) {
-			s.number.Store(free)
-			m.count(refusals)
-			return core.Guard{}, core.ErrTooOld
-		}
-		return core.NewGuard(snap, s, token), nil
-	}
-}
-
-type grant struct {
-	slot  *slot
-	token uint64
-}
-
-func (m *Manager) grant(g grant, at uint64) bool {
-	switch fault.On {
-	case "epoch/retains-collapsed":
-		for {
-			d := m.afterDeferredPrune()
-			if m.forgotSince(at) {
-				return false
-			}
-			next := new(*d)
-			if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
-				g.complete()
-				return true
-			}
-		}
-	case "epoch/directory-untouched":
-		for {
-			d := m.afterDeferredPrune()
-			if d.collapsed > at || m.forgotSince(at) {
-				return false
-			}
-			next := new(*d)
-			if next != nil {
-				g.complete()
-				return true
-			}
-		}
-	case "epoch/grant-passes-pending":
-		for {
-			d := m.dir.Load()
-			if d.collapsed > at || m.forgotSince(at) {
-				return false
-			}
-			next := new(*d)
-			if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
-				g.complete()
-				return true
-			}
-		}
-	default:
-		for {
-			d := m.afterDeferredPrune()
-			if d.collapsed > at || m.forgotSince(at) {
-				return false
-			}
-			next := new(*d)
-			if next.prunes.granted = g; m.dir.CompareAndSwap(d, next) {
-				g.complete()
-				return true
-			}
-		}
-	}
-}
-
-func (g grant) complete() {
-	if g.slot != nil {
-		g.slot.uses.CompareAndSwap(g.token-1, g.token)
-	}
-}
-
-func (s *slot) Release(token uint64) bool {
-	switch fault.On {
-	case "epoch/release-looks-early":
-		m := s.m
-		waiting := m.waiting.Load()
-		won := s.uses.CompareAndSwap(token, token+1)
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrune()
-		}
-		return won
-	case "epoch/release-loser-returns":
-		m := s.m
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := m.waiting.Load()
-		if waiting != 0 && won && s.number.Load()>>stateBits <= waiting {
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrune()
-		}
-		return won
-	case "epoch/release-skips-tie":
-		m := s.m
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits < waiting) {
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrune()
-		}
-		return won
-	case "epoch/prune-chases-guards":
-		m := s.m
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if false {
-			m.awaitPrune()
-		}
-		return won
-	case "epoch/release-always-waits":
-		m := s.m
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if waiting != 0 {
-			m.awaitPrune()
-		}
-		return won
-	case "epoch/last-release-waits":
-		m := s.m
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.awaitPrune()
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrune()
-		}
-		return won
-	default:
-		m := s.m
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := m.waiting.Load()
-		if waiting != 0 && (!won || s.number.Load()>>stateBits <= waiting) && !m.stillDeferred() {
-			m.pruneDeferred(waiting)
-		}
-		if won {
-			if s.number.Store(free); s.added {
-				m.guards.offer(s)
-			}
-		}
-		if waiting != 0 && m.throttled.Load() {
-			m.awaitPrune()
-		}
-		return won
-	}
-}
-
-type hardwareClock struct {
-	base uint64
-	skew uint64
-}
-
-const csnLimit = 1 << (64 - tagBits)
-
-const counterRegressed = "epoch: the time stamp counter went backwards; use the logical clock on a machine that is suspended or migrated"
-
-func (c *hardwareClock) init(skew uint64) {
-	c.skew = skew
-	c.base = tsc.Read() - skew - firstTick
-}
-
-func (c *hardwareClock) read() uint64 {
-	switch fault.On {
-	case "epoch/tsc-no-base":
-		n := tsc.Read()
-		if false {
-			panic(counterRegressed + ", or the manager has used up its CSNs")
-		}
-		return n
-	default:
-		n := tsc.Read() - c.base
-		if n >= csnLimit {
-			panic(counterRegressed + ", or the manager has used up its CSNs")
-		}
-		return n
-	}
-}
-
-func (c *hardwareClock) await(n uint64) {
-	for c.read() < n {
-	}
-}
-
-func (c *hardwareClock) capture() uint64 {
-	switch fault.On {
-	case "epoch/tsc-capture-no-wait":
-		n := c.read()
-		if false {
-			c.await(n + c.skew)
-		}
-		return n
-	case "epoch/tsc-capture-ties":
-		n := c.read()
-		if c.skew > 0 {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	case "epoch/tsc-draw-adds-one":
-		n := c.read()
-		if c.skew > 0 {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	default:
-		n := c.read()
-		if c.skew > 0 {
-			c.await(n + c.skew)
-		}
-		return n
-	}
-}
-
-func (c *hardwareClock) draw() uint64 {
-	switch fault.On {
-	case "epoch/tsc-draw-no-wait":
-		n := c.read()
-		if false {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	case "epoch/tsc-draw-adds-one":
-		n := c.read()
-		if c.skew > 1 {
-			c.await(n + c.skew - 1)
-		}
-		return n + 1
-	default:
-		n := c.read()
-		if c.skew > 1 {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	}
-}
-
-func (c *hardwareClock) drawAbove(w word) uint64 {
-	n := c.draw()
-	if n <= w.number() {
-		panic(counterRegressed)
-	}
-	return n
-}
-
-type horizon struct {
-	xid    core.Xid
-	number uint64
-}
-
-func (m *Manager) OldestRequired() (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/horizon-republished":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			if reached.xid <= h.xid {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	case "epoch/horizon-republished-lower":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			if m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	case "epoch/pins-read-once":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	case "epoch/slots-then-clock":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := min(m.guards.first(m.clock.now(), forHorizon), m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	case "epoch/required-old-bound":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < next
-	case "epoch/required-retries-walk":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			reached = m.advanceHorizon(*h, min(pin, next), m.guards.oldest(m.clock.now()))
-			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	case "epoch/required-rescans-slots":
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			for _, s := range m.guards.slots() {
-				s.number.Load()
-			}
-			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	default:
-		h := m.horizon.Load()
-		pin := core.Xid(m.oldestPin())
-		n := m.guards.oldest(m.clock.now())
-		next := m.PeekNext()
-		reached := m.advanceHorizon(*h, min(pin, next), n)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = core.Xid(m.oldestPin()), m.PeekNext()
-			if reached.xid <= h.xid || m.guards.oldestRetained(forHorizon) < reached.number {
-				reached = *h
-			}
-			reached.number = max(reached.number, h.number)
-		}
-		pin = min(pin, core.Xid(m.oldestPin()))
-		if pin < next {
-			return min(reached.xid, pin), true
-		}
-		return reached.xid, reached.xid < m.PeekNext()
-	}
-}
-
-func (m *Manager) publish(h *horizon, next horizon) bool {
-	switch fault.On {
-	case "epoch/horizon-overwritten":
-		if invariants.Enabled && (next.xid < h.xid || next.number < h.number) {
-			panic("epoch: the horizon falls")
-		}
-		m.horizon.Store(&next)
-		return true
-	default:
-		if invariants.Enabled && (next.xid < h.xid || next.number < h.number) {
-			panic("epoch: the horizon falls")
-		}
-		return m.horizon.CompareAndSwap(h, &next)
-	}
-}
-
-const shortWalk = 4
-
-func (m *Manager) advanceHorizon(h horizon, limit core.Xid, n uint64) horizon {
-	switch fault.On {
-	case "epoch/short-walk-unnumbered":
-		if h.xid >= limit {
-			return h
-		}
-		d := m.dir.Load()
-		for range shortWalk {
-			_, _, w := d.load(h.xid)
-			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
-				return h
-			}
-			if w.tag() != committed {
-				break
-			}
-			if h.xid++; h.xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.xid, limit, n)
-			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
-			if h.xid < to || to == limit {
-				return h
-			}
-		}
-	case "epoch/horizon-unnumbered":
-		if h.xid >= limit {
-			return h
-		}
-		d := m.dir.Load()
-		for range shortWalk {
-			_, _, w := d.load(h.xid)
-			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
-				return h
-			}
-			if w.tag() != committed {
-				break
-			}
-			if h.xid++; h.xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.xid, limit, n)
-			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
-			if h.xid < to || to == limit {
-				return h
-			}
-		}
-	case "epoch/horizon-falls-in-gap":
-		if h.xid >= limit {
-			return h
-		}
-		d := m.dir.Load()
-		for range 0 {
-			_, _, w := d.load(h.xid)
-			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
-				return h
-			}
-			if w.tag() != committed {
-				break
-			}
-			if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.xid, limit, n)
-			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
-			if h.xid < to || to == limit {
-				return h
-			}
-		}
-	case "epoch/skip-unnumbered":
-		if h.xid >= limit {
-			return h
-		}
-		d := m.dir.Load()
-		for range shortWalk {
-			_, _, w := d.load(h.xid)
-			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
-				return h
-			}
-			if w.tag() != committed {
-				break
-			}
-			if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.xid, limit, n)
-			passed = 0
-			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
-			if h.xid < to || to == limit {
-				return h
-			}
-		}
-	default:
-		if h.xid >= limit {
-			return h
-		}
-		d := m.dir.Load()
-		for range shortWalk {
-			_, _, w := d.load(h.xid)
-			if w.tag() == inProgress || w.tag() == committed && w.number() > n {
-				return h
-			}
-			if w.tag() != committed {
-				break
-			}
-			if h = (horizon{h.xid + 1, max(h.number, w.number())}); h.xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.xid, limit, n)
-			h = m.walkHorizon(d, horizon{from, max(h.number, passed)}, to, n)
-			if h.xid < to || to == limit {
-				return h
-			}
-		}
-	}
-}
-
-func (m *Manager) walkHorizon(d *directory, h horizon, limit core.Xid, n uint64) horizon {
-	switch fault.On {
-	case "epoch/horizon-stops-at-reserved":
-		pass := func(number uint64) bool {
-			if number <= n {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for false {
-					m.seal(c, w, &run)
-					w = word(c.Load())
-				}
-				if w.unfinished() || w.tag() != committed && s.reused() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-passes-unsealed":
-		pass := func(number uint64) bool {
-			if number <= n {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for m.idle(x, w) && !s.reused() {
-					_ = run
-					w = newWord(sealed, 0)
-				}
-				if w.unfinished() || w.tag() != committed && s.reused() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-unnumbered":
-		pass := func(number uint64) bool {
-			if false {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w, &run)
-					w = word(c.Load())
-				}
-				if w.unfinished() || w.tag() != committed && s.reused() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-falls-in-gap":
-		pass := func(number uint64) bool {
-			if number <= n {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				h.xid = core.Xid(g.from.Load())
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w, &run)
-					w = word(c.Load())
-				}
-				if w.unfinished() || w.tag() != committed && s.reused() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-trusts-reused":
-		pass := func(number uint64) bool {
-			if number <= n {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for m.idle(x, w) {
-					m.seal(c, w, &run)
-					w = word(c.Load())
-				}
-				if w.unfinished() || w.tag() != committed && s.reused() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-passes-reused":
-		pass := func(number uint64) bool {
-			if number <= n {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w, &run)
-					w = word(c.Load())
-				}
-				if w.unfinished() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	default:
-		pass := func(number uint64) bool {
-			if number <= n {
-				h.number = max(h.number, number)
-			}
-			return number <= n
-		}
-		from := h.xid
-		h.xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(m.numberOf(g)) {
-				h.xid = max(from, core.Xid(g.from.Load()))
-				return false
-			}
-			return true
-		}, func(s *segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.words) {
-				if run, newest := committedRun(s.words); run == len(s.words) && pass(newest) {
-					return true
-				}
-			}
-			var run sealRun
-			for ; s != nil && x < end; x++ {
-				c := s.cell(x, m.stride)
-				if c == nil {
-					if w := s.outcome.word(uint64(x) & (1<<m.shift - 1)); w.tag() == committed && !pass(w.number()) {
-						break
-					}
-					continue
-				}
-				w := m.outcome(c)
-				for m.idle(x, w) && !s.reused() {
-					m.seal(c, w, &run)
-					w = word(c.Load())
-				}
-				if w.unfinished() || w.tag() != committed && s.reused() {
-					break
-				}
-				if w.tag() == committed && !pass(w.number()) {
-					break
-				}
-			}
-			if x < end {
-				h.xid = x
-			}
-			return x == end
-		})
-		return h
-	}
-}
-
-func (m *Manager) touchHorizon(at uint64) bool {
-	switch fault.On {
-	case "epoch/horizon-untouched":
-		for {
-			h := m.horizon.Load()
-			if at < h.number {
-				return false
-			}
-			if true {
-				return true
-			}
-		}
-	default:
-		for {
-			h := m.horizon.Load()
-			if at < h.number {
-				return false
-			}
-			if m.publish(h, *h) {
-				return true
-			}
-		}
-	}
-}
-
-type guardIndex struct {
-	listing  atomic.Pointer[guardListing]
-	retained atomic.Pointer[guardHeap]
-}
-
-type guardEntry struct {
-	word uint64
-	slot *slot
-}
-
-func (e guardEntry) gone() bool {
-	switch fault.On {
-	case "epoch/index-trusts-younger":
-		return e.slot.number.Load()&announced == 0
-	default:
-		return e.slot.number.Load() != e.word
-	}
-}
-
-func (e guardEntry) protects(scope guardScope) uint64 {
-	switch fault.On {
-	case "epoch/index-trusts-younger":
-		if e.gone() {
-			return never
-		}
-		return e.slot.protects(e.slot.number.Load(), scope)
-	default:
-		if e.gone() {
-			return never
-		}
-		return e.slot.protects(e.word, scope)
-	}
-}
-
-type guardListing struct {
-	entries []guardEntry
-	skip    atomic.Uint64
-}
-
-func (l *guardListing) first(scope guardScope) uint64 {
-	switch fault.On {
-	case "epoch/index-drops-ending":
-		if l == nil {
-			return never
-		}
-		from := l.skip.Load()
-		i := from
-		for i < uint64(len(l.entries)) && l.entries[i].protects(scope) == never {
-			i++
-		}
-		if i != from {
-			l.skip.Store(i)
-		}
-		for _, e := range l.entries[i:] {
-			if n := e.protects(scope); n != never {
-				return n
-			}
-		}
-		return never
-	default:
-		if l == nil {
-			return never
-		}
-		from := l.skip.Load()
-		i := from
-		for i < uint64(len(l.entries)) && l.entries[i].gone() {
-			i++
-		}
-		if i != from {
-			l.skip.Store(i)
-		}
-		for _, e := range l.entries[i:] {
-			if n := e.protects(scope); n != never {
-				return n
-			}
-		}
-		return never
-	}
-}
-
-func (g *guards) indexed(scope guardScope) uint64 {
-	switch fault.On {
-	case "epoch/index-busy-is-empty":
-		if n := g.index.listing.Load().first(scope); n != never {
-			return n
-		}
-		return never
-	case "epoch/index-awaited":
-		if n := g.index.listing.Load().first(scope); n != never {
-			return n
-		}
-		if turn := &g.slots()[0].m.turn; scope == forHorizon {
-			turn.Lock()
-			defer turn.Unlock()
-		}
-		return g.rebuild(scope)
-	default:
-		if n := g.index.listing.Load().first(scope); n != never {
-			return n
-		}
-		return g.rebuild(scope)
-	}
-}
-
-func (g *guards) rebuild(scope guardScope) uint64 {
-	switch fault.On {
-	case "epoch/index-slots-then-clock":
-		built := g.clock.now()
-		table := g.slots()
-		var entries []guardEntry
-		oldest, held := uint64(never), 0
-		for _, s := range table {
-			n := s.inspect(built)
-			if n&stateMask != 0 {
-				held++
-			}
-			if s.protects(n, forHorizon) <= g.clock.now() {
-				entries = append(entries, guardEntry{n, s})
-			}
-			oldest = min(oldest, s.protects(n, scope))
-		}
-		if entries != nil {
-			slices.SortFunc(entries, func(a, b guardEntry) int { return cmp.Compare(a.word, b.word) })
-			g.index.listing.Store(&guardListing{entries: entries})
-		}
-		g.review(table, held)
-		return oldest
-	default:
-		built := g.clock.now()
-		table := g.slots()
-		var entries []guardEntry
-		oldest, held := uint64(never), 0
-		for _, s := range table {
-			n := s.inspect(built)
-			if n&stateMask != 0 {
-				held++
-			}
-			if s.protects(n, forHorizon) <= built {
-				entries = append(entries, guardEntry{n, s})
-			}
-			oldest = min(oldest, s.protects(n, scope))
-		}
-		if entries != nil {
-			slices.SortFunc(entries, func(a, b guardEntry) int { return cmp.Compare(a.word, b.word) })
-			g.index.listing.Store(&guardListing{entries: entries})
-		}
-		g.review(table, held)
-		return oldest
-	}
-}
-
-func (g *guards) retain(e guardEntry) {
-	switch fault.On {
-	case "epoch/index-misses-retained":
-		h := g.index.retained.Load().from(forHorizon)
-		if h.len() > 2*len(g.slots()) {
-			h = h.filtered(map[*slot]bool{})
-		}
-		e.slot.number.Store(e.word)
-	default:
-		h := g.index.retained.Load().from(forHorizon)
-		if h.len() > 2*len(g.slots()) {
-			h = h.filtered(map[*slot]bool{})
-		}
-		e.slot.number.Store(e.word)
-		g.index.retained.Store(h.merge(&guardHeap{guardEntry: e, size: 1}))
-	}
-}
-
-func (g *guards) oldestRetained(scope guardScope) uint64 {
-	for {
-		h := g.index.retained.Load()
-		rest := h.from(forHorizon)
-		if rest != h && !g.index.retained.CompareAndSwap(h, rest) {
-			continue
-		}
-		if scope == forPrune {
-			rest = rest.from(forPrune)
-		}
-		if rest == nil {
-			return never
-		}
-		return rest.word >> stateBits
-	}
-}
-
-type guardHeap struct {
-	guardEntry
-	left, right *guardHeap
-	size        int
-}
-
-func (h *guardHeap) len() int {
-	if h == nil {
-		return 0
-	}
-	return h.size
-}
-
-func (h *guardHeap) merge(with *guardHeap) *guardHeap {
-	if h == nil || with == nil {
-		return cmp.Or(h, with)
-	}
-	if with.word < h.word {
-		h, with = with, h
-	}
-	left, right := h.left, h.right.merge(with)
-	if left.len() < right.len() {
-		left, right = right, left
-	}
-	return &guardHeap{h.guardEntry, left, right, h.size + with.size}
-}
-
-func (h *guardHeap) from(scope guardScope) *guardHeap {
-	for h != nil && h.protects(scope) == never {
-		h = h.left.merge(h.right)
-	}
-	return h
-}
-
-func (h *guardHeap) filtered(seen map[*slot]bool) *guardHeap {
-	if h == nil {
-		return nil
-	}
-	rest := h.left.filtered(seen).merge(h.right.filtered(seen))
-	if h.gone() || seen[h.slot] {
-		return rest
-	}
-	seen[h.slot] = true
-	return rest.merge(&guardHeap{guardEntry: h.guardEntry, size: 1})
-}
-
-func (d *directory) Lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/fast-includes-later":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
-				w := word(s.words[j].Load())
-				if w.tag() == committed {
-					return true, nil
-				}
-				if d.hides(x, w, at) && !s.retired.Load() {
-					return false, nil
-				}
-			}
-			return d.lookup(x, at)
-		}
-		return d.lookupOlder(x, at)
-	case "epoch/fast-includes-aborted":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
-				w := word(s.words[j].Load())
-				if !w.unfinished() && w.number() <= at {
-					return true, nil
-				}
-				if d.hides(x, w, at) && !s.retired.Load() {
-					return false, nil
-				}
-			}
-			return d.lookup(x, at)
-		}
-		return d.lookupOlder(x, at)
-	case "epoch/fast-includes-trusts-reused":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
-				w := word(s.words[j].Load())
-				if w.committedBy(at) {
-					return true, nil
-				}
-				if d.hides(x, w, at) && s != nil {
-					return false, nil
-				}
-			}
-			return d.lookup(x, at)
-		}
-		return d.lookupOlder(x, at)
-	default:
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.words)) {
-				w := word(s.words[j].Load())
-				if w.committedBy(at) {
-					return true, nil
-				}
-				if d.hides(x, w, at) && !s.retired.Load() {
-					return false, nil
-				}
-			}
-			return d.lookup(x, at)
-		}
-		return d.lookupOlder(x, at)
-	}
-}
-
-func (d *directory) lookupOlder(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/fast-includes-ignores-bitmap":
-		if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.outcome != nil {
-			return true, nil
-		}
-		return d.lookup(x, at)
-	default:
-		if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.outcome != nil && !s.outcome.aborted.has(s.place(x, d.shift)) {
-			return true, nil
-		}
-		return d.lookup(x, at)
-	}
-}
-
-func (d *directory) hides(x core.Xid, w word, at uint64) bool {
-	switch fault.On {
-	case "epoch/push-lowers":
-		switch w.tag() {
-		case inProgress, registered:
-			return false
-		case aborted:
-			return !d.prunes.reaches(x)
-		}
-		return w.tag() == committed
-	case "epoch/fast-includes-unpushed":
-		switch w.tag() {
-		case inProgress, registered:
-			return true
-		case aborted:
-			return !d.prunes.reaches(x)
-		}
-		return w.tag() == committed
-	case "epoch/fast-includes-ignores-sweep":
-		switch w.tag() {
-		case inProgress, registered:
-			return w.number() >= at
-		case aborted:
-			return true
-		}
-		return w.tag() == committed
-	default:
-		switch w.tag() {
-		case inProgress, registered:
-			return w.number() >= at
-		case aborted:
-			return !d.prunes.reaches(x)
-		}
-		return w.tag() == committed
-	}
-}
-
-func (d *directory) compacted(x core.Xid) (committed, known bool) {
-	switch fault.On {
-	case "epoch/compacted-ignores-prune":
-		s := d.from(d.index(x))
-		if s == nil {
-			return true, x < d.end()
-		}
-		if o := s.outcome; o != nil {
-			committed = !o.aborted.has(s.place(x, d.shift))
-			return committed, true
-		}
-		return false, false
-	case "epoch/compacted-beyond-end":
-		s := d.from(d.index(x))
-		if s == nil {
-			return true, true
-		}
-		if o := s.outcome; o != nil {
-			committed = !o.aborted.has(s.place(x, d.shift))
-			return committed, committed || !d.prunes.reaches(x)
-		}
-		return false, false
-	default:
-		s := d.from(d.index(x))
-		if s == nil {
-			return true, x < d.end()
-		}
-		if o := s.outcome; o != nil {
-			committed = !o.aborted.has(s.place(x, d.shift))
-			return committed, committed || !d.prunes.reaches(x)
-		}
-		return false, false
-	}
-}
-
-func (d *directory) lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/sentence-unchecked":
-		if committed, known := d.compacted(x); known {
-			return committed, nil
-		}
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				if !s.reused() && d.m.dir.Load().forgottenAt(x, w, at) <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	case "epoch/sweep-unread":
-		if committed, known := d.compacted(x); known {
-			return committed, nil
-		}
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				if false {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	case "epoch/includes-unpushed":
-		if committed, known := d.compacted(x); known {
-			return committed, nil
-		}
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				if !s.reused() && d.forgottenAt(x, w, at) <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && false {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	case "epoch/includes-trusts-reused":
-		if committed, known := d.compacted(x); known {
-			return committed, nil
-		}
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				if !s.reused() && d.forgottenAt(x, w, at) <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if false {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	default:
-		if committed, known := d.compacted(x); known {
-			return committed, nil
-		}
-		for {
-			s, c, w := d.load(x)
-			switch w.tag() {
-			case committed, forgotten, sealed:
-				if w.number() <= at {
-					return true, nil
-				}
-			case aborted:
-				if !s.reused() && d.forgottenAt(x, w, at) <= at {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.m.raise(c, w, at) {
-					continue
-				}
-			}
-			if s.reused() {
-				return d.m.outlived(x, at)
-			}
-			return false, nil
-		}
-	}
-}
-
-type lowMark struct {
-	xid  atomic.Uint64
-	due  atomic.Uint64
-	step uint64
-}
-
-const (
-	lowSteps   = 16
-	minLowStep = 8
-)
-
-func (m *Manager) advanceLow(due uint64) {
-	high := m.PeekNext()
-	if !m.low.due.CompareAndSwap(due, min(uint64(high)+m.low.step, uint64(core.MaxXid))) {
-		return
-	}
-	d := m.dir.Load()
-	low := max(core.Xid(m.low.xid.Load()), d.settled)
-	if low < high {
-		m.low.xid.Store(uint64(d.firstUnsettled(low, min(high, low+2<<d.shift))))
-	}
-}
-
-func (m *Manager) catchUpLow(high core.Xid) {
-	if due := m.low.due.Load(); uint64(high) < due && uint64(high)+m.low.step > due {
-		m.low.due.CompareAndSwap(due, uint64(high))
-	}
-}
-
-func (m *Manager) OldestActive() (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/fast-oldest-names-reserved":
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.unfinished() && !s.reused() && m.raise(c, w, m.clock.present()) {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	case "epoch/fast-oldest-unpushed":
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	case "epoch/fast-oldest-trusts-reused":
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.tag() == inProgress && m.raise(c, w, m.clock.present()) {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	default:
-		from := core.Xid(m.oldest.Load())
-		d := m.dir.Load()
-		s := d.from(d.index(from))
-		if c := s.cell(from, d.stride); c != nil && d.gapless() {
-			if w := word(c.Load()); w.tag() == inProgress && !s.reused() && m.raise(c, w, m.clock.present()) {
-				return from, true
-			}
-		}
-		return m.oldestRare(from)
-	}
-}
-
-func (m *Manager) oldestRare(from core.Xid) (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/short-walk-passes-reserved":
-		x, next := from, m.PeekNext()
-		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
-			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() && !m.idle(x, word(c.Load())) {
-				break
-			}
-		}
-		for {
-			if x == next {
-				if next = m.PeekNext(); x == next {
-					raiseTo(&m.oldest, uint64(x))
-					return core.None, false
-				}
-				if oldest, active, known := m.oldestSince(x); known {
-					raiseTo(&m.oldest, uint64(oldest))
-					if !active {
-						oldest = core.None
-					}
-					return oldest, active
-				}
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				raiseTo(&m.oldest, uint64(x))
-				return x, true
-			}
-		}
-	case "epoch/oldest-bound-once":
-		x, next := from, m.PeekNext()
-		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
-			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
-				break
-			}
-		}
-		for {
-			if x == next {
-				if true {
-					raiseTo(&m.oldest, uint64(x))
-					return core.None, false
-				}
-				if oldest, active, known := m.oldestSince(x); known {
-					raiseTo(&m.oldest, uint64(oldest))
-					if !active {
-						oldest = core.None
-					}
-					return oldest, active
-				}
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				raiseTo(&m.oldest, uint64(x))
-				return x, true
-			}
-		}
-	case "epoch/oldest-stale-directory":
-		x, next := from, m.PeekNext()
-		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
-			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
-				break
-			}
-		}
-		for {
-			if x == next {
-				if next = m.PeekNext(); x == next {
-					raiseTo(&m.oldest, uint64(x))
-					return core.None, false
-				}
-				if oldest, active, known := m.oldestSince(x); known {
-					raiseTo(&m.oldest, uint64(oldest))
-					if !active {
-						oldest = core.None
-					}
-					return oldest, active
-				}
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			end = next
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				raiseTo(&m.oldest, uint64(x))
-				return x, true
-			}
-		}
-	default:
-		x, next := from, m.PeekNext()
-		for d := m.dir.Load(); x < min(next, from+shortWalk); x++ {
-			if _, c := d.recent(x); c == nil || word(c.Load()).unfinished() {
-				break
-			}
-		}
-		for {
-			if x == next {
-				if next = m.PeekNext(); x == next {
-					raiseTo(&m.oldest, uint64(x))
-					return core.None, false
-				}
-				if oldest, active, known := m.oldestSince(x); known {
-					raiseTo(&m.oldest, uint64(oldest))
-					if !active {
-						oldest = core.None
-					}
-					return oldest, active
-				}
-			}
-			var stuck bool
-			d := m.dir.Load()
-			start, end, _ := d.skip(x, next, never-1)
-			if x, stuck = m.skipFinished(d, start, end); stuck {
-				raiseTo(&m.oldest, uint64(x))
-				return x, true
-			}
-		}
-	}
-}
-
-func (m *Manager) oldestSince(x core.Xid) (oldest core.Xid, active, known bool) {
-	switch fault.On {
-	case "epoch/oldest-since-ignores-csn":
-		d, high, at := m.capture()
-		oldest, known = high, true
-		var run sealRun
-		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil {
-				oldest, active, known = x, true, m.first(x)
-				return false
-			}
-			w := word(c.Load())
-			for w.unfinished() && !s.reused() {
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-				} else if m.raise(c, w, at) {
-					break
-				}
-				w = word(c.Load())
-			}
-			later := w.unfinished()
-			known = !s.reused() && !(later && w.tag() == forgotten)
-			if later {
-				oldest, active = x, true
-			}
-			return known && !later
-		})
-		return oldest, active, known
-	case "epoch/oldest-since-unpushed":
-		d, high, at := m.capture()
-		oldest, known = high, true
-		var run sealRun
-		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil {
-				oldest, active, known = x, true, m.first(x)
-				return false
-			}
-			w := word(c.Load())
-			for w.unfinished() && !s.reused() {
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-				} else {
-					break
-				}
-				w = word(c.Load())
-			}
-			later := w.unfinished() || w.tag() != sealed && w.number() > at
-			known = !s.reused() && !(later && w.tag() == forgotten)
-			if later {
-				oldest, active = x, true
-			}
-			return known && !later
-		})
-		return oldest, active, known
-	case "epoch/oldest-since-forgotten":
-		d, high, at := m.capture()
-		oldest, known = high, true
-		var run sealRun
-		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil {
-				oldest, active, known = x, true, m.first(x)
-				return false
-			}
-			w := word(c.Load())
-			for w.unfinished() && !s.reused() {
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-				} else if m.raise(c, w, at) {
-					break
-				}
-				w = word(c.Load())
-			}
-			later := w.unfinished() || w.tag() != sealed && w.number() > at
-			known = !s.reused()
-			if later {
-				oldest, active = x, true
-			}
-			return known && !later
-		})
-		return oldest, active, known
-	case "epoch/oldest-since-trusts-reused":
-		d, high, at := m.capture()
-		oldest, known = high, true
-		var run sealRun
-		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil {
-				oldest, active, known = x, true, m.first(x)
-				return false
-			}
-			w := word(c.Load())
-			for w.unfinished() && !s.reused() {
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-				} else if m.raise(c, w, at) {
-					break
-				}
-				w = word(c.Load())
-			}
-			later := w.unfinished() || w.tag() != sealed && w.number() > at
-			known = !(later && w.tag() == forgotten)
-			if later {
-				oldest, active = x, true
-			}
-			return known && !later
-		})
-		return oldest, active, known
-	default:
-		d, high, at := m.capture()
-		oldest, known = high, true
-		var run sealRun
-		d.words(x, high, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil {
-				oldest, active, known = x, true, m.first(x)
-				return false
-			}
-			w := word(c.Load())
-			for w.unfinished() && !s.reused() {
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-				} else if m.raise(c, w, at) {
-					break
-				}
-				w = word(c.Load())
-			}
-			later := w.unfinished() || w.tag() != sealed && w.number() > at
-			known = !s.reused() && !(later && w.tag() == forgotten)
-			if later {
-				oldest, active = x, true
-			}
-			return known && !later
-		})
-		return oldest, active, known
-	}
-}
-
-func (m *Manager) skipFinished(d *directory, x, next core.Xid) (found core.Xid, active bool) {
-	switch fault.On {
-	case "epoch/oldest-names-reserved":
-		found = next
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if false {
-					m.seal(c, w, &run)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-passes-unsealed":
-		found = next
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					_ = run
-					return true
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-names-wordless":
-		found = next
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if false {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-pushes-early":
-		found = next
-		early := m.clock.present()
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-					continue
-				}
-				if m.raise(c, w, early) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-unpushed":
-		found = next
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-					continue
-				}
-				if true {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-trusts-reused":
-		found = next
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if false {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	default:
-		found = next
-		var run sealRun
-		d.words(x, next, func(x core.Xid, s *segment, c *atomic.Uint64) bool {
-			if c == nil && !m.first(x) {
-				m.extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := word(c.Load())
-				if !w.unfinished() {
-					return true
-				}
-				if s.reused() {
-					found = x
-					return false
-				}
-				if m.idle(x, w) {
-					m.seal(c, w, &run)
-					continue
-				}
-				if m.raise(c, w, m.clock.present()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	}
-}
-
-func (m *Manager) overtake(s *segment, c *atomic.Uint64, w word, tag int, n uint64) (uint64, bool) {
-	switch fault.On {
-	case "epoch/tsc-retry-trusts-reused":
-		if !m.clock.isHardware {
-			return 0, false
-		}
-		for retries := uint64(1); ; retries++ {
-			pushed := word(c.Load())
-			if pushed.tag() != w.tag() {
-				return 0, false
-			}
-			n = max(n, pushed.number()+1)
-			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-				m.tally.Add(finishRetries, retries)
-				return n, true
-			}
-		}
-	case "epoch/tsc-retry-reads-counter":
-		if true {
-			return 0, false
-		}
-		for retries := uint64(1); ; retries++ {
-			pushed := word(c.Load())
-			if pushed.tag() != w.tag() || s.reused() {
-				return 0, false
-			}
-			n = max(n, pushed.number()+1)
-			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-				m.tally.Add(finishRetries, retries)
-				return n, true
-			}
-		}
-	case "epoch/tsc-retry-at-bound":
-		if !m.clock.isHardware {
-			return 0, false
-		}
-		for retries := uint64(1); ; retries++ {
-			pushed := word(c.Load())
-			if pushed.tag() != w.tag() || s.reused() {
-				return 0, false
-			}
-			n = max(n, pushed.number())
-			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-				m.tally.Add(finishRetries, retries)
-				return n, true
-			}
-		}
-	case "epoch/tsc-retry-below-draw":
-		if !m.clock.isHardware {
-			return 0, false
-		}
-		for retries := uint64(1); ; retries++ {
-			pushed := word(c.Load())
-			if pushed.tag() != w.tag() || s.reused() {
-				return 0, false
-			}
-			n = pushed.number() + 1
-			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-				m.tally.Add(finishRetries, retries)
-				return n, true
-			}
-		}
-	case "epoch/tsc-retry-any-word":
-		if !m.clock.isHardware {
-			return 0, false
-		}
-		for retries := uint64(1); ; retries++ {
-			pushed := word(c.Load())
-			if s.reused() {
-				return 0, false
-			}
-			n = max(n, pushed.number()+1)
-			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-				m.tally.Add(finishRetries, retries)
-				return n, true
-			}
-		}
-	default:
-		if !m.clock.isHardware {
-			return 0, false
-		}
-		for retries := uint64(1); ; retries++ {
-			pushed := word(c.Load())
-			if pushed.tag() != w.tag() || s.reused() {
-				return 0, false
-			}
-			n = max(n, pushed.number()+1)
-			if c.CompareAndSwap(uint64(pushed), uint64(newWord(tag, n))) {
-				m.tally.Add(finishRetries, retries)
-				return n, true
-			}
-		}
-	}
-}
-
-func (m *Manager) overtakePrune(p *prune, at uint64, guards *activity) bool {
-	switch fault.On {
-	case "epoch/tsc-prune-retry-reads-counter":
-		for false {
-			w := p.word.Load()
-			at = max(at, word(w).number())
-			if guards != nil && !guards.quiet() {
-				return false
-			}
-			if p.decide(w, at) {
-				return true
-			}
-		}
-		return false
-	case "epoch/tsc-prune-retry-keeps-fence":
-		for m.clock.isHardware {
-			w := p.word.Load()
-			if guards != nil && !guards.quiet() {
-				return false
-			}
-			if p.decide(w, at) {
-				return true
-			}
-		}
-		return false
-	case "epoch/tsc-prune-retry-past-guard":
-		for m.clock.isHardware {
-			w := p.word.Load()
-			at = max(at, word(w).number())
-			if false {
-				return false
-			}
-			if p.decide(w, at) {
-				return true
-			}
-		}
-		return false
-	case "epoch/tsc-prune-retry-unswept":
-		for m.clock.isHardware {
-			w := p.word.Load()
-			p.rule.at = min(p.rule.at, at)
-			at = max(at, word(w).number())
-			if guards != nil && !guards.quiet() {
-				return false
-			}
-			if p.decide(w, at) {
-				return true
-			}
-		}
-		return false
-	default:
-		for m.clock.isHardware {
-			w := p.word.Load()
-			at = max(at, word(w).number())
-			if guards != nil && !guards.quiet() {
-				return false
-			}
-			if p.decide(w, at) {
-				return true
-			}
-		}
-		return false
-	}
-}
-
-const noPin = uint64(1<<64 - 1)
-
-func (m *Manager) Pin(x core.Xid) error {
-	switch {
-	case x > core.MaxXid:
-		return &core.XidError{Op: "pin", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
-	case x == core.None:
-		return nil
-	}
-	m.addPin(x, 1)
-	return nil
-}
-
-func (m *Manager) Unpin(x core.Xid) {
-	m.addPin(x, -1)
-}
-
-func (m *Manager) addPin(x core.Xid, change int) {
-	switch fault.On {
-	case "epoch/pruned-misses-unpin":
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		pins := m.dir.Load().prunes.pins
-		references := pins.count(x) + change
-		if references < 0 {
-			return
-		}
-		pins = pins.with(x, references)
-		oldest := pins.first(core.None)
-		for next := new(directory); ; {
-			d := m.afterDeferredPrune()
-			*next = *d
-			next.prunes.pins, next.prunes.oldestPin = pins, oldest
-			if change < 0 {
-			}
-			if m.dir.CompareAndSwap(d, next) {
-				return
-			}
-		}
-	case "epoch/pin-count-unlocked":
-		pins := m.dir.Load().prunes.pins
-		references := pins.count(x) + change
-		if references < 0 {
-			return
-		}
-		pins = pins.with(x, references)
-		oldest := pins.first(core.None)
-		for next := new(directory); ; {
-			d := m.afterDeferredPrune()
-			*next = *d
-			next.prunes.pins, next.prunes.oldestPin = pins, oldest
-			if change < 0 {
-				next.prunes.pruned.unpin(x)
-			}
-			if m.dir.CompareAndSwap(d, next) {
-				return
-			}
-		}
-	case "epoch/pin-passes-pending":
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		pins := m.dir.Load().prunes.pins
-		references := pins.count(x) + change
-		if references < 0 {
-			return
-		}
-		pins = pins.with(x, references)
-		oldest := pins.first(core.None)
-		for next := new(directory); ; {
-			d := m.dir.Load()
-			*next = *d
-			next.prunes.pins, next.prunes.oldestPin = pins, oldest
-			if change < 0 {
-				next.prunes.pruned.unpin(x)
-			}
-			if m.dir.CompareAndSwap(d, next) {
-				return
-			}
-		}
-	default:
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		pins := m.dir.Load().prunes.pins
-		references := pins.count(x) + change
-		if references < 0 {
-			return
-		}
-		pins = pins.with(x, references)
-		oldest := pins.first(core.None)
-		for next := new(directory); ; {
-			d := m.afterDeferredPrune()
-			*next = *d
-			next.prunes.pins, next.prunes.oldestPin = pins, oldest
-			if change < 0 {
-				next.prunes.pruned.unpin(x)
-			}
-			if m.dir.CompareAndSwap(d, next) {
-				return
-			}
-		}
-	}
-}
-
-func (m *Manager) PinCount(x core.Xid) int {
-	return m.dir.Load().prunes.pins.count(x)
-}
-
-func (m *Manager) oldestPin() uint64 {
-	return m.dir.Load().prunes.oldestPin
-}
-
-func (m *Manager) OldestPinned() (core.Xid, bool) {
-	x := m.oldestPin()
-	if x == noPin {
-		return core.None, false
-	}
-	return core.Xid(x), true
-}
-
-type pinSet struct {
-	xid         core.Xid
-	references  int
-	left, right *pinSet
-}
-
-func (p *pinSet) count(x core.Xid) int {
-	for p != nil {
-		switch {
-		case x < p.xid:
-			p = p.left
-		case x > p.xid:
-			p = p.right
-		default:
-			return p.references
-		}
-	}
-	return 0
-}
-
-func (p *pinSet) first(from core.Xid) uint64 {
-	x := noPin
-	for p != nil {
-		if p.xid < from {
-			p = p.right
-		} else {
-			x, p = uint64(p.xid), p.left
-		}
-	}
-	return x
-}
-
-func (p *pinSet) with(x core.Xid, references int) *pinSet {
-	switch fault.On {
-	case "epoch/rule-shares-pins":
-		switch {
-		case p == nil && references == 0:
-			return nil
-		case p == nil:
-			return &pinSet{xid: x, references: references}
-		case p.xid == x && references == 0:
-			return p.left.join(p.right)
-		}
-		switch {
-		case x < p.xid:
-			if p.left = p.left.with(x, references); p.left.outranks(p) {
-				top := p.left
-				p.left, top.right = top.right, p
-				return top
-			}
-		case x > p.xid:
-			if p.right = p.right.with(x, references); p.right.outranks(p) {
-				top := p.right
-				p.right, top.left = top.left, p
-				return top
-			}
-		default:
-			p.references = references
-		}
-		return p
-	default:
-		switch {
-		case p == nil && references == 0:
-			return nil
-		case p == nil:
-			return &pinSet{xid: x, references: references}
-		case p.xid == x && references == 0:
-			return p.left.join(p.right)
-		}
-		switch p = new(*p); {
-		case x < p.xid:
-			if p.left = p.left.with(x, references); p.left.outranks(p) {
-				top := p.left
-				p.left, top.right = top.right, p
-				return top
-			}
-		case x > p.xid:
-			if p.right = p.right.with(x, references); p.right.outranks(p) {
-				top := p.right
-				p.right, top.left = top.left, p
-				return top
-			}
-		default:
-			p.references = references
-		}
-		return p
-	}
-}
-
-func (p *pinSet) join(larger *pinSet) *pinSet {
-	if p == nil || larger == nil {
-		return cmp.Or(p, larger)
-	}
-	if p.outranks(larger) {
-		p = new(*p)
-		p.right = p.right.join(larger)
-		return p
-	}
-	larger = new(*larger)
-	larger.left = p.join(larger.left)
-	return larger
-}
-
-func (p *pinSet) outranks(q *pinSet) bool {
-	return p != nil && priority(p.xid) > priority(q.xid)
-}
-
-func priority(x core.Xid) uint64 {
-	const odd = 0x9e3779b97f4a7c15
-	h := uint64(x) * odd
-	return (h ^ h>>32) * odd
-}
-
-type placement bool
-
-const (
-	byStack     placement = false
-	byProcessor placement = true
-)
-
-func (p placement) index(n int) int {
-	return p.either(n, stackIndex, processorIndex)
-}
-
-func (p placement) either(n int, stack, processor func(int) int) int {
-	if p == byStack {
-		return stack(n)
-	}
-	return processor(n)
-}
-
-func stackIndex(n int) int {
-	return sync.Local(n)
-}
-
-func processorIndex(n int) int {
-	return sync.Processor(n)
-}
-
-const (
-	noRequest = iota
-	routineRequest
-	urgentRequest
-)
-
-func (d *directory) requestFor(next core.Xid) uint64 {
-	switch {
-	case next&core.Xid(d.mask) == d.half():
-		return routineRequest
-	case !d.covers(next + d.half()/2):
-		return urgentRequest
-	}
-	return noRequest
-}
-
-func (d *directory) half() core.Xid {
-	return core.Xid(d.mask+1) / 2
-}
-
-func (m *Manager) prepare() {
-	if r := m.request.Load(); r != noRequest {
-		m.serve(r)
-	}
-}
-
-func (m *Manager) serve(request uint64) {
-	ahead := m.PeekNext() + m.dir.Load().half()
-	if request == urgentRequest {
-		m.awaitSegment(ahead)
-		m.extend(ahead)
-	}
-	if m.request.CompareAndSwap(request, noRequest) {
-		m.extend(ahead)
-		m.collect()
-	}
-}
-
-const (
-	maxAllocators = 8
-	maxYields     = 16
-)
-
-func (m *Manager) yieldToAllocators(x core.Xid, yield func()) {
-	for most, left := int64(0), 0; ; left-- {
-		switch n := m.allocating.Load(); {
-		case n < maxAllocators || m.dir.Load().covers(x):
-			return
-		case n > most:
-			most, left = n, maxYields
-		case left == 0:
-			return
-		}
-		yield()
-	}
-}
-
-func (m *Manager) allocated(x, next core.Xid) *directory {
-	switch fault.On {
-	case "epoch/prepares-with-xid":
-		d := m.dir.Load()
-		if !d.covers(x) {
-			d = m.roomFor(x)
-		}
-		if r := d.requestFor(next); r != noRequest {
-			m.request.Store(r)
-			m.prepare()
-		}
-		return d
-	default:
-		d := m.dir.Load()
-		if !d.covers(x) {
-			d = m.roomFor(x)
-		}
-		if r := d.requestFor(next); r != noRequest {
-			m.request.Store(r)
-		}
-		return d
-	}
-}
-
-func (m *Manager) roomFor(x core.Xid) *directory {
-	m.awaitSegment(x)
-	m.extend(x)
-	if x > core.MaxXid {
-		panic(core.ErrExhausted)
-	}
-	d := m.dir.Load()
-	if d.last != nil {
-		m.collect()
-	}
-	return d
-}
-
-type prune struct {
-	word     atomic.Uint64
-	rule     rule
-	deferred bool
-}
-
-const never = 1<<64 - 1
-
-func (m *Manager) PruneAborted(below core.Xid) int {
-	m.turn.Lock()
-	forgotten, done := m.pruneNow(below)
-	if m.throttled.Load() {
-		m.throttled.Store(false)
-	}
-	m.turn.Unlock()
-	if done || len(m.dir.Load().prunes.rules) > rulesPerTrim {
-		m.trim()
-	}
-	return forgotten
-}
-
-const rulesPerTrim = 16
-
-func (m *Manager) pruneNow(below core.Xid) (forgotten int, done bool) {
-	switch fault.On {
-	case "epoch/fence-without-barrier":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		p.word.Store(uint64(newWord(inProgress, 1<<50)))
-		m.update(func(d *directory) { d.prunes.pending = p })
-		atomic.StorePlain(&p.word, 0)
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-guards-once":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if true {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-retries-for-capture":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if false {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-misses-ended-guard":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-			if p.decide(w, at) {
-				break
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-covers-start":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, m.clock.fence())}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-bound-closed":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(min(below, m.PeekNext()), never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/condemns-collapsed-late":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/collapsed-unpardoned":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				p.decide(p.word.Load(), at)
-				m.update(func(d *directory) { d.prunes.add(p.decided()) })
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-chases-rollbacks":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			for last, n := -1, 0; last != n; {
-				last, n = n, 0
-				m.eachAbort(1, min(below, m.PeekNext()), 0, func(_ core.Xid, set, _ uint64) { n += bits.OnesCount64(set) })
-			}
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/prune-walks-after-push":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			m.eachAbort(1, min(below, m.PeekNext()), at, func(core.Xid, uint64, uint64) {})
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	case "epoch/tsc-fence-without-barrier":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		p.word.Store(uint64(newWord(inProgress, 1<<50)))
-		m.update(func(d *directory) { d.prunes.pending = p })
-		atomic.StorePlain(&p.word, 0)
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	default:
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.pruneDeferred(0)
-		p := &prune{rule: m.dir.Load().newRule(below, never)}
-		m.update(func(d *directory) { d.prunes.pending = p })
-		for {
-			w := p.word.Load()
-			at := m.clock.fence()
-			if m.guards.activity.quiet() {
-				if p.decide(w, at) || m.overtakePrune(p, at, &m.guards.activity) {
-					break
-				}
-				continue
-			}
-			if m.guards.noneLived(at) && p.decide(w, at) {
-				break
-			}
-			m.throttled.Store(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		forgotten, r, mark := m.tallyPrune(p.decided())
-		m.update(func(d *directory) {
-			d.prunes.pending, d.prunes.pruned = nil, mark
-			d.prunes.add(r)
-		})
-		m.waiting.Store(0)
-		return forgotten, true
-	}
-}
-
-func (m *Manager) awaitPrune() {
-	m.turn.Lock()
-	defer m.turn.Unlock()
-}
-
-func (p *prune) decide(w, at uint64) bool {
-	switch fault.On {
-	case "epoch/prune-draws-first":
-		w = p.word.Load()
-		return word(w).tag() == forgotten || p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
-	case "epoch/prune-decided-twice":
-		return p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
-	default:
-		return word(w).tag() == forgotten || p.word.CompareAndSwap(w, uint64(newWord(forgotten, at+1)))
-	}
-}
-
-func (p *prune) decided() rule {
-	r := p.rule
-	r.csn = word(p.word.Load()).number()
-	r.at = min(r.at, r.csn-1)
-	return r
-}
-
-func (m *Manager) verdict(p *prune, at uint64) uint64 {
-	switch fault.On {
-	case "epoch/sentence-unpushed":
-		for {
-			w := word(p.word.Load())
-			if w.tag() == forgotten {
-				return w.number()
-			}
-			if true {
-				return never
-			}
-		}
-	case "epoch/includes-awaits-prune":
-		for {
-			w := word(p.word.Load())
-			if w.tag() == forgotten {
-				return w.number()
-			}
-			sync.Yield()
-		}
-	default:
-		for {
-			w := word(p.word.Load())
-			if w.tag() == forgotten {
-				return w.number()
-			}
-			if m.raise(&p.word, w, at) {
-				return never
-			}
-		}
-	}
-}
-
-type prunedMark struct {
-	below    core.Xid
-	from, to core.Xid
-}
-
-func (p *prunedMark) first() core.Xid {
-	if p.from < p.to {
-		return p.from
-	}
-	return p.below
-}
-
-func (p *prunedMark) unpin(x core.Xid) {
-	switch {
-	case x >= p.below:
-	case p.from >= p.to:
-		p.from, p.to = x, x+1
-	default:
-		p.from, p.to = min(p.from, x), max(p.to, x+1)
-	}
-}
-
-func (p *prunedMark) advance(x core.Xid) {
-	p.below, p.from = max(p.below, x), max(p.from, x)
-}
-
-func (m *Manager) tallyPrune(r rule) (n int, narrowed rule, mark prunedMark) {
-	switch fault.On {
-	case "epoch/pruned-passes-open":
-		mark = m.dir.Load().prunes.pruned
-		limit := min(r.below, m.PeekNext())
-		from, below, open := limit, core.None, limit
-		count := func(first core.Xid, set, csn uint64) {
-			x := first + core.Xid(bits.TrailingZeros64(set))
-			if csn == r.csn {
-				n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
-			}
-			for ; csn == never && set != 0; set &= set - 1 {
-				if x = first + core.Xid(bits.TrailingZeros64(set)); r.pinned.count(x) == 0 {
-					open = min(open, x)
-				}
-			}
-		}
-		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
-			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, count)
-			open = min(open, unfinished)
-		}
-		mark.advance(limit)
-		if n > 0 {
-			raiseTo(&m.forgot, r.csn)
-		}
-		r.from, r.below = from, below
-		return n, r, mark
-	default:
-		mark = m.dir.Load().prunes.pruned
-		limit := min(r.below, m.PeekNext())
-		from, below, open := limit, core.None, limit
-		count := func(first core.Xid, set, csn uint64) {
-			x := first + core.Xid(bits.TrailingZeros64(set))
-			if csn == r.csn {
-				n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
-			}
-			for ; csn == never && set != 0; set &= set - 1 {
-				if x = first + core.Xid(bits.TrailingZeros64(set)); r.pinned.count(x) == 0 {
-					open = min(open, x)
-				}
-			}
-		}
-		for _, span := range [...][2]core.Xid{{mark.from, mark.to}, {mark.below, limit}} {
-			unfinished := m.eachAbort(max(span[0], r.from), min(span[1], limit), r.at, count)
-			open = min(open, unfinished)
-		}
-		mark.advance(open)
-		if n > 0 {
-			raiseTo(&m.forgot, r.csn)
-		}
-		r.from, r.below = from, below
-		return n, r, mark
-	}
-}
-
-func (m *Manager) forgotSince(at uint64) bool {
-	switch fault.On {
-	case "epoch/forgot-unexamined":
-		u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
-		if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
-			s, last := sweepOf(rules), rules[len(rules)-1]
-			m.eachAbort(s.next, s.end, last.at, func(_ core.Xid, _, csn uint64) {
-				if csn != never {
-				}
-			})
-			u.examined = last.csn
-		}
-		return m.forgot.Load() > at
-	default:
-		u, prunes := m.upkeep.Write(), &m.dir.Load().prunes
-		if rules := prunes.rules[prunes.upTo(u.examined):]; len(rules) > 0 && rules[len(rules)-1].csn > at {
-			s, last := sweepOf(rules), rules[len(rules)-1]
-			m.eachAbort(s.next, s.end, last.at, func(_ core.Xid, _, csn uint64) {
-				if csn != never {
-					raiseTo(&m.forgot, csn)
-				}
-			})
-			u.examined = last.csn
-		}
-		return m.forgot.Load() > at
-	}
-}
-
-func raiseTo(a *atomic.Uint64, n uint64) {
-	for old := a.Load(); old < n && !a.CompareAndSwap(old, n); old = a.Load() {
-	}
 }
 
 type Reclaim int
@@ -8163,531 +1775,842 @@ func (r Reclaim) String() string {
 	return [...]string{"collect", "recycle"}[r]
 }
 
-const maxSpares = 8
+type Clock int
 
-type spare struct {
-	s     *segment
-	next  *spare
-	depth int
-}
+const (
+	Logical Clock = iota
+	Hardware
+)
 
-func (m *Manager) putSpare(s *segment) bool {
-	for {
-		top := m.spares.Load()
-		p := &spare{s, top, 1}
-		if top != nil {
-			p.depth = top.depth + 1
-		}
-		if p.depth > maxSpares {
-			return false
-		}
-		if m.spares.CompareAndSwap(top, p) {
-			return true
-		}
-	}
-}
-
-func (m *Manager) takeSpare() *segment {
-	for {
-		p := m.spares.Load()
-		if p == nil || m.spares.CompareAndSwap(p, p.next) {
-			if p == nil {
-				return nil
-			}
-			return p.s
-		}
-	}
-}
-
-func (m *Manager) retire(collapsed []*segment) {
-	switch fault.On {
-	case "epoch/reuse-unfenced":
-		if !m.recycle || m.keeping.Load() != 0 {
-			return
-		}
-		fresh := word(0)
-		for _, s := range collapsed {
-			if top := m.spares.Load(); top != nil && top.depth == maxSpares {
-				return
-			}
-			if fresh == 0 {
-				fresh = newWord(reserved, m.clock.fence())
-			}
-			if invariants.Enabled {
-				s.checkLife(fresh)
-			}
-			fresh = 0
-			s.retired.Store(true)
-			if s.scan.sweeps.Load() != 0 {
-				continue
-			}
-			fill(s.words, fresh)
-			m.putSpare(newSegment(s.words, fresh))
-		}
-	case "epoch/retires-late":
-		if !m.recycle || m.keeping.Load() != 0 {
-			return
-		}
-		fresh := word(0)
-		for _, s := range collapsed {
-			if top := m.spares.Load(); top != nil && top.depth == maxSpares {
-				return
-			}
-			if fresh == 0 {
-				fresh = newWord(reserved, m.clock.fence())
-			}
-			if invariants.Enabled {
-				s.checkLife(fresh)
-			}
-			fill(s.words, fresh)
-			s.retired.Store(true)
-			if s.scan.sweeps.Load() != 0 {
-				continue
-			}
-			fill(s.words, fresh)
-			m.putSpare(newSegment(s.words, fresh))
-		}
-	case "epoch/reuses-swept":
-		if !m.recycle || m.keeping.Load() != 0 {
-			return
-		}
-		fresh := word(0)
-		for _, s := range collapsed {
-			if top := m.spares.Load(); top != nil && top.depth == maxSpares {
-				return
-			}
-			if fresh == 0 {
-				fresh = newWord(reserved, m.clock.fence())
-			}
-			if invariants.Enabled {
-				s.checkLife(fresh)
-			}
-			s.retired.Store(true)
-			if false {
-				continue
-			}
-			fill(s.words, fresh)
-			m.putSpare(newSegment(s.words, fresh))
-		}
-	default:
-		if !m.recycle || m.keeping.Load() != 0 {
-			return
-		}
-		fresh := word(0)
-		for _, s := range collapsed {
-			if top := m.spares.Load(); top != nil && top.depth == maxSpares {
-				return
-			}
-			if fresh == 0 {
-				fresh = newWord(reserved, m.clock.fence())
-			}
-			if invariants.Enabled {
-				s.checkLife(fresh)
-			}
-			s.retired.Store(true)
-			if s.scan.sweeps.Load() != 0 {
-				continue
-			}
-			fill(s.words, fresh)
-			m.putSpare(newSegment(s.words, fresh))
-		}
-	}
-}
-
-func fill(words []atomic.Uint64, w word) {
-	for i := range words {
-		atomic.StorePlain(&words[i], uint64(w))
-	}
-}
-
-func (s *segment) checkLife(fresh word) {
-	for i := range s.words {
-		w := word(s.words[i].Load())
-		if !w.decided() || w.number() > fresh.number() || w.number() <= s.fresh.number() && s.fresh != 0 {
-			panic("epoch: an array is reused whose words are not all of one life, and over")
-		}
-	}
-}
-
-type stock struct {
-	m        *Manager
-	segments []*segment
-	used     int
-}
-
-func (k *stock) segment(d *directory, first core.Xid) *segment {
-	switch fault.On {
-	case "epoch/gap-reuses":
-		if k.used == len(k.segments) {
-			s := k.m.takeSpare()
-			if s == nil {
-				s = k.m.makeSegment()
-			} else {
-				k.m.count(segmentsReused)
-			}
-			k.segments = append(k.segments, s)
-		}
-		k.used++
-		return k.segments[k.used-1]
-	default:
-		if g := d.gapFrom(first); g != nil && core.Xid(g.from.Load())>>d.shift <= first>>d.shift {
-			return k.m.makeSegment()
-		}
-		if k.used == len(k.segments) {
-			s := k.m.takeSpare()
-			if s == nil {
-				s = k.m.makeSegment()
-			} else {
-				k.m.count(segmentsReused)
-			}
-			k.segments = append(k.segments, s)
-		}
-		k.used++
-		return k.segments[k.used-1]
-	}
-}
-
-func (m *Manager) makeSegment() *segment {
-	m.count(segmentsMade)
-	return newSegment(make([]atomic.Uint64, 1<<m.shift), 0)
-}
-
-func (k *stock) release() {
-	for _, s := range k.segments[k.used:] {
-		k.m.putSpare(s)
-	}
-}
-
-type rule struct {
-	from, below core.Xid
-	at          uint64
-	csn         uint64
-	pinned      *pinSet
-	parts       deferrals
-}
-
-func (r *rule) spans(end core.Xid, last uint64) bool {
-	return end <= r.below && last <= r.at && (r.parts == nil || r.parts.cover(end, last))
-}
-
-func (r *rule) covers(x core.Xid, abort uint64) bool {
-	switch fault.On {
-	case "epoch/sweep-covers-pinned":
-		return r.spans(x+1, abort)
-	default:
-		return r.spans(x+1, abort) && r.pinned.count(x) == 0
-	}
-}
-
-func (r *rule) coversAll(from, end core.Xid, last uint64) bool {
-	switch fault.On {
-	case "epoch/collapsed-unpinned":
-		return r.spans(end, last)
-	default:
-		return r.spans(end, last) && r.pinned.first(from) >= uint64(end)
-	}
-}
-
-type pruneList struct {
-	rules     []rule
-	below     core.Xid
-	pending   *prune
-	sweep     *sweep
-	deferred  deferrals
-	granted   grant
-	pins      *pinSet
-	oldestPin uint64
-	pruned    prunedMark
-}
-
-func (d *directory) newRule(below core.Xid, at uint64) rule {
-	return rule{from: max(d.prunes.pruned.first(), d.settled), below: below, at: at, pinned: d.prunes.pins}
-}
-
-func (l *pruneList) reaches(x core.Xid) bool {
-	return x < l.below || l.pending != nil
-}
-
-func (l *pruneList) add(r rule) {
-	switch fault.On {
-	case "epoch/sentences-replaced":
-		if r.from < r.below {
-			l.rules, l.below = []rule{r}, r.below
-		}
-	default:
-		if r.from < r.below {
-			l.rules, l.below = append(l.rules, r), max(l.below, r.below)
-		}
-	}
-}
-
-func (l *pruneList) drop(n int) {
-	if l.rules = l.rules[n:]; len(l.rules) == 0 {
-		l.rules, l.below = nil, 0
-	}
-}
-
-func (l *pruneList) upTo(n uint64) int {
-	return sort.Search(len(l.rules), func(i int) bool { return l.rules[i].csn > n })
-}
-
-func (d *directory) forgottenAt(x core.Xid, w word, at uint64) uint64 {
-	switch fault.On {
-	case "epoch/sentence-of-another":
-		abort, l := w.number(), &d.prunes
-		if x < l.below {
-			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
-				if r.covers(x, abort) {
-					return l.rules[len(l.rules)-1].csn
-				}
-			}
-		}
-		if p := l.pending; p != nil && p.rule.covers(x, abort) {
-			if csn := d.m.verdict(p, at); abort < csn {
-				return csn
-			}
-		}
-		return never
-	case "epoch/sweep-covers-later":
-		abort, l := w.number(), &d.prunes
-		if x < l.below {
-			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
-				if r.covers(x, abort) {
-					return r.csn
-				}
-			}
-		}
-		if p := l.pending; p != nil && p.rule.covers(x, abort) {
-			if csn := d.m.verdict(p, at); true {
-				return csn
-			}
-		}
-		return never
-	default:
-		abort, l := w.number(), &d.prunes
-		if x < l.below {
-			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].at >= abort }):] {
-				if r.covers(x, abort) {
-					return r.csn
-				}
-			}
-		}
-		if p := l.pending; p != nil && p.rule.covers(x, abort) {
-			if csn := d.m.verdict(p, at); abort < csn {
-				return csn
-			}
-		}
-		return never
-	}
-}
-
-func (d *directory) forgetsAll(from, end core.Xid, last uint64) (csn uint64, ok bool) {
-	switch fault.On {
-	case "epoch/sentence-of-another":
-		const few = 16
-		l := &d.prunes
-		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), few)] {
-				if r.below > from {
-					return l.rules[len(l.rules)-1].csn, r.coversAll(from, end, last)
-				}
-			}
-			return never, false
-		}
-		if l.pending == nil {
-			return never, true
-		}
-		csn = d.m.verdict(l.pending, 0)
-		return csn, l.pending.rule.coversAll(from, end, last) && last < csn
-	default:
-		const few = 16
-		l := &d.prunes
-		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), few)] {
-				if r.below > from {
-					return r.csn, r.coversAll(from, end, last)
-				}
-			}
-			return never, false
-		}
-		if l.pending == nil {
-			return never, true
-		}
-		csn = d.m.verdict(l.pending, 0)
-		return csn, l.pending.rule.coversAll(from, end, last) && last < csn
-	}
+func (c Clock) String() string {
+	return [...]string{"logical", "hardware"}[c]
 }
 
 const defaultBlock, defaultSegment = 64, 4096
 
-const (
-	blockPerProcessor = 8
-	minBlock          = 256
-	maxBlock          = 512
-	minSegment        = 16384
-	maxScaled         = 256
-)
-
-const ticksPerWord = 4
-
 func (o Options) scaledTo(processors int) (_ Options, inUse int) {
-	processors = powerOfTwo(min(processors, maxScaled))
+	const (
+		blockPerProcessor  = 8
+		minBlock, maxBlock = 256, 512
+		minSegment         = 16384
+		maxProcessors      = 256
+	)
 	if o.Block != 0 || o.Segment != 0 {
 		return o, 0
 	}
+	processors = powerOfTwo(min(processors, maxProcessors))
 	o.Block = min(max(minBlock, blockPerProcessor*processors), maxBlock)
 	o.Segment = max(minSegment, processors*o.Block)
 	return o, processors * o.Block
 }
 
-func (m *Manager) awaitSegment(x core.Xid) {
-	if !m.clock.isHardware || 1<<m.shift <= defaultSegment || x > core.MaxXid {
-		return
-	}
-	deadline := m.clock.hardware.read() + ticksPerWord<<m.shift
-	for !m.dir.Load().covers(x) && m.clock.hardware.read() < deadline {
-	}
+func placesFor(cpus int) int {
+	return max(sizes.MinPlaces, powerOfTwo(sizes.PlacesPerCPU*cpus))
 }
 
-type segment struct {
-	words   []atomic.Uint64
-	first   core.Xid
-	fresh   word
-	retired atomic.Bool
-	fused   uint8
-	outcome *outcome
-	scan    *scan
+func powerOfTwo(n int) int {
+	return 1 << bits.Len(uint(max(n, 1)-1))
 }
 
-func (s *segment) place(x core.Xid, shift uint) uint64 {
-	switch fault.On {
-	case "epoch/fused-unplaced":
-		return uint64(x) & (1<<shift - 1)
-	default:
-		return uint64(x) & (1<<((shift+uint(s.fused))&63) - 1)
+func (m *Manager) Pin(x core.Xid) error {
+	if x > core.MaxXid {
+		return &core.XidError{Op: "pin", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
 	}
-}
-
-func newSegment(words []atomic.Uint64, fresh word) *segment {
-	var s struct {
-		segment
-		scan scan
-	}
-	s.segment.words, s.fresh, s.segment.scan = words, fresh, &s.scan
-	return &s.segment
-}
-
-func newCollapsed(o outcome) *segment {
-	s := &struct {
-		segment
-		outcome outcome
-	}{outcome: o}
-	s.segment.outcome = &s.outcome
-	return &s.segment
-}
-
-const stride = 73
-
-func (s *segment) cell(x core.Xid, stride uint64) *atomic.Uint64 {
-	if s == nil {
-		return nil
-	}
-	if i := uint64(x) * stride & uint64(len(s.words)-1); i < uint64(len(s.words)) {
-		return &s.words[i]
+	if x != core.None {
+		m.addPins(x, 1)
 	}
 	return nil
 }
 
-func (s *segment) collapsed() bool {
-	return s.outcome != nil
+func (m *Manager) Unpin(x core.Xid) {
+	m.addPins(x, -1)
 }
 
-func (s *segment) passed() bool {
+func (m *Manager) addPins(x core.Xid, change int) {
 	switch fault.On {
-	case "epoch/frame-passed":
-		return s != nil && s.collapsed()
+	case "epoch/pin-count-unlocked":
+		pins := *m.log.Current().Prunes()
+		if pins.PinCount(x)+change < 0 {
+			return
+		}
+		pins.AddPins(x, change)
+		for {
+			d := m.afterDeferredPrune()
+			next := *d.Prunes()
+			if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
+				return
+			}
+		}
+	case "epoch/pin-passes-pending":
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		pins := *m.log.Current().Prunes()
+		if pins.PinCount(x)+change < 0 {
+			return
+		}
+		pins.AddPins(x, change)
+		for {
+			d := m.log.Current()
+			next := *d.Prunes()
+			if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
+				return
+			}
+		}
 	default:
-		return s != nil && s.collapsed() && s.outcome.frame == nil
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		pins := *m.log.Current().Prunes()
+		if pins.PinCount(x)+change < 0 {
+			return
+		}
+		pins.AddPins(x, change)
+		for {
+			d := m.afterDeferredPrune()
+			next := *d.Prunes()
+			if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
+				return
+			}
+		}
 	}
 }
 
-func (s *segment) reused() bool {
-	return s != nil && s.retired.Load()
+func (m *Manager) PinCount(x core.Xid) int {
+	return m.log.Current().Prunes().PinCount(x)
 }
 
-func (s *segment) unfinal() bool {
-	return s.words != nil || s.outcome.frame != nil
+func (m *Manager) OldestPinned() (core.Xid, bool) {
+	if x := m.oldestPin(); x != prunes.NoPin {
+		return x, true
+	}
+	return core.None, false
 }
 
-type outcome struct {
-	aborted   bitmap
-	frame     *frameRef
-	min, max  uint64
-	lastAbort uint64
+func (m *Manager) oldestPin() core.Xid {
+	return m.log.Current().Prunes().OldestPin()
 }
 
-func (o *outcome) word(place uint64) word {
+const (
+	noRequest = iota
+	routineRequest
+	urgentRequest
+)
+
+func (m *Manager) requestFor(d *commitlog.Directory, next core.Xid) uint64 {
+	switch half := m.halfSegment; {
+	case next&(2*half-1) == half:
+		return routineRequest
+	case !d.Covers(next + half/2):
+		return urgentRequest
+	}
+	return noRequest
+}
+
+func (m *Manager) prepare() {
+	if r := m.request.Load(); r != noRequest {
+		m.serve(r)
+	}
+}
+
+func (m *Manager) serve(request uint64) {
+	ahead := m.PeekNext() + m.halfSegment
+	if request == urgentRequest {
+		m.extendLate(ahead)
+	}
+	if m.request.CompareAndSwap(request, noRequest) {
+		m.log.Extend(ahead)
+		m.compact()
+	}
+}
+
+const slotCost = 8
+
+func (m *Manager) compact() {
 	switch fault.On {
-	case "epoch/frame-covers-later":
-		if f := o.frame.load(); f != nil {
-			if w := f.word(place); w.tag() != aborted || o.aborted.has(place) {
-				if w.tag() == aborted {
-					w = aborted
+	case "epoch/trylock-ignored":
+		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+		*m.gapsLeft.Write() = 0
+		m.log.Compact(&m.guards)
+	case "epoch/collect-waits":
+		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		m.log.Compact(&m.guards)
+	case "epoch/collect-tries-turn":
+		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+		if !m.maintenance.TryLock() {
+			return
+		}
+		defer m.maintenance.Unlock()
+		m.log.Compact(&m.guards)
+	default:
+		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+		m.log.Compact(&m.guards)
+	}
+}
+
+func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
+	switch fault.On {
+	case "epoch/prepares-with-xid":
+		d := m.log.Current()
+		if !d.Covers(x) {
+			if m.extendLate(x); x > core.MaxXid {
+				panic(core.ErrExhausted)
+			}
+			if d = m.log.Current(); d.HasCompletedGap() {
+				m.compact()
+			}
+		}
+		if r := m.requestFor(d, next); r != noRequest {
+			m.request.Store(r)
+			m.prepare()
+		}
+		return d
+	default:
+		d := m.log.Current()
+		if !d.Covers(x) {
+			if m.extendLate(x); x > core.MaxXid {
+				panic(core.ErrExhausted)
+			}
+			if d = m.log.Current(); d.HasCompletedGap() {
+				m.compact()
+			}
+		}
+		if r := m.requestFor(d, next); r != noRequest {
+			m.request.Store(r)
+		}
+		return d
+	}
+}
+
+const cyclesPerWord = 4
+
+func (m *Manager) extendLate(x core.Xid) {
+	if segment := 2 * uint64(m.halfSegment); m.clock.IsHardware() && segment > defaultSegment && x <= core.MaxXid {
+		for deadline := m.clock.Cycles() + cyclesPerWord*segment; !m.log.Current().Covers(x) && m.clock.Cycles() < deadline; {
+		}
+	}
+	m.log.Extend(x)
+}
+
+func (m *Manager) PruneAborted(below core.Xid) int {
+	m.maintenance.Lock()
+	pruned, done := m.pruneOrDefer(below)
+	m.guards.SetThrottled(false)
+	m.maintenance.Unlock()
+	if done || len(m.log.Current().Prunes().Rules()) > maxRules {
+		m.log.Compact(&m.guards)
+	}
+	return pruned
+}
+
+const maxRules = 16
+
+func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
+	switch fault.On {
+	case "epoch/fence-without-barrier":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		p.Push(1 << 50)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		atomic.StorePlain(&p.Cell, 0)
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
 				}
-				return w
+				continue
 			}
-		} else if o.aborted.has(place) {
-			return newWord(aborted, o.lastAbort)
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
 		}
-		return newWord(committed, 0)
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-guards-once":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if true {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-retries-for-capture":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if false {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-misses-ended-guard":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+			if p.Decide(w, fence) {
+				break
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-covers-start":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, m.clock.Fence())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-bound-closed":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), min(below, m.PeekNext()), clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/condemns-collapsed-late":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/collapsed-unpardoned":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				p.Decide(p.Load(), fence)
+				m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(p.Rule(), false) })
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-chases-rollbacks":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			for last, n := -1, 0; last != n; {
+				last = n
+				n, _, _ = m.log.CountPruned(prunes.Rule{From: 1, Below: below, CSN: clock.Never})
+			}
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/prune-walks-after-push":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			m.log.CountPruned(prunes.Rule{From: 1, Below: below, LastAbort: fence})
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
+	case "epoch/tsc-fence-without-barrier":
+		if m.deferPrune(below) {
+			return 0, false
+		}
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		p.Push(1 << 50)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		atomic.StorePlain(&p.Cell, 0)
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
 	default:
-		if f := o.frame.load(); f != nil {
-			if w := f.word(place); w.tag() != aborted || o.aborted.has(place) {
-				return w
-			}
-		} else if o.aborted.has(place) {
-			return newWord(aborted, o.lastAbort)
+		if m.deferPrune(below) {
+			return 0, false
 		}
-		return newWord(committed, 0)
+		m.runDeferred(0)
+		d := m.log.Current()
+		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		for {
+			w := p.Load()
+			fence := m.clock.Fence()
+			if m.guards.Quiet() {
+				if m.decidePrune(p, w, fence) {
+					break
+				}
+				continue
+			}
+			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+				break
+			}
+			m.guards.SetThrottled(true)
+			if m.deferPrune(below) {
+				return 0, false
+			}
+		}
+		pruned, rule, mark := m.log.CountPruned(p.Rule())
+		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+		m.guards.SetWaiting(0)
+		return pruned, true
 	}
 }
 
-func (o *outcome) includes(place, at uint64) (yes, known bool) {
+func (m *Manager) decidePrune(p *prunes.Pending, w status.Word, fence uint64) bool {
 	switch fault.On {
-	case "epoch/frame-outlived":
-		if f := o.frame.load(); false {
-			w := f.word(place)
-			return w.number() <= at, w.tag() != aborted
+	case "epoch/tsc-prune-retry-reads-counter":
+		for !p.Decide(w, fence) {
+			if true {
+				return false
+			}
+			w = p.Load()
+			fence = max(fence, w.CSN())
+			if !p.Deferred() && !m.guards.Quiet() {
+				return false
+			}
 		}
-		return at >= o.max, at >= o.max || at < o.min
-	case "epoch/outlived-guesses":
-		if f := o.frame.load(); f != nil {
-			w := f.word(place)
-			return w.number() <= at, w.tag() != aborted
+		return true
+	case "epoch/tsc-prune-retry-keeps-fence":
+		for !p.Decide(w, fence) {
+			if !m.clock.IsHardware() {
+				return false
+			}
+			w = p.Load()
+			if !p.Deferred() && !m.guards.Quiet() {
+				return false
+			}
 		}
-		return at >= o.min, true
+		return true
+	case "epoch/tsc-prune-retry-past-guard":
+		for !p.Decide(w, fence) {
+			if !m.clock.IsHardware() {
+				return false
+			}
+			w = p.Load()
+			fence = max(fence, w.CSN())
+			if false {
+				return false
+			}
+		}
+		return true
 	default:
-		if f := o.frame.load(); f != nil {
-			w := f.word(place)
-			return w.number() <= at, w.tag() != aborted
+		for !p.Decide(w, fence) {
+			if !m.clock.IsHardware() {
+				return false
+			}
+			w = p.Load()
+			fence = max(fence, w.CSN())
+			if !p.Deferred() && !m.guards.Quiet() {
+				return false
+			}
 		}
-		return at >= o.max, at >= o.max || at < o.min
+		return true
 	}
 }
 
-type frameRef struct{ atomic.Pointer[frame] }
-
-func refTo(f *frame) *frameRef {
-	r := new(frameRef)
-	r.Store(f)
-	return r
+func (m *Manager) awaitPrune() {
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
 }
 
-func (r *frameRef) load() *frame {
-	if r == nil {
-		return nil
+func (m *Manager) ObserveCommitted(x core.Xid) error {
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
+	if x > core.MaxXid {
+		return &core.XidError{Op: "observe committed", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
 	}
-	return r.Load()
+	if x >= m.PeekNext() && m.log.JumpOver(x) {
+		const gapsPerCompaction = 16
+		left, gaps := m.gapsLeft.Write(), m.log.Current().Gaps()
+		if *left = min(*left, gaps); gaps > *left+gapsPerCompaction {
+			m.log.Compact(&m.guards)
+			*left = m.log.Current().Gaps()
+		}
+	} else if s := m.Status(x); s != core.Committed {
+		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
+	}
+	return nil
+}
+
+func (m *Manager) Retain(self core.Xid) (g core.Guard) {
+	switch fault.On {
+	case "epoch/captures-then-registers":
+		d, owner, low, xmax, csn := m.snapshotParts(self)
+		place := m.guards.Place()
+		s := place.Slot()
+		if !s.TryClaim() {
+			s = m.guards.Search(place)
+		}
+		token := s.Token()
+		for claim := uint64(guards.Claimed); ; claim = s.Claim() {
+			report := m.guards.ReportCapture()
+			if s.Announce(claim, csn, token) {
+				if report {
+					m.guards.ReportAnnouncement()
+				}
+				core.SetSnapshot(&g.Snapshot, d, owner, low, xmax, csn)
+				core.SetGuard(&g, s, token)
+				return g
+			}
+		}
+	case "epoch/quiet-before-slot":
+		report := m.guards.ReportCapture()
+		place := m.guards.Place()
+		s := place.Slot()
+		if !s.TryClaim() {
+			s = m.guards.Search(place)
+		}
+		token := s.Token()
+		for claim := uint64(guards.Claimed); ; claim = s.Claim() {
+			d, owner, low, xmax, csn := m.snapshotParts(self)
+			if s.Announce(claim, csn, token) {
+				if report {
+					m.guards.ReportAnnouncement()
+				}
+				core.SetSnapshot(&g.Snapshot, d, owner, low, xmax, csn)
+				core.SetGuard(&g, s, token)
+				return g
+			}
+		}
+	default:
+		place := m.guards.Place()
+		s := place.Slot()
+		if !s.TryClaim() {
+			s = m.guards.Search(place)
+		}
+		token := s.Token()
+		for claim := uint64(guards.Claimed); ; claim = s.Claim() {
+			report := m.guards.ReportCapture()
+			d, owner, low, xmax, csn := m.snapshotParts(self)
+			if s.Announce(claim, csn, token) {
+				if report {
+					m.guards.ReportAnnouncement()
+				}
+				core.SetSnapshot(&g.Snapshot, d, owner, low, xmax, csn)
+				core.SetGuard(&g, s, token)
+				return g
+			}
+		}
+	}
+}
+
+func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
+	switch fault.On {
+	case "epoch/slot-leaked":
+		view, _, _, _, csn := snap.Parts()
+		if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
+			return core.Guard{}, core.ErrForeign
+		}
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		grant := m.guards.Request(csn)
+		if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
+			m.tally.Add(counter.TooOld, 1)
+			return core.Guard{}, core.ErrTooOld
+		}
+		return grant.Guard(snap), nil
+	default:
+		view, _, _, _, csn := snap.Parts()
+		if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
+			return core.Guard{}, core.ErrForeign
+		}
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		grant := m.guards.Request(csn)
+		if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
+			grant.Refuse()
+			m.tally.Add(counter.TooOld, 1)
+			return core.Guard{}, core.ErrTooOld
+		}
+		return grant.Guard(snap), nil
+	}
+}
+
+func (m *Manager) touchHorizon(csn uint64) bool {
+	switch fault.On {
+	case "epoch/horizon-untouched":
+		for h := m.horizon.Load(); h.CSN <= csn; h = m.horizon.Load() {
+			if true {
+				return true
+			}
+		}
+		return false
+	default:
+		for h := m.horizon.Load(); h.CSN <= csn; h = m.horizon.Load() {
+			if m.publish(h, *h) {
+				return true
+			}
+		}
+		return false
+	}
+}
+
+func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
+	switch fault.On {
+	case "epoch/retains-collapsed":
+		for {
+			d := m.afterDeferredPrune()
+			if m.log.PrunedSince(csn) {
+				return false
+			}
+			next := *d.Prunes()
+			if next.Granted = grant; m.log.SwapPrunes(d, &next) {
+				grant.Complete()
+				return true
+			}
+		}
+	case "epoch/directory-untouched":
+		for {
+			d := m.afterDeferredPrune()
+			if d.Dropped() > csn || m.log.PrunedSince(csn) {
+				return false
+			}
+			next := *d.Prunes()
+			if next.Granted = grant; true {
+				grant.Complete()
+				return true
+			}
+		}
+	case "epoch/grant-passes-pending":
+		for {
+			d := m.log.Current()
+			if d.Dropped() > csn || m.log.PrunedSince(csn) {
+				return false
+			}
+			next := *d.Prunes()
+			if next.Granted = grant; m.log.SwapPrunes(d, &next) {
+				grant.Complete()
+				return true
+			}
+		}
+	default:
+		for {
+			d := m.afterDeferredPrune()
+			if d.Dropped() > csn || m.log.PrunedSince(csn) {
+				return false
+			}
+			next := *d.Prunes()
+			if next.Granted = grant; m.log.SwapPrunes(d, &next) {
+				grant.Complete()
+				return true
+			}
+		}
+	}
 }
 
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -8719,34 +2642,29 @@ func errRegistered(op string, x core.Xid) error {
 }
 
 func (m *Manager) registered(x core.Xid) bool {
-	s, _, w := m.load(x)
-	return (w.tag() == registered || w.tag() == registeredLink) && !s.reused()
+	s, _, w := m.log.Load(x)
+	return (w.State() == status.Registered || w.State() == status.RegisteredLink) && !s.Reused()
 }
 
 type host Manager
 
-func (h *host) Register(x core.Xid) (core.Guard, error) {
+func (h *host) Register(x core.Xid) (_ core.Guard, err error) {
 	const op = "begin serializable"
-	m := (*Manager)(h)
-	for {
-		s, c, w := m.dir.Load().load(x)
-		if w.tag() == reserved {
-			var err error
-			if s, c, w, err = m.unmarked(op, x); err != nil {
-				return core.Guard{}, err
-			}
+	for m := (*Manager)(h); ; {
+		s, c, w := m.log.Current().Load(x)
+		if w.State() == status.Reserved {
+			s, c, w, err = m.reloadReserved(op, x)
 		}
-		if c == nil || !w.unfinished() || s.reused() {
+		switch {
+		case err != nil:
+			return core.Guard{}, err
+		case c == nil || !w.Unfinished() || s.Reused():
 			return core.Guard{}, core.FinishError(op, x, m.Status(x))
-		}
-		if w.linked() {
-			m.help(c, w)
-			continue
-		}
-		if invariants.Enabled && w.tag() == registered {
-			panic("epoch: an xid is registered that its tracker does not know")
-		}
-		if c.CompareAndSwap(uint64(w), uint64(newWord(registered, w.number()))) {
+		case w.Linked():
+			m.helpGroup(c, w)
+		case invariants.Enabled && w.State() == status.Registered:
+			panic("epoch: an xid is registered, but the tracker does not know it")
+		case c.CompareAndSwap(uint64(w), uint64(status.New(status.Registered, w.CSN()))):
 			return m.Retain(x), nil
 		}
 	}
@@ -8755,461 +2673,31 @@ func (h *host) Register(x core.Xid) (core.Guard, error) {
 func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
 	m := (*Manager)(h)
 	if len(subs) == 0 {
-		return m.finishRegistered(x, committed), nil
+		return m.finishRegistered(x, status.Committed), nil
 	}
-	members := append(make([]core.Xid, 0, 8), x)
-	g := newGroup(append(members, subs...))
-	g.self = x
+	g := status.NewGroup(append(append(make([]core.Xid, 0, 8), x), subs...))
+	g.Registered = x
 	return m.commitGroup("serializable commit", g)
 }
 
 func (h *host) Rollback(x core.Xid) {
-	(*Manager)(h).finishRegistered(x, aborted)
+	(*Manager)(h).finishRegistered(x, status.Aborted)
 }
 
 func (h *host) Status(x core.Xid) core.Status {
 	return (*Manager)(h).Status(x)
 }
 
-func (m *Manager) finishRegistered(x core.Xid, tag int) uint64 {
+func (m *Manager) finishRegistered(x core.Xid, outcome status.State) uint64 {
 	for {
-		s, c, w := m.dir.Load().load(x)
-		if invariants.Enabled && w.tag() != registered {
-			panic("epoch: somebody has finished what was registered")
+		s, c, w := m.log.Current().Load(x)
+		if invariants.Enabled && w.State() != status.Registered {
+			panic("epoch: a serializable transaction was finished outside the tracker")
 		}
-		n := m.clock.drawAbove(w)
-		if c.CompareAndSwap(uint64(w), uint64(newWord(tag, n))) {
-			return n
+		if csn, ok := m.tryFinish(s, c, w, outcome); ok {
+			return csn
 		}
-		if n, ok := m.overtake(s, c, w, tag, n); ok {
-			return n
-		}
-		m.count(finishRetries)
-	}
-}
-
-const singleTries = 4
-
-func (m *Manager) near() uint64 {
-	return (m.blockMask + 3) / 4
-}
-
-func (m *Manager) sealedEarly(x core.Xid) bool {
-	return m.blockMask != 0 && (x == core.None || (uint64(x)-1)&m.blockMask < m.near())
-}
-
-func (m *Manager) takeSingle(c *atomic.Uint64, old core.Xid, tag int) core.Xid {
-	switch fault.On {
-	case "epoch/single-untaken":
-		for range singleTries {
-			x := m.single(c, old)
-			if x == core.None || m.take(x, tag) {
-				return x
-			}
-			if tag == inProgress {
-				return x
-			}
-		}
-		return core.None
-	default:
-		for range singleTries {
-			x := m.single(c, old)
-			if x == core.None || m.take(x, tag) {
-				return x
-			}
-			if m.first(x) && (tag == inProgress || m.Commit(x) == nil) {
-				return x
-			}
-		}
-		return core.None
-	}
-}
-
-func (m *Manager) single(c *atomic.Uint64, old core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/single-rest-unallocated":
-		m.prepare()
-		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
-		next := m.next.Load()
-		x, rest := next&^parity, core.None
-		var after uint64
-		switch {
-		case scanned == 1:
-			return core.None
-		case x < scanned+m.near():
-			after = m.next.Add(1) &^ parity
-			x = after - 1
-		case x&m.blockMask == 0:
-			return core.None
-		default:
-			rest, after = core.Xid(x+1), (x|m.blockMask)+1
-		}
-		m.allocated(core.Xid(x), core.Xid(after))
-		if rest != old {
-			c.CompareAndSwap(uint64(old), uint64(rest))
-		}
-		return core.Xid(x)
-	case "epoch/single-before-segment":
-		m.prepare()
-		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
-		next := m.next.Load()
-		x, rest := next&^parity, core.None
-		var after uint64
-		switch {
-		case scanned == 1:
-			return core.None
-		case x < scanned+m.near():
-			after = m.next.Add(1) &^ parity
-			x = after - 1
-		case x&m.blockMask == 0 || !m.realign(next):
-			return core.None
-		default:
-			rest, after = core.Xid(x+1), (x|m.blockMask)+1
-		}
-		if rest != old {
-			c.CompareAndSwap(uint64(old), uint64(rest))
-		}
-		return core.Xid(x)
-	default:
-		m.prepare()
-		scanned := max(m.oldest.Load(), uint64(m.horizon.Load().xid))
-		next := m.next.Load()
-		x, rest := next&^parity, core.None
-		var after uint64
-		switch {
-		case scanned == 1:
-			return core.None
-		case x < scanned+m.near():
-			after = m.next.Add(1) &^ parity
-			x = after - 1
-		case x&m.blockMask == 0 || !m.realign(next):
-			return core.None
-		default:
-			rest, after = core.Xid(x+1), (x|m.blockMask)+1
-		}
-		m.allocated(core.Xid(x), core.Xid(after))
-		if rest != old {
-			c.CompareAndSwap(uint64(old), uint64(rest))
-		}
-		return core.Xid(x)
-	}
-}
-
-const (
-	minPlaces      = 2
-	placesPerCPU   = 0
-	shrinkAfter    = 0
-	cachedSegments = 2
-	eagerTicks     = 2
-)
-
-func (s *segment) lastCSN() uint64 {
-	switch {
-	case s == nil || s.passed():
-		return 0
-	case s.collapsed():
-		return s.outcome.max
-	}
-	return never
-}
-
-func (d *directory) skip(x, limit core.Xid, n uint64) (from, to core.Xid, passed uint64) {
-	switch fault.On {
-	case "epoch/skip-passes-gap":
-		index, passed := d.firstAbove(uint64(x)>>d.shift, n)
-		from, to = max(x, core.Xid(index<<d.shift)), limit
-		if from < d.end() {
-			to = min(limit, core.Xid((index+1)<<d.shift))
-		}
-		if !d.gapless() {
-			if g := d.gapAt(from); g != nil && from >= d.end() {
-				from = d.runEnd(g) + 1
-			}
-			for _, g := range [...]*gap{d.gap(d.gapsReached(n)), d.pending} {
-				if g != nil {
-				}
-			}
-			passed = max(passed, d.gapsUpTo(n))
-		}
-		if from == x {
-			passed = 0
-		}
-		return min(from, limit), to, passed
-	default:
-		index, passed := d.firstAbove(uint64(x)>>d.shift, n)
-		from, to = max(x, core.Xid(index<<d.shift)), limit
-		if from < d.end() {
-			to = min(limit, core.Xid((index+1)<<d.shift))
-		}
-		if !d.gapless() {
-			if g := d.gapAt(from); g != nil && from >= d.end() {
-				from = d.runEnd(g) + 1
-			}
-			for _, g := range [...]*gap{d.gap(d.gapsReached(n)), d.pending} {
-				if g != nil {
-					from = min(from, max(x, core.Xid(g.from.Load())))
-				}
-			}
-			passed = max(passed, d.gapsUpTo(n))
-		}
-		if from == x {
-			passed = 0
-		}
-		return min(from, limit), to, passed
-	}
-}
-
-func (d *directory) firstAbove(index, n uint64) (found, passed uint64) {
-	if t := &d.older; index < d.base && t.root != nil && t.holds(index) {
-		if found, ok := t.firstAbove(t.root, t.height-1, index, n, &passed); ok {
-			return found, passed
-		}
-	}
-	for index = max(index, d.base); index-d.base < uint64(len(d.newest)); index++ {
-		last := d.newest[index-d.base].lastCSN()
-		if last > n {
-			break
-		}
-		passed = max(passed, last)
-	}
-	return index, passed
-}
-
-func (t *trie) firstAbove(in *node, level uint, index, n uint64, passed *uint64) (uint64, bool) {
-	step := uint64(1) << (level * t.bits)
-	for i := t.place(index, level); i < 1<<t.bits; i, index = i+1, index&^(step-1)+step {
-		var last uint64
-		if level == 0 {
-			last = in.segment(i).lastCSN()
-		} else if in.nodes[i] != nil {
-			last = in.nodes[i].lastCSN
-		}
-		if last <= n {
-			*passed = max(*passed, last)
-		} else if level == 0 {
-			return index, true
-		} else if found, ok := t.firstAbove(in.nodes[i], level-1, index, n, passed); ok {
-			return found, true
-		}
-	}
-	return 0, false
-}
-
-type guards struct {
-	table     atomic.Pointer[[]*slot]
-	places    []guardPlace
-	activity  activity
-	placement placement
-	clock     *clock
-	_         [80]byte
-	index     guardIndex
-	credit    atomic.Int64
-	wasted    atomic.Int64
-}
-
-type guardPlace struct {
-	last     atomic.Pointer[slot]
-	position atomic.Uint64
-	_        [112]byte
-}
-
-func (g *guards) init(m *Manager, places int) {
-	table := withSlots(m, nil, places)
-	g.table.Store(table)
-	g.places, g.clock = make([]guardPlace, places), &m.clock
-	for i, s := range *table {
-		g.places[i].last.Store(s)
-		g.places[i].position.Store(uint64(i))
-	}
-}
-
-func withSlots(m *Manager, table []*slot, n int) *[]*slot {
-	added := table != nil
-	table = slices.Grow(slices.Clip(table), n)
-	for range n {
-		table = append(table, &slot{m: m, added: added})
-	}
-	return &table
-}
-
-func (g *guards) slots() []*slot {
-	return *g.table.Load()
-}
-
-func (g *guards) made() uint64 {
-	return uint64(len(g.slots()))
-}
-
-func (g *guards) grown(table []*slot) bool {
-	return len(table) > len(g.places)
-}
-
-func (g *guards) acquire() *slot {
-	place := g.place()
-	if s := place.last.Load(); s.take() {
-		return s
-	}
-	return g.search(place)
-}
-
-func (g *guards) place() *guardPlace {
-	return &g.places[g.placement.index(len(g.places))]
-}
-
-func (g *guards) offer(s *slot) {
-	if place := g.place(); place.last.Load() != s {
-		place.last.Store(s)
-	}
-}
-
-func (g *guards) search(place *guardPlace) *slot {
-	hint := place.position.Load()
-	i, misses := int(uint32(hint)), int(hint>>32)
-	for {
-		table := g.table.Load()
-		n := len(*table)
-		for ; i >= n || misses < n-n/4; misses++ {
-			if i++; i >= n {
-				i, misses = 0, 0
-			}
-			if s := (*table)[i]; s.take() {
-				place.last.Store(s)
-				place.position.Store(uint64(misses)<<32 | uint64(i))
-				return s
-			}
-		}
-		g.grow(table)
-		i, misses = n-1, 0
-	}
-}
-
-func (g *guards) grow(table *[]*slot) {
-	switch fault.On {
-	case "epoch/chunk-overwritten":
-		if g.table.Load() == table {
-			g.table.Store(withSlots((*table)[0].m, *table, len(*table)))
-		}
-	default:
-		if g.table.Load() == table {
-			g.table.CompareAndSwap(table, withSlots((*table)[0].m, *table, len(*table)))
-		}
-	}
-}
-
-func (g *guards) shrink(keep int) {
-	switch fault.On {
-	case "epoch/shrink-closes-held":
-		table := g.table.Load()
-		var kept []*slot
-		for _, s := range *table {
-			if len(kept) >= keep {
-				if s.number.Load() == free {
-					s.number.Store(closed)
-				}
-			}
-			if s.number.Load() != closed {
-				kept = append(kept, s)
-			}
-		}
-		g.table.CompareAndSwap(table, &kept)
-	case "epoch/shrink-overwrites":
-		table := g.table.Load()
-		var kept []*slot
-		for _, s := range *table {
-			if len(kept) >= keep {
-				s.number.CompareAndSwap(free, closed)
-			}
-			if s.number.Load() != closed {
-				kept = append(kept, s)
-			}
-		}
-		g.table.Store(&kept)
-	default:
-		table := g.table.Load()
-		var kept []*slot
-		for _, s := range *table {
-			if len(kept) >= keep {
-				s.number.CompareAndSwap(free, closed)
-			}
-			if s.number.Load() != closed {
-				kept = append(kept, s)
-			}
-		}
-		g.table.CompareAndSwap(table, &kept)
-	}
-}
-
-const sparse = 8
-
-func (g *guards) review(table []*slot, held int) {
-	switch fault.On {
-	case "epoch/prune-chases-guards":
-		g.credit.Store(int64(len(table)))
-		if held*sparse >= len(table) {
-			g.wasted.Store(0)
-		} else if g.wasted.Add(int64(len(table))) > shrinkAfter {
-			g.wasted.Store(0)
-			g.index.listing.Store(nil)
-		}
-	default:
-		g.credit.Store(int64(len(table)))
-		if held*sparse >= len(table) {
-			g.wasted.Store(0)
-		} else if g.wasted.Add(int64(len(table))) > shrinkAfter {
-			g.wasted.Store(0)
-			g.shrink(max(len(g.places), 2*held))
-			g.index.listing.Store(nil)
-		}
-	}
-}
-
-func (g *guards) age(slots int64) {
-	table := g.slots()
-	if !g.grown(table) || g.credit.Add(-slots) > 0 {
-		return
-	}
-	held := 0
-	for _, s := range table {
-		if s.number.Load()&stateMask != 0 {
-			held++
-		}
-	}
-	g.review(table, held)
-}
-
-func (g *guards) oldest(limit uint64) uint64 {
-	return min(limit, g.first(limit, forHorizon))
-}
-
-func (g *guards) first(bound uint64, scope guardScope) uint64 {
-	switch fault.On {
-	case "epoch/scan-misses-handover":
-		n := uint64(never)
-		if table := g.slots(); g.grown(table) {
-			n = g.indexed(scope)
-		} else {
-			for _, s := range table {
-				if s.number.Load() != free {
-					n = min(n, s.protects(s.inspect(bound), scope))
-				}
-			}
-		}
-		if !g.grown(g.slots()) {
-			return n
-		}
-		return min(n, g.oldestRetained(scope))
-	default:
-		n := uint64(never)
-		if table := g.slots(); g.grown(table) {
-			n = g.indexed(scope)
-		} else {
-			for _, s := range table {
-				if s.number.Load() != free {
-					n = min(n, s.protects(s.inspect(bound), scope))
-				}
-			}
-		}
-		return min(n, g.oldestRetained(scope))
+		m.tally.Add(counter.FinishRetries, 1)
 	}
 }
 
@@ -9218,1894 +2706,632 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	case "epoch/fast-snapshot-any-owner":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self)
+			s := m.log.Cached(self)
+			fast = s.Has(self)
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/directory-read-once":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/bound-read-once":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.dir.Load() == d {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.log.Current() == d {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/snapshot-takes-turn":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/fast-snapshot-bound-once":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.dir.Load() == d {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.log.Current() == d {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/fast-snapshot-directory-once":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/fast-snapshot-ignores-gap":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/fast-low-after-clock":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			low = core.Xid(m.low.xid.Load())
-			if m.dir.Load() == d && m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			low = m.log.Low.Load()
+			if m.log.Current() == d && m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/tsc-reads-early":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		at := m.clock.capture()
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			if m.dir.Load() == d && m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		csn := m.clock.Capture()
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			if m.log.Current() == d && m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	case "epoch/tsc-reads-late":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			if m.dir.Load() == d && m.next.Load() == next {
-				at := m.clock.capture()
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			if m.log.Current() == d && m.xids.Load() == next {
+				csn := m.clock.Capture()
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	default:
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high := core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low := core.Xid(m.low.xid.Load())
-			at := m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.settled), high, at)
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low := m.log.Low.Load()
+			csn := m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 				return snap
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		d, owner, low, high, at := m.instantRare(self)
-		core.SetSnapshot(&snap, d, owner, low, high, at)
+		d, owner, low, xmax, csn := m.snapshotSlow(self)
+		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
 	}
 }
 
-func (m *Manager) instant(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
+func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
 	switch fault.On {
 	case "epoch/fast-retain-any-owner":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self)
+			s := m.log.Cached(self)
+			fast = s.Has(self)
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low = core.Xid(m.low.xid.Load())
-			at = m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				return d, self, max(low, d.settled), high, at
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low = m.log.Low.Load()
+			csn = m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				return d, self, max(low, d.Settled()), xmax, csn
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		return m.instantRare(self)
+		return m.snapshotSlow(self)
 	case "epoch/fast-retain-bound-once":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low = core.Xid(m.low.xid.Load())
-			at = m.clock.capture()
-			if m.dir.Load() == d {
-				return d, self, max(low, d.settled), high, at
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low = m.log.Low.Load()
+			csn = m.clock.Capture()
+			if m.log.Current() == d {
+				return d, self, max(low, d.Settled()), xmax, csn
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		return m.instantRare(self)
+		return m.snapshotSlow(self)
 	case "epoch/fast-retain-directory-once":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low = core.Xid(m.low.xid.Load())
-			at = m.clock.capture()
-			if m.next.Load() == next {
-				return d, self, max(low, d.settled), high, at
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low = m.log.Low.Load()
+			csn = m.clock.Capture()
+			if m.xids.Load() == next {
+				return d, self, max(low, d.Settled()), xmax, csn
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		return m.instantRare(self)
+		return m.snapshotSlow(self)
 	case "epoch/fast-retain-ignores-gap":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() {
-			low = core.Xid(m.low.xid.Load())
-			at = m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				return d, self, max(low, d.settled), high, at
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() {
+			low = m.log.Low.Load()
+			csn = m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				return d, self, max(low, d.Settled()), xmax, csn
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		return m.instantRare(self)
+		return m.snapshotSlow(self)
 	case "epoch/fast-retain-low-after-clock":
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low = core.Xid(m.low.xid.Load())
-			at = m.clock.capture()
-			low = core.Xid(m.low.xid.Load())
-			if m.dir.Load() == d && m.next.Load() == next {
-				return d, self, max(low, d.settled), high, at
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low = m.log.Low.Load()
+			csn = m.clock.Capture()
+			low = m.log.Low.Load()
+			if m.log.Current() == d && m.xids.Load() == next {
+				return d, self, max(low, d.Settled()), xmax, csn
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		return m.instantRare(self)
+		return m.snapshotSlow(self)
 	default:
 		fast := self == core.None
 		if !fast {
-			s := m.cached(self).Load()
-			fast = s.has(self) && word(s.word(self, m.stride).Load()).tag() != reserved
+			s := m.log.Cached(self)
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
 		}
-		d, next := m.dir.Load(), m.next.Load()
-		high = core.Xid(max(next&^parity, 1))
-		if fast && uint64(high) < m.low.due.Load() && d.pending == nil {
-			low = core.Xid(m.low.xid.Load())
-			at = m.clock.capture()
-			if m.dir.Load() == d && m.next.Load() == next {
-				return d, self, max(low, d.settled), high, at
+		d, next := m.log.Current(), m.xids.Load()
+		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+			low = m.log.Low.Load()
+			csn = m.clock.Capture()
+			if m.log.Current() == d && m.xids.Load() == next {
+				return d, self, max(low, d.Settled()), xmax, csn
 			}
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
-		return m.instantRare(self)
+		return m.snapshotSlow(self)
 	}
 }
 
-func (m *Manager) instantRare(self core.Xid) (d *directory, owner, low, high core.Xid, at uint64) {
+func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
 	switch fault.On {
 	case "epoch/owner-read-once":
-		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
-			m.advanceLow(due)
+		if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
+			m.log.AdvanceLow(due)
 		}
-		low = core.Xid(m.low.xid.Load())
+		low = m.log.Low.Load()
 		for {
 			handedOut := self == core.None || m.handedOut(self)
-			d, high, at := m.capture()
+			d, xmax, csn := m.capture()
 			if !handedOut {
 				if false {
 					continue
 				}
 				self = core.None
 			}
-			return d, self, max(low, d.settled), high, at
+			return d, self, max(low, d.Settled()), xmax, csn
 		}
 	case "epoch/low-after-clock":
-		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
-			m.advanceLow(due)
+		if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
+			m.log.AdvanceLow(due)
 		}
-		low = core.Xid(m.low.xid.Load())
+		low = m.log.Low.Load()
 		for {
 			handedOut := self == core.None || m.handedOut(self)
-			d, high, at := m.capture()
-			low = core.Xid(m.low.xid.Load())
+			d, xmax, csn := m.capture()
+			low = m.log.Low.Load()
 			if !handedOut {
 				if m.handedOut(self) {
 					continue
 				}
 				self = core.None
 			}
-			return d, self, max(low, d.settled), high, at
+			return d, self, max(low, d.Settled()), xmax, csn
 		}
 	default:
-		if due := m.low.due.Load(); m.next.Load()&^parity >= due {
-			m.advanceLow(due)
+		if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
+			m.log.AdvanceLow(due)
 		}
-		low = core.Xid(m.low.xid.Load())
+		low = m.log.Low.Load()
 		for {
 			handedOut := self == core.None || m.handedOut(self)
-			d, high, at := m.capture()
+			d, xmax, csn := m.capture()
 			if !handedOut {
 				if m.handedOut(self) {
 					continue
 				}
 				self = core.None
 			}
-			return d, self, max(low, d.settled), high, at
+			return d, self, max(low, d.Settled()), xmax, csn
 		}
 	}
 }
 
 func (m *Manager) handedOut(x core.Xid) bool {
-	_, _, w := m.load(x)
-	return w.tag() != reserved || m.first(x) && x < m.PeekNext()
+	_, _, w := m.log.Load(x)
+	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext()
 }
 
-func (m *Manager) capture() (d *directory, high core.Xid, at uint64) {
+func (m *Manager) capture() (d *commitlog.Directory, xmax core.Xid, csn uint64) {
 	switch fault.On {
 	case "epoch/jump-unawaited":
-		d, next := m.dir.Load(), m.next.Load()
+		d, next := m.log.Current(), m.xids.Load()
 		for {
-			at = m.clock.capture()
-			d2, next2 := m.dir.Load(), m.next.Load()
+			csn = m.clock.Capture()
+			d2, next2 := m.log.Current(), m.xids.Load()
 			if d2 == d && next2 == next {
-				high = bound(next)
-				return d, high, at
+				return d, next.Xmax(), csn
 			}
 			d, next = d2, next2
-			m.count(snapshotRetries)
-		}
-	case "epoch/snapshot-awaits-jump":
-		d, next := m.dir.Load(), m.next.Load()
-		for {
-			at = m.clock.capture()
-			d2, next2 := m.dir.Load(), m.next.Load()
-			if d2 == d && next2 == next {
-				high = bound(next)
-				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
-					return d, high, at
-				}
-			}
-			d, next = d2, next2
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
 	case "epoch/directory-read-once":
-		d, next := m.dir.Load(), m.next.Load()
+		d, next := m.log.Current(), m.xids.Load()
 		for {
-			at = m.clock.capture()
-			d2, next2 := m.dir.Load(), m.next.Load()
-			if next2 == next {
-				high = bound(next)
-				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
-					return d, high, at
-				}
-				m.numberOf(d.pending)
+			csn = m.clock.Capture()
+			d2, next2 := m.log.Current(), m.xids.Load()
+			if next2 == next && d.SeesPendingGap(next.Xmax(), csn) {
+				return d, next.Xmax(), csn
 			}
 			d, next = d2, next2
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
 	case "epoch/bound-read-once":
-		d, next := m.dir.Load(), m.next.Load()
+		d, next := m.log.Current(), m.xids.Load()
 		for {
-			at = m.clock.capture()
-			d2, next2 := m.dir.Load(), m.next.Load()
-			if d2 == d {
-				high = bound(next)
-				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
-					return d, high, at
-				}
-				m.numberOf(d.pending)
+			csn = m.clock.Capture()
+			d2, next2 := m.log.Current(), m.xids.Load()
+			if d2 == d && d.SeesPendingGap(next.Xmax(), csn) {
+				return d, next.Xmax(), csn
 			}
 			d, next = d2, next2
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
 	default:
-		d, next := m.dir.Load(), m.next.Load()
+		d, next := m.log.Current(), m.xids.Load()
 		for {
-			at = m.clock.capture()
-			d2, next2 := m.dir.Load(), m.next.Load()
-			if d2 == d && next2 == next {
-				high = bound(next)
-				if g := d.pending; g == nil || high <= g.to || !g.jumped(m) || g.number.Load() != 0 && m.numberOf(g) <= at {
-					return d, high, at
-				}
-				m.numberOf(d.pending)
+			csn = m.clock.Capture()
+			d2, next2 := m.log.Current(), m.xids.Load()
+			if d2 == d && next2 == next && d.SeesPendingGap(next.Xmax(), csn) {
+				return d, next.Xmax(), csn
 			}
 			d, next = d2, next2
-			m.count(snapshotRetries)
+			m.tally.Add(counter.SnapshotRetries, 1)
 		}
 	}
 }
 
-func (d *directory) RolledBack(x core.Xid, at uint64) (bool, error) {
+func (m *Manager) Status(x core.Xid) core.Status {
 	switch fault.On {
-	case "epoch/owner-unpushed":
-		own := x < d.end()
+	case "epoch/fast-status-ignores-sweep":
+		d := m.log.Current()
+		if s, c := d.Recent(x); c != nil {
+			switch w := status.Word(c.Load()); {
+			case s.Reused():
+			case w.State() == status.Committed:
+				return core.Committed
+			case w.State() == status.Aborted:
+				return core.Aborted
+			}
+		} else if x < d.Settled() {
+			return core.Committed
+		}
+		return m.statusSlow(x)
+	case "epoch/fast-status-trusts-reused":
+		d := m.log.Current()
+		if s, c := d.Recent(x); c != nil {
+			switch w := status.Word(c.Load()); {
+			case s == nil:
+			case w.State() == status.Committed:
+				return core.Committed
+			case w.State() == status.Aborted && !d.Prunes().MayCover(x):
+				return core.Aborted
+			}
+		} else if x < d.Settled() {
+			return core.Committed
+		}
+		return m.statusSlow(x)
+	default:
+		d := m.log.Current()
+		if s, c := d.Recent(x); c != nil {
+			switch w := status.Word(c.Load()); {
+			case s.Reused():
+			case w.State() == status.Committed:
+				return core.Committed
+			case w.State() == status.Aborted && !d.Prunes().MayCover(x):
+				return core.Aborted
+			}
+		} else if x < d.Settled() {
+			return core.Committed
+		}
+		return m.statusSlow(x)
+	}
+}
+
+func (m *Manager) statusSlow(x core.Xid) core.Status {
+	switch fault.On {
+	case "epoch/reserved-is-active":
+		if x == core.None {
+			return core.Committed
+		}
+		_, _, w := m.log.Load(x)
 		for {
-			on := d
-			if !own {
-				on = d.m.dir.Load()
-			}
-			s, c, w := on.load(x)
-			if s.reused() {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at && on.collapsed > at {
-					d.m.count(refusals)
-					return false, core.ErrTooOld
+			switch w.State() {
+			case status.Committed, status.Pruned, status.Sealed:
+				return core.Committed
+			case status.Aborted:
+				if is, ok := m.abortedStatus(x); ok {
+					return is
 				}
-				return false, nil
-			}
-			switch w.tag() {
-			case committed, sealed:
-				return false, nil
-			case forgotten:
-				return w.number() > at, nil
-			case aborted:
-				return on.forgottenAt(x, w, at) > at, nil
 			default:
-				if true {
-					return false, nil
+				var c *status.Cell
+				var allocated bool
+				if _, c, w, allocated = m.loadAllocated(x); !allocated {
+					return core.Unallocated
+				}
+				if !w.Unfinished() {
+					continue
+				}
+				if c == nil || m.words.Push(c, w, m.clock.LatestSnapshot()) {
+					if false {
+						return core.Reserved
+					}
+					return core.Active
 				}
 			}
+			_, _, w = m.log.Load(x)
 		}
-	case "epoch/dropped-owner-guessed":
-		own := x < d.end()
+	case "epoch/status-unpushed":
+		if x == core.None {
+			return core.Committed
+		}
+		_, _, w := m.log.Load(x)
 		for {
-			on := d
-			if !own {
-				on = d.m.dir.Load()
-			}
-			s, c, w := on.load(x)
-			if s.reused() {
-				own = false
-				continue
-			}
-			if false {
-				if d.m.forgot.Load() > at && on.collapsed > at {
-					d.m.count(refusals)
-					return false, core.ErrTooOld
+			switch w.State() {
+			case status.Committed, status.Pruned, status.Sealed:
+				return core.Committed
+			case status.Aborted:
+				if is, ok := m.abortedStatus(x); ok {
+					return is
 				}
-				return false, nil
-			}
-			switch w.tag() {
-			case committed, sealed:
-				return false, nil
-			case forgotten:
-				return w.number() > at, nil
-			case aborted:
-				return on.forgottenAt(x, w, at) > at, nil
 			default:
-				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
-					return false, nil
+				var c *status.Cell
+				var allocated bool
+				if _, c, w, allocated = m.loadAllocated(x); !allocated {
+					return core.Unallocated
+				}
+				if !w.Unfinished() {
+					continue
+				}
+				if c == nil || true {
+					if w.State() == status.Reserved && !m.xids.IsFirst(x) {
+						return core.Reserved
+					}
+					return core.Active
 				}
 			}
+			_, _, w = m.log.Load(x)
 		}
-	case "epoch/guarded-owner-forgotten":
-		own := x < d.end()
+	default:
+		if x == core.None {
+			return core.Committed
+		}
+		_, _, w := m.log.Load(x)
 		for {
-			on := d
-			if !own {
-				on = d.m.dir.Load()
-			}
-			s, c, w := on.load(x)
-			if s.reused() {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at {
-					d.m.count(refusals)
-					return false, core.ErrTooOld
+			switch w.State() {
+			case status.Committed, status.Pruned, status.Sealed:
+				return core.Committed
+			case status.Aborted:
+				if is, ok := m.abortedStatus(x); ok {
+					return is
 				}
-				return false, nil
-			}
-			switch w.tag() {
-			case committed, sealed:
-				return false, nil
-			case forgotten:
-				return w.number() > at, nil
-			case aborted:
-				return on.forgottenAt(x, w, at) > at, nil
 			default:
-				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
-					return false, nil
+				var c *status.Cell
+				var allocated bool
+				if _, c, w, allocated = m.loadAllocated(x); !allocated {
+					return core.Unallocated
+				}
+				if !w.Unfinished() {
+					continue
+				}
+				if c == nil || m.words.Push(c, w, m.clock.LatestSnapshot()) {
+					if w.State() == status.Reserved && !m.xids.IsFirst(x) {
+						return core.Reserved
+					}
+					return core.Active
 				}
 			}
-		}
-	case "epoch/owner-trusts-reused":
-		own := x < d.end()
-		for {
-			on := d
-			if !own {
-				on = d.m.dir.Load()
-			}
-			s, c, w := on.load(x)
-			if s != nil && false {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at && on.collapsed > at {
-					d.m.count(refusals)
-					return false, core.ErrTooOld
-				}
-				return false, nil
-			}
-			switch w.tag() {
-			case committed, sealed:
-				return false, nil
-			case forgotten:
-				return w.number() > at, nil
-			case aborted:
-				return on.forgottenAt(x, w, at) > at, nil
-			default:
-				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
-					return false, nil
-				}
-			}
-		}
-	default:
-		own := x < d.end()
-		for {
-			on := d
-			if !own {
-				on = d.m.dir.Load()
-			}
-			s, c, w := on.load(x)
-			if s.reused() {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == newWord(committed, 0) {
-				if d.m.forgot.Load() > at && on.collapsed > at {
-					d.m.count(refusals)
-					return false, core.ErrTooOld
-				}
-				return false, nil
-			}
-			switch w.tag() {
-			case committed, sealed:
-				return false, nil
-			case forgotten:
-				return w.number() > at, nil
-			case aborted:
-				return on.forgottenAt(x, w, at) > at, nil
-			default:
-				if c == nil || d.m.raise(c, w, d.m.clock.present()) {
-					return false, nil
-				}
-			}
+			_, _, w = m.log.Load(x)
 		}
 	}
 }
 
-func (d *directory) InProgress(low, high core.Xid, at uint64) (core.XidSet, error) {
+func (m *Manager) loadAllocated(x core.Xid) (s *commitlog.Segment, c *status.Cell, w status.Word, allocated bool) {
 	switch fault.On {
-	case "epoch/in-progress-guesses":
-		var set core.XidSet
-		tooOld := false
-		note := func(x core.Xid, w word) {
-			if w.unfinished() || w.number() > at && w.tag() != forgotten {
-				set = append(set, x)
-				tooOld = tooOld || w.tag() == forgotten
-			}
-		}
-		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s != nil && s.collapsed() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.m.wordAt(s.cell(x, d.stride), at))
-			}
-			if !s.reused() {
-				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.m.dir.Load().segment(from); s != nil {
-				f = s.outcome.frame.load()
-			}
-			if f == nil {
-				tooOld = d.m.dir.Load().collapsed > at
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(d.place(x)))
-			}
-			return !tooOld
-		})
-		if tooOld {
-			d.m.count(refusals)
-			return nil, core.ErrTooOld
-		}
-		return set, nil
-	case "epoch/frame-not-in-progress":
-		var set core.XidSet
-		tooOld := false
-		note := func(x core.Xid, w word) {
-			if w.unfinished() || w.number() > at {
-				set = append(set, x)
-				tooOld = tooOld || w.tag() == forgotten
-			}
-		}
-		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s != nil && s.collapsed() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.m.wordAt(s.cell(x, d.stride), at))
-			}
-			if !s.reused() {
-				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.m.dir.Load().segment(from); s != nil {
-			}
-			if f == nil {
-				tooOld = d.m.dir.Load().collapsed > at
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(d.place(x)))
-			}
-			return !tooOld
-		})
-		if tooOld {
-			d.m.count(refusals)
-			return nil, core.ErrTooOld
-		}
-		return set, nil
-	case "epoch/in-progress-trusts-reused":
-		var set core.XidSet
-		tooOld := false
-		note := func(x core.Xid, w word) {
-			if w.unfinished() || w.number() > at {
-				set = append(set, x)
-				tooOld = tooOld || w.tag() == forgotten
-			}
-		}
-		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s != nil && s.collapsed() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.m.wordAt(s.cell(x, d.stride), at))
-			}
-			if true {
-				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.m.dir.Load().segment(from); s != nil {
-				f = s.outcome.frame.load()
-			}
-			if f == nil {
-				tooOld = d.m.dir.Load().collapsed > at
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(d.place(x)))
-			}
-			return !tooOld
-		})
-		if tooOld {
-			d.m.count(refusals)
-			return nil, core.ErrTooOld
-		}
-		return set, nil
+	case "epoch/bound-after-word":
+		allocated = x < m.PeekNext()
+		s, c, w = m.log.Load(x)
+		allocated = x < m.PeekNext()
+		return s, c, w, allocated
 	default:
-		var set core.XidSet
-		tooOld := false
-		note := func(x core.Xid, w word) {
-			if w.unfinished() || w.number() > at {
-				set = append(set, x)
-				tooOld = tooOld || w.tag() == forgotten
-			}
-		}
-		d.spans(low, high, true, nil, func(s *segment, from, end core.Xid) bool {
-			if s != nil && s.collapsed() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.m.wordAt(s.cell(x, d.stride), at))
-			}
-			if !s.reused() {
-				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.m.dir.Load().segment(from); s != nil {
-				f = s.outcome.frame.load()
-			}
-			if f == nil {
-				tooOld = d.m.dir.Load().collapsed > at
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(d.place(x)))
-			}
-			return !tooOld
-		})
-		if tooOld {
-			d.m.count(refusals)
-			return nil, core.ErrTooOld
-		}
-		return set, nil
+		allocated = x < m.PeekNext()
+		s, c, w = m.log.Load(x)
+		return s, c, w, allocated
 	}
 }
 
-func (m *Manager) wordAt(c *atomic.Uint64, at uint64) word {
+func (m *Manager) abortedStatus(x core.Xid) (_ core.Status, ok bool) {
 	switch fault.On {
-	case "epoch/in-progress-unpushed":
-		for c != nil {
-			if w := word(c.Load()); true {
-				return w
-			}
+	case "epoch/status-pushes-present":
+		d := m.log.Current()
+		s, _, w := d.Load(x)
+		ok = w.State() == status.Aborted && !s.Reused()
+		if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.LatestSnapshot()) != clock.Never {
+			return core.Committed, true
 		}
-		return reserved
+		return core.Aborted, ok
+	case "epoch/sweep-missed":
+		d := m.log.Current()
+		s, _, w := d.Load(x)
+		d = m.log.Current()
+		ok = w.State() == status.Aborted && !s.Reused()
+		if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.Capture()) != clock.Never {
+			return core.Committed, true
+		}
+		return core.Aborted, ok
 	default:
-		for c != nil {
-			if w := word(c.Load()); !w.unfinished() || m.raise(c, w, at) {
-				return w
-			}
+		d := m.log.Current()
+		s, _, w := d.Load(x)
+		ok = w.State() == status.Aborted && !s.Reused()
+		if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.Capture()) != clock.Never {
+			return core.Committed, true
 		}
-		return reserved
+		return core.Aborted, ok
 	}
 }
 
-type sweep struct {
-	rules     int
-	next, end core.Xid
-}
-
-func sweepOf(rules []rule) sweep {
-	s := sweep{rules: len(rules), next: rules[0].from}
-	for _, r := range rules {
-		s.next, s.end = min(s.next, r.from), max(s.end, r.below)
-	}
-	return s
-}
-
-func (c *compaction) sweep() (left *sweep, completed int) {
+func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
 	switch fault.On {
-	case "epoch/sweep-unpushed":
-		d, prunes := c.d, &c.d.prunes
-		if prunes.pending != nil {
-			d.m.verdict(prunes.pending, d.m.clock.capture())
-		}
-		var s sweep
-		if prunes.sweep != nil {
-			s = *prunes.sweep
-		} else if n := prunes.upTo(c.oldest); n > 0 {
-			s = sweepOf(prunes.rules[:n])
-		} else {
-			return nil, 0
-		}
-		last := prunes.rules[s.rules-1]
-		c.swept, c.budget = last.csn, d.effort()
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.collapsed():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.forgetWords(in, x, end, 0)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/sweep-unwalked":
-		d, prunes := c.d, &c.d.prunes
-		if prunes.pending != nil {
-			d.m.verdict(prunes.pending, d.m.clock.capture())
-		}
-		var s sweep
-		if prunes.sweep != nil {
-			s = *prunes.sweep
-		} else if n := prunes.upTo(c.oldest); n > 0 {
-			s = sweepOf(prunes.rules[:n])
-		} else {
-			return nil, 0
-		}
-		last := prunes.rules[s.rules-1]
-		c.swept, c.budget = last.csn, d.effort()
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.collapsed():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/trim-unpushed":
-		d, prunes := c.d, &c.d.prunes
-		if prunes.pending != nil {
-		}
-		var s sweep
-		if prunes.sweep != nil {
-			s = *prunes.sweep
-		} else if n := prunes.upTo(c.oldest); n > 0 {
-			s = sweepOf(prunes.rules[:n])
-		} else {
-			return nil, 0
-		}
-		last := prunes.rules[s.rules-1]
-		c.swept, c.budget = last.csn, d.effort()
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.collapsed():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.forgetWords(in, x, end, last.at)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/forgets-past-guards":
-		d, prunes := c.d, &c.d.prunes
-		if prunes.pending != nil {
-			d.m.verdict(prunes.pending, d.m.clock.capture())
-		}
-		var s sweep
-		if prunes.sweep != nil {
-			s = *prunes.sweep
-		} else if n := prunes.upTo(never); n > 0 {
-			s = sweepOf(prunes.rules[:n])
-		} else {
-			return nil, 0
-		}
-		last := prunes.rules[s.rules-1]
-		c.swept, c.budget = last.csn, d.effort()
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.collapsed():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.forgetWords(in, x, end, last.at)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
+	case "epoch/key-reads-once":
+		return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted
 	default:
-		d, prunes := c.d, &c.d.prunes
-		if prunes.pending != nil {
-			d.m.verdict(prunes.pending, d.m.clock.capture())
-		}
-		var s sweep
-		if prunes.sweep != nil {
-			s = *prunes.sweep
-		} else if n := prunes.upTo(c.oldest); n > 0 {
-			s = sweepOf(prunes.rules[:n])
-		} else {
-			return nil, 0
-		}
-		last := prunes.rules[s.rules-1]
-		c.swept, c.budget = last.csn, d.effort()
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.collapsed():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.forgetWords(in, x, end, last.at)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
+		return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted && !m.deletes(xmax, own)
 	}
 }
 
-func (c *compaction) applies(csn uint64) bool {
-	switch fault.On {
-	case "epoch/forgot-unsaid":
-		if c.budget -= look / 2; csn <= c.swept {
-		}
-		return csn <= c.swept
-	default:
-		if c.budget -= look / 2; csn <= c.swept {
-			raiseTo(&c.d.m.forgot, csn)
-		}
-		return csn <= c.swept
-	}
-}
-
-func (c *compaction) forgetWords(s *segment, x, end core.Xid, at uint64) {
-	c.budget -= 4 * int(end-x)
-	s.scan.sweeps.Add(1)
-	defer s.scan.sweeps.Add(-1)
-	c.d.aborts(s, x, end, at, func(first core.Xid, set, csn uint64) {
-		if !c.applies(csn) {
-			return
-		}
-		for array, w := s.words, newWord(forgotten, csn); set != 0; set &= set - 1 {
-			atomic.StorePlain(&array[c.d.offset(first+core.Xid(bits.TrailingZeros64(set)))], uint64(w))
-		}
-	})
-}
-
-func (c *compaction) reduce(s *segment, first core.Xid) {
-	switch fault.On {
-	case "epoch/covered-frame-dropped":
-		d, o := c.d, *s.outcome
-		c.budget -= look
-		covered, changed := false, false
-		if o.aborted != nil && d.prunes.reaches(first) {
-			o.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-					return
-				}
-				if covered = covered || csn != never; o.aborted == nil {
-					o.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(o.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case o.frame != nil && o.max <= c.oldest && (!covered || true):
-			if !changed {
-				c.unused = append(c.unused, o.frame)
-			}
-			o.frame, c.lost = nil, max(c.lost, o.max)
-		case !changed:
-			return
-		case o.frame != nil:
-			o.frame = refTo(o.frame.load())
-		}
-		c.replace(first, o)
-	case "epoch/frame-dropped-early":
-		d, o := c.d, *s.outcome
-		c.budget -= look
-		covered, changed := false, false
-		if o.aborted != nil && d.prunes.reaches(first) {
-			o.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-					return
-				}
-				if covered = covered || csn != never; o.aborted == nil {
-					o.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(o.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case o.frame != nil && !covered:
-			if !changed {
-				c.unused = append(c.unused, o.frame)
-			}
-			o.frame, c.lost = nil, max(c.lost, o.max)
-		case !changed:
-			return
-		case o.frame != nil:
-			o.frame = refTo(o.frame.load())
-		}
-		c.replace(first, o)
-	case "epoch/frame-spares-rest":
-		d, o := c.d, *s.outcome
-		c.budget -= look
-		covered, changed := false, false
-		if o.aborted != nil && d.prunes.reaches(first) {
-			o.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if o.aborted == nil && c.applies(csn) {
-					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-					return
-				}
-				if covered = covered || csn != never; o.aborted == nil {
-					o.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(o.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case o.frame != nil && o.max <= c.oldest && !covered:
-			if !changed {
-				c.unused = append(c.unused, o.frame)
-			}
-			o.frame, c.lost = nil, max(c.lost, o.max)
-		case !changed:
-			return
-		case o.frame != nil:
-			o.frame = refTo(o.frame.load())
-		}
-		c.replace(first, o)
-	case "epoch/frame-cleared-swept":
-		d, o := c.d, *s.outcome
-		c.budget -= look
-		covered, changed := false, false
-		if o.aborted != nil && d.prunes.reaches(first) {
-			o.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-					return
-				}
-				if covered = covered || csn != never; o.aborted == nil {
-					o.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(o.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case o.frame != nil && o.max <= c.oldest && !covered:
-			if true {
-				c.unused = append(c.unused, o.frame)
-			}
-			o.frame, c.lost = nil, max(c.lost, o.max)
-		case !changed:
-			return
-		case o.frame != nil:
-			o.frame = refTo(o.frame.load())
-		}
-		c.replace(first, o)
-	case "epoch/frame-cleared-shared":
-		d, o := c.d, *s.outcome
-		c.budget -= look
-		covered, changed := false, false
-		if o.aborted != nil && d.prunes.reaches(first) {
-			o.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-					return
-				}
-				if covered = covered || csn != never; o.aborted == nil {
-					o.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(o.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case o.frame != nil && o.max <= c.oldest && !covered:
-			if !changed {
-				c.unused = append(c.unused, o.frame)
-			}
-			o.frame, c.lost = nil, max(c.lost, o.max)
-		case !changed:
-			return
-		case o.frame != nil:
-		}
-		c.replace(first, o)
-	default:
-		d, o := c.d, *s.outcome
-		c.budget -= look
-		covered, changed := false, false
-		if o.aborted != nil && d.prunes.reaches(first) {
-			o.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					o.min, o.max, c.lost, changed = min(o.min, csn), max(o.max, csn), max(c.lost, csn), true
-					return
-				}
-				if covered = covered || csn != never; o.aborted == nil {
-					o.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(o.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case o.frame != nil && o.max <= c.oldest && !covered:
-			if !changed {
-				c.unused = append(c.unused, o.frame)
-			}
-			o.frame, c.lost = nil, max(c.lost, o.max)
-		case !changed:
-			return
-		case o.frame != nil:
-			o.frame = refTo(o.frame.load())
-		}
-		c.replace(first, o)
-	}
-}
-
-type trie struct {
-	root   *node
-	bits   uint
-	height uint
-}
-
-type node struct {
-	nodes    []*node
-	segments []*segment
-	live     int
-	lastCSN  uint64
-}
-
-func (n *node) segment(i int) *segment {
-	return n.segments[i&(len(n.segments)-1)]
-}
-
-type change struct {
-	index uint64
-	s     *segment
-}
-
-func (c change) compare(with change) int {
-	return cmp.Compare(c.index, with.index)
-}
-
-func (t *trie) place(index uint64, level uint) int {
-	return int(index >> (level * t.bits) & (1<<t.bits - 1))
-}
-
-func (t *trie) holds(index uint64) bool {
-	return index>>(t.height*t.bits) == 0
-}
-
-func (t *trie) get(index uint64) *segment {
-	n, shift := t.root, t.height*t.bits
-	if index>>shift != 0 {
-		return nil
-	}
-	for n != nil {
-		if shift -= t.bits; shift == 0 {
-			return n.segment(int(index))
-		}
-		n = n.nodes[int(index>>(shift&63))&(len(n.nodes)-1)]
-	}
-	return nil
-}
-
-func (t *trie) next(index uint64, live bool) (uint64, *segment) {
-	if t.root == nil || !t.holds(index) || live && t.root.live == 0 {
-		return 0, nil
-	}
-	return t.nextIn(t.root, t.height-1, index, live)
-}
-
-func (t *trie) nextIn(n *node, level uint, index uint64, live bool) (uint64, *segment) {
-	for i := t.place(index, level); i < 1<<t.bits; i++ {
-		if level == 0 {
-			if s := n.segment(i); s != nil && (s.unfinal() || !live) {
-				return index, s
-			}
-		} else if kid := n.nodes[i]; kid != nil && (kid.live > 0 || !live) {
-			if found, s := t.nextIn(kid, level-1, index, live); s != nil {
-				return found, s
-			}
-		}
-		step := uint64(1) << (level * t.bits)
-		index = (index/step + 1) * step
-	}
-	return 0, nil
-}
-
-func (t *trie) with(changes []change) trie {
-	next := *t
-	if len(changes) == 0 {
-		return next
-	}
-	for last := changes[len(changes)-1].index; next.root == nil && next.height == 0 || !next.holds(last); {
-		if next.root != nil {
-			root := &node{nodes: make([]*node, 1<<t.bits), live: next.root.live, lastCSN: next.root.lastCSN}
-			root.nodes[0] = next.root
-			next.root = root
-		}
-		next.height++
-	}
-	next.root = next.changed(next.root, next.height-1, changes)
-	return next
-}
-
-func (t *trie) changed(n *node, level uint, changes []change) *node {
-	next := &node{}
-	switch {
-	case level == 0:
-		next.segments = make([]*segment, 1<<t.bits)
-		for i := range next.segments {
-			if n != nil {
-				next.segments[i] = n.segment(i)
-			}
-		}
-		for _, c := range changes {
-			next.segments[t.place(c.index, 0)] = c.s
-		}
-	default:
-		next.nodes = make([]*node, 1<<t.bits)
-		if n != nil {
-			copy(next.nodes, n.nodes)
-		}
-		for len(changes) > 0 {
-			i, k := t.place(changes[0].index, level), 1
-			for k < len(changes) && t.place(changes[k].index, level) == i {
-				k++
-			}
-			next.nodes[i] = t.changed(next.nodes[i], level-1, changes[:k])
-			changes = changes[k:]
-		}
-	}
-	empty := true
-	for _, kid := range next.nodes {
-		if kid != nil {
-			empty = false
-			next.live += kid.live
-			next.lastCSN = max(next.lastCSN, kid.lastCSN)
-		}
-	}
-	for _, s := range next.segments {
-		if s != nil {
-			empty = false
-			next.lastCSN = max(next.lastCSN, s.lastCSN())
-			if s.unfinal() {
-				next.live++
-			}
-		}
-	}
-	if empty {
-		return nil
-	}
-	if level == 0 && !slices.ContainsFunc(next.segments, func(s *segment) bool { return s != next.segments[0] }) {
-		next.segments = []*segment{next.segments[0]}
-	}
-	return next
-}
-
-type compaction struct {
-	d       *directory
-	oldest  uint64
-	swept   uint64
-	lost    uint64
-	budget  int
-	framing bool
-	changes []change
-	unused  []*frameRef
-	scratch []uint64
-}
-
-const (
-	rewrite = 12
-	look    = 64
-	again   = 512
-)
-
-func (d *directory) effort() int {
-	return max(1<<17, 32<<d.shift)
-}
-
-const slotCost = 8
-
-func (m *Manager) collect() {
-	switch fault.On {
-	case "epoch/trylock-ignored":
-		m.guards.age(1 + 1<<m.shift/slotCost)
-		m.upkeep.Write().gapsLeft = 0
-		m.trim()
-	case "epoch/collect-waits":
-		m.guards.age(1 + 1<<m.shift/slotCost)
-		m.turn.Lock()
-		defer m.turn.Unlock()
-		m.trim()
-	case "epoch/collect-tries-turn":
-		m.guards.age(1 + 1<<m.shift/slotCost)
-		if !m.turn.TryLock() {
-			return
-		}
-		defer m.turn.Unlock()
-		m.trim()
-	default:
-		m.guards.age(1 + 1<<m.shift/slotCost)
-		m.trim()
-	}
-}
-
-func (m *Manager) trim() {
-	switch fault.On {
-	case "epoch/collapse-past-guards":
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.oldest = m.clock.now()
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/collapse-slots-then-clock":
-		c := compaction{oldest: min(m.guards.first(m.clock.now(), forHorizon), m.clock.now())}
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/collapse-unsaid":
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/trim-directory-first":
-		c := compaction{d: m.dir.Load()}
-		c.oldest = m.guards.oldest(m.clock.now())
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/retires-early":
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		for _, change := range c.changes {
-			d.segment(core.Xid(change.index << d.shift)).retired.Store(true)
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/frame-cleared-early":
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/update-repeats-change":
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if m.dir.Load() != d {
-			m.trim()
-			return
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	case "epoch/trim-awaits-prune":
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.d = m.dir.Load()
-		if c.d.prunes.pending != nil {
-			return
-		}
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	default:
-		c := compaction{oldest: m.guards.oldest(m.clock.now())}
-		c.d = m.dir.Load()
-		d, next := c.d, *c.d
-		var completed int
-		next.prunes.sweep, completed = c.sweep()
-		next.round = c.collapse()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.fuse(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.lost = max(c.lost, d.gapsUpTo(c.oldest))
-		next.trims++
-		next.collapsed = max(d.collapsed, c.lost)
-		next.replace(c.changes)
-		next.settled = next.firstUnsettled(next.afterScanned(max(d.settled, core.Xid(m.low.xid.Load()))), m.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark falls")
-		}
-		if !c.install(&next, completed) {
-			return
-		}
-		if invariants.Enabled {
-			m.checkGuards(c.lost)
-		}
-		m.countTrim(d, c.changes)
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var old []*segment
-		for _, change := range c.changes {
-			if s := d.segment(core.Xid(change.index << d.shift)); !s.collapsed() {
-				old = append(old, s)
-				m.cached(s.first).CompareAndSwap(s, nil)
-			}
-		}
-		m.retire(old)
-	}
-}
-
-func (c *compaction) install(next *directory, completed int) bool {
-	switch fault.On {
-	case "epoch/update-drops-segments":
-		m, sweep := c.d.m, next.prunes.sweep
-		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
-			if m.guards.oldestRetained(forHorizon) < c.lost {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-			}
-			if next.pending = d.pending; d.last != c.d.last {
-				next.gaps, next.last = d.gaps, d.last
-			}
-			next.prunes, next.prunes.sweep = d.prunes, sweep
-			next.prunes.drop(completed)
-			if m.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
-	case "epoch/trim-overwrites":
-		m, sweep := c.d.m, next.prunes.sweep
-		for d := c.d; c.d != nil; d = m.dir.Load() {
-			if m.guards.oldestRetained(forHorizon) < c.lost {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pending = d.pending; d.last != c.d.last {
-				next.gaps, next.last = d.gaps, d.last
-			}
-			next.prunes, next.prunes.sweep = d.prunes, sweep
-			next.prunes.drop(completed)
-			if m.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
-	case "epoch/trim-drops-rules":
-		m, sweep := c.d.m, next.prunes.sweep
-		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
-			if m.guards.oldestRetained(forHorizon) < c.lost {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pending = d.pending; d.last != c.d.last {
-				next.gaps, next.last = d.gaps, d.last
-			}
-			next.prunes, next.prunes.sweep = c.d.prunes, sweep
-			next.prunes.drop(completed)
-			if m.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
-	case "epoch/trim-drops-gaps":
-		m, sweep := c.d.m, next.prunes.sweep
-		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
-			if m.guards.oldestRetained(forHorizon) < c.lost {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pending = d.pending; d.last != c.d.last {
-			}
-			next.prunes, next.prunes.sweep = d.prunes, sweep
-			next.prunes.drop(completed)
-			if m.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
-	case "epoch/trim-misses-retained":
-		m, sweep := c.d.m, next.prunes.sweep
-		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
-			if false {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pending = d.pending; d.last != c.d.last {
-				next.gaps, next.last = d.gaps, d.last
-			}
-			next.prunes, next.prunes.sweep = d.prunes, sweep
-			next.prunes.drop(completed)
-			if m.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
-	default:
-		m, sweep := c.d.m, next.prunes.sweep
-		for d := c.d; d.trims == c.d.trims; d = m.dir.Load() {
-			if m.guards.oldestRetained(forHorizon) < c.lost {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pending = d.pending; d.last != c.d.last {
-				next.gaps, next.last = d.gaps, d.last
-			}
-			next.prunes, next.prunes.sweep = d.prunes, sweep
-			next.prunes.drop(completed)
-			if m.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
+func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
+	if xmax == core.None {
 		return false
 	}
+	s := m.Status(xmax)
+	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-func (m *Manager) checkGuards(lost uint64) {
-	for _, s := range m.guards.slots() {
-		if s.protects(s.number.Load(), forPrune) < lost {
-			panic("epoch: collapses what a guard can tell apart")
-		}
-	}
-}
-
-type word uint64
-
-const (
-	reserved = iota
-	inProgress
-	registered
-	committed
-	aborted
-	forgotten
-	sealed
-	registeredLink = 14
-	link           = 15
-	tagBits        = 4
-	tagMask        = 1<<tagBits - 1
-)
-
-func newWord(tag int, number uint64) word {
-	return word(number<<tagBits) | word(tag)
-}
-
-func (w word) tag() int {
-	return int(w & tagMask)
-}
-
-func (w word) number() uint64 {
-	return uint64(w >> tagBits)
-}
-
-func (w word) unfinished() bool {
-	return (w+2)&tagMask <= registered+2
-}
-
-func (w word) committedBy(at uint64) bool {
-	return bits.RotateLeft64(uint64(w^committed), -tagBits) <= at
-}
-
-func (w word) linked() bool {
-	return w&tagMask >= registeredLink
-}
-
-func (w word) begun() word {
-	return w | inProgress
-}
-
-const Edits = 0x8dc8e75b7f60a50
+const Edits = 0x28febde9be5dbeba

@@ -1,0 +1,137 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/allocator"
+	"xidlab/variants/epoch/internal/commitlog"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// PeekNext returns the first xid that is not allocated, with one load.
+func (m *Manager) PeekNext() core.Xid { return m.xids.PeekNext() }
+
+// Begin starts a transaction. It usually costs one CAS, on a cache line that no other goroutine
+// writes. Once per block it also increments the shared allocator, and once per segment it extends
+// and compacts the commit log.
+func (m *Manager) Begin() core.Xid {
+	cursor, x := m.xids.Cursor()
+	if m.xids.InsideBlock(x) { // fast path: no thread has touched the word
+		if s := m.log.Cached(x); s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) {
+			cursor.Pass(x)
+			return x
+		}
+	}
+	if !m.Ordered() {
+		if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
+			return taken
+		}
+	}
+	x, s, c := m.newBlock(cursor, x)
+	if c != nil {
+		c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) // I11: x is active even if this fails
+	}
+	return x
+}
+
+// AllocateCommitted does the work of Begin and Commit with a single CAS.
+func (m *Manager) AllocateCommitted() core.Xid {
+	cursor, x := m.xids.Cursor()
+	if m.xids.InsideBlock(x) {
+		if s := m.log.Cached(x); s.Has(x) {
+			// Fast path. I1 needs no load here: if the word is still the initial one, nobody has pushed.
+			if _, ok := status.Decide(s.BlockCell(x), s.Initial(), status.Committed, &m.clock); ok {
+				cursor.Pass(x)
+				return x
+			}
+		}
+	}
+	return m.allocateSlow(cursor, x)
+}
+
+func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
+	if !m.Ordered() {
+		if taken := m.takeSlow(cursor, x, status.Committed); taken != core.None {
+			return taken
+		}
+	}
+	for {
+		x, s, c := m.newBlock(cursor, x)
+		if c == nil {
+			continue // another thread guessed x and finished it, and its segment is compacted
+		}
+		if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
+			return x
+		}
+		if m.finishWord(s, c, status.Word(c.Load()), status.Committed) { // a reader has pushed, or x has finished
+			return x
+		}
+	}
+}
+
+// takeSlow takes the xid at the cursor, which is at old, or else a single xid. It returns None if the
+// caller has to allocate a block.
+//
+// A scan for the oldest transaction or the horizon seals the rest of every block that it passes. If
+// a scan followed each transaction, a block would cost dozens of seals and yield one xid. So a cursor
+// whose block was sealed early allocates single xids for as long as scans stay close.
+func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
+	if m.xids.InsideBlock(old) && m.take(old, state) {
+		cursor.Pass(old)
+		return old
+	}
+	const tries = 4 // a scan may seal a single xid before it is taken
+	for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
+		m.prepare()
+		x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
+		if x == core.None {
+			break
+		}
+		if m.allocated(x, next); rest != old {
+			cursor.Replace(old, rest) // I4: after the segment exists
+		}
+		// I11: a first xid is the caller's, even if another thread has guessed it and changed its word.
+		if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
+			return x
+		}
+	}
+	return core.None
+}
+
+// take changes the word of x from Reserved to InProgress or Committed. It fails if another thread has
+// taken or sealed x.
+func (m *Manager) take(x core.Xid, state status.State) bool {
+	for {
+		s, c, w := m.log.Load(x)
+		if w.State() != status.Reserved {
+			return false
+		}
+		if state == status.InProgress {
+			if c.CompareAndSwap(uint64(w), uint64(w.Begun())) {
+				return true
+			}
+		} else if _, ok := m.tryFinish(s, c, w, state); ok {
+			return true
+		}
+	}
+}
+
+// newBlock allocates a block, and returns its first xid with that xid's segment and cell. It puts the
+// rest of the block at the cursor if that is still at old. Otherwise scans will seal the rest.
+func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *commitlog.Segment, *status.Cell) {
+	m.prepare()
+	start, after := m.xids.NewBlock()
+	if !m.xids.Align(after) {
+		cursor = nil // the rest of the block may belong to a gap
+	}
+	x := max(start, 1)
+	d := m.log.Current()
+	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest { // also true if d lacks x
+		d = m.allocated(x, next)
+	}
+	if cursor != nil && !cursor.Replace(old, x+1) { // I4: after the segment exists
+		m.tally.Add(counter.BlocksLost, 1)
+	}
+	s := d.Segment(x)
+	return x, s, d.Cell(s, x)
+}

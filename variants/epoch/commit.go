@@ -1,0 +1,128 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/commitlog"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot
+// was taken since that last advanced. It retries only if a reader has pushed the word.
+func (m *Manager) Commit(x core.Xid) error {
+	// The fast path of finish again: see docs/epoch.md, "Tuning", for what a call would cost.
+	if s := m.log.Cached(x); s.Has(x) {
+		c := m.log.Cell(s, x)
+		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+			if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+				return nil
+			}
+		}
+	}
+	return m.finishSlow("commit", x, status.Committed)
+}
+
+// Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell
+// which transactions were in progress when it was taken.
+func (m *Manager) Rollback(x core.Xid) error { return m.finish("rollback", x, status.Aborted) }
+
+// finish commits or aborts x. op names the operation in an error.
+func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
+	if s := m.log.Cached(x); s.Has(x) {
+		c := m.log.Cell(s, x)
+		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+			if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+				return nil
+			}
+		}
+	}
+	return m.finishSlow(op, x, outcome)
+}
+
+func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err error) {
+	for {
+		s, c, w := m.log.Current().Load(x)
+		if w.State() == status.Reserved {
+			s, c, w, err = m.reloadReserved(op, x)
+		}
+		if err != nil || c != nil && m.finishWord(s, c, w, outcome) {
+			return err
+		}
+		if !m.registered(x) {
+			return core.FinishError(op, x, m.Status(x))
+		}
+		if outcome == status.Committed {
+			return errRegistered(op, x)
+		}
+		// If this fails, x has finished, or the tracker has waited for its registration: try again.
+		if m.ssi.Rollback((*host)(m), x) {
+			return nil
+		}
+	}
+}
+
+// reloadReserved loads x again after its word was found Reserved. It fails if x was never handed out.
+// If the word is still Reserved, x is the first xid of a block, and its Begin has not returned yet.
+func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *status.Cell, status.Word, error) {
+	for {
+		s, c, w, allocated := m.loadAllocated(x)
+		if !allocated {
+			return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
+		}
+		if w.State() != status.Reserved {
+			return s, c, w, nil
+		}
+		if m.xids.IsFirst(x) {
+			if c == nil {
+				m.log.Extend(x) // help that Begin
+				s, c, w = m.log.Load(x)
+			}
+			return s, c, w, nil
+		}
+		if is := m.Status(x); is != core.Active {
+			return nil, nil, 0, core.FinishError(op, x, is)
+		}
+	}
+}
+
+// finishWord repeats the commit step on c until it is decided, and reports whether this call decided
+// it. w was loaded from c. s is the segment of c, or nil. It does not finish a Registered word.
+func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) bool {
+	for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
+		if w.Linked() {
+			m.helpGroup(c, w)
+			w = status.Word(c.Load())
+		} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
+			return true
+		} else if w = status.Word(c.Load()); w.Unfinished() {
+			m.tally.Add(counter.FinishRetries, 1)
+		}
+	}
+	return false
+}
+
+// tryFinish is the commit step, with a faster retry for the hardware clock.
+//
+// With that clock, every Status or OldestActive call pushes an active xid. A retry that read the
+// counter again would give a polling thread the time for its next push, and could starve. So a retry
+// takes the CSN just above the pushed bound:
+//
+//	I17 With the hardware clock, a CSN may be obtained before the load that I1 names. It is still
+//	    above the bound that it replaces, and at least any CSN that the same call has obtained.
+//
+// The commit then takes effect at its own reading or just after the last pusher's, whichever is later.
+// Both lie within the call, and every reader that answered "in progress" is at or below the bound.
+func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) (uint64, bool) {
+	csn, ok := status.Decide(c, w, outcome, &m.clock)
+	for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
+		pushed := status.Word(c.Load())
+		if pushed.State() != w.State() || s.Reused() { // more than a push has happened
+			break
+		}
+		csn = max(csn, pushed.CSN()+1) // I3: every later snapshot is above the bound
+		if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+			m.tally.Add(counter.FinishRetries, retries)
+		}
+	}
+	return csn, ok
+}

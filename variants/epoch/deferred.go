@@ -1,0 +1,111 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/commitlog"
+	"xidlab/variants/epoch/internal/prunes"
+)
+
+// deferPrune defers a prune if a guard exists. The caller holds the maintenance mutex.
+//
+// The Release of the last such guard runs the prune before it frees its slot. It must not wait for the
+// maintenance mutex there: a stalled holder would keep the slot held, and the log would grow. So the
+// deferred prunes, the pins and the last grant of RetainSnapshot are all in the directory:
+//
+//	I19 A Release starts a deferred prune by a CAS of the directory from which it read them. Pin,
+//	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS.
+//
+// If the guard that deferPrune has found ends meanwhile, its Release replaces the directory, and
+// deferPrune starts over. If it finds only guards newer than its fence, it takes a new fence, and makes
+// each Release wait for it. So each thread can cause at most two such retries.
+func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
+	for {
+		m.guards.ResetReports()
+		fence := m.clock.Fence()
+		m.guards.SetWaiting(fence) // before the slots: see guards.Slot.Release
+		for {
+			d := m.afterDeferredPrune() // I19: before the slots
+			oldest := m.guards.OldestLive(fence + 1)
+			if oldest == clock.Never {
+				return false
+			}
+			if oldest > fence {
+				break
+			}
+			next := *d.Prunes()
+			if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+				m.guards.SetFirstWaiting(next.WaitsFor(0))
+				return true
+			}
+		}
+		m.guards.SetThrottled(true)
+	}
+}
+
+// runDeferred runs the deferred prunes whose guards have all ended, at one CSN. It reads no status word,
+// and retries only if another directory was installed. A Release passes the CSN that it has read from
+// SetWaiting, and other callers 0.
+func (m *Manager) runDeferred(waiting uint64) {
+	for {
+		d := m.afterDeferredPrune()
+		list, last := d.Prunes(), waiting
+		if n := list.Waiting(); n > 0 {
+			last = max(last, list.WaitsFor(n-1))
+		}
+		if last == 0 {
+			return
+		}
+		list.Granted.Complete() // before the slots, in case that RetainSnapshot has stalled
+		oldest := m.guards.OldestLive(last + 1)
+		n := list.Ready(oldest)
+		if n == 0 && oldest <= last {
+			return
+		}
+		next := *list
+		if n > 0 {
+			next.StartDeferred(&m.words, d.Settled(), n)
+		}
+		if !m.log.SwapPrunes(d, &next) { // also with n == 0: a deferPrune may have seen the caller's guard
+			continue
+		}
+		if n > 0 {
+			m.completePrune(next.Pending(), false)
+			m.clearWaiting(list, n) // only now, or another Release could return before the prune
+		}
+		return
+	}
+}
+
+// clearWaiting tells Release that the first n deferred prunes of the list have taken effect.
+func (m *Manager) clearWaiting(list *prunes.List, n int) {
+	if n < list.Waiting() {
+		m.guards.SetFirstWaiting(list.WaitsFor(n))
+	} else {
+		m.guards.ClearWaiting(list.WaitsFor(n - 1))
+	}
+}
+
+// afterDeferredPrune completes any deferred prune that has started, and returns the current directory.
+func (m *Manager) afterDeferredPrune() *commitlog.Directory {
+	for {
+		d := m.log.Current()
+		p := d.Prunes().Pending()
+		if !p.Deferred() {
+			return d
+		}
+		m.completePrune(p, true)
+	}
+}
+
+// completePrune decides the deferred prune p and replaces it by its rule, unless another thread has.
+func (m *Manager) completePrune(p *prunes.Pending, helper bool) {
+	for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
+	}
+	for d := m.log.Current(); d.Prunes().Pending() == p; d = m.log.Current() {
+		next := *d.Prunes()
+		if next.Finish(p.Rule(), helper); m.log.SwapPrunes(d, &next) {
+			return
+		}
+	}
+}

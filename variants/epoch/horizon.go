@@ -1,0 +1,46 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/internal/invariants"
+	"xidlab/variants/epoch/internal/commitlog"
+)
+
+// OldestRequired returns the horizon: the oldest xid that is active, pinned, or committed but invisible
+// to a guard. It returns false if there is none. The cost is amortized O(1) per xid and O(log n) per
+// guard. It scans once, and retries only the publication of the result.
+func (m *Manager) OldestRequired() (core.Xid, bool) {
+	h := m.horizon.Load()
+	pin := m.oldestPin()
+	oldest := m.guards.Oldest() // I7: no guard of Retain is older, now or later
+	next := m.PeekNext()
+	reached := m.log.Advance(*h, min(pin, next), oldest)
+	for reached != *h && !m.publish(h, reached) {
+		h = m.horizon.Load()
+		pin, next = m.oldestPin(), m.PeekNext()
+		// I8: the scan is still valid, unless RetainSnapshot has registered a snapshot that it passed.
+		if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
+			reached = *h
+		}
+		reached.CSN = max(reached.CSN, h.CSN)
+	}
+	// The scan may have passed an xid that was pinned just before it finished or its guard ended.
+	pin = min(pin, m.oldestPin())
+	if pin < next {
+		return min(reached.Xid, pin), true
+	}
+	// "None" needs an instant at which all allocated xids had finished, so read the allocator again.
+	return reached.Xid, reached.Xid < m.PeekNext()
+}
+
+// publish replaces the horizon h by next. It takes next by value, so that only a publication allocates.
+//
+//	I8  The published horizon never falls. RetainSnapshot announces its guard and then replaces
+//	    the horizon by a copy. A vacuum that has missed the guard loaded the horizon before that,
+//	    so its CAS fails.
+func (m *Manager) publish(h *commitlog.Horizon, next commitlog.Horizon) bool {
+	if invariants.Enabled && (next.Xid < h.Xid || next.CSN < h.CSN) {
+		panic("epoch: the horizon fell")
+	}
+	return m.horizon.CompareAndSwap(h, &next)
+}

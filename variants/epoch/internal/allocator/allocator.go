@@ -1,0 +1,171 @@
+// Package allocator hands out ranges of xids, and no xid twice.
+//
+// The obvious allocator is one counter, whose cache line every Begin would write. This one hands
+// out aligned blocks instead, and a goroutine takes xids from the block at its Cursor. With blocks
+// of one xid it is the plain counter, and xids are ordered in real time.
+//
+// A block that nobody uses any more must not hold back the horizon. So ownership of an xid is
+// decided by its status word, which scans can change too, and a cursor is only a hint:
+//
+//	I11 The first xid of a block belongs to the thread that allocates the block. It is active
+//	    from then on, even while its word still says Reserved. Every other xid is reserved until
+//	    one CAS of its word begins, commits or seals it.
+//
+// A Begin that loses that CAS allocates a new block. No scan can seal the block's first xid, so
+// scans cannot starve Begin. A sealed xid counts as committed, which is harmless: no row carries it.
+package allocator
+
+import (
+	"math/bits"
+
+	"xidlab/core"
+	"xidlab/internal/sync"
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/placement"
+)
+
+// An Allocator is a counter of xids, with cursors into the blocks that are in use.
+type Allocator struct {
+	blockMask uint64
+	cursors   []Cursor
+	placement placement.Policy
+	tally     *sync.Tally
+	_         [80]byte
+	next      atomic.Uint64 // a Position, which every snapshot reads
+	_         [120]byte
+}
+
+// A Position is a value of the allocator's counter: the next xid, and in the top bit a parity that
+// each Jump flips. No Position recurs.
+type Position uint64
+
+const parity = 1 << 63
+
+// Xid returns the next xid. It is None at first, and exceeds MaxXid once xids are exhausted.
+func (p Position) Xid() core.Xid { return core.Xid(p &^ parity) }
+
+// Xmax is Xid, limited to the range from 1 to MaxXid+1.
+func (p Position) Xmax() core.Xid { return max(min(p.Xid(), core.MaxXid+1), 1) }
+
+// JumpedSince reports whether the allocator made an odd number of jumps between earlier and p.
+func (p Position) JumpedSince(earlier Position) bool { return (p^earlier)&parity != 0 }
+
+// Init sets the size of a block and the number of cursors, both powers of two.
+func (a *Allocator) Init(block, cursors int, p placement.Policy, tally *sync.Tally) {
+	a.blockMask, a.placement, a.tally = uint64(block-1), p, tally
+	if block == 1 {
+		a.next.Store(1)
+	} else {
+		a.cursors = make([]Cursor, cursors)
+	}
+}
+
+// Load returns the current position.
+func (a *Allocator) Load() Position { return Position(a.next.Load()) }
+
+// PeekNext returns the first xid that is not allocated.
+func (a *Allocator) PeekNext() core.Xid { return a.Load().Xmax() }
+
+// BlockSize returns the number of xids in a block.
+func (a *Allocator) BlockSize() core.Xid { return core.Xid(a.blockMask + 1) }
+
+// InUse returns how many xids the blocks at all cursors hold.
+func (a *Allocator) InUse() core.Xid { return core.Xid(len(a.cursors)) * a.BlockSize() }
+
+// InsideBlock reports whether x is not on a block boundary. A cursor on a boundary is empty.
+func (a *Allocator) InsideBlock(x core.Xid) bool { return uint64(x)&a.blockMask != 0 }
+
+// IsFirst reports whether x is the first xid of its block (I11). Block 0 starts at xid 1.
+func (a *Allocator) IsFirst(x core.Xid) bool { return !a.InsideBlock(x) || x == 1 }
+
+// NewBlock allocates the block that begins at start. The caller must pass after to Align.
+//
+// A Jump may leave the counter inside a block. The addition then covers the rest of that block,
+// which stays reserved, and part of the next one. That still includes exactly one first xid (I11).
+func (a *Allocator) NewBlock() (start core.Xid, after Position) {
+	after = Position(a.next.Add(a.blockMask + 1))
+	return (after - 1).Xid() &^ core.Xid(a.blockMask), after
+}
+
+// Align moves the counter from p to the end of its block. It fails if another thread has moved the
+// counter first. The rest of the block is then not the caller's.
+func (a *Allocator) Align(p Position) bool { return uint64(p)&a.blockMask == 0 || a.realign(p) }
+
+func (a *Allocator) realign(p Position) bool {
+	ok := a.next.CompareAndSwap(uint64(p), (uint64(p)|a.blockMask)+1)
+	if !ok {
+		a.tally.Add(counter.BlocksLost, 1)
+	}
+	return ok
+}
+
+// Jump moves the counter from p to just after last, and flips its parity. It fails if the counter
+// is no longer at p.
+func (a *Allocator) Jump(p Position, last core.Xid) bool {
+	ok := a.next.CompareAndSwap(uint64(p), uint64(last+1)|uint64(^p&parity))
+	if ok {
+		a.tally.Add(counter.JumpedXids, (uint64(last)|a.blockMask)-(uint64(p.Xid()-1)|a.blockMask))
+	}
+	return ok
+}
+
+// Blocks returns how many blocks were allocated.
+func (a *Allocator) Blocks() uint64 {
+	next := uint64(a.Load().Xid())
+	if a.blockMask == 0 {
+		next-- // None is in no block
+	}
+	return (next + a.blockMask - a.tally.Sum(counter.JumpedXids)) >> bits.Len64(a.blockMask)
+}
+
+// near is the distance from the counter within which a scan counts as close: a quarter of a block.
+func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
+
+// SealedEarly reports whether a cursor at x, which the caller could not take, is empty or has used
+// less than a quarter of its block.
+func (a *Allocator) SealedEarly(x core.Xid) bool {
+	return a.blockMask != 0 && (x == core.None || (x-1)&core.Xid(a.blockMask) < a.near())
+}
+
+// NewSingle allocates one xid if scans, which have reached scanned, are close to the counter. They
+// would seal the rest of a block at once. If they have fallen behind, it allocates what earlier
+// single xids have left of their block: then rest is the new value for the caller's cursor. x is
+// None if the caller needs a new block. next is the counter's next xid afterwards.
+func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
+	p := a.Load()
+	switch x = p.Xid(); {
+	case scanned == 1: // there has been no scan
+	case x < scanned+a.near():
+		next = Position(a.next.Add(1)).Xid()
+		return next - 1, core.None, next
+	case a.InsideBlock(x) && a.realign(p):
+		return x, x + 1, x | core.Xid(a.blockMask) + 1
+	}
+	return core.None, core.None, core.None
+}
+
+// A Cursor points to the next xid that its goroutines try to take. It has its own cache line.
+type Cursor struct {
+	next atomic.Uint64
+	_    [120]byte
+}
+
+// Cursor returns the caller's cursor and its xid. With blocks of one xid, it returns nil and None.
+// It is inlined, as clock.Clock explains.
+func (a *Allocator) Cursor() (*Cursor, core.Xid) { return a.cursorBy(placement.Policy.Index) }
+
+func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
+	if a.blockMask == 0 {
+		return nil, core.None
+	}
+	c := &a.cursors[index(a.placement, len(a.cursors))]
+	return c, core.Xid(c.next.Load())
+}
+
+// Pass moves c past x, which the caller has taken. A plain store suffices: a late one moves c back
+// to an xid that is taken, and the next Begin then allocates a new block (I11).
+func (c *Cursor) Pass(x core.Xid) { atomic.StorePlain(&c.next, uint64(x)+1) }
+
+// Replace moves c from old to x. It fails if another goroutine has moved c.
+func (c *Cursor) Replace(old, x core.Xid) bool { return c.next.CompareAndSwap(uint64(old), uint64(x)) }

@@ -1,0 +1,70 @@
+package clock
+
+import (
+	"xidlab/internal/invariants"
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/sizes"
+)
+
+// A logicalClock is one word: the time t, and in bit 0 a flag that says that a snapshot may have
+// captured t. A snapshot sets the flag. A commit uses t as its CSN if the flag is clear, and
+// otherwise advances t first. Commits with no snapshot between them therefore share a CSN, and a
+// run of only commits or only snapshots does not write the word.
+//
+// If snapshots and commits alternate, that would be two writes per transaction. So a commit that
+// advances t usually leaves the flag set, and the next snapshot only reads. Every sixteenth
+// tick clears the flag, so that commits stop writing once snapshots have stopped.
+type logicalClock struct{ word atomic.Uint64 }
+
+func (c *logicalClock) capture() uint64 {
+	w := c.word.Load()
+	if w&1 == 0 {
+		// I3: if the CAS fails, another thread has set the flag or advanced t. Either way,
+		// every CSN that is obtained later is above t.
+		c.word.CompareAndSwap(w, w|1)
+	}
+	return w >> 1
+}
+
+func (c *logicalClock) obtain() uint64 {
+	w := c.word.Load()
+	if w&1 == 0 {
+		return w >> 1 // I3: no snapshot has captured t yet
+	}
+	return c.tick(w)
+}
+
+func (c *logicalClock) obtainAbove(snapshot uint64) uint64 { return checkAbove(snapshot, c.obtain()) }
+
+func checkAbove(snapshot, csn uint64) uint64 {
+	if invariants.Enabled && csn <= snapshot {
+		panic("epoch: obtained a CSN that is not above a reader's")
+	}
+	return csn
+}
+
+// tick advances the clock from the value w, and returns the new time. If its CAS fails, another
+// thread has advanced the clock at least as far.
+func (c *logicalClock) tick(w uint64) uint64 {
+	t := w>>1 + 1
+	next := t << 1
+	if t%sizes.EagerTicks != 0 {
+		next |= 1
+	}
+	c.word.CompareAndSwap(w, next)
+	return t
+}
+
+func (c *logicalClock) now() uint64 { return c.word.Load() >> 1 }
+
+// latestSnapshot returns t-1 while the flag is clear, because a commit may still obtain t.
+func (c *logicalClock) latestSnapshot() uint64 {
+	w := c.word.Load()
+	return w>>1 - 1 + w&1
+}
+
+func (c *logicalClock) fence() uint64 {
+	t := c.capture()
+	c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
+	return t
+}

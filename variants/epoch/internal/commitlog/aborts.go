@@ -1,0 +1,158 @@
+package commitlog
+
+import (
+	"math/bits"
+
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/prunes"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// noXid is above every xid.
+const noXid = core.Xid(1<<64 - 1)
+
+// CountPruned counts the aborts that r has pruned. r is the rule of the pending prune, which is
+// decided. It also returns r narrowed to those aborts, and the mark for the next prune. The caller
+// holds the maintenance mutex.
+func (l *Log) CountPruned(r prunes.Rule) (n int, narrowed prunes.Rule, mark prunes.Mark) {
+	mark = l.Current().prunes.Mark
+	limit := min(r.Below, l.xids.PeekNext()) // read after the CSN, so above every xid that r covers
+	from, below, open := limit, core.None, limit
+	count := func(first core.Xid, set, csn uint64) {
+		x := first + core.Xid(bits.TrailingZeros64(set))
+		if csn == r.CSN {
+			n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
+		}
+		for ; csn == clock.Never && set != 0; set &= set - 1 {
+			if x = first + core.Xid(bits.TrailingZeros64(set)); !r.Pinned(x) {
+				open = min(open, x) // x aborted after this prune, so the next one must read it
+			}
+		}
+	}
+	for _, span := range mark.Unread(limit) {
+		unfinished := l.eachAbort(max(span[0], r.From), span[1], r.LastAbort, count)
+		open = min(open, unfinished)
+	}
+	mark.Advance(open)
+	if n > 0 {
+		counter.RaiseTo(&l.lastPrune, r.CSN)
+	}
+	r.From, r.Below = from, below
+	return n, r, mark
+}
+
+// PrunedSince reports whether an abort was pruned after csn. A deferred prune does not count its
+// aborts, so this reads the log, once per rule. The caller holds the maintenance mutex.
+func (l *Log) PrunedSince(csn uint64) bool {
+	examined, list := l.examined.Write(), &l.Current().prunes
+	if rules := list.Rules()[list.UpTo(*examined):]; len(rules) > 0 && rules[len(rules)-1].CSN > csn {
+		s, last := sweepOf(rules), rules[len(rules)-1]
+		l.eachAbort(s.next, s.end, last.LastAbort, func(_ core.Xid, _, pruned uint64) {
+			if pruned != clock.Never {
+				counter.RaiseTo(&l.lastPrune, pruned)
+			}
+		})
+		*examined = last.CSN
+	}
+	return l.lastPrune.Load() > csn // after the scan: a sweep raises it before it removes an abort
+}
+
+// An abortVisitor receives aborts that are pruned at one CSN, which may be Never. Bit i of set stands
+// for the xid first+i.
+type abortVisitor func(first core.Xid, set, csn uint64)
+
+// eachAbort visits the aborts in [from, to) in ascending order, and pushes the unfinished words to
+// pushTo. It returns the first unfinished xid, or noXid.
+func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) core.Xid {
+	open := noXid
+	for from < to {
+		d, start := l.Current(), from
+		from = to
+		d.spans(start, to, false, nil, func(s *Segment, x, end core.Xid) bool {
+			stop, unfinished := end, x
+			if s != nil {
+				stop, unfinished = d.aborts(s, x, end, pushTo, visit)
+			}
+			if open = min(open, unfinished); stop < end {
+				from = stop // s was reused: continue in the current directory
+			}
+			return stop == end
+		})
+	}
+	return open
+}
+
+// aborts is eachAbort for [x, end) in s. It also returns where it stopped, which is before end if s
+// was reused. It takes 64 xids at a time, because one rule usually covers all their aborts.
+func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abortVisitor) (stop, open core.Xid) {
+	open = noXid
+	var buffer [64]status.Word
+	for next := x; x < end; x = next {
+		next = min(end, x|63+1)
+		words := buffer[:next-x]
+		var set, last uint64
+		if s.compacted() {
+			set, last = s.summary.aborted.window(s.position(x, d.shift), len(words)), s.summary.lastAbort
+		} else {
+			var unfinished core.Xid
+			if set, last, unfinished = d.abortedWords(s, x, words, pushTo); s.Reused() {
+				return x, open
+			}
+			open = min(open, unfinished)
+		}
+		if set == 0 {
+			continue
+		}
+		if csn, ok := d.prunes.AllPrunedAt(x, next, last); ok {
+			visit(x, set, csn)
+			continue
+		}
+		for ; set != 0; set &= set - 1 {
+			i := bits.TrailingZeros64(set)
+			y := x + core.Xid(i)
+			if s.compacted() {
+				words[i] = s.summary.word(s.position(y, d.shift))
+			}
+			visit(y, 1, d.prunes.PrunedAt(y, words[i].CSN(), 0))
+		}
+	}
+	return end, open
+}
+
+// abortedWords fills words from the array of s, starting at x, and pushes the unfinished ones to
+// pushTo. It returns the set of Aborted words, their largest CSN, and the first unfinished xid.
+func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pushTo uint64) (set, last uint64, open core.Xid) {
+	var unfinished uint64
+	l, array, stride, mask := d.log, s.array, d.stride, d.mask
+	for i := range words {
+		w := status.Word(array[(uint64(x)+uint64(i))*stride&mask].Load())
+		if words[i] = w; w.State() == status.Aborted {
+			set, last = set|1<<(i&63), max(last, w.CSN())
+		} else if w.Unfinished() {
+			unfinished |= 1 << (i & 63)
+		}
+	}
+	if open = noXid; unfinished == 0 {
+		return set, last, open
+	}
+	var run status.SealRun
+	for next := l.xids.PeekNext(); unfinished != 0; unfinished &= unfinished - 1 {
+		i := bits.TrailingZeros64(unfinished)
+		y := x + core.Xid(i)
+		switch c := &array[d.offset(y)]; {
+		case !l.unused(y, words[i]):
+			words[i] = l.words.LoadAndPush(c, pushTo) // I1: a Rollback may have obtained its CSN already
+		case y+l.xids.InUse() < next && !s.Reused(): // I13
+			l.words.Seal(c, words[i], &run) // otherwise every prune would start at this abandoned block
+			words[i] = l.words.LoadAndPush(c, pushTo)
+		}
+		if w := words[i]; w.State() == status.Aborted {
+			set, last = set|1<<i, max(last, w.CSN())
+		} else if w.Unfinished() {
+			open = min(open, y)
+		}
+	}
+	return set, last, open
+}

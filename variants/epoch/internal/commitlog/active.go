@@ -1,0 +1,86 @@
+package commitlog
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// SkipFinished moves x past a few finished xids below limit.
+func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
+	for limit = min(limit, x+shortScan); x < limit; x++ {
+		if _, c := d.Recent(x); c == nil || status.Word(c.Load()).Unfinished() {
+			break // a finished word may be of a later generation, but then x has finished too
+		}
+	}
+	return x
+}
+
+// FirstActive scans from x toward limit, for at most one array. It returns the first active xid and
+// true, or else the xid at which the scan must continue with the current directory.
+func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool) {
+	from, to, _ := d.skip(x, limit, clock.Never-1)
+	l := d.log
+	found = to
+	var run status.SealRun
+	d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
+		if c == nil && !l.xids.IsFirst(x) {
+			l.Extend(x) // x is reserved after a gap, and needs a word to be sealed
+			found = x
+			return false
+		}
+		for c != nil {
+			w := status.Word(c.Load())
+			if !w.Unfinished() {
+				return true // even if w is of a later generation
+			}
+			if s.Reused() {
+				found = x
+				return false
+			}
+			if l.unused(x, w) {
+				l.words.Seal(c, w, &run)
+				continue
+			}
+			// Read the clock only now, so that x finishes after all xids below it.
+			if l.words.Push(c, w, l.clock.LatestSnapshot()) {
+				break
+			}
+		}
+		// If x has no cell, its Begin had not returned when d was loaded (I4). All xids below it had
+		// finished by then, because skip would have ended the range after any array.
+		found, active = x, true
+		return false
+	})
+	return found, active
+}
+
+// FirstActiveAt returns the first xid in [x, xmax) that was active at the snapshot with d and csn, or
+// xmax if there is none. known is false if a prune or the reuse of an array has overwritten a CSN.
+func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid, active, known bool) {
+	l := d.log
+	oldest, known = xmax, true
+	var run status.SealRun
+	d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
+		if c == nil {
+			oldest, active, known = x, true, l.xids.IsFirst(x) // I4
+			return false
+		}
+		w := status.Word(c.Load())
+		for w.Unfinished() && !s.Reused() {
+			if l.unused(x, w) {
+				l.words.Seal(c, w, &run)
+			} else if l.words.Push(c, w, csn) { // I1: x finishes after the snapshot
+				break
+			}
+			w = status.Word(c.Load())
+		}
+		later := w.Unfinished() || w.State() != status.Sealed && w.CSN() > csn
+		known = !s.Reused() && !(later && w.State() == status.Pruned)
+		if later {
+			oldest, active = x, true
+		}
+		return known && !later
+	})
+	return oldest, active, known
+}

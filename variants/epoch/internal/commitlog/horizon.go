@@ -1,0 +1,157 @@
+package commitlog
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A Horizon says that every xid below Xid has finished, and that those that committed did so by CSN.
+// It is safe for a snapshot if that CSN is at most the snapshot's.
+type Horizon struct {
+	Xid core.Xid
+	CSN uint64
+}
+
+// shortScan is how many words a scan reads before it sets up the general loop.
+const shortScan = 4
+
+// Advance moves h toward limit. It stops at the first xid that is active, or that committed after
+// the CSN oldest. It need not push: to stop early is always safe.
+func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
+	if h.Xid >= limit {
+		return h
+	}
+	d := l.Current()
+	for range shortScan { // I13: no word of a later generation is committed by oldest
+		_, _, w := d.Load(h.Xid)
+		if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
+			return h
+		}
+		if w.State() != status.Committed {
+			break
+		}
+		if h = (Horizon{h.Xid + 1, max(h.CSN, w.CSN())}); h.Xid == limit {
+			return h
+		}
+	}
+	for {
+		// passed may be the CSN of an abort, or of an xid above limit. RetainSnapshot then refuses
+		// more than it must, but no more than it would after a compaction (I14).
+		from, to, passed := d.skip(h.Xid, limit, oldest)
+		h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
+		if h.Xid < to || to == limit {
+			return h
+		}
+	}
+}
+
+// advanceByWords is Advance without skipping frames. It does skip bitmaps: every guard has reached
+// their CSNs, and RetainSnapshot refuses older snapshots (I14).
+func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Horizon {
+	pass := func(csn uint64) bool {
+		if csn <= oldest {
+			h.CSN = max(h.CSN, csn)
+		}
+		return csn <= oldest
+	}
+	l, from := d.log, h.Xid
+	h.Xid = limit
+	d.spans(from, limit, true, func(g *gap) bool {
+		if !pass(l.csnOf(g)) {
+			h.Xid = max(from, g.start()) // I8: the scan may have begun inside g
+			return false
+		}
+		return true
+	}, func(s *Segment, x, end core.Xid) bool {
+		if s != nil && int(end-x) == len(s.array) {
+			if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+				return true
+			}
+		}
+		var run status.SealRun
+		for ; s != nil && x < end; x++ {
+			c := d.Cell(s, x)
+			if c == nil {
+				if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+					break
+				}
+				continue
+			}
+			w := status.Word(c.Load())
+			if w.Linked() {
+				w = l.words.Resolve(c, w)
+			}
+			for l.unused(x, w) && !s.Reused() {
+				l.words.Seal(c, w, &run)
+				w = status.Word(c.Load())
+			}
+			// I13: a word of a later generation stops the scan, here or by its CSN.
+			if w.Unfinished() || w.State() != status.Committed && s.Reused() {
+				break
+			}
+			if w.State() == status.Committed && !pass(w.CSN()) {
+				break
+			}
+		}
+		if x < end {
+			h.Xid = x
+		}
+		return x == end
+	})
+	return h
+}
+
+// skip moves x past the frames and gaps that had finished by csn, in O(log n) of their number. It
+// returns the next range below limit that a scan must read word by word, and the largest CSN passed.
+func (d *Directory) skip(x, limit core.Xid, csn uint64) (from, to core.Xid, passed uint64) {
+	index, passed := d.firstAbove(uint64(x)>>d.shift, csn)
+	from, to = max(x, core.Xid(index<<d.shift)), limit
+	if from < d.end() {
+		to = min(limit, core.Xid((index+1)<<d.shift))
+	}
+	if !d.Gapless() {
+		if g := d.gapAt(from); g != nil && from >= d.end() {
+			from = d.runEnd(g) + 1
+		}
+		for _, g := range [...]*gap{d.gap(d.gapsUpTo(csn)), d.pendingGap} {
+			if g != nil {
+				from = min(from, max(x, g.start()))
+			}
+		}
+		passed = max(passed, d.lastGapCSN(csn))
+	}
+	if from == x {
+		passed = 0
+	}
+	return min(from, limit), to, passed
+}
+
+// firstAbove returns the first index, from this one on, whose segment has a lastCSN above csn; or an
+// index beyond the directory. It also returns the largest lastCSN before that.
+func (d *Directory) firstAbove(index, csn uint64) (found, passed uint64) {
+	if t := &d.older; index < d.base && t.root != nil && t.holds(index) {
+		if found, ok := t.firstAbove(t.root, t.height-1, index, csn, &passed); ok {
+			return found, passed
+		}
+	}
+	for index = max(index, d.base); index-d.base < uint64(len(d.newest)); index++ {
+		last := d.newest[index-d.base].lastCSN()
+		if last > csn {
+			break
+		}
+		passed = max(passed, last)
+	}
+	return index, passed
+}
+
+// lastCSN returns the largest CSN in a frame. It returns Never for an array, and otherwise 0.
+func (s *Segment) lastCSN() uint64 {
+	switch {
+	case s == nil || s.bitmapOnly():
+		return 0
+	case s.compacted():
+		return s.summary.max
+	}
+	return clock.Never
+}

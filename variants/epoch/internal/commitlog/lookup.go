@@ -1,0 +1,216 @@
+package commitlog
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// Lookup reports whether the snapshot at csn sees x. For a finished x that takes a few loads. For an
+// unfinished one, the first reader with this CSN also pushes, so that the answer stays "no" (I1).
+func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
+	if i := d.index(x); i < uint64(len(d.newest)) { // Recent, without its extra branch
+		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
+			w := status.Word(s.array[j].Load())
+			if w.CommittedBy(csn) {
+				return true, nil // I13: a word of a later generation would have a larger CSN
+			}
+			if d.invisible(x, w, csn) && !s.reused.Load() {
+				return false, nil
+			}
+		}
+		return d.lookupSlow(x, csn)
+	}
+	return d.lookupOlder(x, csn)
+}
+
+// lookupOlder is the fast path for a commit in a compacted segment. Inside Lookup, its walk of the
+// trie would slow down the lookups of recent xids.
+func (d *Directory) lookupOlder(x core.Xid, csn uint64) (bool, error) {
+	if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.summary != nil && !s.summary.aborted.has(s.position(x, d.shift)) {
+		return true, nil // see lookupCompacted
+	}
+	return d.lookupSlow(x, csn)
+}
+
+// invisible reports whether x, whose word w is not committed by csn, stays invisible without a push.
+func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
+	switch w.State() {
+	case status.InProgress, status.Registered:
+		return w.CSN() >= csn // an earlier reader has pushed far enough
+	case status.Aborted:
+		return !d.prunes.MayCover(x)
+	}
+	return w.State() == status.Committed
+}
+
+// lookupCompacted answers for an xid whose segment is compacted or dropped in d. It finished before
+// d was installed, so every snapshot with d has reached its CSN, and it is visible unless it aborted.
+func (d *Directory) lookupCompacted(x core.Xid) (visible, known bool) {
+	s := d.Segment(x)
+	if s == nil {
+		return true, x < d.end() // I4
+	}
+	if sum := s.summary; sum != nil {
+		visible = !sum.aborted.has(s.position(x, d.shift))
+		return visible, visible || !d.prunes.MayCover(x)
+	}
+	return false, false
+}
+
+func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
+	if visible, known := d.lookupCompacted(x); known {
+		return visible, nil
+	}
+	for {
+		s, c, w := d.Load(x)
+		switch w.State() {
+		case status.Committed, status.Pruned, status.Sealed:
+			if w.CSN() <= csn {
+				return true, nil // I13, as in Lookup
+			}
+		case status.Aborted:
+			if !s.Reused() && d.prunes.PrunedAt(x, w.CSN(), csn) <= csn {
+				return true, nil
+			}
+		default:
+			// I1: push before answering "no". If x has no cell, its Begin had not returned when the
+			// snapshot was captured (I4, I5), so it will finish above csn anyway.
+			if c != nil && !d.log.words.Push(c, w, csn) {
+				continue
+			}
+		}
+		if s.Reused() {
+			return d.log.lookupReused(x, csn)
+		}
+		return false, nil
+	}
+}
+
+// lookupReused answers from the current directory, for a snapshot whose array was reused. It fails if
+// the CSN that it needs was dropped, which cannot happen to a guarded snapshot (I14).
+func (l *Log) lookupReused(x core.Xid, csn uint64) (bool, error) {
+	d := l.Current()
+	if s := d.Segment(x); s != nil {
+		position := s.position(x, d.shift)
+		if s.summary.aborted.has(position) {
+			return d.prunes.PrunedAt(x, s.summary.word(position).CSN(), csn) <= csn, nil
+		}
+		if yes, known := s.summary.visible(position, csn); known {
+			return yes, nil
+		}
+	}
+	if csn >= l.Current().dropped { // loaded again, because a frame may have been cleared meanwhile
+		return true, nil
+	}
+	return false, l.tooOld()
+}
+
+func (l *Log) tooOld() error {
+	l.tally.Add(counter.TooOld, 1)
+	return core.ErrTooOld
+}
+
+// RolledBack reports whether x, the owner of the snapshot at csn, has aborted. It uses the current
+// directory if x began after d (see core.Snapshot.WithOwner), or if its array was reused.
+func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
+	l := d.log
+	for own := x < d.end(); ; {
+		in := d
+		if !own {
+			in = l.Current()
+		}
+		s, c, w := in.Load(x)
+		if s.Reused() {
+			own = false
+			continue
+		}
+		if !own && c == nil && w == status.New(status.Committed, 0) {
+			// The word was dropped. x has committed, unless it aborted and was pruned after the
+			// snapshot. That takes both a later prune and a later dropped CSN (I14).
+			if l.lastPrune.Load() > csn && in.dropped > csn {
+				return false, l.tooOld()
+			}
+			return false, nil
+		}
+		switch w.State() {
+		case status.Committed, status.Sealed:
+			return false, nil
+		case status.Pruned:
+			return w.CSN() > csn, nil
+		case status.Aborted:
+			return in.prunes.PrunedAt(x, w.CSN(), csn) > csn, nil
+		default:
+			if c == nil || l.words.Push(c, w, l.clock.LatestSnapshot()) { // an answer about the present
+				return false, nil
+			}
+		}
+	}
+}
+
+// InProgress returns the xids in [low, xmax) that had not finished at csn.
+func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, error) {
+	var set core.XidSet
+	tooOld := false
+	note := func(x core.Xid, w status.Word) {
+		if w.Unfinished() || w.CSN() > csn {
+			set = append(set, x)
+			// A sweep has overwritten the abort's own CSN. It does so only after all guards are younger.
+			tooOld = tooOld || w.State() == status.Pruned
+		}
+	}
+	d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
+		if s != nil && s.compacted() {
+			return true // all of it had finished when d was installed
+		}
+		known := len(set)
+		for x := from; x < end; x++ {
+			note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
+		}
+		if !s.Reused() {
+			return !tooOld
+		}
+		set, tooOld = set[:known], false // read this range again, from its frame
+		var f *frame
+		if s = d.log.Current().Segment(from); s != nil {
+			f = s.summary.frame.load()
+		}
+		if f == nil { // all of it had finished by the dropped CSN
+			tooOld = d.log.Current().dropped > csn
+		}
+		for x := from; x < end && f != nil; x++ {
+			note(x, f.word(uint64(x)&d.mask))
+		}
+		return !tooOld
+	})
+	if tooOld {
+		return nil, d.log.tooOld()
+	}
+	return set, nil
+}
+
+// Invisible returns the xids below xmax that the snapshot at csn does not see.
+func (d *Directory) Invisible(xmax core.Xid, csn uint64) (set core.XidSet, err error) {
+	d.spans(d.settled, xmax, false, nil, func(s *Segment, x, end core.Xid) bool {
+		for ; x < end && err == nil; x++ {
+			if s != nil && s.compacted() {
+				if x = d.nextAbort(s, x, end); x == end {
+					break
+				}
+			}
+			var visible bool
+			visible, err = d.Lookup(x, csn)
+			if !visible {
+				set = append(set, x)
+			}
+		}
+		return err == nil
+	})
+	return set, err
+}
+
+// nextAbort returns the first aborted xid in [x, end) of the compacted segment s, or end.
+func (d *Directory) nextAbort(s *Segment, x, end core.Xid) core.Xid {
+	position := s.position(x, d.shift)
+	return x + core.Xid(s.summary.aborted.next(position, position+uint64(end-x))-position)
+}

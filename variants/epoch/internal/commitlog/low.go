@@ -1,0 +1,109 @@
+package commitlog
+
+import (
+	"xidlab/core"
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A LowMark is the low bound of new snapshots: a row below it needs no lookup. The settled mark
+// moves only once per segment; this one follows the allocator closely. Snapshots move it, so a
+// workload without readers does not pay for it.
+//
+//	I16 Every xid below the mark was seen committed before the mark was stored, and a snapshot
+//	    loads the mark before the clock. So the snapshot sees all of them, even with a stale mark.
+type LowMark struct {
+	xid  atomic.Uint64
+	due  atomic.Uint64 // the first snapshot whose xmax reaches this moves the mark; at most MaxXid
+	step uint64        // xids between two moves
+}
+
+// The mark moves at most lowSteps times per segment, and at most once in minLowStep xids.
+const lowSteps, minLowStep = 16, 8
+
+// Load returns the mark.
+func (m *LowMark) Load() core.Xid { return core.Xid(m.xid.Load()) }
+
+// Due returns the xmax from which a snapshot should call AdvanceLow.
+func (m *LowMark) Due() core.Xid { return core.Xid(m.due.Load()) }
+
+// AdvanceLow moves the low mark, unless another thread has changed Due since it returned due. It
+// reads at most two segments, and leaves the rest to the next compaction.
+func (l *Log) AdvanceLow(due core.Xid) {
+	next := l.xids.PeekNext()
+	if !l.Low.due.CompareAndSwap(uint64(due), min(uint64(next)+l.Low.step, uint64(core.MaxXid))) {
+		return
+	}
+	d := l.Current() // I9: after the allocator, so that d has the gaps below next
+	if low := max(l.Low.Load(), d.settled); low < next {
+		l.Low.xid.Store(uint64(d.firstUncommitted(low, min(next, low+2<<d.shift))))
+	}
+}
+
+// catchUp makes the next snapshot move the mark, if the allocator has reached xmax since the last
+// move. When writers pause, readers of whole pages then get an exact mark.
+func (m *LowMark) catchUp(xmax core.Xid) {
+	if due := m.due.Load(); uint64(xmax) < due && uint64(xmax)+m.step > due {
+		m.due.CompareAndSwap(due, uint64(xmax))
+	}
+}
+
+// firstUncommitted returns the first xid in [from, to) that does not count as committed, or to.
+func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
+	first := to
+	d.spans(from, to, false, nil, func(s *Segment, x, end core.Xid) bool {
+		switch {
+		case s == nil:
+		case s.compacted():
+			x = d.nextAbort(s, x, end)
+		default:
+			start := x
+			if d.stride == 1 {
+				n, _ := committedRun(s.array[d.offset(x):][:end-x])
+				x += core.Xid(n)
+			}
+			for last := status.Word(0); x < end; x++ {
+				c := d.Cell(s, x)
+				w := status.Word(c.Load())
+				if w == last && w != 0 {
+					continue // commits with no snapshot between them have equal words
+				}
+				if w.Linked() {
+					w = d.log.words.Resolve(c, w)
+				}
+				if !w.CountsAsCommitted() {
+					break
+				}
+				last = w
+			}
+			if s.Reused() {
+				x = start
+			}
+		}
+		if x < end {
+			first = x
+		}
+		return x == end
+	})
+	return first
+}
+
+// committedRun returns how many leading words are Committed, rounded down to whole cache lines, and
+// their largest CSN.
+func committedRun(array []status.Cell) (n int, newest uint64) {
+	const committed = uint64(status.Committed)
+	for last := committed; n+8 <= len(array); n += 8 {
+		line := (*[8]status.Cell)(array[n:])
+		a, b, c, d := line[0].Load(), line[1].Load(), line[2].Load(), line[3].Load()
+		e, f, g, h := line[4].Load(), line[5].Load(), line[6].Load(), line[7].Load()
+		if a == last && b == last && c == last && d == last && e == last && f == last && g == last && h == last {
+			continue
+		}
+		if (a|b|c|d|e|f|g|h)&status.StateMask != committed || a&b&c&d&e&f&g&h&status.StateMask != committed {
+			break
+		}
+		last = max(a, b, c, d, e, f, g, h)
+		newest = max(newest, status.Word(last).CSN())
+	}
+	return n, newest
+}

@@ -1,0 +1,120 @@
+package commitlog
+
+import (
+	"xidlab/core"
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A Segment covers a range of consecutive xids. It has either an array of their status words or,
+// once compacted, a summary. Compaction makes a new Segment, so older directories keep the array.
+type Segment struct {
+	array   []status.Cell // nil if compacted
+	first   core.Xid      // set if there is an array
+	initial status.Word   // of an xid that no thread has touched
+	reused  atomic.Bool   // the array now belongs to another segment; see reuse.go
+	merged  uint8         // the segment stands for 1<<merged segments; see merge.go
+	summary *summary      // nil unless compacted
+	scan    *scan         // nil if compacted
+}
+
+// newSegment returns a segment for an array that is filled with the word initial.
+func newSegment(array []status.Cell, initial status.Word) *Segment {
+	both := new(struct { // one allocation
+		Segment
+		progress scan
+	})
+	both.array, both.initial, both.scan = array, initial, &both.progress
+	return &both.Segment
+}
+
+func newCompacted(sum summary) *Segment {
+	both := &struct { // one allocation
+		Segment
+		value summary
+	}{value: sum}
+	both.summary = &both.value
+	return &both.Segment
+}
+
+// Has reports whether s, which may be nil, has an array with the word of x.
+func (s *Segment) Has(x core.Xid) bool { return s != nil && uint64(x-s.first) < uint64(len(s.array)) }
+
+// BlockCell is [Log.Cell] for blocks of more than one xid, where the stride is 1.
+func (s *Segment) BlockCell(x core.Xid) *status.Cell { return &s.array[x-s.first] }
+
+// Initial returns the Reserved word of an xid in s that no thread has touched.
+func (s *Segment) Initial() status.Word { return s.initial }
+
+// Reused reports whether a word that was loaded from s, which may be nil, may be another xid's. If
+// so, all xids of s have finished, and the current directory has their outcomes (I13).
+func (s *Segment) Reused() bool { return s != nil && s.reused.Load() }
+
+func (s *Segment) compacted() bool { return s.summary != nil }
+
+// hasCSNs reports whether s has an array or a frame, and so can still shrink.
+func (s *Segment) hasCSNs() bool { return s.array != nil || s.summary.frame != nil }
+
+// bitmapOnly reports whether s, which may be nil, has lost its CSNs. Every guard has reached them.
+func (s *Segment) bitmapOnly() bool { return s != nil && s.compacted() && s.summary.frame == nil }
+
+// position returns the position of x in the summary of s.
+func (s *Segment) position(x core.Xid, shift uint) uint64 {
+	return uint64(x) & (1<<((shift+uint(s.merged))&63) - 1)
+}
+
+// A summary is what remains of a segment whose transactions have all finished.
+//
+// While a guard is older than one of their CSNs, the summary keeps all words, compressed in a frame.
+// After that only the set of aborts matters. An unguarded snapshot may be older still: min and max
+// let some of these get an answer.
+//
+// A prune's rule selects aborts by CSN, so the frame also stays while a rule covers one of them.
+// Without a frame, lastAbort serves as the CSN of every abort. That is exact: the rules that existed
+// then covered none of them, and so cover none at a larger CSN. Later rules reach past lastAbort.
+type summary struct {
+	aborted   bitmap    // the aborts that no sweep has removed; nil if there are none
+	frame     *frameRef // nil once no guard and no rule needs the CSNs
+	min, max  uint64    // the first and last CSN at which an xid became visible; max includes aborts
+	lastAbort uint64    // the largest CSN of an abort
+}
+
+// word returns the status word at a position. A commit whose CSN was dropped gets CSN 0.
+func (sum *summary) word(position uint64) status.Word {
+	if f := sum.frame.load(); f != nil {
+		if w := f.word(position); w.State() != status.Aborted || sum.aborted.has(position) {
+			return w
+		}
+	} else if sum.aborted.has(position) {
+		return status.New(status.Aborted, sum.lastAbort)
+	}
+	return status.New(status.Committed, 0)
+}
+
+// visible reports whether a snapshot at csn, which may be older than the summary, sees the xid at a
+// position that is not in aborted. known is false if the snapshot is too old.
+func (sum *summary) visible(position, csn uint64) (yes, known bool) {
+	if f := sum.frame.load(); f != nil {
+		w := f.word(position)
+		return w.CSN() <= csn, w.State() != status.Aborted // a sweep does not record the prune's CSN
+	}
+	return csn >= sum.max, csn >= sum.max || csn < sum.min
+}
+
+// A frameRef points to the frame of one summary. The compaction that drops the frame clears it, so
+// that old snapshots do not keep frames alive. They then read what the current directory would say.
+type frameRef struct{ atomic.Pointer[frame] }
+
+func refTo(f *frame) *frameRef {
+	r := new(frameRef)
+	r.Store(f)
+	return r
+}
+
+// load returns the frame, or nil if r is nil or cleared.
+func (r *frameRef) load() *frame {
+	if r == nil {
+		return nil
+	}
+	return r.Load()
+}

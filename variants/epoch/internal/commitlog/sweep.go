@@ -1,0 +1,127 @@
+package commitlog
+
+import (
+	"math/bits"
+
+	"xidlab/core"
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/prunes"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A sweep applies the oldest rules of prunes to the log, so that they can be dropped (I10). It changes
+// no answer. Its position is part of the directory, so any compaction can continue it.
+//
+// It applies a rule only after every guard has reached the rule's CSN. In an array, an Aborted word
+// becomes Pruned. In a summary, the abort's bit is cleared. The sweep pushes unfinished words, so no
+// abort that a rule covers can appear behind it (I1).
+type sweep struct {
+	rules     int      // how many it applies
+	next, end core.Xid // the range that is left
+}
+
+// sweepOf returns the sweep for these rules, of which there is at least one.
+func sweepOf(rules []prunes.Rule) sweep {
+	s := sweep{rules: len(rules), next: rules[0].From}
+	for _, r := range rules {
+		s.next, s.end = min(s.next, r.From), max(s.end, r.Below)
+	}
+	return s
+}
+
+// sweep starts or continues a sweep. It returns what is left, or else how many rules are completed.
+func (c *compaction) sweep() (left *sweep, completed int) {
+	d := c.d
+	if p := d.prunes.Pending(); p != nil {
+		// The prune may hold a fence below c.oldest. It would then cover only some of the aborts
+		// whose CSNs this compaction drops. The push makes it take a later fence.
+		p.Push(d.log.clock.Capture())
+	}
+	var s sweep
+	if d.sweep != nil {
+		s = *d.sweep
+	} else if n := d.prunes.UpTo(c.oldest); n > 0 {
+		s = sweepOf(d.prunes.Rules()[:n])
+	} else {
+		return nil, 0
+	}
+	last := d.prunes.Rules()[s.rules-1]
+	c.swept, c.budget = last.CSN, d.budget()
+	d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+		switch {
+		case c.budget <= 0:
+			left = &sweep{s.rules, x, s.end}
+		case in == nil:
+		case in.compacted():
+			c.reduce(in, x&^core.Xid(d.mask))
+		default:
+			c.sweepArray(in, x, end, last.LastAbort)
+		}
+		return left == nil
+	})
+	if left != nil {
+		return left, 0
+	}
+	return nil, s.rules
+}
+
+// applies reports whether the sweep includes the prune with this CSN, which may be Never. The caller
+// has found aborts that the prune covers.
+func (c *compaction) applies(csn uint64) bool {
+	if c.budget -= visitCost / 2; csn <= c.swept {
+		counter.RaiseTo(&c.d.log.lastPrune, csn) // before the aborts are gone: see PrunedSince
+	}
+	return csn <= c.swept
+}
+
+// sweepArray applies the sweep to [x, end) in the array of s, and pushes unfinished words to pushTo.
+func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
+	c.budget -= 4 * int(end-x)
+	s.scan.sweeps.Add(1) // before the check of Reused: see Log.reuse
+	defer s.scan.sweeps.Add(-1)
+	c.d.aborts(s, x, end, pushTo, func(first core.Xid, set, csn uint64) { // if s is reused, c has lost anyway
+		if !c.applies(csn) {
+			return
+		}
+		// Plain stores suffice: only sweeps change these words, all to the same value, and until a
+		// store is visible, readers have the rule.
+		for array, w := s.array, status.New(status.Pruned, csn); set != 0; set &= set - 1 {
+			atomic.StorePlain(&array[c.d.offset(first+core.Xid(bits.TrailingZeros64(set)))], uint64(w))
+		}
+	})
+}
+
+// reduce applies the sweep to the compacted segment s, which begins at first. It also drops the frame
+// if no guard and no rule needs its CSNs.
+func (c *compaction) reduce(s *Segment, first core.Xid) {
+	d, sum := c.d, *s.summary
+	c.budget -= visitCost
+	covered, changed := false, false
+	if sum.aborted != nil && d.prunes.MayCover(first) {
+		sum.aborted = nil // s may be merged, and the new bitmap is for one segment
+		d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+			if c.applies(csn) {
+				sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
+				return
+			}
+			if covered = covered || csn != clock.Never; sum.aborted == nil {
+				sum.aborted = newBitmap(1 << d.shift)
+			}
+			bitmap{set}.addTo(sum.aborted, uint64(x-first))
+		})
+	}
+	switch {
+	case sum.frame != nil && sum.max <= c.oldest && !covered:
+		if !changed { // otherwise older directories have a rule that needs the CSNs
+			c.unused = append(c.unused, sum.frame)
+		}
+		sum.frame, c.dropped = nil, max(c.dropped, sum.max)
+	case !changed:
+		return
+	case sum.frame != nil:
+		sum.frame = refTo(sum.frame.load()) // the old reference must stay set for those directories
+	}
+	c.replace(first, sum)
+}

@@ -1,0 +1,27 @@
+// Package counter names the events that a manager counts in its sync.Tally. Only slow paths
+// count, and paths that cost a CAS anyway. Manager.Counters describes each event.
+package counter
+
+import "xidlab/internal/sync/atomic"
+
+const (
+	Pushes = iota
+	PushRetries
+	FinishRetries
+	SnapshotRetries
+	BlocksLost
+	Seals
+	SegmentsMade
+	SegmentsCompacted
+	SegmentsFramed
+	SegmentsReused
+	GroupHelps
+	JumpedXids // in the blocks that start in a gap
+	TooOld
+)
+
+// RaiseTo sets a to n, unless a is larger.
+func RaiseTo(a *atomic.Uint64, n uint64) {
+	for old := a.Load(); old < n && !a.CompareAndSwap(old, n); old = a.Load() {
+	}
+}

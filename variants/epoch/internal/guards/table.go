@@ -1,0 +1,187 @@
+package guards
+
+import (
+	"slices"
+
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/placement"
+	"xidlab/variants/epoch/internal/sizes"
+)
+
+// A Table holds the slots. It starts with one for each Place, doubles when it is crowded, and
+// shrinks when it is mostly free. Each change installs a new slice.
+//
+// A goroutine searches from the slot that was last found at its place (next fit: Knuth, The Art of
+// Computer Programming, vol. 1, 2.5), so it tends to keep its own cache line. The table doubles when
+// one pass finds three quarters of it held, so a claim takes at most four probes, amortized.
+//
+// A slot leaves the table only after a CAS from free to closed. So a vacuum finds every slot that
+// is held, whichever version of the table it loads (I7).
+type Table struct {
+	signals
+	slots     atomic.Pointer[[]*Slot]
+	places    []Place
+	placement placement.Policy
+	clock     *clock.Clock
+	_         [96]byte
+	index     index
+	credit    atomic.Int64 // slot reads that Age must pay for before its next count
+	wasted    atomic.Int64 // slots read by consecutive counts that found the table mostly free
+}
+
+// A Place is where some goroutines start to look for a free slot.
+type Place struct {
+	last     atomic.Pointer[Slot]
+	position atomic.Uint64 // low half: where the last search ended; high half: the misses of its pass
+	_        [112]byte
+}
+
+// Init creates the given number of places, a power of two. Release calls runDeferred with the CSN
+// from SetWaiting if it may have ended the last guard that a prune waits for. It calls awaitPrune
+// while the table is throttled.
+func (t *Table) Init(clk *clock.Clock, places int, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
+	t.clock, t.places, t.placement, t.runDeferred, t.awaitPrune = clk, make([]Place, places), p, runDeferred, awaitPrune
+	slots := t.withSlots(nil, places)
+	t.slots.Store(slots)
+	for i, s := range *slots {
+		t.places[i].last.Store(s)
+		t.places[i].position.Store(uint64(i))
+	}
+}
+
+// withSlots returns a copy of slots with n more. Each slot is allocated separately, so that a guard
+// that outlives a burst keeps no other slot alive.
+func (t *Table) withSlots(slots []*Slot, n int) *[]*Slot {
+	added := slots != nil
+	slots = slices.Grow(slices.Clip(slots), n)
+	for range n {
+		slots = append(slots, &Slot{table: t, added: added})
+	}
+	return &slots
+}
+
+func (t *Table) all() []*Slot { return *t.slots.Load() }
+
+// Len returns the number of slots.
+func (t *Table) Len() int { return len(t.all()) }
+
+// grown reports whether slots is larger than the initial table.
+func (t *Table) grown(slots []*Slot) bool { return len(slots) > len(t.places) }
+
+// Place returns the caller's place.
+func (t *Table) Place() *Place { return &t.places[t.placement.Index(len(t.places))] }
+
+// Slot returns the slot to try first.
+func (p *Place) Slot() *Slot { return p.last.Load() }
+
+// offer makes s, which the caller has just freed, the first slot that its next Retain tries. In a
+// large table that saves a search, whose probes miss the cache.
+func (t *Table) offer(s *Slot) {
+	if place := t.Place(); place.last.Load() != s {
+		place.last.Store(s)
+	}
+}
+
+// Search claims a free slot. It is lock-free: a pass fails only if other threads hold the slots.
+func (t *Table) Search(place *Place) *Slot {
+	hint := place.position.Load()
+	i, misses := int(uint32(hint)), int(hint>>32)
+	for {
+		slots := t.slots.Load()
+		n := len(*slots)
+		for ; i >= n || misses < n-n/4; misses++ {
+			if i++; i >= n {
+				i, misses = 0, 0
+			}
+			if s := (*slots)[i]; s.TryClaim() {
+				place.last.Store(s)
+				place.position.Store(uint64(misses)<<32 | uint64(i))
+				return s
+			}
+		}
+		if t.slots.Load() == slots { // otherwise another thread has resized the table
+			t.slots.CompareAndSwap(slots, t.withSlots(*slots, n))
+		}
+		i, misses = n-1, 0
+	}
+}
+
+// shrink removes the free slots after the first keep. If the table grows meanwhile, they stay in
+// it, closed, until the next call.
+func (t *Table) shrink(keep int) {
+	slots := t.slots.Load()
+	var kept []*Slot
+	for _, s := range *slots {
+		if len(kept) >= keep {
+			s.word.CompareAndSwap(free, closed)
+		}
+		if s.word.Load() != closed {
+			kept = append(kept, s)
+		}
+	}
+	t.slots.CompareAndSwap(slots, &kept)
+}
+
+// review takes a count of the held slots, and shrinks the table if less than an eighth has been
+// held for long enough.
+func (t *Table) review(slots []*Slot, held int) {
+	t.credit.Store(int64(len(slots)))
+	if held*8 >= len(slots) {
+		t.wasted.Store(0)
+	} else if t.wasted.Add(int64(len(slots))) > sizes.ShrinkAfter {
+		t.wasted.Store(0)
+		t.shrink(max(len(t.places), 2*held))
+		t.index.listing.Store(nil) // it would keep the removed slots alive
+	}
+}
+
+// Age lets the table shrink even if nobody asks for a horizon. Each call pays for reading a number
+// of slots. Once the whole table is paid for, Age counts the held ones.
+func (t *Table) Age(reads int64) {
+	slots := t.all()
+	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
+		return
+	}
+	held := 0
+	for _, s := range slots {
+		if s.word.Load()&stateMask != 0 {
+			held++
+		}
+	}
+	t.review(slots, held)
+}
+
+// Oldest returns a CSN that is at most that of every guard, and of every future Retain.
+func (t *Table) Oldest() uint64 {
+	now := t.clock.Now() // I7: the clock before the slots
+	return min(now, t.first(now, forHorizon))
+}
+
+// OldestLive returns the smallest CSN of a guard whose Release has not begun, or Never. The clock
+// must have reached now before the call. A Retain that it misses captures now or a later CSN (I7).
+func (t *Table) OldestLive(now uint64) uint64 { return t.first(now, forPrune) }
+
+func (t *Table) first(now uint64, scope scope) uint64 {
+	csn := uint64(clock.Never)
+	if slots := t.all(); t.grown(slots) {
+		csn = t.indexed(scope)
+	} else {
+		for _, s := range slots {
+			if s.word.Load() != free {
+				csn = min(csn, s.protects(s.inspect(now), scope))
+			}
+		}
+	}
+	// After the slots: RetainSnapshot may copy a guard into a slot that this scan has passed.
+	return min(csn, t.firstRetained(scope))
+}
+
+// CheckReached panics if a live guard is older than csn.
+func (t *Table) CheckReached(csn uint64) {
+	for _, s := range t.all() {
+		if s.protects(s.word.Load(), forPrune) < csn {
+			panic("epoch: compaction dropped a CSN that a guard needs")
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package prunes
+
+import (
+	"slices"
+	"sort"
+
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A Pending is a prune that is under way. Like a transaction, it has a status word: first with a
+// lower bound that readers push, then Pruned with the prune's CSN.
+type Pending struct {
+	Cell     status.Cell
+	words    *status.Words
+	rule     Rule // without a CSN
+	deferred bool // any thread may complete it; otherwise only the PruneAborted that made it
+}
+
+// NewPending returns a prune of the xids in [settled, below) that abort by lastAbort, with the pins of l.
+func (l *List) NewPending(words *status.Words, settled, below core.Xid, lastAbort uint64) *Pending {
+	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins}}
+}
+
+// Pending returns the prune that is under way, or nil.
+func (l *List) Pending() *Pending { return l.pending }
+
+// Start makes p the prune that is under way.
+func (l *List) Start(p *Pending) { l.pending = p }
+
+// Finish replaces the pending prune by its rule r. Only the thread that started the prune may append
+// to the shared array of rules. A helper appends to a copy.
+func (l *List) Finish(r Rule, helper bool) {
+	if l.pending = nil; helper {
+		l.rules = slices.Clip(l.rules)
+	}
+	if r.From < r.Below {
+		l.rules, l.below = append(l.rules, r), max(l.below, r.Below)
+	}
+}
+
+// Deferred reports whether p was started by StartDeferred. p may be nil.
+func (p *Pending) Deferred() bool { return p != nil && p.deferred }
+
+// Load returns the prune's status word.
+func (p *Pending) Load() status.Word { return status.Word(p.Cell.Load()) }
+
+// Decide makes p take effect just after a fence of the clock, which the caller has read after w (I1).
+// It fails if a reader has pushed since. It also returns true if w shows that p is decided.
+func (p *Pending) Decide(w status.Word, fence uint64) bool {
+	return w.State() == status.Pruned || p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
+}
+
+// Rule returns the rule of p, which is decided.
+func (p *Pending) Rule() Rule {
+	r := p.rule
+	r.CSN = p.Load().CSN()
+	r.LastAbort = min(r.LastAbort, r.CSN-1)
+	return r
+}
+
+// Push returns the CSN of p. If p is undecided, Push returns Never, and p will take effect above csn.
+func (p *Pending) Push(csn uint64) uint64 {
+	if w := p.words.LoadAndPush(&p.Cell, csn); w.State() == status.Pruned {
+		return w.CSN()
+	}
+	return clock.Never
+}
+
+// A deferral is a prune that waits for the guards up to csn. It covers the xids below its limit that
+// had aborted by csn.
+type deferral struct {
+	below    core.Xid
+	csn      uint64
+	maxBelow core.Xid // the largest limit since the list was last empty
+}
+
+// deferrals ascend in csn.
+type deferrals []deferral
+
+// cover reports whether one of ds covers the xids below end that aborted by the CSN abort.
+func (ds deferrals) cover(end core.Xid, abort uint64) bool {
+	return slices.ContainsFunc(ds[ds.before(abort):], func(d deferral) bool { return end <= d.below })
+}
+
+func (ds deferrals) before(csn uint64) int {
+	return sort.Search(len(ds), func(i int) bool { return ds[i].csn >= csn })
+}
+
+// Defer appends a prune that waits for the guards up to csn, and abandons the pending one, if any.
+// Deferrals are never merged: RetainSnapshot may yet add a guard that only the later one waits for.
+func (l *List) Defer(below core.Xid, csn uint64) {
+	maxBelow := below
+	if n := len(l.deferred); n > 0 {
+		maxBelow = max(maxBelow, l.deferred[n-1].maxBelow)
+	}
+	l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, maxBelow})
+}
+
+// Waiting returns the number of deferred prunes.
+func (l *List) Waiting() int { return len(l.deferred) }
+
+// WaitsFor returns the CSN up to which the i-th deferred prune waits for guards.
+func (l *List) WaitsFor(i int) uint64 { return l.deferred[i].csn }
+
+// Ready returns how many deferred prunes can run if the oldest guard has this CSN.
+func (l *List) Ready(oldestGuard uint64) int { return l.deferred.before(oldestGuard) }
+
+// StartDeferred replaces the first n deferred prunes by one pending prune. It takes O(1): during a
+// longer step, other threads could keep replacing the directory and starve the caller's Release.
+func (l *List) StartDeferred(words *status.Words, settled core.Xid, n int) {
+	last := l.deferred[n-1]
+	p := l.NewPending(words, settled, last.maxBelow, last.csn)
+	p.deferred = true
+	if last.below < last.maxBelow { // otherwise the last one covers all that the others do
+		p.rule.parts = l.deferred[:n]
+	}
+	if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
+		l.deferred = nil // frees the array
+	}
+}

@@ -1,0 +1,123 @@
+package prunes
+
+import (
+	"cmp"
+
+	"xidlab/core"
+)
+
+// NoPin is above every xid.
+const NoPin = core.Xid(1<<64 - 1)
+
+// PinCount returns the number of pins on x.
+func (l *List) PinCount(x core.Xid) int { return l.pins.count(x) }
+
+// OldestPin returns the smallest pinned xid, or NoPin.
+func (l *List) OldestPin() core.Xid { return l.oldestPin }
+
+// AddPins changes the number of pins on x, in O(log n). The result must not be negative.
+func (l *List) AddPins(x core.Xid, change int) {
+	l.pins = l.pins.with(x, l.pins.count(x)+change)
+	l.oldestPin = l.pins.first(core.None)
+	if change < 0 {
+		l.Mark.unpin(x)
+	}
+}
+
+// CopyPins gives l the result of AddPins on another list, in O(1).
+func (l *List) CopyPins(from *List) {
+	l.pins, l.oldestPin, l.Mark = from.pins, from.oldestPin, from.Mark
+}
+
+// A pinSet counts references to xids. It is a treap (Seidel and Aragon, 1996) whose priorities are
+// hashes, so paths have expected length O(log n). The nil set is empty.
+//
+// A set is immutable: a change copies the nodes on its path. So a rule can keep the pins as
+// they were at its prune, in O(1).
+type pinSet struct {
+	xid         core.Xid
+	references  int
+	left, right *pinSet
+}
+
+// count returns the references to x.
+func (p *pinSet) count(x core.Xid) int {
+	for p != nil {
+		switch {
+		case x < p.xid:
+			p = p.left
+		case x > p.xid:
+			p = p.right
+		default:
+			return p.references
+		}
+	}
+	return 0
+}
+
+// first returns the smallest pinned xid that is at least from, or NoPin.
+func (p *pinSet) first(from core.Xid) core.Xid {
+	x := NoPin
+	for p != nil {
+		if p.xid < from {
+			p = p.right
+		} else {
+			x, p = p.xid, p.left
+		}
+	}
+	return x
+}
+
+// with returns a set in which x has this number of references. A rotation may change the child
+// in place: only an insertion rotates, and it returns a new node.
+func (p *pinSet) with(x core.Xid, references int) *pinSet {
+	switch {
+	case p == nil && references == 0:
+		return nil
+	case p == nil:
+		return &pinSet{xid: x, references: references}
+	case p.xid == x && references == 0:
+		return p.left.join(p.right)
+	}
+	switch p = new(*p); {
+	case x < p.xid:
+		if p.left = p.left.with(x, references); p.left.outranks(p) {
+			top := p.left
+			p.left, top.right = top.right, p
+			return top
+		}
+	case x > p.xid:
+		if p.right = p.right.with(x, references); p.right.outranks(p) {
+			top := p.right
+			p.right, top.left = top.left, p
+			return top
+		}
+	default:
+		p.references = references
+	}
+	return p
+}
+
+// join returns the union with a set of larger xids.
+func (p *pinSet) join(larger *pinSet) *pinSet {
+	if p == nil || larger == nil {
+		return cmp.Or(p, larger)
+	}
+	if p.outranks(larger) {
+		p = new(*p)
+		p.right = p.right.join(larger)
+		return p
+	}
+	larger = new(*larger)
+	larger.left = p.join(larger.left)
+	return larger
+}
+
+// outranks reports whether p, which may be nil, belongs above q.
+func (p *pinSet) outranks(q *pinSet) bool { return p != nil && priority(p.xid) > priority(q.xid) }
+
+func priority(x core.Xid) uint64 {
+	const odd = 0x9e3779b97f4a7c15
+	h := uint64(x) * odd
+	return (h ^ h>>32) * odd
+}

@@ -1,0 +1,78 @@
+// Package status defines a transaction's status word, and the two steps that race on it: the
+// commit step ([Decide]) and a reader's push ([Words.Push]). It guarantees that a snapshot's
+// answer about a transaction never changes.
+//
+// A commit obtains its CSN first and writes it to the word afterwards. Suppose that it obtains 5
+// and stalls. A snapshot at 5 finds the word in progress and answers "invisible". If the commit
+// could then write its CSN, the same snapshot would answer "visible". A lock or a "committing"
+// state would prevent that, but readers would have to wait for the stalled commit.
+//
+// Instead, an unfinished word holds a lower bound: the transaction will finish above this CSN.
+// Before a reader answers "invisible", it pushes the bound up to its snapshot's CSN. That changes
+// the word, so the stalled commit's CAS fails. The commit starts over and obtains a CSN above 5.
+//
+//	I1  A transaction finishes once, by a CAS from the word that it loaded before it obtained
+//	    its CSN. Every reader that has answered "invisible" captured its snapshot before that
+//	    load, so by I3 the CSN is above the reader's.
+//	I2  The lower bound in an unfinished word never falls.
+package status
+
+import (
+	"math/bits"
+
+	"xidlab/internal/sync/atomic"
+	"xidlab/variants/epoch/internal/clock"
+)
+
+// A Word holds a State in its low bits and a CSN above them. The zero Word is Reserved with lower
+// bound 0, so new memory needs no initialization.
+type Word uint64
+
+// A Cell holds a Word in shared memory.
+type Cell = atomic.Uint64
+
+// A State also says what the word's CSN means.
+type State uint64
+
+const (
+	Reserved   State = iota // no Begin has marked the xid; the CSN is a lower bound
+	InProgress              // the CSN is a lower bound
+	Registered              // as InProgress, but serializable: only the SSI tracker may finish it
+	Committed               // at the CSN
+	Aborted                 // at the CSN
+	Pruned                  // aborted, but counts as committed from the prune's CSN on
+	Sealed                  // never handed out; counts as committed from the CSN on
+
+	RegisteredLink State = 14 // a Link that has replaced a Registered word
+	Link           State = 15 // a member of a Group; holds the group's id instead of a CSN
+
+	stateBits = 64 - clock.Bits
+	StateMask = 1<<stateBits - 1
+)
+
+// New returns the word with this state and CSN.
+func New(s State, csn uint64) Word { return Word(csn<<stateBits) | Word(s) }
+
+func (w Word) State() State { return State(w & StateMask) }
+func (w Word) CSN() uint64  { return uint64(w >> stateBits) }
+
+// Unfinished reports whether w is Reserved, InProgress, Registered or a link. Adding 2 wraps the
+// two link states around to 0 and 1, so one comparison suffices.
+func (w Word) Unfinished() bool { return (w+2)&StateMask <= Word(Registered)+2 }
+
+// CommittedBy reports whether w is Committed at csn or earlier. It needs one comparison: after the
+// rotation, any other state leaves a high bit set.
+func (w Word) CommittedBy(csn uint64) bool {
+	return bits.RotateLeft64(uint64(w)^uint64(Committed), -stateBits) <= csn
+}
+
+// CountsAsCommitted reports whether w is visible to every future snapshot.
+func (w Word) CountsAsCommitted() bool {
+	return w.State() == Committed || w.State() == Pruned || w.State() == Sealed
+}
+
+// Linked reports whether w is a Link or a RegisteredLink.
+func (w Word) Linked() bool { return w&StateMask >= Word(RegisteredLink) }
+
+// Begun turns a Reserved word into an InProgress one with the same lower bound (I2).
+func (w Word) Begun() Word { return w | Word(InProgress) }

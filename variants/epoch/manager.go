@@ -1,0 +1,113 @@
+package epoch
+
+import (
+	"cmp"
+	"runtime"
+
+	"xidlab/core"
+	"xidlab/core/ssi"
+	"xidlab/internal/sync"
+	"xidlab/internal/sync/atomic"
+	"xidlab/internal/tsc"
+	"xidlab/variants/epoch/internal/allocator"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/commitlog"
+	"xidlab/variants/epoch/internal/guards"
+	"xidlab/variants/epoch/internal/placement"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A Manager is a lock-free snapshot manager with every optional capability of package core. It is
+// safe for concurrent use.
+//
+// It is linearizable. A commit or abort takes effect when it obtains its final CSN, and a snapshot
+// when it captures its CSN. Pushes make each answer of a snapshot depend only on these two CSNs.
+// Status and OldestActive answer as the latest possible snapshot would, and push its CSN.
+type Manager struct {
+	// Fields that are written often have cache lines of their own.
+	log   commitlog.Log
+	xids  allocator.Allocator
+	clock clock.Clock
+
+	oldest  atomic.Uint64 // every xid below it has finished; see OldestActive
+	horizon atomic.Pointer[commitlog.Horizon]
+	_       [112]byte
+
+	request     atomic.Uint64 // see prepare
+	halfSegment core.Xid
+	words       status.Words
+	tally       *sync.Tally
+	ssi         *ssi.Tracker
+	fallback    error
+	_           [32]byte
+
+	guards guards.Table
+
+	maintenance sync.Mutex
+	gapsLeft    sync.Cell[uint64] // after replay's last compaction; guarded by maintenance
+}
+
+var _ interface {
+	core.Manager
+	core.CommittedAllocator
+	core.Retainer
+	core.Collapser
+	core.Pinner
+	core.Pruner
+	core.Recoverer
+	core.Checkpointer
+	core.KeyReserver
+	core.GroupCommitter
+	core.Serializer
+	core.Explainer
+} = (*Manager)(nil)
+
+// New returns an empty manager with the default options.
+func New() *Manager { return With(Options{}) }
+
+// With returns an empty manager with these options. Tests use small sizes to reach the slow paths.
+func With(o Options) *Manager { return newManager(o, tsc.Check) }
+
+func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manager {
+	m := &Manager{tally: new(sync.Tally)}
+	cpus, policy, inUse := runtime.GOMAXPROCS(0), placement.ByStack, 0
+	if m.clock.Init(); o.Clock == Hardware {
+		var skew uint64
+		if skew, m.fallback = checkCounter(); m.fallback == nil {
+			m.clock.UseHardware(skew)
+			o, inUse = o.scaledTo(cpus)
+			policy = placement.ByProcessor
+		}
+	}
+	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
+	segment := powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block))
+	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
+	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(segment/2)
+	m.oldest.Store(1)
+	m.horizon.Store(&commitlog.Horizon{Xid: 1})
+	m.xids.Init(block, powerOfTwo(cmp.Or(o.Cursors, 4*cpus)), policy, m.tally)
+	m.words.Init(&m.clock, m.tally, placesFor(cpus)/2)
+	m.guards.Init(&m.clock, placesFor(cpus), policy, m.runDeferred, m.awaitPrune)
+	config := commitlog.Config{Segment: segment, Fan: powerOfTwo(max(cmp.Or(o.Fan, 64), 2)), LowStep: inUse / 2, Recycle: o.Reclaim == Recycle}
+	m.log.Init(config, &m.clock, &m.xids, &m.words, m.tally)
+	return m
+}
+
+// Ordered reports whether xids are handed out in real-time order. That takes [Options.Block] 1.
+func (m *Manager) Ordered() bool { return m.xids.BlockSize() == 1 }
+
+// Collapses returns true: RetainSnapshot refuses a snapshot once compaction has dropped a later CSN.
+// Whether such a snapshot can still answer lookups depends on [Options.Reclaim].
+func (m *Manager) Collapses() bool { return true }
+
+// Clock returns the clock in use, which never changes.
+func (m *Manager) Clock() Clock {
+	if m.clock.IsHardware() {
+		return Hardware
+	}
+	return Logical
+}
+
+// Fallback returns why the Logical clock is in use although [Options.Clock] asked for
+// Hardware. It returns nil if the manager has the clock that was asked for.
+func (m *Manager) Fallback() error { return m.fallback }

@@ -1,0 +1,44 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// OldestActive returns the oldest active xid, or false if there is none. It scans from where the last
+// call stopped, so it costs amortized O(1) per xid.
+func (m *Manager) OldestActive() (core.Xid, bool) {
+	from := core.Xid(m.oldest.Load())
+	d := m.log.Current()
+	s := d.Segment(from)
+	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the last answer is still active
+		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
+			return from, true
+		}
+	}
+	return m.oldestSlow(from)
+}
+
+func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
+	next := m.PeekNext()
+	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) { // I9: next first
+		if x < next {
+			continue
+		}
+		if next = m.PeekNext(); x == next { // all allocated xids had finished at this load
+			break
+		}
+		// A writer keeps ahead of the scan. The first xid that is active at a new snapshot was the
+		// oldest at some instant since. If there is none, none was active at the snapshot.
+		d, xmax, csn := m.capture()
+		if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
+			x, active = oldest, found
+			break
+		}
+	}
+	if counter.RaiseTo(&m.oldest, uint64(x)); !active {
+		return core.None, false
+	}
+	return x, true
+}

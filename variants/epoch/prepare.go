@@ -1,0 +1,88 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/commitlog"
+)
+
+// Once per segment, a Begin extends and compacts the log. It does so before it allocates its xid,
+// because the Go GC may suspend a goroutine that allocates memory, and an active xid would hold back
+// the horizon meanwhile. So a Begin that sees from its own xid that the work is due leaves a request
+// for the next Begin that allocates.
+//
+// A request is only a hint. If it is lost, a Begin that finds no segment for its xid adds one (I4),
+// and the next compaction does the work of two.
+const (
+	noRequest      = iota
+	routineRequest // in the middle of a segment: one Begin claims it, and the others go on
+	urgentRequest  // in the last quarter of the last segment: every Begin tries to add a segment
+)
+
+// requestFor returns the request that is due when the allocator reaches next.
+func (m *Manager) requestFor(d *commitlog.Directory, next core.Xid) uint64 {
+	switch half := m.halfSegment; {
+	case next&(2*half-1) == half:
+		return routineRequest
+	case !d.Covers(next + half/2):
+		return urgentRequest
+	}
+	return noRequest
+}
+
+// prepare serves a request, if there is one. The caller has not allocated its xid yet.
+func (m *Manager) prepare() {
+	if r := m.request.Load(); r != noRequest {
+		m.serve(r)
+	}
+}
+
+func (m *Manager) serve(request uint64) {
+	ahead := m.PeekNext() + m.halfSegment
+	if request == urgentRequest {
+		m.extendLate(ahead) // before the claim, so that the request survives a stall here
+	}
+	if m.request.CompareAndSwap(request, noRequest) {
+		m.log.Extend(ahead)
+		m.compact()
+	}
+}
+
+// slotCost is how many xids pay for reading one guard slot.
+const slotCost = 8
+
+// compact shrinks the table of guards and the log. It runs once per segment.
+func (m *Manager) compact() {
+	m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+	m.log.Compact(&m.guards)
+}
+
+// allocated returns a directory with the segment of x, which the caller has just allocated. It leaves
+// a request if one is due at next.
+func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
+	d := m.log.Current()
+	if !d.Covers(x) { // after a gap, or a lost request
+		if m.extendLate(x); x > core.MaxXid { // extend first: the last valid xids may be reserved
+			panic(core.ErrExhausted) // the counter stays above MaxXid: it has 2^63 - 2^60 values left
+		}
+		if d = m.log.Current(); d.HasCompletedGap() { // gaps may skip every xid at which a request is due
+			m.compact()
+		}
+	}
+	if r := m.requestFor(d, next); r != noRequest {
+		m.request.Store(r)
+	}
+	return d
+}
+
+// cyclesPerWord of the hardware clock are more than it takes to allocate a segment.
+const cyclesPerWord = 4
+
+// extendLate adds the segment of x, which other threads are likely to need too. If segments are large,
+// it first gives another thread the time to install one. The wait is bounded, so Begin stays lock-free.
+func (m *Manager) extendLate(x core.Xid) {
+	if segment := 2 * uint64(m.halfSegment); m.clock.IsHardware() && segment > defaultSegment && x <= core.MaxXid {
+		for deadline := m.clock.Cycles() + cyclesPerWord*segment; !m.log.Current().Covers(x) && m.clock.Cycles() < deadline; {
+		}
+	}
+	m.log.Extend(x)
+}

@@ -1,0 +1,80 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/clock"
+	"xidlab/variants/epoch/internal/prunes"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// PruneAborted makes the unpinned aborts below an xid count as committed, and returns their number. It
+// takes effect in O(1), and then reads the log from where the last prune stopped, to count. While
+// guards exist, it returns 0 and defers the prune to the last of their Releases, which keeps 24 bytes
+// until then. It takes the maintenance mutex.
+func (m *Manager) PruneAborted(below core.Xid) int {
+	m.maintenance.Lock()
+	pruned, done := m.pruneOrDefer(below)
+	m.guards.SetThrottled(false)
+	m.maintenance.Unlock()
+	// Releases add rules. Without Begins, no other call would compact them away.
+	if done || len(m.log.Current().Prunes().Rules()) > maxRules {
+		m.log.Compact(&m.guards)
+	}
+	return pruned
+}
+
+const maxRules = 16
+
+// pruneOrDefer prunes at an instant without guards, or else defers the prune.
+func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
+	if m.deferPrune(below) {
+		return 0, false
+	}
+	m.runDeferred(0) // earlier prunes first, so that their aborts are not counted here
+	d := m.log.Current()
+	p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+	m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) }) // I10: before the CSN
+	for {
+		w := p.Load()
+		fence := m.clock.Fence()
+		if m.guards.Quiet() { // so no guard existed at the fence
+			if m.decidePrune(p, w, fence) {
+				break
+			}
+			continue
+		}
+		if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+			break
+		}
+		m.guards.SetThrottled(true)
+		if m.deferPrune(below) {
+			return 0, false // p is never decided
+		}
+	}
+	pruned, rule, mark := m.log.CountPruned(p.Rule())
+	m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
+	m.guards.SetWaiting(0)
+	return pruned, true
+}
+
+// decidePrune is [prunes.Pending.Decide] with a faster retry for the hardware clock, as in tryFinish: the
+// pushed bound serves as the next fence (I17). Unless p was deferred, no guard may exist at that fence.
+func (m *Manager) decidePrune(p *prunes.Pending, w status.Word, fence uint64) bool {
+	for !p.Decide(w, fence) {
+		if !m.clock.IsHardware() {
+			return false
+		}
+		w = p.Load()
+		fence = max(fence, w.CSN())
+		if !p.Deferred() && !m.guards.Quiet() { // after the pusher's capture, which w shows
+			return false
+		}
+	}
+	return true
+}
+
+// awaitPrune waits for the PruneAborted that has throttled the guards.
+func (m *Manager) awaitPrune() {
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
+}

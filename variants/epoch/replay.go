@@ -1,0 +1,24 @@
+package epoch
+
+import "xidlab/core"
+
+// ObserveCommitted records during recovery that x has committed, and with it every unallocated xid below
+// x. It takes O(1) however many these are, and the maintenance mutex.
+func (m *Manager) ObserveCommitted(x core.Xid) error {
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
+	if x > core.MaxXid {
+		return &core.XidError{Op: "observe committed", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
+	}
+	if x >= m.PeekNext() && m.log.JumpOver(x) {
+		const gapsPerCompaction = 16 // without Begins, no other call would compact the gaps away
+		left, gaps := m.gapsLeft.Write(), m.log.Current().Gaps()
+		if *left = min(*left, gaps); gaps > *left+gapsPerCompaction {
+			m.log.Compact(&m.guards)
+			*left = m.log.Current().Gaps()
+		}
+	} else if s := m.Status(x); s != core.Committed {
+		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: core.ErrNotCommitted}
+	}
+	return nil
+}

@@ -1,0 +1,79 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/commitlog"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/guards"
+)
+
+// Retain takes a snapshot and registers it, so that no horizon passes it until it is released. It
+// costs two more CASes than Snapshot, on a cache line that is usually the caller's own, and allocates
+// only when the table of guards grows. It retries if a vacuum has run meanwhile.
+func (m *Manager) Retain(self core.Xid) (g core.Guard) {
+	// I7: claim a slot before the capture. Otherwise a vacuum could pass the snapshot in between.
+	place := m.guards.Place()
+	s := place.Slot()
+	if !s.TryClaim() {
+		s = m.guards.Search(place)
+	}
+	token := s.Token()
+	for claim := uint64(guards.Claimed); ; claim = s.Claim() {
+		report := m.guards.ReportCapture() // for a prune that is under way
+		d, owner, low, xmax, csn := m.snapshotParts(self)
+		if s.Announce(claim, csn, token) { // I7: fails if a vacuum has seen the claim, and may have passed csn
+			if report {
+				m.guards.ReportAnnouncement()
+			}
+			core.SetSnapshot(&g.Snapshot, d, owner, low, xmax, csn)
+			core.SetGuard(&g, s, token)
+			return g
+		}
+	}
+}
+
+// RetainSnapshot registers an existing snapshot. It returns [core.ErrTooOld] if a horizon, a
+// compaction or a prune has passed the snapshot. It takes the maintenance mutex.
+func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
+	view, _, _, _, csn := snap.Parts()
+	if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
+		return core.Guard{}, core.ErrForeign
+	}
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
+	// Announce first, then check. Each check also replaces what it has read by a copy, so that a
+	// vacuum that has missed the announcement fails its CAS and looks again.
+	grant := m.guards.Request(csn)
+	if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
+		grant.Refuse()
+		m.tally.Add(counter.TooOld, 1)
+		return core.Guard{}, core.ErrTooOld
+	}
+	return grant.Guard(snap), nil
+}
+
+// touchHorizon replaces the published horizon by a copy, unless it has passed csn (I8).
+func (m *Manager) touchHorizon(csn uint64) bool {
+	for h := m.horizon.Load(); h.CSN <= csn; h = m.horizon.Load() {
+		if m.publish(h, *h) {
+			return true
+		}
+	}
+	return false
+}
+
+// touchDirectory records the grant in the directory, unless a compaction (I14) or a prune (I19) has
+// passed csn.
+func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
+	for {
+		d := m.afterDeferredPrune()
+		if d.Dropped() > csn || m.log.PrunedSince(csn) {
+			return false
+		}
+		next := *d.Prunes()
+		if next.Granted = grant; m.log.SwapPrunes(d, &next) {
+			grant.Complete()
+			return true
+		}
+	}
+}

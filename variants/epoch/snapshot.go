@@ -1,0 +1,94 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/commitlog"
+	"xidlab/variants/epoch/internal/counter"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// Snapshot returns a snapshot for the transaction self, or for a plain reader if self is None. It
+// allocates nothing, and writes only to flag the logical clock after a commit. It retries if xids
+// were allocated or the commit log was reorganized meanwhile.
+func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
+	// The fast path of snapshotParts again: see docs/epoch.md, "Tuning", for what a call would cost.
+	fast := self == core.None
+	if !fast {
+		s := m.log.Cached(self)
+		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+	}
+	d, next := m.log.Current(), m.xids.Load()
+	if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+		low := m.log.Low.Load() // I16: before the clock
+		csn := m.clock.Capture()
+		if m.log.Current() == d && m.xids.Load() == next { // I5
+			core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
+			return snap
+		}
+		m.tally.Add(counter.SnapshotRetries, 1)
+	}
+	d, owner, low, xmax, csn := m.snapshotSlow(self)
+	core.SetSnapshot(&snap, d, owner, low, xmax, csn)
+	return snap
+}
+
+// snapshotParts returns the parts of a new snapshot in registers, for Retain.
+func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
+	fast := self == core.None
+	if !fast {
+		s := m.log.Cached(self)
+		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+	}
+	d, next := m.log.Current(), m.xids.Load()
+	if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+		low = m.log.Low.Load() // I16: before the clock
+		csn = m.clock.Capture()
+		if m.log.Current() == d && m.xids.Load() == next { // I5
+			return d, self, max(low, d.Settled()), xmax, csn
+		}
+		m.tally.Add(counter.SnapshotRetries, 1)
+	}
+	return m.snapshotSlow(self)
+}
+
+func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
+	if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
+		m.log.AdvanceLow(due)
+	}
+	low = m.log.Low.Load() // I16: before the clock
+	for {
+		// The owner must have begun, but need not be active: the log answers for a finished one.
+		handedOut := self == core.None || m.handedOut(self)
+		d, xmax, csn := m.capture()
+		if !handedOut {
+			if m.handedOut(self) {
+				continue // it may have begun before or after the capture
+			}
+			self = core.None
+		}
+		return d, self, max(low, d.Settled()), xmax, csn
+	}
+}
+
+// handedOut reports whether a Begin has taken x.
+func (m *Manager) handedOut(x core.Xid) bool {
+	_, _, w := m.log.Load(x)
+	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext()
+}
+
+// capture returns the directory, the xmax and the CSN of a snapshot.
+//
+//	I5  These three were current at one instant. The directory and the allocator never return to
+//	    an old value, so it suffices to find them unchanged on both sides of the clock.
+func (m *Manager) capture() (d *commitlog.Directory, xmax core.Xid, csn uint64) {
+	d, next := m.log.Current(), m.xids.Load()
+	for {
+		csn = m.clock.Capture()
+		d2, next2 := m.log.Current(), m.xids.Load()
+		if d2 == d && next2 == next && d.SeesPendingGap(next.Xmax(), csn) {
+			return d, next.Xmax(), csn
+		}
+		d, next = d2, next2
+		m.tally.Add(counter.SnapshotRetries, 1)
+	}
+}
