@@ -21,6 +21,14 @@ func TestQuickStart(t *testing.T) {
 	}
 }
 
+// TestLibraryExample checks that the README's Go code is an Example that go test runs.
+func TestLibraryExample(t *testing.T) {
+	example := strings.ReplaceAll(testfile.Read(t, "variants/epoch/example_test.go"), "\n\t", "\n")
+	if code := block(t, testfile.Read(t, "README.md"), "go", 0); !strings.Contains(example, "{\n"+code+"\n// Output:") {
+		t.Errorf("the README's code differs from variants/epoch/example_test.go:\n%s", code)
+	}
+}
+
 // TestReadme runs what README.md says under "More commands".
 func TestReadme(t *testing.T) {
 	testsize.Compiles(t)
