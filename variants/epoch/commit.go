@@ -9,18 +9,7 @@ import (
 
 // Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot
 // was taken since that last advanced. It retries only if a reader has pushed the word.
-func (m *Manager) Commit(x core.Xid) error {
-	// The fast path of finish again: see docs/epoch.md, "Tuning", for what a call would cost.
-	if s := m.log.Cached(x); s.Has(x) {
-		c := m.log.Cell(s, x)
-		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-			if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
-				return nil
-			}
-		}
-	}
-	return m.finishSlow("commit", x, status.Committed)
-}
+func (m *Manager) Commit(x core.Xid) error { return m.finish("commit", x, status.Committed) }
 
 // Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell
 // which transactions were in progress when it was taken.
@@ -28,7 +17,7 @@ func (m *Manager) Rollback(x core.Xid) error { return m.finish("rollback", x, st
 
 // finish commits or aborts x. op names the operation in an error.
 func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
-	if s := m.log.Cached(x); s.Has(x) {
+	if s := m.log.Cached(x); s.Has(x) { // fast path: one attempt of the commit step
 		c := m.log.Cell(s, x)
 		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
 			if _, ok := status.Decide(c, w, outcome, &m.clock); ok {

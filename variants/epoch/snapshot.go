@@ -11,7 +11,7 @@ import (
 // allocates nothing, and writes only to flag the logical clock after a commit. It retries if xids
 // were allocated or the commit log was reorganized meanwhile.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	// The fast path of snapshotParts again: see docs/epoch.md, "Tuning", for what a call would cost.
+	// This repeats snapshotParts. With a call instead, BenchmarkOps/snapshot takes 1.09 times as long.
 	fast := self == core.None
 	if !fast {
 		s := m.log.Cached(self)

@@ -74,7 +74,6 @@ func (d *Directory) at(i uint64, older func(*Directory, uint64) *Segment) *Segme
 	return older(d, i)
 }
 
-//go:noinline
 func (d *Directory) olderAt(i uint64) *Segment { return d.older.get(d.base + i) }
 
 // Cell returns the cell of x in its segment s. It returns nil if s is nil or compacted.
