@@ -26,7 +26,7 @@ const ballastBytes = 64 << 20
 // ParseGC parses "off", "ballast", or a GOGC percentage of at least 1. The error lists these choices.
 func ParseGC(s string) (GC, error) {
 	if n, err := strconv.Atoi(s); GC(s) != GCOff && GC(s) != GCBallast && (err != nil || n < 1) {
-		return "", fmt.Errorf("Go GC setting %q: want off, ballast, or a GOGC percentage", s)
+		return "", fmt.Errorf("invalid Go GC setting %q: want off, ballast, or a GOGC percentage", s)
 	}
 	return GC(s), nil
 }

@@ -187,7 +187,7 @@ func longReaders() *Mix {
 		finish: func(r *mixRun) ([]Metric, error) {
 			for _, w := range r.workers {
 				if !w.guard.Release() {
-					return nil, fmt.Errorf("Release of a live guard reports that it was already released")
+					return nil, fmt.Errorf("the Release of a live guard reports that it was already released")
 				}
 			}
 			return nil, nil

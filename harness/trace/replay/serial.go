@@ -470,7 +470,7 @@ func (s *serial) end(ss *serialSession, k trace.Kind) error {
 
 func (ss *serialSession) release() error {
 	if ss.guarded && !ss.guard.Release() {
-		return errors.New("Release reports that its guard was already released")
+		return errors.New("a guard was already released before its Release")
 	}
 	ss.guarded = false
 	return nil
