@@ -39,7 +39,7 @@ func (m *Manager) AllocateCommitted() core.Xid {
 	cursor, x := m.xids.Cursor()
 	if m.xids.InsideBlock(x) {
 		if s := m.log.Cached(x); s.Has(x) {
-			// Fast path. I1 needs no load here: if the word is still the initial one, nobody has pushed.
+			// Fast path. The word need not be loaded first: the CAS fails if a reader has pushed it (I1).
 			if _, ok := status.Decide(s.BlockCell(x), s.Initial(), status.Committed, &m.clock); ok {
 				cursor.Pass(x)
 				return x
@@ -58,7 +58,7 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	for {
 		x, s, c := m.newBlock(cursor, x)
 		if c == nil {
-			continue // another thread guessed x and finished it, and its segment is compacted
+			continue // x has no cell any more: another thread guessed and finished it, so take another
 		}
 		if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
 			return x
@@ -69,10 +69,10 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	}
 }
 
-// takeSlow takes the xid at the cursor, which is at old, or else a single xid. It returns None if the
+// takeSlow takes old, the xid at the cursor, or else allocates a single xid. It returns None if the
 // caller has to allocate a block.
 //
-// A scan for the oldest transaction or the horizon seals the rest of every block that it passes. If
+// OldestActive and OldestRequired seal the unused xids that they scan past, so no Begin can take them. If
 // a scan followed each transaction, a block would cost dozens of seals and yield one xid. So a cursor
 // whose block was sealed early allocates single xids for as long as scans stay close.
 func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
@@ -88,7 +88,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 			break
 		}
 		if m.allocated(x, next); rest != old {
-			cursor.Replace(old, rest) // I4: after the segment exists
+			cursor.Replace(old, rest) // I4: publish the xids only once their segment exists
 		}
 		// I11: a first xid is the caller's, even if another thread has guessed it and changed its word.
 		if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
@@ -122,14 +122,14 @@ func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *c
 	m.prepare()
 	start, after := m.xids.NewBlock()
 	if !m.xids.Align(after) {
-		cursor = nil // the rest of the block may belong to a gap
+		cursor = nil // do not use the rest of the block: replay may have committed it
 	}
 	x := max(start, 1)
 	d := m.log.Current()
-	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest { // also true if d lacks x
+	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest { // a request is also due if x has no segment yet
 		d = m.allocated(x, next)
 	}
-	if cursor != nil && !cursor.Replace(old, x+1) { // I4: after the segment exists
+	if cursor != nil && !cursor.Replace(old, x+1) { // I4: publish the xids only once their segment exists
 		m.tally.Add(counter.BlocksLost, 1)
 	}
 	s := d.Segment(x)

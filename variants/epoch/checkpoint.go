@@ -5,8 +5,8 @@ import (
 	"xidlab/variants/epoch/internal/commitlog"
 )
 
-// CheckpointExcluded takes a snapshot, and returns its xmax and the xids below that which it does not
-// see. If arrays of the log are reused during its scan, it scans once more with reuse suspended.
+// CheckpointExcluded takes a snapshot, and returns its xmax and the xids below xmax that are invisible to
+// it. With Recycle, it may have to scan the commit log a second time, with reuse of memory suspended.
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 	d, xmax, csn := m.capture()
 	if excluded, err := d.Invisible(xmax, csn); err == nil {
@@ -29,7 +29,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	for {
 		h := m.horizon.Load()
 		d, xmax, csn := m.capture()
-		if m.horizon.Load() == h { // I8: so h was the horizon at the capture
+		if m.horizon.Load() == h { // no horizon is published twice, so h was current at the capture
 			return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
 		}
 	}

@@ -8,7 +8,7 @@ import (
 )
 
 // Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot
-// was taken since that last advanced. It retries only if a reader has pushed the word.
+// was taken since that last advanced. It retries only if another thread has changed the word.
 func (m *Manager) Commit(x core.Xid) error { return m.finish("commit", x, status.Committed) }
 
 // Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell
@@ -43,7 +43,7 @@ func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err e
 		if outcome == status.Committed {
 			return errRegistered(op, x)
 		}
-		// If this fails, x has finished, or the tracker has waited for its registration: try again.
+		// The tracker refuses if x has finished, or was still being registered. Then look at x again.
 		if m.ssi.Rollback((*host)(m), x) {
 			return nil
 		}
@@ -63,7 +63,7 @@ func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *st
 		}
 		if m.xids.IsFirst(x) {
 			if c == nil {
-				m.log.Extend(x) // help that Begin
+				m.log.Extend(x) // create the segment, as that Begin is about to
 				s, c, w = m.log.Load(x)
 			}
 			return s, c, w, nil
@@ -74,7 +74,7 @@ func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *st
 	}
 }
 
-// finishWord repeats the commit step on c until it is decided, and reports whether this call decided
+// finishWord repeats the commit step until the word in c is finished, and reports whether this call finished
 // it. w was loaded from c. s is the segment of c, or nil. It does not finish a Registered word.
 func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) bool {
 	for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
@@ -96,8 +96,8 @@ func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word
 // counter again would give a polling thread the time for its next push, and could starve. So a retry
 // takes the CSN just above the pushed bound:
 //
-//	I17 With the hardware clock, a CSN may be obtained before the load that I1 names. It is still
-//	    above the bound that it replaces, and at least any CSN that the same call has obtained.
+//	I17 With the hardware clock, a call may reuse an earlier reading instead of obeying I1's order. Its
+//	    CSN is then at least that reading, and above the lower bound in the word that it replaces.
 //
 // The commit then takes effect at its own reading or just after the last pusher's, whichever is later.
 // Both lie within the call, and every reader that answered "in progress" is at or below the bound.
@@ -105,10 +105,10 @@ func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word,
 	csn, ok := status.Decide(c, w, outcome, &m.clock)
 	for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
 		pushed := status.Word(c.Load())
-		if pushed.State() != w.State() || s.Reused() { // more than a push has happened
+		if pushed.State() != w.State() || s.Reused() { // the word has changed by something other than a push
 			break
 		}
-		csn = max(csn, pushed.CSN()+1) // I3: every later snapshot is above the bound
+		csn = max(csn, pushed.CSN()+1) // I3: every later snapshot has a CSN above the bound, and so sees this commit
 		if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
 			m.tally.Add(counter.FinishRetries, retries)
 		}

@@ -10,7 +10,7 @@ func (m *Manager) Counters() []core.Counter {
 	d, usage, next, sum := m.log.Current(), m.log.Usage(), m.PeekNext(), m.tally.Sum
 	lag := func(x core.Xid) uint64 { return uint64(max(next, x) - x) }
 	return append([]core.Counter{
-		{Name: "pushes", Value: sum(counter.Pushes), Meaning: "a reader raised the lower bound on an active transaction's CSN, by a CAS on that transaction's status word"},
+		{Name: "pushes", Value: sum(counter.Pushes), Meaning: "a reader raised the lower bound on an active transaction's CSN, by a CAS on that transaction's status word; estimated from a sample"},
 		{Name: "push-retries", Value: sum(counter.PushRetries), Meaning: "a push failed because the status word had changed, and the reader loaded it again"},
 		{Name: "finish-retries", Value: sum(counter.FinishRetries), Meaning: "a commit or abort had to obtain a new CSN because a reader had pushed"},
 		{Name: "snapshot-retries", Value: sum(counter.SnapshotRetries), Meaning: "a snapshot was captured again because xids were allocated or the log's directory changed"},

@@ -13,7 +13,7 @@ import (
 // maintenance mutex there: a stalled holder would keep the slot held, and the log would grow. So the
 // deferred prunes, the pins and the last grant of RetainSnapshot are all in the directory:
 //
-//	I19 A Release starts a deferred prune by a CAS of the directory from which it read them. Pin,
+//	I19 A Release starts a deferred prune by a CAS of the directory from which it read all three. Pin,
 //	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS.
 //
 // If the guard that deferPrune has found ends meanwhile, its Release replaces the directory, and
@@ -23,9 +23,9 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 	for {
 		m.guards.ResetReports()
 		fence := m.clock.Fence()
-		m.guards.SetWaiting(fence) // before the slots: see guards.Slot.Release
+		m.guards.SetWaiting(fence) // set before the slots are read, so that no Release misses this prune
 		for {
-			d := m.afterDeferredPrune() // I19: before the slots
+			d := m.afterDeferredPrune() // I19: load the directory before reading the slots
 			oldest := m.guards.OldestLive(fence + 1)
 			if oldest == clock.Never {
 				return false
@@ -44,8 +44,8 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 }
 
 // runDeferred runs the deferred prunes whose guards have all ended, at one CSN. It reads no status word,
-// and retries only if another directory was installed. A Release passes the CSN that it has read from
-// SetWaiting, and other callers 0.
+// and retries only if another directory was installed. For waiting, a Release passes the CSN that was set by
+// SetWaiting. Other callers pass 0.
 func (m *Manager) runDeferred(waiting uint64) {
 	for {
 		d := m.afterDeferredPrune()
@@ -56,7 +56,7 @@ func (m *Manager) runDeferred(waiting uint64) {
 		if last == 0 {
 			return
 		}
-		list.Granted.Complete() // before the slots, in case that RetainSnapshot has stalled
+		list.Granted.Complete() // help a stalled RetainSnapshot, so that the scan below counts its guard
 		oldest := m.guards.OldestLive(last + 1)
 		n := list.Ready(oldest)
 		if n == 0 && oldest <= last {
@@ -66,12 +66,12 @@ func (m *Manager) runDeferred(waiting uint64) {
 		if n > 0 {
 			next.StartDeferred(&m.words, d.Settled(), n)
 		}
-		if !m.log.SwapPrunes(d, &next) { // also with n == 0: a deferPrune may have seen the caller's guard
+		if !m.log.SwapPrunes(d, &next) { // swap even if n is 0, so that a deferPrune that has seen the caller's guard retries
 			continue
 		}
 		if n > 0 {
 			m.completePrune(next.Pending(), false)
-			m.clearWaiting(list, n) // only now, or another Release could return before the prune
+			m.clearWaiting(list, n) // not earlier, or another Release could return before the prune takes effect
 		}
 		return
 	}

@@ -12,10 +12,14 @@
 //
 // # Why a vacuum cannot pass a guard
 //
-// A guard is a registered snapshot. [Manager.Retain] claims a slot before it captures the snapshot,
-// and then announces the CSN there by CAS. A vacuum reads the clock, then the slots, and passes only
-// commits at or below all of these CSNs. A slot that it finds free can only get a later snapshot. A
-// claim that it finds it pushes, so that the announcement fails and Retain captures a later snapshot.
+// A guard is a registered snapshot. A vacuum is a call of [Manager.OldestRequired], or a compaction of
+// the log. [Manager.Retain] claims a slot, captures the snapshot, and announces its CSN in the slot by
+// CAS. A vacuum reads the clock, then the slots, and passes only commits at or below all of these CSNs.
+// A slot that it finds free can only get a later snapshot. If it finds a claim, it writes its own CSN
+// there, so that the announcement fails and Retain captures a later snapshot.
+//
+// [Manager.RetainSnapshot] announces an older snapshot, and refuses it if a vacuum has passed it already.
+// Otherwise it replaces the state that vacuums publish by CAS, so that a concurrent vacuum checks again.
 //
 // # Progress
 //

@@ -57,12 +57,12 @@ func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
 			c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
 		}
 	}
-	entry.Store(nil) // I12: no link to g is left, and none can appear
+	entry.Store(nil) // g can leave the table: no link to it is left, and none can appear (I12)
 	if outcome.State() == status.Committed {
 		return outcome.CSN(), nil
 	}
 	for _, x := range g.Members {
-		// In this order: a member that is no longer registered has finished.
+		// Check the registration first: if it ends in between, x has finished, and Status shows that.
 		if x != g.Registered && m.registered(x) {
 			return 0, errRegistered(op, x)
 		}
@@ -113,7 +113,7 @@ func (m *Manager) link(g *status.Group, x core.Xid) bool {
 		if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
 			return false
 		}
-		if !g.Load().Unfinished() { // I12: after the load of w, so w predates the end of g
+		if !g.Load().Unfinished() { // I12: if g is still undecided here, w was loaded before g ended
 			return false
 		}
 		if w.Linked() {

@@ -12,7 +12,7 @@ import (
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	h := m.horizon.Load()
 	pin := m.oldestPin()
-	oldest := m.guards.Oldest() // I7: no guard of Retain is older, now or later
+	oldest := m.guards.Oldest() // I7: no present or future guard of Retain is older than this CSN
 	next := m.PeekNext()
 	reached := m.log.Advance(*h, min(pin, next), oldest)
 	for reached != *h && !m.publish(h, reached) {
@@ -29,7 +29,7 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	if pin < next {
 		return min(reached.Xid, pin), true
 	}
-	// "None" needs an instant at which all allocated xids had finished, so read the allocator again.
+	// Return false only if all allocated xids had finished at one instant, so read the allocator again.
 	return reached.Xid, reached.Xid < m.PeekNext()
 }
 

@@ -33,7 +33,7 @@ type Manager struct {
 	horizon atomic.Pointer[commitlog.Horizon]
 	_       [112]byte
 
-	request     atomic.Uint64 // see prepare
+	request     atomic.Uint64 // asks the next Begin to extend and compact the log; see prepare.go
 	halfSegment core.Xid
 	words       status.Words
 	tally       *sync.Tally
@@ -44,7 +44,7 @@ type Manager struct {
 	guards guards.Table
 
 	maintenance sync.Mutex
-	gapsLeft    sync.Cell[uint64] // after replay's last compaction; guarded by maintenance
+	gapsLeft    sync.Cell[uint64] // how many gaps survived replay's last compaction; guarded by maintenance
 }
 
 var _ interface {

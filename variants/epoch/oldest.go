@@ -12,7 +12,7 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 	from := core.Xid(m.oldest.Load())
 	d := m.log.Current()
 	s := d.Segment(from)
-	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the last answer is still active
+	if c := d.Cell(s, from); c != nil && d.Gapless() { // fast path: the previous result is still active
 		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
 			return from, true
 		}
@@ -22,15 +22,15 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
 	next := m.PeekNext()
-	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) { // I9: next first
+	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) { // I9: each directory is loaded after next
 		if x < next {
 			continue
 		}
 		if next = m.PeekNext(); x == next { // all allocated xids had finished at this load
 			break
 		}
-		// A writer keeps ahead of the scan. The first xid that is active at a new snapshot was the
-		// oldest at some instant since. If there is none, none was active at the snapshot.
+		// Writers keep allocating xids ahead of the scan, so take a snapshot. Its first active xid was the
+		// oldest at some instant of this call. If it has none, no xid was active when it was captured.
 		d, xmax, csn := m.capture()
 		if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
 			x, active = oldest, found

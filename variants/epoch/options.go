@@ -11,7 +11,7 @@ import (
 type Options struct {
 	// Segment is the number of xids in a segment of the commit log, and at least twice Block. Larger
 	// segments are allocated less often, but one active transaction keeps a whole segment. The default
-	// is 4096 (32 KiB). With the Hardware clock and no Block, it is 16384 or one block per processor.
+	// is 4096 (32 KiB). With the Hardware clock and no Block, it is 16384, or more above 32 processors.
 	Segment int
 
 	// Block is the number of xids that are reserved at a time. With 1, all goroutines share one
@@ -40,8 +40,9 @@ type Options struct {
 type Reclaim int
 
 const (
-	// Collect leaves the memory to the Go GC. An unregistered snapshot stays valid while it is
-	// reachable, and keeps its log segments alive.
+	// Collect leaves the memory to the Go GC. An unregistered snapshot keeps its log segments alive, so
+	// its lookups keep working. Only after a prune can it return [core.ErrTooOld]: from InProgress, or
+	// for an owner that began after the snapshot.
 	Collect Reclaim = iota
 
 	// Recycle reuses the memory at once, so the log allocates almost nothing in the steady state. An

@@ -14,8 +14,8 @@ import (
 // and the next compaction does the work of two.
 const (
 	noRequest      = iota
-	routineRequest // in the middle of a segment: one Begin claims it, and the others go on
-	urgentRequest  // in the last quarter of the last segment: every Begin tries to add a segment
+	routineRequest // made in the middle of a segment: one Begin serves it, and the others ignore it
+	urgentRequest  // made in the last quarter of the last segment: every Begin tries to add a segment
 )
 
 // requestFor returns the request that is due when the allocator reaches next.
@@ -39,7 +39,7 @@ func (m *Manager) prepare() {
 func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.halfSegment
 	if request == urgentRequest {
-		m.extendLate(ahead) // before the claim, so that the request survives a stall here
+		m.extendLate(ahead) // extend before clearing the request, so that it stays set if this thread stalls
 	}
 	if m.request.CompareAndSwap(request, noRequest) {
 		m.log.Extend(ahead)
@@ -47,7 +47,7 @@ func (m *Manager) serve(request uint64) {
 	}
 }
 
-// slotCost is how many xids pay for reading one guard slot.
+// To decide whether the table of guards can shrink, compact reads one slot per slotCost xids, on average.
 const slotCost = 8
 
 // compact shrinks the table of guards and the log. It runs once per segment.
@@ -60,11 +60,11 @@ func (m *Manager) compact() {
 // a request if one is due at next.
 func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
 	d := m.log.Current()
-	if !d.Covers(x) { // after a gap, or a lost request
-		if m.extendLate(x); x > core.MaxXid { // extend first: the last valid xids may be reserved
+	if !d.Covers(x) { // happens after replay has skipped xids, or if a request was lost
+		if m.extendLate(x); x > core.MaxXid { // extend before the panic, because the last valid xids need a segment
 			panic(core.ErrExhausted) // the counter stays above MaxXid: it has 2^63 - 2^60 values left
 		}
-		if d = m.log.Current(); d.HasCompletedGap() { // gaps may skip every xid at which a request is due
+		if d = m.log.Current(); d.HasCompletedGap() { // replay may skip all the xids that would cause a request
 			m.compact()
 		}
 	}
@@ -74,7 +74,7 @@ func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
 	return d
 }
 
-// cyclesPerWord of the hardware clock are more than it takes to allocate a segment.
+// cyclesPerWord is a generous estimate of the time to allocate one word of a segment, in counter ticks.
 const cyclesPerWord = 4
 
 // extendLate adds the segment of x, which other threads are likely to need too. If segments are large,

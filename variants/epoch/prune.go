@@ -8,15 +8,15 @@ import (
 )
 
 // PruneAborted makes the unpinned aborts below an xid count as committed, and returns their number. It
-// takes effect in O(1), and then reads the log from where the last prune stopped, to count. While
-// guards exist, it returns 0 and defers the prune to the last of their Releases, which keeps 24 bytes
-// until then. It takes the maintenance mutex.
+// takes effect in O(1), and then counts by reading the log from where the last prune stopped. If
+// guards exist, it returns 0, and the prune runs when the last of them is released. A deferred prune
+// occupies 24 bytes. PruneAborted takes the maintenance mutex.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.maintenance.Lock()
 	pruned, done := m.pruneOrDefer(below)
 	m.guards.SetThrottled(false)
 	m.maintenance.Unlock()
-	// Releases add rules. Without Begins, no other call would compact them away.
+	// Each deferred prune leaves a rule that only compaction removes, and without Begins there would be none.
 	if done || len(m.log.Current().Prunes().Rules()) > maxRules {
 		m.log.Compact(&m.guards)
 	}
@@ -30,14 +30,14 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 	if m.deferPrune(below) {
 		return 0, false
 	}
-	m.runDeferred(0) // earlier prunes first, so that their aborts are not counted here
+	m.runDeferred(0) // run the deferred prunes first, so that their aborts are not counted here
 	d := m.log.Current()
 	p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-	m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) }) // I10: before the CSN
+	m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) }) // I10: publish the rule before obtaining the CSN
 	for {
 		w := p.Load()
 		fence := m.clock.Fence()
-		if m.guards.Quiet() { // so no guard existed at the fence
+		if m.guards.Quiet() { // no Retain has run since deferPrune's scan, so no guard existed at the fence
 			if m.decidePrune(p, w, fence) {
 				break
 			}
@@ -48,7 +48,7 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 		}
 		m.guards.SetThrottled(true)
 		if m.deferPrune(below) {
-			return 0, false // p is never decided
+			return 0, false // the deferred prune replaces p, which stays undecided
 		}
 	}
 	pruned, rule, mark := m.log.CountPruned(p.Rule())
@@ -66,14 +66,14 @@ func (m *Manager) decidePrune(p *prunes.Pending, w status.Word, fence uint64) bo
 		}
 		w = p.Load()
 		fence = max(fence, w.CSN())
-		if !p.Deferred() && !m.guards.Quiet() { // after the pusher's capture, which w shows
+		if !p.Deferred() && !m.guards.Quiet() { // check for guards again, now that the fence has moved
 			return false
 		}
 	}
 	return true
 }
 
-// awaitPrune waits for the PruneAborted that has throttled the guards.
+// awaitPrune makes a Release wait for the PruneAborted that new guards have caused to retry.
 func (m *Manager) awaitPrune() {
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()

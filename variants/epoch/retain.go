@@ -19,7 +19,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	}
 	token := s.Token()
 	for claim := uint64(guards.Claimed); ; claim = s.Claim() {
-		report := m.guards.ReportCapture() // for a prune that is under way
+		report := m.guards.ReportCapture() // tells a concurrent prune that a guard may appear
 		d, owner, low, xmax, csn := m.snapshotParts(self)
 		if s.Announce(claim, csn, token) { // I7: fails if a vacuum has seen the claim, and may have passed csn
 			if report {

@@ -68,7 +68,7 @@ func (h *host) Register(x core.Xid) (_ core.Guard, err error) {
 			m.helpGroup(c, w)
 		case invariants.Enabled && w.State() == status.Registered:
 			panic("epoch: an xid is registered, but the tracker does not know it")
-		case c.CompareAndSwap(uint64(w), uint64(status.New(status.Registered, w.CSN()))): // I2: the same bound
+		case c.CompareAndSwap(uint64(w), uint64(status.New(status.Registered, w.CSN()))): // I2: keeps the lower bound
 			return m.Retain(x), nil
 		}
 	}

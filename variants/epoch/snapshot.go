@@ -8,7 +8,7 @@ import (
 )
 
 // Snapshot returns a snapshot for the transaction self, or for a plain reader if self is None. It
-// allocates nothing, and writes only to flag the logical clock after a commit. It retries if xids
+// allocates nothing, and usually only reads shared memory. It retries if xids
 // were allocated or the commit log was reorganized meanwhile.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	// This repeats snapshotParts. With a call instead, BenchmarkOps/snapshot takes 1.09 times as long.
@@ -19,9 +19,9 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	}
 	d, next := m.log.Current(), m.xids.Load()
 	if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-		low := m.log.Low.Load() // I16: before the clock
+		low := m.log.Low.Load() // I16: load the low mark before the clock
 		csn := m.clock.Capture()
-		if m.log.Current() == d && m.xids.Load() == next { // I5
+		if m.log.Current() == d && m.xids.Load() == next { // I5: both were current at the capture
 			core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 			return snap
 		}
@@ -41,9 +41,9 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 	}
 	d, next := m.log.Current(), m.xids.Load()
 	if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-		low = m.log.Low.Load() // I16: before the clock
+		low = m.log.Low.Load() // I16: load the low mark before the clock
 		csn = m.clock.Capture()
-		if m.log.Current() == d && m.xids.Load() == next { // I5
+		if m.log.Current() == d && m.xids.Load() == next { // I5: both were current at the capture
 			return d, self, max(low, d.Settled()), xmax, csn
 		}
 		m.tally.Add(counter.SnapshotRetries, 1)
@@ -55,9 +55,9 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 	if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
 		m.log.AdvanceLow(due)
 	}
-	low = m.log.Low.Load() // I16: before the clock
+	low = m.log.Low.Load() // I16: load the low mark before the clock
 	for {
-		// The owner must have begun, but need not be active: the log answers for a finished one.
+		// self becomes the owner only if it has begun. It need not be active: lookups handle a finished owner.
 		handedOut := self == core.None || m.handedOut(self)
 		d, xmax, csn := m.capture()
 		if !handedOut {

@@ -20,7 +20,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			return core.Aborted // I10: a prune that is not in d takes effect after d was loaded
 		}
 	} else if x < d.Settled() {
-		return core.Committed // I6
+		return core.Committed // I6: everything below the settled mark has committed
 	}
 	return m.statusSlow(x)
 }
@@ -47,7 +47,7 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 			if !w.Unfinished() {
 				continue
 			}
-			// After the push, no snapshot that exists now will ever see x, so x has not committed yet.
+			// Push, so that x commits after every existing snapshot. Otherwise one of them could contradict "active".
 			if c == nil || m.words.Push(c, w, m.clock.LatestSnapshot()) {
 				if w.State() == status.Reserved && !m.xids.IsFirst(x) {
 					return core.Reserved
@@ -69,7 +69,7 @@ func (m *Manager) loadAllocated(x core.Xid) (s *commitlog.Segment, c *status.Cel
 
 // abortedStatus returns the status of x, which has aborted. ok is false if its word has changed.
 func (m *Manager) abortedStatus(x core.Xid) (_ core.Status, ok bool) {
-	d := m.log.Current() // before the word: a sweep rewrites the word before it drops the rule
+	d := m.log.Current() // load the rules before the word, because a sweep rewrites the word and then drops the rule
 	s, _, w := d.Load(x)
 	ok = w.State() == status.Aborted && !s.Reused()
 	// Push a pending prune with a new snapshot's CSN, so that it takes effect after every abort so far.
@@ -82,8 +82,8 @@ func (m *Manager) abortedStatus(x core.Xid) (_ core.Status, ok bool) {
 // ReservesUniqueKey reports whether a row version still occupies its unique key: its creator xmin has
 // not aborted, and its deleter xmax has neither committed nor is it one of the caller's own active xids.
 func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	// Each answer "no" holds when it is read. "Yes" needs both at one instant, so read xmax on both
-	// sides of xmin: a deleter that does not free the key at the second read did not in between.
+	// "True" needs both conditions at one instant, so xmax is read before and after xmin. A deleter
+	// that has not freed the key at the second read had not freed it when xmin was read.
 	return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted && !m.deletes(xmax, own)
 }
 

@@ -11,7 +11,7 @@
 //	    from then on, even while its word still says Reserved. Every other xid is reserved until
 //	    one CAS of its word begins, commits or seals it.
 //
-// A Begin that loses that CAS allocates a new block. No scan can seal the block's first xid, so
+// A Begin that keeps losing that CAS allocates a new block. No scan can seal its first xid, so
 // scans cannot starve Begin. A sealed xid counts as committed, which is harmless: no row carries it.
 package allocator
 

@@ -10,7 +10,7 @@
 package clock
 
 const (
-	Bits  = 60        // of a CSN
+	Bits  = 60        // the width of a CSN
 	First = 2         // the smallest CSN, so that 0 and 1 are below every real one
 	Never = 1<<64 - 1 // stands for the CSN of an event that has not happened
 )

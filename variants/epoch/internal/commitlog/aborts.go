@@ -18,7 +18,7 @@ const noXid = core.Xid(1<<64 - 1)
 // holds the maintenance mutex.
 func (l *Log) CountPruned(r prunes.Rule) (n int, narrowed prunes.Rule, mark prunes.Mark) {
 	mark = l.Current().prunes.Mark
-	limit := min(r.Below, l.xids.PeekNext()) // read after the CSN, so above every xid that r covers
+	limit := min(r.Below, l.xids.PeekNext()) // the prune is decided, so every abort that it covers is below limit
 	from, below, open := limit, core.None, limit
 	count := func(first core.Xid, set, csn uint64) {
 		x := first + core.Xid(bits.TrailingZeros64(set))
@@ -56,7 +56,7 @@ func (l *Log) PrunedSince(csn uint64) bool {
 		})
 		*examined = last.CSN
 	}
-	return l.lastPrune.Load() > csn // after the scan: a sweep raises it before it removes an abort
+	return l.lastPrune.Load() > csn // load after the scan: a sweep that has removed an abort raised lastPrune first
 }
 
 // An abortVisitor receives aborts that are pruned at one CSN, which may be Never. Bit i of set stands
@@ -144,7 +144,7 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 		switch c := &array[d.offset(y)]; {
 		case !l.unused(y, words[i]):
 			words[i] = l.words.LoadAndPush(c, pushTo) // I1: a Rollback may have obtained its CSN already
-		case y+l.xids.InUse() < next && !s.Reused(): // I13
+		case y+l.xids.InUse() < next && !s.Reused(): // y is older than all blocks in use, and the word is still y's (I13)
 			l.words.Seal(c, words[i], &run) // otherwise every prune would start at this abandoned block
 			words[i] = l.words.LoadAndPush(c, pushTo)
 		}

@@ -10,7 +10,7 @@ import (
 func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
 	for limit = min(limit, x+shortScan); x < limit; x++ {
 		if _, c := d.Recent(x); c == nil || status.Word(c.Load()).Unfinished() {
-			break // a finished word may be of a later generation, but then x has finished too
+			break // no check of Reused is needed: if the array was reused, x has finished too
 		}
 	}
 	return x
@@ -32,7 +32,7 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 		for c != nil {
 			w := status.Word(c.Load())
 			if !w.Unfinished() {
-				return true // even if w is of a later generation
+				return true // x has finished, even if the array was reused and w is another xid's
 			}
 			if s.Reused() {
 				found = x
@@ -63,7 +63,7 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 	var run status.SealRun
 	d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 		if c == nil {
-			oldest, active, known = x, true, l.xids.IsFirst(x) // I4
+			oldest, active, known = x, true, l.xids.IsFirst(x) // I4: without a segment, a first xid is active, and any other is reserved
 			return false
 		}
 		w := status.Word(c.Load())

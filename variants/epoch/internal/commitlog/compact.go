@@ -30,8 +30,8 @@ type compaction struct {
 	budget   int    // what is left of Directory.budget
 	oldGuard bool   // a guard still needs a frame from an earlier compaction
 	changes  []change
-	unused   []*frameRef // to clear once the changes are installed
-	scratch  []uint64    // for the bits of a frame
+	unused   []*frameRef // dropped frames, which are freed once the changes are installed
+	scratch  []uint64    // a buffer for the bits of a frame
 }
 
 // The costs of a compaction's steps, in units of the time to scan one word.
@@ -42,13 +42,13 @@ const (
 )
 
 // budget limits each of a compaction's three parts: the sweep, the older segments and the newest.
-// It pays for rewriting three arrays, so compaction outruns allocation. It must end well within a
+// It suffices to rewrite three arrays, so compaction outruns allocation. It must end well within a
 // time slice, or every thread that adds a segment would repeat the work and be preempted in it.
 func (d *Directory) budget() int { return max(1<<17, 32<<d.shift) }
 
 // Compact shrinks the log as far as the guards allow, with bounded work.
 func (l *Log) Compact(g *guards.Table) {
-	// The guards before the directory: a Release publishes its deferred prunes before it frees its
+	// Read the guards first, then the directory. A Release publishes its deferred prunes before it frees its
 	// slot, so the directory has the rules of all guards that have ended.
 	c := compaction{oldest: g.Oldest()}
 	c.d = l.Current()
@@ -99,7 +99,7 @@ func (l *Log) Compact(g *guards.Table) {
 func (c *compaction) install(next *Directory, completed int, g *guards.Table) bool {
 	l := c.d.log
 	for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-		// I14: after the load of d. A RetainSnapshot that this misses has yet to replace d.
+		// I14: a RetainSnapshot that this check misses will replace d, so that the CAS below fails.
 		if g.OldestRetained() < c.dropped {
 			return false
 		}
@@ -108,7 +108,7 @@ func (c *compaction) install(next *Directory, completed int, g *guards.Table) bo
 			next.add(i, s)
 		}
 		if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-			next.gaps, next.lastGap = d.gaps, d.lastGap // the next compaction closes them
+			next.gaps, next.lastGap = d.gaps, d.lastGap // adopt the new gaps; the next compaction closes the old ones
 		}
 		next.prunes = d.prunes
 		next.prunes.Drop(completed)

@@ -19,7 +19,7 @@ import (
 // that a copy stays cheap however many segments guards and aborts keep.
 type Directory struct {
 	log     *Log
-	settled core.Xid // I6
+	settled core.Xid // every xid below it counts as committed (I6)
 	shift   uint
 	stride  uint64
 	mask    uint64     // 1<<shift - 1
@@ -28,15 +28,15 @@ type Directory struct {
 	older   trie       // the indices below base
 
 	gaps       []*gap // ascending; later directories append to the same array
-	lastGap    *gap   // follows gaps
+	lastGap    *gap   // the newest completed gap, which is not in gaps
 	pendingGap *gap   // the allocator may not have jumped over it yet
 
 	prunes prunes.List
 
 	// Only compaction changes these.
-	compactions uint64 // how many were installed
-	resume      uint64 // the older segment at which the next one starts
-	dropped     uint64 // the largest CSN that they have dropped
+	compactions uint64 // how many compactions were installed
+	resume      uint64 // the index in older at which the next compaction starts
+	dropped     uint64 // the largest CSN that a compaction has dropped
 	sweep       *sweep // under way, or nil
 }
 
@@ -57,8 +57,8 @@ func (d *Directory) Covers(x core.Xid) bool { return x < d.end() }
 
 func (d *Directory) end() core.Xid { return core.Xid((d.base + uint64(len(d.newest))) << d.shift) }
 
-// index returns the index of x's segment, relative to base. The mask only spares the compiler the
-// code for a shift above 63.
+// index returns the index of x's segment, relative to base. The mask changes nothing, but lets the compiler omit its
+// check for a shift above 63.
 func (d *Directory) index(x core.Xid) uint64 { return uint64(x)>>(d.shift&63) - d.base }
 
 // offset returns the index of x's word in its array.
@@ -95,8 +95,8 @@ func (d *Directory) Recent(x core.Xid) (*Segment, *status.Cell) {
 	return nil, nil
 }
 
-// Load returns the segment, the cell and the word of x. If x has no cell, the word is an equivalent
-// one. The word may be another xid's if the segment reports Reused afterwards.
+// Load returns the segment, the cell and the word of x. If x has no cell, Load derives the
+// word from a gap or a summary. The word may be another xid's if the segment reports Reused afterwards.
 func (d *Directory) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 	s := d.Segment(x)
 	c := d.Cell(s, x)
@@ -117,7 +117,7 @@ func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, 
 	case s != nil:
 		return s, nil, s.summary.word(s.position(x, d.shift))
 	case x >= d.end():
-		return nil, nil, status.New(status.Reserved, 0) // I4
+		return nil, nil, status.New(status.Reserved, 0) // I4: no Begin has returned x yet
 	}
 	return nil, nil, status.New(status.Committed, 0) // the segment was dropped
 }
@@ -178,7 +178,7 @@ func (d *Directory) afterDropped(x core.Xid, withCSNs bool) core.Xid {
 	return next
 }
 
-// next returns the first segment at this index or above, or nil. withCSNs skips mere bitmaps.
+// next returns the first segment at this index or above, or nil. With withCSNs, it skips bitmap-only ones.
 func (d *Directory) next(index uint64, withCSNs bool) (uint64, *Segment) {
 	if index < d.base {
 		if i, s := d.older.next(index, withCSNs); s != nil {
@@ -217,7 +217,7 @@ func (d *Directory) replace(changes []change) {
 // extended returns a copy of d with segments up to the index last.
 func (d *Directory) extended(last uint64, source *segmentSource) *Directory {
 	next := *d
-	next.newest = slices.Clip(d.newest) // other threads may append to the same array
+	next.newest = slices.Clip(d.newest) // so that append copies: other threads share the array
 	for i := d.base + uint64(len(d.newest)); i <= last; i++ {
 		if g := d.gapAt(core.Xid(i << d.shift)); g != nil { // I9: d has every gap below an allocated xid
 			i = uint64(d.runEnd(g)) >> d.shift // segments inside a gap are never made

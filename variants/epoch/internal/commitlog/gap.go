@@ -19,11 +19,11 @@ import (
 // Begins may allocate past the gap before the jump, so the next xid does not show whether the jump has
 // happened. The allocator's parity does.
 type gap struct {
-	from   atomic.Uint64      // grows until the jump; above to if the jump has failed
-	to     core.Xid           // inclusive
-	before allocator.Position // has the parity before the jump
+	from   atomic.Uint64      // the first xid; it grows until the jump, and is set above to if the jump fails
+	to     core.Xid           // the last xid
+	before allocator.Position // the allocator before the jump, for its parity
 	csn    atomic.Uint64      // 0 until a thread needs it after the jump
-	run    uint64             // ascending, but equal for adjacent gaps
+	run    uint64             // numbers the runs of adjacent gaps, in ascending order
 }
 
 func (g *gap) start() core.Xid { return core.Xid(g.from.Load()) }
@@ -115,7 +115,7 @@ func (d *Directory) addGap(g *gap) {
 		if last.run == g.run && last.csn.Load() == g.csn.Load() {
 			g = join(last, g)
 		} else {
-			d.gaps = append(d.gaps, last) // earlier directories do not reach this element
+			d.gaps = append(d.gaps, last) // appending in place is safe: the slices of earlier directories are shorter
 		}
 	}
 	d.lastGap = g
@@ -198,7 +198,7 @@ func (d *Directory) runEnd(g *gap) core.Xid {
 // both CSNs. The earlier gap's words are written first there too, as older snapshots share the array.
 func (d *Directory) closeGaps(oldest uint64) {
 	if 2*d.gapsUpTo(oldest) <= len(d.gaps) {
-		return // too few to pay for copying the list
+		return // wait until half of the gaps can go, to amortize the copy of the list
 	}
 	var kept []*gap
 	for _, g := range append(slices.Clip(d.gaps), d.lastGap) {
@@ -236,12 +236,12 @@ func (d *Directory) fillGaps(s *Segment) {
 	for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
 		g := d.gapFrom(x)
 		if g == nil || g == d.pendingGap && !g.jumped(d.log) {
-			return // a later jump starts at the next xid, above all that scanArray seals
+			return // a future gap starts at the allocator's next xid, above every xid that scanArray can seal
 		}
 		filled := status.New(status.Committed, d.log.csnOf(g))
 		for x = max(x, g.start()); x <= g.to && x < end; x++ {
 			c := d.Cell(s, x)
-			for w := status.Word(c.Load()); w.Unfinished() && !s.Reused(); w = status.Word(c.Load()) { // I13
+			for w := status.Word(c.Load()); w.Unfinished() && !s.Reused(); w = status.Word(c.Load()) { // I13: never write to a reused array
 				c.CompareAndSwap(uint64(w), uint64(filled))
 			}
 		}

@@ -23,7 +23,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		return h
 	}
 	d := l.Current()
-	for range shortScan { // I13: no word of a later generation is committed by oldest
+	for range shortScan { // I13: Reused needs no check here, as a later generation's CSNs are above oldest
 		_, _, w := d.Load(h.Xid)
 		if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 			return h
@@ -59,7 +59,7 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 	h.Xid = limit
 	d.spans(from, limit, true, func(g *gap) bool {
 		if !pass(l.csnOf(g)) {
-			h.Xid = max(from, g.start()) // I8: the scan may have begun inside g
+			h.Xid = max(from, g.start()) // I8: never fall below from, which may lie inside g
 			return false
 		}
 		return true
@@ -86,7 +86,7 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 				l.words.Seal(c, w, &run)
 				w = status.Word(c.Load())
 			}
-			// I13: a word of a later generation stops the scan, here or by its CSN.
+			// I13: a word from a reused array stops the scan: by the next check if Committed, and otherwise here.
 			if w.Unfinished() || w.State() != status.Committed && s.Reused() {
 				break
 			}

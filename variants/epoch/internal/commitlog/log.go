@@ -1,5 +1,5 @@
 // Package commitlog maps each xid to its status word. It guarantees that a guarded snapshot gets the
-// same answer about an xid forever, although memory follows only what guards can still distinguish.
+// same answer about an xid forever, although the log keeps CSNs only while a guard needs them.
 //
 // The obvious log is one array that is truncated below the oldest transaction. One long transaction
 // or unpruned abort would then keep everything after it. Here the log consists of segments, and each
@@ -41,12 +41,12 @@ type Log struct {
 	tally     *sync.Tally
 	_         [56]byte
 
-	cache [sizes.CachedSegments]atomic.Pointer[Segment] // see Cached
+	cache [sizes.CachedSegments]atomic.Pointer[Segment] // the newest segments; see Cached
 	Low   LowMark
 	_     [104]byte
 
 	spares      atomic.Pointer[spare] // arrays that wait for reuse
-	checkpoints atomic.Int64          // under way; no array is reused meanwhile
+	checkpoints atomic.Int64          // how many are under way; no array is reused meanwhile
 	lastPrune   atomic.Uint64         // the CSN of the last prune that is known to have covered an abort
 	examined    sync.Cell[uint64]     // the CSN of the last rule that PrunedSince has checked
 	allocating  sync.Gauge            // threads inside Extend
@@ -78,7 +78,7 @@ func (l *Log) Init(s Config, clk *clock.Clock, xids *allocator.Allocator, words 
 	older := trie{bits: uint(bits.TrailingZeros(uint(s.Fan)))}
 	l.dir.Store(&Directory{log: l, settled: 1, shift: l.shift, mask: 1<<l.shift - 1, stride: l.stride, older: older, prunes: prunes.NewList()})
 	l.Extend(core.None)
-	l.Cell(l.Current().Segment(core.None), core.None).Store(uint64(status.New(status.Committed, 0))) // so None cannot be finished
+	l.Cell(l.Current().Segment(core.None), core.None).Store(uint64(status.New(status.Committed, 0))) // makes Commit(None) fail
 }
 
 // Current returns the current directory.
@@ -95,8 +95,8 @@ func (l *Log) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 	}
 }
 
-// Cached returns a segment that probably has x, or nil. The cache is direct-mapped, and saves the
-// fast paths the load of the directory. A segment enters it after the directory (I4). A stale entry
+// Cached returns a segment that probably has x, or nil. The direct-mapped cache lets the fast
+// paths skip the directory. A segment is cached only once it is in the directory (I4). A stale entry
 // is as harmless as a stale directory (I13).
 func (l *Log) Cached(x core.Xid) *Segment { return l.cacheEntry(x).Load() }
 

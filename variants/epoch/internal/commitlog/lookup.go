@@ -9,11 +9,11 @@ import (
 // Lookup reports whether the snapshot at csn sees x. For a finished x that takes a few loads. For an
 // unfinished one, the first reader with this CSN also pushes, so that the answer stays "no" (I1).
 func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
-	if i := d.index(x); i < uint64(len(d.newest)) { // Recent, without its extra branch
+	if i := d.index(x); i < uint64(len(d.newest)) { // the method Recent, inlined by hand to save a branch
 		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
 			w := status.Word(s.array[j].Load())
 			if w.CommittedBy(csn) {
-				return true, nil // I13: a word of a later generation would have a larger CSN
+				return true, nil // I13: if the array had been reused, the CSN would be larger
 			}
 			if d.invisible(x, w, csn) && !s.reused.Load() {
 				return false, nil
@@ -28,7 +28,7 @@ func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
 // trie would slow down the lookups of recent xids.
 func (d *Directory) lookupOlder(x core.Xid, csn uint64) (bool, error) {
 	if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.summary != nil && !s.summary.aborted.has(s.position(x, d.shift)) {
-		return true, nil // see lookupCompacted
+		return true, nil // x finished before d was installed, and has not aborted
 	}
 	return d.lookupSlow(x, csn)
 }
@@ -49,7 +49,7 @@ func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 func (d *Directory) lookupCompacted(x core.Xid) (visible, known bool) {
 	s := d.Segment(x)
 	if s == nil {
-		return true, x < d.end() // I4
+		return true, x < d.end() // below the end, the segment was dropped; beyond it, it does not exist yet (I4)
 	}
 	if sum := s.summary; sum != nil {
 		visible = !sum.aborted.has(s.position(x, d.shift))
@@ -67,7 +67,7 @@ func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
 		switch w.State() {
 		case status.Committed, status.Pruned, status.Sealed:
 			if w.CSN() <= csn {
-				return true, nil // I13, as in Lookup
+				return true, nil // I13: if the array had been reused, the CSN would be larger
 			}
 		case status.Aborted:
 			if !s.Reused() && d.prunes.PrunedAt(x, w.CSN(), csn) <= csn {
@@ -127,7 +127,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 		}
 		if !own && c == nil && w == status.New(status.Committed, 0) {
 			// The word was dropped. x has committed, unless it aborted and was pruned after the
-			// snapshot. That takes both a later prune and a later dropped CSN (I14).
+			// snapshot. That is possible only if both a prune and a dropped CSN are above csn (I14).
 			if l.lastPrune.Load() > csn && in.dropped > csn {
 				return false, l.tooOld()
 			}
@@ -141,7 +141,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 		case status.Aborted:
 			return in.prunes.PrunedAt(x, w.CSN(), csn) > csn, nil
 		default:
-			if c == nil || l.words.Push(c, w, l.clock.LatestSnapshot()) { // an answer about the present
+			if c == nil || l.words.Push(c, w, l.clock.LatestSnapshot()) { // as in Status, push past every existing snapshot
 				return false, nil
 			}
 		}
@@ -155,7 +155,7 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 	note := func(x core.Xid, w status.Word) {
 		if w.Unfinished() || w.CSN() > csn {
 			set = append(set, x)
-			// A sweep has overwritten the abort's own CSN. It does so only after all guards are younger.
+			// A sweep has overwritten the abort's own CSN. That cannot happen to a guarded snapshot.
 			tooOld = tooOld || w.State() == status.Pruned
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 // A LowMark is the low bound of new snapshots: a row below it needs no lookup. The settled mark
 // moves only once per segment; this one follows the allocator closely. Snapshots move it, so a
-// workload without readers does not pay for it.
+// workload without readers spends no time on it.
 //
 //	I16 Every xid below the mark was seen committed before the mark was stored, and a snapshot
 //	    loads the mark before the clock. So the snapshot sees all of them, even with a stale mark.
@@ -34,7 +34,7 @@ func (l *Log) AdvanceLow(due core.Xid) {
 	if !l.Low.due.CompareAndSwap(uint64(due), min(uint64(next)+l.Low.step, uint64(core.MaxXid))) {
 		return
 	}
-	d := l.Current() // I9: after the allocator, so that d has the gaps below next
+	d := l.Current() // I9: loaded after next, so d has every gap below next
 	if low := max(l.Low.Load(), d.settled); low < next {
 		l.Low.xid.Store(uint64(d.firstUncommitted(low, min(next, low+2<<d.shift))))
 	}

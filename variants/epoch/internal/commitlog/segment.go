@@ -10,9 +10,9 @@ import (
 // once compacted, a summary. Compaction makes a new Segment, so older directories keep the array.
 type Segment struct {
 	array   []status.Cell // nil if compacted
-	first   core.Xid      // set if there is an array
-	initial status.Word   // of an xid that no thread has touched
-	reused  atomic.Bool   // the array now belongs to another segment; see reuse.go
+	first   core.Xid      // the first xid; set only if there is an array
+	initial status.Word   // the word of an xid that no thread has touched
+	reused  atomic.Bool   // the array has started its next generation, in another segment; see reuse.go
 	merged  uint8         // the segment stands for 1<<merged segments; see merge.go
 	summary *summary      // nil unless compacted
 	scan    *scan         // nil if compacted
@@ -20,7 +20,7 @@ type Segment struct {
 
 // newSegment returns a segment for an array that is filled with the word initial.
 func newSegment(array []status.Cell, initial status.Word) *Segment {
-	both := new(struct { // one allocation
+	both := new(struct { // one allocation holds both parts
 		Segment
 		progress scan
 	})
@@ -29,7 +29,7 @@ func newSegment(array []status.Cell, initial status.Word) *Segment {
 }
 
 func newCompacted(sum summary) *Segment {
-	both := &struct { // one allocation
+	both := &struct { // one allocation holds both parts
 		Segment
 		value summary
 	}{value: sum}
@@ -46,7 +46,7 @@ func (s *Segment) BlockCell(x core.Xid) *status.Cell { return &s.array[x-s.first
 // Initial returns the Reserved word of an xid in s that no thread has touched.
 func (s *Segment) Initial() status.Word { return s.initial }
 
-// Reused reports whether a word that was loaded from s, which may be nil, may be another xid's. If
+// Reused reports whether a word that was loaded from s may belong to another xid. s can be nil. If
 // so, all xids of s have finished, and the current directory has their outcomes (I13).
 func (s *Segment) Reused() bool { return s != nil && s.reused.Load() }
 
@@ -96,7 +96,7 @@ func (sum *summary) word(position uint64) status.Word {
 func (sum *summary) visible(position, csn uint64) (yes, known bool) {
 	if f := sum.frame.load(); f != nil {
 		w := f.word(position)
-		return w.CSN() <= csn, w.State() != status.Aborted // a sweep does not record the prune's CSN
+		return w.CSN() <= csn, w.State() != status.Aborted // if still Aborted here, a sweep has pruned it at an unknown CSN
 	}
 	return csn >= sum.max, csn >= sum.max || csn < sum.min
 }

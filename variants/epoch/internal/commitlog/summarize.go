@@ -25,7 +25,7 @@ func (s *scan) load() (finished int, aborts bool) {
 }
 
 func (s *scan) store(finished int, aborts bool, newest uint64) {
-	counter.RaiseTo(&s.max, newest) // before progress, which readers load first
+	counter.RaiseTo(&s.max, newest) // raise max first: a thread that sees the new progress must see this max too
 	p := uint64(finished) << 1
 	if aborts {
 		p |= 1
@@ -57,7 +57,7 @@ func (c *compaction) compactArray(s *Segment) {
 	c.replace(s.first, sum)
 }
 
-// young reports whether s is so recent that a frame does not pay, because the guard that needs its
+// young reports whether s is too recent to be worth compressing, because the guard that needs its
 // CSNs may end soon. Behind a guard that has proved long-lived, only the last two segments are young.
 func (c *compaction) young(s *Segment) bool {
 	kept := uint64(c.d.log.maxNewest) / 4

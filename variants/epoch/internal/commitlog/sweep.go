@@ -18,7 +18,7 @@ import (
 // becomes Pruned. In a summary, the abort's bit is cleared. The sweep pushes unfinished words, so no
 // abort that a rule covers can appear behind it (I1).
 type sweep struct {
-	rules     int      // how many it applies
+	rules     int      // how many rules it applies
 	next, end core.Xid // the range that is left
 }
 
@@ -71,7 +71,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 // has found aborts that the prune covers.
 func (c *compaction) applies(csn uint64) bool {
 	if c.budget -= visitCost / 2; csn <= c.swept {
-		counter.RaiseTo(&c.d.log.lastPrune, csn) // before the aborts are gone: see PrunedSince
+		counter.RaiseTo(&c.d.log.lastPrune, csn) // record the prune before its aborts disappear, for PrunedSince
 	}
 	return csn <= c.swept
 }
@@ -79,9 +79,9 @@ func (c *compaction) applies(csn uint64) bool {
 // sweepArray applies the sweep to [x, end) in the array of s, and pushes unfinished words to pushTo.
 func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
 	c.budget -= 4 * int(end-x)
-	s.scan.sweeps.Add(1) // before the check of Reused: see Log.reuse
+	s.scan.sweeps.Add(1) // announce the sweep before checking Reused, so that Log.reuse does not refill the array
 	defer s.scan.sweeps.Add(-1)
-	c.d.aborts(s, x, end, pushTo, func(first core.Xid, set, csn uint64) { // if s is reused, c has lost anyway
+	c.d.aborts(s, x, end, pushTo, func(first core.Xid, set, csn uint64) { // if s is reused, c will not be installed
 		if !c.applies(csn) {
 			return
 		}
@@ -121,7 +121,7 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 	case !changed:
 		return
 	case sum.frame != nil:
-		sum.frame = refTo(sum.frame.load()) // the old reference must stay set for those directories
+		sum.frame = refTo(sum.frame.load()) // a new reference: clearing it later must not take the frame from older directories
 	}
 	c.replace(first, sum)
 }

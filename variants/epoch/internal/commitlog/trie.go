@@ -10,7 +10,7 @@ import (
 type trie struct {
 	root   *node
 	bits   uint // the fan-out is 1<<bits
-	height uint // levels
+	height uint // the number of levels
 }
 
 // A node has child nodes, or on the lowest level segments.

@@ -16,7 +16,7 @@ const (
 	SegmentsFramed
 	SegmentsReused
 	GroupHelps
-	JumpedXids // in the blocks that start in a gap
+	JumpedXids // xids in the blocks that replay has skipped
 	TooOld
 )
 

@@ -41,7 +41,7 @@ func (e entry) protects(scope scope) uint64 {
 }
 
 type listing struct {
-	entries []entry       // ascending
+	entries []entry       // ascending by CSN
 	skip    atomic.Uint64 // the number of leading entries that are known to be gone
 }
 
@@ -76,7 +76,7 @@ func (t *Table) indexed(scope scope) uint64 {
 
 // rebuild publishes a new listing, and returns the smallest CSN in the scope, or Never.
 func (t *Table) rebuild(scope scope) uint64 {
-	now := t.clock.Now() // I15: the clock before the table and the slots
+	now := t.clock.Now() // I15: read the clock before the table and the slots
 	slots := t.all()
 	var entries []entry
 	oldest, held := uint64(clock.Never), 0
@@ -102,7 +102,7 @@ func (t *Table) rebuild(scope scope) uint64 {
 func (t *Table) addRetained(e entry) {
 	// Drop stale entries first: the new announcement may equal that of the slot's previous guard.
 	h := t.index.retained.Load().from(forHorizon)
-	if h.len() > 2*t.Len() { // one old guard hides many that have ended
+	if h.len() > 2*t.Len() { // most entries have ended, but an old guard at the top keeps them in the heap
 		h = h.filtered(map[*Slot]bool{})
 	}
 	e.slot.word.Store(e.word)
@@ -117,7 +117,7 @@ func (t *Table) firstRetained(scope scope) uint64 {
 		h := t.index.retained.Load()
 		rest := h.from(forHorizon)
 		if rest != h && !t.index.retained.CompareAndSwap(h, rest) {
-			continue // RetainSnapshot may have copied a guard that is gone by now
+			continue // look again: RetainSnapshot may have added a copy of a guard that has just ended
 		}
 		if scope == forPrune {
 			rest = rest.from(forPrune)

@@ -75,5 +75,5 @@ func (t *Table) SetThrottled(on bool) {
 // such a guard can leave the prunes to that guard's Release.
 func (t *Table) stillDeferred() bool {
 	first := t.waitingFirst.Load()
-	return t.OldestLive(0) <= first
+	return t.OldestLive(0) <= first // with 0, the scan pushes no claim
 }

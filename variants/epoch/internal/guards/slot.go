@@ -134,7 +134,7 @@ func (t *Table) Request(csn uint64) Grant {
 	if !s.TryClaim() {
 		s = t.Search(place)
 	}
-	token := s.Token() + 1 // differs from uses, so the guard counts as ended
+	token := s.Token() + 1 // until Complete increments uses, prunes see this guard as ended
 	t.addRetained(entry{announcement(csn, token), s})
 	return Grant{s, token}
 }

@@ -26,14 +26,14 @@ type Table struct {
 	clock     *clock.Clock
 	_         [96]byte
 	index     index
-	credit    atomic.Int64 // slot reads that Age must pay for before its next count
+	credit    atomic.Int64 // Age counts the held slots again when this has fallen to 0
 	wasted    atomic.Int64 // slots read by consecutive counts that found the table mostly free
 }
 
 // A Place is where some goroutines start to look for a free slot.
 type Place struct {
 	last     atomic.Pointer[Slot]
-	position atomic.Uint64 // low half: where the last search ended; high half: the misses of its pass
+	position atomic.Uint64 // low 32 bits: the slot where the last search ended; high 32 bits: held slots met since slot 0
 	_        [112]byte
 }
 
@@ -132,12 +132,12 @@ func (t *Table) review(slots []*Slot, held int) {
 	} else if t.wasted.Add(int64(len(slots))) > sizes.ShrinkAfter {
 		t.wasted.Store(0)
 		t.shrink(max(len(t.places), 2*held))
-		t.index.listing.Store(nil) // it would keep the removed slots alive
+		t.index.listing.Store(nil) // the listing would keep the removed slots alive
 	}
 }
 
-// Age lets the table shrink even if nobody asks for a horizon. Each call pays for reading a number
-// of slots. Once the whole table is paid for, Age counts the held ones.
+// Age lets the table shrink even if nobody asks for a horizon. It counts the held slots once the
+// reads arguments of its calls add up to the size of the table, which amortizes the scan.
 func (t *Table) Age(reads int64) {
 	slots := t.all()
 	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
@@ -173,7 +173,7 @@ func (t *Table) first(now uint64, scope scope) uint64 {
 			}
 		}
 	}
-	// After the slots: RetainSnapshot may copy a guard into a slot that this scan has passed.
+	// Read the heap after the slots: RetainSnapshot may copy a guard into a slot that this scan has passed.
 	return min(csn, t.firstRetained(scope))
 }
 

@@ -14,7 +14,7 @@ import (
 type Pending struct {
 	Cell     status.Cell
 	words    *status.Words
-	rule     Rule // without a CSN
+	rule     Rule // its CSN is not set: that is in Cell
 	deferred bool // any thread may complete it; otherwise only the PruneAborted that made it
 }
 

@@ -24,7 +24,7 @@ import (
 type Rule struct {
 	From, Below core.Xid // the range to rewrite; earlier rules cover the aborts below From
 	LastAbort   uint64   // the rule covers aborts up to this CSN
-	CSN         uint64   // of the prune
+	CSN         uint64   // the CSN at which the prune took effect
 	pinned      *pinSet
 	parts       deferrals // if not nil, the rule covers only what one of these covers
 }
@@ -54,9 +54,9 @@ type List struct {
 
 	// Only the holder of the maintenance mutex changes these, but any thread may start deferrals.
 	deferred  deferrals    // later lists append to the same array
-	Granted   guards.Grant // of the last RetainSnapshot that succeeded
+	Granted   guards.Grant // the guard of the last RetainSnapshot that succeeded
 	pins      *pinSet
-	oldestPin core.Xid // or NoPin
+	oldestPin core.Xid // the smallest pinned xid, or NoPin
 	Mark      Mark
 }
 

@@ -16,10 +16,10 @@ import (
 //	    So a late helper's CAS cannot link a member to a group that has ended.
 type Group struct {
 	Cell       Cell       // InProgress, Committed, or Aborted with the members' new lower bound
-	Members    []core.Xid // ascending
+	Members    []core.Xid // in ascending order
 	Registered core.Xid   // the member that is serializable, or None
 	id         uint64
-	inline     [5]core.Xid // backs Members if they fit
+	inline     [5]core.Xid // holds Members if they fit, which saves an allocation
 }
 
 // NewGroup returns an undecided group with a copy of the members.
@@ -106,7 +106,7 @@ type groupEntry struct {
 }
 
 const (
-	indexBits = 24 // of an id
+	indexBits = 24 // the low bits of an id, which hold the entry's index
 	maxUses   = 1<<(64-stateBits-indexBits) - 1
 )
 

@@ -15,7 +15,7 @@ func Decide(c *Cell, w Word, outcome State, clk *clock.Clock) (csn uint64, ok bo
 }
 
 func decide(c *Cell, w Word, outcome State, clk *clock.Clock, obtain func(*clock.Clock, uint64) uint64) (csn uint64, ok bool) {
-	csn = obtain(clk, w.CSN()) // I1: after the load of w, so above every push that w shows
+	csn = obtain(clk, w.CSN()) // I1: obtained after w was loaded, so it is above every push recorded in w
 	return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
 }
 
@@ -93,7 +93,7 @@ type SealRun struct{ csn uint64 }
 // nothing if the word has changed. A scan seals unused xids so that it can pass them (I11).
 func (ws *Words) Seal(c *Cell, w Word, run *SealRun) {
 	if !ws.clock.IsHardware() || run.csn <= w.CSN() {
-		run.csn = ws.clock.ObtainAbove(w.CSN()) // I1: after the load of w
+		run.csn = ws.clock.ObtainAbove(w.CSN()) // I1: obtained after w was loaded
 	}
 	if c.CompareAndSwap(uint64(w), uint64(New(Sealed, run.csn))) {
 		ws.tally.Add(counter.Seals, 1)

@@ -12,8 +12,8 @@
 // the word, so the stalled commit's CAS fails. The commit starts over and obtains a CSN above 5.
 //
 //	I1  A transaction finishes once, by a CAS from the word that it loaded before it obtained
-//	    its CSN. Every reader that has answered "invisible" captured its snapshot before that
-//	    load, so by I3 the CSN is above the reader's.
+//	    its CSN. That word's bound is at least the CSN of every reader that has answered
+//	    "invisible". The bound was captured before the load, so by I3 the new CSN is above it.
 //	I2  The lower bound in an unfinished word never falls.
 package status
 
@@ -38,8 +38,8 @@ const (
 	Reserved   State = iota // no Begin has marked the xid; the CSN is a lower bound
 	InProgress              // the CSN is a lower bound
 	Registered              // as InProgress, but serializable: only the SSI tracker may finish it
-	Committed               // at the CSN
-	Aborted                 // at the CSN
+	Committed               // the CSN is that of the commit
+	Aborted                 // the CSN is that of the abort
 	Pruned                  // aborted, but counts as committed from the prune's CSN on
 	Sealed                  // never handed out; counts as committed from the CSN on
 
