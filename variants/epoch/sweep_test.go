@@ -85,3 +85,18 @@ func TestRulesGoWithoutTransactions(t *testing.T) {
 		t.Errorf("%d rules after the guards have ended", n)
 	}
 }
+
+// TestReplayedOwnerStaysKnown: a snapshot knows that an owner in one of its gaps has not rolled back,
+// whatever is pruned and compacted later.
+func TestReplayedOwnerStaysKnown(t *testing.T) {
+	const owner = 100
+	m := small()
+	observe(t, m, owner)
+	s := m.Snapshot(owner)
+	rollback(t, m, m.Begin())
+	m.PruneAborted(m.PeekNext())
+	commit(t, m, 40)
+	if visible, err := s.Lookup(owner); !visible || err != nil {
+		t.Errorf("Lookup(%d) = %v, %v; want true", owner, visible, err)
+	}
+}

@@ -115,7 +115,7 @@ func (l *Log) tooOld() error {
 // directory if x began after d (see core.Snapshot.WithOwner), or if its array was reused.
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 	l := d.log
-	for own := x < d.end(); ; {
+	for own := x < d.end() || d.gapAt(x) != nil; ; {
 		in := d
 		if !own {
 			in = l.Current()

@@ -3358,7 +3358,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 	switch fault.On {
 	case "epoch/owner-unpushed":
 		l := d.log
-		for own := x < d.end(); ; {
+		for own := x < d.end() || d.gapAt(x) != nil; ; {
 			in := d
 			if !own {
 				in = l.Current()
@@ -3389,7 +3389,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 		}
 	case "epoch/dropped-owner-guessed":
 		l := d.log
-		for own := x < d.end(); ; {
+		for own := x < d.end() || d.gapAt(x) != nil; ; {
 			in := d
 			if !own {
 				in = l.Current()
@@ -3420,7 +3420,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 		}
 	case "epoch/guarded-owner-forgotten":
 		l := d.log
-		for own := x < d.end(); ; {
+		for own := x < d.end() || d.gapAt(x) != nil; ; {
 			in := d
 			if !own {
 				in = l.Current()
@@ -3451,7 +3451,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 		}
 	case "epoch/owner-trusts-reused":
 		l := d.log
-		for own := x < d.end(); ; {
+		for own := x < d.end() || d.gapAt(x) != nil; ; {
 			in := d
 			if !own {
 				in = l.Current()
@@ -3482,7 +3482,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 		}
 	default:
 		l := d.log
-		for own := x < d.end(); ; {
+		for own := x < d.end() || d.gapAt(x) != nil; ; {
 			in := d
 			if !own {
 				in = l.Current()
