@@ -12,7 +12,8 @@ var (
 	// already finished, or one that is below PeekNext but was never handed out.
 	ErrNotActive = errors.New("not active")
 
-	// ErrUnallocated: the Xid is at or above the allocator's bound.
+	// ErrUnallocated: the Xid has not been allocated yet: it is at or above
+	// [Manager.PeekNext].
 	ErrUnallocated = errors.New("not allocated yet")
 
 	// ErrNotCommitted: ObserveCommitted was given an Xid below PeekNext that is not
@@ -25,12 +26,13 @@ var (
 	// ErrXidRange: the Xid is above [MaxXid].
 	ErrXidRange = errors.New("above core.MaxXid")
 
-	// ErrTooOld: a horizon, a prune or a compaction (see [Collapser]) has passed
-	// the snapshot, so the state that it needs may be gone.
+	// ErrTooOld: the state that the snapshot needs may be gone, because the vacuum
+	// horizon (see [Retainer]), a prune (see [Pruner]) or a compaction (see [Collapser])
+	// has advanced past the snapshot.
 	ErrTooOld = errors.New("snapshot too old")
 
-	// ErrForeign: the snapshot was taken from another manager, or from none
-	// (the zero Snapshot).
+	// ErrForeign: the snapshot was taken from another manager, or is the zero Snapshot,
+	// which belongs to no manager.
 	ErrForeign = errors.New("snapshot is zero or belongs to another manager")
 
 	// ErrExhausted is the value that Begin and AllocateCommitted panic with
@@ -45,7 +47,7 @@ type XidError struct {
 	Op     string // "commit", "rollback", …
 	Xid    Xid
 	Status Status // the state of Xid when the operation failed
-	Err    error  // one of the errors above
+	Err    error  // the cause: one of this package's Err values, such as ErrNotActive
 }
 
 func (e *XidError) Error() string {

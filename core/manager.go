@@ -40,25 +40,26 @@ type Manager interface {
 	// ErrUnallocated. If two calls race to commit or abort x, exactly one succeeds.
 	Commit(x Xid) error
 
-	// Rollback aborts x: no snapshot includes it, until PruneAborted forgets it. It
-	// returns the same errors as Commit.
+	// Rollback aborts x. No snapshot includes x from then on, unless
+	// [Pruner.PruneAborted] later forgets the abort. It returns the same errors as
+	// Commit.
 	Rollback(x Xid) error
 
 	// Status returns the current state of x. None counts as committed; an x above
 	// MaxXid is Unallocated. Once it is Committed, every later snapshot includes x.
 	Status(x Xid) Status
 
-	// OldestActive returns the smallest active Xid; false if there is none.
+	// OldestActive returns the smallest active Xid. It reports false if there is none.
 	OldestActive() (Xid, bool)
 
 	// PeekNext returns the allocator's bound: every Xid handed out so far is
-	// below it, and Status of every Xid at or above it is Unallocated. At
+	// below it, and Status of every Xid at or above it is Unallocated. The result is at
 	// most MaxXid+1.
 	PeekNext() Xid
 
 	// Ordered reports whether the Xids of Begin are ordered in real time: if
-	// one Begin returns before another is called, its Xid is smaller. It is
-	// a constant of the manager.
+	// one Begin returns before another is called, its Xid is smaller. The result never
+	// changes for a given manager.
 	Ordered() bool
 }
 
@@ -66,7 +67,8 @@ type Manager interface {
 // committed, every later snapshot includes x.
 func IsActive(m Manager, x Xid) bool { return m.Status(x) == Active }
 
-// IsAborted reports whether x has rolled back and is not forgotten.
+// IsAborted reports whether x has rolled back and [Pruner.PruneAborted] has not yet
+// forgotten the abort.
 func IsAborted(m Manager, x Xid) bool { return m.Status(x) == Aborted }
 
 // A CommittedAllocator hands out xids that are already committed, for
@@ -108,25 +110,26 @@ type Retainer interface {
 	// snapshot.
 	Retain(self Xid) Guard
 
-	// RetainSnapshot registers an existing snapshot as a guard. Until now, s may
+	// RetainSnapshot registers an existing snapshot as a guard. Before the call, s may
 	// have been protected by another guard, a pin or an active transaction.
 	//
-	// A horizon passes s if it is above a transaction that committed after s was
-	// taken. The call fails with ErrTooOld if a horizon returned by OldestRequired
-	// or CheckpointProjection has passed s, or if PruneAborted has forgotten an xid
-	// since s was taken. Otherwise it succeeds, except that a manager may return
-	// ErrTooOld if OldestRequired would have passed s at some instant had it been
-	// called, or if it compacts its log (see [Collapser]). The zero Snapshot and
-	// another manager's snapshot fail with ErrForeign.
+	// A vacuum horizon is said to pass s if the horizon is above the Xid of a
+	// transaction that committed after s was taken. The call fails with ErrTooOld if a
+	// horizon returned by OldestRequired or CheckpointProjection has passed s, or if
+	// PruneAborted has forgotten an xid since s was taken. A manager may also return
+	// ErrTooOld in two more cases: a call of OldestRequired at some earlier instant
+	// would have returned a horizon that passes s, or the manager compacts its log (see
+	// [Collapser]). Otherwise the call succeeds. The zero Snapshot and another manager's
+	// snapshot fail with ErrForeign.
 	RetainSnapshot(s Snapshot) (Guard, error)
 
-	// OldestRequired returns the horizon for vacuum, or PeekNext and false if
-	// nothing holds the horizon back. The horizon is never above an active Xid, a
-	// pinned Xid, or an Xid that committed after the snapshot of a live guard
-	// (including the guard's owner; aborted xids do not count). It equals the
-	// minimum of these if no other call is running, and may be lower otherwise. It
-	// moves backwards only if an older Xid is newly pinned. A pin at or above
-	// PeekNext takes effect once the allocator passes it.
+	// OldestRequired returns the horizon for vacuum: the oldest Xid that a transaction
+	// or reader may still need. If nothing holds the horizon back, it returns PeekNext
+	// and false. The horizon is never above an active Xid, a pinned Xid, or an Xid that
+	// committed after the snapshot of a live guard (including the guard's owner; aborted
+	// xids do not count). It equals the minimum of these if no other call is running,
+	// and may be lower otherwise. It moves backwards only if an older Xid is newly
+	// pinned. A pin at or above PeekNext takes effect once the allocator passes it.
 	//
 	// Only guards, pins, active transactions and registered serializable
 	// transactions (see [Serializer]) hold the horizon back. A reader that may run
@@ -138,10 +141,12 @@ type Retainer interface {
 // discards the order in which transactions finished once no live guard depends
 // on it. Only guards prevent compaction; active transactions and pins do not.
 type Collapser interface {
-	// Collapses reports whether the manager compacts; the result is constant. If so, RetainSnapshot,
-	// Lookup and InProgress may return ErrTooOld for a snapshot once a transaction has finished, or a
-	// reserved xid has been discarded, after the snapshot was taken, unless a guard at least as old as the
-	// snapshot has been live ever since.
+	// Collapses reports whether the manager compacts; the result is constant. In a
+	// manager that compacts, a snapshot can become too old as soon as a transaction
+	// finishes, or a reserved xid is discarded, after the snapshot was taken.
+	// RetainSnapshot, Lookup and InProgress may then return ErrTooOld for it. This does
+	// not happen if a guard at least as old as the snapshot has been live the whole
+	// time.
 	Collapses() bool
 }
 
@@ -151,24 +156,25 @@ func Collapses(m Manager) bool {
 	return ok && c.Collapses()
 }
 
-// A Pinner keeps reference-counted external pins. A pinned Xid caps
-// OldestRequired, and its aborted outcome is not forgotten.
+// A Pinner lets callers pin xids, with a reference count for each. While an Xid is
+// pinned, OldestRequired does not advance past it and, if it aborted, PruneAborted
+// does not forget it.
 type Pinner interface {
-	// Pin adds a reference to x, which need not be allocated. Pin of None
-	// does nothing. An x above MaxXid is ErrXidRange.
+	// Pin adds a reference to x, which need not be allocated. Pinning None does nothing.
+	// If x is above MaxXid, Pin returns ErrXidRange.
 	Pin(x Xid) error
-	// Unpin drops a reference to x; without one it does nothing.
+	// Unpin drops a reference to x. It does nothing if x is not pinned.
 	Unpin(x Xid)
 	// PinCount returns the number of references to x.
 	PinCount(x Xid) int
-	// OldestPinned returns the smallest pinned Xid; false if there is none.
+	// OldestPinned returns the smallest pinned Xid. It reports false if there is none.
 	OldestPinned() (Xid, bool)
 }
 
-// IsPinned reports whether x has a reference.
+// IsPinned reports whether x is pinned at least once.
 func IsPinned(p Pinner, x Xid) bool { return p.PinCount(x) > 0 }
 
-// A Pruner forgets aborted outcomes.
+// A Pruner frees the records of aborted transactions once no row version refers to them.
 type Pruner interface {
 	// PruneAborted forgets the aborted xids below the given xid, and returns how
 	// many this call forgot. Call it only after vacuum has removed every version
@@ -188,7 +194,8 @@ type Recoverer interface {
 	// the unallocated xids below it become committed (visible to later snapshots
 	// only), and PeekNext becomes x+1. Memory use does not depend on the size of
 	// that gap. If x is below PeekNext, nothing changes: the result is nil if x is
-	// committed, and ErrNotCommitted otherwise. Above MaxXid it is ErrXidRange.
+	// committed, and ErrNotCommitted otherwise. If x is above MaxXid, the result is
+	// ErrXidRange.
 	ObserveCommitted(x Xid) error
 }
 
@@ -197,13 +204,13 @@ type Recoverer interface {
 // readers.
 type Checkpointer interface {
 	// CheckpointExcluded returns the allocator's bound, and every Xid below
-	// it whose writes a checkpoint of that instant must leave out: active,
-	// aborted, reserved.
+	// it whose writes a checkpoint of that instant must leave out. These are the active,
+	// aborted and reserved xids.
 	CheckpointExcluded() (next Xid, excluded XidSet)
 
-	// CheckpointProjection is CheckpointExcluded plus a cutoff for vacuum, all from
-	// one instant. The cutoff follows the rules of OldestRequired: it is at most
-	// the exact horizon, and is next if nothing is required.
+	// CheckpointProjection returns the results of CheckpointExcluded and a cutoff for
+	// vacuum, all read at one instant. The cutoff follows the rules of OldestRequired:
+	// it is at most the exact horizon, and equals next if nothing holds the horizon back.
 	CheckpointProjection() (next Xid, excluded XidSet, cutoff Xid)
 }
 
@@ -211,18 +218,19 @@ type Checkpointer interface {
 // transactions, not against a snapshot.
 type KeyReserver interface {
 	// ReservesUniqueKey reports whether a version created by xmin and deleted by
-	// xmax (None: not deleted) holds its unique key: false if the creator aborted,
-	// or the deleter committed, or the deleter is one of own, the caller's xids,
-	// and has not rolled back. Otherwise true: an active or committed creator
-	// reserves the key, and an active foreign deleter does not free it. Both states
-	// are read at one instant.
+	// xmax (None: not deleted) holds its unique key. The caller passes its own xids in
+	// own. The result is false if the creator aborted, if the deleter committed, or if
+	// the deleter is in own and has not rolled back. Otherwise it is true: an active or
+	// committed creator reserves the key, and another transaction's uncommitted delete
+	// does not free it. Both states are read at one instant.
 	ReservesUniqueKey(xmin, xmax Xid, own XidSet) bool
 }
 
 // A GroupCommitter commits several xids at one instant.
 type GroupCommitter interface {
-	// CommitGroup commits a transaction together with its released savepoints: all
-	// at one instant, or none. Errors: ErrNotActive, ErrUnallocated, ErrDuplicate,
-	// each naming the offending xid. An empty group succeeds and has no effect.
+	// CommitGroup commits a transaction together with its released savepoints. Either
+	// all members commit, at one instant, or none does. Errors: ErrNotActive,
+	// ErrUnallocated, ErrDuplicate, each naming the offending xid. An empty group
+	// succeeds and has no effect.
 	CommitGroup(xs ...Xid) error
 }

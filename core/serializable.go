@@ -39,8 +39,8 @@ type Serializer interface {
 	// any number of times.
 	RecordRead(x Xid, row RowKey) error
 
-	// RecordCollectionRead notes that x reads rows of a collection by a
-	// predicate: it conflicts with every write of a row there. Error:
+	// RecordCollectionRead notes that x reads rows of a collection by a predicate. Such
+	// a read conflicts with every write of a row in that collection. Error:
 	// ErrNotRegistered.
 	RecordCollectionRead(x Xid, collection string) error
 
@@ -99,8 +99,8 @@ type VaultKey struct {
 	Collection string
 	Tenant     string
 	Key        string
-	NoTenant   bool // the scope of entries that belong to no tenant; Tenant is empty
-	Whole      bool // the scope itself; Key is empty
+	NoTenant   bool // the key belongs to no tenant; Tenant must be empty
+	Whole      bool // the key names the whole scope instead of one entry; Key must be empty
 }
 
 func (k VaultKey) String() string {
@@ -134,16 +134,17 @@ type Writes struct {
 // Empty reports whether nothing was written.
 func (w Writes) Empty() bool { return len(w.Rows)+len(w.Vault) == 0 }
 
-// A SerializationError says which dangerous structure a commit would have
-// completed: In -> Pivot -> Out, which includes the transaction that failed. It
-// unwraps to [ErrSerialization].
+// A SerializationError says which dangerous structure a commit would have completed.
+// The structure is In -> Pivot -> Out, where each arrow is an rw-conflict (see
+// [Serializer]), and the transaction that failed is part of it. It unwraps to
+// [ErrSerialization].
 type SerializationError struct {
 	Xid            Xid // the transaction whose commit failed
-	In, Pivot, Out Xid // Xid is In or Pivot; In may be Out
+	In, Pivot, Out Xid // the failed Xid equals In or Pivot; In and Out may be the same transaction
 
 	// InKey is the key that In read and Pivot wrote; OutKey is the key that Pivot
-	// read and Out wrote. Both are formatted by the keys' String methods, and a
-	// collection read by the collection's name. A key is "" if it is no longer
+	// read and Out wrote. Each is the result of the key's String method or, for a read
+	// of a whole collection, the collection's name. A key is "" if it is no longer
 	// known, which can happen when both transactions have finished.
 	InKey, OutKey string
 }

@@ -25,8 +25,9 @@ type Snapshot struct {
 // safe for concurrent use, and should be a pointer, so that creating a Snapshot
 // does not allocate.
 type View interface {
-	// Lookup reports whether x had committed at the instant at. The snapshot
-	// asks only about low <= x < high, never about None or its owner.
+	// Lookup reports whether x had committed at the instant at. A snapshot calls it only
+	// for low <= x < high, the bounds given to [NewSnapshot], and never for None or the
+	// snapshot's owner.
 	Lookup(x Xid, at uint64) (bool, error)
 
 	// RolledBack reports whether x, the owner of a snapshot taken at the
@@ -45,16 +46,19 @@ func NewSnapshot(view View, owner, low, high Xid, at uint64) Snapshot {
 	return Snapshot{view, owner, low, high, at}
 }
 
-// SetSnapshot is [NewSnapshot] in place: s should point to the result of the manager's
-// method. This avoids a copy whose 16-byte loads stall on the preceding 8-byte stores,
-// a third of the cost of a constant-time snapshot.
+// SetSnapshot builds the same snapshot as [NewSnapshot], but writes it directly to
+// *s, which should be the result variable of the manager's method. This avoids
+// copying the snapshot. The copy would account for a third of the cost of a
+// constant-time snapshot, because its 16-byte loads stall on the preceding 8-byte
+// stores.
 func SetSnapshot(s *Snapshot, view View, owner, low, high Xid, at uint64) {
 	s.view, s.owner, s.low, s.high, s.at = view, owner, low, high, at
 }
 
-// Includes reports whether x is visible: None always, the owner unless it has
-// rolled back, and any other x if it committed before the snapshot. It panics
-// where Lookup would return an error, so use it on guarded or fresh snapshots.
+// Includes reports whether x is visible. None is always visible, the owner is visible
+// unless it has rolled back, and any other x is visible if it committed before the
+// snapshot. Includes panics where Lookup would return an error, so use it on guarded
+// or fresh snapshots.
 //
 // It costs one comparison if x is below every xid that was active, aborted or
 // otherwise invisible when the snapshot was taken, and a lookup in the manager
@@ -111,12 +115,12 @@ func (s Snapshot) WithOwner(x Xid) Snapshot {
 func (s Snapshot) Bound() Xid { return s.high }
 
 // InProgress returns the Xids below Bound that were neither committed nor
-// aborted at the snapshot's instant (the owner, if it was active, among them).
-// Together with Bound and the aborted outcomes it gives the same answers as
-// Includes. A manager that is not [Manager.Ordered] may also name Xids that
-// were handed out later. The error is [ErrTooOld] or [ErrForeign]. In some
-// managers it scans every Xid from the oldest active one to the bound, so use
-// it for diagnosis and checking, not for reads.
+// aborted at the snapshot's instant. That includes the owner, if it was active. This
+// set, Bound and the set of aborted xids together determine the answers of Includes.
+// A manager that is not [Manager.Ordered] may also name Xids that were handed out
+// later. The error is [ErrTooOld] or [ErrForeign]. In some managers it scans every
+// Xid from the oldest active one to the bound, so use it for diagnosis and checking,
+// not for reads.
 func (s Snapshot) InProgress() (XidSet, error) {
 	if s.view == nil {
 		return nil, ErrForeign
@@ -152,8 +156,8 @@ type Holder interface {
 // with token. A holder must never reuse a token.
 func NewGuard(s Snapshot, holder Holder, token uint64) Guard { return Guard{s, holder, token} }
 
-// SetGuard is [NewGuard] in place, for a g whose snapshot is already set. See
-// [SetSnapshot].
+// SetGuard builds the same guard as [NewGuard], but writes it directly to *g, whose
+// snapshot must already be set. [SetSnapshot] explains why that is faster.
 func SetGuard(g *Guard, holder Holder, token uint64) { g.holder, g.token = holder, token }
 
 // Release ends the guard and reports true. Further calls, on any copy, do

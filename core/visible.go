@@ -3,10 +3,11 @@ package core
 import "fmt"
 
 // Visible reports whether s sees a version created by xmin and deleted by xmax
-// (None if it is not deleted). That covers the usual rules: rows older than
-// MVCC are visible; future, in-progress and aborted creators hide a row; only
-// a deleter in the snapshot hides it, an in-progress or aborted one does not.
-// It panics where [Snapshot.Includes] does.
+// (None if it is not deleted). The version is visible if s includes its creator and
+// does not include its deleter. So a version created by None is visible, and one
+// whose creator began later, is in progress or aborted is not. A delete that is in
+// progress or aborted does not hide the version. Visible panics where
+// [Snapshot.Includes] does.
 func Visible(s Snapshot, xmin, xmax Xid) bool {
 	return xmin < s.low && xmax == None || visibleAboveLow(&s, xmin, xmax)
 }
@@ -33,9 +34,9 @@ type Version struct{ Xmin, Xmax Xid }
 type BatchView interface {
 	View
 
-	// VisiblePrefix sets visible[i] to the result of [Visible] for rows[i], for all
-	// i below some n, and returns n. The slices have the same length, and s is a
-	// snapshot of this view.
+	// VisiblePrefix decides the first n rows, for an n of its own choice, and returns n.
+	// For each of these rows it sets visible[i] to the result of [Visible] for rows[i].
+	// The slices have the same length, and s is a snapshot of this view.
 	//
 	// It may stop at any row, such as one that names the snapshot's owner or whose
 	// lookup fails. The caller decides that row and calls again with the rest.
@@ -43,7 +44,8 @@ type BatchView interface {
 }
 
 // VisibleBatch sets visible[i] to Visible(s, rows[i].Xmin, rows[i].Xmax) for a page
-// of rows. It allocates nothing, but both slices escape: reuse them between pages.
+// of rows. It allocates nothing, but both slices escape to the heap, so reuse them
+// between pages.
 //
 // Where Visible would panic with [ErrTooOld] or [ErrForeign], VisibleBatch returns
 // that error, and marks that row and all later ones invisible. If visible is

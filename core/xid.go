@@ -33,8 +33,8 @@ const (
 	Reserved
 	// Active: begun and not finished.
 	Active
-	// Committed: finished by Commit, AllocateCommitted or CommitGroup, or
-	// observed, or rolled back and since forgotten by PruneAborted.
+	// Committed: finished by Commit, AllocateCommitted or CommitGroup, replayed by
+	// ObserveCommitted, or rolled back and since forgotten by PruneAborted.
 	Committed
 	// Aborted: finished by Rollback.
 	Aborted
@@ -49,7 +49,8 @@ func (s Status) String() string {
 	return fmt.Sprintf("Status(%d)", uint8(s))
 }
 
-// An XidSet is a set of Xids: ascending, each once. The zero value is empty.
+// An XidSet is a set of Xids, stored in ascending order without duplicates. The zero
+// value is empty.
 type XidSet []Xid
 
 // NewXidSet returns the set of xs in a newly allocated slice.

@@ -12,7 +12,7 @@ import (
 // find it.
 type Mutant = mutants.Mutant
 
-// The test layers that can be expected to kill a Mutant.
+// The kinds of test, called layers, that can be expected to detect (kill) a Mutant.
 const (
 	Kit      = mutants.Kit
 	Explore  = mutants.Explore

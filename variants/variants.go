@@ -24,11 +24,11 @@ type Variant struct {
 	// Source identifies the code of a variant from outside xidlab, or is "". Results
 	// with different values are not combined.
 	Source string
-	// Uninstrumented names the imported packages in which the model checker can miss a data
-	// race, or is "".
+	// Uninstrumented names the variant's imported packages that are not instrumented, so
+	// that the model checker can miss a data race in them. It is "" if there are none.
 	Uninstrumented string
-	// Fallback is why the variant runs on the logical clock instead of the hardware clock,
-	// or "". [Variant.Resolve] sets it.
+	// Fallback says why the variant runs on the logical clock instead of the hardware
+	// clock. It is "" if the variant did not fall back. [Variant.Resolve] sets it.
 	Fallback string
 
 	hardwareClock bool
@@ -43,7 +43,7 @@ type Price struct {
 	Order    string // the order of xids; see core.Manager.Ordered
 	Memory   string // what the manager stores, and how it is freed
 	Stale    string // when a snapshot fails with core.ErrTooOld
-	If       string // a requirement that calls for this design regardless of speed, or ""
+	If       string // when to choose this design regardless of its speed, or ""
 }
 
 // Small returns a manager with sizes so small that a few operations reach the
@@ -65,8 +65,8 @@ func (v Variant) Roomy() core.Manager {
 	return v.roomy()
 }
 
-// All lists every variant. A new row is all that a new variant needs: tests,
-// benchmarks and plots pick it up from here.
+// All lists every variant. To add a variant, add an entry here: tests, benchmarks and
+// plots all use this list.
 var All = []Variant{
 	{
 		Name:    "rwmutex",
@@ -76,7 +76,7 @@ var All = []Variant{
 			Blocks:   "Begin, commit, abort and Snapshot share one lock",
 			Order:    "real time",
 			Memory:   "the active set, unpruned aborts, and a copy per snapshot",
-			Stale:    "in RetainSnapshot, once the horizon or a prune has passed it; on a read of an unregistered snapshot, after a prune",
+			Stale:    "RetainSnapshot fails once the horizon or a prune has passed the snapshot; reads of an unregistered snapshot can fail after a prune",
 		},
 		New:   func() core.Manager { return rwmutex.New() },
 		small: func() core.Manager { return rwmutex.With(ssi.Small()) },
@@ -86,11 +86,11 @@ var All = []Variant{
 		Name:    "sharded",
 		Summary: "one lock per shard; a snapshot takes them all for a consistent cut",
 		Price: Price{
-			Snapshot: "locks all shards and copies the active set; cached while nothing commits or aborts",
-			Blocks:   "Begin is wait-free; commit and abort lock one shard, Snapshot all",
+			Snapshot: "locks all shards and copies the active set; the copy is reused until a transaction commits or aborts",
+			Blocks:   "Begin is wait-free; commit and abort lock one shard; Snapshot locks all shards",
 			Order:    "real time",
-			Memory:   "as rwmutex, split across shards",
-			Stale:    "in RetainSnapshot, once the horizon or a prune has passed it; on a read of an unregistered snapshot, after a prune",
+			Memory:   "the active set and unpruned aborts, split across shards, and a copy per snapshot",
+			Stale:    "RetainSnapshot fails once the horizon or a prune has passed the snapshot; reads of an unregistered snapshot can fail after a prune",
 		},
 		New:   func() core.Manager { return sharded.New() },
 		small: func() core.Manager { return sharded.With(2, ssi.Small()) },
@@ -101,9 +101,9 @@ var All = []Variant{
 		Price: Price{
 			Snapshot: "reads the CSN; copies no active set",
 			Blocks:   "Begin, commit, abort and Snapshot are lock-free; pins, prunes, RetainSnapshot and recovery share a mutex",
-			Order:    "within a block of xids only: a later Begin may get a smaller xid",
+			Order:    "ordered only within a block of xids: a later Begin may get a smaller xid",
 			Memory:   "a status word per xid, allocated in segments; old segments are compacted, then freed by the Go GC",
-			Stale:    "only in RetainSnapshot, once the horizon, a prune or compaction has passed it",
+			Stale:    "only RetainSnapshot fails, once the horizon, a prune or compaction has passed the snapshot",
 		},
 		New: func() core.Manager { return epoch.New() },
 		small: func() core.Manager {
@@ -117,9 +117,9 @@ var All = []Variant{
 		Price: Price{
 			Snapshot: "reads the CSN; copies no active set",
 			Blocks:   "Begin, commit, abort and Snapshot are lock-free; pins, prunes, RetainSnapshot and recovery share a mutex",
-			Order:    "within a block of xids only: a later Begin may get a smaller xid",
-			Memory:   "as epoch, but reuses the status arrays; segment headers are still allocated",
-			Stale:    "possible on any read of an unregistered snapshot; register it with Retain",
+			Order:    "ordered only within a block of xids: a later Begin may get a smaller xid",
+			Memory:   "a status word per xid, in arrays that are reused; only segment headers are newly allocated",
+			Stale:    "any read of an unregistered snapshot can fail; use Retain to prevent that",
 			If:       "you need less Go GC work and readers can register their snapshots",
 		},
 		New: func() core.Manager { return epoch.With(epoch.Options{Reclaim: epoch.Recycle}) },
@@ -151,8 +151,8 @@ var All = []Variant{
 		Price: Price{
 			Snapshot: "reads the time stamp counter; copies no active set",
 			Blocks:   "Begin, commit, abort and Snapshot are lock-free; pins, prunes, RetainSnapshot and recovery share a mutex",
-			Order:    "within a block of xids only: a later Begin may get a smaller xid",
-			Memory:   "as epoch, in segments of 128 KiB to 1 MiB",
+			Order:    "ordered only within a block of xids: a later Begin may get a smaller xid",
+			Memory:   "a status word per xid, in segments of 128 KiB to 1 MiB; old segments are compacted, then freed by the Go GC",
 			Stale:    "as epoch",
 		},
 		New: func() core.Manager { return epoch.With(epoch.Options{Clock: epoch.Hardware}) },
@@ -169,11 +169,11 @@ var All = []Variant{
 		Summary: "model of PostgreSQL 14: a snapshot scans a dense array of xids",
 		Models:  "PostgreSQL 14",
 		Price: Price{
-			Snapshot: "scans the xid array; reused while nothing commits or aborts",
-			Blocks:   "Begin has its own lock; commit and abort exclude Snapshot, in groups under contention",
+			Snapshot: "scans the xid array; the result is reused until a transaction commits or aborts",
+			Blocks:   "Begin has its own lock; commit and abort block Snapshot, and are batched under contention",
 			Order:    "real time",
 			Memory:   "a slot per active transaction, unpruned aborts, and a copy per snapshot",
-			Stale:    "in RetainSnapshot, once the horizon or a prune has passed it; on a read of an unregistered snapshot, after a prune",
+			Stale:    "RetainSnapshot fails once the horizon or a prune has passed the snapshot; reads of an unregistered snapshot can fail after a prune",
 		},
 		New: func() core.Manager { return procarray.New() },
 		small: func() core.Manager {
@@ -186,11 +186,11 @@ var All = []Variant{
 		Summary: "model of InnoDB 8: a read view copies a sorted vector of ids",
 		Models:  "InnoDB 8",
 		Price: Price{
-			Snapshot: "copies the active set; a reader reuses an empty view while nothing begins",
+			Snapshot: "copies the active set; an empty copy is reused until a transaction begins",
 			Blocks:   "Begin, commit, abort and Snapshot share one mutex; writers also lock a shard and the commit list",
 			Order:    "real time",
 			Memory:   "the active set at its peak, unpruned aborts, and a copy per snapshot",
-			Stale:    "in RetainSnapshot, once the horizon or a prune has passed it; on a read of an unregistered snapshot, after a prune",
+			Stale:    "RetainSnapshot fails once the horizon or a prune has passed the snapshot; reads of an unregistered snapshot can fail after a prune",
 		},
 		New: func() core.Manager { return readview.New() },
 		small: func() core.Manager {
@@ -207,7 +207,7 @@ var All = []Variant{
 			Blocks:   "Begin, commit and Snapshot each have a mutex; Begin and commit share the prepared heap",
 			Order:    "real time",
 			Memory:   "a fixed cache, the active set, unpruned aborts, and evicted commits newer than the oldest guard",
-			Stale:    "possible on a read of an unregistered snapshot after a prune or once a later commit is evicted; register it with Retain",
+			Stale:    "reads of an unregistered snapshot can fail after a prune, or once a later commit is evicted from the cache; use Retain to prevent that",
 		},
 		New: func() core.Manager { return commitcache.New() },
 		small: func() core.Manager {

@@ -280,9 +280,9 @@ func (b *bank) acyclic() string {
 	}
 	for _, d := range b.committed {
 		for i, v := range d.reads {
-			add(v, d.x, "wrote the version that the next one read of key", i)
+			add(v, d.x, "wrote the version that the next transaction read from key", i)
 			if n := next(i, v); n != d.x {
-				add(d.x, n, "missed the next one's write of key", i)
+				add(d.x, n, "did not see the next transaction's write of key", i)
 			}
 		}
 	}

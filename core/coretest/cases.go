@@ -134,7 +134,7 @@ var cases = []check{
 			t.includes(s, x)
 			t.hides(s, y)
 			if !core.Visible(s.Snapshot, core.None, y) {
-				t.fail("%s does not see a row that %s deleted later", s.name, name(y))
+				t.fail("%s does not see a row, although %s deleted the row only after the snapshot was taken", s.name, name(y))
 			}
 			t.includes(t.snapshot(r), y)
 			t.commit(r)
@@ -192,11 +192,11 @@ var cases = []check{
 			}
 			x := t.allocate()
 			if h, _ := r.OldestRequired(); h > d || h > x {
-				t.fail("%s must not see %s and %s, which committed after it, but OldestRequired() = %s", class.name, name(d), name(x), name(h))
+				t.fail("%s must not see %s and %s, which committed after it was taken, but OldestRequired() = %s", class.name, name(d), name(x), name(h))
 			}
 			if t.have.all(checkpoints) {
 				if _, _, cutoff := t.m.(core.Checkpointer).CheckpointProjection(); cutoff > d {
-					t.fail("%s must not see %s, which committed after it, but the checkpoint's cutoff is %s", class.name, name(d), name(cutoff))
+					t.fail("%s must not see %s, which committed after it was taken, but the checkpoint's cutoff is %s", class.name, name(d), name(cutoff))
 				}
 			}
 			t.hides(g.snap(), d)
@@ -246,7 +246,7 @@ var cases = []check{
 			h, ok := r.OldestRequired()
 			t.say("OldestRequired() = %s, %v", name(h), ok)
 			if h < last {
-				t.fail("it was %s before, and no xid is pinned", name(last))
+				t.fail("the horizon moved backwards from %s, although no xid is pinned", name(last))
 			}
 			last = h
 		}
@@ -276,7 +276,7 @@ var cases = []check{
 			t.hides(g.snap(), e)
 			t.required(e) // a deleter exactly at the cutoff
 			if !core.Visible(g.Snapshot, d, e) {
-				t.fail("%s does not see a row that %s deleted after it", g.name, name(e))
+				t.fail("%s does not see a row, although %s deleted the row only after the snapshot was taken", g.name, name(e))
 			}
 			t.release(g, true)
 			t.required(core.None)

@@ -37,8 +37,9 @@ func TestManager(t *testing.T, newManager func() core.Manager) {
 	RunSuite(t, newManager, false)
 }
 
-// RunSuite is [TestManager] for tests of many configurations. If short is true, it
-// runs every check with the reduced random work of -short.
+// RunSuite runs the same checks as [TestManager], but lets the caller shorten them,
+// which helps when a test covers many configurations. If short is true, every check
+// does a tenth of its random work, as it does with -short.
 func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 	short = short || testing.Short() || raceEnabled
 	have := capabilitiesOf(newManager())
@@ -60,9 +61,9 @@ func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 	}
 }
 
-// Check runs the checks of TestManager with -short, and yields the failures instead of
-// failing a test. It stops when the caller stops iterating. Use it to test the suite
-// itself on managers with known bugs.
+// Check runs the checks that TestManager runs under -short, and yields the failures
+// instead of failing a test. It stops when the caller stops iterating. Use it to test
+// the suite itself on managers with known bugs.
 //
 // It sets GOMAXPROCS to 1 while it runs, so that a goroutine that yields inside an
 // operation lets another one run. With two processors on a busy machine, the goroutine

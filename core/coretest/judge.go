@@ -172,7 +172,7 @@ events:
 				return fmt.Sprintf("%s: its Lookup(%s) returned %q", e.at(), name(x), err)
 			}
 			if x == owner && yes == t.aborted {
-				return fmt.Sprintf("%s: owner visible: %v, owner rolled back: %v", e.at(), yes, t.aborted)
+				return fmt.Sprintf("%s: the owner must be visible unless it rolled back, but visible is %v and rolled back is %v", e.at(), yes, t.aborted)
 			}
 			c.has[i] = yes && x != owner
 		}
@@ -190,7 +190,7 @@ events:
 		c := &cut{e, make([]bool, len(j.all)), 0, core.None}
 		for i, t := range j.all {
 			if t.x >= e.next && t.began.ret < e.call {
-				return fmt.Sprintf("%s: the bound is not above %s, which was handed out before", e.at(), name(t.x))
+				return fmt.Sprintf("%s: the bound is not above %s, an xid that was handed out before the call", e.at(), name(t.x))
 			}
 			c.has[i] = t.x < e.next && !e.set.Has(t.x)
 		}
@@ -280,9 +280,9 @@ func (j *judge) inProgress() string {
 			x, has := t.x, set.Has(t.x)
 			switch {
 			case t.began.ret < c.e.call && x >= bound:
-				return fmt.Sprintf("%s has bound %s, but %s was handed out before", c.e.at(), name(bound), name(x))
+				return fmt.Sprintf("%s has bound %s, but %s was handed out before the snapshot was taken", c.e.at(), name(bound), name(x))
 			case ordered && t.began.kind == beginning && t.began.call > c.e.ret && x < bound:
-				return fmt.Sprintf("%s has bound %s, but %s was handed out later", c.e.at(), name(bound), name(x))
+				return fmt.Sprintf("%s has bound %s, but %s was handed out after the snapshot was taken", c.e.at(), name(bound), name(x))
 			case has && c.has[i]:
 				return fmt.Sprintf("%s includes %s but also lists it as in progress", c.e.at(), name(x))
 			case has && t.endRet() < c.e.call:
@@ -359,7 +359,7 @@ func (j *judge) peeks() string {
 	for e := range j.each(peeked) {
 		for _, t := range j.all {
 			if t.x >= e.x && t.began.ret < e.call {
-				return fmt.Sprintf("%s, but %s was handed out before", e.at(), name(t.x))
+				return fmt.Sprintf("%s, but %s was handed out before the call", e.at(), name(t.x))
 			}
 		}
 	}

@@ -85,7 +85,7 @@ func TestVerdict(t *testing.T) {
 		{"a mind changed", []*event{begin(1, 1, 2), commit(1, 3, 20),
 			{kind: snapped, snap: includes(2, 1), probes: []probe{{1, false}}, call: 4, ret: 5}}, "the visibility of 1 changed"},
 		{"a bound too low", []*event{begin(1, 1, 2), snap(3, 4, 1)}, "has bound 1"},
-		{"in progress, though it began later", []*event{snap(1, 2, 2), begin(1, 3, 4)}, "handed out later"},
+		{"in progress, though it began later", []*event{snap(1, 2, 2), begin(1, 3, 4)}, "handed out after the snapshot was taken"},
 		{"status of the past", []*event{begin(1, 1, 2), commit(1, 3, 4), status(1, core.Active, 5, 6)}, "at any time during the call"},
 		{"status of the future", []*event{begin(1, 1, 2), status(1, core.Committed, 3, 4), commit(1, 5, 6)}, "at any time during the call"},
 		{"status ahead of a snapshot", []*event{begin(1, 1, 2), commit(1, 3, 20), status(1, core.Committed, 4, 5), snap(6, 7, 2)}, "the later snapshot"},

@@ -144,7 +144,7 @@ func (k *machine) sync() {
 	n := k.m.PeekNext()
 	switch {
 	case n < k.next:
-		k.fail("PeekNext() = %s, before it was %s", name(n), name(k.next))
+		k.fail("PeekNext() = %s, which is below its earlier result %s", name(n), name(k.next))
 	case n > core.MaxXid+1:
 		k.fail("PeekNext() = %s, above MaxXid+1", name(n))
 	case n < k.want.PeekNext():
@@ -318,7 +318,7 @@ func (k *machine) lookup(s *kept, x core.Xid) {
 		k.fail("%s.Lookup(%s) returned %q, want %v", s.name, name(x), err, want)
 	}
 	if includes, p := s.includes(x); includes != got || (p == nil) != (err == nil) {
-		k.fail("%s.Lookup(%s) = %v, %v, but Includes is %v, or panics with %v", s.name, name(x), got, err, includes, p)
+		k.fail("%s.Lookup(%s) = %v, %v, but Includes disagrees: its result is %v and its panic value is %v", s.name, name(x), got, err, includes, p)
 	}
 }
 
@@ -563,7 +563,7 @@ func (k *machine) reserves(o op) {
 	got := k.m.(core.KeyReserver).ReservesUniqueKey(xmin, xmax, own)
 	k.say("ReservesUniqueKey(%s, %s, %s) = %v", name(xmin), name(xmax), nameAll(own), got)
 	if want := k.want.ReservesUniqueKey(xmin, xmax, own); got != want {
-		k.fail("want %v: the creator is %v, the deleter %v", want, k.want.Status(xmin), k.want.Status(xmax))
+		k.fail("want %v, because the creator is %v and the deleter is %v", want, k.want.Status(xmin), k.want.Status(xmax))
 	}
 }
 

@@ -36,8 +36,8 @@ func explain(open func() core.Manager, prog []op) string {
 }
 
 // FuzzManager is a native fuzz target: it reads the fuzzer's bytes as a program
-// (four bytes an operation), runs it in lockstep with the specification, and
-// shrinks one that differs. The seed corpus is a few generated programs. Use:
+// (four bytes an operation), runs it in lockstep with the specification, and shrinks
+// any program whose results differ. The seed corpus is a few generated programs. Use:
 //
 //	func FuzzX(f *testing.F) { coretest.FuzzManager(f, func() core.Manager { return x.New() }) }
 func FuzzManager(f *testing.F, newManager func() core.Manager) {

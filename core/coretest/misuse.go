@@ -97,7 +97,7 @@ var misuses = []check{
 			{"the zero Snapshot", core.Snapshot{}},
 			{"the zero Snapshot with an owner", core.Snapshot{}.WithOwner(w.active)},
 			{"another manager's snapshot", other.Snapshot(core.None)},
-			{"another manager's snapshot with our owner", other.Snapshot(core.None).WithOwner(w.active)},
+			{"another manager's snapshot whose owner is a transaction of this manager", other.Snapshot(core.None).WithOwner(w.active)},
 			{"another manager's guarded snapshot", other.(core.Retainer).Retain(core.None).Snapshot},
 		} {
 			w.unchanged(func() {
@@ -123,7 +123,7 @@ var misuses = []check{
 		ours := t.retain(core.None)
 		w.unchanged(func() {
 			if !theirs.Release() || theirs.Release() {
-				t.fail("the other manager's guard is not released exactly once")
+				t.fail("two calls of Release on the other manager's guard did not report true and then false")
 			}
 		})
 		t.release(ours, true)
@@ -210,7 +210,7 @@ func (w *world) unchanged(f func()) {
 	after := w.fingerprint()
 	for i, line := range before {
 		if after[i] != line {
-			w.t.fail("misuse changed the manager: %s became %s", line, after[i])
+			w.t.fail("an invalid call changed the manager's state from %s to %s", line, after[i])
 		}
 	}
 }

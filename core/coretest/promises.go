@@ -308,7 +308,7 @@ var promises = []check{
 		x := t.begin()
 		t.commit(x)
 		if h, ok := t.m.(core.Retainer).OldestRequired(); !ok || h <= min(c, r) {
-			t.fail("OldestRequired() = %s, %v, held back by %s, which the guard includes, or by %s, which rolled back", name(h), ok, name(c), name(r))
+			t.fail("OldestRequired() = %s, %v, but neither %s, which the guard includes, nor %s, which rolled back, may hold the horizon back", name(h), ok, name(c), name(r))
 		}
 		t.release(g, true)
 	}},
@@ -454,7 +454,7 @@ var promises = []check{
 		t.is(y, core.Active)
 		t.hides(t.snapshot(core.None), y)
 		if got, err := before.Lookup(x); err == nil && got {
-			t.fail("%s includes %s, which had rolled back before it", before.name, name(x))
+			t.fail("%s includes %s, which had rolled back before the snapshot was taken", before.name, name(x))
 		}
 	}},
 	{"PruneAborted forgets the aborted xids below its argument", prunes, func(t *trial) {

@@ -8,13 +8,14 @@ import (
 	"xidlab/core"
 )
 
-// A Report is the result of [Run]. Every check is counted once.
+// A Report is the result of [Run]. Each check is counted once: as passed, failed,
+// skipped or not run.
 type Report struct {
 	Passed   int
 	Failures []Failure // the first failure of each failed check
 	Skipped  []Skip
 	NotRun   int  // checks not run because of an interruption or a blocked check
-	Blocked  bool // the last failure is a timeout; its goroutines remain
+	Blocked  bool // the last failure is a timeout, and that check's goroutines are still running
 }
 
 // A Skip is a check that needs capabilities which the manager lacks.
@@ -65,7 +66,7 @@ func (r *Report) await(ctx context.Context, name string, done <-chan []Failure, 
 		}
 	case <-time.After(timeout):
 		r.Blocked = true
-		r.Failures = append(r.Failures, Failure{Check: name, Text: fmt.Sprintf("no result after %v: a call blocks or loops; xbench explore locates deadlocks", timeout)})
+		r.Failures = append(r.Failures, Failure{Check: name, Text: fmt.Sprintf("no result after %v: a call is blocked or in an endless loop; run xbench explore to locate a deadlock", timeout)})
 	case <-ctx.Done():
 		r.NotRun++
 	}

@@ -98,17 +98,17 @@ func freeRunning(t *trial) {
 			r.claim(false, "OldestActive() = %s, %v, while the thread's own xid %s is active", name(oldest), ok, name(x))
 		}
 		y := m.Begin()
-		r.lookup(sx, x, true, "a snapshot and its owner")
-		r.lookup(sx, y, false, "a snapshot and an xid begun later")
+		r.lookup(sx, x, true, "a snapshot asked about its owner")
+		r.lookup(sx, y, false, "a snapshot taken before the xid began")
 		r.claim(m.Commit(x) == nil, "Commit of the thread's own xid %s failed", name(x))
 		s := m.Snapshot(core.None)
-		r.lookup(s, x, true, "a snapshot and an xid committed before")
-		r.lookup(s, y, false, "a snapshot and an active xid")
+		r.lookup(s, x, true, "a snapshot taken after the xid committed")
+		r.lookup(s, y, false, "a snapshot taken while the xid was active")
 		r.claim(m.Commit(x) != nil && m.Rollback(x) != nil, "a second commit or rollback of %s succeeded", name(x))
 		z := core.AllocateCommitted(m)
-		r.lookup(s, z, false, "a snapshot and a later AllocateCommitted")
-		r.lookup(sx, z, false, "a snapshot and a later AllocateCommitted")
-		r.lookup(m.Snapshot(y), z, true, "a snapshot and an earlier AllocateCommitted")
+		r.lookup(s, z, false, "a snapshot taken before the AllocateCommitted of the xid")
+		r.lookup(sx, z, false, "a snapshot taken before the AllocateCommitted of the xid")
+		r.lookup(m.Snapshot(y), z, true, "a snapshot taken after AllocateCommitted returned the xid")
 		if r.have.all(retains) {
 			g := m.(core.Retainer).Retain(y)
 			w := m.Begin()
@@ -116,8 +116,8 @@ func freeRunning(t *trial) {
 			h, _ := m.(core.Retainer).OldestRequired()
 			r.claim(h <= y, "OldestRequired() = %s, above the active xid %s", name(h), name(y))
 			r.claim(h <= w, "OldestRequired() = %s, above %s, which is invisible to a live guard", name(h), name(w))
-			r.guarded(g, w, false, "a guard and an xid begun later")
-			r.claim(g.Release() && !g.Release(), "a guard is not released exactly once")
+			r.guarded(g, w, false, "a guard taken before the xid began")
+			r.claim(g.Release() && !g.Release(), "two calls of Release on one guard did not report true and then false")
 		}
 		if r.have.all(pins) {
 			p := m.(core.Pinner)
@@ -129,11 +129,11 @@ func freeRunning(t *trial) {
 		}
 		if r.have.all(checkpoints) && i%8 == 0 {
 			next, set := m.(core.Checkpointer).CheckpointExcluded()
-			r.claim(next > y && set.Has(y) && !set.Has(x), "CheckpointExcluded() = %s, %s: %s is active, %s committed", name(next), nameAll(set), name(y), name(x))
+			r.claim(next > y && set.Has(y) && !set.Has(x), "CheckpointExcluded() = %s, %s, want a result that excludes the active xid %s but not the committed xid %s", name(next), nameAll(set), name(y), name(x))
 		}
 		r.claim(m.Rollback(y) == nil, "Rollback of the thread's own xid %s failed", name(y))
-		r.lookup(m.Snapshot(core.None), y, false, "a snapshot and an xid rolled back")
-		r.lookup(s, y, false, "an old snapshot and an xid rolled back")
+		r.lookup(m.Snapshot(core.None), y, false, "a snapshot taken after the xid rolled back")
+		r.lookup(s, y, false, "a snapshot taken before the xid rolled back")
 		r.claim(core.IsAborted(m, y), "the thread's own xid %s rolled back, but its status is %v", name(y), m.Status(y))
 	})
 }
@@ -154,8 +154,8 @@ func pruning(t *trial) {
 		r.claim(m.Commit(y) == nil, "Commit of the thread's own xid %s failed", name(y))
 		m.(core.Pruner).PruneAborted(m.PeekNext())
 		r.claim(core.IsAborted(m, x), "xid %s rolled back and an older guard is live, but its status is %v", name(x), m.Status(x))
-		r.guarded(g, x, false, "a live guard and an xid that rolled back")
-		r.guarded(g, y, false, "a live guard and an xid that committed later")
+		r.guarded(g, x, false, "a live guard taken before the xid rolled back")
+		r.guarded(g, y, false, "a live guard taken before the xid committed")
 		r.guarded(g, before, was, "a repeated lookup in a live guard")
 		r.claim(g.Release(), "Release of a live guard reports false")
 	})

@@ -300,7 +300,7 @@ var serializability = []check{
 			scope := core.Writes{Vault: []core.VaultKey{{Collection: "c", Whole: true}}}
 			t.refused("CommitSerializable of a scope", s.CommitSerializable(registered, scope), registered, core.Active, core.ErrWholeScope)
 			if s.WouldBeDangerous(registered, scope) {
-				t.fail("WouldBeDangerous of a scope is true")
+				t.fail("WouldBeDangerous reports true for a write of a whole scope, want false")
 			}
 		})
 		for x := t.m.PeekNext() - 1; x > 0 && t.m.Status(x) == core.Reserved; x-- {
@@ -496,7 +496,7 @@ func (t *trial) refusesSome(x core.Xid, wrote ...item) *core.SerializationError 
 		t.fail("the call returned %v, want a serialization failure: %v", err, core.ErrSerialization)
 	}
 	if e.Xid != x || e.In != x && e.Pivot != x || x == e.In && e.InKey == "" || x == e.Pivot && (e.InKey == "" || e.OutKey == "") {
-		t.fail("the error reports a structure without %s, or the wrong keys: %q", name(x), err)
+		t.fail("the dangerous structure in the error does not contain %s, or has the wrong keys: %q", name(x), err)
 	}
 	t.is(x, core.Active)
 	return e

@@ -368,7 +368,7 @@ func tornKeys(t *trial) {
 		}
 		if wrong > 0 {
 			t.Fatalf("round %d: ReservesUniqueKey(%s, %s, own) = true, which was not correct at any time during the call: "+
-				"the deleter is the caller's own and rolls back after the creator", round, name(creator), name(deleter))
+				"the deleter is the caller's own transaction, and rolled back only after the creator did", round, name(creator), name(deleter))
 		}
 	}
 }

@@ -302,7 +302,7 @@ func (t *trial) required(x core.Xid) {
 	t.say("OldestRequired() = %s, %v", name(got), ok)
 	switch next := t.m.PeekNext(); {
 	case x == core.None && (ok || got != next):
-		t.fail("want PeekNext, %s, and false", name(next))
+		t.fail("want %s (the result of PeekNext) and false", name(next))
 	case x != core.None && (!ok || got != x):
 		t.fail("want %s, true", name(x))
 	}
@@ -359,7 +359,7 @@ func (t *trial) excluded(want ...core.Xid) {
 	}
 	if r, ok := t.m.(core.Retainer); ok {
 		if h, _ := r.OldestRequired(); h != cutoff {
-			t.fail("the cutoff is not OldestRequired, %s", name(h))
+			t.fail("the cutoff differs from the result of OldestRequired, which is %s", name(h))
 		}
 	}
 }

@@ -54,17 +54,17 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 }
 
 // MayRefuse reports whether the contract lets an implementation reject
-// RetainSnapshot(s) although m accepts it: OldestRequired could have passed s
-// had it been called, or the implementation may have compacted state that s
-// needs.
+// RetainSnapshot(s) although m accepts it. That is allowed if a call of
+// OldestRequired could have returned a horizon past s, or if the implementation may
+// have compacted state that s needs.
 func (m *Manager) MayRefuse(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	m.reached = max(m.reached, m.Required())
 	return !ok || m.passed(v, m.reached) || m.mayHaveCollapsed(v)
 }
 
-// LetCollapse makes m allow for an implementation that compacts its log; see
-// [core.Collapser].
+// LetCollapse tells m that the implementation under test compacts its log, so that m
+// accepts the ErrTooOld results that compaction can cause; see [core.Collapser].
 func (m *Manager) LetCollapse() { m.collapses = true }
 
 // mayHaveCollapsed reports whether another manager may have given up what v can
@@ -98,8 +98,11 @@ func (m *Manager) mayHaveCollapsed(v *view) bool {
 	return false
 }
 
-// GaveUp reports whether an implementation's ErrTooOld for s can be explained by the reserved xid x: the
-// implementation discarded x, after both s and the instant no, and then compacted it. If so, m records that.
+// GaveUp reports whether an implementation's ErrTooOld for s can be explained by the
+// reserved xid x. The explanation is that the implementation discarded x and then
+// compacted that part of its log. The discard must be later than s, and later than
+// the instant given by the parameter no. If this is possible, m records x as
+// discarded.
 func (m *Manager) GaveUp(x core.Xid, s core.Snapshot, no uint64) bool {
 	v, ok := m.own(s)
 	at := m.collapsible() - 1 // the latest that can be: it leaves the most open
@@ -121,7 +124,7 @@ func (m *Manager) collapsible() uint64 {
 }
 
 // MayForget reports whether an implementation may return ErrTooOld from lookups
-// in s: it may reject RetainSnapshot(s), and no guard protects s.
+// in s. That is allowed if no guard protects s and [Manager.MayRefuse] reports true for s.
 func (m *Manager) MayForget(s core.Snapshot) bool {
 	v, ok := m.own(s)
 	for _, g := range m.guards {
@@ -189,9 +192,10 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 	return h, h < m.next
 }
 
-// OldestRequiredAs reports whether h, ok is a valid result of an OldestRequired
-// that ran concurrently with other calls, and if so applies it to m. A horizon
-// below the exact one is valid if it has not moved backwards.
+// OldestRequiredAs reports whether the pair (h, ok) is a valid result for a call of
+// OldestRequired that ran concurrently with other calls. If so, m records h as a
+// returned horizon. A horizon below the exact one is valid if it has not moved
+// backwards.
 func (m *Manager) OldestRequiredAs(h core.Xid, ok bool) bool {
 	if h < m.floor || h > m.Required() || ok != (h < m.next) {
 		return false
@@ -200,8 +204,8 @@ func (m *Manager) OldestRequiredAs(h core.Xid, ok bool) bool {
 	return true
 }
 
-// CheckpointProjectionAs is like OldestRequiredAs, for the cutoff of
-// CheckpointProjection: it reports whether cutoff is valid now.
+// CheckpointProjectionAs reports whether cutoff is a valid cutoff for a call of
+// CheckpointProjection now. The rules are those of [Manager.OldestRequiredAs].
 func (m *Manager) CheckpointProjectionAs(cutoff core.Xid) bool {
 	return m.OldestRequiredAs(cutoff, cutoff < m.next)
 }

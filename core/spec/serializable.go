@@ -335,9 +335,9 @@ func (m *Manager) unprotect(t *serial) {
 	}
 }
 
-// LetLinger makes m allow for an implementation that protects a serializable
-// transaction's snapshot until its commit or rollback call returns. Call Leave at
-// that point.
+// LetLinger tells m that the implementation under test protects a serializable
+// transaction's snapshot until the commit or rollback call returns, not just until it
+// takes effect. Call Leave when that call returns.
 func (m *Manager) LetLinger() { m.lingers, m.lingering = true, map[core.Xid]*serial{} }
 
 // Leave ends the protection of the snapshot of x, if x has finished.

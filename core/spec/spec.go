@@ -109,9 +109,9 @@ func (m *Manager) allocate() core.Xid {
 	return m.next
 }
 
-// BeginAs is Begin with the Xid that an implementation chose; an unordered
-// manager may choose any unused Xid. It reports whether x is a valid choice.
-// Unused xids below x become Reserved.
+// BeginAs begins a transaction like Begin, but with the Xid x that an implementation
+// chose; an unordered manager may choose any unused Xid. It reports whether x is a
+// valid choice. Unused xids below x become Reserved.
 func (m *Manager) BeginAs(x core.Xid) bool {
 	if s := m.Status(x); x > core.MaxXid || s != core.Unallocated && s != core.Reserved {
 		return false
@@ -121,8 +121,8 @@ func (m *Manager) BeginAs(x core.Xid) bool {
 	return true
 }
 
-// AllocateCommittedAs is AllocateCommitted with the Xid that an implementation
-// chose; see BeginAs.
+// AllocateCommittedAs works like AllocateCommitted, but with the Xid x that an
+// implementation chose; see BeginAs.
 func (m *Manager) AllocateCommittedAs(x core.Xid) bool {
 	if !m.BeginAs(x) {
 		return false
@@ -157,10 +157,11 @@ func (m *Manager) giveUpAt(x core.Xid, at uint64) {
 	m.givenUp[x] = at
 }
 
-// HadReserved corrects the gap of an earlier ObserveCommitted, when the
-// implementation turns out to have reserved part of it. In the gap that contains x or
-// ends at x, the xids below x become Reserved. If that is the whole gap, the observed
-// xid was a discarded reserved xid.
+// HadReserved corrects m after an ObserveCommitted. That call marks a gap of
+// unallocated xids as committed, but the implementation may turn out to have reserved
+// some of them before. HadReserved finds the gap that contains x or ends just below
+// x, and makes its xids below x Reserved. If this covers the whole gap, m treats the
+// observed xid as a reserved xid that was discarded.
 func (m *Manager) HadReserved(x core.Xid) {
 	for i, g := range m.observed {
 		if g.from < x && x <= g.to+1 {

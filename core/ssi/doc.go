@@ -13,12 +13,13 @@
 //
 // Tout commits first, so the last to commit is either the pivot or Tin:
 //
-//   - The pivot's Tout is the earliest committed writer of its reads that is invisible
-//     to its snapshot. The pivot fails if a reader Tin of one of its writes committed
-//     no earlier than Tout. A read-only Tin counts only if its snapshot includes Tout.
-//   - Tin fails if a writer of one of its reads is invisible to its snapshot and
-//     committed with a Tout. A read-only Tin fails only if its snapshot includes that
-//     Tout.
+//   - The pivot's Tout is the earliest committed transaction that wrote a key that
+//     the pivot read and is invisible to the pivot's snapshot. The pivot fails if a
+//     reader Tin of one of its writes committed no earlier than Tout. A read-only Tin
+//     counts only if its snapshot includes Tout.
+//   - Tin fails if it read a key whose writer is invisible to Tin's snapshot and had
+//     a Tout of its own when it committed. A read-only Tin fails only if its snapshot
+//     includes that Tout.
 //
 // For a committed transaction the tracker therefore needs only its commit sequence
 // number (CSN), the CSN of its earliest Tout and, if it is read-only, the CSN of its

@@ -10,19 +10,19 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// A Host is the manager as a [Tracker] uses it. The tracker never makes
-// concurrent calls for the same xid. The xid is always active; it is
-// unregistered in Register, and registered in Commit and Rollback.
+// A Host is the set of operations that a [Tracker] needs from its manager. The
+// tracker never makes concurrent calls for the same xid. Register gets an active xid
+// that is not yet registered; Commit and Rollback get an active, registered one.
 type Host interface {
 	// Register marks the active transaction x so that only this interface's Commit
 	// and Rollback can finish it, and takes a guarded snapshot for it. On error it
 	// changes nothing.
 	Register(x core.Xid) (core.Guard, error)
 
-	// Commit commits the registered transaction x together with the unregistered
-	// subs, and returns the CSN. The commit is visible exactly to the snapshots
-	// whose instant (see core.Snapshot.Parts) is at least that CSN. On error it
-	// changes nothing.
+	// Commit commits the registered transaction x together with its savepoints subs,
+	// which are not registered, and returns the CSN. The commit is visible exactly to
+	// the snapshots whose instant (see core.Snapshot.Parts) is at least that CSN. On
+	// error it changes nothing.
 	Commit(x core.Xid, subs []core.Xid) (csn uint64, err error)
 
 	// Rollback aborts the registered transaction x.
@@ -41,12 +41,14 @@ type Options struct {
 	// Each is rounded up to a power of two.
 	Parts, Groups, Stripes, Buckets int
 
-	// Block is the number of consecutive xids that one processor is likely to
-	// get, rounded up to a power of two: they share a bucket. Default 1.
+	// Block is the number of consecutive xids that share a bucket, rounded up to a power
+	// of two. Set it to the number of consecutive xids that one processor is likely to
+	// get. Default 1.
 	Block int
 
-	// Reads is the number of single-key reads at which a transaction's reads are
-	// promoted to reads of their collections or scopes. Default 1024.
+	// Reads limits the single-key reads that are tracked for one transaction. At this
+	// number, the tracker replaces them by reads of their whole collections or scopes.
+	// Default 1024.
 	Reads int
 
 	// Least is the minimum capacity of a partition, in read and write records. With
@@ -56,7 +58,7 @@ type Options struct {
 	// Unlocked disables locking. The caller must serialize all calls.
 	Unlocked bool
 
-	// Collide makes all hashes 0.
+	// Collide makes every key hash to 0, so that tests can force collisions.
 	Collide bool
 }
 
@@ -222,7 +224,7 @@ func (k *Tracker) part(of *key) int { return int(of.hash & uint64(len(k.parts)-1
 
 func (k *Tracker) group(whole *key) int { return int(whole.whole & uint64(len(k.groups)-1)) }
 
-// Begin registers x and captures its snapshot.
+// Begin registers x as serializable and takes its snapshot.
 func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
 	b := k.bucket(x)
 	defer k.leave(b)
@@ -335,7 +337,8 @@ func (k *Tracker) WouldBeDangerous(x core.Xid, w core.Writes) bool {
 	return danger != nil
 }
 
-// Commit validates x and commits it together with subs.
+// Commit checks that x completes no dangerous structure, and commits it together with
+// its savepoints subs.
 func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) error {
 	b := k.bucket(x)
 	t, err := k.find(h, "serializable commit", b, x)

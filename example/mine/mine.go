@@ -1,4 +1,5 @@
-// Package mine keeps a commit log in one slice, behind one lock.
+// Package mine is an example snapshot manager. It keeps a commit log in one slice,
+// behind one lock.
 package mine
 
 import (
@@ -73,7 +74,8 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 	return m.oldest, true
 }
 
-// Snapshot makes m the snapshot's [core.View], which decides all xids from 1 up to the next.
+// Snapshot returns a snapshot that uses m as its [core.View], so that m answers the
+// lookups of all xids allocated so far.
 func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -83,7 +85,7 @@ func (m *Manager) Snapshot(self core.Xid) core.Snapshot {
 	return core.NewSnapshot(m, self, 1, m.next(), m.csn)
 }
 
-// Lookup reports whether x had committed at a CSN.
+// Lookup reports whether x had committed as of the given CSN.
 func (m *Manager) Lookup(x core.Xid, csn uint64) (bool, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -95,7 +97,7 @@ func (m *Manager) RolledBack(x core.Xid, _ uint64) (bool, error) {
 	return m.Status(x) == core.Aborted, nil
 }
 
-// InProgress returns the xids in [low, high) that were active at a CSN.
+// InProgress returns the xids in [low, high) that were active as of the given CSN.
 func (m *Manager) InProgress(low, high core.Xid, csn uint64) (set core.XidSet, _ error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()

@@ -11,9 +11,10 @@
 // otherwise x committed after it. If OldestActive returns x, then x began before the
 // call and finished after it, and every older transaction finished before it. These
 // constraints and real-time order form a graph, and the history is valid exactly if
-// the graph has no cycle. A cycle is the counterexample. Consecutive edges of real
-// time, or of one chain, can be merged, so 2 to 4 operations usually suffice. A result
-// of "not active" may need a few more, to show that the transaction had begun.
+// the graph has no cycle. A cycle is the counterexample. Consecutive edges of a
+// transitive order, such as real time, can be merged, so the cycle usually has only 2
+// to 4 operations. A result of "not active" may need a few more, to show that the
+// transaction had begun.
 //
 // Snapshots that record their full set of invisible xids are not compared with every
 // transaction. Their sets of finished transactions must be nested, so the checker
@@ -47,8 +48,9 @@
 //
 // The rest is checked by necessary conditions, which give no false positives but can
 // miss violations:
-//   - OldestRequired and cutoffs: a horizon that moves backwards is detected. One that
-//     is too low is not, because concurrent calls may cause that.
+//   - OldestRequired and cutoffs: a horizon that moves backwards is detected. A
+//     horizon that is merely too low is not reported, because concurrent calls may
+//     cause that.
 //   - Horizons with pins must not exceed an xid that was pinned throughout the call,
 //     and may move backwards only if an xid that old was pinned meanwhile. For
 //     unordered managers they must not exceed an xid that was certainly active, or
@@ -62,17 +64,17 @@
 //     after the first call that can have covered it. If a call certainly moved the
 //     bound, no higher xid is allocated until a Begin, an AllocateCommitted or a
 //     higher ObserveCommitted is called.
-//   - ErrTooOld: a transaction may have finished or been pruned since the snapshot,
-//     and no guard taken with the snapshot is live.
+//   - ErrTooOld is accepted if a transaction may have finished or been pruned since
+//     the snapshot, and no guard taken with the snapshot is live.
 //   - In an unordered manager, an xid that was never handed out may count as committed
 //     once the bound is above it, as a discarded reserved xid. The checker assumes
 //     that ordered managers do not discard xids.
-//   - ReservesUniqueKey with an aborted deleter of the caller's own, or an xid that
-//     may have been pruned.
+//   - ReservesUniqueKey is checked only in part if the deleter is the caller's own
+//     and aborted, or if an xid may have been pruned.
 //   - PinCount and OldestPinned must be consistent with the Pin and Unpin calls that
 //     have certainly or possibly taken effect.
-//   - Xids that no completed call handed out, if several calls that never returned
-//     could explain them.
+//   - An xid that no completed call handed out is checked only in part if several
+//     calls that never returned could have allocated it.
 //
 // The checker trusts a recorded invisible set. An xid below the bound and not in the
 // set has finished, or is never returned by Begin (AllocateCommitted may return it,

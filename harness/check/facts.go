@@ -303,7 +303,7 @@ func (c *checker) refusal(q int32, x core.Xid) {
 			c.bad(fmt.Sprintf("%s: %d is not in the group", c.say(q), x), int(q))
 		}
 		if o.Status == core.Active || o.Status == core.Unallocated {
-			c.bad(fmt.Sprintf("%s: the reported state does not justify this error", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the transaction state named in the error does not justify that error", c.say(q)), int(q))
 		}
 		c.status(q, x, o.Status)
 	case history.Unallocated:
@@ -326,7 +326,7 @@ func (c *checker) observation(q int32) {
 		c.bad(fmt.Sprintf("%s: the xid is out of range", c.say(q)), int(q))
 	case o.Result == history.NotCommitted:
 		if o.Status == core.Committed || o.Status == core.Unallocated {
-			c.bad(fmt.Sprintf("%s: the reported state does not justify an error", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the transaction state named in the error does not justify an error", c.say(q)), int(q))
 		}
 		c.status(q, o.Xid, o.Status)
 	case o.Xid == core.None:

@@ -80,7 +80,7 @@ func (c *checker) handedOut() {
 	for k := 1; k < len(c.txns); k++ {
 		if a, b := &c.txns[k-1], &c.txns[k]; a.x == b.x {
 			if a.old {
-				c.bad(fmt.Sprintf("%s, but the xid was handed out before", c.say(b.op)), int(b.op))
+				c.bad(fmt.Sprintf("%s, but the xid had already been handed out", c.say(b.op)), int(b.op))
 			}
 			c.bad(fmt.Sprintf("%s, and %s: the xid was handed out twice", c.say(a.op), c.say(b.op)), int(a.op), int(b.op))
 		}
@@ -430,7 +430,7 @@ func (c *checker) finished(i, k int32, x core.Xid) {
 	}
 	t := &c.txns[k]
 	if t.old {
-		c.bad(fmt.Sprintf("%s, but %d was finished before", c.say(i), x), int(i))
+		c.bad(fmt.Sprintf("%s, but %d had already finished", c.say(i), x), int(i))
 	}
 	if t.finish != none {
 		c.bad(fmt.Sprintf("%s, and %s: %d was finished twice", c.say(c.opOf(t.finish)), c.say(i), x), int(c.opOf(t.finish)), int(i))

@@ -39,8 +39,9 @@ func newStream(h history.Header, limit int) *Stream {
 	return &Stream{head: h, limit: limit, window: history.History{Header: h}, past: newPast(), latest: first}
 }
 
-// Add adds the next operation, in call order, and retains its slices. It returns
-// false once a violation has been found, and then ignores further operations.
+// Add adds the next operation, in call order, and keeps a reference to the
+// operation's slices. It returns false once a violation has been found, and then
+// ignores further operations.
 func (s *Stream) Add(o *history.Op) bool {
 	if s.verdict.Violation != nil {
 		return false

@@ -63,7 +63,7 @@ func (c *checker) grantedTooLate(hs []horizon) {
 			continue
 		}
 		if t := &c.txns[g.hides]; t.x < top.x && c.ret[t.commit] < o.Call {
-			c.bad(fmt.Sprintf("%s, but a horizon had passed the snapshot, to which %d is invisible: %s", c.say(g.op), t.x, c.say(top.q)),
+			c.bad(fmt.Sprintf("%s, but a horizon had already passed %d, which is invisible to the snapshot: %s", c.say(g.op), t.x, c.say(top.q)),
 				append(c.with(g.op, g.hides), int(g.base), int(top.q))...)
 		}
 	}

@@ -21,8 +21,8 @@ type Violation struct {
 	// wrong by itself.
 	Because []string `json:"because,omitempty"`
 
-	// Ops are the operations that prove it, mostly 2 to 4, in the order of
-	// their calls.
+	// Ops are the operations that prove the violation, in the order of their calls.
+	// There are usually 2 to 4.
 	Ops []Operation `json:"operations"`
 
 	// Around lists other operations that overlapped Ops, as context for the
@@ -32,7 +32,7 @@ type Violation struct {
 
 // An Operation is an operation of a history, as shown in a Violation.
 type Operation struct {
-	Index  int    `json:"index"` // in the history, from 0
+	Index  int    `json:"index"` // the operation's position in the history, from 0
 	Worker int    `json:"worker"`
 	Call   int64  `json:"call"`
 	Return *int64 `json:"return"` // nil if it never returned

@@ -217,7 +217,7 @@ func (c *checker) clause(st step) string {
 	case becauseObserved:
 		return fmt.Sprintf("%s found %d committed, so it came after %s", b, x, a)
 	case becauseEither:
-		return fmt.Sprintf("%s requires an aborted creator or a committed deleter, and therefore follows %s or another such call", b, a)
+		return fmt.Sprintf("%s found the key free, which requires an aborted creator or a committed deleter, and therefore follows %s or another such call", b, a)
 	case becauseOldest:
 		return fmt.Sprintf("%s saw no older active xid although %d had begun, so it came after %s", b, x, a)
 	}
@@ -232,9 +232,9 @@ func (c *checker) cutClause(st step, a, b string, x core.Xid) string {
 	}
 	switch fromCut, toCut := c.isCut(c.opOf(st.from)), c.isCut(c.opOf(st.to)); {
 	case fromCut && toCut && st.txn != none:
-		return fmt.Sprintf("%s sees %d as %s and %s does not, so it came later", b, x, state, a)
+		return fmt.Sprintf("%s sees %d as %s and %s does not, so it came after %[4]s", b, x, state, a)
 	case fromCut && toCut:
-		return fmt.Sprintf("%s sees more xids as %s than %s, so it came later", b, state, a)
+		return fmt.Sprintf("%s counts more xids as %s than %s does, so it came after %[3]s", b, state, a)
 	case toCut && c.includes(c.opOf(st.to), st.txn):
 		return fmt.Sprintf("%s includes %d, so it came after %s", b, x, a)
 	case toCut:

@@ -121,7 +121,7 @@ func (a *answer) text(op opcode) string {
 		case a.x == core.None: // nobody asked, see Program.Asked
 			return "a snapshot"
 		case a.yes:
-			return fmt.Sprintf("a snapshot below %s (too old for the final checks)", nameXid(a.x))
+			return fmt.Sprintf("a snapshot with bound %s (too old for the final checks)", nameXid(a.x))
 		}
 		return fmt.Sprintf("%s below %s", nameXids(a.set), nameXid(a.x))
 	case opIncludes, opScan:
@@ -143,7 +143,7 @@ func (a *answer) text(op opcode) string {
 		return nameXid(a.x)
 	case opOldestRequired:
 		if !a.yes {
-			return nameXid(a.x) + ", nothing is required"
+			return nameXid(a.x) + ", nothing holds the horizon back"
 		}
 		return nameXid(a.x)
 	case opCheckpointExcluded:

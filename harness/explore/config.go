@@ -6,11 +6,12 @@ type (
 	// A Config says how to search. Its zero value is a complete search by [DPOR]. The main
 	// fields are Strategy, Bound, Seed and MaxExecutions (0 for no limit).
 	Config = sched.Config
-	// A Strategy is a way to search.
+	// A Strategy selects which schedules a search tries.
 	Strategy = sched.Strategy
 	// Stats counts the Executions of a search, and says whether it was Complete.
 	Stats = sched.Stats
-	// A Schedule holds the decisions of one execution.
+	// A Schedule holds the scheduler's decisions in one execution, such as which thread
+	// runs next.
 	Schedule = sched.Schedule
 	// A Decision is an element of a Schedule.
 	Decision = sched.Decision

@@ -13,8 +13,8 @@ import (
 // nondeterministic, uses uninstrumented synchronization, or exceeds a limit.
 var ErrNoVerdict = errors.New("no verdict")
 
-// ErrInvisible is the [ErrNoVerdict] of a manager whose threads communicate through
-// uninstrumented code.
+// ErrInvisible means that the manager's threads communicate through uninstrumented
+// code, which the model checker cannot see. It wraps [ErrNoVerdict].
 var ErrInvisible = fmt.Errorf("%w: the model checker cannot see all of the manager's synchronization", ErrNoVerdict)
 
 var errUnrepeatable = fmt.Errorf("%w: the same schedule gave different results: make the manager independent of time, addresses, random seeds and earlier managers", ErrNoVerdict)

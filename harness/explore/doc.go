@@ -18,13 +18,13 @@
 // the specification follows any valid choice of the manager.
 //
 // One execution represents all interleavings with the same order of dependent memory
-// accesses. These may order calls and returns differently, so the check fails if any
-// of their real-time orders has no linearization.
+// accesses. These interleavings may order calls and returns differently. The check
+// fails if any one of those orders has no linearization.
 //
 // A program may name an xid that no call returns. A manager that allocates in blocks
-// may reserve and discard such an xid unobserved, and an AllocateCommitted may lose
-// it to a thread that guessed it. Its state is left undetermined until a result
-// decides it.
+// may reserve and discard such an xid without any call showing it. A thread may also
+// guess the xid of a running AllocateCommitted and finish it first. The checker
+// therefore leaves the state of such an xid open until a result determines it.
 //
 // # Builds
 //

@@ -199,7 +199,7 @@ func (f *follower) follow(st *step, a *answer, p phase, alone bool) bool {
 	case opReservesUniqueKey:
 		want := f.reserver(a.yes).ReservesUniqueKey(f.xid(st, f.xids, 0), f.xid(st, f.xids, 1), core.NewXidSet(f.xidsFrom(st, f.xids, 2)...))
 		if a.yes != want {
-			return f.no("%v: the creator is %v, the deleter %v", want, f.m.Status(f.xid(st, f.xids, 0)), f.m.Status(f.xid(st, f.xids, 1)))
+			return f.no("%v, because the creator is %v and the deleter is %v", want, f.m.Status(f.xid(st, f.xids, 0)), f.m.Status(f.xid(st, f.xids, 1)))
 		}
 	case opInsert, opDelete:
 		k := uniqueKey{versions: f.keys[st.args[0].v]}
@@ -384,7 +384,7 @@ func (f *follower) includes(st *step, a *answer) bool {
 	}
 	s := f.snaps[st.dst]
 	if want := s.Bound(); a.x != want {
-		return f.no("a snapshot below %s", nameXid(want))
+		return f.no("a snapshot with bound %s", nameXid(want))
 	}
 	if want, asked := f.contents(st.dst, s, f.xids, f.known); asked && !a.yes && !slices.Equal(want, a.set) {
 		return f.no("%s below %s", nameXids(want), nameXid(s.Bound()))
@@ -455,7 +455,7 @@ func (f *follower) inProgress(s core.Snapshot, a *answer) bool {
 	case !f.ordered: // it may name xids that were handed out later
 		for _, x := range want {
 			if !a.set.Has(x) {
-				return f.no("%s, and perhaps later ones", nameXids(want))
+				return f.no("%s, and possibly xids that were handed out later", nameXids(want))
 			}
 		}
 	}

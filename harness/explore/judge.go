@@ -193,7 +193,7 @@ func (j *judge) replay(n *node, explain bool) *follower {
 func (j *judge) apply(f *follower, n *node, mv move) bool {
 	if len(j.taken) > 0 && n.begun>>mv.op&1 == 0 {
 		if x := n.lostBy(mv.op); x != core.None && f.m.Status(x) == core.Active && !f.m.IsRegistered(x) {
-			return f.no("%s, which it has begun", nameXid(x))
+			return f.no("%s, the xid that this call has already begun", nameXid(x))
 		}
 	}
 	f.allocating = j.mayAllocate(n, mv.op)

@@ -60,8 +60,8 @@ const besideWriter = "-writers"
 
 // Ladders returns the programs with which [Progress] measures step bounds. A ladder
 // is a series of programs that run one operation against zero to three rounds of
-// interference from another thread. If those rounds commit nothing, a second ladder
-// has rounds that do.
+// interference from another thread. If an operation's usual interference commits no
+// transaction, the operation gets a second ladder whose interference does commit.
 func Ladders() (programs []Program) {
 	for _, l := range ladders {
 		programs = append(programs, l.programs("")...)

@@ -26,7 +26,7 @@ func (c *client) checkLeaks() {
 	}
 	for round := 0; sched.LocksHeld(); round++ {
 		if round == leakRounds {
-			panic(sched.Undecided("a lock stays held after all transactions have ended, but blocks no new one: look for a missing Unlock"))
+			panic(sched.Undecided("a lock is still held after all transactions have ended, although new transactions are not blocked: look for a missing Unlock"))
 		}
 		x := c.m.Begin()
 		c.m.Snapshot(x)

@@ -4,7 +4,7 @@ package explore
 // access.
 type Move struct {
 	Thread int
-	Op     int // index of Report.Ops, -1 outside operations
+	Op     int // an index into Report.Ops, or -1 if the move belongs to no operation
 	Kind   MoveKind
 
 	// For a memory access: the operation, such as "Load() = 5", the variable, and the

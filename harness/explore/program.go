@@ -23,9 +23,10 @@ import (
 //
 //	x=Begin; Commit(x) || s=Snapshot Includes(s, x); Status(x)
 //
-// The operations, with x, y for transactions, s for snapshots and guards, g for guards, and k for the name of a
-// unique key; a[1] is row 1 of collection a, and v[t/k] is entry k of tenant t in the vault of collection v,
-// v[-/k] one that belongs to no tenant, v[t/*] the whole scope:
+// In the list of operations below, x and y are transactions, s is a snapshot or
+// guard, g is a guard, and k is the name of a unique key. a[1] is row 1 of collection
+// a. v[t/k] is entry k of tenant t in the vault of collection v, v[-/k] is an entry
+// that belongs to no tenant, and v[t/*] is the tenant's whole scope.
 //
 //	Begin  AllocateCommitted  Commit(x)  Rollback(x)  CommitGroup(x, y, ...)
 //	Snapshot  Snapshot(x)  WithOwner(s, x)  Includes(s, x)  Scan(s, x)  InProgress(s)
@@ -39,25 +40,27 @@ import (
 //	RecordVaultRead(x, v[t/*])  WouldBeDangerous(x, a[1], v[t/k], ...)
 //	CommitSerializable(x, a[1], v[t/k], ..., y, ...)
 //
-// Scan is Includes through core.VisibleBatch, on a row that x created. PruneAborted without a bound prunes all
-// that it can. Insert and Delete model a client that holds a lock on the key. Insert calls ReservesUniqueKey for
-// every version of the key, and adds a version created by x if none reserves it. Delete makes x the deleter of
-// the version that reserves it. The arguments of CommitSerializable after x are its writes and its released
-// savepoints.
+// Scan asks the same question as Includes, but calls core.VisibleBatch on a row that
+// x created. PruneAborted without a bound prunes all that it can. Insert and Delete
+// model a client that holds a lock on the key. Insert calls ReservesUniqueKey for
+// every version of the key, and adds a version created by x if none reserves it.
+// Delete makes x the deleter of the version that reserves it. The arguments of
+// CommitSerializable after x are its writes and its released savepoints.
 type Program struct {
 	Name  string // one word, for the command line
 	Text  string
 	About string // the bug that the program looks for
-	Large bool   // too many schedules for a complete search in a CI run
+	Large bool   // the program has too many schedules for a complete search in a CI run
 
-	// Asked limits the check to the results of the program's own operations, to show a
-	// bug as a client sees it. Otherwise the model checker also checks the contents and
-	// bound of each snapshot, the allocator's bound after every operation that runs
-	// alone, and the manager's whole final state.
+	// Asked, if set, limits the check to the results of the program's own operations, to
+	// show a bug as a client sees it. Otherwise the model checker also checks the
+	// contents and bound of each snapshot, the allocator's bound after every operation
+	// that runs alone, and the manager's whole final state.
 	Asked bool
 
-	// For a program from [Ladders]: the measured operation of the first thread, and
-	// the number of rounds of interference in the second.
+	// These fields are set only in programs from [Ladders]. They give the operation that
+	// is measured in the first thread, and the number of rounds of interference that the
+	// second thread runs.
 	Measures string
 	Rounds   int
 }

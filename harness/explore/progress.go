@@ -21,8 +21,8 @@ type OpProgress struct {
 	Steps    int    // the most memory accesses made by a call that returned
 	Blocked  string // how it blocked while another thread was stalled, or ""
 	On       string // the lock or other variable that it waited for
-	Measured bool   // the program belongs to this operation's ladder; see Ladders
-	Rounds   int    // the rounds of interference in that program
+	Measured bool   // the program is one of those that Ladders returns to measure this operation
+	Rounds   int    // the number of rounds of interference that the other thread runs in the program
 
 	Executions int
 	Complete   bool // the search covered every schedule
@@ -184,7 +184,7 @@ func (g *progress) explain(op opcode, schedule sched.Schedule, suspend *sched.Su
 	x := sched.Replay(g.c.start, schedule, suspend)
 	f := x.Failure()
 	if f == nil {
-		return "", "it does not block when the schedule is replayed"
+		return "", "the operation does not block when the schedule is replayed"
 	}
 	steps := g.c.stepsOfThreads()
 	events := x.Events()

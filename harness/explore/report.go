@@ -19,22 +19,22 @@ type Report struct {
 	Witness []string // the explanation of the failure, one line per entry
 
 	Before, After []ReportOp // the sequential operations of the setup and of the end
-	Ops           []ReportOp // the threads' operations, indexed as in the events
+	Ops           []ReportOp // the threads' operations; events refer to them by index
 	Events        []sched.Event
 
-	Found    string // the strategy, bound and number of executions that found it, or ""
+	Found    string // how the execution was found (strategy, bound and number of executions), or ""
 	Seed     uint64
-	Schedule string // as sched.ParseSchedule reads it
+	Schedule string // the schedule, in the text form that ParseSchedule reads
 	Replay   string // the command that shows this execution again
 }
 
 // A ReportOp is an operation of a Report.
 type ReportOp struct {
-	Thread           int    // from 0; shown as A, B, ...
+	Thread           int    // the thread's number, from 0; shown as A, B, ...
 	Text             string // such as "s=Snapshot"
-	Answer           string // such as "bound 3, hides {1}"; or what it waits for
+	Answer           string // the result, such as "bound 3, hides {1}", or what a blocked operation waits for
 	Called, Returned bool
-	Failing          bool // the operation to highlight as wrong
+	Failing          bool // this operation is highlighted as the wrong one
 }
 
 // A row is one line of the lanes: one thread does one thing.

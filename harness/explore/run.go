@@ -18,20 +18,21 @@ type Result struct {
 	// implement. If there are any, the program was not run.
 	Lacks []string
 
-	Violation *Violation // the first, or nil
+	Violation *Violation // the first violation found, or nil
 }
 
 // A Violation is an execution that the contract does not allow.
 type Violation struct {
 	Kind       string // NotLinearizable, NotSerializable, or a failure of the execution itself
-	Executions int    // executions needed to find it
+	Executions int    // the number of executions that it took to find the violation
 	Program    Program
-	Schedule   Schedule // the schedule of Program that shows it
+	Schedule   Schedule // the schedule of Program that reproduces the violation
 	Report     *Report  // the caller fills in Variant, Found, Seed and Replay
 	Cut        bool     // time ran out before Program and Schedule were fully minimised
 }
 
-// NotLinearizable is the kind of a violation whose answers are wrong.
+// NotLinearizable is the kind of a violation in which no order of the operations
+// explains their results.
 const NotLinearizable = "not linearizable"
 
 // NotSerializable is the kind of a violation in which the committed
@@ -45,9 +46,9 @@ const ScheduleMismatch = "the schedule does not fit this program on this manager
 // stops at the first violation. It minimises the violation until ctx ends. If
 // the search is inconclusive, the error wraps [ErrNoVerdict].
 //
-// Each execution is checked for all interleavings with the same order of
-// accesses. The managers must be identical and deterministic. Calls of Run must
-// not overlap; see package sched.
+// The check of one execution covers all interleavings that have the same order of
+// accesses. Every call of open must return an identical, deterministic manager. Calls
+// of Run must not overlap; see package sched.
 func Run(ctx context.Context, open func() core.Manager, p Program, cfg Config) (*Result, error) {
 	r, err := Search(ctx, open, p, cfg)
 	if err == nil && r.Violation != nil {
@@ -56,8 +57,8 @@ func Run(ctx context.Context, open func() core.Manager, p Program, cfg Config) (
 	return r, err
 }
 
-// Search is [Run] without minimising: a violation has no Report until [Violation.Minimise]
-// is called.
+// Search works like [Run] but does not minimise, so a violation has no Report until
+// [Violation.Minimise] is called.
 func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config) (*Result, error) {
 	s, err := p.parse()
 	if err != nil {
@@ -92,8 +93,9 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 	return r, nil
 }
 
-// Minimise shrinks v until ctx ends, using searches like the one with cfg that
-// found it. If v.Cut is set, it resumes the earlier minimisation.
+// Minimise shrinks the program and schedule of v until they are minimal or ctx ends.
+// Pass the cfg of the search that found v; Minimise runs similar searches. If v.Cut
+// is set, it resumes the earlier minimisation.
 func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg Config) {
 	s, err := v.Program.parse()
 	if err != nil {

@@ -59,8 +59,8 @@ var (
 // A FormatError says what is wrong with a binary history, and where.
 type FormatError struct {
 	File   string
-	Offset int64 // in bytes: the start of the block
-	Err    error // one of the errors above, wrapped or not
+	Offset int64 // the position in the file, in bytes, at which the faulty block starts
+	Err    error // ErrNotHistory, ErrVersion, ErrTruncated or ErrCorrupt, possibly wrapped
 }
 
 func (e *FormatError) Error() string {
@@ -147,7 +147,7 @@ func (w *Writer) write(b []byte) {
 	}
 }
 
-// WriteBinary writes the history in the binary form. It must be valid.
+// WriteBinary writes the history in the binary form. The history must be valid.
 func (h *History) WriteBinary(w io.Writer) error {
 	b := bufio.NewWriterSize(w, 2*blockSize)
 	hw, err := NewWriter(b, h.Header)

@@ -27,7 +27,7 @@
 //	1 15 40 Snapshot(0) = s1 bound 2 hides {1}
 //	0 50 - Commit(1)
 //
-// The first line is fixed, the lines "manager NAME", "xids ordered" or "xids
+// The first line is fixed. The lines "manager NAME", "xids ordered" or "xids
 // unordered", "stamps ns" or "stamps steps", and "skew N" follow in any order;
 // only xids is required. A return of "-" is a call that never returned; it has
 // no result. The lines are in the order of the calls. All kinds are listed in

@@ -184,7 +184,7 @@ func TestInvalid(t *testing.T) {
 		{func(h *History) { h.Ops[3].Call, h.Ops[3].Worker = 14, 2 }, "never returned"},
 		{func(h *History) { h.Ops[2].Worker = 0 }, "operations cannot overlap"},
 		{func(h *History) { h.Ops[0].Result = TooOld }, "a result that Begin can have"},
-		{func(h *History) { h.Ops[3].Snap = 0 }, "a snapshot number on exactly the operations"},
+		{func(h *History) { h.Ops[3].Snap = 0 }, "a snapshot number if the operation creates a snapshot or guard, and none otherwise"},
 		{func(h *History) { h.Ops[3].Next = 0 }, "a bound"},
 		{func(h *History) { h.Ops[3].Set = core.XidSet{2, 1} }, "an ascending set"},
 		{func(h *History) { h.Ops[0].Status = 9 }, "a status"},

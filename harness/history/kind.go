@@ -5,9 +5,11 @@ import (
 	"slices"
 )
 
-// A Kind says which manager operation an [Op] is. Each comment gives the
-// arguments and, after the arrow, the possible results. The operation has no
-// other errors.
+// A Kind says which manager operation an [Op] is. The comment on each kind names the
+// fields of Op that hold the arguments and, after the arrow, those that hold the
+// results. Alternatives are separated by "|". A lower-case word such as too-old is a
+// [Result], and is followed by the fields that describe that error. An operation has
+// no errors other than those listed.
 type Kind uint8
 
 const (
@@ -21,7 +23,7 @@ const (
 	// the bound. If Full, Set is the result of InProgress. Probes are results of
 	// Lookup, recorded with or without Set.
 	Snapshot             // Xid → Snap, Other, Next, Set, Probes
-	Retain               // as Snapshot; Snap is also the guard
+	Retain               // Xid → Snap, Other, Next, Set, Probes, as for Snapshot; Snap also identifies the guard
 	RetainSnapshot       // Of → Snap | too-old | foreign; Snap is a guard of the same snapshot
 	Release              // Of → Yes
 	Lookup               // Of, Xid → Yes | too-old | foreign
@@ -35,10 +37,10 @@ const (
 	Unpin                // Xid →
 	PinCount             // Xid → Count
 	ObserveCommitted     // Xid → ok | not-committed Status | xid-range
-	PruneAborted         // Xid → Count; Xid is the bound
+	PruneAborted         // Xid → Count; Xid is the limit below which aborts are pruned
 	CheckpointExcluded   // → Next, Set
 	CheckpointProjection // → Next, Set, Xid; Xid is the cutoff
-	ReservesUniqueKey    // Xid, Other, Set → Yes; xmin, xmax, own
+	ReservesUniqueKey    // Xid, Other, Set → Yes; the arguments are xmin, xmax and own, in this order
 
 	numKinds
 )

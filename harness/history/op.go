@@ -14,24 +14,24 @@ const Pending int64 = math.MaxInt64
 // An Op is one operation, from its call to its return. The comments on [Kind]
 // say which fields each operation uses; the others are zero.
 type Op struct {
-	Call, Return int64 // timestamps; Call < Pending
+	Call, Return int64 // timestamps of the call and the return; only Return may be Pending
 	Worker       int32 // the calling worker, from 0
 	Kind         Kind
 	Result       Result      // how it ended; OK if it is pending
 	Status       core.Status // the result of Status, or the state reported by an error
-	Full         bool        // Set holds all xids in progress for the snapshot
+	Full         bool        // if true, Set holds all xids that are in progress for the snapshot
 	Yes          bool        // a boolean result
 
 	Xid   core.Xid // the argument or, if there is none, the result
-	Other core.Xid // a second Xid
+	Other core.Xid // a second Xid; the comments on Kind give its meaning
 	Next  core.Xid // a bound: the first Xid not allocated; 0 if not recorded
 	Count int      // a boolean result
 
 	// The recorder numbers snapshots and guards from 1.
 	Snap uint64 // the snapshot or guard that this operation created
-	Of   uint64 // the one that it used; 0 for another manager's
+	Of   uint64 // the snapshot or guard that this operation used; 0 if it belongs to another manager
 
-	Set    core.XidSet // strictly ascending, except for CommitGroup's arguments
+	Set    core.XidSet // a list of xids; strictly ascending, unless it holds the arguments of CommitGroup
 	Probes []Probe     // lookups in the snapshot, made immediately or later
 }
 
@@ -85,10 +85,10 @@ func (r Result) Err() error { return resultErrors[r] }
 
 // A Header holds the properties of a whole history.
 type Header struct {
-	Manager string // its display name, without line breaks
+	Manager string // the manager's display name, without line breaks
 	Ordered bool   // the result of the manager's Ordered
 	Clock   Clock  // the unit of timestamps
-	Skew    int64  // the most by which each end of an interval was widened
+	Skew    int64  // the most by which a Call was moved earlier, or a Return later, to cover clock skew
 }
 
 // A Clock is the unit of timestamps.

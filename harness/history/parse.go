@@ -245,7 +245,7 @@ func (l *lexer) part(o *Op, p part) {
 	case partOf:
 		at := l.skip()
 		if o.Of = l.snap(true); o.Of != 0 && l.r.snaps[o.Of] == 0 {
-			l.fail(at, "a snapshot that an earlier line made", l.rest(at))
+			l.fail(at, "a snapshot that was created on an earlier line", l.rest(at))
 		}
 	case partSnap:
 		at := l.skip()

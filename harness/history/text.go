@@ -12,7 +12,7 @@ import (
 
 const textMagic = "xidlab history 1"
 
-// WriteText writes the history in the text form. It must be valid.
+// WriteText writes the history in the text form. The history must be valid.
 func (h *History) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	b.WriteString(h.Header.text())

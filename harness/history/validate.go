@@ -94,7 +94,7 @@ func (v *validator) fields(o *Op) error {
 	case o.Status > core.Aborted:
 		return fmt.Errorf("a status, not %v", o.Status)
 	case o.Granted() && o.Kind.has(partSnap) != (o.Snap != 0):
-		return errors.New("a snapshot number on exactly the operations that create a snapshot or guard")
+		return errors.New("a snapshot number if the operation creates a snapshot or guard, and none otherwise")
 	case o.Full && o.Next == core.None:
 		return errors.New("a bound, without which the invisible set says nothing about the other xids")
 	case o.Kind != CommitGroup && !ascending():

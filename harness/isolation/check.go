@@ -15,13 +15,13 @@ type Verdict struct {
 	// per level.
 	Anomalies []Anomaly
 
-	Committed, Aborted, Unknown int // transaction counts; Unknown counts those not proven committed
+	Committed, Aborted, Unknown int // numbers of transactions; Unknown counts those that may have committed, without proof
 	Ops                         int
 	Dependencies                int // edges in the dependency graph
 
 	// Partial is set if the search for cycles hit its limit. A reported cycle may
-	// then not be the shortest. A kind of cycle may also be missing, but only if
-	// every level that forbids it also forbids a reported one.
+	// then not be the shortest. A kind of cycle may also go unreported. That happens
+	// only if every level that forbids that kind also forbids a reported anomaly.
 	Partial bool
 
 	view      *view

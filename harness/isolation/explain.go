@@ -87,7 +87,7 @@ func (s *solver) inference(c *choice) string {
 	}
 	b.WriteString(s.claim(c))
 	if c.otherwise == nil {
-		b.WriteString(", because the history gives the version order up to the earlier of these.")
+		b.WriteString(", because the history gives the complete version order up to the earlier of these versions.")
 		return b.String()
 	}
 	b.WriteString(", because the opposite order closes this cycle:")

@@ -15,13 +15,14 @@ type History struct {
 	Scopes []string // names of sets of registers
 	Txns   []Txn
 
-	// Values holds the original values that cannot serve as version numbers: 0, strings
-	// and keywords. Explanations show these values; the text form keeps only the version
-	// numbers.
+	// Values maps version numbers back to the values in an imported Jepsen history, for
+	// values that cannot be version numbers themselves: 0, strings and keywords.
+	// Explanations show these values; the text form keeps only the version numbers.
 	Values map[int64]string
 
 	// Skipped counts the client operations that could not be parsed as transactions, and
-	// SkippedLine is the line of the first. If there are any, no level can be proven kept.
+	// SkippedLine is the line of the first. If there are any, the history cannot be
+	// proven to satisfy any level.
 	Skipped, SkippedLine int
 }
 
@@ -45,10 +46,11 @@ type Txn struct {
 	// Completed is Never if the transaction did not complete.
 	Invoked, Completed int64
 
-	Ops []Op // in order
+	Ops []Op // the operations, in the order in which they ran
 
-	// Sequence orders the transactions of one process in a history without times: the lower
-	// ran first. 0: not known. The text form does not keep it.
+	// Sequence orders the transactions of one process in a history without times: the
+	// one with the lower Sequence ran first. It is 0 if the order is unknown. The text
+	// form does not keep it.
 	Sequence int64
 }
 
@@ -79,8 +81,8 @@ func (s Status) String() string {
 // An Op is one operation of a transaction.
 type Op struct {
 	Kind Kind
-	Gone bool   // ReadRegister: there was no value, because version Value is a deletion
-	Knew bool   // Write, Delete: Over is known; Scan: keys not in Seen were at their initial version
+	Gone bool   // for ReadRegister: the read found no value, because version Value is a deletion
+	Knew bool   // for Write and Delete: Over is known; for Scan: the keys not in Seen were at their initial version
 	Key  uint32 // an index into History.Keys, or History.Scopes for a Scan
 
 	// Value is the version that was written (Append, Write, Delete) or read
@@ -128,8 +130,9 @@ func (k Kind) String() string {
 func (k Kind) writes() bool { return k == Append || k == Write || k == Delete }
 
 // A Seen is one register in the result of a scan. A register of the scope that is
-// not listed had no value. It was at its initial version if the scan's Knew is set
-// or if no transaction deletes it; otherwise its version is unknown.
+// not listed had no value. Such an unlisted register was at its initial version if
+// the scan's Knew field is set or if no transaction deletes it; otherwise its version
+// is unknown.
 type Seen struct {
 	Key   uint32
 	Gone  bool // it had no value, because version Value is a deletion

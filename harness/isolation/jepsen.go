@@ -169,7 +169,7 @@ func (j *jepsen) add(o *operation) {
 	case o.nemesis, o.named && !o.txn && !o.value.isTransaction():
 		return
 	case o.named:
-		j.fail(o.position, "a transaction's :process is not an integer; number the clients")
+		j.fail(o.position, "a transaction's :process is not an integer; give each client an integer id")
 	case o.process < 0 && o.other && !o.value.isTransaction():
 		return // Jepsen's number for the nemesis
 	case o.process < 0 || o.process > math.MaxInt32:

@@ -93,7 +93,7 @@ func (r *valueReader) microOp(start token, v *txnValue) *SyntaxError {
 		return r.errorAt(start.position, malformed)
 	}
 	if key.kind.collection() {
-		return r.errorAt(key.position, "expected a key: a number, a keyword, a string")
+		return r.errorAt(key.position, "expected a key: a number, a keyword or a string")
 	}
 	o.Key = r.key(key)
 	arg, depth := r.next(), len(r.open)

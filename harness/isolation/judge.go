@@ -11,7 +11,7 @@ import (
 type Outcome uint8
 
 const (
-	Undecided Outcome = iota // neither outcome could be proven
+	Undecided Outcome = iota // the history could not be proven to satisfy or to violate the model
 	Kept                     // some order of the versions has no forbidden anomaly
 	Violated                 // every order of the versions has a forbidden anomaly
 )
@@ -29,8 +29,8 @@ func (o Outcome) String() string {
 // A Judgment is an outcome with its evidence.
 type Judgment struct {
 	Outcome   Outcome
-	Anomalies []Anomaly // if Violated
-	Reason    string    // if Undecided
+	Anomalies []Anomaly // the evidence, if the outcome is Violated
+	Reason    string    // the reason, if the outcome is Undecided
 }
 
 // The search for one model may take baseSteps, and stepsPerOp for each operation. A

@@ -45,7 +45,7 @@ func TestJudge(t *testing.T) {
 
 		// Appends that nobody read have an order, too.
 		{text + "T1: append l 1, read x initial, write y 1\nT2: append l 2, read y initial, write x 1", "snapshot-isolation", Violated, "Inferred: l has version"},
-		{text + "T1: write x 1 over initial, read y 1\nT2: write x 2, write y 1", "read-committed", Violated, "the history gives the version order up to the earlier of these"},
+		{text + "T1: write x 1 over initial, read y 1\nT2: write x 2, write y 1", "read-committed", Violated, "the history gives the complete version order up to the earlier of these versions"},
 
 		// A scan that finds no value may have seen a deletion whose outcome is unknown.
 		{text + deleted, "serializable", Kept, ""},

@@ -56,8 +56,9 @@ const (
 // levels. The strict form of a level also forbids violations of real-time order,
 // in which a transaction is ordered before one that completed before it began.
 //
-// At every level, the order of two writes can violate real-time order. Strict
-// snapshot isolation takes each snapshot at the transaction's begin.
+// Even at the weakest level, the strict form forbids two writes whose version order
+// contradicts real time. Strict snapshot isolation takes each snapshot at the
+// transaction's begin.
 func (l Level) Forbids(a *Anomaly, strict bool) bool {
 	if a.RealTime && !strict {
 		return false

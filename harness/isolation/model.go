@@ -10,9 +10,9 @@ import (
 type Order uint8
 
 const (
-	AnyOrder      Order = iota // none
-	SessionOrder               // those of one process (Daudjee and Salem 2004)
-	RealTimeOrder              // all that do not overlap in time
+	AnyOrder      Order = iota // no constraint
+	SessionOrder               // the transactions of each process (Daudjee and Salem 2004)
+	RealTimeOrder              // any two transactions that do not overlap in time
 
 	numOrders
 )
@@ -49,8 +49,9 @@ var levelAliases = map[string]Level{
 	"pl-3": Serializable, "conflict-serializable": Serializable,
 }
 
-// ParseModel returns the model with a name that [Model.String] or Elle gives it, such as
-// strong-snapshot-isolation or PL-3. It ignores case and a leading colon.
+// ParseModel returns the model with the given name. It accepts the names of
+// [Model.String] and of Elle, such as strong-snapshot-isolation or PL-3. It ignores
+// case and a leading colon.
 func ParseModel(name string) (m Model, ok bool) {
 	name = strings.ToLower(strings.TrimPrefix(name, ":"))
 	if name == "pl-ss" {

@@ -272,14 +272,14 @@ func (t *textReader) op() (o Op) {
 			t.token('=')
 			t.space()
 			s.Gone = t.maybe("gone")
-			s.Value = t.number("a version number, or gone and a version number", math.MinInt64, math.MaxInt64)
+			s.Value = t.number("a version number, or the word gone followed by a version number", math.MinInt64, math.MaxInt64)
 			o.Seen = append(o.Seen, s)
 		}
 		t.token('}')
 		if t.space(); t.maybe("rest") {
 			t.space()
 			if at := t.at; !t.maybe("initial") {
-				t.fail(at, "expected initial after rest, meaning that the scope's other keys were unwritten")
+				t.fail(at, "expected the word initial after the word rest; together they mean that the scope's other keys were unwritten")
 			}
 			o.Knew = true
 		}
@@ -426,7 +426,7 @@ func (t *textReader) version(initial bool) int64 {
 	}
 	n := t.number("the number of a version", math.MinInt64, math.MaxInt64)
 	if n == 0 {
-		t.fail(from, "version 0 is the initial version: it cannot be written, and a read of it is spelled initial")
+		t.fail(from, "version 0 is the initial version: it cannot be written, and a read of it uses the word initial instead of 0")
 	}
 	return n
 }

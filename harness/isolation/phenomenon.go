@@ -33,8 +33,8 @@ const (
 	LostUpdate
 	// GSingle: a cycle with exactly one anti-dependency, other than a lost update;
 	// for example, read skew. It may be missed in a history with lost updates. A
-	// transaction that reads two different versions of one register is a GSingle in
-	// either version order.
+	// transaction that reads two different versions of one register is a GSingle,
+	// whichever of the two versions came first.
 	GSingle
 	// LongFork: a cycle with several anti-dependencies, no two of them consecutive,
 	// as when two readers see two writes in different orders. It may be missed if
@@ -86,8 +86,8 @@ type Anomaly struct {
 	// Cycle holds the dependency from each of Txns to the next, wrapping around at
 	// the end. It is nil if the phenomenon is not a cycle.
 	Cycle []Dependency
-	// Because explains the anomaly, one sentence per entry. If the cycle needs version
-	// orders that the history does not state, their reasons follow.
+	// Because explains the anomaly, one sentence per entry. If the cycle depends on
+	// version orders that the checker inferred, further entries explain each inference.
 	Because []string
 }
 
@@ -116,9 +116,10 @@ type Dependency struct {
 	Why EdgeKind
 	// Key is an index into History.Keys. It is unused for RealTime.
 	Key uint32
-	// Before is the version of Key that the earlier transaction wrote or, for an
-	// anti-dependency, read. After is the version that the later transaction wrote
-	// or, for WriteRead, read (it then equals Before).
+	// Before is the version of Key that the earlier transaction wrote, and After is the
+	// version that the later one wrote. For an anti-dependency, Before is instead the
+	// version that the earlier transaction read. For WriteRead, After is the version
+	// that the later transaction read, which equals Before.
 	Before, After int64
 	Text          string // the explanation
 }
@@ -129,7 +130,7 @@ type EdgeKind uint8
 const (
 	WriteWrite    EdgeKind = iota // the next transaction overwrote this one's write
 	WriteRead                     // the next transaction read this one's write
-	ReadWrite                     // the next transaction overwrote this one's read: an anti-dependency
+	ReadWrite                     // the next transaction overwrote the version that this one read: an anti-dependency
 	PredicateRead                 // the next transaction wrote a key that this one's scan did not find
 	RealTime                      // this transaction completed before the next was invoked
 	ProcessOrder                  // one process ran this transaction before the next

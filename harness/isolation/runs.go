@@ -90,6 +90,6 @@ func (v *view) notAdjacent(a, b int32, side string, third int32) *Anomaly {
 		}
 	}
 	return &Anomaly{Phenomenon: IncompatibleOrder, Level: v.lowest(txns), Count: 1, Txns: txns, Because: []string{fmt.Sprintf(
-		"Versions %s and %s of %s must both directly %s version %s: a write follows the version that it names, and no other write may separate those of one transaction.",
+		"Versions %s and %s of %s must both directly %s version %s, which is impossible: a write directly follows the version that it replaced, and the writes of one transaction to a key must be adjacent.",
 		v.versionName(a), v.versionName(b), v.h.KeyName(v.key(a)), side, v.versionName(third))}}
 }

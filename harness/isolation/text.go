@@ -11,7 +11,7 @@ import (
 // textMagic is the first line of the text form.
 const textMagic = "xidlab isolation 1"
 
-// WriteText writes the history in the text form. It must be valid.
+// WriteText writes the history in the text form. The history must be valid.
 func (h *History) WriteText(w io.Writer) error {
 	b := bufio.NewWriter(w)
 	b.WriteString(textMagic + "\n")

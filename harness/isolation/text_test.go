@@ -89,7 +89,7 @@ func TestMistakes(t *testing.T) {
 		head + "T1: list x [1, 2]":                `f:2:14: expected an element, or ]`,
 		head + "T1: scan s {a 1}":                 `f:2:15: expected '='`,
 		head + "T1: scan s {a=1":                  `f:2:16: expected the name of a key, or }`,
-		head + "T1: scan s {} rest":               `f:2:19: expected initial`,
+		head + "T1: scan s {} rest":               `f:2:19: expected the word initial`,
 		head + `T1: read "x 1`:                    `f:2:10: a quoted name is unterminated`,
 		head + "T1: read /x 1":                    `f:2:10: expected a key`,
 		head + "T1: write x 1\nT2: write x 1":     `f:3:5: version 1 of x is also written by T1`,

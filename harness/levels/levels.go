@@ -17,19 +17,19 @@ import (
 type Config struct {
 	Workload Workload
 	Level    mvcc.Level
-	Workers  int // 0: 8
-	Txns     int // transaction attempts over all workers; 0: 1000
-	Keys     int // keys of each kind that the workload uses; 0: the workload's default
+	Workers  int // the number of workers; default 8
+	Txns     int // the number of transaction attempts, summed over all workers; default 1000
+	Keys     int // the number of keys of each kind; 0 selects the workload's default
 	Seed     uint64
 	Parallel bool // each worker is a goroutine, so runs are not reproducible
 
-	// Vacuum is the number of transactions that end between two vacuums; 0: 16,
-	// negative: no vacuum.
+	// Vacuum is the number of transactions that end between two vacuums. The default is
+	// 16, and a negative value disables vacuum.
 	Vacuum int
 
-	// Handover makes some transactions read through another worker's snapshot, at
-	// level mvcc.Snapshot only. They take the invocation time of that snapshot's
-	// transaction.
+	// Handover makes some transactions read through another worker's snapshot. The
+	// history records them as starting when the transaction that took the snapshot
+	// started. Handover applies only at level mvcc.Snapshot.
 	Handover bool
 }
 
@@ -37,18 +37,18 @@ type Config struct {
 type Result struct {
 	History isolation.History
 
-	Attempts, Committed int   // transactions
+	Attempts, Committed int   // the numbers of transactions attempted and committed
 	RolledBack          int   // transactions that the workload chose to roll back
 	Conflicts           int   // attempts ended by mvcc.ErrConflict
 	Duplicates          int   // attempts ended by mvcc.ErrDuplicate
-	Retreats            int   // rollbacks to a savepoint after either error
+	Retreats            int   // rollbacks to a savepoint after mvcc.ErrConflict or mvcc.ErrDuplicate
 	Refused             []int // serialization failures, as indices into History.Txns
 	Removed             int   // versions removed by vacuum
 }
 
-// Run runs a workload on a new store over m, which may have been used before. It
-// returns an error if the store or the manager visibly violates its contract
-// during the run, or lacks a capability that the level needs
+// Run runs a workload on a new store over the manager m. The manager may have been
+// used before. It returns an error if the store or the manager visibly violates its
+// contract during the run, or lacks a capability that the level needs
 // ([errors.ErrUnsupported]).
 func Run(m core.Manager, cfg Config) (*Result, error) {
 	cfg.Workers, cfg.Txns = cmp.Or(cfg.Workers, 8), cmp.Or(cfg.Txns, 1000)
@@ -185,7 +185,7 @@ func (r *run) last(retains bool) error {
 	w.values = 0
 	values, err := read()
 	if n := r.store.Versions(); err == nil && n != values {
-		err = fmt.Errorf("after the last vacuum there are %d versions of %d values", n, values)
+		err = fmt.Errorf("after the last vacuum the store holds %d versions for %d values, want one version per value", n, values)
 	}
 	return err
 }

@@ -15,11 +15,12 @@ type Count struct {
 	// to the committed ones without breaking serializability.
 	Needless int
 
-	// Avoidable is like Needless, but assumes that transactions that began after
-	// the failure would have read the failed transaction's writes instead of the
-	// versions that those replaced. It ignores that they might then have written
-	// something else. It includes most Needless failures, and is larger when keys
-	// are contended.
+	// Avoidable counts the failed transactions that could each have committed without
+	// breaking serializability, if later transactions had seen their writes. That is, a
+	// transaction that began after the failure is assumed to read the failed
+	// transaction's version of a key instead of the previous version, and still to write
+	// the same keys. Avoidable includes most of the failures that Needless counts, and
+	// exceeds Needless when keys are contended.
 	Avoidable int
 }
 

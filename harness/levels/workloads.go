@@ -38,7 +38,7 @@ var Workloads = []Workload{
 			d.either(d.scan, d.scan, d.read, d.write, d.delete)(entry)
 		}
 	}},
-	{Name: "names", About: "transactions compete for unique names for their entries, and scan for them", keys: 12, uses: []kind{named}, draw: func(d *draw) {
+	{Name: "names", About: "transactions compete to give their entries unique names, and scan the entries", keys: 12, uses: []kind{named}, draw: func(d *draw) {
 		for range 1 + d.rng.IntN(3) {
 			d.either(d.write, d.write, d.delete, d.scan)(named)
 		}

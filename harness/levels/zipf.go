@@ -12,7 +12,7 @@ import (
 // immutable and safe for concurrent use.
 type Zipf struct{ sums []float64 }
 
-// NewZipf returns the distribution. With a skew of 0 it is uniform.
+// NewZipf returns a Zipf distribution over [0, n). With a skew of 0 it is uniform.
 func NewZipf(n int, skew float64) *Zipf {
 	z := &Zipf{make([]float64, n)}
 	sum := 0.0
@@ -23,7 +23,7 @@ func NewZipf(n int, skew float64) *Zipf {
 	return z
 }
 
-// Draw draws a number.
+// Draw returns a random number from the distribution.
 func (z *Zipf) Draw(rng *rand.Rand) int {
 	u := rng.Float64() * z.sums[len(z.sums)-1]
 	return min(sort.Search(len(z.sums), func(i int) bool { return z.sums[i] > u }), len(z.sums)-1)

@@ -25,8 +25,9 @@
 // imported snapshot). The first write allocates the xid and adds it with
 // WithOwner. Serializable transactions are protected by their registration. Under
 // read committed, each reading statement takes its own guard. An unregistered
-// Snapshot under the latch is not enough: vacuum removes nothing that it needs,
-// but its lookups may fail with [core.ErrTooOld] once a prune has passed it.
+// Snapshot under the latch is not enough: vacuum would remove no version that the
+// snapshot needs, but the snapshot's lookups may fail with [core.ErrTooOld] once a
+// prune has passed it.
 //
 // # Vacuum
 //

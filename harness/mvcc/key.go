@@ -32,8 +32,8 @@ func Collection(name string) Key {
 	return Key{kind: collection, row: core.RowKey{Collection: name}}
 }
 
-// Vault returns the key of an entry of a vault, or, if k is Whole, a scope, for
-// [Txn.Scan].
+// Vault returns the key of a vault entry. If k.Whole is set, it returns the key of
+// the whole scope, for [Txn.Scan].
 func Vault(k core.VaultKey) Key {
 	if k.Whole {
 		k = k.Scope()

@@ -12,7 +12,7 @@ type Found[V any] struct {
 	Key     Key
 	Value   V
 	OK      bool    // the key has a value
-	Version Version // the version read; without a value, that of the deletion (see Options.Buried)
+	Version Version // the version read; if the key has no value, the version of its deletion (see Options.Buried)
 }
 
 // Get reads a key.

@@ -46,7 +46,8 @@ func (t *Txn[V]) Release(p Savepoint) error {
 }
 
 // RollbackTo removes the savepoint and undoes all writes since it was set,
-// including those of released nested savepoints. Reads stay recorded.
+// including those of released nested savepoints. Reads made since the savepoint still
+// count for serializability.
 func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	i, err := t.point(p)
 	if err != nil {

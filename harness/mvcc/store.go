@@ -29,7 +29,7 @@ type Store[V any] struct {
 
 // Options are the sizes of a store.
 type Options struct {
-	// Stripes is how many latches each table has: 0 means 64.
+	// Stripes is the number of latches in each table. The default is 64.
 	Stripes int
 
 	// Buried keeps the version number of each key's last deletion, even after
@@ -98,15 +98,15 @@ var ErrConflict = errors.New("write conflict")
 
 // ErrDuplicate: another row holds the unique key, or will if its transaction commits.
 // Roll back, at least to a savepoint. Like ErrConflict, this error reveals state
-// outside the snapshot, so isolation is not guaranteed for a transaction that acts on
-// it other than by a full rollback.
+// outside the snapshot, so isolation is guaranteed only if the transaction then rolls
+// back completely.
 var ErrDuplicate = errors.New("duplicate unique key")
 
 // A KeyError reports the key of a failed write, and the transaction that it
 // conflicts with.
 type KeyError struct {
 	Key Key
-	Xid core.Xid // the other transaction, or savepoint
+	Xid core.Xid // the xid of the conflicting transaction or savepoint
 	Err error    // ErrConflict or ErrDuplicate
 }
 
@@ -122,7 +122,7 @@ func unsupported(what string) error {
 }
 
 // Versions returns how many versions of rows and vault entries the store holds. It
-// takes every latch in turn, so the number is not that of one instant.
+// takes every latch in turn, so the count is not atomic.
 func (s *Store[V]) Versions() (n int) {
 	for _, sc := range s.scopes.Load().all {
 		for i := range sc.rows.stripes {

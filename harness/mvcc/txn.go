@@ -65,8 +65,9 @@ func (s *Store[V]) Begin(level Level) (*Txn[V], error) {
 }
 
 // BeginAt starts a transaction at level Snapshot that reads through the snapshot
-// of another one, which may have ended. The error is the manager's:
-// [core.ErrTooOld] if what the snapshot needs may be gone.
+// of another one, which may have ended. It returns the error of the manager's
+// RetainSnapshot, which is [core.ErrTooOld] if versions that the snapshot needs may
+// be gone.
 func (s *Store[V]) BeginAt(snap core.Snapshot) (*Txn[V], error) {
 	if s.retainer == nil {
 		return nil, unsupported("Retainer")

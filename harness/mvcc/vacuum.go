@@ -19,8 +19,9 @@ import (
 //     OldestRequired before it takes any latch. The horizon is at or below every
 //     active xid, and every xid that committed after the snapshot of a live guard or
 //     registered transaction. The deletion is therefore visible to all those
-//     snapshots and to later ones. The store reads through no others: BeginAt needs
-//     a guard, which the manager refuses if the horizon has passed the snapshot.
+//     snapshots and to later ones. The store reads through no other snapshots:
+//     BeginAt needs a guard, which the manager refuses if the horizon has passed the
+//     snapshot.
 //
 // Vacuum also clears aborted deleters. After that, no version refers to an aborted
 // xid below the horizon: such a transaction had finished writing before the scan,
@@ -124,7 +125,7 @@ func (l *liveSnapshots) mustNotSee(xmin, xmax core.Xid) {
 	defer l.mu.Unlock()
 	for _, i := range slices.Sorted(maps.Keys(l.all)) { // in an order that repeats
 		if s := l.all[i]; core.Visible(s, xmin, xmax) {
-			panic(fmt.Sprintf("mvcc: the vacuum removes a version of xid %d, deleted by %d, which a snapshot with bound %d sees", xmin, xmax, s.Bound()))
+			panic(fmt.Sprintf("mvcc: vacuum removes a version created by xid %d and deleted by %d, although a snapshot with bound %d still sees that version", xmin, xmax, s.Bound()))
 		}
 	}
 }

@@ -6,8 +6,9 @@ import (
 	"xidlab/core"
 )
 
-// A Wrote is the result of a write: the version that it installed, and the one
-// that it replaced, which was committed or the transaction's own.
+// A Wrote is the result of a write: the version that it installed, and the version
+// that it replaced. The replaced version was either committed or written by the same
+// transaction.
 type Wrote struct{ Version, Over Version }
 
 // Put writes a key, whether it has a value or not. Errors: ErrConflict, as a
@@ -16,15 +17,16 @@ func (t *Txn[V]) Put(k Key, value V) (Wrote, error) {
 	return t.write(k, func(*V) V { return value }, "")
 }
 
-// Update writes the result of f applied to the value being replaced, or to nil if
-// there is none. That value is the latest committed one or the transaction's own,
-// even at ReadCommitted. Update does not count as a read, so call Get as well if
-// the write depends on one. f runs under a latch and must not use the store.
+// Update calls f with the key's current value, or with nil if there is none, and
+// writes the result. The current value is the latest committed one or the
+// transaction's own, even at ReadCommitted. Update does not count as a read, so call
+// Get as well if the write depends on one. f runs under a latch and must not use the
+// store.
 func (t *Txn[V]) Update(k Key, f func(*V) V) (Wrote, error) { return t.write(k, f, "") }
 
-// PutUnique is Put for a value that holds a unique key: a name that is reserved
-// within the scope of k until k is deleted or overwritten. Errors: ErrConflict,
-// ErrDuplicate.
+// PutUnique writes k like Put, and also reserves a unique key. A unique key is a name
+// that no other key in the scope of k can hold until k is deleted or overwritten.
+// Errors: ErrConflict, ErrDuplicate.
 func (t *Txn[V]) PutUnique(k Key, value V, name string) (Wrote, error) {
 	if t.s.reserver == nil {
 		return Wrote{}, unsupported("KeyReserver")

@@ -37,10 +37,10 @@ func (o *offers) all() bool {
 		o.recoverer != nil && o.checkpoints != nil && o.keys != nil
 }
 
-// Limits bound what a recorder holds between two Takes.
+// Limits set how much a recorder's logs can hold between two calls of [Recorder.Take].
 type Limits struct {
 	Ops  int // operations per worker
-	Xids int // per worker: xids in sets and groups, plus snapshot lookups
+	Xids int // the number of xids in sets and groups plus the number of snapshot lookups, per worker
 }
 
 // Bytes returns the memory preallocated for the logs of the given number of
@@ -85,9 +85,9 @@ func (r *Recorder) Worker(i int) *Worker { return r.workers[i] }
 
 // Manager returns the manager to start a [workload.Load] on. The load's own calls are
 // recorded as those of an extra worker, and each of its workers gets its own [Worker].
-// If the recorded manager has every capability, or all but group commit, so does the
-// result. Otherwise the result is a plain [core.Manager], and [workload.Capability]
-// finds the capabilities.
+// The result implements the same interfaces as the recorded manager if that manager
+// has every capability, or all but group commit. Otherwise the result implements only
+// [core.Manager]; use [workload.Capability] to reach its capabilities.
 func (r *Recorder) Manager() workload.PerWorker {
 	own := r.workers[len(r.workers)-1]
 	switch {
@@ -99,8 +99,8 @@ func (r *Recorder) Manager() workload.PerWorker {
 	return bare{own, r}
 }
 
-// WorkerOf returns the Worker behind the manager that a [workload.Load] gets for
-// one of its workers.
+// WorkerOf returns the Worker that records the calls to a manager. That manager must
+// be one that a [workload.Load] received for one of its workers.
 func WorkerOf(m core.Manager) (*Worker, bool) {
 	if b, ok := m.(interface{ recording() *Worker }); ok {
 		return b.recording(), true

@@ -103,8 +103,8 @@ func (w *Worker) Retain(self core.Xid) core.Guard {
 	return w.hold(w.taken(e, g.Snapshot), e.of, g)
 }
 
-// RetainSnapshot implements [core.Retainer]. A snapshot that no worker of the
-// recorder has taken is passed on as it is.
+// RetainSnapshot implements [core.Retainer]. If the snapshot was not taken through
+// this recorder, it is passed to the manager unchanged.
 func (w *Worker) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	v, inner := inside(s)
 	e := w.called(history.RetainSnapshot, core.None)
@@ -138,7 +138,7 @@ func inside(s core.Snapshot) (*view, core.Snapshot) {
 // Release implements [core.Holder].
 func (g *guard) Release(uint64) bool { return g.w.release(g) }
 
-// Release releases a guard that any worker has taken.
+// Release releases a guard, which may have been taken by any worker of the recorder.
 func (w *Worker) Release(g core.Guard) bool {
 	v, _, _, _, _ := g.Parts()
 	if v, ok := v.(*view); ok && v.g != nil {
@@ -176,13 +176,14 @@ func (v *view) InProgress(core.Xid, core.Xid, uint64) (core.XidSet, error) {
 	return v.w.inProgress(v)
 }
 
-// Lookup looks up an xid in a snapshot that any worker took. Lookups in other
-// snapshots are not recorded.
+// Lookup looks up an xid in a snapshot, which may have been taken by any worker. The
+// lookup is recorded only if the snapshot was taken through this recorder.
 func (w *Worker) Lookup(s core.Snapshot, x core.Xid) (bool, error) {
 	return w.askAny(s, x, core.Snapshot.Lookup)
 }
 
-// Scan is Lookup through [core.VisibleBatch]. It is recorded as a Lookup.
+// Scan asks the same question as Lookup, but through [core.VisibleBatch]. It is
+// recorded as a Lookup.
 func (w *Worker) Scan(s core.Snapshot, x core.Xid) (bool, error) {
 	return w.askAny(s, x, func(s core.Snapshot, x core.Xid) (bool, error) {
 		w.row[0].Xmin = x
@@ -202,8 +203,9 @@ func (w *Worker) askAny(s core.Snapshot, x core.Xid, lookup lookupFunc) (bool, e
 	return w.ask(v, inner, x, lookup)
 }
 
-// InProgress calls InProgress on a snapshot that any worker took. Calls on other
-// snapshots are not recorded. A guard must not have been released.
+// InProgress calls InProgress on a snapshot, which may have been taken by any worker.
+// The call is recorded only if the snapshot was taken through this recorder. If the
+// snapshot belongs to a guard, the guard must still be live.
 func (w *Worker) InProgress(s core.Snapshot) (core.XidSet, error) {
 	v, _ := inside(s)
 	if v == nil {

@@ -11,7 +11,9 @@ import (
 
 // Take returns the operations recorded since the last Take, and empties the logs.
 // All workers must have paused, and must not resume before Take returns. The
-// caller itself uses the extra worker that prepares and finishes the load.
+// exception is the extra worker that records the load's setup and teardown (see
+// [Recorder.Manager]): Take pauses it, so call Take from the goroutine that uses that
+// worker.
 //
 // A worker that is stuck in a call cannot pause. That call is recorded as its
 // last operation, with no return, and the recording cannot continue.
@@ -41,8 +43,8 @@ func (r *Recorder) Take() *history.History {
 	return h
 }
 
-// Err returns the first error of the manager that the contract does not allow
-// for its operation, and that a history therefore cannot represent. Call it
+// Err reports the first time that the manager returned an error that the contract
+// does not allow for the operation. A history cannot represent such an error. Call it
 // under the same conditions as Take.
 func (r *Recorder) Err() error {
 	for _, w := range r.workers {

@@ -102,8 +102,8 @@ func (w *Worker) Recorded() core.Manager { return w.m }
 // recorded.
 func (w *Worker) Full() bool { return len(w.log) >= w.limit || len(w.arena) >= w.room }
 
-// Pause is called by the worker's goroutine before its log is taken, and before
-// it ends.
+// Pause makes the worker's log ready for [Recorder.Take]. The worker's goroutine must
+// call it before each Take, and before the goroutine ends.
 func (w *Worker) Pause() {
 	if w.asking {
 		w.asking = false
@@ -188,7 +188,7 @@ func (w *Worker) PeekNext() core.Xid {
 	return x
 }
 
-// Ordered implements [core.Manager]. It is a constant, so it is not recorded.
+// Ordered implements [core.Manager]. Its result never changes, so the call is not recorded.
 func (w *Worker) Ordered() bool { return w.m.Ordered() }
 
 // OldestRequired implements [core.Retainer].

@@ -7,7 +7,7 @@ import (
 // Coverage counts the kinds of concurrency that occurred in a recording, to
 // show what was tested.
 type Coverage struct {
-	Ops        int // operations
+	Ops        int // all recorded operations
 	Answers    int // snapshot lookups, plus xids that snapshots listed as in progress
 	Overlapped int // operations that ran concurrently with another worker's
 	MetFinish  int // snapshots taken during another worker's commit or abort

@@ -12,7 +12,7 @@ import (
 // A Mode says how the workers of a stress test run.
 type Mode struct {
 	Workers  int
-	CPUs     []int // workers are pinned to these CPUs round-robin; nil: not pinned
+	CPUs     []int // workers are pinned to these CPUs round-robin; if nil, they are not pinned
 	Pressure bool  // the Go GC runs continuously, instead of between windows
 }
 

@@ -110,7 +110,7 @@ func Scripts() []*Script {
 			{"begin": 3, "commit": 3, "rollback": 2, "write": 2, "allocate": 1, "retain": 1, "release": 2, "prune": 1},
 			{"excluded": 3, "projection": 3, "required": 1, "snapshot": 1},
 		}},
-		{"stress/observes", "xids above and below the bound are replayed alongside begins and readers", []role{
+		{"stress/observes", "commits of xids above and below PeekNext are replayed while transactions begin and readers take snapshots", []role{
 			{"begin": 4, "commit": 3, "rollback": 1, "observe": 1, "status": 3},
 			{"observe": 4, "snapshot": 3, "peek": 1, "status": 1, "allocate": 1},
 		}},

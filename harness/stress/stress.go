@@ -23,8 +23,8 @@ type Config struct {
 	Manager func() core.Manager
 	Loads   []workload.Load
 	Modes   []Mode
-	Clocks  []*record.Clock // each recording picks one at random
-	Budget  time.Duration   // time for recording and checking; extended while almost nothing has overlapped
+	Clocks  []*record.Clock // each recording picks one of these clocks at random
+	Budget  time.Duration   // the time for recording and checking; it is extended if almost no operations have overlapped yet
 	Seed    uint64
 
 	// Recorded, if not nil, is called with each recording before the next one
@@ -33,10 +33,10 @@ type Config struct {
 	// Progress, if not nil, is called at the start of each recording.
 	Progress func(done float64, what string)
 
-	// Rounds, if positive, bounds the run by count, and Budget is ignored. Each load
-	// is recorded Rounds times in each mode. A recording has two windows, and every
-	// worker takes Steps steps of the load in each (at least one). A worker that
-	// needs more than a minute for them counts as blocked.
+	// Rounds, if positive, limits the run by the number of recordings instead of by
+	// time, and Budget is ignored. Each load is recorded Rounds times in each mode. A
+	// recording has two windows, and every worker takes Steps steps of the load in each
+	// (at least one). A worker that needs more than a minute for them counts as blocked.
 	Rounds, Steps int
 	// Interleave runs all workers on one processor and switches between them at every
 	// call and return. Operations then overlap on any machine, but never run in
@@ -61,11 +61,11 @@ func (c Cell) String() string {
 // A Report is the result of a stress test.
 type Report struct {
 	Coverage
-	Cells     int           // recordings
+	Cells     int           // the number of recordings made
 	Left      int           // combinations of load and mode skipped for lack of time
 	Recording time.Duration // wall-clock time spent recording
 	Judging   time.Duration
-	Undecided int        // results accepted without proof; see check.Verdict
+	Undecided int        // the number of results that the checker accepted without proof; see check.Verdict
 	Memory    int        // the most bytes preallocated for the logs of one recording
 	Notes     []string   // deviations from the Config, with reasons
 	Violation *Violation // the violation that ended the test, or nil
@@ -74,11 +74,11 @@ type Report struct {
 // A Violation is a breach of the contract, with the recording that shows it.
 type Violation struct {
 	Cell
-	// Proof is the violation found in the history. If the history has none, it
-	// describes another failure: a worker that blocked or panicked, a failed check
+	// Proof is the violation found in the history. If the history has no violation,
+	// Proof describes another failure: a worker that blocked or panicked, a failed check
 	// in the load itself, or an error that the contract does not allow.
 	Proof   *check.Violation
-	History *history.History // from the manager's first operation on
+	History *history.History // the whole recording, starting at the manager's first operation
 }
 
 // A recording is short, so that there are many, and ends on what can be kept in

@@ -425,7 +425,7 @@ func (x *Execution) settle() {
 	}
 	for _, o := range x.objects[:x.used] {
 		if o.isLock && !o.mayStayHeld && (o.writer >= 0 || o.readers != 0) {
-			x.fail(LeakedLock, nil, fmt.Sprintf("%s is held at the end", o.name()))
+			x.fail(LeakedLock, nil, fmt.Sprintf("%s is still held after all threads have ended", o.name()))
 		}
 	}
 }

@@ -68,7 +68,7 @@ func (s scenario) judge(got, want measurement, n int) (Kind, string) {
 	case got.horizon < required:
 		return HorizonStalls, fmt.Sprintf("at xid %d after %d transactions, want at least %d", got.horizon, n, required)
 	case s.state.Name == longHistory.Name && got.bytes > want.bytes+historySlack:
-		return KeepsHistory, fmt.Sprintf("%d bytes, but %d with a guard instead of the call", got.bytes, want.bytes)
+		return KeepsHistory, fmt.Sprintf("%d bytes are in use, but only %d if a guard is held in place of the stalled call", got.bytes, want.bytes)
 	}
 	return "", ""
 }

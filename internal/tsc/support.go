@@ -67,7 +67,7 @@ func (p processor) fence() (fence, error) {
 		}
 		return mfenceLfence, nil
 	}
-	return mfenceLfence, fmt.Errorf("no fence is known to order a reading of the time stamp counter on processors of vendor %q", p.vendor)
+	return mfenceLfence, fmt.Errorf("for processors of vendor %q, no fence instruction is known that orders reads of the time stamp counter", p.vendor)
 }
 
 // clockSourcesFile lists the clock sources that Linux can use.

@@ -19,8 +19,8 @@ func Work(ops, calls int) { live.Work(ops, calls) }
 // the loop's clauses.
 func Round(ops, calls int) { live.Iterate(ops, calls) }
 
-// Next is Round for a workload's loops, which repeat operations and are never
-// spin loops.
+// Next is inserted instead of [Round] in a workload's loops. It charges the same
+// time, and tells the simulator that the loop makes progress and is not a spin loop.
 func Next(ops, calls int) {
 	live.Progress()
 	live.Iterate(ops, calls)
@@ -33,7 +33,8 @@ func New[T any](p *T, site string) *T {
 	return p
 }
 
-// Made is like [New], for the backing array of s.
+// Made charges simulated time for the allocation of the backing array of s, if that
+// is a new heap object.
 func Made[S ~[]E, E any](s S, site string) S {
 	if cap(s) > 0 {
 		live.Allocated(unsafe.Pointer(unsafe.SliceData(s)), reflect.TypeFor[E](), cap(s), site)

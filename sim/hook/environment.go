@@ -56,7 +56,8 @@ func draw() uint64 {
 	return sched.Draw()
 }
 
-// RandN replaces rand.N and its variants for one type.
+// RandN replaces rand.N and the related functions that take an upper bound, such as
+// rand.IntN.
 func RandN[T integer](n T) T {
 	if n <= 0 {
 		panic("rand: the bound is not positive")
@@ -68,7 +69,7 @@ func RandN[T integer](n T) T {
 	return T(v % uint64(n))
 }
 
-// Rand replaces rand.Int and its variants for other types.
+// Rand replaces rand.Int and the related functions for other integer types.
 func Rand[T integer]() T {
 	v := T(draw())
 	if v < 0 {

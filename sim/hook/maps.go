@@ -9,7 +9,8 @@ import (
 	"xidlab/sim/internal/order"
 )
 
-// Key records that a key, which may contain pointers, enters a map.
+// Key records that a key is inserted into a map, so that keys that contain pointers
+// can be iterated in a reproducible order.
 func Key[K any](key K) K {
 	order.Insert(key)
 	return key

@@ -49,8 +49,8 @@ func Write[T any](p *T, site string) *T {
 	return p
 }
 
-// Lend records a call of an uninstrumented method, as a read of *p and a write of the parts
-// that the call changes.
+// Lend records a call of an uninstrumented method, on *p. The call counts as a read
+// of *p, and as a write of the parts of *p that it changes.
 func Lend[T any](p *T, site string) *T {
 	lend(unsafe.Pointer(p), unsafe.Sizeof(*p), site)
 	return Read(p, site)
@@ -81,7 +81,7 @@ func LendSlice[S ~[]E, E any](s S, site string) S {
 	return s
 }
 
-// Appended records the accesses of the append to old that returned s.
+// Appended records the memory accesses of the call s = append(old, ...).
 func Appended[S ~[]E, E any](s, old S, site string) S {
 	if unsafe.SliceData(s) != unsafe.SliceData(old) {
 		ReadSlice(old, site)

@@ -11,8 +11,9 @@ import (
 	"xidlab/sim/internal/order"
 )
 
-// A Map is a scheduled [sync.Map]. For the search it is one variable, so a Range depends on
-// every insertion. A write synchronizes only with later operations on the same key.
+// A Map is a scheduled [sync.Map]. The model checker treats the whole map as one
+// variable, so a Range depends on every insertion. A write synchronizes only with
+// later operations on the same key.
 type Map struct {
 	entries map[any]any
 	_       [unsafe.Sizeof(sync.Map{}) - unsafe.Sizeof(uintptr(0))]byte
@@ -104,8 +105,9 @@ func (m *Map) Clear() {
 	})
 }
 
-// Range is not a snapshot. It finds the next key, in ascending or descending order, in one
-// step and loads it in another, so it misses keys that are inserted behind its position.
+// Range visits the keys in ascending or descending order, and does not see a
+// consistent snapshot. It finds the next key in one step and loads the value in
+// another. It misses keys that are inserted in the part that it has already visited.
 func (m *Map) Range(f func(key, value any) bool) {
 	if live.Enabled { // the loop below takes quadratic time
 		for _, key := range slices.SortedFunc(maps.Keys(m.entries), order.Compare) {

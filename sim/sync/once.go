@@ -6,7 +6,8 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Once is a scheduled [sync.Once]. The return of f happens before that of every Do.
+// A Once is a scheduled [sync.Once]. The function passed to the first Do returns
+// before any call of Do returns.
 type Once struct {
 	started, done bool
 	_             [2]uint32

@@ -9,9 +9,9 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Pool is a scheduled [sync.Pool]. The search tries each pooled item, and none, as the
-// result of Get. A Put synchronizes only with the Get that returns its item. Outside an
-// exploration the pool keeps nothing.
+// A Pool is a scheduled [sync.Pool]. For each Get, the model checker tries every
+// pooled item, and also the case that the pool is empty. A Put synchronizes only with
+// the Get that returns its item. Outside an exploration the pool keeps nothing.
 type Pool struct {
 	_ [unsafe.Sizeof(sync.Pool{}) - unsafe.Sizeof(uintptr(0))]byte
 

@@ -115,10 +115,11 @@ func (g *WaitGroup) Wait() {
 	poll(g, "WaitGroup", "Wait", func() (over, changed bool) { return g.count == 0, false })
 }
 
-// Go ends an exploration without a verdict, because the goroutine would not be scheduled.
+// Go is not supported under the model checker, which cannot schedule a new goroutine.
+// Calling it ends the exploration without a verdict.
 func (g *WaitGroup) Go(f func()) {
 	if sched.Controlled() {
-		panic(sched.Undecided(sched.Where() + " starts a goroutine: do the work in the caller"))
+		panic(sched.Undecided(sched.Where() + " starts a goroutine, which the model checker cannot schedule: do the work in the caller"))
 	}
 	g.Add(1)
 	go func() {

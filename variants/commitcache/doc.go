@@ -21,14 +21,17 @@
 //
 // RocksDB's cache takes 64 MiB. The harness makes a manager for every short sample, which
 // would then measure page faults and never evict. The default here is 65,536 entries, or
-// 1 MiB, faulted in by New. Write workloads wrap it within a sample, and until then a
-// commit only skips a few comparisons and one advance of the bounds per 1% of the cache.
-// The rows and long readers of the default workloads fit in it, as RocksDB intends. It
-// stays in the CPU's caches more than the original, and idle transactions are delayed sooner.
+// 1 MiB, faulted in by New. Write workloads fill it and start to evict within one
+// sample. Before that, commits are only slightly cheaper: they skip a few
+// comparisons, and the advance of the eviction bounds that is due once per 1% of the
+// cache. The rows and long readers of the default workloads fit in it, as RocksDB
+// intends. It stays in the CPU's caches more than the original, and idle transactions
+// move to the delayed set sooner.
 //
 // # Departures
 //
-// Forced by the contract (docs/designs.md has the benchmark):
+// The contract of package core forces these differences from the original
+// (docs/designs.md has the benchmark):
 //
 //   - A guard also protects younger unregistered snapshots. So one old-commit map keeps
 //     every evicted commit that is newer than the oldest guard, at about eight bytes each.
@@ -37,7 +40,7 @@
 //     [xidlab/core.ErrTooOld] after an eviction.
 //   - A snapshot also reads nextXid, and looks up its owner.
 //   - Rollback writes no compensation. It sets a bit in the entry and adds to an aborted set.
-//   - A finish checks for misuse.
+//   - Commit and Rollback check for misuse.
 //   - OldestRequired is an exact xid. It takes the commit queue, as do Status, OldestActive,
 //     RetainSnapshot, PruneAborted, a Release that a prune waits for, pins, checkpoints and
 //     unique-key admission.

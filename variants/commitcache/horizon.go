@@ -17,7 +17,8 @@ func (m *Manager) unlockBoth() {
 	m.commitQueue.Unlock()
 }
 
-// OldestRequired implements [core.Retainer] from the oldest registered snapshot.
+// OldestRequired implements [core.Retainer]. It derives the horizon from the oldest
+// registered snapshot.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.commitQueue.Lock()
 	defer m.commitQueue.Unlock()

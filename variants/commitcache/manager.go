@@ -18,7 +18,7 @@ import (
 // [Manager.finishedBy] can follow it without excluding writers.
 //
 // Lock order: prepareQueue, commitQueue, dbMutex, prepared.mutex, prepared.heapMutex.
-// old.mutex is a leaf.
+// No lock is taken while old.mutex is held.
 type Manager struct {
 	frontend
 	cache cache
@@ -76,7 +76,8 @@ func With(o Options) *Manager {
 // noXid is the minimum of an empty set of xids.
 const noXid = core.MaxXid + 1
 
-// Begin implements [core.Manager] as a prepare.
+// Begin implements [core.Manager]. It corresponds to the prepare step of a RocksDB
+// transaction.
 func (m *Manager) Begin() core.Xid {
 	m.prepareQueue.Lock()
 	x := m.PeekNext()
@@ -121,7 +122,8 @@ func (m *Manager) publish() {
 // PeekNext implements [core.Manager].
 func (m *Manager) PeekNext() core.Xid { return core.Xid(m.nextXid.Load()) }
 
-// Status implements [core.Manager]. It waits for a commit that is not yet published.
+// Status implements [core.Manager]. If a commit is in progress, Status waits until
+// its CSN is published.
 func (m *Manager) Status(x core.Xid) core.Status {
 	m.commitQueue.Lock()
 	defer m.commitQueue.Unlock()

@@ -6,9 +6,10 @@ import (
 	"xidlab/core"
 )
 
-// ObserveCommitted implements [core.Recoverer]. The gap gets no cache entries: the eviction
-// bound passes it, so it reads as evicted long ago. That is correct for later snapshots.
-// Earlier ones never look the gap up, because it is at or above their bound.
+// ObserveCommitted implements [core.Recoverer]. The skipped xids, the gap, get no
+// cache entries. Instead the eviction bound moves past them, so lookups treat them as
+// commits that were evicted long ago. That is correct for later snapshots. Earlier
+// ones never look the gap up, because it is at or above their bound.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.prepareQueue.Lock()
 	defer m.prepareQueue.Unlock()

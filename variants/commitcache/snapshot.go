@@ -40,7 +40,8 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	return s
 }
 
-// Retain implements [core.Retainer]: a snapshot that enters the snapshot list.
+// Retain implements [core.Retainer]. It takes a snapshot and adds it to the list of
+// registered snapshots.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	minUncommitted, at := m.lockAndCapture(&g.Snapshot, self)
 	m.register(&g, minUncommitted, at)

@@ -1,6 +1,7 @@
 // Package procarray is a model of the snapshot design of PostgreSQL 14: a dense array of
-// xids, two locks, snapshot reuse by completion count, and group clear. Its results are
-// not measurements of PostgreSQL. [Manager] has the correctness argument.
+// xids, two locks, snapshot reuse by completion count, and group clear, in which one
+// thread clears the xids of all waiting transactions. Its results are not
+// measurements of PostgreSQL. [Manager] has the correctness argument.
 //
 // The design is that of the PostgreSQL Global Development Group, with Andres Freund's
 // changes for version 14. The sources are src/backend/storage/ipc/procarray.c and
@@ -12,24 +13,29 @@
 //     exactly if it is in the array.
 //   - I2: every finished xid is below xmax, and xmax is at most nextXid.
 //   - I3: the completion count advances at every finish, prune and replayed commit.
-//   - I4: a nonempty clearGroup has exactly one leader that has yet to detach it.
-//   - I5: a backend's xmin covers a guard before procArrayLock is released.
+//   - I4: a nonempty clearGroup has exactly one leader, the thread that will take its
+//     members off the list.
+//   - I5: Retain sets its backend's xmin to protect the guard before it releases
+//     procArrayLock.
 //
 // # Departures
 //
-// Forced by the contract (docs/designs.md has the benchmark):
+// The contract of package core forces these differences from the original
+// (docs/designs.md has the benchmark):
 //
-//   - Callers name no connection. A snapshot borrows one under an uncontended mutex. Slots
-//     belong to transactions and are found by a short search. The array grows and shrinks
-//     with their number, under both locks, so idle connections are hardly scanned.
+//   - The API has no connections, so each snapshot borrows one under an uncontended
+//     mutex. Slots belong to transactions and are found by a short search. The array
+//     grows and shrinks with their number, under both locks, so idle connections are
+//     hardly scanned.
 //   - Snapshots are immutable: the scan buffer is compared with the previous list and
 //     copied if it differs. The list includes the owner, and its newest xids are a bitmap.
 //   - A snapshot also reads nextXid, because its bound must be exact.
 //   - Rows have no hint bits. A lookup asks a lock-free aborted set instead, so pg_xact is
 //     written but never read.
-//   - A finish checks for misuse.
+//   - Commit and Rollback check for misuse.
 //   - OldestRequired is exact: it skips aborted xids, and records its answer.
-//   - PruneAborted, and a Release that it waits for, lock every connection and the array.
+//   - PruneAborted, and a Release that lets a deferred prune run, lock every
+//     connection and the array.
 //   - Pins, checkpoints, unique-key admission and replay take procArrayLock exclusively.
 //
 // Simplifications:

@@ -44,8 +44,8 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // connections that cache a snapshot; default and maximum 64
-	IdleSlots    int // free slots that never cause a compaction of the array; default 16
+	Connections  int // the number of connections, each of which caches a snapshot; default and maximum 64
+	IdleSlots    int // the array is not compacted while at most this many slots are free; default 16
 	Serializable contract.SSIOptions
 }
 
@@ -107,7 +107,8 @@ func (m *Manager) running() int { return int(m.nextXid.Load() - 1 - m.cleared.Lo
 // PeekNext implements [core.Manager].
 func (m *Manager) PeekNext() core.Xid { return core.Xid(m.nextXid.Load()) }
 
-// Status implements [core.Manager]. It scans the array for a finished xid.
+// Status implements [core.Manager]. It has to scan the array to find that an xid has
+// finished.
 func (m *Manager) Status(x core.Xid) core.Status {
 	m.procArrayLock.RLock()
 	defer m.procArrayLock.RUnlock()

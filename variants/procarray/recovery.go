@@ -2,8 +2,9 @@ package procarray
 
 import "xidlab/core"
 
-// ObserveCommitted implements [core.Recoverer]. An xid below nextXid that is not in the
-// array has finished (I1), so a gap needs no record.
+// ObserveCommitted implements [core.Recoverer]. The xids that it skips need no
+// record, because an xid below nextXid that is not in the array counts as finished
+// (I1).
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.procArrayLock.Lock()
 	defer m.procArrayLock.Unlock()

@@ -15,7 +15,8 @@ type guard struct {
 	_     [64]byte
 }
 
-// Retain implements [core.Retainer]: a snapshot that also publishes the backend's xmin.
+// Retain implements [core.Retainer]. It takes a snapshot and publishes the backend's
+// xmin, which holds the horizon back.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	c := m.connections.Acquire()
 	m.procArrayLock.RLock()
@@ -27,8 +28,8 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	return g
 }
 
-// RetainSnapshot implements [core.Retainer]. It excludes horizon scans, because it may
-// lower an xmin that a scan has already read.
+// RetainSnapshot implements [core.Retainer]. It blocks concurrent horizon scans,
+// because it may lower an xmin that a scan has already read.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
 	data := m.book.CopyOf(s)
 	if data == nil {

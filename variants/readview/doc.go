@@ -11,19 +11,22 @@
 //   - I1: while mutex is free, ids holds exactly the active xids, in ascending order.
 //   - I2: every open view is in the list of views, which is ordered by instant.
 //   - I3: a view that lists no xid is current until nextID advances or a prune runs.
-//   - I4: a view from Retain is open before any commit that it hides.
+//   - I4: a view from Retain is open before any transaction that is invisible to it
+//     commits.
 //
 // # Departures
 //
-// Forced by the contract (docs/designs.md has the benchmark):
+// The contract of package core forces these differences from the original
+// (docs/designs.md has the benchmark):
 //
-//   - Callers name no connection. A snapshot borrows one under an uncontended mutex.
+//   - The API has no connections, so each snapshot borrows one under an uncontended mutex.
 //   - Snapshots are immutable: the vector is compared with the previous copy and copied if
 //     it differs. The copy includes the owner, and its newest xids are a bitmap.
 //   - Rollback undoes no rows, so a lookup also asks a lock-free aborted set.
-//   - A finish checks for misuse.
+//   - Commit and Rollback check for misuse.
 //   - OldestRequired is an exact xid, derived from the oldest open view without cloning it.
-//   - PruneAborted, and a Release that it waits for, lock every connection and the mutex.
+//   - PruneAborted, and a Release that lets a deferred prune run, lock every
+//     connection and the mutex.
 //   - Pins, checkpoints, unique-key admission and replay take the mutex.
 //
 // Simplifications:
@@ -32,8 +35,9 @@
 //   - The shards and the serialisation list are maintained, but no answer depends on them:
 //     their readers, row locking and undo purge, are not modelled. Both are slices.
 //   - Commit and Rollback count as updates, AllocateCommitted as insert-only.
-//   - A writer's view closes by its flag too, and is relinked at its next use instead of at
-//     commit. The view of Snapshot is never open, so no statement end takes the mutex.
+//   - A writer closes its view as a reader does, by clearing a flag. The view moves
+//     in the list at its next use instead of at commit. Snapshot never opens its
+//     view, so the end of a statement does not take the mutex.
 //   - Every reader without an xid may reuse a view, not only an autocommit reader.
 //   - A subtransaction has an id of its own.
 //   - Locks are Go's. There is no redo log, undo log or lock system.

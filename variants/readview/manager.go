@@ -17,7 +17,7 @@ import (
 // all take effect under mutex (I1). Only closing and reopening a view do not; see
 // [Manager.reopen].
 //
-// Lock order: connections, mutex. The other locks are held alone.
+// Lock order: connections, mutex. Any other lock is taken only while no lock is held.
 type Manager struct {
 	frontend
 	connections contract.Connections[sync.Cell[session]]
@@ -43,7 +43,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // connections that keep views for reuse; default and maximum 64
+	Connections  int // the number of connections, each of which keeps read views for reuse; default and maximum 64
 	Shards       int // shards of the active-transaction map, rounded up to a power of two; default 256
 	Serializable contract.SSIOptions
 }
@@ -135,7 +135,8 @@ func remove[T ~uint64](s *[]T, i int) {
 // PeekNext implements [core.Manager].
 func (m *Manager) PeekNext() core.Xid { return core.Xid(m.nextID.Load()) }
 
-// Status implements [core.Manager] from the vector, because the shards lag behind it.
+// Status implements [core.Manager]. It reads the sorted vector of active ids, because
+// the sharded map is updated later than the vector.
 func (m *Manager) Status(x core.Xid) core.Status {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

@@ -5,7 +5,8 @@ import (
 	"xidlab/internal/ledger/contract"
 )
 
-// OldestRequired implements [core.Retainer] from the oldest open view.
+// OldestRequired implements [core.Retainer]. It derives the horizon from the oldest
+// open read view.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

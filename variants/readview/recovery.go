@@ -6,8 +6,9 @@ import (
 	"xidlab/core"
 )
 
-// ObserveCommitted implements [core.Recoverer]. An xid below nextID that is not in the
-// vector has finished (I1), so a gap needs no record.
+// ObserveCommitted implements [core.Recoverer]. The xids that it skips need no
+// record, because an xid below nextID that is not in the vector counts as finished
+// (I1).
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

@@ -29,7 +29,8 @@ type view struct {
 	_            [64]byte
 }
 
-// Snapshot implements [core.Manager] with a view that stays closed.
+// Snapshot implements [core.Manager]. It prepares a read view but does not mark it as
+// open, so the snapshot does not hold the horizon back.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	c := m.connections.Acquire()
 	v := m.closedView(c)
@@ -43,7 +44,8 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	return s
 }
 
-// Retain implements [core.Retainer] by opening a view.
+// Retain implements [core.Retainer] by opening a read view, which holds the horizon
+// back until it is released.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	c := m.connections.Acquire()
 	v := m.closedView(c)

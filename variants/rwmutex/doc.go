@@ -9,8 +9,9 @@
 //   - I1: active is strictly ascending, and all of it is below next.
 //   - I2: an Xid below next is active, or in aborts, or committed; no Xid is both active and in
 //     aborts.
-//   - I3: now grows at every commit, rollback, replayed commit and prune, so two snapshots with
-//     the same now have the same committed transactions. (A Begin does not move it.)
+//   - I3: the logical clock, now, advances at every commit, rollback, replayed commit
+//     and prune, so two snapshots with the same clock value have the same committed
+//     transactions. (A Begin does not move it.)
 //   - I4: the smallest active Xid never decreases while a transaction is active, and is never
 //     below a horizon already returned. The same holds for every other input of the horizon,
 //     except a new pin.

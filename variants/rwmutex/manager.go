@@ -75,8 +75,8 @@ var (
 // New returns a manager that has seen no transactions.
 func New() *Manager { return With(ssi.Options{}) }
 
-// With is New with the given options for serializable transactions. The lock
-// counts in the options are ignored.
+// With returns a manager like New does, but with the given options for serializable
+// transactions. The lock counts in the options are ignored.
 func With(o ssi.Options) *Manager {
 	o.Least = cmp.Or(o.Least, 512) // all marks are in one place
 	o.Parts, o.Groups, o.Stripes, o.Unlocked = 1, 1, 1, true
@@ -122,7 +122,8 @@ func (m *Manager) allocate(s *state) core.Xid {
 	return x
 }
 
-// Commit implements [core.Manager]: O(log n) amortised, O(1) for the newest or the oldest.
+// Commit implements [core.Manager] in O(log n) amortised, and in O(1) if x is the
+// newest or the oldest active transaction.
 func (m *Manager) Commit(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -243,8 +244,9 @@ func (m *Manager) PeekNext() core.Xid {
 	return m.state.Read().next
 }
 
-// ObserveCommitted implements [core.Recoverer] in O(log n). An Xid below the
-// bound that is in neither set has committed, so a gap needs no record.
+// ObserveCommitted implements [core.Recoverer] in O(log n). The Xids that it skips
+// need no record, because an Xid below the bound that is neither active nor aborted
+// counts as committed.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -76,8 +76,8 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	return &ledger.Guard[walk]{At: at, State: w}
 }
 
-// Retain implements [core.Retainer], at the cost of a Snapshot; the lock is
-// held for writing.
+// Retain implements [core.Retainer]. It costs as much as Snapshot, but takes the
+// write lock.
 func (m *Manager) Retain(self core.Xid) core.Guard {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -88,8 +88,8 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 
 // RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
 // horizon has passed s, or an xid was pruned since s was taken. It costs O(log
-// guards), plus a scan of the aborted Xids that are invisible to s unless a
-// guard at least as old as s is live.
+// guards). Unless a guard at least as old as s is live, it also scans the aborted
+// Xids that are invisible to s.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -142,8 +142,8 @@ func (g *guard) release() bool {
 	return true
 }
 
-// OldestRequired implements [core.Retainer]: exact, and O(1) amortised (see
-// [guard]). It takes the write lock to record the result.
+// OldestRequired implements [core.Retainer]. It returns the exact horizon, in O(1)
+// amortised (see [guard]). It takes the write lock to record the result.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -168,8 +168,8 @@ func (s *state) answer() core.Xid {
 	return h
 }
 
-// PruneAborted implements [core.Pruner] in O(log n) amortised for each abort. A
-// prune that a guard defers is queued, at 16 bytes per call.
+// PruneAborted implements [core.Pruner] in O(log n) amortised for each abort. If a
+// guard defers the prune, the call is queued, which takes 16 bytes.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()

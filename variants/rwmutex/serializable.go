@@ -5,7 +5,7 @@ import (
 	"xidlab/internal/ledger"
 )
 
-// BeginSerializable implements [core.Serializer] at the cost of a Retain. All
+// BeginSerializable implements [core.Serializer]. It costs as much as Retain. All
 // Serializer methods take the write lock.
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	m.mu.Lock()
@@ -34,7 +34,7 @@ func (m *Manager) RecordVaultRead(x core.Xid, key core.VaultKey) error {
 	return m.ssi.RecordVaultRead((*host)(m), x, key)
 }
 
-// WouldBeDangerous implements [core.Serializer] at the cost of CommitSerializable.
+// WouldBeDangerous implements [core.Serializer]. It costs as much as CommitSerializable.
 func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()

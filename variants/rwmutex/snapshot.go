@@ -5,11 +5,12 @@ import (
 	"xidlab/internal/ledger"
 )
 
-// Snapshot implements [core.Manager]: O(active) if something has finished since
-// the last one, and O(log active) otherwise.
+// Snapshot implements [core.Manager]. It costs O(active) if a transaction has
+// finished since the previous snapshot, and O(log active) otherwise.
 //
-// If no transaction has finished since the last copy, the snapshot reuses it:
-// every Xid at or above that copy's bound must still be active (I3).
+// If no transaction has finished since the active set was last copied, the snapshot
+// reuses that copy. This is correct because every Xid at or above that copy's bound
+// must still be active (I3).
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	m.mu.RLock()
 	m.captureInto(&snap, m.state.Read(), self)

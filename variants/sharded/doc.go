@@ -15,7 +15,7 @@
 //   - I4: now moves only while every shard is locked. It may therefore be read under any
 //     shard's lock, and is constant while that lock is held.
 //   - I5: a shard's version grows, under its lock, exactly when one of its transactions
-//     finishes or is replayed, or a prune passes it.
+//     finishes or is replayed, or a prune processes the shard.
 //   - I6: the horizon lock is taken before any shard, and shards in ascending order.
 //   - I7: the smallest active Xid never decreases while a transaction is active, and is never
 //     below a horizon already returned.

@@ -39,21 +39,22 @@ import (
 // same applies to every operation that reads the whole state.
 //
 // Begin takes effect at its increment. Commit, Rollback and Status take effect
-// while they hold their shard's lock, which excludes a cut. Status compares x
-// with next under the lock; next only grows (I3), so Unallocated is correct at
-// the instant of that comparison. AllocateCommitted is a Begin and a Commit.
-// CommitGroup and ReservesUniqueKey lock all the shards that they touch.
+// while they hold their shard's lock, so no snapshot can read the shards at that
+// time. Status compares x with next under the lock; next only grows (I3), so
+// Unallocated is correct at the instant of that comparison. AllocateCommitted is a
+// Begin and a Commit. CommitGroup and ReservesUniqueKey lock all the shards that they
+// touch.
 //
 // # Snapshot reuse
 //
-// A cut stays valid until a transaction finishes. The second snapshot with no
-// commit or abort in between publishes its cut. Later snapshots read next and
-// then every shard's version, and take no lock if the versions add up to the
-// cut's sum. Versions only grow (I5), so an equal sum means that no version
-// changed between the cut and the read of next, which is the snapshot's
-// instant. This is a double collect whose first pass was made by an earlier
-// snapshot. A double collect of the sets themselves would require reading them
-// during writes, and could retry forever.
+// A cut stays valid until a transaction finishes. If two snapshots are taken with no
+// commit or abort in between, the second one publishes its cut for reuse. Later
+// snapshots read next and then every shard's version, and take no lock if the
+// versions add up to the cut's sum. Versions only grow (I5), so an equal sum means
+// that no version changed between the cut and the read of next, which is the
+// snapshot's instant. This is a double collect whose first pass was made by an
+// earlier snapshot. A double collect of the sets themselves would require reading
+// them during writes, and could retry forever.
 //
 // # Blocking
 //
@@ -110,7 +111,8 @@ func New() *Manager { return NewShards(runtime.GOMAXPROCS(0)) }
 // locks all of them.
 func NewShards(n int) *Manager { return With(n, ssi.Options{}) }
 
-// With is NewShards with the given options for serializable transactions.
+// With returns a manager like NewShards does, but with the given options for
+// serializable transactions.
 func With(n int, o ssi.Options) *Manager {
 	m := &Manager{ssi: ssi.New(o), shift: uint(bits.Len(uint(max(n, 1) - 1)))}
 	m.shards = make([]shard, 1<<m.shift)
@@ -158,7 +160,7 @@ func (m *Manager) tick() uint64 {
 // counter.
 func (m *Manager) Ordered() bool { return true }
 
-// Begin implements [core.Manager]: one fetch-and-add, wait-free.
+// Begin implements [core.Manager] with one fetch-and-add, so it is wait-free.
 func (m *Manager) Begin() core.Xid {
 	x := core.Xid(m.next.Add(1) - 1)
 	if x > core.MaxXid {
@@ -167,8 +169,8 @@ func (m *Manager) Begin() core.Xid {
 	return x
 }
 
-// AllocateCommitted implements [core.CommittedAllocator]: a Begin and a Commit. It
-// retries if another caller guessed the xid and finished it first.
+// AllocateCommitted implements [core.CommittedAllocator] as a Begin followed by a
+// Commit. It retries if another caller guessed the xid and finished it first.
 func (m *Manager) AllocateCommitted() core.Xid {
 	for {
 		x := m.Begin()
@@ -184,8 +186,9 @@ func (m *Manager) AllocateCommitted() core.Xid {
 	}
 }
 
-// Commit implements [core.Manager]: O(log n) among the active Xids of one shard,
-// amortised; O(1) if no later Xid of that shard has finished.
+// Commit implements [core.Manager] in O(log n) amortised, where n is the number of
+// active Xids in the shard of x. It takes O(1) if no later Xid of that shard has
+// finished.
 func (m *Manager) Commit(x core.Xid) error {
 	s := m.shard(x)
 	s.mu.Lock()
@@ -245,8 +248,8 @@ func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
 	return core.FinishError(op, x, found)
 }
 
-// CommitGroup implements [core.GroupCommitter], holding the locks of all the
-// shards of its members.
+// CommitGroup implements [core.GroupCommitter], holding the lock of every shard that
+// contains a member of the group.
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
 	if len(xs) == 0 {
 		return nil // without a lock the cuts may not be read
@@ -353,10 +356,11 @@ func (m *Manager) oldestActive(bound core.Xid) core.Xid {
 func (m *Manager) PeekNext() core.Xid { return m.bound() }
 
 // ObserveCommitted implements [core.Recoverer] in O(shards + active), under all
-// locks. A gap needs no record, but the frontiers advance past it, so the active
-// Xids before it are listed. It retries one compare-and-swap for each concurrent
-// Begin. No transaction can finish meanwhile, so a thread that runs one
-// transaction at a time causes at most one retry.
+// locks. The Xids that it skips need no record. But each shard's frontier (see
+// [Manager]) advances past them, so the shard must list the active Xids below them.
+// It retries one compare-and-swap for each concurrent Begin. No transaction can
+// finish meanwhile, so a thread that runs one transaction at a time causes at most
+// one retry.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	refuse := func(s core.Status, err error) error {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}

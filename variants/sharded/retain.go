@@ -121,7 +121,7 @@ func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
 	return &ledger.Guard[hidden]{At: at, State: h}
 }
 
-// Retain implements [core.Retainer], at the cost of a Snapshot. It blocks
+// Retain implements [core.Retainer], and costs as much as Snapshot. It blocks
 // horizon computations and prunes, so none runs between taking the snapshot and
 // registering it.
 func (m *Manager) Retain(self core.Xid) core.Guard {
@@ -211,8 +211,8 @@ func (m *Manager) drop(until uint64) {
 	}
 }
 
-// OldestRequired implements [core.Retainer]: exact, O(shards) amortised (see
-// [guard]), under all locks.
+// OldestRequired implements [core.Retainer]. It takes all locks and returns the exact
+// horizon, in O(shards) amortised (see [guard]).
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
@@ -236,9 +236,9 @@ func (m *Manager) answer(next core.Xid) core.Xid {
 	return x
 }
 
-// PruneAborted implements [core.Pruner] in O(shards), and O(log n) amortised for
-// each abort, under all locks. A prune that a guard defers is queued, at 16 bytes
-// per call.
+// PruneAborted implements [core.Pruner] under all locks. It costs O(shards), plus
+// O(log n) amortised for each abort. If a guard defers the prune, the call is queued,
+// which takes 16 bytes.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()

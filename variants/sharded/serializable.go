@@ -4,7 +4,7 @@ import (
 	"xidlab/core"
 )
 
-// BeginSerializable implements [core.Serializer] at the cost of a Retain.
+// BeginSerializable implements [core.Serializer]. It costs as much as Retain.
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return m.ssi.Begin((*host)(m), x)
 }
@@ -15,23 +15,25 @@ func (m *Manager) RecordRead(x core.Xid, row core.RowKey) error {
 	return m.ssi.RecordRead((*host)(m), x, row)
 }
 
-// RecordCollectionRead implements [core.Serializer], as RecordRead.
+// RecordCollectionRead implements [core.Serializer]. Its cost and locking are the
+// same as RecordRead's.
 func (m *Manager) RecordCollectionRead(x core.Xid, collection string) error {
 	return m.ssi.RecordCollectionRead((*host)(m), x, collection)
 }
 
-// RecordVaultRead implements [core.Serializer], as RecordRead.
+// RecordVaultRead implements [core.Serializer]. Its cost and locking are the same as
+// RecordRead's.
 func (m *Manager) RecordVaultRead(x core.Xid, key core.VaultKey) error {
 	return m.ssi.RecordVaultRead((*host)(m), x, key)
 }
 
-// WouldBeDangerous implements [core.Serializer] at the cost of CommitSerializable.
+// WouldBeDangerous implements [core.Serializer]. It costs as much as CommitSerializable.
 func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 	return m.ssi.WouldBeDangerous(x, writes)
 }
 
 // CommitSerializable implements [core.Serializer]. It costs a commit, plus a
-// check of every key that x read or wrote, under their locks (see
+// check of every key that x read or wrote, which holds the locks of those keys (see
 // [ssi.Tracker]).
 func (m *Manager) CommitSerializable(x core.Xid, writes core.Writes, subs ...core.Xid) error {
 	return m.ssi.Commit((*host)(m), x, writes, subs)

@@ -8,9 +8,9 @@ import (
 )
 
 // Snapshot implements [core.Manager]. If no transaction has finished since the
-// last two snapshots, it takes no lock and costs O(shards). Otherwise it locks
-// all shards and copies their active lists. [Manager] explains why both results
-// are consistent.
+// second-to-last snapshot, it takes no lock and costs O(shards). Otherwise it locks
+// all shards and copies their active lists. [Manager] explains why both results are
+// consistent.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	if v := m.recent.Load(); v != nil {
 		high := m.bound() // before the versions: this is the instant

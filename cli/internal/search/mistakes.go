@@ -14,11 +14,11 @@ var mistakes = []struct {
 	program explore.Program
 }{
 	{"OffByOne", explore.Program{Name: "off-by-one", Text: "x=Begin || s=Snapshot; Includes(s, x)",
-		About: "the next transaction, still active, is visible to a snapshot taken before it began"}},
+		About: "an active transaction is visible to a snapshot that was taken just before the transaction began"}},
 	{"OwnCeiling", explore.Program{Name: "own-ceiling", Text: "x=Begin y=Begin; Commit(y) || s=Snapshot(x) Includes(s, y)",
-		About: "a statement of an older transaction does not see an earlier commit of a newer one"}},
+		About: "a statement in an older transaction does not see a newer transaction that has already committed"}},
 	{"LeakyPool", explore.Program{Name: "leaky-pool", Text: "AllocateCommitted; s=Snapshot || y=AllocateCommitted; Includes(s, y)",
-		About: "an xid that is reserved before a snapshot, and returned by AllocateCommitted after it, is visible to the snapshot"}},
+		About: "a snapshot wrongly includes an xid that was reserved before the snapshot was taken, but returned by AllocateCommitted only afterwards"}},
 	{"ssi/check-apart", explore.Program{Name: "check-then-commit", Text: "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
 		About: "write skew: two transactions validate concurrently, and both commit"}},
 	{"OldestActiveDecides", explore.Program{Name: "oldest-active", Text: "d=Begin r=Begin; g=Retain(r) OldestRequired || Commit(d)",

@@ -110,7 +110,7 @@ func (s *saved) searchAgain(ctx context.Context, open opener, replayed *explore.
 	case complete && replayed.Failure != "":
 		return &explore.Report{
 			Program: s.Program.Name, About: s.Program.About, Text: s.Program.Text, Schedule: s.Schedule,
-			Found: "a complete search of the program, as the stored schedule no longer fits",
+			Found: "a complete search of the program, because the stored schedule no longer matches the code",
 		}, nil
 	}
 	return replayed, nil
@@ -136,7 +136,7 @@ func describeSearch(cfg *sched.Config) string {
 func describeFinding(cfg *sched.Config, v *explore.Violation) string {
 	found := fmt.Sprintf("%s, in execution %d", describeSearch(cfg), v.Executions)
 	if v.Cut {
-		found += "; minimising it was cut short by -budget"
+		found += "; -budget ran out before the example was fully minimised"
 	}
 	return found
 }

@@ -1,15 +1,17 @@
 // Package starvation checks that every operation of a manager completes within a bounded number
 // of its own steps while writers, readers and vacuums run continuously.
 //
-// A step is an atomic access, a lock operation or a wait. After every [Period] steps of the
-// operation, each background thread runs a round, such as a whole transaction. A retry loop
-// around constant work fits between two interruptions. A retry loop around a walk of a large
-// state does not, and reaches the limit. The schedule is fixed, so results repeat. While a
-// commit, abort or prune reads the time stamp counter, another thread also polls xids.
+// A step is an atomic access, a lock operation or a wait. The operation is
+// interrupted after every [Period] steps, and each background thread then runs one
+// round of work, such as a whole transaction. If the operation retries a constant
+// amount of work, one attempt fits between two interruptions and succeeds. If it
+// retries a walk over a large state, every attempt is interrupted, and the operation
+// reaches the step limit. The schedule is fixed, so results repeat. While a commit,
+// abort or prune reads the time stamp counter, another thread also polls xids.
 //
 // Steps are visible only with -tags sim, in managers that use xidlab/internal/sync or are built
-// by xbench explore -with. Work on plain memory counts as no step. Nothing else in the process
-// may use a manager during a check.
+// by xbench explore -with. Accesses to non-atomic memory are not counted. Nothing
+// else in the process may use a manager during a check.
 package starvation
 
 import (
@@ -24,10 +26,12 @@ import (
 )
 
 const (
-	// Period is the number of an operation's steps between two interruptions.
+	// Period is the number of steps that the checked operation takes before it is
+	// interrupted and the background threads run.
 	Period = 32
 
-	// Size is the number of aborts, open transactions, guards, gaps or pins in a large state.
+	// Size is the number of aborts, open transactions, guards, xid gaps or pins that a
+	// scenario with a large initial state creates.
 	Size = 4 * Period
 
 	// Limit is the step limit for a manager configured with small sizes. A manager that does
@@ -41,7 +45,8 @@ var ErrInvisible = errors.New("the manager's steps cannot be counted: build with
 // ErrNoVerdict is wrapped by the error of a check that the scheduler could not finish.
 var ErrNoVerdict = errors.New("no verdict")
 
-// A Result describes the call of an operation that took the most steps.
+// A Result describes the worst case found for an operation: the call that took the
+// most steps.
 type Result struct {
 	Operation  string
 	State      string
@@ -78,8 +83,9 @@ func operationNames(m core.Manager, supported bool) (names []string) {
 }
 
 // Check runs the named operation in every combination of initial state and background load, each
-// on a new manager, until a call exceeds the step limit. It returns an error for an unknown
-// operation, a deadlock, a panic or a valid call that failed, or else [ErrInvisible] or
+// on a new manager, until a call exceeds the step limit. It returns an error if the
+// operation is unknown, the manager deadlocks or panics, or a valid call fails. If
+// the check itself cannot be done, the error is [ErrInvisible] or wraps
 // [ErrNoVerdict].
 func Check(open func() core.Manager, name string, limit int) (worst Result, err error) {
 	m := open()

@@ -70,9 +70,9 @@ func (m *Manager) Counters() []core.Counter {
 	return append([]core.Counter{
 		{Name: "cuts", Value: c.taken, Meaning: "snapshots that locked all shards because a transaction had finished; the others took no lock"},
 		{Name: "copies", Value: c.copied, Meaning: "snapshots that copied the shards' active lists"},
-		{Name: "copied-xids", Value: c.listed, Meaning: "xids in these copies: 8 bytes each, copied while commits and aborts are blocked"},
-		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions: 8 bytes each when a snapshot copies the active set"},
-		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the first and the last"},
+		{Name: "copied-xids", Value: c.listed, Meaning: "xids that snapshots copied from the shards' active lists; each takes 8 bytes and is copied while commits and aborts are blocked"},
+		{Name: "active", Gauge: true, Value: uint64(active), Meaning: "active transactions; each adds 8 bytes to a snapshot's copy of the active set"},
+		{Name: "aborted", Gauge: true, Value: uint64(aborted), Meaning: "aborted xids not yet pruned: a snapshot needs a lookup for any xid between the lowest and the highest of them"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(len(m.claims.Read().deferred)), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, serializable...)
 }

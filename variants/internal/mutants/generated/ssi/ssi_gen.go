@@ -80,9 +80,9 @@ func (k *Tracker) Counters() []core.Counter {
 		{Name: "ssi-registered", Gauge: true, Value: active, Meaning: "active serializable transactions; each keeps its read set"},
 		{Name: "ssi-reads-kept", Gauge: true, Value: reads, Meaning: "read records kept for committed serializable transactions: 128 bytes each"},
 		{Name: "ssi-writes-kept", Gauge: true, Value: writes, Meaning: "write records kept for committed serializable transactions, per key and per collection or scope"},
-		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "promotions of single-key reads to a collection or scope read: less memory, more false positives"},
-		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "serialization failures of the pivot of a dangerous structure"},
-		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "serialization failures of the first transaction (Tin) of a dangerous structure whose other two had committed"},
+		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "times that single-key reads were replaced by a read of their collection or scope, which saves memory but causes more false positives"},
+		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "serialization failures in which the failed transaction was the pivot of a dangerous structure"},
+		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "serialization failures in which the failed transaction was the first (Tin) of a dangerous structure, and the other two had committed"},
 	}
 }
 
