@@ -5,6 +5,8 @@ package mutationtest
 
 import (
 	"encoding/json"
+	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,25 +18,44 @@ import (
 	"xidlab/internal/mutation"
 )
 
-// A Package is a package with its mutants applied.
+// A Package is a package and its internal packages, with their mutants applied.
 type Package struct {
 	Mutants []mutation.Mutant
-	Source  []byte // from mutation.Generate
+	Parts   []Part
 
-	files, tags []string
+	tags []string
 }
 
-// Mutate applies the files that match the pattern edits to the package in dir. It fails
-// the test if an edit does not apply.
+// A Part is one of those packages.
+type Part struct {
+	Dir    string // "." or "internal/NAME"
+	Source []byte // from mutation.Generate
+
+	files []string
+}
+
+// Mutate applies the files that match the pattern edits to the package in dir, and to the
+// packages in dir/internal. It fails the test if an edit does not apply.
 func Mutate(t *testing.T, dir, edits string, tags ...string) *Package {
 	t.Helper()
 	mutants, err := mutation.Read(os.DirFS(filepath.Dir(edits)), filepath.Base(edits))
 	must(t, err)
-	p, err := mutation.Load(dir, tags...)
+	internal, err := fs.Glob(os.DirFS(filepath.Join(dir, "internal")), "*")
 	must(t, err)
-	source, err := mutation.Generate(p, mutants)
-	must(t, err)
-	return &Package{mutants, source, p.Files, tags}
+	split, mutated := mutation.Split(mutants, internal), &Package{Mutants: mutants, tags: tags}
+	for _, name := range append(internal, "") {
+		part := Part{Dir: "internal/" + name}
+		if name == "" {
+			part.Dir = "."
+		}
+		p, err := mutation.Load(filepath.Join(dir, part.Dir), tags...)
+		must(t, err)
+		part.Source, err = mutation.Generate(p, split[name])
+		must(t, err)
+		part.files = p.Files
+		mutated.Parts = append(mutated.Parts, part)
+	}
+	return mutated
 }
 
 // A Binary is the path of a test executable that contains mutants.
@@ -44,14 +65,18 @@ type Binary string
 func (p *Package) Build(t *testing.T, dir string) Binary {
 	t.Helper()
 	tmp := t.TempDir()
-	source, overlay, binary := filepath.Join(tmp, "gen.go"), filepath.Join(tmp, "overlay.json"), filepath.Join(tmp, "test.exe")
-	replace := map[string]string{p.files[0]: source}
-	for _, file := range p.files[1:] {
-		replace[file] = "" // deleted
+	overlay, binary := filepath.Join(tmp, "overlay.json"), filepath.Join(tmp, "test.exe")
+	replace := map[string]string{}
+	for i, part := range p.Parts {
+		source := filepath.Join(tmp, fmt.Sprintf("gen%d.go", i))
+		must(t, os.WriteFile(source, part.Source, 0o666))
+		for _, file := range part.files {
+			replace[file] = "" // deleted
+		}
+		replace[part.files[0]] = source
 	}
 	text, err := json.Marshal(map[string]map[string]string{"Replace": replace})
 	must(t, err)
-	must(t, os.WriteFile(source, p.Source, 0o666))
 	must(t, os.WriteFile(overlay, text, 0o666))
 	cmd := exec.Command("go", "test", "-c", "-vet=off", "-tags="+strings.Join(p.tags, ","), "-overlay", overlay, "-o", binary, dir)
 	if out, err := cmd.CombinedOutput(); err != nil {
