@@ -13,9 +13,9 @@
 // writes visible, exactly if the transaction committed before the snapshot or
 // is its owner. To finish a transaction is to commit or abort it.
 //
-// All methods are safe for concurrent use. Misuse (finishing twice, an Xid
-// never handed out, another manager's snapshot, a value above [MaxXid]) changes
-// nothing and returns an error that names the Xid and its state.
+// All methods are safe for concurrent use. A method that returns an error reports
+// misuse (finishing twice, an Xid never handed out, another manager's snapshot, a
+// value above [MaxXid]) and changes nothing. The error names the Xid, if there is one.
 //
 // The contract is executable: package spec is the sequential specification,
 // package coretest checks an implementation against it.
@@ -113,14 +113,14 @@ type Retainer interface {
 	// RetainSnapshot registers an existing snapshot as a guard. Before the call, s may
 	// have been protected by another guard, a pin or an active transaction.
 	//
-	// A vacuum horizon is said to pass s if the horizon is above the Xid of a
-	// transaction that committed after s was taken. The call fails with ErrTooOld if a
-	// horizon returned by OldestRequired or CheckpointProjection has passed s, or if
-	// PruneAborted has forgotten an xid since s was taken. A manager may also return
-	// ErrTooOld in two more cases: a call of OldestRequired at some earlier instant
-	// would have returned a horizon that passes s, or the manager compacts its log (see
-	// [Collapser]). Otherwise the call succeeds. The zero Snapshot and another manager's
-	// snapshot fail with ErrForeign.
+	// A vacuum horizon is said to pass s if the horizon is above the Xid of a transaction
+	// that committed after s was taken. The call fails with ErrTooOld if a horizon
+	// returned by OldestRequired or CheckpointProjection has passed s, or if PruneAborted
+	// has forgotten an xid since s was taken, even while another guard holds s. A manager
+	// may also return ErrTooOld in two more cases: a call of OldestRequired at some
+	// earlier instant would have returned a horizon that passes s, or the manager compacts
+	// its log (see [Collapser]). Otherwise the call succeeds. The zero Snapshot and
+	// another manager's snapshot fail with ErrForeign.
 	RetainSnapshot(s Snapshot) (Guard, error)
 
 	// OldestRequired returns the horizon for vacuum: the oldest Xid that a transaction
