@@ -17,7 +17,7 @@ import (
 // the process. Each variant needs a New function and a unique name made of
 // letters, digits, '-', '_' and '.'.
 //
-// The explore and mutants commands start the executable again, without arguments,
-// as worker processes. The program must then call Main with the same list, before
-// it uses standard input or output.
+// The explore and mutants commands start the executable again, without arguments, as worker
+// processes. In those processes too, the program must call Main with the same variants, and must
+// do so before it uses standard input or output.
 func Main(list []variants.Variant) { os.Exit(command.Main(list)) }

@@ -12,16 +12,17 @@ import (
 
 // A Config specifies what to measure. [Measure] does not modify it.
 type Config struct {
-	Variants []Variant       // results are in this order
+	Variants []Variant       // the variants to measure; results are in the same order
 	Loads    []workload.Load // a variant skips the workloads that it does not support
 	Threads  []int           // numbers of workers, each at least 1
-	CPUs     []int           // for pinned workers, best first; worker i is on CPUs[i % len(CPUs)]
-	Modes    []Mode          // reference cases use the first mode; latencies use the first and the headline mode
+	CPUs     []int           // CPUs for pinned workers, best first; worker i runs on CPUs[i % len(CPUs)]
+	Modes    []Mode          // reference cases run in the first mode; latencies are sampled in the first and in the headline mode (see Budget)
 	Seed     uint64          // seeds the workloads and the order of samples
 
-	// Budget is the approximate total time. It determines the number and length of the samples, within
-	// limits: a few benchmark cases take less time, and too many take more. Most of it goes to the
-	// headline mode (see [result.ModeRank]) at the lowest and highest thread counts.
+	// Budget is the approximate total time. It determines the number and length of the samples. Both
+	// have limits, so a run with few benchmark cases may end early, and a run with very many may
+	// exceed the budget. Most of the time goes to the lowest and highest thread counts in the headline
+	// mode, which is the mode that best represents a server (see [result.ModeRank]).
 	Budget time.Duration
 	// Wanted, if not nil, reports whether to measure a variant on a workload at a thread count. The
 	// reference cases are always measured.
@@ -29,9 +30,11 @@ type Config struct {
 	// Untimed turns latency sampling off.
 	Untimed bool
 
-	// ReadReferences adds the one-thread reference cases that read operations are compared with.
+	// ReadReferences adds the single-threaded reference cases that serve as the baseline for the cost
+	// of read operations.
 	ReadReferences bool
-	// Explained reads a manager's internal counters, if it has any, before and after each sample.
+	// Explained makes Measure read a manager's internal counters, if it has any, before and after each
+	// sample.
 	Explained bool
 	// Slices, if not 0, is the number of samples per benchmark case.
 	Slices int
@@ -44,7 +47,7 @@ type Config struct {
 	// measured in the first mode, at each rate and in a closed loop. See [result.Response].
 	Rates []float64
 
-	Clock    pin.Clock      // times the measurement windows and latencies
+	Clock    pin.Clock      // the clock that times the measurement windows and latencies
 	Progress func(Progress) // may be nil; called before each sample
 }
 
@@ -56,7 +59,7 @@ type Mode struct {
 
 // Progress reports how far a measurement has advanced.
 type Progress struct {
-	Done, Total int           // numbers of samples
+	Done, Total int           // number of samples taken so far, and in the whole run
 	Left        time.Duration // estimated from the samples so far
 	Row         string        // the benchmark case being measured
 }

@@ -1,8 +1,9 @@
 // Package harness measures snapshot managers.
 //
 // [Measure] runs every [Variant] on every workload at every thread count, in samples of about ten
-// milliseconds, and passes the samples to a [result.Recorder]. Identifiers call a sample a slice, and
-// a benchmark case a row. The measurements have three properties:
+// milliseconds, and passes the samples to a [result.Recorder]. One such combination is a benchmark
+// case. In identifiers, a sample is called a slice and a benchmark case a row. The measurements
+// have three properties:
 //
 //   - Only steady work is timed. Workers meet at a barrier, ramp up before the
 //     measurement window, and record their own start and end times. Unless they
@@ -21,7 +22,7 @@ import "xidlab/core"
 
 // A Variant is a snapshot manager design, such as those in package variants.
 type Variant struct {
-	Name    string              // as in results and on the command line
-	Summary string              // one line
+	Name    string              // the name used in results and on the command line
+	Summary string              // a one-line description
 	New     func() core.Manager // returns a fresh manager; called once per sample
 }

@@ -15,9 +15,9 @@ const (
 	// GCOff turns the Go GC off unless memory runs short, so that its work is not charged to an
 	// arbitrary sample.
 	GCOff GC = "off"
-	// GCBallast runs the Go GC with a large live heap, as in a server, instead of after every few
-	// megabytes. The heap carries over between samples, so even a short sample meets collections in
-	// proportion to what it allocates.
+	// GCBallast runs the Go GC with a large live heap, as in a server; without that heap, the GC would
+	// run after every few megabytes of allocation. The heap carries over between samples, so even for
+	// a short sample the expected number of collections is proportional to what the sample allocates.
 	GCBallast GC = "ballast"
 )
 

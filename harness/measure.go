@@ -37,9 +37,9 @@ const retainedMetric = "retained-B/op"
 // That takes forced collections, which relieve the slice of the GC's cost.
 const retainedEvery = 16
 
-// Measure runs the benchmark cases that cfg specifies and stores them in rec. It saves rec after every
-// round and leaves it marked partial; the caller finishes it. The notes describe anything that was not
-// measured as requested, and why.
+// Measure runs the benchmark cases that cfg specifies and stores them in rec. It saves rec after
+// every round and leaves it marked partial; the caller finishes it. The returned notes describe
+// anything that was not measured as requested, and why.
 //
 // If ctx ends, Measure returns its error within one sample, and rec holds the results so far. If a
 // variant violates the contract, Measure omits that case, measures the others, and returns an error

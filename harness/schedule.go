@@ -225,8 +225,9 @@ func (s *schedule) left() (samples int, duration time.Duration) {
 	return samples, duration
 }
 
-// FullBudget returns the smallest [Config.Budget] with which the headline rows are
-// expected to get their maximum number of samples. A larger one lengthens the windows.
+// FullBudget returns the smallest [Config.Budget] with which the benchmark cases of the headline
+// mode are expected to get their maximum number of samples. A larger budget makes each sample
+// longer.
 func FullBudget(cfg Config) time.Duration {
 	if len(cfg.Modes) == 0 {
 		return 0 // Measure rejects it

@@ -17,9 +17,9 @@ import (
 // Options specify how to compare. The zero value is not usable; see [DefaultOptions].
 type Options struct {
 	Confidence float64        // joint confidence of all intervals, between 0 and 1
-	Margin     float64        // relative difference, above 0, up to which the sides count as the same
+	Margin     float64        // the largest relative difference at which the sides count as the same; must be above 0
 	Rows       *regexp.Regexp // selects benchmark cases by [result.Row.Name]; nil: all
-	Across     bool           // allows runs from different machines, and then compares only ratios
+	Across     bool           // allows runs from different machines; only their ratios to the baseline are then compared
 	Disturbed  bool           // includes samples affected by external load
 }
 
@@ -35,7 +35,7 @@ type Verdict string
 const (
 	Slower    Verdict = "slower"
 	Faster    Verdict = "faster"
-	Same      Verdict = "same"      // within the margin
+	Same      Verdict = "same"      // the difference is within the margin
 	Undecided Verdict = "undecided" // Line.Why gives the reason
 )
 
@@ -56,7 +56,7 @@ type Comparison struct {
 	// Relative is set if the machines differ. Line.A and Line.B are then ratios to the baseline of the
 	// same run, instead of nanoseconds.
 	Relative   bool     `json:"relative,omitempty"`
-	Confidence float64  `json:"confidence"` // joint confidence of all intervals of Line.Ratio
+	Confidence float64  `json:"confidence"` // confidence that all intervals of Line.Ratio hold at once
 	Each       float64  `json:"each"`       // confidence of each interval
 	Margin     float64  `json:"margin"`
 	Lines      []Line   `json:"lines"`
@@ -71,19 +71,19 @@ type Comparison struct {
 // A Line compares one benchmark case on the two sides.
 type Line struct {
 	Row      string  `json:"row"`      // the case's name, without the part in which the sides differ
-	Workload string  `json:"workload"` // with parameters
+	Workload string  `json:"workload"` // the workload's name with its parameters
 	Variant  string  `json:"variant,omitempty"`
 	Threads  int     `json:"threads"`
 	Mode     string  `json:"mode"`
-	A        float64 `json:"a"` // median ns/op per worker, or ratio; 0 if external load affected every sample
+	A        float64 `json:"a"` // median ns/op per worker, or a ratio if Comparison.Relative is set; 0 if external load affected every sample
 	B        float64 `json:"b"`
 	Ratio    float64 `json:"ratio"`   // B/A, or the median of the paired ratios; 0 if there is none
 	Lo       float64 `json:"lo"`      // confidence interval of Ratio
 	Hi       float64 `json:"hi"`      //
-	N        int     `json:"n"`       // number of pairs, or of samples on the side with fewer
-	Dropped  int     `json:"dropped"` // further pairs or samples, dropped because of external load
-	// Lag is the lag-1 autocorrelation of the ratios or, for unpaired samples, of the worse side. It
-	// is nil if there are too few values.
+	N        int     `json:"n"`       // number of pairs used; if the samples are unpaired, the smaller of the sides' sample counts
+	Dropped  int     `json:"dropped"` // number of pairs or samples dropped because of external load; not included in N
+	// Lag is the lag-1 autocorrelation of the paired ratios. For unpaired samples, it is that of the
+	// side with the higher autocorrelation. It is nil if there are too few values.
 	Lag *float64 `json:"lag1,omitempty"`
 	// Allocations per op, or -1 if unknown. They are counted exactly, so they have no noise.
 	AllocsA float64 `json:"allocs_a"`
@@ -91,7 +91,8 @@ type Line struct {
 	Verdict Verdict `json:"verdict"`
 	Why     string  `json:"why,omitempty"` // the reason, if the verdict is Undecided
 
-	// Set by [Outputs], which leaves Threads and Mode empty, and Lo and Hi 0 if there is no interval.
+	// The following fields are set only by [Outputs]. That function leaves Threads and Mode empty, and
+	// leaves Lo and Hi 0 if there is no interval.
 	Package string      `json:"package,omitempty"`
 	Bytes   *[2]float64 `json:"bytes,omitempty"` // median B/op of A and B; -1 if unknown
 }

@@ -13,7 +13,8 @@ import (
 
 // Outputs compares the ns/op of two outputs of go test -bench. The runs are unpaired and have no
 // reference cases, so a case is [Slower] or [Faster] only if its whole interval lies beyond the
-// margin. Across and Disturbed do not apply. The error wraps [ErrMachines] or [ErrNothing].
+// margin. Options.Across and Options.Disturbed do not apply. The error wraps [ErrMachines] or
+// [ErrNothing].
 func Outputs(a, b *Output, o Options) (*Comparison, error) {
 	c := &Comparison{GoTest: true, Confidence: o.Confidence, Margin: o.Margin, Warnings: []string{
 		"The runs are unpaired: a change in machine load between them looks like a change in the code. For paired measurements use xbench gate -pkg.",

@@ -72,7 +72,7 @@ func Write(w io.Writer, c *Comparison) error {
 	if c.Paired {
 		sample = "pairs of adjacent samples"
 	}
-	legend := fmt.Sprintf("A, B: %s. The intervals of B/A hold jointly with %s confidence, each with %s. n: %s, used/total (the total includes those under external load). lag-1: autocorrelation.",
+	legend := fmt.Sprintf("A, B: %s. The intervals of B/A hold jointly with %s confidence (each alone with %s). n: number of %s, used/total (the total includes those under external load). lag-1: autocorrelation.",
 		what, stats.Percent(c.Confidence), stats.Percent(c.Each), sample)
 	if allocs {
 		legend += " allocs/op: exact counts for A and B."
@@ -113,7 +113,7 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 	for _, problem := range c.Problems {
 		fmt.Fprintf(&b, "Problem in %s\n", format.Line(problem))
 	}
-	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: medians. n: samples of the side with fewer. The intervals of B/A hold jointly with %s confidence, each with %s, if the samples are independent.",
+	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: medians. n: the smaller of the two sample counts. The intervals of B/A hold jointly with %s confidence (each alone with %s), if the samples are independent.",
 		stats.Percent(c.Confidence), stats.Percent(c.Each))))
 	for _, warning := range c.Warnings {
 		for line := range strings.Lines(format.Paragraph("", 0, warning)) {

@@ -4,10 +4,10 @@ import (
 	"xidlab/harness/result"
 )
 
-// Together compares the variants a and b of one run over several benchmark cases at once: those that
-// chosen selects and both variants have. The line pools the pairs of all these cases and has an
-// interval of the given confidence; rows is the number of cases. If there is nothing to compare, N is
-// 0 and the verdict is [Undecided].
+// Together compares the variants a and b of one run over several benchmark cases at once. It uses
+// the cases that both variants ran and for which chosen returns true. The returned line pools the
+// pairs of all these cases and has an interval of the given confidence; rows is the number of
+// cases. If there is nothing to compare, N is 0 and the verdict is [Undecided].
 //
 // The line's ratio is the median of a mixture in which each case is weighted by its number of pairs. Its
 // interval is conservative: the number of n independent ratios below that median is a sum of Bernoulli
@@ -35,8 +35,8 @@ func Together(r *result.Run, a, b string, chosen func(*result.Row) bool, o Optio
 	return l, len(matching)
 }
 
-// Share returns the options for one of n comparisons (at least one) that must hold jointly with the
-// confidence of o (Bonferroni).
+// Share returns the options to use for each of n comparisons, so that all n hold jointly with the
+// confidence of o (Bonferroni correction). n must be at least 1.
 func (o Options) Share(n int) Options {
 	o.Confidence = 1 - (1-o.Confidence)/float64(max(n, 1))
 	return o

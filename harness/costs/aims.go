@@ -14,7 +14,7 @@ import (
 // no target.
 type Bound struct {
 	F1    float64 // an uncontended fetch-add with one thread
-	L     float64 // a cache-line transfer between two CPUs: half of a ping-pong
+	L     float64 // a cache-line transfer between two CPUs, which is half of a round trip
 	Alone float64 // the same operation with one thread
 	Idle  float64 // the same operation and thread count with no other transaction open
 	C     float64 // an interface call that loads and tests a word

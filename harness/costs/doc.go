@@ -1,9 +1,10 @@
 // Package costs checks the measured cost of a snapshot manager's operations against their performance
 // targets.
 //
-// The targets, which identifiers call aims, are multiples of the machine's primitive costs: see
-// [Bound] for the terms and aims.go for the table. The ratio of cost to target is computed from
-// samples of the same round, which lie seconds apart, and the median ratio decides. Rounds in which
-// external load affected a needed sample are dropped, by a rule that does not use the measured times.
-// If too few rounds remain, the verdict is unknown and gives the reason.
+// The targets (called aims in identifiers) are multiples of the costs of the machine's primitive
+// operations, such as an atomic fetch-add. [Bound] describes these primitives, and aims.go lists
+// the targets. The ratio of cost to target is computed from samples of the same round, which are
+// taken within seconds of each other. The median of these ratios determines the verdict. Rounds in
+// which external load affected a needed sample are dropped, by a rule that does not use the
+// measured times. If too few rounds remain, the verdict is unknown and gives the reason.
 package costs

@@ -25,8 +25,8 @@ type Line struct {
 	Operation string  `json:"operation"`
 	Threads   int     `json:"threads"`
 	NsPerOp   float64 `json:"ns_per_op"`     // median time per op of a worker
-	Spread    float64 `json:"spread"`        // relative half-width of its interval; see stats.Summary
-	Multiple  float64 `json:"multiple"`      // the cost as a multiple of F1, median over rounds
+	Spread    float64 `json:"spread"`        // relative half-width of the median's confidence interval; see stats.Summary
+	Multiple  float64 `json:"multiple"`      // the cost as a multiple of an uncontended fetch-add ([Bound.F1]), median over rounds
 	Bytes     float64 `json:"bytes_per_op"`  // bytes allocated per op; -1 if unknown
 	Aim       string  `json:"aim,omitempty"` // the performance target; see [Bound]
 	OfAim     float64 `json:"of_aim"`        // the cost as a multiple of the target, median over rounds
@@ -45,9 +45,9 @@ const noBytes = 0.5
 // memory is the label of the lines about bytes allocated.
 const memory = "bytes allocated, most of all lines"
 
-// Judge returns the lines of the cost table for the variants, computed from r. The argument cpus is
-// the number of CPUs that were available, and known identifies the variants in this build; the others
-// have no measurements.
+// Judge returns the lines of the cost table for the variants, computed from r. The argument cpus
+// is the number of CPUs that were available, and known tells which variants this build contains;
+// any other variant has no measurements.
 func Judge(r *result.Run, variants []string, known func(variant string) bool, cpus int) (lines []Line) {
 	j := judge{r, cpus}
 	for _, v := range variants {

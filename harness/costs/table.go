@@ -58,8 +58,9 @@ func Write(w io.Writer, r *result.Run, lines []Line) error {
 	}
 	b.WriteString(`
 ns: a worker's median time per operation, including the core.Manager interface call and the loop;
-±: far end of its 95 % interval; ×F1, ×target: median ratios to F1 and to the target (an upper
-limit) within a repetition. Repetitions affected by external load are left out.
+±: distance to the farther end of its 95 % interval; ×F1, ×target: the time as a multiple of F1
+(an uncontended fetch-add) and of the target (an upper limit), median over repetitions.
+Repetitions affected by external load are left out.
 `)
 	if r.Partial {
 		b.WriteString("\nThis run is partial: it was interrupted before everything was measured.\n")

@@ -8,21 +8,21 @@ import (
 // Check is the result of xbench check, which records and checks histories of real threads.
 type Check struct {
 	Seed          uint64    `json:"seed"`
-	BudgetSeconds float64   `json:"budget_s"` // total for all managers
+	BudgetSeconds float64   `json:"budget_s"` // total time for all managers
 	WallSeconds   float64   `json:"wall_s"`
 	Workloads     []string  `json:"workloads"`
-	Modes         []string  `json:"modes"` // "2 workers, pinned", ...
+	Modes         []string  `json:"modes"` // the configurations that were run, such as "2 workers, pinned"
 	Clocks        []Clock   `json:"clocks"`
 	BytesPerOp    int       `json:"bytes_per_op"`     // memory per recorded operation
-	BytesPerXid   int       `json:"bytes_per_answer"` // additional memory per xid in a set and per visibility check
+	BytesPerXid   int       `json:"bytes_per_answer"` // additional memory for each xid in a recorded set, and for each visibility check
 	Subjects      []Checked `json:"subjects"`
 }
 
 // A Clock describes a source of timestamps for recorded calls and returns.
 type Clock struct {
 	Name string `json:"name"`
-	// WideningNanoseconds is added to each end of an operation, because the CPUs' clocks may differ by
-	// twice that. It is 0 if the timestamps are exact.
+	// WideningNanoseconds is how far each operation's time interval is extended at both ends, because
+	// the CPUs' clocks may differ by twice that amount. It is 0 if the timestamps are exact.
 	WideningNanoseconds float64 `json:"widening_ns"`
 }
 
@@ -44,14 +44,14 @@ type Checked struct {
 	RecordingSeconds float64  `json:"recording_s"` // wall time spent recording
 	JudgingSeconds   float64  `json:"judging_s"`
 	MemoryBytes      int      `json:"memory_bytes"` // peak memory reserved for one recording
-	Left             int      `json:"left"`         // first-round recordings skipped for lack of time
+	Left             int      `json:"left"`         // recordings that were skipped because time ran out during the first round
 	Idle             bool     `json:"idle"`         // the check is vacuous: hardly any operations overlapped
 	Notes            []string `json:"notes,omitempty"`
 	Violation        string   `json:"violation,omitempty"` // the contract violation, in one line; "" if there was none
 	In               string   `json:"in,omitempty"`        // the recording that contains the violation
 
 	Conformance *Conformance `json:"conformance,omitempty"` // nil if the suite was not run
-	Lacks       []string     `json:"lacks,omitempty"`       // interfaces of package core whose operations were skipped
+	Lacks       []string     `json:"lacks,omitempty"`       // optional interfaces of package core that the manager lacks; their operations were skipped
 }
 
 // Conformance counts the checks of the conformance suite.

@@ -13,7 +13,7 @@ type Explore struct {
 	BudgetSeconds  float64  `json:"budget_s"` // the requested time limit
 	WallSeconds    float64  `json:"wall_s"`   // the time actually taken
 	Searches       []Search `json:"searches"`
-	Waits          []Wait   `json:"waits,omitempty"` // results of the progress check
+	Waits          []Wait   `json:"waits,omitempty"` // results of the progress check; see [Wait]
 	ProgramsChosen bool     `json:"programs_chosen"` // the command selected a subset of the programs
 }
 
@@ -34,22 +34,22 @@ type Search struct {
 	About   string `json:"about,omitempty"`
 	Subject string `json:"subject"` // a variant or a mutant
 
-	Asked    bool   `json:"asked,omitempty"` // only the program's own calls were checked (-asked)
+	Asked    bool   `json:"asked,omitempty"` // only the answers to the program's own calls were checked (xbench explore -asked)
 	State    string `json:"state"`           // one of the states above, such as Complete
-	Strategy string `json:"strategy"`        // dpor, dfs, pct or random
-	Bound    int    `json:"bound"`           // dfs: maximum preemptions, -1 for no limit; pct: bug depth
+	Strategy string `json:"strategy"`        // the search strategy: dpor, dfs, pct or random
+	Bound    int    `json:"bound"`           // for dfs, the maximum number of preemptions (-1: no limit); for pct, the bug depth
 
 	Executions int     `json:"executions"` // executions checked; with dpor, one per order of dependent accesses
-	Redundant  int     `json:"redundant"`  // executions that repeated an earlier order
+	Redundant  int     `json:"redundant"`  // executions that repeated an order of accesses that was already checked
 	CutOff     int     `json:"cut_off"`    // executions that exceeded the step limit
 	Steps      int     `json:"steps"`      // memory accesses in all executions
 	Longest    int     `json:"longest"`    // memory accesses in the longest execution
-	Seconds    float64 `json:"seconds"`    // summed over the search's processes
+	Seconds    float64 `json:"seconds"`    // time taken, summed over the search's processes
 
 	Lacks     []string      `json:"lacks,omitempty"`      // interfaces that the manager lacks
 	Violation *Interleaving `json:"violation,omitempty"`  // the minimized counterexample, if State is Wrong
 	Error     string        `json:"error,omitempty"`      // why the search's process failed
-	NoVerdict string        `json:"no_verdict,omitempty"` // why the search, or a part of it, decided nothing
+	NoVerdict string        `json:"no_verdict,omitempty"` // why the search, or a part of it, reached no verdict
 }
 
 // A Wait is the result of the progress check for one operation of a manager: how the operation behaves

@@ -6,8 +6,8 @@ import (
 	"xidlab/harness/result"
 )
 
-// Schema is the version of the files that this package writes, and the only one
-// that it reads. It changes with the meaning of any field.
+// Schema is the version of the files that this package writes, and the only one that it reads. It
+// changes whenever the meaning of a field changes.
 const Schema = 1
 
 // The kinds of file, each with the command that writes it.
@@ -30,7 +30,7 @@ var Kinds = []string{KindExplore, KindMistakes, KindMutants, KindCheck, KindIsol
 type File struct {
 	Schema   int        `json:"schema"`
 	Kind     string     `json:"kind"`
-	Xbench   string     `json:"xbench"`  // version of the command
+	Xbench   string     `json:"xbench"`  // version of the xbench that wrote the file
 	Command  []string   `json:"command"` // the command line, for repeating the run
 	Started  time.Time  `json:"started"`
 	Finished time.Time  `json:"finished,omitzero"`

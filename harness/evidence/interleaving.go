@@ -10,13 +10,14 @@ import (
 type Interleaving struct {
 	Subject string `json:"subject"`
 	Program string `json:"program,omitempty"` // name of the program in which it was found
-	About   string `json:"about,omitempty"`   // the bug that this program targets
+	About   string `json:"about,omitempty"`   // the bug that the program is designed to find
 	Text    string `json:"text"`              // source of the minimized program
 	Kind    string `json:"kind"`              // "not linearizable", "not serializable", ...
 	Failure string `json:"failure"`           // the violation, in one line
 
-	// Why explains why no serial order produces the answers: which real-time ordering contradicts
-	// them, and how many of the calls the specification can match.
+	// Why explains why no serial order of the calls produces their answers. It names the real-time
+	// ordering that contradicts the answers, and says how many of the calls the specification can
+	// match.
 	Why []string `json:"why"`
 
 	Mistake string `json:"mistake,omitempty"` // the injected bug, if the subject is a mutant
@@ -54,9 +55,9 @@ type Move struct {
 	Thread int    `json:"thread"`
 	Call   int    `json:"call"` // index of Interleaving.Calls; -1 outside operations
 	Kind   string `json:"kind"`
-	What   string `json:"what,omitempty"`  // describes an access, such as "Load() = 5"
+	What   string `json:"what,omitempty"`  // describes a memory access, such as "Load() = 5"
 	On     string `json:"on,omitempty"`    // the variable, or the lock
-	Where  string `json:"where,omitempty"` // "epoch.go:120"
+	Where  string `json:"where,omitempty"` // the source position, such as "epoch.go:120"
 }
 
 // Threads returns how many threads there are.

@@ -9,7 +9,7 @@ import (
 // showed, by manager and isolation level.
 type Isolation struct {
 	Seed          uint64     `json:"seed"`
-	BudgetSeconds float64    `json:"budget_s"` // total for all managers
+	BudgetSeconds float64    `json:"budget_s"` // total time for all managers
 	WallSeconds   float64    `json:"wall_s"`
 	Workloads     []string   `json:"workloads"`
 	Subjects      []Surveyed `json:"subjects"`
@@ -19,13 +19,13 @@ type Isolation struct {
 type Surveyed struct {
 	Subject   string  `json:"subject"`
 	Levels    []Level `json:"levels"`
-	Left      int     `json:"left"`                // first-round runs skipped for lack of time
+	Left      int     `json:"left"`                // runs that were skipped because time ran out during the first round
 	Violation string  `json:"violation,omitempty"` // a forbidden anomaly that occurred, in one line; "" if none did
 }
 
 // A Level is the result for one isolation level.
 type Level struct {
-	Name       string    `json:"name"`     // "snapshot-isolation"
+	Name       string    `json:"name"`     // the level's name, such as "snapshot-isolation"
 	Expected   string    `json:"expected"` // describes the anomalies that must and must not occur
 	Supported  bool      `json:"supported"`
 	Blind      bool      `json:"blind"` // the check is vacuous: the level did not run, or an expected anomaly did not occur
@@ -38,8 +38,8 @@ type Level struct {
 	Skipped    []string  `json:"skipped,omitempty"` // workloads that need a capability which the manager lacks
 }
 
-// Unsupported reports whether the manager could run no workload at this level. Use it instead of
-// Supported, which is false in older files if even one workload was skipped.
+// Unsupported reports whether the manager could run no workload at this level. Prefer it to the
+// Supported field: in older files, that field is false even if only one workload was skipped.
 func (l *Level) Unsupported() bool { return !l.Supported && l.Runs == 0 }
 
 // An Anomaly is one kind of anomaly that was seen.

@@ -26,8 +26,8 @@ func Load(path string) (*File, error) {
 	return f, err
 }
 
-// Open reads a result file of either kind, and returns a benchmark run or a [File]. The path may name
-// either of the two files of a run. A JSON file may be compressed.
+// Open reads a benchmark run or a [File]. For a run, path may name its .json or its .bench file. A
+// JSON file may be compressed.
 func Open(path string) (*result.Run, *File, error) {
 	file := path
 	if _, err := os.Stat(path); err != nil || filepath.Ext(textfile.TrimExtension(path)) == ".bench" {

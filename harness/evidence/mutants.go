@@ -5,7 +5,8 @@ import (
 	"fmt"
 )
 
-// Mutants is the kill matrix: which test layers killed which mutants.
+// Mutants is the result of xbench mutants. It is a kill matrix: for each mutant (a manager with a
+// deliberate bug), it records which test layers detected the bug, or "killed" the mutant.
 type Mutants struct {
 	Full          bool     `json:"full"`   // every layer ran on every mutant, not only the layers required to kill it
 	Chosen        bool     `json:"chosen"` // the command selected a subset of the mutants
@@ -17,7 +18,7 @@ type Mutants struct {
 
 // A Mutant is a manager with one deliberate bug.
 type Mutant struct {
-	Name    string  `json:"name"`    // prefixed with its variant: "epoch/retry-keeps-number"
+	Name    string  `json:"name"`    // the mutant's name, prefixed with its variant, such as "epoch/retry-keeps-number"
 	Mistake string  `json:"mistake"` // describes the bug
 	Layers  []Layer `json:"layers"`  // one result per layer, in the order of [Layers]
 }
@@ -26,8 +27,8 @@ type Mutant struct {
 const (
 	LayerExplore  = "explore"  // the model checker; Cost counts executions
 	LayerProgress = "progress" // the progress check, which finds operations that wait for a stalled thread
-	LayerKit      = "kit"      // the conformance suite; Cost counts the operations of one check
-	LayerStress   = "stress"   // the stress check on real threads; Cost counts operations, and varies
+	LayerKit      = "kit"      // the conformance suite; Cost counts the operations of the failing check
+	LayerStress   = "stress"   // the stress check on real threads; Cost counts operations, and varies between runs
 )
 
 // Layers lists the test layers in the order of Mutant.Layers.
@@ -41,11 +42,11 @@ type Layer struct {
 	Killed  bool    `json:"killed"`
 	How     string  `json:"how,omitempty"`   // the result in a few words, as xbench mutants prints it
 	Where   string  `json:"where,omitempty"` // the program, check or workload that killed the mutant
-	Cost    int     `json:"cost,omitempty"`  // work until the kill; the unit depends on the layer
+	Cost    int     `json:"cost,omitempty"`  // work done until the mutant was killed; the unit depends on the layer
 	Seconds float64 `json:"seconds,omitempty"`
 }
 
-// Survived reports whether a layer that has to kill m did not.
+// Survived reports whether m was missed by a layer that is required to kill it.
 func (m *Mutant) Survived() bool {
 	claimed := false
 	for _, l := range m.Layers {

@@ -17,7 +17,7 @@ type Profile = machine.Profile
 type Prediction struct {
 	Machine Profile `json:"machine"`
 	Seed    uint64  `json:"seed"`
-	Seeds   int     `json:"seeds"` // simulations of each point
+	Seeds   int     `json:"seeds"` // number of simulations of each point, each with its own seed
 	Length  float64 `json:"length"`
 
 	Curves   []Curve          `json:"curves"`
@@ -30,15 +30,16 @@ type Curve struct {
 	Variant  string  `json:"variant"`
 	Workload string  `json:"workload"`
 	Unit     string  `json:"unit"`
-	Points   []Point `json:"points"` // by ascending cores
+	Points   []Point `json:"points"` // in ascending order of core count
 }
 
 // A Point is the predicted number of operations per second, of all cores together.
 type Point struct {
 	Cores int     `json:"cores"`
 	Rate  float64 `json:"predicted_rate"` // the median over the seeds
-	// Low and High are the lowest and highest rates over all seeds, counting each simulation's second half
-	// separately too, and widened by the profile's error band.
+	// Low and High are the ends of the error band. They start as the lowest and highest rates over all
+	// seeds, where the second half of each simulation also counts as a rate of its own. They are then
+	// widened by the profile's error factor.
 	Low  float64 `json:"low"`
 	High float64 `json:"high"`
 
@@ -46,10 +47,11 @@ type Point struct {
 	// reached its memory limit early.
 	Unsteady bool `json:"unsteady,omitempty"`
 
-	Line *HotLine `json:"line,omitempty"` // nil if no core waited
+	Line *HotLine `json:"line,omitempty"` // the cache line for which cores waited longest; nil if no core waited
 }
 
-// A HotLine is the cache line for which cores wait longest, summed over all its instances.
+// A HotLine is the cache line for which cores wait longest. The waiting times of all instances of
+// the same field are added up.
 type HotLine struct {
 	Field     string  `json:"field"`
 	Transfers float64 `json:"transfers_per_op"`
@@ -103,13 +105,14 @@ func groupBy[S ~[]E, E Curve | Case](list S, key func(E) string) (groups []S) {
 	return groups
 }
 
-// A Crossover gives the variant that is fastest with the most cores, and the core count at which it takes the lead.
+// A Crossover names the variant that is fastest at the highest core count, and gives the core
+// count from which it leads.
 type Crossover struct {
 	Variant  string
 	From     int
-	Overtook string   // the fastest variant with fewer cores, or "" if there are no such points
-	Tied     []string // other variants that are as fast as Variant with the most cores
-	Clear    int      // core count from which its error band lies above all others; 0 if it never does
+	Overtook string   // the variant that is fastest just below From cores; "" if Variant leads at every core count
+	Tied     []string // other variants that are within 5 % of Variant at the highest core count
+	Clear    int      // core count from which Variant's error band lies above all others; 0 if it never does
 }
 
 const tiedWithin = 1.05

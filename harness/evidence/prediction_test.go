@@ -21,10 +21,10 @@ func TestCrossover(t *testing.T) {
 	}
 	flat := curve("flat", 10, 10, 10, 10)
 	for want, other := range map[string]Curve{
-		"b is predicted to overtake flat at 2 cores; from 8 cores on, its lead exceeds the error bands.": curve("b", 6, 12, 24, 48),
-		"b is predicted to overtake flat at 8 cores, but its error band overlaps another.":               curve("b", 60, 6, 6, 12),
-		"flat is predicted to be fastest at every core count, but its error band overlaps another.":      curve("b", 1, 1, 1, 9),
-		"flat and b are predicted to tie for fastest with the most cores.":                               curve("b", 1, 1, 1, 10),
+		"b is predicted to overtake flat at 2 cores; from 8 cores on, its lead exceeds the error bands.":      curve("b", 6, 12, 24, 48),
+		"b is predicted to overtake flat at 8 cores, but its error band overlaps another variant's.":          curve("b", 60, 6, 6, 12),
+		"flat is predicted to be fastest at every core count, but its error band overlaps another variant's.": curve("b", 1, 1, 1, 9),
+		"flat and b are predicted to tie for fastest with the most cores.":                                    curve("b", 1, 1, 1, 10),
 	} {
 		if x, ok := CrossoverOf([]Curve{flat, other}); !ok || x.Sentence(func(s string) string { return s }) != want {
 			t.Errorf("got %+v, want %s", x, want)

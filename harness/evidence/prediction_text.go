@@ -7,12 +7,12 @@ import (
 	"xidlab/internal/format"
 )
 
-// Millions formats a rate in millions.
+// Millions divides a rate by one million and formats it with three significant digits.
 func Millions(rate float64) string { return format.Significant(rate/1e6, 3) }
 
 // Describe names the simulated machine and explains the error band, in a few sentences.
 func (p *Prediction) Describe() string {
-	return fmt.Sprintf("Simulated machine: %s, %s. %s A figure is the median of %s; its band is their range, widened %v× for the model's error.",
+	return fmt.Sprintf("Simulated machine: %s, %s. %s Each figure is the median over %s. Its error band is the range over the seeds, widened %v× to allow for the model's error.",
 		p.Machine.Name, format.Plural(p.Machine.Cores(), "core"), p.Machine.Basis, format.Plural(p.Seeds, "seed"), p.Machine.Band)
 }
 
@@ -24,7 +24,9 @@ func (p Point) Mark() string {
 	return ""
 }
 
-// LimitCells returns the limiting cache line of p as the cells of a table.
+// LimitCells describes the cache line that limits the throughput of p, as three table cells: the
+// field that is on the line, the line's transfers between cores per operation, and the share of
+// time that cores wait for it. If no line limits throughput, the cells are "none", "-" and "-".
 func (p Point) LimitCells() (field, transfers, waiting string) {
 	l := p.Limit()
 	if l == nil {
@@ -48,15 +50,15 @@ func (f *File) PredictionCaveats() (sentences []string) {
 	variants := p.Variants()
 	for _, v := range variants {
 		if packages := f.Designs.Of(v).Uninstrumented; packages != "" {
-			sentences = append(sentences, fmt.Sprintf("%s is predicted too fast: the work and memory of %s are not charged.", v, packages))
+			sentences = append(sentences, fmt.Sprintf("%s is predicted too fast: the simulation does not count the work and memory accesses of %s.", v, packages))
 		}
 	}
 	sentences = append(sentences, f.Designs.ModelNote(variants)...)
 	return append(sentences, "Not modelled: the Go GC, memory bandwidth, cache capacity, SMT and the scheduler. "+
-		"Threads are pinned; how far a contended sync.Mutex collapses on many cores is not validated.")
+		"Threads are pinned; the predicted slowdown of a contended sync.Mutex on many cores is not validated.")
 }
 
-// Sentence describes x; name formats a variant.
+// Sentence describes x in one sentence. It calls name to format each variant's name.
 func (x Crossover) Sentence(name func(string) string) string {
 	if len(x.Tied) > 0 {
 		names := []string{name(x.Variant)}
@@ -70,7 +72,7 @@ func (x Crossover) Sentence(name func(string) string) string {
 		text = fmt.Sprintf("%s is predicted to overtake %s at %d cores", name(x.Variant), name(x.Overtook), x.From)
 	}
 	if x.Clear == 0 {
-		return text + ", but its error band overlaps another."
+		return text + ", but its error band overlaps another variant's."
 	}
 	return fmt.Sprintf("%s; from %s on, its lead exceeds the error bands.", text, format.Plural(x.Clear, "core"))
 }

@@ -55,7 +55,7 @@ func (e *Explore) Print(w io.Writer) error {
 	}
 	if executions, seconds := totals.Executions+totals.Redundant, totals.Seconds; seconds > 0 {
 		took := time.Duration(e.WallSeconds * float64(time.Second)).Round(time.Second)
-		fmt.Fprintf(w, "%d executions in %v, %.0f per second and process.\n", executions, took, float64(executions)/seconds)
+		fmt.Fprintf(w, "%d executions in %v, %.0f per second in each process.\n", executions, took, float64(executions)/seconds)
 	}
 	_, err := fmt.Fprintln(w)
 	return err

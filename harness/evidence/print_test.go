@@ -25,7 +25,7 @@ func TestPrint(t *testing.T) {
    1 searches  n/b, complete within the bound: every schedule with at most b preemptions
    1 searches  >n: incomplete, limited by the strategy or the budget
    1 searches  not searched: skipped for lack of time, or no verdict
-60 executions in 4s, 10 per second and process.
+60 executions in 4s, 10 per second in each process.
 
 `
 	var b strings.Builder

@@ -21,12 +21,12 @@ type SelfTest struct {
 	Verdict       string  `json:"verdict"`       // the self-test's verdict: PASS, FAIL or INCONCLUSIVE
 	MostFalse     float64 `json:"most_false"`    // maximum allowed rate of false FAILs
 	MostLost      float64 `json:"most_lost"`     // maximum allowed rate of false PASSes
-	SameRuns      Tally   `json:"same_runs"`     // unchanged runs: each FAIL is false
-	SlowedRuns    Tally   `json:"slowed_runs"`   // runs with a slowdown: each PASS is false
-	SlowedBench   Tally   `json:"slowed_bench"`  // slowed benchmarks, over all runs
-	OtherBench    Tally   `json:"other_bench"`   // unchanged benchmarks: each FAIL is false
+	SameRuns      Tally   `json:"same_runs"`     // verdicts of the runs without a slowdown; each FAIL is a false alarm
+	SlowedRuns    Tally   `json:"slowed_runs"`   // verdicts of the runs with a slowdown; each PASS is a missed slowdown
+	SlowedBench   Tally   `json:"slowed_bench"`  // verdicts of the slowed benchmarks, over all runs
+	OtherBench    Tally   `json:"other_bench"`   // verdicts of the unchanged benchmarks; each FAIL is a false alarm
 	Benchmarks    []Bench `json:"benchmarks"`    // results per benchmark
-	BlocksPerRun  float64 `json:"blocks_mean"`   // mean number of blocks in a run
+	BlocksPerRun  float64 `json:"blocks_mean"`   // mean number of blocks (groups of four samples) in a run
 	DroppedShare  float64 `json:"dropped_share"` // fraction of blocks dropped because of external load
 }
 
@@ -46,8 +46,8 @@ func (t Tally) Share(n int) float64 { return float64(n) / float64(max(t.All(), 1
 // A Bench counts the verdicts of one benchmark over all runs.
 type Bench struct {
 	Name   string `json:"name"`
-	Same   Tally  `json:"same"`   // runs in which it was not slowed
-	Slowed Tally  `json:"slowed"` // runs in which it was slowed
+	Same   Tally  `json:"same"`   // verdicts in the runs in which the benchmark was not slowed
+	Slowed Tally  `json:"slowed"` // verdicts in the runs in which the benchmark was slowed
 }
 
 func (s *SelfTest) check() error {

@@ -7,7 +7,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// A Row is a line of an interleaving's table: an uninterrupted part of one operation.
+// A Row is a line in the table of an [Interleaving]. It covers a part of one operation that no
+// other thread interrupted.
 type Row struct {
 	Thread  int
 	Text    string // the operation, such as "s=Snapshot"

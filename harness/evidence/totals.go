@@ -7,7 +7,7 @@ import (
 
 // SearchTotals holds totals over several searches.
 type SearchTotals struct {
-	States   map[string]int // searches by [Search.State]
+	States   map[string]int // number of searches in each [Search.State]
 	Programs int            // programs searched on at least one manager
 
 	Executions, Redundant, Steps int
@@ -71,8 +71,9 @@ type KillTotals struct {
 	Only            int // mutants that no other layer killed
 }
 
-// Totals sums the results of one layer on the mutants of a variant. An empty name matches all; a
-// mutant then counts once, however many layers kill it or are required to.
+// Totals sums the results of one test layer on the mutants of a variant. An empty variant name
+// selects all variants, and an empty layer name all layers. With all layers, each mutant still
+// counts only once, however many layers kill it or are required to.
 func (ms *Mutants) Totals(layer, variant string) (t KillTotals) {
 	for i := range ms.Mutants {
 		m := &ms.Mutants[i]

@@ -17,11 +17,13 @@ type Validation struct {
 
 	// Published has a trial for each chip with published measurements.
 	Published []Trial `json:"published"`
-	// Run is the trial on a result file, or nil.
+	// Run is the trial on the measurements in a result file of xbench run, or nil if no file was
+	// given.
 	Run *Trial `json:"run,omitempty"`
 }
 
-// A Trial fits a profile to some measurements of a machine, and predicts the others.
+// A Trial tests the simulation on one machine. It fits a [Profile] to some of the machine's
+// measurements, and predicts the remaining ones.
 type Trial struct {
 	Machine Profile  `json:"machine"`
 	Cases   []Case   `json:"cases"`
@@ -35,14 +37,14 @@ type Case struct {
 	Threads   int     `json:"threads"`
 	Measured  float64 `json:"measured_rate"`
 	Predicted float64 `json:"predicted_rate"`
-	Fitted    bool    `json:"fitted"`            // it was used for the fit, so it is excluded from validation
-	Private   bool    `json:"private,omitempty"` // its threads share nothing, so it is easy to predict
+	Fitted    bool    `json:"fitted"`            // the case was used to fit the profile, so it is excluded from validation
+	Private   bool    `json:"private,omitempty"` // the threads share no memory, so the case is easy to predict
 }
 
 // Error returns the prediction's error relative to the measurement, with its sign.
 func (c Case) Error() float64 { return c.Predicted/c.Measured - 1 }
 
-// Factor returns the larger rate over the smaller.
+// Factor returns the larger of the measured and predicted rates, divided by the smaller.
 func (c Case) Factor() float64 { return max(c.Predicted/c.Measured, c.Measured/c.Predicted) }
 
 // The accuracy targets of a validation.
@@ -50,7 +52,7 @@ const (
 	MaxMedianError = 0.25
 	MaxFactor      = 2 // largest allowed error factor on TargetChip
 	TargetChip     = "graviton2"
-	OrderedFrom    = 2 // variants that differ by this factor must be predicted in the right order
+	OrderedFrom    = 2 // variants measured at least this factor apart must be predicted in the right order
 )
 
 // Cases is a list of validation cases.
@@ -70,7 +72,7 @@ func (cases Cases) Contended() Cases { return cases.Without(func(c Case) bool { 
 // GroupBy splits the cases by a key, in order of appearance.
 func (cases Cases) GroupBy(key func(Case) string) []Cases { return groupBy(cases, key) }
 
-// MedianError returns the median of the absolute errors. There must be a case.
+// MedianError returns the median of the absolute errors. cases must not be empty.
 func (cases Cases) MedianError() float64 {
 	var errs []float64
 	for _, c := range cases {
@@ -79,16 +81,19 @@ func (cases Cases) MedianError() float64 {
 	return stats.Summarize(errs).Median
 }
 
-// ByFactor returns the cases sorted, worst first.
+// ByFactor returns the cases sorted by [Case.Factor], the worst prediction first.
 func (cases Cases) ByFactor() Cases {
 	return slices.SortedStableFunc(slices.Values(cases), func(a, b Case) int { return cmp.Compare(b.Factor(), a.Factor()) })
 }
 
-// Band returns the factor within which nine in ten cases lie. There must be a case.
+// Band returns the error factor (see [Case.Factor]) that nine in ten cases do not exceed. cases
+// must not be empty.
 func (cases Cases) Band() float64 { return cases.ByFactor()[len(cases)/10].Factor() }
 
-// Order counts the pairs of variants that were measured to differ by [OrderedFrom], and
-// returns those that are predicted in the wrong order, with the faster variant first.
+// Order checks whether the model ranks variants correctly. It counts the pairs of variants whose
+// measured rates are at least a factor of [OrderedFrom] apart, on the same workload and thread
+// count. It also returns the pairs that the model ranks wrongly, each with the variant that was
+// measured to be faster first.
 func (cases Cases) Order() (pairs int, wrong [][2]Case) {
 	for _, a := range cases {
 		for _, b := range cases {
@@ -120,13 +125,13 @@ func (t Target) Verdict() string {
 func (v *Validation) Targets() (targets []Target) {
 	median := func(name string, cases Cases) {
 		e := cases.MedianError()
-		targets = append(targets, Target{fmt.Sprintf("%s: median error of %d", name, len(cases)), "≤ " + format.Percent(MaxMedianError), format.Percent(e), e <= MaxMedianError})
+		targets = append(targets, Target{fmt.Sprintf("%s: median error over %s", name, format.Plural(len(cases), "case")), "≤ " + format.Percent(MaxMedianError), format.Percent(e), e <= MaxMedianError})
 	}
 	var published Cases
 	for _, t := range v.Published {
 		published = append(published, t.Judged()...)
 	}
-	median("published cases", published)
+	median("published data", published)
 	for _, t := range v.Published {
 		if worst := t.Judged().ByFactor()[0].Factor(); t.Machine.Name == TargetChip {
 			targets = append(targets, Target{TargetChip + ": worst case", fmt.Sprintf("≤ %d×", MaxFactor), fmt.Sprintf("%.2f×", worst), worst <= MaxFactor})
@@ -135,7 +140,7 @@ func (v *Validation) Targets() (targets []Target) {
 	if v.Run != nil {
 		median("result file", v.Run.Judged())
 		if pairs, wrong := v.Run.Judged().Order(); pairs > 0 {
-			targets = append(targets, Target{"result file: twofold differences in the right order", "all", fmt.Sprintf("%d of %d", pairs-len(wrong), pairs), wrong == nil})
+			targets = append(targets, Target{"result file: pairs at least 2× apart, ranked correctly", "all", fmt.Sprintf("%d of %d", pairs-len(wrong), pairs), wrong == nil})
 		}
 	}
 	return targets

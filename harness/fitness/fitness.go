@@ -18,7 +18,7 @@ import (
 // A Level says how bad a finding is.
 type Level string
 
-// The levels, the worst first.
+// The levels, from worst to best.
 const (
 	Wrong   Level = "wrong"   // a problem that makes measurements unreliable
 	Unknown Level = "unknown" // the system does not report the setting, which may be a problem
@@ -122,7 +122,7 @@ func (k *checker) quota() {
 		k.say("CPU quota", Wrong, fmt.Sprintf("a cgroup limits this process to %g of %d CPUs: the kernel stops all workers for tens of milliseconds when the quota is used up", cpus, len(k.order)),
 			"raise the limit (cpu.max), or use fewer CPUs: -cpus and -threads")
 	case err == nil || k.Env.Quota == "none":
-		k.say("CPU quota", Good, "none that limits the workers", "")
+		k.say("CPU quota", Good, "no quota limits the workers", "")
 	default:
 		k.say("CPU quota", Unknown, "no cgroup is visible", "look for involuntary context switches in the JSON results; ask the container's administrator")
 	}

@@ -16,11 +16,12 @@ type Binary struct {
 	Dir  string // the package's directory, in which it runs
 }
 
-// A Benchmark identifies a leaf benchmark, which is one that prints a result.
+// A Benchmark identifies a leaf benchmark: one that prints a result, instead of only running
+// sub-benchmarks.
 type Benchmark struct {
-	Package string `json:"package"` // its import path
+	Package string `json:"package"` // import path of the benchmark's package
 	Bench   string `json:"bench"`   // the printed name without the "-N" suffix: BenchmarkX/size=4
-	CPUs    int    `json:"cpus"`    // GOMAXPROCS, and how many CPUs it is pinned to
+	CPUs    int    `json:"cpus"`    // GOMAXPROCS, which is also the number of CPUs that the benchmark is pinned to
 }
 
 // ID returns an identifier that is unique within a run.
@@ -83,8 +84,9 @@ func (b Binary) sampler(ctx context.Context, bench Benchmark, cpus []int) sample
 	}
 }
 
-// Calibrate returns the iteration count at which the benchmark takes about the given time, and the CPU
-// waits that its processes cause themselves (see [Usual]).
+// Calibrate returns the iteration count at which the benchmark takes about the given time. It also
+// returns how long the benchmark's process waits for a CPU when there is no external load (see
+// [Usual]).
 func (b Binary) Calibrate(ctx context.Context, bench Benchmark, cpus []int, slice time.Duration) (n int, usual Usual, err error) {
 	run := b.sampler(ctx, bench, cpus)
 	if n, err = ramp(run, slice, mostIterations); err != nil {

@@ -29,11 +29,11 @@ type Slice struct {
 // Unknown marks a value that was not reported.
 const Unknown = -1
 
-// A Block is four samples, each from a separate process. It ends early at a sample that was affected
-// by external load, because the block is then dropped anyway.
+// A Block is four samples of one benchmark, two of each side, each from a separate process. If a
+// sample is affected by external load, the block ends early, because it will be dropped anyway.
 type Block struct {
-	Swapped bool    `json:"swapped,omitempty"` // BAAB instead of ABBA
-	Layout  uint64  `json:"layout"`            // seed of the link order of both sides
+	Swapped bool    `json:"swapped,omitempty"` // the samples ran in the order BAAB instead of ABBA
+	Layout  uint64  `json:"layout"`            // seed of the order in which the linker laid out both sides' functions
 	Slices  []Slice `json:"slices"`            // in the order of measurement
 }
 
@@ -57,8 +57,10 @@ func (b *Block) Disturbed() string {
 	return ""
 }
 
-// X returns the mean of the block's two values of ln(tB/tA), which is positive if B is slower. The block must be
-// unaffected by external load. A and B have the same mean position in both orders, so linear drift cancels.
+// X returns how much slower B was than A in this block: the mean of the block's two values of
+// ln(tB/tA), where tA and tB are the sides' times. It is positive if B is slower. The block must
+// be unaffected by external load. In both ABBA and BAAB, the two sides have the same mean
+// position, so a linear drift in the machine's speed cancels out.
 func (b *Block) X() float64 {
 	x := 0.0
 	for i, s := range b.Slices {

@@ -126,8 +126,9 @@ func (b *Subject) calibrate(run [2]sampler, slice time.Duration, parallel bool) 
 	return nil
 }
 
-// Start returns a calibrated state with no blocks. A benchmark that prints no time on the
-// base, or for which the budget is too small, is inconclusive.
+// Start calibrates the benchmarks and returns a state in which no blocks have been measured yet. A
+// benchmark is inconclusive if it prints no time on the base, or if the budget is too small for
+// it.
 func (e *Experiment) Start(ctx context.Context) (*State, error) {
 	s := &State{Schema: StateSchema, Seed: e.Seed}
 	for _, b := range e.Benchmarks {
@@ -139,9 +140,9 @@ func (e *Experiment) Start(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// Calibrate calibrates the benchmarks that still need it, cheapest first, and times the new
-// benchmarks. It leaves a third of the remaining budget for blocks. Start calls it; call it directly
-// for a resumed state.
+// Calibrate calibrates the benchmarks that still need it, cheapest first, and times the benchmarks
+// that only the working tree has. It leaves a third of the remaining budget for measuring blocks.
+// Start calls it; call it directly for a resumed state.
 func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 	reserve := e.Left() / 3
 	estimate := func(b *Subject) time.Duration { return cmp.Or(b.Cost, e.blockCost(e.candidate(b.Benchmark))) }

@@ -5,15 +5,15 @@ import (
 	"slices"
 )
 
-// An Exact is a metric that is counted, not timed.
+// An Exact compares the two sides on an allocation metric, which is counted and not timed.
 type Exact struct {
 	Unit   string  `json:"unit"` // "allocs/op" or "B/op"
-	A      float64 `json:"a"`    // A and B are the values of the two sides,
-	B      float64 `json:"b"`    // or their medians if the samples vary
+	A      float64 `json:"a"`    // the value of side A, or its median if the samples vary
+	B      float64 `json:"b"`    // the value of side B, or its median if the samples vary
 	Exact  bool    `json:"exact"`
 	Grew   bool    `json:"grew"`   // every sample of B exceeds every sample of A
 	Shrank bool    `json:"shrank"` // every sample of B is below every sample of A
-	// Tolerated is set if it grew by no more than [Options.AllocTolerance].
+	// Tolerated is set if the metric grew by no more than [Options.AllocTolerance].
 	Tolerated bool `json:"tolerated,omitempty"`
 }
 

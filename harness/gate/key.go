@@ -15,8 +15,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// Key identifies an experiment by its settings and the exact content of what it measures, including
-// test data.
+// Key returns a string that identifies the experiment. It depends on the settings and on the exact
+// content of what is measured, including test data.
 func (e *Experiment) Key() (string, error) {
 	h := xxhash.New()
 	fmt.Fprintln(h, e.Rule, e.Slice, e.Disturbed, e.CPUs, e.First, e.Confirm, e.Benchmarks, e.Commit)

@@ -177,7 +177,7 @@ func (e *Experiment) place(c *candidate) {
 	case a.status == absent:
 		report(Error, fmt.Sprintf("it is in the working tree, but not in %s: if it is new, add -allow-new", base))
 	case a.status == skips:
-		report(Error, fmt.Sprintf("it skips itself in %s, but not in the working tree (%s): -setup can give the base files that git ignores%s", base, cmp.Or(a.reason, "no reason given"), skipHint))
+		report(Error, fmt.Sprintf("it skips itself in %s, but not in the working tree (%s): if the base lacks files that git ignores, create them with -setup%s", base, cmp.Or(a.reason, "no reason given"), skipHint))
 	default:
 		report(Error, fmt.Sprintf("it skips itself in the working tree, but not in %s (%s)%s", base, cmp.Or(b.reason, "no reason given"), skipHint))
 	}

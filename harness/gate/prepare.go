@@ -20,7 +20,7 @@ type Target struct {
 // Options specify which builds and benchmarks to compare, and how.
 type Options struct {
 	Dir     string // the root of the module under test, or a folder in it
-	Base    string // a commit; empty: the working tree is compared with itself
+	Base    string // the commit to compare with; if empty, the working tree is compared with itself
 	Targets []Target
 	// Same lists repository folders that are copied from the working tree to the base, so that both
 	// sides use the same benchmark harness.
@@ -35,47 +35,48 @@ type Options struct {
 	// AllowRemoved permits benchmarks that only the base has.
 	AllowRemoved bool
 	// KeepGoing gives a benchmark that cannot be compared the verdict Error, and continues with the
-	// others. Without it, the first such benchmark is an error of Open, Start or Run.
+	// others. Without it, Open, Start or Run returns an error at the first such benchmark.
 	KeepGoing bool
 	// Skip leaves benchmarks out, as go test -skip does.
 	Skip string
 	// AllocTolerance is the fraction by which B/op and allocs/op may grow.
 	AllocTolerance float64
-	// ContentionCPUs is the number of CPUs on which concurrent benchmarks are measured in addition to
-	// their targets. With 1, concurrent benchmarks are only detected; 0 turns detection off too.
+	// ContentionCPUs is the number of CPUs for an additional measurement of the benchmarks that run
+	// goroutines in parallel, beyond what Targets asks for. If it is 1, such benchmarks are detected
+	// but not measured again. If it is 0, they are not detected either.
 	ContentionCPUs int
 
 	Budget  time.Duration     // time limit from the call of Open, see [Experiment.Left]; 0: no limit
 	Timeout time.Duration     // a benchmark that runs this long counts as hung; 0: two minutes
 	Now     func() time.Time  // clock for Budget and Timeout, safe for concurrent use; nil: time.Now
-	OnNote  func(text string) // if set, receives each note at once
+	OnNote  func(text string) // if set, is called with each note as soon as the note is added
 
 	Tags  string // build tags of both sides, as for go test -tags
 	Setup string // a shell command that runs in Dir on each side before it is built
 
-	// Disturbed includes blocks that were affected by external load.
+	// Disturbed keeps the blocks that were affected by external load, instead of dropping them.
 	Disturbed bool
 
 	CPUs    []int // CPUs to pin to, best first; empty: unpinned
 	Slice   time.Duration
-	Layouts int // number of link orders in each phase
+	Layouts int // number of link orders (random code layouts) in each phase; see [Config]
 	Seed    uint64
-	Rule    Rule // its Benchmarks field is ignored
+	Rule    Rule // the rule for verdicts; its Benchmarks field is ignored
 }
 
 // An Experiment holds the builds of both sides and the benchmarks that both have.
 type Experiment struct {
 	Options
-	Work       string // the folder with binaries, the base, and the state
+	Work       string // the folder that holds the binaries, the checkout of the base, and the state file
 	Commit     string // the base commit
 	Dirty      int    // number of uncommitted files in the working tree
 	Unchanged  bool   // the working tree equals the base
 	Benchmarks []Benchmark
-	New        []Benchmark // only the working tree has these
-	Skipped    []Skipped   // these skip themselves, on both sides
-	Removed    []Benchmark // only the base has these
-	Notes      []string    // limits of the comparison, for the reports
-	First      []uint64    // seeds of the link orders of the two phases
+	New        []Benchmark // benchmarks that only the working tree has
+	Skipped    []Skipped   // benchmarks that call b.Skip on both sides
+	Removed    []Benchmark // benchmarks that only the base has
+	Notes      []string    // limitations of the comparison, to be shown in the reports
+	First      []uint64    // seeds of the link orders, for the first phase and for the confirmation phase
 	Confirm    []uint64
 
 	// Slow injects slowdowns: it maps a benchmark's ID to the number of extra iterations that B runs
@@ -95,9 +96,9 @@ type Experiment struct {
 	advised    time.Duration // the budget that a note has named
 }
 
-// Open resolves the two sides, builds them for the first phase, and lists the benchmarks. An error is
-// caused by the options or the sources, unless it is an [EnvironmentError]. The caller must close the
-// experiment.
+// Open checks out the base, builds both sides for the first phase of measurement, and lists the
+// benchmarks. An error is caused by the options or the sources, unless it is an
+// [EnvironmentError]. The caller must close the experiment.
 func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if o.Now == nil {
 		o.Now = time.Now

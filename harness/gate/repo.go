@@ -16,7 +16,8 @@ import (
 	"xidlab/internal/gotool"
 )
 
-// An EnvironmentError says what this machine lacks, or does not permit.
+// An EnvironmentError reports that this machine lacks something that the gate needs, or does not
+// permit an action.
 type EnvironmentError struct{ Err error }
 
 func (e *EnvironmentError) Error() string { return e.Err.Error() }

@@ -133,7 +133,7 @@ func (r *Result) explanation() string {
 	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error }) {
 		return "No benchmark was measured on both sides."
 	}
-	return fmt.Sprintf("FAIL needs an e-value of %.4g for slower, a change of %s and a confirmation; PASS needs 20 for not slower by %s.",
+	return fmt.Sprintf("FAIL needs an e-value (strength of evidence) of %.4g for \"slower\", a change of at least %s, and a confirming second measurement; PASS needs an e-value of 20 for \"not slower by %s\".",
 		r.Rule.FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
 }
 
@@ -168,9 +168,9 @@ func (r *Result) WriteJSON(w io.Writer) error {
 	return enc.Encode(r)
 }
 
-// WriteAnnotations writes GitHub Actions annotations: an error for each FAIL and ERROR, and a notice
-// for every other outcome except a plain PASS (one with no reason and no tolerated growth). The worst
-// come first, because GitHub shows only ten of each level.
+// WriteAnnotations writes GitHub Actions annotations: an error for each FAIL and ERROR, and a
+// notice for every other outcome except a plain PASS (one that has no Reason and whose allocations
+// did not grow). The worst come first, because GitHub shows only ten of each level.
 func (r *Result) WriteAnnotations(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	annotate := func(level string, o outcome) {

@@ -14,20 +14,20 @@ type Result struct {
 	Commit     string        `json:"commit"` // the commit that was used as the base
 	Dirty      int           `json:"dirty"`  // number of uncommitted files in the working tree
 	Rule       Rule          `json:"rule"`
-	Seed       uint64        `json:"seed"` // reproduces the block orders and link orders
+	Seed       uint64        `json:"seed"` // the seed that reproduces the block orders and link orders
 	Layouts    []uint64      `json:"layouts"`
 	CPUs       []int         `json:"cpus"` // the CPUs pinned to; empty: unpinned
 	Slice      time.Duration `json:"slice_ns"`
 	Took       time.Duration `json:"took_ns"`
 	Resumed    bool          `json:"resumed,omitempty"`
 	Benchmarks []Report      `json:"benchmarks"`
-	New        []Benchmark   `json:"new,omitempty"`     // only in the working tree
-	Skipped    []Skipped     `json:"skipped,omitempty"` // skip themselves on both sides: not compared
+	New        []Benchmark   `json:"new,omitempty"`     // benchmarks that only the working tree has
+	Skipped    []Skipped     `json:"skipped,omitempty"` // benchmarks that call b.Skip on both sides, and so were not compared
 	Notes      []string      `json:"notes,omitempty"`
 
-	Removed        []Benchmark        `json:"removed,omitempty"`         // only in the base
+	Removed        []Benchmark        `json:"removed,omitempty"`         // benchmarks that only the base has
 	NewNanos       map[string]float64 `json:"new_ns,omitempty"`          // one sample of ns/op for new benchmarks, by ID
-	AllocTolerance float64            `json:"alloc_tolerance,omitempty"` // as a fraction
+	AllocTolerance float64            `json:"alloc_tolerance,omitempty"` // [Options.AllocTolerance], as a fraction
 }
 
 // ResultSchema is the version of [Result].

@@ -15,11 +15,12 @@ type Rule struct {
 	Alpha float64 `json:"alpha"`
 	// Benchmarks is the number of benchmarks among which Alpha is divided.
 	Benchmarks int `json:"benchmarks"`
-	// Blocks is the maximum number of valid blocks per benchmark and phase. It is at most MostBlocks.
+	// Blocks is the maximum number of valid blocks per benchmark and phase. A block is valid if it was
+	// not dropped because of external load. Blocks must not exceed MostBlocks.
 	Blocks int `json:"blocks"`
 }
 
-// The defaults of [Rule], and limits.
+// The default values of a [Rule]'s fields, and the upper limit for Rule.Blocks.
 const (
 	DefaultThreshold = 0.05
 	DefaultAlpha     = 0.01
@@ -49,7 +50,7 @@ func (r Rule) Check() error {
 		for need < MostBlocks && Evidence(need, need) < least {
 			need++
 		}
-		return fmt.Errorf("with %d blocks none of %d benchmarks could FAIL, however slow: want at least %d", r.Blocks, r.Benchmarks, need)
+		return fmt.Errorf("with %d blocks none of %d benchmarks could FAIL, however slow it is: want at least %d", r.Blocks, r.Benchmarks, need)
 	}
 	return nil
 }
@@ -59,15 +60,16 @@ func (r Rule) FailAt() float64 { return float64(r.Benchmarks) / r.Alpha }
 
 // A Tally summarizes a sequence of blocks.
 type Tally struct {
-	N        int     `json:"n"`        // valid blocks
-	Slower   int     `json:"slower"`   // valid blocks with x > 0
-	Tolerant int     `json:"tolerant"` // valid blocks with x < ln(1 + 2·threshold)
-	Slowdown float64 `json:"slowdown"` // estimate, as a fraction: 0.1 is ten percent slower; 0 if N is 0
+	N        int     `json:"n"`        // number of valid blocks
+	Slower   int     `json:"slower"`   // valid blocks in which B was slower: [Block.X] > 0
+	Tolerant int     `json:"tolerant"` // valid blocks in which B was not slower by twice the threshold: [Block.X] < ln(1 + 2·threshold)
+	Slowdown float64 `json:"slowdown"` // estimated slowdown of B, as a fraction: 0.1 is ten percent slower; 0 if N is 0
 	ForFail  float64 `json:"for_fail"` // e-value for "B is slower"
 	ForPass  float64 `json:"for_pass"` // e-value for "B is not slower by twice the threshold"
 }
 
-// Tally summarizes the blocks. A tie counts against both conclusions.
+// Tally summarizes the blocks. A block that lies exactly on the limit of a test counts as evidence
+// against that test's conclusion.
 func (r Rule) Tally(xs []float64) Tally {
 	t := Tally{N: len(xs)}
 	limit := math.Log1p(2 * r.Threshold)
@@ -95,7 +97,7 @@ const (
 	Pass         Verdict = "PASS"
 	Fail         Verdict = "FAIL"
 	Inconclusive Verdict = "INCONCLUSIVE" // neither Pass nor Fail, and no more blocks will be run
-	Error        Verdict = "ERROR"        // it could not be compared; the reason names the cause
+	Error        Verdict = "ERROR"        // the benchmark could not be compared; Report.Reason gives the cause
 )
 
 // Judge returns the verdict for t in the first phase of a run. A FAIL needs both a large e-value and a

@@ -13,15 +13,15 @@ type Config struct {
 	Rule   Rule
 	Seed   uint64        // seeds the block orders and the order of benchmarks
 	Budget time.Duration // approximate time limit, including the time spent before an interruption
-	// Layouts are the seeds of the link orders that blocks rotate over in the first phase; Confirm are
-	// those for the second phase. They should differ, so that a slowdown caused by a link order is not
-	// confirmed.
+	// Layouts are the seeds of the link orders (random code layouts) that the blocks of the first
+	// phase use in turn. Confirm holds the seeds for the second phase, which retests each FAIL. The
+	// two lists should differ, so that a slowdown caused only by a link order is not confirmed.
 	Layouts, Confirm []uint64
 	// Slice takes one sample of the benchmark in a new process, for the given side and link order. An
 	// error ends the run, unless Slice has set b.Error.
 	Slice func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
-	// Prepare, if it is not nil, is called before the first block of a
-	// confirmation.
+	// Prepare, if it is not nil, is called before the first block of the second phase, which confirms
+	// a FAIL.
 	Prepare func(ctx context.Context) error
 	// Save, if it is not nil, is called periodically and at the end.
 	Save func(*State) error
@@ -48,18 +48,20 @@ type Subject struct {
 	Benchmark
 	Iterations int     `json:"iterations"` // iterations per process
 	Usual      Usual   `json:"usual"`
-	Untimed    string  `json:"untimed,omitempty"` // why its time cannot be measured, or ""
+	Untimed    string  `json:"untimed,omitempty"` // why the benchmark's time cannot be measured, or ""
 	First      []Block `json:"first"`             // blocks of each phase, in the order of measurement
 	Confirming []Block `json:"confirming,omitempty"`
 
-	Error        string        `json:"error,omitempty"`        // why it cannot be compared, or ""
-	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small to calibrate it
+	Error        string        `json:"error,omitempty"`        // why the benchmark cannot be compared, or ""
+	Uncalibrated bool          `json:"uncalibrated,omitempty"` // the budget was too small to calibrate the benchmark
 	Cost         time.Duration `json:"block_ns,omitempty"`     // expected duration of a block
-	// ByTime lets package testing choose the iterations of each process. RunParallel
-	// needs that to size its batches; otherwise its shared counter outweighs a tiny body.
+	// ByTime lets package testing choose the iteration count of each process. Benchmarks that use
+	// RunParallel need this, because package testing sizes their batches while it chooses the count.
+	// Without it, contention on RunParallel's shared counter would dominate the time of a very short
+	// loop body.
 	ByTime bool `json:"by_time,omitempty"`
-	// Gross is set if the working tree took three times as long in calibration. No block
-	// is dropped then: external load does not hide such a difference.
+	// Gross is set if the working tree took at least three times as long as the base during
+	// calibration. No block is dropped then, because external load cannot hide so large a difference.
 	Gross bool `json:"gross,omitempty"`
 }
 
@@ -67,7 +69,7 @@ type Subject struct {
 type Progress struct {
 	Subject *Subject
 	Report  Report // the current report for the benchmark
-	Decided int    // numbers of benchmarks
+	Decided int    // number of benchmarks that have a verdict, and of all benchmarks
 	Total   int
 	Left    time.Duration // remaining budget
 }

@@ -19,7 +19,7 @@ import (
 // sources. In unchanged runs no benchmark should FAIL; in the other runs some benchmarks of B are
 // slowed by extra work, and those should FAIL.
 type SelfTest struct {
-	Same, Slowed int     // numbers of unchanged and of slowed runs
+	Same, Slowed int     // number of runs without a slowdown, and with one
 	Slowdown     float64 // the injected slowdown, as a fraction
 	Budget       time.Duration
 	File         string // each run is appended to this file; runs already in it are not repeated
@@ -286,7 +286,7 @@ func (discard) Close() error                { return nil }
 
 // Rates counts the gate's verdicts in a self-test.
 type Rates struct {
-	Runs         map[bool]map[Verdict]int // verdicts of whole runs, by whether they had a slowdown
+	Runs         map[bool]map[Verdict]int // verdicts of the runs without a slowdown, and with one
 	Slowed, Same map[Verdict]int          // verdicts of benchmarks, over all runs
 	Took         time.Duration            // mean duration of a run
 }

@@ -31,7 +31,7 @@ func (e *Experiment) setUpWorkingTree(ctx context.Context) error {
 		return err
 	}
 	if b.fixedLayout {
-		e.note(fmt.Sprintf("the linker of %s has no -randlayout: each side has one link order, so code layout may pass for a change in speed; Go 1.23 or later avoids this", b.goEnv.GOVERSION))
+		e.note(fmt.Sprintf("the linker of %s has no -randlayout: each side has one link order, so an effect of code layout may be mistaken for a real change in speed; Go 1.23 or later avoids this", b.goEnv.GOVERSION))
 	}
 	if err := b.loadOverlay(); err != nil {
 		return err

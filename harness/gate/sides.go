@@ -99,7 +99,7 @@ func (e *Experiment) findPackages(ctx context.Context) error {
 			e.note(pattern + " matches no package")
 		}
 		if nested := e.trees[B].nestedModules(pattern, work.modules); len(nested) > 0 {
-			e.note(fmt.Sprintf("%s does not reach the benchmarks of nested modules; run the gate in %s too", pattern, strings.Join(nested, ", ")))
+			e.note(fmt.Sprintf("%s does not match the benchmarks of nested modules; run the gate in %s too", pattern, strings.Join(nested, ", ")))
 		}
 	}
 	e.pairPackages(base.packages, work.packages)

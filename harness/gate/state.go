@@ -20,8 +20,8 @@ func (s *State) Save(file string) error {
 	return nil
 }
 
-// LoadState reads the state of an interrupted run. It returns nil if there is none that this version
-// can read.
+// LoadState reads the state of an interrupted run. It returns nil if there is no state file, or if
+// this version of the package cannot read the file.
 func LoadState(file string) (*State, error) {
 	data, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) {

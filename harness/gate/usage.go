@@ -8,17 +8,17 @@ import (
 // A Usage holds the operating system's statistics for a finished process and for the CPUs that it ran
 // on. Each field may be Unknown.
 type Usage struct {
-	RunDelay time.Duration // how long its first thread was runnable but had no CPU
-	Steal    time.Duration // taken from these CPUs by the hypervisor, in ticks of 10 ms
+	RunDelay time.Duration // how long the process's first thread was runnable but had no CPU
+	Steal    time.Duration // time that the hypervisor took from the process's CPUs, at a resolution of 10 ms
 	CoRun    float64       // the smallest share of a CPU that a worker got, if the benchmark reports the unit "co-run"
 }
 
-// A Usual is the CPU time that a benchmark process loses without external load, because its own
-// threads (the runtime's monitor, the Go GC) share the CPUs that it is pinned to. Calibration measures
-// it on a few runs of each side.
+// A Usual is the CPU time that a benchmark process loses even without external load, because its
+// own background threads (the runtime's monitor, the Go GC) share the CPUs that it is pinned to.
+// It is measured on a few calibration runs of each side.
 type Usual struct {
-	RunDelay time.Duration `json:"run_delay_ns"` // the minimum over these runs, or Unknown
-	CoRun    float64       `json:"co_run"`       // the maximum over these runs, or Unknown
+	RunDelay time.Duration `json:"run_delay_ns"` // the minimum over the calibration runs, or Unknown
+	CoRun    float64       `json:"co_run"`       // the maximum over the calibration runs, or Unknown
 }
 
 // learn takes another run into u.

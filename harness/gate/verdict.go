@@ -61,9 +61,9 @@ func (r Rule) Report(b *Subject) Report {
 	return out
 }
 
-// Final is like Report, for when no more blocks will be run. Undecided becomes Inconclusive. A FAIL
-// whose confirmation ran out of time stands, because confirmation can only refute it. A benchmark that
-// allocates more fails, regardless of its time.
+// Final is like Report, for when no more blocks will be run. Undecided becomes Inconclusive. A
+// FAIL remains a FAIL if time ran out before it was confirmed, because the first phase alone is
+// sufficient evidence. A benchmark that allocates more fails, regardless of its time.
 func (r Rule) Final(b *Subject) Report { return r.final(b, 0) }
 
 // final is Final with a share by which allocations may grow.

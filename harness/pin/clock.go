@@ -30,9 +30,9 @@ type Clock interface {
 // with reads good to some 100 ns, the rate is good to a few parts per million.
 const calibration = 100 * time.Millisecond
 
-// NewClock returns the processor's time stamp counter where that is invariant
-// and the kernel trusts it, otherwise the monotonic clock of the system. It
-// calibrates, which takes a little more than 100 ms: make one and share it.
+// NewClock returns the processor's time stamp counter where that is invariant and the kernel
+// trusts it, otherwise the monotonic clock of the system. Calibrating the clock takes a little
+// more than 100 ms, so create one Clock and share it.
 func NewClock() Clock {
 	if hrtime.TSCSupported() && kernelTrustsTSC(runtime.GOOS, os.DirFS("/sys")) {
 		return newTSC(new(tsc).Now)

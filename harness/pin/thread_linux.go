@@ -15,9 +15,9 @@ import (
 // Thread locks the calling goroutine to its OS thread, restricts that thread to the CPU and verifies
 // both the affinity mask and the CPU that it runs on.
 //
-// The error says which of these failed, and wraps [errors.ErrUnsupported]
-// outside of Linux. After an error the goroutine is as it was, unlocked and free
-// to run unpinned; such a run must say so.
+// The error says which of these failed, and wraps [errors.ErrUnsupported] outside of Linux. After
+// an error the goroutine is not locked to its thread and can continue unpinned; the caller must
+// then report its measurements as unpinned.
 func Thread(cpu int) (*Pin, error) {
 	var want, before unix.CPUSet
 	want.Set(cpu) // ignores what is beyond the size of a set, but not what is below 0
@@ -70,8 +70,8 @@ func (p *Pin) Verify() error {
 	return nil
 }
 
-// Allowed returns the CPUs that this process may run on, ascending, as they were
-// when it or Thread was first called.
+// Allowed returns the CPUs that this process may run on, in ascending order. The set is read once,
+// at the first call of Allowed or [Thread].
 func Allowed() ([]int, error) {
 	ids, err := allowedAtFirst()
 	return slices.Clone(ids), err

@@ -15,7 +15,7 @@ import (
 // A CPU is one logical processor, by the kernel's numbering. Core, Package and
 // Node are Unknown where the system does not reveal them.
 type CPU struct {
-	ID      int // as in taskset and /proc/cpuinfo
+	ID      int // the CPU's number, as in taskset and /proc/cpuinfo
 	Core    int // physical core, unique within its package
 	Package int // socket
 	Node    int // NUMA node
@@ -23,7 +23,7 @@ type CPU struct {
 
 // A Topology describes the CPUs of this machine.
 type Topology struct {
-	CPUs    []CPU  // online, ascending by ID
+	CPUs    []CPU  // the online CPUs, in ascending order of ID
 	Allowed []int  // IDs that this process may run on, ascending; nil if unknown
 	SMT     string // "on", "off" or "unknown"
 }

@@ -7,7 +7,7 @@ import "time"
 type Usage struct {
 	CPU         time.Duration `json:"cpu_ns"`       // time on a CPU
 	RunDelay    time.Duration `json:"run_delay_ns"` // time runnable but waiting for a CPU
-	Voluntary   int64         `json:"voluntary"`    // context switches because it blocked
+	Voluntary   int64         `json:"voluntary"`    // context switches because the thread blocked
 	Involuntary int64         `json:"involuntary"`  // context switches because another thread took the CPU
 	Faults      int64         `json:"faults"`       // page faults
 }
@@ -23,10 +23,11 @@ func (u Usage) Sub(before Usage) Usage {
 	}
 }
 
-// Share returns the fraction, 0 to 1, of its runnable time that the thread spent on a CPU: CPU / (CPU
-// + RunDelay). Time blocked on a lock is not counted, nor is time that a goroutine waits for the Go
-// scheduler, so measure with at most GOMAXPROCS workers. If the run delay is Unknown, the denominator
-// is wall. If the CPU time is Unknown, so is the result.
+// Share returns the fraction, 0 to 1, of its runnable time that the thread spent on a CPU: CPU /
+// (CPU + RunDelay). Time blocked on a lock is not counted, nor is time that a goroutine waits for
+// the Go scheduler, so measure with at most GOMAXPROCS workers. If the run delay is Unknown, the
+// denominator is the argument wall, the elapsed time. If the CPU time is Unknown, so is the
+// result.
 func (u Usage) Share(wall time.Duration) float64 {
 	if u.CPU == Unknown {
 		return Unknown
@@ -44,8 +45,8 @@ func (u Usage) Share(wall time.Duration) float64 {
 // A Disturbance holds the machine's cumulative steal time and CPU pressure. Either field may be
 // Unknown.
 type Disturbance struct {
-	Steal    time.Duration `json:"steal_ns"`    // CPU time, over all CPUs, that the hypervisor gave to others; in clock ticks of usually 10 ms
-	Pressure time.Duration `json:"pressure_ns"` // time in which some task of the machine, perhaps ours, waited for a CPU (PSI)
+	Steal    time.Duration `json:"steal_ns"`    // CPU time that the hypervisor gave to other guests, summed over all CPUs; the resolution is usually 10 ms
+	Pressure time.Duration `json:"pressure_ns"` // time in which any task on the machine, including this process, waited for a CPU (Linux PSI)
 }
 
 // Sub returns the change since before. A field is Unknown if it is Unknown in either operand.

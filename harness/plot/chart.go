@@ -63,8 +63,7 @@ type rule struct {
 // formats are the formats that [Chart.Encode] knows.
 var formats = []string{"svg", "png"}
 
-// Encode draws the chart in the format "svg" or "png". Equal charts give equal
-// bytes.
+// Encode draws the chart in the format "svg" or "png". The output is deterministic.
 func (c *Chart) Encode(format string) ([]byte, error) {
 	w, h := c.size()
 	var canvas vg.CanvasWriterTo

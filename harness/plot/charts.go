@@ -21,9 +21,10 @@ import (
 // benchmark cases without samples, so a run without samples has no plots.
 func Charts(r *result.Run) []*Chart { return newDrawing(r).charts() }
 
-// ForPage is [Charts] reduced for a page: throughput and cost show only the headline mode, without
-// scalability fits, and throughput over many threads has a log scale. variants lists all variants on
-// the page, so that each keeps its colour and marker across runs.
+// ForPage is like [Charts], but returns a smaller set for an HTML page. The throughput and cost
+// plots show only the headline mode (see [result.ModeRank]) and have no scalability fits. A
+// throughput plot with many threads has a log scale. variants lists all variants on the page, so
+// that each keeps its colour and marker across runs.
 func ForPage(r *result.Run, variants []string) []*Chart {
 	d := newDrawing(r)
 	maps.Copy(d.looks, assignLooks(variants))

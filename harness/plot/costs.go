@@ -79,7 +79,7 @@ func (d *drawing) costsOf(variant string) []*Chart {
 	note := "Medians over repetitions."
 	if n := counts[costs.Unknown]; n > 0 {
 		c.summary = fmt.Sprintf("%d pass, %d miss, %d are unknown.", counts[costs.Pass], counts[costs.Miss], n)
-		note += " Hollow: unknown, as too few were free of external load."
+		note += " Hollow: unknown, as too few samples were free of external load."
 	}
 	if len(without) > 0 {
 		note += " Not drawn: " + strings.Join(without, "; ") + "."

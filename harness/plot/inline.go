@@ -17,9 +17,9 @@ import (
 // there are several. The page must show the title, subtitle and caption itself.
 //
 // Each svg has a viewBox but no fixed size, and is legible at 280 CSS pixels or wider. It has
-// role="img", a title, a desc and the colours of [CSS]. Circles of class "pt" give the points native
-// tooltips. All element ids start with id, which must be unique in the page. Equal charts give equal
-// fragments.
+// role="img", a title, a desc and the colours of [CSS]. Circles of class "pt" give the points
+// native tooltips. All element ids start with id, which must be unique in the page. The output is
+// deterministic.
 func (c *Chart) Inline(id string) (string, error) {
 	if len(c.panels) == 1 {
 		return c.inlinePanel(id, c.panels[0])

@@ -45,9 +45,9 @@ func each(draw func(d *drawing, workload string, rows []*result.Row) *Chart) fun
 	}
 }
 
-// Select returns the named charts in their original order, or all charts if no names are given. A name
-// identifies a kind, a chart, or a chart's [Chart.Twin]. An unknown name is an error that lists the
-// kinds, and a name without data is an error too.
+// Select returns the named charts in their original order, or all charts if no names are given. A
+// name identifies a kind, a chart, or a chart's [Chart.Twin]. Select returns an error if there is
+// no data for a name, or if a name is unknown; in the second case the error lists the kinds.
 func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 	if len(names) == 0 {
 		return charts, nil

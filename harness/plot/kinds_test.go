@@ -13,7 +13,7 @@ import (
 
 // TestKindsStructure is TestStructure for the kinds that sampleRun has no figures for.
 func TestKindsStructure(t *testing.T) {
-	const want = `response-short-transactions: response time by percentile, at a fixed rate measured from the scheduled start; lower is better (6 threads, pinned, gc off) (closed loop)
+	const want = `response-short-transactions: response time by percentile (at a fixed rate, timed from the scheduled start); lower is better (6 threads, pinned, gc off) (closed loop)
   [closed loop] rwmutex:xxxxxxxxx sharded:xxxxxxxxx epoch-ordered:xxxxxxxxx
 trace-shop: million transactions per second, all threads together; higher is better (pinned, gc off)
   [pinned, gc off] rwmutex:xxxxx sharded:xoxxx epoch-ordered:xxxxx

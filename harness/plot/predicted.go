@@ -14,8 +14,9 @@ import (
 // KindPredicted is the Kind of the charts of a prediction.
 const KindPredicted = "predicted"
 
-// Predicted returns a chart for each workload of the prediction in f, if it has one. onPage lists the
-// variants of other charts on the same page, so that each keeps its colour and marker.
+// Predicted returns a chart for each workload of the prediction in f, or nothing if f holds no
+// prediction. onPage lists the variants of other charts on the same page, so that each keeps its
+// colour and marker.
 func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 	p := f.Prediction
 	if p == nil {
@@ -58,7 +59,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 	return charts
 }
 
-// Points returns what a point of the chart is: "measurement" or "prediction".
+// Points returns the noun for the chart's data points: "measurement" or "prediction".
 func (c *Chart) Points() string {
 	if c.predicted {
 		return "prediction"

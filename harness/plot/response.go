@@ -21,7 +21,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	c := &Chart{
 		Name:     "response-" + fileName(workload),
 		title:    workload + ": response time of requests",
-		subtitle: "response time by percentile, at a fixed rate measured from the scheduled start; lower is better (" + conditions + ")",
+		subtitle: "response time by percentile (at a fixed rate, timed from the scheduled start); lower is better (" + conditions + ")",
 		xLabel:   "percentile",
 		yLabel:   "response time",
 		xLog:     true,
@@ -39,7 +39,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	if len(c.panels) == 0 {
 		return nil
 	}
-	note := "A request is a batch of the workload." + told
+	note := "A request is a batch of the workload's operations." + told
 	if saturated {
 		note += " At a rate beyond saturation, response times grow with the length of the run."
 	}

@@ -89,9 +89,9 @@ func Hide(selector, variant string) string {
 
 // A Series describes one variant in a chart, for a page's legends and toggles.
 type Series struct {
-	Name  string // its label
+	Name  string // the variant's label in the chart
 	ID    string // used in the names of its CSS variables and classes
-	Color string // a CSS value: its variable, with its default colour as fallback
+	Color string // a CSS value: the variant's colour variable, with its default colour as fallback
 }
 
 func seriesOf(name string, l look) Series {

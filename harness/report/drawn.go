@@ -53,7 +53,7 @@ func (f *Figure) Caption() []string {
 	return slices.DeleteFunc(f.Chart.Caption(), func(line string) bool { return strings.Contains(line, f.machine) })
 }
 
-// Data is the table of the chart, nil if it has none.
+// Data returns the chart's data as a table, or nil if the chart has no table.
 func (f *Figure) Data() *Table {
 	head, rows := f.Chart.Table()
 	if len(rows) == 0 {

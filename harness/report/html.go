@@ -40,9 +40,9 @@ const (
 // tooltip matches what a plot has for one point. The plot's table says the same.
 var tooltip = regexp.MustCompile(`<circle class="pt [^>]*><title>[^<]*</title></circle>\n`)
 
-// WriteHTML writes the report as one file that needs no network. Its only script saves
-// plots. A page above 1.5 MB drops the alternative scales and layouts of its plots,
-// then the plots of folded sections, and then the tooltips.
+// WriteHTML writes the report as one file that needs no network. The page's only script lets the
+// reader save plots. If the page exceeds 1.5 MB, WriteHTML omits first the alternative scales and
+// layouts of the plots, then the plots of collapsed sections, and then the tooltips.
 func WriteHTML(w io.Writer, r *Report) error {
 	for level := fullDetail; ; level++ {
 		html, err := render(r, level)

@@ -25,7 +25,7 @@ type File struct {
 // A Variant describes the properties of a design that benchmarks do not show. The caller supplies it.
 type Variant struct {
 	Name    string
-	Summary string // one line
+	Summary string // a one-line description
 	// The design's trade-offs, one clause each; "" if not given.
 	Snapshot string // the cost of a snapshot
 	Blocks   string // which operations can block which
@@ -41,10 +41,10 @@ func Load(path string) (File, error) {
 	return File{Path: path, Run: run, Evidence: found}, err
 }
 
-// Find returns the default files for a report. It takes the first of the folders that contains a run,
-// selects the machine of the newest run there, and returns that machine's newest file of each kind.
-// Two runs are of the same kind if they have the same workloads and agree on the flags that change
-// what is measured.
+// Find returns the default files for a report. It looks in the first of the given folders that
+// contains a run. There it finds the machine with the newest run, and returns that machine's
+// newest file of each kind. Two runs count as the same kind if they have the same workloads and
+// agree on the flags that change what is measured.
 func Find(dirs ...string) ([]File, error) {
 	var first error
 	for _, dir := range dirs {
@@ -57,8 +57,8 @@ func Find(dirs ...string) ([]File, error) {
 	return nil, first
 }
 
-// Folder returns the [Current] files of a folder, newest first. If it has none, Folder uses the
-// subfolder with the newest run.
+// Folder returns the files of a folder that [Current] selects, newest first. If the folder has no
+// result files, Folder uses its subfolder with the newest run.
 func Folder(dir string) ([]File, error) {
 	stored, err := result.List(dir)
 	if err != nil {
@@ -83,8 +83,9 @@ func Folder(dir string) ([]File, error) {
 	return Current(files), nil
 }
 
-// Current reduces files, given newest first, to the newest of each kind. It keeps older
-// runs and checks that cover more, and evidence of a violation until a newer file resolves it.
+// Current selects the newest file of each kind from files, which must be sorted newest first. It
+// also keeps an older run or check that covers something that the newer files do not, and a file
+// that records a violation that no newer file has resolved.
 func Current(files []File) (current []File) {
 	for i, f := range files {
 		if !slices.ContainsFunc(current, f.replacedBy) || unresolved(f, files[:i]) || adds(f, current) {

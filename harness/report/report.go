@@ -14,7 +14,7 @@ type Report struct {
 	Asked    Text    // states what the report compares
 	Answer   []Text  // the recommendation, one sentence each
 	Caveats  []Text  // limitations of the recommendation, one sentence each
-	Overview *Figure // nil unless two variants were compared
+	Overview *Figure // the plot of all speed-ups; nil unless at least two variants were compared
 	Sections []*Section
 	Variants []string          // in the order of the legend
 	Colours  map[string]string // the variants' colours, as CSS values
@@ -52,7 +52,8 @@ type Command struct {
 	Makes string // what it produces, in a few words
 }
 
-// A Table has a heading for each column, and for each row if its first cells are names.
+// A Table has a heading for each column. If the first cell of each row is a name, that cell is the
+// row's heading.
 type Table struct {
 	Fold    string // if not "", the table is initially collapsed under this label
 	Caption Text
@@ -62,21 +63,21 @@ type Table struct {
 	Command *Command
 }
 
-// A Column of a table.
+// A Column describes one column of a [Table].
 type Column struct {
 	Head    Text
 	Number  bool   // the column is numeric and right-aligned
-	Variant string // hiding this variant hides the column; may be ""
+	Variant string // the column is hidden when the reader hides this variant; may be ""
 }
 
-// A Row of a table.
+// A Row is one row of a [Table].
 type Row struct {
-	Variant string // hiding this variant hides the row; may be ""
+	Variant string // the row is hidden when the reader hides this variant; may be ""
 	Group   bool   // the row starts a group
 	Cells   []Cell
 }
 
-// A Cell of a table.
+// A Cell is one cell of a [Table].
 type Cell struct {
 	Text Text
 	Mark Mark
@@ -88,15 +89,15 @@ type Mark string
 // The marks of cells.
 const (
 	Plain    Mark = ""
-	Best     Mark = "best"     // significantly the best
-	Good     Mark = "good"     // a pass
-	Bad      Mark = "bad"      // a miss
+	Best     Mark = "best"     // the best value, by a statistically significant margin
+	Good     Mark = "good"     // a passed check or a met target
+	Bad      Mark = "bad"      // a failed check or a missed target
 	Doubtful Mark = "doubtful" // affected by external load, or undecided
 )
 
 // A Figure is a chart with its caption.
 type Figure struct {
-	ID      string // unique in the report
+	ID      string // an identifier that is unique within the report
 	Chart   *plot.Chart
 	Command *Command
 	machine string // its fingerprint

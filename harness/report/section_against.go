@@ -77,7 +77,7 @@ func wins(run *summary.Summary, all []summary.Comparison, selected func(summary.
 func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
 	t := &Table{
 		Fold: "Ratios on every workload", Command: commandOf(run.Run),
-		Caption: "Throughput over that of " + code(rival) + literal(" ("+run.Mode+"), with its confidence interval. ? marks an unreliable measurement."),
+		Caption: "Throughput divided by that of " + code(rival) + literal(" ("+run.Mode+"), with its confidence interval. ? marks an unreliable measurement."),
 	}
 	t.column("Workload", "Threads")
 	t.variant(slices.DeleteFunc(slices.Clone(run.Variants), func(v string) bool { return v == rival })...)

@@ -14,7 +14,7 @@ func (m *model) costs() *Section {
 		blocks = []Block{targets(m.judged[0]), references(m.judged[0])}
 	}
 	return m.measuredSection("costs", "Cost of each operation", "xbench run -costs",
-		"Targets are multiples of this machine's primitives: F1 is an uncontended fetch-and-add, C an interface call, R a load and compare, L a cache-line transfer. A miss does not mean that another variant is faster.", blocks)
+		"Targets are multiples of the costs of this machine's primitive operations: F1 is an uncontended fetch-and-add, C an interface call, R a load and compare, L a cache-line transfer. A missed target does not mean that another variant is faster.", blocks)
 }
 
 func targets(r *result.Run) *Table {

@@ -54,7 +54,7 @@ func (m *model) detail(s *Section, id, kind string, write func(*Section, *eviden
 func (m *model) explored(s *Section, f *evidence.File) {
 	e := f.Explore
 	if names := e.Subjects(); len(names) > 0 {
-		t := &Table{Caption: "Programs by extent of the search. Exhaustive: every interleaving. Bounded: up to a preemption bound. Truncated: until the budget ran out."}
+		t := &Table{Caption: "Number of programs, by how completely they were searched. Exhaustive: every interleaving. Bounded: up to a preemption bound. Truncated: until the budget ran out."}
 		t.column("Variant")
 		t.figures("Exhaustive", "Bounded", "Truncated", "Not searched", "Lacks an interface", "Violations", "Executions", "Longest, steps")
 		for _, name := range names {
@@ -116,7 +116,7 @@ func (m *model) waits(s *Section, f *evidence.File) {
 	if len(operations) == 0 {
 		return
 	}
-	t := &Table{Caption: "Progress with another thread stalled at each of its steps: what an operation can wait for, or the most steps it took."}
+	t := &Table{Caption: "Each operation was run while another thread was stalled, at each of that thread's steps in turn. A cell shows what the operation can wait for, or else the most steps that it took."}
 	t.column("Operation")
 	t.variant(subjects...)
 	for _, op := range operations {
@@ -218,7 +218,7 @@ func (m *model) mutants(s *Section) {
 	}
 	t := &Table{
 		Fold:    "All mutants",
-		Caption: "Each mutant has one injected bug. A cell shows what killed it, and after how many operations or executions. A dot: not run.",
+		Caption: "Each mutant has one injected bug. A cell shows which test detected (killed) the mutant, and after how many operations or executions. A dot means that the test layer was not run.",
 	}
 	layers := &Table{Caption: "Mutants by test layer."}
 	layers.column("Layer")

@@ -28,7 +28,7 @@ func (m *model) throughput() *Section {
 
 func (m *model) active() *Section {
 	return m.measuredSection("active", "Cost against open transactions", "xbench run -workload txn-snapshot",
-		"A variant that copies the active set pays for every open transaction in every snapshot.", m.figures("cost"))
+		"A variant that copies the active set takes longer for each snapshot the more transactions are open.", m.figures("cost"))
 }
 
 func (m *model) latency() *Section {

@@ -61,7 +61,7 @@ func TestOlderChecksCountForOtherVariants(t *testing.T) {
 		t.Errorf("%d files are current, want all but the last", len(files))
 	}
 	_, page := checked(t, files...)
-	if !strings.Contains(page, "Correctness of `sharded` was not checked") || strings.Count(page, "Programs by extent") != 4 {
+	if !strings.Contains(page, "Correctness of `sharded` was not checked") || strings.Count(page, "Number of programs, by how completely") != 4 {
 		t.Error(page)
 	}
 }

@@ -19,10 +19,10 @@ import (
 //
 //	BenchmarkShortTransactions/variant=epoch/threads=2/pinned=true/gc=off-2
 //
-// Each part of the name can be a column or a filter in benchstat. The configuration lines describe only
-// the machine, because benchstat compares results whose configuration is equal. Comments at the top
-// describe the run. Metrics and Go GC statistics are on the first line of their benchmark case;
-// latencies are only in the JSON file.
+// Each part of the name can be a column or a filter in benchstat. The configuration lines describe
+// only the machine, because benchstat compares only results whose configuration lines are equal.
+// Comments at the top describe the run. Metrics and Go GC statistics are on the first line of
+// their benchmark case; latencies are only in the JSON file.
 func WriteBench(w io.Writer, r *Run) error {
 	buf := bufio.NewWriter(w)
 	state := "complete"

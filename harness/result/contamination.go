@@ -10,12 +10,12 @@ import (
 // A Contamination records the external load during a sample. A value that the system does not report
 // is Unknown (-1).
 type Contamination struct {
-	RunDelay    time.Duration `json:"run_delay_ns"` // time that workers were runnable but waiting for a CPU, summed
+	RunDelay    time.Duration `json:"run_delay_ns"` // total time that the workers were runnable but waiting for a CPU
 	Own         time.Duration `json:"own_ns"`       // CPU time of the process's other threads, such as the Go GC and scheduler
 	Voluntary   int64         `json:"voluntary"`    // context switches of workers that blocked
 	Involuntary int64         `json:"involuntary"`  // context switches of workers that lost their CPU
 	Faults      int64         `json:"faults"`       // page faults of workers
-	Steal       time.Duration `json:"steal_ns"`     // taken by the hypervisor, summed over the machine's CPUs
+	Steal       time.Duration `json:"steal_ns"`     // CPU time taken by the hypervisor, summed over the machine's CPUs
 	Pressure    time.Duration `json:"pressure_ns"`  // time in which some task on the machine waited for a CPU
 	CoRun       float64       `json:"co_run"`       // smallest share, 0 to 1, of a CPU that a worker got
 	Moved       bool          `json:"moved"`        // a pinned worker was found on another CPU
@@ -67,14 +67,14 @@ const (
 	stealTick = 10 * time.Millisecond
 )
 
-// Contaminated describes in a few words the external load that makes the sample unreliable, or returns
-// "" if none was detected. It does not use the number of ops, so omitting such samples introduces no
-// bias.
+// Contaminated describes in a few words the external load that makes the sample unreliable, or
+// returns "" if none was detected. The decision does not depend on the sample's number of ops, so
+// omitting such samples introduces no bias.
 func (s Slice) Contaminated() string {
 	c := s.Contamination
 	switch {
 	case c.Moved:
-		return "a worker left its CPU"
+		return "a worker was moved off its CPU"
 	case c.RunDelay != pin.Unknown && c.CoRun != pin.Unknown && c.CoRun < 1-Tolerated && (c.Own == 0 || (c.RunDelay-c.Own).Seconds() > Tolerated*s.Seconds):
 		// Without the run delay, a low share may be due to blocking on locks. What
 		// the program's own threads account for is a part of what the variant
@@ -88,8 +88,9 @@ func (s Slice) Contaminated() string {
 	return ""
 }
 
-// Apart reports whether the sample's workers may never have run at the same time: two threads with
-// half a CPU each may have alternated. Such a sample does not measure contention.
+// Apart reports whether the sample's workers may never have run at the same time. For example, two
+// threads that each got half a CPU may have taken turns. Such a sample does not measure
+// contention.
 func (s Slice) Apart() bool {
 	return len(s.WorkerOps) > 1 && s.Contamination.CoRun != pin.Unknown && s.Contamination.CoRun <= 0.5
 }

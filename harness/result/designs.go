@@ -10,14 +10,14 @@ import (
 type Design struct {
 	Variant string `json:"variant"`
 	Summary string `json:"summary,omitempty"`
-	Models  string `json:"models,omitempty"` // the database whose design it models
+	Models  string `json:"models,omitempty"` // the database whose design the variant models, if any
 	Source  string `json:"source,omitempty"` // a hash of its code, if the variant is not part of xidlab
 
 	Uninstrumented string `json:"uninstrumented,omitempty"` // packages in which the model checker can miss a data race
-	Fallback       string `json:"fallback,omitempty"`       // why it ran on the logical clock instead of the hardware clock
+	Fallback       string `json:"fallback,omitempty"`       // why the variant ran on the logical clock instead of the hardware clock
 }
 
-// Designs is a list of descriptions. It is optional in files.
+// Designs describes the variants of a result. A result file may omit it.
 type Designs []Design
 
 // Of returns the description of a variant, which is empty if there is none.
@@ -28,7 +28,7 @@ func (list Designs) Of(variant string) Design {
 	return Design{}
 }
 
-// Changed reports whether the lists show that a variant had different code.
+// Changed reports whether the two lists record different code for a variant.
 func (list Designs) Changed(other Designs, variant string) bool {
 	a, b := list.Of(variant).Source, other.Of(variant).Source
 	return a != "" && b != "" && a != b
@@ -48,7 +48,8 @@ func (list Designs) Notes(variants []string) []string {
 	return notes
 }
 
-// ModelNote returns one sentence that labels the models among the variants, or none.
+// ModelNote returns a sentence that says which of the variants are only models of a database's
+// design. It returns nothing if there are no such variants.
 func (list Designs) ModelNote(variants []string) []string {
 	var models []string
 	for _, v := range variants {
@@ -70,6 +71,6 @@ func (list Designs) ModelNote(variants []string) []string {
 // A Skip is a workload that a variant could not run.
 type Skip struct {
 	Variant  string `json:"variant"`
-	Workload string `json:"workload"` // as [Row.FullName]
-	Lacks    string `json:"lacks"`    // a capability, such as "core.Retainer"
+	Workload string `json:"workload"` // the workload's name, as returned by [Row.FullName]
+	Lacks    string `json:"lacks"`    // the capability that the variant lacks, such as "core.Retainer"
 }

@@ -22,12 +22,12 @@ import (
 type Env struct {
 	OS          string `json:"os"`
 	Arch        string `json:"arch"`
-	CPU         string `json:"cpu"`          // processor model as the kernel names it
-	Online      string `json:"online"`       // CPUs, such as "0-3"
+	CPU         string `json:"cpu"`          // processor model, as the kernel names it
+	Online      string `json:"online"`       // CPUs that are online, such as "0-3"
 	Allowed     string `json:"allowed"`      // CPUs that this process may use
 	SMT         string `json:"smt"`          // "on" or "off"
 	Nodes       int    `json:"nodes"`        // NUMA nodes
-	Caches      string `json:"caches"`       // of CPU 0, such as "L1d 32K, L1i 32K, L2 512K, L3 32768K"
+	Caches      string `json:"caches"`       // caches of CPU 0, such as "L1d 32K, L1i 32K, L2 512K, L3 32768K"
 	Governor    string `json:"governor"`     // CPU frequency governor
 	Turbo       string `json:"turbo"`        // "on" or "off"
 	Hypervisor  string `json:"hypervisor"`   // "none", or a description of the hypervisor
@@ -35,14 +35,15 @@ type Env struct {
 	Mitigations string `json:"mitigations"`  // mitigations of the CPU vulnerabilities that affect this processor
 	Quota       string `json:"quota"`        // cgroup CPU quota: "none", or a number of CPUs
 	Go          string `json:"go"`           // version of the toolchain
-	GOMAXPROCS  int    `json:"gomaxprocs"`   // its value when the Env was read
+	GOMAXPROCS  int    `json:"gomaxprocs"`   // the value of GOMAXPROCS when the Env was read
 	ClockSource string `json:"clock_source"` // the kernel's clock source
 	Clock       string `json:"clock"`        // the clock used for the measurements
 }
 
 const unknown = "unknown"
 
-// ReadEnv describes this machine. It does not fail: see [Env].
+// ReadEnv describes this machine. It never fails; values that it cannot determine are marked as
+// unknown (see [Env]).
 func ReadEnv(top pin.Topology, clock pin.Clock) Env {
 	return readEnv(os.DirFS("/"), top, clock)
 }
@@ -79,8 +80,9 @@ func readEnv(root fs.FS, top pin.Topology, clock pin.Clock) Env {
 	}
 }
 
-// Fingerprint identifies the machine by a few readable words and a hash of all fields. It is a valid
-// folder name. Absolute figures are comparable only between equal fingerprints.
+// Fingerprint identifies the machine by a few readable words and a hash of all fields. It is a
+// valid folder name. Absolute times and rates are comparable only between runs with the same
+// fingerprint.
 func (e Env) Fingerprint() string {
 	h := sha256.New()
 	for _, field := range []string{
@@ -104,8 +106,8 @@ func (e Env) Differences(other Env) (list []string) {
 	return list
 }
 
-// CPUs returns the number of CPUs that the process may use: those allowed, or
-// online if that is unknown; 0 if neither is known.
+// CPUs returns the number of CPUs that the process may use. If that is unknown, it returns the
+// number of online CPUs, or 0 if that is unknown too.
 func (e Env) CPUs() int {
 	list := e.Allowed
 	if list == unknown {

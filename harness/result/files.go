@@ -24,7 +24,7 @@ func Folder(dir string, env Env) (string, error) {
 // A Name is the parsed name of a result file.
 type Name struct {
 	Started string // such as "20260102T030405Z"
-	Kind    string // "" for a run
+	Kind    string // the kind of result; "" for a benchmark run
 	N       int    // distinguishes files started in the same second; counts from 1
 }
 
@@ -65,13 +65,14 @@ func (n Name) Compare(m Name) int {
 	return cmp.Or(cmp.Compare(n.Started, m.Started), cmp.Compare(n.N, m.N), cmp.Compare(n.Kind, m.Kind))
 }
 
-// A Stored is a JSON file of results, which may be compressed.
+// A Stored is a JSON result file on disk, which may be compressed.
 type Stored struct {
 	Name
 	Path string
 }
 
-// List returns the JSON files of results in a folder, oldest first. It leaves out compressed copies.
+// List returns the JSON files of results in a folder, oldest first. It omits a compressed file if
+// the uncompressed file is present too.
 func List(folder string) ([]Stored, error) {
 	entries, err := os.ReadDir(folder) // by name, so NAME.json precedes NAME.json.gz
 	var files []Stored
@@ -87,7 +88,7 @@ func List(folder string) ([]Stored, error) {
 // A Header holds the fields that are common to all result files.
 type Header struct {
 	Schema int    `json:"schema"`
-	Kind   string `json:"kind"` // "" for a run
+	Kind   string `json:"kind"` // the kind of result; "" for a benchmark run
 }
 
 // ReadHeader returns the header of a file's content. The error says whether the file is damaged or was

@@ -2,9 +2,9 @@ package result
 
 import "slices"
 
-// ModeRank orders modes by how well they represent a server: the Go GC on before
-// off, then pinned before unpinned. The first mode of the highest rank in a run is
-// its headline mode.
+// ModeRank ranks measurement modes by how well they represent a server. Modes with the Go GC on
+// rank above those with it off; among those, pinned ranks above unpinned. A run's headline mode,
+// on which its summary is based, is the first of its modes with the highest rank.
 func ModeRank(pinned bool, gc string) int {
 	rank := 0
 	if gc != "off" {

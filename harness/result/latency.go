@@ -12,7 +12,7 @@ import (
 type Latency struct {
 	Op        string     `json:"op"`        // such as "commit"
 	Count     int64      `json:"count"`     // number of sampled calls
-	Quantiles []Quantile `json:"quantiles"` // ascending
+	Quantiles []Quantile `json:"quantiles"` // in ascending order
 	Max       float64    `json:"max_ns"`    // the longest sampled call, in nanoseconds
 }
 
@@ -25,9 +25,9 @@ type Quantile struct {
 // ladder are the quantiles that are kept, for a plot by the number of nines.
 var ladder = []float64{0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.999, 0.9995, 0.9999, 0.99999, 0.999999}
 
-// NewLatency summarises the merged histograms of all workers. It keeps a quantile only if at least ten
-// sampled calls exceed it; a higher one would add nothing to the maximum. The function nanoseconds
-// converts the histogram's values.
+// NewLatency summarises the merged histograms of all workers. It keeps a quantile only if at least
+// ten sampled calls exceed it; a higher quantile would say no more than the maximum does. The
+// argument nanoseconds converts the histogram's values to nanoseconds.
 func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int64) float64) Latency {
 	l := Latency{Op: op, Count: h.TotalCount()}
 	if l.Count == 0 {
@@ -43,8 +43,8 @@ func NewLatency(op string, h *hdrhistogram.Histogram, nanoseconds func(ticks int
 	return l
 }
 
-// At returns the nanoseconds at quantile q, which must be one of those kept:
-// 0.5, 0.9, 0.99 and 0.999 among others, if there were enough calls.
+// At returns the latency in nanoseconds at quantile q. q must be one of the quantiles that
+// [NewLatency] kept. If there were enough calls, these include 0.5, 0.9, 0.99 and 0.999.
 func (l Latency) At(q float64) (ns float64, ok bool) {
 	for _, have := range l.Quantiles {
 		if have.Q == q {
@@ -62,13 +62,13 @@ func (l Latency) At(q float64) (ns float64, ok bool) {
 // requests are scheduled whether or not a worker is free, and the response time counts from the
 // scheduled start. A stall then counts for every request that it delayed.
 type Response struct {
-	Rate     float64 `json:"rate"`     // target, ops per second of all workers together; 0: a closed loop
+	Rate     float64 `json:"rate"`     // target rate in ops per second, over all workers; 0 means a closed loop
 	Requests int64   `json:"requests"` // number of requests served
 	// Unserved counts the requests that were scheduled but never served because the rate was too high.
-	// Latency includes the time that they had waited.
+	// Latency includes these requests, with the time that they had waited.
 	Unserved int64   `json:"unserved,omitempty"`
 	Latency  Latency `json:"latency"`
-	Slices   []Slice `json:"slices"`            // the samples that Latency is from; every request in them was timed
+	Slices   []Slice `json:"slices"`            // the samples from which Latency was computed; every request in them was timed
 	Dropped  int     `json:"dropped,omitempty"` // number of samples dropped because of external load
 }
 

@@ -15,9 +15,9 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// Load reads the run of a file that this package wrote; path may name either of the run's two files,
-// and the JSON file may be compressed. An error says whether the file is missing, is damaged, was not
-// written by xbench, or has another schema.
+// Load reads a run that this package wrote. path may name the run's .json file, which may be
+// compressed, or its .bench file. An error says whether the file is missing, is damaged, was not
+// written by xbench, or has another schema version.
 func Load(path string) (*Run, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		return nil, fmt.Errorf("read results: %s is a folder: name a result file in it", path)
@@ -52,8 +52,8 @@ func ReadFile(path string) ([]byte, error) {
 
 func isBench(path string) bool { return filepath.Ext(textfile.TrimExtension(path)) == benchExt }
 
-// Locate returns the JSON file that path stands for: NAME, NAME.bench and NAME.json stand for NAME.json,
-// or for a compressed copy if only that exists.
+// Locate returns the path of the JSON file of a result. Given NAME, NAME.bench or NAME.json, it
+// returns NAME.json, or a compressed copy of that file if only the copy exists.
 func Locate(path string) string {
 	if textfile.TrimExtension(path) != path && !isBench(path) {
 		return path

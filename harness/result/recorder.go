@@ -56,8 +56,8 @@ func Create(dir string, run Run) (*Recorder, error) {
 	}
 }
 
-// Resume continues recording a partial run; path names either of its two files. It returns an error if
-// the run is complete.
+// Resume continues recording a partial run; path names the run's .json or .bench file. It returns
+// an error if the run is complete.
 func Resume(path string) (*Recorder, error) {
 	written, err := os.Stat(Locate(path)) // before it is read
 	if err != nil {
@@ -76,8 +76,9 @@ func Resume(path string) (*Recorder, error) {
 	return &Recorder{run: *run, base: trimExt(textfile.TrimExtension(path)), written: written}, nil
 }
 
-// Put adds the row, or replaces the row with the same [Row.Name]. The caller may append to its row and
-// put it again. Put rejects a row that [Load] would reject, such as one with a sample of zero ops.
+// Put adds the row, or replaces the row with the same [Row.Name]. The caller may add samples to
+// its row and call Put again. Put rejects a row that [Load] would reject, such as one with a
+// sample of zero ops.
 func (r *Recorder) Put(row Row) error {
 	if err := row.check(); err != nil {
 		return fmt.Errorf("record %s: %w", row.Name(), err)
@@ -112,7 +113,8 @@ func (r *Recorder) Caveat(sentence string) {
 	}
 }
 
-// Skip records, once, that a variant lacks what a workload needs.
+// Skip records that a variant lacks a capability that a workload needs. Repeated calls record it
+// only once.
 func (r *Recorder) Skip(s Skip) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -124,7 +126,7 @@ func (r *Recorder) Skip(s Skip) {
 // Save writes the results so far, marked partial. After an error the JSON file is unchanged.
 func (r *Recorder) Save() error { return r.save(true, time.Time{}) }
 
-// Finish is like Save, but marks the run as complete at the time finished.
+// Finish is like Save, but marks the run as complete, with finished as its end time.
 func (r *Recorder) Finish(finished time.Time) error { return r.save(false, finished) }
 
 func (r *Recorder) save(partial bool, finished time.Time) error {

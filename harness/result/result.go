@@ -8,8 +8,8 @@ import (
 	"unicode"
 )
 
-// Schema is the version of the JSON files that this package writes, and the only
-// one that it reads. It changes with the meaning of any field.
+// Schema is the version of the JSON files that this package writes, and the only one that it
+// reads. It changes whenever the meaning of a field changes.
 const Schema = 1
 
 // Names of variants and workloads with a special role.
@@ -17,16 +17,17 @@ const (
 	// Baseline is the variant that the others are compared with.
 	Baseline = "rwmutex"
 
-	// Reference is the variant of the rows that measure the machine itself.
+	// Reference is the variant name of the reference rows, which measure the machine itself instead of
+	// a manager.
 	Reference = "reference"
 
-	// The workloads of the reference rows. FetchAddPadded is the unit of comparison: the cost of the
-	// cheapest atomic operation at the same thread count. FetchAdd understates the cost of contention,
-	// because a CPU does several increments before it loses the cache line.
+	// The workloads of the reference rows. Times are reported as multiples of FetchAddPadded, which is
+	// the cost of the cheapest atomic operation at the same thread count. FetchAdd understates the
+	// cost of contention, because a CPU does several increments before it loses the cache line.
 	FetchAddPadded = "ref-fetch-add-padded" // each worker increments a word on a cache line of its own
 	FetchAdd       = "ref-fetch-add"        // all workers increment one word
 	PingPong       = "ref-ping-pong"        // a cache line goes back and forth between two workers; one op is one transfer
-	EmptyLoop      = "ref-empty-loop"       // the harness itself
+	EmptyLoop      = "ref-empty-loop"       // an empty loop, which measures the overhead of the harness
 	InterfaceCall  = "ref-call"             // an interface call that loads and tests a word; with one thread only
 	LoadCompare    = "ref-load"             // a load and a comparison; with one thread only
 )
@@ -34,7 +35,7 @@ const (
 // A Run holds the results of one invocation of xbench run.
 type Run struct {
 	Schema   int       `json:"schema"`
-	Xbench   string    `json:"xbench"`  // version of the command
+	Xbench   string    `json:"xbench"`  // version of the xbench that wrote the run
 	Command  []string  `json:"command"` // the command line, for repeating the run
 	Seed     uint64    `json:"seed"`
 	Started  time.Time `json:"started"`
@@ -43,8 +44,8 @@ type Run struct {
 	Env      Env       `json:"env"`
 	Rows     []Row     `json:"rows"`
 
-	Failures []Failure `json:"failures,omitempty"` // a run with a failure stays Partial
-	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, a sentence each
+	Failures []Failure `json:"failures,omitempty"` // contract violations; a run that has any stays Partial
+	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, one sentence each
 	Designs  Designs   `json:"designs,omitempty"`
 	Skipped  []Skip    `json:"skipped,omitempty"`
 }
@@ -52,9 +53,9 @@ type Run struct {
 // A Failure is a contract violation that a workload detected. Its row has no samples.
 type Failure struct {
 	Variant  string `json:"variant"`
-	Workload string `json:"workload"` // as [Row.FullName]
+	Workload string `json:"workload"` // the workload's name, as returned by [Row.FullName]
 	Threads  int    `json:"threads"`
-	Row      string `json:"row"` // as [Row.Name]
+	Row      string `json:"row"` // the benchmark case's name, as returned by [Row.Name]
 	Error    string `json:"error"`
 }
 
@@ -82,7 +83,7 @@ func (r *Run) Variants() (names []string) {
 type Row struct {
 	Workload string  `json:"workload"` // such as "short-transactions"
 	Params   []Param `json:"params,omitempty"`
-	Variant  string  `json:"variant"` // [Reference] in a reference row
+	Variant  string  `json:"variant"` // the variant's name, or [Reference] in a reference row
 	Threads  int     `json:"threads"`
 	Pinned   bool    `json:"pinned"`
 	GC       string  `json:"gc"`   // Go GC setting: "off", "ballast" or a GOGC percentage
@@ -99,8 +100,8 @@ type Row struct {
 	GCPause     time.Duration `json:"gc_pause_ns"`
 
 	Latencies []Latency `json:"latencies,omitempty"`
-	// Sampled is the sample that Latencies are from. Timing its calls made it slower, so it is not in
-	// Slices.
+	// Sampled is the sample in which Latencies were measured. Timing the calls slowed that sample
+	// down, so it is not in Slices.
 	Sampled *Slice `json:"sampled,omitempty"`
 	// Responses are the response times in a closed loop and at fixed rates, if they were requested.
 	Responses []Response `json:"responses,omitempty"`
@@ -116,9 +117,9 @@ type Param struct {
 	Value string `json:"value"`
 }
 
-// A Metric is a named figure of a row, such as 12.5 horizon-lag-xids.
+// A Metric is a named value of a row other than its speed, such as 12.5 horizon-lag-xids.
 type Metric struct {
-	Name  string  `json:"name"` // with its unit, in the form of a benchmark unit
+	Name  string  `json:"name"` // includes the unit, and is written like a Go benchmark unit
 	Value float64 `json:"value"`
 }
 
@@ -127,7 +128,7 @@ type Counter struct {
 	Name    string `json:"name"`
 	Meaning string `json:"meaning"` // a one-sentence description
 	// Value is the count per 1000 ops over all samples, including the time outside their measurement
-	// windows. For a Gauge it is the median of the values at the end of each sample.
+	// windows. If Gauge is set, it is instead the median of the values at the end of each sample.
 	Value float64 `json:"value"`
 	Gauge bool    `json:"gauge,omitempty"`
 }
@@ -175,8 +176,8 @@ func (r *Row) Metric(name string) (value float64, ok bool) {
 	return 0, false
 }
 
-// Name identifies the row within its run. It is the name of its benchmark, less
-// the suffix with GOMAXPROCS:
+// Name identifies the row within its run. It is the row's name in the Go benchmark format, without
+// the GOMAXPROCS suffix:
 //
 //	ShortTransactions/variant=epoch/active=256/threads=2/pinned=true/gc=off
 func (r *Row) Name() string {

@@ -14,7 +14,7 @@ import (
 // A Scaling describes how a variant's throughput grows with the thread count, on one workload in one
 // mode. It omits thread counts at which threads shared CPUs, because those also measure the scheduler.
 type Scaling struct {
-	Workload string `json:"workload"` // with its parameters, as on the command line
+	Workload string `json:"workload"` // the workload's name with its parameters, as on the command line
 	Variant  string `json:"variant"`
 	Mode     string `json:"mode"`
 	// Threads holds at least two thread counts, ascending. Speedup is relative to the first, which is normally 1.
@@ -24,8 +24,8 @@ type Scaling struct {
 	// is nil, Unfit gives the reason.
 	Fit   *stats.USL `json:"fit,omitempty"`
 	Unfit string     `json:"unfit,omitempty"`
-	// Doubtful is set if a point was affected by external load, or its threads may never have run at
-	// the same time.
+	// Doubtful is set if, at some thread count, the measurement was affected by external load or the
+	// threads may never have run at the same time.
 	Doubtful bool `json:"doubtful,omitempty"`
 }
 
@@ -69,7 +69,8 @@ func (r *Run) Scalings() (list []Scaling) {
 	return list
 }
 
-// String briefly describes the fit, or else the speed-ups, such as "×1.70 with 2".
+// String briefly describes the fit. If there is no fit, it lists the speed-ups, such as "×1.70
+// with 2" for two threads.
 func (s Scaling) String() string {
 	mark := ""
 	if s.Doubtful {

@@ -51,7 +51,7 @@ func TestWarnings(t *testing.T) {
 		t.Errorf("of nothing: %q", w)
 	}
 	r := &Run{Rows: []Row{row("w", Baseline, 1, 10, 11, 10), row("w", "fast", 1, 5)}}
-	if w := Warnings(r); len(w) != 1 || w[0] != "2 of 2 rows: need at least 6 samples for a 95 % interval, have 1: the range is shown." {
+	if w := Warnings(r); len(w) != 1 || w[0] != "2 of 2 cases: need at least 6 samples for a 95 % interval, have 1: the range is shown." {
 		t.Errorf("%q", w)
 	}
 	slow := []float64{10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21} // the machine slows down …
@@ -60,7 +60,7 @@ func TestWarnings(t *testing.T) {
 		half = append(half, x/2+0.01*float64(i%2))
 	}
 	r.Rows = []Row{row("w", Baseline, 1, slow...), row("w", "fast", 1, half...)}
-	if w := Warnings(r); len(w) != 1 || !strings.HasPrefix(w[0], "Lag-1 autocorrelation of a row's samples, median over rows: 0.7") || !strings.Contains(w[0], ", -0.8") || !strings.Contains(w[0], "not independent, so ± is too small") {
+	if w := Warnings(r); len(w) != 1 || !strings.HasPrefix(w[0], "Lag-1 autocorrelation of a case's samples, median over cases: 0.7") || !strings.Contains(w[0], ", -0.8") || !strings.Contains(w[0], "not independent, so ± is too small") {
 		t.Errorf("%q", w)
 	}
 }

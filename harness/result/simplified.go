@@ -17,8 +17,8 @@ var simplifications = []struct{ metric, lacks string }{
 	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
 }
 
-// Lacks returns the missing capabilities that made r skip work that another row of the same workload
-// did. If there are any, the two rows are not comparable.
+// Lacks returns the capabilities that the variant of r lacks, if that made it skip work which
+// another row of the same workload did. If there are any, the two rows are not comparable.
 func (r *Row) Lacks(others ...*Row) (capabilities []string) {
 	for _, s := range simplifications {
 		full := func(row *Row) bool {
@@ -35,7 +35,8 @@ func (r *Row) Lacks(others ...*Row) (capabilities []string) {
 	return capabilities
 }
 
-// Comparable is [Run.Measured] without the rows that skipped work which another did.
+// Comparable is like [Run.Measured], but omits each row whose variant skipped a part of the
+// workload that another variant ran.
 func (r *Run) Comparable() []*Row {
 	all := r.Measured()
 	return slices.DeleteFunc(slices.Clone(all), func(row *Row) bool { return len(row.Lacks(all...)) > 0 })

@@ -11,13 +11,14 @@ type Figures struct {
 	NsPerOp stats.Summary // see [Slice.NsPerOp]
 	Rate    stats.Summary // see [Slice.Rate]
 
-	// Multiple is the time per op as a multiple of that of [FetchAddPadded] at
-	// the same number of threads in the same run; 0 if there is none.
+	// Multiple is the time per op divided by that of the reference workload [FetchAddPadded], at the
+	// same thread count in the same run. It is 0 if that reference was not measured.
 	Multiple float64
 
-	// Ratio is the time per op divided by that of [Baseline] under the same conditions; its N is 0 if
-	// there is no baseline. It is the median over pairs of adjacent samples, so slow drift of the
-	// machine cancels. In an interrupted run, a sample may be unpaired.
+	// Ratio is the time per op divided by that of [Baseline] under the same conditions. Ratio.N is 0
+	// if there is no baseline. The ratio is the median over pairs of samples that were measured back
+	// to back, so slow drift in the machine's speed cancels out. In an interrupted run, a sample may
+	// be unpaired.
 	Ratio stats.Summary
 
 	// Lag is the lag-1 autocorrelation of the logarithms of the times per op, and RatioLag that of the
@@ -28,7 +29,7 @@ type Figures struct {
 	Apart        int // number of samples whose workers may not have overlapped; see [Slice.Apart]
 }
 
-// Figures returns the figures of a row of r that has at least one sample.
+// Figures returns the summary statistics of a row of r. The row must have at least one sample.
 func (r *Run) Figures(row *Row) Figures {
 	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: stats.Summarize(row.rates()), RatioLag: math.NaN()}
 	f.Lag = stats.Lag1(stats.Logs(row.nsPerOp()))

@@ -25,8 +25,9 @@ func WriteTables(w io.Writer, r *Run) error {
 	for _, rows := range r.workloads() {
 		b.WriteString(r.table(rows) + "\n")
 	}
-	b.WriteString(`ns/op: a worker's time per op, median over samples; ±: far end of its 95 % interval (of the range,
-with fewer than 6 samples); ×ref: multiple of the padded fetch-add at the same thread count.
+	b.WriteString(`ns/op: a worker's time per op, median over samples; ±: distance to the farther end of its
+95 % interval (or of the samples' range, if there are fewer than 6); ×ref: the time as a multiple
+of an uncontended (padded) fetch-add at the same thread count.
 `)
 	for _, warning := range append(Warnings(r), r.Designs.Notes(r.Variants())...) {
 		b.WriteString(warning + "\n")
@@ -144,10 +145,10 @@ func (r *Run) table(rows []*Row) string {
 func footnotes(notes map[string]int, rows int) string {
 	var b strings.Builder
 	if n := notes[markDoubtful]; n > 0 {
-		fmt.Fprintf(&b, "%s %d of %d rows: at least half of the samples lost over %.0f %% of a CPU to external load;\n  the figures are unreliable.\n", markDoubtful, n, rows, 100*Tolerated)
+		fmt.Fprintf(&b, "%s %d of %d cases: at least half of the samples lost over %.0f %% of a CPU to external load;\n  the figures are unreliable.\n", markDoubtful, n, rows, 100*Tolerated)
 	}
 	if n := notes[markNeverTogether]; n > 0 {
-		fmt.Fprintf(&b, "%s %d of %d rows: the threads may never have run at the same time; these figures\n  do not measure contention.\n", markNeverTogether, n, rows)
+		fmt.Fprintf(&b, "%s %d of %d cases: the threads may never have run at the same time; these figures\n  do not measure contention.\n", markNeverTogether, n, rows)
 	}
 	return b.String()
 }
@@ -191,7 +192,7 @@ func (r *Row) params() string {
 	return strings.Join(parts, " ")
 }
 
-// Mode says in words how the row was measured: "pinned, gc off".
+// Mode describes how the row was measured, such as "pinned, gc off".
 func (r *Row) Mode() string {
 	mode := "unpinned"
 	if r.Pinned {

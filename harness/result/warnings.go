@@ -10,8 +10,9 @@ import (
 	"xidlab/harness/stats"
 )
 
-// Warnings returns the caveats that apply to all figures of r: too few samples for an interval, and
-// autocorrelation of the samples. Each is one or two lines.
+// Warnings returns the caveats that apply to the statistics of r as a whole. They report cases
+// with too few samples for a confidence interval, and the autocorrelation of the samples. Each
+// warning is one or two lines long.
 func Warnings(r *Run) (warnings []string) {
 	var short []stats.Summary
 	var lags, ratioLags []float64
@@ -36,13 +37,13 @@ func Warnings(r *Run) (warnings []string) {
 	}
 	if len(short) > 0 {
 		least := slices.MinFunc(short, func(a, b stats.Summary) int { return a.N - b.N })
-		warnings = append(warnings, fmt.Sprintf("%d of %d rows: %s.", len(short), rows, least.Warning()))
+		warnings = append(warnings, fmt.Sprintf("%d of %d cases: %s.", len(short), rows, least.Warning()))
 	}
 	if len(lags) > 0 {
 		lag := stats.Summarize(lags).Median
-		line := fmt.Sprintf("Lag-1 autocorrelation of a row's samples, median over rows: %s of ns/op", signed(lag))
+		line := fmt.Sprintf("Lag-1 autocorrelation of a case's samples, median over cases: %s for ns/op", signed(lag))
 		if len(ratioLags) > 0 {
-			line += fmt.Sprintf(", %s of ÷%s", signed(stats.Summarize(ratioLags).Median), Baseline)
+			line += fmt.Sprintf(", %s for ÷%s", signed(stats.Summarize(ratioLags).Median), Baseline)
 		}
 		// The median of many rows scatters less than one row does.
 		if doubt := 2 / math.Sqrt(float64(fewest)*float64(len(lags))); lag > max(doubt, 0.1) {

@@ -27,9 +27,9 @@ type Summary struct {
 func Summarize(values []float64) Summary { return SummarizeAt(values, DefaultConfidence) }
 
 // SummarizeAt summarizes one or more values with at least the given confidence, which must lie
-// strictly between 0 and 1. The interval is the shortest such interval from the r'th smallest to the
-// r'th largest value. It contains 1 if and only if a two-sided sign test against 1 does not reject at
-// level 1 - confidence.
+// strictly between 0 and 1. The interval runs from the r'th smallest to the r'th largest value,
+// for the largest r that gives this confidence. It contains 1 if and only if a two-sided sign test
+// against 1 does not reject at level 1 - confidence.
 //
 // With fewer than [Need] values there is no such interval. The interval is then the range of the
 // values, which contains the median with confidence 1 - 2^(1-n), and Warning says so.
@@ -75,8 +75,8 @@ func (s Summary) Warning() string {
 // Spread returns the distance from the median to the farther end of the interval, as a fraction of the median.
 func (s Summary) Spread() float64 { return max(s.Hi-s.Median, s.Median-s.Lo) / s.Median }
 
-// Percent formats a fraction such as 0.95 or 0.9995 as "95 %" or "99.95 %", with three digits beyond
-// the nines.
+// Percent formats a fraction such as 0.95 or 0.9995 as "95 %" or "99.95 %", with up to three
+// digits after the leading nines.
 func Percent(share float64) string {
 	p := 100 * share
 	if rest := 100 - p; rest > 0 && rest < 1 {

@@ -40,8 +40,8 @@ var (
 // At returns the fitted throughput of n threads.
 func (u USL) At(n float64) float64 { return u.Lambda * n / denominator(n, u.Sigma, u.Kappa) }
 
-// Peak returns the thread count with the highest throughput, and that throughput. If more threads
-// always help, it returns infinity and the limit.
+// Peak returns the thread count with the highest throughput, and that throughput. If throughput
+// rises with every added thread, it returns infinity and the throughput that the curve approaches.
 func (u USL) Peak() (threads, throughput float64) {
 	switch {
 	case u.Kappa > 0:
@@ -59,8 +59,9 @@ func denominator(n, sigma, kappa float64) float64 { return 1 + sigma*(n-1) + kap
 // the constraints Sigma >= 0 and Kappa >= 0.
 //
 // It returns an error if there are fewer than [MinPoints] distinct thread counts, if the residuals
-// exceed a quarter of the mean throughput, or if Sigma >= 1. The last puts the peak below one thread,
-// and happens when throughput drops sharply from one thread to two, as with a contended cache line.
+// exceed a quarter of the mean throughput, or if Sigma >= 1. Sigma >= 1 would put the peak below
+// one thread; it occurs when throughput drops sharply from one thread to two, as with a contended
+// cache line.
 //
 // Lambda is linear and is computed from Sigma and Kappa (variable projection, Golub and Pereyra 1973).
 // These two are parameterized as squares and found by the Nelder-Mead method (1965) from several

@@ -6,19 +6,20 @@ import (
 	"xidlab/harness/stats"
 )
 
-// A Comparison compares a variant with a rival in one case.
+// A Comparison compares a variant with a rival variant on one workload at one thread count.
 type Comparison struct {
 	Variant, Workload string
 	Threads           int
-	Ratio             stats.Summary // throughput over the rival's, with its own 95 % interval
+	Ratio             stats.Summary // the variant's throughput divided by the rival's, with its own 95 % interval
 	Unreliable        bool
 	// Faster is set if the variant leads by more than [Margin]. All such claims from one call of
 	// [Summary.Against] hold jointly with 95 % confidence.
 	Faster bool
 }
 
-// Against compares the other variants with a rival at every thread count of the headline
-// mode, in ascending order. Cases that either did not run in full are left out.
+// Against compares every other variant with the variant rival, at each thread count of the
+// headline mode in ascending order. It omits a workload if the variant or the rival skipped all or
+// part of it.
 func (s *Summary) Against(rival string) (list []Comparison) {
 	b := slices.Index(s.Variants, rival)
 	if b < 0 {

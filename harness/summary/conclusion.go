@@ -10,8 +10,9 @@ import (
 	"xidlab/internal/format"
 )
 
-// Recommendation returns one to three sentences of plain text: the winner or the
-// tie, its lead, and where it loses.
+// Recommendation returns one to three sentences of plain text. They name the fastest variant or
+// the variants that tie, say how large the lead is, and point out where the winner is slower than
+// another variant.
 func (s *Summary) Recommendation() []string {
 	most, winners := s.Panels[len(s.Panels)-1], s.Winners()
 	switch {
@@ -168,7 +169,7 @@ func (s *Summary) Caveats() (caveats []string) {
 	if short > 0 {
 		caveats = append(caveats, fmt.Sprintf("%d of %d speed-ups have no interval, which needs %d samples.", short, len(cells), stats.Need(stats.DefaultConfidence)))
 	} else if unranked > 0 {
-		caveats = append(caveats, fmt.Sprintf("Single workloads are not ranked, so exceptions are unknown: that needs %d samples.", stats.Need(confidence)))
+		caveats = append(caveats, fmt.Sprintf("Single workloads are not ranked, so exceptions are unknown: ranking them needs %d samples.", stats.Need(confidence)))
 	}
 	most := s.Panels[len(s.Panels)-1]
 	if missing := len(most.Cases) - most.Common; missing > 0 {
@@ -181,7 +182,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that %s did not run in full.", format.Plural(missing, "workload"), format.First(lacking, 3)))
 	}
 	if most.Common > 1 && len(s.Variants) > 1 {
-		caveats = append(caveats, "The mean weighs all workloads equally; check those like yours.")
+		caveats = append(caveats, "The mean weighs all workloads equally; check those that resemble yours.")
 	}
 	if s.Run.Headline()[0].GC == "off" {
 		caveats = append(caveats, "The Go GC was off, which favours variants that allocate; -gc ballast turns it on.")

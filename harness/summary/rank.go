@@ -103,5 +103,5 @@ func (s *Summary) Fastest(c Case) (names []string) {
 	return names
 }
 
-// Winners returns the variants that are fastest overall with the most threads.
+// Winners returns the variants that are fastest over all workloads at the highest thread count.
 func (s *Summary) Winners() []string { return s.Fastest(s.Panels[len(s.Panels)-1].Overall) }

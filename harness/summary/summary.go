@@ -1,6 +1,6 @@
-// Package summary reduces a run to its conclusion: the speed-up of each variant
-// over a baseline in the headline mode, and which variants are fastest. The
-// terminal summary, the overview plot and the report all use it.
+// Package summary reduces a run to its conclusion: the speed-up of each variant over a baseline in
+// the headline mode (see [result.ModeRank]), and which variants are fastest. The terminal summary,
+// the overview plot and the report all use it.
 //
 // A speed-up is the median ratio of samples that were taken next to each other in
 // random order. Each has its own 95 % interval. The claims that one variant is
@@ -20,17 +20,18 @@ import (
 // A Summary covers the headline mode of one run.
 type Summary struct {
 	Run      *result.Run
-	Mode     string   // as [result.Row.Mode]
+	Mode     string   // the headline mode, as [result.Row.Mode] describes it
 	Baseline string   // [result.Baseline] if it was measured, else the first variant
-	Variants []string // in the order of the run, with the baseline
-	Panels   []Panel  // for the fewest and the most threads; one if they are equal
+	Variants []string // the variants in the order of the run, including the baseline
+	Panels   []Panel  // one for the lowest and one for the highest thread count; only one if these are equal
 }
 
 // A Panel holds the cases of one thread count.
 type Panel struct {
 	Threads int
 	Cases   []Case
-	// Overall is the geometric mean over the Common cases that every variant ran.
+	// Overall is the geometric mean over the cases that every variant ran. Common is the number of
+	// those cases.
 	Overall Case
 	Common  int
 
@@ -39,21 +40,22 @@ type Panel struct {
 
 // A Case compares the variants on one workload.
 type Case struct {
-	Workload string // with its parameters
+	Workload string // the workload's name with its parameters
 	Cells    []Cell // one for each of [Summary.Variants]
 }
 
 // A Cell is the result of one variant in one case.
 type Cell struct {
-	Row *result.Row // nil in [Panel.Overall], and if the variant did not run the case in full
-	// Speedup is throughput over the baseline's. N is 0 if either is missing.
-	// If it is Short, Lo and Hi are a range and not a 95 % interval.
+	Row *result.Row // nil in [Panel.Overall]; also nil if the variant skipped all or part of the workload
+	// Speedup is the variant's throughput divided by the baseline's. Speedup.N is 0 if either
+	// throughput is missing. If Speedup.Short reports true, Lo and Hi are the range of the values and
+	// not a 95 % interval.
 	Speedup stats.Summary
-	// Fastest: no variant is shown to be faster than this one, and at least one
-	// variant of the case is shown to be slower than another.
+	// Fastest is set if no variant is significantly faster than this one, and the case has at least
+	// one significant difference between variants.
 	Fastest bool
-	// Unreliable: in half of this variant's or the baseline's samples, external load
-	// interfered or the threads may not have overlapped.
+	// Unreliable is set if, in at least half of this variant's or the baseline's samples, external
+	// load interfered or the threads may not have overlapped.
 	Unreliable bool
 
 	rates []float64 // by round
@@ -214,8 +216,8 @@ func (s *Summary) compared() (cells []Cell) {
 	return cells
 }
 
-// HalfWidth returns the median [stats.Summary.Spread] of the speed-ups that have
-// an interval, and whether any has.
+// HalfWidth returns the typical precision of the speed-ups: the median [stats.Summary.Spread] of
+// those that have a confidence interval. The second result is false if none has an interval.
 func (s *Summary) HalfWidth() (share float64, ok bool) {
 	var spreads []float64
 	for _, cell := range s.compared() {

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// MaxLines bounds the length of [Summary.Text], without its list of skipped workloads.
-	// It leaves room for progress, notes and paths on a screen of 60 lines.
+	// MaxLines is the maximum number of lines of [Summary.Text], not counting its list of skipped
+	// workloads. It leaves room for progress, notes and paths on a screen of 60 lines.
 	MaxLines = 50
 	// maxWidth is the table width beyond which cells lose their padding and names take two lines.
 	maxWidth = 120

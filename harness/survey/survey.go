@@ -25,8 +25,9 @@ func Judged(l mvcc.Level) isolation.Level {
 	return [...]isolation.Level{isolation.ReadCommitted, isolation.SnapshotIsolation, isolation.Serializable}[l]
 }
 
-// Shows returns the phenomenon that a level allows and the stronger levels forbid. The survey of the
-// level is vacuous unless it occurs. Shows returns false for the strongest level.
+// Shows returns the phenomenon that a level allows and the stronger levels forbid. A survey of the
+// level is vacuous (it proves nothing) unless that phenomenon occurs. Shows returns false for the
+// strongest level.
 func Shows(l mvcc.Level) (isolation.Phenomenon, bool) {
 	switch l {
 	case mvcc.ReadCommitted:
@@ -89,15 +90,16 @@ func (t *Tally) show(a isolation.Anomaly) {
 	t.Shown = slices.Insert(t.Shown, i, a)
 }
 
-// A Violation is a run that showed an anomaly that its level forbids, or in which the manager or store
-// violated its contract in a way that was detected without a history.
+// A Violation describes a failed run. Either the run showed an anomaly that its isolation level
+// forbids, or the manager or store broke its contract in a way that was detected without checking
+// the history.
 type Violation struct {
 	Name     string // the variant's name
 	Level    mvcc.Level
 	Workload string
 	Seed     uint64
-	Small    bool // the manager was not the first of Config.Managers
-	Parallel bool // workers ran as goroutines, so the seed may not reproduce it
+	Small    bool // the run used a manager other than the first of Config.Managers
+	Parallel bool // workers ran as goroutines, so the seed may not reproduce the violation
 
 	Verdict   *isolation.Verdict  // nil if the violation is an error rather than an anomaly
 	Forbidden []isolation.Anomaly // the forbidden anomalies in Verdict
@@ -108,8 +110,8 @@ type Violation struct {
 type Report struct {
 	Name      string
 	Tallies   []Tally
-	Violation *Violation // nil if there was none
-	Left      int        // first-round runs skipped for lack of time
+	Violation *Violation // nil if no violation was found
+	Left      int        // runs that were skipped because time ran out during the first round
 }
 
 // Blind returns the levels whose check was vacuous: they did not run, or their expected anomaly did not occur.
@@ -124,7 +126,8 @@ func (r *Report) Blind() (blind []mvcc.Level) {
 	return blind
 }
 
-// Unsupported reports whether the manager lacks a capability for every level and workload.
+// Unsupported reports whether nothing could be run, because every combination of level and
+// workload needs a capability that the manager lacks.
 func (r *Report) Unsupported() bool {
 	return r.Left == 0 && !slices.ContainsFunc(r.Tallies, func(t Tally) bool { return !t.Unsupported })
 }

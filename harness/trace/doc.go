@@ -23,8 +23,8 @@
 //     table with one column equal to one value, or the whole table. Write
 //     includes the reading that finds the rows.
 //
-// Transactions are numbered by the order of their first operations, so that the
-// outcomes of a replay can be compared between managers whose xids differ.
+// Transactions are numbered in the order of their first operations, so that the outcomes of a
+// replay can be compared between managers whose xids differ.
 //
 // Every transaction in a valid trace ends within the trace (see [Trace.Validate]), so the trace can be
 // replayed repeatedly.

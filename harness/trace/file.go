@@ -40,28 +40,28 @@ const (
 
 // The kinds of error in a trace file; see [FormatError]. Test with [errors.Is].
 var (
-	// ErrNotTrace: the file does not start with a trace header.
+	// ErrNotTrace means that the file does not start with a trace header.
 	ErrNotTrace = errors.New("not a trace file")
-	// ErrVersion: the file uses a later version of the format.
+	// ErrVersion means that the file uses a later version of the format.
 	ErrVersion = errors.New("written by a newer version of this program; update it, or import the trace again")
-	// ErrTruncated: the file ends too early.
+	// ErrTruncated means that the file ends too early.
 	ErrTruncated = errors.New("the trace file is truncated; copy it again or import the trace again")
-	// ErrCorrupt: the file is damaged.
+	// ErrCorrupt means that the file is damaged.
 	ErrCorrupt = errors.New("the trace file is damaged; copy it again or import the trace again")
 )
 
 // A FormatError describes an error in a trace file and its position.
 type FormatError struct {
 	File   string
-	Offset int64 // in bytes
-	Err    error // one of the errors above, wrapped or not
+	Offset int64 // position in the file, in bytes
+	Err    error // is or wraps ErrNotTrace, ErrVersion, ErrTruncated or ErrCorrupt
 }
 
 func (e *FormatError) Error() string {
 	return fmt.Sprintf("%s: offset %d: %v", e.File, e.Offset, e.Err)
 }
 
-// Unwrap returns the kind of damage.
+// Unwrap returns the underlying error, which tells the kind of damage.
 func (e *FormatError) Unwrap() error { return e.Err }
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)

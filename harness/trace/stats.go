@@ -10,7 +10,7 @@ type Stats struct {
 	Rollbacks    int
 	Allocated    int                // AllocateCommitted operations
 	ReadOnly     int                // transactions without an xid
-	ByIsolation  [numIsolations]int // transactions with a Begin, by Isolation
+	ByIsolation  [numIsolations]int // number of transactions with a Begin, indexed by [Isolation]
 	Snapshots    int
 	Draws        int // xids allocated by transactions and savepoints
 	Reads        int
@@ -19,8 +19,8 @@ type Stats struct {
 	RollbacksTo  int
 
 	SerializableSessions int           // sessions with a serializable transaction
-	Span                 time.Duration // from the first operation to the last
-	Longest              time.Duration // the longest transaction
+	Span                 time.Duration // time from the first operation to the last
+	Longest              time.Duration // duration of the longest transaction
 }
 
 // Stats computes the statistics of t in linear time. t must be valid.

@@ -9,9 +9,9 @@ import (
 // concurrent use.
 type Trace struct {
 	Source   string    // describes where the trace came from
-	Start    time.Time // the origin of the times in Ops, in UTC, in the years 1678 to 2262
-	Sessions []string  // names, by number
-	Objects  []Object  // the objects read and written, by number
+	Start    time.Time // the time from which Op.At counts, in UTC; it must lie in the years 1678 to 2262
+	Sessions []string  // the sessions' names, indexed by Op.Session
+	Objects  []Object  // the objects that are read and written, indexed by Op.Object
 	Ops      []Op      // in global order; At never decreases
 }
 
@@ -29,13 +29,13 @@ func (o Object) String() string {
 
 // An Op is one operation of one session.
 type Op struct {
-	At        time.Duration // since the trace's Start
+	At        time.Duration // time since the trace's Start
 	Session   uint32        // index into the trace's Sessions
 	Tx        uint32        // the transaction; numbered in the order of first operations
 	Object    uint32        // for Read, Write and AllocateCommitted: index into Objects
 	Level     uint16        // for Draw, Savepoint, Release and RollbackTo: the savepoint level
 	Kind      Kind
-	Isolation Isolation // for Begin
+	Isolation Isolation // for Begin: the transaction's isolation level
 }
 
 // A Kind says what an Op does.
@@ -46,21 +46,21 @@ const (
 	Begin Kind = iota
 	// Snapshot takes the snapshot that the following reads and writes use.
 	Snapshot
-	// Draw allocates an xid for Level and adds it to the snapshot if Level is 0.
+	// Draw allocates an xid for the savepoint level Level. If Level is 0, which is the transaction
+	// itself, the xid also becomes the owner of the snapshot.
 	Draw
-	// Read looks at Object through the snapshot.
+	// Read reads Object through the current snapshot.
 	Read
-	// Write makes versions of Object with the xid of the innermost level.
+	// Write creates versions of Object with the xid of the innermost savepoint level.
 	Write
-	// Savepoint opens Level, one above the innermost.
+	// Savepoint opens the savepoint level Level, which is one above the innermost open level.
 	Savepoint
-	// Release closes Level and those above; their xids commit with the
-	// transaction.
+	// Release closes Level and the levels above it; their xids will commit with the transaction.
 	Release
-	// RollbackTo rolls back the xids of Level and of those above, and closes
-	// the ones above. Level itself stays open, without an xid.
+	// RollbackTo rolls back the xids of Level and of the levels above it. It closes the levels above;
+	// Level itself stays open, without an xid.
 	RollbackTo
-	// Commit ends the transaction, with every level that is open.
+	// Commit commits the transaction, including every savepoint level that is still open.
 	Commit
 	// Rollback ends the transaction.
 	Rollback

@@ -23,7 +23,7 @@ func txnOldestRequired() *Mix {
 				w.committed(x, c.m.Commit(x))
 				h, required := c.r.OldestRequired()
 				if h < w.horizon {
-					w.broken("OldestRequired went back from %d to %d with nothing pinned", w.horizon, h)
+					w.broken("OldestRequired went back from %d to %d although no guard or transaction held it back", w.horizon, h)
 				}
 				if alone && (required || h <= x) {
 					w.broken("OldestRequired is %d, %v with nothing open; xid %d has committed", h, required, x)

@@ -15,7 +15,7 @@ type Load interface {
 	Start(m core.Manager, workers int, seed uint64) (Run, error)
 }
 
-// A Run is one Load on one manager.
+// A Run is one execution of a [Load] on one manager.
 type Run interface {
 	// Worker returns the i'th worker, 0 <= i < workers. Each is used by one
 	// goroutine; workers share nothing but the manager.
@@ -34,8 +34,8 @@ type Worker interface {
 	Step(s *Sampler) (units int)
 }
 
-// A Metric is a named figure of a run.
+// A Metric is a named value that a run measures in addition to its speed.
 type Metric struct {
-	Name  string // in the form of a benchmark unit, such as "horizon-lag-xids"
+	Name  string // written like a Go benchmark unit, such as "horizon-lag-xids"
 	Value float64
 }

@@ -9,7 +9,8 @@ import (
 	"xidlab/core"
 )
 
-// A Mix is a named [Load]. Its zero value is not usable; see [All] and [Find].
+// A Mix is a built-in [Load]: a named mix of manager operations. Its zero value is not usable; see
+// [All] and [Find].
 type Mix struct {
 	name, summary string
 	unit          string
@@ -27,7 +28,7 @@ func (l *Mix) Name() string { return l.name }
 // Summary returns the one-line description that xbench list prints.
 func (l *Mix) Summary() string { return l.summary }
 
-// Unit says what one unit of work is.
+// Unit names what the mix counts as one unit of work, such as "transaction".
 func (l *Mix) Unit() string { return l.unit }
 
 // Start implements [Load]. The error wraps [ErrUnsupported] if the manager lacks a capability that the

@@ -23,10 +23,11 @@ func All() []*Mix {
 	return append(mixes, readMostly(), longReaders(), rollback(), retain(), everything(), scan())
 }
 
-// Find returns the mixes with the given name from [All], [Operations] and [Stored]. The name selects one mix or a
-// family, such as "ssi" or "txn-snapshot". The members of the latter are "txn-snapshot/active=N", for any N up to
-// 2^20. For an unknown name, the error suggests the closest mix or the closest of others, which are further names that
-// the caller accepts.
+// Find returns the mixes with the given name from [All], [Operations] and [Stored]. The name
+// selects one mix or a family of mixes, such as "ssi" or "txn-snapshot". "txn-snapshot/active=N"
+// is accepted for any N up to 2^20. For an unknown name, the error suggests the most similar known
+// name. others lists further names that the caller accepts, so that the error can suggest them
+// too.
 func Find(name string, others ...string) ([]*Mix, error) {
 	if n, ok := strings.CutPrefix(name, idleFamily); ok {
 		active, err := strconv.Atoi(n)

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// CheckName returns nil if name is in known, and otherwise an error that suggests a similar name if
-// there is one. The error calls the name a kind, such as "workload" or "variant".
+// CheckName returns nil if name is in known, and otherwise an error that suggests a similar name
+// if there is one. kind is the noun used in the error, such as "workload" or "variant".
 func CheckName(kind, name string, known []string) error {
 	best, distance := "", 1+max(2, len(name)/2)
 	for _, k := range known {

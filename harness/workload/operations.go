@@ -8,9 +8,9 @@ import (
 	"xidlab/core"
 )
 
-// Operations returns the microbenchmarks of the cost table: mixes of a single operation, and a writer
-// beside a reader. They help to explain the results of [All], which does not include them. [Find]
-// finds them by name.
+// Operations returns the microbenchmarks that xbench run -costs measures. Most repeat a single
+// operation; two run a writer concurrently with a reader. They help to explain the results of the
+// mixes in [All], but are not among them. [Find] finds them by name.
 func Operations() []*Mix {
 	return []*Mix{
 		freshSnapshot(0), freshSnapshot(4096),
@@ -226,7 +226,7 @@ func oldestActive() *Mix {
 func guard() *Mix {
 	return &Mix{
 		name:    "guard",
-		summary: "Retain and Release only",
+		summary: "Retain and Release of a guard, with no other work",
 		unit:    "guard",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		step: func(w *mixWorker, c *calls, s *Sampler) int {
@@ -244,13 +244,13 @@ func guard() *Mix {
 // readerWriter has every other worker write and the others read. Alone, its first
 // worker does what it does beside the second.
 func readerWriter(name string, firstWrites bool) *Mix {
-	first, second := "reads", "writes"
+	first, second := "reader", "writer"
 	if firstWrites {
 		first, second = second, first
 	}
 	return &Mix{
 		name: name,
-		summary: fmt.Sprintf("the first worker %s, the second %s, and so on: Begin, Snapshot, Commit; Snapshot, %d Includes (%d active, %d aborted xids)",
+		summary: fmt.Sprintf("the cost of a %s while a %s runs (one thread runs only the %[1]s); writer: Begin, Snapshot, Commit; reader: Snapshot, %[3]d Includes (%d active, %d aborted xids)",
 			first, second, probesPerRead, youngActive, youngAbort),
 		unit:    "transaction",
 		prepare: decideSome,

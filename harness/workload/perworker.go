@@ -6,8 +6,8 @@ import "xidlab/core"
 // sharing state between workers.
 type PerWorker interface {
 	core.Manager
-	// Worker returns the manager that the i'th worker of a run calls. It is
-	// the same manager, with the same capabilities.
+	// Worker returns the handle through which the i'th worker of a run calls the manager. All handles
+	// refer to the same manager and have its capabilities.
 	Worker(i int) core.Manager
 }
 

@@ -108,7 +108,7 @@ func (w *mixWorker) read(snap *core.Snapshot, s *Sampler) {
 func readMostly() *Mix {
 	return &Mix{
 		name:    "read-mostly",
-		summary: fmt.Sprintf("read-only transactions: Snapshot, %d Includes (%d active, %d aborted xids); 1 in 16 units is Begin, Commit instead", probesPerRead, youngActive, youngAbort),
+		summary: fmt.Sprintf("read-only transactions: Snapshot, %d Includes (%d active, %d aborted xids); every 16th transaction writes instead: Begin, Commit", probesPerRead, youngActive, youngAbort),
 		unit:    "transaction",
 		prepare: decideSome,
 		equip:   drawProbes,
@@ -149,7 +149,7 @@ func (w *mixWorker) startLongRead(c *calls) {
 func longReaders() *Mix {
 	return &Mix{
 		name:    "long-readers",
-		summary: fmt.Sprintf("each worker holds a snapshot over %d short transactions (Begin, Snapshot, Commit) and calls Includes on it 4 times in each", longReadUnits),
+		summary: fmt.Sprintf("each worker holds one snapshot while it runs %d short transactions (Begin, Snapshot, Commit), and calls Includes on that snapshot 4 times per transaction", longReadUnits),
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		equip: func(r *mixRun, w *mixWorker, rng *rand.Rand) {

@@ -2,7 +2,7 @@ package workload
 
 import "github.com/HdrHistogram/hdrhistogram-go"
 
-// An Op is a kind of manager call, for latencies.
+// An Op is a kind of manager call. Latencies are recorded separately for each kind.
 type Op uint8
 
 // The kinds of call, named after the methods in package core.
@@ -40,9 +40,9 @@ type Sampler struct {
 	hists       [NumOps]*hdrhistogram.Histogram
 }
 
-// NewSampler returns a sampler that times one call out of every (at least 1), in ticks of clock. The
-// argument overhead is the cost of one clock read; a timed interval includes half of each of its two
-// reads.
+// NewSampler returns a sampler that times one call in N, where N is the argument every and must be
+// at least 1. Durations are in ticks of clock. overhead is the cost of one clock read. A timed
+// interval includes that cost once: half of the read at each end.
 func NewSampler(every int, clock func() int64, overhead int64) *Sampler {
 	s := &Sampler{every: uint32(max(every, 1)), clock: clock, overhead: overhead}
 	s.left = s.every

@@ -73,7 +73,7 @@ func scan() *Mix {
 	const deletedOneIn = 8
 	return &Mix{
 		name: "scan",
-		summary: fmt.Sprintf("table scans: Begin, Commit, Snapshot, then VisibleBatch on %d pages of %d rows, 1 in %d with an xmax (%d active, %d aborted xids)",
+		summary: fmt.Sprintf("table scans: Begin, Commit, Snapshot, then VisibleBatch on %d pages of %d rows, 1 row in %d with an xmax (%d active, %d aborted xids)",
 			pagesPerScan, pageRows, deletedOneIn, youngActive, youngAbort),
 		unit:    "row",
 		prepare: decideSome,
@@ -108,7 +108,7 @@ func recentRows(family, function string, check pageCheck, active int) *Mix {
 	const history = 10_000 // no multiple of workingSet, so the rows straddle any aligned segment
 	return &Mix{
 		name: fmt.Sprintf("%s/active=%d", family, active),
-		summary: fmt.Sprintf("%s: xmin scattered over the last %d of %d xids, %d of them open; no xmax; a Snapshot every %d rows",
+		summary: fmt.Sprintf("%s on rows with no xmax and a random xmin among the last %d of %d xids, %d of them open; a new Snapshot every %d rows",
 			function, workingSet, history, active, pagesPerScan*pageRows),
 		unit: "row",
 		prepare: func(r *mixRun, rng *rand.Rand) error {
@@ -152,7 +152,7 @@ func oldRowsOver(fullHistory int) *Mix {
 	)
 	return &Mix{
 		name: "old-rows",
-		summary: fmt.Sprintf("Visible: xmin scattered over %d finished xids, 1 in %d aborted and not pruned; no xmax; a Snapshot every %d rows",
+		summary: fmt.Sprintf("Visible on rows with no xmax and a random xmin among %d finished xids, 1 in %d aborted and not pruned; a new Snapshot every %d rows",
 			fullHistory, abortedOneIn, pagesPerScan*pageRows),
 		unit: "row",
 		prepare: func(r *mixRun, rng *rand.Rand) error {

@@ -20,7 +20,7 @@ const (
 func serializable() *Mix {
 	return &Mix{
 		name: "serializable",
-		summary: fmt.Sprintf("serializable transactions: Begin, BeginSerializable, %d RecordRead, CommitSerializable with %d writes; %d rows, uniform",
+		summary: fmt.Sprintf("serializable transactions: Begin, BeginSerializable, %d RecordRead, CommitSerializable with %d writes; rows chosen uniformly from %d",
 			serializableReads, serializableWrites, serializableRows),
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needSerializer() },

@@ -72,7 +72,7 @@ func stored(name string, level mvcc.Level, skew float64) *Mix {
 	}
 	return &Mix{
 		name: name,
-		summary: fmt.Sprintf("%v transactions on a store: each reads %d of %d rows and writes %d others, %s; each worker keeps %d open",
+		summary: fmt.Sprintf("%v transactions on a store: each reads %d of %d rows and writes %d others, %s; each worker keeps %d transactions open",
 			level, storedReads, storedRows, storedPuts, draws, overlap),
 		unit: "commit",
 		prepare: func(r *mixRun, rng *rand.Rand) error {

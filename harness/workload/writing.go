@@ -19,7 +19,7 @@ func (w *mixWorker) prune(c *calls) {
 func rollback() *Mix {
 	return &Mix{
 		name:    "rollback",
-		summary: fmt.Sprintf("aborting transactions: Begin, Rollback; each worker calls PruneAborted every %d", pruneEvery),
+		summary: fmt.Sprintf("aborting transactions: Begin, Rollback; each worker calls PruneAborted every %d transactions", pruneEvery),
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needPruner() },
 		equip:   func(_ *mixRun, w *mixWorker, rng *rand.Rand) { w.tick = rng.UintN(pruneEvery) },
@@ -57,7 +57,7 @@ func rollback() *Mix {
 func (w *mixWorker) collect(c *calls) core.Xid {
 	h, _ := c.r.OldestRequired()
 	if h < w.horizon {
-		w.broken("OldestRequired went back from %d to %d with nothing pinned", w.horizon, h)
+		w.broken("OldestRequired went back from %d to %d although no guard or transaction held it back", w.horizon, h)
 	}
 	w.horizon = h
 	w.lag += float64(c.m.PeekNext() - h) // the bound is read later: never below h
@@ -82,7 +82,7 @@ func (r *mixRun) lagMetric() []Metric {
 func retain() *Mix {
 	return &Mix{
 		name:    "retain",
-		summary: "Retain, Release beside a vacuum: in 1 of 16 units, a transaction commits under the guard and OldestRequired is called",
+		summary: "guards and vacuum: Retain, Release; while every 16th guard is held, a transaction commits and OldestRequired is called",
 		unit:    "guard",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		step: func(w *mixWorker, c *calls, s *Sampler) int {
@@ -135,7 +135,7 @@ const tapeKinds = 1 << 12
 func everything() *Mix {
 	return &Mix{
 		name: "mixed",
-		summary: fmt.Sprintf("%d%% autocommit, %d%% writers under a guard, %d%% readers with %d Includes under a guard, %d%% rollback, %d%% OldestActive; a prune and a horizon query every %d",
+		summary: fmt.Sprintf("%d%% autocommit, %d%% writers that hold a guard, %d%% readers that hold a guard and call Includes %d times, %d%% rollback, %d%% OldestActive; PruneAborted and a horizon query every %d transactions",
 			mixedShares[mixedAutocommit], mixedShares[mixedWrite], mixedShares[mixedRead], probesPerRead, mixedShares[mixedRollback], mixedShares[mixedOldestActive], pruneEvery),
 		unit: "transaction",
 		prepare: func(r *mixRun, rng *rand.Rand) error {

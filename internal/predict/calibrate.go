@@ -97,7 +97,7 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 	last.Cores = max(last.Cores, min(m.run.Env.CPUs(), machine.MaxCores))
 	p.Name, p.Basis = m.run.Env.Fingerprint(), fmt.Sprintf("Calibrated on a run with %s, starting from the profile %s.", format.Plural(m.run.Env.CPUs(), "CPU"), p.Name)
 	if last.Cores > m.run.Env.CPUs() {
-		p.Basis += " The other cores are assumed; real machines of this size may have slower transfers."
+		p.Basis += " The other cores are assumed to behave alike; real machines of this size may have slower cache-line transfers."
 	}
 	t := &evidence.Trial{Omitted: m.omitted}
 	var err error

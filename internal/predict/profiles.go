@@ -79,7 +79,7 @@ func decodeProfile(data []byte) (p machine.Profile, err error) {
 		return p, err
 	}
 	if _, err := d.Token(); err != io.EOF {
-		return p, errors.New("text follows the profile")
+		return p, errors.New("unexpected text follows the profile")
 	}
 	if strings.ContainsFunc(p.Name+p.Basis, unicode.IsControl) {
 		return p, errors.New(`its "name" or "basis" has control characters`)

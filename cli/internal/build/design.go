@@ -14,12 +14,12 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-// A Design is a package whose New returns a manager.
+// A Design is a user's package whose New function returns a manager.
 type Design struct {
 	Variant string
 	Source  string // a hash of its code, set by Verify
 
-	// From go list.
+	// These fields are filled in from the output of go list.
 	Name, ImportPath, Dir string
 	Doc                   string
 	Module                struct{ Main bool }
@@ -27,7 +27,7 @@ type Design struct {
 
 const newHint = "add func New() core.Manager, or one that returns your own manager type"
 
-// Find locates the package of a request, without compiling it.
+// Find locates the package that a [Request] names, without compiling it.
 func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
 	out, err := m.build(ctx, "list", "-find", "-json=Name,ImportPath,Dir,Doc,Module", "--", r.pattern)
 	switch {

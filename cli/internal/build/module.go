@@ -23,7 +23,7 @@ import (
 	_ "xidlab/sim/sync/atomic"
 )
 
-// ErrEnvironment marks failures of the machine, as opposed to those of the user's sources.
+// ErrEnvironment marks errors that are caused by the machine and not by the user's source code.
 var ErrEnvironment = errors.New("cannot build here")
 
 const requireHint = "run go mod edit -require=xidlab@v0.0.0 -replace=xidlab=CLONE_OR_URL@VERSION -tool=xidlab/cmd/xbench, then go mod tidy"
@@ -40,7 +40,8 @@ type Module struct {
 	temp          string
 }
 
-// Open returns the module that contains dir, to be built with additional tags. Close it.
+// Open returns the module that contains dir. Its builds use the given additional build tags. The
+// caller must close the module.
 func Open(ctx context.Context, dir, tags string) (*Module, error) {
 	m := &Module{Dir: dir}
 	out, err := m.run(ctx, "env", "GOMOD", "GOWORK", "GOFLAGS")
@@ -62,12 +63,13 @@ func Open(ctx context.Context, dir, tags string) (*Module, error) {
 	return m, nil
 }
 
-// Close removes what was built.
+// Close removes the temporary files of the module's builds.
 func (m *Module) Close() error { return os.RemoveAll(m.temp) }
 
 func (m *Module) inWorkspace() bool { return m.goWork != "" && m.goWork != "off" }
 
-// Provides returns an error unless a package of xidlab and its dependencies can be loaded.
+// Provides returns an error unless the module can load the given package of xidlab and its
+// dependencies.
 func (m *Module) Provides(ctx context.Context, pkg string) error {
 	_, err := m.build(ctx, "list", "-deps", pkg)
 	if err == nil || errors.Is(err, ErrEnvironment) || ctx.Err() != nil {
@@ -80,8 +82,8 @@ func (m *Module) Provides(ctx context.Context, pkg string) error {
 	return fmt.Errorf("cannot load %s: %s; run go mod edit -tool=xidlab/cmd/xbench, then go mod tidy", pkg, cause)
 }
 
-// Complete makes the dependencies of xbench available. A module that only imports
-// xidlab/core does not list them, so they are added to a copy of its go.mod.
+// Complete makes the dependencies of xbench available to the module. A module that imports only
+// xidlab/core does not list these dependencies, so Complete adds them to a copy of its go.mod.
 func (m *Module) Complete(ctx context.Context) error {
 	err := m.Provides(ctx, "xidlab/cli")
 	// -mod=mod would ignore a vendor folder, and any patches in it.

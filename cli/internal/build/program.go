@@ -12,8 +12,9 @@ import (
 	"xidlab/internal/gotool"
 )
 
-// Program builds xbench with the designs after the built-in variants, and returns the
-// executable. The packages of those in explored are rewritten for the model checker.
+// Program builds an xbench that has the built-in variants followed by the designs, and returns the
+// path of the executable. The packages of the designs in explored are instrumented for the model
+// checker.
 func (m *Module) Program(ctx context.Context, designs, explored []Design) (string, error) {
 	files, main := map[string][]byte{}, "xidlab/cmd/xbench"
 	var unchecked map[string][]string
@@ -103,7 +104,8 @@ func (d Design) summary() string {
 	return strings.TrimSpace(d.ImportPath + " " + doc)
 }
 
-// Benchmarks returns a test file for the design's package that runs the gate's workloads.
+// Benchmarks returns the source of a test file that belongs in the design's package and runs the
+// gate's workloads on the design.
 func (d Design) Benchmarks() []byte {
 	return fmt.Appendf(nil, `package %s
 

@@ -10,15 +10,16 @@ import (
 	"golang.org/x/mod/modfile"
 )
 
-// A Request is one element of -with: [NAME=]PACKAGE.
+// A Request is one element of the -with flag, in the form [NAME=]PACKAGE.
 type Request struct {
-	Text    string // as typed
+	Text    string // the element as the user typed it
 	name    string // or ""
 	pattern string // an absolute folder, or an import path
 }
 
-// ParseRequests parses the elements of -with, given in cwd. It also returns where the go
-// command must run: in cwd, unless the first folder belongs to another module.
+// ParseRequests parses the elements of the -with flag; relative paths start at cwd. It also
+// returns the folder in which the go command must run. That is cwd, unless the first folder named
+// in the flag belongs to another module.
 func ParseRequests(cwd string, texts []string) (requests []Request, dir string, err error) {
 	for _, text := range texts {
 		r := Request{Text: text, pattern: text}

@@ -14,7 +14,8 @@ import (
 // Devel is the version of a build whose sources are unknown.
 const Devel = "(devel)"
 
-// SourceDir returns the folder of xidlab that this program was built from, or "" if it is gone.
+// SourceDir returns the folder of the xidlab sources from which this program was built, or "" if
+// that folder no longer exists.
 func SourceDir() string {
 	_, file, _, _ := runtime.Caller(0)
 	if _, err := os.Stat(file); err != nil || !filepath.IsAbs(file) {
@@ -34,8 +35,8 @@ func JustBuilt() bool {
 	return cached || strings.Contains(exe, "/b001/exe/") || strings.Contains(exe, "/xbench-build-")
 }
 
-// Version returns the version of xidlab in this program, or its commit, followed by "+"
-// if files were modified.
+// Version returns the version of xidlab in this program, or else the commit that it was built
+// from. A "+" follows if the sources had uncommitted changes.
 var Version = sync.OnceValue(func() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

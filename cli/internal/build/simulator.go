@@ -14,11 +14,12 @@ import (
 	"xidlab/cli/internal/instrument"
 )
 
-// SimulatorTag is the build tag with which the module of a simulator is opened.
+// SimulatorTag is the build tag to pass to [Open] when the module will build a simulator.
 var SimulatorTag = instrument.Simulator.Tag()
 
 // Simulator builds the program that runs the built-in variants and the designs on a simulated
-// machine. uncharged lists, by import path of a design, the packages that it could not rewrite.
+// machine. uncharged maps the import path of a design to the packages it uses that could not be
+// instrumented; their work takes no simulated time.
 func (m *Module) Simulator(ctx context.Context, designs []Design) (exe string, uncharged map[string][]string, err error) {
 	if err := m.leaveCache(ctx); err != nil {
 		return "", nil, err

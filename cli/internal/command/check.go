@@ -67,7 +67,7 @@ func checkCommand(inv *invocation) *ffcli.Command {
 	saveFlag(fs, &f.save)
 	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
 	return &ffcli.Command{
-		Name: "check", ShortUsage: "xbench check [flags] [FILE...]", ShortHelp: "Check histories of real threads for linearizability or isolation anomalies.",
+		Name: "check", ShortUsage: "xbench check [flags] [FILE...]", ShortHelp: "Record real threads' calls; check them for linearizability or isolation anomalies.",
 		LongHelp: `Runs the benchmark and stress workloads on each variant: pinned, unpinned and
 oversubscribed, with the Go GC idle and busy. Every call is recorded and checked
 against the contract. A violation is printed, and saved as JSON and HTML with its
@@ -129,7 +129,7 @@ EXAMPLES
 
 const checkExitHelp = exitHelp + `
 
-A vacuous check also exits with 4: too few operations overlapped, or an expected
+The exit code is also 4 if the check proves nothing: too few operations overlapped, or an expected
 anomaly did not occur.`
 
 // checkVariants stresses the variants, one after the other, and reports.

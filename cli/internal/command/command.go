@@ -76,7 +76,7 @@ func (inv *invocation) execute(ctx context.Context) int {
   xbench run                      all variants, with a summary and a report, in about three minutes
   xbench run -quick               a short, less precise run
   xbench run -variant epoch -workload txn,mixed
-  xbench run -with ./mine         with the manager that package mine's New returns
+  xbench run -with ./mine         also measure the manager that New in ./mine returns
   xbench COMMAND -h               help for a command
 
 ` + exitHelp,

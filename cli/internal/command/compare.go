@@ -100,7 +100,7 @@ func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 	}
 	if isFile(a) {
 		if in != "" {
-			return nil, errors.New("-in is for two variants: leave it out")
+			return nil, errors.New("-in applies only when comparing two variants: leave it out")
 		}
 		return compareFiles(a, b, o)
 	}
@@ -124,7 +124,7 @@ func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, e
 		return nil, err
 	}
 	if o.Across {
-		return nil, errors.New("-across is for two result files: leave it out")
+		return nil, errors.New("-across applies only when comparing two result files: leave it out")
 	}
 	c, err := compare.Variants(r, a, b, o)
 	if err != nil {

@@ -73,8 +73,8 @@ func TestCompare(t *testing.T) {
 		{"a bad margin", []string{"old", "new", "-in", slow, "-margin", "-1"}, exitUsage, "", "-margin -1: give a positive percentage, such as 5\n"},
 		{"no such file", []string{"none.json", slow}, exitUsage, "", "none.json"},
 		{"another schema", []string{slow, future}, exitUsage, "", "has schema 99, this xbench reads schema 1"},
-		{"files and -in", []string{slow, fast, "-in", slow}, exitUsage, "", "-in is for two variants: leave it out\n"},
-		{"variants and -across", []string{"old", "new", "-in", slow, "-across"}, exitUsage, "", "-across is for two result files: leave it out\n"},
+		{"files and -in", []string{slow, fast, "-in", slow}, exitUsage, "", "-in applies only when comparing two variants: leave it out\n"},
+		{"variants and -across", []string{"old", "new", "-in", slow, "-across"}, exitUsage, "", "-across applies only when comparing two result files: leave it out\n"},
 	} {
 		code, out, log := command(t, append([]string{"compare"}, c.args...)...)
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(log, c.line) || (c.line == "") != (log == "") || strings.Count(log, "\n") > 1 {

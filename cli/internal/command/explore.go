@@ -33,17 +33,17 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	f.with.define(fs)
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
 	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
-	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tnone runs only the progress check")
+	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tthe name \"none\" runs only the progress check")
 	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
 	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
 	fs.DurationVar(&f.budget, "budget", exploreBudget, "approximate total search time")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the pct and random strategies")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
 	fs.BoolVar(&f.list, "list", false, "list the programs and exit")
-	fs.BoolVar(&f.asked, "asked", false, "check only the program's own calls, without snapshot bounds\n\tand final queries")
+	fs.BoolVar(&f.asked, "asked", false, "check only the program's own calls, without the added checks of\n\tsnapshot bounds and of the final state")
 	fs.BoolVar(&f.mistakes, "mistakes", false, "show minimal counterexamples for five bugs of a published design")
-	fs.BoolVar(&f.progress, "progress", true, "check whether a stalled thread blocks others, and count their steps")
-	fs.BoolVar(&f.starvation, "starvation", false, "instead of searching, check that every operation completes beside\n\tendless writers, readers and vacuums")
+	fs.BoolVar(&f.progress, "progress", true, "check whether a stalled thread blocks the other threads, and count\n\tthe steps that their operations take")
+	fs.BoolVar(&f.starvation, "starvation", false, "instead of searching, check that every operation completes while\n\twriters, readers and vacuums run without pause")
 	fs.StringVar(&f.replay, "replay", "", "replay the violation saved in `FILE`")
 	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
 	saveFlag(fs, &f.save)
@@ -107,7 +107,7 @@ func mutantsCommand(inv *invocation) *ffcli.Command {
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "run in `N` processes")
 	saveFlag(fs, &f.save)
 	return &ffcli.Command{
-		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Run mutation tests and print the kill matrix.",
+		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Inject bugs into the variants and show which tests detect them.",
 		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
 must kill it. The exit code is 1 if it survives any of them.
 

@@ -151,7 +151,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
 	}
 	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n"+
-		"other threads ran every %d steps; the progress table of xbench explore shows shorter retry loops\n", search.StarvationLimit, search.StarvationPeriod)
+		"other threads ran every %d steps; for shorter retry loops, see the progress table of xbench explore\n", search.StarvationLimit, search.StarvationPeriod)
 	return err
 }
 

@@ -272,7 +272,7 @@ func (f *gateFlags) check(o *gate.Options) error {
 	case f.pinned == pinnedBoth:
 		return errors.New("-pinned=both: want true or false")
 	case f.selfTest && (f.same < 0 || f.slowed < 0 || f.same+f.slowed == 0):
-		return errors.New("-runs and -slowed: there is nothing to run")
+		return errors.New("-runs and -slowed: there is nothing to run; give a positive number of runs")
 	case f.selfTest && !(f.slow > 0 && f.slow <= 1000):
 		return fmt.Errorf("-slowdown %v: want a percentage above 0", f.slow)
 	case !f.selfTest && f.out != "":

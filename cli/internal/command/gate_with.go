@@ -15,7 +15,7 @@ import (
 // findDesigns resolves -with, and returns the folder in which the gate runs.
 func (f *gateFlags) findDesigns(ctx context.Context, inv *invocation) (dir string, err error) {
 	if f.pkg != "" {
-		return "", errors.New("-with runs the workloads of xbench and -pkg your own benchmarks: use one at a time")
+		return "", errors.New("-with runs the workloads of xbench, while -pkg runs your own benchmarks: use one at a time")
 	}
 	m, requests, err := f.with.open(ctx, f.tags)
 	if err != nil {

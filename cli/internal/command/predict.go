@@ -78,7 +78,7 @@ EXAMPLES
   xbench predict -quick -with ./mine                 a first look, with your own manager
   xbench predict -machine graviton2 -workload mixed  another machine and workload
   xbench predict -validate                           the error on published measurements
-  xbench predict -validate RUN.json -fit my.json     and on a result of xbench run; keep its profile
+  xbench predict -validate RUN.json -fit my.json     also on a run's result; save the fitted profile
   xbench predict -machine my.json                    predict with that profile
 
 ` + exitHelp,
@@ -117,9 +117,9 @@ func (f *predictFlags) settings(files []string) (s predict.Settings, err error) 
 	ofFile := firstChanged(f.set, "fit", "with", "variant", "workload", "trace", "machine", "seeds", "length", "quick")
 	switch {
 	case len(files) > 0 && !f.validate:
-		return s, fmt.Errorf("unexpected %q: a result file goes with -validate, and a profile with -machine", files[0])
+		return s, fmt.Errorf("unexpected %q: a result file needs -validate, and a machine profile is given with -machine", files[0])
 	case len(files) > 1:
-		return s, errors.New("-validate reads one result file: run it for each")
+		return s, errors.New("-validate reads one result file: run the command once for each file")
 	case f.fit != "" && !f.validate, f.validate && len(files) == 0 && ofFile != "":
 		return s, fmt.Errorf("-%s needs a result file: use -validate RUN.json, with a file from xbench run", ofFile)
 	case f.validate && f.cores != "":
@@ -139,7 +139,7 @@ func (f *predictFlags) settings(files []string) (s predict.Settings, err error) 
 func (f *predictFlags) chosenCores(p *evidence.Profile) ([]int, error) {
 	for _, s := range split(f.cores) {
 		if n, err := strconv.Atoi(s); err != nil || n < 1 || n > p.Cores() {
-			return nil, fmt.Errorf("-cores %s: the machine %s has %s; give numbers from 1 to that, or another -machine", f.cores, p.Name, format.Plural(p.Cores(), "core"))
+			return nil, fmt.Errorf("-cores %s: the machine %s has %s; give numbers from 1 to that core count, or another -machine", f.cores, p.Name, format.Plural(p.Cores(), "core"))
 		}
 	}
 	return chosenThreads(f.cores, p.Cores())

@@ -109,7 +109,7 @@ func TestValidate(t *testing.T) {
 	testfile.Write(t, "run.json", string(data))
 
 	out, _ := succeed(t, strings.Fields("predict -variant epoch -validate run.json -fit new/my.json")...)
-	contains(t, strings.Join(strings.Fields(out), " "), "result file: median error of 1 ≤ 25.0 % 9.1 % met", "shop is unknown", "mine is unknown")
+	contains(t, strings.Join(strings.Fields(out), " "), "result file: median error over 1 case ≤ 25.0 % 9.1 % met", "shop is unknown", "mine is unknown")
 	succeed(t, strings.Fields("predict -variant epoch -machine new/my.json -save=")...)
 	refuses(t, exitUsage, "would replace a file", strings.Fields("predict -validate run.json -fit run.json")...)
 
@@ -129,7 +129,7 @@ func TestPredictRefusals(t *testing.T) {
 		"-seeds 0":                               "from 1 to",
 		"-length NaN":                            "give a factor",
 		"-processes 0":                           "positive",
-		"run.json":                               "goes with -validate",
+		"run.json":                               "a result file needs -validate",
 		"-fit x":                                 "-fit needs a result",
 		"-validate -variant epoch":               "-variant needs a result",
 		"-validate a.json b.json":                "one result file",

@@ -1,8 +1,9 @@
 // Package instrument rewrites packages for the model checker or for the simulated machine.
 //
-// The rewritten files import xidlab/sim/sync in place of sync, report plain memory accesses
-// to xidlab/sim/hook, and get repeatable map orders and random numbers from it. Every
-// statement keeps its line. Code that cannot be brought under control is refused.
+// The rewritten files import xidlab/sim/sync in place of sync, report plain memory accesses to
+// xidlab/sim/hook, and get repeatable map orders and random numbers from that package. Every
+// statement keeps its line number. Code whose execution cannot be controlled in this way is
+// rejected with a [Refusal].
 package instrument
 
 import (
@@ -36,12 +37,12 @@ const (
 // minVersion is the language version of the inserted code, which ranges over functions.
 const minVersion = "go1.23"
 
-// A Target is what runs the rewritten code.
+// A Target is the system that runs the rewritten code: the model checker or the simulated machine.
 type Target int
 
 const (
-	ModelChecker Target = iota // with the sim tag; only users' packages are rewritten
-	Simulator                  // with the predict tag; so are xidlab's managers and workloads, see costs.go
+	ModelChecker Target = iota // built with the sim tag; only users' packages are rewritten
+	Simulator                  // built with the predict tag; xidlab's managers and workloads are rewritten too (see costs.go)
 )
 
 func (t Target) String() string { return [...]string{"the model checker", "the simulator"}[t] }
@@ -49,7 +50,7 @@ func (t Target) String() string { return [...]string{"the model checker", "the s
 // Tag returns the build tag of the target.
 func (t Target) Tag() string { return [...]string{"sim", "predict"}[t] }
 
-// Main returns the package that brings in xidlab's part of the target's program.
+// Main returns the package that imports all of xidlab's code that the target's program needs.
 func (t Target) Main() string { return [...]string{"xidlab/cli", "xidlab/sim/simulator"}[t] }
 
 // A program is the packages that a manager is built from.
@@ -61,12 +62,12 @@ type program struct {
 	obstacles map[string][]obstacle
 }
 
-// Overlay returns new contents by absolute file name. dir is where the go command runs,
-// env and flags are its additional variables and build flags, and paths are import paths of
-// packages that compile. The error is a [*Refusal] if the target cannot control their code.
-//
-// unchecked lists, for each of paths, the downloaded packages that its rewritten code imports.
-// They do not synchronize, but a data race on their memory can go unnoticed.
+// Overlay rewrites the packages with the import paths in paths, which must compile. It returns the
+// new file contents, keyed by absolute file name. The go command runs in dir, with the additional
+// environment variables env and the build flags in flags. The error is a [*Refusal] if the target
+// cannot control the packages' code. For each of paths, unchecked lists the downloaded packages
+// that the rewritten code imports. These packages use no synchronization and are not rewritten, so
+// a data race on their memory can go unnoticed.
 func (t Target) Overlay(ctx context.Context, dir string, env, flags, paths []string) (overlay map[string][]byte, unchecked map[string][]string, err error) {
 	p, err := t.load(ctx, dir, env, flags, paths)
 	if err != nil {

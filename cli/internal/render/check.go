@@ -13,7 +13,7 @@ import (
 	"xidlab/internal/format"
 )
 
-// Check writes what was recorded and judged, and what it means.
+// Check writes a table of how much xbench check recorded and verified, with a legend.
 func Check(out io.Writer, cfg *stress.Config, subjects []harness.Variant, reports []*stress.Report, lacks map[string][]string) error {
 	var b strings.Builder
 	w := format.RightColumns(&b)
@@ -53,7 +53,7 @@ checked/s   operations checked per second of checking time
 		memory = max(memory, r.Memory)
 		fmt.Fprintf(&b, "%s: recorded for %v, checked for %v\n", subjects[i].Name, r.Recording.Round(10*time.Millisecond), r.Judging.Round(10*time.Millisecond))
 		if r.Undecided > 0 {
-			fmt.Fprintf(&b, "%s: %d answers are undecided and not counted as violations: they allow several orders, and the one that the checker built does not explain them\n", subjects[i].Name, r.Undecided)
+			fmt.Fprintf(&b, "%s: %d answers are undecided and not counted as violations: several orders of the operations are possible, and the one that the checker tried does not explain these answers\n", subjects[i].Name, r.Undecided)
 		}
 		if names := lacks[subjects[i].Name]; len(names) > 0 {
 			fmt.Fprintf(&b, "%s: skipped the operations of %s, which it lacks\n", subjects[i].Name, format.List(names, "and"))

@@ -121,7 +121,7 @@ func writeDetails(out io.Writer, r *result.Run) error {
 	doubtful := false
 	longest := ""
 	if slices.ContainsFunc(groups, func(g group) bool { return crowded(r, g.threads) }) {
-		longest = "\n(< precedes the maximum; all calls are timed if threads outnumber CPUs)"
+		longest = "\n(the value after < is the maximum; all calls are timed if threads outnumber CPUs)"
 	}
 	fmt.Fprintf(w, "\nLatencies of single calls (sampled) as p50, p99, p99.9 in ns%s, and metrics.\n", longest)
 	for _, g := range groups {

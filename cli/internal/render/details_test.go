@@ -92,7 +92,7 @@ func TestDoubtfulDetails(t *testing.T) {
 		rows []result.Row
 		want string
 	}{
-		{[]result.Row{crowd}, `in ns\n\(< precedes the maximum; all calls are timed if threads outnumber(?s).*commit +40 < 5000000\n`},
+		{[]result.Row{crowd}, `in ns\n\(the value after < is the maximum; all calls are timed if threads outnumber(?s).*commit +40 < 5000000\n`},
 		{[]result.Row{row("a", 1, 1), row("b", 1, .4)}, `(?s)commit +40 +40 \*\n +lag +3 +3\n.*\* These latencies are unreliable`},
 		{[]result.Row{row("a", .4, 1), row("b", .4, 1)}, `^[^*]*commit +40 +40\n[^*]*$`},
 	} {

@@ -9,7 +9,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// Env describes the machine. order lists the CPUs as workers get them.
+// Env writes a description of the machine. order lists the CPUs in the order in which they are
+// assigned to workers.
 func Env(out io.Writer, e result.Env, order []int, pinErr error, clock pin.Clock) error {
 	pinnable := "yes, verified on each of these CPUs"
 	if pinErr != nil {

@@ -10,8 +10,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// Explanation writes what the variants themselves have counted, and at the end
-// what that means. Variants may mean different things by one name.
+// Explanation writes the variants' internal counters, followed by a description of each counter.
+// Two variants may use the same name for different counters.
 func Explanation(out io.Writer, r *result.Run) error {
 	w := format.Columns(out)
 	fmt.Fprintf(w, "\nInternal counters: events per 1000 ops, or (=) the value at the end of a sample.\n")

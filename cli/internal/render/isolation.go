@@ -26,7 +26,7 @@ func Levels(out io.Writer) error {
 	return w.Flush()
 }
 
-// Expected says what a level has to show, and what it must not.
+// Expected describes which anomalies must occur at an isolation level, and which must not.
 func Expected(l mvcc.Level) string {
 	p, has := survey.Shows(l)
 	switch {
@@ -38,7 +38,7 @@ func Expected(l mvcc.Level) string {
 	return fmt.Sprintf("shows %v, and no G0, G1a, G1b, G1c", p)
 }
 
-// Survey writes what the levels showed, and what they were expected to.
+// Survey writes the anomalies that occurred at each isolation level, and those that were expected.
 func Survey(out io.Writer, reports []*survey.Report) error {
 	var b strings.Builder
 	w := format.Columns(&b)
@@ -83,8 +83,10 @@ func Survey(out io.Writer, reports []*survey.Report) error {
 	return err
 }
 
-// Strongest says, in lines, which models a history is shown to keep and which are undecided. Of
-// each level it names the strongest kept form and the weakest undecided one.
+// Strongest returns lines of text that say which consistency models a history is proven to
+// satisfy, and which are undecided. An isolation level has several forms, such as strong-session
+// and strict. For each level, the lines name the strongest form that is satisfied and the weakest
+// that is undecided.
 func Strongest(v *isolation.Verdict) []string {
 	var kept, reasons []string
 	undecided := map[string][]string{} // by reason

@@ -20,15 +20,18 @@ func List(out io.Writer, variants []harness.Variant, builtinTrace string) error 
 	for _, l := range workload.All() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
-	fmt.Fprintf(w, "  %s\t%s\n", builtinTrace, "a recorded PostgreSQL server: pgbench at several isolation levels, savepoints, a long reader")
-	fmt.Fprintf(w, "\nSINGLE OPERATIONS, run by -costs or when named\n")
+	fmt.Fprintf(w, "  %s\t%s\n", builtinTrace, "replay of a PostgreSQL log: pgbench at several isolation levels, with savepoints and a long-running reader")
+	fmt.Fprintf(w, "\nSINGLE OPERATIONS, measured by xbench run -costs or when named with -workload\n")
 	for _, l := range workload.Operations() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
-	fmt.Fprintf(w, "\nON AN MVCC STORE, run only when named; ssi selects all of them\n")
+	fmt.Fprintf(w, "\nON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all\n")
 	for _, l := range workload.Stored() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
-	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot selects the four above; -trace FILE replays another trace\n")
+	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot alone selects the four listed above.\n"+
+		"  xbench run -trace FILE replays a trace of your own.\n"+
+		"  Begin, Snapshot, Includes and the like are methods of package core. Includes asks whether an xid is\n"+
+		"  visible in a snapshot. A guard is a snapshot that Retain has registered, so that vacuum respects it.\n")
 	return w.Flush()
 }

@@ -8,7 +8,8 @@ import (
 	"xidlab/harness/evidence"
 )
 
-// Mistakes shows the interleaving of each search, and returns the names of those that were not found.
+// Mistakes writes the counterexample that each search found. It returns the program names of the
+// searches that found none.
 func Mistakes(out io.Writer, e *evidence.Explore) (missed []string, err error) {
 	var b strings.Builder
 	for i, s := range e.Searches {

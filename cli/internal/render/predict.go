@@ -58,12 +58,12 @@ func limits(w io.Writer, curves []evidence.Curve, cores string) {
 // Validation prints the errors of the simulated machine, and whether they meet their targets.
 func Validation(w io.Writer, v *evidence.Validation) {
 	fmt.Fprint(w, format.Paragraph("", 2, "Published measurements by Travis Downs (concurrency-hierarchy-bench) and Andrey Pechkurov "+
-		"(xsync). Each chip is fitted on up to 4 threads and validated on 8 or more."))
+		"(xsync). For each chip, the model is fitted on up to 4 threads and validated on 8 or more."))
 	for _, t := range v.Published {
 		trial(w, &t, func(c evidence.Case) string { return c.Workload + " (" + c.Subject + ")" })
 	}
 	if v.Run != nil {
-		fmt.Fprint(w, "\nThe result file, fitted on the one-thread and reference cases and validated on the others.\n")
+		fmt.Fprint(w, "\nThe result file: the model is fitted on its one-thread and reference cases, and validated on the rest.\n")
 		trial(w, v.Run, func(c evidence.Case) string { return c.Subject })
 		fitted := evidence.Cases(v.Run.Cases).Without(func(c evidence.Case) bool { return c.Threads > 1 })
 		fmt.Fprintf(w, "The fitted one-thread cases have a median error of %s.\n", format.Percent(fitted.MedianError()))

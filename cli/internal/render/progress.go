@@ -12,8 +12,8 @@ import (
 	"xidlab/harness/gate"
 )
 
-// A Progress shows how far a run has come: on a terminal in one line that it
-// keeps up to date, elsewhere in a plain line now and then.
+// A Progress shows how far a run has advanced. On a terminal it keeps one line up to date; on any
+// other output it writes a new line from time to time.
 type Progress struct {
 	w       io.Writer
 	columns int // of the terminal, 0 if it is none
@@ -38,7 +38,7 @@ func NewProgress(w io.Writer) *Progress {
 	return p
 }
 
-// Show is a [harness.Config.Progress].
+// Show displays the progress of a measurement. It can be used as [harness.Config.Progress].
 func (p *Progress) Show(at harness.Progress) {
 	now := time.Now()
 	if p.columns > 0 {
@@ -55,8 +55,8 @@ func (p *Progress) Show(at harness.Progress) {
 	}
 }
 
-// Run is Show for xbench run. It starts with the expected duration, and without a
-// terminal writes only three more lines.
+// Run is like Show, but for xbench run. It first writes the expected duration.
+// If the output is not a terminal, it writes only three more lines after that.
 func (p *Progress) Run(at harness.Progress) {
 	if p.quarters == 0 {
 		p.quarters++
@@ -70,8 +70,8 @@ func (p *Progress) Run(at harness.Progress) {
 	}
 }
 
-// Part returns the callback for part i of n, each with the given budget. It writes
-// only to a terminal.
+// Part returns the progress callback for part i of a job with n parts, each of which has the given
+// time budget. The callback writes only to a terminal.
 func (p *Progress) Part(i, n int, budget time.Duration) func(done float64, what string) {
 	return func(done float64, what string) {
 		if done += float64(i); p.columns > 0 {
@@ -80,7 +80,7 @@ func (p *Progress) Part(i, n int, budget time.Duration) func(done float64, what 
 	}
 }
 
-// Clear removes the line from a terminal.
+// Clear erases the progress line from a terminal.
 func (p *Progress) Clear() {
 	if p.columns > 0 {
 		fmt.Fprintf(p.w, "\r%s\r", strings.Repeat(" ", p.width))
@@ -104,7 +104,8 @@ func (p *Progress) Say(s string) {
 // plainEvery is how often a line is written where there is no terminal.
 const plainEvery = 10 * time.Second
 
-// Gate shows the state of a benchmark. A decided one gets a line of its own.
+// Gate shows the state of one of the gate's benchmarks. A benchmark that has a verdict gets a line
+// of its own.
 func (p *Progress) Gate(at gate.Progress) {
 	line := fmt.Sprintf("%d of %d decided, %v left  %v", at.Decided, at.Total, at.Left.Round(time.Second), at.Report)
 	if at.Report.Verdict != gate.Undecided {
@@ -122,7 +123,7 @@ func (p *Progress) Gate(at gate.Progress) {
 	p.Say(line)
 }
 
-// Count shows that one more of total jobs has ended.
+// Count shows that another job has ended; total is the number of all jobs.
 func (p *Progress) Count(total int, name string) {
 	p.done++
 	p.Show(harness.Progress{Done: p.done, Total: total, Row: name, Left: time.Since(p.began) / time.Duration(p.done) * time.Duration(total-p.done)})

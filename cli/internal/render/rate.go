@@ -9,8 +9,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// Responses writes the response times of requests, if they were measured, the
-// closed loop beside the rates.
+// Responses writes the response times of requests, if they were measured. It shows the times in a
+// closed loop together with those at each fixed rate.
 func Responses(out io.Writer, r *result.Run) error {
 	groups, variants := largest(r)
 	w := format.Columns(out)
@@ -39,7 +39,7 @@ func Responses(out io.Writer, r *result.Run) error {
 		fmt.Fprintf(w, "\n! The variant cannot sustain this rate: response times grow with the length of the run.\n")
 	}
 	if doubtful {
-		fmt.Fprintf(w, "\n* Unreliable: all samples were affected by external load. A stall of the machine is charged to\n  the variant.\n")
+		fmt.Fprintf(w, "\n* Unreliable: all samples were affected by external load. The times include stalls of\n  the machine.\n")
 	}
 	return w.Flush()
 }

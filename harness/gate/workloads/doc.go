@@ -1,8 +1,8 @@
-// Package workloads has the workloads of xbench as Go benchmarks, for the gate,
-// whose unit is a test binary with a fixed number of iterations. Its own test runs
-// the built-in variants.
+// Package workloads provides the workloads of xbench as Go benchmarks, because the
+// gate can measure only Go test binaries. The package's test file runs them on the
+// built-in variants.
 //
-// Go's own tool runs it too:
+// You can also run them with go test:
 //
 //	go test -run '^$' -bench 'Workload/txn/variant=epoch$' -cpu 1,2 ./harness/gate/workloads
 package workloads

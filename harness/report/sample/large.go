@@ -7,7 +7,8 @@ import (
 	"xidlab/harness/result"
 )
 
-// Large returns the workloads of [Full] and one more on ten variants and 192 CPUs.
+// Large returns a large synthetic run, with ten variants on 192 CPUs. It has the workloads of
+// [Full] and one more.
 func Large() *result.Run {
 	r := Run()
 	r.Env.Online, r.Env.Allowed, r.Env.GOMAXPROCS = "0-191", "0-191", 192

@@ -1,5 +1,5 @@
-// Package sample generates synthetic results for testing reports: runs with known speeds, and files of
-// package evidence. Equal calls give equal results.
+// Package sample generates synthetic results for testing reports: runs with known speeds, and
+// files of package evidence. The results are deterministic.
 package sample
 
 import (
@@ -38,8 +38,8 @@ type Work struct {
 	Slices    int                // number of samples; 20 if 0
 	Times     map[string]float64 // ns per op of each variant
 	Noise     float64            // relative noise; 0.03 if 0
-	Disturbed int                // number of final samples affected by external load
-	Apart     int                // number of final samples whose threads may not have overlapped
+	Disturbed int                // number of samples, at the end of each case, that are affected by external load
+	Apart     int                // number of samples, at the end of each case, whose threads may not have overlapped
 }
 
 // Mode is a measurement mode; the zero value is pinned, with the Go GC off.

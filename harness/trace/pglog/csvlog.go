@@ -129,7 +129,7 @@ func (s *csvSource) fields() ([]string, error) {
 	case err == errColumns:
 		return nil, damaged(start, csvlog, err.Error())
 	case errors.As(err, &parse) && parse.Line >= s.in.line-1 && s.in.exhausted(): // in the last line
-		return nil, s.in.torn(fmt.Sprintf("the line that starts at line %d is not complete", parse.StartLine))
+		return nil, s.in.torn(fmt.Sprintf("the record that starts at line %d is not complete", parse.StartLine))
 	case parse != nil:
 		return nil, damaged(Position{s.in.name, parse.Line, parse.Column}, csvlog, parse.Err.Error())
 	case err != nil:

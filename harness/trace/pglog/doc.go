@@ -8,27 +8,29 @@
 // # How the log is interpreted
 //
 // Under log_statement = all, a line is written when a statement starts. Nothing is written when it
-// ends, except its error, or its duration if log_duration is on. So a COMMIT takes effect at the time
-// of its line, and an autocommit statement ends when it begins, unless its error or its duration says
-// otherwise. A pg_sleep with a literal is the one statement whose duration the text shows; a
-// transaction that is open during one stays open that long. Under log_min_duration_statement, the line
-// is written at the end, and a failed statement appears only in its error.
+// ends, except its error, or its duration if log_duration is on. So a COMMIT takes effect at the
+// time of its line, and an autocommit statement ends when it begins, unless its error or its
+// duration says otherwise. The only statement whose text shows its duration is a pg_sleep with a
+// literal argument; a transaction that runs one stays open for that long. Under
+// log_min_duration_statement, the line is written at the end, and a failed statement appears only
+// in its error.
 //
-// A line shows the transaction_id at the time of writing, which is 0 at the start of a transaction's
-// first write. The importer uses it to correct what the statements suggest. An xid that appears
-// without a visible write was allocated by the previous statement (in a function or trigger). A write
-// after which the transaction still has no xid matched no row. The log never shows the xids of
-// savepoints. The virtual transaction id counts a session's transactions, so it reveals transactions
-// inside a procedure and missing ones.
+// A line shows the transaction_id at the time of writing, which is 0 at the start of a
+// transaction's first write. The importer uses this xid to correct what it infers from the
+// statements' text. An xid that appears without a visible write was allocated by the previous
+// statement (in a function or trigger). A write after which the transaction still has no xid
+// matched no row. The log never shows the xids of savepoints. The virtual transaction id counts a
+// session's transactions, so it reveals transactions that ran inside a procedure or are missing
+// from the log.
 //
 // The lines of a session are ordered by session_line_num, which also reveals lost lines, or else by
 // their order in the files. Lines of different sessions are ordered by time, and then by their order
 // in the file.
 //
-// One line may hold several statements. Without BEGIN they are one transaction; a BEGIN among them
-// includes the earlier ones in its block. Under the extended protocol lines read "execute NAME: …",
-// with parameters in the detail, and several of them can be one transaction, as virtual_transaction_id
-// shows.
+// One line may hold several statements. Without BEGIN they are one transaction; if one of them is
+// BEGIN, the statements before it become part of its transaction block. Under the extended
+// protocol lines read "execute NAME: …", with parameters in the detail, and several of them can be
+// one transaction, as virtual_transaction_id shows.
 //
 // An error belongs to the preceding statement only if it quotes that statement's text. Syntax, parse
 // and bind errors occur before the statement is logged. An error inside a transaction block
@@ -39,17 +41,18 @@
 //
 // # How statements become operations
 //
-// Every statement that reads or writes takes a snapshot, as package trace says. Reads and writes name
-// the table and, if the statement has one table and its WHERE is a conjunction with an equality
-// between a column and a literal, that column and value; otherwise the whole table. Of several such
-// columns, id is preferred, then names that end in id or key, then those that are not boolean, each in
-// alphabetical order. An INSERT has no such equality, so it names the whole table. SELECT FOR UPDATE
-// and similar statements allocate an xid, as on the server, and count as writes.
+// Every statement that reads or writes takes a snapshot, as package trace says. A read or write
+// normally covers the whole table. It covers only one value of one column if the statement has a
+// single table and its WHERE clause is a conjunction that includes an equality between that column
+// and a literal. If there are several such columns, id is preferred, then names that end in id or
+// key, then those that are not boolean, each in alphabetical order. An INSERT has no such
+// equality, so it names the whole table. SELECT FOR UPDATE and similar statements allocate an xid,
+// as on the server, and count as writes.
 //
-// A single-row autocommit write is an INSERT of one VALUES row outside any
-// block, without ON CONFLICT and without a subquery. An UPDATE or DELETE is
-// not, even by equality on a literal: it reads first, through a snapshot, and
-// the log does not tell how many rows it found.
+// A single-row autocommit write is an INSERT of one VALUES row outside any block, without ON
+// CONFLICT and without a subquery. An UPDATE or DELETE never counts as one, even if it selects its
+// rows by equality with a literal: it reads first, through a snapshot, and the log does not tell
+// how many rows it found.
 //
 // The [Report] counts, by kind, the entries that were not understood or were approximated.
 package pglog

@@ -7,21 +7,22 @@ import (
 
 // The kinds of error in a log; see [Error]. Test with [errors.Is].
 var (
-	// ErrForeign: the file is not in a supported format.
+	// ErrForeign means that the file is not in a supported format.
 	ErrForeign = errors.New("not a PostgreSQL csvlog, jsonlog or stderr log")
-	// ErrVersion: the csvlog is from an unsupported PostgreSQL version.
+	// ErrVersion means that the csvlog is from an unsupported PostgreSQL version.
 	ErrVersion = errors.New("csvlog of an unsupported version of PostgreSQL")
-	// ErrTruncated: the file ends inside a line, or a compressed stream.
+	// ErrTruncated means that the file ends in the middle of a line or of a compressed stream.
 	ErrTruncated = errors.New("the file is truncated")
-	// ErrDamaged: a line is not in the format of its file, or appears twice.
+	// ErrDamaged means that a line is not in the format of its file, or appears twice.
 	ErrDamaged = errors.New("damaged")
-	// ErrNoStatements: the log contains no statements to import.
+	// ErrNoStatements means that the log contains no statements to import.
 	ErrNoStatements = errors.New("no statements in the log; was it written with log_statement = all?")
-	// ErrPrefix: the log_line_prefix of a stderr log is unknown or lacks a needed escape.
+	// ErrPrefix means that the log_line_prefix of a stderr log is unknown or lacks a required %
+	// escape.
 	ErrPrefix = errors.New("log_line_prefix")
-	// ErrTranslated: the server's messages are not in English.
+	// ErrTranslated means that the server's messages are not in English.
 	ErrTranslated = errors.New("the messages are translated; record the log with lc_messages = 'C'")
-	// ErrLimit: a record exceeds [Options].MaxRecord or [MaxNesting].
+	// ErrLimit means that a record exceeds [Options].MaxRecord or [MaxNesting].
 	ErrLimit = errors.New("exceeds the limit")
 )
 

@@ -27,7 +27,8 @@ const (
 
 // Options say how to read logs. The zero value is valid.
 type Options struct {
-	// Prefix is the log_line_prefix of stderr logs. If it is empty, the usual ones are recognised.
+	// Prefix is the log_line_prefix of stderr logs. If it is empty, the importer recognises commonly
+	// used prefixes.
 	Prefix string
 	// MaxRecord limits the bytes of one message in the log; 0 means [DefaultMaxRecord].
 	MaxRecord int64
@@ -38,10 +39,10 @@ type Options struct {
 // Import is [Options.Import] with the default options.
 func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.Import(files...) }
 
-// Import reads log files and converts them to one trace. It recognises the format and the compression
-// of each. Files of one server may come in any order; a session may continue from one file to the
-// next. Errors in a file are an [Error]. The log is held in memory, without the texts of the
-// statements.
+// Import reads log files and converts them to one trace. It recognises the format and the
+// compression of each. Files of one server may come in any order; a session may continue from one
+// file to the next. An error in a file's content is returned as an [Error]. The log is held in
+// memory, without the texts of the statements.
 func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 	im := newImporter()
 	im.maxRecord = cmp.Or(o.MaxRecord, im.maxRecord)

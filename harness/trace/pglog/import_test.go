@@ -704,7 +704,7 @@ func TestBadFiles(t *testing.T) {
 		kind       error
 		want       string
 	}{
-		{"cut off in a quoted field", good[:strings.Index(good, "a,b")], ErrTruncated, "f.csv:2:5: the line that starts at line 1 is not complete: the file is truncated; copy the log again, or delete its last line"},
+		{"cut off in a quoted field", good[:strings.Index(good, "a,b")], ErrTruncated, "f.csv:2:5: the record that starts at line 1 is not complete: the file is truncated; copy the log again, or delete its last line"},
 		{"cut off in another field", good[:len(good)-12], ErrTruncated, "f.csv:3:"},
 		{"cut off before its end of line", good[:len(good)-1], ErrTruncated, "the last line has no newline"},
 		{"cut off in the first line", good[:30], ErrTruncated, "f.csv:1:31: the only line has 3 columns"},

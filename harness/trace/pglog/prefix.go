@@ -8,7 +8,8 @@ import (
 	"sync"
 )
 
-// FullPrefix is a log_line_prefix with which a stderr log shows as much as a csvlog.
+// FullPrefix is a log_line_prefix that gives a stderr log all the information that the importer
+// would get from a csvlog.
 const FullPrefix = "%m [%p] %c %l %v %x %e %q%u@%d [%i] "
 
 // longestPrefix limits how much of a line is matched against a prefix.

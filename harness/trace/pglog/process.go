@@ -195,7 +195,7 @@ func (im *importer) order(name string, recs []record) error {
 		a, b := &recs[i-1], &recs[i]
 		switch next := a.line + uint64(a.extra) + 1; {
 		case a.line == b.line:
-			return &Error{b.pos, fmt.Errorf("%w log: line %d of session %s was already at %v; was a file given twice?", ErrDamaged, b.line, name, a.pos)}
+			return &Error{b.pos, fmt.Errorf("%w log: line %d of session %s already appeared at %v; was a file given twice?", ErrDamaged, b.line, name, a.pos)}
 		case b.line > next:
 			b.afterGap = true
 			im.notes.add(MissingLines, int(min(b.line-next, math.MaxInt32)), b.pos)

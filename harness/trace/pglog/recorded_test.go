@@ -63,7 +63,7 @@ func TestRecordedCases(t *testing.T) {
 		"stderr.log":             {"4/1/4", []Kind{NoXids}, nil},
 		"packed.csv.zst":         {"4/1/4", nil, nil},
 		"by-duration.csv":        {"4/1/4", nil, []string{"begin repeatable read"}},
-		"connections.csv":        {"4/1/4", nil, []string{"1 sessions\n      2 " + string(ServerMessage) + " (first: testdata/connections.csv:1:1)\n"}},
+		"connections.csv":        {"4/1/4", nil, []string{"1 sessions\n      2 messages other than statements and errors (connections, warnings, …), left out (first: testdata/connections.csv:1:1)\n"}},
 		"savepoint-error.csv":    {"1/0/2", nil, []string{"0.005 savepoint 1\n0.007 rollback-to 1", "write acct[id=1]", "draw 1\n0.012 write acct[id=2]"}},
 		"error-after-commit.csv": {"1/1/2", nil, []string{"write acct[id=1]\n0 commit"}},
 		"two-prepares.csv":       {"3/0/2", nil, []string{"read acct[id=1]", "write acct[id=2]", "write acct[id=3]"}},

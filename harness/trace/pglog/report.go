@@ -77,21 +77,53 @@ var warnings = []Kind{
 // Warning reports whether entries of kind k mean that the trace may differ from what the server did.
 func (k Kind) Warning() bool { return slices.Contains(warnings, k) }
 
+// plainTexts are printed in place of the kinds whose values are hard to read. The values
+// themselves are exported and cannot change. Each text follows a count.
+var plainTexts = map[Kind]string{
+	Unlexable:            "statements that end inside a quote or a comment, parsed up to that point",
+	Definition:           "DDL statements, replayed as writes to the catalog",
+	UnknownSavepoint:     "RELEASE or ROLLBACK TO of a savepoint that does not exist, left out",
+	AmbiguousError:       "errors on a line with several statements, attributed to the likeliest statement",
+	AlreadyOpen:          "transactions already open when the log begins, replayed as if they began there",
+	UnseenWrite:          "xids allocated by statements with no visible write, replayed at the next statement",
+	EmptyWrite:           "writes that allocated no xid (no row matched), replayed as reads",
+	ClockBack:            "lines with an earlier time than the previous line of their session, given that line's time",
+	MissingLines:         "lines are missing from sessions, judging by gaps in their line numbers",
+	OtherBackend:         "lines from background processes, left out",
+	ServerMessage:        "messages other than statements and errors (connections, warnings, …), left out",
+	UnloggedTransactions: "transactions are missing, judging by gaps in the virtual transaction ids; this is harmless if a driver prepares statements in a separate step, otherwise set log_statement = all",
+	OnlyWrites:           "statements were logged, and all of them are writes; with log_statement = mod or ddl, the log omits BEGIN, COMMIT and reads",
+	OnlySlow:             "statements were logged with their duration, and none was fast; faster statements are missing unless log_min_duration_statement was 0",
+	UnseenXids:           "xids are missing from the trace; the server allocated them for functions, triggers, procedures, autovacuum or unlogged statements",
+	SurplusXids:          "more xids are in the trace than the server allocated; a write that matches no row gets no xid on the server",
+	FunctionCall:         "queries call a function and are replayed as reads; the log cannot show whether the function writes",
+	RoutineCommit:        "transactions ended inside CALL or DO and are replayed as commits with an xid; the log shows only how many there were",
+	NoXids:               "statements were logged without %v or %x in log_line_prefix; the log cannot show functions that write, writes that match no row, pipelines or missing transactions",
+	NoDatabase:           "sessions were logged without %d in log_line_prefix, and are assumed to use the same database",
+	Disorder:             "lines have an earlier time than the previous line of their process; unless the server's clock was changed, log files were concatenated in the wrong order: pass them as separate arguments instead",
+	OtherOutput:          "lines are not server messages, left out",
+	UnendedLine:          "files end in the middle of a line; that line may be truncated, and is read as it is",
+}
+
+// text returns the description of k that a report prints.
+func (k Kind) text() string { return cmp.Or(plainTexts[k], string(k)) }
+
 // A Report says what an import found.
 type Report struct {
 	Files      int
-	Records    int // lines of the log; one may span several lines of the file
-	Statements int // one record may hold several
+	Records    int // number of log messages; one message may span several lines of the file
+	Statements int // number of SQL statements; one record may hold several
 	Sessions   int
 	Notes      []Note // sorted by descending count
 }
 
-// A Note counts one kind.
+// A Note counts the log entries of one [Kind].
 type Note struct {
 	Kind  Kind
 	Count int
 	First Position // position of the first occurrence
-	// Detail has the figures behind a count that concerns the whole log, or is empty.
+	// Detail gives the numbers from which Count was derived, if the note concerns the log as a whole
+	// and not single entries. Otherwise it is empty.
 	Detail string
 }
 
@@ -109,7 +141,7 @@ func (p Position) String() string {
 	return fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
 }
 
-// Count returns how often k was counted.
+// Count returns the number of log entries of kind k.
 func (r *Report) Count(k Kind) int {
 	for _, n := range r.Notes {
 		if n.Kind == k {
@@ -133,7 +165,7 @@ func (r *Report) WriteTo(w io.Writer) (int64, error) {
 		if note.Kind.Warning() {
 			count = fmt.Sprintf("warning: %d", note.Count)
 		}
-		n, err = fmt.Fprintf(w, "%s %s (%s)\n", count, note.Kind, format.Line(cmp.Or(note.Detail, "first: "+note.First.String())))
+		n, err = fmt.Fprintf(w, "%s %s (%s)\n", count, note.Kind.text(), format.Line(cmp.Or(note.Detail, "first: "+note.First.String())))
 		total += int64(n)
 	}
 	return total, err

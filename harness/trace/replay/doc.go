@@ -10,17 +10,19 @@
 //
 // # From the trace to the manager
 //
-// A Draw calls Begin, and the new xid becomes the owner of the current snapshot. Under read committed,
-// a snapshot calls Snapshot(own xid). At stronger levels it calls Retain if the manager is a
-// core.Retainer, because the snapshot is in use while vacuum removes versions.
+// A [trace.Draw], which marks a transaction's first write, calls Begin, and the new xid becomes
+// the owner of the current snapshot. Under read committed, a snapshot calls Snapshot(own xid). At
+// stronger levels it calls Retain if the manager is a core.Retainer, because the snapshot is in
+// use while vacuum removes versions.
 //
 // If the manager is a core.Serializer, a serializable transaction gets its xid together with its
-// snapshot, through BeginSerializable. An object with a key is a row, and a whole table is that row's
-// collection. All reads are recorded, including those of writing statements, and CommitSerializable
-// declares the writes. After a serialization failure the transaction rolls back, and its session
-// continues as recorded. Other managers run the transaction under snapshot isolation. A write without
-// an equality condition is treated as a new row, so the replay misses conflicts between an UPDATE of
-// all rows and readers of single rows.
+// snapshot, through BeginSerializable. A trace object with a key is passed to the manager as a
+// row, and its table as the collection that contains the row. All reads are recorded, including
+// those of writing statements, and CommitSerializable declares the writes. After a serialization
+// failure the transaction rolls back, and its session continues as recorded. Other managers run
+// the transaction under snapshot isolation. A write without an equality condition is treated as a
+// new row, so the replay misses conflicts between an UPDATE of all rows and readers of single
+// rows.
 //
 // If the manager is a core.GroupCommitter, a savepoint that writes gets its own xid. RollbackTo rolls
 // that xid back, and Commit commits the released savepoints together with the transaction. On other

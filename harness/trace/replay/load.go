@@ -44,10 +44,9 @@ type compiled struct {
 
 var _ workload.Load = (*Load)(nil)
 
-// NewLoad returns a load that replays t, which must be valid and have
-// operations. A pace of 0 is as fast as possible; 1 is as recorded, 2 twice as
-// fast. At a pace, the latency of an operation counts from when it was intended
-// to start.
+// NewLoad returns a load that replays t, which must be valid and have operations. A pace of 0
+// replays as fast as possible, 1 at the recorded speed, and 2 twice as fast. With a pace above 0,
+// the latency of an operation is measured from its scheduled start.
 func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 	if err := t.Validate(); err != nil {
 		return nil, fmt.Errorf("replay: %w", err)
@@ -91,8 +90,8 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 	return r, nil
 }
 
-// WithoutHeapGrowth returns the load without the metric heap-growth-B, for which
-// Start and Finish each force a garbage collection.
+// WithoutHeapGrowth returns a load that does not report the metric heap-growth-B. This avoids the
+// garbage collections that Start and Finish otherwise force in order to measure it.
 func (l *Load) WithoutHeapGrowth() workload.Load {
 	without := *l
 	without.skipHeap = true

@@ -42,8 +42,8 @@ var answerNames = [...]string{
 // Len returns the number of answers.
 func (o *Outcomes) Len() int { return len(o.events) }
 
-// Count returns how many transactions were committed and rolled back, and how
-// many probes of a snapshot were answered yes and no.
+// Count returns how many transactions were committed and rolled back, and how many visibility
+// checks found a transaction visible and invisible.
 func (o *Outcomes) Count() (commits, rollbacks, yes, no int) {
 	for _, e := range o.events {
 		switch e.what {
@@ -97,7 +97,7 @@ func (o *Outcomes) describe(e event) string {
 // Probes specifies how many queries a serial replay makes.
 type Probes struct {
 	// PerUse is the number of transactions whose visibility is checked each time a snapshot is used.
-	// Half of them are recent; the others are any earlier ones.
+	// Half of them are chosen among recent transactions, and the rest among all earlier ones.
 	PerUse int
 	// HorizonEvery is the number of snapshot uses between checks of the horizons against their exact
 	// values; 0 means never. Each check takes time proportional to the trace.
@@ -365,7 +365,7 @@ func (s *serial) use(ss *serialSession) error {
 			if in, err := ss.snap.Lookup(x); err != nil {
 				return fmt.Errorf("its own xid %d: %w", x, err)
 			} else if in != (x == top) {
-				return fmt.Errorf("visibility of its own xid %d (a savepoint's: %v) in its snapshot is %v", x, x != top, in)
+				return fmt.Errorf("visibility of the transaction's own xid %d (savepoint xid: %v) in its snapshot is %v", x, x != top, in)
 			}
 		}
 	}

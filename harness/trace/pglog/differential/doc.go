@@ -1,3 +1,3 @@
-// Package differential is empty, and stays because its path is released. The tests against a
-// PostgreSQL server are in the module internal/integration.
+// Package differential is empty, and is kept because its import path has been released. The tests
+// against a PostgreSQL server are in the module internal/integration.
 package differential
