@@ -11,12 +11,11 @@ import (
 // PeekNext returns the first xid that is not allocated, with one load.
 func (m *Manager) PeekNext() core.Xid { return m.xids.PeekNext() }
 
-// Begin starts a transaction. It usually costs one CAS, on a cache line that no other goroutine
-// writes. Once per block it also increments the shared allocator, and once per segment it extends
-// and compacts the commit log.
+// Begin starts a transaction. It usually costs one CAS, on a cache line that no other goroutine writes. Once per block
+// it also increments the shared allocator, and once per segment it extends and compacts the commit log.
 func (m *Manager) Begin() core.Xid {
 	cursor, x := m.xids.Cursor()
-	if m.xids.InsideBlock(x) { // fast path: no thread has touched the word
+	if m.xids.InsideBlock(x) { // fast path: succeeds if no thread has changed x's word yet
 		if s := m.log.Cached(x); s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) {
 			cursor.Pass(x)
 			return x
@@ -29,7 +28,7 @@ func (m *Manager) Begin() core.Xid {
 	}
 	x, s, c := m.newBlock(cursor, x)
 	if c != nil {
-		c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) // I11: x is active even if this fails
+		c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) // I11: x is active even if the CAS fails
 	}
 	return x
 }
@@ -58,7 +57,7 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	for {
 		x, s, c := m.newBlock(cursor, x)
 		if c == nil {
-			continue // x has no cell any more: another thread guessed and finished it, so take another
+			continue // x has lost its cell: another thread guessed x and finished it
 		}
 		if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
 			return x
@@ -90,7 +89,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		if m.allocated(x, next); rest != old {
 			cursor.Replace(old, rest) // I4: publish the xids only once their segment exists
 		}
-		// I11: a first xid is the caller's, even if another thread has guessed it and changed its word.
+		// I11: the first xid of a block is the caller's, even if another thread has guessed it and changed its word.
 		if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
 			return x
 		}
@@ -116,8 +115,8 @@ func (m *Manager) take(x core.Xid, state status.State) bool {
 	}
 }
 
-// newBlock allocates a block, and returns its first xid with that xid's segment and cell. It puts the
-// rest of the block at the cursor if that is still at old. Otherwise scans will seal the rest.
+// newBlock allocates a block, and returns its first xid with that xid's segment and cell. If the cursor is still at
+// old, it moves to the rest of the block. Otherwise the rest stays unused, and scans will seal it.
 func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *commitlog.Segment, *status.Cell) {
 	m.prepare()
 	start, after := m.xids.NewBlock()
@@ -126,7 +125,8 @@ func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *c
 	}
 	x := max(start, 1)
 	d := m.log.Current()
-	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest { // a request is also due if x has no segment yet
+	// This also covers a missing segment: requestFor then returns a request, and allocated adds the segment.
+	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
 		d = m.allocated(x, next)
 	}
 	if cursor != nil && !cursor.Replace(old, x+1) { // I4: publish the xids only once their segment exists

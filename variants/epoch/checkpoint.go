@@ -18,8 +18,7 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 	return xmax, mustScan(d, xmax, csn)
 }
 
-// CheckpointProjection is CheckpointExcluded, and also returns the horizon of the same instant. It
-// scans the log once.
+// CheckpointProjection is CheckpointExcluded, and also returns the horizon of the same instant. It scans the log once.
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	m.OldestRequired()
 	if m.log.Recycles() {
@@ -29,13 +28,13 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	for {
 		h := m.horizon.Load()
 		d, xmax, csn := m.capture()
-		if m.horizon.Load() == h { // no horizon is published twice, so h was current at the capture
+		if m.horizon.Load() == h { // h is unchanged, so it was the current horizon at the capture
 			return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
 		}
 	}
 }
 
-// mustScan is Invisible for a snapshot that was captured while no array could be reused.
+// mustScan calls d.Invisible, which cannot fail here: the caller has kept arrays from being reused since the capture.
 func mustScan(d *commitlog.Directory, xmax core.Xid, csn uint64) core.XidSet {
 	excluded, err := d.Invisible(xmax, csn)
 	if err != nil {

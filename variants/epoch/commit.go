@@ -7,8 +7,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot
-// was taken since that last advanced. It retries only if another thread has changed the word.
+// Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot was taken since the
+// clock last advanced. It retries only if another thread has changed the word.
 func (m *Manager) Commit(x core.Xid) error { return m.finish("commit", x, status.Committed) }
 
 // Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell
@@ -43,15 +43,15 @@ func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err e
 		if outcome == status.Committed {
 			return errRegistered(op, x)
 		}
-		// The tracker refuses if x has finished, or was still being registered. Then look at x again.
+		// The SSI tracker refuses if x has finished, or its registration was incomplete. Then load x again.
 		if m.ssi.Rollback((*host)(m), x) {
 			return nil
 		}
 	}
 }
 
-// reloadReserved loads x again after its word was found Reserved. It fails if x was never handed out.
-// If the word is still Reserved, x is the first xid of a block, and its Begin has not returned yet.
+// reloadReserved loads x again after its word was found Reserved. It fails if x was never handed out. If it returns a
+// Reserved word, x is the first xid of a block, and the Begin that allocated x has not returned yet.
 func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *status.Cell, status.Word, error) {
 	for {
 		s, c, w, allocated := m.loadAllocated(x)
@@ -63,7 +63,7 @@ func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *st
 		}
 		if m.xids.IsFirst(x) {
 			if c == nil {
-				m.log.Extend(x) // create the segment, as that Begin is about to
+				m.log.Extend(x) // x's Begin has not created the segment yet, so do it here
 				s, c, w = m.log.Load(x)
 			}
 			return s, c, w, nil
@@ -74,8 +74,8 @@ func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *st
 	}
 }
 
-// finishWord repeats the commit step until the word in c is finished, and reports whether this call finished
-// it. w was loaded from c. s is the segment of c, or nil. It does not finish a Registered word.
+// finishWord repeats the commit step on the cell c, starting from its loaded word w, until the word is finished. It
+// reports whether this call finished it. s is the segment of c, or nil. A Registered word is left to the SSI tracker.
 func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) bool {
 	for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
 		if w.Linked() {
@@ -92,15 +92,15 @@ func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word
 
 // tryFinish is the commit step, with a faster retry for the hardware clock.
 //
-// With that clock, every Status or OldestActive call pushes an active xid. A retry that read the
-// counter again would give a polling thread the time for its next push, and could starve. So a retry
-// takes the CSN just above the pushed bound:
+// With that clock, every Status or OldestActive call pushes an active xid. If each retry read the clock
+// again, a polling thread would have time to push again, and the commit could starve. So a retry takes the
+// CSN just above the pushed bound:
 //
 //	I17 With the hardware clock, a call may reuse an earlier reading instead of obeying I1's order. Its
 //	    CSN is then at least that reading, and above the lower bound in the word that it replaces.
 //
-// The commit then takes effect at its own reading or just after the last pusher's, whichever is later.
-// Both lie within the call, and every reader that answered "in progress" is at or below the bound.
+// The commit then takes effect at its own clock reading or just after the last pusher's, whichever is later. Both
+// instants lie within the call, and every reader that answered "in progress" has a CSN at or below the bound.
 func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) (uint64, bool) {
 	csn, ok := status.Decide(c, w, outcome, &m.clock)
 	for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
@@ -108,7 +108,7 @@ func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word,
 		if pushed.State() != w.State() || s.Reused() { // the word has changed by something other than a push
 			break
 		}
-		csn = max(csn, pushed.CSN()+1) // I3: every later snapshot has a CSN above the bound, and so sees this commit
+		csn = max(csn, pushed.CSN()+1) // I3: later snapshots have CSNs above the pushed bound, so they see this commit
 		if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
 			m.tally.Add(counter.FinishRetries, retries)
 		}

@@ -9,16 +9,16 @@ import (
 
 // deferPrune defers a prune if a guard exists. The caller holds the maintenance mutex.
 //
-// The Release of the last such guard runs the prune before it frees its slot. It must not wait for the
-// maintenance mutex there: a stalled holder would keep the slot held, and the log would grow. So the
-// deferred prunes, the pins and the last grant of RetainSnapshot are all in the directory:
+// The Release of the last such guard runs the prune before it frees its slot. That Release must not wait for the
+// maintenance mutex: if the mutex's holder stalled, the slot would stay held and the log would grow. So the directory
+// holds the three things that Release needs: the deferred prunes, the pins, and RetainSnapshot's latest guard.
 //
 //	I19 A Release starts a deferred prune by a CAS of the directory from which it read all three. Pin,
 //	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS.
 //
-// If the guard that deferPrune has found ends meanwhile, its Release replaces the directory, and
-// deferPrune starts over. If it finds only guards newer than its fence, it takes a new fence, and makes
-// each Release wait for it. So each thread can cause at most two such retries.
+// deferPrune first takes a fence: a CSN that separates earlier snapshots from later ones. If the guard that it finds is
+// released meanwhile, the Release replaces the directory, and deferPrune scans again. If all guards are newer than the
+// fence, it takes a new fence and makes every Release wait for this prune. So each thread causes at most two retries.
 func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 	for {
 		m.guards.ResetReports()
@@ -43,9 +43,9 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 	}
 }
 
-// runDeferred runs the deferred prunes whose guards have all ended, at one CSN. It reads no status word,
-// and retries only if another directory was installed. For waiting, a Release passes the CSN that was set by
-// SetWaiting. Other callers pass 0.
+// runDeferred runs, at one CSN, the deferred prunes whose guards have all been released. It reads no transaction's
+// status word, and retries only if another directory was installed. When Release calls it, waiting is the CSN last
+// given to SetWaiting; other callers pass 0.
 func (m *Manager) runDeferred(waiting uint64) {
 	for {
 		d := m.afterDeferredPrune()
@@ -66,12 +66,13 @@ func (m *Manager) runDeferred(waiting uint64) {
 		if n > 0 {
 			next.StartDeferred(&m.words, d.Settled(), n)
 		}
-		if !m.log.SwapPrunes(d, &next) { // swap even if n is 0, so that a deferPrune that has seen the caller's guard retries
+		// Swap even if n is 0: a concurrent deferPrune that saw the caller's guard must fail its CAS and retry.
+		if !m.log.SwapPrunes(d, &next) {
 			continue
 		}
 		if n > 0 {
 			m.completePrune(next.Pending(), false)
-			m.clearWaiting(list, n) // not earlier, or another Release could return before the prune takes effect
+			m.clearWaiting(list, n) // only now, or another Release could return before the prune takes effect
 		}
 		return
 	}
@@ -98,7 +99,8 @@ func (m *Manager) afterDeferredPrune() *commitlog.Directory {
 	}
 }
 
-// completePrune decides the deferred prune p and replaces it by its rule, unless another thread has.
+// completePrune gives the deferred prune p its CSN, and then replaces p by its rule in the directory. Another thread
+// may have done either step already. helper is true if the caller did not start p.
 func (m *Manager) completePrune(p *prunes.Pending, helper bool) {
 	for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
 	}

@@ -5,10 +5,9 @@
 //
 // # Why a commit cannot change a snapshot's answer
 //
-// A commit loads its status word, obtains a CSN, and writes the outcome by compare-and-swap (CAS).
-// Before a snapshot answers "invisible" for an active transaction, it pushes: it writes its own CSN
-// into that word as a lower bound. A commit that has obtained its CSN earlier then fails its CAS, and
-// obtains a new CSN, which is above the snapshot's.
+// A commit loads its status word, obtains a CSN, and writes the outcome by compare-and-swap (CAS). Before a snapshot
+// answers "invisible" for an active transaction, it pushes: it writes its own CSN into that word as a lower bound. A
+// commit that has obtained its CSN earlier then fails its CAS, and obtains a new CSN, which is above the snapshot's.
 //
 // # Why a vacuum cannot pass a guard
 //
@@ -20,6 +19,19 @@
 //
 // [Manager.RetainSnapshot] announces an older snapshot, and refuses it if a vacuum has passed it already.
 // Otherwise it replaces the state that vacuums publish by CAS, so that a concurrent vacuum checks again.
+//
+// # Terms
+//
+//	segment       a fixed range of xids in the commit log, at first an array of their status words
+//	directory     an immutable list of the log's segments, gaps and prunes; a change installs a copy by CAS
+//	frame         the compressed words of a finished segment, kept while a guard or a rule needs their CSNs
+//	generation    one use of an array; with [Recycle], a compacted segment's array serves a new segment
+//	settled mark  the xid below which every xid counts as committed, for all snapshots with that directory
+//	gap           a range of xids that replay ([Manager.ObserveCommitted]) has skipped, committed at one CSN
+//	seal          to mark a reserved xid as never to be used, so that a scan of the log can pass it
+//	rule          the record of one prune: which aborts count as committed, and from which CSN on
+//	sweep         the part of compaction that rewrites the aborts that rules cover, and then drops the rules
+//	fence         a CSN that is at least every earlier CSN, and below every later one
 //
 // # Progress
 //

@@ -6,9 +6,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// CommitGroup commits all of xs at one CSN, or none of them. It costs two CASes per member and one for
-// the group, and allocates one object, or two above five members. If the caller stalls, other threads
-// complete the group.
+// CommitGroup commits all of xs at one CSN, or none of them. It costs two CASes per member and one for the group, and
+// allocates one object, or two above five members. If the caller stalls, other threads complete the group.
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
 	const op = "group commit"
 	switch len(xs) {
@@ -25,14 +24,14 @@ func (m *Manager) CommitGroup(xs ...core.Xid) error {
 // 2002). It replaces the members' words by links to g, in ascending order, and then commits g's own word
 // by the usual commit step. If a member has finished, it aborts g, and the others become active again.
 //
-// The group commits when it obtains its final CSN. All members are linked by then, so each reader's push
-// either preceded that, or went to g's word and made the commit step retry (I1). A thread that wants to
-// finish a linked member completes the group first. That group has linked all its smaller members, so
-// helping leads to ever larger xids, and cannot form a cycle.
+// The group commits when it obtains its final CSN. All members are linked by then, so a reader's push either came
+// before that instant, or changed g's word and made the commit step retry (I1). A thread that wants to finish a linked
+// member first completes the member's group. That group has already linked all its smaller members, so helping moves
+// only to larger xids, and cannot form a cycle.
 //
-// A stalled helper cannot link a member after g has ended. It loaded the member's word while g was
-// undecided. If g has committed, that member has finished. If g has failed at some member, the smaller
-// ones have been linked and have got new words (I12), and no helper gets as far as the larger ones.
+// A stalled helper cannot link a member after g has ended, because its CAS expects a word that it loaded while g was
+// undecided. If g has committed, the member has finished. If g has failed at some member, the smaller members were
+// linked and now have new words (I12), and no helper reaches the larger ones.
 func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
 	for i, x := range g.Members {
 		if x != g.Registered || x == core.None {
@@ -62,7 +61,7 @@ func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
 		return outcome.CSN(), nil
 	}
 	for _, x := range g.Members {
-		// Check the registration first: if it ends in between, x has finished, and Status shows that.
+		// Check registered before Status: if x stops being registered in between, x has finished, and Status says so.
 		if x != g.Registered && m.registered(x) {
 			return 0, errRegistered(op, x)
 		}

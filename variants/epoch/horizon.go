@@ -12,19 +12,21 @@ import (
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	h := m.horizon.Load()
 	pin := m.oldestPin()
-	oldest := m.guards.Oldest() // I7: no present or future guard of Retain is older than this CSN
+	oldest := m.guards.Oldest() // I7: every guard from Retain, present or future, has at least this CSN
 	next := m.PeekNext()
 	reached := m.log.Advance(*h, min(pin, next), oldest)
 	for reached != *h && !m.publish(h, reached) {
 		h = m.horizon.Load()
 		pin, next = m.oldestPin(), m.PeekNext()
-		// I8: the scan is still valid, unless RetainSnapshot has registered a snapshot that it passed.
+		// I8: keep the scan's result, unless the published horizon has reached it or RetainSnapshot has registered a
+		// snapshot older than the result.
 		if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
 			reached = *h
 		}
 		reached.CSN = max(reached.CSN, h.CSN)
 	}
-	// The scan may have passed an xid that was pinned just before it finished or its guard ended.
+	// Read the pins again: an xid may have been pinned after the first read, and then passed by the scan because it
+	// finished or because the guard that needed it was released.
 	pin = min(pin, m.oldestPin())
 	if pin < next {
 		return min(reached.Xid, pin), true

@@ -44,7 +44,9 @@ type Manager struct {
 	guards guards.Table
 
 	maintenance sync.Mutex
-	gapsLeft    sync.Cell[uint64] // how many gaps survived replay's last compaction; guarded by maintenance
+	// gapsLeft is the number of gaps that remained after ObserveCommitted last compacted the log.
+	// The maintenance mutex protects it.
+	gapsLeft sync.Cell[uint64]
 }
 
 var _ interface {
@@ -93,10 +95,10 @@ func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manage
 	return m
 }
 
-// Ordered reports whether xids are handed out in real-time order. That takes [Options.Block] 1.
+// Ordered reports whether xids are handed out in real-time order, which requires an [Options.Block] of 1.
 func (m *Manager) Ordered() bool { return m.xids.BlockSize() == 1 }
 
-// Collapses returns true: RetainSnapshot refuses a snapshot once compaction has dropped a later CSN.
+// Collapses returns true: RetainSnapshot refuses a snapshot once compaction has dropped a CSN above the snapshot's.
 // Whether such a snapshot can still answer lookups depends on [Options.Reclaim].
 func (m *Manager) Collapses() bool { return true }
 

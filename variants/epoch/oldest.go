@@ -22,15 +22,16 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
 	next := m.PeekNext()
-	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) { // I9: each directory is loaded after next
+	// I9: load each directory after next, so that it has every gap below next.
+	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
 		if x < next {
 			continue
 		}
 		if next = m.PeekNext(); x == next { // all allocated xids had finished at this load
 			break
 		}
-		// Writers keep allocating xids ahead of the scan, so take a snapshot. Its first active xid was the
-		// oldest at some instant of this call. If it has none, no xid was active when it was captured.
+		// Writers keep allocating xids ahead of the scan, so use a snapshot. The first xid that is active in the
+		// snapshot was the oldest at some instant of this call. If there is none, no xid was active at the capture.
 		d, xmax, csn := m.capture()
 		if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
 			x, active = oldest, found

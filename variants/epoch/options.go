@@ -77,13 +77,13 @@ func (c Clock) String() string { return [...]string{"logical", "hardware"}[c] }
 // The default sizes for the logical clock.
 const defaultBlock, defaultSegment = 64, 4096
 
-// scaledTo fills in the sizes for the hardware clock on that many processors, unless one is given.
-// It also returns how many xids their blocks hold.
+// scaledTo sets Block and Segment for the hardware clock on that many processors, unless o sets either. inUse is the
+// number of xids in one block per processor, or 0 if o is unchanged.
 //
-// Without a shared clock, the allocator's counter limits throughput: each new block causes a cache
-// miss in every processor's next snapshot. Blocks that grow with the processors keep that rate fixed.
-// A segment holds one block per processor, so that compaction seals no block in use. The price is
-// that OldestActive and OldestRequired have more xids to seal.
+// With the hardware clock, the allocator's counter limits throughput: each new block causes a cache miss in every
+// processor's next snapshot. So blocks grow with the number of processors, which keeps the rate of misses fixed. A
+// segment holds one block per processor, so that compaction seals no block in use. The price is that OldestActive and
+// OldestRequired have more xids to seal.
 func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 	const (
 		blockPerProcessor  = 8
@@ -100,7 +100,7 @@ func (o Options) scaledTo(processors int) (_ Options, inUse int) {
 	return o, processors * o.Block
 }
 
-// placesFor returns at how many places guards start to look for a slot.
+// placesFor returns the initial number of guard slots, each of which is a starting point for the search for a free one.
 func placesFor(cpus int) int { return max(sizes.MinPlaces, powerOfTwo(sizes.PlacesPerCPU*cpus)) }
 
 // powerOfTwo rounds n up to a power of two.

@@ -29,7 +29,7 @@ func (m *Manager) addPins(x core.Xid, change int) {
 	}
 	pins.AddPins(x, change)
 	for {
-		d := m.afterDeferredPrune() // I19: a started prune uses the old pins, so complete it first
+		d := m.afterDeferredPrune() // I19: a prune that has started uses the old pins, so complete it first
 		next := *d.Prunes()
 		if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
 			return

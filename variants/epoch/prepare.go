@@ -5,10 +5,9 @@ import (
 	"xidlab/variants/epoch/internal/commitlog"
 )
 
-// Once per segment, a Begin extends and compacts the log. It does so before it allocates its xid,
-// because the Go GC may suspend a goroutine that allocates memory, and an active xid would hold back
-// the horizon meanwhile. So a Begin that sees from its own xid that the work is due leaves a request
-// for the next Begin that allocates.
+// Once per segment, a Begin extends and compacts the log. It does so before it allocates its xid: the Go GC may suspend
+// a goroutine that allocates memory, and an active xid would hold back the horizon meanwhile. But a Begin learns that
+// the work is due only from the xid that it gets. So it leaves a request for the next Begin that allocates.
 //
 // A request is only a hint. If it is lost, a Begin that finds no segment for its xid adds one (I4),
 // and the next compaction does the work of two.
@@ -39,7 +38,8 @@ func (m *Manager) prepare() {
 func (m *Manager) serve(request uint64) {
 	ahead := m.PeekNext() + m.halfSegment
 	if request == urgentRequest {
-		m.extendLate(ahead) // extend before clearing the request, so that it stays set if this thread stalls
+		// Add the segment before clearing the request, so that other Begins still see it if this thread stalls.
+		m.extendLate(ahead)
 	}
 	if m.request.CompareAndSwap(request, noRequest) {
 		m.log.Extend(ahead)
@@ -56,15 +56,16 @@ func (m *Manager) compact() {
 	m.log.Compact(&m.guards)
 }
 
-// allocated returns a directory with the segment of x, which the caller has just allocated. It leaves
-// a request if one is due at next.
+// allocated returns a directory with the segment of x, which the caller has just allocated. next is the allocator's new
+// next xid. If the log is due to be extended at next, allocated leaves a request.
 func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
 	d := m.log.Current()
 	if !d.Covers(x) { // happens after replay has skipped xids, or if a request was lost
 		if m.extendLate(x); x > core.MaxXid { // extend before the panic, because the last valid xids need a segment
-			panic(core.ErrExhausted) // the counter stays above MaxXid: it has 2^63 - 2^60 values left
+			panic(core.ErrExhausted) // the counter cannot wrap around: it has 2^63 - 2^60 values left
 		}
-		if d = m.log.Current(); d.HasCompletedGap() { // replay may skip all the xids that would cause a request
+		// Compact here after a gap: replay may have skipped every xid that would have left a request.
+		if d = m.log.Current(); d.HasCompletedGap() {
 			m.compact()
 		}
 	}
@@ -77,8 +78,8 @@ func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
 // cyclesPerWord is a generous estimate of the time to allocate one word of a segment, in counter ticks.
 const cyclesPerWord = 4
 
-// extendLate adds the segment of x, which other threads are likely to need too. If segments are large,
-// it first gives another thread the time to install one. The wait is bounded, so Begin stays lock-free.
+// extendLate adds the segment of x, which other threads are likely to need too. With the hardware clock and large
+// segments, it first waits briefly for another thread to add it. The wait is bounded, so Begin stays lock-free.
 func (m *Manager) extendLate(x core.Xid) {
 	if segment := 2 * uint64(m.halfSegment); m.clock.IsHardware() && segment > defaultSegment && x <= core.MaxXid {
 		for deadline := m.clock.Cycles() + cyclesPerWord*segment; !m.log.Current().Covers(x) && m.clock.Cycles() < deadline; {

@@ -16,7 +16,7 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 	pruned, done := m.pruneOrDefer(below)
 	m.guards.SetThrottled(false)
 	m.maintenance.Unlock()
-	// Each deferred prune leaves a rule that only compaction removes, and without Begins there would be none.
+	// Each deferred prune leaves a rule that only compaction removes. Compact here too, in case no Begin does.
 	if done || len(m.log.Current().Prunes().Rules()) > maxRules {
 		m.log.Compact(&m.guards)
 	}
@@ -57,8 +57,8 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 	return pruned, true
 }
 
-// decidePrune is [prunes.Pending.Decide] with a faster retry for the hardware clock, as in tryFinish: the
-// pushed bound serves as the next fence (I17). Unless p was deferred, no guard may exist at that fence.
+// decidePrune is [prunes.Pending.Decide] with a faster retry for the hardware clock, as in tryFinish: it uses the bound
+// that a reader has pushed as the next fence (I17). If p was not deferred, it retries only while no guard has appeared.
 func (m *Manager) decidePrune(p *prunes.Pending, w status.Word, fence uint64) bool {
 	for !p.Decide(w, fence) {
 		if !m.clock.IsHardware() {
@@ -73,7 +73,7 @@ func (m *Manager) decidePrune(p *prunes.Pending, w status.Word, fence uint64) bo
 	return true
 }
 
-// awaitPrune makes a Release wait for the PruneAborted that new guards have caused to retry.
+// awaitPrune blocks until the current PruneAborted has ended. Release calls it if new guards keep that prune retrying.
 func (m *Manager) awaitPrune() {
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()

@@ -41,8 +41,8 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	}
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()
-	// Announce first, then check. Each check also replaces what it has read by a copy, so that a
-	// vacuum that has missed the announcement fails its CAS and looks again.
+	// Announce the guard, then check the horizon and the directory. Each check installs a copy of the one it checked,
+	// so a vacuum that missed the guard fails its CAS and checks again.
 	grant := m.guards.Request(csn)
 	if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
 		grant.Refuse()
@@ -62,8 +62,8 @@ func (m *Manager) touchHorizon(csn uint64) bool {
 	return false
 }
 
-// touchDirectory records the grant in the directory, unless a compaction (I14) or a prune (I19) has
-// passed csn.
+// touchDirectory installs a copy of the directory that records the new guard. It fails if a compaction (I14) or a
+// prune (I19) has passed csn.
 func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
 	for {
 		d := m.afterDeferredPrune()

@@ -33,8 +33,8 @@ func (m *Manager) WouldBeDangerous(x core.Xid, writes core.Writes) bool {
 	return m.ssi.WouldBeDangerous(x, writes)
 }
 
-// CommitSerializable commits x and its subtransactions, unless that could break serializability. It
-// locks every key that x has read or written (see [ssi.Tracker]), so it waits for commits that share one.
+// CommitSerializable commits x and its subtransactions, unless that could break serializability. It locks every key
+// that x has read or written (see [ssi.Tracker]), so it waits for other commits that use one of these keys.
 func (m *Manager) CommitSerializable(x core.Xid, writes core.Writes, subs ...core.Xid) error {
 	return m.ssi.Commit((*host)(m), x, writes, subs)
 }

@@ -7,9 +7,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// Snapshot returns a snapshot for the transaction self, or for a plain reader if self is None. It
-// allocates nothing, and usually only reads shared memory. It retries if xids
-// were allocated or the commit log was reorganized meanwhile.
+// Snapshot returns a snapshot for the transaction self, or for a plain reader if self is None. It allocates nothing,
+// and usually only reads shared memory. It retries if xids were allocated or the commit log was reorganized meanwhile.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	// This repeats snapshotParts. With a call instead, BenchmarkOps/snapshot takes 1.09 times as long.
 	fast := self == core.None
@@ -19,9 +18,9 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	}
 	d, next := m.log.Current(), m.xids.Load()
 	if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-		low := m.log.Low.Load() // I16: load the low mark before the clock
+		low := m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn := m.clock.Capture()
-		if m.log.Current() == d && m.xids.Load() == next { // I5: both were current at the capture
+		if m.log.Current() == d && m.xids.Load() == next { // I5: d and next were current when csn was captured
 			core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 			return snap
 		}
@@ -32,7 +31,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	return snap
 }
 
-// snapshotParts returns the parts of a new snapshot in registers, for Retain.
+// snapshotParts takes a snapshot for Retain. It returns the fields separately, so that they stay in registers.
 func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
 	fast := self == core.None
 	if !fast {
@@ -41,9 +40,9 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 	}
 	d, next := m.log.Current(), m.xids.Load()
 	if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-		low = m.log.Low.Load() // I16: load the low mark before the clock
+		low = m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn = m.clock.Capture()
-		if m.log.Current() == d && m.xids.Load() == next { // I5: both were current at the capture
+		if m.log.Current() == d && m.xids.Load() == next { // I5: d and next were current when csn was captured
 			return d, self, max(low, d.Settled()), xmax, csn
 		}
 		m.tally.Add(counter.SnapshotRetries, 1)
@@ -55,14 +54,14 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 	if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
 		m.log.AdvanceLow(due)
 	}
-	low = m.log.Low.Load() // I16: load the low mark before the clock
+	low = m.log.Low.Load() // I16: load the low mark before reading the clock
 	for {
 		// self becomes the owner only if it has begun. It need not be active: lookups handle a finished owner.
 		handedOut := self == core.None || m.handedOut(self)
 		d, xmax, csn := m.capture()
 		if !handedOut {
 			if m.handedOut(self) {
-				continue // it may have begun before or after the capture
+				continue // self began during this attempt, possibly after the capture
 			}
 			self = core.None
 		}
@@ -70,7 +69,7 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 	}
 }
 
-// handedOut reports whether a Begin has taken x.
+// handedOut reports whether x is allocated and no longer reserved. A block's first xid is never reserved (I11).
 func (m *Manager) handedOut(x core.Xid) bool {
 	_, _, w := m.log.Load(x)
 	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext()

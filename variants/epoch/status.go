@@ -7,8 +7,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// Status returns the current status of x. For a finished x it only loads. For an active x it may push
-// the status word, and retries if another thread has changed that.
+// Status returns the current status of x. For a finished x it only loads. For an active x it may push the status word,
+// and retries if another thread has changed the word.
 func (m *Manager) Status(x core.Xid) core.Status {
 	d := m.log.Current()
 	if s, c := d.Recent(x); c != nil {
@@ -67,12 +67,15 @@ func (m *Manager) loadAllocated(x core.Xid) (s *commitlog.Segment, c *status.Cel
 	return s, c, w, allocated
 }
 
-// abortedStatus returns the status of x, which has aborted. ok is false if its word has changed.
+// abortedStatus returns the status of the aborted xid x: Committed if it was pruned. ok is
+// false if its word has changed.
 func (m *Manager) abortedStatus(x core.Xid) (_ core.Status, ok bool) {
-	d := m.log.Current() // load the rules before the word, because a sweep rewrites the word and then drops the rule
+	// Load the rules before the word: a sweep rewrites the word first, and drops the rule afterwards.
+	d := m.log.Current()
 	s, _, w := d.Load(x)
 	ok = w.State() == status.Aborted && !s.Reused()
-	// Push a pending prune with a new snapshot's CSN, so that it takes effect after every abort so far.
+	// If a pending prune covers x, PrunedAt pushes it with a new snapshot's CSN, so it takes effect
+	// after every abort so far.
 	if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.Capture()) != clock.Never {
 		return core.Committed, true
 	}
@@ -82,8 +85,8 @@ func (m *Manager) abortedStatus(x core.Xid) (_ core.Status, ok bool) {
 // ReservesUniqueKey reports whether a row version still occupies its unique key: its creator xmin has
 // not aborted, and its deleter xmax has neither committed nor is it one of the caller's own active xids.
 func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	// "True" needs both conditions at one instant, so xmax is read before and after xmin. A deleter
-	// that has not freed the key at the second read had not freed it when xmin was read.
+	// A true result needs both conditions to hold at one instant, so xmax is checked before and after xmin. If xmax has
+	// not freed the key at the second check, it had not freed the key when xmin was checked either.
 	return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted && !m.deletes(xmax, own)
 }
 

@@ -4,15 +4,15 @@
 // out aligned blocks instead, and a goroutine takes xids from the block at its Cursor. With blocks
 // of one xid it is the plain counter, and xids are ordered in real time.
 //
-// A block that nobody uses any more must not hold back the horizon. So ownership of an xid is
-// decided by its status word, which scans can change too, and a cursor is only a hint:
+// A block that nobody uses any more must not hold back the horizon. So scans of the log may seal its unused xids. An
+// xid's status word decides who gets it, and a cursor is only a hint:
 //
 //	I11 The first xid of a block belongs to the thread that allocates the block. It is active
 //	    from then on, even while its word still says Reserved. Every other xid is reserved until
 //	    one CAS of its word begins, commits or seals it.
 //
-// A Begin that keeps losing that CAS allocates a new block. No scan can seal its first xid, so
-// scans cannot starve Begin. A sealed xid counts as committed, which is harmless: no row carries it.
+// A Begin that keeps losing that CAS allocates a new block. No scan can seal a block's first xid, so scans cannot
+// starve Begin. A sealed xid counts as committed, which is harmless: no row carries it.
 package allocator
 
 import (
@@ -61,13 +61,11 @@ func (a *Allocator) Init(block, cursors int, p placement.Policy, tally *sync.Tal
 	}
 }
 
-// Load returns the current position.
 func (a *Allocator) Load() Position { return Position(a.next.Load()) }
 
 // PeekNext returns the first xid that is not allocated.
 func (a *Allocator) PeekNext() core.Xid { return a.Load().Xmax() }
 
-// BlockSize returns the number of xids in a block.
 func (a *Allocator) BlockSize() core.Xid { return core.Xid(a.blockMask + 1) }
 
 // InUse returns how many xids the blocks at all cursors hold.
@@ -79,10 +77,11 @@ func (a *Allocator) InsideBlock(x core.Xid) bool { return uint64(x)&a.blockMask 
 // IsFirst reports whether x is the first xid of its block (I11). Block 0 starts at xid 1.
 func (a *Allocator) IsFirst(x core.Xid) bool { return !a.InsideBlock(x) || x == 1 }
 
-// NewBlock allocates the block that begins at start. The caller must pass after to Align.
+// NewBlock allocates a block. It returns the block's start, and the counter's new position, which the
+// caller must pass to Align.
 //
-// A Jump may leave the counter inside a block. The addition then covers the rest of that block,
-// which stays reserved, and part of the next one. That still includes exactly one first xid (I11).
+// A Jump may leave the counter inside a block. Adding the block size then allocates the rest of that block, which stays
+// reserved, and part of the next one. That range still includes exactly one first xid (I11).
 func (a *Allocator) NewBlock() (start core.Xid, after Position) {
 	after = Position(a.next.Add(a.blockMask + 1))
 	return (after - 1).Xid() &^ core.Xid(a.blockMask), after
@@ -100,8 +99,7 @@ func (a *Allocator) realign(p Position) bool {
 	return ok
 }
 
-// Jump moves the counter from p to just after last, and flips its parity. It fails if the counter
-// is no longer at p.
+// Jump moves the counter from p to just after last, and flips its parity. It fails if the counter is no longer at p.
 func (a *Allocator) Jump(p Position, last core.Xid) bool {
 	ok := a.next.CompareAndSwap(uint64(p), uint64(last+1)|uint64(^p&parity))
 	if ok {
@@ -119,19 +117,19 @@ func (a *Allocator) Blocks() uint64 {
 	return (next + a.blockMask - a.tally.Sum(counter.JumpedXids)) >> bits.Len64(a.blockMask)
 }
 
-// near is the distance from the counter within which a scan counts as close: a quarter of a block.
+// near returns a quarter of a block. A scan that is within this distance of the counter counts as close.
 func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
 
-// SealedEarly reports whether a cursor at x, which the caller could not take, is empty or has used
-// less than a quarter of its block.
+// SealedEarly reports whether a cursor at x, which the caller could not take, was never filled or had used at most
+// about a quarter of its block.
 func (a *Allocator) SealedEarly(x core.Xid) bool {
 	return a.blockMask != 0 && (x == core.None || (x-1)&core.Xid(a.blockMask) < a.near())
 }
 
-// NewSingle allocates one xid if scans, which have reached scanned, are close to the counter. They
-// would seal the rest of a block at once. If they have fallen behind, it allocates what earlier
-// single xids have left of their block: then rest is the new value for the caller's cursor. x is
-// None if the caller needs a new block. next is the counter's next xid afterwards.
+// NewSingle allocates a single xid x if the scans of the log, which have reached scanned, are close to the counter:
+// they would seal the rest of a block at once. If the scans have fallen behind and the counter is inside a block, it
+// allocates the remainder of that block: x is the first of these xids, and rest the new value for the caller's cursor.
+// Otherwise x is None, and the caller needs a new block. next is the counter's new next xid.
 func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 	p := a.Load()
 	switch x = p.Xid(); {
@@ -151,8 +149,8 @@ type Cursor struct {
 	_    [120]byte
 }
 
-// Cursor returns the caller's cursor and its xid. With blocks of one xid, it returns nil and None.
-// It is inlined, as clock.Clock explains.
+// Cursor returns the caller's cursor and its xid. With blocks of one xid, it returns nil and None. It passes a function
+// to cursorBy so that it can be inlined; see clock.Clock.
 func (a *Allocator) Cursor() (*Cursor, core.Xid) { return a.cursorBy(placement.Policy.Index) }
 
 func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
@@ -163,8 +161,8 @@ func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, co
 	return c, core.Xid(c.next.Load())
 }
 
-// Pass moves c past x, which the caller has taken. A plain store suffices: a late one moves c back
-// to an xid that is taken, and the next Begin then allocates a new block (I11).
+// Pass moves c past x, which the caller has taken. A plain store suffices: at worst a delayed store moves c back to an
+// xid that is taken, and the next Begin then allocates a new block (I11).
 func (c *Cursor) Pass(x core.Xid) { atomic.StorePlain(&c.next, uint64(x)+1) }
 
 // Replace moves c from old to x. It fails if another goroutine has moved c.

@@ -17,10 +17,10 @@ const (
 
 // A Clock is a logicalClock or a hardwareClock.
 //
-// The fast paths must not make a call for the logical clock. A method that calls the hardware clock
-// directly is too large for the compiler to inline. A call of a function parameter counts as small,
-// and is inlined in turn once its target is known. So each method passes both implementations to a
-// selector. TestFastPathsAreInlined in package epoch checks the result.
+// With the logical clock, the fast paths must be fully inlined. But a method that calls the hardware clock directly
+// exceeds the compiler's inlining budget. A call through a function parameter counts as cheap, and is itself inlined
+// once its target is known. So each method passes both implementations to a helper that picks one.
+// TestFastPathsAreInlined in package epoch checks the result.
 type Clock struct {
 	logical    logicalClock
 	hardware   hardwareClock

@@ -4,11 +4,10 @@ import "xidlab/internal/tsc"
 
 // A hardwareClock takes CSNs from the time stamp counter, and writes no shared memory.
 //
-// The CPUs' counters may differ by skew: package tsc promises only b + skew > a for a reading b
-// that follows a reading a. To keep I3, capture reads n and then waits until it reads n + skew, so
-// that every later reading is above n. obtain waits one tick less, so that every later reading is
-// at least n. With skew 0 neither waits. Adding one to a commit's CSN could not replace the wait:
-// a later snapshot with the same reading would miss the commit.
+// The CPUs' counters may differ by skew: if a reading b follows a reading a, package tsc promises only b + skew > a. To
+// keep I3, capture reads n and then waits until it reads n + skew, so that every later reading is above n. obtain waits
+// one tick less, so that every later reading is at least n. With skew 0 neither waits. Adding one to a commit's CSN
+// could not replace the wait: a later snapshot with the same reading would miss the commit.
 //
 // Calls that do not overlap therefore return ascending CSNs, strictly ascending after a capture.
 // Ordering all calls by CSN, with obtain before capture on a tie, is then a linearization. Readings
@@ -57,8 +56,8 @@ func (c *hardwareClock) obtain() uint64 {
 	return n
 }
 
-// obtainAbove checks in every build, because here I3 depends on the machine. A commit at or below
-// the snapshot's CSN would change an answer that the snapshot has given.
+// obtainAbove panics unless the new CSN is above snapshot. It checks in every build, because here I3 depends on the
+// machine. A commit at or below the snapshot's CSN would change an answer that the snapshot has given.
 func (c *hardwareClock) obtainAbove(snapshot uint64) uint64 {
 	n := c.obtain()
 	if n <= snapshot {

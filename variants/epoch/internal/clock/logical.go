@@ -6,10 +6,9 @@ import (
 	"xidlab/variants/epoch/internal/sizes"
 )
 
-// A logicalClock is one word: the time t, and in bit 0 a flag that says that a snapshot may have
-// captured t. A snapshot sets the flag. A commit uses t as its CSN if the flag is clear, and
-// otherwise advances t first. Commits with no snapshot between them therefore share a CSN, and a
-// run of only commits or only snapshots does not write the word.
+// A logicalClock is one word: the time t, and in bit 0 a flag that says that a snapshot may have captured t. A snapshot
+// sets the flag. A commit uses t as its CSN if the flag is clear, and otherwise advances t first. Commits with no
+// snapshot between them therefore share a CSN, and a run of only commits or only snapshots does not write the word.
 //
 // If snapshots and commits alternate, that would be two writes per transaction. So a commit that
 // advances t usually leaves the flag set, and the next snapshot only reads. Every sixteenth

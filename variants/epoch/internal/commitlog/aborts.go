@@ -13,9 +13,9 @@ import (
 // noXid is above every xid.
 const noXid = core.Xid(1<<64 - 1)
 
-// CountPruned counts the aborts that r has pruned. r is the rule of the pending prune, which is
-// decided. It also returns r narrowed to those aborts, and the mark for the next prune. The caller
-// holds the maintenance mutex.
+// CountPruned counts the aborts that r covers. r is the rule of the pending prune, which already has its CSN.
+// CountPruned also returns r with its range narrowed to those aborts, and a mark that tells the next prune where to
+// read. The caller holds the maintenance mutex.
 func (l *Log) CountPruned(r prunes.Rule) (n int, narrowed prunes.Rule, mark prunes.Mark) {
 	mark = l.Current().prunes.Mark
 	limit := min(r.Below, l.xids.PeekNext()) // the prune is decided, so every abort that it covers is below limit
@@ -43,8 +43,8 @@ func (l *Log) CountPruned(r prunes.Rule) (n int, narrowed prunes.Rule, mark prun
 	return n, r, mark
 }
 
-// PrunedSince reports whether an abort was pruned after csn. A deferred prune does not count its
-// aborts, so this reads the log, once per rule. The caller holds the maintenance mutex.
+// PrunedSince reports whether an abort was pruned after csn. A deferred prune does not record whether it covered any
+// abort, so PrunedSince reads the log to find out, at most once per rule. The caller holds the maintenance mutex.
 func (l *Log) PrunedSince(csn uint64) bool {
 	examined, list := l.examined.Write(), &l.Current().prunes
 	if rules := list.Rules()[list.UpTo(*examined):]; len(rules) > 0 && rules[len(rules)-1].CSN > csn {
@@ -56,15 +56,17 @@ func (l *Log) PrunedSince(csn uint64) bool {
 		})
 		*examined = last.CSN
 	}
-	return l.lastPrune.Load() > csn // load after the scan: a sweep that has removed an abort raised lastPrune first
+	// Load lastPrune after the scan: if a sweep removed an abort before the scan saw it, the
+	// sweep raised lastPrune first.
+	return l.lastPrune.Load() > csn
 }
 
 // An abortVisitor receives aborts that are pruned at one CSN, which may be Never. Bit i of set stands
 // for the xid first+i.
 type abortVisitor func(first core.Xid, set, csn uint64)
 
-// eachAbort visits the aborts in [from, to) in ascending order, and pushes the unfinished words to
-// pushTo. It returns the first unfinished xid, or noXid.
+// eachAbort visits the aborts in [from, to) in ascending order. It pushes unfinished words, so that they finish above
+// the CSN pushTo. It returns the first unfinished xid, or noXid.
 func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) core.Xid {
 	open := noXid
 	for from < to {
@@ -84,8 +86,8 @@ func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) co
 	return open
 }
 
-// aborts is eachAbort for [x, end) in s. It also returns where it stopped, which is before end if s
-// was reused. It takes 64 xids at a time, because one rule usually covers all their aborts.
+// aborts is eachAbort for [x, end) within the segment s. stop is end, or an earlier xid if the array of s was reused.
+// It handles 64 xids at a time, because one rule usually covers all their aborts.
 func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abortVisitor) (stop, open core.Xid) {
 	open = noXid
 	var buffer [64]status.Word
@@ -143,9 +145,9 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 		y := x + core.Xid(i)
 		switch c := &array[d.offset(y)]; {
 		case !l.unused(y, words[i]):
-			words[i] = l.words.LoadAndPush(c, pushTo) // I1: a Rollback may have obtained its CSN already
-		case y+l.xids.InUse() < next && !s.Reused(): // y is older than all blocks in use, and the word is still y's (I13)
-			l.words.Seal(c, words[i], &run) // otherwise every prune would start at this abandoned block
+			words[i] = l.words.LoadAndPush(c, pushTo) // I1: push, as a Rollback may already hold a CSN
+		case y+l.xids.InUse() < next && !s.Reused(): // y is older than the blocks in use; I13: the word is y's
+			l.words.Seal(c, words[i], &run) // otherwise every later prune would have to rescan from y
 			words[i] = l.words.LoadAndPush(c, pushTo)
 		}
 		if w := words[i]; w.State() == status.Aborted {

@@ -25,7 +25,7 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 	var run status.SealRun
 	d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
 		if c == nil && !l.xids.IsFirst(x) {
-			l.Extend(x) // x is reserved after a gap, and needs a word to be sealed
+			l.Extend(x) // x is reserved, but has no segment after a gap; sealing x needs a word
 			found = x
 			return false
 		}
@@ -42,28 +42,30 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 				l.words.Seal(c, w, &run)
 				continue
 			}
-			// Read the clock only now, so that x finishes after all xids below it.
+			// Read the clock only now, so that the push makes x finish after all the xids that the scan has passed.
 			if l.words.Push(c, w, l.clock.LatestSnapshot()) {
 				break
 			}
 		}
-		// If x has no cell, its Begin had not returned when d was loaded (I4). All xids below it had
-		// finished by then, because skip would have ended the range after any array.
+		// x is active. If it has no cell, its Begin had not returned when d was loaded (I4). The xids below x had all
+		// finished by then: if one of them were in an array, skip would have ended the range with that array.
 		found, active = x, true
 		return false
 	})
 	return found, active
 }
 
-// FirstActiveAt returns the first xid in [x, xmax) that was active at the snapshot with d and csn, or
-// xmax if there is none. known is false if a prune or the reuse of an array has overwritten a CSN.
+// FirstActiveAt returns the first xid in [x, xmax) that was active at the snapshot with d and csn, or xmax if there
+// is none. known is false if a prune or the reuse of an array has overwritten a CSN, or if the scan reaches a
+// reserved xid that has no segment.
 func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid, active, known bool) {
 	l := d.log
 	oldest, known = xmax, true
 	var run status.SealRun
 	d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 		if c == nil {
-			oldest, active, known = x, true, l.xids.IsFirst(x) // I4: without a segment, a first xid is active, and any other is reserved
+			// I4: an xid without a segment is active if it is the first of its block, and otherwise reserved.
+			oldest, active, known = x, true, l.xids.IsFirst(x)
 			return false
 		}
 		w := status.Word(c.Load())

@@ -7,16 +7,16 @@ import (
 
 var _ core.BatchView = (*Directory)(nil)
 
-// A probe holds the parts of a snapshot for the loop over a page.
+// A probe holds the fields of a snapshot while VisiblePrefix checks a batch of rows.
 type probe struct {
 	owner, low, xmax core.Xid
 	csn              uint64
 
-	last    core.Xid // the slow path's last xid: the rows of a page often share a transaction
+	last    core.Xid // the last xid that includes looked up; adjacent rows often share one
 	visible bool     // the answer for last
 }
 
-// VisiblePrefix implements [core.BatchView]. It stops only at a row for which s is too old.
+// VisiblePrefix implements [core.BatchView]. It stops early only at a row whose lookup fails with ErrTooOld.
 func (d *Directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
 	var p probe
 	_, p.owner, p.low, p.xmax, p.csn = s.Parts()
@@ -47,7 +47,7 @@ func (d *Directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible 
 	return len(rows)
 }
 
-// includes answers as [core.Snapshot.Lookup] does. None is below every low bound.
+// includes answers as [core.Snapshot.Lookup] does. The xid None needs no case of its own: it is below p.low.
 func (d *Directory) includes(p *probe, x core.Xid) (yes, known bool) {
 	var err error
 	switch {
@@ -67,8 +67,8 @@ func (d *Directory) includes(p *probe, x core.Xid) (yes, known bool) {
 	return yes, err == nil
 }
 
-// fastPrefix decides rows while their creators take the fast path of Lookup and their deleters, if
-// any, are visible. It returns their number. It makes no call, so its state stays in registers.
+// fastPrefix fills in visible for the leading rows, and returns their number. It stops at a row whose Xmin needs the
+// slow path of Lookup, or whose Xmax is set but not clearly visible. It makes no call, so its state stays in registers.
 func (d *Directory) fastPrefix(p *probe, rows []core.Version, visible []bool) int {
 	visible = visible[:len(rows)]
 	for n := range rows {

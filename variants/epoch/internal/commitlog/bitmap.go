@@ -32,8 +32,7 @@ func (b bitmap) window(from uint64, n int) uint64 {
 	return b[from/64] >> (from % 64) & (1<<n - 1)
 }
 
-// addTo adds the members of b, moved up by offset, to another bitmap. No member may cross into the
-// next word.
+// addTo sets bit i+offset in to for each member i of b. The offset must not spread one word of b over two words of to.
 func (b bitmap) addTo(to bitmap, offset uint64) {
 	for i, w := range b {
 		to[offset/64+uint64(i)] |= w << (offset % 64)

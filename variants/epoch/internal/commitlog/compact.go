@@ -9,9 +9,8 @@ import (
 	"xidlab/variants/epoch/internal/guards"
 )
 
-// A compaction is one attempt to install a directory that keeps less. It computes its changes from
-// one directory and publishes them by one CAS. It takes no lock, because a holder that stalled would
-// let the log grow.
+// A compaction is one attempt to install a directory that needs less memory. It computes its changes from one directory
+// and publishes them by one CAS. It takes no lock, because a holder that stalled would let the log grow.
 //
 //	I14 Compaction drops a CSN only if every guard has reached it. RetainSnapshot refuses a
 //	    snapshot below a dropped CSN. Otherwise it replaces the directory, so that a compaction
@@ -19,12 +18,12 @@ import (
 //	I18 A compaction is installed only if no other was since it loaded its directory. Until then
 //	    it changes no answer and blocks no thread.
 //
-// Of two concurrent compactions one wins, and only the winner reuses arrays. The loser may read an
-// array in its next generation, but it publishes nothing, and checks Reused before each write (I13).
-// Other changes of the directory leave existing segments alone, so a compaction can adopt them.
+// Of two concurrent compactions only one is installed, and only that one reuses arrays. The loser may read an array
+// that was reused meanwhile, but it publishes nothing, and checks Reused before each write (I13). Other changes to the
+// directory leave existing segments alone, so install can merge them into the compaction's result.
 type compaction struct {
 	d        *Directory
-	oldest   uint64 // a CSN that every guard has reached
+	oldest   uint64 // no guard is older than this CSN
 	swept    uint64 // the CSN of the last rule that the sweep applies, or 0
 	dropped  uint64 // the largest CSN that the changes drop
 	budget   int    // what is left of Directory.budget
@@ -38,18 +37,18 @@ type compaction struct {
 const (
 	rewriteCost   = 12  // copy a word
 	visitCost     = 64  // visit a segment
-	unchangedCost = 512 // visit an older segment in vain; thousands may wait for one guard
+	unchangedCost = 512 // visit an older segment and change nothing; one guard may hold thousands
 )
 
-// budget limits each of a compaction's three parts: the sweep, the older segments and the newest.
-// It suffices to rewrite three arrays, so compaction outruns allocation. It must end well within a
-// time slice, or every thread that adds a segment would repeat the work and be preempted in it.
+// budget limits the work in each of a compaction's three parts: the sweep, the older segments and the newest. It is
+// enough to rewrite three arrays, so compaction outruns allocation. But a compaction must end well within a scheduler
+// time slice, or every thread that adds a segment would start the same work and be preempted in it.
 func (d *Directory) budget() int { return max(1<<17, 32<<d.shift) }
 
 // Compact shrinks the log as far as the guards allow, with bounded work.
 func (l *Log) Compact(g *guards.Table) {
-	// Read the guards first, then the directory. A Release publishes its deferred prunes before it frees its
-	// slot, so the directory has the rules of all guards that have ended.
+	// Read the guards before the directory. A Release publishes its deferred prunes before it frees its slot, so the
+	// directory then has the rule of every prune that a released guard has run.
 	c := compaction{oldest: g.Oldest()}
 	c.d = l.Current()
 	d, next := c.d, *c.d
@@ -99,7 +98,7 @@ func (l *Log) Compact(g *guards.Table) {
 func (c *compaction) install(next *Directory, completed int, g *guards.Table) bool {
 	l := c.d.log
 	for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-		// I14: a RetainSnapshot that this check misses will replace d, so that the CAS below fails.
+		// I14: if this check misses a concurrent RetainSnapshot, that call replaces d, and the CAS below fails.
 		if g.OldestRetained() < c.dropped {
 			return false
 		}

@@ -19,17 +19,17 @@ import (
 // that a copy stays cheap however many segments guards and aborts keep.
 type Directory struct {
 	log     *Log
-	settled core.Xid // every xid below it counts as committed (I6)
+	settled core.Xid // the settled mark: every xid below it counts as committed (I6)
 	shift   uint
 	stride  uint64
 	mask    uint64     // 1<<shift - 1
-	base    uint64     // the index of newest[0]
-	newest  []*Segment // nil if dropped, or inside a gap
-	older   trie       // the indices below base
+	base    uint64     // the segment index of newest[0]
+	newest  []*Segment // an element is nil if its segment was dropped, or lies inside a gap
+	older   trie       // the segments whose index is below base
 
 	gaps       []*gap // ascending; later directories append to the same array
 	lastGap    *gap   // the newest completed gap, which is not in gaps
-	pendingGap *gap   // the allocator may not have jumped over it yet
+	pendingGap *gap   // a gap that JumpOver is creating; the allocator may not have jumped yet
 
 	prunes prunes.List
 
@@ -37,7 +37,7 @@ type Directory struct {
 	compactions uint64 // how many compactions were installed
 	resume      uint64 // the index in older at which the next compaction starts
 	dropped     uint64 // the largest CSN that a compaction has dropped
-	sweep       *sweep // under way, or nil
+	sweep       *sweep // the unfinished sweep, or nil
 }
 
 // Of reports whether d is a directory of l.
@@ -64,7 +64,8 @@ func (d *Directory) index(x core.Xid) uint64 { return uint64(x)>>(d.shift&63) - 
 // offset returns the index of x's word in its array.
 func (d *Directory) offset(x core.Xid) uint64 { return uint64(x) * d.stride & d.mask }
 
-// Segment returns the segment of x, or nil. It is inlined, as clock.Clock explains.
+// Segment returns the segment of x, or nil. It passes olderAt as an argument so that it can be
+// inlined; see clock.Clock.
 func (d *Directory) Segment(x core.Xid) *Segment { return d.at(d.index(x), (*Directory).olderAt) }
 
 func (d *Directory) at(i uint64, older func(*Directory, uint64) *Segment) *Segment {
@@ -84,7 +85,7 @@ func (d *Directory) Cell(s *Segment, x core.Xid) *status.Cell {
 	return nil
 }
 
-// Recent returns the segment and the cell of x if they are among the newest, and otherwise nil. It
+// Recent returns the segment and the cell of x if the segment is in d.newest and has an array, and otherwise nil. It
 // makes no call, so a fast path that uses it keeps its values in registers.
 func (d *Directory) Recent(x core.Xid) (*Segment, *status.Cell) {
 	if i := d.index(x); i < uint64(len(d.newest)) {
@@ -95,8 +96,10 @@ func (d *Directory) Recent(x core.Xid) (*Segment, *status.Cell) {
 	return nil, nil
 }
 
-// Load returns the segment, the cell and the word of x. If x has no cell, Load derives the
-// word from a gap or a summary. The word may be another xid's if the segment reports Reused afterwards.
+// Load returns the segment, the cell and the word of x. If x has no cell, or an unfinished one inside a gap, the
+// returned cell is nil. The word then comes from the gap or the segment's summary; without either, it is Committed
+// for a dropped segment, and Reserved for one that does not exist yet. If the segment reports Reused afterwards, the
+// word may be another xid's.
 func (d *Directory) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 	s := d.Segment(x)
 	c := d.Cell(s, x)
@@ -122,9 +125,9 @@ func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, 
 	return nil, nil, status.New(status.Committed, 0) // the segment was dropped
 }
 
-// spans divides [from, to) into ranges that each lie in one segment, and calls yield for each until
-// it returns false. The segment is nil beyond the directory's end. spans skips dropped segments, and
-// with withCSNs also those that have only a bitmap. It passes gaps to onGap, which may be nil.
+// spans divides [from, to) into ranges that each lie in one segment, and calls yield for each until it returns false.
+// Beyond the directory's end, yield gets a nil segment. spans skips dropped segments and, if withCSNs is set, those
+// that have only a bitmap. It passes gaps to onGap, which may be nil.
 func (d *Directory) spans(from, to core.Xid, withCSNs bool, onGap func(*gap) bool, yield func(s *Segment, x, end core.Xid) bool) {
 	for x := from; x < to; {
 		end := min(to, (x>>d.shift+1)<<d.shift)
@@ -178,7 +181,7 @@ func (d *Directory) afterDropped(x core.Xid, withCSNs bool) core.Xid {
 	return next
 }
 
-// next returns the first segment at this index or above, or nil. With withCSNs, it skips bitmap-only ones.
+// next returns the first segment at this index or above, or nil. If withCSNs is set, it skips those with only a bitmap.
 func (d *Directory) next(index uint64, withCSNs bool) (uint64, *Segment) {
 	if index < d.base {
 		if i, s := d.older.next(index, withCSNs); s != nil {
@@ -205,8 +208,8 @@ func (d *Directory) replace(changes []change) {
 	for _, c := range changes[older:] {
 		d.newest[c.index-d.base] = c.s
 	}
-	// Move the front of the slice to the trie while it or its successor has no CSNs. That keeps the
-	// slice short, and lookups of old xids take one path, which the processor can predict.
+	// Move leading segments to the trie while the first or the second of the slice has no CSNs. That keeps the slice
+	// short, and sends all lookups of old xids down one branch, which the processor can predict.
 	n := 0
 	for n < len(d.newest)-1 && (d.newest[n] == nil || d.newest[n+1] == nil || d.newest[n].bitmapOnly() || d.newest[n+1].bitmapOnly()) {
 		n++

@@ -7,10 +7,10 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A frame compresses the words of a finished segment by frame-of-reference coding (Goldstein,
-// Ramakrishnan and Shaft, ICDE 1998). Each chunk stores a base, and each word as an offset from it in
-// as few bits as the largest needs. Adjacent xids usually have close CSNs, and a late commit widens
-// only its own chunk. If CSNs rise steadily, as the hardware clock's do, the base also has a slope.
+// A frame compresses the words of a finished segment by frame-of-reference coding (Goldstein, Ramakrishnan and Shaft,
+// ICDE 1998). Each chunk stores a base, and each word as an offset from the base, in as few bits as the chunk's largest
+// offset needs. Adjacent xids usually have close CSNs, and a late commit widens only its own chunk. If CSNs rise
+// steadily, as the hardware clock's do, the offsets are taken from a rising line instead.
 type frame struct {
 	chunks []chunk
 	bits   []uint64
@@ -36,7 +36,7 @@ func fit(words []status.Word, slope uint16) chunk {
 	c := chunk{slope: slope}
 	least, most := int64(math.MaxInt64), int64(math.MinInt64)
 	for i, w := range words {
-		offset := int64(encode(w) - c.line(uint64(i))) // a code has 62 bits
+		offset := int64(encode(w) - c.line(uint64(i))) // cannot overflow: a code has 62 bits
 		least, most = min(least, offset), max(most, offset)
 	}
 	c.base, c.width = uint64(least), uint8(bits.Len64(uint64(most-least)))

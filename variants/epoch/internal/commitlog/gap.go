@@ -16,20 +16,21 @@ import (
 //	I9  A gap is in the directory before the allocator jumps. It obtains its CSN after the jump,
 //	    and before any snapshot with an xmax above the gap is returned.
 //
-// Begins may allocate past the gap before the jump, so the next xid does not show whether the jump has
-// happened. The allocator's parity does.
+// Begins may allocate past the gap before the jump, so the next xid does not show whether the jump has happened. The
+// allocator's parity bit, which each jump flips, does.
 type gap struct {
-	from   atomic.Uint64      // the first xid; it grows until the jump, and is set above to if the jump fails
+	from   atomic.Uint64      // the first xid; grows until the jump, and becomes to+1 if the jump fails
 	to     core.Xid           // the last xid
-	before allocator.Position // the allocator before the jump, for its parity
+	before allocator.Position // the allocator's position before the jump, for its parity bit
 	csn    atomic.Uint64      // 0 until a thread needs it after the jump
-	run    uint64             // numbers the runs of adjacent gaps, in ascending order
+	run    uint64             // shared by adjacent gaps, and larger for each later run of them
 }
 
 func (g *gap) start() core.Xid { return core.Xid(g.from.Load()) }
 
-// jumped reports whether the allocator has jumped over g. The next jump begins only after g has a CSN
-// or has recorded its failure. So the parity is conclusive unless one of these is seen after it.
+// jumped reports whether the allocator has jumped over g. The parity bit shows that, unless a later jump has
+// flipped it again. A later jump begins only after g has a CSN or is marked as failed, so jumped checks for these
+// after it has read the bit.
 func (g *gap) jumped(l *Log) bool {
 	if g.csn.Load() != 0 {
 		return true
@@ -40,8 +41,8 @@ func (g *gap) jumped(l *Log) bool {
 	return g.start() <= g.to
 }
 
-// holds reports whether the allocator has jumped over x as part of g. It reads the start of g last,
-// because that is final only after the jump.
+// holds reports whether the allocator has jumped over x as part of g. It reads the start of g last, because the start
+// is final only after the jump.
 func (g *gap) holds(l *Log, x core.Xid) bool { return x <= g.to && g.jumped(l) && x >= g.start() }
 
 // csnOf returns the CSN of g after the jump, and obtains it if no thread has yet (I9).
@@ -52,8 +53,8 @@ func (l *Log) csnOf(g *gap) uint64 {
 	return g.csn.Load()
 }
 
-// JumpOver commits all unallocated xids up to last. It fails if Begins allocate last first. The caller
-// holds the maintenance mutex.
+// JumpOver commits all unallocated xids up to last. It fails if a concurrent Begin allocates the xid last before the
+// jump. The caller holds the maintenance mutex.
 func (l *Log) JumpOver(last core.Xid) bool {
 	g := &gap{to: last, before: l.xids.Load()}
 	g.from.Store(uint64(g.before.Xid()))
@@ -74,7 +75,6 @@ func (l *Log) JumpOver(last core.Xid) bool {
 	}
 }
 
-// Gapless reports whether d has no gap.
 func (d *Directory) Gapless() bool { return d.lastGap == nil && d.pendingGap == nil }
 
 // HasCompletedGap reports whether d has a gap that is not pending.
@@ -83,8 +83,8 @@ func (d *Directory) HasCompletedGap() bool { return d.lastGap != nil }
 // GapPending reports whether a JumpOver was under way when d was installed.
 func (d *Directory) GapPending() bool { return d.pendingGap != nil }
 
-// SeesPendingGap reports whether a snapshot with d, xmax and csn sees the pending gap, if that lies
-// below xmax (I9). If not, the gap has a CSN afterwards, so a snapshot that is captured next will.
+// SeesPendingGap returns false if the pending gap lies below xmax but may be invisible at csn, so that the snapshot
+// must be captured again (I9). It then makes sure that the gap has a CSN, so the next capture sees the gap.
 func (d *Directory) SeesPendingGap(xmax core.Xid, csn uint64) bool {
 	g := d.pendingGap
 	if g == nil || xmax <= g.to || !g.jumped(d.log) || g.csn.Load() != 0 && d.log.csnOf(g) <= csn {
@@ -94,7 +94,6 @@ func (d *Directory) SeesPendingGap(xmax core.Xid, csn uint64) bool {
 	return false
 }
 
-// Gaps returns the number of gaps in d.
 func (d *Directory) Gaps() uint64 {
 	n := uint64(len(d.gaps))
 	for _, g := range [...]*gap{d.lastGap, d.pendingGap} {
@@ -191,11 +190,11 @@ func (d *Directory) runEnd(g *gap) core.Xid {
 	return d.gap(d.searchGaps(func(h *gap) bool { return h.run > g.run }) - 1).to
 }
 
-// closeGaps removes or joins the gaps with a CSN up to oldest, which every guard has reached.
+// closeGaps removes or joins the gaps whose CSN is at most oldest. No guard is older than oldest.
 //
-// A gap below the directory's end is removed, after its CSN is written to the words that it has in
-// arrays. Adjacent gaps beyond the end are joined: every snapshot with this directory has reached
-// both CSNs. The earlier gap's words are written first there too, as older snapshots share the array.
+// A gap below the directory's end is removed, once its CSN is written to those of its xids that have words in arrays.
+// Adjacent gaps beyond the end are joined, since every snapshot with this directory sees both. Before a join, the
+// earlier gap's CSN is written to its words too, because older snapshots share the array.
 func (d *Directory) closeGaps(oldest uint64) {
 	if 2*d.gapsUpTo(oldest) <= len(d.gaps) {
 		return // wait until half of the gaps can go, to amortize the copy of the list
@@ -236,7 +235,9 @@ func (d *Directory) fillGaps(s *Segment) {
 	for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
 		g := d.gapFrom(x)
 		if g == nil || g == d.pendingGap && !g.jumped(d.log) {
-			return // a future gap starts at the allocator's next xid, above every xid that scanArray can seal
+			// No gap is left to fill. A future gap starts at the allocator's next xid, above all
+			// that scanArray can seal.
+			return
 		}
 		filled := status.New(status.Committed, d.log.csnOf(g))
 		for x = max(x, g.start()); x <= g.to && x < end; x++ {

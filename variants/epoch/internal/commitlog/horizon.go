@@ -6,8 +6,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A Horizon says that every xid below Xid has finished, and that those that committed did so by CSN.
-// It is safe for a snapshot if that CSN is at most the snapshot's.
+// A Horizon says that every xid below Xid has finished, and that each commit among them has a CSN of at most CSN. So a
+// snapshot at CSN or above sees all these commits.
 type Horizon struct {
 	Xid core.Xid
 	CSN uint64
@@ -16,14 +16,15 @@ type Horizon struct {
 // shortScan is how many words a scan reads before it sets up the general loop.
 const shortScan = 4
 
-// Advance moves h toward limit. It stops at the first xid that is active, or that committed after
-// the CSN oldest. It need not push: to stop early is always safe.
+// Advance moves h toward limit. It stops at the first xid that is active, or that committed at a CSN above oldest. It
+// does not push, because stopping early is always safe.
 func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	if h.Xid >= limit {
 		return h
 	}
 	d := l.Current()
-	for range shortScan { // I13: Reused needs no check here, as a later generation's CSNs are above oldest
+	// I13: no check of Reused is needed. A commit in a reused array has a CSN above oldest, and stops the scan.
+	for range shortScan {
 		_, _, w := d.Load(h.Xid)
 		if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 			return h
@@ -36,8 +37,8 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 	}
 	for {
-		// passed may be the CSN of an abort, or of an xid above limit. RetainSnapshot then refuses
-		// more than it must, but no more than it would after a compaction (I14).
+		// passed may be too high: the CSN of an abort, or of an xid above limit. RetainSnapshot then refuses more
+		// snapshots than necessary, but only ones that it would also refuse after a compaction (I14).
 		from, to, passed := d.skip(h.Xid, limit, oldest)
 		h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
 		if h.Xid < to || to == limit {
@@ -46,8 +47,8 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	}
 }
 
-// advanceByWords is Advance without skipping frames. It does skip bitmaps: every guard has reached
-// their CSNs, and RetainSnapshot refuses older snapshots (I14).
+// advanceByWords is Advance, but reads each word of a frame instead of skipping the frame. It does skip segments with
+// only a bitmap: no guard is older than their CSNs, and RetainSnapshot refuses older snapshots (I14).
 func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	pass := func(csn uint64) bool {
 		if csn <= oldest {
@@ -86,7 +87,8 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 				l.words.Seal(c, w, &run)
 				w = status.Word(c.Load())
 			}
-			// I13: a word from a reused array stops the scan: by the next check if Committed, and otherwise here.
+			// I13: the scan must stop if w is from a reused array. A Committed w then fails pass below, as its CSN is
+			// above oldest. Any other finished w needs the check of Reused.
 			if w.Unfinished() || w.State() != status.Committed && s.Reused() {
 				break
 			}
@@ -102,8 +104,8 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 	return h
 }
 
-// skip moves x past the frames and gaps that had finished by csn, in O(log n) of their number. It
-// returns the next range below limit that a scan must read word by word, and the largest CSN passed.
+// skip moves x past the frames and gaps that had finished by csn, in time logarithmic in their number. It returns the
+// next range below limit that a scan must read word by word, and the largest CSN that it skipped.
 func (d *Directory) skip(x, limit core.Xid, csn uint64) (from, to core.Xid, passed uint64) {
 	index, passed := d.firstAbove(uint64(x)>>d.shift, csn)
 	from, to = max(x, core.Xid(index<<d.shift)), limit
@@ -127,8 +129,8 @@ func (d *Directory) skip(x, limit core.Xid, csn uint64) (from, to core.Xid, pass
 	return min(from, limit), to, passed
 }
 
-// firstAbove returns the first index, from this one on, whose segment has a lastCSN above csn; or an
-// index beyond the directory. It also returns the largest lastCSN before that.
+// firstAbove searches from index for the first segment whose lastCSN is above csn. It returns that segment's index, or
+// one beyond the directory if there is none, and the largest lastCSN of the segments that it passed.
 func (d *Directory) firstAbove(index, csn uint64) (found, passed uint64) {
 	if t := &d.older; index < d.base && t.root != nil && t.holds(index) {
 		if found, ok := t.firstAbove(t.root, t.height-1, index, csn, &passed); ok {

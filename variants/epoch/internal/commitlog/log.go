@@ -1,10 +1,10 @@
 // Package commitlog maps each xid to its status word. It guarantees that a guarded snapshot gets the
 // same answer about an xid forever, although the log keeps CSNs only while a guard needs them.
 //
-// The obvious log is one array that is truncated below the oldest transaction. One long transaction
-// or unpruned abort would then keep everything after it. Here the log consists of segments, and each
-// shrinks independently: from an array to a compressed frame, a bitmap of its aborts, and nothing.
-// An immutable [Directory] lists the segments, and every change installs a copy by CAS.
+// The obvious log is one array that is truncated below the oldest transaction. One long transaction or unpruned abort
+// would then keep everything after it. Here the log consists of segments, and each shrinks independently: from an array
+// to a compressed frame, and then to a bitmap of its aborts. Once no abort is left, the segment is dropped. An
+// immutable [Directory] lists the segments, and every change installs a copy by CAS.
 //
 //	I4  Begin returns only after the segment of its xid is in the directory. So an allocated xid
 //	    beyond the directory's end belongs to a Begin that has not returned, or is reserved.
@@ -32,7 +32,7 @@ import (
 type Log struct {
 	dir       atomic.Pointer[Directory]
 	shift     uint   // a segment has 1<<shift xids
-	stride    uint64 // between the words of consecutive xids
+	stride    uint64 // the distance in an array between the words of consecutive xids
 	maxNewest int    // the largest length of Directory.newest
 	recycle   bool
 	clock     *clock.Clock
@@ -46,7 +46,7 @@ type Log struct {
 	_     [104]byte
 
 	spares      atomic.Pointer[spare] // arrays that wait for reuse
-	checkpoints atomic.Int64          // how many are under way; no array is reused meanwhile
+	checkpoints atomic.Int64          // checkpoints under way; no array is reused during one
 	lastPrune   atomic.Uint64         // the CSN of the last prune that is known to have covered an abort
 	examined    sync.Cell[uint64]     // the CSN of the last rule that PrunedSince has checked
 	allocating  sync.Gauge            // threads inside Extend
@@ -61,9 +61,9 @@ type Config struct {
 	Recycle bool
 }
 
-// orderedStride separates the words of consecutive xids if blocks have one xid, because concurrent
-// transactions then have consecutive xids. The word of x is at x*stride modulo the segment size. An
-// odd stride makes that a permutation, and one above 8 reaches another cache line.
+// orderedStride is the stride if blocks have one xid. Concurrent transactions then have consecutive xids, whose words
+// should not share a cache line. The word of x is at x*stride modulo the segment size: an odd stride makes that a
+// permutation, and a stride above 8 reaches another cache line.
 const orderedStride = 73
 
 // Init creates the first segment.
@@ -81,7 +81,6 @@ func (l *Log) Init(s Config, clk *clock.Clock, xids *allocator.Allocator, words 
 	l.Cell(l.Current().Segment(core.None), core.None).Store(uint64(status.New(status.Committed, 0))) // makes Commit(None) fail
 }
 
-// Current returns the current directory.
 func (l *Log) Current() *Directory { return l.dir.Load() }
 
 // Load is [Directory.Load] on the current directory, and never returns the word of another xid. It
@@ -95,9 +94,8 @@ func (l *Log) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 	}
 }
 
-// Cached returns a segment that probably has x, or nil. The direct-mapped cache lets the fast
-// paths skip the directory. A segment is cached only once it is in the directory (I4). A stale entry
-// is as harmless as a stale directory (I13).
+// Cached returns a segment that probably has x, or nil. The direct-mapped cache lets the fast paths skip the directory.
+// A segment is cached only once it is in the directory (I4). A stale entry is as harmless as a stale directory (I13).
 func (l *Log) Cached(x core.Xid) *Segment { return l.cacheEntry(x).Load() }
 
 func (l *Log) cacheEntry(x core.Xid) *atomic.Pointer[Segment] {
@@ -109,13 +107,13 @@ func (l *Log) Cell(s *Segment, x core.Xid) *status.Cell {
 	return &s.array[uint64(x)*l.stride&uint64(len(s.array)-1)]
 }
 
-// unused reports whether no Begin has taken x, whose word is w. A scan must seal x to pass it (I11).
+// unused reports whether x, whose word is w, is still reserved. A scan must seal such an xid to pass it (I11).
 func (l *Log) unused(x core.Xid, w status.Word) bool {
 	return w.State() == status.Reserved && !l.xids.IsFirst(x)
 }
 
-// update installs a changed copy of the directory. change may run several times, so it must take
-// O(1). It must not touch the segments, or a concurrent compaction would undo that.
+// update installs a changed copy of the directory. change may run several times, so it must take O(1). It must not
+// modify the segments, because a concurrent compaction would undo the modification.
 func (l *Log) update(change func(*Directory)) {
 	for next := new(Directory); ; {
 		d := l.Current()
@@ -166,16 +164,15 @@ const maxAllocators, maxYields = 8, 16
 
 // yieldToAllocators lets other threads run if many have stalled in Extend and x has no segment yet.
 //
-// Around a GC cycle, the Go runtime can park allocating goroutines for several time slices.
-// Meanwhile every goroutine would come to need the segment, and allocate an array of its own. The
-// yields lower that peak; the memory bound does not depend on them. A call yields at most maxYields
-// times for each stalled thread, so Begin stays lock-free.
+// Around a GC cycle, the Go runtime can park allocating goroutines for several time slices. Meanwhile every goroutine
+// would come to need the segment, and allocate an array of its own. The yields lower that peak; the memory bound does
+// not depend on them. A call yields at most maxYields times for each stalled thread, so Begin stays lock-free.
 func (l *Log) yieldToAllocators(x core.Xid, yield func()) {
 	for most, left := int64(0), 0; ; left-- {
 		switch n := l.allocating.Load(); {
 		case n < maxAllocators || l.Current().Covers(x):
 			return
-		case n > most: // another thread has stopped yielding; without this, all would stop at once
+		case n > most: // another thread has entered Extend: keep yielding, or all would enter at once
 			most, left = n, maxYields
 		case left == 0:
 			return
@@ -187,7 +184,6 @@ func (l *Log) yieldToAllocators(x core.Xid, yield func()) {
 // A Usage counts the segments in each form, the spare arrays and the gaps.
 type Usage struct{ Arrays, Frames, Bitmaps, Spares, Gaps uint64 }
 
-// Usage walks the current directory.
 func (l *Log) Usage() (u Usage) {
 	d := l.Current()
 	for i, s := d.next(0, false); s != nil; i, s = d.next(i+1, false) {

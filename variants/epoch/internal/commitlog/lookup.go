@@ -24,8 +24,8 @@ func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
 	return d.lookupOlder(x, csn)
 }
 
-// lookupOlder is the fast path for a commit in a compacted segment. Inside Lookup, its walk of the
-// trie would slow down the lookups of recent xids.
+// lookupOlder is the fast path for a commit in a compacted segment. It is a separate function because walking the trie
+// inside Lookup would slow down the lookups of recent xids.
 func (d *Directory) lookupOlder(x core.Xid, csn uint64) (bool, error) {
 	if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.summary != nil && !s.summary.aborted.has(s.position(x, d.shift)) {
 		return true, nil // x finished before d was installed, and has not aborted
@@ -33,7 +33,7 @@ func (d *Directory) lookupOlder(x core.Xid, csn uint64) (bool, error) {
 	return d.lookupSlow(x, csn)
 }
 
-// invisible reports whether x, whose word w is not committed by csn, stays invisible without a push.
+// invisible reports whether x stays invisible at csn without a push. The caller has found w.CommittedBy(csn) false.
 func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 	switch w.State() {
 	case status.InProgress, status.Registered:
@@ -44,12 +44,13 @@ func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 	return w.State() == status.Committed
 }
 
-// lookupCompacted answers for an xid whose segment is compacted or dropped in d. It finished before
-// d was installed, so every snapshot with d has reached its CSN, and it is visible unless it aborted.
+// lookupCompacted answers for an xid whose segment is compacted or dropped in d. Such an xid finished before d was
+// installed, and so before every snapshot that uses d. It is therefore visible unless it aborted.
 func (d *Directory) lookupCompacted(x core.Xid) (visible, known bool) {
 	s := d.Segment(x)
 	if s == nil {
-		return true, x < d.end() // below the end, the segment was dropped; beyond it, it does not exist yet (I4)
+		// Below the end of d, the segment was dropped. Beyond the end, the segment does not exist yet (I4).
+		return true, x < d.end()
 	}
 	if sum := s.summary; sum != nil {
 		visible = !sum.aborted.has(s.position(x, d.shift))
@@ -100,7 +101,7 @@ func (l *Log) lookupReused(x core.Xid, csn uint64) (bool, error) {
 			return yes, nil
 		}
 	}
-	if csn >= l.Current().dropped { // loaded again, because a frame may have been cleared meanwhile
+	if csn >= l.Current().dropped { // reload the directory: a compaction may have just cleared the frame
 		return true, nil
 	}
 	return false, l.tooOld()
@@ -111,8 +112,8 @@ func (l *Log) tooOld() error {
 	return core.ErrTooOld
 }
 
-// RolledBack reports whether x, the owner of the snapshot at csn, has aborted. It uses the current
-// directory if x began after d (see core.Snapshot.WithOwner), or if its array was reused.
+// RolledBack reports whether x, the owner of the snapshot at csn, has aborted. It uses the current directory instead of
+// d if d does not cover x yet (see core.Snapshot.WithOwner), or if x's array was reused.
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 	l := d.log
 	for own := x < d.end() || d.gapAt(x) != nil; ; {
@@ -126,8 +127,8 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 			continue
 		}
 		if !own && c == nil && w == status.New(status.Committed, 0) {
-			// The word was dropped. x has committed, unless it aborted and was pruned after the
-			// snapshot. That is possible only if both a prune and a dropped CSN are above csn (I14).
+			// x's word was dropped, so x has committed or was pruned. A prune after the snapshot would make the answer
+			// wrong, but is possible only if lastPrune and the dropped CSN are both above csn (I14).
 			if l.lastPrune.Load() > csn && in.dropped > csn {
 				return false, l.tooOld()
 			}
@@ -155,13 +156,13 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 	note := func(x core.Xid, w status.Word) {
 		if w.Unfinished() || w.CSN() > csn {
 			set = append(set, x)
-			// A sweep has overwritten the abort's own CSN. That cannot happen to a guarded snapshot.
+			// A Pruned word has the prune's CSN, so the time of the abort is lost. A guarded snapshot never sees this.
 			tooOld = tooOld || w.State() == status.Pruned
 		}
 	}
 	d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
 		if s != nil && s.compacted() {
-			return true // all of it had finished when d was installed
+			return true // the whole segment had finished when d was installed
 		}
 		known := len(set)
 		for x := from; x < end; x++ {
@@ -170,12 +171,12 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 		if !s.Reused() {
 			return !tooOld
 		}
-		set, tooOld = set[:known], false // read this range again, from its frame
+		set, tooOld = set[:known], false // the array was reused: read this range again, from its frame
 		var f *frame
 		if s = d.log.Current().Segment(from); s != nil {
 			f = s.summary.frame.load()
 		}
-		if f == nil { // all of it had finished by the dropped CSN
+		if f == nil { // no frame: all that is known is that the range had finished by the dropped CSN
 			tooOld = d.log.Current().dropped > csn
 		}
 		for x := from; x < end && f != nil; x++ {

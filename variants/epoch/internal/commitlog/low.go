@@ -6,8 +6,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A LowMark is the low bound of new snapshots: a row below it needs no lookup. The settled mark
-// moves only once per segment; this one follows the allocator closely. Snapshots move it, so a
+// A LowMark is an xid below which every xid is visible to new snapshots, and so needs no lookup. The settled mark says
+// the same but moves only once per segment; the low mark follows the allocator closely. Snapshots move it, so a
 // workload without readers spends no time on it.
 //
 //	I16 Every xid below the mark was seen committed before the mark was stored, and a snapshot
@@ -21,14 +21,13 @@ type LowMark struct {
 // The mark moves at most lowSteps times per segment, and at most once in minLowStep xids.
 const lowSteps, minLowStep = 16, 8
 
-// Load returns the mark.
 func (m *LowMark) Load() core.Xid { return core.Xid(m.xid.Load()) }
 
 // Due returns the xmax from which a snapshot should call AdvanceLow.
 func (m *LowMark) Due() core.Xid { return core.Xid(m.due.Load()) }
 
-// AdvanceLow moves the low mark, unless another thread has changed Due since it returned due. It
-// reads at most two segments, and leaves the rest to the next compaction.
+// AdvanceLow moves the low mark. due is the caller's result of Due; if another thread has changed it since, AdvanceLow
+// does nothing. It reads at most two segments, and leaves the rest to the next compaction.
 func (l *Log) AdvanceLow(due core.Xid) {
 	next := l.xids.PeekNext()
 	if !l.Low.due.CompareAndSwap(uint64(due), min(uint64(next)+l.Low.step, uint64(core.MaxXid))) {
@@ -40,8 +39,8 @@ func (l *Log) AdvanceLow(due core.Xid) {
 	}
 }
 
-// catchUp makes the next snapshot move the mark, if the allocator has reached xmax since the last
-// move. When writers pause, readers of whole pages then get an exact mark.
+// catchUp makes the next snapshot move the mark early, if the mark last moved before the allocator reached xmax. So
+// when writers pause, callers of VisiblePrefix get an up-to-date mark.
 func (m *LowMark) catchUp(xmax core.Xid) {
 	if due := m.due.Load(); uint64(xmax) < due && uint64(xmax)+m.step > due {
 		m.due.CompareAndSwap(due, uint64(xmax))
@@ -88,8 +87,7 @@ func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 	return first
 }
 
-// committedRun returns how many leading words are Committed, rounded down to whole cache lines, and
-// their largest CSN.
+// committedRun returns how many leading words are Committed, rounded down to whole cache lines, and their largest CSN.
 func committedRun(array []status.Cell) (n int, newest uint64) {
 	const committed = uint64(status.Committed)
 	for last := committed; n+8 <= len(array); n += 8 {

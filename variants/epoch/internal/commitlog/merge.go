@@ -7,8 +7,8 @@ import (
 	"xidlab/variants/epoch/internal/clock"
 )
 
-// merge extends the ascending changes so that the bitmaps in one leaf of the trie share one Segment.
-// That saves their headers, each a quarter of a bitmap's size. A sweep splits off what it changes.
+// merge adds to the sorted changes, so that the bitmap-only segments in one leaf of the trie share one Segment. That
+// saves their headers, each a quarter of a bitmap's size. A sweep splits off any segment that it changes.
 //
 // The merged summary has the min and max of all its parts. So an unguarded snapshot whose array was
 // reused may be too old sooner than without the merge. No guard is affected (I14).
@@ -40,7 +40,7 @@ func (d *Directory) mergeLeaf(leaf uint64, changes []change) []change {
 		return nil // some of its segments do not exist yet
 	}
 	if d.prunes.MayCover(core.Xid(first << d.shift)) {
-		return nil // a rule may cover one segment's lastAbort, but not the merged one
+		return nil // a rule may cover one segment's lastAbort, but not the larger lastAbort after a merge
 	}
 	var merged []change
 	for i := first; i < first+n; i++ {
@@ -57,7 +57,7 @@ func (d *Directory) mergeLeaf(leaf uint64, changes []change) []change {
 		merged = append(merged, change{i, s})
 	}
 	if uint64(len(merged)) <= max(1, n-n/4-1) {
-		return nil // the bits for the dropped segments would take more than the headers
+		return nil // too few segments: bits for the dropped ones would cost more than the headers saved
 	}
 	one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
 	one.merged = uint8(d.older.bits)

@@ -16,12 +16,12 @@ import (
 //	I13 No unfinished word is the same in two generations of an array. The old Segment is
 //	    marked as reused after it has left the directory, and before the array is refilled.
 //
-// The new generation's words start with a lower bound b, a fence of the clock. Every CSN and lower
-// bound of the old generation was at most b, and the latter strictly below. So a stale CAS fails.
+// The new generation's words start with a lower bound b, taken from Clock.Fence. The old generation's CSNs are at most
+// b, and its lower bounds are strictly below b. So a CAS that expects an old word fails.
 //
-// A reader checks Reused after it has loaded a word. If that is false, the word was of the old
-// generation. Otherwise the reader turns to the current directory. Only the answer "visible" needs
-// no check: every CSN of the new generation is above b, and so above the reader's snapshot.
+// A reader checks Reused after it has loaded a word. If Reused is false, the word was of the old generation. Otherwise
+// the reader turns to the current directory. Only the answer "visible" needs no check: every CSN of the new generation
+// is above b, and so above the reader's snapshot.
 func (l *Log) reuse(freed []*Segment) {
 	// A checkpoint that starts after this load has a directory without these segments.
 	if !l.recycle || l.checkpoints.Load() != 0 {
@@ -39,7 +39,8 @@ func (l *Log) reuse(freed []*Segment) {
 			s.checkGeneration(initial)
 		}
 		s.reused.Store(true)
-		if s.scan.sweeps.Load() != 0 { // a sweep that starts later checks Reused before it stores
+		// Leave the array to the Go GC if a sweep may still write to it. A sweep that starts later sees Reused.
+		if s.scan.sweeps.Load() != 0 {
 			continue
 		}
 		fill(s.array, initial)
@@ -47,16 +48,16 @@ func (l *Log) reuse(freed []*Segment) {
 	}
 }
 
-// fill may use plain stores: a thread that sees one of them also sees the earlier mark (I13), and
-// putSpare publishes the array after them.
+// fill sets every cell to w. Plain stores suffice: a thread that sees one also sees that the old Segment is marked as
+// reused (I13), and putSpare publishes the array only afterwards.
 func fill(array []status.Cell, w status.Word) {
 	for i := range array {
 		atomic.StorePlain(&array[i], uint64(w))
 	}
 }
 
-// checkGeneration panics unless all words of s finished between the fences of its generation and
-// the next (I13).
+// checkGeneration panics unless every word of s is finished, with a CSN above the initial lower bound of s and at most
+// that of the next generation (I13).
 func (s *Segment) checkGeneration(next status.Word) {
 	for i := range s.array {
 		w := status.Word(s.array[i].Load())
@@ -73,7 +74,6 @@ func (l *Log) SuspendReuse() { l.checkpoints.Add(1) }
 // ResumeReuse undoes one SuspendReuse.
 func (l *Log) ResumeReuse() { l.checkpoints.Add(-1) }
 
-// Recycles reports whether the log reuses arrays.
 func (l *Log) Recycles() bool { return l.recycle }
 
 // maxSpares limits the arrays that wait for reuse. The Go GC frees the others.
@@ -120,15 +120,15 @@ func (l *Log) makeSegment() *Segment {
 	return newSegment(make([]status.Cell, 1<<l.shift), 0)
 }
 
-// A segmentSource supplies one call of Extend. If its CAS fails, the retry gets the same segments.
+// A segmentSource supplies new segments to one call of Extend. If Extend's CAS fails, the retry gets the same ones.
 type segmentSource struct {
 	log      *Log
 	segments []*Segment
 	used     int
 }
 
-// segment returns a segment for the xids from first on. If it overlaps a gap, it gets a new array:
-// the gap's CSN will be written to its words, and may be below a reused array's fence (I13).
+// segment returns a segment for the xids from first on. One that overlaps a gap never gets a reused array: the gap's
+// CSN will be written to its words, and may be below such an array's initial lower bound (I13).
 func (src *segmentSource) segment(d *Directory, first core.Xid) *Segment {
 	if g := d.gapFrom(first); g != nil && g.start()>>d.shift <= first>>d.shift {
 		return src.log.makeSegment()

@@ -46,8 +46,8 @@ func (s *Segment) BlockCell(x core.Xid) *status.Cell { return &s.array[x-s.first
 // Initial returns the Reserved word of an xid in s that no thread has touched.
 func (s *Segment) Initial() status.Word { return s.initial }
 
-// Reused reports whether a word that was loaded from s may belong to another xid. s can be nil. If
-// so, all xids of s have finished, and the current directory has their outcomes (I13).
+// Reused reports whether the array of s was reused, so that a word loaded from it may belong to another xid. In that
+// case all xids of s have finished, and the current directory has their outcomes (I13). s may be nil.
 func (s *Segment) Reused() bool { return s != nil && s.reused.Load() }
 
 func (s *Segment) compacted() bool { return s.summary != nil }
@@ -55,7 +55,7 @@ func (s *Segment) compacted() bool { return s.summary != nil }
 // hasCSNs reports whether s has an array or a frame, and so can still shrink.
 func (s *Segment) hasCSNs() bool { return s.array != nil || s.summary.frame != nil }
 
-// bitmapOnly reports whether s, which may be nil, has lost its CSNs. Every guard has reached them.
+// bitmapOnly reports whether s, which may be nil, has dropped its CSNs. No guard is older than any of them.
 func (s *Segment) bitmapOnly() bool { return s != nil && s.compacted() && s.summary.frame == nil }
 
 // position returns the position of x in the summary of s.
@@ -65,13 +65,14 @@ func (s *Segment) position(x core.Xid, shift uint) uint64 {
 
 // A summary is what remains of a segment whose transactions have all finished.
 //
-// While a guard is older than one of their CSNs, the summary keeps all words, compressed in a frame.
-// After that only the set of aborts matters. An unguarded snapshot may be older still: min and max
-// let some of these get an answer.
+// While a guard is older than one of their CSNs, the summary keeps all words, compressed in a frame. After that,
+// guards need only the set of aborts. An unguarded snapshot may be older, but still gets an answer if its CSN is
+// below min or at least max.
 //
-// A prune's rule selects aborts by CSN, so the frame also stays while a rule covers one of them.
-// Without a frame, lastAbort serves as the CSN of every abort. That is exact: the rules that existed
-// then covered none of them, and so cover none at a larger CSN. Later rules reach past lastAbort.
+// A prune's rule selects aborts by CSN, so the frame also stays while a rule covers one of the aborts. Without a
+// frame, lastAbort serves as the CSN of every abort, which changes no answer. The rules that existed when the
+// frame was dropped covered none of the aborts, and a larger CSN cannot change that. Every later rule has a
+// LastAbort of at least lastAbort.
 type summary struct {
 	aborted   bitmap    // the aborts that no sweep has removed; nil if there are none
 	frame     *frameRef // nil once no guard and no rule needs the CSNs
@@ -91,18 +92,20 @@ func (sum *summary) word(position uint64) status.Word {
 	return status.New(status.Committed, 0)
 }
 
-// visible reports whether a snapshot at csn, which may be older than the summary, sees the xid at a
-// position that is not in aborted. known is false if the snapshot is too old.
+// visible reports whether a snapshot at csn sees the xid at this position, which must not be in sum.aborted. The
+// snapshot may be older than the summary; known is false if it is too old for an answer.
 func (sum *summary) visible(position, csn uint64) (yes, known bool) {
 	if f := sum.frame.load(); f != nil {
 		w := f.word(position)
-		return w.CSN() <= csn, w.State() != status.Aborted // if still Aborted here, a sweep has pruned it at an unknown CSN
+		// A word that is Aborted in the frame but missing from sum.aborted was pruned, at a CSN
+		// that is no longer known.
+		return w.CSN() <= csn, w.State() != status.Aborted
 	}
 	return csn >= sum.max, csn >= sum.max || csn < sum.min
 }
 
-// A frameRef points to the frame of one summary. The compaction that drops the frame clears it, so
-// that old snapshots do not keep frames alive. They then read what the current directory would say.
+// A frameRef points to the frame of one summary. The compaction that drops the frame clears the pointer, so that old
+// snapshots do not keep the frame alive. They then get the same words as from the current directory.
 type frameRef struct{ atomic.Pointer[frame] }
 
 func refTo(f *frame) *frameRef {

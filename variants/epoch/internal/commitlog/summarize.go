@@ -10,13 +10,13 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A scan records how far compactions have read an array, so that the next one starts at the word
-// that stopped the last. Concurrent compactions share it, and any value that one stores is valid.
+// A scan records how far compactions have read an array, so that each one resumes where the last one stopped.
+// Concurrent compactions share it, and may overwrite each other's progress: every stored value is valid.
 type scan struct {
 	progress atomic.Uint64 // twice the number of leading finished words, plus 1 if one is Aborted
-	max      atomic.Uint64 // at least their largest CSN, apart from later writes of sweeps
+	max      atomic.Uint64 // an upper bound on those words' CSNs, ignoring later rewrites by sweeps
 	filled   atomic.Uint64 // below this xid, the words inside gaps are Committed
-	sweeps   atomic.Int64  // how many sweeps may be about to store to a word
+	sweeps   atomic.Int64  // how many sweeps may be about to write to the array
 }
 
 func (s *scan) load() (finished int, aborts bool) {
@@ -36,7 +36,7 @@ func (s *scan) store(finished int, aborts bool, newest uint64) {
 // compactArray replaces the array of s by a summary, if all its transactions have finished.
 func (c *compaction) compactArray(s *Segment) {
 	if !c.d.Gapless() {
-		c.d.fillGaps(s) // otherwise scanArray would take the words inside gaps for unused, and seal them
+		c.d.fillGaps(s) // otherwise scanArray would mistake the xids inside gaps for unused ones, and seal them
 	}
 	finished, aborts, newest := c.scanArray(s)
 	switch {
@@ -57,8 +57,8 @@ func (c *compaction) compactArray(s *Segment) {
 	c.replace(s.first, sum)
 }
 
-// young reports whether s is too recent to be worth compressing, because the guard that needs its
-// CSNs may end soon. Behind a guard that has proved long-lived, only the last two segments are young.
+// young reports whether s is too recent to be worth compressing, because the guard that needs its CSNs may end soon. If
+// a guard still needs a frame from an earlier compaction, at most the last two segments count as young.
 func (c *compaction) young(s *Segment) bool {
 	kept := uint64(c.d.log.maxNewest) / 4
 	if c.oldGuard {
@@ -89,7 +89,7 @@ func (c *compaction) scanArray(s *Segment) (i int, aborts bool, newest uint64) {
 		if w.Linked() {
 			w = d.log.words.Resolve(cell, w)
 		}
-		// Seal an unused xid that is two segments old. I13: another compaction may have reused s.
+		// Seal an unused xid that is two segments old, unless another compaction has reused the array (I13).
 		if x := s.first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) && !s.Reused() {
 			d.log.words.Seal(cell, w, &run)
 			w = status.Word(cell.Load())

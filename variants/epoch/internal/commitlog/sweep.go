@@ -11,12 +11,12 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A sweep applies the oldest rules of prunes to the log, so that they can be dropped (I10). It changes
+// A sweep rewrites the aborts that the oldest prune rules cover, so that these rules can be dropped (I10). It changes
 // no answer. Its position is part of the directory, so any compaction can continue it.
 //
-// It applies a rule only after every guard has reached the rule's CSN. In an array, an Aborted word
-// becomes Pruned. In a summary, the abort's bit is cleared. The sweep pushes unfinished words, so no
-// abort that a rule covers can appear behind it (I1).
+// It applies a rule only once no guard is older than the rule's CSN. In an array, an Aborted word becomes Pruned. In a
+// summary, the abort's bit is cleared. The sweep pushes unfinished words, so a transaction that aborts after the sweep
+// has passed it gets a CSN that the rules do not cover (I1).
 type sweep struct {
 	rules     int      // how many rules it applies
 	next, end core.Xid // the range that is left
@@ -31,12 +31,13 @@ func sweepOf(rules []prunes.Rule) sweep {
 	return s
 }
 
-// sweep starts or continues a sweep. It returns what is left, or else how many rules are completed.
+// sweep starts or continues a sweep. If the budget runs out, it returns the rest of the sweep. Otherwise it returns how
+// many rules it has fully applied.
 func (c *compaction) sweep() (left *sweep, completed int) {
 	d := c.d
 	if p := d.prunes.Pending(); p != nil {
-		// The prune may hold a fence below c.oldest. It would then cover only some of the aborts
-		// whose CSNs this compaction drops. The push makes it take a later fence.
+		// Push the pending prune, so that it takes a new CSN. It may be about to use one below c.oldest, and would then
+		// cover only some of the aborts whose CSNs this compaction drops.
 		p.Push(d.log.clock.Capture())
 	}
 	var s sweep
@@ -67,8 +68,8 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 	return nil, s.rules
 }
 
-// applies reports whether the sweep includes the prune with this CSN, which may be Never. The caller
-// has found aborts that the prune covers.
+// applies reports whether the sweep applies the prune with this CSN, which may be Never. If so, it raises lastPrune, so
+// call it only after finding aborts that the prune covers.
 func (c *compaction) applies(csn uint64) bool {
 	if c.budget -= visitCost / 2; csn <= c.swept {
 		counter.RaiseTo(&c.d.log.lastPrune, csn) // record the prune before its aborts disappear, for PrunedSince
@@ -79,14 +80,16 @@ func (c *compaction) applies(csn uint64) bool {
 // sweepArray applies the sweep to [x, end) in the array of s, and pushes unfinished words to pushTo.
 func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
 	c.budget -= 4 * int(end-x)
-	s.scan.sweeps.Add(1) // announce the sweep before checking Reused, so that Log.reuse does not refill the array
+	// Announce the sweep before checking Reused, so that Log.reuse does not refill the array under it.
+	s.scan.sweeps.Add(1)
 	defer s.scan.sweeps.Add(-1)
-	c.d.aborts(s, x, end, pushTo, func(first core.Xid, set, csn uint64) { // if s is reused, c will not be installed
+	// If the array was reused, another compaction has won, so c will not be installed and may stop early.
+	c.d.aborts(s, x, end, pushTo, func(first core.Xid, set, csn uint64) {
 		if !c.applies(csn) {
 			return
 		}
-		// Plain stores suffice: only sweeps change these words, all to the same value, and until a
-		// store is visible, readers have the rule.
+		// Plain stores suffice: only sweeps change an Aborted word, and all write the same value. A reader that misses
+		// the store gets the same answer from the rule.
 		for array, w := s.array, status.New(status.Pruned, csn); set != 0; set &= set - 1 {
 			atomic.StorePlain(&array[c.d.offset(first+core.Xid(bits.TrailingZeros64(set)))], uint64(w))
 		}
@@ -100,7 +103,8 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 	c.budget -= visitCost
 	covered, changed := false, false
 	if sum.aborted != nil && d.prunes.MayCover(first) {
-		sum.aborted = nil // s may be merged, and the new bitmap is for one segment
+		// Build a new bitmap for this segment alone: the old one may cover several merged segments.
+		sum.aborted = nil
 		d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
 			if c.applies(csn) {
 				sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
@@ -114,14 +118,16 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 	}
 	switch {
 	case sum.frame != nil && sum.max <= c.oldest && !covered:
-		if !changed { // otherwise older directories have a rule that needs the CSNs
+		if !changed { // otherwise older directories still need the frame's CSNs for the swept rule
 			c.unused = append(c.unused, sum.frame)
 		}
 		sum.frame, c.dropped = nil, max(c.dropped, sum.max)
 	case !changed:
 		return
 	case sum.frame != nil:
-		sum.frame = refTo(sum.frame.load()) // a new reference: clearing it later must not take the frame from older directories
+		// Use a new frameRef. A later compaction clears it, but older directories still need the
+		// frame through the old one.
+		sum.frame = refTo(sum.frame.load())
 	}
 	c.replace(first, sum)
 }

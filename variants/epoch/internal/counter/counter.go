@@ -1,5 +1,5 @@
-// Package counter names the events that a manager counts in its sync.Tally. Only slow paths
-// count, and paths that cost a CAS anyway. Manager.Counters describes each event.
+// Package counter names the events that a manager counts in its sync.Tally. Events are counted only on slow paths, or
+// on paths that cost a CAS anyway. Manager.Counters describes each event.
 package counter
 
 import "xidlab/internal/sync/atomic"

@@ -8,11 +8,11 @@ import (
 	"xidlab/variants/epoch/internal/clock"
 )
 
-// An index finds the oldest guard in a table that has grown. It needs no scan and no lock, and
-// Retain and Release do not update it.
+// An index finds the oldest guard in a table that has grown, without a lock and usually without a scan. Retain and
+// Release do not update it.
 //
-// A rebuild reads the clock, and then lists the guards up to that CSN, oldest first. A Retain that
-// it misses captures that CSN or a later one. Only RetainSnapshot can add an older guard. Hence:
+// A rebuild reads the clock, and then makes a listing of the guards up to that CSN, oldest first. A concurrent Retain
+// that the rebuild misses captures that CSN or a later one. Only RetainSnapshot can add an older guard. Hence:
 //
 //	I15 In any listing, the first entry that still holds its slot is the oldest guard of Retain.
 //	    Every guard of RetainSnapshot is in the heap.
@@ -24,7 +24,7 @@ type index struct {
 	retained atomic.Pointer[heap] // only the holder of the maintenance mutex adds to it
 }
 
-// An entry identifies a guard by its announcement and its slot.
+// An entry identifies a guard by its slot, and the word that it announced there.
 type entry struct {
 	word uint64
 	slot *Slot
@@ -32,7 +32,7 @@ type entry struct {
 
 func (e entry) gone() bool { return e.slot.word.Load() != e.word }
 
-// protects returns the guard's CSN, or Never if the guard has left the scope.
+// protects returns the guard's CSN, or Never if the guard has ended as far as this scope is concerned.
 func (e entry) protects(scope scope) uint64 {
 	if e.gone() {
 		return clock.Never
@@ -76,7 +76,7 @@ func (t *Table) indexed(scope scope) uint64 {
 
 // rebuild publishes a new listing, and returns the smallest CSN in the scope, or Never.
 func (t *Table) rebuild(scope scope) uint64 {
-	now := t.clock.Now() // I15: read the clock before the table and the slots
+	now := t.clock.Now() // I15: read the clock before loading the table and its slots
 	slots := t.all()
 	var entries []entry
 	oldest, held := uint64(clock.Never), 0
@@ -100,7 +100,7 @@ func (t *Table) rebuild(scope scope) uint64 {
 
 // addRetained announces a guard of RetainSnapshot in its claimed slot, and adds it to the heap.
 func (t *Table) addRetained(e entry) {
-	// Drop stale entries first: the new announcement may equal that of the slot's previous guard.
+	// Drop ended entries first: if the slot's previous guard had the same word, its entry would look live again.
 	h := t.index.retained.Load().from(forHorizon)
 	if h.len() > 2*t.Len() { // most entries have ended, but an old guard at the top keeps them in the heap
 		h = h.filtered(map[*Slot]bool{})
@@ -117,7 +117,7 @@ func (t *Table) firstRetained(scope scope) uint64 {
 		h := t.index.retained.Load()
 		rest := h.from(forHorizon)
 		if rest != h && !t.index.retained.CompareAndSwap(h, rest) {
-			continue // look again: RetainSnapshot may have added a copy of a guard that has just ended
+			continue // retry: RetainSnapshot may have registered the snapshot of a guard that has just ended
 		}
 		if scope == forPrune {
 			rest = rest.from(forPrune)
@@ -129,8 +129,7 @@ func (t *Table) firstRetained(scope scope) uint64 {
 	}
 }
 
-// A heap is an immutable min-heap of guards: a weight-biased leftist tree (Cho and Sahni, 1998).
-// The nil heap is empty.
+// A heap is an immutable min-heap of guards: a weight-biased leftist tree (Cho and Sahni, 1998). The nil heap is empty.
 type heap struct {
 	entry
 	left, right *heap // left has at least as many entries as right

@@ -5,15 +5,15 @@ import (
 	"xidlab/variants/epoch/internal/counter"
 )
 
-// signals pass between guards and prunes. A prune may take effect only at an instant without guards,
-// or else waits for the Releases of the guards that it has found.
+// signals holds the flags and CSNs through which guards and prunes coordinate. A prune either takes effect at an
+// instant without guards, or is deferred until the guards that it has found are released.
 //
-// Two flags tell a prune in O(1) whether a guard has appeared since its scan of the slots. The prune
-// clears them before the scan, which pushes every claim. So a Retain that the scan does not count
-// captures afterwards. It sets capturing before that, and announced after its announcement.
+// Two flags tell a prune in O(1) whether a guard has appeared since it scanned the slots. The prune clears both before
+// the scan, and the scan pushes every claim. So a Retain that the scan does not count must capture its snapshot after
+// the scan. That Retain sets capturing before it captures, and announced after it announces.
 //
-// Only announced makes the prune start over. If capturing did, a prune and a Retain could livelock:
-// each new scan pushes the claim, and each new capture sets the flag again.
+// Only the flag announced makes the prune start over. If capturing did too, a prune and a Retain could livelock: each
+// new scan would push the claim, and each new capture would set the flag again.
 type signals struct {
 	capturing, announced atomic.Bool
 
@@ -34,7 +34,8 @@ func (t *Table) ResetReports() {
 	}
 }
 
-// ReportCapture precedes each capture of Retain. It returns whether ReportAnnouncement must follow.
+// ReportCapture tells prunes that Retain is about to capture a snapshot. If it returns true, Retain must call
+// ReportAnnouncement after a successful Announce.
 func (t *Table) ReportCapture() bool {
 	if t.announced.Load() {
 		return false
@@ -43,14 +44,14 @@ func (t *Table) ReportCapture() bool {
 	return true
 }
 
-// ReportAnnouncement follows a successful Announce.
+// ReportAnnouncement tells prunes that Retain has announced a guard.
 func (t *Table) ReportAnnouncement() { t.announced.Store(true) }
 
 // Quiet reports whether no Retain has begun a capture since ResetReports.
 func (t *Table) Quiet() bool { return !t.capturing.Load() && !t.announced.Load() }
 
-// NoneLived reports whether no guard existed at this fence of the clock, even if the table is not
-// Quiet. It scans again. A guard that the scan misses was released, and so has set announced.
+// NoneLived reports whether no guard existed at fence, a result of Clock.Fence. Unlike Quiet, it scans the slots again.
+// If the scan misses such a guard, the guard was released, so its Retain has already set announced.
 func (t *Table) NoneLived(fence uint64) bool {
 	return t.OldestLive(fence+1) > fence && !t.announced.Load()
 }
@@ -75,5 +76,5 @@ func (t *Table) SetThrottled(on bool) {
 // such a guard can leave the prunes to that guard's Release.
 func (t *Table) stillDeferred() bool {
 	first := t.waitingFirst.Load()
-	return t.OldestLive(0) <= first // with 0, the scan pushes no claim
+	return t.OldestLive(0) <= first // the argument 0 keeps the scan from pushing claims
 }

@@ -24,14 +24,13 @@ import (
 
 // A Slot holds one guard at a time, on its own cache line.
 //
-// Release has two steps. First it increments uses, which only one copy of the guard can do: from
-// then on prunes ignore the guard. Then it frees the slot: from then on horizons ignore it too. In
-// between it runs the prunes that waited for the guard. So a thread that sees the horizon move also
-// finds their aborts pruned.
+// Release has two steps. First it increments uses, which succeeds for only one copy of the guard: from then on prunes
+// ignore the guard. Then it frees the slot: from then on horizons ignore the guard too. In between it runs the prunes
+// that waited for the guard. So a thread that sees the horizon move also sees these prunes' effect.
 type Slot struct {
 	table *Table
 	word  atomic.Uint64 // a state in the low bits, and a CSN above them
-	uses  atomic.Uint64 // how many guards have ended here; the token of the next one
+	uses  atomic.Uint64 // how many guards have ended here, which is also the next guard's token
 	added bool          // the slot is not part of the initial table
 	_     [103]byte
 }
@@ -63,8 +62,8 @@ func (s *Slot) Announce(claim, csn, token uint64) bool {
 	return s.word.CompareAndSwap(claim, announcement(csn, token))
 }
 
-// inspect returns the word of s, and pushes a claim to now, which the caller has read from the
-// clock. Unless the word is an announcement, the slot's next guard has a CSN of at least now (I7).
+// inspect returns the word of s. If the word is a claim, inspect pushes it to now, which the caller has read from the
+// clock. So unless the word is an announcement, the slot's next guard has a CSN of at least now (I7).
 func (s *Slot) inspect(now uint64) uint64 {
 	for {
 		w := s.word.Load()
@@ -74,8 +73,8 @@ func (s *Slot) inspect(now uint64) uint64 {
 	}
 }
 
-// ended reports whether the Release of the guard with the announcement w has begun. A later guard
-// can repeat w, so uses is read on both sides of the word: that gives their values at one instant.
+// ended reports whether the Release of the guard that announced w has begun. A later guard can announce the same word,
+// so ended reads uses before and after the word, to get both values at one instant.
 func (s *Slot) ended(w uint64) bool {
 	uses := s.uses.Load()
 	return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
@@ -101,9 +100,9 @@ func (s *Slot) protects(w uint64, scope scope) uint64 {
 func (s *Slot) Release(token uint64) bool {
 	t := s.table
 	won := s.uses.CompareAndSwap(token, token+1)
-	// Release ends its guard and then reads waiting. A prune sets waiting and then reads the slots.
-	// So one of them sees the other. A second Release of the guard must not return before the prunes
-	// have run either, but it cannot trust the slot's CSN any more.
+	// Release ends its guard and then reads waiting; a prune sets waiting and then reads the slots. So one of them sees
+	// the other. A repeated Release (won is false) must also not return before the prunes have run. It skips the test
+	// of the slot's CSN, because the slot may hold another guard by now.
 	waiting := t.waiting.Load()
 	if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
 		t.runDeferred(waiting)
@@ -126,8 +125,8 @@ type Grant struct {
 	token uint64
 }
 
-// Request announces a guard for an existing snapshot. I7 does not cover it: the caller must check
-// that no vacuum has passed csn. The caller holds the maintenance mutex.
+// Request announces a guard at the CSN of an existing snapshot. I7 protects only new snapshots, so the caller must then
+// check that no vacuum has passed csn. The caller holds the maintenance mutex.
 func (t *Table) Request(csn uint64) Grant {
 	place := t.Place()
 	s := place.Slot()
@@ -142,7 +141,7 @@ func (t *Table) Request(csn uint64) Grant {
 // Refuse withdraws g.
 func (g Grant) Refuse() { g.slot.word.Store(free) }
 
-// Complete makes prunes wait for g, unless g is zero. A late call is harmless, as uses only grows.
+// Complete makes prunes wait for g. It does nothing for the zero Grant, or if called again, since uses only grows.
 func (g Grant) Complete() {
 	if g.slot != nil {
 		g.slot.uses.CompareAndSwap(g.token-1, g.token)

@@ -12,9 +12,9 @@ import (
 // A Table holds the slots. It starts with one for each Place, doubles when it is crowded, and
 // shrinks when it is mostly free. Each change installs a new slice.
 //
-// A goroutine searches from the slot that was last found at its place (next fit: Knuth, The Art of
-// Computer Programming, vol. 1, 2.5), so it tends to keep its own cache line. The table doubles when
-// one pass finds three quarters of it held, so a claim takes at most four probes, amortized.
+// Each goroutine maps to a Place, which remembers the last slot claimed through it. The next search starts there (next
+// fit: Knuth, The Art of Computer Programming, vol. 1, 2.5), so a goroutine tends to keep its own cache line. The table
+// doubles when one pass finds three quarters of the slots held, so a claim takes at most four probes, amortized.
 //
 // A slot leaves the table only after a CAS from free to closed. So a vacuum finds every slot that
 // is held, whichever version of the table it loads (I7).
@@ -27,19 +27,19 @@ type Table struct {
 	_         [96]byte
 	index     index
 	credit    atomic.Int64 // Age counts the held slots again when this has fallen to 0
-	wasted    atomic.Int64 // slots read by consecutive counts that found the table mostly free
+	wasted    atomic.Int64 // slots read by consecutive scans that found the table mostly free
 }
 
-// A Place is where some goroutines start to look for a free slot.
+// A Place is the starting point of the search for a free slot, for the goroutines that map to it.
 type Place struct {
-	last     atomic.Pointer[Slot]
-	position atomic.Uint64 // low 32 bits: the slot where the last search ended; high 32 bits: held slots met since slot 0
+	last atomic.Pointer[Slot]
+	// The low 32 bits are the slot where the last search ended. The high 32 count the held slots met since slot 0.
+	position atomic.Uint64
 	_        [112]byte
 }
 
-// Init creates the given number of places, a power of two. Release calls runDeferred with the CSN
-// from SetWaiting if it may have ended the last guard that a prune waits for. It calls awaitPrune
-// while the table is throttled.
+// Init creates the given number of places, a power of two. Release calls runDeferred with the CSN from SetWaiting if it
+// may have ended the last guard that a prune waits for. It calls awaitPrune while the table is throttled.
 func (t *Table) Init(clk *clock.Clock, places int, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
 	t.clock, t.places, t.placement, t.runDeferred, t.awaitPrune = clk, make([]Place, places), p, runDeferred, awaitPrune
 	slots := t.withSlots(nil, places)
@@ -63,20 +63,19 @@ func (t *Table) withSlots(slots []*Slot, n int) *[]*Slot {
 
 func (t *Table) all() []*Slot { return *t.slots.Load() }
 
-// Len returns the number of slots.
 func (t *Table) Len() int { return len(t.all()) }
 
 // grown reports whether slots is larger than the initial table.
 func (t *Table) grown(slots []*Slot) bool { return len(slots) > len(t.places) }
 
-// Place returns the caller's place.
+// Place returns the Place that the calling goroutine maps to.
 func (t *Table) Place() *Place { return &t.places[t.placement.Index(len(t.places))] }
 
 // Slot returns the slot to try first.
 func (p *Place) Slot() *Slot { return p.last.Load() }
 
-// offer makes s, which the caller has just freed, the first slot that its next Retain tries. In a
-// large table that saves a search, whose probes miss the cache.
+// offer makes s, which the caller has just freed, the first slot that the caller's next Retain tries. In a large table
+// that saves a search, whose probes miss the cache.
 func (t *Table) offer(s *Slot) {
 	if place := t.Place(); place.last.Load() != s {
 		place.last.Store(s)
@@ -107,8 +106,8 @@ func (t *Table) Search(place *Place) *Slot {
 	}
 }
 
-// shrink removes the free slots after the first keep. If the table grows meanwhile, they stay in
-// it, closed, until the next call.
+// shrink closes and removes the free slots, except among the first keep. If another thread resizes the table meanwhile,
+// the closed slots stay in the table until the next call.
 func (t *Table) shrink(keep int) {
 	slots := t.slots.Load()
 	var kept []*Slot
@@ -123,8 +122,8 @@ func (t *Table) shrink(keep int) {
 	t.slots.CompareAndSwap(slots, &kept)
 }
 
-// review takes a count of the held slots, and shrinks the table if less than an eighth has been
-// held for long enough.
+// review takes the result of a scan of the slots: held is the number that were in use. It shrinks the table
+// if less than an eighth has been in use for long enough.
 func (t *Table) review(slots []*Slot, held int) {
 	t.credit.Store(int64(len(slots)))
 	if held*8 >= len(slots) {
@@ -136,8 +135,8 @@ func (t *Table) review(slots []*Slot, held int) {
 	}
 }
 
-// Age lets the table shrink even if nobody asks for a horizon. It counts the held slots once the
-// reads arguments of its calls add up to the size of the table, which amortizes the scan.
+// Age lets the table shrink even if nobody asks for a horizon. Each call adds reads to a budget of slot reads. Once
+// the budget covers the whole table, Age counts the held slots, so that the scan's cost is amortized.
 func (t *Table) Age(reads int64) {
 	slots := t.all()
 	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
@@ -154,12 +153,12 @@ func (t *Table) Age(reads int64) {
 
 // Oldest returns a CSN that is at most that of every guard, and of every future Retain.
 func (t *Table) Oldest() uint64 {
-	now := t.clock.Now() // I7: the clock before the slots
+	now := t.clock.Now() // I7: read the clock before the slots, so any guard that the scan misses has a CSN of at least now
 	return min(now, t.first(now, forHorizon))
 }
 
-// OldestLive returns the smallest CSN of a guard whose Release has not begun, or Never. The clock
-// must have reached now before the call. A Retain that it misses captures now or a later CSN (I7).
+// OldestLive returns the smallest CSN of a guard whose Release has not begun, or Never. The clock must have reached the
+// CSN now before the call. If the scan misses a concurrent Retain, that guard's CSN is at least now (I7).
 func (t *Table) OldestLive(now uint64) uint64 { return t.first(now, forPrune) }
 
 func (t *Table) first(now uint64, scope scope) uint64 {
@@ -173,7 +172,8 @@ func (t *Table) first(now uint64, scope scope) uint64 {
 			}
 		}
 	}
-	// Read the heap after the slots: RetainSnapshot may copy a guard into a slot that this scan has passed.
+	// Read the heap after the slots: during the scan, RetainSnapshot may register a guard's snapshot again in a slot
+	// that was already read, and the original guard may then be released.
 	return min(csn, t.firstRetained(scope))
 }
 

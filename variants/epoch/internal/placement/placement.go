@@ -12,7 +12,7 @@ const (
 	ByProcessor Policy = true  // the id of the Go scheduler's P: running goroutines never collide
 )
 
-// Index returns the caller's place among n, a power of two. It is inlined, as clock.Clock explains.
+// Index returns the caller's place among n, a power of two. For why it passes functions to either, see clock.Clock.
 func (p Policy) Index(n int) int { return p.either(n, stackIndex, processorIndex) }
 
 func (p Policy) either(n int, stack, processor func(int) int) int {

@@ -9,12 +9,12 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A Pending is a prune that is under way. Like a transaction, it has a status word: first with a
-// lower bound that readers push, then Pruned with the prune's CSN.
+// A Pending is a prune that is under way. Like a transaction, it has a status word. The word holds a lower bound that
+// readers push until the prune is decided, and then Pruned with the prune's CSN.
 type Pending struct {
 	Cell     status.Cell
 	words    *status.Words
-	rule     Rule // its CSN is not set: that is in Cell
+	rule     Rule // rule.CSN is unset; the CSN is in Cell
 	deferred bool // any thread may complete it; otherwise only the PruneAborted that made it
 }
 
@@ -29,8 +29,8 @@ func (l *List) Pending() *Pending { return l.pending }
 // Start makes p the prune that is under way.
 func (l *List) Start(p *Pending) { l.pending = p }
 
-// Finish replaces the pending prune by its rule r. Only the thread that started the prune may append
-// to the shared array of rules. A helper appends to a copy.
+// Finish replaces the pending prune by its rule r. Only the thread that started the prune may append to the shared
+// array of rules. Any other thread passes helper, and appends to a copy.
 func (l *List) Finish(r Rule, helper bool) {
 	if l.pending = nil; helper {
 		l.rules = slices.Clip(l.rules)
@@ -43,11 +43,10 @@ func (l *List) Finish(r Rule, helper bool) {
 // Deferred reports whether p was started by StartDeferred. p may be nil.
 func (p *Pending) Deferred() bool { return p != nil && p.deferred }
 
-// Load returns the prune's status word.
 func (p *Pending) Load() status.Word { return status.Word(p.Cell.Load()) }
 
-// Decide makes p take effect just after a fence of the clock, which the caller has read after w (I1).
-// It fails if a reader has pushed since. It also returns true if w shows that p is decided.
+// Decide gives p the CSN fence+1. The caller has loaded p's word w, and then called Clock.Fence (I1). Decide fails if a
+// reader has pushed since the load. If w shows that p is already decided, it returns true.
 func (p *Pending) Decide(w status.Word, fence uint64) bool {
 	return w.State() == status.Pruned || p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
 }
@@ -68,12 +67,12 @@ func (p *Pending) Push(csn uint64) uint64 {
 	return clock.Never
 }
 
-// A deferral is a prune that waits for the guards up to csn. It covers the xids below its limit that
-// had aborted by csn.
+// A deferral is a prune that waits for the guards whose CSN is at most csn. It covers the xids less than
+// below that had aborted by csn.
 type deferral struct {
 	below    core.Xid
 	csn      uint64
-	maxBelow core.Xid // the largest limit since the list was last empty
+	maxBelow core.Xid // the largest value of below since the list was last empty
 }
 
 // deferrals ascend in csn.
@@ -113,7 +112,7 @@ func (l *List) StartDeferred(words *status.Words, settled core.Xid, n int) {
 	last := l.deferred[n-1]
 	p := l.NewPending(words, settled, last.maxBelow, last.csn)
 	p.deferred = true
-	if last.below < last.maxBelow { // otherwise the last one covers all that the others do
+	if last.below < last.maxBelow { // otherwise the last deferral covers everything that the others do
 		p.rule.parts = l.deferred[:n]
 	}
 	if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {

@@ -24,7 +24,7 @@ func (l *List) AddPins(x core.Xid, change int) {
 	}
 }
 
-// CopyPins gives l the result of AddPins on another list, in O(1).
+// CopyPins copies the pins and the Mark from another list, in O(1).
 func (l *List) CopyPins(from *List) {
 	l.pins, l.oldestPin, l.Mark = from.pins, from.oldestPin, from.Mark
 }
@@ -68,8 +68,8 @@ func (p *pinSet) first(from core.Xid) core.Xid {
 	return x
 }
 
-// with returns a set in which x has this number of references. A rotation may change the child
-// in place: only an insertion rotates, and it returns a new node.
+// with returns a set in which x has this number of references. Its rotations may modify the child in place: only an
+// insertion causes one, and then the child is a new node.
 func (p *pinSet) with(x core.Xid, references int) *pinSet {
 	switch {
 	case p == nil && references == 0:

@@ -1,6 +1,5 @@
-// Package prunes describes which aborts have been pruned, and at which CSN. A pruned xid counts as
-// committed, because the store has removed its rows. That changes what snapshots see, so all aborts
-// of one prune must change at one CSN.
+// Package prunes describes which aborts have been pruned, and at which CSN. A pruned xid counts as committed, because
+// the store has removed its rows. That changes what snapshots see, so all aborts of one prune must change at one CSN.
 //
 // The obvious prune rewrites each aborted word. That cannot be atomic, and it takes time in
 // proportion to the aborts. Here a prune publishes one Rule and then commits like a transaction.
@@ -60,7 +59,6 @@ type List struct {
 	Mark      Mark
 }
 
-// NewList returns an empty list.
 func NewList() List { return List{oldestPin: NoPin} }
 
 // Rules returns the rules of the completed prunes that no sweep has applied yet, oldest first.
@@ -81,8 +79,8 @@ func (l *List) Drop(n int) {
 // MayCover reports whether a prune may cover x or a larger xid.
 func (l *List) MayCover(x core.Xid) bool { return x < l.below || l.pending != nil }
 
-// PrunedAt returns the CSN of the prune that covers x, which aborted at the CSN abort. If it returns
-// Never, no prune in l will cover x at or below the CSN snapshot.
+// PrunedAt returns the CSN of the prune that covers x, which aborted at the CSN abort, or Never. It pushes an undecided
+// prune that covers x, so Never means that no prune in l will cover x at a CSN of snapshot or less.
 func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	if x < l.below {
 		for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):] {
@@ -99,8 +97,8 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	return clock.Never
 }
 
-// AllPrunedAt is a shortcut for PrunedAt on the aborts in [from, end), the last of which happened at
-// the CSN abort. ok is false unless the first few rules show that all have the same result.
+// AllPrunedAt is a shortcut for calling PrunedAt on each abort in [from, end). abort is the largest of their CSNs. ok
+// is true only if a look at the first few rules shows that the result is csn for all of them.
 func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok bool) {
 	const few = 16
 	if from < l.below {
@@ -120,8 +118,8 @@ func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok boo
 
 // A Mark says which xids the next prune has to read in order to count its aborts.
 type Mark struct {
-	below    core.Xid // all xids below it have finished, and their aborts are pruned or pinned,
-	from, to core.Xid // except in this range, where pins were removed since the last prune
+	below    core.Xid // the xids below it have finished and their aborts are pruned or pinned, except in [from, to)
+	from, to core.Xid // the range in which pins were removed since the last prune
 }
 
 // Unread returns the two ranges below limit that the next prune has to read. Either may be empty.

@@ -5,9 +5,9 @@
 package sizes
 
 const (
-	MinPlaces      = 16   // where guards start to look for a slot; a power of two
-	PlacesPerCPU   = 4    // if that gives more
-	ShrinkAfter    = 4096 // slots read in vain before their table shrinks, so that small bursts reuse it
+	MinPlaces      = 16   // the least number of initial guard slots; a power of two
+	PlacesPerCPU   = 4    // initial guard slots per CPU, if that exceeds MinPlaces
+	ShrinkAfter    = 4096 // slots that scans read before a mostly free guard table shrinks; a short lull does not suffice
 	CachedSegments = 128
 	EagerTicks     = 16 // one tick in so many clears the logical clock's flag
 )

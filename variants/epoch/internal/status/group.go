@@ -31,7 +31,6 @@ func NewGroup(members []core.Xid) *Group {
 	return g
 }
 
-// Load returns the group's word.
 func (g *Group) Load() Word { return Word(g.Cell.Load()) }
 
 // Link returns the word that links the member x to g.
@@ -56,7 +55,7 @@ func (w Word) Unlinked(outcome Word) Word {
 // Abort makes g fail, unless it is decided already.
 func (ws *Words) Abort(g *Group) {
 	for w := g.Load(); w.Unfinished(); w = g.Load() {
-		ws.clock.Obtain() // I12: moves the clock past every lower bound of the group and its members
+		ws.clock.Obtain() // I12: makes the next Capture exceed every lower bound of the group and its members
 		bound := ws.clock.Capture()
 		if invariants.Enabled && bound <= w.CSN() {
 			panic("epoch: a failed group reuses a lower bound")
@@ -65,8 +64,8 @@ func (ws *Words) Abort(g *Group) {
 	}
 }
 
-// Resolve replaces the link w, loaded from c, if its group is decided, and returns the current word.
-// Scans call it so that they need not stop where the group's own thread has stalled.
+// Resolve returns the current word of c, from which the link w was loaded. If w's group is decided, Resolve first
+// removes the link. Scans call it so that a group whose own thread has stalled does not stop them.
 func (ws *Words) Resolve(c *Cell, w Word) Word {
 	if g := ws.Group(w); g != nil {
 		outcome := g.Load()

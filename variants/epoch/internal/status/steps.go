@@ -7,9 +7,9 @@ import (
 	"xidlab/variants/epoch/internal/counter"
 )
 
-// Decide is the commit step, for commits and aborts alike. The caller has loaded the unfinished
-// word w from c. Decide obtains a CSN and tries to replace w by the outcome with that CSN. It fails
-// if a reader has pushed or the transaction has finished. It is inlined, as clock.Clock explains.
+// Decide is the commit step, for commits and aborts alike. The caller has loaded the unfinished word w from c. Decide
+// obtains a CSN and tries to replace w by the outcome with that CSN. It fails if a reader has pushed or the transaction
+// has finished. It passes a function to decide so that it can be inlined; see clock.Clock.
 func Decide(c *Cell, w Word, outcome State, clk *clock.Clock) (csn uint64, ok bool) {
 	return decide(c, w, outcome, clk, (*clock.Clock).ObtainAbove)
 }
@@ -19,7 +19,7 @@ func decide(c *Cell, w Word, outcome State, clk *clock.Clock, obtain func(*clock
 	return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
 }
 
-// Words holds what the steps on one manager's status words share.
+// Words holds the state that all operations on one manager's status words share.
 type Words struct {
 	clock  *clock.Clock
 	tally  *sync.Tally
@@ -60,7 +60,7 @@ func (ws *Words) LoadAndPush(c *Cell, csn uint64) Word {
 	return New(Reserved, 0)
 }
 
-// PushSample is the weight of a counted push. Counting every push would make it a fifth slower.
+// PushSample is the sampling rate: one push in so many is counted. Counting all would make a push a fifth slower.
 const PushSample = 16
 
 // PushIsSampled reports whether pushes to this CSN are counted. That holds for one CSN in
@@ -84,9 +84,9 @@ func (ws *Words) countPush(ok bool) {
 	}
 }
 
-// A SealRun lets one scan seal many words with one reading of the hardware clock. The scan must
-// stay within a directory and a limit that it loaded earlier. Then all its words existed at the
-// reading, and a reader that has found one of them Reserved since then has pushed it (I17).
+// A SealRun lets one scan seal many words with one reading of the hardware clock (I17). The scan must stay within a
+// directory and a limit that it loaded before the reading, so that all its words existed then. If a later snapshot has
+// found one of them Reserved, it has pushed that word, and Seal reads the clock again.
 type SealRun struct{ csn uint64 }
 
 // Seal makes sure that no Begin takes the xid whose Reserved word w was loaded from c. It does

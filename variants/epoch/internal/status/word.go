@@ -1,6 +1,5 @@
-// Package status defines a transaction's status word, and the two steps that race on it: the
-// commit step ([Decide]) and a reader's push ([Words.Push]). It guarantees that a snapshot's
-// answer about a transaction never changes.
+// Package status defines a transaction's status word, and the two steps that race on it: the commit step ([Decide]) and
+// a reader's push ([Words.Push]). It guarantees that a snapshot's answer about a transaction never changes.
 //
 // A commit obtains its CSN first and writes it to the word afterwards. Suppose that it obtains 5
 // and stalls. A snapshot at 5 finds the word in progress and answers "invisible". If the commit
@@ -31,7 +30,7 @@ type Word uint64
 // A Cell holds a Word in shared memory.
 type Cell = atomic.Uint64
 
-// A State also says what the word's CSN means.
+// A State is the stage of a transaction. It determines what the CSN in the word means.
 type State uint64
 
 const (
@@ -71,7 +70,6 @@ func (w Word) CountsAsCommitted() bool {
 	return w.State() == Committed || w.State() == Pruned || w.State() == Sealed
 }
 
-// Linked reports whether w is a Link or a RegisteredLink.
 func (w Word) Linked() bool { return w&StateMask >= Word(RegisteredLink) }
 
 // Begun turns a Reserved word into an InProgress one with the same lower bound (I2).
