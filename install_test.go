@@ -86,7 +86,7 @@ func TestInstallation(t *testing.T) {
 		s.expect(commit, 0)
 		s.manager("mine", "m.csn++", "m.csn++\n\tsink = new([64]int)", "type entry", "var sink *[64]int\n\ntype entry")
 		s.expect(`"$ROOT/xbench" gate -base HEAD -with ./mine -workload txn,retain -layouts 1 -budget 1h -disturbed`, 1,
-			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine skips itself`)
+			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine is skipped at run time`)
 
 		// Without the tool line, go.mod lists nothing that xbench needs, and stays so.
 		s.expect(`go mod edit -droptool=xidlab/cmd/xbench && go mod tidy && `+commit, 0)

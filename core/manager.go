@@ -45,8 +45,9 @@ type Manager interface {
 	// Commit.
 	Rollback(x Xid) error
 
-	// Status returns the current state of x. None counts as committed; an x above
-	// MaxXid is Unallocated. Once it is Committed, every later snapshot includes x.
+	// Status returns the current state of x. The xid [None] is Committed, and an xid
+	// above MaxXid is Unallocated. Once Status has reported x as Committed, every
+	// later snapshot includes x.
 	Status(x Xid) Status
 
 	// OldestActive returns the smallest active Xid. It reports false if there is none.

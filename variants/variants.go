@@ -84,7 +84,7 @@ var All = []Variant{
 	},
 	{
 		Name:    "sharded",
-		Summary: "one lock per shard; a snapshot takes them all for a consistent cut",
+		Summary: "one lock per shard; a snapshot locks all shards at once",
 		Price: Price{
 			Snapshot: "locks all shards and copies the active set; the copy is reused until a transaction commits or aborts",
 			Blocks:   "Begin is wait-free; commit and abort lock one shard; Snapshot locks all shards",

@@ -10,7 +10,7 @@ import (
 // sequence of operations. Those that need several threads are in stresses.
 var cases = []check{
 	// Snapshot atomicity
-	{"case 1: empty-snapshot shortcut and off by one (WiredTiger)", 0, func(t *trial) {
+	{"case 1: a snapshot taken with no active transactions must not include the next xid (WiredTiger)", 0, func(t *trial) {
 		s := t.snapshot(core.None)
 		w := t.begin()
 		t.hides(s, w)
@@ -53,7 +53,7 @@ var cases = []check{
 		t.includes(s, y)
 		t.includes(s, r)
 	}},
-	{"case 3: the next xid as owner", 0, func(t *trial) {
+	{"case 3: passing the next unallocated xid as a snapshot's owner must not make that xid visible", 0, func(t *trial) {
 		for range 70 { // across the blocks of a manager that allocates in blocks
 			h := t.m.PeekNext()
 			s := t.snapshot(h)
@@ -69,7 +69,7 @@ var cases = []check{
 			t.forget()
 		}
 	}},
-	{"case 10: watermark past a pending earlier commit (Badger)", 0, func(t *trial) {
+	{"case 10: a commit must not make an older, still active xid visible (Badger)", 0, func(t *trial) {
 		a, b := t.begin(), t.begin()
 		t.commit(b)
 		s := t.snapshot(core.None)
@@ -79,7 +79,7 @@ var cases = []check{
 		t.hides(s, a)
 		t.includes(t.snapshot(core.None), a)
 	}},
-	{"case 11: a cached snapshot is reused after it became stale (PostgreSQL)", 0, func(t *trial) {
+	{"case 11: a cached snapshot must not be reused after it becomes stale (PostgreSQL)", 0, func(t *trial) {
 		// Each makes an xid, and says whether a snapshot taken then includes it.
 		events := []func() (core.Xid, bool){
 			func() (core.Xid, bool) { x := t.begin(); t.snapshot(core.None); t.commit(x); return x, true },
@@ -125,7 +125,7 @@ var cases = []check{
 			}
 		}
 	}},
-	{"case 13: a preallocated xid becomes visible to an older reader (TiKV)", allocates, func(t *trial) {
+	{"case 13: a preallocated xid must not become visible to an older snapshot (TiKV)", allocates, func(t *trial) {
 		for range 150 {
 			x := t.allocate()
 			r := t.begin()
@@ -143,7 +143,7 @@ var cases = []check{
 	}},
 
 	// Retention
-	{"case 16: snapshot reused after its protection ended (PostgreSQL, Percona)", retains, func(t *trial) {
+	{"case 16: a snapshot is reused after its guard was released (PostgreSQL, Percona)", retains, func(t *trial) {
 		d := t.begin()
 		g := t.retain(core.None)
 		t.commit(d)
@@ -154,7 +154,7 @@ var cases = []check{
 		t.tooOld(g.snap())
 		t.tooOld(t.withOwner(g.snap(), t.begin()))
 	}},
-	{"case 17: one class of snapshot forgotten by the horizon (PostgreSQL)", retains, func(t *trial) {
+	{"case 17: the horizon must respect every kind of registered snapshot (PostgreSQL)", retains, func(t *trial) {
 		r := t.m.(core.Retainer)
 		classes := []struct {
 			name    string
@@ -204,7 +204,7 @@ var cases = []check{
 			t.required(core.None)
 		}
 	}},
-	{"case 18: registering below the watermark is an error (Badger)", retains, func(t *trial) {
+	{"case 18: registering a snapshot that the horizon has passed is an error (Badger)", retains, func(t *trial) {
 		d := t.begin()
 		s := t.snapshot(core.None)
 		t.commit(d)
@@ -251,7 +251,7 @@ var cases = []check{
 			last = h
 		}
 	}},
-	{"case 20: two snapshots with equal CSNs, one released (RocksDB)", retains, func(t *trial) {
+	{"case 20: releasing one of two equal snapshots must leave the other protected (RocksDB)", retains, func(t *trial) {
 		d := t.begin()
 		g, h, i := t.retain(core.None), t.retain(core.None), t.retain(core.None)
 		t.commit(d)
@@ -265,7 +265,7 @@ var cases = []check{
 		t.release(i, true)
 		t.required(core.None)
 	}},
-	{"case 21: boundary < or <= (RocksDB)", retains, func(t *trial) {
+	{"case 21: a snapshot must see the commit just before it, but not the commit just after it (RocksDB)", retains, func(t *trial) {
 		for range 40 {
 			d := t.begin()
 			t.commit(d) // just before
@@ -283,7 +283,7 @@ var cases = []check{
 			t.forget()
 		}
 	}},
-	{"case 22: empty transactions never marked done (Badger)", retains, func(t *trial) {
+	{"case 22: a finished transaction that wrote nothing must not hold back the horizon (Badger)", retains, func(t *trial) {
 		for i := range 200 {
 			x := t.begin()
 			t.required(x)
@@ -318,7 +318,7 @@ var cases = []check{
 		t.release(h, true)
 		t.required(core.None)
 	}},
-	{"case 24: log truncated by the oldest active instead of the oldest required (openGauss)", retains, func(t *trial) {
+	{"case 24: the commit log must be kept back to the oldest required xid, not only to the oldest active xid (openGauss)", retains, func(t *trial) {
 		a, c, r := t.begin(), t.begin(), t.begin()
 		t.commit(c)
 		g := t.retain(core.None)
@@ -351,7 +351,7 @@ var cases = []check{
 		t.release(g, true)
 		t.required(core.None)
 	}},
-	{"case 25: vacuum uses the oldest active transaction as its horizon", retains, func(t *trial) {
+	{"case 25: vacuum must not use the oldest active transaction as its horizon", retains, func(t *trial) {
 		d, r := t.begin(), t.begin()
 		g := t.retain(r)
 		t.commit(d)
@@ -363,7 +363,7 @@ var cases = []check{
 	}},
 
 	// Outcomes, checkpoint, unique keys
-	{"case 26: double finish (DuckDB)", 0, func(t *trial) {
+	{"case 26: a transaction can commit or abort only once (DuckDB)", 0, func(t *trial) {
 		a, b := t.begin(), t.begin()
 		before := t.snapshot(core.None)
 		t.rollback(a)
@@ -396,7 +396,7 @@ var cases = []check{
 			t.required(core.None)
 		}
 	}},
-	{"case 28: an active transaction is treated as aborted and pruned (PostgreSQL)", prunes | retains, func(t *trial) {
+	{"case 28: an active transaction must not be treated as aborted and pruned (PostgreSQL)", prunes | retains, func(t *trial) {
 		x, y := t.begin(), t.begin()
 		g := t.retain(core.None)
 		t.prune(t.m.PeekNext(), 0)

@@ -172,7 +172,7 @@ events:
 				return fmt.Sprintf("%s: its Lookup(%s) returned %q", e.at(), name(x), err)
 			}
 			if x == owner && yes == t.aborted {
-				return fmt.Sprintf("%s: the owner must be visible unless it rolled back, but visible is %v and rolled back is %v", e.at(), yes, t.aborted)
+				return fmt.Sprintf("%s: a snapshot must include its owner exactly if the owner has not rolled back (included: %v, rolled back: %v)", e.at(), yes, t.aborted)
 			}
 			c.has[i] = yes && x != owner
 		}

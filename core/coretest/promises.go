@@ -24,7 +24,7 @@ var promises = []check{
 			seen[x] = true
 		}
 	}},
-	{"the xids of an ordered manager's Begin increase", 0, func(t *trial) {
+	{"an ordered manager's Begin returns increasing xids", 0, func(t *trial) {
 		if !t.m.Ordered() {
 			return // it promises nothing
 		}
@@ -103,7 +103,7 @@ var promises = []check{
 		t.commit(t.begin())
 		t.hides(t.snapshot(t.begin()), x)
 	}},
-	{"a snapshot includes its owner until it rolls back", 0, func(t *trial) {
+	{"a snapshot includes its owner until the owner rolls back", 0, func(t *trial) {
 		x, y := t.begin(), t.begin()
 		sx, sy := t.snapshot(x), t.snapshot(y)
 		t.includes(sx, x)
@@ -114,7 +114,7 @@ var promises = []check{
 		t.rollback(y)
 		t.hides(sy, y)
 	}},
-	{"a new snapshot sees the commits since the previous one, including larger xids", 0, func(t *trial) {
+	{"a new snapshot sees all commits since the previous snapshot, including those of larger xids", 0, func(t *trial) {
 		r := t.begin()
 		first := t.snapshot(r)
 		w := t.begin()
@@ -135,7 +135,7 @@ var promises = []check{
 		t.hides(t.snapshot(core.MaxXid), core.MaxXid)
 		t.hides(t.snapshot(^core.Xid(0)), ^core.Xid(0))
 	}},
-	{"None counts as committed before everything", 0, func(t *trial) {
+	{"the xid None counts as committed in every snapshot", 0, func(t *trial) {
 		t.is(core.None, core.Committed)
 		t.includes(t.snapshot(core.None), core.None)
 		x := t.begin()
@@ -205,15 +205,15 @@ var promises = []check{
 			xmin, xmax core.Xid
 			want       bool
 		}{
-			{"a row older than MVCC is visible", core.None, core.None, true},
+			{"a row whose creator is the xid None is visible", core.None, core.None, true},
 			{"a row with a committed creator is visible", committed, core.None, true},
-			{"a future creator hides a row", future, core.None, false},
-			{"a creator in progress hides a row", active, core.None, false},
-			{"an aborted creator hides a row", aborted, core.None, false},
-			{"a committed deleter hides a row", core.None, committed, false},
-			{"a future deleter does not hide a row", committed, future, true},
-			{"a deleter in progress does not hide a row", committed, active, true},
-			{"an aborted deleter does not hide a row", committed, aborted, true},
+			{"a row is invisible if its creator began after the snapshot", future, core.None, false},
+			{"a row is invisible if its creator is still active", active, core.None, false},
+			{"a row is invisible if its creator aborted", aborted, core.None, false},
+			{"a row is invisible if its deleter committed before the snapshot", core.None, committed, false},
+			{"a row stays visible if its deleter began after the snapshot", committed, future, true},
+			{"a row stays visible if its deleter is still active", committed, active, true},
+			{"a row stays visible if its deleter aborted", committed, aborted, true},
 		} {
 			if got := core.Visible(s.Snapshot, rule.xmin, rule.xmax); got != rule.want {
 				t.fail("%s: Visible(%s, %s, %s) = %v", rule.why, s.name, name(rule.xmin), name(rule.xmax), got)
@@ -277,7 +277,7 @@ var promises = []check{
 	}},
 
 	// Retainer
-	{"OldestRequired reports false without active transactions, pins or guards", retains, func(t *trial) {
+	{"OldestRequired reports false if there are no active transactions, pins or guards", retains, func(t *trial) {
 		t.required(core.None)
 		x := t.begin()
 		t.required(x)
@@ -286,7 +286,7 @@ var promises = []check{
 		t.allocate()
 		t.required(core.None)
 	}},
-	{"a guard holds the horizon at transactions that committed after its snapshot", retains, func(t *trial) {
+	{"a guard keeps the horizon from passing transactions that committed after its snapshot", retains, func(t *trial) {
 		d := t.begin()
 		g := t.retain(core.None)
 		t.commit(d)
@@ -298,7 +298,7 @@ var promises = []check{
 		t.release(g, true)
 		t.required(core.None)
 	}},
-	{"a guard does not hold the horizon at visible or aborted transactions", retains, func(t *trial) {
+	{"a guard lets the horizon pass transactions that it sees or that aborted", retains, func(t *trial) {
 		c, r := t.begin(), t.begin()
 		t.commit(c)
 		g := t.retain(core.None)
@@ -312,7 +312,7 @@ var promises = []check{
 		}
 		t.release(g, true)
 	}},
-	{"a guard ends once, whichever copy is released", retains, func(t *trial) {
+	{"only the first Release of a guard succeeds, even if the guard was copied", retains, func(t *trial) {
 		d := t.begin()
 		g := t.retain(core.None)
 		other := t.retain(core.None)
@@ -363,7 +363,7 @@ var promises = []check{
 		t.release(h, true)
 		t.required(core.None)
 	}},
-	{"each of many live guards holds the horizon independently", retains, func(t *trial) {
+	{"each of many live guards holds back the horizon independently", retains, func(t *trial) {
 		var ds []core.Xid
 		var gs []guard
 		for range 100 {
@@ -383,7 +383,7 @@ var promises = []check{
 		}
 		t.required(core.None)
 	}},
-	{"an active transaction holds the horizon, its own snapshot does not", retains, func(t *trial) {
+	{"an active transaction holds back the horizon, but its unguarded snapshot does not", retains, func(t *trial) {
 		x := t.begin()
 		s := t.snapshot(x)
 		d := t.begin()
@@ -416,7 +416,7 @@ var promises = []check{
 		t.pin(y)
 		t.pinned(y, 1)
 	}},
-	{"a pin caps OldestRequired", pins | retains, func(t *trial) {
+	{"OldestRequired does not exceed a pinned xid", pins | retains, func(t *trial) {
 		a, b := t.begin(), t.begin()
 		a, b = min(a, b), max(a, b)
 		t.pin(b)
@@ -443,7 +443,7 @@ var promises = []check{
 	}},
 
 	// Pruner
-	{"a pruned xid counts as committed to later snapshots only", prunes, func(t *trial) {
+	{"a pruned xid counts as committed only in snapshots taken after the prune", prunes, func(t *trial) {
 		x, y := t.begin(), t.begin()
 		t.rollback(x)
 		before := t.snapshot(core.None)
@@ -491,7 +491,7 @@ var promises = []check{
 		t.is(c, core.Aborted) // it had not rolled back before the prune
 		t.includes(t.snapshot(core.None), a)
 	}},
-	{"a guard captured after a prune does not delay it", prunes | retains, func(t *trial) {
+	{"a guard taken after a call of PruneAborted does not delay that prune", prunes | retains, func(t *trial) {
 		a := t.begin()
 		t.rollback(a)
 		old := t.retain(core.None)
@@ -522,7 +522,7 @@ var promises = []check{
 		t.prune(t.m.PeekNext(), 1)
 		t.is(a, core.Committed)
 	}},
-	{"RetainSnapshot rejects a snapshot that a prune has passed", prunes | retains, func(t *trial) {
+	{"RetainSnapshot rejects a snapshot if an aborted xid has been pruned since the snapshot was taken", prunes | retains, func(t *trial) {
 		a := t.begin()
 		t.rollback(a)
 		s := t.snapshot(core.None)
@@ -533,7 +533,7 @@ var promises = []check{
 	}},
 
 	// Recoverer
-	{"a replayed xid and the gap below it are visible to later snapshots", recovers, func(t *trial) {
+	{"a replayed xid and the skipped xids below it are visible to later snapshots", recovers, func(t *trial) {
 		a := t.begin()
 		before := t.snapshot(a)
 		h := t.m.PeekNext()
@@ -566,7 +566,7 @@ var promises = []check{
 		t.is(active, core.Active)
 		t.is(aborted, core.Aborted)
 	}},
-	{"a guard holds the horizon at commits replayed after its snapshot", recovers | retains, func(t *trial) {
+	{"a guard keeps the horizon from passing commits that were replayed after its snapshot", recovers | retains, func(t *trial) {
 		g := t.retain(core.None)
 		h := t.m.PeekNext()
 		t.observe(h + 1<<40)
@@ -631,7 +631,7 @@ var promises = []check{
 		t.release(g, true)
 		t.excluded()
 	}},
-	{"a checkpoint's cutoff makes snapshots too old, like OldestRequired", checkpoints | retains, func(t *trial) {
+	{"RetainSnapshot rejects a snapshot once a checkpoint's cutoff has passed a commit that the snapshot does not see", checkpoints | retains, func(t *trial) {
 		d := t.begin()
 		s := t.snapshot(core.None)
 		t.commit(d)
@@ -667,7 +667,7 @@ var promises = []check{
 	}},
 
 	// GroupCommitter
-	{"a group commits at one instant", groupCommits, func(t *trial) {
+	{"CommitGroup commits all of its transactions atomically", groupCommits, func(t *trial) {
 		a, b, c := t.begin(), t.begin(), t.begin()
 		before := t.snapshot(a)
 		t.group(c, a)

@@ -98,7 +98,7 @@ func freeRunning(t *trial) {
 			r.claim(false, "OldestActive() = %s, %v, while the thread's own xid %s is active", name(oldest), ok, name(x))
 		}
 		y := m.Begin()
-		r.lookup(sx, x, true, "a snapshot asked about its owner")
+		r.lookup(sx, x, true, "a snapshot's lookup of its own transaction")
 		r.lookup(sx, y, false, "a snapshot taken before the xid began")
 		r.claim(m.Commit(x) == nil, "Commit of the thread's own xid %s failed", name(x))
 		s := m.Snapshot(core.None)

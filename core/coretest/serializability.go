@@ -33,7 +33,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"case 36: a read recorded after the writer has committed", serializes, func(t *trial) {
+	{"case 36: a read is recorded only after the conflicting writer has committed", serializes, func(t *trial) {
 		a, b := t.serial(), t.serial()
 		t.read(a, aRow(2))
 		t.commits(a, aRow(1))
@@ -84,7 +84,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"a read-only transaction that began before the deposit can commit", serializes, func(t *trial) {
+	{"a read-only transaction can commit if its snapshot predates both writers' commits", serializes, func(t *trial) {
 		for _, last := range []string{"pivot", "reader"} {
 			checking, savings := aRow(1), aRow(2)
 			withdraw, report := t.serial(), t.serial()
@@ -103,7 +103,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"a structure is not dangerous unless Tout commits first", serializes, func(t *trial) {
+	{"the rw-conflicts Tin -> pivot -> Tout are not dangerous unless Tout commits first", serializes, func(t *trial) {
 		in, pivot, out := t.serial(), t.serial(), t.serial() // the pivot is first
 		t.read(in, aRow(1))
 		t.read(pivot, aRow(2))
@@ -142,7 +142,7 @@ var serializability = []check{
 		t.rollback(in)
 		t.commits(old)
 	}},
-	{"the only registered transaction never gets a serialization failure", serializes, func(t *trial) {
+	{"a serializable transaction that runs alone never gets a serialization failure", serializes, func(t *trial) {
 		for range 20 {
 			x := t.serial()
 			other := t.begin() // takes no part
@@ -188,7 +188,7 @@ var serializability = []check{
 			}
 		}
 	}},
-	{"reads still conflict after promotion to a collection or scope read", serializes, func(t *trial) {
+	{"key reads still cause conflicts after they are merged into one read of their collection or scope", serializes, func(t *trial) {
 		for _, n := range []uint64{5, 50, 5000} {
 			a, b := t.serial(), t.serial()
 			for i := range n {
@@ -221,7 +221,7 @@ var serializability = []check{
 		t.refusesSome(c, item{row: &core.RowKey{Collection: "d", ID: 1}})
 		t.rollback(c)
 	}},
-	{"a serializable transaction commits with its savepoints, or none of them does", serializes, func(t *trial) {
+	{"a serializable transaction and its savepoints commit together or not at all", serializes, func(t *trial) {
 		before := t.snapshot(core.None)
 		x, a, b, gone := t.serial(), t.begin(), t.begin(), t.begin()
 		t.rollback(gone)
@@ -277,7 +277,7 @@ var serializability = []check{
 			t.forget()
 		}
 	}},
-	{"unregistered transactions are not tracked", serializes, func(t *trial) {
+	{"transactions that did not call BeginSerializable are not checked for conflicts", serializes, func(t *trial) {
 		s := t.m.(core.Serializer)
 		w := newWorld(t)
 		registered := t.serial()

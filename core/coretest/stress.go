@@ -46,7 +46,7 @@ func race(rounds int, scripts ...script) func(*trial) {
 var stresses = []check{
 	{"case 2: an older and a newer xid commit in either order, on concurrent threads (PostgreSQL procarray)", 0, race(40, writes(32), writes(32), rereads(32), rereads(32))},
 	{"case 4: the xid counter advances before the active set is updated (MariaDB)", 0, race(40, writes(40), writes(40), reads(80))},
-	{"case 5: OldestActive while others begin (PostgreSQL)", 0, race(40, writes(40), overlappingWrites(40), func(w *worker) {
+	{"case 5: OldestActive runs while other threads begin transactions (PostgreSQL)", 0, race(40, writes(40), overlappingWrites(40), func(w *worker) {
 		for range 120 {
 			w.oldestActive()
 		}
@@ -63,7 +63,7 @@ var stresses = []check{
 	{"case 12: a transaction and its savepoints commit atomically", groupCommits, race(50, groupsCommit(24), groupsCommit(24), reads(60))},
 	{"case 14: a horizon is computed between taking and registering a snapshot (Pebble, LMDB)", retains, race(60, writes(60), retainsReleases(32), horizons(60))},
 	{"case 15: Retain and Release race with OldestRequired (WiredTiger)", retains, race(40, writes(60), retainsReleases(40), retainsReleases(40), horizons(80))},
-	{"case 17: a checkpoint's cutoff and guards (PostgreSQL)", retains | checkpoints, race(40, writes(48), retainsReleases(32), func(w *worker) {
+	{"case 17: a checkpoint's cutoff must respect concurrent guards (PostgreSQL)", retains | checkpoints, race(40, writes(48), retainsReleases(32), func(w *worker) {
 		for range 48 {
 			w.projection()
 			w.required()
@@ -84,13 +84,13 @@ var stresses = []check{
 	})},
 	{"case 31: only one concurrent insert of a unique key succeeds (PostgreSQL)", reserves, uniqueKeys},
 	{"a unique-key check is atomic", reserves, tornKeys},
-	{"case 34: a forward cursor overrunning the allocator (OrioleDB)", 0, race(60, writes(80), overlappingWrites(40), func(w *worker) {
+	{"case 34: OldestActive must not advance past the next unallocated xid (OrioleDB)", 0, race(60, writes(80), overlappingWrites(40), func(w *worker) {
 		for range 120 {
 			w.oldestActive()
 			w.peek()
 		}
 	})},
-	{"a pin holds the horizon under concurrent calls", pins | retains, race(30, writes(48), horizons(80), func(w *worker) {
+	{"a pin holds back the horizon during concurrent calls", pins | retains, race(30, writes(48), horizons(80), func(w *worker) {
 		for range 10 {
 			x := w.begin()
 			unpin := w.pin(x)
@@ -100,7 +100,7 @@ var stresses = []check{
 		}
 	})},
 	{"a concurrent mix of all operations gives a valid history", 0, race(60, everything(100), everything(100), everything(100))},
-	{"guards defer concurrent prunes", retains | prunes, pruning},
+	{"a live guard delays concurrent calls of PruneAborted", retains | prunes, pruning},
 	{"each thread's own results satisfy the contract", 0, freeRunning},
 }
 

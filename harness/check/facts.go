@@ -303,14 +303,14 @@ func (c *checker) refusal(q int32, x core.Xid) {
 			c.bad(fmt.Sprintf("%s: %d is not in the group", c.say(q), x), int(q))
 		}
 		if o.Status == core.Active || o.Status == core.Unallocated {
-			c.bad(fmt.Sprintf("%s: the transaction state named in the error does not justify that error", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the error says that the xid is not active, but gives its status as active or unallocated", c.say(q)), int(q))
 		}
 		c.status(q, x, o.Status)
 	case history.Unallocated:
 		c.status(q, x, core.Unallocated)
 	case history.Duplicate:
 		if n := slices.Index(o.Set, x); n < 0 || !slices.Contains(o.Set[n+1:], x) {
-			c.bad(fmt.Sprintf("%s: the xid is not a duplicate", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the error reports a duplicate, but the group does not list that xid twice", c.say(q)), int(q))
 		}
 	}
 }
@@ -320,13 +320,13 @@ func (c *checker) observation(q int32) {
 	switch k := c.find(o.Xid); {
 	case o.Result == history.XidRange:
 		if o.Xid <= core.MaxXid {
-			c.bad(fmt.Sprintf("%s: the xid is in range", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the error reports an xid out of range, but the xid does not exceed MaxXid", c.say(q)), int(q))
 		}
 	case o.Xid > core.MaxXid:
-		c.bad(fmt.Sprintf("%s: the xid is out of range", c.say(q)), int(q))
+		c.bad(fmt.Sprintf("%s: the xid exceeds MaxXid, so the call must fail with a range error", c.say(q)), int(q))
 	case o.Result == history.NotCommitted:
 		if o.Status == core.Committed || o.Status == core.Unallocated {
-			c.bad(fmt.Sprintf("%s: the transaction state named in the error does not justify an error", c.say(q)), int(q))
+			c.bad(fmt.Sprintf("%s: the call must accept a committed or unallocated xid, but its error reports one of those states", c.say(q)), int(q))
 		}
 		c.status(q, o.Xid, o.Status)
 	case o.Xid == core.None:

@@ -331,7 +331,7 @@ func (c *checker) horizons() {
 	for _, h := range hs {
 		if h.bound {
 			if h.x == core.None {
-				c.bad(fmt.Sprintf("%s: the bound is never below 1", c.say(h.q)), int(h.q))
+				c.bad(fmt.Sprintf("%s: the bound must be at least 1", c.say(h.q)), int(h.q))
 			}
 			c.bound(h.q, h.x)
 		} else {

@@ -24,7 +24,7 @@ func (c *checker) pins() {
 		switch o := &c.ops[i]; o.Kind {
 		case history.Pin:
 			if !o.IsPending() && (o.Result == history.XidRange) != (o.Xid > core.MaxXid) {
-				c.bad(fmt.Sprintf("%s: core.MaxXid is %d", c.say(int32(i)), core.MaxXid), i)
+				c.bad(fmt.Sprintf("%s: a pin must be accepted exactly if its xid is at most core.MaxXid (%d)", c.say(int32(i)), core.MaxXid), i)
 			}
 			if o.Xid != core.None && (o.Result == history.OK) {
 				c.pinEvents = append(c.pinEvents, int32(i))

@@ -171,7 +171,7 @@ func (c *checker) clause(st step) string {
 		}
 		return fmt.Sprintf("%s was called after %s had returned", b, a)
 	case becauseBegun:
-		return fmt.Sprintf("%d began in %s before it finished in %s", x, a, b)
+		return fmt.Sprintf("xid %d began in %s before it finished in %s", x, a, b)
 	case becauseHas:
 		if o := c.opOf(st.to); o != none && !c.isSnapshot(o) {
 			return fmt.Sprintf("%s counts %d as committed, so it came after %s", b, x, a)
@@ -217,7 +217,7 @@ func (c *checker) clause(st step) string {
 	case becauseObserved:
 		return fmt.Sprintf("%s found %d committed, so it came after %s", b, x, a)
 	case becauseEither:
-		return fmt.Sprintf("%s found the key free, which requires an aborted creator or a committed deleter, and therefore follows %s or another such call", b, a)
+		return fmt.Sprintf("%s found the key free, so its creator had aborted or its deleter had committed; the call therefore came after %s or another such call", b, a)
 	case becauseOldest:
 		return fmt.Sprintf("%s saw no older active xid although %d had begun, so it came after %s", b, x, a)
 	}
@@ -262,7 +262,7 @@ func (c *checker) boundClause(st step, a, b string) string {
 	y, handedTo := c.handsOut(st.to)
 	switch {
 	case handedFrom && handedTo:
-		return fmt.Sprintf("xids are ordered and %d is below %d, so it came first: %s before %s", x, y, a, b)
+		return fmt.Sprintf("xids are handed out in order and %d is below %d, so it came first: %s before %s", x, y, a, b)
 	case handedTo:
 		return fmt.Sprintf("%s found %d not allocated yet, so it came before %s", a, y, b)
 	case handedFrom:

@@ -17,8 +17,8 @@ type Validation struct {
 
 	// Published has a trial for each chip with published measurements.
 	Published []Trial `json:"published"`
-	// Run is the trial on the measurements in a result file of xbench run, or nil if no file was
-	// given.
+	// Run compares the simulation with the user's own measurements, from a result file that
+	// "xbench run" wrote. It is nil if no file was given.
 	Run *Trial `json:"run,omitempty"`
 }
 

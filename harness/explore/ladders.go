@@ -79,7 +79,7 @@ func (l ladder) programs(suffix string) (programs []Program) {
 	for rung := range rungs + 1 {
 		p := Program{
 			Name: fmt.Sprintf("%s+%d%s", name, rung, suffix), Text: l.setup + "; " + l.own,
-			About:    fmt.Sprintf("counts the memory accesses of %s during %d rounds of interference", name, rung),
+			About:    fmt.Sprintf("counts the memory accesses of %s while another thread runs %d rounds of conflicting calls", name, rung),
 			Measures: name, Rounds: rung,
 		}
 		if rung > 0 {

@@ -21,8 +21,8 @@ type OpProgress struct {
 	Steps    int    // the most memory accesses made by a call that returned
 	Blocked  string // how it blocked while another thread was stalled, or ""
 	On       string // the lock or other variable that it waited for
-	Measured bool   // the program is one of those that Ladders returns to measure this operation
-	Rounds   int    // the number of rounds of interference that the other thread runs in the program
+	Measured bool   // the program comes from [Ladders], and Op is the operation that it measures
+	Rounds   int    // how many times the program's other thread repeats its conflicting calls
 
 	Executions int
 	Complete   bool // the search covered every schedule

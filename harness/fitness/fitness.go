@@ -110,7 +110,7 @@ func (k *checker) cpus() {
 func (k *checker) pinning() {
 	if k.PinErr != nil {
 		k.say("pinning", Wrong, k.PinErr.Error(),
-			"permit sched_setaffinity (in a container: its seccomp profile); until then workers run unpinned, and the figures include the scheduler")
+			"permit sched_setaffinity (in a container: its seccomp profile); until then workers run unpinned, and the figures include scheduling delays")
 		return
 	}
 	k.say("pinning", Good, "permitted, and verified on each CPU", "")
@@ -196,9 +196,9 @@ func (k *checker) siblings() {
 func (k *checker) nodes() {
 	switch n := k.Env.Nodes; {
 	case n == pin.Unknown:
-		k.say("NUMA", Unknown, "the system does not report the number of NUMA nodes", "check the ping-pong time: above about 100 ns, the cache line crosses nodes")
+		k.say("NUMA", Unknown, "the system does not report the number of NUMA nodes", "check the cache-line ping-pong time: more than about 100 ns suggests that the CPUs are on different nodes")
 	case n > 1:
-		k.say("NUMA", Good, fmt.Sprintf("%d nodes; workers fill one node before the next, so scaling changes where a second node is used", n), "")
+		k.say("NUMA", Good, fmt.Sprintf("%d nodes; workers are placed on one node until it is full, so scaling changes at the thread count that first needs a second node", n), "")
 	default:
 		k.say("NUMA", Good, "one node", "")
 	}

@@ -67,7 +67,7 @@ func (k *checker) steal() {
 	case k.used.steal > tolerated:
 		k.say("steal", Wrong, fmt.Sprintf("the hypervisor took up to %.0f %% of a CPU during a second", 100*k.used.steal), "measure at another time, or ask for dedicated CPUs; samples with steal time are marked")
 	case !k.used.known || k.guest() && !k.used.everStolen:
-		k.say("steal", Unknown, "no steal time was ever reported: either the host is idle, or it does not report it", "watch the interval of the empty loop: if it is wide and no sample is marked, the host is interfering")
+		k.say("steal", Unknown, "no steal time was ever reported: either the host is idle, or it does not report it", "check the benchmark of the empty loop: if its confidence interval is wide although no sample shows external load, the host is interfering")
 	default:
 		k.say("steal", Good, fmt.Sprintf("the hypervisor took at most %.0f %% of a CPU during a second", 100*k.used.steal), "")
 	}

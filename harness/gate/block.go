@@ -33,7 +33,7 @@ const Unknown = -1
 // sample is affected by external load, the block ends early, because it will be dropped anyway.
 type Block struct {
 	Swapped bool    `json:"swapped,omitempty"` // the samples ran in the order BAAB instead of ABBA
-	Layout  uint64  `json:"layout"`            // seed of the order in which the linker laid out both sides' functions
+	Layout  uint64  `json:"layout"`            // the linker's seed for shuffling functions; both sides use the same one
 	Slices  []Slice `json:"slices"`            // in the order of measurement
 }
 

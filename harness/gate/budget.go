@@ -55,7 +55,7 @@ func (e *Experiment) advise(round time.Duration) {
 	need := (e.budget.spent() + ampleBlocks*round).Truncate(10*time.Second) + 10*time.Second
 	if need >= 2*e.advised {
 		e.advised = need
-		e.note(fmt.Sprintf("-budget %v is too small to decide every benchmark: one block of each takes about %v; -budget %v should do (an estimate), or select fewer with -bench, -workload or -skip",
+		e.note(fmt.Sprintf("-budget %v is too small to decide every benchmark: four samples of each take about %v; -budget %v should do (an estimate), or select fewer with -bench, -workload or -skip",
 			e.Budget, round.Round(10*time.Millisecond), need))
 	}
 }

@@ -99,10 +99,10 @@ func TestOrdinaryBenchmarks(t *testing.T) {
 		"Route//users":       "PASS",
 		"Route//users/1":     "FAIL: 100.0 % slower",
 		"Bytes":              "PASS",
-		"Data/small":         `ERROR: it skips itself in the base .*\(no data.bin\): -setup`,
+		"Data/small":         `ERROR: the benchmark is skipped at run time in the base .*\(no data.bin\): .*create them with -setup`,
 		"Twin":               "ERROR: .*another benchmark has its name",
 		"Glob/empty":         "PASS",
-		"Glob/file=data.bin": "ERROR: .*named after data.bin.*-setup",
+		"Glob/file=data.bin": "ERROR: .*its name refers to the file data.bin.*-setup",
 		"Skips":              "skipped: no GPU$",
 		"Renamed/false":      "ERROR: .*-allow-removed",
 		"Renamed/true":       "new",
@@ -144,7 +144,7 @@ func TestFailingTestMain(t *testing.T) {
 	o := casesOptions(t, "Healthy")
 	for main, want := range map[string]string{
 		"fails":   "ERROR: the working tree: exit status 1: no database",
-		"returns": "ERROR: it skips itself in the working tree.*TestMain did not run it: no docker",
+		"returns": "ERROR: the benchmark is skipped at run time in the working tree.*TestMain did not run it: no docker",
 	} {
 		t.Setenv("CASES_MAIN", main)
 		wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": want})

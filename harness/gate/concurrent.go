@@ -11,7 +11,7 @@ import (
 	"slices"
 )
 
-const noContention = "contention was not measured: it runs goroutines in parallel, but had only one CPU"
+const noContention = "contention was not measured: the benchmark runs goroutines in parallel, but had only one CPU"
 
 // addConcurrent marks the concurrent benchmarks of a group, and adds their cases on
 // [Options.ContentionCPUs] CPUs.

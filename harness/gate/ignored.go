@@ -38,7 +38,7 @@ func (e *Experiment) markMissingData(ctx context.Context, g *group) error {
 		for _, word := range strings.FieldsFunc(c.Bench, func(r rune) bool { return r == '/' || r == '=' })[1:] {
 			for _, file := range files[word] {
 				if !exists(filepath.Join(e.trees[A].checkout.top, file)) {
-					c.sides[A] = entry{name: c.Bench, status: skips, reason: "it is named after " + file + ", which the base lacks"}
+					c.sides[A] = entry{name: c.Bench, status: skips, reason: "its name refers to the file " + file + ", which the base lacks"}
 				}
 			}
 		}

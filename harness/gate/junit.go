@@ -85,7 +85,7 @@ func (o outcome) junitName() string {
 func (o outcome) figures() string {
 	switch {
 	case o.First.N > 0:
-		return fmt.Sprintf("%s ns/op, %s before (%s), %d blocks", number(o.Nanos[B]), number(o.Nanos[A]), signed(o.First.Slowdown), o.First.N+o.Confirmed.N)
+		return fmt.Sprintf("%s ns/op, %s before (%s), %d blocks of 4 samples", number(o.Nanos[B]), number(o.Nanos[A]), signed(o.First.Slowdown), o.First.N+o.Confirmed.N)
 	case o.Nanos[B] > 0:
 		return number(o.Nanos[B]) + " ns/op, one sample"
 	}

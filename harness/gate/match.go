@@ -81,7 +81,7 @@ func (e *Experiment) nothingMatches() error {
 	}
 	text := "no benchmark present on both sides matches " + strings.Join(slices.Compact(patterns), " or ")
 	if n := len(e.Skipped); n > 0 {
-		text += fmt.Sprintf(", except %d that skip themselves, such as %v", n, e.Skipped[0].Benchmark)
+		text += fmt.Sprintf(", except %d that are skipped at run time, such as %v", n, e.Skipped[0].Benchmark)
 	}
 	return errors.New(text + ": check -pkg, -bench, -skip and -tags")
 }
@@ -165,7 +165,7 @@ func (e *Experiment) place(c *candidate) {
 	case c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)):
 		e.New = append(e.New, c.Benchmark)
 	case c.is(works, absent):
-		report(Error, fmt.Sprintf("it is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))
+		report(Error, fmt.Sprintf("the benchmark is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))
 	case c.is(fails, absent):
 		report(Error, a.reason+"; if it was removed, add -allow-removed")
 	case c.is(fails, fails):
@@ -175,11 +175,11 @@ func (e *Experiment) place(c *candidate) {
 	case a.status == fails:
 		report(Error, a.reason)
 	case a.status == absent:
-		report(Error, fmt.Sprintf("it is in the working tree, but not in %s: if it is new, add -allow-new", base))
+		report(Error, fmt.Sprintf("the benchmark is in the working tree, but not in %s: if it is new, add -allow-new", base))
 	case a.status == skips:
-		report(Error, fmt.Sprintf("it skips itself in %s, but not in the working tree (%s): if the base lacks files that git ignores, create them with -setup%s", base, cmp.Or(a.reason, "no reason given"), skipHint))
+		report(Error, fmt.Sprintf("the benchmark is skipped at run time in %s, but not in the working tree (%s): if the base lacks files that git ignores, create them with -setup%s", base, cmp.Or(a.reason, "no reason given"), skipHint))
 	default:
-		report(Error, fmt.Sprintf("it skips itself in the working tree, but not in %s (%s)%s", base, cmp.Or(b.reason, "no reason given"), skipHint))
+		report(Error, fmt.Sprintf("the benchmark is skipped at run time in the working tree, but not in %s (%s)%s", base, cmp.Or(b.reason, "no reason given"), skipHint))
 	}
 }
 

@@ -71,9 +71,9 @@ func (r *Result) ordered() []outcome {
 // words say why.
 func (s *Skipped) words() string {
 	if s.Reason == "" {
-		return "it skips itself on both sides"
+		return "the benchmark is skipped at run time on both sides"
 	}
-	return "it skips itself on both sides: " + s.Reason
+	return "the benchmark is skipped at run time on both sides: " + s.Reason
 }
 
 // words are what there is to say about a benchmark beside its numbers.

@@ -81,8 +81,8 @@ func TestEveryOutcomeOnceInEveryFormat(t *testing.T) {
 			"p.Grow PASS 7000 7000 +0.0 % 7 0 2.0 3.0 8208 → 8216 B/op, within the tolerance",
 			"q.Lock new 42.00 the base does not have it",
 			"r.Lock removed the working tree does not have it",
-			"p.Skip skipped it skips itself on both sides",
-			"p.Skip-2 skipped it skips itself on both sides")
+			"p.Skip skipped the benchmark is skipped at run time on both sides",
+			"p.Skip-2 skipped the benchmark is skipped at run time on both sides")
 	}
 	equal("annotations", strings.Split(reportText(t, r.WriteAnnotations), "\n"),
 		"::error title=FAIL%3A S/x-2 (2 CPUs)::slower (in p)",
@@ -91,8 +91,8 @@ func TestEveryOutcomeOnceInEveryFormat(t *testing.T) {
 		"::notice title=INCONCLUSIVE%3A Late::time up (in p)",
 		"::notice title=new%3A Lock::the base does not have it (in q)",
 		"::notice title=removed%3A Lock::the working tree does not have it (in r)",
-		"::notice title=skipped%3A Skip::it skips itself on both sides (in p)",
-		"::notice title=skipped%3A Skip-2::it skips itself on both sides (in p)",
+		"::notice title=skipped%3A Skip::the benchmark is skipped at run time on both sides (in p)",
+		"::notice title=skipped%3A Skip-2::the benchmark is skipped at run time on both sides (in p)",
 		"::notice title=PASS%3A Lock::contention was not measured (in p)",
 		"::notice title=PASS%3A Grow::8208 → 8216 B/op, within the tolerance (in p)", "")
 
@@ -108,16 +108,16 @@ func TestEveryOutcomeOnceInEveryFormat(t *testing.T) {
 		cases = append(cases, c.Class+" "+c.Name+" "+text)
 	}
 	equal("JUnit", cases,
-		"p BenchmarkLock 7000 ns/op, 7000 before (+0.0 %), 7 blocks\ncontention was not measured",
-		"p BenchmarkGrow 7000 ns/op, 7000 before (+0.0 %), 7 blocks\n8208 → 8216 B/op, within the tolerance",
+		"p BenchmarkLock 7000 ns/op, 7000 before (+0.0 %), 7 blocks of 4 samples\ncontention was not measured",
+		"p BenchmarkGrow 7000 ns/op, 7000 before (+0.0 %), 7 blocks of 4 samples\n8208 → 8216 B/op, within the tolerance",
 		"p BenchmarkLate <skipped>INCONCLUSIVE: time up",
 		"p BenchmarkBoom <error>ERROR: panic",
-		"p BenchmarkS/x-2 (1 CPU) <failure>FAIL: slow\n10500 ns/op, 7000 before (+50.0 %), 7 blocks",
-		"p BenchmarkS/x-2 (2 CPUs) <failure>FAIL: slower\n5243000 ns/op, 7000 before (+74800.0 %), 7 blocks",
+		"p BenchmarkS/x-2 (1 CPU) <failure>FAIL: slow\n10500 ns/op, 7000 before (+50.0 %), 7 blocks of 4 samples",
+		"p BenchmarkS/x-2 (2 CPUs) <failure>FAIL: slower\n5243000 ns/op, 7000 before (+74800.0 %), 7 blocks of 4 samples",
 		"q BenchmarkLock <skipped>new: the base does not have it\n42.00 ns/op, one sample",
 		"r BenchmarkLock <skipped>removed: the working tree does not have it",
-		"p BenchmarkSkip <skipped>skipped: it skips itself on both sides",
-		"p BenchmarkSkip-2 <skipped>skipped: it skips itself on both sides")
+		"p BenchmarkSkip <skipped>skipped: the benchmark is skipped at run time on both sides",
+		"p BenchmarkSkip-2 <skipped>skipped: the benchmark is skipped at run time on both sides")
 	if got := [4]int{suite.Tests, suite.Failures, suite.Errors, suite.Skipped}; got != [4]int{10, 2, 1, 5} {
 		t.Errorf("tests, failures, errors, skipped: %v", got)
 	}

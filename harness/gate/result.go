@@ -22,7 +22,7 @@ type Result struct {
 	Resumed    bool          `json:"resumed,omitempty"`
 	Benchmarks []Report      `json:"benchmarks"`
 	New        []Benchmark   `json:"new,omitempty"`     // benchmarks that only the working tree has
-	Skipped    []Skipped     `json:"skipped,omitempty"` // benchmarks that call b.Skip on both sides, and so were not compared
+	Skipped    []Skipped     `json:"skipped,omitempty"` // benchmarks that are skipped at run time on both sides, and so were not compared
 	Notes      []string      `json:"notes,omitempty"`
 
 	Removed        []Benchmark        `json:"removed,omitempty"`         // benchmarks that only the base has
@@ -73,5 +73,5 @@ func (r *Result) Cause() string {
 			return b.Benchmark.String() + ": " + b.Reason
 		}
 	}
-	return "every benchmark skips itself: provide what they need, or select others with -bench or -workload"
+	return "every benchmark is skipped at run time: provide what they need, or select others with -bench or -workload"
 }

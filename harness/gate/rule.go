@@ -6,7 +6,8 @@ import (
 	"slices"
 )
 
-// A Rule turns the blocks of a benchmark into a verdict, using their values of [Block.X].
+// A Rule decides a benchmark's verdict from the slowdown ([Block.X]) measured in each block of four
+// samples.
 type Rule struct {
 	// Threshold is the smallest slowdown that can FAIL, as a fraction such as 0.05. A slowdown of
 	// twice the threshold passes at most one time in twenty.
@@ -42,7 +43,7 @@ func (r Rule) Check() error {
 	case r.Benchmarks < 1:
 		return fmt.Errorf("there are no benchmarks to compare")
 	case r.Blocks < 1 || r.Blocks > MostBlocks:
-		return fmt.Errorf("%d blocks: want 1 to %d", r.Blocks, MostBlocks)
+		return fmt.Errorf("a limit of %d blocks of samples per benchmark: want 1 to %d", r.Blocks, MostBlocks)
 	}
 	// With fewer, nothing could be decided, however clear it is.
 	if least := max(r.FailAt(), sufficient); Evidence(r.Blocks, r.Blocks) < least {
@@ -50,7 +51,7 @@ func (r Rule) Check() error {
 		for need < MostBlocks && Evidence(need, need) < least {
 			need++
 		}
-		return fmt.Errorf("with %d blocks none of %d benchmarks could FAIL, however slow it is: want at least %d", r.Blocks, r.Benchmarks, need)
+		return fmt.Errorf("with only %d blocks of samples each, none of the %d benchmarks could FAIL, even with a large slowdown: want at least %d", r.Blocks, r.Benchmarks, need)
 	}
 	return nil
 }

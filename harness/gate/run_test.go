@@ -77,7 +77,7 @@ func TestRun(t *testing.T) {
 	if r := got["Slower"]; r.First.N != 12 || r.Confirmed.N != 7 || !strings.Contains(r.Reason, "confirmed") {
 		t.Errorf("%v (%s); want 12 blocks, and 7 to confirm", r, r.Reason)
 	}
-	if r := got["Layout"]; !strings.Contains(r.Reason, "not in the confirmation blocks") {
+	if r := got["Layout"]; !strings.Contains(r.Reason, "not when measured again") {
 		t.Errorf("what is slower in some link orders only: %s", r.Reason)
 	}
 	for _, b := range s.Subjects { // all link orders have their turn, and each phase its own coins
@@ -109,7 +109,7 @@ func TestBudget(t *testing.T) {
 		blocks int
 		want   Verdict
 		reason string
-	}{{5, Inconclusive, "out of time after 5 blocks"}, {12, Fail, "no time was left to confirm it"}, {400, Fail, "confirmed"}} {
+	}{{5, Inconclusive, "out of time after 5 blocks of 4 samples"}, {12, Fail, "no time was left to confirm it"}, {400, Fail, "confirmed"}} {
 		cfg, s := steady([]string{"Slower"}, func(_ *Subject, side Side, _ uint64) float64 { return 1 + 0.2*float64(side) })
 		cfg.Rule.Benchmarks = 5
 		cfg.Budget = time.Duration(c.blocks) * 4 * 45 * time.Millisecond

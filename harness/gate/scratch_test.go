@@ -252,15 +252,15 @@ func TestRefusals(t *testing.T) {
 		}, false, `the base .* \(with ruler of the working tree\) does not build: .*scratch.New; -pkg PATTERN`},
 		{"a benchmark that is gone", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "size=1000", "n=1000")
-		}, false, "Sum/size=1000: it is in the base .*, but not in the working tree.*renamed"},
+		}, false, "Sum/size=1000: the benchmark is in the base .*, but not in the working tree.*renamed"},
 		{"a benchmark that is new", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "new_test.go"), "package scratch\nimport \"testing\"\nfunc BenchmarkNew(b *testing.B) {}\n")
-		}, false, "New: it is in the working tree, but not in the base .*-allow-new"},
+		}, false, "New: the benchmark is in the working tree, but not in the base .*-allow-new"},
 		{"a package that is gone", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "sub/x_test.go"), "package sub\nimport \"testing\"\nfunc BenchmarkX(b *testing.B) {}\n")
 			commit(t, dir)
 			os.RemoveAll(filepath.Join(dir, "sub"))
-		}, false, "X: it is in the base"},
+		}, false, "X: the benchmark is in the base"},
 		{"a benchmark that fails", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "sink = total", `b.Fatal("out of paper")`)
 		}, false, "out of paper"},
@@ -269,17 +269,17 @@ func TestRefusals(t *testing.T) {
 		}, false, "panic: out of paper"},
 		{"a benchmark that is skipped now", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
-		}, false, "Sum/size=1000: it skips itself in the working tree, but not in the base"},
+		}, false, "Sum/size=1000: the benchmark is skipped at run time in the working tree, but not in the base"},
 		{"a benchmark that is not skipped any more", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			commit(t, dir)
 			edit(t, tests(dir), `b.Skip("no paper"); total := 0`, "total := 0")
-		}, false, `Sum/size=1000: it skips itself in the base .*\(no paper\)`},
+		}, false, `Sum/size=1000: the benchmark is skipped at run time in the base .*\(no paper\)`},
 		{"nothing but what is skipped", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
 			commit(t, dir)
 			o.Targets[0].Bench = "Sum"
-		}, false, "no benchmark present on both sides matches Sum, except 1 that skip themselves, such as Sum/size=1000"},
+		}, false, "no benchmark present on both sides matches Sum, except 1 that are skipped at run time, such as Sum/size=1000"},
 		{"nothing that matches", func(t *testing.T, dir string, o *Options) { o.Targets[0].Bench = "Nothing" }, false, "no benchmark present on both sides matches Nothing"},
 		{"no such commit", func(t *testing.T, dir string, o *Options) { o.Base = "nowhere" }, false, `there is no commit "nowhere"`},
 		{"a history of its own", func(t *testing.T, dir string, o *Options) {
@@ -390,7 +390,7 @@ func BenchmarkParts(b *testing.B) {
 	if err := errors.Join(r.WriteTable(&table), r.WriteJUnit(&junit)); err != nil {
 		t.Fatal(err)
 	}
-	if text := table.String(); !regexp.MustCompile(`Parts/ink +skipped .*it skips itself on both sides: no ink: it is dry`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
+	if text := table.String(); !regexp.MustCompile(`Parts/ink +skipped .*the benchmark is skipped at run time on both sides: no ink: it is dry`).MatchString(text) || !strings.Contains(junit.String(), `skipped="3"`) {
 		t.Errorf("%s\n%s", text, junit.String())
 	}
 }

@@ -41,7 +41,7 @@ func (r Rule) Report(b *Subject) Report {
 		out.Verdict = Inconclusive
 	}
 	if out.Verdict == Inconclusive {
-		out.Reason = fmt.Sprintf("still undecided after %d blocks", out.First.N) + r.disturbed(&out, b)
+		out.Reason = fmt.Sprintf("still undecided after %d blocks of 4 samples", out.First.N) + r.disturbed(&out, b)
 	}
 	if out.Verdict != Fail {
 		return out
@@ -52,9 +52,9 @@ func (r Rule) Report(b *Subject) Report {
 	case v == Fail:
 		out.Reason = fmt.Sprintf("%s slower, confirmed: %s", format.Percent(out.First.Slowdown), format.Percent(out.Confirmed.Slowdown))
 	case v == Pass:
-		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not in the confirmation blocks: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
+		out.Verdict, out.Reason = Inconclusive, fmt.Sprintf("%s slower at first, but not when measured again: %s", format.Percent(out.First.Slowdown), signed(out.Confirmed.Slowdown))
 	case v == Inconclusive || len(b.Confirming) >= r.Blocks*(1+mostDropped):
-		out.Reason = fmt.Sprintf("%s slower; %d more blocks neither confirm nor refute it", format.Percent(out.First.Slowdown), out.Confirmed.N)
+		out.Reason = fmt.Sprintf("%s slower; %d more blocks of 4 samples neither confirm nor refute the slowdown", format.Percent(out.First.Slowdown), out.Confirmed.N)
 	default:
 		out.Verdict = Undecided
 	}
@@ -77,7 +77,7 @@ func (r Rule) final(b *Subject, tolerance float64) Report {
 		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
 	default:
 		out.Verdict = Inconclusive
-		out.Reason = fmt.Sprintf("out of time after %d blocks", out.First.N) + r.disturbed(&out, b)
+		out.Reason = fmt.Sprintf("out of time after %d blocks of 4 samples", out.First.N) + r.disturbed(&out, b)
 	}
 	out.Exact = Exacts(slices.Concat(b.First, b.Confirming))
 	for i, e := range out.Exact {
@@ -105,7 +105,7 @@ func (r Rule) disturbed(out *Report, b *Subject) string {
 	}
 	text := fmt.Sprintf(", %d affected by external load (%s)", out.Dropped, out.Why)
 	if Evidence(out.DroppedB, out.Dropped) >= r.FailAt() {
-		text += fmt.Sprintf(", %d of them while the working tree ran: check whether it causes the load itself", out.DroppedB)
+		text += fmt.Sprintf(", %d of them while the working tree ran: check whether the benchmark itself causes the load", out.DroppedB)
 	}
 	return text
 }

@@ -45,7 +45,7 @@ func TestDirect(t *testing.T) {
 		// Orders that are inferred: of a read before a write, of own writes, of appends
 		// that nobody has read.
 		{"T1: read x initial, write x 1\nT2: read x 1, write x 2, write y 1\nT3: read y 1, read x 1", "G-single", ""},
-		{"T1: write x 1\nT2: read x 1, write x 2\nT3: read x 1, write x 3", "lost update", "T2 did not read the write of T3 either"},
+		{"T1: write x 1\nT2: read x 1, write x 2\nT3: read x 1, write x 3", "lost update", "T2 also missed the write of T3, although"},
 		{"T1: read x initial, write x 2 over 1\nT2: write x 1 over initial", "lost update", "without having read it"},
 		{"T1: write x 1 over initial\nT2: read x 1, write x 2 over 1\nT3: read x 1, write x 3 over 2", "lost update", "T2 wrote x = 2, and T3 wrote x = 3 after that, without having read it."},
 		{"T1: read x initial, read x 1, write x 3 over 1\nT2: write x 1 over initial", "G-single", ""},

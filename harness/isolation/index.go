@@ -101,7 +101,7 @@ func (x *index) misuse(o *Op, used []bool) string {
 	used[o.Key], x.lists[o.Key] = true, list
 	switch {
 	case list && h.Keys[o.Key].Scope > 0:
-		return fmt.Sprintf("%s is a list; scopes contain registers", h.KeyName(o.Key))
+		return fmt.Sprintf("%s is a list, but a scope can contain only registers", h.KeyName(o.Key))
 	case o.Kind.writes() && o.Value == 0:
 		return "version 0 is the initial version and cannot be written"
 	case o.Knew && o.Over == o.Value:

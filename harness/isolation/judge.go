@@ -76,7 +76,7 @@ func (v *Verdict) JudgeAsked() Judgment {
 		return v.holds(l, false) && !slices.ContainsFunc(asked, func(a Level) bool { return !Model{Level: l}.implies(Model{Level: a}) })
 	}
 	if v.open && !slices.ContainsFunc(Levels[:], serves) {
-		return v.keptUnless("the transactions ask for different levels, and the history leaves the order of versions open; check it against one level")
+		return v.keptUnless("the transactions use different isolation levels, and the history does not determine the order of versions; check it against one level")
 	}
 	return v.keptUnless("")
 }

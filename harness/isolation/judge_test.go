@@ -53,7 +53,7 @@ func TestJudge(t *testing.T) {
 		{text + deleted + ", read y initial", "repeatable-read", Kept, ""},
 
 		{text + blind + "T3: read x 1, read y 1", "", Kept, ""},
-		{text + blind + "T3: read x 1, read y 2", "", Undecided, "ask for different levels"},
+		{text + blind + "T3: read x 1, read y 2", "", Undecided, "use different isolation levels"},
 	} {
 		h, err := Read("f", strings.NewReader(c.history))
 		if err != nil {

@@ -94,7 +94,7 @@ func TestMistakes(t *testing.T) {
 		head + "T1: read /x 1":                    `f:2:10: expected a key`,
 		head + "T1: write x 1\nT2: write x 1":     `f:3:5: version 1 of x is also written by T1`,
 		head + "T1: write x 1, append x 2":        `f:2:16: x is used as a list and as a register`,
-		head + "T1: append s/x 2":                 `f:2:5: s/x is a list; scopes contain registers`,
+		head + "T1: append s/x 2":                 `f:2:5: s/x is a list, but a scope can contain only registers`,
 		head + "T1: scan s {a=1 a=2}":             `f:2:5: the scan saw s/a twice`,
 		head + "T1: write x 1 over 1":             `f:2:5: version 1 replaces itself`,
 	} {

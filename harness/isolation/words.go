@@ -114,7 +114,7 @@ func (f *finder) lostUpdates() {
 	back.Text = fmt.Sprintf("%s %s, and %s %s after that, without having read it.", v.name(l.first), f.wrote(l.next), v.name(l.later), f.wrote(mine))
 	if !l.ordered {
 		back = Dependency{Why: ReadWrite, Key: key, Before: v.value(l.ver), After: v.value(mine)}
-		back.Text = fmt.Sprintf("%s did not read the write of %s either: %[2]s %[3]s.", v.name(l.first), v.name(l.later), f.wrote(mine))
+		back.Text = fmt.Sprintf("%s also missed the write of %s, although %[2]s %[3]s.", v.name(l.first), v.name(l.later), f.wrote(mine))
 	}
 	a.Cycle = []Dependency{read, back}
 	a.Because = []string{read.Text, back.Text}

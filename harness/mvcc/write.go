@@ -24,8 +24,8 @@ func (t *Txn[V]) Put(k Key, value V) (Wrote, error) {
 // store.
 func (t *Txn[V]) Update(k Key, f func(*V) V) (Wrote, error) { return t.write(k, f, "") }
 
-// PutUnique writes k like Put, and also reserves a unique key. A unique key is a name
-// that no other key in the scope of k can hold until k is deleted or overwritten.
+// PutUnique writes k like Put, and also reserves name for k, as a unique index would:
+// no other entry in k's scope can take that name until k is deleted or overwritten.
 // Errors: ErrConflict, ErrDuplicate.
 func (t *Txn[V]) PutUnique(k Key, value V, name string) (Wrote, error) {
 	if t.s.reserver == nil {

@@ -17,8 +17,8 @@ var simplifications = []struct{ metric, lacks string }{
 	{"serializable-as-snapshot-isolation-txns", "core.Serializer"},
 }
 
-// Lacks returns the capabilities that the variant of r lacks, if that made it skip work which
-// another row of the same workload did. If there are any, the two rows are not comparable.
+// Lacks returns each missing capability that made r's variant skip work which one of the others did
+// with the same workload, threads and mode. Such rows are not comparable.
 func (r *Row) Lacks(others ...*Row) (capabilities []string) {
 	for _, s := range simplifications {
 		full := func(row *Row) bool {

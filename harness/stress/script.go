@@ -102,7 +102,7 @@ func Scripts() []*Script {
 			{"abort": 6, "prune": 3, "status": 2, "pin": 1, "unpin": 2, "snapshot": 1},
 			{"retain": 3, "release": 4, "status": 2, "prune": 1, "abort": 1, "reread": 1, "retain-older": 1},
 		}},
-		{"stress/pins", "pins and horizons run alongside writers", []role{
+		{"stress/pins", "pins and horizon queries run alongside writers", []role{
 			{"pin": 4, "unpin": 4, "pinned": 2, "required": 2},
 			{"begin": 2, "commit": 3, "write": 4, "required": 2, "pin": 1, "unpin": 2},
 		}},

@@ -190,7 +190,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, "The Go GC was on, but medians omit rare collections.")
 	}
 	if s.oversubscribed(most.Threads) {
-		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include the scheduler.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))
+		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include scheduling delays.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))
 	}
 	return append(caveats, fmt.Sprintf("Nothing was measured beyond %s.", format.Plural(most.Threads, "thread")))
 }

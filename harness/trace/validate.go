@@ -6,11 +6,13 @@ import (
 	"time"
 )
 
-// Validate returns an error for the first operation that violates the model, or nil. Replay relies on
-// these rules: sessions and objects exist; times do not decrease; transactions are numbered in the
-// order of their first operations, run one at a time per session, and all end; a read follows a
-// snapshot, and a write follows an xid; levels are opened before they are closed. Validate takes
-// linear time.
+// Validate checks, in linear time, the rules that replay relies on, and returns an error for the
+// first violation:
+//   - Operations refer only to sessions and objects that exist, and their times do not decrease.
+//   - Transactions are numbered in the order of their first operations.
+//   - A session runs one transaction at a time, and every transaction ends.
+//   - A transaction takes a snapshot before it reads, and allocates an xid before it writes.
+//   - A savepoint is set before it is released or rolled back to.
 func (t *Trace) Validate() error {
 	if uint64(len(t.Ops)) > math.MaxUint32 || uint64(len(t.Sessions)) > math.MaxUint32 || uint64(len(t.Objects)) > math.MaxUint32 {
 		return fmt.Errorf("trace of %d operations: at most %d are supported", len(t.Ops), uint32(math.MaxUint32))
@@ -49,7 +51,7 @@ func (v *validator) step(op Op) string {
 	case op.Isolation >= numIsolations || op.Isolation != 0 && op.Kind != Begin:
 		return "invalid isolation level"
 	case op.At < v.now:
-		return "earlier than the operation before it"
+		return "its time is earlier than that of the previous operation"
 	case uint64(op.Session) >= uint64(len(v.sessions)):
 		return "no such session"
 	case op.Kind.hasObject() && op.Object >= v.objects || !op.Kind.hasObject() && op.Object != 0:
@@ -61,10 +63,10 @@ func (v *validator) step(op Op) string {
 	s := &v.sessions[op.Session]
 	if op.Kind.Opens() {
 		if s.open {
-			return "the transaction before it has not ended"
+			return "the session's previous transaction has not ended"
 		}
 		if op.Tx != v.next {
-			return fmt.Sprintf("not numbered in order, want %d", v.next)
+			return fmt.Sprintf("the transaction is not numbered in order, want %d", v.next)
 		}
 		v.next++
 		s.open, s.snapshot, s.tx = op.Kind == Begin, false, op.Tx
@@ -72,7 +74,7 @@ func (v *validator) step(op Op) string {
 		return ""
 	}
 	if !s.open || s.tx != op.Tx {
-		return "not the session's open transaction"
+		return "the transaction is not the one that is open in this session"
 	}
 	inner := len(s.drawn) - 1
 	switch level := int(op.Level); op.Kind {
@@ -80,25 +82,25 @@ func (v *validator) step(op Op) string {
 		s.snapshot = true
 	case Draw:
 		if level > inner || s.drawn[level] || level > 0 && !s.drawn[level-1] {
-			return "this level cannot allocate an xid now"
+			return "the savepoint level is not open, already has an xid, or has a parent without an xid"
 		}
 		s.drawn[level] = true
 	case Read:
 		if !s.snapshot {
-			return "no snapshot yet"
+			return "the transaction reads before it has a snapshot"
 		}
 	case Write:
 		if !s.drawn[inner] {
-			return "no xid yet"
+			return "the transaction writes before it has an xid"
 		}
 	case Savepoint:
 		if level != inner+1 {
-			return "not one above the innermost level"
+			return "a new savepoint's level must be the innermost open level plus one"
 		}
 		s.drawn = append(s.drawn, false)
 	case Release, RollbackTo:
 		if level < 1 || level > inner {
-			return "no such level"
+			return "no savepoint is open at this level"
 		}
 		s.drawn = s.drawn[:level]
 		if op.Kind == RollbackTo {

@@ -84,7 +84,7 @@ func txn() *Mix {
 func txnSnapshot(active int) *Mix {
 	beside := "with no other transaction open"
 	if active > 0 {
-		beside = fmt.Sprintf("beside %d idle open transactions", active)
+		beside = fmt.Sprintf("while %d idle transactions are open", active)
 	}
 	return &Mix{
 		name:    idleFamily + strconv.Itoa(active),
@@ -103,7 +103,7 @@ func txnSnapshot(active int) *Mix {
 				x := c.m.Begin()
 				s := c.m.Snapshot(x)
 				if s.Bound() == 0 { // keeps the compiler from dropping it
-					w.broken("a snapshot with bound 0")
+					w.broken("a snapshot has the invalid bound 0")
 				}
 				w.committed(x, c.m.Commit(x))
 			}

@@ -184,14 +184,14 @@ func status() *Mix {
 func freshSnapshot(active int) *Mix {
 	return &Mix{
 		name:    "fresh-snapshot/active=" + strconv.Itoa(active),
-		summary: fmt.Sprintf("Snapshot(None) with no writers, beside %d idle open transactions", active),
+		summary: fmt.Sprintf("Snapshot(None) with no writers, while %d idle transactions are open", active),
 		unit:    "snapshot",
 		active:  active,
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
 			const batch = 64
 			for range batch - 1 {
 				if s := c.m.Snapshot(core.None); s.Bound() == 0 {
-					w.broken("a snapshot with bound 0")
+					w.broken("a snapshot has the invalid bound 0")
 				}
 			}
 			s := c.m.Snapshot(core.None)
@@ -208,7 +208,7 @@ func oldestActive() *Mix {
 	const active = 4096
 	return &Mix{
 		name:    "oldest-active",
-		summary: fmt.Sprintf("OldestActive beside %d idle open transactions", active),
+		summary: fmt.Sprintf("OldestActive while %d idle transactions are open", active),
 		unit:    "call",
 		active:  active,
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
@@ -261,7 +261,7 @@ func readerWriter(name string, firstWrites bool) *Mix {
 				for range batch {
 					x := c.m.Begin()
 					if snap := c.m.Snapshot(x); snap.Bound() == 0 {
-						w.broken("a snapshot with bound 0")
+						w.broken("a snapshot has the invalid bound 0")
 					}
 					w.committed(x, c.m.Commit(x))
 				}

@@ -163,7 +163,7 @@ func longReaders() *Mix {
 				x := c.m.Begin()
 				snap := c.m.Snapshot(x)
 				if snap.Bound() == 0 {
-					w.broken("a snapshot with bound 0")
+					w.broken("a snapshot has the invalid bound 0")
 				}
 				w.committed(x, c.m.Commit(x))
 				g.since++

@@ -39,7 +39,7 @@ func serializable() *Mix {
 					w.broken("the manager rejected an operation on an open transaction: %w", err)
 				}
 				if s.Bound() == 0 {
-					w.broken("a snapshot with bound 0")
+					w.broken("a snapshot has the invalid bound 0")
 				}
 				for range serializableReads {
 					if err := c.s.RecordRead(x, w.nextRows(1)[0]); err != nil {

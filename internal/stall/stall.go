@@ -44,7 +44,7 @@ type Finding struct {
 }
 
 func (f Finding) String() string {
-	return fmt.Sprintf("%s stalled after step %d in %s: %s: %s; state: %s, call %d, beside %s",
+	return fmt.Sprintf("%s stalled after step %d in %s: %s: %s (initial state: %s; call %d; background: %s)",
 		f.Operation, f.Point.Step, f.Point.Where, f.Kind, f.Detail, f.State, f.Call, f.Load)
 }
 
@@ -120,7 +120,7 @@ func Check(open func() core.Manager, name string, depth Depth) (r Result, err er
 	}
 	for _, s := range scenarios(open, name, depth) {
 		if err := s.check(&r); err != nil {
-			return r, fmt.Errorf("%s; state: %s, call %d, beside %s: %w", name, s.state.Name, s.call, s.load.name, err)
+			return r, fmt.Errorf("%s (initial state: %s; call %d; background: %s): %w", name, s.state.Name, s.call, s.load.name, err)
 		}
 	}
 	return r, nil

@@ -61,7 +61,7 @@ func checkCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all that are allowed)")
 	fs.Var(&f.pinned, "pinned", "pin workers to CPUs: true, false or both (default: both; false where\n\tthe system does not permit it)")
 	fs.StringVar(&f.clock, "clock", "both", "timestamps: tsc (time stamp counter, widened by CPU skew),\n\tcounter (exact, but contended), or both")
-	fs.StringVar(&f.pressure, "gc", "both", "Go GC: calm (between recordings), pressure (continuous), or both")
+	fs.StringVar(&f.pressure, "gc", "both", "when the Go GC runs: calm (between recordings), pressure (continuously), or both")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads")
 	fs.StringVar(&f.recordings, "recordings", "", "save every recorded history in `DIR`")
 	saveFlag(fs, &f.save)

@@ -121,7 +121,7 @@ func searchVerdict(e *evidence.Explore, failedVariants int) error {
 	case failedVariants > 0:
 		return &codedError{exitFailed, errors.New("the progress check found a violation")}
 	case ran == 0 && len(e.Searches) > 0:
-		return usageError(errors.New("no verdict: every chosen program needs a missing capability: choose others with -program"))
+		return usageError(errors.New("no verdict: every chosen program needs a capability that the manager lacks: choose others with -program"))
 	}
 	return nil
 }

@@ -89,12 +89,12 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.Float64Var(&f.allocTolerance, "alloc-tolerance", 1, "B/op and allocs/op may grow by this `PERCENT`")
 	fs.Float64Var(&f.threshold, "threshold", 100*gate.DefaultThreshold, "smallest slowdown that can FAIL, in `PERCENT`; twice this\n\tslowdown passes at most one time in twenty")
 	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "maximum probability of a false FAIL per run")
-	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "at most `N` valid blocks per benchmark")
+	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "measure at most `N` blocks of 4 samples per benchmark, not counting dropped blocks")
 	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of one sample")
-	fs.IntVar(&f.layouts, "layouts", gateLayouts, "build each side with `N` link orders, and as many more to confirm a FAIL")
+	fs.IntVar(&f.layouts, "layouts", gateLayouts, "link each side in `N` random function orders, and in N more to confirm a FAIL")
 	fs.Uint64Var(&f.seed, "seed", 0, "seed for run order and link layout (default: random, printed)")
 	fs.Var(&f.pinned, "pinned", "pin processes to CPUs: true or false (default: true where the system\n\tpermits it)")
-	fs.BoolVar(&f.disturbed, "disturbed", false, "include blocks affected by external load, for busy machines;\n\ta verdict then needs more blocks")
+	fs.BoolVar(&f.disturbed, "disturbed", false, "include samples affected by external load, for busy machines;\n\ta verdict then needs more samples")
 	fs.BoolVar(&f.fresh, "fresh", false, "do not resume an interrupted run")
 	fs.BoolVar(&f.json, "json", false, "write the result as JSON to the standard output instead of a table")
 	fs.StringVar(&f.junit, "junit", "", "write a JUnit report to `FILE`")
@@ -132,7 +132,7 @@ EXIT CODES
   2    invalid arguments, or nothing fails and a line says ERROR:
        a benchmark does not build, crashes, hangs, or is on one side only
   3    inconclusive: nothing fails, and not everything passes
-  4    git or Go is missing, or checking out, writing or requested pinning failed
+  4    git or Go is missing, or a checkout, a write or the requested CPU pinning failed
   130  interrupted; the same command resumes
 `,
 		FlagSet: fs,
@@ -230,7 +230,7 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 		} else if f.pinned == pinnedTrue {
 			return nil, nil, environmentError(fmt.Errorf("%w; leave out -pinned to run unpinned", err))
 		} else {
-			notes = append(notes, fmt.Sprintf("%v: processes are not pinned, which takes more blocks to decide", err))
+			notes = append(notes, fmt.Sprintf("%v: processes are not pinned to CPUs, so a verdict needs more samples", err))
 		}
 	}
 	return o, notes, nil

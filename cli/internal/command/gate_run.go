@@ -78,9 +78,9 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	}
 	for _, s := range e.Skipped {
 		if f.pkg == "" && s.Reason != "" {
-			note("%v skips itself on both sides: it is not compared: %s", s.Benchmark, s.Reason)
+			note("%v is skipped at run time on both sides, so it is not compared: %s", s.Benchmark, s.Reason)
 		} else {
-			note("%v skips itself on both sides: it is not compared", s.Benchmark)
+			note("%v is skipped at run time on both sides, so it is not compared", s.Benchmark)
 		}
 	}
 	state := old

@@ -34,7 +34,7 @@ func (f *gateFlags) findDesigns(ctx context.Context, inv *invocation) (dir strin
 	}
 	for _, name := range split(f.variant) {
 		if hasVariant(inv.variants[:len(inv.variants)-len(designs)], name) {
-			return "", fmt.Errorf("-variant %s: with -with, the gate compares only your packages with their base; leave it out", name)
+			return "", fmt.Errorf("-variant %s: with -with, the gate compares only your packages with their base; leave out -variant", name)
 		}
 	}
 	for i, d := range designs {

@@ -57,7 +57,7 @@ func predictCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.machine, "machine", predict.DefaultProfile, "the machine: "+strings.Join(predict.Profiles(), ", ")+", or a profile `FILE`")
 	fs.StringVar(&f.cores, "cores", "", "core counts, `N,...` (default: powers of two, and all of the machine's)")
 	fs.BoolVar(&f.quick, "quick", false, "a first look: -seeds 1 -length 0.5")
-	fs.Uint64Var(&f.seed, "seed", 1, "the first seed; equal flags give equal predictions")
+	fs.Uint64Var(&f.seed, "seed", 1, "the first random seed; the same flags always give the same predictions")
 	fs.IntVar(&f.seeds, "seeds", predictSeeds, "simulate each point `N` times")
 	fs.Float64Var(&f.length, "length", 1, "multiply the length of a simulation, and its memory, by `X`")
 	fs.IntVar(&f.processes, "processes", min(runtime.NumCPU(), predictProcesses), "simulate in `N` processes")

@@ -266,7 +266,7 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 		}
 	}
 	if most := slices.Max(cfg.Threads); most > len(cfg.CPUs) {
-		note := fmt.Sprintf("%d threads share %d CPUs, so the figures include the scheduler", most, len(cfg.CPUs))
+		note := fmt.Sprintf("%d threads share %d CPUs, so the figures include scheduling delays", most, len(cfg.CPUs))
 		if f.pinned == pinnedAuto {
 			// Pinned to one CPU, threads wait for a turn of the kernel's, of which a
 			// program that serves many clients as goroutines knows nothing.

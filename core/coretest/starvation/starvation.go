@@ -64,7 +64,7 @@ func (r Result) String() string {
 	if r.Starved {
 		verdict = "starves"
 	}
-	return fmt.Sprintf("%s %s: %s, beside %s", r.Operation, verdict, r.State, r.Background)
+	return fmt.Sprintf("%s %s (initial state: %s; background: %s)", r.Operation, verdict, r.State, r.Background)
 }
 
 // Operations returns the names of the operations that m supports.
@@ -105,7 +105,7 @@ func Check(open func() core.Manager, name string, limit int) (worst Result, err 
 			worst.Scenarios++
 			r.Scenarios = worst.Scenarios
 			if err != nil {
-				return r, fmt.Errorf("%s: %s, beside %s: %w", name, r.State, r.Background, err)
+				return r, fmt.Errorf("%s (initial state: %s; background: %s): %w", name, r.State, r.Background, err)
 			}
 			if r.Starved {
 				return r, nil

@@ -268,7 +268,7 @@ func (s *serial) fresh(tx uint32, x core.Xid) error {
 
 func (s *serial) unseen(x core.Xid) error {
 	if s.seen[x] || x > core.MaxXid || x >= s.m.PeekNext() {
-		return fmt.Errorf("xid %d is not fresh, or not below PeekNext", x)
+		return fmt.Errorf("the new xid %d was used before, or is not below PeekNext", x)
 	}
 	s.seen[x] = true
 	return nil
@@ -363,9 +363,9 @@ func (s *serial) use(ss *serialSession) error {
 	for _, xs := range ss.levels {
 		for _, x := range xs {
 			if in, err := ss.snap.Lookup(x); err != nil {
-				return fmt.Errorf("its own xid %d: %w", x, err)
+				return fmt.Errorf("looking up the transaction's own xid %d: %w", x, err)
 			} else if in != (x == top) {
-				return fmt.Errorf("visibility of the transaction's own xid %d (savepoint xid: %v) in its snapshot is %v", x, x != top, in)
+				return fmt.Errorf("a snapshot gives the wrong answer for its transaction's own xid %d (is a savepoint: %v, visible: %v)", x, x != top, in)
 			}
 		}
 	}
@@ -394,7 +394,7 @@ func (s *serial) use(ss *serialSession) error {
 			return fmt.Errorf("xids %d and %d: %w", f.sub, f.top, err)
 		}
 		if sub != (top && !f.undone) {
-			return fmt.Errorf("visibility of savepoint xid %d (rolled back: %v) is %v; that of its transaction %d is %v",
+			return fmt.Errorf("a snapshot is inconsistent about savepoint xid %d (rolled back: %v, visible: %v) and its transaction %d (visible: %v)",
 				f.sub, f.undone, sub, f.top, top)
 		}
 	}
@@ -484,7 +484,7 @@ func (s *serial) horizons() error {
 		oldest, any = min(oldest, x), true
 	}
 	if x, ok := s.m.OldestActive(); ok != any || ok && x != oldest {
-		return fmt.Errorf("OldestActive = %d, %v; the oldest active is %d, %v", x, ok, oldest, any)
+		return fmt.Errorf("OldestActive = %d, %v, want %d, %v", x, ok, oldest, any)
 	}
 	if s.retainer != nil {
 		want := oldest
@@ -496,7 +496,7 @@ func (s *serial) horizons() error {
 			}
 		}
 		if got, ok := s.retainer.OldestRequired(); got != want || ok != (want < next) {
-			return fmt.Errorf("OldestRequired = %d, %v; the exact one is %d, %v", got, ok, want, want < next)
+			return fmt.Errorf("OldestRequired = %d, %v, want %d, %v", got, ok, want, want < next)
 		}
 	}
 	if c, ok := s.m.(core.Checkpointer); ok {

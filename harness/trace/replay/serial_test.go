@@ -148,12 +148,12 @@ type mutant struct {
 
 func mutants() map[string]mutant {
 	return map[string]mutant{
-		"off by one":                  {&faulty{Manager: spec.New(), offByOne: true}, "visibility of savepoint xid", "in a snapshot taken at step"},
+		"off by one":                  {&faulty{Manager: spec.New(), offByOne: true}, "is inconsistent about savepoint xid", "in a snapshot taken at step"},
 		"the snapshot of the moment":  {&faulty{Manager: spec.New(), changesMind: true}, "is in the snapshot; the other replay says", "a snapshot"},
-		"no owner":                    {&faulty{Manager: spec.New(), forgetsOwner: true}, "in its snapshot is false", "does not include its owner"},
-		"half a group":                {&faulty{Manager: spec.New(), splitsGroup: true}, "visibility of savepoint xid", "in a snapshot taken at step"},
+		"no owner":                    {&faulty{Manager: spec.New(), forgetsOwner: true}, "(is a savepoint: false, visible: false)", "does not include its owner"},
+		"half a group":                {&faulty{Manager: spec.New(), splitsGroup: true}, "is inconsistent about savepoint xid", "in a snapshot taken at step"},
 		"horizon by active":           {&faulty{Manager: spec.New(), byActive: true}, "OldestRequired = ", "is invisible to a guard"},
-		"rollback is commit":          {&faulty{Manager: spec.New(), keepsAborted: true}, "visibility of savepoint xid", "in a snapshot taken at step"},
+		"rollback is commit":          {&faulty{Manager: spec.New(), keepsAborted: true}, "is inconsistent about savepoint xid", "in a snapshot taken at step"},
 		"lost commits":                {&faulty{Manager: spec.New(), losesCommits: true}, "is not in the snapshot; the other replay says", "in a snapshot taken at step"},
 		"horizons that move backward": {&faulty{Manager: spec.New(), backwards: true}, "OldestRequired = 1", "moved backwards"},
 	}
