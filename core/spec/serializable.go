@@ -204,9 +204,9 @@ func (m *Manager) refusal(x core.Xid, writes core.Writes) (e *core.Serialization
 	return e
 }
 
-// MayRefuseCommit reports whether an implementation may report a serialization
-// failure for x with these writes, from CommitSerializable or WouldBeDangerous,
-// even if m would not.
+// MayRefuseCommit reports whether an implementation is allowed to refuse the commit of x with
+// these writes, even if m would accept it. A refusal is a serialization failure from
+// CommitSerializable or WouldBeDangerous.
 func (m *Manager) MayRefuseCommit(x core.Xid, writes core.Writes) (may bool) {
 	m.completed(vague, x, writes, func(_, _, _ *serial) bool { may = true; return false })
 	return may

@@ -1,5 +1,4 @@
-// Package mine is an example snapshot manager. It keeps a commit log in one slice,
-// behind one lock.
+// Package mine keeps a commit log in one slice, behind one lock.
 package mine
 
 import (

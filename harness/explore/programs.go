@@ -36,7 +36,7 @@ var plainPrograms = []Program{
 	{Name: "in-progress", Text: "x=Begin y=Begin; Rollback(x) || Commit(y) || s=Snapshot InProgress(s)",
 		About: "a snapshot's in-progress set does not match the instant at which the snapshot was taken"},
 	{Name: "push-again", Text: "x=Begin y=Begin s=Snapshot Includes(s, x) Commit(y); Commit(x) || t=Snapshot Includes(t, x) || Includes(s, x); Includes(t, x)",
-		About: "a lookup in an older snapshot lowers a transaction's minimum CSN, which a newer snapshot had raised (pushed)"},
+		About: "a lookup in an older snapshot lowers a transaction's minimum CSN, which a newer snapshot had raised"},
 	{Name: "cached-commit", Text: "x=Begin z=Begin y=Begin Commit(z) Snapshot Snapshot; Commit(x) || Status(x) s=Snapshot Includes(s, x)",
 		About: "a cached snapshot is reused after a commit that Status has already reported"},
 	{Name: "cached-rollback", Text: "x=Begin z=Begin y=Begin Commit(z) Snapshot Snapshot; Rollback(x) || s=Snapshot InProgress(s)",

@@ -57,8 +57,8 @@ func Find(dirs ...string) ([]File, error) {
 	return nil, first
 }
 
-// Folder returns the files of a folder that [Current] selects, newest first. If the folder has no
-// result files, Folder uses its subfolder with the newest run.
+// Folder loads the result files in dir and returns those that [Current] selects, newest first.
+// If the folder has no result files, Folder uses its subfolder with the newest run.
 func Folder(dir string) ([]File, error) {
 	stored, err := result.List(dir)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"xidlab/sim/internal/order"
 )
 
-// A Map is a scheduled [sync.Map]. The model checker treats the whole map as one
+// A Map is a [sync.Map] under the model checker. The model checker treats the whole map as one
 // variable, so a Range depends on every insertion. A write synchronizes only with
 // later operations on the same key.
 type Map struct {

@@ -17,7 +17,7 @@ import (
 // Locker is [sync.Locker].
 type Locker = sync.Locker
 
-// A Mutex is a scheduled [sync.Mutex].
+// A Mutex is a [sync.Mutex] under the model checker.
 type Mutex struct{ real sync.Mutex }
 
 func (m *Mutex) Lock()         { m.do(sched.LockOp{}) }
@@ -34,7 +34,7 @@ func (m *Mutex) do(op sched.LockOp) bool {
 	return op.OnMutex(&m.real)
 }
 
-// An RWMutex is a scheduled [sync.RWMutex].
+// An RWMutex is a [sync.RWMutex] under the model checker.
 type RWMutex struct{ real sync.RWMutex }
 
 func (m *RWMutex) Lock()           { m.do(sched.LockOp{}) }

@@ -6,7 +6,7 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Once is a scheduled [sync.Once]. The function passed to the first Do returns
+// A Once is a [sync.Once] under the model checker. The function passed to the first Do returns
 // before any call of Do returns.
 type Once struct {
 	started, done bool
@@ -29,19 +29,19 @@ func (o *Once) Do(f func()) {
 	}
 }
 
-// OnceFunc is a scheduled [sync.OnceFunc].
+// OnceFunc is a [sync.OnceFunc] under the model checker.
 func OnceFunc(f func()) func() {
 	get := OnceValue(func() bool { f(); return true })
 	return func() { get() }
 }
 
-// OnceValue is a scheduled [sync.OnceValue].
+// OnceValue is a [sync.OnceValue] under the model checker.
 func OnceValue[T any](f func() T) func() T {
 	get := OnceValues(func() (T, bool) { return f(), true })
 	return func() T { v, _ := get(); return v }
 }
 
-// OnceValues is a scheduled [sync.OnceValues].
+// OnceValues is a [sync.OnceValues] under the model checker.
 func OnceValues[T1, T2 any](f func() (T1, T2)) func() (T1, T2) {
 	type result struct {
 		once     Once

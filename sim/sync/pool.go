@@ -9,7 +9,7 @@ import (
 	"xidlab/internal/sched"
 )
 
-// A Pool is a scheduled [sync.Pool]. For each Get, the model checker tries every
+// A Pool is a [sync.Pool] under the model checker. For each Get, the model checker tries every
 // pooled item, and also the case that the pool is empty. A Put synchronizes only with
 // the Get that returns its item. Outside an exploration the pool keeps nothing.
 type Pool struct {

@@ -41,7 +41,7 @@ func update(p unsafe.Pointer) {
 	}
 }
 
-// A Cond is a scheduled [sync.Cond]. A waiter takes a ticket before it unlocks L, so it misses
+// A Cond is a [sync.Cond] under the model checker. A waiter takes a ticket before it unlocks L, so it misses
 // no later Signal. Tickets are served in order, as in the Go runtime.
 type Cond struct {
 	L Locker
@@ -86,7 +86,7 @@ func (c *Cond) wake(method string, most uint32) {
 	})
 }
 
-// A WaitGroup is a scheduled [sync.WaitGroup]. Done happens before the Wait that it unblocks.
+// A WaitGroup is a [sync.WaitGroup] under the model checker. Done happens before the Wait that it unblocks.
 type WaitGroup struct {
 	count int64
 	_     int64

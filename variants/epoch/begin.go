@@ -57,7 +57,7 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	for {
 		x, s, c := m.newBlock(cursor, x)
 		if c == nil {
-			continue // x has lost its cell: another thread guessed x and finished it
+			continue // another thread guessed x and finished it, and its segment is compacted already
 		}
 		if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
 			return x
@@ -68,8 +68,8 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	}
 }
 
-// takeSlow takes old, the xid at the cursor, or else allocates a single xid. It returns None if the
-// caller has to allocate a block.
+// takeSlow takes the xid at the cursor, or else allocates a single xid. It returns None if the caller has to allocate a
+// block.
 //
 // OldestActive and OldestRequired seal the unused xids that they scan past, so no Begin can take them. If
 // a scan followed each transaction, a block would cost dozens of seals and yield one xid. So a cursor
@@ -115,8 +115,9 @@ func (m *Manager) take(x core.Xid, state status.State) bool {
 	}
 }
 
-// newBlock allocates a block, and returns its first xid with that xid's segment and cell. If the cursor is still at
-// old, it moves to the rest of the block. Otherwise the rest stays unused, and scans will seal it.
+// newBlock allocates a block, and returns its first xid with that xid's segment and cell. If no other goroutine has
+// moved the cursor, it points the cursor at the rest of the block. Otherwise the rest stays unused, and scans will seal
+// it.
 func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *commitlog.Segment, *status.Cell) {
 	m.prepare()
 	start, after := m.xids.NewBlock()
@@ -125,7 +126,7 @@ func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *c
 	}
 	x := max(start, 1)
 	d := m.log.Current()
-	// This also covers a missing segment: requestFor then returns a request, and allocated adds the segment.
+	// If the segment of x is missing, m.requestFor reports that work is due too, and m.allocated adds the segment.
 	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
 		d = m.allocated(x, next)
 	}

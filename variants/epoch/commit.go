@@ -99,8 +99,9 @@ func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word
 //	I17 With the hardware clock, a call may reuse an earlier reading instead of obeying I1's order. Its
 //	    CSN is then at least that reading, and above the lower bound in the word that it replaces.
 //
-// The commit then takes effect at its own clock reading or just after the last pusher's, whichever is later. Both
-// instants lie within the call, and every reader that answered "in progress" has a CSN at or below the bound.
+// The commit then takes effect at its own clock reading or just after that of the last reader that pushed, whichever is
+// later. Both instants lie within the call, and every reader that answered "in progress" has a CSN at or below the
+// bound.
 func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) (uint64, bool) {
 	csn, ok := status.Decide(c, w, outcome, &m.clock)
 	for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {

@@ -44,8 +44,8 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 }
 
 // runDeferred runs, at one CSN, the deferred prunes whose guards have all been released. It reads no transaction's
-// status word, and retries only if another directory was installed. When Release calls it, waiting is the CSN last
-// given to SetWaiting; other callers pass 0.
+// status word, and retries only if another directory was installed. Release passes the CSN up to which it saw a prune
+// waiting for guards. Other callers pass 0.
 func (m *Manager) runDeferred(waiting uint64) {
 	for {
 		d := m.afterDeferredPrune()
@@ -72,7 +72,7 @@ func (m *Manager) runDeferred(waiting uint64) {
 		}
 		if n > 0 {
 			m.completePrune(next.Pending(), false)
-			m.clearWaiting(list, n) // only now, or another Release could return before the prune takes effect
+			m.clearWaiting(list, n) // clear the signal last, or another Release could return before the prune takes effect
 		}
 		return
 	}

@@ -61,7 +61,8 @@ func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
 		return outcome.CSN(), nil
 	}
 	for _, x := range g.Members {
-		// Check registered before Status: if x stops being registered in between, x has finished, and Status says so.
+		// Check the registration before the status: if x stops being registered in between, x has finished, and Status says
+		// so.
 		if x != g.Registered && m.registered(x) {
 			return 0, errRegistered(op, x)
 		}

@@ -22,7 +22,7 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 
 func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
 	next := m.PeekNext()
-	// I9: load each directory after next, so that it has every gap below next.
+	// I9: load each directory after reading the allocator, so that it has every gap below the scan's limit.
 	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
 		if x < next {
 			continue

@@ -5,8 +5,8 @@ import (
 	"xidlab/variants/epoch/internal/prunes"
 )
 
-// Pin keeps the horizon at or below x, and protects x from prunes, until a matching Unpin. It takes the
-// maintenance mutex, and O(log n) in the number of pinned xids.
+// Pin keeps the horizon at or below x, and protects x from prunes, until a matching Unpin. It locks the maintenance
+// mutex, and runs in O(log n) for n pinned xids.
 func (m *Manager) Pin(x core.Xid) error {
 	if x > core.MaxXid {
 		return &core.XidError{Op: "pin", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
@@ -40,7 +40,7 @@ func (m *Manager) addPins(x core.Xid, change int) {
 // PinCount returns the number of pins on x, without a lock.
 func (m *Manager) PinCount(x core.Xid) int { return m.log.Current().Prunes().PinCount(x) }
 
-// OldestPinned returns the smallest pinned xid, or false if there is none. It takes O(1) and no lock.
+// OldestPinned returns the smallest pinned xid, or false if there is none. It runs in O(1), without a lock.
 func (m *Manager) OldestPinned() (core.Xid, bool) {
 	if x := m.oldestPin(); x != prunes.NoPin {
 		return x, true

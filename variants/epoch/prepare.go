@@ -17,7 +17,7 @@ const (
 	urgentRequest  // made in the last quarter of the last segment: every Begin tries to add a segment
 )
 
-// requestFor returns the request that is due when the allocator reaches next.
+// requestFor returns which request to extend the log is due when the allocator reaches the given xid.
 func (m *Manager) requestFor(d *commitlog.Directory, next core.Xid) uint64 {
 	switch half := m.halfSegment; {
 	case next&(2*half-1) == half:
@@ -28,7 +28,8 @@ func (m *Manager) requestFor(d *commitlog.Directory, next core.Xid) uint64 {
 	return noRequest
 }
 
-// prepare serves a request, if there is one. The caller has not allocated its xid yet.
+// prepare extends and compacts the log if an earlier Begin has requested that. The caller has not allocated its xid
+// yet.
 func (m *Manager) prepare() {
 	if r := m.request.Load(); r != noRequest {
 		m.serve(r)
@@ -47,7 +48,7 @@ func (m *Manager) serve(request uint64) {
 	}
 }
 
-// To decide whether the table of guards can shrink, compact reads one slot per slotCost xids, on average.
+// On average, one guard slot is read per slotCost allocated xids, to find out whether the table of guards can shrink.
 const slotCost = 8
 
 // compact shrinks the table of guards and the log. It runs once per segment.
@@ -56,15 +57,15 @@ func (m *Manager) compact() {
 	m.log.Compact(&m.guards)
 }
 
-// allocated returns a directory with the segment of x, which the caller has just allocated. next is the allocator's new
-// next xid. If the log is due to be extended at next, allocated leaves a request.
+// allocated is called after x was allocated, with the allocator's new next xid. It returns a directory that has the
+// segment of x. If the log is due to be extended, it asks the next Begin to do that.
 func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
 	d := m.log.Current()
-	if !d.Covers(x) { // happens after replay has skipped xids, or if a request was lost
+	if !d.Covers(x) { // happens after replay has skipped xids, or if no Begin has extended the log in time
 		if m.extendLate(x); x > core.MaxXid { // extend before the panic, because the last valid xids need a segment
 			panic(core.ErrExhausted) // the counter cannot wrap around: it has 2^63 - 2^60 values left
 		}
-		// Compact here after a gap: replay may have skipped every xid that would have left a request.
+		// Compact here after a gap: replay may have skipped all the xids at which Begin asks for a compaction.
 		if d = m.log.Current(); d.HasCompletedGap() {
 			m.compact()
 		}

@@ -2,8 +2,8 @@ package epoch
 
 import "xidlab/core"
 
-// ObserveCommitted records during recovery that x has committed, along with every unallocated xid below x. It takes the
-// maintenance mutex, and O(1) time however many xids it skips.
+// ObserveCommitted records during recovery that x has committed, along with every unallocated xid below x. It locks the
+// maintenance mutex, and runs in O(1) however many xids it skips.
 func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()

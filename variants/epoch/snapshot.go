@@ -10,7 +10,7 @@ import (
 // Snapshot returns a snapshot for the transaction self, or for a plain reader if self is None. It allocates nothing,
 // and usually only reads shared memory. It retries if xids were allocated or the commit log was reorganized meanwhile.
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	// This repeats snapshotParts. With a call instead, BenchmarkOps/snapshot takes 1.09 times as long.
+	// This is a copy of snapshotParts. Calling that instead makes BenchmarkOps/snapshot take 1.09 times as long.
 	fast := self == core.None
 	if !fast {
 		s := m.log.Cached(self)
@@ -20,7 +20,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
 		low := m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn := m.clock.Capture()
-		if m.log.Current() == d && m.xids.Load() == next { // I5: d and next were current when csn was captured
+		if m.log.Current() == d && m.xids.Load() == next { // I5: the directory and the allocator were unchanged during the capture
 			core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
 			return snap
 		}
@@ -42,7 +42,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 	if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
 		low = m.log.Low.Load() // I16: load the low mark before reading the clock
 		csn = m.clock.Capture()
-		if m.log.Current() == d && m.xids.Load() == next { // I5: d and next were current when csn was captured
+		if m.log.Current() == d && m.xids.Load() == next { // I5: the directory and the allocator were unchanged during the capture
 			return d, self, max(low, d.Settled()), xmax, csn
 		}
 		m.tally.Add(counter.SnapshotRetries, 1)
@@ -78,7 +78,7 @@ func (m *Manager) handedOut(x core.Xid) bool {
 // capture returns the directory, the xmax and the CSN of a snapshot.
 //
 //	I5  These three were current at one instant. The directory and the allocator never return to
-//	    an old value, so it suffices to find them unchanged on both sides of the clock.
+//	    an old value, so it suffices to find them unchanged before and after the clock is read.
 func (m *Manager) capture() (d *commitlog.Directory, xmax core.Xid, csn uint64) {
 	d, next := m.log.Current(), m.xids.Load()
 	for {

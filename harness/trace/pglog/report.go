@@ -141,7 +141,7 @@ func (p Position) String() string {
 	return fmt.Sprintf("%s:%d:%d", p.File, p.Line, p.Column)
 }
 
-// Count returns the number of log entries of kind k.
+// Count returns how many occurrences of kind k the import has counted.
 func (r *Report) Count(k Kind) int {
 	for _, n := range r.Notes {
 		if n.Kind == k {

@@ -48,7 +48,7 @@ func (p Position) Xid() core.Xid { return core.Xid(p &^ parity) }
 // Xmax is Xid, limited to the range from 1 to MaxXid+1.
 func (p Position) Xmax() core.Xid { return max(min(p.Xid(), core.MaxXid+1), 1) }
 
-// JumpedSince reports whether the allocator made an odd number of jumps between earlier and p.
+// JumpedSince reports whether the allocator made an odd number of jumps between an earlier position and p.
 func (p Position) JumpedSince(earlier Position) bool { return (p^earlier)&parity != 0 }
 
 // Init sets the size of a block and the number of cursors, both powers of two.
@@ -99,7 +99,8 @@ func (a *Allocator) realign(p Position) bool {
 	return ok
 }
 
-// Jump moves the counter from p to just after last, and flips its parity. It fails if the counter is no longer at p.
+// Jump moves the counter from p to just after the given xid, and flips its parity. It fails if the counter is no longer
+// at p.
 func (a *Allocator) Jump(p Position, last core.Xid) bool {
 	ok := a.next.CompareAndSwap(uint64(p), uint64(last+1)|uint64(^p&parity))
 	if ok {
@@ -120,16 +121,16 @@ func (a *Allocator) Blocks() uint64 {
 // near returns a quarter of a block. A scan that is within this distance of the counter counts as close.
 func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
 
-// SealedEarly reports whether a cursor at x, which the caller could not take, was never filled or had used at most
-// about a quarter of its block.
+// SealedEarly is called when a cursor's xid x could not be taken. It reports whether the cursor was never filled, or
+// had used at most about a quarter of its block.
 func (a *Allocator) SealedEarly(x core.Xid) bool {
 	return a.blockMask != 0 && (x == core.None || (x-1)&core.Xid(a.blockMask) < a.near())
 }
 
-// NewSingle allocates a single xid x if the scans of the log, which have reached scanned, are close to the counter:
-// they would seal the rest of a block at once. If the scans have fallen behind and the counter is inside a block, it
-// allocates the remainder of that block: x is the first of these xids, and rest the new value for the caller's cursor.
-// Otherwise x is None, and the caller needs a new block. next is the counter's new next xid.
+// NewSingle takes the xid that scans of the log have reached. If that is close to the counter, scans would seal a new
+// block at once, so it allocates only one xid. Otherwise, if the counter is inside a block, it allocates the remainder
+// of that block. It returns the caller's xid, the new value for the caller's cursor, and the counter's next xid. The
+// caller's xid is None if a new block is needed.
 func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 	p := a.Load()
 	switch x = p.Xid(); {

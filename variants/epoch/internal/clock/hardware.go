@@ -56,8 +56,8 @@ func (c *hardwareClock) obtain() uint64 {
 	return n
 }
 
-// obtainAbove panics unless the new CSN is above snapshot. It checks in every build, because here I3 depends on the
-// machine. A commit at or below the snapshot's CSN would change an answer that the snapshot has given.
+// obtainAbove panics unless the new CSN is above the given snapshot's. It checks in every build, because here I3
+// depends on the machine. A commit at or below the snapshot's CSN would change an answer that the snapshot has given.
 func (c *hardwareClock) obtainAbove(snapshot uint64) uint64 {
 	n := c.obtain()
 	if n <= snapshot {

@@ -86,8 +86,8 @@ func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) co
 	return open
 }
 
-// aborts is eachAbort for [x, end) within the segment s. stop is end, or an earlier xid if the array of s was reused.
-// It handles 64 xids at a time, because one rule usually covers all their aborts.
+// aborts does the work of eachAbort for [x, end) within the segment s. It stops before end if the array of s was
+// reused, and returns where. It handles 64 xids at a time, because one rule usually covers all their aborts.
 func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abortVisitor) (stop, open core.Xid) {
 	open = noXid
 	var buffer [64]status.Word
@@ -123,8 +123,8 @@ func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abo
 	return end, open
 }
 
-// abortedWords fills words from the array of s, starting at x, and pushes the unfinished ones to
-// pushTo. It returns the set of Aborted words, their largest CSN, and the first unfinished xid.
+// abortedWords loads the words of s from the xid x on into the slice, and pushes the unfinished ones to the CSN pushTo.
+// It returns the set of Aborted words, their largest CSN, and the first unfinished xid.
 func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pushTo uint64) (set, last uint64, open core.Xid) {
 	var unfinished uint64
 	l, array, stride, mask := d.log, s.array, d.stride, d.mask
@@ -145,9 +145,9 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 		y := x + core.Xid(i)
 		switch c := &array[d.offset(y)]; {
 		case !l.unused(y, words[i]):
-			words[i] = l.words.LoadAndPush(c, pushTo) // I1: push, as a Rollback may already hold a CSN
-		case y+l.xids.InUse() < next && !s.Reused(): // y is older than the blocks in use; I13: the word is y's
-			l.words.Seal(c, words[i], &run) // otherwise every later prune would have to rescan from y
+			words[i] = l.words.LoadAndPush(c, pushTo) // I1: push, because a concurrent Rollback may have obtained its CSN already
+		case y+l.xids.InUse() < next && !s.Reused(): // y is in an abandoned block, and the array was not reused (I13)
+			l.words.Seal(c, words[i], &run) // seal y, or every later prune would have to scan from y again
 			words[i] = l.words.LoadAndPush(c, pushTo)
 		}
 		if w := words[i]; w.State() == status.Aborted {

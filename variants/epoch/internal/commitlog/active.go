@@ -25,7 +25,7 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 	var run status.SealRun
 	d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
 		if c == nil && !l.xids.IsFirst(x) {
-			l.Extend(x) // x is reserved, but has no segment after a gap; sealing x needs a word
+			l.Extend(x) // x is reserved, and needs a segment before it can be sealed
 			found = x
 			return false
 		}
@@ -48,7 +48,7 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 			}
 		}
 		// x is active. If it has no cell, its Begin had not returned when d was loaded (I4). The xids below x had all
-		// finished by then: if one of them were in an array, skip would have ended the range with that array.
+		// finished by then: none of them is in an array, because the scanned range ends with the first array.
 		found, active = x, true
 		return false
 	})

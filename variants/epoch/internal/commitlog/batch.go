@@ -12,8 +12,8 @@ type probe struct {
 	owner, low, xmax core.Xid
 	csn              uint64
 
-	last    core.Xid // the last xid that includes looked up; adjacent rows often share one
-	visible bool     // the answer for last
+	last    core.Xid // the xid of the previous slow lookup; adjacent rows often have the same xid
+	visible bool     // the result of that lookup
 }
 
 // VisiblePrefix implements [core.BatchView]. It stops early only at a row whose lookup fails with ErrTooOld.
@@ -47,7 +47,7 @@ func (d *Directory) VisiblePrefix(s core.Snapshot, rows []core.Version, visible 
 	return len(rows)
 }
 
-// includes answers as [core.Snapshot.Lookup] does. The xid None needs no case of its own: it is below p.low.
+// includes reports whether the snapshot p sees x. known is false if the snapshot is too old for an answer.
 func (d *Directory) includes(p *probe, x core.Xid) (yes, known bool) {
 	var err error
 	switch {
@@ -67,8 +67,9 @@ func (d *Directory) includes(p *probe, x core.Xid) (yes, known bool) {
 	return yes, err == nil
 }
 
-// fastPrefix fills in visible for the leading rows, and returns their number. It stops at a row whose Xmin needs the
-// slow path of Lookup, or whose Xmax is set but not clearly visible. It makes no call, so its state stays in registers.
+// fastPrefix decides the visibility of the leading rows, and returns their number. It stops at a row whose Xmin needs
+// the slow path of Lookup, or whose Xmax is set but not clearly visible. It makes no call, so its state stays in
+// registers.
 func (d *Directory) fastPrefix(p *probe, rows []core.Version, visible []bool) int {
 	visible = visible[:len(rows)]
 	for n := range rows {

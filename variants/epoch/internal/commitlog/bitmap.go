@@ -24,7 +24,7 @@ func (b bitmap) next(position, limit uint64) uint64 {
 	return limit
 }
 
-// window returns n bits of b, starting at from. They must lie in one word.
+// window returns the n bits of b that start at the given position. They must lie in one word.
 func (b bitmap) window(from uint64, n int) uint64 {
 	if b == nil {
 		return 0
@@ -32,7 +32,7 @@ func (b bitmap) window(from uint64, n int) uint64 {
 	return b[from/64] >> (from % 64) & (1<<n - 1)
 }
 
-// addTo sets bit i+offset in to for each member i of b. The offset must not spread one word of b over two words of to.
+// addTo adds each member of b, moved up by offset, to another bitmap. No word of b may end up split over two words.
 func (b bitmap) addTo(to bitmap, offset uint64) {
 	for i, w := range b {
 		to[offset/64+uint64(i)] |= w << (offset % 64)

@@ -26,7 +26,7 @@ type compaction struct {
 	oldest   uint64 // no guard is older than this CSN
 	swept    uint64 // the CSN of the last rule that the sweep applies, or 0
 	dropped  uint64 // the largest CSN that the changes drop
-	budget   int    // what is left of Directory.budget
+	budget   int    // the work that the current part may still do; see Directory.budget
 	oldGuard bool   // a guard still needs a frame from an earlier compaction
 	changes  []change
 	unused   []*frameRef // dropped frames, which are freed once the changes are installed
@@ -37,7 +37,7 @@ type compaction struct {
 const (
 	rewriteCost   = 12  // copy a word
 	visitCost     = 64  // visit a segment
-	unchangedCost = 512 // visit an older segment and change nothing; one guard may hold thousands
+	unchangedCost = 512 // visit an older segment in vain; high, because one guard may keep thousands of them
 )
 
 // budget limits the work in each of a compaction's three parts: the sweep, the older segments and the newest. It is
@@ -92,9 +92,9 @@ func (l *Log) Compact(g *guards.Table) {
 	l.reuse(freed)
 }
 
-// install publishes next, without the rules that the sweep has completed. It fails if another
-// compaction has won, or if a newly retained snapshot needs a CSN that next drops. A retry costs O(1)
-// plus the segments that were added meanwhile.
+// install publishes the compacted directory, without the rules that the sweep has fully applied. It fails if another
+// compaction has won, or if a newly retained snapshot needs a CSN that this compaction drops. A retry costs O(1) plus
+// the segments that were added meanwhile.
 func (c *compaction) install(next *Directory, completed int, g *guards.Table) bool {
 	l := c.d.log
 	for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
@@ -107,7 +107,7 @@ func (c *compaction) install(next *Directory, completed int, g *guards.Table) bo
 			next.add(i, s)
 		}
 		if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-			next.gaps, next.lastGap = d.gaps, d.lastGap // adopt the new gaps; the next compaction closes the old ones
+			next.gaps, next.lastGap = d.gaps, d.lastGap // replay has added gaps meanwhile, so keep the current list unchanged
 		}
 		next.prunes = d.prunes
 		next.prunes.Drop(completed)
@@ -147,7 +147,7 @@ func (c *compaction) visitAll() (resume uint64) {
 	return resume
 }
 
-// visit compacts s, which begins at first, as far as the guards allow.
+// visit compacts s, whose first xid is given, as far as the guards allow.
 func (c *compaction) visit(s *Segment, first core.Xid) {
 	switch {
 	case !s.compacted():
@@ -159,7 +159,8 @@ func (c *compaction) visit(s *Segment, first core.Xid) {
 	}
 }
 
-// replace gives the segment that begins at first this summary, or drops it if the summary is empty.
+// replace records that the segment with the given first xid becomes this summary, or is dropped if the summary is
+// empty.
 func (c *compaction) replace(first core.Xid, sum summary) {
 	var s *Segment
 	if sum.frame != nil || sum.aborted != nil {

@@ -28,14 +28,14 @@ type Directory struct {
 	older   trie       // the segments whose index is below base
 
 	gaps       []*gap // ascending; later directories append to the same array
-	lastGap    *gap   // the newest completed gap, which is not in gaps
+	lastGap    *gap   // the newest completed gap; it is not in the slice above
 	pendingGap *gap   // a gap that JumpOver is creating; the allocator may not have jumped yet
 
 	prunes prunes.List
 
 	// Only compaction changes these.
 	compactions uint64 // how many compactions were installed
-	resume      uint64 // the index in older at which the next compaction starts
+	resume      uint64 // the index in the trie at which the next compaction starts
 	dropped     uint64 // the largest CSN that a compaction has dropped
 	sweep       *sweep // the unfinished sweep, or nil
 }
@@ -96,9 +96,9 @@ func (d *Directory) Recent(x core.Xid) (*Segment, *status.Cell) {
 	return nil, nil
 }
 
-// Load returns the segment, the cell and the word of x. If x has no cell, or an unfinished one inside a gap, the
-// returned cell is nil. The word then comes from the gap or the segment's summary; without either, it is Committed
-// for a dropped segment, and Reserved for one that does not exist yet. If the segment reports Reused afterwards, the
+// Load returns the segment, the cell and the word of x. The cell is nil if x is not in an array, or lies in a gap that
+// the array does not show yet. Load then makes up an equivalent word: Committed in a gap or a dropped segment, the
+// summary's word in a compacted segment, and Reserved beyond the end. If the segment reports Reused afterwards, the
 // word may be another xid's.
 func (d *Directory) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 	s := d.Segment(x)
@@ -126,8 +126,8 @@ func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, 
 }
 
 // spans divides [from, to) into ranges that each lie in one segment, and calls yield for each until it returns false.
-// Beyond the directory's end, yield gets a nil segment. spans skips dropped segments and, if withCSNs is set, those
-// that have only a bitmap. It passes gaps to onGap, which may be nil.
+// Beyond the directory's end, yield gets a nil segment. The method skips dropped segments and, if withCSNs is set,
+// those that have only a bitmap. It passes gaps to onGap, which may be nil.
 func (d *Directory) spans(from, to core.Xid, withCSNs bool, onGap func(*gap) bool, yield func(s *Segment, x, end core.Xid) bool) {
 	for x := from; x < to; {
 		end := min(to, (x>>d.shift+1)<<d.shift)
@@ -168,8 +168,8 @@ func (d *Directory) cells(from, to core.Xid, yield func(core.Xid, *Segment, *sta
 	})
 }
 
-// afterDropped returns where spans continues after the dropped segment of x: at the next segment,
-// the next gap or the directory's end.
+// afterDropped returns the xid at which a scan resumes if the segment of x was dropped: the start of the next segment
+// or gap, or the directory's end.
 func (d *Directory) afterDropped(x core.Xid, withCSNs bool) core.Xid {
 	after, next := uint64(x)>>d.shift+1, d.end()
 	if i, s := d.next(after, withCSNs); s != nil {
@@ -217,10 +217,10 @@ func (d *Directory) replace(changes []change) {
 	d.age(n)
 }
 
-// extended returns a copy of d with segments up to the index last.
+// extended returns a copy of d that has segments up to and including the given index.
 func (d *Directory) extended(last uint64, source *segmentSource) *Directory {
 	next := *d
-	next.newest = slices.Clip(d.newest) // so that append copies: other threads share the array
+	next.newest = slices.Clip(d.newest) // makes append copy the array, which other threads share
 	for i := d.base + uint64(len(d.newest)); i <= last; i++ {
 		if g := d.gapAt(core.Xid(i << d.shift)); g != nil { // I9: d has every gap below an allocated xid
 			i = uint64(d.runEnd(g)) >> d.shift // segments inside a gap are never made

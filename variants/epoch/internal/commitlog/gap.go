@@ -19,18 +19,18 @@ import (
 // Begins may allocate past the gap before the jump, so the next xid does not show whether the jump has happened. The
 // allocator's parity bit, which each jump flips, does.
 type gap struct {
-	from   atomic.Uint64      // the first xid; grows until the jump, and becomes to+1 if the jump fails
+	from   atomic.Uint64      // the first xid; it grows until the jump, and moves past the last xid if the jump fails
 	to     core.Xid           // the last xid
 	before allocator.Position // the allocator's position before the jump, for its parity bit
-	csn    atomic.Uint64      // 0 until a thread needs it after the jump
-	run    uint64             // shared by adjacent gaps, and larger for each later run of them
+	csn    atomic.Uint64      // 0 until the first thread that needs the gap's CSN obtains it
+	run    uint64             // adjacent gaps form a run and share this number; later runs have larger ones
 }
 
 func (g *gap) start() core.Xid { return core.Xid(g.from.Load()) }
 
-// jumped reports whether the allocator has jumped over g. The parity bit shows that, unless a later jump has
-// flipped it again. A later jump begins only after g has a CSN or is marked as failed, so jumped checks for these
-// after it has read the bit.
+// jumped reports whether the allocator has jumped over g. The parity bit shows that, unless a later jump has flipped it
+// again. A later jump begins only after g has a CSN or is marked as failed, so the method checks for both after it has
+// read the bit.
 func (g *gap) jumped(l *Log) bool {
 	if g.csn.Load() != 0 {
 		return true
@@ -53,8 +53,8 @@ func (l *Log) csnOf(g *gap) uint64 {
 	return g.csn.Load()
 }
 
-// JumpOver commits all unallocated xids up to last. It fails if a concurrent Begin allocates the xid last before the
-// jump. The caller holds the maintenance mutex.
+// JumpOver commits all unallocated xids up to and including the given one. It fails if a concurrent Begin allocates
+// that xid first. The caller holds the maintenance mutex.
 func (l *Log) JumpOver(last core.Xid) bool {
 	g := &gap{to: last, before: l.xids.Load()}
 	g.from.Store(uint64(g.before.Xid()))
@@ -190,7 +190,7 @@ func (d *Directory) runEnd(g *gap) core.Xid {
 	return d.gap(d.searchGaps(func(h *gap) bool { return h.run > g.run }) - 1).to
 }
 
-// closeGaps removes or joins the gaps whose CSN is at most oldest. No guard is older than oldest.
+// closeGaps removes or joins the gaps that every guard sees. Its argument is at most the CSN of the oldest guard.
 //
 // A gap below the directory's end is removed, once its CSN is written to those of its xids that have words in arrays.
 // Adjacent gaps beyond the end are joined, since every snapshot with this directory sees both. Before a join, the
@@ -235,8 +235,8 @@ func (d *Directory) fillGaps(s *Segment) {
 	for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
 		g := d.gapFrom(x)
 		if g == nil || g == d.pendingGap && !g.jumped(d.log) {
-			// No gap is left to fill. A future gap starts at the allocator's next xid, above all
-			// that scanArray can seal.
+			// No gap is left to fill. A future gap cannot overlap xids that compaction seals, because those are already
+			// allocated.
 			return
 		}
 		filled := status.New(status.Committed, d.log.csnOf(g))

@@ -6,8 +6,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// A Horizon says that every xid below Xid has finished, and that each commit among them has a CSN of at most CSN. So a
-// snapshot at CSN or above sees all these commits.
+// A Horizon h says that every xid below h.Xid has finished, and that each commit among them happened by h.CSN. So a
+// snapshot at h.CSN or later sees all these commits.
 type Horizon struct {
 	Xid core.Xid
 	CSN uint64
@@ -16,14 +16,14 @@ type Horizon struct {
 // shortScan is how many words a scan reads before it sets up the general loop.
 const shortScan = 4
 
-// Advance moves h toward limit. It stops at the first xid that is active, or that committed at a CSN above oldest. It
-// does not push, because stopping early is always safe.
+// Advance moves h toward limit. It stops at the first xid that is active, or that committed after the CSN of the oldest
+// guard. It does not push, because stopping early is always safe.
 func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	if h.Xid >= limit {
 		return h
 	}
 	d := l.Current()
-	// I13: no check of Reused is needed. A commit in a reused array has a CSN above oldest, and stops the scan.
+	// I13: no check of Reused is needed. A commit in a reused array is newer than the oldest guard, and stops the scan.
 	for range shortScan {
 		_, _, w := d.Load(h.Xid)
 		if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
@@ -37,8 +37,8 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 	}
 	for {
-		// passed may be too high: the CSN of an abort, or of an xid above limit. RetainSnapshot then refuses more
-		// snapshots than necessary, but only ones that it would also refuse after a compaction (I14).
+		// The CSN that skip returns may be too high: it may be that of an abort, or of an xid above the limit. RetainSnapshot
+		// then refuses more snapshots than necessary, but only ones that it would also refuse after a compaction (I14).
 		from, to, passed := d.skip(h.Xid, limit, oldest)
 		h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
 		if h.Xid < to || to == limit {
@@ -60,7 +60,7 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 	h.Xid = limit
 	d.spans(from, limit, true, func(g *gap) bool {
 		if !pass(l.csnOf(g)) {
-			h.Xid = max(from, g.start()) // I8: never fall below from, which may lie inside g
+			h.Xid = max(from, g.start()) // I8: the horizon must not fall, even if it was already inside this gap
 			return false
 		}
 		return true
@@ -87,8 +87,8 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 				l.words.Seal(c, w, &run)
 				w = status.Word(c.Load())
 			}
-			// I13: the scan must stop if w is from a reused array. A Committed w then fails pass below, as its CSN is
-			// above oldest. Any other finished w needs the check of Reused.
+			// I13: the scan must stop if w is from a reused array. If w is Committed, the next check stops it, because its CSN
+			// is too new. For any other finished word, Reused must be checked here.
 			if w.Unfinished() || w.State() != status.Committed && s.Reused() {
 				break
 			}
@@ -129,8 +129,8 @@ func (d *Directory) skip(x, limit core.Xid, csn uint64) (from, to core.Xid, pass
 	return min(from, limit), to, passed
 }
 
-// firstAbove searches from index for the first segment whose lastCSN is above csn. It returns that segment's index, or
-// one beyond the directory if there is none, and the largest lastCSN of the segments that it passed.
+// firstAbove finds the first segment, from the given index on, whose lastCSN is above csn. It returns that segment's
+// index, or one beyond the directory if there is none, and the largest lastCSN of the segments that it passed.
 func (d *Directory) firstAbove(index, csn uint64) (found, passed uint64) {
 	if t := &d.older; index < d.base && t.root != nil && t.holds(index) {
 		if found, ok := t.firstAbove(t.root, t.height-1, index, csn, &passed); ok {

@@ -61,9 +61,9 @@ type Config struct {
 	Recycle bool
 }
 
-// orderedStride is the stride if blocks have one xid. Concurrent transactions then have consecutive xids, whose words
-// should not share a cache line. The word of x is at x*stride modulo the segment size: an odd stride makes that a
-// permutation, and a stride above 8 reaches another cache line.
+// orderedStride is the distance between the words of consecutive xids if blocks have one xid. Concurrent transactions
+// then have consecutive xids, whose words should not share a cache line. The word of x is at x*stride modulo the
+// segment size: an odd stride makes that a permutation, and a stride above 8 reaches another cache line.
 const orderedStride = 73
 
 // Init creates the first segment.
@@ -112,8 +112,8 @@ func (l *Log) unused(x core.Xid, w status.Word) bool {
 	return w.State() == status.Reserved && !l.xids.IsFirst(x)
 }
 
-// update installs a changed copy of the directory. change may run several times, so it must take O(1). It must not
-// modify the segments, because a concurrent compaction would undo the modification.
+// update installs a copy of the directory that the given function has changed. The function may run several times, so
+// it must take O(1). It must not modify the segments, because a concurrent compaction would undo the modification.
 func (l *Log) update(change func(*Directory)) {
 	for next := new(Directory); ; {
 		d := l.Current()
@@ -124,7 +124,7 @@ func (l *Log) update(change func(*Directory)) {
 	}
 }
 
-// UpdatePrunes installs a directory with a changed copy of the prunes. change must take O(1).
+// UpdatePrunes installs a directory whose prunes the given function has changed. The function must run in O(1).
 func (l *Log) UpdatePrunes(change func(*prunes.List)) {
 	l.update(func(d *Directory) { change(&d.prunes) })
 }
@@ -172,7 +172,7 @@ func (l *Log) yieldToAllocators(x core.Xid, yield func()) {
 		switch n := l.allocating.Load(); {
 		case n < maxAllocators || l.Current().Covers(x):
 			return
-		case n > most: // another thread has entered Extend: keep yielding, or all would enter at once
+		case n > most: // one more thread has stopped yielding; start over, so that they do not all stop at once
 			most, left = n, maxYields
 		case left == 0:
 			return

@@ -33,7 +33,7 @@ func (d *Directory) lookupOlder(x core.Xid, csn uint64) (bool, error) {
 	return d.lookupSlow(x, csn)
 }
 
-// invisible reports whether x stays invisible at csn without a push. The caller has found w.CommittedBy(csn) false.
+// invisible reports whether x, whose word w is not committed by csn, stays invisible at csn even without a push.
 func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
 	switch w.State() {
 	case status.InProgress, status.Registered:
@@ -156,7 +156,7 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 	note := func(x core.Xid, w status.Word) {
 		if w.Unfinished() || w.CSN() > csn {
 			set = append(set, x)
-			// A Pruned word has the prune's CSN, so the time of the abort is lost. A guarded snapshot never sees this.
+			// A Pruned word has the prune's CSN, so the CSN of the abort is lost. That happens only to unguarded snapshots.
 			tooOld = tooOld || w.State() == status.Pruned
 		}
 	}
@@ -176,7 +176,7 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 		if s = d.log.Current().Segment(from); s != nil {
 			f = s.summary.frame.load()
 		}
-		if f == nil { // no frame: all that is known is that the range had finished by the dropped CSN
+		if f == nil { // without a frame, only a snapshot at or above every dropped CSN can be answered
 			tooOld = d.log.Current().dropped > csn
 		}
 		for x := from; x < end && f != nil; x++ {

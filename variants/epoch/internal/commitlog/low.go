@@ -14,7 +14,7 @@ import (
 //	    loads the mark before the clock. So the snapshot sees all of them, even with a stale mark.
 type LowMark struct {
 	xid  atomic.Uint64
-	due  atomic.Uint64 // the first snapshot whose xmax reaches this moves the mark; at most MaxXid
+	due  atomic.Uint64 // a snapshot moves the mark once its xmax reaches this xid, which is at most MaxXid
 	step uint64        // xids between two moves
 }
 
@@ -26,14 +26,14 @@ func (m *LowMark) Load() core.Xid { return core.Xid(m.xid.Load()) }
 // Due returns the xmax from which a snapshot should call AdvanceLow.
 func (m *LowMark) Due() core.Xid { return core.Xid(m.due.Load()) }
 
-// AdvanceLow moves the low mark. due is the caller's result of Due; if another thread has changed it since, AdvanceLow
-// does nothing. It reads at most two segments, and leaves the rest to the next compaction.
+// AdvanceLow moves the low mark. The caller passes the value that Due returned; if that is outdated, AdvanceLow does
+// nothing. It reads at most two segments, and leaves the rest to the next compaction.
 func (l *Log) AdvanceLow(due core.Xid) {
 	next := l.xids.PeekNext()
 	if !l.Low.due.CompareAndSwap(uint64(due), min(uint64(next)+l.Low.step, uint64(core.MaxXid))) {
 		return
 	}
-	d := l.Current() // I9: loaded after next, so d has every gap below next
+	d := l.Current() // I9: loaded after the allocator was read, so d has every gap below that xid
 	if low := max(l.Low.Load(), d.settled); low < next {
 		l.Low.xid.Store(uint64(d.firstUncommitted(low, min(next, low+2<<d.shift))))
 	}

@@ -7,8 +7,8 @@ import (
 	"xidlab/variants/epoch/internal/clock"
 )
 
-// merge adds to the sorted changes, so that the bitmap-only segments in one leaf of the trie share one Segment. That
-// saves their headers, each a quarter of a bitmap's size. A sweep splits off any segment that it changes.
+// merge extends a compaction's sorted changes so that the bitmap-only segments in each leaf of the trie share one
+// Segment. That saves their headers, each a quarter of a bitmap's size. A sweep splits off any segment that it changes.
 //
 // The merged summary has the min and max of all its parts. So an unguarded snapshot whose array was
 // reused may be too old sooner than without the merge. No guard is affected (I14).
@@ -32,8 +32,8 @@ func (d *Directory) merge(changes []change) []change {
 	return changes
 }
 
-// mergeLeaf returns the changes that merge one leaf, or nil if the leaf is not ready. It also leaves
-// alone a leaf that is partly merged, because a sweep is working through that.
+// mergeLeaf returns the changes that merge one leaf, or nil if the leaf is not ready. It also leaves alone a leaf that
+// is partly merged, because a sweep is still splitting that leaf.
 func (d *Directory) mergeLeaf(leaf uint64, changes []change) []change {
 	first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
 	if core.Xid((first+n)<<d.shift) > d.end() {
@@ -57,7 +57,7 @@ func (d *Directory) mergeLeaf(leaf uint64, changes []change) []change {
 		merged = append(merged, change{i, s})
 	}
 	if uint64(len(merged)) <= max(1, n-n/4-1) {
-		return nil // too few segments: bits for the dropped ones would cost more than the headers saved
+		return nil // too few segments remain: a merged bitmap would be larger than the headers that it saves
 	}
 	one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
 	one.merged = uint8(d.older.bits)

@@ -48,16 +48,16 @@ func (l *Log) reuse(freed []*Segment) {
 	}
 }
 
-// fill sets every cell to w. Plain stores suffice: a thread that sees one also sees that the old Segment is marked as
-// reused (I13), and putSpare publishes the array only afterwards.
+// fill sets every cell to w. Plain stores suffice: a thread that sees any of them also sees that the old Segment is
+// marked as reused (I13), and putSpare publishes the array only afterwards.
 func fill(array []status.Cell, w status.Word) {
 	for i := range array {
 		atomic.StorePlain(&array[i], uint64(w))
 	}
 }
 
-// checkGeneration panics unless every word of s is finished, with a CSN above the initial lower bound of s and at most
-// that of the next generation (I13).
+// checkGeneration panics unless every word of s is finished, at a CSN that is at most the next generation's lower bound
+// and, in a reused array, above this generation's (I13).
 func (s *Segment) checkGeneration(next status.Word) {
 	for i := range s.array {
 		w := status.Word(s.array[i].Load())
@@ -127,8 +127,8 @@ type segmentSource struct {
 	used     int
 }
 
-// segment returns a segment for the xids from first on. One that overlaps a gap never gets a reused array: the gap's
-// CSN will be written to its words, and may be below such an array's initial lower bound (I13).
+// segment returns a new segment with the given first xid. A segment that overlaps a gap never gets a reused array: the
+// gap's CSN will be written to its words, and may be below such an array's initial lower bound (I13).
 func (src *segmentSource) segment(d *Directory, first core.Xid) *Segment {
 	if g := d.gapFrom(first); g != nil && g.start()>>d.shift <= first>>d.shift {
 		return src.log.makeSegment()

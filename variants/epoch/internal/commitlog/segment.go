@@ -18,7 +18,7 @@ type Segment struct {
 	scan    *scan         // nil if compacted
 }
 
-// newSegment returns a segment for an array that is filled with the word initial.
+// newSegment returns a segment for an array whose cells all hold the given initial word.
 func newSegment(array []status.Cell, initial status.Word) *Segment {
 	both := new(struct { // one allocation holds both parts
 		Segment
@@ -76,7 +76,7 @@ func (s *Segment) position(x core.Xid, shift uint) uint64 {
 type summary struct {
 	aborted   bitmap    // the aborts that no sweep has removed; nil if there are none
 	frame     *frameRef // nil once no guard and no rule needs the CSNs
-	min, max  uint64    // the first and last CSN at which an xid became visible; max includes aborts
+	min, max  uint64    // the smallest CSN of a commit, and the largest CSN of a commit or abort
 	lastAbort uint64    // the largest CSN of an abort
 }
 

@@ -14,7 +14,7 @@ import (
 // Concurrent compactions share it, and may overwrite each other's progress: every stored value is valid.
 type scan struct {
 	progress atomic.Uint64 // twice the number of leading finished words, plus 1 if one is Aborted
-	max      atomic.Uint64 // an upper bound on those words' CSNs, ignoring later rewrites by sweeps
+	max      atomic.Uint64 // at least the largest CSN of the scanned words, as they were when they were scanned
 	filled   atomic.Uint64 // below this xid, the words inside gaps are Committed
 	sweeps   atomic.Int64  // how many sweeps may be about to write to the array
 }
@@ -25,7 +25,7 @@ func (s *scan) load() (finished int, aborts bool) {
 }
 
 func (s *scan) store(finished int, aborts bool, newest uint64) {
-	counter.RaiseTo(&s.max, newest) // raise max first: a thread that sees the new progress must see this max too
+	counter.RaiseTo(&s.max, newest) // raise s.max first, so that a thread that sees the new progress also sees its CSNs
 	p := uint64(finished) << 1
 	if aborts {
 		p |= 1
@@ -89,7 +89,7 @@ func (c *compaction) scanArray(s *Segment) (i int, aborts bool, newest uint64) {
 		if w.Linked() {
 			w = d.log.words.Resolve(cell, w)
 		}
-		// Seal an unused xid that is two segments old, unless another compaction has reused the array (I13).
+		// Seal an unused xid once two newer segments exist, unless another compaction has reused the array (I13).
 		if x := s.first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) && !s.Reused() {
 			d.log.words.Seal(cell, w, &run)
 			w = status.Word(cell.Load())

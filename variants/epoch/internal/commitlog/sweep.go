@@ -36,8 +36,8 @@ func sweepOf(rules []prunes.Rule) sweep {
 func (c *compaction) sweep() (left *sweep, completed int) {
 	d := c.d
 	if p := d.prunes.Pending(); p != nil {
-		// Push the pending prune, so that it takes a new CSN. It may be about to use one below c.oldest, and would then
-		// cover only some of the aborts whose CSNs this compaction drops.
+		// Push the pending prune, so that it takes a new CSN. With an older CSN it would cover only some of the aborts in a
+		// segment, which cannot be told apart once this compaction has dropped their CSNs.
 		p.Push(d.log.clock.Capture())
 	}
 	var s sweep
@@ -68,8 +68,8 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 	return nil, s.rules
 }
 
-// applies reports whether the sweep applies the prune with this CSN, which may be Never. If so, it raises lastPrune, so
-// call it only after finding aborts that the prune covers.
+// applies reports whether the sweep applies the prune with this CSN, which may be Never. If so, it also records the
+// prune in Log.lastPrune, so the caller must have found aborts that the prune covers.
 func (c *compaction) applies(csn uint64) bool {
 	if c.budget -= visitCost / 2; csn <= c.swept {
 		counter.RaiseTo(&c.d.log.lastPrune, csn) // record the prune before its aborts disappear, for PrunedSince
@@ -77,7 +77,7 @@ func (c *compaction) applies(csn uint64) bool {
 	return csn <= c.swept
 }
 
-// sweepArray applies the sweep to [x, end) in the array of s, and pushes unfinished words to pushTo.
+// sweepArray applies the sweep to [x, end) in the array of s, and pushes unfinished words to the CSN pushTo.
 func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
 	c.budget -= 4 * int(end-x)
 	// Announce the sweep before checking Reused, so that Log.reuse does not refill the array under it.
@@ -96,8 +96,8 @@ func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
 	})
 }
 
-// reduce applies the sweep to the compacted segment s, which begins at first. It also drops the frame
-// if no guard and no rule needs its CSNs.
+// reduce applies the sweep to the compacted segment s, whose first xid is given. It also drops the frame if no guard
+// and no rule needs its CSNs.
 func (c *compaction) reduce(s *Segment, first core.Xid) {
 	d, sum := c.d, *s.summary
 	c.budget -= visitCost
@@ -118,7 +118,7 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 	}
 	switch {
 	case sum.frame != nil && sum.max <= c.oldest && !covered:
-		if !changed { // otherwise older directories still need the frame's CSNs for the swept rule
+		if !changed { // if the sweep changed the segment, older directories still need the frame to apply that rule
 			c.unused = append(c.unused, sum.frame)
 		}
 		sum.frame, c.dropped = nil, max(c.dropped, sum.max)

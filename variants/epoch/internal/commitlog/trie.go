@@ -16,7 +16,7 @@ type trie struct {
 // A node has child nodes, or on the lowest level segments.
 type node struct {
 	nodes    []*node
-	segments []*Segment // a single element if all are the same merged segment
+	segments []*Segment // has a single element if one merged segment fills the whole leaf
 	withCSNs int        // how many segments below have CSNs
 	lastCSN  uint64     // the largest lastCSN of the segments below
 }
@@ -55,7 +55,7 @@ func (t *trie) get(index uint64) *Segment {
 	return nil
 }
 
-// next is [Directory.next] for the trie.
+// next does the search of [Directory.next] in the trie.
 func (t *trie) next(index uint64, withCSNs bool) (uint64, *Segment) {
 	if t.root == nil || !t.holds(index) || withCSNs && t.root.withCSNs == 0 {
 		return 0, nil
@@ -63,7 +63,7 @@ func (t *trie) next(index uint64, withCSNs bool) (uint64, *Segment) {
 	return t.nextIn(t.root, t.height-1, index, withCSNs)
 }
 
-// nextIn is next within the node n on the given level.
+// nextIn does the search of [trie.next] below the node n, which is on the given level.
 func (t *trie) nextIn(n *node, level uint, index uint64, withCSNs bool) (uint64, *Segment) {
 	for i := t.branch(index, level); i < 1<<t.bits; i++ {
 		if level == 0 {
@@ -99,7 +99,7 @@ func (t *trie) with(changes []change) trie {
 	return next
 }
 
-// changed returns a copy of n with these changes, all in its range; or nil if that would be empty.
+// changed returns a copy of n with the changes applied, or nil if the copy is empty. All changes must lie in n's range.
 func (t *trie) changed(n *node, level uint, changes []change) *node {
 	next := &node{}
 	switch {
@@ -153,7 +153,7 @@ func (t *trie) changed(n *node, level uint, changes []change) *node {
 	return next
 }
 
-// firstAbove is [Directory.firstAbove] within a node on the given level.
+// firstAbove does the search of [Directory.firstAbove] below a node on the given level.
 func (t *trie) firstAbove(in *node, level uint, index, csn uint64, passed *uint64) (uint64, bool) {
 	step := uint64(1) << (level * t.bits)
 	for i := t.branch(index, level); i < 1<<t.bits; i, index = i+1, index&^(step-1)+step {

@@ -117,7 +117,7 @@ func (t *Table) firstRetained(scope scope) uint64 {
 		h := t.index.retained.Load()
 		rest := h.from(forHorizon)
 		if rest != h && !t.index.retained.CompareAndSwap(h, rest) {
-			continue // retry: RetainSnapshot may have registered the snapshot of a guard that has just ended
+			continue // the heap has changed, and may now hold a copy of a guard that was just dropped
 		}
 		if scope == forPrune {
 			rest = rest.from(forPrune)
@@ -158,7 +158,7 @@ func (h *heap) merge(with *heap) *heap {
 	return &heap{h.entry, left, right, h.size + with.size}
 }
 
-// from pops entries until the top one is in the scope.
+// from pops entries until the top one is a guard that the given scope counts.
 func (h *heap) from(scope scope) *heap {
 	for h != nil && h.protects(scope) == clock.Never {
 		h = h.left.merge(h.right)

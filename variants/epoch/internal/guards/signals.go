@@ -10,10 +10,10 @@ import (
 //
 // Two flags tell a prune in O(1) whether a guard has appeared since it scanned the slots. The prune clears both before
 // the scan, and the scan pushes every claim. So a Retain that the scan does not count must capture its snapshot after
-// the scan. That Retain sets capturing before it captures, and announced after it announces.
+// the scan. That Retain sets the first flag before it captures, and the second after it announces.
 //
-// Only the flag announced makes the prune start over. If capturing did too, a prune and a Retain could livelock: each
-// new scan would push the claim, and each new capture would set the flag again.
+// Only the second flag makes the prune start over. If the first did too, a prune and a Retain could livelock: each new
+// scan would push the claim, and each new capture would set the flag again.
 type signals struct {
 	capturing, announced atomic.Bool
 
@@ -50,8 +50,8 @@ func (t *Table) ReportAnnouncement() { t.announced.Store(true) }
 // Quiet reports whether no Retain has begun a capture since ResetReports.
 func (t *Table) Quiet() bool { return !t.capturing.Load() && !t.announced.Load() }
 
-// NoneLived reports whether no guard existed at fence, a result of Clock.Fence. Unlike Quiet, it scans the slots again.
-// If the scan misses such a guard, the guard was released, so its Retain has already set announced.
+// NoneLived returns true only if no guard existed at the fence. Unlike Quiet, it scans the slots again. A guard that
+// was released since the fence escapes the scan, but its Retain has set the flag t.announced.
 func (t *Table) NoneLived(fence uint64) bool {
 	return t.OldestLive(fence+1) > fence && !t.announced.Load()
 }
@@ -65,7 +65,7 @@ func (t *Table) ClearWaiting(csn uint64) { t.waiting.CompareAndSwap(csn, 0) }
 // SetFirstWaiting tells Release that every deferred prune waits for the guards up to csn.
 func (t *Table) SetFirstWaiting(csn uint64) { counter.RaiseTo(&t.waitingFirst, csn) }
 
-// SetThrottled says whether each Release must wait for the prune that is under way.
+// SetThrottled sets whether each Release must wait for the prune that is under way.
 func (t *Table) SetThrottled(on bool) {
 	if on || t.throttled.Load() {
 		t.throttled.Store(on)
@@ -76,5 +76,5 @@ func (t *Table) SetThrottled(on bool) {
 // such a guard can leave the prunes to that guard's Release.
 func (t *Table) stillDeferred() bool {
 	first := t.waitingFirst.Load()
-	return t.OldestLive(0) <= first // the argument 0 keeps the scan from pushing claims
+	return t.OldestLive(0) <= first // with the CSN 0, the scan pushes no claim
 }

@@ -24,9 +24,9 @@ import (
 
 // A Slot holds one guard at a time, on its own cache line.
 //
-// Release has two steps. First it increments uses, which succeeds for only one copy of the guard: from then on prunes
-// ignore the guard. Then it frees the slot: from then on horizons ignore the guard too. In between it runs the prunes
-// that waited for the guard. So a thread that sees the horizon move also sees these prunes' effect.
+// Release has two steps. First it increments the counter of uses, which succeeds for only one copy of the guard: from
+// then on prunes ignore the guard. Then it frees the slot: from then on horizons ignore the guard too. In between it
+// runs the prunes that waited for the guard. So a thread that sees the horizon move also sees these prunes' effect.
 type Slot struct {
 	table *Table
 	word  atomic.Uint64 // a state in the low bits, and a CSN above them
@@ -39,8 +39,8 @@ type Slot struct {
 const (
 	free      = 0
 	closed    = 1 << stateBits // removed from the table, and never claimed again
-	Claimed   = 1              // the CSN is that of the last push, or 0
-	announced = 2              // the CSN is the guard's; bit 0 is the low bit of its token
+	Claimed   = 1              // a claim; its CSN is the last one that a vacuum pushed, or 0
+	announced = 2              // a guard, with its CSN; bit 0 repeats the low bit of the guard's token
 
 	stateBits = 2
 	stateMask = 1<<stateBits - 1
@@ -62,8 +62,8 @@ func (s *Slot) Announce(claim, csn, token uint64) bool {
 	return s.word.CompareAndSwap(claim, announcement(csn, token))
 }
 
-// inspect returns the word of s. If the word is a claim, inspect pushes it to now, which the caller has read from the
-// clock. So unless the word is an announcement, the slot's next guard has a CSN of at least now (I7).
+// inspect returns the word of s. If the word is a claim, inspect pushes the given CSN into it. The caller has read that
+// CSN from the clock. So unless the word is an announcement, the slot's next guard has at least that CSN (I7).
 func (s *Slot) inspect(now uint64) uint64 {
 	for {
 		w := s.word.Load()
@@ -74,7 +74,7 @@ func (s *Slot) inspect(now uint64) uint64 {
 }
 
 // ended reports whether the Release of the guard that announced w has begun. A later guard can announce the same word,
-// so ended reads uses before and after the word, to get both values at one instant.
+// so the method loads s.uses before and after the word, to get both values at one instant.
 func (s *Slot) ended(w uint64) bool {
 	uses := s.uses.Load()
 	return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
@@ -100,8 +100,8 @@ func (s *Slot) protects(w uint64, scope scope) uint64 {
 func (s *Slot) Release(token uint64) bool {
 	t := s.table
 	won := s.uses.CompareAndSwap(token, token+1)
-	// Release ends its guard and then reads waiting; a prune sets waiting and then reads the slots. So one of them sees
-	// the other. A repeated Release (won is false) must also not return before the prunes have run. It skips the test
+	// Release ends its guard and then reads t.waiting; a prune sets t.waiting and then reads the slots. So one of them
+	// sees the other. A repeated Release (won is false) must also not return before the prunes have run. It skips the test
 	// of the slot's CSN, because the slot may hold another guard by now.
 	waiting := t.waiting.Load()
 	if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
@@ -133,7 +133,7 @@ func (t *Table) Request(csn uint64) Grant {
 	if !s.TryClaim() {
 		s = t.Search(place)
 	}
-	token := s.Token() + 1 // until Complete increments uses, prunes see this guard as ended
+	token := s.Token() + 1 // the token is ahead of s.uses, so prunes treat this guard as ended until Complete
 	t.addRetained(entry{announcement(csn, token), s})
 	return Grant{s, token}
 }
@@ -141,7 +141,7 @@ func (t *Table) Request(csn uint64) Grant {
 // Refuse withdraws g.
 func (g Grant) Refuse() { g.slot.word.Store(free) }
 
-// Complete makes prunes wait for g. It does nothing for the zero Grant, or if called again, since uses only grows.
+// Complete makes prunes wait for g. It does nothing for the zero Grant, or if it is called again.
 func (g Grant) Complete() {
 	if g.slot != nil {
 		g.slot.uses.CompareAndSwap(g.token-1, g.token)

@@ -26,14 +26,15 @@ type Table struct {
 	clock     *clock.Clock
 	_         [96]byte
 	index     index
-	credit    atomic.Int64 // Age counts the held slots again when this has fallen to 0
-	wasted    atomic.Int64 // slots read by consecutive scans that found the table mostly free
+	credit    atomic.Int64 // counts down to the next scan by the method Age
+	wasted    atomic.Int64 // the total size of the latest consecutive scans that found the table mostly free
 }
 
 // A Place is the starting point of the search for a free slot, for the goroutines that map to it.
 type Place struct {
 	last atomic.Pointer[Slot]
-	// The low 32 bits are the slot where the last search ended. The high 32 count the held slots met since slot 0.
+	// The low 32 bits are the slot where the last search ended. The high 32 bits count the occupied slots that searches
+	// have met since they last wrapped around.
 	position atomic.Uint64
 	_        [112]byte
 }
@@ -106,8 +107,8 @@ func (t *Table) Search(place *Place) *Slot {
 	}
 }
 
-// shrink closes and removes the free slots, except among the first keep. If another thread resizes the table meanwhile,
-// the closed slots stay in the table until the next call.
+// shrink closes and removes free slots, but keeps at least the given number of slots. If another thread resizes the
+// table meanwhile, the closed slots stay in the table until the next call.
 func (t *Table) shrink(keep int) {
 	slots := t.slots.Load()
 	var kept []*Slot
@@ -122,8 +123,8 @@ func (t *Table) shrink(keep int) {
 	t.slots.CompareAndSwap(slots, &kept)
 }
 
-// review takes the result of a scan of the slots: held is the number that were in use. It shrinks the table
-// if less than an eighth has been in use for long enough.
+// review is told how many slots a scan has found in use. It shrinks the table if less than an eighth has been in use
+// for long enough.
 func (t *Table) review(slots []*Slot, held int) {
 	t.credit.Store(int64(len(slots)))
 	if held*8 >= len(slots) {
@@ -135,8 +136,8 @@ func (t *Table) review(slots []*Slot, held int) {
 	}
 }
 
-// Age lets the table shrink even if nobody asks for a horizon. Each call adds reads to a budget of slot reads. Once
-// the budget covers the whole table, Age counts the held slots, so that the scan's cost is amortized.
+// Age lets the table shrink even if nobody asks for a horizon. Age sums its arguments over successive calls. Whenever
+// the sum reaches the number of slots, it counts the held ones and may shrink the table.
 func (t *Table) Age(reads int64) {
 	slots := t.all()
 	if !t.grown(slots) || t.credit.Add(-reads) > 0 {
@@ -153,12 +154,12 @@ func (t *Table) Age(reads int64) {
 
 // Oldest returns a CSN that is at most that of every guard, and of every future Retain.
 func (t *Table) Oldest() uint64 {
-	now := t.clock.Now() // I7: read the clock before the slots, so any guard that the scan misses has a CSN of at least now
+	now := t.clock.Now() // I7: read the clock before the slots, so that any guard that the scan misses has at least this CSN
 	return min(now, t.first(now, forHorizon))
 }
 
 // OldestLive returns the smallest CSN of a guard whose Release has not begun, or Never. The clock must have reached the
-// CSN now before the call. If the scan misses a concurrent Retain, that guard's CSN is at least now (I7).
+// given CSN before the call. A concurrent Retain that the scan misses gets at least that CSN (I7).
 func (t *Table) OldestLive(now uint64) uint64 { return t.first(now, forPrune) }
 
 func (t *Table) first(now uint64, scope scope) uint64 {

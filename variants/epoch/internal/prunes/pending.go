@@ -18,7 +18,8 @@ type Pending struct {
 	deferred bool // any thread may complete it; otherwise only the PruneAborted that made it
 }
 
-// NewPending returns a prune of the xids in [settled, below) that abort by lastAbort, with the pins of l.
+// NewPending returns a prune of the xids in [settled, below) that have aborted by the CSN lastAbort. It spares the pins
+// of l.
 func (l *List) NewPending(words *status.Words, settled, below core.Xid, lastAbort uint64) *Pending {
 	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins}}
 }
@@ -30,7 +31,7 @@ func (l *List) Pending() *Pending { return l.pending }
 func (l *List) Start(p *Pending) { l.pending = p }
 
 // Finish replaces the pending prune by its rule r. Only the thread that started the prune may append to the shared
-// array of rules. Any other thread passes helper, and appends to a copy.
+// array of rules. Any other thread sets helper to true, and appends to a copy.
 func (l *List) Finish(r Rule, helper bool) {
 	if l.pending = nil; helper {
 		l.rules = slices.Clip(l.rules)
@@ -67,18 +68,18 @@ func (p *Pending) Push(csn uint64) uint64 {
 	return clock.Never
 }
 
-// A deferral is a prune that waits for the guards whose CSN is at most csn. It covers the xids less than
-// below that had aborted by csn.
+// A deferral d is a prune that waits for the guards up to d.csn. It covers the xids under d.below that had aborted by
+// d.csn.
 type deferral struct {
 	below    core.Xid
 	csn      uint64
-	maxBelow core.Xid // the largest value of below since the list was last empty
+	maxBelow core.Xid // the largest xid limit of any deferral since the list was last empty
 }
 
 // deferrals ascend in csn.
 type deferrals []deferral
 
-// cover reports whether one of ds covers the xids below end that aborted by the CSN abort.
+// cover reports whether one of ds covers every xid less than end that had aborted by the given CSN.
 func (ds deferrals) cover(end core.Xid, abort uint64) bool {
 	return slices.ContainsFunc(ds[ds.before(abort):], func(d deferral) bool { return end <= d.below })
 }

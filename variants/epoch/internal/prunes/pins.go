@@ -68,8 +68,8 @@ func (p *pinSet) first(from core.Xid) core.Xid {
 	return x
 }
 
-// with returns a set in which x has this number of references. Its rotations may modify the child in place: only an
-// insertion causes one, and then the child is a new node.
+// with returns a set in which x has this number of references. A rotation may modify the child node in place, because
+// only an insertion rotates, and then the child is new.
 func (p *pinSet) with(x core.Xid, references int) *pinSet {
 	switch {
 	case p == nil && references == 0:

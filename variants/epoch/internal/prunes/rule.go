@@ -25,21 +25,21 @@ type Rule struct {
 	LastAbort   uint64   // the rule covers aborts up to this CSN
 	CSN         uint64   // the CSN at which the prune took effect
 	pinned      *pinSet
-	parts       deferrals // if not nil, the rule covers only what one of these covers
+	parts       deferrals // the deferred prunes that the rule combines, or nil; it covers only their union
 }
 
 // Pinned reports whether x was pinned when r was made.
 func (r *Rule) Pinned(x core.Xid) bool { return r.pinned.count(x) != 0 }
 
-// spans reports whether r, ignoring pins, covers all xids below end that aborted by the CSN abort.
+// spans reports whether r, ignoring pins, covers every xid less than end that had aborted by the given CSN.
 func (r *Rule) spans(end core.Xid, abort uint64) bool {
 	return end <= r.Below && abort <= r.LastAbort && (r.parts == nil || r.parts.cover(end, abort))
 }
 
-// covers reports whether r covers x, which aborted at the CSN abort.
+// covers reports whether r covers x, which aborted at the given CSN.
 func (r *Rule) covers(x core.Xid, abort uint64) bool { return r.spans(x+1, abort) && !r.Pinned(x) }
 
-// coversAll reports whether r covers every xid in [from, end) that aborted by the CSN abort.
+// coversAll reports whether r covers every xid in [from, end) that had aborted by the given CSN.
 func (r *Rule) coversAll(from, end core.Xid, abort uint64) bool {
 	return r.spans(end, abort) && r.pinned.first(from) >= end
 }
@@ -48,10 +48,10 @@ func (r *Rule) coversAll(from, end core.Xid, abort uint64) bool {
 // published: a thread changes a copy, and publishes that with the next directory.
 type List struct {
 	rules   []Rule   // ascending in LastAbort and CSN; later lists append to the same array
-	below   core.Xid // at least the Below of every rule
+	below   core.Xid // no rule covers this xid or a larger one
 	pending *Pending // the prune that is under way, or nil; no sweep applies it
 
-	// Only the holder of the maintenance mutex changes these, but any thread may start deferrals.
+	// Only the holder of the maintenance mutex changes these, except that any thread may remove deferrals to run them.
 	deferred  deferrals    // later lists append to the same array
 	Granted   guards.Grant // the guard of the last RetainSnapshot that succeeded
 	pins      *pinSet
@@ -79,8 +79,8 @@ func (l *List) Drop(n int) {
 // MayCover reports whether a prune may cover x or a larger xid.
 func (l *List) MayCover(x core.Xid) bool { return x < l.below || l.pending != nil }
 
-// PrunedAt returns the CSN of the prune that covers x, which aborted at the CSN abort, or Never. It pushes an undecided
-// prune that covers x, so Never means that no prune in l will cover x at a CSN of snapshot or less.
+// PrunedAt takes an aborted xid, the CSN of its abort and the CSN of a snapshot. It returns the CSN of the prune that
+// covers x, or Never. It pushes an undecided prune, so after Never, x stays unpruned for that snapshot.
 func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	if x < l.below {
 		for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):] {
@@ -97,8 +97,8 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	return clock.Never
 }
 
-// AllPrunedAt is a shortcut for calling PrunedAt on each abort in [from, end). abort is the largest of their CSNs. ok
-// is true only if a look at the first few rules shows that the result is csn for all of them.
+// AllPrunedAt is a shortcut for calling PrunedAt on each abort in [from, end). It takes the largest CSN of these
+// aborts. It succeeds only if the first few rules show that all have the same result.
 func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok bool) {
 	const few = 16
 	if from < l.below {

@@ -19,7 +19,7 @@ type Group struct {
 	Members    []core.Xid // in ascending order
 	Registered core.Xid   // the member that is serializable, or None
 	id         uint64
-	inline     [5]core.Xid // holds Members if they fit, which saves an allocation
+	inline     [5]core.Xid // the storage of a short Members slice, which saves an allocation
 }
 
 // NewGroup returns an undecided group with a copy of the members.

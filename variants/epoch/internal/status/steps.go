@@ -26,7 +26,7 @@ type Words struct {
 	groups groupTable
 }
 
-// Init prepares ws for the given number of concurrent groups, a power of two. It grows on demand.
+// Init makes room for the given number of concurrent groups, a power of two. The table of groups grows on demand.
 func (ws *Words) Init(clk *clock.Clock, tally *sync.Tally, groups int) {
 	ws.clock, ws.tally, ws.groups.entries = clk, tally, make([]groupEntry, groups)
 }
