@@ -268,7 +268,7 @@ func (c *checker) boundClause(st step, a, b string) string {
 	case handedFrom:
 		return fmt.Sprintf("%s found %d already allocated, so it came after %s", b, x, a)
 	}
-	return fmt.Sprintf("%s has a lower bound than %s, so it came first", a, b)
+	return fmt.Sprintf("%s saw a smaller next xid than %s, so it came first", a, b)
 }
 
 // handsOut returns the Xid that is handed out at a node, if one is.

@@ -64,7 +64,7 @@ type Anomaly struct {
 	Phenomenon Phenomenon
 
 	// Predicate: one of the cycle's anti-dependencies comes from a scan that missed
-	// a key. Levels that forbid the phenomenon only for single keys allow it.
+	// a key. A level allows such a cycle if it forbids only those on single keys.
 	Predicate bool
 	// RealTime: the cycle needs a real-time edge, so only the strict forms of
 	// levels forbid it.

@@ -27,7 +27,7 @@ type Store[V any] struct {
 	live   liveSnapshots             // for invariants
 }
 
-// Options are the sizes of a store.
+// Options configure a store.
 type Options struct {
 	// Stripes is the number of latches in each table. The default is 64.
 	Stripes int

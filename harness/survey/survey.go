@@ -114,7 +114,7 @@ type Report struct {
 	Left      int        // runs that were skipped because time ran out during the first round
 }
 
-// Blind returns the levels whose check was vacuous: they did not run, or their expected anomaly did not occur.
+// Blind returns the supported levels whose check was vacuous: they did not run, or their expected anomaly did not occur.
 func (r *Report) Blind() (blind []mvcc.Level) {
 	for i := range r.Tallies {
 		t := &r.Tallies[i]

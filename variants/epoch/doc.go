@@ -17,8 +17,8 @@
 // A slot that it finds free can only get a later snapshot. If it finds a claim, it writes its own CSN
 // there, so that the announcement fails and Retain captures a later snapshot.
 //
-// [Manager.RetainSnapshot] announces an older snapshot, and refuses it if a vacuum has passed it already.
-// Otherwise it replaces the state that vacuums publish by CAS, so that a concurrent vacuum checks again.
+// [Manager.RetainSnapshot] announces an older snapshot, and refuses it if a vacuum has passed it already. Otherwise it
+// replaces the horizon and the directory by copies, so a concurrent vacuum fails its CAS and checks again.
 //
 // # Terms
 //

@@ -68,7 +68,7 @@ func (a *Allocator) PeekNext() core.Xid { return a.Load().Xmax() }
 
 func (a *Allocator) BlockSize() core.Xid { return core.Xid(a.blockMask + 1) }
 
-// InUse returns how many xids the blocks at all cursors hold.
+// InUse returns the most xids that the cursors' blocks can hold: one block per cursor.
 func (a *Allocator) InUse() core.Xid { return core.Xid(len(a.cursors)) * a.BlockSize() }
 
 // InsideBlock reports whether x is not on a block boundary. A cursor on a boundary is empty.

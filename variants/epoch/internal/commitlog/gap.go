@@ -174,7 +174,7 @@ func (d *Directory) gapsUpTo(csn uint64) int {
 	return d.searchGaps(func(g *gap) bool { return g.csn.Load() > csn })
 }
 
-// lastGapCSN returns the largest CSN of a gap that is at most csn, or 0.
+// lastGapCSN returns the largest gap CSN that is at most csn, or 0.
 func (d *Directory) lastGapCSN(csn uint64) uint64 {
 	if g := d.gap(d.gapsUpTo(csn) - 1); g != nil {
 		return g.csn.Load()

@@ -39,8 +39,8 @@ func (l *Log) AdvanceLow(due core.Xid) {
 	}
 }
 
-// catchUp makes the next snapshot move the mark early, if the mark last moved before the allocator reached xmax. So
-// when writers pause, callers of VisiblePrefix get an up-to-date mark.
+// catchUp makes the next snapshot move the low mark ahead of schedule, if xids below the caller's xmax were allocated
+// since the last move. Otherwise the mark would stay stale while writers pause.
 func (m *LowMark) catchUp(xmax core.Xid) {
 	if due := m.due.Load(); uint64(xmax) < due && uint64(xmax)+m.step > due {
 		m.due.CompareAndSwap(due, uint64(xmax))

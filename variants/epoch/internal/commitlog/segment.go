@@ -105,7 +105,7 @@ func (sum *summary) visible(position, csn uint64) (yes, known bool) {
 }
 
 // A frameRef points to the frame of one summary. The compaction that drops the frame clears the pointer, so that old
-// snapshots do not keep the frame alive. They then get the same words as from the current directory.
+// snapshots do not keep the frame alive. Their lookups then use the bitmap, as newer snapshots do.
 type frameRef struct{ atomic.Pointer[frame] }
 
 func refTo(f *frame) *frameRef {

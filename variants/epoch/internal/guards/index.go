@@ -32,7 +32,7 @@ type entry struct {
 
 func (e entry) gone() bool { return e.slot.word.Load() != e.word }
 
-// protects returns the guard's CSN, or Never if the guard has ended as far as this scope is concerned.
+// protects returns the guard's CSN, or Never if the guard has left its slot or the scope does not count it.
 func (e entry) protects(scope scope) uint64 {
 	if e.gone() {
 		return clock.Never

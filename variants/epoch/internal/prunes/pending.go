@@ -52,7 +52,7 @@ func (p *Pending) Decide(w status.Word, fence uint64) bool {
 	return w.State() == status.Pruned || p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
 }
 
-// Rule returns the rule of p, which is decided.
+// Rule returns the rule of p. p must be decided.
 func (p *Pending) Rule() Rule {
 	r := p.rule
 	r.CSN = p.Load().CSN()
