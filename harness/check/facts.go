@@ -30,7 +30,7 @@ func (c *checker) facts() {
 			c.bound(q, o.Next)
 			if o.Full {
 				if n := len(o.Set); n > 0 && o.Set[n-1] >= o.Next {
-					c.bad(fmt.Sprintf("%s: it lists %d as invisible, which is not below its bound", c.say(q), o.Set[n-1]), i)
+					c.bad(fmt.Sprintf("%s: it lists %d as invisible, but that xid is not below its bound", c.say(q), o.Set[n-1]), i)
 				}
 				finished = append(finished, cut{node: q, bound: c.rank(o.Next), set: o.Set})
 				c.unnamed(q)
@@ -59,7 +59,7 @@ func (c *checker) facts() {
 			c.observation(q)
 		case history.CheckpointExcluded, history.CheckpointProjection:
 			if n := len(o.Set); n > 0 && o.Set[n-1] >= o.Next {
-				c.bad(fmt.Sprintf("%s: it excludes %d, which is not below its bound", c.say(q), o.Set[n-1]), i)
+				c.bad(fmt.Sprintf("%s: it excludes %d, but that xid is not below its bound", c.say(q), o.Set[n-1]), i)
 			}
 			c.bound(q, o.Next)
 			committed = append(committed, cut{node: q, bound: c.rank(o.Next), set: o.Set})
@@ -232,7 +232,7 @@ func (c *checker) probe(q, s int32, x core.Xid, yes bool) {
 			c.edge(c.txns[k].abort, q, becauseAborted, k)
 		}
 	case yes && o.Next != core.None && x >= o.Next:
-		c.bad(fmt.Sprintf("%s: it includes %d, which is not below its bound", c.say(s), x), c.pair(s, q)...)
+		c.bad(fmt.Sprintf("%s: it includes %d, but that xid is not below its bound", c.say(s), x), c.pair(s, q)...)
 	case yes:
 		c.has(s, k, x)
 	case k != none:
@@ -278,7 +278,7 @@ func (c *checker) lookup(q int32) {
 	case s >= 0:
 		c.probe(q, s, o.Xid, o.Yes)
 	case o.Yes && o.Xid != core.None && o.Of == 0:
-		c.bad(fmt.Sprintf("%s: a foreign snapshot must not include any transaction", c.say(q)), int(q))
+		c.bad(fmt.Sprintf("%s: a snapshot that this manager did not create must not include any transaction", c.say(q)), int(q))
 	}
 }
 

@@ -160,7 +160,7 @@ func (p *Prediction) check() error {
 		below := 0
 		for i, pt := range c.Points {
 			if pt.Cores <= below || pt.Cores != p.Curves[0].Points[i].Cores || !(minRate <= pt.Low && pt.Low <= pt.Rate && pt.Rate <= pt.High && pt.High <= maxRate) {
-				return fmt.Errorf("the point of %s on %s with %d cores is invalid", c.Variant, c.Workload, pt.Cores)
+				return fmt.Errorf("the data point for %s on %s with %d cores is invalid", c.Variant, c.Workload, pt.Cores)
 			}
 			below = pt.Cores
 		}

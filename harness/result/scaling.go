@@ -85,7 +85,7 @@ func (s Scaling) String() string {
 	}
 	peak := "no peak"
 	if n, x := s.Fit.Peak(); !math.IsInf(n, 1) {
-		peak = fmt.Sprintf("peak ×%.2f with %.0f", x/s.Fit.Lambda, n)
+		peak = fmt.Sprintf("peak ×%.2f at %.0f threads", x/s.Fit.Lambda, n)
 	}
 	return "σ " + strconv.FormatFloat(s.Fit.Sigma, 'g', 3, 64) + ", κ " + strconv.FormatFloat(s.Fit.Kappa, 'g', 3, 64) + ", " + peak + mark
 }

@@ -35,7 +35,7 @@ func TestScalings(t *testing.T) {
 	if n := curve.Threads; n[len(n)-1] != 16 {
 		t.Errorf("%v threads: 32 share 16 CPUs and are no part of the curve", n)
 	}
-	if got := curve.String(); !strings.HasPrefix(got, "σ 0.1, κ 0.01, peak ×") || !strings.HasSuffix(got, " with 9") {
+	if got := curve.String(); !strings.HasPrefix(got, "σ 0.1, κ 0.01, peak ×") || !strings.HasSuffix(got, " at 9 threads") {
 		t.Error(got)
 	}
 	if got := few.String(); few.Fit != nil || few.Unfit != "too few thread counts for a curve: need at least 5, have 3" || got != "×2.00 with 2, ×4.00 with 4 *" {

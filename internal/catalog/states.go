@@ -21,15 +21,15 @@ var States = []State{
 	{"many transactions just finished", Always, justFinished},
 	{"many guards", Has[core.Retainer], func(f *Fixture) { justFinished(f); guards(f) }},
 	{"many released guards", Has[core.Retainer], func(f *Fixture) { abort(f); guards(f); release(f) }},
-	{"a history behind a guard", Has[core.Retainer], func(f *Fixture) { guard(f); aborts(f) }},
-	{"a history behind a released guard", Has[core.Retainer], func(f *Fixture) { guard(f); aborts(f); release(f) }},
+	{"many commits and aborts while a guard is held", Has[core.Retainer], func(f *Fixture) { guard(f); aborts(f) }},
+	{"many commits and aborts under a guard that was then released", Has[core.Retainer], func(f *Fixture) { guard(f); aborts(f); release(f) }},
 	{"a prune waiting for a guard", both[core.Retainer, core.Pruner], func(f *Fixture) {
 		guard(f)
 		aborts(f)
 		f.PruneAborted(core.MaxXid)
 	}},
 	{"many gaps", Has[core.Recoverer], func(f *Fixture) { gaps(f); release(f) }},
-	{"many gaps behind a guard", both[core.Recoverer, core.Retainer], gaps},
+	{"many replayed xid ranges while a guard is held", both[core.Recoverer, core.Retainer], gaps},
 	{"many pinned aborts", Has[core.Pinner], func(f *Fixture) {
 		for range f.size {
 			f.Must(f.Pin(abort(f)))

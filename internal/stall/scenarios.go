@@ -45,13 +45,13 @@ const newManager = "a new manager"
 
 // quickStates names the states of the catalog that a [Quick] check uses.
 var quickStates = []string{
-	newManager, "many aborts", "many guards", "a history behind a guard",
+	newManager, "many aborts", "many guards", "many commits and aborts while a guard is held",
 	"a prune waiting for a guard", "many gaps",
 }
 
 // longHistory costs far more than [historySlack] until its guard is released. It is the
 // state in which a call that takes a guard must not keep what is older.
-var longHistory = catalog.State{Name: "a long history behind a guard", Needs: catalog.Always, Build: func(f *catalog.Fixture) {
+var longHistory = catalog.State{Name: "a long run of transactions while a guard is held", Needs: catalog.Always, Build: func(f *catalog.Fixture) {
 	f.Guards = append(f.Guards, f.Retain(core.None))
 	for range 256 {
 		f.Must(f.Commit(f.Begin()))

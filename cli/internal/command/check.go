@@ -287,7 +287,7 @@ func (inv *invocation) configureCheck(f *checkFlags, top pin.Topology) (cfg *str
 			if f.pinned != pinnedAuto {
 				return nil, nil, environmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
 			}
-			notes = append(notes, fmt.Sprintf("%v: everything is recorded unpinned", err))
+			notes = append(notes, fmt.Sprintf("%v: all workloads are recorded without CPU pinning", err))
 			pinned = []bool{false}
 		}
 	}

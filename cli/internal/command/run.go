@@ -66,7 +66,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M)")
 	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: from 1 to the number of CPUs)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
-	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget; exceeded if the minimum number of samples takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per thread count beyond two;\n\t-quick "+quickDuration.String()+", -costs "+costsDuration.String()+", both "+quickCostsDuration.String()+", -pace "+pacedDuration.String()+")")
+	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget; exceeded if the minimum number of samples takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickDuration.String()+", with -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
 	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
