@@ -80,7 +80,7 @@ func (m *Manager) mayHaveCollapsed(v *view) bool {
 			return false
 		}
 	}
-	for _, t := range m.txs {
+	for _, t := range m.begun {
 		if lost(t.ended) || lost(t.committed) {
 			return true
 		}

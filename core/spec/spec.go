@@ -20,6 +20,7 @@ type Manager struct {
 	now      uint64   // the latest instant
 	next     core.Xid // the allocator's bound
 	txs      map[core.Xid]*tx
+	begun    []*tx // the values of txs, because scanning a map is slow
 	observed []gap
 	givenUp  map[core.Xid]uint64 // when
 	pins     map[core.Xid]int
@@ -44,6 +45,7 @@ type Manager struct {
 
 // A tx is a transaction that was handed out. Instant 0 is "not yet".
 type tx struct {
+	xid          core.Xid
 	began, ended uint64
 	aborted      bool
 	committed    uint64 // when it committed, or was forgotten after an abort
@@ -117,7 +119,8 @@ func (m *Manager) BeginAs(x core.Xid) bool {
 		return false
 	}
 	m.next = max(m.next, x+1)
-	m.txs[x] = &tx{began: m.tick()}
+	m.txs[x] = &tx{xid: x, began: m.tick()}
+	m.begun = append(m.begun, m.txs[x])
 	return true
 }
 
@@ -259,9 +262,9 @@ func (m *Manager) observedAt(x core.Xid) uint64 {
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
 	least := core.None
-	for x, t := range m.txs {
-		if t.ended == 0 && (least == core.None || x < least) {
-			least = x
+	for _, t := range m.begun {
+		if t.ended == 0 && (least == core.None || t.xid < least) {
+			least = t.xid
 		}
 	}
 	return least, least != core.None
@@ -270,9 +273,9 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 // xids returns the transactions for which keep is true, ascending.
 func (m *Manager) xids(keep func(core.Xid, *tx) bool) core.XidSet {
 	var set core.XidSet
-	for x, t := range m.txs {
-		if keep(x, t) {
-			set = append(set, x)
+	for _, t := range m.begun {
+		if keep(t.xid, t) {
+			set = append(set, t.xid)
 		}
 	}
 	slices.Sort(set)
