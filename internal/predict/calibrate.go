@@ -153,7 +153,7 @@ func (m *Measurement) predict(ctx context.Context, simulate Simulator, s Setting
 func (m *Measurement) fitLatencies(ctx context.Context, p *machine.Profile, seed uint64) (cases []evidence.Case, err error) {
 	cases, base, scale := slices.Clone(m.references), *p, 1.0
 	base.Levels = slices.Clone(p.Levels)
-	loss := func() (sum float64) {
+	loss := func(float64) (sum float64) {
 		for i, l := range base.Levels {
 			p.Levels[i].Transfer = significant(min(max(scale*l.Transfer, minParameter), maxParameter))
 		}
@@ -182,7 +182,7 @@ func fitCosts(ctx context.Context, p *machine.Profile, cases []evidence.Case, co
 	for _, cost := range params {
 		prior = append(prior, *cost)
 	}
-	loss := func() (sum float64) {
+	loss := func(float64) (sum float64) {
 		for i, r := range counts {
 			cases[i].Predicted = 1e9 / (r.Work.Time(&p.Costs) + r.Readings*p.Counter)
 			sum += misfit(cases[i].Predicted, cases[i].Measured)

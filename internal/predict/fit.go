@@ -6,9 +6,13 @@ import (
 	"strconv"
 )
 
+// A lossFunc returns the loss of the current parameters. It may stop early, with a partial sum,
+// once that has reached limit.
+type lossFunc func(limit float64) float64
+
 // search is minimize for a loss with local minima. It starts from the best of all assignments
 // of the values to the parameters.
-func search(ctx context.Context, params []*float64, values []float64, loss func() float64) {
+func search(ctx context.Context, params []*float64, values []float64, loss lossFunc) {
 	assign := func(n int) {
 		for _, p := range params {
 			*p, n = values[n%len(values)], n/len(values)
@@ -17,7 +21,7 @@ func search(ctx context.Context, params []*float64, values []float64, loss func(
 	best, least := 0, math.Inf(1)
 	for n := range int(math.Pow(float64(len(values)), float64(len(params)))) {
 		if assign(n); ctx.Err() == nil {
-			if l := loss(); l < least {
+			if l := loss(least); l < least {
 				best, least = n, l
 			}
 		}
@@ -29,15 +33,15 @@ func search(ctx context.Context, params []*float64, values []float64, loss func(
 // minimize changes positive parameters to lower a loss. It is a compass search on their
 // logarithms, which needs no gradient and tolerates the steps in a simulation's results.
 // It ends with a call of loss on the best parameters.
-func minimize(ctx context.Context, params []*float64, finest float64, loss func() float64) {
-	best := loss()
+func minimize(ctx context.Context, params []*float64, finest float64, loss lossFunc) {
+	best := loss(math.Inf(1))
 	for step := math.Sqrt2; step >= finest && ctx.Err() == nil; {
 		improved := false
 		for _, p := range params {
 			for _, factor := range []float64{step, 1 / step} {
 				old := *p
 				*p = significant(min(max(old*factor, minParameter), maxParameter))
-				if l := loss(); l < best {
+				if l := loss(best); l < best {
 					best, improved = l, true
 					break
 				}
@@ -48,7 +52,7 @@ func minimize(ctx context.Context, params []*float64, finest float64, loss func(
 			step = math.Sqrt(step)
 		}
 	}
-	loss()
+	loss(math.Inf(1))
 }
 
 // The range of a fitted time, in nanoseconds.

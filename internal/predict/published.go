@@ -92,15 +92,13 @@ func (c chip) trial(ctx context.Context, seed uint64) (t evidence.Trial, err err
 	p.Name, p.Basis = c[0].chip, fmt.Sprintf("Fitted to published measurements of up to %d threads.", fitUpTo)
 	p.Levels = []machine.Level{{Cores: cores}}
 	// Only the futex mutex sleeps, and its rows determine the cost of its system calls.
-	loss := func(sleeps bool, events int64) func() float64 {
-		return func() (sum float64) {
-			cases, failed := c.predict(p, seed, events, func(row evidence.Case) bool {
-				return row.Fitted && !row.Private && row.Threads > 1 && sleeps == (row.Workload == "cpp-mutex")
-			})
-			err = cmp.Or(err, failed)
-			for _, row := range cases {
-				sum += misfit(row.Predicted, row.Measured)
+	loss := func(sleeps bool, events int64) lossFunc {
+		return func(limit float64) (sum float64) {
+			wanted := func(row evidence.Case) bool {
+				return sum < limit && row.Fitted && !row.Private && row.Threads > 1 && sleeps == (row.Workload == "cpp-mutex")
 			}
+			add := func(row evidence.Case) { sum += misfit(row.Predicted, row.Measured) }
+			err = cmp.Or(err, c.predict(p, seed, events, wanted, add))
 			return sum
 		}
 	}
@@ -110,7 +108,8 @@ func (c chip) trial(ctx context.Context, seed uint64) (t evidence.Trial, err err
 		return t, err
 	}
 	t.Machine = p
-	if t.Cases, err = c.predict(p, seed, judgeEvents, func(evidence.Case) bool { return true }); err == nil {
+	add := func(row evidence.Case) { t.Cases = append(t.Cases, row) }
+	if err = c.predict(p, seed, judgeEvents, func(evidence.Case) bool { return true }, add); err == nil {
 		t.Machine.Costs.Atomic = c.atomic(c[0].source)
 		t.Machine.Band = significant(t.Judged().Band())
 	}
@@ -123,10 +122,13 @@ func (c chip) atomic(source string) float64 {
 	return significant(1e9 / c[i].rows[0].Measured)
 }
 
-// predict returns the wanted rows with their predictions. A kernel's computation is calibrated
+// predict calls add with each wanted row and its prediction. A kernel's computation is calibrated
 // on its one-thread row; if its threads share nothing, on the median of its fitted rows.
-func (c chip) predict(p machine.Profile, seed uint64, events int64, wanted func(evidence.Case) bool) (cases []evidence.Case, err error) {
+func (c chip) predict(p machine.Profile, seed uint64, events int64, wanted func(evidence.Case) bool, add func(evidence.Case)) (err error) {
 	for _, s := range c {
+		if !slices.ContainsFunc(s.rows, wanted) {
+			continue
+		}
 		k, work := kernels[s.kernel], 0.0
 		var alone []float64
 		for _, row := range s.rows {
@@ -136,7 +138,7 @@ func (c chip) predict(p machine.Profile, seed uint64, events int64, wanted func(
 		}
 		if p.Costs.Atomic = c.atomic(s.source); k != nil {
 			if work, err = k.work(p, s.rows[0].Measured); err != nil {
-				return nil, err
+				return err
 			}
 		}
 		for _, row := range s.rows {
@@ -147,11 +149,11 @@ func (c chip) predict(p machine.Profile, seed uint64, events int64, wanted func(
 				row.Predicted = float64(row.Threads) * stats.Summarize(alone).Median
 			default:
 				if row.Predicted, err = k.rate(p, work, row.Threads, seed, events*int64(row.Threads)); err != nil {
-					return nil, err
+					return err
 				}
 			}
-			cases = append(cases, row)
+			add(row)
 		}
 	}
-	return cases, nil
+	return nil
 }
