@@ -86,7 +86,7 @@ func (s *store) add(machine, name string) error {
 	at := path.Join(s.dir, machine, name)
 	switch {
 	case path.Ext(name) == ".bench": // beside a run, and made from it
-		if _, err := result.Load(at); errors.Is(err, fs.ErrNotExist) {
+		if _, err := os.Stat(result.Locate(at)); errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("results: %s has no run beside it: remove it", at)
 		}
 		return nil

@@ -69,19 +69,27 @@ func Locate(path string) string {
 
 // Decode parses a run from the content of a JSON file. It uses path only in error messages.
 func Decode(path string, raw []byte) (*Run, error) {
-	h, err := ReadHeader(path, raw)
+	var file struct {
+		Run
+		Kind string `json:"kind"`
+	}
+	invalid := json.Unmarshal(raw, &file)
+	h := Header{Schema: file.Schema, Kind: file.Kind}
+	if invalid != nil || h.Schema == 0 { // the header tells a foreign file from a damaged one
+		var err error
+		if h, err = ReadHeader(path, raw); err != nil {
+			return nil, err
+		}
+	}
 	switch {
-	case err != nil:
-		return nil, err
 	case h.Kind != "":
 		return nil, fmt.Errorf("read results: %s has the kind %q and is not a benchmark run: xbench report reads it", path, h.Kind)
 	case h.Schema != Schema:
 		return nil, WrongSchema(path, h.Schema, Schema)
+	case invalid != nil:
+		return nil, Damaged(path, invalid)
 	}
-	run := new(Run)
-	if err := json.Unmarshal(raw, run); err != nil {
-		return nil, Damaged(path, err)
-	}
+	run := &file.Run
 	if err := run.check(); err != nil {
 		return nil, Damaged(path, err)
 	}

@@ -91,7 +91,8 @@ func (r *Run) BaselineOf(row *Row) *Row {
 	want.Variant = Baseline
 	name := want.Name()
 	for i := range r.Rows {
-		if c := &r.Rows[i]; c.Variant == Baseline && c.Threads == row.Threads && len(c.Slices) > 0 && c.Name() == name {
+		if c := &r.Rows[i]; c.Variant == Baseline && c.Threads == row.Threads && c.Pinned == row.Pinned && len(c.Params) == len(row.Params) &&
+			len(c.Slices) > 0 && c.Name() == name {
 			return c
 		}
 	}
