@@ -154,7 +154,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		return nil, fmt.Errorf("%w: the runs have no benchmark case in common%s", ErrNothing, o.among())
 	}
 	c.Each = 1 - (1-o.Confidence)/float64(len(rows))
-	mostMoved := [2]float64{1, 1}
+	mostMoved, driftKnown := [2]float64{1, 1}, false
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
 		l.Row = m.a.Name()
@@ -162,6 +162,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		if !c.Relative {
 			least, most, known = moved(a, b, m.a)
 			mostMoved[0], mostMoved[1] = min(mostMoved[0], least), max(mostMoved[1], most)
+			driftKnown = driftKnown || known
 		}
 		va, vb := c.samples(a, m.a, o), c.samples(b, m.b, o)
 		l.N, l.Dropped = len(va), len(m.a.Slices)-len(va)
@@ -183,8 +184,10 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		l.requireEqualWork(m)
 		c.Lines = append(c.Lines, l)
 	}
-	if !c.Relative {
+	if driftKnown {
 		c.Warnings = append(c.Warnings, fmt.Sprintf("Not paired: the runs were measured at different times. The machine's reference cases changed by\n×%.2f to ×%.2f between them, and each interval is widened by the change at its thread count.", mostMoved[0], mostMoved[1]))
+	} else if !c.Relative {
+		c.Warnings = append(c.Warnings, "Not paired: the runs were measured at different times.")
 	}
 	c.warn(a, b)
 	return c, nil

@@ -172,6 +172,9 @@ func TestNoReference(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if w := c.Warnings[0]; !strings.HasPrefix(w, "Not paired") || strings.Contains(w, "changed by") {
+		t.Errorf("the drift was not measured, but the warning is %q", w)
+	}
 	if l := c.Lines[0]; l.Verdict != Undecided || !strings.Contains(l.Why, "the runs share no reference case") {
 		t.Errorf("%+v; want undecided, whatever the times", l)
 	}
