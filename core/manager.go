@@ -3,7 +3,7 @@
 // transaction is active, committed or aborted, and decides which transactions
 // are visible to each reader.
 //
-// [Manager] is what every implementation provides; the other interfaces are
+// [Manager] is what every implementation provides; interfaces such as [Retainer] are
 // capabilities, which an implementation may add. A function of this package
 // that takes a Manager uses the capabilities it finds.
 //

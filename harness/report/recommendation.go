@@ -43,7 +43,7 @@ func (m *model) recommend(r *Report) {
 	}
 	if len(m.runs) > 1 {
 		main := m.runs[0]
-		r.Caveats = append(r.Caveats, literal("Based on the run of "+main.Started.UTC().Format(time.DateTime)+" UTC, the most complete of "+strconv.Itoa(len(m.runs))+"."))
+		r.Caveats = append(r.Caveats, literal("Based on the run of "+main.Started.UTC().Format(time.DateTime)+" UTC, the most complete of "+strconv.Itoa(len(m.runs))+" runs."))
 	}
 	if slices.IndexFunc(m.runs, func(run *result.Run) bool { return run.Partial }) > 0 {
 		r.Caveats = append(r.Caveats, "Another run in this report is incomplete.")

@@ -7,8 +7,8 @@ import (
 	"xidlab/variants/epoch/internal/status"
 )
 
-// Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot was taken since the
-// clock last advanced. It retries only if another thread has changed the word.
+// Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot was taken within the
+// clock's last 16 ticks. It retries only if another thread has changed the word.
 func (m *Manager) Commit(x core.Xid) error { return m.finish("commit", x, status.Committed) }
 
 // Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell

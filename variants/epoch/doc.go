@@ -14,11 +14,12 @@
 // A guard is a registered snapshot. A vacuum is a call of [Manager.OldestRequired], or a compaction of
 // the log. [Manager.Retain] claims a slot, captures the snapshot, and announces its CSN in the slot by
 // CAS. A vacuum reads the clock, then the slots, and passes only commits at or below all of these CSNs.
-// A slot that it finds free can only get a later snapshot. If it finds a claim, it writes its own CSN
-// there, so that the announcement fails and Retain captures a later snapshot.
+// A slot that it finds free can only get a later snapshot. It raises a claim to its reading of the clock,
+// so that announcing an older snapshot fails and Retain captures a new one.
 //
-// [Manager.RetainSnapshot] announces an older snapshot, and refuses it if a vacuum has passed it already. Otherwise it
-// replaces the horizon and the directory by copies, so a concurrent vacuum fails its CAS and checks again.
+// A vacuum publishes its result, a new horizon or a new directory of the log, by CAS. [Manager.RetainSnapshot]
+// announces an older snapshot, and refuses it if either result has passed it already. Otherwise it replaces
+// both by copies, so a concurrent vacuum fails its CAS and checks again.
 //
 // # Terms
 //
@@ -29,7 +30,7 @@
 //	settled mark  the xid below which every xid counts as committed, for all snapshots with that directory
 //	gap           a range of xids that replay ([Manager.ObserveCommitted]) has skipped, committed at one CSN
 //	seal          to mark a reserved xid as never to be used, so that a scan of the log can pass it
-//	rule          the record of one prune: which aborts count as committed, and from which CSN on
+//	rule          the record of a prune ([Manager.PruneAborted]): which aborts count as committed, and from which CSN on
 //	sweep         the part of compaction that rewrites the aborts that rules cover, and then drops the rules
 //	fence         a CSN that is at least every earlier CSN, and below every later one
 //

@@ -7,7 +7,7 @@ import (
 )
 
 // OldestRequired returns the horizon: the oldest xid that is active, pinned, or committed but invisible
-// to a guard. It returns false if there is none. The cost is amortized O(1) per xid and O(log n) per
+// to a guard. If there is none, it returns the next xid and false. The cost is amortized O(1) per xid and O(log n) per
 // guard. It scans once, and retries only the publication of the result.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	h := m.horizon.Load()
@@ -37,9 +37,9 @@ func (m *Manager) OldestRequired() (core.Xid, bool) {
 
 // publish replaces the horizon h by next. It takes next by value, so that only a publication allocates.
 //
-//	I8  The published horizon never falls. RetainSnapshot announces its guard and then replaces
-//	    the horizon by a copy. A vacuum that has missed the guard loaded the horizon before that,
-//	    so its CAS fails.
+//	I8  m.horizon never falls; a pin lowers only the result of OldestRequired. RetainSnapshot announces
+//	    its guard and then replaces m.horizon by a copy. A vacuum that has missed the guard loaded
+//	    m.horizon before that, so its CAS fails.
 func (m *Manager) publish(h *commitlog.Horizon, next commitlog.Horizon) bool {
 	if invariants.Enabled && (next.Xid < h.Xid || next.CSN < h.CSN) {
 		panic("epoch: the horizon fell")

@@ -41,7 +41,7 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	}
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()
-	// Announce the guard, then check the horizon and the directory. Each check installs a copy of the one it checked,
+	// Announce the guard, then check the horizon and the directory and replace each by a copy,
 	// so a vacuum that missed the guard fails its CAS and checks again.
 	grant := m.guards.Request(csn)
 	if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {

@@ -5,8 +5,8 @@
 //	    A snapshot that is captured after a CSN was obtained has at least that CSN.
 //
 // The obvious clock is a counter that every commit increments, so that all commits write one cache
-// line. But I3 does not require distinct CSNs. The logical clock therefore writes only when
-// snapshots and commits alternate, and the hardware clock never writes.
+// line. But I3 does not require distinct CSNs. The logical clock therefore stops writing soon after
+// either snapshots or commits stop, and the hardware clock never writes.
 package clock
 
 const (

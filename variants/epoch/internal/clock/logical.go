@@ -7,10 +7,10 @@ import (
 )
 
 // A logicalClock is one word: the time t, and in bit 0 a flag that says that a snapshot may have captured t. A snapshot
-// sets the flag. A commit uses t as its CSN if the flag is clear, and otherwise advances t first. Commits with no
-// snapshot between them therefore share a CSN, and a run of only commits or only snapshots does not write the word.
+// sets the flag. A commit uses t as its CSN if the flag is clear, and otherwise advances t first. While the flag is
+// clear, commits share a CSN and only read the word. While it is set, snapshots only read it.
 //
-// If snapshots and commits alternate, that would be two writes per transaction. So a commit that
+// Setting and clearing the flag would cost two writes per transaction with a snapshot. So a commit that
 // advances t usually leaves the flag set, and the next snapshot only reads. Every sixteenth
 // tick clears the flag, so that commits stop writing once snapshots have stopped.
 type logicalClock struct{ word atomic.Uint64 }

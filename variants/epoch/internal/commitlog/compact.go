@@ -15,8 +15,8 @@ import (
 //	I14 Compaction drops a CSN only if every guard has reached it. RetainSnapshot refuses a
 //	    snapshot below a dropped CSN. Otherwise it replaces the directory, so that a compaction
 //	    that has missed the new guard checks again.
-//	I18 A compaction is installed only if no other was since it loaded its directory. Until then
-//	    it changes no answer and blocks no thread.
+//	I18 A compaction fails if another was installed after it loaded its directory. Until it is
+//	    installed, it changes no answer and blocks no thread.
 //
 // Of two concurrent compactions only one is installed, and only that one reuses arrays. The loser may read an array
 // that was reused meanwhile, but it publishes nothing, and checks Reused before each write (I13). Other changes to the

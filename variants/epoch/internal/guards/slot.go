@@ -40,7 +40,7 @@ const (
 	free      = 0
 	closed    = 1 << stateBits // removed from the table, and never claimed again
 	Claimed   = 1              // a claim; its CSN is the last one that a vacuum pushed, or 0
-	announced = 2              // a guard, with its CSN; bit 0 repeats the low bit of the guard's token
+	announced = 2              // bit 1: a guard, with its CSN; bit 0 is then the low bit of its token, not Claimed
 
 	stateBits = 2
 	stateMask = 1<<stateBits - 1
@@ -62,7 +62,7 @@ func (s *Slot) Announce(claim, csn, token uint64) bool {
 	return s.word.CompareAndSwap(claim, announcement(csn, token))
 }
 
-// inspect returns the word of s. If the word is a claim, inspect pushes the given CSN into it. The caller has read that
+// inspect returns the word of s. If it is a claim below the given CSN, inspect raises it to that CSN. The caller has read that
 // CSN from the clock. So unless the word is an announcement, the slot's next guard has at least that CSN (I7).
 func (s *Slot) inspect(now uint64) uint64 {
 	for {

@@ -39,8 +39,8 @@ type Place struct {
 	_        [112]byte
 }
 
-// Init creates the given number of places, a power of two. Release calls runDeferred with the CSN from SetWaiting if it
-// may have ended the last guard that a prune waits for. It calls awaitPrune while the table is throttled.
+// Init creates the table; its number of [Place] entries must be a power of two. Release uses the two callbacks: runDeferred
+// if a prune that was waiting for guards may now be due (see SetWaiting), and awaitPrune while the table is throttled.
 func (t *Table) Init(clk *clock.Clock, places int, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
 	t.clock, t.places, t.placement, t.runDeferred, t.awaitPrune = clk, make([]Place, places), p, runDeferred, awaitPrune
 	slots := t.withSlots(nil, places)

@@ -12,7 +12,7 @@
 //
 //	I1  A transaction finishes once, by a CAS from the word that it loaded before it obtained
 //	    its CSN. That word's bound is at least the CSN of every reader that has answered
-//	    "invisible". The bound was captured before the load, so by I3 the new CSN is above it.
+//	    "invisible". The bound was captured before the load, so by I3 the new CSN is above it. I17 is the one exception.
 //	I2  The lower bound in an unfinished word never falls.
 package status
 
