@@ -36,6 +36,7 @@ func onModels(t *testing.T, test func(*testing.T, Variant)) {
 }
 
 func TestSmallModels(t *testing.T) {
+	defer testsize.RelaxGC()()
 	onModels(t, func(t *testing.T, v Variant) {
 		coretest.RunSuite(t, v.Small, !testsize.Long())
 		if testsize.Long() {

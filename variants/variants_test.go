@@ -12,6 +12,7 @@ import (
 )
 
 func TestManagers(t *testing.T) {
+	defer testsize.RelaxGC()()
 	for _, v := range All {
 		t.Run(v.Name, func(t *testing.T) { coretest.RunSuite(t, v.New, !testsize.Long()) })
 	}

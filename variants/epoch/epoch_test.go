@@ -14,6 +14,7 @@ import (
 // TestSmall runs the kit where the rare paths are common: a segment is made,
 // passed and dropped every few transactions, a block of xids is used up or sealed.
 func TestSmall(t *testing.T) {
+	defer testsize.RelaxGC()()
 	for _, o := range []Options{
 		{Segment: 2, Block: 1, Fan: 2, Reclaim: Recycle}, {Segment: 8, Block: 1, Fan: 2},
 		{Segment: 4, Block: 2, Cursors: 1, Fan: 2}, {Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8},

@@ -25,6 +25,7 @@ func must(err error) {
 // class, and with more shards than what is mostly active; with one of these all keys
 // of serializable transactions have the same hash, and few are remembered one by one.
 func TestNumbersOfShards(t *testing.T) {
+	defer testsize.RelaxGC()()
 	for n, o := range map[int]ssi.Options{1: {Collide: true, Reads: 2}, 8: {Parts: 4, Buckets: 1, Least: 1}} {
 		t.Run(fmt.Sprintf("%d", n), func(t *testing.T) {
 			coretest.RunSuite(t, func() core.Manager { return With(n, o) }, !testsize.Long())

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime/debug"
 	"strings"
 	"testing"
 
 	"xidlab/harness/result"
+	"xidlab/internal/testsize"
 	"xidlab/variants"
 )
 
@@ -28,8 +28,7 @@ func TestMain(m *testing.M) {
 		})
 		os.Exit(inv.main())
 	}
-	debug.SetGCPercent(400) // the plots make much garbage on a small heap
-	m.Run()
+	testsize.Main(m)
 }
 
 func testInvocation(out, log io.Writer, args ...string) *invocation {

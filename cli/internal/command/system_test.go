@@ -2,6 +2,7 @@ package command
 
 import (
 	"context"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/testsize"
 )
 
 // A stepClock advances by 250 µs on every read, so a slice is a fixed number of steps.
@@ -42,6 +44,9 @@ func testSystem(midway func(context.Context)) system {
 					midway(ctx)
 				}
 			}
+			// Quick runs use one P. Each sample forces collections, and with two Ps runtime.GC
+			// spins whenever the kernel has descheduled the sweeper.
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(testsize.Pick(1, 2)))
 			return host.measure(ctx, cfg, rec)
 		},
 		simulator: formulaSimulator(midway),
