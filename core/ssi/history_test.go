@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/testsize"
 )
 
 // A lazyClock is a host whose commits share a number until a snapshot tells them
@@ -144,6 +145,7 @@ func (s *store) unordered(committed []*attempt) int {
 // TestHistories: of random transactions those that commit have a serial order,
 // whatever the sizes of the tracker: chains, rings and promotions are all small.
 func TestHistories(t *testing.T) {
+	defer testsize.RelaxGC()()
 	const txns = 150
 	refused, counts := 0, uint64(0)
 	for seed := range uint64(300) {

@@ -152,6 +152,7 @@ func TestDeclaredAndBrokenPackages(t *testing.T) {
 }
 
 func TestRenamedModule(t *testing.T) {
+	testsize.Compiles(t)
 	root, dir := fileSet{"repo/go.mod": goModOf("m"), "repo/p/p_test.go": "package p\n", "repo/old/p_test.go": "package p\n"}.committed(t)
 	inGit(t, dir, "mv", "old", "new")
 	fileSet{"repo/go.mod": goModOf("m/v2"), "repo/old/README": ""}.write(t, root)
@@ -163,6 +164,7 @@ func TestRenamedModule(t *testing.T) {
 }
 
 func TestBaseWithoutPackages(t *testing.T) {
+	testsize.Compiles(t)
 	for _, base := range []fileSet{
 		{"repo/README": ""},
 		{"repo/p/README": ""},
@@ -178,6 +180,7 @@ func TestBaseWithoutPackages(t *testing.T) {
 // TestRelocation: however the module refers to a library, the base takes its own copy,
 // or the shared one if the library is outside the repository.
 func TestRelocation(t *testing.T) {
+	testsize.Compiles(t)
 	const own, shared = "repo/.git/xbench-gate/base/lib/lib.go", "shared lib/lib.go"
 	replace := func(path string) string {
 		return goModOf("m") + "require x.test/lib v0.0.0\nreplace x.test/lib => " + path + "\n"
@@ -233,6 +236,7 @@ func TestRelocation(t *testing.T) {
 }
 
 func TestSourcesOutsideTheBase(t *testing.T) {
+	testsize.Compiles(t)
 	root, dir := fileSet{
 		"repo/go.mod":      goModOf("m") + "require x.test/lib v0.0.0\nreplace x.test/lib => ../lib\n",
 		"repo/a/a_test.go": benchFile, "repo/a/x_test.go": "package p_test\nimport _ \"x.test/lib/back\"\n",
@@ -372,6 +376,7 @@ func TestCheckoutFailures(t *testing.T) {
 }
 
 func TestSubmodules(t *testing.T) {
+	testsize.Compiles(t)
 	submodule := func(dir string, args ...string) {
 		inGit(t, dir, append([]string{"-c", "protocol.file.allow=always", "submodule", "-q"}, args...)...)
 	}

@@ -11,10 +11,11 @@ import (
 func Long() bool { return os.Getenv("XIDLAB_LONG") == "1" }
 
 // Compiles skips t unless the environment variable XIDLAB_COMPILE is 1. It must be the first
-// line of a test that compiles whole programs: that is how .ci/run finds the test.
+// line of a test that compiles whole programs, or spends its time in the go command on modules
+// of its own: that is how .ci/run finds the test.
 func Compiles(t *testing.T) {
 	if os.Getenv("XIDLAB_COMPILE") != "1" {
-		t.Skip("compiles whole programs: run with XIDLAB_COMPILE=1, or .ci/run compile")
+		t.Skip("runs the go command on whole programs: run with XIDLAB_COMPILE=1, or .ci/run compile")
 	}
 }
 

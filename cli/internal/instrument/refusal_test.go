@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // userModule writes a module that requires this one, and returns its directory. The module
@@ -43,6 +44,7 @@ func userModule(t *testing.T, files map[string]string) string {
 }
 
 func TestRefusals(t *testing.T) {
+	testsize.Compiles(t)
 	t.Parallel()
 	cases := []struct{ imports, line, want string }{
 		{"", "func f() { go f() }", "a go statement"},
@@ -87,6 +89,7 @@ func TestRefusals(t *testing.T) {
 }
 
 func TestOnlyLocalFilesAreRewritten(t *testing.T) {
+	testsize.Compiles(t)
 	t.Parallel()
 	dir := userModule(t, map[string]string{"m.go": `package user
 		import ("container/heap"; "math/bits"; "near"; "old/tree"; "xidlab/variants/epoch")
@@ -103,6 +106,7 @@ func TestOnlyLocalFilesAreRewritten(t *testing.T) {
 }
 
 func TestOldConstraintIsRefusedAtItsLine(t *testing.T) {
+	testsize.Compiles(t)
 	t.Parallel()
 	dir := userModule(t, map[string]string{"m.go": "//go:build go1.18\n\npackage user\n"})
 	if _, _, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"}); err == nil || !strings.HasPrefix(err.Error(), "m.go:1: a build constraint selects go1.18") {
@@ -111,6 +115,7 @@ func TestOldConstraintIsRefusedAtItsLine(t *testing.T) {
 }
 
 func TestCgoIsRefused(t *testing.T) {
+	testsize.Compiles(t)
 	t.Parallel()
 	if _, err := exec.LookPath("cc"); err != nil || !build.Default.CgoEnabled {
 		t.Skip("needs cgo and a C compiler")

@@ -10,6 +10,7 @@ import (
 
 	"xidlab/harness/trace"
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 // totals returns commits/rollbacks/xids.
@@ -57,6 +58,7 @@ func (want expectation) check(t *testing.T, tr *trace.Trace, report *Report, err
 // TestRecordedCases has the server's counts, without lone SET, PREPARE and COMMIT or
 // ROLLBACK PREPARED. Where the log cannot show them, it has the warning.
 func TestRecordedCases(t *testing.T) {
+	t.Cleanup(testsize.RelaxGC())
 	for name, want := range map[string]expectation{
 		"reference.csv":          {"4/1/4", nil, []string{"14 statements, 1 sessions"}},
 		"jsonlog.json":           {"4/1/4", nil, nil},

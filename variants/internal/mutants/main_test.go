@@ -1,0 +1,9 @@
+package mutants
+
+import (
+	"testing"
+
+	"xidlab/internal/testsize"
+)
+
+func TestMain(m *testing.M) { testsize.Main(m) }
