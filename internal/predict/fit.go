@@ -2,6 +2,7 @@ package predict
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"strconv"
 )
@@ -35,15 +36,19 @@ func search(ctx context.Context, params []*float64, values []float64, loss lossF
 // It ends with a call of loss on the best parameters.
 func minimize(ctx context.Context, params []*float64, finest float64, loss lossFunc) {
 	best := loss(math.Inf(1))
+	tried := map[string]bool{pointKey(params): true} // none of these can lower best again
 	for step := math.Sqrt2; step >= finest && ctx.Err() == nil; {
 		improved := false
 		for _, p := range params {
 			for _, factor := range []float64{step, 1 / step} {
 				old := *p
 				*p = significant(min(max(old*factor, minParameter), maxParameter))
-				if l := loss(best); l < best {
-					best, improved = l, true
-					break
+				if key := pointKey(params); !tried[key] {
+					tried[key] = true
+					if l := loss(best); l < best {
+						best, improved = l, true
+						break
+					}
 				}
 				*p = old
 			}
@@ -62,6 +67,13 @@ const minParameter, maxParameter = 0.001, 1e6
 func significant(x float64) float64 {
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 3, 64), 64) // it was just formatted
 	return rounded
+}
+
+func pointKey(params []*float64) (key string) {
+	for _, p := range params {
+		key += fmt.Sprintln(*p)
+	}
+	return key
 }
 
 // misfit is the squared logarithm of a ratio.
