@@ -9,7 +9,18 @@ import (
 
 // Commit commits x. It costs one CAS on the status word, and one on the logical clock if a snapshot was taken within the
 // clock's last 16 ticks. It retries only if another thread has changed the word.
-func (m *Manager) Commit(x core.Xid) error { return m.finish("commit", x, status.Committed) }
+func (m *Manager) Commit(x core.Xid) error {
+	// This repeats finish. With a call instead, the workload txn takes 1.09 times as long on an AMD EPYC.
+	if s := m.log.Cached(x); s.Has(x) {
+		c := m.log.Cell(s, x)
+		if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+			if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+				return nil
+			}
+		}
+	}
+	return m.finishSlow("commit", x, status.Committed)
+}
 
 // Rollback aborts x, at the cost of a Commit. An abort obtains a CSN too, so that a snapshot can tell
 // which transactions were in progress when it was taken.

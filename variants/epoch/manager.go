@@ -49,20 +49,8 @@ type Manager struct {
 	gapsLeft sync.Cell[uint64]
 }
 
-var _ interface {
-	core.Manager
-	core.CommittedAllocator
-	core.Retainer
-	core.Collapser
-	core.Pinner
-	core.Pruner
-	core.Recoverer
-	core.Checkpointer
-	core.KeyReserver
-	core.GroupCommitter
-	core.Serializer
-	core.Explainer
-} = (*Manager)(nil)
+var _ core.Collapser = (*Manager)(nil) // TestCapabilities checks those that all variants have
+var _ core.Explainer = (*Manager)(nil)
 
 // New returns an empty manager with the default options.
 func New() *Manager { return With(Options{}) }

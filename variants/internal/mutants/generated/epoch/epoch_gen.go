@@ -498,7 +498,59 @@ func mustScan(d *commitlog.Directory, xmax core.Xid, csn uint64) core.XidSet {
 }
 
 func (m *Manager) Commit(x core.Xid) error {
-	return m.finish("commit", x, status.Committed)
+	switch fault.On {
+	case "epoch/fast-finish-overwrites":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.Store(uint64(status.New(status.Committed, m.clock.Obtain()))); true {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow("commit", x, status.Committed)
+	case "epoch/fast-finish-draws-first":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			csn := m.clock.Obtain()
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if c.CompareAndSwap(uint64(w), uint64(status.New(status.Committed, csn))) {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow("commit", x, status.Committed)
+	case "epoch/fast-finish-registered":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); (w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused() {
+				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow("commit", x, status.Committed)
+	case "epoch/fast-finish-trusts-reused":
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress {
+				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow("commit", x, status.Committed)
+	default:
+		if s := m.log.Cached(x); s.Has(x) {
+			c := m.log.Cell(s, x)
+			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
+				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+					return nil
+				}
+			}
+		}
+		return m.finishSlow("commit", x, status.Committed)
+	}
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -542,11 +594,7 @@ func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
 		if s := m.log.Cached(x); s.Has(x) {
 			c := m.log.Cell(s, x)
 			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				if outcome == status.Aborted {
-					c.Store(uint64(status.New(outcome, m.clock.Obtain())))
-					return nil
-				}
-				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+				if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
 					return nil
 				}
 			}
@@ -1551,20 +1599,9 @@ type Manager struct {
 	gapsLeft    sync.Cell[uint64]
 }
 
-var _ interface {
-	core.Manager
-	core.CommittedAllocator
-	core.Retainer
-	core.Collapser
-	core.Pinner
-	core.Pruner
-	core.Recoverer
-	core.Checkpointer
-	core.KeyReserver
-	core.GroupCommitter
-	core.Serializer
-	core.Explainer
-} = (*Manager)(nil)
+var _ core.Collapser = (*Manager)(nil)
+
+var _ core.Explainer = (*Manager)(nil)
 
 func New() *Manager {
 	return With(Options{})
@@ -3286,4 +3323,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xb74f9cfed4cb727a
+const Edits = 0x28febde9be5dbeba
