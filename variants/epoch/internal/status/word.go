@@ -11,8 +11,8 @@
 // the word, so the stalled commit's CAS fails. The commit starts over and obtains a CSN above 5.
 //
 //	I1  A transaction finishes once, by a CAS from the word that it loaded before it obtained
-//	    its CSN. That word's bound is at least the CSN of every reader that has answered
-//	    "invisible". The bound was captured before the load, so by I3 the new CSN is above it. I17 is the one exception.
+//	    its CSN (I17 relaxes this order). That word's bound is at least the CSN of every reader that has answered
+//	    "invisible". The bound was captured before the load, so by I3 the new CSN is above it.
 //	I2  The lower bound in an unfinished word never falls.
 package status
 
