@@ -30,6 +30,9 @@ import (
 //
 // internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
+// internal/endure, internal/oltp, internal/scorecard: the stages of xbench run. Of harness, only
+// plot and report import one: the gate copies harness into commits that lack them, but builds neither.
+//
 // variants/epoch/internal: each mechanism imports only those listed above it, and none
 // imports the protocol in variants/epoch.
 //
@@ -59,6 +62,9 @@ internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
+internal/endure            : core harness/pin harness/result
+internal/oltp              : core harness/levels harness/mvcc harness/workload
+internal/scorecard         : harness/result harness/stats harness/summary internal/format
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
@@ -83,16 +89,18 @@ harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
+harness/plot               : harness/* internal/format internal/scorecard
+harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/*
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format
-cli/internal/render        : core/coretest harness harness/* internal/format
+paper                      : variants harness harness/* internal/format internal/scorecard
+cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile internal/endure internal/oltp internal/scorecard
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
