@@ -6,7 +6,7 @@
 //
 // # Latches
 //
-// Version chains are partitioned into stripes. A stripe's latch protects its map,
+// Version chains are partitioned into stripes. A stripe's latch protects its index,
 // its chains and their versions, for both reads and writes. No operation holds two
 // latches. Code that holds one calls only the manager, which never calls back, so
 // the store cannot deadlock.

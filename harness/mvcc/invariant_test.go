@@ -55,7 +55,7 @@ func TestInvariant(t *testing.T) {
 		panics := func() (p any) {
 			defer func() { p = recover() }()
 			for i := range rows.stripes {
-				if st := &rows.stripes[i]; st.data.Read().chains[place{id: 1}] != nil {
+				if st := &rows.stripes[i]; st.data.Read().chains.get(place{id: 1}) != nil {
 					sweepStripe(st, s, m.PeekNext())
 				}
 			}

@@ -32,7 +32,7 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	st := t.s.scope(k).rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
-	return found(k, st.data.Read().chains[p], t.sees), nil
+	return found(k, st.data.Read().chains.get(p), t.sees), nil
 }
 
 // record notes, at Serializable, that t reads a key or a scope: before it does or
@@ -95,9 +95,8 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 	for i := range rows.stripes {
 		st := &rows.stripes[i]
 		st.latch.Lock()
-		d := st.data.Read()
-		for _, p := range d.places() {
-			if f := found(scope.at(p), d.chains[p], t.sees); f.OK || t.s.opt.Buried {
+		for p, c := range st.data.Read().chains.all() {
+			if f := found(scope.at(p), c, t.sees); f.OK || t.s.opt.Buried {
 				all = append(all, f)
 			}
 		}

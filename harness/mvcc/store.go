@@ -65,12 +65,23 @@ type scopes[V any] struct {
 // A scope is the rows of a collection, or the entries of a vault scope, and the
 // index of their unique keys.
 type scope[V any] struct {
+	key    Key
 	rows   table[V]
 	claims table[struct{}]
 }
 
+// Among at most fewScopes, comparing names is faster than hashing a Key.
+const fewScopes = 8
+
 // scope returns the scope that k is in, made if need be.
 func (s *Store[V]) scope(k Key) *scope[V] {
+	if all := s.scopes.Load().all; k.kind != vault && len(all) <= fewScopes {
+		for _, sc := range all {
+			if sc.key.kind == collection && sc.key.row.Collection == k.row.Collection {
+				return sc
+			}
+		}
+	}
 	k = k.Scope()
 	if sc := s.scopes.Load().named[k]; sc != nil {
 		return sc
@@ -81,7 +92,7 @@ func (s *Store[V]) scope(k Key) *scope[V] {
 	if sc := old.named[k]; sc != nil {
 		return sc
 	}
-	sc := &scope[V]{newTable[V](s.opt.Stripes), newTable[struct{}](s.opt.Stripes)}
+	sc := &scope[V]{k, newTable[V](s.opt.Stripes), newTable[struct{}](s.opt.Stripes)}
 	next := &scopes[V]{maps.Clone(old.named), append(slices.Clone(old.all), sc)}
 	if next.named == nil {
 		next.named = map[Key]*scope[V]{}
@@ -128,7 +139,7 @@ func (s *Store[V]) Versions() (n int) {
 		for i := range sc.rows.stripes {
 			st := &sc.rows.stripes[i]
 			st.latch.Lock()
-			for _, c := range st.data.Read().chains {
+			for _, c := range st.data.Read().chains.all() {
 				n += len(c.versions)
 			}
 			st.latch.Unlock()

@@ -1,9 +1,6 @@
 package mvcc
 
 import (
-	"maps"
-	"slices"
-
 	"xidlab/core"
 	"xidlab/internal/sync"
 )
@@ -20,6 +17,10 @@ type version[V any] struct {
 	number     Version
 	deletion   Version // of who deleted it last; 0 if that was a replacement
 	xmin, xmax core.Xid
+
+	// Hint bits: the vacuum has seen that xmin or xmax committed, and need not ask again. No
+	// writer replaces a committed xmax.
+	xminCommitted, xmaxCommitted bool
 }
 
 // A chain is the versions of one key, the oldest first. Of versions whose creators
@@ -32,6 +33,11 @@ type version[V any] struct {
 type chain[V any] struct {
 	versions []version[V]
 	buried   Version // the last deletion that the vacuum removed; every snapshot sees it
+	dirty    bool    // the chain is in its stripe's dirty list
+
+	// inline backs versions until a third one exists. A row and one update of it then need no
+	// further allocation or cache miss.
+	inline [2]version[V]
 }
 
 // A table is the chains of one scope.
@@ -45,14 +51,17 @@ type stripe[V any] struct {
 }
 
 type striped[V any] struct {
-	chains  map[place]*chain[V]
+	chains index[V]
+	// dirty lists the chains that the vacuum must visit. In all others, every version has a
+	// committed creator and no deleter.
+	dirty   []place
 	written Version // drawn so far, for every key of the stripe
 }
 
 func newTable[V any](stripes int) table[V] {
 	t := table[V]{make([]stripe[V], stripes)}
 	for i := range t.stripes {
-		t.stripes[i].data.Write().chains = map[place]*chain[V]{}
+		t.stripes[i].data.Write().chains = index[V]{stripe: uint64(i), stripes: uint64(stripes)}
 	}
 	return t
 }
@@ -61,9 +70,11 @@ func (t *table[V]) stripe(p place) *stripe[V] {
 	return &t.stripes[p.hash()%uint64(len(t.stripes))]
 }
 
-// places returns where there are chains, in order.
-func (d *striped[V]) places() []place {
-	return slices.SortedFunc(maps.Keys(d.chains), place.compare)
+// markDirty must follow every write to the chain c at p.
+func (d *striped[V]) markDirty(p place, c *chain[V]) {
+	if !c.dirty {
+		c.dirty, d.dirty = true, append(d.dirty, p)
+	}
 }
 
 // number draws the number of a new version.
@@ -75,12 +86,16 @@ func (d *striped[V]) number() Version {
 // add puts a new version at the end of the chain at p.
 func (d *striped[V]) add(p place, v version[V]) Version {
 	v.number = d.number()
-	c := d.chains[p]
+	c := d.chains.get(p)
 	if c == nil {
 		c = &chain[V]{}
-		d.chains[p] = c
+		c.versions = c.inline[:0]
+		d.chains.insert(p, c)
 	}
-	c.versions = append(c.versions, v)
+	if c.versions = append(c.versions, v); len(c.versions) == len(c.inline)+1 {
+		clear(c.inline[:]) // the old copies would keep their values alive
+	}
+	d.markDirty(p, c)
 	return v.number
 }
 

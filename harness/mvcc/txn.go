@@ -44,7 +44,11 @@ type Txn[V any] struct {
 
 // Begin starts a transaction.
 func (s *Store[V]) Begin(level Level) (*Txn[V], error) {
-	t := &Txn[V]{s: s, level: level}
+	return s.start(new(Txn[V]), level) // small enough to inline, so the Txn can stay on the caller's stack
+}
+
+func (s *Store[V]) start(t *Txn[V], level Level) (*Txn[V], error) {
+	t.s, t.level = s, level
 	switch {
 	case level == Serializable && s.serial == nil:
 		return nil, unsupported("Serializer")

@@ -24,7 +24,7 @@ func (t *Txn[V]) claim(k Key, name string) error {
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	d := st.data.Write()
-	c := d.chains[p]
+	c := d.chains.get(p)
 	if c != nil {
 		for _, v := range c.versions {
 			held := t.s.reserver.ReservesUniqueKey(v.xmin, v.xmax, own)
@@ -47,6 +47,9 @@ func (t *Txn[V]) free(k Key, name string) {
 	st := t.s.scope(k).claims.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
-	v, _, _ := head(st.data.Write().chains[p], t.meets)
+	d := st.data.Write()
+	c := d.chains.get(p)
+	v, _, _ := head(c, t.meets)
 	v.xmax = t.writer()
+	d.markDirty(p, c)
 }

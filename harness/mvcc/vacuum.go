@@ -57,35 +57,53 @@ func sweepStripe[V, W any](st *stripe[V], s *Store[W], bound core.Xid) (removed 
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	d := st.data.Write()
-	for _, p := range d.places() {
-		c := d.chains[p]
-		kept := c.versions[:0]
-		for _, v := range c.versions {
-			if s.m.Status(v.xmin) == core.Aborted {
-				continue
-			}
-			if v.xmax != core.None {
-				switch s.m.Status(v.xmax) {
-				case core.Aborted:
-					v.xmax, v.deletion = core.None, 0
-				case core.Committed:
-					if v.xmax < bound {
-						s.live.mustNotSee(v.xmin, v.xmax)
-						c.buried = max(c.buried, v.deletion)
-						continue
-					}
+	d.dirty = slices.DeleteFunc(d.dirty, func(p place) bool {
+		c := d.chains.get(p)
+		removed += sweepChain(c, s, bound)
+		if len(c.versions) == 0 && (c.buried == 0 || !s.opt.Buried) {
+			d.chains.remove(p)
+		}
+		return !c.dirty
+	})
+	return removed
+}
+
+// sweepChain leaves c dirty if a later vacuum may find more to do without a further write.
+func sweepChain[V, W any](c *chain[V], s *Store[W], bound core.Xid) (removed int) {
+	kept, dirty := c.versions[:0], false
+	for _, v := range c.versions {
+		creator := s.status(v.xmin, &v.xminCommitted)
+		if creator == core.Aborted {
+			continue
+		}
+		if v.xmax != core.None {
+			switch s.status(v.xmax, &v.xmaxCommitted) {
+			case core.Aborted:
+				v.xmax, v.deletion = core.None, 0
+			case core.Committed:
+				if v.xmax < bound {
+					s.live.mustNotSee(v.xmin, v.xmax)
+					c.buried = max(c.buried, v.deletion)
+					continue
 				}
 			}
-			kept = append(kept, v)
 		}
-		removed += len(c.versions) - len(kept)
-		clear(c.versions[len(kept):])
-		c.versions = kept
-		if len(kept) == 0 && (c.buried == 0 || !s.opt.Buried) {
-			delete(d.chains, p)
-		}
+		kept, dirty = append(kept, v), dirty || creator != core.Committed || v.xmax != core.None
 	}
+	removed = len(c.versions) - len(kept)
+	clear(c.versions[len(kept):])
+	c.versions, c.dirty = kept, dirty
 	return removed
+}
+
+// status asks the manager about x unless the hint bit is set, and updates the bit.
+func (s *Store[V]) status(x core.Xid, committed *bool) core.Status {
+	if *committed {
+		return core.Committed
+	}
+	status := s.m.Status(x)
+	*committed = status == core.Committed
+	return status
 }
 
 // liveSnapshots are the protected snapshots of transactions, for the invariant that

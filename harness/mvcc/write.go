@@ -83,7 +83,8 @@ func (t *Txn[V]) install(k Key, f func(*V) V, name string) (w Wrote, freed strin
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	d := st.data.Write()
-	last, over, other := head(d.chains[p], t.meets)
+	c := d.chains.get(p)
+	last, over, other := head(c, t.meets)
 	if other != core.None {
 		return w, "", &KeyError{k, other, ErrConflict}
 	}
@@ -95,6 +96,7 @@ func (t *Txn[V]) install(k Key, f func(*V) V, name string) (w Wrote, freed strin
 	if last != nil {
 		old, freed = &last.value, last.name
 		last.xmax, last.deletion = t.writer(), 0
+		d.markDirty(p, c)
 	}
 	if f == nil {
 		last.deletion = d.number()
