@@ -1,0 +1,50 @@
+package oltp
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"runtime/pprof"
+	"sync"
+	"testing"
+
+	"xidlab/variants"
+)
+
+// BenchmarkStore is for CPU profiles. The workers and the vacuum carry the label variant, and the
+// setup does not; see docs/store.md.
+func BenchmarkStore(b *testing.B) {
+	for _, l := range All(DefaultRows) {
+		for _, workers := range []int{runtime.GOMAXPROCS(0), 256} {
+			for _, v := range variants.All {
+				b.Run(fmt.Sprintf("%s/workers=%d/%s", l.family, workers, v.Name), func(b *testing.B) {
+					r, err := l.Start(v.New(), workers, 1)
+					if err != nil {
+						b.Fatal(err)
+					}
+					b.ReportAllocs()
+					b.ResetTimer()
+					pprof.Do(b.Context(), pprof.Labels("variant", v.Name), func(context.Context) {
+						var wg sync.WaitGroup
+						for i := range workers {
+							wg.Go(func() {
+								for n := b.N / workers; n > 0; {
+									n -= r.Worker(i).Step(nil)
+								}
+							})
+						}
+						wg.Wait()
+					})
+					b.StopTimer()
+					metrics, err := r.Finish()
+					if err != nil {
+						b.Fatal(err)
+					}
+					for _, m := range metrics {
+						b.ReportMetric(m.Value, m.Name)
+					}
+				})
+			}
+		}
+	}
+}

@@ -1,0 +1,136 @@
+package oltp
+
+import (
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"sync"
+	"sync/atomic"
+
+	"xidlab/core"
+	"xidlab/harness/mvcc"
+	"xidlab/harness/workload"
+)
+
+const accounts, tellers, branches, history = "accounts", "tellers", "branches", "history"
+
+const (
+	stripes     = 256 // latches of each table
+	vacuumSteps = 256 // steps of all workers together between two vacuums
+)
+
+// A run is a Load on one manager.
+type run struct {
+	load    *Load
+	store   *mvcc.Store[int64]
+	workers []*worker
+
+	_         [128]byte
+	steps     atomic.Int64
+	vacuuming sync.Mutex // held while a vacuum runs; guards the fields below
+	removed   int        // versions
+	vacuumErr error
+}
+
+func key(table string, id int) mvcc.Key {
+	return mvcc.Row(core.RowKey{Collection: table, ID: uint64(id)})
+}
+
+// Start fills a new store with zeros. Without a core.Retainer the store would take no guards
+// and remove no old versions, so such a manager is not supported.
+func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
+	if _, ok := m.(core.Retainer); !ok {
+		return nil, fmt.Errorf("core.Retainer: %w", workload.ErrUnsupported)
+	}
+	r := &run{load: l, store: mvcc.Open[int64](m, mvcc.Options{Stripes: stripes})}
+	txn, err := r.store.Begin(mvcc.Snapshot)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range l.tables(workers) {
+		for id := range t.rows {
+			if _, err := txn.Put(key(t.name, id), 0); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if err := txn.Commit(); err != nil {
+		return nil, err
+	}
+	r.store.Vacuum() // otherwise the first timed vacuum would visit every row
+	ops, rng := l.operations(), rand.New(rand.NewPCG(seed, 0))
+	for i := range workers {
+		r.workers = append(r.workers, &worker{run: r, index: i, ops: ops, at: rng.IntN(len(ops))})
+	}
+	return r, nil
+}
+
+func (r *run) Worker(i int) workload.Worker { return r.workers[i] }
+
+// stepped starts a vacuum if one is due and none is running. The vacuum has its own goroutine,
+// so no worker blocks in a prune. It is due by count, so each variant does the same work per
+// transaction.
+func (r *run) stepped() {
+	if r.steps.Add(1)%vacuumSteps != 0 || !r.vacuuming.TryLock() {
+		return
+	}
+	go func() {
+		defer r.vacuuming.Unlock()
+		defer func() {
+			if p := recover(); p != nil {
+				r.vacuumErr = fmt.Errorf("panic in the vacuum: %v", p)
+			}
+		}()
+		r.removed += r.store.Vacuum()
+	}()
+}
+
+// Finish checks that the sum of each table is that of the committed updates.
+func (r *run) Finish() ([]workload.Metric, error) {
+	r.vacuuming.Lock()
+	defer r.vacuuming.Unlock()
+	if r.vacuumErr != nil {
+		return nil, r.vacuumErr
+	}
+	var want, commits, conflicts int64
+	for _, w := range r.workers {
+		if w.err != nil {
+			return nil, fmt.Errorf("worker %d: %w", w.index, w.err)
+		}
+		want, commits, conflicts = want+w.added, commits+w.commits, conflicts+w.conflicts
+	}
+	txn, err := r.store.Begin(mvcc.Snapshot)
+	if err != nil {
+		return nil, err
+	}
+	for _, t := range r.load.tables(len(r.workers)) {
+		err = errors.Join(err, checkSum(txn, t, want))
+	}
+	return []workload.Metric{
+		{Name: "write-conflicts-percent", Value: 100 * float64(conflicts) / float64(max(commits+conflicts, 1))},
+		{Name: "vacuumed-versions/op", Value: float64(r.removed) / float64(max(commits, 1))},
+	}, errors.Join(err, txn.Commit())
+}
+
+func checkSum(txn *mvcc.Txn[int64], t table, want int64) error {
+	sum := int64(0)
+	for id := range t.rows {
+		value, err := read(txn, t.name, id)
+		if err != nil {
+			return err
+		}
+		sum += value
+	}
+	if sum != want {
+		return fmt.Errorf("the table %s sums to %d, but committed transactions added %d", t.name, sum, want)
+	}
+	return nil
+}
+
+func read(txn *mvcc.Txn[int64], table string, id int) (int64, error) {
+	f, err := txn.Get(key(table, id))
+	if err == nil && !f.OK {
+		err = fmt.Errorf("a snapshot sees no version of row %d of %s, which was never deleted", id, table)
+	}
+	return f.Value, err
+}

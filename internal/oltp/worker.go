@@ -1,0 +1,114 @@
+package oltp
+
+import (
+	"errors"
+	"runtime"
+
+	"xidlab/harness/mvcc"
+	"xidlab/harness/workload"
+)
+
+// stepTransactions is the number of transactions that a step attempts.
+const stepTransactions = 8
+
+// A worker is a session. Once in each step it yields its CPU after a transaction's first
+// operation, as a session does while it waits for its client. All workers therefore have a
+// transaction open within milliseconds. Preemption alone would take seconds to reach that state
+// with 256 workers, and would delay the vacuum as long.
+type worker struct {
+	_     [128]byte
+	run   *run
+	index int
+	ops   []operation
+	at    int
+	yield bool // after the next operation
+
+	added              int64 // to each table, by committed transactions
+	commits, conflicts int64
+	err                error // the first contract violation
+	_                  [128]byte
+}
+
+// Step returns the number of commits. A transaction with a write conflict is not retried.
+func (w *worker) Step(*workload.Sampler) (commits int) {
+	w.yield = true
+	for range stepTransactions {
+		switch err := w.run.load.transact(w); {
+		case err == nil:
+			commits++
+		case errors.Is(err, mvcc.ErrConflict):
+			w.conflicts++
+		case w.err == nil:
+			w.err = err
+		}
+	}
+	w.commits += int64(commits)
+	w.run.stepped()
+	return commits
+}
+
+func (w *worker) next() operation {
+	if w.at++; w.at == len(w.ops) {
+		w.at = 0
+	}
+	return w.ops[w.at]
+}
+
+func (w *worker) ycsb() error {
+	txn, err := w.run.store.Begin(mvcc.Snapshot)
+	if err != nil {
+		return err
+	}
+	added := int32(0)
+	for i := 0; i < ycsbOperations && err == nil; i++ {
+		op := w.next()
+		err = w.add(txn, accounts, int(op.row), op.delta)
+		added += op.delta
+	}
+	return w.end(txn, added, err)
+}
+
+func (w *worker) tpcb() error {
+	txn, err := w.run.store.Begin(mvcc.Snapshot)
+	if err != nil {
+		return err
+	}
+	op := w.next()
+	account := int(op.row)
+	branch := account / accountsPerBranch
+	ids := [...]int{account, branch*tellersPerBranch + w.at%tellersPerBranch, branch, w.index}
+	for i, table := range [...]string{accounts, tellers, branches, history} {
+		if err == nil {
+			err = w.add(txn, table, ids[i], op.delta)
+		}
+	}
+	return w.end(txn, op.delta, err)
+}
+
+// add computes the new value from the snapshot's, so a wrong snapshot changes the table's sum.
+func (w *worker) add(txn *mvcc.Txn[int64], table string, id int, delta int32) error {
+	value, err := read(txn, table, id)
+	if err == nil && delta != 0 {
+		_, err = txn.Put(key(table, id), value+int64(delta))
+	}
+	if w.yield {
+		w.yield = false
+		runtime.Gosched()
+	}
+	return err
+}
+
+// end commits txn, or rolls it back if an operation has failed.
+func (w *worker) end(txn *mvcc.Txn[int64], added int32, failure error) error {
+	if failure != nil {
+		if err := txn.Rollback(); err != nil {
+			return err
+		}
+		return failure
+	}
+	err := txn.Commit()
+	if err == nil {
+		w.added += int64(added)
+	}
+	return err
+}
