@@ -62,6 +62,7 @@ internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
+internal/cpuload           : harness/pin
 internal/endure            : core harness/pin harness/result
 internal/oltp              : core harness/levels harness/mvcc harness/workload
 internal/scorecard         : harness/result harness/stats harness/summary internal/format
@@ -100,7 +101,7 @@ cli/internal/render        : core/coretest harness harness/* internal/format int
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile internal/endure internal/oltp internal/scorecard
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/oltp internal/scorecard
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
