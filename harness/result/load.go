@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -97,10 +98,12 @@ func Decode(path string, raw []byte) (*Run, error) {
 }
 
 // check refuses what would make the statistics meaningless.
-func (r *Run) check() error {
+func (r *Run) check() error { return cmp.Or(checkRows(r.Rows), r.Stages.check()) }
+
+func checkRows(rows []Row) error {
 	seen := map[string]bool{}
-	for i := range r.Rows {
-		row := &r.Rows[i]
+	for i := range rows {
+		row := &rows[i]
 		if err := row.check(); err != nil {
 			return fmt.Errorf("row %d: %w", i, err)
 		}

@@ -79,7 +79,12 @@ func Resume(path string) (*Recorder, error) {
 // Put adds the row, or replaces the row with the same [Row.Name]. The caller may add samples to
 // its row and call Put again. Put rejects a row that [Load] would reject, such as one with a
 // sample of zero ops.
-func (r *Recorder) Put(row Row) error {
+func (r *Recorder) Put(row Row) error { return r.put(&r.run.Rows, row) }
+
+// PutStore is like Put, for a row of [Stages.Store].
+func (r *Recorder) PutStore(row Row) error { return r.put(&r.run.Store, row) }
+
+func (r *Recorder) put(rows *[]Row, row Row) error {
 	if err := row.check(); err != nil {
 		return fmt.Errorf("record %s: %w", row.Name(), err)
 	}
@@ -87,13 +92,13 @@ func (r *Recorder) Put(row Row) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	name := row.Name()
-	for i := range r.run.Rows {
-		if old := &r.run.Rows[i]; old.Threads == row.Threads && old.Pinned == row.Pinned && old.GC == row.GC && old.Name() == name {
-			r.run.Rows[i] = row
+	for i := range *rows {
+		if old := &(*rows)[i]; old.Threads == row.Threads && old.Pinned == row.Pinned && old.GC == row.GC && old.Name() == name {
+			*old = row
 			return nil
 		}
 	}
-	r.run.Rows = append(r.run.Rows, row)
+	*rows = append(*rows, row)
 	return nil
 }
 
@@ -150,6 +155,7 @@ func (r *Recorder) Run() *Run {
 	defer r.mu.Unlock()
 	run := r.run
 	run.Rows = append([]Row(nil), run.Rows...)
+	run.Store = slices.Clone(run.Store)
 	return &run
 }
 

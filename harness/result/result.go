@@ -48,6 +48,8 @@ type Run struct {
 	Caveats  []string  `json:"caveats,omitempty"`  // conditions that affected all rows, one sentence each
 	Designs  Designs   `json:"designs,omitempty"`
 	Skipped  []Skip    `json:"skipped,omitempty"`
+
+	Stages
 }
 
 // A Failure is a contract violation that a workload detected. Its row has no samples.

@@ -1,0 +1,127 @@
+package result
+
+import (
+	"fmt"
+	"slices"
+)
+
+// Stages holds what xbench run records beside its rows. It is empty in files from before these
+// stages existed.
+type Stages struct {
+	Checks    []Check     `json:"checks,omitempty"`
+	Endurance []Endurance `json:"endurance,omitempty"`
+	// Store has the benchmark cases on the MVCC store. They have their own mode and numbers of
+	// workers, and so are not among [Run.Rows].
+	Store []Row `json:"store,omitempty"`
+	// Scorecard is set if the run is summarized by a scorecard, as one of all workloads is.
+	Scorecard bool `json:"scorecard,omitempty"`
+	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs in some stage.
+	Busy bool `json:"busy,omitempty"`
+	// Concluded is set if every stage ran to its end. The run is then partial only if it has
+	// failures, and the results of the other variants are complete.
+	Concluded bool `json:"concluded,omitempty"`
+}
+
+// A Check is the result of the short correctness check that precedes the measurements.
+type Check struct {
+	Variant     string `json:"variant"`
+	Operations  int    `json:"operations"`            // in the recorded histories
+	Conformance int    `json:"conformance,omitempty"` // checks of the conformance suite that passed
+	Vacuous     bool   `json:"vacuous,omitempty"`     // hardly any operations overlapped
+	Violation   string `json:"violation,omitempty"`   // one line; "" if none was found
+	Blocked     bool   `json:"blocked,omitempty"`     // a call did not return, so the variant was not measured
+}
+
+// Passed reports whether the check was meaningful and found no violation.
+func (c Check) Passed() bool { return c.Violation == "" && !c.Vacuous && c.Operations > 0 }
+
+// An Endurance is a long run of many goroutines on one manager. Heap sizes are live bytes, less
+// those before the manager was created.
+type Endurance struct {
+	Variant      string   `json:"variant"`
+	Goroutines   int      `json:"goroutines"`
+	Lacks        []string `json:"lacks,omitempty"` // capabilities whose operations were left out
+	Seconds      float64  `json:"seconds"`
+	Transactions int64    `json:"transactions"`
+	Latency      Latency  `json:"latency"` // of every transaction, including waits for a CPU
+
+	PeakHeap     int64   `json:"peak_heap_bytes"`
+	RestingHeap  int64   `json:"resting_heap_bytes"` // after the last transaction and a vacuum
+	LongestStall float64 `json:"longest_stall_s"`    // for which the horizon did not advance
+
+	Grows       bool    `json:"grows"`
+	BytesPerTxn float64 `json:"bytes_per_txn,omitempty"` // the growth, if Grows is set
+	Capped      bool    `json:"capped,omitempty"`        // it reached the memory cap, which ends the run
+	Stalls      bool    `json:"stalls"`
+	Short       bool    `json:"short,omitempty"`     // too short to show a steady state
+	Violation   string  `json:"violation,omitempty"` // a wrong answer, a panic or a blocked call
+
+	Intervals []Interval `json:"intervals"` // in order of time
+}
+
+// An Interval is a part of an endurance run.
+type Interval struct {
+	End        float64 `json:"end_s"` // since the start of the run
+	Rate       float64 `json:"txns_per_s"`
+	Heap       int64   `json:"heap_bytes"`       // the largest reading
+	HorizonLag int64   `json:"horizon_lag_xids"` // the largest reading
+	P999       float64 `json:"p999_ns"`          // of the transactions that ended in the interval
+	Max        float64 `json:"max_ns"`
+}
+
+// StoreRun returns the cases of [Stages.Store] as a run of their own.
+func (r *Run) StoreRun() *Run {
+	store := *r
+	store.Rows, store.Stages, store.Skipped = r.Store, Stages{Busy: r.Busy}, nil
+	return &store
+}
+
+// Without returns r less the rows, endurance runs and failures of some variants.
+func (r *Run) Without(variants []string) *Run {
+	if len(variants) == 0 {
+		return r
+	}
+	rest := *r
+	omitted := func(row Row) bool { return slices.Contains(variants, row.Variant) }
+	rest.Rows = slices.DeleteFunc(slices.Clone(r.Rows), omitted)
+	rest.Store = slices.DeleteFunc(slices.Clone(r.Store), omitted)
+	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s Skip) bool { return slices.Contains(variants, s.Variant) })
+	rest.Endurance = slices.DeleteFunc(slices.Clone(r.Endurance), func(e Endurance) bool { return slices.Contains(variants, e.Variant) })
+	if r.Concluded {
+		rest.Failures = slices.DeleteFunc(slices.Clone(r.Failures), func(f Failure) bool { return slices.Contains(variants, f.Variant) })
+		rest.Partial = len(rest.Failures) > 0
+	}
+	return &rest
+}
+
+// Update lets change modify the stages of the run. It does not save them.
+func (r *Recorder) Update(change func(*Stages)) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	change(&r.run.Stages)
+}
+
+func (s *Stages) check() error {
+	if err := checkRows(s.Store); err != nil {
+		return fmt.Errorf("store: %w", err)
+	}
+	for i, c := range s.Checks {
+		if c.Variant == "" || c.Operations < 0 {
+			return fmt.Errorf("check %d has the variant %q and %d operations", i, c.Variant, c.Operations)
+		}
+	}
+	for i, e := range s.Endurance {
+		if e.Variant == "" || e.Goroutines < 1 || e.Seconds < 0 || min(e.Transactions, e.PeakHeap, e.RestingHeap) < 0 {
+			return fmt.Errorf("endurance run %d lacks its variant or goroutines, or has a negative figure", i)
+		}
+		end := 0.0
+		for k, v := range e.Intervals {
+			figures := []float64{v.End, v.Rate, float64(v.Heap), float64(v.HorizonLag), v.P999, v.Max}
+			if v.End <= end || slices.Min(figures) < 0 || slices.Max(figures) > 1<<63 {
+				return fmt.Errorf("interval %d of endurance run %d is out of order or out of range", k, i)
+			}
+			end = v.End
+		}
+	}
+	return nil
+}

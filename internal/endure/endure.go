@@ -1,0 +1,206 @@
+// Package endure runs one manager as a server does, and reports whether its memory stays bounded
+// and its horizon advances.
+//
+// The workers outnumber the CPUs and never yield, so the Go scheduler preempts them inside the
+// manager. The vacuum has its own goroutine, because a worker that blocked in a prune would give
+// its CPU to a preempted one and hide the effect of the preemption. For the same reason the
+// workers count without locks.
+package endure
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"xidlab/core"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+)
+
+const (
+	intervals    = 20 // in the time series of a run
+	vacuumPeriod = 10 * time.Millisecond
+
+	// Transactions of a single goroutine before the workers start, and after they end.
+	warmUp, mostFurther = 1 << 14, 1 << 21
+)
+
+// A Config describes one run.
+type Config struct {
+	Name       string
+	New        func() core.Manager
+	Length     time.Duration
+	Goroutines int
+	Cap        int64         // growth of the live heap, in bytes, at which the run stops
+	StallLimit time.Duration // see [StallLimit]
+	Patience   time.Duration // after this time without a transaction, the manager counts as blocked
+	Clock      pin.Clock
+	Heap       func(collect bool) int64 // usually LiveHeap
+	Progress   func(done float64)
+}
+
+// LiveHeap returns the bytes that the last cycle of the Go GC found alive. With collect it runs
+// one first.
+func LiveHeap(collect bool) int64 {
+	if collect {
+		runtime.GC()
+		runtime.GC() // a sync.Pool keeps its content for one cycle
+	}
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	metrics.Read(sample)
+	return int64(sample[0].Value.Uint64())
+}
+
+// A run is what the workers, the vacuum and the monitor share.
+type run struct {
+	Config
+	m           core.Manager
+	retainer    core.Retainer // or nil
+	workers     []worker
+	baseHeap    int64 // before the manager existed
+	initialHeap int64 // of the manager after its warm-up
+	start       int64 // in ticks of Clock
+
+	stop      atomic.Bool
+	violation atomic.Pointer[string] // the first
+	latencies [intervals]sharedHistogram
+	monitor   monitor
+}
+
+// Run sets GOGC to its default for the whole process until it returns. Its only error is that
+// of ctx. The goroutines of a manager that blocks cannot be ended, and stay behind.
+func Run(ctx context.Context, cfg Config) (result.Endurance, error) {
+	r := &run{Config: cfg, workers: make([]worker, cfg.Goroutines)}
+	r.baseHeap = cfg.Heap(true)
+	defer debug.SetGCPercent(debug.SetGCPercent(100))
+	defer context.AfterFunc(ctx, func() { r.stop.Store(true) })()
+
+	done := make(chan result.Endurance, 1)
+	go func() {
+		e := r.describe()
+		r.guarded(func() { r.measure(&e) })
+		done <- e
+	}()
+	e := r.await(ctx, done)
+	if v := r.violation.Load(); v != nil {
+		e = r.describe()
+		e.Violation = *v
+	}
+	return e, ctx.Err()
+}
+
+func (r *run) describe() result.Endurance {
+	return result.Endurance{Variant: r.Name, Goroutines: r.Goroutines, Intervals: []result.Interval{}}
+}
+
+// await returns the result, or gives up if the manager blocks. It counts ticks instead of reading
+// a clock, so the time for which a machine is suspended does not count.
+func (r *run) await(ctx context.Context, done <-chan result.Endurance) (none result.Endurance) {
+	period := min(r.Patience, 250*time.Millisecond)
+	tick := time.NewTicker(period)
+	defer tick.Stop()
+	for last, idle := int64(0), time.Duration(0); idle < r.Patience; idle += period {
+		select {
+		case e := <-done:
+			return e
+		case <-tick.C:
+		}
+		if n := r.transactions(); n > last {
+			last, idle = n, 0
+		} else if ctx.Err() != nil || r.violation.Load() != nil { // a panic may have left a lock held
+			return none
+		}
+		r.Progress(min(float64(r.monitor.due.Load())/float64(r.Length), 1))
+	}
+	r.fail(fmt.Sprintf("a call has not returned for %v", r.Patience))
+	return none
+}
+
+func (r *run) measure(e *result.Endurance) {
+	r.m = r.New()
+	if r.retainer, _ = r.m.(core.Retainer); r.retainer == nil {
+		e.Lacks = append(e.Lacks, "core.Retainer")
+	}
+	if _, ok := r.m.(core.Pruner); !ok {
+		e.Lacks = append(e.Lacks, "core.Pruner")
+	}
+	r.initialHeap = r.settle(warmUp)
+	r.start = r.Clock.Now()
+	r.serve()
+	elapsed := r.since(r.Clock.Now())
+	if r.violation.Load() != nil {
+		return
+	}
+	e.Seconds, e.Transactions = elapsed.Seconds(), r.transactions()
+	finalHeap := r.heap(true) // the heap may have doubled since the last cycle of the Go GC
+	// A manager may free memory only in the course of later operations.
+	further := int64(0)
+	for n := int64(warmUp); ; n *= 2 {
+		e.RestingHeap, further = r.settle(n), further+n
+		if e.RestingHeap-r.initialHeap <= leakBytes || further >= min(e.Transactions/8, mostFurther) {
+			break
+		}
+	}
+	r.summarize(e, elapsed)
+	r.judge(e, finalHeap, further)
+}
+
+// serve runs the workers and the vacuum until one of them stops the run.
+func (r *run) serve() {
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		for !r.stop.Load() {
+			r.guarded(r.vacuum)
+			time.Sleep(vacuumPeriod)
+		}
+	})
+	for i := range r.workers {
+		wg.Go(func() { r.guarded(func() { r.workers[i].work(r) }) })
+	}
+	wg.Wait()
+}
+
+// settle runs n transactions and some vacuums in one goroutine, and returns the live heap.
+func (r *run) settle(n int64) int64 {
+	for s := new(session); n > 0 && r.violation.Load() == nil; n-- {
+		if s.transact(r); s.count%batch == 0 {
+			r.vacuum()
+		}
+	}
+	return r.heap(true)
+}
+
+func (r *run) heap(collect bool) int64 { return max(r.Heap(collect)-r.baseHeap, 0) }
+
+func (r *run) since(now int64) time.Duration {
+	return time.Duration(max(r.Clock.Nanoseconds(now-r.start), 0))
+}
+
+func (r *run) interval(at time.Duration) int { return int(min(at*intervals/r.Length, intervals-1)) }
+
+func (r *run) transactions() (n int64) {
+	for i := range r.workers {
+		n += r.workers[i].transactions.Load()
+	}
+	return n
+}
+
+func (r *run) fail(violation string) {
+	r.violation.CompareAndSwap(nil, &violation)
+	r.stop.Store(true)
+}
+
+// guarded turns a panic of the manager into a violation.
+func (r *run) guarded(f func()) {
+	defer func() {
+		if p := recover(); p != nil {
+			r.fail(fmt.Sprintf("panic: %v", p))
+		}
+	}()
+	f()
+}

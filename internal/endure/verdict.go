@@ -1,0 +1,86 @@
+package endure
+
+import (
+	"slices"
+	"time"
+
+	"xidlab/harness/result"
+)
+
+const (
+	// Less growth than leakBytes is noise, such as the runtime's record of each goroutine.
+	leakBytes = 1 << 20
+	// A linear leak ends at four times its median over the first half, while a cache that
+	// filled early ends at that median.
+	leakFactor = 1.5
+
+	// With fewer transactions, a leak of eight bytes in each would stay below leakBytes.
+	leastTransactions = leakBytes / 8
+)
+
+// StallLimit returns how long the horizon may stall. A preempted transaction rightly holds it
+// until every other goroutine has had a time slice of up to 20 ms, and so does a guard taken
+// just before that transaction's commit. The limit is five such rounds, and at least a second
+// for managers that compute their horizon periodically.
+func StallLimit(goroutines, cpus int) time.Duration {
+	return max(time.Second, 5*20*time.Millisecond*time.Duration(goroutines)/time.Duration(cpus))
+}
+
+// summarize fills in the latencies and the time series. An interval without a reading joins the
+// next one.
+func (r *run) summarize(e *result.Endurance, elapsed time.Duration) {
+	all, part, began := newHDR(), newHDR(), time.Duration(0)
+	for i, p := range r.monitor.peaks {
+		h := r.latencies[i].hdr()
+		all.Merge(h)
+		part.Merge(h)
+		end := min(r.Length*time.Duration(i+1)/intervals, elapsed)
+		if i == intervals-1 {
+			end = elapsed
+		}
+		if !p.read || end <= began {
+			continue
+		}
+		e.Intervals = append(e.Intervals, result.Interval{
+			End: end.Seconds(), Rate: float64(part.TotalCount()) / (end - began).Seconds(), Heap: p.heap, HorizonLag: p.lag,
+			P999: r.Clock.Nanoseconds(part.ValueAtQuantile(99.9)), Max: r.Clock.Nanoseconds(part.Max()),
+		})
+		part.Reset()
+		began = end
+	}
+	e.Latency = result.NewLatency("transaction", all, r.Clock.Nanoseconds)
+}
+
+// judge sets the verdicts. finalHeap was read when the workers stopped, and the resting heap after
+// further transactions.
+//
+// A rising heap alone is no growth, because a correct manager keeps what preempted transactions
+// need. The manager grows if it reaches the cap, if it is halfway there and still rising, or if it
+// rose and does not free the memory at rest.
+func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
+	m := &r.monitor
+	e.PeakHeap = max(r.initialHeap, finalHeap, e.RestingHeap)
+	firstHalf := []float64{0}
+	for i, p := range m.peaks {
+		e.PeakHeap = max(e.PeakHeap, p.heap)
+		if p.read && i < intervals/2 {
+			firstHalf = append(firstHalf, float64(p.heap-r.initialHeap))
+		}
+	}
+	slices.Sort(firstHalf)
+	peak, final, kept := e.PeakHeap-r.initialHeap, finalHeap-r.initialHeap, e.RestingHeap-r.initialHeap
+	rising := r.Length > r.StallLimit && final > r.Cap/2 && float64(final) > leakFactor*slices.Max(firstHalf)
+	switch e.Capped = peak > r.Cap; {
+	case kept > leakBytes && float64(kept) > leakFactor*firstHalf[len(firstHalf)/2]:
+		e.Grows, e.BytesPerTxn = true, float64(kept)/float64(e.Transactions+further)
+	case e.Capped || rising:
+		e.Grows, e.BytesPerTxn = true, float64(peak)/float64(max(e.Transactions, 1))
+	}
+	e.LongestStall, e.Stalls = m.longest.Seconds(), m.longest >= r.StallLimit || m.behind
+	// A stall over half of the run might have reached the limit in a longer one.
+	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < leastTransactions
+}
+
+// DefaultCap grows with the goroutines, because a manager may keep a record of every transaction
+// since the oldest preempted one began.
+func DefaultCap(goroutines int) int64 { return int64(max(goroutines, 64)) * (2 << 20) }

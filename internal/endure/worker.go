@@ -1,0 +1,98 @@
+package endure
+
+import (
+	"fmt"
+	"sync/atomic"
+
+	"xidlab/core"
+)
+
+const (
+	rollbackOneIn = 10
+	batch         = 1024 // the most transactions between two reports of a worker
+)
+
+// A session runs the server's mix.
+type session struct {
+	count     int
+	committed core.Xid // the latest
+}
+
+// transact runs Begin, Retain, a visibility check, Commit or Rollback, and Release.
+func (s *session) transact(r *run) {
+	x := r.m.Begin()
+	g := s.read(r, x)
+	var err error
+	if s.count++; s.count%rollbackOneIn == 0 {
+		err = r.m.Rollback(x)
+	} else {
+		s.committed, err = x, r.m.Commit(x)
+	}
+	if err != nil {
+		r.fail("the manager rejected an operation on an open transaction: " + err.Error())
+	}
+	g.Release()
+}
+
+// read takes a guard, and checks that the session's latest commit is visible to it.
+func (s *session) read(r *run, self core.Xid) (g core.Guard) {
+	if r.retainer != nil {
+		g = r.retainer.Retain(self)
+	} else {
+		g.Snapshot = r.m.Snapshot(self) // may become too old to answer
+	}
+	if visible, err := g.Lookup(s.committed); err == nil && !visible {
+		r.fail(fmt.Sprintf("a snapshot does not include xid %d, which committed before it", s.committed))
+	} else if err != nil && r.retainer != nil {
+		r.fail("a lookup through a live guard failed: " + err.Error())
+	}
+	return g
+}
+
+// horizon is the oldest active xid on a manager without guards.
+func (r *run) horizon() core.Xid {
+	if r.retainer != nil {
+		x, _ := r.retainer.OldestRequired()
+		return x
+	}
+	next := r.m.PeekNext()
+	if x, ok := r.m.OldestActive(); ok {
+		return x
+	}
+	return next
+}
+
+func (r *run) vacuum() {
+	if p, ok := r.m.(core.Pruner); ok {
+		p.PruneAborted(r.horizon())
+	}
+}
+
+type worker struct {
+	transactions atomic.Int64 // as of its last report
+	latencies    histogram    // since its last report
+}
+
+// work times every transaction from the end of the previous one, with one read of the clock. It
+// reports after a batch, and when a reading of the monitor is due.
+func (w *worker) work(r *run) {
+	var s session
+	period := int64(float64(readingPeriod) / r.Clock.Nanoseconds(1))
+	for !r.stop.Load() {
+		began := r.Clock.Now()
+		now := began
+		for i := 0; i < batch && now-began <= period; i++ {
+			s.transact(r)
+			before := now
+			now = r.Clock.Now()
+			w.latencies.record(now - before)
+		}
+		at := r.since(now)
+		w.latencies.moveTo(&r.latencies[r.interval(at)])
+		w.transactions.Store(int64(s.count))
+		r.monitor.read(r, at)
+		if at >= r.Length {
+			r.stop.Store(true)
+		}
+	}
+}
