@@ -66,6 +66,7 @@ internal/cpuload           : harness/pin
 internal/endure            : core harness/pin harness/result
 internal/oltp              : core harness/levels harness/mvcc harness/workload
 internal/scorecard         : harness/result harness/stats harness/summary internal/format
+internal/scorecard/*       : harness/report/sample harness/result
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
