@@ -11,6 +11,9 @@ import (
 )
 
 // A Config specifies what to measure. [Measure] does not modify it.
+//
+// A workload with a method Reusable() is set up once for all samples of a case. One with a method
+// LongSamples() gets the longer samples of a case with more threads than CPUs.
 type Config struct {
 	Variants []Variant       // the variants to measure; results are in the same order
 	Loads    []workload.Load // a variant skips the workloads that it does not support
@@ -27,6 +30,17 @@ type Config struct {
 	// Wanted, if not nil, reports whether to measure a variant on a workload at a thread count. The
 	// reference cases are always measured.
 	Wanted func(variant, load string, threads int) bool
+	// HeadlineLoads are further workloads, measured only in the headline mode and without latencies.
+	HeadlineLoads []workload.Load
+	// Weight, if not nil, replaces the rule by which [Config.Budget] favours thread counts. It returns
+	// how many samples a case of the headline mode gets in each round. With 0, and in the other modes,
+	// a case gets only a few samples in all.
+	Weight func(load string, threads int) int
+	// MinRounds, if not 0, is the minimum number of rounds, in place of what a confidence interval needs.
+	// Cases without a sample in each round may then get just one.
+	MinRounds int
+	// Store records the cases in [result.Stages.Store], without reference cases.
+	Store bool
 	// Untimed turns latency sampling off.
 	Untimed bool
 

@@ -60,7 +60,7 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	if m.limits.tight() {
 		rec.Caveat(fmt.Sprintf("The heap was limited to %d MiB, so the Go GC ran more often; allow 1 GB.", m.limits.always>>20))
 	}
-	adopt(m.groups, rec.Run().Rows)
+	adopt(m.groups, m.earlierRows())
 	m.broken = keepFailures(m.groups, rec.Run().Failures)
 	m.schedule = newSchedule(&cfg, m.groups, time.Now())
 	err = m.all(ctx)
@@ -87,6 +87,13 @@ type measurement struct {
 	limits    memoryLimits
 	gc        GC // in effect
 	restoreGC func()
+}
+
+func (m *measurement) earlierRows() []result.Row {
+	if m.cfg.Store {
+		return m.rec.Run().Store
+	}
+	return m.rec.Run().Rows
 }
 
 func (m *measurement) all(ctx context.Context) error {
@@ -130,7 +137,7 @@ func (k kind) special() bool { return k != kind{} }
 func (m *measurement) round(ctx context.Context, round int, k kind) error {
 	s := m.schedule
 	rng := rand.New(rand.NewPCG(m.cfg.Seed, uint64(round)))
-	for _, t := range ordered(s.tasks, rng) {
+	for _, t := range ordered(s.turns(k), rng) {
 		if k.special() && len(t.extras) == 0 || !k.special() && !s.due(t, round) {
 			continue
 		}
@@ -183,8 +190,13 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		if k.sample > 0 && r.crowded() {
 			r.sample = 1 // what matters is the tail: the few calls in which a worker lost its CPU
 		}
-		if c.manager != nil {
+		if c.kept != nil {
+			r.manager, r.started = c.kept.manager, c.kept.started
+		} else if c.manager != nil {
 			r.manager = c.manager()
+		}
+		if _, ok := c.load.(reusable); ok {
+			c.kept = r
 		}
 		discard := c.warmUp > 0 && !warm
 		if discard {
@@ -203,7 +215,7 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			m.rec.Fail(&c.row, err)
 			m.broken = append(m.broken, fmt.Errorf("%s: %w", c.row.Name(), err))
 			return nil
-		case errors.Is(err, errStuck) && ctx.Err() == nil && c.manager != nil:
+		case errors.Is(err, ErrStuck) && ctx.Err() == nil && c.manager != nil:
 			m.rec.Fail(&c.row, err)
 			return fmt.Errorf("%w: %s: %w", ErrBroken, c.row.Name(), err)
 		case err != nil:
@@ -318,13 +330,17 @@ func (c *cell) finished(clock pin.Clock) result.Row {
 
 // save puts the rows into the recorder, in the order of the plan, and saves it.
 func (m *measurement) save() error {
+	put := m.rec.Put
+	if m.cfg.Store {
+		put = m.rec.PutStore
+	}
 	for _, g := range m.groups {
 		for _, c := range g {
 			if c.dropped {
 				c.row.Slices = nil // an earlier round may have saved some
 			}
 			if c.units > 0 || c.before != nil {
-				if err := m.rec.Put(c.finished(m.cfg.Clock)); err != nil {
+				if err := put(c.finished(m.cfg.Clock)); err != nil {
 					return err
 				}
 			}

@@ -415,7 +415,7 @@ func TestStuckWorkers(t *testing.T) {
 		open := func() core.Manager { return stuck{rwmutex.New(), t.Context().Done()} }
 		_, _, err = measure(t, t.Context(), small(t, []Variant{{"stuck", "", open}}, "txn"))
 	})
-	if !errors.Is(err, ErrBroken) || !errors.Is(err, errStuck) || !strings.Contains(err.Error(), "variant=stuck") {
+	if !errors.Is(err, ErrBroken) || !errors.Is(err, ErrStuck) || !strings.Contains(err.Error(), "variant=stuck") {
 		t.Errorf("got %v, want that workers of the variant make no progress", err)
 	}
 }

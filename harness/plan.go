@@ -19,6 +19,8 @@ type cell struct {
 	mode    Mode
 	manager func() core.Manager // nil for a reference
 	dropped bool                // it could not be measured, or its figures are worth nothing
+	untimed bool                // it has no latency sample
+	kept    *sliceRun           // the previous sample, if the load is reusable
 
 	units, mallocs, bytes float64
 	room                  int64         // that its next slice gets, see makeRoom
@@ -33,6 +35,10 @@ type cell struct {
 	rounds int         // of slices that it has from then
 }
 
+// A reusable load has a long setup, and neither its workers nor Finish change the manager. All
+// samples of a case share one setup.
+type reusable interface{ Reusable() }
+
 // A group is the cells that differ in the variant only. Their slices are
 // neighbours in time.
 type group []*cell
@@ -40,6 +46,9 @@ type group []*cell
 // plan returns the groups, in the order of the tables.
 func plan(cfg *Config) (groups []group) {
 	for _, threads := range cfg.Threads {
+		if cfg.Store {
+			break
+		}
 		var g group
 		refs := references(threads)
 		if cfg.ReadReferences && threads == 1 {
@@ -50,13 +59,19 @@ func plan(cfg *Config) (groups []group) {
 		}
 		groups = append(groups, g)
 	}
-	for _, load := range cfg.Loads {
-		for _, mode := range cfg.Modes {
+	for i, load := range slices.Concat(cfg.Loads, cfg.HeadlineLoads) {
+		modes, headlineOnly := cfg.Modes, i >= len(cfg.Loads)
+		if headlineOnly {
+			modes = []Mode{cfg.headline()}
+		}
+		for _, mode := range modes {
 			for _, threads := range cfg.Threads {
 				var g group
 				for _, v := range cfg.Variants {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
-						g = append(g, newCell(load, v.Name, v.New, threads, mode))
+						c := newCell(load, v.Name, v.New, threads, mode)
+						c.untimed = headlineOnly
+						g = append(g, c)
 					}
 				}
 				if len(g) > 0 {
@@ -95,7 +110,7 @@ func splitName(name string) (string, []result.Param) {
 // sampled reports whether latencies of g are sampled: those of the first mode and
 // of the headline mode.
 func (g group) sampled(cfg *Config) bool {
-	return !cfg.Untimed && g[0].manager != nil && (g[0].mode == cfg.Modes[0] || g[0].mode == cfg.headline())
+	return !cfg.Untimed && !g[0].untimed && g[0].manager != nil && (g[0].mode == cfg.Modes[0] || g[0].mode == cfg.headline())
 }
 
 // shuffled returns a copy of list in random order.

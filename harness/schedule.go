@@ -35,6 +35,7 @@ const (
 type task struct {
 	group
 	priority priority
+	weight   int           // samples in each round, if the priority is headline
 	crowded  bool          // more threads than CPUs
 	extras   []kind        // latency and response samples still to take
 	taken    int           // throughput samples of each row
@@ -58,11 +59,15 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 	for _, g := range groups {
 		c := g[0]
 		threads := c.row.Threads
-		t := &task{group: g, priority: supporting, crowded: len(cfg.CPUs) > 0 && threads > len(cfg.CPUs), overhead: c.expectedOverhead()}
+		t := &task{group: g, priority: supporting, weight: 1, crowded: len(cfg.CPUs) > 0 && threads > len(cfg.CPUs), overhead: c.expectedOverhead()}
 		switch {
 		case c.manager == nil:
 		case c.mode != cfg.headline():
 			t.priority = otherMode
+		case cfg.Weight != nil:
+			if w := cfg.Weight(c.load.Name(), threads); w > 0 {
+				t.priority, t.weight = headline, w
+			}
 		case threads == slices.Min(cfg.Threads) || threads == slices.Max(cfg.Threads):
 			t.priority = headline
 		}
@@ -119,6 +124,8 @@ func (s *schedule) bounds() (least, most int) {
 		return s.cfg.Slices, s.cfg.Slices
 	case s.cfg.Paced:
 		return minSlices, minSlices
+	case s.cfg.MinRounds > 0:
+		return s.cfg.MinRounds, maxSlices
 	}
 	return stats.Need(stats.DefaultConfidence), maxSlices
 }
@@ -127,14 +134,29 @@ func (s *schedule) bounds() (least, most int) {
 func (s *schedule) wanted(t *task) int {
 	least, most := s.bounds()
 	switch {
-	case least == most || t.priority == headline:
+	case least == most:
 		return s.rounds
+	case t.priority == headline:
+		return s.rounds * t.weight
+	case s.cfg.MinRounds > 0:
+		return max(s.rounds/4, 1)
 	case t.priority == supporting:
 		return max(s.rounds/4, least)
-	case s.rounds >= ampleRounds:
+	case s.rounds >= ampleRounds && s.cfg.Weight == nil:
 		return least
 	}
 	return minSlices
+}
+
+// turns lists each task as often as it can get a sample in one round.
+func (s *schedule) turns(k kind) (turns []*task) {
+	if k.special() {
+		return s.tasks
+	}
+	for _, t := range s.tasks {
+		turns = append(turns, slices.Repeat([]*task{t}, t.weight)...)
+	}
+	return turns
 }
 
 // due reports whether t gets a sample in a round. All do in the first. If the
@@ -158,7 +180,7 @@ func (s *schedule) plan(now time.Time) {
 	least, most := s.bounds()
 	for _, t := range s.tasks {
 		if t.priority == headline {
-			least = max(least, t.taken) // completes a round that was interrupted
+			least = max(least, (t.taken+t.weight-1)/t.weight) // completes a round that was interrupted
 		}
 	}
 	s.base, s.rounds = targetWindow, max(least, most)
@@ -180,10 +202,11 @@ func (s *schedule) plan(now time.Time) {
 // window returns the length of t's samples of a kind.
 func (s *schedule) window(t *task, k kind) time.Duration {
 	weight := time.Duration(1)
+	_, long := t.group[0].load.(interface{ LongSamples() })
 	switch {
 	case s.cfg.Paced && t.group[0].manager != nil:
 		return s.base // reaches as far into the trace as the budget allows
-	case k.respond || t.crowded:
+	case k.respond || t.crowded || long:
 		weight = 8 // spans several time slices of the Go scheduler
 	case k.sample > 0 && t.priority == headline:
 		weight = 4 // enough calls for the tail

@@ -37,10 +37,10 @@ func simulate(t *testing.T, cfg *Config, slowdown time.Duration) (samples map[pr
 		s.did(task, k, d)
 	}
 	for round := 0; s.unfinished(); round++ {
-		for _, task := range s.tasks {
+		for _, task := range s.turns(kind{}) {
 			if s.due(task, round) {
 				take(task, kind{})
-			} else if round == 0 {
+			} else if task.taken == 0 {
 				t.Errorf("the first round lacks %s", task.group[0].row.Name())
 			}
 		}
@@ -122,5 +122,18 @@ func TestOversubscribedWindowsSpanTimeSlices(t *testing.T) {
 	s := newSchedule(cfg, plan(cfg), time.Time{})
 	if window := s.window(s.tasks[1], kind{}); window < 40*time.Millisecond {
 		t.Errorf("a window of %v", window)
+	}
+}
+
+func TestWeightsChooseTheSamples(t *testing.T) {
+	cfg := defaultRun(9, 110*time.Second, 1, 2)
+	cfg.Weight = func(_ string, threads int) int { return 2 * (threads - 1) }
+	samples, _, took := simulate(t, cfg, 1)
+	if samples[headline] < 6*samples[supporting] || samples[supporting] < 6 || samples[otherMode] != minSlices || took > cfg.Budget {
+		t.Errorf("samples by priority %v in %v", samples, took)
+	}
+	cfg.Budget, cfg.MinRounds = time.Second, 2
+	if samples, _, _ = simulate(t, cfg, 1); samples[headline] != 4 || samples[supporting] != 1 || samples[otherMode] != 1 {
+		t.Errorf("no time: samples by priority %v", samples)
 	}
 }

@@ -28,6 +28,7 @@ import (
 type sliceRun struct {
 	load    workload.Load
 	manager core.Manager // nil for a reference
+	started workload.Run // the load on that manager; nil until it is set up
 	threads int
 	cpus    []int // of pinned workers, nil if unpinned
 	ramp    time.Duration
@@ -79,8 +80,9 @@ type sliceResult struct {
 // stuck. It is long, as a machine may be suspended.
 const patience = time.Minute
 
-// errStuck: workers did not come back. They cannot be ended.
-var errStuck = errors.New("workers make no progress")
+// ErrStuck is wrapped by the error of Measure if workers did not return. They cannot be ended, so
+// nothing more is measured.
+var ErrStuck = errors.New("workers make no progress")
 
 // A worker's fields are written by its own goroutine, and read by others after
 // it is done.
@@ -146,7 +148,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 					timeout.Reset(min(patience, 5*time.Second))
 				case <-timeout.C:
 					r.stop.Store(true)
-					return errStuck
+					return ErrStuck
 				}
 			}
 		}
@@ -278,6 +280,9 @@ func startLoad(r *sliceRun) (run workload.Run, err error) {
 			err = &brokenError{panicError(p)}
 		}
 	}()
+	if r.started != nil {
+		return r.started, nil
+	}
 	load := r.load
 	if l, ok := load.(interface{ WithoutHeapGrowth() workload.Load }); ok && r.steady {
 		load = l.WithoutHeapGrowth()
@@ -286,6 +291,7 @@ func startLoad(r *sliceRun) (run workload.Run, err error) {
 	if err != nil && !errors.Is(err, workload.ErrUnsupported) {
 		err = &brokenError{err}
 	}
+	r.started = run
 	return run, err
 }
 

@@ -41,6 +41,7 @@ type Endurance struct {
 	Variant      string   `json:"variant"`
 	Goroutines   int      `json:"goroutines"`
 	Lacks        []string `json:"lacks,omitempty"` // capabilities whose operations were left out
+	Planned      float64  `json:"planned_s"`
 	Seconds      float64  `json:"seconds"`
 	Transactions int64    `json:"transactions"`
 	Latency      Latency  `json:"latency"` // of every transaction, including waits for a CPU
@@ -111,13 +112,13 @@ func (s *Stages) check() error {
 		}
 	}
 	for i, e := range s.Endurance {
-		if e.Variant == "" || e.Goroutines < 1 || e.Seconds < 0 || min(e.Transactions, e.PeakHeap, e.RestingHeap) < 0 {
-			return fmt.Errorf("endurance run %d lacks its variant or goroutines, or has a negative figure", i)
+		if e.Variant == "" || e.Goroutines < 1 || e.Planned < 1e-3 || e.Planned > 1e9 || e.Seconds < 0 || min(e.Transactions, e.PeakHeap, e.RestingHeap) < 0 {
+			return fmt.Errorf("endurance run %d lacks its variant or goroutines, or has a figure out of range", i)
 		}
 		end := 0.0
 		for k, v := range e.Intervals {
 			figures := []float64{v.End, v.Rate, float64(v.Heap), float64(v.HorizonLag), v.P999, v.Max}
-			if v.End <= end || slices.Min(figures) < 0 || slices.Max(figures) > 1<<63 {
+			if v.End < end+1e-9 || slices.Min(figures) < 0 || slices.Max(figures) > 1<<63 {
 				return fmt.Errorf("interval %d of endurance run %d is out of order or out of range", k, i)
 			}
 			end = v.End

@@ -38,8 +38,10 @@ func (s *Summary) Recommendation() []string {
 			choice = fmt.Sprintf("With %s, %s lead, but this run is too imprecise to rank them", threads, format.List(winners, "and"))
 		}
 	}
-	if slices.ContainsFunc(most.Overall.Cells, func(c Cell) bool { return c.Unreliable }) {
+	if s.Run.Busy {
 		choice += " (unreliable: the machine was busy)"
+	} else if slices.ContainsFunc(most.Overall.Cells, func(c Cell) bool { return c.Unreliable }) {
+		choice += " (unreliable: threads often waited for a CPU)"
 	}
 	return append([]string{choice + ".", s.lead(most)}, s.exception(winners)...)
 }
@@ -182,7 +184,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that %s did not run in full.", format.Plural(missing, "workload"), format.First(lacking, 3)))
 	}
 	if most.Common > 1 && len(s.Variants) > 1 {
-		caveats = append(caveats, "The mean weighs all workloads equally; check those that resemble yours.")
+		caveats = append(caveats, "The mean weighs all families of workloads equally; check those that resemble yours.")
 	}
 	if s.Run.Headline()[0].GC == "off" {
 		caveats = append(caveats, "The Go GC was off, which favours variants that allocate; -gc ballast turns it on.")

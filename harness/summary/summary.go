@@ -30,8 +30,8 @@ type Summary struct {
 type Panel struct {
 	Threads int
 	Cases   []Case
-	// Overall is the geometric mean over the cases that every variant ran. Common is the number of
-	// those cases.
+	// Overall is the geometric mean over the cases that every variant ran, in which the cases of one
+	// workload, such as txn-snapshot, together count once. Common is the number of those cases.
 	Overall Case
 	Common  int
 
@@ -113,7 +113,11 @@ func (s *Summary) panel(threads int, rows []*result.Row) Panel {
 }
 
 func (s *Summary) unreliable(row *result.Row) bool {
-	if !s.oversubscribed(row.Threads) {
+	threads := row.Threads
+	if _, ok := row.Metric("vacuumed-versions/op"); ok {
+		threads++ // a store's vacuum
+	}
+	if !s.oversubscribed(threads) {
 		f := s.Run.Figures(row)
 		return f.Doubtful() || f.NeverTogether()
 	}
@@ -172,6 +176,10 @@ func geometricMean(cases []Case, variants int) Case {
 	if len(cases) == 0 {
 		return mean
 	}
+	family := map[string]float64{}
+	for _, c := range cases {
+		family[c.Cells[0].Row.Workload]++
+	}
 	for v := range mean.Cells {
 		rounds, unreliable := math.MaxInt, 0
 		for _, c := range cases {
@@ -184,9 +192,9 @@ func geometricMean(cases []Case, variants int) Case {
 		for i := range rates {
 			sum := 0.0
 			for _, c := range cases {
-				sum += math.Log(c.Cells[v].rates[i])
+				sum += math.Log(c.Cells[v].rates[i]) / family[c.Cells[v].Row.Workload]
 			}
-			rates[i] = math.Exp(sum / float64(len(cases)))
+			rates[i] = math.Exp(sum / float64(len(family)))
 		}
 		mean.Cells[v] = Cell{rates: rates, Unreliable: 2*unreliable >= len(cases)}
 	}

@@ -109,7 +109,8 @@ func TestConclusions(t *testing.T) {
 		}), "?4.00"},
 		{edited(exact(1, 4), func(r *result.Run) {
 			eachSample(r.Rows, func(s *result.Slice) { s.Contamination.CoRun = 0.5 })
-		}), "the machine was busy"},
+		}), "threads often waited for a CPU"},
+		{edited(exact(1, 4), func(r *result.Run) { r.Busy = true }), "the machine was busy"},
 		{edited(exact(4, 1), func(r *result.Run) {
 			for i := range r.Rows {
 				r.Rows[i].GC = "off"

@@ -95,7 +95,7 @@ func Run(ctx context.Context, cfg Config) (result.Endurance, error) {
 }
 
 func (r *run) describe() result.Endurance {
-	return result.Endurance{Variant: r.Name, Goroutines: r.Goroutines, Intervals: []result.Interval{}}
+	return result.Endurance{Variant: r.Name, Goroutines: r.Goroutines, Planned: r.Length.Seconds(), Intervals: []result.Interval{}}
 }
 
 // await returns the result, or gives up if the manager blocks. It counts ticks instead of reading

@@ -93,6 +93,9 @@ func (l *Load) Summary() string { return l.summary }
 // Unit is what the workload counts. Aborted transactions do not count.
 func (l *Load) Unit() string { return "commit" }
 
+// LongSamples asks package harness for samples that span several vacuums.
+func (l *Load) LongSamples() {}
+
 func ycsb(family string, rows, updatePercent int) *Load {
 	return &Load{
 		family: family, rows: rows, transact: (*worker).ycsb,

@@ -36,6 +36,17 @@ func key(table string, id int) mvcc.Key {
 	return mvcc.Row(core.RowKey{Collection: table, ID: uint64(id)})
 }
 
+// ids yields the rows of one stripe after another, which keeps the setup within the CPU's cache.
+func (t table) ids(yield func(int) bool) {
+	for stripe := range stripes {
+		for id := stripe; id < t.rows; id += stripes {
+			if !yield(id) {
+				return
+			}
+		}
+	}
+}
+
 // Start fills a new store with zeros. Without a core.Retainer the store would take no guards
 // and remove no old versions, so such a manager is not supported.
 func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
@@ -48,7 +59,7 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 		return nil, err
 	}
 	for _, t := range l.tables(workers) {
-		for id := range t.rows {
+		for id := range t.ids {
 			if _, err := txn.Put(key(t.name, id), 0); err != nil {
 				return nil, err
 			}
@@ -114,7 +125,7 @@ func (r *run) Finish() ([]workload.Metric, error) {
 
 func checkSum(txn *mvcc.Txn[int64], t table, want int64) error {
 	sum := int64(0)
-	for id := range t.rows {
+	for id := range t.ids {
 		value, err := read(txn, t.name, id)
 		if err != nil {
 			return err
