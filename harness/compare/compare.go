@@ -144,8 +144,12 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 		c.Relative = true
 		c.Warnings = append(c.Warnings, fmt.Sprintf("Different machines: only ratios to %s are compared, and a difference may come from the machines: %s.", result.Baseline, difference(a.Env, b.Env)))
 	}
+	added := slices.Concat(addedByScorecard(a, b), addedByScorecard(b, a))
+	if len(added) > 0 {
+		c.Warnings = append(c.Warnings, "Not compared, as only one run has a scorecard: "+format.List(added, "and")+".")
+	}
 	rows := c.match(a, b, o, func(row *result.Row) string {
-		if row.Variant == result.Reference || c.Relative && row.Variant == result.Baseline {
+		if row.Variant == result.Reference || slices.Contains(added, row.Workload) || c.Relative && row.Variant == result.Baseline {
 			return ""
 		}
 		return row.Name()
@@ -191,6 +195,15 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	}
 	c.warn(a, b)
 	return c, nil
+}
+
+// addedByScorecard returns the workloads that r has only for its scorecard. They must not make a
+// comparison with a release that had none incomplete.
+func addedByScorecard(r, other *result.Run) []string {
+	return slices.DeleteFunc([]string{"old-rows", "txn-horizon"}, func(workload string) bool {
+		is := func(row result.Row) bool { return row.Workload == workload }
+		return !r.Scorecard || other.Scorecard || !slices.ContainsFunc(r.Rows, is) || slices.ContainsFunc(other.Rows, is)
+	})
 }
 
 func newComparison(a, b *result.Run, o Options) *Comparison {

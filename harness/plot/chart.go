@@ -28,14 +28,17 @@ type Chart struct {
 
 	title, subtitle string
 	caption         []string
-	summary         string // for the alt text, a sentence
+	caveats         []string // the sentences of caption that apply to other charts too
+	summary         string   // for the alt text, a sentence
 	figure          figure
 	xLabel, yLabel  string
 	xTicks          []gonum.Tick // at the places that were measured
 	xText           func(x float64) string
+	markEvery       int // if not 0, only one point in so many has a marker, counted from a line's end
 	xLog            bool
 	categories      []string // of a dot plot, where x is the index; see dots
 	grouped         bool     // a dot plot in landscape format; see drawGrouped
+	bars            bool     // the landscape format has bars; see drawBars
 	total           string   // the category that summarizes the others, or ""
 	verdicts        bool     // lines are verdicts, not variants
 	predicted       bool     // the points are predictions; see plotter.predictions

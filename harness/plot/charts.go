@@ -47,13 +47,13 @@ func (d *drawing) charts() (charts []*Chart) {
 // labelModels says in the caption which variants are models, as a plot is shared on its own.
 func (d *drawing) labelModels(c *Chart) {
 	var shown []string
-	for _, v := range d.run.Variants() {
+	for _, v := range variantsOf(d.run) {
 		if strings.Contains(c.title, v) || slices.ContainsFunc(c.Series(), func(s Series) bool { return s.Name == v }) {
 			shown = append(shown, v)
 		}
 	}
 	for _, sentence := range d.run.Designs.Notes(shown) {
-		c.caption[0] += " " + sentence
+		c.caveat(sentence)
 	}
 }
 
@@ -73,7 +73,7 @@ type workload struct {
 }
 
 func newDrawing(r *result.Run) *drawing {
-	d := &drawing{run: r, looks: assignLooks(r.Variants()), scalings: sync.OnceValue(r.Scalings)}
+	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), scalings: sync.OnceValue(r.Scalings)}
 	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
 		if at < 0 {
@@ -83,6 +83,20 @@ func newDrawing(r *result.Run) *drawing {
 		d.workloads[at].rows = append(d.workloads[at].rows, row)
 	}
 	return d
+}
+
+// variantsOf includes those that have no rows, as after an interruption.
+func variantsOf(r *result.Run) []string {
+	names, more := r.Variants(), r.StoreRun().Variants()
+	for _, e := range r.Endurance {
+		more = append(more, e.Variant)
+	}
+	for _, name := range more {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // rank orders charts by workload; those of several come last.

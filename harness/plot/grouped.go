@@ -20,6 +20,9 @@ const (
 )
 
 func (c *Chart) groupedSize() (w, h vg.Length) {
+	if c.bars {
+		return c.barsSize()
+	}
 	w = max(760, groupedAxis+42*vg.Length(len(c.categories)))
 	_, labels := c.categoryLabels(w)
 	return w, c.legendHeight(w) + max(190, 130*vg.Length(len(c.panels))) + labels
@@ -53,6 +56,10 @@ func (c *Chart) categoryLabels(width vg.Length) (labels [][]string, height vg.Le
 
 // drawGrouped draws the legend and all panels. in is nil for a file.
 func (c *Chart) drawGrouped(dc draw.Canvas, in *inline) {
+	if c.bars {
+		c.drawBars(dc, in)
+		return
+	}
 	dc = c.legend(dc, plotter{in: in}.pens)
 	labels, below := c.categoryLabels(dc.Size().X)
 	style := words(axisSize, ink, false)

@@ -29,6 +29,9 @@ func Kinds() []Kind {
 		{"corun", "CPU share of the threads, which reveals external load", (*drawing).corun},
 		{"costs", "costs as multiples of their performance targets, from a run with -costs", (*drawing).costs},
 		{"overview", "speed-up of every variant over the baseline on every workload", (*drawing).overview},
+		{"store", "speed-up on each workload of the store stage", (*drawing).store},
+		{"endurance", "heap, throughput, horizon lag and tail latency against time", (*drawing).endurance},
+		{"scorecard", "speed-up alone, on the trace and in the store; fits a slide", (*drawing).scorecard},
 	}
 }
 
@@ -85,11 +88,14 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 
 // wanting says how to get figures of kinds that not every run has.
 var wanting = map[string]string{
-	"overview": ": measure two variants or more",
-	"response": ": measure them with xbench run -rate",
-	"why":      ": measure them with xbench run -explain",
-	"costs":    ": measure them with xbench run -costs",
-	"trace":    ": replay one with xbench run -trace",
-	"cost":     ": measure txn-snapshot with several numbers of active transactions",
-	"horizon":  ": measure a workload that queries the horizon, such as retain",
+	"overview":  ": measure two variants or more",
+	"store":     ": measure two variants or more with xbench run -store",
+	"endurance": ": measure it with xbench run -endure 5s",
+	"scorecard": ": measure two variants or more on all workloads",
+	"response":  ": measure them with xbench run -rate",
+	"why":       ": measure them with xbench run -explain",
+	"costs":     ": measure them with xbench run -costs",
+	"trace":     ": replay one with xbench run -trace",
+	"cost":      ": measure txn-snapshot with several numbers of active transactions",
+	"horizon":   ": measure a workload that queries the horizon, such as retain",
 }

@@ -9,6 +9,7 @@ import (
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/scorecard/scorecardtest"
 )
 
 // TestKindsStructure is TestStructure for the kinds that sampleRun has no figures for.
@@ -48,7 +49,11 @@ costs-epoch: time per operation as a multiple of the target; to pass, at most 1 
 // TestEveryKindIsDrawn: a run with figures for all has a picture of each kind, and none
 // is drawn twice.
 func TestEveryKindIsDrawn(t *testing.T) {
-	charts := richCharts()
+	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "endurance", "scorecard")
+	if err != nil {
+		t.Fatal(err)
+	}
+	charts := slices.Concat(richCharts(), staged)
 	for _, k := range Kinds() {
 		if !slices.ContainsFunc(charts, func(c *Chart) bool { return c.Kind == k.Name }) {
 			t.Errorf("no picture of %s", k.Name)

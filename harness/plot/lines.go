@@ -144,7 +144,10 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 		size *= 0.7
 	}
 	for i, l := range pn.lines {
-		for _, pt := range l.points {
+		for k, pt := range l.points {
+			if (len(l.points)-1-k)%max(pn.chart.markEvery, 1) != 0 {
+				continue
+			}
 			l.look.marker.draw(c, at(i, pt), size, pn.pens(l), pt.hollow)
 			pn.in.mark(at(i, pt), pn.chart, pn.panel, l, pt)
 		}

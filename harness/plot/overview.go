@@ -8,6 +8,15 @@ import (
 	"xidlab/internal/format"
 )
 
+// store is the overview of the store stage.
+func (d *drawing) store() []*Chart {
+	charts := (&drawing{run: d.run.StoreRun(), looks: d.looks}).overview()
+	for _, c := range charts {
+		c.Name, c.title = "store", c.title+" in the store"
+	}
+	return charts
+}
+
 // overview draws the speed-ups of package summary. It needs two variants.
 func (d *drawing) overview() []*Chart {
 	s := summary.New(d.run)

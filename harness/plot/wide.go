@@ -106,10 +106,15 @@ func (d *drawing) doubtful(row *result.Row) bool {
 // caption sets the caption of c: the note, the meaning of hollow markers if there are
 // any, and the machine.
 func (d *drawing) caption(c *Chart, note string) {
-	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
-		note += " Hollow: unreliable (external load, or threads that did not overlap)."
-	}
 	c.caption = []string{note, d.machine()}
+	if slices.ContainsFunc(pointsOf(c.panels...), func(pt point) bool { return pt.hollow }) {
+		c.caveat("Hollow: unreliable (external load, or threads that did not overlap).")
+	}
+}
+
+func (c *Chart) caveat(sentence string) {
+	c.caption[0] += " " + sentence
+	c.caveats = append(c.caveats, sentence)
 }
 
 func single(y float64, hollow bool, note string) point {

@@ -20,6 +20,9 @@ func (c *Chart) Subtitle() string { return c.subtitle }
 // measured on.
 func (c *Chart) Caption() []string { return slices.Clone(c.caption) }
 
+// Caveats returns the sentences of [Chart.Caption] that a page with many charts need state only once.
+func (c *Chart) Caveats() []string { return slices.Clone(c.caveats) }
+
 // Alt returns the chart's alternative text, in a few sentences.
 func (c *Chart) Alt() string { return c.alt(c.panels) }
 

@@ -1,9 +1,12 @@
 package plot
 
 import (
+	"cmp"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"xidlab/harness/atomicfile"
 )
@@ -11,16 +14,24 @@ import (
 // Write draws charts into the files BASE-NAME.svg and BASE-NAME.png, replacing each atomically, and
 // returns their paths. After an error, the files already written remain.
 func Write(charts []*Chart, base string) (paths []string, err error) {
-	for _, c := range charts {
-		for _, format := range formats {
-			path := base + "-" + c.Name + "." + format
-			if err := c.WriteFile(path); err != nil {
-				return paths, err
+	written, errs := make([][]string, len(charts)), make([]error, len(charts))
+	workers := min(runtime.GOMAXPROCS(0), 8) // each holds an image in memory
+	var wg sync.WaitGroup
+	for first := range workers {
+		wg.Go(func() {
+			for i := first; i < len(charts); i += workers {
+				for _, format := range formats {
+					path := base + "-" + charts[i].Name + "." + format
+					if errs[i] = charts[i].WriteFile(path); errs[i] != nil {
+						return
+					}
+					written[i] = append(written[i], path)
+				}
 			}
-			paths = append(paths, path)
-		}
+		})
 	}
-	return paths, nil
+	wg.Wait()
+	return slices.Concat(written...), cmp.Or(errs...)
 }
 
 // WriteFile draws the chart into a file, which it replaces atomically. The file's extension selects

@@ -48,9 +48,16 @@ func inline(c *plot.Chart, id string) (template.HTML, error) {
 	return template.HTML(s), err
 }
 
-// Caption explains how to read the points. It omits the machine, which the report names once.
+// Caption explains how to read the points. It omits the machine and the caveats, which the report
+// states once.
 func (f *Figure) Caption() []string {
-	return slices.DeleteFunc(f.Chart.Caption(), func(line string) bool { return strings.Contains(line, f.machine) })
+	lines := slices.DeleteFunc(f.Chart.Caption(), func(line string) bool { return strings.Contains(line, f.machine) })
+	for i := range lines {
+		for _, caveat := range f.Chart.Caveats() {
+			lines[i] = strings.Replace(lines[i], " "+caveat, "", 1)
+		}
+	}
+	return lines
 }
 
 // Data returns the chart's data as a table, or nil if the chart has no table.

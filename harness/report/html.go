@@ -65,12 +65,11 @@ func render(r *Report, level detail) ([]byte, error) {
 		if folded && level >= noFoldedPlots {
 			return drawing{}, nil
 		}
-		return svg(f, f == r.Overview || !folded && level == fullDetail)
+		return svg(f, f == r.Overview || f == r.Slide || !folded && level == fullDetail)
 	}
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"blocks": blocks, "svg": draw, "kind": kindOf, "repeats": repeats, "short": short,
 		"class": class, "colour": func(name string, of map[string]string) template.CSS { return template.CSS(of[name]) }, "wide": wide,
-		"uncaptioned": uncaptioned,
 	}).Parse(page)
 	if err != nil {
 		return nil, err
@@ -89,13 +88,6 @@ func render(r *Report, level detail) ([]byte, error) {
 		ScriptHash string
 	}{r, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
-}
-
-// uncaptioned returns the caveats that the overview's caption, just above them, does not state.
-func uncaptioned(overview *Figure, caveats []Text) []Text {
-	return slices.DeleteFunc(slices.Clone(caveats), func(t Text) bool {
-		return overview != nil && strings.Contains(string(literal(strings.Join(overview.Caption(), " "))), string(t))
-	})
 }
 
 // hiding are the rules that hide a design wherever it is shown: its lines and labels

@@ -106,6 +106,9 @@ func (f File) replacedBy(newer File) bool {
 	if newer.Run.Partial && !f.Run.Partial || len(openFailures(f, []File{newer})) > 0 {
 		return false
 	}
+	if !coversStages(newer.Run, f.Run) || len(openViolations(f, []File{newer})) > 0 {
+		return false
+	}
 	rows := newer.Run.Headline()
 	for _, old := range f.Run.Headline() {
 		covers := func(row *result.Row) bool {

@@ -32,10 +32,14 @@ func WriteMarkdown(w io.Writer, r *Report) error {
 		fmt.Fprintf(b, "\n- %s", escaped(t))
 	}
 	b.WriteString("\n")
+	if r.Scorecard != nil {
+		b.WriteString("\n")
+		writeTable(b, r.Scorecard)
+	}
 	for _, t := range r.Caveats {
 		fmt.Fprintf(b, "\n> %s\n", escaped(t))
 	}
-	if r.Overview != nil {
+	if r.Overview != nil && r.Scorecard == nil {
 		b.WriteString("\n")
 		writeTable(b, r.Overview.Data())
 	}

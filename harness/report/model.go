@@ -37,7 +37,7 @@ func New(files []File, o Options) (*Report, error) {
 	slices.SortStableFunc(m.files, func(a, b File) int { return b.origin().Started.Compare(a.origin().Started) })
 	for _, f := range m.files {
 		switch {
-		case f.Run == nil || len(f.Run.Measured()) == 0:
+		case f.Run == nil || len(f.Run.Measured())+len(f.Run.Endurance) == 0:
 		case judged(f.Run):
 			m.judged = append(m.judged, f.Run)
 		default:
@@ -53,12 +53,16 @@ func New(files []File, o Options) (*Report, error) {
 	}
 	m.recommend(r)
 	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
+	stages := []*Section{m.endurance(), m.store()}
+	if r.Scorecard != nil {
+		r.Sections, stages = slices.Concat(stages, []*Section{m.everyWorkload(r.Overview)}, r.Sections), nil
+	}
 	predicted := m.predicted()
 	predicted.Folded = m.newest(evidence.KindPrediction) == nil
 	r.Sections = append(r.Sections, predicted)
-	for _, s := range []*Section{
+	for _, s := range append(stages,
 		m.evidence(), m.otherRuns(), m.costs(), m.response(), m.failures(), m.horizon(), m.collector(), m.counters(), m.machine(), m.glossary(),
-	} {
+	) {
 		s.Folded = true
 		r.Sections = append(r.Sections, s)
 	}
@@ -68,7 +72,7 @@ func New(files []File, o Options) (*Report, error) {
 
 // byRelevance sorts runs, given newest first. It prefers complete runs, then the newest
 // code, runs that compare variants, runs without oversubscription, and
-// more workloads, variants and samples.
+// more workloads, variants, store cases and samples.
 func byRelevance(runs []*result.Run) []*result.Run {
 	var newest result.Designs
 	for _, r := range runs {
@@ -91,7 +95,7 @@ func byRelevance(runs []*result.Run) []*result.Run {
 		if r.Partial {
 			complete = 0
 		}
-		return []int{complete, current, min(len(r.Variants()), 2), fits, len(workloads), len(r.Variants()), samples}
+		return []int{complete, current, min(len(r.Variants()), 2), fits, len(workloads), len(r.Variants()), len(r.Store), samples}
 	}
 	return slices.SortedStableFunc(slices.Values(runs), func(a, b *result.Run) int { return slices.Compare(score(b), score(a)) })
 }

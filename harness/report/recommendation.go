@@ -9,6 +9,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 )
 
 // mostSentences limits the recommendation. Further sentences become caveats.
@@ -18,22 +19,29 @@ const mostSentences = 3
 func (m *model) recommend(r *Report) {
 	var sentences, caveats []string
 	failed, unlabelled := m.failed(), m.subjects()
-	if len(failed) > 0 {
-		sentences = append(sentences, "Excluded for failing a correctness check: "+and(failed)+".")
+	if r.Excluded = failed; len(failed) > 0 {
+		sentences = append(sentences, exclusion(failed))
 	}
 	if len(m.runs) == 0 {
 		sentences = append(sentences, "No recommendation: these files compare no workloads; measure them with xbench run.")
-	} else if s := summary.New(without(m.runs[0], failed)); s == nil {
+	} else if card := scorecard.New(m.runs[0], failed); card != nil {
+		sentences, caveats = card.Recommendation(), card.Caveats()
+		if others := slices.DeleteFunc(slices.Clone(failed), func(v string) bool { return card.Line(v) != nil }); len(others) > 0 {
+			caveats = append(caveats, exclusion(others))
+		}
+		m.openWith(card, r)
+		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return card.Line(v) != nil })
+	} else if s := summary.New(m.runs[0].Without(failed)); s == nil {
 		sentences = append(sentences, "No recommendation: no variant is left.")
 	} else {
-		sentences, caveats = append(sentences, s.Recommendation()...), s.Caveats()
+		sentences, caveats = append(sentences, s.Recommendation()...), append(s.Caveats(), scorecard.CheckNotes(s.Run.Checks)...)
 		if len(s.Variants) == 1 && len(m.runs[0].Variants()) > 1 {
 			sentences = []string{sentences[0], "No comparison: only " + s.Baseline + " is left."}
 		}
 		r.Overview = m.overview(s.Run)
 		unlabelled = slices.DeleteFunc(unlabelled, func(v string) bool { return slices.Contains(s.Variants, v) })
 	}
-	caveats = append(caveats, m.designs().Notes(unlabelled)...)
+	caveats = slices.Concat(caveats, m.designs().Notes(unlabelled), m.otherObjections())
 	for i, s := range slices.Concat(sentences, caveats) {
 		if i < min(len(sentences), mostSentences) {
 			r.Answer = append(r.Answer, literal(s))
@@ -57,6 +65,10 @@ func (m *model) recommend(r *Report) {
 	}
 }
 
+func exclusion(failed []string) string {
+	return "Excluded for failing a correctness check: " + and(failed) + "."
+}
+
 // with returns the -with flags of the main run, for the end of a suggested command.
 func (m *model) with() (flags string) {
 	if len(m.runs) == 0 {
@@ -73,14 +85,4 @@ func (m *model) with() (flags string) {
 		}
 	}
 	return flags
-}
-
-// without returns r less the rows of some variants.
-func without(r *result.Run, variants []string) *result.Run {
-	if len(variants) == 0 {
-		return r
-	}
-	rest := *r
-	rest.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool { return slices.Contains(variants, row.Variant) })
-	return &rest
 }

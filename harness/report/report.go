@@ -15,9 +15,14 @@ type Report struct {
 	Answer   []Text  // the recommendation, one sentence each
 	Caveats  []Text  // limitations of the recommendation, one sentence each
 	Overview *Figure // the plot of all speed-ups; nil unless at least two variants were compared
-	Sections []*Section
-	Variants []string          // in the order of the legend
-	Colours  map[string]string // the variants' colours, as CSS values
+	// Scorecard and Slide are the table and the plot that open the report of a run with a scorecard.
+	// Overview is then also in a section. Either may be nil.
+	Scorecard *Table
+	Slide     *Figure
+	Excluded  []string // the variants that failed a correctness check
+	Sections  []*Section
+	Variants  []string          // in the order of the legend
+	Colours   map[string]string // the variants' colours, as CSS values
 }
 
 // A Text is a string with Markdown markup for `code` and **emphasis**.

@@ -116,7 +116,7 @@ func TestOnlyCosts(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		if len(r.Sections) != 18 {
+		if len(r.Sections) != 20 {
 			t.Errorf("%s: %d sections", name, len(r.Sections))
 		}
 		for _, s := range r.Sections {

@@ -18,7 +18,7 @@ func (m *model) against() *Section {
 	var run *summary.Summary
 	var all []summary.Comparison
 	if len(m.runs) > 0 {
-		if run = summary.New(without(m.runs[0], m.failed())); run != nil {
+		if run = summary.New(m.runs[0].Without(m.failed())); run != nil {
 			all = run.Against(rival)
 		}
 	}

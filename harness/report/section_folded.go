@@ -5,12 +5,13 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
 )
 
 func (m *model) otherRuns() *Section {
 	var plots []Block
 	for _, r := range m.runs[min(len(m.runs), 1):] {
-		if f := m.overview(without(r, m.failed())); f != nil {
+		if f := m.overview(r.Without(m.failed())); f != nil {
 			plots = append(plots, f)
 		}
 	}
@@ -85,7 +86,7 @@ func (m *model) glossary() *Section {
 	}
 	seen := map[string]bool{}
 	for _, r := range m.runs {
-		for _, row := range r.Measured() {
+		for _, row := range slices.Concat(r.Measured(), r.StoreRun().Measured()) {
 			name := row.FullName()
 			if seen[name] {
 				continue
@@ -93,6 +94,8 @@ func (m *model) glossary() *Section {
 			seen[name] = true
 			if _, replayed := row.Metric("horizon-samples"); replayed {
 				terms = append(terms, Term{code(name), "replay of a recorded trace"})
+			} else if l, _ := oltp.Find(name); l != nil {
+				terms = append(terms, Term{code(name), literal(l.Summary())})
 			} else if found, err := workload.Find(name); err == nil {
 				terms = append(terms, Term{code(name), literal(found[0].Summary())})
 			}

@@ -22,7 +22,7 @@ func (m *model) measuredSection(id, title, command string, intro Text, blocks ..
 
 func (m *model) throughput() *Section {
 	return m.measuredSection("throughput", "Throughput against threads", "xbench run",
-		"In every plot, a hollow marker indicates an unreliable measurement. `xbench plot` adds the other pinning and Go GC modes, and scalability fits.",
+		"`xbench plot` adds the other pinning and Go GC modes, and scalability fits.",
 		m.figures("throughput", "trace"))
 }
 

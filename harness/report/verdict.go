@@ -214,6 +214,17 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 			first, _, _ := strings.Cut(x.Error, "\n")
 			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + first), Bad})
 		}
+		for _, x := range openViolations(f, files[:i]) {
+			put(x.Variant, evidence.KindCheck, Cell{literal("violation in xbench run: " + x.Text), Bad})
+		}
+	}
+	for _, f := range files { // last, so that a full check takes precedence
+		for subject, c := range shortPasses(f.Run, designs) {
+			if all[subject][evidence.KindCheck].Mark == Doubtful {
+				delete(all[subject], evidence.KindCheck)
+			}
+			put(subject, evidence.KindCheck, c)
+		}
 	}
 	return all
 }

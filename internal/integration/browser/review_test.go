@@ -18,6 +18,8 @@ import (
 
 	"xidlab/harness/report"
 	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
+	"xidlab/internal/scorecard/scorecardtest"
 )
 
 // TestFirstScreen: the recommendation, the whole overview and the caveats are legible
@@ -37,7 +39,29 @@ func TestFirstScreen(t *testing.T) {
 	}
 	check(2 * 13 * 4) // panels, workloads with their mean, variants without the baseline
 
-	r, err := report.New([]report.File{{Path: "large.json", Run: sample.Large()}}, report.Options{})
+	x.show("large", sample.Large())
+	check(2 * 14 * 9)
+}
+
+// TestScorecardFirst: with ten variants, the scorecard and its plot need no scrolling on a full HD
+// screen, and do not widen the page on a telephone.
+func TestScorecardFirst(t *testing.T) {
+	x := open(t, 1920, 1000)
+	x.show("scorecard", scorecardtest.Run(scorecardtest.Ten()...))
+	x.none("outside the first viewport", `() => [".recommendation", ".scorecard table", ".scorecard .own svg", ".caveats"].filter(s => {
+		const r = document.querySelector(s).getBoundingClientRect();
+		return !r.height || r.bottom > innerHeight })`)
+	if svg := string(x.download("scorecard.svg")); !strings.Contains(svg, "4.00×") || !strings.Contains(svg, "tpc-b") {
+		t.Error("the saved plot lacks its figures or its method")
+	}
+	x.do(chromedp.EmulateViewport(390, 900))
+	x.none("on a telephone", overflowing)
+}
+
+// show navigates to the first screen of a run's report.
+func (x *tab) show(name string, run *result.Run) {
+	t := x.T
+	r, err := report.New([]report.File{{Path: name + ".json", Run: run}}, report.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +74,7 @@ func TestFirstScreen(t *testing.T) {
 	if err := report.WriteHTML(&b, r); err != nil {
 		t.Fatal(err)
 	}
-	file, err := filepath.Abs(filepath.Join(cmp.Or(*keep, t.TempDir()), "large.html"))
+	file, err := filepath.Abs(filepath.Join(cmp.Or(*keep, t.TempDir()), name+".html"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -58,7 +82,6 @@ func TestFirstScreen(t *testing.T) {
 		t.Fatal(err)
 	}
 	x.do(chromedp.Navigate("file://" + file))
-	check(2 * 14 * 9)
 }
 
 // download clicks the button that saves a file and returns the file's content.

@@ -1,0 +1,56 @@
+package plot
+
+import (
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+)
+
+// A timeSeries is one figure of the endurance runs.
+type timeSeries struct {
+	name, title, method string
+	figure              figure
+	value               func(result.Interval) float64
+}
+
+var enduranceSeries = []timeSeries{
+	{"heap", "Live heap", "The largest in each interval, as the Go GC last measured it.", figure{text: plain, name: "MiB", order: -1},
+		func(v result.Interval) float64 { return float64(v.Heap) / (1 << 20) }},
+	{"throughput", "Throughput", "The mean of each interval.", figure{text: plain, name: "million transactions per second", order: 1},
+		func(v result.Interval) float64 { return v.Rate / 1e6 }},
+	{"lag", "Horizon lag", "The largest in each interval. A faster variant allocates more xids in the same delay.", figure{text: plain, name: "million xids", order: -1},
+		func(v result.Interval) float64 { return float64(v.HorizonLag) / 1e6 }},
+	{"tail", "p99.9 latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
+		func(v result.Interval) float64 { return max(v.P999, 1) }},
+	{"max", "Maximum latency", "Of the transactions that ended in each interval.", figure{text: duration, name: "time per transaction", log: true, order: -1},
+		func(v result.Interval) float64 { return max(v.Max, 1) }},
+}
+
+// endurance draws each figure against time, with a line for each variant.
+func (d *drawing) endurance() (charts []*Chart) {
+	for _, s := range enduranceSeries {
+		c := &Chart{
+			Name: "endurance-" + s.name, title: s.title + " over time", subtitle: s.figure.name + "; lower is better",
+			xLabel: "seconds", xText: plain, yLabel: s.figure.name, figure: s.figure, markEvery: 5,
+		}
+		if s.figure.order > 0 {
+			c.subtitle = s.figure.name + "; higher is better"
+		}
+		for _, e := range d.run.Endurance {
+			for _, v := range e.Intervals {
+				pt := single(s.value(v), false, "")
+				pt.x = min(v.End, e.Planned) // the last interval includes the time that the workers take to stop
+				l := c.line(format.Plural(e.Goroutines, "goroutine"), e.Variant, d.looks[e.Variant])
+				l.points = append(l.points, pt)
+			}
+		}
+		if len(c.panels) == 0 {
+			return nil
+		}
+		_, end, _, _ := c.dataRange()
+		c.xTicks = linearTicks{plain}.Ticks(0, end)
+		c.arrange()
+		d.caption(c, s.method)
+		charts = append(charts, c)
+	}
+	return charts
+}

@@ -1,0 +1,68 @@
+package report
+
+import (
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
+)
+
+// shortPasses returns the verdicts of the checks that r passed with the code in designs.
+func shortPasses(r *result.Run, designs result.Designs) map[string]Cell {
+	if r == nil {
+		return nil
+	}
+	passes := map[string]Cell{}
+	for _, c := range r.Checks {
+		if c.Passed() && !r.Designs.Changed(designs, c.Variant) {
+			passes[c.Variant] = Cell{"no violation in " + whole(c.Operations) + " operations (short check)", Good}
+		}
+	}
+	return passes
+}
+
+// openViolations returns the violations of a run's check and endurance runs that no newer file
+// has resolved. A short run can miss a race, so it resolves one only if the code has changed.
+func openViolations(f File, newer []File) []scorecard.Violation {
+	if f.Run == nil {
+		return nil
+	}
+	return slices.DeleteFunc(scorecard.Violations(&result.Run{Stages: f.Run.Stages}), func(v scorecard.Violation) bool {
+		return slices.ContainsFunc(newer, func(n File) bool {
+			if n.Run == nil {
+				return n.Evidence.Check != nil && verdicts(n.Evidence)[v.Variant].Mark == Good
+			}
+			changed := n.Run.Xbench != f.Run.Xbench || f.Run.Designs.Changed(n.Run.Designs, v.Variant)
+			return changed && shortPasses(n.Run, n.Run.Designs)[v.Variant].Mark == Good
+		})
+	})
+}
+
+// coversStages reports whether newer has the stages of old, with endurance runs at least as demanding.
+func coversStages(newer, old *result.Run) bool {
+	for _, e := range old.Endurance {
+		if !slices.ContainsFunc(newer.Endurance, func(n result.Endurance) bool {
+			return n.Variant == e.Variant && n.Planned >= e.Planned && n.Goroutines >= e.Goroutines
+		}) {
+			return false
+		}
+	}
+	return len(newer.Store) >= len(old.Store) && len(newer.Checks) >= len(old.Checks)
+}
+
+// otherObjections names growth and stalls that only other runs of the same code have shown.
+func (m *model) otherObjections() (sentences []string) {
+	named := map[string]bool{}
+	for i, r := range m.runs {
+		for k, e := range r.Endurance {
+			objection := (&scorecard.Line{Endurance: &r.Endurance[k]}).Objection()
+			if objection == "" || named[e.Variant] || r.Designs.Changed(m.designs(), e.Variant) {
+				continue
+			}
+			if named[e.Variant] = true; i > 0 {
+				sentences = append(sentences, "In the run of "+moment(r.Started)+", "+e.Variant+" "+objection+".")
+			}
+		}
+	}
+	return sentences
+}

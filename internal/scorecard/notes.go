@@ -1,0 +1,101 @@
+package scorecard
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"xidlab/internal/format"
+)
+
+// Method says what the measured settings contain.
+func (c *Card) Method() string {
+	var parts []string
+	for s, cases := range c.cases {
+		var families, workers []string
+		for _, b := range cases {
+			families, workers = addOnce(families, b.row.Workload), addOnce(workers, strconv.Itoa(b.row.Threads))
+		}
+		if len(cases) == 0 {
+			continue
+		}
+		what, row := format.First(families, 3), cases[0].row
+		if len(families) > 3 {
+			what = fmt.Sprintf("mean of %d workload families", len(families))
+		}
+		conditions := format.Plural(c.Threads, "thread")
+		switch rows, sized := row.Param("rows"); Setting(s) {
+		case Alone:
+			conditions += ", " + row.Mode()
+		case Store:
+			if conditions = format.List(workers, "and") + " workers"; sized {
+				conditions = format.Group(rows, ",") + " rows, " + conditions
+			}
+		}
+		parts = append(parts, fmt.Sprintf("%v: %s; %s.", Setting(s), what, conditions))
+	}
+	return strings.Join(parts, " ")
+}
+
+func addOnce(list []string, s string) []string {
+	if slices.Contains(list, s) {
+		return list
+	}
+	return append(list, s)
+}
+
+// Caveats returns the limits of the card, the most important first.
+func (c *Card) Caveats() (caveats []string) {
+	var names, incomplete []string
+	undecided, unreliable := false, false
+	for _, l := range c.Lines {
+		names = append(names, l.Variant)
+		undecided = undecided || l.Verdict() == Undecided
+		unreliable = unreliable || slices.ContainsFunc(l.Speedups[:], func(s Speedup) bool { return s.Unreliable })
+		if lacks := c.lacks(l); len(lacks) > 0 {
+			incomplete = append(incomplete, l.Variant+" lacks "+strings.Join(lacks, ", "))
+		}
+	}
+	add := func(applies bool, sentence string) {
+		if applies {
+			caveats = append(caveats, sentence)
+		}
+	}
+	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(names))
+	add(len(c.run.Checks) == 0, "This run did not check correctness.")
+	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
+	add(undecided, "Undecided needs a longer -endure.")
+	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
+	add(unreliable, "? marks threads that often waited for a CPU.")
+	caveats = append(caveats, c.run.Caveats...)
+	if _, leader := c.choose(); c.objections() != "" {
+		caveats = append(caveats, c.worstCase(leader))
+	}
+	add(len(c.run.Endurance) > 0, "Latencies include waits for a CPU.")
+	add(c.run.Env.CPUs() > 0, "Nothing was measured beyond "+format.Plural(c.run.Env.CPUs(), "CPU")+".")
+	return present(caveats...)
+}
+
+// lacks returns the missing capabilities for which a variant skipped any work.
+func (c *Card) lacks(l *Line) (lacks []string) {
+	if l.Endurance != nil {
+		lacks = slices.Clone(l.Endurance.Lacks)
+	}
+	for _, s := range c.run.Skipped {
+		if s.Variant == l.Variant {
+			lacks = append(lacks, s.Lacks)
+		}
+	}
+	rows := c.run.Headline()
+	for _, row := range rows {
+		if row.Variant == l.Variant {
+			lacks = append(lacks, row.Lacks(rows...)...)
+		}
+	}
+	for i := range lacks {
+		lacks[i] = strings.TrimPrefix(lacks[i], "core.")
+	}
+	slices.Sort(lacks)
+	return slices.Compact(lacks)
+}

@@ -1,0 +1,162 @@
+package scorecard
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"xidlab/harness/stats"
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+)
+
+// Objection says why the variant is not recommended, such as "grows by 16 bytes per
+// transaction". It is "" if there is no reason.
+func (l *Line) Objection() string {
+	switch e := l.Endurance; {
+	case l.Failed:
+		return "violates the contract"
+	case e != nil && e.Grows:
+		return "grows by " + format.Significant(e.BytesPerTxn, 2) + " bytes per transaction"
+	case e != nil && e.Stalls:
+		return "stalls its horizon"
+	}
+	return ""
+}
+
+// Recommendation returns at most three sentences: the choice, its lead over the best design that
+// is not an epoch variant, and the variants that are ruled out or else the choice's worst case.
+func (c *Card) Recommendation() []string {
+	choice, leader := c.choose()
+	return present(choice, c.lead(leader), cmp.Or(c.objections(), c.worstCase(leader)))
+}
+
+func present(sentences ...string) []string {
+	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
+}
+
+// choose ranks the candidates by the geometric mean of the settings that all of them have.
+func (c *Card) choose() (sentence string, leader *Line) {
+	candidates := slices.DeleteFunc(slices.Clone(c.Lines), func(l *Line) bool { return l.Objection() != "" })
+	parts, score := map[*Line][]series{}, map[*Line]float64{}
+	var basis []string
+	for s := range Settings {
+		if !slices.ContainsFunc(candidates, func(l *Line) bool { return l.rates[s] == nil }) {
+			basis = append(basis, s.Phrase())
+			for _, l := range candidates {
+				parts[l] = append(parts[l], l.rates[s])
+				score[l] += math.Log(l.Over(candidates[0], s).Median)
+			}
+		}
+	}
+	switch {
+	case c.run.Partial:
+		return "No recommendation: the run is incomplete; continue it with xbench run -resume.", nil
+	case len(candidates) == 0:
+		return "No recommendation: no variant is left.", nil
+	case len(c.Lines) == 1:
+		return "No comparison: only " + candidates[0].Variant + " was measured.", nil
+	case len(candidates) == 1:
+		return "Only " + candidates[0].Variant + " is left to choose.", candidates[0]
+	case len(basis) == 0:
+		return "No recommendation: no workload ran in full on every variant; -details shows what ran.", nil
+	}
+
+	// The truly fastest variant is dropped only if one of the others beats it by chance. These
+	// one-sided tests share an error rate of 5 %.
+	confidence := 1 - 2*(1-stats.DefaultConfidence)/float64(max(len(candidates)-1, 2))
+	over := func(a, b *Line) stats.Summary { return mean(parts[a]).over(mean(parts[b]), confidence) }
+	slices.SortStableFunc(candidates, func(a, b *Line) int { return cmp.Compare(score[b], score[a]) })
+	leader = candidates[0]
+	var unbeaten []string
+	for _, l := range candidates {
+		if r := over(leader, l); r.Lo <= 1 || r.Median <= 1+summary.Margin {
+			unbeaten = append(unbeaten, l.Variant)
+		}
+	}
+	by := "in the mean of the three speed-ups"
+	if len(basis) < int(Settings) {
+		by = "by the speed-up " + format.List(basis, "and")
+	}
+	switch have, need := len(mean(parts[leader])), stats.Need(confidence); {
+	case have < need:
+		sentence = fmt.Sprintf("%s leads %s, but a ranking needs %d rounds and this run has %d", leader.Variant, by, need, have)
+	case len(unbeaten) == 1:
+		sentence = fmt.Sprintf("Choose %s: it is the fastest %s", leader.Variant, by)
+	case len(unbeaten) == len(candidates):
+		sentence = "No winner: no variant is significantly faster than another " + by
+	default:
+		sentence = fmt.Sprintf("Choose %s: they tie for the lead %s", format.List(unbeaten, "or"), by)
+	}
+	if c.run.Busy {
+		sentence += " (unreliable: the machine was busy)"
+	}
+	return sentence + ".", leader
+}
+
+func isEpoch(variant string) bool { return variant == "epoch" || strings.HasPrefix(variant, "epoch-") }
+
+// rivals are the other designs that are not epoch variants, recommended or not.
+func (c *Card) rivals(leader *Line) []*Line {
+	return slices.DeleteFunc(slices.Clone(c.Lines), func(l *Line) bool { return leader == nil || l == leader || isEpoch(l.Variant) })
+}
+
+// BestRival returns the fastest other design in a setting that is not an epoch variant, or nil.
+func (c *Card) BestRival(of *Line, s Setting) (best *Line) {
+	for _, l := range c.rivals(of) {
+		if r := of.Over(l, s); r.N > 0 && (best == nil || r.Median < of.Over(best, s).Median) {
+			best = l
+		}
+	}
+	return best
+}
+
+func (c *Card) lead(leader *Line) string {
+	var ratios []string
+	for s := range Settings {
+		if best := c.BestRival(leader, s); best != nil {
+			ratios = append(ratios, fmt.Sprintf("%s× %s (%s)", summary.Factor(leader.Over(best, s).Median), s.Phrase(), best.Variant))
+		}
+	}
+	if len(ratios) == 0 {
+		return ""
+	}
+	other := "other "
+	if isEpoch(leader.Variant) {
+		other = ""
+	}
+	return fmt.Sprintf("Over the best %sdesign that is not an epoch variant, %s has a speed-up of %s.", other, leader.Variant, format.List(ratios, "and"))
+}
+
+func (c *Card) objections() string {
+	var list []string
+	for _, l := range c.Lines {
+		if o := l.Objection(); o != "" {
+			list = append(list, l.Variant+" "+o)
+		}
+	}
+	if len(list) == 0 {
+		return ""
+	}
+	return "Not recommended: " + format.First(list, 3) + "."
+}
+
+// worstCase needs an interval for every case, because the smallest of many single ratios is mostly noise.
+func (c *Card) worstCase(leader *Line) (sentence string) {
+	lowest := math.Inf(1)
+	for _, b := range slices.Concat(c.cases[:]...) {
+		for _, l := range c.rivals(leader) {
+			r := seriesOf(b.cells[leader.Variant].Row).over(seriesOf(b.cells[l.Variant].Row), stats.DefaultConfidence)
+			if r.N > 0 && r.Short() {
+				return ""
+			}
+			if r.N > 0 && r.Median < lowest {
+				lowest = r.Median
+				sentence = fmt.Sprintf("The worst case of %s is %s, with %s× the throughput of %s.", leader.Variant, b.row.FullName(), summary.Factor(lowest), l.Variant)
+			}
+		}
+	}
+	return sentence
+}

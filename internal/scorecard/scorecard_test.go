@@ -1,0 +1,92 @@
+package scorecard
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard/scorecardtest"
+)
+
+func TestText(t *testing.T) {
+	const epoch = 2 // its index
+	for name, c := range map[string]struct {
+		edit      func(*result.Run)
+		want, not []string
+	}{
+		"a winner": {func(*result.Run) {}, []string{
+			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% 12 µs 1.3 s 5.0 MiB steady", "Choose epoch: ", "xbench explore",
+			"2.00× alone (sharded), 3.00× on the trace (rwmutex) and 1.20× in the store (sharded)", "tpc-b/rows=100000, with 1.20×",
+		}, []string{"busy", "Not recommended"}},
+		"growth": {func(r *result.Run) { r.Endurance[epoch].Grows, r.Endurance[epoch].BytesPerTxn = true, 16.2 },
+			[]string{"Choose sharded", "epoch grows by 16 bytes per transaction"}, nil},
+		"a stall": {func(r *result.Run) { r.Endurance[epoch].Stalls = true }, []string{"Choose sharded", "epoch stalls its horizon"}, nil},
+		"a failed check": {func(r *result.Run) { r.Checks[epoch].Violation = "wrong" },
+			[]string{"Choose sharded", "epoch VIOLATION - - - - - - -", "on 2 of 3 variants"}, nil},
+		"a failed workload": {func(r *result.Run) { r.Partial, r.Failures = true, []result.Failure{{Variant: "epoch"}} },
+			[]string{"Choose sharded", "epoch violates"}, nil},
+		"a failed baseline": {func(r *result.Run) { r.Endurance[0].Violation = "panic" }, []string{"over sharded", "epoch 0 in 250k 2.00±0%"}, nil},
+		"a vacuous check":   {func(r *result.Run) { r.Checks[epoch].Vacuous = true }, []string{"epoch vacuous", "check of epoch was vacuous"}, nil},
+		"a short run":       {func(r *result.Run) { r.Endurance[epoch].Short = true }, []string{"MiB undecided", "longer -endure"}, nil},
+		"an interruption":   {func(r *result.Run) { r.Partial, r.Concluded, r.Rows = true, false, nil }, []string{"-resume"}, []string{"Choose"}},
+		"no stages": {func(r *result.Run) { r.Stages = result.Stages{Scorecard: true} },
+			[]string{"did not check", "did not look for growth", "alone and on the trace"}, []string{"steady", "No violation"}},
+		"external load": {func(r *result.Run) { r.Busy = true }, []string{"the machine was busy"}, nil},
+		"parked threads": {func(r *result.Run) {
+			for i := range r.Rows[0].Slices {
+				r.Rows[0].Slices[i].Contamination.CoRun = 0.4
+			}
+		}, []string{"?4.00"}, []string{"busy"}},
+		"few rounds": {func(r *result.Run) {
+			for i := range r.Store {
+				r.Store[i].Slices = r.Store[i].Slices[:2]
+			}
+		}, []string{"epoch leads", "1.50 12 µs"}, []string{"Choose", "worst case"}},
+		"a tie": {func(r *result.Run) {
+			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 3.9, Trace: 3, Store: 1.5})...)
+		}, []string{"Choose epoch or epoch-tsc", "2.00× alone (sharded)"}, nil},
+	} {
+		r := scorecardtest.Run(scorecardtest.Three()...)
+		c.edit(r)
+		text := New(r, nil).Text(false)
+		for _, s := range slices.Concat(c.want, c.not) {
+			if want := slices.Contains(c.want, s); strings.Contains(strings.Join(strings.Fields(text), " "), s) != want {
+				t.Errorf("%s: want %q: %v, in\n%s", name, s, want, text)
+			}
+		}
+	}
+}
+
+func TestFamilyCountsOnce(t *testing.T) {
+	r := scorecardtest.Run(scorecardtest.Three()...)
+	for _, d := range scorecardtest.Three() {
+		for active := range 4 {
+			r.Rows = append(r.Rows, scorecardtest.Row(d.Name, "txn-snapshot", 2, 13, d.Alone*d.Alone, result.Param{Key: "active", Value: strconv.Itoa(active)}))
+		}
+	}
+	if got := New(r, nil).Line("epoch").Speedups[Alone].Median; math.Abs(got-8) > 1e-9 {
+		t.Errorf("the mean of 4 and a family at 16 is %v, want 8", got)
+	}
+}
+
+func TestTenVariantsFit(t *testing.T) {
+	r := scorecardtest.Run(scorecardtest.Ten()...)
+	r.Busy, r.Caveats = true, slices.Repeat([]string{"A caveat of some length \x1b[2J."}, 40)
+	for i := 3; i < 10; i++ {
+		r.Endurance[i].Grows, r.Endurance[i].PeakHeap = true, 20_000<<20
+	}
+	card := New(r, nil)
+	text := card.Text(false)
+	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+	if len(lines) > 30 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) ||
+		!strings.Contains(text, "-details") || strings.Contains(text, "\x1b") || len(card.Recommendation()) != 3 {
+		t.Errorf("%d lines:\n%s", len(lines), text)
+	}
+	if n := strings.Count(card.Text(true), "caveat"); n != 40 {
+		t.Errorf("the whole text has %d of 40 caveats", n)
+	}
+}

@@ -1,0 +1,66 @@
+// Package scorecardtest makes synthetic runs with every stage.
+package scorecardtest
+
+import (
+	"slices"
+	"strconv"
+
+	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
+)
+
+// A Design is a variant and its exact speed in each setting.
+type Design struct {
+	Name                string
+	Alone, Trace, Store float64
+}
+
+// Three returns designs among which epoch wins, and its best rival depends on the setting.
+func Three() []Design {
+	return []Design{{"rwmutex", 1, 1, 1}, {"sharded", 2, 0.5, 1.25}, {"epoch", 4, 3, 1.5}}
+}
+
+// Ten adds slower designs to Three.
+func Ten() []Design {
+	designs := Three()
+	for i := range 7 {
+		designs = append(designs, Design{"a-rather-long-name-" + strconv.Itoa(i), 1, 0.8, 1})
+	}
+	return designs
+}
+
+// Row returns a case in which the machine's speed changes from sample to sample.
+func Row(variant, workload string, threads, samples int, speed float64, params ...result.Param) result.Row {
+	row := result.Row{Variant: variant, Workload: workload, Params: params, Threads: threads, GC: "ballast"}
+	for i := range samples {
+		row.Slices = append(row.Slices, result.Slice{
+			Ops: int64(threads), WorkerOps: slices.Repeat([]int64{1}, threads), Seconds: float64(1+i%3) / speed / 1e6,
+			Contamination: result.Contamination{CoRun: 1},
+		})
+	}
+	return row
+}
+
+// Run returns a complete run in which every design passes the check and is steady.
+func Run(designs ...Design) *result.Run {
+	r := sample.Run()
+	r.Scorecard, r.Concluded = true, true
+	for _, d := range designs {
+		trace := Row(d.Name, "pgbench-mixed", 2, 40, d.Trace)
+		trace.Metrics = []result.Metric{{Name: "horizon-samples", Value: 1}}
+		r.Rows = append(r.Rows, Row(d.Name, "txn", 2, 13, d.Alone), trace)
+		for _, workers := range []int{2, 256} {
+			r.Store = append(r.Store, Row(d.Name, "tpc-b", workers, 9, d.Store, result.Param{Key: "rows", Value: "100000"}))
+		}
+		r.Checks = append(r.Checks, result.Check{Variant: d.Name, Operations: 250_000})
+		e := result.Endurance{
+			Variant: d.Name, Goroutines: 64, Planned: 5, Seconds: 5, Transactions: 5e6, PeakHeap: 5 << 20,
+			Latency: result.Latency{Count: 5e6, Max: 1.3e9, Quantiles: []result.Quantile{{Q: 0.999, Nanoseconds: 12e3}}},
+		}
+		for s := int64(1); s <= 5; s++ {
+			e.Intervals = append(e.Intervals, result.Interval{End: float64(s), Rate: 1e6 * d.Alone, Heap: s << 20, HorizonLag: s * 1e6, P999: 12e3, Max: 1.3e9})
+		}
+		r.Endurance = append(r.Endurance, e)
+	}
+	return r
+}

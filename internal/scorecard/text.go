@@ -1,0 +1,142 @@
+package scorecard
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+)
+
+// The verdicts of an endurance run and of a failed check, and the text of a cell without a measurement.
+const (
+	Steady, Grows, Stalls, Undecided = "steady", "grows", "stalls", "undecided"
+	Violated                         = "VIOLATION"
+	Missing                          = "-"
+)
+
+const (
+	nameWidth = 17
+	// otherLines is the most lines that the text has beside one for each variant.
+	otherLines = 20
+)
+
+// Verdict is the result of the variant's endurance run in one word.
+func (l *Line) Verdict() string {
+	switch e := l.Endurance; {
+	case e == nil:
+		return Missing
+	case e.Grows:
+		return Grows
+	case e.Stalls:
+		return Stalls
+	case e.Short:
+		return Undecided
+	}
+	return Steady
+}
+
+// Heads names the cells of a line.
+func Heads() []string {
+	return []string{"variant", "check", Alone.String(), Trace.String(), Store.String(), "p99.9", "max", "peak heap", "verdict"}
+}
+
+// Cells returns the text of a line.
+func (c *Card) Cells(l *Line) []string {
+	cells := []string{format.Line(l.Variant), l.checked()}
+	for _, s := range l.Speedups {
+		text := summary.Factor(s.Median)
+		if s.Unreliable {
+			text = "?" + text
+		}
+		if s.N == 0 {
+			text = Missing
+		} else if !s.Short() && l.Variant != c.Baseline {
+			text += fmt.Sprintf("±%d%%", int(math.Ceil(100*s.Spread()-1e-9)))
+		}
+		cells = append(cells, text)
+	}
+	tail, longest, heap := Missing, Missing, Missing
+	if e := l.Endurance; e != nil {
+		if ns, ok := e.Latency.At(0.999); ok {
+			tail = duration(ns)
+		}
+		longest, heap = duration(e.Latency.Max), format.Fixed(float64(e.PeakHeap)/(1<<20), 1)+" MiB"
+	}
+	return append(cells, tail, longest, heap, l.Verdict())
+}
+
+func (l *Line) checked() string {
+	switch {
+	case l.Failed:
+		return Violated
+	case l.Check == nil:
+		return Missing
+	case !l.Check.Passed():
+		return "vacuous"
+	}
+	return "0 in " + format.Compact(l.Check.Operations)
+}
+
+func duration(ns float64) string {
+	x, unit := format.Duration(ns)
+	return format.Significant(x, 2) + " " + unit
+}
+
+// load describes the endurance runs, such as "64 goroutines for 5s".
+func (c *Card) load() string {
+	if len(c.run.Endurance) == 0 {
+		return "no endurance run"
+	}
+	e := c.run.Endurance[0]
+	return fmt.Sprintf("%s for %v", format.Plural(e.Goroutines, "goroutine"), time.Duration(e.Planned*float64(time.Second)).Round(time.Millisecond))
+}
+
+// Title is the caption of the card as a table.
+func (c *Card) Title() string {
+	return "Speed-up over " + cmp.Or(c.Baseline, "the baseline") + " alone, on the trace and in the store. Latency, heap and verdict: " + c.load() + "."
+}
+
+// Legend explains the columns.
+func (c *Card) Legend() string {
+	return strings.Join(present("check: violations in recorded operations.", c.Method(), "±: 95 % interval."), " ")
+}
+
+// Text returns the card for a terminal of 100 columns. Unless whole is set, it omits the caveats
+// that do not fit into 30 lines with ten variants.
+func (c *Card) Text(whole bool) string {
+	text := fmt.Sprintf("%*s %32s  %36s\n", nameWidth+11, "", "SPEED-UP over "+shorten(cmp.Or(format.Line(c.Baseline), Missing)), c.load()) + row(Heads())
+	for _, l := range c.Lines {
+		text += row(c.Cells(l))
+	}
+	text += "\n"
+	for _, sentence := range c.Recommendation() {
+		text += format.Paragraph("", 2, format.Line(sentence))
+	}
+	text += "\n" + format.Paragraph("", 2, format.Line(c.Legend()))
+	for caveats, more := c.Caveats(), ""; ; caveats, more = caveats[:len(caveats)-1], " More with -details." {
+		all := text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(caveats, " ")+more))
+		if whole || len(caveats) == 0 || strings.Count(all, "\n") <= otherLines+max(len(c.Lines), 10) {
+			return all
+		}
+	}
+}
+
+func row(cells []string) string {
+	text := fmt.Sprintf("%-*s", nameWidth, shorten(cells[0]))
+	for i, width := range []int{10, 10, 10, 10, 7, 7, 10, 10} {
+		text += fmt.Sprintf(" %*s", width, cells[i+1])
+	}
+	return text + "\n"
+}
+
+// shorten keeps both ends of a long name, because related designs tend to differ in the suffix.
+func shorten(name string) string {
+	if r := []rune(name); len(r) > nameWidth {
+		return string(r[:nameWidth/2]) + "…" + string(r[len(r)-nameWidth/2:])
+	}
+	return name
+}
