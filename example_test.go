@@ -77,6 +77,9 @@ func TestExample(t *testing.T) {
 		{`rwmutex .* procarray .* mine\n`, `Skipped\s+for\s[^:]*\bmine\b[^:]*:(?s:.*)\sretain\s+\(needs\s+core.Retainer\)`},
 		{`report.html`},
 	}
+	if testsize.Long() { // all workloads, and so a scorecard
+		want[2] = []string{`\nmine +0 in .* grows\n`, `mine\s+lacks\s[^:]*Retainer`}
+	}
 	for i, line := range slices.Collect(strings.Lines(block(t, testfile.Read(t, "README.md"), "sh", 2))) {
 		s.expect(shortened(line), 0, want[i]...)
 	}

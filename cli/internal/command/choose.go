@@ -13,6 +13,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
 )
 
 func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
@@ -41,7 +42,13 @@ func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
 			}
 			continue
 		}
-		found, err := workload.Find(name, builtinTrace)
+		if l, err := oltp.Find(name); err != nil {
+			return nil, err
+		} else if l != nil {
+			add(l)
+			continue
+		}
+		found, err := workload.Find(name, append(oltp.Families(), builtinTrace)...)
 		if err != nil {
 			return nil, err
 		}
@@ -72,6 +79,11 @@ func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
 		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", f.pace, builtinTrace)
 	}
 	return loads, nil
+}
+
+func onStore(l workload.Load) bool {
+	_, ok := l.(*oltp.Load)
+	return ok
 }
 
 // traceName names a workload after the file of its trace, as the name of a

@@ -30,7 +30,7 @@ const logFile = "../../../harness/trace/testdata/pgbench-mixed.csvlog.gz"
 
 // brief are flags for a run of a fraction of a second.
 func brief(dir string, more ...string) []string {
-	return append([]string{"run", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false", "-threads", "1", "-plots=false"}, more...)
+	return append([]string{"run", "-o", dir, "-duration", "1ms", "-slices", "2", "-pinned=false", "-threads", "1", "-plots=false", "-check=false", "-endure=0", "-store=false"}, more...)
 }
 
 // resultFile returns the one result under dir.
@@ -332,18 +332,27 @@ func TestConfigure(t *testing.T) {
 		{ID: 0, Core: 0}, {ID: 1, Core: 0}, {ID: 2, Core: 1}, {ID: 3, Core: 1}, {ID: 4, Core: 2}, {ID: 5, Core: 3},
 	}}
 	f := func(change func(*runFlags)) *runFlags {
-		f := &runFlags{set: newFlagSet("run", nil), pace: "max", duration: 1, gc: "off", pinned: pinnedFalse, workload: "txn"}
+		f, _ := newRunFlags(nil)
+		f.gc, f.pinned, f.workload = "off", pinnedFalse, "txn"
 		change(f)
 		return f
 	}
-	cfg, _, err := configure(testInvocation(nil, nil), f(func(*runFlags) {}), top)
+	inv := testInvocation(nil, nil)
+	configured := func(f *runFlags, top pin.Topology) (*harness.Config, []string, error) {
+		plan, notes, err := configure(inv, f, top)
+		if err != nil {
+			return nil, nil, err
+		}
+		return plan.workloads, notes, nil
+	}
+	cfg, _, err := configured(f(func(*runFlags) {}), top)
 	if err != nil || len(cfg.Variants) != len(variants.All) {
 		t.Fatalf("%v, %d variants", err, len(cfg.Variants))
 	}
 	if want := []int{1, 2, 4, 6}; !slices.Equal(cfg.Threads, want) {
 		t.Errorf("threads %v, want %v", cfg.Threads, want)
 	}
-	cfg, notes, err := configure(testInvocation(nil, nil), f(func(f *runFlags) { f.cpus, f.threads = "1-3", "5,2,2" }), top)
+	cfg, notes, err := configured(f(func(f *runFlags) { f.cpus, f.threads = "1-3", "5,2,2" }), top)
 	if err != nil || !slices.Equal(cfg.CPUs, []int{2, 1, 3}) || !slices.Equal(cfg.Threads, []int{2, 5}) {
 		t.Errorf("%v: CPUs %v, threads %v; want other cores first, and numbers in order, once", err, cfg.CPUs, cfg.Threads)
 	}
@@ -351,15 +360,15 @@ func TestConfigure(t *testing.T) {
 		t.Errorf("notes %q do not say that threads share CPUs", notes)
 	}
 	// More threads than CPUs are goroutines, unless pins are asked for.
-	cfg, notes, err = configure(testInvocation(nil, nil), f(func(f *runFlags) { f.pinned, f.threads = pinnedAuto, "1,7" }), top)
+	cfg, notes, err = configured(f(func(f *runFlags) { f.pinned, f.threads = pinnedAuto, "1,7" }), top)
 	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "7 threads share 6 CPUs") || !strings.Contains(notes[0], "measured unpinned") {
 		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
 	}
-	cfg, _, err = configure(testInvocation(nil, nil), f(func(f *runFlags) { f.workload = "txn,txn-snapshot,txn, pgbench-mixed"; f.gc = "off,ballast,off" }), top)
+	cfg, _, err = configured(f(func(f *runFlags) { f.workload = "txn,txn-snapshot,txn, pgbench-mixed"; f.gc = "off,ballast,off" }), top)
 	if err != nil || len(cfg.Loads) != 6 || len(cfg.Modes) != 2 {
 		t.Errorf("%v: %d workloads, %d modes", err, len(cfg.Loads), len(cfg.Modes))
 	}
-	cfg, _, err = configure(testInvocation(nil, nil), f(func(f *runFlags) { f.workload = "" }), top)
+	cfg, _, err = configured(f(func(f *runFlags) { f.workload = "" }), top)
 	if err != nil || len(cfg.Loads) != len(workload.All())+1 {
 		t.Errorf("%v: %d workloads; want all, and the built-in trace", err, len(cfg.Loads))
 	}
@@ -383,9 +392,9 @@ func TestConfigure(t *testing.T) {
 		}
 	}
 	// A system that does not permit pinning: there are no such CPUs.
-	inv := &invocation{system: realSystem(), variants: variants.All}
+	inv.system = realSystem()
 	far := pin.Topology{CPUs: []pin.CPU{{ID: 900}}}
-	cfg, notes, err = configure(inv, f(func(f *runFlags) { f.pinned = pinnedAuto }), far)
+	cfg, notes, err = configured(f(func(f *runFlags) { f.pinned = pinnedAuto }), far)
 	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "everything is measured unpinned") {
 		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
 	}

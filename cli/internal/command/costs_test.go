@@ -18,7 +18,7 @@ import (
 // briefCosts are flags for all lines, with too few slices for a verdict.
 func briefCosts(dir string, more ...string) []string {
 	slices := strconv.Itoa(testsize.Pick(1, 2))
-	return append([]string{"run", "-costs", "-o", dir, "-duration", "1ms", "-slices", slices, "-pinned=false"}, more...)
+	return append([]string{"run", "-costs", "-o", dir, "-duration", "1ms", "-slices", slices, "-pinned=false", "-check=false"}, more...)
 }
 
 func TestCosts(t *testing.T) {

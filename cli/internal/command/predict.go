@@ -149,6 +149,9 @@ func (f *predictFlags) chosenCores(p *evidence.Profile) ([]int, error) {
 func (f *predictFlags) chosenWorkloads(list string) (chosen []predict.Workload, err error) {
 	loads, err := chosenLoads(&runFlags{workload: list, trace: f.trace, pace: paceMax})
 	for _, l := range loads {
+		if onStore(l) {
+			return nil, fmt.Errorf("workload %s starts goroutines, which predict cannot simulate: measure it with xbench run", l.Name())
+		}
 		w := predict.Workload{Name: l.Name(), Unit: "transaction", Trace: f.trace}
 		if mix, ok := l.(*workload.Mix); ok {
 			w.Unit, w.Trace = mix.Unit(), ""

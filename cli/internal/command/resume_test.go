@@ -11,7 +11,7 @@ import (
 
 func TestRunResume(t *testing.T) {
 	dir := t.TempDir()
-	args := []string{"run", "-o", dir, "-duration", "1ms", "-plots=false", "-pinned=false", "-threads", "1", "-workload", "txn", "-variant", "rwmutex,epoch", "-slices", "8"}
+	args := []string{"run", "-o", dir, "-duration", "1ms", "-plots=false", "-check=false", "-pinned=false", "-threads", "1", "-workload", "txn", "-variant", "rwmutex,epoch", "-slices", "8"}
 	interrupted(t, args...)
 	file := resultFile(t, dir)
 	partial := loadRun(t, file)

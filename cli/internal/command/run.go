@@ -14,7 +14,6 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/build"
-	"xidlab/cli/internal/render"
 	"xidlab/harness"
 	"xidlab/harness/costs"
 	"xidlab/harness/pin"
@@ -26,18 +25,19 @@ const (
 	// builtinTrace is the name of the workload that replays trace.Pgbench.
 	builtinTrace = "pgbench-mixed"
 
-	// What a run may take. The plots, and what the shell and the compiler add,
-	// come on top.
+	// What the samples may take. The check, the endurance runs and the plots come on top.
 	usualDuration       = 165 * time.Second
 	threadCountDuration = 65 * time.Second // for each beyond two
 	pacedDuration       = 100 * time.Second
 	quickDuration       = 8 * time.Second
+	quickFullDuration   = 18 * time.Second
 )
 
 // runFlags are the flags of xbench run, as typed.
 type runFlags struct {
 	set  *flag.FlagSet
 	with withFlag
+	stageFlags
 
 	quick, json, costs, explain, details, plots   bool
 	variant, workload, trace, pace, threads, cpus string
@@ -54,9 +54,10 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs := newFlagSet("run", help)
 	f := &runFlags{set: fs}
 	f.with.define(fs)
+	f.stageFlags.define(fs)
 	fs.StringVar(&f.resume, "resume", "", "continue the interrupted run in `FILE` with its original flags")
-	fs.BoolVar(&f.quick, "quick", false, "a first look: few samples, pinned, Go GC off")
-	fs.BoolVar(&f.details, "details", false, "print the tables of every mode, latencies and metrics before the summary")
+	fs.BoolVar(&f.quick, "quick", false, "a first look: short stages, few samples, pinned, Go GC off")
+	fs.BoolVar(&f.details, "details", false, "print every workload, mode, latency and metric before the summary")
 	fs.BoolVar(&f.costs, "costs", false, "check single operations of "+strings.Join(costs.Variants(), ", ")+"\n\tagainst their performance targets; -variant shows others")
 	fs.BoolVar(&f.explain, "explain", false, "record and print the variants' internal counters, such as retries")
 	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
@@ -66,7 +67,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M)")
 	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: from 1 to the number of CPUs)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
-	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget; exceeded if the minimum number of samples takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickDuration.String()+", with -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
+	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
 	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for the workloads and the order of samples")
 	fs.BoolVar(&f.json, "json", false, "print the results as JSON instead of text")
@@ -80,16 +81,19 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 func runCommand(inv *invocation) *ffcli.Command {
 	f, fs := newRunFlags(&inv.help)
 	return &ffcli.Command{
-		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Measure the variants, print a summary and write a report.",
-		LongHelp: `Runs every variant on every workload in short, interleaved samples. The summary gives
-speed-ups over rwmutex in the headline mode (by default pinned, with the Go GC on).
+		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, print a scorecard and write a report.",
+		LongHelp: `Has four stages: a short correctness check, an endurance run of many goroutines on one
+manager, interleaved samples of every workload, and YCSB and TPC-B on an MVCC store.
+A variant that violates the contract, grows or stalls its horizon is not recommended.
+With -workload, -trace, -pace or -costs, only the check and those workloads run.
 ^C keeps what was measured; -resume continues.
 
 EXAMPLES
-  xbench run                                       everything: under three minutes on two CPUs
+  xbench run                                       everything: under four minutes on two CPUs
   xbench run -quick                                a first look
   xbench run -with ./mine                          with your own manager
   xbench run -details                              with the tables of every mode
+  xbench run -variant epoch -endure 1h             an hour on one manager
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
   xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
   xbench run -trace shop.trace -pace 1x            a trace at its recorded pace
@@ -150,6 +154,8 @@ func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
 		return quickCostsDuration
 	case f.costs:
 		return costsDuration
+	case f.quick && cfg.Weight != nil:
+		return quickFullDuration
 	case f.quick:
 		return quickDuration
 	case cfg.Paced:
@@ -162,10 +168,11 @@ func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
 func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder) error {
 	started := time.Now()
 	top := inv.topology()
-	cfg, notes, err := configure(inv, f, top)
+	plan, notes, err := configure(inv, f, top)
 	if err != nil {
 		return err
 	}
+	cfg := plan.workloads
 	if cfg.Paced {
 		notes = append(notes, "in a paced replay, ns/op is mostly waiting: read the latencies instead; -duration determines how much of the trace a sample covers")
 	}
@@ -193,17 +200,13 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
 		}
 	}
-	show := render.NewProgress(inv.log)
-	cfg.Progress = show.Run
-	notes, err = inv.measure(ctx, *cfg, rec)
-	show.Clear()
+	stages := &stagedRun{invocation: inv, flags: f, plan: plan, top: top, rec: rec}
+	err = stages.all(ctx)
+	notes = stages.notes
 	if len(notes) > 2 && !f.details && !f.json && !f.costs { // the summary marks the missing rows
 		notes = []string{fmt.Sprintf("%s (and %d more notes with -details)", notes[0], len(notes)-1)}
 	}
 	inv.note(notes...)
-	if err == nil {
-		err = rec.Finish(time.Now())
-	}
 	switch {
 	case errors.Is(err, context.Canceled):
 		err = &codedError{exitInterrupted, fmt.Errorf("interrupted: the results so far are saved; resume with %s run -resume %s", selfCommand(), format.Command([]string{rec.JSONPath()}))}
@@ -220,14 +223,14 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 
 // configure turns flags into what to measure. Its notes say what will be
 // different from what a reader expects.
-func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Config, notes []string, err error) {
+func configure(inv *invocation, f *runFlags, top pin.Topology) (plan *runPlan, notes []string, err error) {
 	if f.duration <= 0 {
 		return nil, nil, usageError(fmt.Errorf("-duration %v measures nothing: give a positive one, such as -duration 30s", f.duration))
 	}
 	if f.slices < 0 {
 		return nil, nil, usageError(fmt.Errorf("-slices %d: give a positive number", f.slices))
 	}
-	cfg = &harness.Config{Budget: f.duration, Slices: f.slices, Seed: f.seed, Paced: f.pace != paceMax, Explained: f.explain}
+	cfg := &harness.Config{Budget: f.duration, Slices: f.slices, Seed: f.seed, Paced: f.pace != paceMax, Explained: f.explain}
 	if cfg.Rates, err = parseRates(f.rate); err != nil {
 		return nil, nil, usageError(err)
 	}
@@ -245,7 +248,8 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 	if err != nil {
 		return nil, nil, usageError(err)
 	}
-	cfg.Variants = measured(inv.resolved(chosen))
+	chosen = inv.resolved(chosen)
+	cfg.Variants = measured(chosen)
 	if cfg.Loads, err = ofLoads(f); err != nil {
 		return nil, nil, usageError(err)
 	}
@@ -275,6 +279,10 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 		}
 		notes = append(notes, note)
 	}
+	if f.pinned == pinnedAuto && pinned != pinnedFalse && slices.ContainsFunc(cfg.Loads, onStore) {
+		pinned = pinnedFalse
+		notes = append(notes, "the store's workers yield, which is slow on pinned threads; everything is measured unpinned unless you give -pinned=true")
+	}
 	if pinned != pinnedFalse {
 		if err := inv.tryPins(cfg.CPUs); err != nil {
 			if f.pinned != pinnedAuto {
@@ -287,10 +295,10 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (cfg *harness.Con
 	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
 		return nil, nil, usageError(err)
 	}
-	if !isSet(f.set, "duration") {
-		cfg.Budget = defaultDuration(f, cfg)
+	if plan, err = planStages(f, cfg, chosen); err != nil {
+		return nil, nil, usageError(err)
 	}
-	return cfg, notes, nil
+	return plan, notes, nil
 }
 
 // chosenModes returns each mode once. By default the first has the Go GC off, because

@@ -43,7 +43,7 @@ func BenchmarkAA(b *testing.B) {
 
 func runCopies(b *testing.B, design string) *summary.Summary {
 	dir := b.TempDir()
-	inv := testInvocation(io.Discard, io.Discard, "run", "-plots=false", "-o", dir, "-seed", fmt.Sprint(rand.Uint64()))
+	inv := testInvocation(io.Discard, io.Discard, "run", "-plots=false", "-check=false", "-endure=0", "-store=false", "-o", dir, "-seed", fmt.Sprint(rand.Uint64()))
 	inv.system, inv.variants = realSystem(), nil
 	v := variants.All[slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == design })]
 	for i := range 5 {

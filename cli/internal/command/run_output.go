@@ -14,6 +14,8 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 )
 
 // present writes the report and the plots if draw is set, and then prints the run.
@@ -21,12 +23,13 @@ import (
 func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Config, draw bool) error {
 	r, base := rec.Run(), plotBase(rec.JSONPath())
 	paths := fmt.Sprintf("results  %s  (for benchstat -col /variant)\n         %s\n", rec.BenchPath(), rec.JSONPath())
-	var answer []string
+	var answer, excluded []string
 	var fileErr error
 	if !f.costs && len(r.Measured()) > 0 {
 		files := append(savedEvidence(inv, filepath.Dir(base)), report.File{Path: rec.JSONPath(), Run: r})
 		page, err := report.New(files, report.Options{Variants: described(inv.known())})
 		if fileErr = err; err == nil {
+			excluded = page.Excluded
 			for _, sentence := range page.Answer {
 				answer = append(answer, sentence.Plain())
 			}
@@ -40,7 +43,7 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 	if fileErr != nil {
 		fileErr = environmentError(fileErr)
 	}
-	err := printRun(inv, f, r, cfg, answer)
+	err := printRun(inv, f, r, cfg, answer, excluded)
 	if err == nil {
 		w := inv.out
 		if f.json {
@@ -85,7 +88,7 @@ func writeDrawings(page *report.Report, r *result.Run, base string) (paths strin
 }
 
 // printRun prints what the flags ask for. The summary comes last, so it stays on the screen.
-func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, answer []string) (err error) {
+func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, answer, excluded []string) (err error) {
 	var lines []costs.Line
 	if f.costs {
 		lines = judgeCosts(inv, f, r, cfg)
@@ -110,8 +113,27 @@ func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, 
 	if err == nil && f.explain {
 		err = render.Explanation(inv.out, r)
 	}
-	if s := summary.New(r); err == nil && s != nil && !f.costs {
-		_, err = io.WriteString(inv.out, "\n"+s.Text(answer))
+	if err == nil {
+		_, err = io.WriteString(inv.out, conclusion(f, r, answer, excluded))
 	}
 	return err
+}
+
+// conclusion is the scorecard, or the matrix of speed-ups if the run has none.
+func conclusion(f *runFlags, r *result.Run, answer, excluded []string) (text string) {
+	if card := scorecard.New(r, excluded); card != nil {
+		for _, part := range []*result.Run{r, r.StoreRun()} {
+			if s := summary.New(part); s != nil && f.details {
+				text += "\n" + s.Text(nil)
+			}
+		}
+		return text + "\n" + card.Text(f.details)
+	}
+	if s := summary.New(r); s != nil && !f.costs {
+		text = "\n" + s.Text(answer)
+	}
+	for _, note := range scorecard.CheckNotes(r.Checks) {
+		text += format.Paragraph("", 2, note)
+	}
+	return text
 }

@@ -21,7 +21,7 @@ import (
 func TestRunEndsInAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)
-	contains(t, out, "Speed-up over rwmutex", "1 THREAD", "2 THREADS", builtinTrace, "geometric mean", "Limits:")
+	contains(t, out, "SPEED-UP over rwmutex", "mean of 11 workload families", builtinTrace, "Limits:")
 	if n := strings.Count(log+out, "\n"); n > 60-len([]string{"plots", "report"}) || !strings.HasPrefix(log, "Expected duration: ") {
 		t.Errorf("%d lines:\n%s%s", n, log, out)
 	}
@@ -32,6 +32,7 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 	out, log = succeed(t, brief(dir, "-workload", "autocommit", "-variant", "rwmutex,epoch", "-plots")...)
 	_, page, _ := strings.Cut(out, "\nreport   ")
 	contains(t, testfile.Read(t, strings.TrimSpace(page)), "<svg", "</html>")
+	contains(t, out, "Speed-up over rwmutex", "1 THREAD")
 	contains(t, log, "left out of the report", damaged)
 	if _, err := os.Stat(plotBase(first) + ".html"); err == nil {
 		t.Error("-plots=false wrote a report")
@@ -46,10 +47,12 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 			top.CPUs = append(top.CPUs, pin.CPU{ID: id, Core: id})
 		}
 		f, _ := newRunFlags(io.Discard)
-		cfg, _, err := configure(testInvocation(io.Discard, io.Discard), f, top)
+		plan, _, err := configure(testInvocation(io.Discard, io.Discard), f, top)
 		if err != nil {
 			t.Fatal(err)
 		}
+		cfg := plan.workloads
+		cfg.Budget += plan.store.Budget
 		modes := []harness.Mode{{Pinned: true, GC: harness.GCOff}, {GC: harness.GCOff}, {Pinned: true, GC: harness.GCBallast}}
 		most := seconds * time.Second
 		if cfg.Budget > most || cfg.Budget < min(most, harness.FullBudget(*cfg)) || slices.Max(cfg.Threads) != cpus || !slices.Equal(cfg.Modes, modes) {
@@ -77,7 +80,7 @@ func TestReleasedResult(t *testing.T) {
 	here := t.TempDir()
 	succeed(t, brief(here, "-workload", "txn", "-variant", "epoch")...)
 	old := loadRun(t, file)
-	old.Env, old.Command = loadRun(t, resultFile(t, here)).Env, append(old.Command, "-pinned=false")
+	old.Env, old.Command = loadRun(t, resultFile(t, here)).Env, append(old.Command, "-pinned=false", "-check=false")
 	for i := range old.Rows {
 		old.Rows[i].Slices = old.Rows[i].Slices[:2]
 	}

@@ -12,6 +12,8 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/cpuload"
+	"xidlab/internal/endure"
 	"xidlab/internal/predict"
 	"xidlab/variants"
 )
@@ -26,9 +28,11 @@ type system struct {
 	sleep    func(time.Duration)
 	measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
 	stress   func(context.Context, stress.Config) (*stress.Report, error)
+	endure   func(context.Context, endure.Config) (result.Endurance, error)
 	survey   func(context.Context, survey.Config) (*survey.Report, error)
 	gate     func(context.Context, *gate.Config, *gate.State) error
 
+	watchLoad     func() (busy func() bool)
 	hardwareClock func() error // why it is unavailable
 	simulator     func(context.Context, *invocation, *predictFlags) (*simulator, error)
 	published     func(ctx context.Context, seed uint64) ([]evidence.Trial, error)
@@ -38,7 +42,7 @@ func realSystem() system {
 	return system{
 		topology: pin.ReadTopology, tryPins: tryPins, clock: pin.NewClock, now: time.Now, sleep: time.Sleep,
 		measure: harness.Measure, stress: stress.Run, survey: survey.Run, gate: gate.Run, hardwareClock: checkHardwareClock,
-		simulator: buildSimulator, published: predict.Published,
+		simulator: buildSimulator, published: predict.Published, endure: endure.Run, watchLoad: cpuload.Watch,
 	}
 }
 

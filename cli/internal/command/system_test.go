@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/endure"
 	"xidlab/internal/testsize"
 )
 
@@ -48,6 +49,11 @@ func testSystem(midway func(context.Context)) system {
 			// spins whenever the kernel has descheduled the sweeper.
 			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(testsize.Pick(1, 2)))
 			return host.measure(ctx, cfg, rec)
+		},
+		watchLoad: func() func() bool { return func() bool { return false } },
+		endure: func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
+			midway(ctx)
+			return host.endure(ctx, cfg)
 		},
 		simulator: formulaSimulator(midway),
 		published: publishedTrials,

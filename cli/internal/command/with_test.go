@@ -69,7 +69,7 @@ func TestOutputsLabelModels(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const label = "procarray (PostgreSQL 14) is a model of a design"
 	for _, line := range []string{
-		"run -variant epoch,procarray -workload txn -threads 1 -slices 1 -duration 1ms -pinned=false",
+		"run -variant epoch,procarray -workload txn -threads 1 -slices 1 -duration 1ms -pinned=false -check=false",
 		"check -variant procarray -workload txn -duration 1s -pinned=false -clock counter",
 		"check -isolation -variant procarray -duration 100ms",
 		"compare epoch procarray",
@@ -118,7 +118,7 @@ func withBare(t *testing.T, source string) func(line string, code int, want stri
 	}
 }
 
-const oneSample = "run -threads 1 -slices 1 -duration 1ms -pinned=false "
+const oneSample = "run -threads 1 -slices 1 -duration 1ms -pinned=false -check=false "
 
 func TestSkippedWorkNeverPasses(t *testing.T) {
 	t.Chdir(t.TempDir())

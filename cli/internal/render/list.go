@@ -7,6 +7,7 @@ import (
 	"xidlab/harness"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
+	"xidlab/internal/oltp"
 )
 
 // List writes the variants and workloads.
@@ -21,7 +22,10 @@ func List(out io.Writer, variants []harness.Variant, builtinTrace string) error 
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
 	fmt.Fprintf(w, "  %s\t%s\n", builtinTrace, "replay of a PostgreSQL log: pgbench at several isolation levels, with savepoints and a long-running reader")
-	fmt.Fprintf(w, "\nSINGLE OPERATIONS, measured by xbench run -costs or when named with -workload\n")
+	for _, l := range oltp.All(oltp.DefaultRows) {
+		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
+	}
+	fmt.Fprintf(w, "\nSINGLE OPERATIONS, measured by xbench run -costs or when named; old-rows and txn-horizon also by default\n")
 	for _, l := range workload.Operations() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}

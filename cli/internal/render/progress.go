@@ -23,7 +23,7 @@ type Progress struct {
 	done    int // calls of Count
 	tenth   int // of the run that a plain line was written for
 
-	quarters int // lines written by Run
+	quarters int // of the work that plain lines have reported
 }
 
 // defaultColumns is the width of a terminal that does not tell.
@@ -55,18 +55,16 @@ func (p *Progress) Show(at harness.Progress) {
 	}
 }
 
-// Run is like Show, but for xbench run. It first writes the expected duration.
-// If the output is not a terminal, it writes only three more lines after that.
+// Stage announces a stage of xbench run.
+func (p *Progress) Stage(what string) { fmt.Fprintln(p.w, what) }
+
+// Run is like Show, but for xbench run. If the output is not a terminal, it writes one line, halfway.
 func (p *Progress) Run(at harness.Progress) {
-	if p.quarters == 0 {
-		p.quarters++
-		fmt.Fprintf(p.w, "Expected duration: %s (about %d samples)\n", max(at.Left.Round(time.Second), time.Second), at.Total)
-	}
 	if p.columns > 0 {
 		p.Show(at)
-	} else if 4*at.Done/at.Total >= p.quarters {
-		fmt.Fprintf(p.w, "%d%% after %s, about %s left\n", 25*p.quarters, time.Since(p.began).Round(time.Second), at.Left.Round(time.Second))
-		p.quarters++
+	} else if p.quarters == 0 && 2*at.Done >= at.Total {
+		fmt.Fprintf(p.w, "  50%% after %s, about %s left\n", time.Since(p.began).Round(time.Second), at.Left.Round(time.Second))
+		p.quarters = 2
 	}
 }
 

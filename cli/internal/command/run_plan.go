@@ -1,0 +1,203 @@
+package command
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"slices"
+	"time"
+
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+	"xidlab/internal/endure"
+	"xidlab/internal/oltp"
+	"xidlab/variants"
+)
+
+const (
+	// For each variant.
+	runCheck, quickRunCheck   = time.Second, 250 * time.Millisecond
+	outsideRunCheck           = 3 * time.Second // go test does not cover a user's variant
+	endurance, quickEndurance = 5 * time.Second, 750 * time.Millisecond
+
+	leastEndurance, mostEndurance = 100 * time.Millisecond, 1000 * time.Hour
+	mostGoroutines                = 10_000
+	mostMemoryCap                 = 1 << 20 // MiB
+
+	quickRows   = 25_000 // filling the store takes longer than a short sample
+	manyWorkers = 256
+	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
+	traceWeight = 4
+)
+
+// stageFlags are the flags of xbench run for the check, the endurance run and the store.
+type stageFlags struct {
+	check, store                bool
+	endure                      time.Duration
+	goroutines, memoryCap, rows int
+}
+
+func (f *stageFlags) define(fs *flag.FlagSet) {
+	fs.BoolVar(&f.check, "check", true, "check each variant briefly first; -check=false skips that")
+	fs.BoolVar(&f.store, "store", true, "measure YCSB and TPC-B on an MVCC store; -store=false skips that")
+	fs.IntVar(&f.rows, "rows", oltp.DefaultRows, fmt.Sprintf("the store has `N` rows (default: %d; with -quick %d)", oltp.DefaultRows, quickRows))
+	fs.Func("endure", fmt.Sprintf("length of each variant's endurance run, a `DURATION` such as 10m;\n\t0 skips it (default: %v; with -quick %v)", endurance, quickEndurance), f.setEndure)
+	fs.IntVar(&f.goroutines, "goroutines", 64, "the endurance run has `N` goroutines")
+	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run when the live heap has grown by `MIB`\n\t(default: 2 for each goroutine, at least 128)")
+}
+
+func (f *stageFlags) setEndure(s string) (err error) {
+	if s == "false" { // as for the other stages
+		s = "0"
+	}
+	if f.endure, err = time.ParseDuration(s); err != nil || f.endure != 0 && (f.endure < leastEndurance || f.endure > mostEndurance) {
+		return fmt.Errorf("want a duration from %v to %.0fh, or 0 to skip the endurance run", leastEndurance, mostEndurance.Hours())
+	}
+	return nil
+}
+
+// A runPlan is what the stages of a run do.
+type runPlan struct {
+	variants  []variants.Variant
+	check     time.Duration // for each built-in variant; 0 skips the stage
+	endurance endure.Config // a Length of 0 skips the stage
+	workloads *harness.Config
+	store     *harness.Config // or nil
+	scorecard bool
+}
+
+// planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
+// asks for more.
+func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*runPlan, error) {
+	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
+	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck}
+	p.endurance = endure.Config{Length: endurance, Goroutines: f.goroutines, Cap: endure.DefaultCap(f.goroutines)}
+	if f.quick {
+		p.check, p.endurance.Length = quickRunCheck, quickEndurance
+	}
+	if !f.check {
+		p.check = 0
+	}
+	if isSet(f.set, "endure") || !full {
+		p.endurance.Length = f.endure
+	}
+	if isSet(f.set, "memory-cap") {
+		p.endurance.Cap = int64(f.memoryCap) << 20
+	}
+	store := f.store && (full || isSet(f.set, "store"))
+	p.scorecard = full || store || p.endurance.Length > 0
+	switch {
+	case f.goroutines < 1 || f.goroutines > mostGoroutines:
+		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", f.goroutines, mostGoroutines)
+	case isSet(f.set, "memory-cap") && (f.memoryCap < 1 || f.memoryCap > mostMemoryCap):
+		return nil, fmt.Errorf("-memory-cap %d: give a number of MiB from 1 to %d", f.memoryCap, mostMemoryCap)
+	case f.rows < oltp.MinRows || f.rows > oltp.MaxRows:
+		return nil, fmt.Errorf("-rows %d: give a number from %d to %d", f.rows, oltp.MinRows, oltp.MaxRows)
+	case p.scorecard && (f.costs || cfg.Paced):
+		return nil, errors.New("-costs and -pace have no scorecard: leave out -endure and -store")
+	case p.endurance.Length == 0 && (isSet(f.set, "goroutines") || isSet(f.set, "memory-cap")):
+		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: give -endure 5s")
+	case !store && isSet(f.set, "rows"):
+		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
+	}
+	if full {
+		favourScorecard(cfg, f.quick)
+	}
+	if !isSet(f.set, "duration") {
+		cfg.Budget = defaultDuration(f, cfg)
+	}
+	if store {
+		p.store = storeConfig(f, cfg)
+		cfg.Budget = max(cfg.Budget-p.store.Budget, 1)
+	}
+	return p, nil
+}
+
+// sharedSetup marks a workload whose samples can share one manager; see harness.Config.
+type sharedSetup struct{ *workload.Mix }
+
+func (sharedSetup) Reusable() {}
+
+// favourScorecard adds the scorecard's further workloads, and gives its cases most of the samples.
+func favourScorecard(cfg *harness.Config, quick bool) {
+	const oldRows = "old-rows" // its setup is a million transactions
+	for _, mix := range workload.Operations() {
+		switch mix.Name() {
+		case oldRows:
+			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{mix})
+		case "txn-horizon/oldest=required", "txn-horizon/oldest=active":
+			cfg.HeadlineLoads = append(cfg.HeadlineLoads, mix)
+		}
+	}
+	most := slices.Max(cfg.Threads)
+	cfg.Weight = func(load string, threads int) int {
+		switch {
+		case threads < most:
+			return 0
+		case load == builtinTrace && !quick:
+			return traceWeight
+		}
+		return 1
+	}
+	cfg.Wanted = func(_, load string, threads int) bool {
+		return load != oldRows || threads == most || !quick && threads == cfg.Threads[0]
+	}
+	if quick {
+		cfg.MinRounds = 2
+	}
+}
+
+// storeConfig takes a third of the budget. The workers are unpinned goroutines, as in a server.
+func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
+	cfg := &harness.Config{
+		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
+		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
+		Budget:  max(main.Budget/3, 1), Slices: main.Slices, Seed: main.Seed,
+		MinRounds: 9, // enough to rank 13 variants
+	}
+	if f.quick {
+		cfg.MinRounds = 1
+	}
+	rows := f.rows
+	if f.quick && !isSet(f.set, "rows") {
+		rows = quickRows
+	}
+	for _, l := range oltp.All(rows) {
+		cfg.Loads = append(cfg.Loads, l)
+	}
+	return cfg
+}
+
+func (p *runPlan) checkBudget(v variants.Variant) time.Duration {
+	if builtIn(v) || v.Fallback != "" {
+		return p.check
+	}
+	return outsideRunCheck
+}
+
+// toCheck returns the variants whose check r still lacks.
+func (p *runPlan) toCheck(r *result.Run) []variants.Variant {
+	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
+		return p.check == 0 || slices.ContainsFunc(r.Checks, func(c result.Check) bool { return c.Variant == v.Name })
+	})
+}
+
+// toEndure returns the variants without a violation whose endurance run r still lacks.
+func (p *runPlan) toEndure(r *result.Run) []variants.Variant {
+	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
+		return p.endurance.Length == 0 || violates(r, v.Name) || slices.ContainsFunc(r.Endurance, func(e result.Endurance) bool { return e.Variant == v.Name })
+	})
+}
+
+// expected adds up the budgets of the stages.
+func (p *runPlan) expected(r *result.Run) time.Duration {
+	d := p.workloads.Budget + time.Duration(len(p.toEndure(r)))*p.endurance.Length
+	for _, v := range p.toCheck(r) {
+		d += p.checkBudget(v)
+	}
+	if p.store != nil {
+		d += p.store.Budget
+	}
+	return max(d.Round(time.Second), time.Second)
+}

@@ -1,0 +1,123 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"io"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/core"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/internal/endure"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
+)
+
+// staged is a small run with every stage.
+func staged(dir string, more ...string) []string {
+	return append(brief(dir, strings.Fields("-slices 1 -workload txn -check -endure 100ms -goroutines 2 -store -rows 1000")...), more...)
+}
+
+// withShortCheck records only a few workloads in one mode.
+func withShortCheck(inv *invocation) *invocation {
+	whole := inv.stress
+	inv.stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+		cfg.Loads, cfg.Modes = cfg.Loads[:4], cfg.Modes[1:2]
+		return whole(ctx, cfg)
+	}
+	return inv
+}
+
+func TestStagesByFlags(t *testing.T) {
+	type stages struct {
+		check, store, scorecard bool
+		endure                  time.Duration
+	}
+	for args, want := range map[string]stages{
+		"":                         {true, true, true, endurance},
+		"-quick":                   {true, true, true, quickEndurance},
+		"-check=false -endure 2h":  {false, true, true, 2 * time.Hour},
+		"-store=false -endure 0":   {true, false, true, 0},
+		"-workload tpc-b":          {check: true},
+		"-costs":                   {check: true},
+		"-pace 1x":                 {check: true},
+		"-workload txn -endure 1m": {true, false, true, time.Minute},
+	} {
+		f, fs := newRunFlags(io.Discard)
+		if err := fs.Parse(strings.Fields(args)); err != nil {
+			t.Fatal(err)
+		}
+		inv := testInvocation(io.Discard, io.Discard)
+		p, _, err := configure(inv, f, inv.topology())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (stages{p.check > 0, p.store != nil, p.scorecard, p.endurance.Length}); got != want {
+			t.Errorf("%q: %+v, want %+v", args, got, want)
+		}
+	}
+	for args, want := range map[string]string{
+		"-endure 5": "want a duration", "-goroutines 0": "from 1 to", "-memory-cap 0": "MiB", "-rows 5": "from 1000",
+		"-costs -endure 1s": "no scorecard", "-workload txn -goroutines 9": "give -endure", "-store=false -rows 5000": "give -store",
+		"-workload tpc-b/rows=1": "rows=N",
+	} {
+		refuses(t, exitUsage, want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(args)...)...)
+	}
+}
+
+func TestResumeKeepsFinishedStages(t *testing.T) {
+	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	whole := inv.endure
+	inv.endure = func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
+		e, err := whole(ctx, cfg)
+		if e.Grows, e.BytesPerTxn = cfg.Name == "epoch", 16; e.Grows {
+			cancel()
+			err = ctx.Err()
+		}
+		return e, err
+	}
+	if code, out, log := inv.capture(ctx, staged(dir, "-variant", "rwmutex,epoch")...); code != exitInterrupted {
+		t.Fatalf("exit code %d\n%s%s", code, out, log)
+	}
+	file := resultFile(t, dir)
+	before := loadRun(t, file)
+	code, out, log := inv.capture(t.Context(), "run", "-resume", file)
+	after := loadRun(t, file)
+	if code != exitOK || after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Measured()) != 2 || len(before.Checks) != 2 ||
+		!reflect.DeepEqual(after.Checks, before.Checks) || !reflect.DeepEqual(after.Endurance[:1], before.Endurance) {
+		t.Fatalf("exit code %d, stages %+v\n%s", code, after.Stages, log)
+	}
+	contains(t, out, "Not recommended: epoch grows by 16 bytes", "Only rwmutex is left")
+}
+
+// commitsRollbacks is wrong in a way that the workload txn cannot notice.
+type commitsRollbacks struct{ core.Manager }
+
+func (m commitsRollbacks) Rollback(x core.Xid) error { return m.Commit(x) }
+
+func TestCheckExcludesAVariant(t *testing.T) {
+	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
+	inv.variants = []variants.Variant{variants.All[0], {Name: "wrong", New: func() core.Manager { return commitsRollbacks{rwmutex.New()} }}}
+	code, out, log := inv.capture(t.Context(), staged(dir, "-json")...)
+	var r result.Run
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitFailed || len(r.Measured()) != 2 || len(r.Endurance) != 1 {
+		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
+	}
+	contains(t, log, "contract violation by wrong", "wrong-conformance.txt")
+	saved, _ := filepath.Glob(filepath.Join(dir, "*", "*-violations", "*"+historyExt))
+	if len(saved) != 1 {
+		t.Fatalf("counterexamples: %q", saved)
+	}
+	if code, _, _ := command(t, "check", "-o", t.TempDir(), saved[0]); code != exitFailed {
+		t.Errorf("the counterexample has exit code %d", code)
+	}
+	out, _ = succeed(t, "report", "-o", filepath.Join(dir, "report.md"), dir)
+	contains(t, out, "Not recommended: wrong violates the contract")
+}
