@@ -10,9 +10,11 @@ package endure
 import (
 	"context"
 	"fmt"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -89,7 +91,8 @@ func Run(ctx context.Context, cfg Config) (result.Endurance, error) {
 	e := r.await(ctx, done)
 	if v := r.violation.Load(); v != nil {
 		e = r.describe()
-		e.Violation = *v
+		e.Transactions = r.transactions()
+		e.Violation = fmt.Sprintf("after about %d transactions of the endurance run: %s", e.Transactions, *v)
 	}
 	return e, ctx.Err()
 }
@@ -138,6 +141,7 @@ func (r *run) measure(e *result.Endurance) {
 	}
 	e.Seconds, e.Transactions = elapsed.Seconds(), r.transactions()
 	finalHeap := r.heap(true) // the heap may have doubled since the last cycle of the Go GC
+	horizon := r.horizon()
 	// A manager may free memory only in the course of later operations.
 	further := int64(0)
 	for n := int64(warmUp); ; n *= 2 {
@@ -148,6 +152,18 @@ func (r *run) measure(e *result.Endurance) {
 	}
 	r.summarize(e, elapsed)
 	r.judge(e, finalHeap, further)
+	e.Stalls = e.Stalls || !r.passes(horizon)
+}
+
+// passes reports whether the horizon advances beyond x within a second, under one goroutine. No
+// preemption can excuse a stall there, so this finds one that began too late to reach the limit.
+func (r *run) passes(x core.Xid) bool {
+	for end := r.since(r.Clock.Now()) + time.Second; r.horizon() <= x; r.settle(batch) {
+		if r.since(r.Clock.Now()) > end || r.violation.Load() != nil {
+			return false
+		}
+	}
+	return true
 }
 
 // serve runs the workers and the vacuum until one of them stops the run.
@@ -199,8 +215,18 @@ func (r *run) fail(violation string) {
 func (r *run) guarded(f func()) {
 	defer func() {
 		if p := recover(); p != nil {
-			r.fail(fmt.Sprintf("panic: %v", p))
+			r.fail(fmt.Sprintf("panic: %v (%s)", p, panicSite()))
 		}
 	}()
 	f()
+}
+
+// panicSite must be called by the function that recovers.
+func panicSite() string {
+	for skip := 2; ; skip++ {
+		pc, file, line, ok := runtime.Caller(skip)
+		if !ok || !strings.HasPrefix(runtime.FuncForPC(pc).Name(), "runtime.") {
+			return fmt.Sprintf("%s:%d", filepath.Base(file), line)
+		}
+	}
 }

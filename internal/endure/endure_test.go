@@ -95,6 +95,7 @@ func TestVerdicts(t *testing.T) {
 		"large table, full": {model: &model{heap: func(n int64) int64 { return 1<<30 + 400*min(n, 40_000) }}},
 		"lagging horizon":   {model: &model{horizon: func(x core.Xid) core.Xid { return x - x%10_000 }}},
 		"stalled horizon":   {model: &model{horizon: func(x core.Xid) core.Xid { return x - x%40_000 }}, stalls: true},
+		"late stall":        {model: &model{horizon: func(x core.Xid) core.Xid { return min(x, total) }}, stalls: true},
 		"creeping horizon":  {model: &model{horizon: func(x core.Xid) core.Xid { return x / 100 }}, stalls: true},
 	} {
 		e := mustRun(t, c.config())
@@ -102,6 +103,14 @@ func TestVerdicts(t *testing.T) {
 			c.capped != (e.Transactions < total/2) || e.Short && !c.capped && !c.stalls || e.Violation != "" {
 			t.Errorf("%s: %+v", name, e)
 		}
+	}
+}
+
+func TestHiddenLeakIsNotSteady(t *testing.T) {
+	backlog := underLoad(func(n int64) int64 { return min(1000*n, 20<<20) })
+	m := &model{heap: func(n int64) int64 { return 16*n + backlog(n) }}
+	if e := mustRun(t, m.config()); !e.Short {
+		t.Errorf("%+v", e)
 	}
 }
 
@@ -156,7 +165,7 @@ func TestViolations(t *testing.T) {
 		wrong := m.config()
 		wrong.New = func() core.Manager { return abortsCommits{m} }
 		for want, cfg := range map[string]Config{
-			"panic: full": once(func() { panic("full") }), "has not returned": once(func() { <-blocked }), "does not include xid 1,": wrong,
+			"panic: full (endure_test.go:": once(func() { panic("full") }), "has not returned": once(func() { <-blocked }), "does not include xid 1,": wrong,
 		} {
 			if e := mustRun(t, cfg); !strings.Contains(e.Violation, want) {
 				t.Errorf("the violation is %q, want %q", e.Violation, want)

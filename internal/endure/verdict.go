@@ -12,7 +12,8 @@ const (
 	leakBytes = 1 << 20
 	// A linear leak ends at four times its median over the first half, while a cache that
 	// filled early ends at that median.
-	leakFactor = 1.5
+	leakFactor  = 1.5
+	levelFactor = 1.25
 
 	// With fewer transactions, a leak of eight bytes in each would stay below leakBytes.
 	leastTransactions = leakBytes / 8
@@ -69,9 +70,10 @@ func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 	}
 	slices.Sort(firstHalf)
 	peak, final, kept := e.PeakHeap-r.initialHeap, finalHeap-r.initialHeap, e.RestingHeap-r.initialHeap
+	median := firstHalf[len(firstHalf)/2]
 	rising := r.Length > r.StallLimit && final > r.Cap/2 && float64(final) > leakFactor*slices.Max(firstHalf)
 	switch e.Capped = peak > r.Cap; {
-	case kept > leakBytes && float64(kept) > leakFactor*firstHalf[len(firstHalf)/2]:
+	case kept > leakBytes && float64(kept) > leakFactor*median:
 		e.Grows, e.BytesPerTxn = true, float64(kept)/float64(e.Transactions+further)
 	case e.Capped || rising:
 		e.Grows, e.BytesPerTxn = true, float64(peak)/float64(max(e.Transactions, 1))
@@ -79,6 +81,11 @@ func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 	e.LongestStall, e.Stalls = m.longest.Seconds(), m.longest >= r.StallLimit || m.behind
 	// A stall over half of the run might have reached the limit in a longer one.
 	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < leastTransactions
+	// Memory that stays at rest is a cache only if the heap was level at about that size. Otherwise
+	// the heap under load may hide a slow leak.
+	if kept > leakBytes && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
+		e.Short = true
+	}
 }
 
 // DefaultCap grows with the goroutines, because a manager may keep a record of every transaction

@@ -42,7 +42,7 @@ func CheckNotes(checks []result.Check) (notes []string) {
 		if len(operations) < len(checks) {
 			who = fmt.Sprintf("on %d of %d variants", len(operations), len(checks))
 		}
-		notes = append(notes, fmt.Sprintf("No violation in %s or more operations %s is no proof: xbench explore searches interleavings.", format.Compact(slices.Min(operations)), who))
+		notes = append(notes, fmt.Sprintf("No violation in at least %s operations %s; xbench explore checks more.", format.Compact(slices.Min(operations)), who))
 	}
 	if len(vacuous) > 0 {
 		notes = append(notes, "The check of "+format.First(vacuous, 3)+" was vacuous, as hardly any operations overlapped: run xbench check.")

@@ -22,12 +22,12 @@ func (c *Card) Method() string {
 		}
 		what, row := format.First(families, 3), cases[0].row
 		if len(families) > 3 {
-			what = fmt.Sprintf("mean of %d workload families", len(families))
+			what = fmt.Sprintf("geometric mean of %d workload families", len(families))
 		}
 		conditions := format.Plural(c.Threads, "thread")
 		switch rows, sized := row.Param("rows"); Setting(s) {
 		case Alone:
-			conditions += ", " + row.Mode()
+			what, conditions = "only the manager, "+what, conditions+", "+row.Mode()
 		case Store:
 			if conditions = format.List(workers, "and") + " workers"; sized {
 				conditions = format.Group(rows, ",") + " rows, " + conditions
@@ -65,14 +65,15 @@ func (c *Card) Caveats() (caveats []string) {
 	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(names))
 	add(len(c.run.Checks) == 0, "This run did not check correctness.")
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
-	add(undecided, "Undecided needs a longer -endure.")
+	add(undecided, "For undecided, try a longer -endure, such as 1m.")
 	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
+	add(len(c.cases[Alone]) > 0 && c.cases[Alone][0].row.GC == "off", "gc off favours variants that allocate.")
 	add(unreliable, "? marks threads that often waited for a CPU.")
 	caveats = append(caveats, c.run.Caveats...)
 	if _, leader := c.choose(); c.objections() != "" {
 		caveats = append(caveats, c.worstCase(leader))
 	}
-	add(len(c.run.Endurance) > 0, "Latencies include waits for a CPU.")
+	add(len(c.run.Endurance) > 0, "A verdict covers only the length of its run.")
 	add(c.run.Env.CPUs() > 0, "Nothing was measured beyond "+format.Plural(c.run.Env.CPUs(), "CPU")+".")
 	return present(caveats...)
 }

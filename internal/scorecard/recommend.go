@@ -18,6 +18,8 @@ func (l *Line) Objection() string {
 	switch e := l.Endurance; {
 	case l.Failed:
 		return "violates the contract"
+	case e != nil && e.Capped:
+		return "grows to the -memory-cap, by " + format.Significant(e.BytesPerTxn, 2) + " bytes per transaction"
 	case e != nil && e.Grows:
 		return "grows by " + format.Significant(e.BytesPerTxn, 2) + " bytes per transaction"
 	case e != nil && e.Stalls:
@@ -78,11 +80,11 @@ func (c *Card) choose() (sentence string, leader *Line) {
 	}
 	by := "in the mean of the three speed-ups"
 	if len(basis) < int(Settings) {
-		by = "by the speed-up " + format.List(basis, "and")
+		by = "when measured " + format.List(basis, "and")
 	}
 	switch have, need := len(mean(parts[leader])), stats.Need(confidence); {
 	case have < need:
-		sentence = fmt.Sprintf("%s leads %s, but a ranking needs %d rounds and this run has %d", leader.Variant, by, need, have)
+		sentence = fmt.Sprintf("%s leads %s, but a ranking needs %d samples, not %d: leave out -quick, or give -slices %[3]d", leader.Variant, by, need, have)
 	case len(unbeaten) == 1:
 		sentence = fmt.Sprintf("Choose %s: it is the fastest %s", leader.Variant, by)
 	case len(unbeaten) == len(candidates):
@@ -92,6 +94,11 @@ func (c *Card) choose() (sentence string, leader *Line) {
 	}
 	if c.run.Busy {
 		sentence += " (unreliable: the machine was busy)"
+	} else if slices.ContainsFunc(leader.Speedups[:], func(s Speedup) bool { return s.Unreliable }) {
+		sentence += " (unreliable)"
+	}
+	if leader.Verdict() == Undecided {
+		sentence += "; the endurance of " + leader.Variant + " is undecided"
 	}
 	return sentence + ".", leader
 }

@@ -102,13 +102,13 @@ func (c *Card) Title() string {
 
 // Legend explains the columns.
 func (c *Card) Legend() string {
-	return strings.Join(present("check: violations in recorded operations.", c.Method(), "±: 95 % interval."), " ")
+	return strings.Join(present("check: violations in recorded operations.", c.Method(), "±: 95 % interval. p99.9, max: time per transaction."), " ")
 }
 
 // Text returns the card for a terminal of 100 columns. Unless whole is set, it omits the caveats
 // that do not fit into 30 lines with ten variants.
 func (c *Card) Text(whole bool) string {
-	text := fmt.Sprintf("%*s %32s  %36s\n", nameWidth+11, "", "SPEED-UP over "+shorten(cmp.Or(format.Line(c.Baseline), Missing)), c.load()) + row(Heads())
+	text := fmt.Sprintf("%*s %32s  %36s\n", nameWidth+11, "", "SPEED-UP over "+shorten(cmp.Or(format.Line(c.Baseline), "the baseline")), c.load()) + row(Heads())
 	for _, l := range c.Lines {
 		text += row(c.Cells(l))
 	}

@@ -100,6 +100,8 @@ func validateRun(ctx context.Context, inv *invocation, f *predictFlags, s predic
 			return w, "the variant " + variant + " is unknown; add it with -with"
 		case !slices.Contains(sim.variants, variant), chosen != nil && !slices.ContainsFunc(chosen, named(name)):
 			return w, "not chosen"
+		case chosen == nil && run.Scorecard && slices.Contains(scorecardLoads, name):
+			return w, "measured only for the scorecard; add it with -workload"
 		case run.Designs.Changed(designsOf(inv.variants), variant):
 			return w, "the code of " + variant + " has changed since the run"
 		case at < 0:

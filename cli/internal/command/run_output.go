@@ -97,10 +97,11 @@ func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, 
 	case f.json:
 		return inv.jsonEncoder().Encode(struct {
 			*result.Run
-			Costs    []costs.Line     `json:"costs,omitempty"`
-			Scaling  []result.Scaling `json:"scaling,omitempty"`
-			Warnings []string         `json:"warnings,omitempty"`
-		}{r, lines, r.Scalings(), result.Warnings(r)})
+			Costs          []costs.Line     `json:"costs,omitempty"`
+			Scaling        []result.Scaling `json:"scaling,omitempty"`
+			Warnings       []string         `json:"warnings,omitempty"`
+			Recommendation []string         `json:"recommendation,omitempty"`
+		}{r, lines, r.Scalings(), result.Warnings(r), answer})
 	case f.costs:
 		err = costs.Write(inv.out, r, lines)
 		inv.labelModels(costVariants(inv, f), "")

@@ -82,7 +82,7 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*r
 	if isSet(f.set, "endure") || !full {
 		p.endurance.Length = f.endure
 	}
-	if isSet(f.set, "memory-cap") {
+	if f.memoryCap > 0 {
 		p.endurance.Cap = int64(f.memoryCap) << 20
 	}
 	store := f.store && (full || isSet(f.set, "store"))
@@ -90,7 +90,7 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*r
 	switch {
 	case f.goroutines < 1 || f.goroutines > mostGoroutines:
 		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", f.goroutines, mostGoroutines)
-	case isSet(f.set, "memory-cap") && (f.memoryCap < 1 || f.memoryCap > mostMemoryCap):
+	case f.memoryCap < 0 || f.memoryCap > mostMemoryCap:
 		return nil, fmt.Errorf("-memory-cap %d: give a number of MiB from 1 to %d", f.memoryCap, mostMemoryCap)
 	case f.rows < oltp.MinRows || f.rows > oltp.MaxRows:
 		return nil, fmt.Errorf("-rows %d: give a number from %d to %d", f.rows, oltp.MinRows, oltp.MaxRows)
@@ -114,6 +114,11 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*r
 	return p, nil
 }
 
+const oldRows = "old-rows" // its setup is a million transactions
+
+// scorecardLoads are the workloads that a run has only for its scorecard.
+var scorecardLoads = []string{oldRows, "txn-horizon/oldest=required", "txn-horizon/oldest=active"}
+
 // sharedSetup marks a workload whose samples can share one manager; see harness.Config.
 type sharedSetup struct{ *workload.Mix }
 
@@ -121,12 +126,10 @@ func (sharedSetup) Reusable() {}
 
 // favourScorecard adds the scorecard's further workloads, and gives its cases most of the samples.
 func favourScorecard(cfg *harness.Config, quick bool) {
-	const oldRows = "old-rows" // its setup is a million transactions
 	for _, mix := range workload.Operations() {
-		switch mix.Name() {
-		case oldRows:
+		if mix.Name() == oldRows {
 			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{mix})
-		case "txn-horizon/oldest=required", "txn-horizon/oldest=active":
+		} else if slices.Contains(scorecardLoads, mix.Name()) {
 			cfg.HeadlineLoads = append(cfg.HeadlineLoads, mix)
 		}
 	}

@@ -89,7 +89,7 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	}
 	cfg, show := s.plan.endurance, render.NewProgress(s.log)
 	defer show.Clear()
-	show.Stage(fmt.Sprintf("endurance: %v on each of %s", cfg.Length, format.Plural(len(pending), "variant")))
+	show.Stage(fmt.Sprintf("endurance: %s, %v each", format.Plural(len(pending), "variant"), cfg.Length))
 	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, endure.LiveHeap, conformanceTimeout
 	cfg.StallLimit = endure.StallLimit(cfg.Goroutines, len(s.top.Order()))
 	for i, v := range pending {
@@ -115,7 +115,7 @@ func (s *stagedRun) sample(ctx context.Context, name string, planned *harness.Co
 	if cfg.Variants = measured(slices.DeleteFunc(slices.Clone(s.plan.variants), s.unmeasurable(&cfg))); len(cfg.Variants) == 0 {
 		return nil
 	}
-	show.Stage(fmt.Sprintf("%s: %d on %s", name, len(cfg.Loads)+len(cfg.HeadlineLoads), format.Plural(len(cfg.Variants), "variant")))
+	show.Stage(name + ": " + format.Plural(len(cfg.Variants), "variant"))
 	var notes []string
 	s.watched(func() { notes, err = s.measure(ctx, cfg, s.rec) })
 	s.notes = append(s.notes, notes...)

@@ -62,7 +62,7 @@ func TestStagesByFlags(t *testing.T) {
 		}
 	}
 	for args, want := range map[string]string{
-		"-endure 5": "want a duration", "-goroutines 0": "from 1 to", "-memory-cap 0": "MiB", "-rows 5": "from 1000",
+		"-endure 5": "want a duration", "-goroutines 0": "from 1 to", "-memory-cap -1": "MiB", "-rows 5": "from 1000",
 		"-costs -endure 1s": "no scorecard", "-workload txn -goroutines 9": "give -endure", "-store=false -rows 5000": "give -store",
 		"-workload tpc-b/rows=1": "rows=N",
 	} {
@@ -110,6 +110,7 @@ func TestCheckExcludesAVariant(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitFailed || len(r.Measured()) != 2 || len(r.Endurance) != 1 {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
 	}
+	contains(t, out, `"recommendation"`, "Only rwmutex is left")
 	contains(t, log, "contract violation by wrong", "wrong-conformance.txt")
 	saved, _ := filepath.Glob(filepath.Join(dir, "*", "*-violations", "*"+historyExt))
 	if len(saved) != 1 {
