@@ -83,7 +83,7 @@ func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < leastTransactions
 	// Memory that stays at rest is a cache only if the heap was level at about that size. Otherwise
 	// the heap under load may hide a slow leak.
-	if kept > leakBytes && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
+	if !e.Grows && kept > leakBytes && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
 		e.Short = true
 	}
 }
