@@ -131,7 +131,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 			continue
 		}
 		file := name
-		if in != "main" && in != "predict" {
+		if in != "main" && in != "predict" && !strings.HasPrefix(name, in) {
 			file += "-" + in
 		}
 		key := in + " " + name

@@ -245,7 +245,7 @@ func TestFlagsOf(t *testing.T) {
 		{"xbench explore -save dir -budget 10s", "explore"},
 		{"xbench check -isolation -save z", "isolation"},
 		{"xbench check -save z", "check"},
-		{"xbench run", ""},
+		{"xbench run", "scorecard"},
 		{"xbench run -explain -pinned=true -gc=ballast -workload=txn", ""},
 	} {
 		got := ""

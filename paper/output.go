@@ -1,11 +1,9 @@
 package main
 
 import (
-	"fmt"
 	"strings"
 
 	"xidlab/harness/explore"
-	"xidlab/harness/summary"
 )
 
 // outputVerbs are those that show what a command printed, as it printed it.
@@ -56,15 +54,11 @@ func (e *engine) output(c *call, _ style) (value, error) {
 }
 
 func (e *engine) summary() (value, error) {
-	f, err := e.store.runOf("main")
+	card, f, err := e.card("scorecard")
 	if err != nil {
 		return value{}, err
 	}
-	s := summary.New(f.run)
-	if s == nil {
-		return value{}, fmt.Errorf("%s has no samples: measure again", f.path)
-	}
-	return listing(s.Text(s.Recommendation()), f.path), nil
+	return listing(card.Text(false), f.path), nil
 }
 
 func listing(text, from string) value {

@@ -23,8 +23,14 @@ type step struct {
 
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
-	{name: "main", usual: 3 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
-		args: []string{"run", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=3m"}},
+	{name: "main", usual: 4 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
+		args: []string{"run", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=4m", "-endure=0", "-store=false"}},
+	{name: "scorecard", usual: 4 * time.Minute, about: "the default run, with every stage",
+		args: []string{"run"}},
+	{name: "endurance", usual: 5 * time.Minute, about: "long runs on one manager",
+		args: []string{"run", "-workload=txn", "-goroutines=64", "-endure=30s", "-duration=5s"}},
+	{name: "thousand", usual: 2 * time.Minute, about: "long runs with a thousand goroutines",
+		args: []string{"run", "-workload=txn", "-variant=rwmutex,epoch", "-goroutines=1000", "-endure=1m", "-duration=5s"}},
 	{name: "costs", usual: 150 * time.Second, about: "cost per operation against its performance target",
 		args: []string{"run", "-costs"}},
 	{name: "gc", usual: time.Minute, about: "transactions with snapshots, Go GC off and on",
@@ -78,10 +84,10 @@ func (s *step) command(folder string) []string {
 
 // lengths are the flags that change how much is measured, or where it is written,
 // not what.
-var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "dir"}
+var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "dir", "endure", "store"}
 
 // booleans are the flags of xbench that take no value of their own.
-var booleans = []string{"explain", "costs", "quick", "isolation", "full", "json", "list", "self-test", "progress", "mistakes", "validate"}
+var booleans = []string{"explain", "costs", "quick", "isolation", "full", "json", "list", "self-test", "progress", "mistakes", "validate", "store", "check"}
 
 // match returns the step that a command is one of, nil if there is none.
 func match(command []string) *step {

@@ -29,6 +29,7 @@ func tables() map[string]table {
 		"latency":   {"main", latencyTable},
 		"reclaim":   {"main", reclaimTable},
 		"ssi":       {"ssi", ssiTable},
+		"endurance": {"endurance", enduranceTable},
 		"costs":     {"costs", costsTable},
 		"explore":   {"explore", exploreTable},
 		"mutants":   {"mutants", mutantsTable},

@@ -1,0 +1,110 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
+)
+
+// scorecardVerbs are those about the scorecard and the endurance runs.
+var scorecardVerbs = map[string]verb{
+	"score":   {"score alone|trace|store VARIANT [rival] [in=scorecard]: over the baseline, or the best design that is not an epoch variant", (*engine).score},
+	"endured": {"endured rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
+}
+
+func (e *engine) card(step string) (*scorecard.Card, *file, error) {
+	f, err := e.store.runOf(step)
+	if err != nil {
+		return nil, nil, err
+	}
+	card := scorecard.New(f.run, nil)
+	if card == nil {
+		return nil, nil, fmt.Errorf("%s has no scorecard: measure again", f.path)
+	}
+	return card, f, nil
+}
+
+// ofLine returns the figure that a call names, from those of its variant.
+func (e *engine) ofLine(c *call, step string, figures func(*scorecard.Card, *scorecard.Line) map[string]value) (value, error) {
+	if err := c.want("a figure", "a variant"); err != nil {
+		return value{}, err
+	}
+	card, f, err := e.card(cmp.Or(c.opt("in"), step))
+	if err != nil {
+		return value{}, err
+	}
+	line := card.Line(c.args[1])
+	if line == nil {
+		return value{}, unknown("variant", c.args[1], f.run.Variants())
+	}
+	all := figures(card, line)
+	v, ok := all[c.args[0]]
+	if !ok {
+		return value{}, unknown("figure", c.args[0], slices.Collect(maps.Keys(all)))
+	}
+	if v.from = []string{f.path}; f.run.Busy {
+		v.doubt = "the machine was busy"
+	}
+	return v, nil
+}
+
+func (e *engine) score(c *call, s style) (value, error) {
+	rival := c.flag("rival")
+	return e.ofLine(c, "scorecard", func(card *scorecard.Card, l *scorecard.Line) map[string]value {
+		all := map[string]value{}
+		for setting := range scorecard.Settings {
+			other := card.Line(card.Baseline)
+			if rival {
+				other = card.BestRival(l, setting)
+			}
+			if other == nil || l.Speedups[setting].N == 0 {
+				continue
+			}
+			ratio := l.Over(other, setting).Median
+			v := numValue(ratio, s.number(ratio))
+			if l.Speedups[setting].Unreliable {
+				v.doubt = "threads often waited for a CPU"
+			}
+			all[setting.String()] = v
+		}
+		return all
+	})
+}
+
+func (e *engine) endured(c *call, s style) (value, error) {
+	return e.ofLine(c, "endurance", func(_ *scorecard.Card, l *scorecard.Line) map[string]value {
+		x := l.Endurance
+		if x == nil {
+			return nil
+		}
+		of := func(n float64, text func(float64) string) value { return numValue(n, text(n)) }
+		all := map[string]value{
+			"rate": of(float64(x.Transactions)/x.Seconds, s.many), "max": of(x.Latency.Max, s.ns), "stall": of(x.LongestStall*1e9, s.ns),
+			"heap": of(float64(x.PeakHeap), s.bytes), "resting": of(float64(x.RestingHeap), s.bytes), "steady": numValue(0, l.Verdict()),
+		}
+		if l.Verdict() == scorecard.Steady {
+			all["steady"] = numValue(1, l.Verdict())
+		}
+		if ns, ok := x.Latency.At(0.999); ok {
+			all["tail"] = of(ns, s.ns)
+		}
+		return all
+	})
+}
+
+func enduranceTable(out *cells, f *file, _ *call, _ style) grid {
+	g := grid{head: []string{"variant", "per second", "p99.9", "max", "peak heap", "heap at rest", "longest stall", "verdict"}, left: 1}
+	for _, x := range f.run.Endurance {
+		row := []string{format.Code(x.Variant)}
+		for _, figure := range []string{"rate", "tail", "max", "heap", "resting", "stall", "steady"} {
+			row = append(row, out.at("endured %s %s digits=2", figure, x.Variant))
+		}
+		g.rows = append(g.rows, row)
+	}
+	g.note = out.note()
+	return g
+}
