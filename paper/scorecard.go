@@ -13,7 +13,7 @@ import (
 // scorecardVerbs are those about the scorecard and the endurance runs.
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|store VARIANT [rival] [in=scorecard]: over the baseline, or the best design that is not an epoch variant", (*engine).score},
-	"endured": {"endured rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
+	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
 func (e *engine) card(step string) (*scorecard.Card, *file, error) {
@@ -83,6 +83,7 @@ func (e *engine) endured(c *call, s style) (value, error) {
 		}
 		of := func(n float64, text func(float64) string) value { return numValue(n, text(n)) }
 		all := map[string]value{
+			"goroutines": countValue(x.Goroutines), "length": of(x.Planned*1e9, s.ns),
 			"rate": of(float64(x.Transactions)/x.Seconds, s.many), "max": of(x.Latency.Max, s.ns), "stall": of(x.LongestStall*1e9, s.ns),
 			"heap": of(float64(x.PeakHeap), s.bytes), "resting": of(float64(x.RestingHeap), s.bytes), "steady": numValue(0, l.Verdict()),
 		}

@@ -32,7 +32,11 @@ func TestSizeAndOrder(t *testing.T) {
 				open = append(open, s.ID)
 			}
 		}
-		if got := strings.Join(open, " "); got != "throughput active latency memory against choose correct predicted" {
+		want := "throughput active latency memory against choose correct predicted"
+		if name == "the paper" { // it has a scorecard
+			want = "endurance store workloads " + want
+		}
+		if got := strings.Join(open, " "); got != want {
 			t.Errorf("%s: open sections: %s", name, got)
 		}
 	}

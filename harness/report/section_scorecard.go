@@ -27,7 +27,7 @@ func (m *model) openWith(card *scorecard.Card, r *Report) {
 }
 
 func (m *model) endurance() *Section {
-	return m.measuredSection("endurance", "Endurance", "xbench run -endure 1m",
+	return m.measuredSection("endurance", "Endurance", "xbench run",
 		"Each variant runs on one manager, with guards, rollbacks and a vacuum. The goroutines never yield, so a preempted transaction holds the horizon until it runs again.",
 		m.figures("endurance"))
 }
