@@ -68,6 +68,7 @@ type run struct {
 	initialHeap int64 // of the manager after its warm-up
 	start       int64 // in ticks of Clock
 
+	settled   atomic.Int64 // transactions of settle
 	stop      atomic.Bool
 	violation atomic.Pointer[string] // the first
 	latencies [intervals]sharedHistogram
@@ -78,6 +79,7 @@ type run struct {
 // of ctx. The goroutines of a manager that blocks cannot be ended, and stay behind.
 func Run(ctx context.Context, cfg Config) (result.Endurance, error) {
 	r := &run{Config: cfg, workers: make([]worker, cfg.Goroutines)}
+	reserveGoroutines(cfg.Goroutines)
 	r.baseHeap = cfg.Heap(true)
 	defer debug.SetGCPercent(debug.SetGCPercent(100))
 	defer context.AfterFunc(ctx, func() { r.stop.Store(true) })()
@@ -97,6 +99,18 @@ func Run(ctx context.Context, cfg Config) (result.Endurance, error) {
 	return e, ctx.Err()
 }
 
+// reserveGoroutines makes the runtime allocate its records of n goroutines. It never frees them,
+// so they would otherwise count as a leak of the first manager.
+func reserveGoroutines(n int) {
+	var started, ended sync.WaitGroup
+	started.Add(1)
+	for range n {
+		ended.Go(started.Wait)
+	}
+	started.Done()
+	ended.Wait()
+}
+
 func (r *run) describe() result.Endurance {
 	return result.Endurance{Variant: r.Name, Goroutines: r.Goroutines, Planned: r.Length.Seconds(), Intervals: []result.Interval{}}
 }
@@ -113,9 +127,10 @@ func (r *run) await(ctx context.Context, done <-chan result.Endurance) (none res
 			return e
 		case <-tick.C:
 		}
-		if n := r.transactions(); n > last {
+		if n := r.transactions() + r.settled.Load(); n > last {
 			last, idle = n, 0
-		} else if ctx.Err() != nil || r.violation.Load() != nil { // a panic may have left a lock held
+		}
+		if ctx.Err() != nil || idle > 0 && r.violation.Load() != nil { // a panic may have left a lock held
 			return none
 		}
 		r.Progress(min(float64(r.monitor.due.Load())/float64(r.Length), 1))
@@ -184,6 +199,7 @@ func (r *run) serve() {
 // settle runs n transactions and some vacuums in one goroutine, and returns the live heap.
 func (r *run) settle(n int64) int64 {
 	for s := new(session); n > 0 && r.violation.Load() == nil; n-- {
+		r.settled.Add(1)
 		if s.transact(r); s.count%batch == 0 {
 			r.vacuum()
 		}

@@ -182,3 +182,13 @@ func TestInterruption(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestSlowManagerIsNotBlocked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := (&model{begin: func(int64) { time.Sleep(time.Millisecond) }}).config()
+		cfg.Length, cfg.Patience = 100*step, 2*time.Second // the warm-up takes longer
+		if e := mustRun(t, cfg); e.Violation != "" {
+			t.Error(e.Violation)
+		}
+	})
+}

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// Less growth than leakBytes is noise, such as the runtime's record of each goroutine.
+	// Less growth than leakBytes is noise.
 	leakBytes = 1 << 20
 	// A linear leak ends at four times its median over the first half, while a cache that
 	// filled early ends at that median.
