@@ -51,9 +51,13 @@ func ParseOutput(text string) (*Output, error) {
 		return nil, errors.New("one JSON document, but go test -json writes an event on each line")
 	}
 	var p outputParser
-	for _, stream := range p.streams(text) {
+	lines := logLines(text)
+	if err := p.checkPrefix(lines); err != nil {
+		return nil, err
+	}
+	for _, stream := range p.streams(lines) {
 		for line := range strings.FieldsFuncSeq(stream.String(), isLineEnd) {
-			p.line(line)
+			p.line(withoutEscapes(line))
 		}
 		p.endPackage()
 	}
@@ -86,11 +90,10 @@ func (p *outputParser) complain(text string) {
 
 // streams unwraps go test -json, whose events split lines and interleave packages.
 // The first stream has the lines that are not events.
-func (p *outputParser) streams(text string) []*strings.Builder {
+func (p *outputParser) streams(lines []string) []*strings.Builder {
 	all := []*strings.Builder{{}}
 	byPackage := map[string]*strings.Builder{}
-	for line := range strings.FieldsFuncSeq(text, isLineEnd) {
-		line = strings.TrimPrefix(line, "\ufeff")
+	for _, line := range lines {
 		var event struct{ Action, Package, Output string }
 		if strings.HasPrefix(strings.TrimSpace(line), "{") && json.Unmarshal([]byte(line), &event) != nil && len(byPackage) > 0 {
 			p.complain("damaged JSON event: " + line)

@@ -36,6 +36,8 @@ func TestCompareGoTest(t *testing.T) {
 		const event = `{"Action":"output","Package":%q,"Output":%q}` + "\n"
 		events += fmt.Sprintf(event+event, "p", piece, "q", strings.SplitAfter(goTestOutput("q", x), "\t")[i])
 	}
+	prefixed := regexp.MustCompile(`(?m)^`).ReplaceAllString
+	q := goTestOutput("q", x)
 	const slower, twoPackages = `(?s)X-2 +100 +400 +4.00 +4.00 to 4.00 +10 +slower.*unpaired`, `p.X-2 .* slower\nq.X-2 .* same`
 	for _, c := range []struct {
 		name, a, b, flags string
@@ -81,6 +83,9 @@ func TestCompareGoTest(t *testing.T) {
 		{"-across", base, base, "-across", 2, `do not apply`},
 		{"equal samples are not correlated", p(x + y), p(x + y), "", 0, `gate -pkg.\n$`},
 		{"JSON array", base, "[" + sub(events, "}\n{", "},\n{") + "]", "", 2, `one JSON document`},
+		{"CI logs", prefixed(base+q, "2026-03-02T10:00:00.1Z "), prefixed(events, "[10:00:00] "), "", 1, twoPackages},
+		{"unknown prefix", base, prefixed(base, "app | "), "", 3, `B: lines start with an unknown prefix`},
+		{"unknown prefix and packages", base, prefixed("pkg: p\n"+x+"pkg: q\n"+x, "app | "), "", 2, `such as "app \| ": remove it`},
 		{"empty", base, "", "", 2, `new.json: no benchmark results`},
 	} {
 		testfile.Write(t, "old.bench", c.a)
