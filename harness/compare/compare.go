@@ -95,6 +95,7 @@ type Line struct {
 	// leaves Lo and Hi 0 if there is no interval.
 	Package string      `json:"package,omitempty"`
 	Bytes   *[2]float64 `json:"bytes,omitempty"` // median B/op of A and B; -1 if unknown
+	Unit    string      `json:"unit,omitempty"`  // of A and B, if it is not ns/op
 }
 
 // ErrNothing is wrapped by the error if the sides have no benchmark case in common.

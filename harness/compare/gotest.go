@@ -16,15 +16,23 @@ import (
 type Output struct {
 	samples  []sample
 	problems []string // failures and damage that may have cost whole benchmarks
+	config   map[string]keyHistory
+	units    benchfmt.UnitMetadataMap
+	goTest   bool // go test evidently wrote the file, so that each package must end with PASS or FAIL
 }
 
 // A sample is one result line, or the reason why it is missing.
 type sample struct {
 	pkg, name string
+	index     int // in Output.samples
+	run       int // index of the first sample of this run of the package
 	machine   [len(machineKeys)]string
-	values    map[string]float64 // by unit, as printed
+	values    map[string]float64 // by unit, as printed, but sec/op as ns/op
 	problem   string
 }
+
+// leastPositive is the least value that has a finite ratio to every other.
+const leastPositive = 1e-100
 
 var machineKeys = [...]string{"goos", "goarch", "cpu"}
 
@@ -33,24 +41,28 @@ var machineKeys = [...]string{"goos", "goarch", "cpu"}
 const benchName = `(Benchmark(?:[^\s\p{Ll}]\S*)?)`
 
 var (
-	resultStart  = regexp.MustCompile(benchName + `( ?\t.*|  .*| \d+ .* ns/op.*)$`)
-	resultEnd    = regexp.MustCompile(`\d\t *\S+ ns/op.*`)
-	announcement = regexp.MustCompile(`^(Benchmark[^\s\p{Ll}]\S*)$|^(Benchmark\S+) \d`)
-	statusLine   = regexp.MustCompile(`--- (FAIL|SKIP): (\S+)`)
-	headerLine   = regexp.MustCompile(`(goos|^goarch|^pkg|^cpu):\s+(.*)`)
-	packageEnd   = regexp.MustCompile(`^(ok|FAIL)\s+(\S+)\s+(?:[\d.]+s|\(cached\)|\[.* failed\])`)
-	crashLine    = regexp.MustCompile(`(?:^|\t)((?:panic: |fatal error: |signal: |exit status \d).*)`)
-	logLine      = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
-	procsSuffix  = regexp.MustCompile(`-(\d+)$`)
+	resultStart    = regexp.MustCompile(benchName + `( ?\t.*|  .*| \d+ .* (?:ns|sec)/op.*)$`)
+	spacedResult   = regexp.MustCompile(`^` + benchName + `( \d+\s+[-+.\d].*)$`)
+	paddedFigures  = regexp.MustCompile(`[ \d]{7}\d\t(?: |\d{10})`) // as go test aligns them
+	printedFigures = regexp.MustCompile(`^ *\t *\d+ `)              // go test puts a tab after the count
+	resultEnd      = regexp.MustCompile(`\d\t *\S+ ns/op.*`)
+	announcement   = regexp.MustCompile(`^(Benchmark[^\s\p{Ll}]\S*)$|^(Benchmark\S+) \d`)
+	statusLine     = regexp.MustCompile(`--- (FAIL|SKIP): (\S+)`)
+	headerLine     = regexp.MustCompile(`(goos|^goarch|^pkg|^cpu):(?:\s+|$)(.*)`)
+	packageEnd     = regexp.MustCompile(`^(ok|FAIL)\s+(\S+)\s+(?:[\d.]+s|\(cached\)|\[.* failed\])`)
+	crashLine      = regexp.MustCompile(`(?:^|\t)((?:panic: |fatal error: |signal: |exit status \d).*)`)
+	logLine        = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
+	procsSuffix    = regexp.MustCompile(`-(\d+)$`)
 )
 
-// ParseOutput reads the output of go test -bench, with or without -v or -json.
+// ParseOutput reads the output of go test -bench, with or without -v or -json, a CI log that
+// contains it, or another file in the Go benchmark data format.
 // It returns an error if the text names no benchmark.
 func ParseOutput(text string) (*Output, error) {
 	if strings.Contains(strings.TrimSpace(text), "\n") && json.Valid([]byte(text)) {
 		return nil, errors.New("one JSON document, but go test -json writes an event on each line")
 	}
-	var p outputParser
+	p := outputParser{Output: Output{config: map[string]keyHistory{}}, outerConfig: map[string]string{}}
 	lines := logLines(text)
 	if err := p.checkPrefix(lines); err != nil {
 		return nil, err
@@ -82,6 +94,10 @@ type outputParser struct {
 	pending   bool     // the last sample has no figures yet
 	running   bool     // between a header and PASS or FAIL
 	inHeader  bool
+	started   bool // between a name that -v printed and the next result
+	passed    bool // between PASS and the package's last line
+
+	outerConfig map[string]string // earlier values of the keys that this test process has set
 }
 
 func (p *outputParser) complain(text string) {
@@ -89,18 +105,19 @@ func (p *outputParser) complain(text string) {
 }
 
 // streams unwraps go test -json, whose events split lines and interleave packages.
-// The first stream has the lines that are not events.
+// Lines that are not events get a stream before those of the packages that follow them.
 func (p *outputParser) streams(lines []string) []*strings.Builder {
 	all := []*strings.Builder{{}}
+	plain := all[0]
 	byPackage := map[string]*strings.Builder{}
 	for _, line := range lines {
-		var event struct{ Action, Package, Output string }
+		var event struct{ Action, Package, Test, Output string }
 		if strings.HasPrefix(strings.TrimSpace(line), "{") && json.Unmarshal([]byte(line), &event) != nil && len(byPackage) > 0 {
 			p.complain("damaged JSON event: " + line)
 			continue
 		}
 		if event.Action == "" {
-			all[0].WriteString(line + "\n")
+			plain.WriteString(line + "\n")
 			continue
 		}
 		if byPackage[event.Package] == nil {
@@ -108,6 +125,11 @@ func (p *outputParser) streams(lines []string) []*strings.Builder {
 			byPackage[event.Package] = all[len(all)-1]
 		}
 		byPackage[event.Package].WriteString(event.Output)
+		p.goTest = true
+		if event.Package != "" && event.Test == "" && (event.Action == "pass" || event.Action == "fail") {
+			plain, byPackage[event.Package] = new(strings.Builder), nil
+			all = append(all, plain)
+		}
 	}
 	return all
 }
@@ -117,22 +139,37 @@ func (p *outputParser) line(line string) {
 	if text == "" || logLine.MatchString(line) || strings.HasPrefix(text, "=== ") || strings.HasPrefix(text, "--- BENCH") {
 		return
 	}
-	if p.inHeader = p.header(text); p.inHeader || p.status(text) {
+	if unitLine.MatchString(text) {
+		p.declareUnit(text)
 		return
 	}
-	if m := announcement.FindStringSubmatch(text); m != nil && !strings.Contains(line, "\t") && !strings.Contains(line, "ns/op") {
-		p.announced = append(p.announced, m[1]+m[2])
+	if p.header(text) {
+		p.inHeader = true
 		return
 	}
-	if m := resultStart.FindStringSubmatch(line); m != nil {
+	if p.inHeader = p.configure(line) && p.inHeader; p.status(text) {
+		return
+	}
+	m := spacedResult.FindStringSubmatch(text)
+	if m == nil {
+		if m := announcement.FindStringSubmatch(text); m != nil && !strings.Contains(line, "\t") && !strings.Contains(line, "ns/op") {
+			p.announced, p.started, p.goTest = append(p.announced, m[1]+m[2]), true, true
+			return
+		}
+		m = resultStart.FindStringSubmatch(line)
+	}
+	if m != nil {
 		if strings.HasPrefix(text, "#") && len(p.announced) == 0 { // commented out; with -v, printed text
 			return
 		}
 		p.add(m[1], "has no readable ns/op")
 		p.pending, text = true, m[2]
+		p.configure(strings.TrimSpace(text))
 	}
 	if p.pending {
-		p.pending = !p.figures(text) && !p.figures(resultEnd.FindString(text))
+		padded := paddedFigures.MatchString(line)
+		p.goTest = p.goTest || padded
+		p.pending = !p.figures(text, padded || m != nil && !printedFigures.MatchString(text)) && !p.figures(resultEnd.FindString(text), false)
 	} else if resultEnd.MatchString(text) {
 		p.complain("result without a benchmark name: " + text)
 		if len(p.current) > 0 { // what was read as its figures may be printed text
@@ -142,7 +179,8 @@ func (p *outputParser) line(line string) {
 }
 
 func (p *outputParser) add(name, problem string) {
-	p.current, p.pending = append(p.current, sample{name: name, machine: p.machine, problem: problem}), false
+	p.current = append(p.current, sample{name: name, index: p.nextIndex(), run: len(p.samples), machine: p.machine, problem: problem})
+	p.pending, p.started, p.passed = false, false, false
 }
 
 // header consumes a configuration line. Outside go test's header, such a line is printed text.
@@ -152,7 +190,8 @@ func (p *outputParser) header(text string) bool {
 		return false
 	}
 	key, value := m[1], m[2]
-	if key == "goos" && p.running || (key == "goos" || key == "pkg") && p.pkg != "" {
+	measured := len(p.current) > 0 && p.current[len(p.current)-1].values != nil
+	if key == "goos" && p.goTest && (p.running || p.pkg != "" && len(p.current) > 0) || key == "pkg" && (p.pkg != "" || measured) {
 		p.endPackage()
 	}
 	p.running = p.running || key == "goos"
@@ -184,8 +223,12 @@ func (p *outputParser) status(text string) bool {
 		if m[1] == "FAIL" {
 			p.complain(text)
 		}
-		p.pkg, p.running = cmp.Or(p.pkg, m[2]), false
+		p.pkg, p.running, p.goTest = cmp.Or(p.pkg, m[2]), false, true
+		outer := p.outerConfig
 		p.endPackage()
+		for key, value := range outer {
+			p.setKey(key, value)
+		}
 		return true
 	}
 	if m := crashLine.FindStringSubmatch(text); m != nil {
@@ -194,12 +237,15 @@ func (p *outputParser) status(text string) bool {
 	if text == "FAIL" && len(p.problems) == 0 {
 		p.complain("go test printed FAIL")
 	}
-	p.running = p.running && text != "PASS" && text != "FAIL"
+	if text == "PASS" || text == "FAIL" {
+		p.running, p.started, p.passed, p.goTest = false, false, true, true
+	}
 	return false
 }
 
-// figures completes the pending sample if text is an iteration count and measurements with a time.
-func (p *outputParser) figures(text string) bool {
+// figures completes the pending sample if text is an iteration count and measurements. Printed
+// numbers can look the same, so text needs a time, a declared unit or the layout of a result.
+func (p *outputParser) figures(text string, isResult bool) bool {
 	p.reader.Reset(strings.NewReader("Benchmark "+text), "")
 	if !p.reader.Scan() {
 		return false
@@ -210,11 +256,19 @@ func (p *outputParser) figures(text string) bool {
 	}
 	values := map[string]float64{}
 	for _, v := range r.Values {
-		if x := cmp.Or(v.OrigValue, v.Value); math.Abs(x) < 1e100 { // not NaN, and ratios stay finite
-			values[cmp.Or(v.OrigUnit, v.Unit)] = x
+		x, unit := cmp.Or(v.OrigValue, v.Value), cmp.Or(v.OrigUnit, v.Unit)
+		if unit == "sec/op" {
+			x, unit = x*1e9, "ns/op"
 		}
+		if math.Abs(x) < 1/leastPositive { // not NaN, and ratios stay finite
+			values[unit] = x
+		}
+		if unit == "ns/op" && values[unit] < leastPositive {
+			return false
+		}
+		isResult = isResult || unit == "ns/op" || isDeclared(p.units, unit)
 	}
-	if values["ns/op"] < 1e-100 {
+	if !isResult {
 		return false
 	}
 	s := &p.current[len(p.current)-1]
@@ -223,7 +277,7 @@ func (p *outputParser) figures(text string) bool {
 }
 
 func (p *outputParser) endPackage() {
-	if p.running {
+	if p.running && (p.goTest || len(p.current) == 0) {
 		p.complain("the output of " + cmp.Or(p.pkg, "go test") + " ends without PASS and may be truncated")
 	}
 	seen := map[string]bool{}
@@ -245,4 +299,5 @@ func (p *outputParser) endPackage() {
 		p.samples = append(p.samples, s)
 	}
 	p.pkg, p.current, p.announced, p.pending, p.running = "", nil, nil, false, false
+	p.started, p.passed, p.outerConfig = false, false, map[string]string{}
 }

@@ -7,11 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/perf/benchfmt"
+
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
 )
 
-// Outputs compares the ns/op of two outputs of go test -bench. The runs are unpaired and have no
+// Outputs compares two outputs of go test -bench by time, and by each unit that a Unit line gives a
+// direction or declares exact; [Slower] then means worse. The runs are unpaired and have no
 // reference cases, so a case is [Slower] or [Faster] only if its whole interval lies beyond the
 // margin. Options.Across and Options.Disturbed do not apply. The error wraps [ErrMachines] or
 // [ErrNothing].
@@ -33,8 +36,14 @@ func Outputs(a, b *Output, o Options) (*Comparison, error) {
 	}
 	pkg := func(s sample) string { return s.pkg }
 	packages := slices.Compact(append(a.distinct(pkg), b.distinct(pkg)...))
-	namesA, rowsA := a.rows(len(packages) > 1, o)
-	namesB, rowsB := b.rows(len(packages) > 1, o)
+	keys := c.separatingKeys(a, b, len(packages) > 1)
+	namesA, rowsA := a.rows(len(packages) > 1, keys, o)
+	namesB, rowsB := b.rows(len(packages) > 1, keys, o)
+	separated := ""
+	if all := sortedSet(slices.Concat(slices.Collect(maps.Values(keys))...)); len(all) > 0 {
+		separated = "separated by " + format.First(all, 5) + "; to pool them, remove these configuration lines"
+		c.Warnings = append(c.Warnings, "Results are "+separated+".")
+	}
 	var common []string
 	for _, name := range namesA {
 		if rowsB[name] == nil {
@@ -45,36 +54,67 @@ func Outputs(a, b *Output, o Options) (*Comparison, error) {
 	}
 	c.OnlyB = slices.DeleteFunc(namesB, func(name string) bool { return rowsA[name] != nil })
 	if len(common) == 0 {
-		return nil, fmt.Errorf("%w: %s", ErrNothing, format.Line(c.whyNothing()))
+		return nil, fmt.Errorf("%w: %s", ErrNothing, format.Line(c.whyNothing(separated)))
 	}
-	c.Each = o.Share(len(common)).Confidence
-	test := newRankSum(c.Each)
-	units := map[string]bool{}
-	for _, name := range common {
-		c.Lines = append(c.Lines, c.unpairedLine(name, rowsA[name], rowsB[name], test))
-		for _, s := range slices.Concat(rowsA[name], rowsB[name]) {
-			for unit := range s.values {
-				units[unit] = true
-			}
-		}
-	}
-	delete(units, "ns/op")
-	if len(units) > 0 {
-		c.Warnings = append(c.Warnings, "Only ns/op is compared. Not compared: "+strings.Join(slices.Sorted(maps.Keys(units)), ", ")+".")
-	}
+	c.judgeCases(common, rowsA, rowsB, c.mergeUnits(a, b), o)
 	c.warnDependent()
 	return c, nil
 }
 
-func (c *Comparison) whyNothing() string {
+// separatingKeys returns the configuration keys that divide each benchmark into cases.
+func (c *Comparison) separatingKeys(a, b *Output, withPackage bool) map[string][]string {
+	namesA, rowsA := a.rows(withPackage, nil, Options{})
+	namesB, rowsB := b.rows(withPackage, nil, Options{})
+	keys := map[string][]string{}
+	var ignored []string
+	for _, name := range sortedSet(append(namesA, namesB...)) {
+		separating, logged := varyingKeys(a, b, rowsA[name], rowsB[name])
+		keys[name], ignored = separating, append(ignored, logged...)
+	}
+	if len(ignored) > 0 {
+		c.Warnings = append(c.Warnings, "Keys read as printed text, whose results are pooled: "+format.First(sortedSet(ignored), 5)+".")
+	}
+	return keys
+}
+
+// judgeCases adds a line for each metric of the named cases.
+func (c *Comparison) judgeCases(names []string, a, b map[string][]sample, units benchfmt.UnitMetadataMap, o Options) {
+	metrics := map[string][]metric{}
+	var unjudged []string
+	intervals := 0
+	for _, name := range names {
+		judged, others := metricsOf(slices.Concat(a[name], b[name]), units)
+		metrics[name], unjudged = judged, append(unjudged, others...)
+		for _, m := range judged {
+			if !m.exact {
+				intervals++
+			}
+		}
+	}
+	c.Each = o.Share(max(intervals, 1)).Confidence
+	test := newRankSum(c.Each)
+	for _, name := range names {
+		for _, m := range metrics[name] {
+			c.Lines = append(c.Lines, c.unpairedLine(name, m, a[name], b[name], test))
+		}
+	}
+	if len(unjudged) > 0 {
+		c.Warnings = append(c.Warnings, "Not compared: "+strings.Join(sortedSet(unjudged), ", ")+`. To judge a unit, add a line such as "Unit NAME better=lower".`)
+	}
+}
+
+func (c *Comparison) whyNothing(separated string) string {
+	remedy := "run the same benchmarks with the same -cpu"
 	switch {
 	case len(c.OnlyA)+len(c.OnlyB) == 0:
 		return "no benchmark matches -row"
 	case len(c.Problems) > 0:
 		return c.Problems[0] + "; fix that and run go test again"
+	case separated != "":
+		remedy = "results are " + separated
 	}
-	return fmt.Sprintf("A has %s, B has %s; run the same benchmarks with the same -cpu",
-		cmp.Or(format.First(c.OnlyA, 1), "none"), cmp.Or(format.First(c.OnlyB, 1), "none"))
+	return fmt.Sprintf("A has %s, B has %s; %s",
+		cmp.Or(format.First(c.OnlyA, 1), "none"), cmp.Or(format.First(c.OnlyB, 1), "none"), remedy)
 }
 
 // sameMachine fills in the machine of each side, and fails if any two samples disagree on it.
@@ -108,17 +148,19 @@ func (out *Output) distinct(field func(sample) string) []string {
 	return slices.Sorted(maps.Keys(set))
 }
 
-// rows groups the selected samples by benchmark, in order of appearance.
-func (out *Output) rows(withPackage bool, o Options) (names []string, rows map[string][]sample) {
+// rows groups the selected samples by benchmark and by its keys, in order of appearance.
+func (out *Output) rows(withPackage bool, keys map[string][]string, o Options) (names []string, rows map[string][]sample) {
 	rows = map[string][]sample{}
 	for _, s := range out.samples {
 		short := cmp.Or(strings.TrimPrefix(s.name, "Benchmark"), s.name)
 		name, full := short, s.pkg+"."+short
-		if o.Rows != nil && !slices.ContainsFunc([]string{short, s.name, full}, o.Rows.MatchString) {
-			continue
-		}
 		if withPackage && s.pkg != "" {
 			name = full
+		}
+		label := out.label(s, keys[name])
+		name += label
+		if o.Rows != nil && !slices.ContainsFunc([]string{short, s.name, full, short + label, s.name + label, full + label}, o.Rows.MatchString) {
+			continue
 		}
 		if rows[name] == nil {
 			names = append(names, name)
@@ -128,46 +170,9 @@ func (out *Output) rows(withPackage bool, o Options) (names []string, rows map[s
 	return names, rows
 }
 
-func (c *Comparison) unpairedLine(name string, a, b []sample, test rankSum) Line {
-	va, vb := valuesOf(a, "ns/op"), valuesOf(b, "ns/op")
-	l := Line{
-		Row: name, Workload: a[0].name, Package: cmp.Or(a[0].pkg, b[0].pkg), N: min(len(va), len(vb)), Verdict: Undecided,
-		A: max(0, medianOf(a, "ns/op")), B: max(0, medianOf(b, "ns/op")),
-		AllocsA: medianOf(a, "allocs/op"), AllocsB: medianOf(b, "allocs/op"),
-		Bytes: &[2]float64{medianOf(a, "B/op"), medianOf(b, "B/op")},
-	}
-	if l.N > 0 {
-		l.Ratio, l.Lo, l.Hi = test.estimate(va, vb)
-		l.Lag = worse(lag(va), lag(vb))
-	}
-	var problems []string
-	for i, side := range [][]sample{a, b} {
-		if at := slices.IndexFunc(side, func(s sample) bool { return s.problem != "" }); at >= 0 {
-			problems = append(problems, fmt.Sprintf("%s in %c", side[at].problem, "AB"[i]))
-		}
-	}
-	switch need, margin := test.need(), 1+c.Margin; {
-	case len(problems) > 0:
-		l.Lo, l.Hi = 0, 0
-		l.Why = "it " + format.List(problems, "and") + "; fix it, or select other cases with -row"
-	case l.N < need:
-		l.Lo, l.Hi = 0, 0
-		l.Why = fmt.Sprintf("need at least %d samples of each side, have %d; run go test with -count %d", need, l.N, max(need, 10))
-	case l.Lo > margin:
-		l.Verdict = Slower
-	case l.Hi < 1/margin:
-		l.Verdict = Faster
-	case l.Lo >= 1/margin && l.Hi <= margin:
-		l.Verdict = Same
-	default:
-		l.Why = fmt.Sprintf("the interval crosses the margin of %.6g %%; run go test with a higher -count", 100*c.Margin)
-	}
-	return l
-}
-
 func valuesOf(samples []sample, unit string) (values []float64) {
 	for _, s := range samples {
-		if v, ok := s.values[unit]; ok {
+		if v, ok := s.value(unit); ok {
 			values = append(values, v)
 		}
 	}

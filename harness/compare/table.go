@@ -90,18 +90,26 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "A  %s\nB  %s\n\n", format.Line(c.A.File), format.Line(c.B.File))
 	t := format.Table{Align: "lrrrrr--l"}
-	t.Row("benchmark", "A ns/op", "B ns/op", "B/A", "interval", "n", "B/op", "allocs/op", "")
+	unit, medians := " ns/op", "medians"
+	if slices.ContainsFunc(c.Lines, func(l Line) bool { return l.Unit != "" }) {
+		unit, medians = "", "medians, in ns/op unless the row names a unit; slower then means worse"
+	}
+	t.Row("benchmark", "A"+unit, "B"+unit, "B/A", "interval", "n", "B/op", "allocs/op", "")
 	var whys footnotes
 	for _, l := range c.Lines {
 		interval, bytes, allocs := "-", "", ""
 		if l.Hi > 0 {
 			interval = format.Fixed(l.Lo, 4) + " to " + format.Fixed(l.Hi, 4)
 		}
-		if l.Bytes != nil && max(l.Bytes[0], l.Bytes[1], l.AllocsA, l.AllocsB) >= 0 {
+		if l.Unit == "" && l.Bytes != nil && max(l.Bytes[0], l.Bytes[1], l.AllocsA, l.AllocsB) >= 0 {
 			t.Align = "lrrrrrrrl"
 			bytes, allocs = countChange(l.Bytes[0], l.Bytes[1]), countChange(l.AllocsA, l.AllocsB)
 		}
-		t.Row(format.Line(l.Row), format.OrDash(l.A, 4), format.OrDash(l.B, 4), format.OrDash(l.Ratio, 4), interval, strconv.Itoa(l.N), bytes, allocs, whys.verdict(l))
+		ofA, ofB := format.OrDash(l.A, 4), format.OrDash(l.B, 4)
+		if l.Unit != "" && l.N > 0 {
+			ofA, ofB = format.Significant(l.A, 9), format.Significant(l.B, 9)
+		}
+		t.Row(format.Line(l.Row), ofA, ofB, format.OrDash(l.Ratio, 4), interval, strconv.Itoa(l.N), bytes, allocs, whys.verdict(l))
 	}
 	for i, names := range [][]string{c.OnlyA, c.OnlyB} {
 		for _, name := range names {
@@ -113,8 +121,8 @@ func writeOutputs(w io.Writer, c *Comparison) error {
 	for _, problem := range c.Problems {
 		fmt.Fprintf(&b, "Problem in %s\n", format.Line(problem))
 	}
-	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: medians. n: the smaller of the two sample counts. The intervals of B/A hold jointly with %s confidence (each alone with %s), if the samples are independent.",
-		stats.Percent(c.Confidence), stats.Percent(c.Each))))
+	b.WriteString(format.Paragraph("", 0, fmt.Sprintf("A, B: %s. n: the smaller of the two sample counts. The intervals of B/A hold jointly with %s confidence (each alone with %s), if the samples are independent.",
+		medians, stats.Percent(c.Confidence), stats.Percent(c.Each))))
 	for _, warning := range c.Warnings {
 		for line := range strings.Lines(format.Paragraph("", 0, warning)) {
 			fmt.Fprintln(&b, format.Line(line))
@@ -153,7 +161,7 @@ func (f *footnotes) verdict(l Line) string {
 
 func writeTotals(b *strings.Builder, c *Comparison, whys footnotes) {
 	for i, why := range whys {
-		fmt.Fprintf(b, "undecided %d: %s\n", i+1, why)
+		fmt.Fprintf(b, "undecided %d: %s\n", i+1, format.Line(why))
 	}
 	fmt.Fprintf(b, "\nB against A: %d slower, %d faster, %d the same within %.6g %%, %d undecided.\n", c.Count(Slower), c.Count(Faster), c.Count(Same), 100*c.Margin, c.Count(Undecided))
 }

@@ -38,7 +38,9 @@ A default run has few samples outside its headline mode; use run -slices for mor
 
 A and B may also be two outputs of go test -bench (plain, -v or -json), best with
 -count 10. Such runs are unpaired: a benchmark case is slower or faster only if its whole
-interval lies beyond the margin. Only ns/op is compared. Files are recognised by their content.
+interval lies beyond the margin. CI logs and other files in the Go benchmark data format are
+read too. Time is judged, and each unit with a line such as "Unit B/op better=lower".
+Configuration lines ("key: value") separate results. Files are recognised by their content.
 
 EXAMPLES
   xbench run -variant rwmutex,epoch -workload txn -slices 25

@@ -38,6 +38,22 @@ func TestCompareGoTest(t *testing.T) {
 	}
 	prefixed := regexp.MustCompile(`(?m)^`).ReplaceAllString
 	q := goTestOutput("q", x)
+	x1, x400 := goTestLines("X", 1, 100), goTestLines("X", 10, 400)
+	data := func(count int, figures string) string {
+		return "pkg: p\n" + strings.Repeat("BenchmarkX-2 1 "+figures+"\n", count)
+	}
+	stores := func(memory, disk string) string { return "store: memory\n" + memory + "store: disk\n" + disk }
+	numbered := func(from int, text string) (all string) {
+		for i := range 5 {
+			all += sub(text, "#", fmt.Sprint(from+i))
+		}
+		return all
+	}
+	asEvents := func(text string) string {
+		return fmt.Sprintf(`{"Action":"output","Package":"p","Output":%q}`+"\n"+`{"Action":"pass","Package":"p"}`+"\n", text)
+	}
+	printing := func(text, lines string) string { return p(sub(lines, "-2   \t", "-2   \t"+text+"\n")) }
+	const exact, swapped = "Unit size assume=exact better=lower\n", `store=memory .* slower\nX-2 store=disk .* faster`
 	const slower, twoPackages = `(?s)X-2 +100 +400 +4.00 +4.00 to 4.00 +10 +slower.*unpaired`, `p.X-2 .* slower\nq.X-2 .* same`
 	for _, c := range []struct {
 		name, a, b, flags string
@@ -86,6 +102,35 @@ func TestCompareGoTest(t *testing.T) {
 		{"CI logs", prefixed(base+q, "2026-03-02T10:00:00.1Z "), prefixed(events, "[10:00:00] "), "", 1, twoPackages},
 		{"unknown prefix", base, prefixed(base, "app | "), "", 3, `B: lines start with an unknown prefix`},
 		{"unknown prefix and packages", base, prefixed("pkg: p\n"+x+"pkg: q\n"+x, "app | "), "", 2, `such as "app \| ": remove it`},
+		{"key", p(stores(x, x400)), p(stores(x400, x)), "", 1, swapped},
+		{"key between runs", stores(base, slow), stores(asEvents(slow), asEvents(base)), "", 1, swapped},
+		{"key in a data file", stores(data(5, "1 ns/op"), data(5, "4 ns/op")), stores(data(5, "4 ns/op"), data(5, "1 ns/op")), "", 1, swapped},
+		{"-row with a key", p(stores(x, x400)), p(stores(x400, x)), "-row store=disk", 0, `0 slower, 1 faster`},
+		{"key differs between files", "commit: a\n" + base, "commit: b\n" + slow, "", 1, slower},
+		{"key varies in one file", "store: disk\n" + base, stores(slow, base), "", 3, `disk .* same\nX-2 store=memory +only in B`},
+		{"key is in one file", base, stores(slow, base), "", 2, `separated by store; to pool them`},
+		{"cpu changes after the header", base, p(x + "cpu: M1\n" + x), "", 3, `cpu=M1 +only in B`},
+		{"printed key describes runs", printing("store: memory", x) + printing("store: disk", x400), printing("store: memory", x400) + printing("store: disk", x), "", 1, swapped},
+		{"printed key with -v", base, p("BenchmarkX\n" + numbered(0, "n: #\n"+x1)), "", 0, `pooled: n\.`},
+		{"seeds", numbered(0, "seed: #\n"+p(x1)), numbered(5, "seed: #\n"+p(x1)), "", 0, `pooled: seed\.`},
+		{"tool messages", base, numbered(0, "go: downloading m#\n"+p(x1+"done: #\n")), "", 0, ` 5 +same\n`},
+		{"pkg before goos", base + q, "pkg: p\ngoos: linux\n" + x400 + "PASS\npkg: q\ngoos: linux\n" + x + "PASS\n", "", 1, twoPackages},
+		{"sec/op and no PASS", base, "goos: linux\n" + data(10, "4e-07 sec/op"), "", 1, slower},
+		{"no PASS", base, "goos: linux\n" + data(10, "100 ns/op"), "", 0, ` same\n`},
+		{"truncated unit", base, data(10, "100 ns/op") + "BenchmarkX-2 1 100 ns/", "", 3, `no readable ns/op in B`},
+		{"exact", exact + data(1, "100 size"), data(1, "130 size"), "", 1, `X-2 \(size\) +100 +130 +1.30 .* slower`},
+		{"exact from zero", data(1, "0 B/op"), data(1, "8 B/op") + "Unit B/op assume=exact", "", 1, ` 0 +8 .* slower`},
+		{"exact zeros", exact + data(1, "0 size"), data(1, "0 size"), "", 0, ` same\n`},
+		{"negative", exact + data(1, "-1 size"), data(1, "-2 size"), "", 3, `no ratio`},
+		{"exact but varying", exact + data(1, "1 size"), data(1, "1 size") + data(1, "2 size"), "", 3, `values vary`},
+		{"no direction", "Unit size assume=exact\n" + data(1, "1 size"), data(1, "2 size"), "", 3, `add better=`},
+		{"higher is better", "Unit MB/s better=higher\n" + data(5, "1 ns/op 2 MB/s"), data(5, "1 ns/op 1e6 B/s"), "", 1, `same\n.* 0.500 .* slower`},
+		{"undeclared unit", data(5, "1 size"), data(5, "1 size"), "", 3, `Unit NAME better=lower`},
+		{"unit on one side", "Unit z\x1b better=lower\n" + data(5, "100 ns/op 1 z\x1b"), base, "", 3, `no readable z\\x1b in B`},
+		{"bad Unit line", base, "Unit size better=less\n" + base, "", 3, `cannot use "Unit size better=less"`},
+		{"Unit lines disagree", exact + base, "Unit size better=higher\n" + base, "", 3, `make the Unit lines agree`},
+		{"prose", base, "Unit tests passed\n" + base, "", 0, ` same\n`},
+		{"goos keeps the package", base + q, data(5, "400 ns/op") + "goos: linux\n" + x400 + "PASS\n" + q, "", 1, `q.X-2 .* same\n\n`},
 		{"empty", base, "", "", 2, `new.json: no benchmark results`},
 	} {
 		testfile.Write(t, "old.bench", c.a)
