@@ -14,6 +14,9 @@ var (
 	toolMessage = regexp.MustCompile(`^(?:go: (?:downloading|finding|found|added|warning)|coverage: (?:[\d.]+% of|\[no)|shell: .*\{0\}|(?:g?make(?:\[\d+\])?|testing|warning|hint|remote|panic): )`)
 )
 
+// fewestSamples is the least count that can decide a case at the default confidence.
+const fewestSamples = 4
+
 // A keyHistory holds the values of one configuration key in a file.
 type keyHistory struct {
 	changes []keyChange
@@ -37,16 +40,17 @@ func (h keyHistory) valueAt(index int) string {
 	return ""
 }
 
-// values returns the key's values for the samples, and whether one run of a package has several.
-func (h keyHistory) values(samples []sample) (set map[string]bool, withinRun bool) {
-	set = map[string]bool{}
+// values counts the samples of each value, and reports whether one run of a package has several.
+func (h keyHistory) values(samples []sample) (counts map[string]int, withinRun bool) {
+	counts = map[string]int{}
 	last := ""
 	for i, s := range samples {
 		value := h.valueAt(s.index)
 		withinRun = withinRun || i > 0 && s.run == samples[i-1].run && value != last
-		set[value], last = true, value
+		counts[value]++
+		last = value
 	}
-	return set, withinRun
+	return counts, withinRun
 }
 
 // configure records a configuration line, and reports whether line is one.
@@ -96,7 +100,7 @@ func varyingKeys(a, b *Output, ofA, ofB []sample) (separating, logged []string) 
 			continue
 		}
 		printed := (len(x) <= 1 || a.config[key].printed) && (len(y) <= 1 || b.config[key].printed)
-		describesRuns := !withinA && !withinB && maps.Equal(x, y)
+		describesRuns := !withinA && !withinB && maps.Equal(x, y) && slices.Min(slices.Collect(maps.Values(x))) >= fewestSamples
 		maps.Copy(x, y)
 		if printed && !describesRuns || a.goTest && b.goTest && len(x) == len(ofA)+len(ofB) {
 			logged = append(logged, key)

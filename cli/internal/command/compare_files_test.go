@@ -131,6 +131,7 @@ func TestCompareGoTest(t *testing.T) {
 		{"Unit lines disagree", exact + base, "Unit size better=higher\n" + base, "", 3, `make the Unit lines agree`},
 		{"prose", base, "Unit tests passed\n" + base, "", 0, ` same\n`},
 		{"goos keeps the package", base + q, data(5, "400 ns/op") + "goos: linux\n" + x400 + "PASS\n" + q, "", 1, `q.X-2 .* same\n\n`},
+		{"printed key agrees by chance", numbered(0, printing("n: #", x1)), numbered(0, printing("n: #", x1)), "", 0, `pooled: n\.`},
 		{"empty", base, "", "", 2, `new.json: no benchmark results`},
 	} {
 		testfile.Write(t, "old.bench", c.a)
