@@ -72,6 +72,9 @@ sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/gotool            :
 internal/textfile          :
+internal/benchsource       :
+internal/fileuse           :
+internal/profdiff          :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
 variants/epoch/internal/sizes      :
@@ -91,6 +94,7 @@ harness/explore            : core core/spec internal/sched internal/format
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
+harness/gate               : harness/* internal/benchsource internal/fileuse internal/format internal/gotool internal/profdiff
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
@@ -102,7 +106,7 @@ cli/internal/render        : core/coretest harness harness/* internal/format int
 cli/internal/search        : core core/coretest core/coretest/starvation internal/sched internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/oltp internal/scorecard
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/oltp internal/scorecard
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
