@@ -42,6 +42,7 @@ func Benchmark(b *testing.B, variants ...Variant) {
 	for _, l := range loads {
 		b.Run(l.Name(), func(b *testing.B) { onAll(b, l, variants) })
 	}
+	b.Run("stalled-vacuum", func(b *testing.B) { onAllStalled(b, variants) })
 }
 
 // inFull refuses a manager on which the built-in trace would skip work. Otherwise the loss
