@@ -13,7 +13,7 @@ var evidenceVerbs = map[string]verb{
 	"mutants":   evidenceVerb(mutants, "mutants all|faults|small|killed|survived|claimed|only [layer=explore|progress|kit|stress] [variant=NAME]"),
 	"check":     evidenceVerb(checked, "check recordings|operations|answers|overlapped|raced|violations [variant=NAME]"),
 	"isolation": evidenceVerb(isolated, "isolation transactions|forbidden [level=NAME]"),
-	"selftest":  evidenceVerb(selfTested, "selftest same-runs|same-fail|same-pass|same-inconclusive|slowed-runs|slowed-runs-found|slowed|slowed-found|slowed-lost|slowed-inconclusive|other|other-fail|threshold|slowdown|alpha|dropped|blocks"),
+	"selftest":  evidenceVerb(selfTested, "selftest same-runs|same-fail|same-pass|same-inconclusive|slowed-runs|slowed-runs-found|slowed|slowed-found|slowed-lost|slowed-inconclusive|other|other-fail|periodic|periodic-found|periodic-lost|one-time|one-time-pass|one-time-fail|threshold|slowdown|alpha|dropped|blocks"),
 }
 
 // evidenceVerb is a verb that takes one figure from the evidence of the same name.
@@ -149,6 +149,8 @@ func selfTested(f *file, c *call, s style) (value, error) {
 		"slowed-runs": x.SlowedRuns.All(), "slowed-runs-found": x.SlowedRuns.Fail, "slowed": x.SlowedBench.All(), "slowed-found": x.SlowedBench.Fail,
 		"slowed-lost": x.SlowedBench.Pass, "slowed-inconclusive": x.SlowedBench.Inconclusive,
 		"other": x.OtherBench.All(), "other-fail": x.OtherBench.Fail,
+		"periodic": x.Periodic.All(), "periodic-found": x.Periodic.Fail, "periodic-lost": x.Periodic.Pass,
+		"one-time": x.OneTime.All(), "one-time-pass": x.OneTime.Pass, "one-time-fail": x.OneTime.Fail,
 	}
 	return t.value(c.args[0], "self-test", s, f.path)
 }

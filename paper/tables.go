@@ -393,7 +393,11 @@ func selfTestTable(out *cells, f *file, _ *call, _ style) grid {
 	}{
 		{"unchanged runs", x.SameRuns}, {"runs with a slowdown", x.SlowedRuns},
 		{"slowed benchmarks", x.SlowedBench}, {"other benchmarks", x.OtherBench},
+		{"runs with a periodic cost", x.Periodic}, {"runs with a one-time cost", x.OneTime},
 	} {
+		if r.t.All() == 0 {
+			continue
+		}
 		g.rows = append(g.rows, []string{r.name, strconv.Itoa(r.t.All()), strconv.Itoa(r.t.Pass), strconv.Itoa(r.t.Fail), strconv.Itoa(r.t.Inconclusive)})
 	}
 	return g

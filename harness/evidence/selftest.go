@@ -28,6 +28,10 @@ type SelfTest struct {
 	Benchmarks    []Bench `json:"benchmarks"`    // results per benchmark
 	BlocksPerRun  float64 `json:"blocks_mean"`   // mean number of blocks (groups of four samples) in a run
 	DroppedShare  float64 `json:"dropped_share"` // fraction of blocks dropped because of external load
+
+	LongSeconds float64 `json:"long_s,omitempty"`  // duration of a long sample
+	Periodic    Tally   `json:"periodic,omitzero"` // verdicts of further runs with a periodic cost; each PASS is a missed slowdown
+	OneTime     Tally   `json:"one_time,omitzero"` // verdicts of further runs with a one-time cost; each FAIL is a false alarm
 }
 
 // A Tally counts verdicts.
@@ -51,12 +55,12 @@ type Bench struct {
 }
 
 func (s *SelfTest) check() error {
-	for _, t := range []Tally{s.SameRuns, s.SlowedRuns, s.SlowedBench, s.OtherBench} {
+	for _, t := range []Tally{s.SameRuns, s.SlowedRuns, s.SlowedBench, s.OtherBench, s.Periodic, s.OneTime} {
 		if t.Pass < 0 || t.Fail < 0 || t.Inconclusive < 0 {
 			return fmt.Errorf("a count is negative: %+v", t)
 		}
 	}
-	if s.SameRuns.All()+s.SlowedRuns.All() == 0 {
+	if s.SameRuns.All()+s.SlowedRuns.All()+s.Periodic.All() == 0 {
 		return errors.New("there was no run")
 	}
 	for i, b := range s.Benchmarks {

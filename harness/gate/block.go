@@ -2,7 +2,9 @@ package gate
 
 import (
 	"math"
+	"math/bits"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/cespare/xxhash/v2"
 )
@@ -18,12 +20,16 @@ const (
 	B             // the build under test
 )
 
+var sideNames = [2]string{A: "base", B: "work"}
+
 // A Slice is one sample: the result of one benchmark process.
 type Slice struct {
 	Nanoseconds float64 `json:"ns"`                  // time per iteration
 	Allocs      float64 `json:"allocs"`              // objects allocated per iteration, or Unknown
 	Bytes       float64 `json:"bytes"`               // bytes allocated per iteration, or Unknown
 	Disturbed   string  `json:"disturbed,omitempty"` // the external load that affected it, or ""; see [Disturbance]
+	// Metrics are the other values of the result line, separated by tabs, such as "2 queries/op".
+	Metrics string `json:"metrics,omitempty"`
 }
 
 // Unknown marks a value that was not reported.
@@ -73,18 +79,34 @@ func (b *Block) X() float64 {
 	return x / 2
 }
 
+// complete returns the blocks that have all their samples.
+func complete(blocks []Block) []Block {
+	return slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return len(b.Slices) < sliceCount })
+}
+
+func bySide(blocks []Block) (samples [2][]Slice) {
+	for i := range blocks {
+		for k, s := range blocks[i].Slices {
+			side := blocks[i].Side(k)
+			samples[side] = append(samples[side], s)
+		}
+	}
+	return samples
+}
+
 // coin is a fair coin, the same at every replay: whether block i of that phase of
 // the benchmark is BAAB. It depends on nothing else, so an interruption does not
 // turn it.
 func coin(seed uint64, benchmark string, p phase, i int) bool {
 	name := xxhash.Sum64String(benchmark)
-	return rand.New(rand.NewPCG(seed^uint64(p)<<63, name+uint64(i))).Uint64()>>63 == 1
+	return rand.New(rand.NewPCG(seed^bits.Reverse64(uint64(p)), name+uint64(i))).Uint64()>>63 == 1
 }
 
-// A phase of a benchmark: evidence is gathered, and a FAIL is confirmed.
+// A phase of a benchmark: evidence is gathered, a FAIL is confirmed, and long samples check the verdict.
 type phase uint64
 
 const (
 	first phase = iota
 	confirmation
+	longPhase
 )

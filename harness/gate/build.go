@@ -16,6 +16,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/mod/modfile"
+
 	"xidlab/internal/gotool"
 )
 
@@ -32,6 +34,7 @@ type tree struct {
 	overlayFlags gotool.Flags      // override the -overlay in flags, for Options.Tests
 	fixedLayout  bool              // the linker has no -randlayout
 	checkout     *checkout         // nil for the working tree
+	folders      map[string]string // of the linked packages outside the standard library, by import path
 }
 
 // goEnv holds settings from go env, so it includes those of go env -w.
@@ -168,7 +171,26 @@ func (t *tree) failure(log string, err error) error {
 	if hint == "" && t.checkout != nil && (missingPackage.MatchString(why) || missingCode.MatchString(why)) {
 		hint = "; if it needs generated or git-ignored files, create them with -setup COMMAND"
 	}
+	if strings.Contains(why, "does not contain modules listed in go.work") {
+		hint = "; at the root of a workspace, name its modules: -pkg " + t.workspacePatterns()
+	}
 	return fmt.Errorf("%s does not build: %s%s", t.name, why, hint)
+}
+
+// workspacePatterns returns a value of -pkg for all modules of the workspace.
+func (t *tree) workspacePatterns() string {
+	data, _ := os.ReadFile(t.goEnv.GOWORK) // the go tool has read it
+	work, err := modfile.ParseWork(t.goEnv.GOWORK, data, nil)
+	if err != nil {
+		return "work"
+	}
+	var patterns []string
+	for _, use := range work.Use {
+		if dir, ok := below(t.dir, absoluteIn(filepath.Dir(t.goEnv.GOWORK), use.Path)); ok {
+			patterns = append(patterns, "./"+filepath.ToSlash(dir)+"/...")
+		}
+	}
+	return cmp.Or(strings.Join(patterns, ","), "work")
 }
 
 var (

@@ -144,6 +144,9 @@ func (e *Experiment) Start(ctx context.Context) (*State, error) {
 // that only the working tree has. It leaves a third of the remaining budget for measuring blocks.
 // Start calls it; call it directly for a resumed state.
 func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
+	if err := e.timeIdentical(ctx, s); err != nil {
+		return err
+	}
 	reserve := e.Left() / 3
 	estimate := func(b *Subject) time.Duration { return cmp.Or(b.Cost, e.blockCost(e.candidate(b.Benchmark))) }
 	var round time.Duration
@@ -151,17 +154,15 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 		if b.Error != "" { // its cause may be gone, or the timeout longer
 			b.Error, b.Uncalibrated = "", b.Iterations == 0
 		}
+		if b.Identical != nil {
+			continue
+		}
+		if b.Long.Length != e.Long {
+			b.Long = LongSamples{Length: e.Long}
+		}
 		if b.Uncalibrated && e.affordable(estimate(b)) {
-			// A self-test injects iterations, so it needs a fixed count.
-			parallel := e.Base != "" && b.CPUs > 1 && e.candidate(b.Benchmark).runParallel
-			err := b.calibrate([2]sampler{e.sampler(ctx, b, A, reserve), e.sampler(ctx, b, B, reserve)}, e.Slice, parallel)
-			b.Uncalibrated = errors.Is(err, errTimeUp)
-			if err == (sideError{A, errNoTime}) {
-				b.Untimed = noTime
-			} else if !b.Uncalibrated {
-				if err := e.blame(b, err); err != nil && b.Error == "" {
-					return err
-				}
+			if err := e.calibrate(ctx, b, reserve); err != nil {
+				return err
 			}
 		}
 		if b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
@@ -170,6 +171,31 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 	}
 	e.advise(round)
 	return e.timeNew(ctx, max(reserve, leastBlocks*round))
+}
+
+func (e *Experiment) calibrate(ctx context.Context, b *Subject, reserve time.Duration) error {
+	// A self-test injects iterations, so it needs a fixed count.
+	parallel := e.Base != "" && b.CPUs > 1 && e.candidate(b.Benchmark).runParallel
+	base := func(n int) (measurement, error) {
+		s, err := e.sampler(ctx, b, A, reserve)(n)
+		b.Units = e.judgedUnits(b.Benchmark, s.Slice)
+		return s, err
+	}
+	err := b.calibrate([2]sampler{base, e.sampler(ctx, b, B, reserve)}, e.Slice, parallel)
+	if b.Uncalibrated = errors.Is(err, errTimeUp); b.Uncalibrated {
+		return nil
+	}
+	if err == (sideError{A, errNoTime}) {
+		b.Untimed = noTime
+		return nil
+	}
+	if err := e.blame(b, err); b.Error == "" {
+		return err
+	}
+	if at, _ := errors.AsType[sideError](err); at.side == A {
+		return e.markLateRepair(ctx, b, reserve)
+	}
+	return nil
 }
 
 // sampler returns a sampler that stops when only reserve is left of the budget.

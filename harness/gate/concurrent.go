@@ -83,6 +83,7 @@ func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[st
 			if err != nil {
 				return true
 			}
+			e.findGoroutines(g.pkg.path, file)
 			if runParallel, err = traceHas(file, "testing.(*B).RunParallel"); runParallel || err != nil {
 				return true
 			}

@@ -16,6 +16,9 @@
 // most alpha, whenever the run stops. A FAIL needs no other assumption. The rate at which real
 // slowdowns are detected depends on the noise; [SelfTest] measures it.
 //
+// Samples are short, so that a verdict is cheap. [LongSamples] check it in the steady state. They and
+// each custom metric add tests of the same kind, among which a benchmark's alpha/m is divided.
+//
 // The gate runs Go test binaries with equal settings and reads only their output and resource usage,
 // so it works on any module.
 package gate

@@ -26,37 +26,51 @@ const exactBlocks = 7
 // uses all complete blocks. It omits a metric that some sample lacks or that is always zero, and
 // returns nothing for fewer than seven blocks.
 func Exacts(blocks []Block) (found []Exact) {
-	blocks = slices.DeleteFunc(slices.Clone(blocks), func(b Block) bool { return len(b.Slices) < sliceCount })
-	if len(blocks) < exactBlocks {
+	if blocks = complete(blocks); len(blocks) < exactBlocks {
 		return nil
 	}
-	for _, m := range []struct {
-		unit string
-		of   func(Slice) float64
-	}{
-		{"allocs/op", func(s Slice) float64 { return s.Allocs }},
-		{"B/op", func(s Slice) float64 { return s.Bytes }},
-	} {
-		var sides [2][]float64
-		for i := range blocks {
-			for k, s := range blocks[i].Slices {
-				side := blocks[i].Side(k)
-				sides[side] = append(sides[side], m.of(s))
-			}
+	for _, c := range counts {
+		if e, known := c.compare(bySide(blocks), 0); known && !e.alwaysZero() {
+			found = append(found, e)
 		}
-		a, b := sides[A], sides[B]
-		if min(slices.Min(a), slices.Min(b)) == Unknown || max(slices.Max(a), slices.Max(b)) == 0 {
-			continue
-		}
-		found = append(found, Exact{
-			Unit: m.unit, A: median(a), B: median(b),
-			Exact:  slices.Min(a) == slices.Max(a) && slices.Min(b) == slices.Max(b),
-			Grew:   slices.Min(b) > slices.Max(a),
-			Shrank: slices.Max(b) < slices.Min(a),
-		})
 	}
 	return found
 }
+
+// A count is an allocation metric.
+type count struct {
+	unit string
+	of   func(Slice) float64
+}
+
+var counts = []count{
+	{"allocs/op", func(s Slice) float64 { return s.Allocs }},
+	{"B/op", func(s Slice) float64 { return s.Bytes }},
+}
+
+func (c count) compare(samples [2][]Slice, tolerance float64) (e Exact, known bool) {
+	var values [2][]float64
+	for side := range samples {
+		for _, s := range samples[side] {
+			values[side] = append(values[side], c.of(s))
+		}
+	}
+	a, b := values[A], values[B]
+	if len(a) == 0 || min(slices.Min(a), slices.Min(b)) == Unknown {
+		return e, false
+	}
+	e = Exact{
+		Unit: c.unit, A: median(a), B: median(b),
+		Exact:  slices.Min(a) == slices.Max(a) && slices.Min(b) == slices.Max(b),
+		Grew:   slices.Min(b) > slices.Max(a),
+		Shrank: slices.Max(b) < slices.Min(a),
+	}
+	e.Tolerated = e.Grew && e.B-e.A <= tolerance*e.A
+	return e, true
+}
+
+func (e Exact) fails() bool      { return e.Grew && !e.Tolerated }
+func (e Exact) alwaysZero() bool { return e.Exact && e.A == 0 && e.B == 0 }
 
 // String says how the metric changed.
 func (e Exact) String() string {

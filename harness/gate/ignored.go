@@ -20,12 +20,12 @@ func (e *Experiment) markMissingData(ctx context.Context, g *group) error {
 	if len(suspects) == 0 {
 		return nil
 	}
-	out, err := git(ctx, e.repo.top, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
+	ignored, err := e.ignoredFiles(ctx)
 	if err != nil {
 		return err
 	}
 	files := map[string][]string{} // by the name that a benchmark would take from them
-	for file := range strings.SplitSeq(out, "\x00") {
+	for _, file := range ignored {
 		name := path.Base(file)
 		if stem, _, _ := strings.Cut(name, "."); strings.Contains(file, "testdata/") && stem != "" {
 			files[stem] = append(files[stem], file)
@@ -37,11 +37,20 @@ func (e *Experiment) markMissingData(ctx context.Context, g *group) error {
 	for _, c := range suspects {
 		for _, word := range strings.FieldsFunc(c.Bench, func(r rune) bool { return r == '/' || r == '=' })[1:] {
 			for _, file := range files[word] {
-				if !exists(filepath.Join(e.trees[A].checkout.top, file)) {
-					c.sides[A] = entry{name: c.Bench, status: skips, reason: "its name refers to the file " + file + ", which the base lacks"}
-				}
+				c.sides[A] = entry{name: c.Bench, status: skips, reason: "its name refers to the file " + file + ", which the base lacks"}
 			}
 		}
 	}
 	return nil
+}
+
+// ignoredFiles lists the files of the working tree that git ignores and the base lacks.
+func (e *Experiment) ignoredFiles(ctx context.Context) (missing []string, err error) {
+	out, err := git(ctx, e.repo.top, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
+	for file := range strings.SplitSeq(out, "\x00") {
+		if !exists(filepath.Join(e.trees[A].checkout.top, file)) {
+			missing = append(missing, file)
+		}
+	}
+	return missing, err
 }

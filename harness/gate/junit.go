@@ -35,7 +35,7 @@ type junitMessage struct {
 	Body    string `xml:",chardata"`
 }
 
-// WriteJUnit writes a test suite with a test case for each benchmark. Inconclusive, new
+// WriteJUnit writes a test suite with a test case for each benchmark. Inconclusive, accepted, new
 // and removed benchmarks count as skipped. The suite's output has the headline and the notes.
 func (r *Result) WriteJUnit(w io.Writer) error {
 	s := junitSuite{Name: "xbench gate", Time: fmt.Sprintf("%.3f", r.Took.Seconds()), Out: r.Headline()}
@@ -50,6 +50,9 @@ func (r *Result) WriteJUnit(w io.Writer) error {
 		case Pass:
 			c.Out = strings.TrimSpace(c.Out + "\n" + reason)
 		case Fail:
+			for _, line := range o.Profile.lines() {
+				message.Body += "\n" + format.Printable(line)
+			}
 			c.Failure = message
 			s.Failures++
 		case Error:
@@ -83,9 +86,9 @@ func (o outcome) junitName() string {
 
 // figures describes the measurements, if there are any.
 func (o outcome) figures() string {
-	switch {
-	case o.First.N > 0:
-		return fmt.Sprintf("%s ns/op, %s before (%s), %d blocks of 4 samples", number(o.Nanos[B]), number(o.Nanos[A]), signed(o.First.Slowdown), o.First.N+o.Confirmed.N)
+	switch t, nanos, blocks, _ := o.deciding(); {
+	case t.N > 0:
+		return fmt.Sprintf("%s ns/op, %s before (%s), %d blocks of 4 samples", number(nanos[B]), number(nanos[A]), signed(t.Slowdown), blocks)
 	case o.Nanos[B] > 0:
 		return number(o.Nanos[B]) + " ns/op, one sample"
 	}

@@ -20,6 +20,9 @@ import (
 func (e *Experiment) Key() (string, error) {
 	h := xxhash.New()
 	fmt.Fprintln(h, e.Rule, e.Slice, e.Disturbed, e.CPUs, e.First, e.Confirm, e.Benchmarks, e.Commit)
+	if len(e.testArgs)+len(e.Better) > 0 {
+		fmt.Fprintln(h, e.testArgs, e.Better)
+	}
 	for _, s := range slices.Sorted(slices.Values(environment())) {
 		if strings.HasPrefix(s, "GO") { // GOGC, GODEBUG, ...
 			fmt.Fprintln(h, s)

@@ -26,6 +26,7 @@ type entry struct {
 	status status
 	reason string
 	cost   time.Duration // of a process that runs one iteration of it
+	sample Slice         // of that iteration
 }
 
 // A listing is the entries of one test binary, in the order in which it runs them.
@@ -123,7 +124,7 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		if p.running && len(p.entries) > 0 && failure.hung == 0 { // or one of an earlier sibling
 			s, err := r.sample(ctx, Benchmark{Bench: culprit.name}, iterations(1))
 			if err == nil {
-				culprit = entry{name: culprit.name, status: works, cost: s.wall}
+				culprit = entry{name: culprit.name, status: works, cost: s.wall, sample: s.Slice}
 			} else if err != errNoResult {
 				culprit.reason = err.Error()
 			}

@@ -19,8 +19,11 @@ type load struct {
 
 // crowds reports whether external load left less than the needed CPUs, by half a CPU.
 func (l load) crowds(needed int) bool {
-	return l.available > 0 && float64(l.cpus)*(1-float64(l.external)/float64(l.available)) < float64(needed)-0.5
+	return l.available > 0 && l.free() < float64(needed)-0.5
 }
+
+// free returns how many CPUs external load left.
+func (l load) free() float64 { return float64(l.cpus) * (1 - float64(l.external)/float64(l.available)) }
 
 // since returns what happened beside a benchmark process that used own CPU time.
 func (c counters) since(before counters, own time.Duration) (steal time.Duration, l load) {

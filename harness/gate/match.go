@@ -17,6 +17,7 @@ type candidate struct {
 	concurrent  bool // it runs goroutines in parallel
 	runParallel bool // by testing.B.RunParallel
 	waits       waitLog
+	repaired    bool // it fails on the base alone, and counts as new
 }
 
 func (c *candidate) is(a, b status) bool { return c.sides[A].status == a && c.sides[B].status == b }
@@ -32,7 +33,7 @@ type group struct {
 // list gives every benchmark of either side its place in the experiment.
 func (e *Experiment) list(ctx context.Context) error {
 	var groups []*group
-	var round time.Duration
+	defer e.watchFiles()()
 	for _, t := range e.Targets {
 		for _, p := range e.packages {
 			g, err := e.listGroup(ctx, t, p, nil)
@@ -40,10 +41,13 @@ func (e *Experiment) list(ctx context.Context) error {
 				return err
 			}
 			groups = append(groups, g)
-			for _, c := range g.candidates {
-				if c.is(works, works) || c.has(unlisted) {
-					round += e.blockCost(c)
-				}
+		}
+	}
+	var round time.Duration
+	for _, g := range groups {
+		for _, c := range g.candidates {
+			if c.is(works, works) && !e.facts(c.Package).identical || c.has(unlisted) {
+				round += e.blockCost(c)
 			}
 		}
 	}
@@ -110,7 +114,8 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []
 			sides[A] = sides[B]
 		case len(functions) > 0:
 			r := e.runner(side, Benchmark{Package: p.path, CPUs: t.CPUs}, e.First[0])
-			sides[side], err = r.list(ctx, query{t.Bench, e.Skip, functions, without}, e.budget)
+			q := query{t.Bench, e.Skip, functions, without, e.facts(p.path).units}
+			e.watched(p.path, func() { sides[side], err = r.list(ctx, q, e.budget) })
 			for i, x := range sides[side] {
 				if x.status == fails {
 					sides[side][i].reason = e.trees[side].name + ": " + x.reason + skipHint
@@ -122,7 +127,8 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []
 		}
 	}
 	g := &group{t, p, match(Benchmark{Package: p.path, CPUs: t.CPUs}, sides)}
-	return g, e.markMissingData(ctx, g)
+	e.checkData(p)
+	return g, cmp.Or(e.markMissingData(ctx, g), e.markRepairs(ctx, g))
 }
 
 // match returns one candidate for each name, with the package and CPUs of b.
@@ -162,7 +168,7 @@ func (e *Experiment) place(c *candidate) {
 		report(Inconclusive, errTimeUp.Error())
 	case c.is(skips, absent), b.status == absent && e.AllowRemoved:
 		e.Removed = append(e.Removed, c.Benchmark)
-	case c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)):
+	case c.repaired, c.is(absent, skips), c.is(absent, works) && (e.AllowNew || e.MayBeNew != nil && e.MayBeNew(c.Benchmark)):
 		e.New = append(e.New, c.Benchmark)
 	case c.is(works, absent):
 		report(Error, fmt.Sprintf("the benchmark is in %s, but not in the working tree: if it was removed or renamed, add -allow-removed", base))

@@ -20,7 +20,7 @@ func (e *Experiment) candidate(b Benchmark) *candidate {
 }
 
 func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
-	return runner{e.binary(side, b.Package, layout), e.cpus(b), b.CPUs, cmp.Or(e.Timeout, patience), e.Now}
+	return runner{e.binary(side, b.Package, layout), e.cpus(b), b.CPUs, cmp.Or(e.Timeout, patience), e.Now, e.testArgs}
 }
 
 // sample runs n iterations of one side.
@@ -57,30 +57,48 @@ func (e *Experiment) blame(b *Subject, err error) error {
 
 // measure does a slice; it is a [Config.Slice].
 func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error) {
-	// Without Config.Prepare, a confirmation links only the package that needs it.
-	if err := e.buildPackages(ctx, []uint64{layout}, func(p pair) bool { return p.path == b.Package }); err != nil {
+	if err := e.link(ctx, b, layout); err != nil {
 		return Slice{}, err
 	}
-	n, more := b.Iterations, e.Slow[b.ID()]
-	if side == B {
-		n += more
-	}
-	if b.ByTime {
-		n = byTime
-	}
-	s, err := e.sample(ctx, b, side, layout, n)
+	s, err := e.injected(b, side, b.count(b.Iterations), func(n int) (measurement, error) { return e.sample(ctx, b, side, layout, n) })
 	if err != nil {
 		return Slice{}, e.blame(b, sideError{side, err})
 	}
-	if n != b.Iterations && !b.ByTime {
-		s.Nanoseconds *= float64(n) / float64(b.Iterations)
-	}
 	s.Disturbed = e.disturbance(b, s.footprint)
-	if more > 0 || b.ByTime {
-		s.Allocs, s.Bytes = Unknown, Unknown
-	}
 	return s.Slice, nil
 }
+
+// link builds b's package in a link order, if Config.Prepare has not.
+func (e *Experiment) link(ctx context.Context, b *Subject, layout uint64) error {
+	return e.buildPackages(ctx, []uint64{layout}, func(p pair) bool { return p.path == b.Package })
+}
+
+// count returns n, unless package testing chooses the iteration count.
+func (b *Subject) count(n int) int {
+	if b.ByTime {
+		return byTime
+	}
+	return n
+}
+
+// injected takes a sample of n iterations, to which side B adds those of an injected slowdown. It
+// omits the allocation counts if the sides' iteration counts may differ.
+func (e *Experiment) injected(b *Subject, side Side, n int, run sampler) (measurement, error) {
+	more := 0
+	if side == B && n != byTime {
+		more = e.injection.iterations(e.Slow[b.ID()], b.Iterations, n)
+	}
+	s, err := run(n + more)
+	if more > 0 {
+		s.Nanoseconds *= float64(n+more) / float64(n)
+	}
+	if e.Slow[b.ID()] > 0 || b.ByTime {
+		s.Allocs, s.Bytes = Unknown, Unknown
+	}
+	return s, err
+}
+
+const crowded = "other programs used its CPUs"
 
 // disturbance returns why a sample of b does not count, or "".
 func (e *Experiment) disturbance(b *Subject, used footprint) string {
@@ -89,7 +107,7 @@ func (e *Experiment) disturbance(b *Subject, used footprint) string {
 	}
 	// Steady load is in the baseline too, but threads that take turns do not contend.
 	if b.CPUs > 1 && used.load.crowds(b.CPUs) {
-		return "other programs used its CPUs"
+		return crowded
 	}
 	why := Disturbance(used.Usage, b.Usual, max(e.Slice, b.Cost/sliceCount))
 	if e.candidate(b.Benchmark).waits.selfInflicted(why != "", used.load) {
@@ -104,5 +122,7 @@ func (e *Experiment) Config() *Config {
 		Rule: e.Rule, Seed: e.Seed, Layouts: e.First, Confirm: e.Confirm,
 		Slice: e.measure, Prepare: func(ctx context.Context) error { return e.build(ctx, e.Confirm) },
 		Now: e.Now,
+
+		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance,
 	}
 }

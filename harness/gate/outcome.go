@@ -2,6 +2,8 @@ package gate
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -14,6 +16,9 @@ const (
 	outcomeRemoved Verdict = "removed"
 	outcomeSkipped Verdict = "skipped"
 )
+
+// outcomeAccepted replaces a verdict that does not count.
+const outcomeAccepted Verdict = "accepted"
 
 // An outcome is one benchmark's entry in a report.
 type outcome struct {
@@ -33,10 +38,17 @@ func (r *Result) outcomes() []outcome {
 	}
 	for _, b := range r.Benchmarks {
 		b.Verdict = cmp.Or(b.Verdict, Inconclusive)
+		if b.Accepted {
+			b.Verdict, b.Reason = outcomeAccepted, string(b.Verdict)+": "+b.Reason
+		}
 		add(b)
 	}
 	for _, b := range r.New {
-		add(Report{Benchmark: b, Verdict: outcomeNew, Reason: "the base does not have it"})
+		reason := "the base does not have it"
+		if slices.Contains(r.Repaired, b) {
+			reason = "it fails on the base, and the change repairs it"
+		}
+		add(Report{Benchmark: b, Verdict: outcomeNew, Reason: reason})
 	}
 	for _, b := range r.Removed {
 		add(Report{Benchmark: b, Verdict: outcomeRemoved, Reason: "the working tree does not have it"})
@@ -57,13 +69,13 @@ func (r *Result) outcomes() []outcome {
 
 // ordered returns the outcomes worst first: by verdict, then by slowdown. Passes keep run order.
 func (r *Result) ordered() []outcome {
-	rank := []Verdict{Fail, Error, Inconclusive, Pass, outcomeNew, outcomeRemoved, outcomeSkipped}
+	rank := []Verdict{Fail, Error, Inconclusive, outcomeAccepted, Pass, outcomeNew, outcomeRemoved, outcomeSkipped}
 	all := r.outcomes()
 	slices.SortStableFunc(all, func(a, b outcome) int {
 		if a.Verdict != b.Verdict || a.Verdict == Pass {
 			return slices.Index(rank, a.Verdict) - slices.Index(rank, b.Verdict)
 		}
-		return cmp.Compare(b.First.Slowdown, a.First.Slowdown)
+		return cmp.Compare(b.slowdown(), a.slowdown())
 	})
 	return all
 }
@@ -82,6 +94,9 @@ func (b *Report) words() string {
 	if b.Reason != "" {
 		parts = append(parts, b.Reason)
 	}
+	if b.Identical {
+		return "identical binaries and data: timed once"
+	}
 	for _, e := range b.Exact {
 		switch {
 		case e.Shrank:
@@ -90,5 +105,68 @@ func (b *Report) words() string {
 			parts = append(parts, e.String()+", within the tolerance")
 		}
 	}
-	return strings.Join(parts, "; ")
+	for _, m := range b.Metrics {
+		if !strings.Contains(b.Reason, m.String()) {
+			parts = append(parts, m.String())
+		}
+	}
+	if b.Long.Status == LongUnchecked {
+		parts = append(parts, "short samples only: "+b.Long.Why)
+	}
+	return strings.Join(append(parts, b.Notes...), "; ")
+}
+
+// deciding returns the figures of the time on which the verdict rests.
+func (b *Report) deciding() (t Tally, nanos [2]float64, blocks, dropped int) {
+	if l := b.Long; l.TimeDiffers {
+		return l.Tally, l.Nanos, l.N, l.Dropped
+	}
+	return b.First, b.Nanos, b.First.N + b.Confirmed.N, b.Dropped
+}
+
+func (b *Report) slowdown() float64 {
+	t, _, _, _ := b.deciding()
+	return t.Slowdown
+}
+
+// remarkable reports whether a PASS needs a reviewer's attention.
+func (b *Report) remarkable(threshold float64) bool {
+	moved := func(m Metric) bool {
+		return m.Verdict == Undecided && m.A != nil && (m.B == nil || math.Abs(*m.B-*m.A) > 2*threshold*math.Abs(*m.A))
+	}
+	tolerated := func(e Exact) bool { return e.Tolerated }
+	return !b.Identical && (b.Reason != "" || len(b.Notes) > 0 || slices.ContainsFunc(b.Exact, tolerated) || slices.ContainsFunc(b.Metrics, moved))
+}
+
+// position returns the line that grew most, or else the benchmark's declaration.
+func (b *Report) position() (file string, line int) {
+	if p := b.Profile; p != nil && len(p.Grew) > 0 && p.Grew[0].File != "" {
+		return p.Grew[0].File, p.Grew[0].Line
+	}
+	return b.File, b.Line
+}
+
+func (o outcome) profileHeading() string {
+	return fmt.Sprintf("What grew in %s (%s), estimated from profiles:", o.name(), o.Package)
+}
+
+// lines describes a profile, which may be nil.
+func (p *Profile) lines() (lines []string) {
+	if p == nil {
+		return nil
+	}
+	for _, g := range p.Grew {
+		line := fmt.Sprintf("%s: %s → %s %s", g.Function, grouped(g.A), grouped(g.B), p.Unit)
+		if g.Callee != "" {
+			line += ", mainly in " + g.Callee
+		}
+		if g.File != "" {
+			line += fmt.Sprintf(" (%s:%d)", g.File, g.Line)
+		}
+		lines = append(lines, line)
+	}
+	if len(lines) == 0 {
+		lines = []string{"no single function; the cost may be spread out, or be time spent waiting"}
+	}
+	return append(lines, format.Command([]string{"go", "tool", "pprof", "-top", "-diff_base", p.Files[A], p.Files[B]}))
 }

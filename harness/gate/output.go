@@ -43,6 +43,15 @@ func parseResult(line string) metrics {
 	if !strings.HasSuffix(line, " allocs/op") {
 		return nil
 	}
+	m := parseMetrics(line)
+	if _, ok := m["B/op"]; !ok {
+		return nil
+	}
+	return m
+}
+
+// parseMetrics reads the tab-separated metrics at the end of a line, after its first field.
+func parseMetrics(line string) metrics {
 	m := metrics{}
 	fields := strings.Split(line, "\t")
 	for i := len(fields) - 1; i > 0; i-- {
@@ -53,9 +62,6 @@ func parseResult(line string) metrics {
 		}
 		m[unit] = value
 	}
-	if _, ok := m["B/op"]; !ok {
-		return nil
-	}
 	return m
 }
 
@@ -65,6 +71,7 @@ type transcript struct {
 	// event, if set, receives the lines that -test.v=test2json frames, such as
 	// "=== RUN" with a name. Afterwards result and logged are cleared.
 	event func(kind, name string)
+	units units // if set, receives the Unit lines
 
 	result   metrics  // the last one
 	reported bool     // the result is final
@@ -85,10 +92,11 @@ const (
 var (
 	eventLine   = regexp.MustCompile(`^(=== RUN|=== NAME|--- FAIL|--- SKIP|--- BENCH|PASS|FAIL):? *(\S*)$`)
 	logLine     = regexp.MustCompile(`    ([^\s:]+\.go:\d+:(?: .*)?)$`)
-	routineLine = regexp.MustCompile(`^(Benchmark\S*\s*$|goos: |goarch: |pkg: |cpu: |--- |PASS$|FAIL$)`)
+	routineLine = regexp.MustCompile(`^(Benchmark\S*\s*($|--- )|goos: |goarch: |pkg: |cpu: |--- |PASS$|FAIL$)`)
 )
 
 func (t *transcript) stdout(line string) {
+	t.units.read(line)
 	// The messages of a benchmark follow its result, and may quote another.
 	t.reported = t.reported || t.event == nil && t.result != nil && strings.HasPrefix(line, "--- BENCH: ")
 	if m := parseResult(line); m != nil && !t.reported {

@@ -21,6 +21,8 @@ type testPackage struct {
 	benchmarks []string // the benchmark functions that its test files declare
 	broken     error    // why it does not load or build, or nil
 	needsPaths bool     // it is built without -trimpath
+	unloaded   bool     // a package or file that it needs is missing
+	testFiles  []string
 }
 
 // A listedPackage is a package as go list describes it.
@@ -171,9 +173,11 @@ func (t *tree) inspect(ctx context.Context, p *listedPackage) testPackage {
 			continue
 		}
 		names, err := declaredBenchmarks(t.source(p.Dir, file))
+		pkg.testFiles = append(pkg.testFiles, t.source(p.Dir, file))
 		parsed = parsed && err == nil
 		pkg.benchmarks = append(pkg.benchmarks, names...)
 	}
+	pkg.unloaded = p.Error != nil || len(p.DepsErrors) > 0
 	switch {
 	case p.Error != nil:
 		pkg.broken = t.failure(p.Error.Error(), p.Error)

@@ -47,7 +47,7 @@ func (p *pass) event(kind, name string) {
 		}
 	case "=== NAME": // without a name, it follows a result
 		if name == "" && p.running && p.out.result != nil {
-			p.end(entry{name: p.open[len(p.open)-1].name, status: works})
+			p.end(entry{name: p.open[len(p.open)-1].name, status: works, sample: p.out.result.slice()})
 		}
 	case "--- SKIP":
 		p.end(entry{name: name, status: skips, reason: p.out.skipReason()})
@@ -108,6 +108,7 @@ type query struct {
 	bench, skip string
 	functions   []string // that the patterns select, according to the sources
 	without     []string // names to leave out too
+	units       units    // if set, receives the Unit lines
 }
 
 func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string) (*pass, error) {
@@ -115,7 +116,7 @@ func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string
 	if limit.left() <= 0 {
 		return p, errTimeUp
 	}
-	p.out.event = p.event
+	p.out.event, p.out.units = p.event, q.units
 	// Package testing uses the first alternative that matches, even in part. Sorting puts
 	// a parent before its sub-benchmarks.
 	var skip []string

@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"xidlab/internal/fileuse"
 )
 
 // A Target selects benchmarks.
@@ -28,7 +30,7 @@ type Options struct {
 	// Tests maps the absolute folder of a package to a source file that replaces its test
 	// files on both sides. Nothing is written to the folder.
 	Tests map[string][]byte
-	// AllowNew permits benchmarks that only the working tree has.
+	// AllowNew permits benchmarks that only the working tree has, or that it repairs.
 	AllowNew bool
 	// MayBeNew, if set, selects benchmarks that may be new even without AllowNew.
 	MayBeNew func(Benchmark) bool
@@ -62,6 +64,18 @@ type Options struct {
 	Layouts int // number of link orders (random code layouts) in each phase; see [Config]
 	Seed    uint64
 	Rule    Rule // the rule for verdicts; its Benchmarks field is ignored
+
+	// Long is the duration of the samples that check each verdict, see [LongSamples]; 0: none.
+	Long time.Duration
+	// Identity passes a package's benchmarks after one sample if its binaries and data are equal.
+	// It has no effect without Base.
+	Identity bool
+	// Better gives custom metrics a direction, by unit. It overrides the benchmarks' Unit lines.
+	Better map[string]Direction
+	// Accept names benchmarks whose regression is intended. A name covers its sub-benchmarks.
+	Accept []string
+	// TestArgs are further arguments of the test binaries, such as -test.short.
+	TestArgs []string
 }
 
 // An Experiment holds the builds of both sides and the benchmarks that both have.
@@ -94,6 +108,12 @@ type Experiment struct {
 	newNanos   map[string]float64
 	budget     *budget
 	advised    time.Duration // the budget that a note has named
+
+	packageFacts map[string]*packageFacts
+	watcher      *fileuse.Watcher // during the listing, or nil
+	watchError   error
+	testArgs     []string // those of GOFLAGS, and TestArgs
+	injection    injection
 }
 
 // Open checks out the base, builds both sides for the first phase of measurement, and lists the
@@ -135,6 +155,9 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if err := e.build(ctx, e.First[:1]); err != nil {
 		return e, err
 	}
+	if err := e.markEqualBinaries(ctx); err != nil {
+		return e, err
+	}
 	e.budget.building.Store(int64(e.budget.spent()))
 	if err := e.list(ctx); err != nil {
 		return e, err
@@ -145,7 +168,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	}
 	listed := e.budget.spent()
 	err = e.buildPackages(ctx, e.First[1:], func(p pair) bool {
-		return slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == p.path && e.affordable(e.blockCost(e.candidate(b))) })
+		return !e.facts(p.path).identical && slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == p.path && e.affordable(e.blockCost(e.candidate(b))) })
 	})
 	e.budget.building.Add(int64(e.budget.spent() - listed))
 	return e, err

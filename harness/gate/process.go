@@ -20,6 +20,7 @@ type runner struct {
 	procs   int   // GOMAXPROCS
 	timeout time.Duration
 	now     func() time.Time
+	flags   []string // the user's test flags
 }
 
 // A failedError is a failure of the code under test, as opposed to the gate or the machine.
@@ -51,7 +52,7 @@ func (r runner) run(ctx context.Context, out *transcript, watch func() error, ar
 	defer cancel(nil)
 	procs := strconv.Itoa(r.procs)
 	stdout, stderr := &lineWriter{each: out.stdout}, &lineWriter{each: out.stderr}
-	cmd := exec.CommandContext(ctx, r.Path, append([]string{"-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args...)...)
+	cmd := exec.CommandContext(ctx, r.Path, slices.Concat([]string{"-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)...)
 	// -test.cpu alone takes effect after package initialization and TestMain.
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.Dir, append(environment(), "GOMAXPROCS="+procs), stdout, stderr
 	cmd.WaitDelay = time.Second
@@ -114,7 +115,7 @@ var (
 func iterations(n int) string { return strconv.Itoa(n) + "x" }
 
 // sample runs one benchmark.
-func (r runner) sample(ctx context.Context, b Benchmark, benchtime string) (measurement, error) {
+func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args ...string) (measurement, error) {
 	var out transcript
 	began := r.now()
 	watch := func() error {
@@ -124,7 +125,7 @@ func (r runner) sample(ctx context.Context, b Benchmark, benchtime string) (meas
 		return nil
 	}
 	// The pattern for X/users also matches its sibling X/users/1, which -test.skip excludes.
-	used, err := r.run(ctx, &out, watch, "-test.bench="+b.pattern(), "-test.skip="+b.pattern()+"/^", "-test.benchtime="+benchtime)
+	used, err := r.run(ctx, &out, watch, append(args, "-test.bench="+b.pattern(), "-test.skip="+b.pattern()+"/^", "-test.benchtime="+benchtime)...)
 	switch {
 	case err != nil:
 		return measurement{}, err
@@ -136,5 +137,5 @@ func (r runner) sample(ctx context.Context, b Benchmark, benchtime string) (meas
 	if share, ok := out.result["co-run"]; ok && share >= 0 && share <= 1 {
 		used.CoRun = share
 	}
-	return measurement{Slice{Nanoseconds: out.result["ns/op"], Allocs: out.result["allocs/op"], Bytes: out.result["B/op"]}, used}, nil
+	return measurement{out.result.slice(), used}, nil
 }

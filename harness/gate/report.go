@@ -33,7 +33,7 @@ func (r *Result) Headline() string {
 	if n[Error] > 0 {
 		counts += ", " + format.Plural(n[Error], "error")
 	}
-	for _, v := range []Verdict{outcomeNew, outcomeRemoved, outcomeSkipped} {
+	for _, v := range []Verdict{outcomeAccepted, outcomeNew, outcomeRemoved, outcomeSkipped} {
 		if n[v] > 0 {
 			counts += fmt.Sprintf(", %d %s", n[v], v)
 		}
@@ -41,32 +41,38 @@ func (r *Result) Headline() string {
 	return fmt.Sprintf("%s: against %s, %s", r.Verdict, against, counts)
 }
 
-// table has a row for each outcome. literal escapes names and reasons for the output format.
-func (r *Result) table(literal func(string) string) *format.Table {
-	t := &format.Table{Align: "llrrrrrrrl", Stroke: "-"}
-	all := r.ordered()
+// table has a row for each of the first outcomes. literal escapes names and reasons for the output format.
+func table(all []outcome, rows int, literal func(string) string) *format.Table {
+	t := &format.Table{Align: "llrrrrrrr-l", Stroke: "-"}
+	if slices.ContainsFunc(all, func(o outcome) bool { return o.Long.N > 0 }) {
+		t.Align = "llrrrrrrrrl"
+	}
 	showPackage := slices.ContainsFunc(all, func(o outcome) bool { return o.Package != all[0].Package || o.Bench == "" })
-	t.Row("benchmark", "verdict", "base ns/op", "ns/op", "change", "blocks", "dropped", "slower", "not slower", "")
+	t.Row("benchmark", "verdict", "base ns/op", "ns/op", "change", "blocks", "dropped", "slower", "not slower", "long (blocks)", "")
 	t.Rule()
-	for _, o := range all {
+	for _, o := range all[:rows] {
 		name := o.name()
 		if showPackage {
 			name = o.Package + "." + name
 		}
+		tally, nanos, valid, lost := o.deciding()
 		var times [2]string
-		for side, ns := range o.Nanos {
+		for side, ns := range nanos {
 			if ns > 0 {
 				times[side] = grouped(ns)
 			}
 		}
-		var change, blocks, dropped, forFail, forPass string
-		if o.First.N+o.Dropped > 0 {
-			blocks, dropped = strconv.Itoa(o.First.N+o.Confirmed.N), strconv.Itoa(o.Dropped)
+		var change, blocks, dropped, forFail, forPass, long string
+		if tally.N+lost > 0 {
+			blocks, dropped = strconv.Itoa(valid), strconv.Itoa(lost)
 		}
-		if o.First.N > 0 {
-			change, forFail, forPass = percentOrFactor(o.First.Slowdown), evidence(o.First.ForFail), evidence(o.First.ForPass)
+		if tally.N > 0 {
+			change, forFail, forPass = percentOrFactor(tally.Slowdown), evidence(tally.ForFail), evidence(tally.ForPass)
 		}
-		t.Row(literal(name), string(o.Verdict), times[A], times[B], change, blocks, dropped, forFail, forPass, literal(o.words()))
+		if o.Long.N > 0 {
+			long = fmt.Sprintf("%s (%d)", percentOrFactor(o.Long.Slowdown), o.Long.N)
+		}
+		t.Row(literal(name), string(o.Verdict), times[A], times[B], change, blocks, dropped, forFail, forPass, long, literal(o.words()))
 	}
 	return t
 }
@@ -80,6 +86,9 @@ func (b Report) String() string {
 	t, phase := b.First, ""
 	if b.Confirming {
 		t, phase = b.Confirmed, "confirming, "
+	}
+	if b.Long.N > 0 {
+		t, phase = b.Long.Tally, "long samples, "
 	}
 	change := "-"
 	if t.N > 0 {
@@ -133,30 +142,30 @@ func (r *Result) explanation() string {
 	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error }) {
 		return "No benchmark was measured on both sides."
 	}
+	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error && !b.Identical }) {
+		return "Equal binaries with equal data cannot differ; -measure-identical measures them in full."
+	}
 	return fmt.Sprintf("FAIL needs an e-value (strength of evidence) of %.4g for \"slower\", a change of at least %s, and a confirming second measurement; PASS needs an e-value of 20 for \"not slower by %s\".",
-		r.Rule.FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
+		r.Rule.perTest(0, r.Long > 0).FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))
 }
 
 // WriteTable writes the result as a text table.
 func (r *Result) WriteTable(w io.Writer) error {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%s\n%s\n", r.table(format.Line), r.explanation())
+	all := r.ordered()
+	fmt.Fprintf(&b, "%s\n%s\n", table(all, len(all), format.Line), r.explanation())
+	for _, o := range all {
+		if lines := o.Profile.lines(); len(lines) > 0 {
+			fmt.Fprintln(&b, format.Line(o.profileHeading()))
+			for _, line := range lines {
+				fmt.Fprintln(&b, " ", format.Line(line))
+			}
+		}
+	}
 	for _, n := range r.Notes {
 		fmt.Fprintf(&b, "note: %s\n", format.Line(n))
 	}
 	fmt.Fprintf(&b, "seed %d, %v\n%s\n", r.Seed, r.Took.Round(time.Second/10), r.Headline())
-	_, err := io.WriteString(w, b.String())
-	return err
-}
-
-// WriteMarkdown writes a summary in Markdown.
-func (r *Result) WriteMarkdown(w io.Writer) error {
-	var b strings.Builder
-	fmt.Fprintf(&b, "### %s\n\n%s\n%s\n\n", format.MarkdownText(r.Headline()), r.table(format.MarkdownText).Markdown(), r.explanation())
-	for _, n := range r.Notes {
-		fmt.Fprintf(&b, "- %s\n", format.MarkdownText(n))
-	}
-	fmt.Fprintf(&b, "\nSeed %d, %v.\n", r.Seed, r.Took.Round(time.Second/10))
 	_, err := io.WriteString(w, b.String())
 	return err
 }
@@ -169,14 +178,21 @@ func (r *Result) WriteJSON(w io.Writer) error {
 }
 
 // WriteAnnotations writes GitHub Actions annotations: an error for each FAIL and ERROR, and a
-// notice for every other outcome except a plain PASS (one that has no Reason and whose allocations
-// did not grow). The worst come first, because GitHub shows only ten of each level.
+// notice for every other outcome except a plain PASS (one without a Reason, a note or a
+// changed metric). The worst come first, because GitHub shows only ten of each level.
 func (r *Result) WriteAnnotations(w io.Writer) error {
 	out := bufio.NewWriter(w)
 	annotate := func(level string, o outcome) {
 		title := format.Printable(fmt.Sprintf("%s: %s", o.Verdict, o.name()))
 		message := format.Printable(fmt.Sprintf("%s (in %s)", o.words(), o.Package))
-		fmt.Fprintf(out, "::%s title=%s::%s\n", level, escape(title, true), escape(message, false))
+		for _, line := range o.Profile.lines() {
+			message += "\n" + format.Printable(line)
+		}
+		properties := "title=" + escape(title, true)
+		if file, line := o.position(); file != "" {
+			properties += fmt.Sprintf(",file=%s,line=%d", escape(format.Printable(file), true), line)
+		}
+		fmt.Fprintf(out, "::%s %s::%s\n", level, properties, escape(message, false))
 	}
 	var passes []outcome
 	for _, o := range r.ordered() {
@@ -185,7 +201,7 @@ func (r *Result) WriteAnnotations(w io.Writer) error {
 			annotate("error", o)
 		case o.Verdict != Pass:
 			annotate("notice", o)
-		case o.Reason != "" || slices.ContainsFunc(o.Exact, func(e Exact) bool { return e.Tolerated }):
+		case o.remarkable(r.Rule.Threshold):
 			passes = append(passes, o)
 		}
 	}

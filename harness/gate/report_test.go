@@ -130,3 +130,14 @@ func TestAllocations(t *testing.T) {
 		}
 	}
 }
+
+func TestAcceptedRegressionIsListed(t *testing.T) {
+	r := sample()
+	(&Experiment{Options: Options{Accept: []string{"Bad", "example.com/p.BenchmarkUgly"}}}).accept(r.Benchmarks)
+	r.Verdict = Overall(r.Benchmarks)
+	var junit strings.Builder
+	if err := r.WriteJUnit(&junit); err != nil {
+		t.Fatal(err)
+	}
+	matches(t, printed(t, r)+junit.String(), `Bad/size=1 +accepted .*FAIL: 12.3 %`, `PASS: against .* 0 fail.* 2 accepted`, `::notice title=accepted`, `failures="0"`)
+}

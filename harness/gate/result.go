@@ -1,9 +1,13 @@
 package gate
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 // A Result is the outcome of a gate run.
@@ -28,6 +32,8 @@ type Result struct {
 	Removed        []Benchmark        `json:"removed,omitempty"`         // benchmarks that only the base has
 	NewNanos       map[string]float64 `json:"new_ns,omitempty"`          // one sample of ns/op for new benchmarks, by ID
 	AllocTolerance float64            `json:"alloc_tolerance,omitempty"` // [Options.AllocTolerance], as a fraction
+	Long           time.Duration      `json:"long_ns,omitempty"`         // [Options.Long]
+	Repaired       []Benchmark        `json:"repaired,omitempty"`        // those of New that fail on the base
 }
 
 // ResultSchema is the version of [Result].
@@ -38,22 +44,71 @@ func (e *Experiment) Result(s *State) *Result {
 	r := &Result{
 		Schema: ResultSchema, Base: e.Base, Commit: e.Commit, Dirty: e.Dirty, Rule: e.Rule, Seed: e.Seed,
 		Layouts: e.First, CPUs: e.CPUs, Slice: e.Slice, New: e.New, Skipped: e.Skipped,
-		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Notes: slices.Clone(e.Notes),
+		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long,
 	}
-	oneCPU := e.ContentionCPUs == 1 && !slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 })
 	for _, b := range s.Subjects {
-		report := e.Rule.final(b, e.AllocTolerance)
-		if oneCPU && e.candidate(b.Benchmark).concurrent {
-			report.Reason = strings.TrimPrefix(report.Reason+"; "+noContention, "; ")
+		if !e.candidate(b.Benchmark).repaired {
+			r.Benchmarks = append(r.Benchmarks, e.report(b))
 		}
-		r.Benchmarks = append(r.Benchmarks, report)
 	}
 	r.Benchmarks = append(r.Benchmarks, e.unjudged...)
+	for i := range r.Benchmarks {
+		e.describeSource(&r.Benchmarks[i])
+	}
+	for _, b := range e.New {
+		if e.candidate(b).repaired {
+			r.Repaired = append(r.Repaired, b)
+		}
+	}
+	e.accept(r.Benchmarks)
+	e.noteUnjudged(r.Benchmarks)
+	r.Notes = slices.Clone(e.Notes)
 	r.Verdict = Overall(r.Benchmarks)
 	if len(r.Benchmarks) == 0 && e.allSkip() {
 		r.Verdict = Error
 	}
 	return r
+}
+
+// report returns the final report on b, which says if contention was not measured.
+func (e *Experiment) report(b *Subject) Report {
+	r := e.Rule.final(b, e.AllocTolerance)
+	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {
+		return r
+	}
+	if concurrent := e.candidate(b.Benchmark).concurrent; concurrent && e.ContentionCPUs == 1 {
+		r.Reason = strings.TrimPrefix(r.Reason+"; "+noContention, "; ")
+	} else if !concurrent && e.facts(b.Package).goroutines[function(b.Bench)] {
+		r.Notes = append(r.Notes, goroutinesOnOneCPU)
+	}
+	return r
+}
+
+// noteUnjudged names the remedy for verdicts without long samples and metrics without a direction.
+func (e *Experiment) noteUnjudged(reports []Report) {
+	unchecked, reported, shown := 0, map[string]bool{}, map[string]bool{}
+	for _, r := range reports {
+		if r.Long.Why == noTimeForLong {
+			unchecked++
+		}
+		for _, m := range r.Metrics {
+			if reported[tidyUnit(m.Unit)] = true; m.Verdict == Undecided && m.A != nil && !r.Identical {
+				shown[m.Unit] = true
+			}
+		}
+	}
+	if unchecked > 0 {
+		e.note(fmt.Sprintf("the budget had no room for long samples of %s, so periodic and one-time costs may be misjudged; about %v more would check them",
+			format.Plural(unchecked, "benchmark"), time.Duration(unchecked)*agreementLead*sliceCount*e.Long))
+	}
+	if len(shown) > 0 {
+		e.note("shown but not judged: " + format.First(slices.Sorted(maps.Keys(shown)), 8) + "; -better UNIT=lower or UNIT=higher judges a metric")
+	}
+	for _, unit := range slices.Sorted(maps.Keys(e.Better)) {
+		if !reported[tidyUnit(unit)] {
+			e.note("-better " + unit + " has no effect: no measured benchmark reports a custom metric of that name")
+		}
+	}
 }
 
 // allSkip reports whether every benchmark skips itself on each side that has it.

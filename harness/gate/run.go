@@ -29,6 +29,11 @@ type Config struct {
 	Progress func(Progress)
 	// Now is the clock for the budget, normally time.Now.
 	Now func() time.Time
+
+	// [Experiment.Config] sets these.
+	longSlice     func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
+	calibrateLong func(ctx context.Context, b *Subject) error
+	tolerance     float64 // [Options.AllocTolerance]
 }
 
 // A State holds the progress of a run, so that it can resume after an interruption.
@@ -63,6 +68,10 @@ type Subject struct {
 	// Gross is set if the working tree took at least three times as long as the base during
 	// calibration. No block is dropped then, because external load cannot hide so large a difference.
 	Gross bool `json:"gross,omitempty"`
+
+	Long      LongSamples     `json:"long,omitzero"`
+	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged
+	Identical *[2]Slice       `json:"identical,omitempty"` // one sample of each side, if the benchmark passes by identity
 }
 
 // A Progress describes the latest block and how far the run has advanced.
@@ -115,14 +124,30 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 	decided := 0
 	reports := make([]Report, len(s.Subjects))
 	for i, b := range s.Subjects {
-		reports[i] = cfg.Rule.Report(b)
+		reports[i] = cfg.Rule.assess(b, cfg.tolerance, false)
 		if reports[i].Verdict != Undecided {
 			decided++
+		}
+	}
+	update := func(at int, left time.Duration) {
+		reports[at] = cfg.Rule.assess(s.Subjects[at], cfg.tolerance, false)
+		if reports[at].Verdict != Undecided {
+			decided++
+		}
+		if cfg.Progress != nil {
+			cfg.Progress(Progress{Subject: s.Subjects[at], Report: reports[at], Decided: decided, Total: len(s.Subjects), Left: left})
 		}
 	}
 	for decided < len(s.Subjects) {
 		left, err := check()
 		due := cfg.due(s.Subjects, reports, left)
+		if at := cfg.dueLong(s.Subjects, reports, left, slices.Contains(due, true)); at >= 0 && err == nil {
+			if err := cfg.longBlock(ctx, s.Subjects[at], left); err != nil {
+				return err
+			}
+			update(at, left)
+			continue
+		}
 		if err != nil || !slices.Contains(due, true) {
 			return err
 		}
@@ -143,45 +168,58 @@ func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Dura
 			if b.Cost > left {
 				continue
 			}
-			if r.Confirming && !prepared && cfg.Prepare != nil {
+			phase := first
+			if r.needs.confirmation {
+				phase = confirmation
+			}
+			if phase == confirmation && !prepared && cfg.Prepare != nil {
 				if err := cfg.Prepare(ctx); err != nil {
 					return err
 				}
 			}
-			prepared = prepared || r.Confirming
-			if err := cfg.block(ctx, b, r.Confirming); err != nil {
+			prepared = prepared || phase == confirmation
+			if err := cfg.block(ctx, b, phase); err != nil {
 				return err
 			}
-			*r = cfg.Rule.Report(b)
-			if r.Verdict != Undecided {
-				decided++
-			}
-			if cfg.Progress != nil {
-				cfg.Progress(Progress{Subject: b, Report: *r, Decided: decided, Total: len(s.Subjects), Left: left})
-			}
+			update(at, left)
 		}
 	}
 	return nil
 }
 
+// longBlock adds a long block to b, unless calibration shows that it is needless or too long.
+func (cfg *Config) longBlock(ctx context.Context, b *Subject, left time.Duration) error {
+	if b.Long.Iterations == 0 {
+		if err := cfg.calibrateLong(ctx, b); err != nil || b.Long.Needless || b.Long.Cost > left {
+			return fatal(ctx, b, err)
+		}
+	}
+	return cfg.block(ctx, b, longPhase)
+}
+
+// fatal returns the error of a sample if it ends the run, and not only the measurement of b.
+func fatal(ctx context.Context, b *Subject, err error) error {
+	if ctx.Err() != nil || b.Error != "" || errors.Is(err, errObstacle) {
+		return ctx.Err()
+	}
+	return err
+}
+
 // block adds a block to b.
-func (cfg *Config) block(ctx context.Context, b *Subject, confirming bool) error {
-	phase, blocks, layouts := first, &b.First, cfg.Layouts
-	if confirming {
-		phase, blocks, layouts = confirmation, &b.Confirming, cfg.Confirm
+func (cfg *Config) block(ctx context.Context, b *Subject, phase phase) error {
+	blocks, layouts, sample := &b.First, cfg.Layouts, cfg.Slice
+	switch phase {
+	case confirmation:
+		blocks, layouts = &b.Confirming, cfg.Confirm
+	case longPhase:
+		blocks, sample = &b.Long.Blocks, cfg.longSlice
 	}
 	i := len(*blocks)
 	block := Block{Swapped: coin(cfg.Seed, b.ID(), phase, i), Layout: layouts[i%len(layouts)]}
 	for k := range sliceCount {
-		slice, err := cfg.Slice(ctx, b, block.Side(k), block.Layout)
+		slice, err := sample(ctx, b, block.Side(k), block.Layout)
 		if err != nil {
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			if b.Error != "" {
-				return nil
-			}
-			return err
+			return fatal(ctx, b, err)
 		}
 		block.Slices = append(block.Slices, slice)
 		if slice.Disturbed != "" {

@@ -1,11 +1,69 @@
 package gate
 
 import (
+	"cmp"
 	"math"
+	"slices"
 	"time"
 )
 
-// due returns which subjects get a block in the next round. Undecided subjects share the
+// needs are the blocks that an undecided benchmark waits for.
+type needs struct {
+	first, confirmation bool
+	long                urgency
+	failUpheld          bool // its long blocks so far agree with a FAIL
+}
+
+func (n needs) short() bool { return n.first || n.confirmation }
+
+func (n needs) with(o needs) needs {
+	return needs{n.first || o.first, n.confirmation || o.confirmation, max(n.long, o.long), n.failUpheld || o.failUpheld}
+}
+
+// An urgency is a reason for a long block. The highest goes first.
+type urgency int
+
+const (
+	noLongBlock urgency = iota
+	weakAgreement
+	uncheckedPass
+	disagreement
+	uncheckedFail
+)
+
+// dueLong returns the subject that gets a long block next, or -1. Short blocks go first, except
+// that a FAIL is checked at once while the run's verdict depends on it.
+func (cfg *Config) dueLong(subjects []*Subject, reports []Report, left time.Duration, shortDue bool) int {
+	failing := slices.ContainsFunc(reports, func(r Report) bool { return r.Verdict == Fail || r.needs.failUpheld })
+	if cfg.longSlice == nil || shortDue && failing {
+		return -1
+	}
+	var unchecked time.Duration
+	for i, b := range subjects {
+		if reports[i].needs.long == uncheckedPass {
+			unchecked += b.longCost()
+		}
+	}
+	var due []int
+	for i, b := range subjects {
+		need, room := reports[i].needs.long, b.longCost()
+		if need == uncheckedPass { // if not all fit anyway, leave time to outvote one noisy block
+			room = min(3*room, unchecked)
+		}
+		if need != noLongBlock && room <= left && (!shortDue || need == uncheckedFail) {
+			due = append(due, i)
+		}
+	}
+	if len(due) == 0 {
+		return -1
+	}
+	return slices.MaxFunc(due, func(i, k int) int {
+		x, y := &reports[i], &reports[k]
+		return cmp.Or(cmp.Compare(x.needs.long, y.needs.long), cmp.Compare(y.Long.N, x.Long.N), cmp.Compare(x.First.Slowdown, y.First.Slowdown))
+	})
+}
+
+// due returns which subjects get a short block in the next round. Undecided subjects share the
 // time equally, so a slow one cannot starve the rest. One that has so far always been much
 // slower gets more: a budget too small for all should still find the regression.
 //
@@ -16,7 +74,7 @@ func (cfg *Config) due(subjects []*Subject, reports []Report, left time.Duration
 	least := time.Duration(math.MaxInt64)
 	for i, b := range subjects {
 		r := &reports[i]
-		if r.Verdict != Undecided || b.Cost > left {
+		if !r.needs.short() || b.Cost > left {
 			continue
 		}
 		due[i], charges[i] = true, b.Cost*time.Duration(1+len(b.First)+len(b.Confirming))

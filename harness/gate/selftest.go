@@ -11,8 +11,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"time"
-
-	"xidlab/internal/format"
 )
 
 // A SelfTest measures the gate's error rates by running it many times on two builds of the same
@@ -25,6 +23,8 @@ type SelfTest struct {
 	File         string // each run is appended to this file; runs already in it are not repeated
 	Header       Header
 	Progress     func(done, total int, r *Record)
+
+	Costs int // number of further runs with each of the costs Periodic and OneTime
 }
 
 // A Header is the first line of a self-test's file.
@@ -40,6 +40,7 @@ type Header struct {
 	Seed    uint64        `json:"seed"`
 	Budget  time.Duration `json:"budget_ns"`
 	Slow    float64       `json:"slow"`
+	Long    time.Duration `json:"long_ns,omitempty"`
 }
 
 // A Record is the result of one run of a self-test.
@@ -50,17 +51,19 @@ type Record struct {
 	Verdict    Verdict         `json:"verdict"`
 	Took       time.Duration   `json:"took_ns"`
 	Benchmarks []RecordedBench `json:"benchmarks"`
+	Cost       Cost            `json:"cost,omitempty"`
 }
 
 // A RecordedBench is the result of one benchmark in a [Record].
 type RecordedBench struct {
-	Name     string  `json:"name"`
-	Slowed   bool    `json:"slowed,omitempty"`
-	Verdict  Verdict `json:"verdict"`
-	Blocks   int     `json:"blocks"`
-	Dropped  int     `json:"dropped,omitempty"`
-	Slowdown float64 `json:"slowdown"`
-	Reason   string  `json:"reason,omitempty"`
+	Name     string     `json:"name"`
+	Slowed   bool       `json:"slowed,omitempty"`
+	Verdict  Verdict    `json:"verdict"`
+	Blocks   int        `json:"blocks"`
+	Dropped  int        `json:"dropped,omitempty"`
+	Slowdown float64    `json:"slowdown"`
+	Reason   string     `json:"reason,omitempty"`
+	Long     LongStatus `json:"long,omitempty"`
 }
 
 // String summarizes the run in one line.
@@ -68,6 +71,9 @@ func (r *Record) String() string {
 	kind := "A against A"
 	if r.Slowed {
 		kind = "A against A slowed"
+	}
+	if r.Cost != "" {
+		kind = string(r.Cost) + " cost"
 	}
 	blocks, dropped, found, slowed, wrong := 0, 0, 0, 0, 0
 	for _, b := range r.Benchmarks {
@@ -99,7 +105,7 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 	if err != nil {
 		return nil, err
 	}
-	t.Header.Schema, t.Header.Key = StateSchema, key
+	t.Header.Schema, t.Header.Key, t.Header.Long = StateSchema, key, e.Long
 	t.Header.Rule, t.Header.Slice, t.Header.Seed, t.Header.Budget, t.Header.Slow = e.Rule, e.Slice, e.Seed, t.Budget, t.Slowdown
 	out, records, err := t.open()
 	if err != nil {
@@ -122,12 +128,15 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 			return records, err
 		}
 	}
-	total := t.Same + t.Slowed
-	for i := len(records); i < total; i++ {
-		// The two kinds take turns, as evenly as their numbers permit.
-		slowed := (i+1)*t.Slowed/total > i*t.Slowed/total
-		r, err := t.one(ctx, e, start, more, i, slowed)
-		if err != nil {
+	total := t.Same + t.Slowed + 2*t.Costs
+	for i := len(records); ; i++ {
+		var r *Record
+		if slowed, cost, ok := t.next(records); ok && cost == "" {
+			r, err = t.one(ctx, e, start, more, i, slowed, cost)
+		} else if ok {
+			r, err = t.withCost(ctx, e, start, more, i, cost)
+		}
+		if r == nil {
 			return records, err
 		}
 		if err := json.NewEncoder(out).Encode(r); err != nil {
@@ -138,7 +147,6 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 			t.Progress(i+1, total, r)
 		}
 	}
-	return records, nil
 }
 
 // more returns how many more iterations of b take that share of its time more. That
@@ -167,12 +175,12 @@ func (e *Experiment) more(ctx context.Context, b *Subject, share float64) (int, 
 }
 
 // one is a whole run.
-func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more map[string]int, i int, slowed bool) (*Record, error) {
+func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more map[string]int, i int, slowed bool, cost Cost) (*Record, error) {
 	s := &State{Schema: StateSchema, Seed: e.Seed + uint64(i)}
 	for _, b := range start.Subjects {
 		s.Subjects = append(s.Subjects, new(*b))
 	}
-	e.Slow = map[string]int{}
+	e.Slow, e.injection = map[string]int{}, injection{cost, t.Slowdown}
 	if slowed { // a third of them, drawn
 		rng := rand.New(rand.NewPCG(s.Seed, 0x736c6f77)) // "slow"
 		for _, at := range rng.Perm(len(s.Subjects))[:max(len(s.Subjects)/3, 1)] {
@@ -185,15 +193,15 @@ func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more ma
 	if err := Run(ctx, cfg, s); err != nil {
 		return nil, err
 	}
-	r := &Record{Run: i, Slowed: slowed, Seed: s.Seed, Took: s.Spent}
+	r := &Record{Run: i, Slowed: slowed && cost != OneTime, Seed: s.Seed, Took: s.Spent, Cost: cost}
 	var reports []Report
 	for _, b := range s.Subjects {
 		f := e.Rule.final(b, e.AllocTolerance)
 		reports = append(reports, f)
 		name := b.Benchmark.String()
 		r.Benchmarks = append(r.Benchmarks, RecordedBench{
-			Name: name, Slowed: e.Slow[b.ID()] > 0, Verdict: f.Verdict, Blocks: f.First.N + f.Confirmed.N,
-			Dropped: f.Dropped, Slowdown: f.First.Slowdown, Reason: f.Reason,
+			Name: name, Slowed: r.Slowed && e.Slow[b.ID()] > 0, Verdict: f.Verdict, Blocks: f.First.N + f.Confirmed.N,
+			Dropped: f.Dropped, Slowdown: f.First.Slowdown, Reason: f.Reason, Long: f.Long.Status,
 		})
 	}
 	r.Verdict = Overall(reports)
@@ -211,7 +219,7 @@ func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 		return nil, nil, err
 	}
 	want := t.Header
-	if whole > 0 && (h.Key != want.Key || h.Rule != want.Rule || h.Budget != want.Budget || h.Slow != want.Slow || h.Machine != want.Machine) {
+	if whole > 0 && (h.Key != want.Key || h.Rule != want.Rule || h.Budget != want.Budget || h.Slow != want.Slow || h.Long != want.Long || h.Machine != want.Machine) {
 		return nil, nil, fmt.Errorf("%s was recorded with another build, machine or setting: choose another file with -o", t.File)
 	}
 	f, err := os.OpenFile(t.File, os.O_CREATE|os.O_WRONLY, 0o666)
@@ -283,78 +291,3 @@ type discard struct{}
 
 func (discard) Write(p []byte) (int, error) { return len(p), nil }
 func (discard) Close() error                { return nil }
-
-// Rates counts the gate's verdicts in a self-test.
-type Rates struct {
-	Runs         map[bool]map[Verdict]int // verdicts of the runs without a slowdown, and with one
-	Slowed, Same map[Verdict]int          // verdicts of benchmarks, over all runs
-	Took         time.Duration            // mean duration of a run
-}
-
-// Count computes the rates from the records.
-func Count(records []Record) Rates {
-	r := Rates{Runs: map[bool]map[Verdict]int{false: {}, true: {}}, Slowed: map[Verdict]int{}, Same: map[Verdict]int{}}
-	for _, rec := range records {
-		r.Runs[rec.Slowed][rec.Verdict]++
-		r.Took += rec.Took
-		for _, b := range rec.Benchmarks {
-			if b.Slowed {
-				r.Slowed[b.Verdict]++
-			} else {
-				r.Same[b.Verdict]++
-			}
-		}
-	}
-	r.Took /= time.Duration(max(len(records), 1))
-	return r
-}
-
-func share(n int, of map[Verdict]int) float64 {
-	return float64(n) / float64(max(of[Pass]+of[Fail]+of[Inconclusive], 1))
-}
-
-// The maximum error rates that a self-test accepts.
-const (
-	MostFalse = 0.01 // fraction of unchanged runs that FAIL
-	MostLost  = 0.05 // fraction of slowed runs, and of slowed benchmarks, that PASS
-)
-
-// Verdict returns FAIL if an error rate exceeds its limit, and INCONCLUSIVE if most runs are
-// inconclusive.
-func (r Rates) Verdict() Verdict {
-	same, slowed := r.Runs[false], r.Runs[true]
-	switch {
-	case share(same[Fail], same) > MostFalse, share(slowed[Pass], slowed) > MostLost, share(r.Slowed[Pass], r.Slowed) > MostLost:
-		return Fail
-	case 2*(same[Inconclusive]+slowed[Inconclusive]) > same[Pass]+same[Fail]+same[Inconclusive]+slowed[Pass]+slowed[Fail]+slowed[Inconclusive]:
-		return Inconclusive
-	}
-	return Pass
-}
-
-// Write writes the rates as a text table.
-func (r Rates) Write(out io.Writer, slowdown float64) error {
-	w := format.RightColumns(out)
-	fmt.Fprint(w, "\tPASS\tFAIL\tINCONCLUSIVE\t\n")
-	for _, row := range []struct {
-		name  string
-		of    map[Verdict]int
-		which Verdict
-		what  string
-	}{
-		{"runs, A against A", r.Runs[false], Fail, "false FAIL, at most 1 %"},
-		{"runs, A against A slowed", r.Runs[true], Fail, "found, at least 95 %"},
-		{"slowed benchmarks", r.Slowed, Fail, "found"},
-		{"other benchmarks", r.Same, Fail, "false FAIL"},
-	} {
-		if share(1, row.of) == 1 && row.of[Pass]+row.of[Fail]+row.of[Inconclusive] == 0 {
-			continue
-		}
-		fmt.Fprintf(w, "%s\t%d\t%d\t%d\t  %.1f %% %s\n", row.name, row.of[Pass], row.of[Fail], row.of[Inconclusive], 100*share(row.of[row.which], row.of), row.what)
-	}
-	if err := w.Flush(); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintf(out, "slowed: a third of the benchmarks, by %s; %v per run\n", signed(slowdown), r.Took.Round(time.Second/10))
-	return err
-}

@@ -27,6 +27,10 @@ func (e *Experiment) setUpWorkingTree(ctx context.Context) error {
 		}
 		b.goEnv, b.env, b.flags = after.goEnv, after.env, after.flags.WithTags(e.Tags)
 	}
+	fromEnvironment, ignored := b.flags.TestArgs()
+	if e.testArgs = slices.Concat(fromEnvironment, e.TestArgs); len(ignored) > 0 {
+		e.note("the gate ignores " + gotool.Flags(ignored).String() + " in GOFLAGS: use its own -bench, -skip, -cpu, -slice and -long")
+	}
 	if err := b.probeLinker(ctx); err != nil {
 		return err
 	}
@@ -68,6 +72,7 @@ func (e *Experiment) setUpBase(ctx context.Context) (bool, error) {
 		return false, err
 	}
 	e.compareHarness(ctx)
+	e.compareToolchains()
 	return true, e.replaceTests(A)
 }
 
@@ -114,7 +119,7 @@ func (e *Experiment) runSetup(ctx context.Context, side Side) error {
 	var out, log bytes.Buffer
 	cmd := exec.CommandContext(ctx, "sh", "-c", e.Setup)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &log, pipeDelay
-	cmd.Env = append(t.environ(), "XBENCH_SIDE="+[...]string{A: "base", B: "work"}[side], "XBENCH_WORKTREE="+top)
+	cmd.Env = append(t.environ(), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
 	apart(cmd)
 	switch err := cmd.Run(); {
 	case ctx.Err() != nil:

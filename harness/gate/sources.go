@@ -9,6 +9,11 @@ import (
 	"go/token"
 	"os"
 	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+
+	"xidlab/internal/benchsource"
 )
 
 // sourceFacts describes the sources of a package that is linked into a test binary.
@@ -16,6 +21,8 @@ type sourceFacts struct {
 	readsPaths bool   // it asks the runtime for source paths
 	leak       string // a file that the base takes from the working tree
 	shared     string // a module or file that the base takes from outside the repository
+	checksum   uint64 // of its Go files
+	dir        string
 }
 
 // inspectSources looks at everything that the benchmarks link. It decides which packages
@@ -25,6 +32,9 @@ func (e *Experiment) inspectSources(ctx context.Context) error {
 		var pairs []*pair
 		args := []string{"-deps", "-test"}
 		for i, p := range e.packages {
+			if pkg := p.sides[side]; len(pkg.benchmarks) > 0 {
+				e.facts(p.path).tests[side] = benchsource.Parse(pkg.testFiles)
+			}
 			if pkg := p.sides[side]; len(pkg.benchmarks) > 0 && pkg.broken == nil {
 				pairs, args = append(pairs, &e.packages[i]), append(args, pkg.path)
 			}
@@ -37,12 +47,18 @@ func (e *Experiment) inspectSources(ctx context.Context) error {
 			return err
 		}
 		deps, facts := map[string][]string{}, map[string]sourceFacts{}
+		t.folders = map[string]string{}
 		for _, p := range listed {
+			if name, _, _ := strings.Cut(p.ImportPath, " "); !p.Standard {
+				t.folders[name] = p.Dir
+			}
 			deps[p.ImportPath], facts[p.ImportPath] = p.Deps, t.sourceFacts(p)
 		}
 		for _, p := range pairs {
 			for _, dep := range deps[p.sides[side].path+".test"] {
 				e.applyFacts(p, facts[dep])
+				e.facts(p.path).sources[side] += facts[dep].checksum
+				e.facts(p.path).linked[e.inRepository(Side(side), facts[dep].dir)] = true
 			}
 		}
 	}
@@ -70,7 +86,11 @@ func (t *tree) sourceFacts(p *listedPackage) (f sourceFacts) {
 		return f
 	}
 	goFiles := slices.Concat(p.GoFiles, p.CgoFiles)
-	f.readsPaths = slices.ContainsFunc(goFiles, func(name string) bool { return readsSourcePaths(t.source(p.Dir, name)) })
+	f.dir = p.Dir
+	for _, name := range goFiles {
+		source, _ := os.ReadFile(t.source(p.Dir, name)) // the build reports an unreadable file
+		f.readsPaths, f.checksum = f.readsPaths || readsSourcePaths(source), f.checksum+xxhash.Sum64(source)
+	}
 	// CI systems often keep the module cache in the working tree.
 	if _, cached := below(t.goEnv.GOMODCACHE, p.Dir); cached || t.checkout == nil {
 		return f
@@ -97,13 +117,12 @@ func (t *tree) sourceFacts(p *listedPackage) (f sourceFacts) {
 
 // readsSourcePaths reports whether a Go file imports runtime, under any name, and mentions
 // one of its functions that return source paths.
-func readsSourcePaths(file string) bool {
-	source, _ := os.ReadFile(file) // the build reports an unreadable file
+func readsSourcePaths(source []byte) bool {
 	if !bytes.Contains(source, []byte(`"runtime"`)) {
 		return false
 	}
 	var s scanner.Scanner
-	s.Init(token.NewFileSet().AddFile(file, -1, len(source)), source, nil, 0)
+	s.Init(token.NewFileSet().AddFile("", -1, len(source)), source, nil, 0)
 	for {
 		switch _, kind, text := s.Scan(); {
 		case kind == token.EOF:

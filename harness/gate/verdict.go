@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -21,20 +20,26 @@ type Report struct {
 	DroppedB   int        `json:"dropped_b"`     // dropped blocks in which a sample of B was affected
 	Why        string     `json:"why,omitempty"` // why the last dropped block was dropped
 	Exact      []Exact    `json:"exact,omitempty"`
+
+	Long      LongReport `json:"long,omitzero"`
+	Metrics   []Metric   `json:"metrics,omitempty"`
+	Identical bool       `json:"identical,omitempty"` // it passes because binaries and data are equal; its figures are of one sample
+	Accepted  bool       `json:"accepted,omitempty"`  // its FAIL or INCONCLUSIVE does not count; see [Options.Accept]
+	Notes     []string   `json:"notes,omitempty"`     // limitations of this comparison
+	File      string     `json:"file,omitempty"`      // where the benchmark is declared, from the top of the repository
+	Line      int        `json:"line,omitempty"`
+	Profile   *Profile   `json:"profile,omitempty"` // see [Experiment.Explain]
+
+	needs needs // while it is Undecided
 }
 
 // Report evaluates the blocks of b so far. The verdict is Undecided if more blocks could still decide
 // it; see [Rule.Final].
-func (r Rule) Report(b *Subject) Report {
+func (r Rule) Report(b *Subject) Report { return r.assess(b, 0, false) }
+
+// short judges the time of the short samples.
+func (r Rule) short(b *Subject) Report {
 	out := Report{Benchmark: b.Benchmark}
-	if b.Error != "" {
-		out.Verdict, out.Reason = Error, b.Error
-		return out
-	}
-	if b.Untimed != "" || b.Uncalibrated {
-		out.Verdict, out.Reason = Inconclusive, cmp.Or(b.Untimed, errTimeUp.Error())
-		return out
-	}
 	out.First = r.Tally(out.clean(b.First))
 	out.Verdict = r.Judge(out.First)
 	if len(b.First) >= r.Blocks*(1+mostDropped) && out.Verdict == Undecided {
@@ -67,31 +72,18 @@ func (r Rule) Report(b *Subject) Report {
 func (r Rule) Final(b *Subject) Report { return r.final(b, 0) }
 
 // final is Final with a share by which allocations may grow.
-func (r Rule) final(b *Subject, tolerance float64) Report {
-	out := r.Report(b)
+func (r Rule) final(b *Subject, tolerance float64) Report { return r.assess(b, tolerance, true) }
+
+// shortFinal is short for when no more blocks will be run.
+func (r Rule) shortFinal(b *Subject) Report {
+	out := r.short(b)
 	switch {
-	case out.Verdict == Error:
-		return out
 	case out.Verdict != Undecided:
 	case out.Confirming:
 		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
 	default:
 		out.Verdict = Inconclusive
 		out.Reason = fmt.Sprintf("out of time after %d blocks of 4 samples", out.First.N) + r.disturbed(&out, b)
-	}
-	out.Exact = Exacts(slices.Concat(b.First, b.Confirming))
-	for i, e := range out.Exact {
-		if e.Grew && e.B-e.A <= tolerance*e.A {
-			out.Exact[i].Tolerated = true
-		} else if e.Grew {
-			if out.Verdict != Fail {
-				out.Reason = ""
-			} else if out.Reason != "" {
-				out.Reason += "; "
-			}
-			out.Verdict = Fail
-			out.Reason += e.String()
-		}
 	}
 	return out
 }
@@ -137,11 +129,12 @@ func (r *Report) clean(blocks []Block) (xs []float64) {
 func signed(share float64) string { return fmt.Sprintf("%+.1f %%", 100*share) }
 
 // Overall returns the verdict of a run: the worst verdict of its benchmarks, in the order Fail, Error,
-// Inconclusive, Pass.
+// Inconclusive, Pass. Accepted benchmarks do not count.
 func Overall(reports []Report) Verdict {
 	worst := Pass
 	for _, r := range reports {
 		switch {
+		case r.Accepted:
 		case r.Verdict == Fail:
 			return Fail
 		case r.Verdict == Error:

@@ -271,7 +271,11 @@ func (m *model) gate(s *Section) {
 	for _, r := range []struct {
 		name string
 		of   evidence.Tally
-	}{{"nothing slowed", x.SameRuns}, {"something slowed", x.SlowedRuns}, {"benchmarks that were slowed", x.SlowedBench}, {"benchmarks that were not", x.OtherBench}} {
+	}{{"nothing slowed", x.SameRuns}, {"something slowed", x.SlowedRuns}, {"benchmarks that were slowed", x.SlowedBench}, {"benchmarks that were not", x.OtherBench},
+		{"a periodic cost, which should fail", x.Periodic}, {"a one-time cost, which should pass", x.OneTime}} {
+		if r.of.All() == 0 {
+			continue
+		}
 		t.Rows = append(t.Rows, Row{Cells: plain(Text(r.name), whole(r.of.Pass), whole(r.of.Fail), whole(r.of.Inconclusive))})
 	}
 	t.Command = again(f)

@@ -1,0 +1,142 @@
+package gate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+// A finding is the verdict on one quantity of a benchmark: its time, an allocation count or a
+// custom metric.
+type finding struct {
+	verdict Verdict
+	reason  string
+	status  LongStatus
+	needs   needs
+}
+
+// An assessment combines the findings on one subject.
+type assessment struct {
+	rule      Rule // for each test
+	subject   *Subject
+	tolerance float64
+	final     bool // no more blocks will be run
+	moreLong  bool // more long blocks can be run
+}
+
+// perTest returns the rule for each of a benchmark's sequential tests, which share its part of
+// Alpha. It raises Blocks where the higher e-value would be out of reach.
+func (r Rule) perTest(metrics int, long bool) Rule {
+	reachable := Evidence(r.Blocks, r.Blocks) >= r.FailAt()
+	if r.Benchmarks *= 1 + metrics; long {
+		r.Benchmarks *= 2
+	}
+	for reachable && r.Blocks < MostBlocks && Evidence(r.Blocks, r.Blocks) < r.FailAt() {
+		r.Blocks++
+	}
+	return r
+}
+
+func (r Rule) assess(b *Subject, tolerance float64, final bool) Report {
+	switch {
+	case b.Error != "":
+		return Report{Benchmark: b.Benchmark, Verdict: Error, Reason: b.Error}
+	case b.Identical != nil:
+		return r.identical(b)
+	case b.Untimed != "" || b.Uncalibrated:
+		return Report{Benchmark: b.Benchmark, Verdict: Inconclusive, Reason: cmp.Or(b.Untimed, errTimeUp.Error())}
+	}
+	var long Report
+	xs := long.clean(b.Long.Blocks)
+	a := assessment{
+		rule: r.perTest(len(b.Units), b.Long.Length > 0), subject: b, tolerance: tolerance, final: final,
+		moreLong: !final && b.Long.Obstacle == "" && long.Dropped <= mostDropped*(len(xs)+1),
+	}
+	out := a.short(b)
+	if b.Long.Length > 0 {
+		out.Long = LongReport{Tally: r.Tally(xs), Nanos: long.Nanos, Dropped: long.Dropped}
+	}
+	time := a.check(out, xs, longAndShort(percentOrFactor(out.Long.Slowdown), percentOrFactor(out.First.Slowdown)))
+	out.Long.TimeDiffers = time.status == LongDecided || time.status == LongDisputed
+	findings := slices.Concat([]finding{time}, a.allocations(&out), a.metrics(&out))
+	out.combine(findings)
+	if out.Verdict != Undecided {
+		out.Long.conclude(b, out.Verdict, findings)
+	}
+	return out
+}
+
+func (a assessment) short(b *Subject) Report {
+	if a.final {
+		return a.rule.shortFinal(b)
+	}
+	return a.rule.short(b)
+}
+
+// check turns the report on short samples into a finding, given the x of the long blocks.
+func (a assessment) check(short Report, xs []float64, figures string) finding {
+	f := finding{verdict: short.Verdict, reason: short.Reason}
+	switch {
+	case f.verdict == Undecided:
+		f.needs = needs{first: !short.Confirming, confirmation: short.Confirming}
+	case f.verdict != Inconclusive && a.subject.Long.enabled():
+		v := a.rule.vote(short, xs)
+		v.figures = figures
+		return v.settle(f, a.moreLong)
+	}
+	return f
+}
+
+// allocations judges the counts and sets out.Exact. Without long samples they need no blocks, so
+// they are judged only at the end.
+func (a assessment) allocations(out *Report) (findings []finding) {
+	b := a.subject
+	short, long := complete(slices.Concat(b.First, b.Confirming)), complete(b.Long.Blocks)
+	if len(short) < exactBlocks || !a.final && !b.Long.enabled() {
+		return nil
+	}
+	for _, c := range counts {
+		e, known := c.compare(bySide(short), a.tolerance)
+		if !known {
+			continue
+		}
+		f := finding{verdict: Pass}
+		if e.fails() {
+			f = finding{verdict: Fail, reason: e.String()}
+		}
+		if steady, _ := c.compare(bySide(long), a.tolerance); b.Long.enabled() && (e.fails() || steady.fails()) {
+			if f = countVote(e, steady, len(long)).settle(f, a.moreLong); f.status == LongDecided {
+				e = steady
+			}
+		}
+		findings = append(findings, f)
+		if !e.alwaysZero() {
+			out.Exact = append(out.Exact, e)
+		}
+	}
+	return findings
+}
+
+// combine gives the report the worst verdict of the findings, or Undecided if one needs a block.
+func (b *Report) combine(findings []finding) {
+	var all needs
+	var verdicts []Report
+	for _, f := range findings {
+		all, verdicts = all.with(f.needs), append(verdicts, Report{Verdict: f.verdict})
+	}
+	b.Verdict, b.Reason = Overall(verdicts), ""
+	if b.Verdict == Fail || b.Verdict == Error {
+		all.long = noLongBlock
+	}
+	if all.short() || all.long != noLongBlock {
+		b.Verdict, b.needs = Undecided, all
+		return
+	}
+	var reasons []string
+	for _, f := range findings {
+		if f.verdict == b.Verdict && f.reason != "" {
+			reasons = append(reasons, f.reason)
+		}
+	}
+	b.Reason = strings.Join(reasons, "; ")
+}

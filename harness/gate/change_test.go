@@ -1,0 +1,171 @@
+package gate
+
+import (
+	"errors"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
+)
+
+// change commits a module and then edits it. In its files, «a|b» is a on the base and b afterwards.
+func change(t *testing.T, files map[string]string) Options {
+	t.Helper()
+	dir := t.TempDir()
+	inGit(t, dir, "init", "-q", "-b", "main")
+	testfile.Write(t, filepath.Join(dir, "go.mod"), "module m\ngo 1.24\n")
+	for _, side := range []string{"$1", "$2"} {
+		for name, text := range files {
+			testfile.Write(t, filepath.Join(dir, name), alternatives.ReplaceAllString(text, side))
+		}
+		if side == "$1" {
+			commit(t, dir)
+		}
+	}
+	o := options(dir)
+	o.KeepGoing, o.Identity, o.Rule.Alpha = true, true, 0.5
+	return o
+}
+
+var alternatives = regexp.MustCompile(`«([^|]*)\|([^»]*)»`)
+
+// testFile has benchmarks that report fixed figures through takes.
+func testFile(body string) string {
+	return `package p
+import ("os"; "testing")
+var _ = os.Args
+func takes(b *testing.B, ns int) { b.ReportMetric(float64(ns), "ns/op"); b.ReportMetric(0, "B/op"); b.ReportMetric(0, "allocs/op") }
+` + body
+}
+
+func printed(t *testing.T, r *Result) string {
+	t.Helper()
+	var b strings.Builder
+	if err := errors.Join(r.WriteTable(&b), r.WriteAnnotations(&b)); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func TestIdentity(t *testing.T) {
+	testsize.Compiles(t)
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux reports which files are opened")
+	}
+	fixed := testFile("func BenchmarkX(b *testing.B) { takes(b, 1000) }")
+	o := change(t, map[string]string{
+		"go.mod":           "module m\ngo 1.24\ntoolchain go1.24.«0|1»\n",
+		"README.md":        "«four|seven»",
+		"same/p_test.go":   fixed,
+		"paths/p_test.go":  fixed,
+		"paths/p.go":       `package p; import "runtime"; var _, File, _, _ = runtime.Caller(0)`,
+		"unread/p_test.go": fixed, "unread/testdata/deep/x": "«a|b»",
+		"embed/x":         "«a|b»",
+		"embed/p.go":      "package p\nimport _ \"embed\"\n//go:embed x\nvar x string",
+		"embed/p_test.go": testFile("func BenchmarkX(b *testing.B) { takes(b, 1000*len(x)) }"),
+		"init/p_test.go":  testFile(`var text, _ = os.ReadFile("../README.md"); func BenchmarkX(b *testing.B) { takes(b, 1000*len(text)) }`),
+		"size":            "«a|bb»",
+		"stat/p_test.go":  testFile(`var info, _ = os.Stat("../size"); func BenchmarkX(b *testing.B) { takes(b, 1000*int(info.Size())) }`),
+	})
+	matches(t, printed(t, judge(t, o)),
+		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
+		`unread.X +PASS .* 7 `, `embed.X +PASS .* 7 `, `init.X +FAIL`, `stat.X +FAIL`,
+		`m/init has equal binaries, but is measured in full: the sides differ in README.md`,
+		`the toolchain line changed from go1.24.0 to go1.24.1`)
+}
+
+func TestSteadyStateOfProcesses(t *testing.T) {
+	testsize.Compiles(t)
+	t.Setenv("GOFLAGS", "-short -benchtime=5s")
+	o := change(t, map[string]string{
+		"p.go": `package p
+const changed = «0|1»
+var sink []byte
+func Grow() { sink = make([]byte, «64|640») }
+func Async() { done := make(chan int); go close(done); <-done }`,
+		"p_test.go": testFile(`func BenchmarkPeriodic(b *testing.B) { takes(b, 1000+changed*(b.N/10_000)*5e6/b.N) }
+func BenchmarkOnce(b *testing.B) { takes(b, 1000+changed*3e5/b.N) }
+func BenchmarkLimited(b *testing.B) { if takes(b, 1000); b.N > 9000 { b.Fatal("full") } }
+func BenchmarkCrash(b *testing.B) { if takes(b, 1000); b.N*changed > 9000 { panic("late") } }
+func BenchmarkQueries(b *testing.B) { os.Stdout.WriteString("Unit q better=lower\n"); takes(b, 1000); b.ReportMetric(1+changed, "q") }
+func BenchmarkInput(b *testing.B) { takes(b, 1000); b.ReportMetric(«8|4», "MB/s") }
+func BenchmarkGoroutine(b *testing.B) { b.Run("sub", async) }
+func async(b *testing.B) { Async(); takes(b, 1000) }
+func BenchmarkDatabase(b *testing.B) { if testing.Short() { b.Skip() }; b.Fail() }
+func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.ReportMetric(float64(len(sink)), "B/op") }`),
+	})
+	o.Long, o.ContentionCPUs, o.Accept = 30*time.Millisecond, 2, []string{"Periodic", "m.BenchmarkQueries", "Crash", "All"}
+	e := mustOpen(t, o)
+	s, cfg := mustStart(t, e), e.Config()
+	cfg.Budget = ample
+	finish(t, cfg, s)
+	r := e.Result(s)
+	if err := errors.Join(e.Explain(t.Context(), s, r, ""), e.Close(false)); err != nil {
+		t.Fatal(err)
+	}
+	matches(t, printed(t, r),
+		`Periodic +accepted +1000 +1500 .*FAIL: long samples decide`, `Once +PASS .*long samples decide.*\)\n`,
+		`Limited +PASS .*short samples only: a long one fails on the base .*full\)\n`, `Crash +ERROR .*panic: late`,
+		`Queries +accepted .*FAIL: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
+		`Goroutine/sub +PASS .*starts goroutines`, `Database +skipped`, `ignores -benchtime=5s`, `-accept All has no effect`,
+		`m.Grow: 6\d.\d+ → 6\d\d B/op \(p.go:4\)`, `::error title=FAIL%3A Alloc,file=p.go,line=4::`, `title=ERROR%3A Crash,file=p_test.go,line=8::`)
+	if kept, _ := filepath.Glob(filepath.Join(o.Dir, ".git/*/Alloc-*.mem.pprof")); len(kept) != 2 {
+		t.Errorf("profiles %q", kept)
+	}
+}
+
+func TestRepairs(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{
+		".gitignore": "*.bin\ngen.go\n", "data/x.bin": "", "generated/gen.go": "package p; const ns = 1000",
+		"fatal/p_test.go": testFile(`func BenchmarkFatal(b *testing.B) { «b.Fail()|takes(b, 1000)» }
+func BenchmarkLate(b *testing.B) { if takes(b, 1000); b.N > 1 { «b.Fail()|» } }
+func BenchmarkStill(b *testing.B) { if takes(b, 1000); b.N > 1 { b.Fail() } }`),
+		"typo/p_test.go":      testFile(`func BenchmarkTypo(b *testing.B) { «take|takes»(b, 1000) }`),
+		"generated/p_test.go": testFile(`func BenchmarkGenerated(b *testing.B) { takes(b, «1|2»*ns) }`),
+		"reads/p_test.go":     testFile(`func BenchmarkData(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fatal(err) }; takes(b, «1|2») }`),
+	})
+	o.AllowNew = true
+	r := judge(t, o)
+	wantOutcomes(t, r, Error, map[string]string{
+		"Fatal": "new", "Late": "new", "Typo": "new", "Still": "ERROR",
+		"Generated": "ERROR: .*the base lacks generated/gen.go", "Data": "ERROR: .*the base lacks data/x.bin",
+	})
+	matches(t, printed(t, r), `Late +new +1000 +it fails on the base`)
+	o.AllowNew, o.Targets[0].Bench = false, "Fatal"
+	wantOutcomes(t, judge(t, o), Error, map[string]string{"Fatal": "ERROR: .*add -allow-new"})
+}
+
+func TestWorkspaceRootHint(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{"go.work": "go 1.24\nuse ./a\nuse ./b\n", "a/go.mod": "module a\n", "b/go.mod": "module b\n"})
+	inGit(t, o.Dir, "rm", "-q", "go.mod")
+	t.Setenv("GOFLAGS", "")
+	if _, err := open(t, o); err == nil || !strings.HasSuffix(err.Error(), "-pkg ./a/...,./b/...") {
+		t.Error(err)
+	}
+}
+
+func TestInjectedCosts(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{"p_test.go": testFile("func BenchmarkX(b *testing.B) { takes(b, 1000) }")})
+	o.Base, o.Long = "", 30*time.Millisecond
+	records, err := (&SelfTest{Costs: 1, Slowdown: 0.12, Budget: ample}).Run(t.Context(), mustOpen(t, o))
+	if err != nil || len(records) != 2 {
+		t.Fatal(records, err)
+	}
+	for i, r := range records {
+		right := map[Cost]Verdict{Periodic: Fail, OneTime: Pass}[r.Cost]
+		if r.Verdict != right || r.Benchmarks[0].Long != LongDecided || Count(records).Verdict() != Pass {
+			t.Errorf("%+v; want long samples to decide %s", r, right)
+		}
+		if r.Verdict = records[1-i].Verdict; Count([]Record{r}).Verdict() != Fail {
+			t.Errorf("the self-test accepts %s with a %s cost", r.Verdict, r.Cost)
+		}
+	}
+}

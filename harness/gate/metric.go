@@ -1,0 +1,232 @@
+package gate
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"golang.org/x/perf/benchunit"
+)
+
+// A Unit says how to judge a custom metric, as a Unit line of the Go benchmark data format does.
+type Unit struct {
+	Better Direction `json:"better,omitempty"`
+	Exact  bool      `json:"exact,omitempty"` // the threshold does not apply
+}
+
+// A Direction says which values of a metric are better. Without one, a metric is only shown.
+type Direction string
+
+// The values of a Direction.
+const (
+	Lower  Direction = "lower"
+	Higher Direction = "higher"
+)
+
+// A Metric compares the two sides on MB/s or on a value of testing.B.ReportMetric.
+type Metric struct {
+	Unit    string    `json:"unit"`
+	A       *float64  `json:"a"` // the median of each side; nil if it reports no finite value
+	B       *float64  `json:"b"`
+	Better  Direction `json:"better,omitempty"`
+	Verdict Verdict   `json:"verdict,omitempty"` // empty if the metric is not judged
+}
+
+// String says how the metric changed.
+func (m Metric) String() string {
+	text := func(value *float64) string {
+		if value == nil {
+			return "no"
+		}
+		return strconv.FormatFloat(*value, 'g', 12, 64)
+	}
+	return fmt.Sprintf("%s → %s %s", text(m.A), text(m.B), m.Unit)
+}
+
+// tidyUnit gives MB/s and B/s, for example, the same name.
+func tidyUnit(unit string) string {
+	_, tidy := benchunit.Tidy(1, unit)
+	return tidy
+}
+
+// units holds what a package's Unit lines declare, by tidy name.
+type units map[string]Unit
+
+// read applies the line if it is a Unit line. That may follow the name of a running benchmark.
+func (u units) read(line string) {
+	if u == nil || !strings.Contains(line, "Unit") {
+		return
+	}
+	fields := strings.Fields(line)
+	if strings.HasPrefix(line, "Benchmark") {
+		fields = fields[1:]
+	}
+	if len(fields) < 3 || fields[0] != "Unit" {
+		return
+	}
+	name := tidyUnit(fields[1])
+	for _, field := range fields[2:] {
+		switch field {
+		case "better=lower", "better=higher":
+			u[name] = Unit{Direction(strings.TrimPrefix(field, "better=")), u[name].Exact}
+		case "assume=exact":
+			u[name] = Unit{u[name].Better, true}
+		}
+	}
+}
+
+// judgedUnits returns the metrics of the base's sample that have a direction.
+func (e *Experiment) judgedUnits(b Benchmark, base Slice) (judged map[string]Unit) {
+	for name := range base.custom() {
+		unit := e.facts(b.Package).units[tidyUnit(name)]
+		for given, better := range e.Better {
+			if tidyUnit(given) == tidyUnit(name) {
+				unit.Better = better
+			}
+		}
+		if unit.Better == "" {
+			continue
+		}
+		if judged == nil {
+			judged = map[string]Unit{}
+		}
+		judged[name] = unit
+	}
+	return judged
+}
+
+// slice converts a result line.
+func (m metrics) slice() Slice {
+	var custom []string
+	for _, unit := range slices.Sorted(maps.Keys(m)) {
+		if value := m[unit]; !slices.Contains([]string{"ns/op", "B/op", "allocs/op", "co-run"}, unit) && finite(value) {
+			custom = append(custom, plain(value)+" "+unit)
+		}
+	}
+	s := Slice{Allocs: m["allocs/op"], Bytes: m["B/op"], Metrics: strings.Join(custom, "\t")}
+	if finite(m["ns/op"]) {
+		s.Nanoseconds = m["ns/op"]
+	}
+	return s
+}
+
+func finite(x float64) bool  { return !math.IsNaN(x) && !math.IsInf(x, 0) }
+func plain(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }
+
+func (s Slice) custom() metrics {
+	if s.Metrics == "" {
+		return nil
+	}
+	return parseMetrics("\t" + s.Metrics)
+}
+
+// medians compares the samples on every custom metric.
+func medians(samples [2][]Slice) (all []Metric) {
+	values := map[string][2][]float64{}
+	for side := range samples {
+		for _, s := range samples[side] {
+			for unit, value := range s.custom() {
+				both := values[unit]
+				both[side] = append(both[side], value)
+				values[unit] = both
+			}
+		}
+	}
+	middle := func(xs []float64) *float64 {
+		if len(xs) == 0 {
+			return nil
+		}
+		return new(median(xs))
+	}
+	for _, unit := range slices.Sorted(maps.Keys(values)) {
+		all = append(all, Metric{Unit: unit, A: middle(values[unit][A]), B: middle(values[unit][B])})
+	}
+	return all
+}
+
+// metrics judges the custom metrics that have a direction, and sets out.Metrics.
+func (a assessment) metrics(out *Report) (findings []finding) {
+	b := a.subject
+	if !a.final && len(b.Units) == 0 {
+		return nil
+	}
+	out.Metrics = medians(bySide(complete(slices.Concat(b.First, b.Confirming))))
+	long := medians(bySide(complete(b.Long.Blocks)))
+	for i, m := range out.Metrics {
+		unit, judged := b.Units[m.Unit]
+		if !judged {
+			continue
+		}
+		steady := m
+		if k := slices.IndexFunc(long, func(l Metric) bool { return l.Unit == m.Unit }); k >= 0 {
+			steady = long[k]
+		}
+		f := a.metric(unit, m, steady)
+		if f.status == LongDecided {
+			m = steady
+		}
+		m.Better, m.Verdict = unit.Better, f.verdict
+		out.Metrics[i], findings = m, append(findings, f)
+	}
+	return findings
+}
+
+func (a assessment) metric(unit Unit, short, long Metric) finding {
+	b, name := a.subject, short.Unit
+	if short.B == nil {
+		return finding{verdict: Error, reason: "the working tree no longer reports a finite " + name + skipHint}
+	}
+	first, firstOK := unit.asTimes(name, b.First)
+	confirming, confirmingOK := unit.asTimes(name, b.Confirming)
+	steady, steadyOK := unit.asTimes(name, b.Long.Blocks)
+	if !firstOK || !confirmingOK || !steadyOK {
+		return finding{verdict: Inconclusive, reason: "some samples lack a finite " + name}
+	}
+	report := a.short(&Subject{First: first, Confirming: confirming})
+	report.Reason = map[Verdict]string{Fail: short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
+	return a.check(report, new(Report).clean(steady), longAndShort(long.String(), short.String()))
+}
+
+// asTimes returns blocks whose [Block.X] says how much worse a metric is on side B, so that the
+// tests of the time apply to it. It fails if a sample lacks the metric.
+func (u Unit) asTimes(name string, blocks []Block) ([]Block, bool) {
+	blocks = slices.Clone(blocks)
+	for i := range blocks {
+		block := &blocks[i]
+		var sums [2]float64
+		for k, s := range block.Slices {
+			value, ok := s.custom()[name]
+			if !ok {
+				return nil, false
+			}
+			sums[block.Side(k)] += value
+		}
+		times := [2]float64{A: 1, B: u.worsening(sums[A], sums[B])}
+		block.Slices = slices.Clone(block.Slices)
+		for k := range block.Slices {
+			block.Slices[k].Nanoseconds = times[block.Side(k)]
+		}
+	}
+	return blocks, true
+}
+
+// worsening returns the factor by which b is worse than a. Exchanging them inverts it, also for
+// zero and negative values, so the signs of equal builds stay fair coins.
+func (u Unit) worsening(a, b float64) float64 {
+	const most = 1e6
+	if u.Better == Higher {
+		a, b = b, a
+	}
+	if a == b {
+		return 1
+	}
+	factor := min(1+math.Abs(b-a)/min(math.Abs(a), math.Abs(b)), most)
+	if u.Exact {
+		factor = most
+	}
+	return math.Pow(factor, float64(cmp.Compare(b, a)))
+}

@@ -1,0 +1,162 @@
+package gate
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/cespare/xxhash/v2"
+	"github.com/google/pprof/profile"
+
+	"xidlab/internal/profdiff"
+)
+
+// A Profile shows where a failing benchmark's cost grew.
+type Profile struct {
+	Unit  string    `json:"unit"`  // of the costs: "ns/op" of CPU time, "B/op" or "allocs/op"
+	Files [2]string `json:"files"` // each side's profile, for go tool pprof
+	Grew  []Growth  `json:"grew"`  // the largest first
+}
+
+// A Growth is a function whose cost grew. That includes its calls of code outside the repository.
+type Growth struct {
+	Function string  `json:"function"`
+	Callee   string  `json:"callee,omitempty"` // the call that accounts for most of the growth
+	File     string  `json:"file,omitempty"`   // from the top of the repository
+	Line     int     `json:"line,omitempty"`
+	A        float64 `json:"a"`
+	B        float64 `json:"b"`
+}
+
+const (
+	alwaysProfiled = 3 // benchmarks, even if the budget is spent
+	mostGrown      = 5 // functions of each
+	profileRuns    = 4 // of each side, for a small slowdown: a CPU profile has 100 samples a second
+)
+
+// Explain profiles both sides of the benchmarks whose time or allocations fail in r, worst first,
+// and sets their Report.Profile. It keeps the profiles in dir, or else below .git until the next
+// call. A profile that cannot be taken becomes a note in the report; the only error is that of ctx.
+func (e *Experiment) Explain(ctx context.Context, s *State, r *Result, dir string) error {
+	if dir == "" {
+		dir = e.Work + "-profiles"
+		_ = os.RemoveAll(dir) // what stays is overwritten, or not referred to
+	}
+	var failing []*Report
+	for i := range r.Benchmarks {
+		if b := &r.Benchmarks[i]; b.Verdict == Fail && !b.Accepted && (b.slowdown() >= e.Rule.Threshold || slices.ContainsFunc(b.Exact, Exact.fails)) {
+			failing = append(failing, b)
+		}
+	}
+	slices.SortStableFunc(failing, func(x, y *Report) int { return cmp.Compare(y.slowdown(), x.slowdown()) })
+	for i, report := range failing {
+		b := s.Subjects[slices.IndexFunc(s.Subjects, func(b *Subject) bool { return b.Benchmark == report.Benchmark })]
+		var err error
+		if i >= alwaysProfiled && e.Left() < b.longCost() {
+			report.Notes = append(report.Notes, "no time for a profile")
+		} else if report.Profile, err = e.profile(ctx, b, e.planProfile(b, report), dir); err != nil {
+			report.Notes = append(report.Notes, "no profile: "+err.Error())
+		}
+	}
+	return ctx.Err()
+}
+
+// A profilePlan says how to profile both sides of a benchmark.
+type profilePlan struct {
+	unit, sampleType string
+	kind             string // cpu or mem
+	args             []string
+	iterations, runs int
+}
+
+// planProfile chooses allocations if they fail while the time does not.
+func (e *Experiment) planProfile(b *Subject, r *Report) profilePlan {
+	p := profilePlan{unit: "ns/op", sampleType: "cpu", kind: "cpu", iterations: b.Iterations, runs: 1}
+	switch {
+	case !b.Long.enabled() || b.Long.Obstacle != "":
+	case b.Long.Iterations > 0 && !b.ByTime:
+		p.iterations = b.Long.Iterations
+	default:
+		p.iterations = min(b.Iterations*max(int(sliceCount*b.Long.Length/max(b.Cost, sliceCount*e.Slice)), 1), mostIterations)
+	}
+	grown := slices.IndexFunc(r.Exact, Exact.fails)
+	if grown < 0 || r.slowdown() >= 2*e.Rule.Threshold {
+		if r.slowdown() < 1 && e.Left() > profileRuns*b.longCost() {
+			p.runs = profileRuns
+		}
+		return p
+	}
+	p.unit, p.kind = r.Exact[grown].Unit, "mem"
+	p.sampleType = map[string]string{"B/op": "alloc_space", "allocs/op": "alloc_objects"}[p.unit]
+	const samples = 100_000
+	allocated := r.Exact[len(r.Exact)-1].B * float64(p.iterations) // B/op comes last
+	p.args = []string{fmt.Sprint("-test.memprofilerate=", 1+int(allocated/samples))}
+	return p
+}
+
+var unsafeInFileName = regexp.MustCompile(`[^\w.=-]+`)
+
+func (e *Experiment) profile(ctx context.Context, b *Subject, plan profilePlan, dir string) (*Profile, error) {
+	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, err
+	}
+	profiles, err := e.takeProfiles(ctx, b, plan)
+	if err != nil {
+		return nil, err
+	}
+	out := &Profile{Unit: plan.unit}
+	name := fmt.Sprintf("%.80s-%08x", unsafeInFileName.ReplaceAllString(b.Benchmark.String(), "_"), uint32(xxhash.Sum64String(fmt.Sprint(b.ID(), b.CPUs))))
+	var sides [2]profdiff.Side
+	for side, p := range profiles {
+		var data bytes.Buffer
+		out.Files[side] = filepath.Join(dir, strings.Join([]string{name, sideNames[side], plan.kind, "pprof"}, "."))
+		if err := cmp.Or(p.Write(&data), os.WriteFile(out.Files[side], data.Bytes(), 0o666)); err != nil {
+			return nil, err
+		}
+		located := map[string]string{}
+		for _, f := range p.Function {
+			located[f.Filename] = e.locate(Side(side), f.Filename)
+		}
+		sides[side] = profdiff.Side{Profile: p, Locate: func(file string) string { return located[file] }}
+	}
+	grown, ops := profdiff.Grown(sides[A], sides[B], plan.sampleType), float64(plan.iterations)*float64(plan.runs)
+	for _, g := range grown[:min(len(grown), mostGrown)] {
+		if g.File == "" {
+			g.Line = 0
+		}
+		out.Grew = append(out.Grew, Growth{g.Function, g.Callee, g.File, g.Line, g.Before / ops, g.After / ops})
+	}
+	return out, nil
+}
+
+// takeProfiles runs the sides in turns, and merges the runs of each.
+func (e *Experiment) takeProfiles(ctx context.Context, b *Subject, plan profilePlan) (merged [2]*profile.Profile, err error) {
+	file := filepath.Join(e.bin(), "profile")
+	args := append([]string{"-test." + plan.kind + "profile=" + file}, plan.args...)
+	var runs [2][]*profile.Profile
+	for i := range 2 * plan.runs {
+		side := new(Block).Side(i % sliceCount)
+		if _, err := e.longSample(ctx, b, side, e.First[0], plan.iterations, args...); err != nil {
+			return merged, err
+		}
+		data, err := os.ReadFile(file)
+		if err = cmp.Or(err, remove(file)); err != nil {
+			return merged, err
+		}
+		p, err := profile.ParseData(data)
+		if err != nil {
+			return merged, err
+		}
+		runs[side] = append(runs[side], p)
+	}
+	if merged[A], err = profile.Merge(runs[A]); err == nil {
+		merged[B], err = profile.Merge(runs[B])
+	}
+	return merged, err
+}
