@@ -85,7 +85,7 @@ func TestInstallation(t *testing.T) {
 		testfile.Write(t, filepath.Join(s.dir, "mine/mine_test.go"), "package mine\n\nfunc BenchmarkWorkload() {}\n")
 		s.expect(commit, 0)
 		s.manager("mine", "m.csn++", "m.csn++\n\tsink = new([64]int)", "type entry", "var sink *[64]int\n\ntype entry")
-		s.expect(`"$ROOT/xbench" gate -base HEAD -with ./mine -workload txn,retain -layouts 1 -budget 1h -disturbed`, 1,
+		s.expect(`"$ROOT/xbench" gate -base HEAD -with ./mine -workload txn,retain -layouts 1 -long 100ms -budget 1h -disturbed`, 1,
 			`txn/variant=mine.*FAIL|FAIL.*txn/variant=mine`, `retain/variant=mine is skipped at run time`)
 
 		// Without the tool line, go.mod lists nothing that xbench needs, and stays so.

@@ -28,6 +28,8 @@ type invocation struct {
 	args      []string           // without the program name
 	out, log  io.Writer          // results go to out, everything else to log
 	help      bytes.Buffer       // what package flag would print
+
+	gateReported bool // see withdrawGateReports
 }
 
 // Main runs this process's command line on the variants and returns the exit code.
@@ -118,6 +120,9 @@ func (inv *invocation) execute(ctx context.Context) int {
 	}
 	if err == nil {
 		return exitOK
+	}
+	if at == "xbench gate" && !inv.gateReported {
+		err = join(err, withdrawGateReports(args, oneLine(err)))
 	}
 	if !errors.Is(err, errReported) {
 		fmt.Fprintf(inv.log, "%s: %v\n", at, oneLine(err))

@@ -12,13 +12,13 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
-	"xidlab/cli/internal/build"
 	"xidlab/harness/gate"
 	"xidlab/harness/workload"
 )
@@ -37,6 +37,8 @@ const (
 	// gatePackage has the workloads of xbench as benchmarks; the harness, which
 	// does the measuring, is the working tree's on both sides.
 	gatePackage, gateSame = "./harness/gate/workloads", "harness"
+
+	stalledLoad = "stalled-vacuum" // a workload that only the gate has
 )
 
 // The workloads that are judged by default: with one thread, and, since threads
@@ -46,67 +48,6 @@ var (
 	quickGateLoads = []string{"txn", "txn-snapshot/active=16"}
 	twoThreadLoads = []string{"txn"}
 )
-
-// gateFlags are the flags of xbench gate, as typed.
-type gateFlags struct {
-	base, pkg, bench, variant, workload, cpu string
-	quick, allowNew, fresh, selfTest, json   bool
-	budget, slice                            time.Duration
-	threshold, alpha, slow                   float64
-	blocks, layouts, same, slowed            int
-	seed                                     uint64
-	out, junit, summary, save                string
-	annotate, disturbed                      bool
-	pinned                                   pinnedFlag
-
-	skip, tags, setup string
-	allowRemoved      bool
-	allocTolerance    float64
-	timeout           time.Duration
-
-	with    withFlag
-	designs []build.Design // those of with that are chosen
-
-	seeded bool // the seed is not drawn
-}
-
-func (f *gateFlags) define(fs *flag.FlagSet) {
-	f.with.define(fs)
-	fs.StringVar(&f.base, "base", "", "compare with the merge base of HEAD and `REF`")
-	fs.BoolVar(&f.quick, "quick", false, "fewer benchmarks, shorter samples, and a budget of "+quickGateBudget.String())
-	fs.DurationVar(&f.budget, "budget", gateBudget, "approximate time limit, including calibration; undecided\n\tbenchmarks are INCONCLUSIVE")
-	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.workload, "workload", "", "only these workloads, `NAME,...` (see xbench list)")
-	fs.StringVar(&f.pkg, "pkg", "", "compare the Go benchmarks of these packages, `PATTERN,...`")
-	fs.StringVar(&f.bench, "bench", "", "with -pkg: only benchmarks that match `REGEXP`, as in go test\n\t(default: all)")
-	fs.StringVar(&f.cpu, "cpu", "", "GOMAXPROCS of the benchmarks, and how many CPUs they are pinned to,\n\t`N,...` (default: 1, and 2 for a few workloads and for benchmarks that use\n\tRunParallel or a WaitGroup)")
-	fs.BoolVar(&f.allowNew, "allow-new", false, "allow benchmarks that only the working tree has")
-	fs.BoolVar(&f.allowRemoved, "allow-removed", false, "allow benchmarks that only the base has")
-	fs.StringVar(&f.skip, "skip", "", "leave out the benchmarks that match `REGEXP`, as go test -skip does")
-	fs.StringVar(&f.tags, "tags", "", "build both sides with these tags, `TAG,...`")
-	fs.StringVar(&f.setup, "setup", "", "run this shell `COMMAND` on each side before building, such as\n\t'go generate ./...'")
-	fs.DurationVar(&f.timeout, "timeout", 0, "a benchmark that runs this long counts as hung (default: a tenth of\n\t-budget, at least "+leastTimeout.String()+")")
-	fs.Float64Var(&f.allocTolerance, "alloc-tolerance", 1, "B/op and allocs/op may grow by this `PERCENT`")
-	fs.Float64Var(&f.threshold, "threshold", 100*gate.DefaultThreshold, "smallest slowdown that can FAIL, in `PERCENT`; twice this\n\tslowdown passes at most one time in twenty")
-	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "maximum probability of a false FAIL per run")
-	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "measure at most `N` blocks of 4 samples per benchmark, not counting dropped blocks")
-	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of one sample")
-	fs.IntVar(&f.layouts, "layouts", gateLayouts, "link each side in `N` random function orders, and in N more to confirm a FAIL")
-	fs.Uint64Var(&f.seed, "seed", 0, "seed for run order and link layout (default: random, printed)")
-	fs.Var(&f.pinned, "pinned", "pin processes to CPUs: true or false (default: true where the system\n\tpermits it)")
-	fs.BoolVar(&f.disturbed, "disturbed", false, "include samples affected by external load, for busy machines;\n\ta verdict then needs more samples")
-	fs.BoolVar(&f.fresh, "fresh", false, "do not resume an interrupted run")
-	fs.BoolVar(&f.json, "json", false, "write the result as JSON to the standard output instead of a table")
-	fs.StringVar(&f.junit, "junit", "", "write a JUnit report to `FILE`")
-	fs.StringVar(&f.summary, "summary", os.Getenv("GITHUB_STEP_SUMMARY"), "append a Markdown summary to `FILE` (default: $GITHUB_STEP_SUMMARY)")
-	fs.BoolVar(&f.annotate, "annotate", os.Getenv("GITHUB_ACTIONS") == "true", "write GitHub annotations (default: true on GitHub Actions)")
-	fs.BoolVar(&f.selfTest, "self-test", false, "measure the gate's error rates on unchanged and slowed copies\n\tof the working tree")
-	fs.IntVar(&f.same, "runs", 3, "with -self-test: `N` unchanged runs")
-	fs.IntVar(&f.slowed, "slowed", 3, "with -self-test: `N` runs with a third of the benchmarks slowed")
-	fs.Float64Var(&f.slow, "slowdown", 12, "with -self-test: the injected slowdown, in `PERCENT`")
-	fs.StringVar(&f.out, "o", "", "with -self-test: append each run to `FILE`, and resume from it")
-	saveFlag(fs, &f.save)
-}
 
 func gateCommand(inv *invocation) *ffcli.Command {
 	f := &gateFlags{}
@@ -124,7 +65,7 @@ EXAMPLES
   xbench gate -base main -with ./mine           your own manager, on the same workloads
   xbench gate -base main -pkg ./... -bench .    the Go benchmarks of any module
   xbench gate -self-test                        error rates on this machine
-  xbench gate -self-test -quick -runs 150 -slowed 60 -o self-test.jsonl -save results
+  xbench gate -self-test -quick -runs 100 -slowed 40 -cost-runs 20 -o runs.jsonl
 
 EXIT CODES
   0    pass: nothing is slower by twice the threshold
@@ -163,6 +104,9 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 			}
 		}
 	}
+	if !isSet(fs, "cost-runs") && !isSet(fs, "runs") && !isSet(fs, "slowed") {
+		f.costs = 1
+	}
 	f.seeded = isSet(fs, "seed")
 	if f.selfTest && f.out != "" && !f.seeded { // it goes on where the file ends
 		if f.seed, f.seeded, err = gate.SelfTestSeed(f.out); err != nil {
@@ -191,6 +135,8 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 
 		AllowRemoved: f.allowRemoved, Skip: f.skip, Tags: f.tags, Setup: f.setup, AllocTolerance: f.allocTolerance / 100,
 		Timeout: cmp.Or(f.timeout, max(f.budget/10, leastTimeout)), Now: inv.now,
+
+		Long: f.long, Identity: !f.measureIdentical, Better: f.better, Accept: f.accept, TestArgs: f.testArgs,
 	}
 	if err := f.check(o); err != nil {
 		return nil, nil, usageError(err)
@@ -259,6 +205,10 @@ func (f *gateFlags) check(o *gate.Options) error {
 		return errors.New("-budget and -slice must be positive, such as 5m and 30ms")
 	case f.slice > f.budget/leastSlices:
 		return fmt.Errorf("-slice %v: a verdict needs at least %d samples, which do not fit in a budget of %v", f.slice, leastSlices, f.budget)
+	case f.long < 0 || f.long > time.Hour:
+		return fmt.Errorf("-long %v: want a duration from 0 to 1h, such as 1s", f.long)
+	case f.selfTest && (f.samples != "" || f.profiles != "" || len(f.accept) > 0):
+		return errors.New("-samples, -profiles and -accept do not apply to -self-test: leave them out")
 	case f.timeout < 0:
 		return fmt.Errorf("-timeout %v: want a positive duration, such as 1m", f.timeout)
 	case !(f.allocTolerance >= 0) || math.IsInf(f.allocTolerance, 0):
@@ -271,8 +221,8 @@ func (f *gateFlags) check(o *gate.Options) error {
 		return errors.New("-variant and -workload select built-in workloads and cannot be combined with -pkg: leave them out, or leave out -pkg")
 	case f.pinned == pinnedBoth:
 		return errors.New("-pinned=both: want true or false")
-	case f.selfTest && (f.same < 0 || f.slowed < 0 || f.same+f.slowed == 0):
-		return errors.New("-runs and -slowed: there is nothing to run; give a positive number of runs")
+	case f.selfTest && (f.same < 0 || f.slowed < 0 || f.costs < 0 || f.same+f.slowed+f.costs == 0):
+		return errors.New("-runs, -slowed and -cost-runs: there is nothing to run; give a positive number of runs")
 	case f.selfTest && !(f.slow > 0 && f.slow <= 1000):
 		return fmt.Errorf("-slowdown %v: want a percentage above 0", f.slow)
 	case !f.selfTest && f.out != "":
@@ -330,6 +280,14 @@ func (f *gateFlags) targets(inv *invocation, cpus int) (targets []gate.Target, e
 	if f.cpu == "" && f.workload == "" && !f.quick && cpus > 1 {
 		add(twoThreadLoads, 2)
 	}
+	// A variant with locks waits for a stalled vacuum, so it could not fail there. The epoch
+	// variants share their reclamation.
+	names = slices.DeleteFunc(names, func(name string) bool {
+		return !strings.HasPrefix(name, "epoch") || f.variant == "" && (f.quick || name != "epoch")
+	})
+	if f.workload == "" && len(f.with) == 0 && len(names) > 0 && slices.Contains(counts, 1) {
+		add([]string{stalledLoad}, 1)
+	}
 	return targets, nil
 }
 
@@ -341,7 +299,7 @@ func (f *gateFlags) loads() (names []string, err error) {
 		}
 		return gateLoads, nil
 	}
-	all := []string{builtinTrace}
+	all := []string{builtinTrace, stalledLoad}
 	for _, l := range append(workload.All(), workload.Operations()...) {
 		all = append(all, l.Name())
 	}

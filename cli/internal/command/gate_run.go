@@ -1,10 +1,10 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strconv"
 	"time"
 
@@ -30,6 +30,9 @@ func gateError(err error) error {
 // gate compares.
 func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, notes []string) (err error) {
 	began := time.Now()
+	if err := removeJUnit(f.junit); err != nil { // a killed run could not do it later
+		return environmentError(err)
+	}
 	show := render.NewProgress(inv.log)
 	var old *gate.State
 	// What is known so far is saved, and of use if old is.
@@ -119,8 +122,16 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		return failed(err)
 	}
 	r := e.Result(state)
+	if r.Verdict == gate.Fail {
+		show.Say("profiling")
+	}
+	if err := e.Explain(ctx, state, r, f.profiles); err != nil {
+		keep, old = true, state
+		return failed(err)
+	}
+	show.Clear()
 	r.Took, r.Notes, r.Resumed = time.Since(began), notes, old != nil
-	if err := f.report(inv, r); err != nil {
+	if err := cmp.Or(f.report(inv, r), f.writeSamples(state)); err != nil {
 		keep = true
 		return environmentError(fmt.Errorf("%w; run the same command with a writable output to reuse the measurements", err))
 	}
@@ -161,34 +172,9 @@ func (f *gateFlags) resumable(ctx context.Context, o gate.Options) (*gate.State,
 	return s, o, nil
 }
 
-// report writes the result in every form that is asked for.
-func (f *gateFlags) report(inv *invocation, r *gate.Result) error {
-	if f.junit != "" {
-		if err := writeFile(f.junit, r.WriteJUnit); err != nil {
-			return err
-		}
-	}
-	if f.summary != "" {
-		file, err := os.OpenFile(f.summary, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o666)
-		if err != nil {
-			return err
-		}
-		if err := errors.Join(r.WriteMarkdown(file), file.Close()); err != nil {
-			return err
-		}
-	}
-	write, rest := r.WriteTable, inv.out
-	if f.json {
-		write, rest = r.WriteJSON, inv.log // JSON and nothing else; GitHub reads both
-	}
-	if err := write(inv.out); err != nil || !f.annotate {
-		return err
-	}
-	return r.WriteAnnotations(rest)
-}
-
 // testSelf runs the self-test.
 func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Options) (err error) {
+	inv.gateReported = true // a self-test has no JUnit report or summary
 	save, err := newSaver(inv, f.save, evidence.KindSelfTest)
 	if err != nil {
 		return err
@@ -206,7 +192,7 @@ func (f *gateFlags) testSelf(ctx context.Context, inv *invocation, o gate.Option
 	}
 	defer func() { err = join(err, gateError(e.Close(false))) }()
 	t := gate.SelfTest{
-		Same: f.same, Slowed: f.slowed, Slowdown: f.slow / 100, Budget: f.budget, File: f.out,
+		Same: f.same, Slowed: f.slowed, Costs: f.costs, Slowdown: f.slow / 100, Budget: f.budget, File: f.out,
 		Header: gate.Header{
 			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.args...), Began: time.Now(),
 			Machine: inv.thisMachine().Fingerprint(),

@@ -62,7 +62,7 @@ func replaceIn(t *testing.T, file, old, new string) {
 
 // scratchFlags are for the scratch module. Its benchmarks report fixed times, and with
 // -disturbed every block counts, so there is only one possible verdict.
-var scratchFlags = strings.Fields("-pkg ./... -disturbed -pinned=false -slice 1ms -layouts 1 -budget 100h -annotate=false -summary=")
+var scratchFlags = strings.Fields("-pkg ./... -disturbed -pinned=false -slice 1ms -long 10ms -measure-identical -layouts 1 -budget 100h -annotate=false -summary=")
 
 func gateArgs(more ...string) []string {
 	return slices.Concat([]string{"gate", "-base", "HEAD"}, scratchFlags, more)
@@ -96,7 +96,7 @@ func TestGate(t *testing.T) {
 	if code != exitFailed || !strings.Contains(log, "note: the comparison includes 1 uncommitted change in the working tree") || !strings.Contains(log, "FAIL: against HEAD (") {
 		t.Errorf("exit code %d, log %s", code, log)
 	}
-	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +PASS`, `::error title=FAIL%3A Sum/size=1000::`, `seed \d+`} {
+	for _, want := range []string{`Sum/size=1000 +FAIL`, `Reverse +PASS`, `::error title=FAIL%3A Sum/size=1000,file=work(_test)?\.go,line=\d+::`, `What grew in Sum/size=1000`, `seed \d+`} {
 		if !regexp.MustCompile(want).MatchString(out) {
 			t.Errorf("no %s in\n%s", want, out)
 		}
@@ -243,10 +243,11 @@ func TestGateTargets(t *testing.T) {
 		match []string // each a part of the patterns
 		count int
 	}{
-		{gateFlags{}, 4, []string{`^BenchmarkWorkload$/^txn$`, `^txn-snapshot$/^active=256$`}, len(gateLoads) + len(twoThreadLoads)},
-		{gateFlags{}, 1, []string{`^BenchmarkWorkload$/^txn$`}, len(gateLoads)},
+		{gateFlags{}, 4, []string{`^BenchmarkWorkload$/^txn$`, `^txn-snapshot$/^active=256$`}, len(gateLoads) + len(twoThreadLoads) + 1},
+		{gateFlags{}, 1, []string{`^BenchmarkWorkload$/^txn$`, `^stalled-vacuum$/^variant=(epoch)$`}, len(gateLoads) + 1},
 		{gateFlags{quick: true}, 4, []string{`^txn$`}, len(quickGateLoads)},
-		{gateFlags{variant: "epoch,rwmutex"}, 1, []string{`/^variant=(rwmutex|epoch)$`}, len(gateLoads)},
+		{gateFlags{variant: "epoch,rwmutex"}, 1, []string{`/^variant=(rwmutex|epoch)$`}, len(gateLoads) + 1},
+		{gateFlags{variant: "rwmutex"}, 1, nil, len(gateLoads)},
 		{gateFlags{workload: "txn-snapshot,pgbench-mixed", cpu: "1,2"}, 2, []string{`^active=0$`, `^pgbench-mixed$`}, 10},
 		{gateFlags{pkg: "./a,./b", bench: "X"}, 2, []string{"X"}, 1},
 		{gateFlags{pkg: "./...", cpu: "2"}, 2, []string{"."}, 1},

@@ -75,6 +75,25 @@ func TestGateNamesTheVariant(t *testing.T) {
 	}
 }
 
+// The mutant epoch/collect-tries-turn is as fast as epoch, but stops compacting while a thread is
+// preempted with the maintenance mutex.
+func TestGateFailsUnboundedMemory(t *testing.T) {
+	if !*slowVariant {
+		t.Skip("takes a minute of real time: run with -slow-variant")
+	}
+	dir := t.TempDir()
+	copyRepository(t, dir)
+	gitIn(t, dir, "init", "-q", "-b", "main")
+	commitAll(t, dir)
+	t.Chdir(dir)
+	const compact = "m.log.Compact(&m.guards)"
+	replaceIn(t, "variants/epoch/prepare.go", compact, "if m.maintenance.TryLock() { defer m.maintenance.Unlock(); "+compact+" }")
+	code, out, log := onHost(t, "gate", "-base", "HEAD", "-variant", "epoch", "-workload", stalledLoad, "-disturbed", "-summary=")
+	if t.Log(out); code != exitFailed || !regexp.MustCompile(`epoch +FAIL .* 0 → [1-9] retained-B/txn`).MatchString(out) {
+		t.Errorf("exit code %d\n%s", code, log)
+	}
+}
+
 // copyRepository copies what git knows of, and what it would.
 func copyRepository(t *testing.T, to string) {
 	t.Helper()

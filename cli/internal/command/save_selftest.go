@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
@@ -19,7 +20,10 @@ func (f *gateFlags) summarise(inv *invocation, save *saver) (done bool, err erro
 	if err != nil {
 		return false, gateError(err)
 	}
-	if len(records) < f.same+f.slowed {
+	if len(records) > 0 && h.Long == 0 { // recorded without long samples, which those runs need
+		f.costs = 0
+	}
+	if len(records) < f.same+f.slowed+2*f.costs {
 		return false, nil
 	}
 	if here := save.file.Env.Fingerprint(); h.Machine != here {
@@ -38,7 +42,7 @@ func (f *gateFlags) saveSelfTest(inv *invocation, save *saver, h *gate.Header, r
 	if save == nil {
 		return nil
 	}
-	wanted := f.same + f.slowed
+	wanted := f.same + f.slowed + 2*f.costs
 	return save.save(inv, len(records) < wanted, func(e *evidence.File) {
 		e.SelfTest = selfTestEvidence(h, records)
 		e.SelfTest.Wanted, e.SelfTest.Records = wanted, filepath.Base(f.out)
@@ -66,7 +70,9 @@ func selfTestEvidence(h *gate.Header, records []gate.Record) *evidence.SelfTest 
 		Threshold: h.Rule.Threshold, Alpha: h.Rule.Alpha, Slowdown: h.Slow, BudgetSeconds: h.Budget.Seconds(), SliceSeconds: h.Slice.Seconds(),
 		Seed: h.Seed, MeanSeconds: rates.Took.Seconds(), Verdict: string(rates.Verdict()), MostFalse: gate.MostFalse, MostLost: gate.MostLost,
 		SameRuns: tally(rates.Runs[false]), SlowedRuns: tally(rates.Runs[true]), SlowedBench: tally(rates.Slowed), OtherBench: tally(rates.Same),
+		LongSeconds: h.Long.Seconds(), Periodic: tally(rates.Costs[gate.Periodic]), OneTime: tally(rates.Costs[gate.OneTime]),
 	}
+	records = slices.DeleteFunc(slices.Clone(records), func(r gate.Record) bool { return r.Cost != "" })
 	type counts struct{ same, slowed map[gate.Verdict]int }
 	each := map[string]*counts{}
 	var names []string

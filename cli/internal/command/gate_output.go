@@ -1,0 +1,125 @@
+package command
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"xidlab/harness/atomicfile"
+	"xidlab/harness/gate"
+	"xidlab/internal/format"
+)
+
+// stepSummaryLimit is below the 1 MiB at which GitHub drops a step summary. The rest is for later
+// commands of the step.
+const stepSummaryLimit = 1_000_000
+
+var sampleFiles = [2]string{gate.A: "base.txt", gate.B: "work.txt"}
+
+// report writes the result in every form that is asked for.
+func (f *gateFlags) report(inv *invocation, r *gate.Result) (err error) {
+	inv.gateReported = true
+	if f.junit != "" {
+		err = writeFile(f.junit, r.WriteJUnit)
+	}
+	if err := errors.Join(err, appendSummary(f.summary, r.WriteMarkdownWithin)); err != nil {
+		return err
+	}
+	write, rest := r.WriteTable, inv.out
+	if f.json {
+		write, rest = r.WriteJSON, inv.log // JSON and nothing else; GitHub reads both
+	}
+	if err := write(inv.out); err != nil || !f.annotate {
+		return err
+	}
+	return r.WriteAnnotations(rest)
+}
+
+func (f *gateFlags) writeSamples(s *gate.State) (err error) {
+	for side, name := range sampleFiles {
+		if f.samples != "" && err == nil {
+			err = writeFileAll(filepath.Join(f.samples, name), func(w io.Writer) error { return s.WriteSamples(w, gate.Side(side)) })
+		}
+	}
+	return err
+}
+
+func isStepSummary(file string) bool { return file == os.Getenv("GITHUB_STEP_SUMMARY") }
+
+// appendSummary tells write how many bytes it may add to the file, if one is named.
+func appendSummary(name string, write func(w io.Writer, room int) error) error {
+	if name == "" {
+		return nil
+	}
+	file, err := os.OpenFile(name, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o666)
+	if err != nil {
+		return err
+	}
+	room := math.MaxInt
+	if info, err := file.Stat(); err == nil && isStepSummary(name) {
+		room = stepSummaryLimit - int(info.Size())
+	}
+	return errors.Join(write(file, room), file.Close())
+}
+
+const noVerdictHeading = "### ERROR: the gate ended without a verdict"
+
+var earlierSummary = regexp.MustCompile(`(?m)^### [A-Z]+: against (?s:.*?)^Seed \d+, \S+\.\n|^` + noVerdictHeading + `\n\n.*\n\n`)
+
+// withdrawGateReports is for a gate that ended without a report. It removes the reports of earlier
+// runs, which a reused workspace would publish again, and puts the cause into the summary. It reads
+// the arguments itself, because parsing may have stopped at a bad flag.
+func withdrawGateReports(args []string, cause string) error {
+	summary, given := flagValue(args, "summary")
+	if !given {
+		summary = os.Getenv("GITHUB_STEP_SUMMARY")
+	}
+	junit, _ := flagValue(args, "junit")
+	err := removeJUnit(junit)
+	// Each step has a new step summary, so what that holds is current.
+	if text := readRegular(summary); earlierSummary.Match(text) && !isStepSummary(summary) {
+		err = errors.Join(err, atomicfile.Write(summary, earlierSummary.ReplaceAll(text, nil)))
+	}
+	// The log has the cause too, so a summary that cannot be written is no further error.
+	_ = appendSummary(summary, func(w io.Writer, _ int) error {
+		_, err := fmt.Fprintf(w, "%s\n\n%.4000s\n\n", noVerdictHeading, format.MarkdownText(cause))
+		return err
+	})
+	return err
+}
+
+// removeJUnit removes the file if it is a report of the gate.
+func removeJUnit(file string) error {
+	if bytes.Contains(readRegular(file), []byte(`<testsuite name="xbench gate"`)) {
+		return os.Remove(file)
+	}
+	return nil
+}
+
+// readRegular returns nil unless the file is a readable regular one, unlike /dev/stdout.
+func readRegular(file string) (data []byte) {
+	if info, err := os.Lstat(file); err == nil && info.Mode().IsRegular() {
+		data, _ = os.ReadFile(file)
+	}
+	return data
+}
+
+// flagValue returns the last value of a flag.
+func flagValue(args []string, name string) (value string, given bool) {
+	for i, arg := range args {
+		flag, inline, hasValue := strings.Cut(arg, "=")
+		if flag != "-"+name && flag != "--"+name {
+			continue
+		}
+		if value, given = inline, true; !hasValue && i+1 < len(args) && !strings.HasPrefix(args[i+1], "-") {
+			value = args[i+1]
+		}
+	}
+	return value, given
+}
