@@ -30,7 +30,7 @@ jobs:
         run: |
           code=0
           go build -o "$RUNNER_TEMP/xbench" ./cmd/xbench
-          "$RUNNER_TEMP/xbench" gate -base "$BASE" -allow-new -junit gate.xml || code=$?
+          "$RUNNER_TEMP/xbench" gate -base "$BASE" -allow-new -junit gate.xml -profiles profiles || code=$?
           if [ "$code" -eq 3 ]; then
             echo "::warning title=gate is INCONCLUSIVE::A regression was not ruled out. See the summary; rerun, or raise -budget."
             exit 0
@@ -40,5 +40,7 @@ jobs:
         if: always()
         with:
           name: gate
-          path: gate.xml
+          path: |
+            gate.xml
+            profiles
           if-no-files-found: ignore
