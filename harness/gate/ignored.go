@@ -45,12 +45,16 @@ func (e *Experiment) markMissingData(ctx context.Context, g *group) error {
 }
 
 // ignoredFiles lists the files of the working tree that git ignores and the base lacks.
-func (e *Experiment) ignoredFiles(ctx context.Context) (missing []string, err error) {
+func (e *Experiment) ignoredFiles(ctx context.Context) ([]string, error) {
+	if e.ignored != nil {
+		return e.ignored, nil
+	}
+	e.ignored = []string{}
 	out, err := git(ctx, e.repo.top, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
 	for file := range strings.SplitSeq(out, "\x00") {
 		if !exists(filepath.Join(e.trees[A].checkout.top, file)) {
-			missing = append(missing, file)
+			e.ignored = append(e.ignored, file)
 		}
 	}
-	return missing, err
+	return e.ignored, err
 }

@@ -113,6 +113,7 @@ type Experiment struct {
 	watcher      *fileuse.Watcher // during the listing, or nil
 	watchError   error
 	testArgs     []string // those of GOFLAGS, and TestArgs
+	ignored      []string // see ignoredFiles
 	injection    injection
 }
 
