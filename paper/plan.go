@@ -84,7 +84,7 @@ func (s *step) command(folder string) []string {
 
 // lengths are the flags that change how much is measured, or where it is written,
 // not what.
-var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "dir", "endure", "store"}
+var lengths = []string{"o", "save", "duration", "quick", "slices", "budget", "seed", "processes", "resume", "runs", "slowed", "cost-runs", "dir", "endure", "store"}
 
 // booleans are the flags of xbench that take no value of their own.
 var booleans = []string{"explain", "costs", "quick", "isolation", "full", "json", "list", "self-test", "progress", "mistakes", "validate", "store", "check"}

@@ -24,5 +24,6 @@ func (e *Experiment) accept(reports []Report) {
 // and the number of CPUs are optional.
 func (b Benchmark) named(name string) bool {
 	name = strings.TrimPrefix(strings.TrimPrefix(name, b.Package+"."), "Benchmark")
+	name = strings.ReplaceAll(name, " ", "_") // as package testing does
 	return name == b.String() || within(b.Bench, "Benchmark"+name)
 }

@@ -100,6 +100,7 @@ func BenchmarkDatabase(b *testing.B) { if testing.Short() { b.Skip() }; b.Fail()
 func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.ReportMetric(float64(len(sink)), "B/op") }`),
 	})
 	o.Long, o.ContentionCPUs, o.Accept = 30*time.Millisecond, 2, []string{"Periodic", "m.BenchmarkQueries", "Crash", "All"}
+	o.TestArgs = []string{"-test.outputdir=" + o.Dir + "/"}
 	e := mustOpen(t, o)
 	s, cfg := mustStart(t, e), e.Config()
 	cfg.Budget = ample
@@ -111,8 +112,8 @@ func BenchmarkAlloc(b *testing.B) { for range b.N { Grow() }; takes(b, 1000); b.
 	matches(t, printed(t, r),
 		`Periodic +accepted +1000 +1500 .*FAIL: long samples decide`, `Once +PASS .*long samples decide.*\)\n`,
 		`Limited +PASS .*short samples only: a long one fails on the base .*full\)\n`, `Crash +ERROR .*panic: late`,
-		`Queries +accepted .*FAIL: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
-		`Goroutine/sub +PASS .*starts goroutines`, `Database +skipped`, `ignores -benchtime=5s`, `-accept All has no effect`,
+		`Queries +accepted .*FAIL: worse: 1 → 2 q\n`, `Input +PASS .*8 → 4 MB/s; the benchmark's source changed \(p_test.go\)\n`,
+		`Goroutine/sub +PASS .*starts goroutines`, `Database +skipped`, `1 with short samples only`, `both sides read`, `ignores -benchtime=5s`, `-accept All has no effect`,
 		`m.Grow: 6\d.\d+ → 6\d\d B/op \(p.go:4\)`, `::error title=FAIL%3A Alloc,file=p.go,line=4::`, `title=ERROR%3A Crash,file=p_test.go,line=8::`)
 	if kept, _ := filepath.Glob(filepath.Join(o.Dir, ".git/*/Alloc-*.mem.pprof")); len(kept) != 2 {
 		t.Errorf("profiles %q", kept)

@@ -125,6 +125,10 @@ func TestLongBlocksGoWhereTheyMatter(t *testing.T) {
 	if got := finish(t, cfg, s); got[2].Long.Status != LongDisputed {
 		t.Errorf("the only long block did not check the FAIL: %v", got)
 	}
+	cfg, s = modelled(1, 0, 34*time.Second, lazyTable, periodicWork)
+	if got := finish(t, cfg, s); got[1].Verdict == Pass {
+		t.Errorf("one disagreement took the time of the other check: %v", got)
+	}
 	cfg, s = modelled(1, 0, 85*time.Second, unchanged, unchanged, unchanged, periodicWork)
 	if got := finish(t, cfg, s); got[3].Verdict != Fail {
 		t.Errorf("agreeing benchmarks took the time of the disputed one: %v", got)

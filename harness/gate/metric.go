@@ -187,7 +187,7 @@ func (a assessment) metric(unit Unit, short, long Metric) finding {
 		return finding{verdict: Inconclusive, reason: "some samples lack a finite " + name}
 	}
 	report := a.short(&Subject{First: first, Confirming: confirming})
-	report.Reason = map[Verdict]string{Fail: short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
+	report.Reason = map[Verdict]string{Fail: "worse: " + short.String(), Inconclusive: "undecided: " + short.String()}[report.Verdict]
 	return a.check(report, new(Report).clean(steady), longAndShort(long.String(), short.String()))
 }
 

@@ -14,9 +14,9 @@ func TestCustomMetrics(t *testing.T) {
 		base, short, long, want string
 	}{
 		{Unit{}, "1 q", "50 q", "50 q", `PASS 1 → 50 q$`},
-		{Unit{Better: Lower}, "1 q", "50 q", "50 q", `FAIL 1 → 50 q$`},
+		{Unit{Better: Lower}, "1 q", "50 q", "50 q", `FAIL worse: 1 → 50 q$`},
 		{Unit{Better: Higher}, "1 q", "50 q", "50 q", `PASS 1 → 50 q$`},
-		{Unit{Better: Higher}, "8 q", "0 q", "0 q", `FAIL 8 → 0 q$`},
+		{Unit{Better: Higher}, "8 q", "0 q", "0 q", `FAIL worse: 8 → 0 q$`},
 		{Unit{Better: Lower}, "-2 q", "-1 q", "-1 q", `FAIL`},
 		{Unit{Better: Lower}, "0 q", "0 q", "0 q", `PASS`},
 		{Unit{Better: Lower}, "100 q", "101 q", "101 q", `PASS`},

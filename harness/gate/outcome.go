@@ -166,7 +166,7 @@ func (p *Profile) lines() (lines []string) {
 		lines = append(lines, line)
 	}
 	if len(lines) == 0 {
-		lines = []string{"no single function; the cost may be spread out, or be time spent waiting"}
+		lines = []string{"no function beyond the sampling error; the cost may be spread out, or be time spent waiting"}
 	}
 	return append(lines, format.Command([]string{"go", "tool", "pprof", "-top", "-diff_base", p.Files[A], p.Files[B]}))
 }

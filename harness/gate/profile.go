@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/cespare/xxhash/v2"
 	"github.com/google/pprof/profile"
@@ -79,11 +80,11 @@ type profilePlan struct {
 func (e *Experiment) planProfile(b *Subject, r *Report) profilePlan {
 	p := profilePlan{unit: "ns/op", sampleType: "cpu", kind: "cpu", iterations: b.Iterations, runs: 1}
 	switch {
-	case !b.Long.enabled() || b.Long.Obstacle != "":
+	case b.Long.Needless || b.Long.Obstacle != "":
 	case b.Long.Iterations > 0 && !b.ByTime:
 		p.iterations = b.Long.Iterations
 	default:
-		p.iterations = min(b.Iterations*max(int(sliceCount*b.Long.Length/max(b.Cost, sliceCount*e.Slice)), 1), mostIterations)
+		p.iterations = min(b.Iterations*max(int(sliceCount*cmp.Or(b.Long.Length, time.Second)/max(b.Cost, sliceCount*e.Slice)), 1), mostIterations)
 	}
 	grown := slices.IndexFunc(r.Exact, Exact.fails)
 	if grown < 0 || r.slowdown() >= 2*e.Rule.Threshold {

@@ -15,9 +15,12 @@ import (
 
 // Headline returns a one-line summary of the result.
 func (r *Result) Headline() string {
-	n := map[Verdict]int{}
+	n, unchecked := map[Verdict]int{}, 0
 	for _, o := range r.outcomes() {
 		n[o.Verdict]++
+		if o.Long.Status == LongUnchecked {
+			unchecked++
+		}
 	}
 	against := "itself"
 	if r.Commit != "" {
@@ -37,6 +40,9 @@ func (r *Result) Headline() string {
 		if n[v] > 0 {
 			counts += fmt.Sprintf(", %d %s", n[v], v)
 		}
+	}
+	if unchecked > 0 {
+		counts += fmt.Sprintf(", %d with short samples only", unchecked)
 	}
 	return fmt.Sprintf("%s: against %s, %s", r.Verdict, against, counts)
 }

@@ -57,9 +57,15 @@ func (cfg *Config) dueLong(subjects []*Subject, reports []Report, left time.Dura
 	if len(due) == 0 {
 		return -1
 	}
+	rank := func(r *Report) urgency {
+		if r.needs.long == uncheckedPass && unchecked <= left/2 { // a long disagreement must not crowd out a few checks
+			return disagreement
+		}
+		return r.needs.long
+	}
 	return slices.MaxFunc(due, func(i, k int) int {
 		x, y := &reports[i], &reports[k]
-		return cmp.Or(cmp.Compare(x.needs.long, y.needs.long), cmp.Compare(y.Long.N, x.Long.N), cmp.Compare(x.First.Slowdown, y.First.Slowdown))
+		return cmp.Or(cmp.Compare(rank(x), rank(y)), cmp.Compare(y.Long.N, x.Long.N), cmp.Compare(x.First.Slowdown, y.First.Slowdown))
 	})
 }
 

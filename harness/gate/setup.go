@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 
 	"xidlab/internal/gotool"
 )
@@ -73,6 +74,11 @@ func (e *Experiment) setUpBase(ctx context.Context) (bool, error) {
 	}
 	e.compareHarness(ctx)
 	e.compareToolchains()
+	for _, arg := range e.TestArgs {
+		if strings.Contains(arg, a.checkout.work+string(os.PathSeparator)) {
+			e.note("with " + arg + ", both sides read the working tree's copy: a relative path gives each its own")
+		}
+	}
 	return true, e.replaceTests(A)
 }
 

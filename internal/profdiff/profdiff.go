@@ -50,8 +50,8 @@ func Grown(before, after Side, sampleType string) (grown []Growth) {
 	for at, c := range current {
 		was := cmp.Or(old[at], &cost{})
 		noise := total / 200
-		if sampleType == "cpu" { // two standard deviations of two binomial counts
-			noise = 2 * math.Sqrt(float64(after.Profile.Period)*(was.total*(1-was.total/max(oldTotal, 1))+c.total*(1-c.total/total)))
+		if sampleType == "cpu" { // three standard deviations of two binomial counts
+			noise = 3 * math.Sqrt(float64(after.Profile.Period)*(was.total*(1-was.total/max(oldTotal, 1))+c.total*(1-c.total/total)))
 		}
 		if c.total-was.total <= noise {
 			continue

@@ -25,7 +25,7 @@ func TestGrown(t *testing.T) {
 	before := side(map[string]int64{"m/p.Put m/p.Benchmark": 200, "m/p.Noisy": 100, "m/p.Gone": 50})
 	after := side(map[string]int64{
 		"m/v2/p.Put[a/b.T] m/p.Benchmark": 200, "runtime.mallocgc fmt.Sprint m/v2/p.Put m/p.Benchmark": 80,
-		"m/p.Noisy": 115, "runtime.scanobject runtime.gcBgMarkWorker": 30,
+		"m/p.Noisy": 115, "m/p.Rare": 8, "runtime.scanobject runtime.gcBgMarkWorker": 30,
 	})
 	want := []Growth{{"p.Put", "fmt.Sprint", "p.go", 12, 200, 280}, {"runtime.gcBgMarkWorker", "", "", 11, 0, 30}}
 	if got := Grown(before, after, "cpu"); !slices.Equal(got, want) {

@@ -28,7 +28,7 @@ func (f *gateFlags) report(inv *invocation, r *gate.Result) (err error) {
 	if f.junit != "" {
 		err = writeFile(f.junit, r.WriteJUnit)
 	}
-	if err := errors.Join(err, appendSummary(f.summary, r.WriteMarkdownWithin)); err != nil {
+	if err := errors.Join(err, removeSections(f.summary, earlierError), appendSummary(f.summary, r.WriteMarkdownWithin)); err != nil {
 		return err
 	}
 	write, rest := r.WriteTable, inv.out
@@ -70,7 +70,18 @@ func appendSummary(name string, write func(w io.Writer, room int) error) error {
 
 const noVerdictHeading = "### ERROR: the gate ended without a verdict"
 
-var earlierSummary = regexp.MustCompile(`(?m)^### [A-Z]+: against (?s:.*?)^Seed \d+, \S+\.\n|^` + noVerdictHeading + `\n\n.*\n\n`)
+var (
+	earlierError   = regexp.MustCompile(`(?m)^` + noVerdictHeading + `\n\n.*\n\n`)
+	earlierSummary = regexp.MustCompile(`(?m)^### [A-Z]+: against (?s:.*?)^Seed \d+, \S+\.\n|` + earlierError.String())
+)
+
+// removeSections leaves a step summary alone: each step has a new one, so what it holds is current.
+func removeSections(summary string, sections *regexp.Regexp) error {
+	if text := readRegular(summary); !isStepSummary(summary) && sections.Match(text) {
+		return atomicfile.Write(summary, sections.ReplaceAll(text, nil))
+	}
+	return nil
+}
 
 // withdrawGateReports is for a gate that ended without a report. It removes the reports of earlier
 // runs, which a reused workspace would publish again, and puts the cause into the summary. It reads
@@ -81,11 +92,7 @@ func withdrawGateReports(args []string, cause string) error {
 		summary = os.Getenv("GITHUB_STEP_SUMMARY")
 	}
 	junit, _ := flagValue(args, "junit")
-	err := removeJUnit(junit)
-	// Each step has a new step summary, so what that holds is current.
-	if text := readRegular(summary); earlierSummary.Match(text) && !isStepSummary(summary) {
-		err = errors.Join(err, atomicfile.Write(summary, earlierSummary.ReplaceAll(text, nil)))
-	}
+	err := errors.Join(removeJUnit(junit), removeSections(summary, earlierSummary))
 	// The log has the cause too, so a summary that cannot be written is no further error.
 	_ = appendSummary(summary, func(w io.Writer, _ int) error {
 		_, err := fmt.Fprintf(w, "%s\n\n%.4000s\n\n", noVerdictHeading, format.MarkdownText(cause))

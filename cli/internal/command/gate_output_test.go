@@ -25,6 +25,7 @@ func TestGateLeavesNoStaleReports(t *testing.T) {
 	testfile.Write(t, "gate.md", "Other text\n")
 	for _, flag := range []string{"-unknown", "-layouts=0", "-base=nowhere"} {
 		writeGateReports(t, &gate.Result{Verdict: gate.Pass})
+		contains(t, testfile.Read(t, "gate.md"), "Other text\n### PASS") // without the last run's error
 		code, _, _ := command(t, "gate", flag, "-pkg", ".", "-junit", "gate.xml", "--summary=gate.md")
 		_, err := os.Stat("gate.xml")
 		if text := testfile.Read(t, "gate.md"); code != exitUsage || err == nil || !strings.HasPrefix(text, "Other text\n"+noVerdictHeading) || strings.Count(text, "###") != 1 {
