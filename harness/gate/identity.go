@@ -123,15 +123,19 @@ func (e *Experiment) timeIdentical(ctx context.Context, s *State) error {
 	return nil
 }
 
-// timeOnce tries a second time if the samples are far apart.
+// timeOnce tries a second time if the samples are far apart. If time ends then, the first pair stands.
 func (e *Experiment) timeOnce(run ...sampler) (samples [2]Slice, err error) {
 	n, err := ramp(run[B], e.Slice, mostIterations)
 	if err != nil {
 		return samples, err
 	}
-	for range 2 {
+	for try := range 2 {
+		first := samples
 		for side := range samples {
 			s, err := run[side](n)
+			if try > 0 && (err == errTimeUp || err == errNoTime) {
+				return first, nil
+			}
 			if err != nil {
 				return samples, err
 			}
