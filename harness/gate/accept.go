@@ -2,6 +2,7 @@ package gate
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -19,6 +20,8 @@ func (e *Experiment) accept(reports []Report) {
 		}
 	}
 }
+
+func (cfg *Config) accepts(b Benchmark) bool { return slices.ContainsFunc(cfg.accepted, b.named) }
 
 // named reports whether the name is that of b or of a parent. The package, the prefix "Benchmark"
 // and the number of CPUs are optional.

@@ -135,6 +135,43 @@ func TestLongBlocksGoWhereTheyMatter(t *testing.T) {
 	}
 }
 
+func TestLongBlockAheadOfShortOnes(t *testing.T) {
+	for name, c := range map[string]struct {
+		budget   time.Duration
+		other    Verdict
+		accepted []string
+		want     int
+	}{
+		"only FAIL":               {time.Minute, Pass, nil, 1},
+		"small budget":            {25 * time.Second, Pass, nil, -1},
+		"beside a FAIL":           {time.Minute, Fail, nil, -1},
+		"beside an accepted FAIL": {time.Minute, Fail, []string{"0"}, 1},
+		"accepted itself":         {time.Minute, Pass, []string{"1"}, -1},
+	} {
+		cfg, s := modelled(1, 0, c.budget, slower, slower)
+		cfg.accepted = c.accepted
+		reports := []Report{{Benchmark: s.Subjects[0].Benchmark, Verdict: c.other}, {needs: needs{long: uncheckedFail}}}
+		if got := cfg.dueLong(s.Subjects, reports, c.budget, true); got != c.want {
+			t.Errorf("%s: subject %d, want %d", name, got, c.want)
+		}
+	}
+}
+
+func TestSlowSampleDeniesIdentityWhenTimeEnds(t *testing.T) {
+	tries := 0
+	base := func(int) (measurement, error) {
+		if tries++; tries > 1 {
+			return measurement{}, errNoTime
+		}
+		return measurement{Slice: Slice{Nanoseconds: 1000}}, nil
+	}
+	work := func(int) (measurement, error) { return measurement{Slice: Slice{Nanoseconds: 2000}}, nil }
+	got, err := (&Experiment{Options: Options{Slice: time.Millisecond}}).timeOnce(base, work)
+	if err != nil || got[A].Nanoseconds != 1000 || got[B].Nanoseconds != 2000 {
+		t.Errorf("%+v, %v", got, err)
+	}
+}
+
 func TestLongErrorRates(t *testing.T) {
 	tenPercent := extra(func(n float64) float64 { return math.Floor(n/50_000) * 5.3e6 })
 	for name, c := range map[string]struct {

@@ -123,6 +123,6 @@ func (e *Experiment) Config() *Config {
 		Slice: e.measure, Prepare: func(ctx context.Context) error { return e.build(ctx, e.Confirm) },
 		Now: e.Now,
 
-		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance,
+		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,
 	}
 }

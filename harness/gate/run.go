@@ -33,7 +33,8 @@ type Config struct {
 	// [Experiment.Config] sets these.
 	longSlice     func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
 	calibrateLong func(ctx context.Context, b *Subject) error
-	tolerance     float64 // [Options.AllocTolerance]
+	tolerance     float64  // [Options.AllocTolerance]
+	accepted      []string // see [Options.Accept]
 }
 
 // A State holds the progress of a run, so that it can resume after an interruption.

@@ -32,9 +32,12 @@ const (
 )
 
 // dueLong returns the subject that gets a long block next, or -1. Short blocks go first, except
-// that a FAIL is checked at once while the run's verdict depends on it.
+// that a FAIL is checked at once while the run's verdict depends on it, if that takes at most a
+// tenth of the budget. A larger share would leave other regressions undecided.
 func (cfg *Config) dueLong(subjects []*Subject, reports []Report, left time.Duration, shortDue bool) int {
-	failing := slices.ContainsFunc(reports, func(r Report) bool { return r.Verdict == Fail || r.needs.failUpheld })
+	failing := slices.ContainsFunc(reports, func(r Report) bool {
+		return (r.Verdict == Fail || r.needs.failUpheld) && !cfg.accepts(r.Benchmark)
+	})
 	if cfg.longSlice == nil || shortDue && failing {
 		return -1
 	}
@@ -50,7 +53,8 @@ func (cfg *Config) dueLong(subjects []*Subject, reports []Report, left time.Dura
 		if need == uncheckedPass { // if not all fit anyway, leave time to outvote one noisy block
 			room = min(3*room, unchecked)
 		}
-		if need != noLongBlock && room <= left && (!shortDue || need == uncheckedFail) {
+		atOnce := need == uncheckedFail && room <= cfg.Budget/10 && !cfg.accepts(b.Benchmark)
+		if need != noLongBlock && room <= left && (!shortDue || atOnce) {
 			due = append(due, i)
 		}
 	}
