@@ -14,9 +14,9 @@ import (
 //
 // A short sample misses work that recurs rarely, such as a compaction or a cycle of the Go GC, and
 // overstates work that happens once. A full test on long samples would take a minute for each
-// benchmark, so long blocks first only vote. The short verdict stands once the blocks that agree
-// with it lead by three. Until then they also feed the sequential test of [Rule.Judge], whose
-// verdict replaces the short one. Only a test can produce a FAIL, so the vote adds no false FAILs.
+// benchmark, so long blocks first only vote. The short verdict stands early only if three
+// blocks agree by much more than their spread. Otherwise they feed the sequential test of
+// [Rule.Judge], whose verdict replaces the short one. The majority counts when the budget ends.
 type LongSamples struct {
 	Length     time.Duration `json:"length_ns"`            // intended duration of a sample; 0: none are taken
 	Iterations int           `json:"iterations,omitempty"` // 0 before calibration
@@ -26,9 +26,8 @@ type LongSamples struct {
 	Blocks     []Block       `json:"blocks,omitempty"`
 }
 
-// agreementLead is by how many blocks the agreeing ones must lead. If each agrees by chance with
-// probability p < 1/2, they ever do so with probability (p/(1-p))^3.
-const agreementLead = 3
+// clearLead is the least lead of a clear majority of blocks.
+const clearLead = 3
 
 // A LongStatus says what long samples showed about the verdict of the short ones.
 type LongStatus string
@@ -59,6 +58,7 @@ type vote struct {
 	blocks, lead int
 	verdict      Verdict // of the long samples' own test
 	contradicts  bool    // their estimate is incompatible with the short verdict
+	tight        bool    // the blocks lie farther from the boundary than from each other
 	figures      string  // of the long and the short samples, for a reason
 }
 
@@ -70,11 +70,11 @@ func (v vote) settle(short finding, more bool) finding {
 		short.status = LongAgreed
 	case v.verdict == Pass || v.verdict == Fail:
 		return finding{verdict: v.verdict, status: LongDecided, reason: "long samples decide: " + v.figures}
-	case v.lead >= agreementLead, v.lead > 0 && !more:
+	case v.lead >= clearLead && v.tight, v.lead > 0 && !more:
 		short.status = LongAgreed
 	case more:
 		return finding{needs: needs{long: v.urgency(short.verdict), failUpheld: short.verdict == Fail && v.lead > 0}}
-	case v.blocks > 0 && v.contradicts:
+	case v.blocks > 0 && v.contradicts, v.lead <= -clearLead:
 		return finding{verdict: Inconclusive, status: LongDisputed,
 			reason: fmt.Sprintf("long samples disagree: %s; no verdict after %s, raise -budget", v.figures, format.Plural(v.blocks, "long block"))}
 	default:
@@ -106,6 +106,10 @@ func (r Rule) vote(short Report, xs []float64) vote {
 		v.contradicts = t.Slowdown >= 2*r.Threshold
 	}
 	limit := math.Log1p(min(max(midpoint, r.Threshold), 2*r.Threshold))
+	if len(xs) > 0 {
+		low, high := slices.Min(xs), slices.Max(xs)
+		v.tight = max(low-limit, limit-high) > high-low
+	}
 	for _, x := range xs {
 		if (x < limit) == (short.Verdict == Pass) {
 			v.lead++

@@ -175,13 +175,19 @@ func TestSlowSampleDeniesIdentityWhenTimeEnds(t *testing.T) {
 func TestLongErrorRates(t *testing.T) {
 	tenPercent := extra(func(n float64) float64 { return math.Floor(n/50_000) * 5.3e6 })
 	for name, c := range map[string]struct {
-		model model
-		wrong Verdict
-		most  float64
-	}{"unchanged": {unchanged, Fail, MostFalse}, "one-time": {lazyTable, Fail, MostFalse}, "periodic": {tenPercent, Pass, MostLost}} {
+		model       model
+		wrong       Verdict
+		most, noise float64
+	}{
+		"unchanged":       {unchanged, Fail, MostFalse, 0.05},
+		"one-time":        {lazyTable, Fail, MostFalse, 0.05},
+		"periodic":        {tenPercent, Pass, MostLost, 0.05},
+		"one-time, noisy": {extra(func(float64) float64 { return 6e6 }), Fail, MostFalse, 0.12},
+		"periodic, noisy": {extra(func(n float64) float64 { return math.Floor(n/60_000) * 7.2e6 }), Pass, MostLost, 0.12},
+	} {
 		runs, wrong := 10**simulations, 0
 		for seed := range runs {
-			cfg, s := modelled(uint64(seed), 0.05, 5*time.Minute, c.model)
+			cfg, s := modelled(uint64(seed), c.noise, 5*time.Minute, c.model)
 			if finish(t, cfg, s)[0].Verdict == c.wrong {
 				wrong++
 			}

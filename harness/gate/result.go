@@ -99,7 +99,7 @@ func (e *Experiment) noteUnjudged(reports []Report) {
 	}
 	if unchecked > 0 {
 		e.note(fmt.Sprintf("the budget had no room for long samples of %s, so periodic and one-time costs may be misjudged; about %v more would check them",
-			format.Plural(unchecked, "benchmark"), time.Duration(unchecked)*agreementLead*sliceCount*e.Long))
+			format.Plural(unchecked, "benchmark"), time.Duration(unchecked)*clearLead*sliceCount*e.Long))
 	}
 	if len(shown) > 0 {
 		e.note("shown but not judged: " + format.First(slices.Sorted(maps.Keys(shown)), 8) + "; -better UNIT=lower or UNIT=higher judges a metric")
