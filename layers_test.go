@@ -33,6 +33,8 @@ import (
 // internal/endure, internal/oltp, internal/scorecard: the stages of xbench run. Of harness, only
 // plot and report import one: the gate copies harness into commits that lack them, but builds neither.
 //
+// internal/horizon, internal/lifecycle: for the same reason, not for the packages that the gate builds.
+//
 // variants/epoch/internal: each mechanism imports only those listed above it, and none
 // imports the protocol in variants/epoch.
 //
@@ -45,7 +47,10 @@ core                       :
 core/spec                  : core
 internal/spectest          : core core/spec
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
-core/coretest              : core core/spec internal/sched
+internal/horizon           : core
+internal/lifecycle         : core
+internal/progen            :
+core/coretest              : core core/spec internal/horizon internal/lifecycle internal/sched
 core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
 internal/stall             : core internal/catalog internal/sched
@@ -63,7 +68,7 @@ internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
 internal/cpuload           : harness/pin
-internal/endure            : core harness/pin harness/result
+internal/endure            : core harness/pin harness/result internal/lifecycle
 internal/oltp              : core harness/levels harness/mvcc harness/workload
 internal/scorecard         : harness/result harness/stats harness/summary internal/format
 internal/scorecard/*       : harness/report/sample harness/result
@@ -90,7 +95,10 @@ variants/epoch                     : core core/ssi internal/sync internal/sync/a
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc
 variants                   : core core/ssi variants/*
-harness/explore            : core core/spec internal/sched internal/format
+harness/explore            : core core/spec internal/sched internal/format internal/horizon internal/lifecycle
+harness/check              : core harness/* internal/format internal/horizon
+harness/stress             : core harness/* internal/format internal/lifecycle
+harness/survey             : core harness/* internal/format internal/lifecycle
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
@@ -98,15 +106,15 @@ harness/gate               : harness/* internal/benchsource internal/fileuse int
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
-harness                    : core core/spec harness/*
+harness                    : core core/spec harness/* internal/lifecycle
 example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/scorecard
 cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp
-cli/internal/search        : core core/coretest core/coretest/starvation internal/sched internal/stall variants harness/*
+cli/internal/search        : core core/coretest core/coretest/starvation internal/progen internal/sched internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/oltp internal/scorecard
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/lifecycle internal/oltp internal/scorecard
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
