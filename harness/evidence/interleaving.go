@@ -65,6 +65,9 @@ func (x *Interleaving) Threads() (n int) {
 	for _, c := range x.Calls {
 		n = max(n, c.Thread+1)
 	}
+	for _, m := range x.Moves { // the manager's goroutines make no calls
+		n = max(n, m.Thread+1)
+	}
 	return n
 }
 
@@ -86,7 +89,7 @@ func (x *Interleaving) check() error {
 			return fmt.Errorf("move %d has the unknown kind %q", i, m.Kind)
 		case m.Call < -1 || m.Call >= len(x.Calls) || m.Call == -1 && m.Kind != MoveAccess:
 			return fmt.Errorf("move %d refers to the invalid call %d", i, m.Call)
-		case m.Call >= 0 && x.Calls[m.Call].Thread != m.Thread, m.Thread < 0 || m.Thread >= x.Threads():
+		case m.Call >= 0 && x.Calls[m.Call].Thread != m.Thread, m.Thread < 0 || m.Thread >= mostThreads:
 			return fmt.Errorf("move %d has the invalid thread %d", i, m.Thread)
 		}
 	}

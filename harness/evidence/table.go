@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"xidlab/internal/format"
@@ -33,6 +34,9 @@ func (x *Interleaving) Rows() (rows []Row) {
 		part := x.Moves[i : i+n]
 		i += n
 		if first.Call < 0 {
+			if !slices.ContainsFunc(x.Calls, func(c Call) bool { return c.Thread == first.Thread }) {
+				rows = append(rows, Row{Thread: first.Thread, Text: "goroutine", Note: strings.TrimSpace("runs " + first.Where)})
+			}
 			continue
 		}
 		c := x.Calls[first.Call]

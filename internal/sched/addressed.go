@@ -20,19 +20,25 @@ const (
 // indivisible makes the operations of this file atomic among real threads.
 var indivisible sync.Mutex
 
-func unscheduled[T any](do func() T) {
+func unscheduled(do func() (changed bool)) {
 	perturb()
 	indivisible.Lock()
 	defer indivisible.Unlock()
-	do()
+	if do() {
+		noteChange()
+	}
 }
 
 // Atomic runs do as one sequentially consistent step on *p. describe is called afterwards,
 // if a report needs it.
 func Atomic[T any](p *T, do func() Effect, describe func() string) {
+	preempt()
 	x := tick()
 	if x == nil {
-		unscheduled(do)
+		unscheduled(func() bool {
+			effect := do()
+			return effect == Stored || effect == Updated
+		})
 		return
 	}
 	t, address := x.cur, unsafe.Pointer(p)
@@ -54,6 +60,7 @@ func Atomic[T any](p *T, do func() Effect, describe func() string) {
 // Step runs do as one step on *p, which has the type named what. do reports whether it
 // changed *p. The step orders no plain memory, unless do calls [Release] or [Acquire].
 func Step[T any](p *T, what, method string, do func() (changed bool)) {
+	preempt()
 	x := tick()
 	if x == nil {
 		unscheduled(do)
@@ -87,7 +94,7 @@ type ShadowLock struct {
 }
 
 // setupThread is the holder of a lock that was taken before the threads started.
-const setupThread = MaxThreads
+const setupThread = maxActors
 
 // Do performs op on l, as an RWMutex if rw is set, and reports whether it succeeded.
 func (l *ShadowLock) Do(op LockOp, rw bool) bool {
@@ -95,23 +102,33 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 	if op.Shared {
 		holders = &l.readers
 	}
+	if !op.Release {
+		preempt()
+	}
+	for !op.Release && !op.Try && l.excludes(op) && tick() == nil && pacing.Load() == nil {
+		block(" waits for a lock that is never unlocked")
+	}
 	switch x, p := tick(), pacing.Load(); {
 	case x == nil && op.Release && *holders == 0 && (p == nil || !p.aborted):
 		panic("sync: unlock of an unlocked lock") // the standard lock would end the process
-	case x != nil || p != nil:
-		if x != nil {
-			l.enter(x, rw)
+	case x != nil:
+		l.enter(x, rw)
+		ok := false
+		if !x.untilEnd(func() { ok = l.schedule(op, rw) }) {
+			return l.Do(op, rw)
 		}
+		if !ok {
+			return false
+		}
+	case p != nil:
 		if !l.schedule(op, rw) {
 			return false
 		}
 	case op.Release:
-	case l.writers > 0 || !op.Shared && l.readers > 0:
-		if op.Try {
-			return false
-		}
-		panic(Stuck(Where() + " waits for a lock that is never unlocked"))
+	case l.excludes(op):
+		return false
 	}
+	controlled.changes++
 	if op.Release {
 		*holders--
 		controlled.held--
@@ -121,6 +138,8 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 	}
 	return true
 }
+
+func (l *ShadowLock) excludes(op LockOp) bool { return l.writers > 0 || !op.Shared && l.readers > 0 }
 
 // LocksHeld reports whether any [ShadowLock] is held.
 func LocksHeld() bool { return controlled.held > 0 }

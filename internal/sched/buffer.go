@@ -39,6 +39,10 @@ func StorePlain(a *Uint64, v uint64) {
 		return
 	}
 	t := x.cur
+	if t.background { // it has no buffer
+		a.Store(v)
+		return
+	}
 	x.recordPrivate(x.step(buffered, &a.header, "Uint64"), buffered)
 	t.seen = t.seen[:0]
 	if x.detailed {
@@ -52,7 +56,7 @@ func StorePlain(a *Uint64, v uint64) {
 	t.buffer.prepare()
 }
 
-// addBuffers gives each thread an empty buffer, at the first plain store of an execution.
+// addBuffers gives each thread an empty buffer, at the first plain store or goroutine of an execution.
 func (x *Execution) addBuffers() {
 	for i, t := range x.threads[:x.bodies] {
 		t.buffer = &x.buffers[i]
@@ -156,7 +160,7 @@ func (x *Execution) successor() int {
 	if len(x.events) == 0 {
 		return -1
 	}
-	t := x.threads[int(x.events[len(x.events)-1].thread)%x.bodies]
+	t := x.threads[x.actor(x.lane(int(x.events[len(x.events)-1].thread)))]
 	if t.buffer != nil && !t.buffer.done {
 		return t.buffer.id
 	}

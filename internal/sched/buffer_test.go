@@ -158,7 +158,7 @@ var runMutants = flag.Bool("mutants", false, "run the tests against each mutant 
 
 // TestMutants: every edit in buffer.mutants applies. With -mutants, the tests kill each.
 func TestMutants(t *testing.T) {
-	if p := mutationtest.Mutate(t, ".", "buffer.mutants"); *runMutants {
-		p.Kill(t, "^TestBuffer.*$")
+	if p := mutationtest.Mutate(t, ".", "*.mutants"); *runMutants {
+		p.Kill(t, "^Test(Buffer|Channel|Goroutines|Timer).*$")
 	}
 }

@@ -33,9 +33,9 @@ func (c *Cell[T]) Write() *T {
 func (x *Execution) peek(o *object, writes bool) {
 	t := x.cur
 	race := func(other int, how string) {
-		text := fmt.Sprintf("%c reads plain memory that %c %s, without synchronization", 'A'+t.id, 'A'+other, how)
+		text := fmt.Sprintf("%c reads plain memory that %c %s, without synchronization", 'A'+x.lane(t.id), 'A'+x.lane(other), how)
 		if writes {
-			text = fmt.Sprintf("%c writes plain memory that %c %s, without synchronization", 'A'+t.id, 'A'+other, how)
+			text = fmt.Sprintf("%c writes plain memory that %c %s, without synchronization", 'A'+x.lane(t.id), 'A'+x.lane(other), how)
 		}
 		if x.detailed {
 			text += ": " + caller().where

@@ -13,9 +13,12 @@ var controlled struct {
 	shadows map[shadowKey]any
 	held    int // holders of all ShadowLocks
 	ticks   int // instrumented accesses outside the threads
-	waits   int // calls of Wait outside the threads
+	selects int // see chooseFairly
 	draws   int // calls of Draw outside the threads
 	counter counter
+	time    logicalTime
+	starts  header // of goroutines
+	sequential
 }
 
 type shadowKey struct {
@@ -39,9 +42,15 @@ func Control() (release func()) {
 // Controlled reports whether an exploration or a Pacer runs one thread at a time.
 func Controlled() bool { return explorations.Load() > 0 || pacing.Load() != nil }
 
+// Reset ends the goroutines of the last execution and restores the package-level variables, as the
+// start of the next one would.
+func Reset() { resetControlled() }
+
 func resetControlled() {
+	stopGoroutines()
+	controlled.sequential, controlled.time = sequential{}, logicalTime{}
 	clear(controlled.shadows)
-	controlled.held, controlled.ticks, controlled.waits, controlled.draws = 0, 0, 0, 0
+	controlled.held, controlled.ticks, controlled.selects, controlled.draws = 0, 0, 0, 0
 	controlled.counter = counter{highest: CounterSkew}
 	restoreGlobals()
 }
@@ -97,6 +106,7 @@ func tick() *Execution {
 			}
 			checkTicks(t.ticks, threadTicks)
 			Pause()
+			return running.Load() // a goroutine may have outlived x
 		}
 	}
 	return x

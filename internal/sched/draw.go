@@ -14,11 +14,14 @@ func Draw() uint64 {
 	if !Controlled() {
 		return rand.Uint64()
 	}
-	thread, count, offset := setupThread, &controlled.draws, 0
+	thread, count, offset := MaxThreads, &controlled.draws, 0
 	if x := tick(); x != nil {
 		x.idle++
 		if thread, count = x.cur.id, &x.cur.draws; *count < chosenDraws {
 			offset = Choose(2)
+		}
+		if x.cur.background {
+			thread += MaxThreads
 		}
 	}
 	low := uint64(*count+offset) % DrawRange

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"runtime/debug"
 	"sync/atomic"
+	"time"
 )
 
 // running is the execution under way, if there is one: then every access of a
@@ -29,7 +30,7 @@ type Execution struct {
 	flaws    flaws
 
 	workers []*thread // as many as were ever needed
-	threads []*thread // of this execution: those with a body, then their buffers if any
+	threads []*thread // of this execution: those with a body, then their buffers and the goroutines if any
 	bodies  int
 	buffers [MaxThreads]storeBuffer
 	cur     *thread
@@ -38,8 +39,11 @@ type Execution struct {
 	starting  bool // threads run up to their first accesses
 	over      bool // no more decisions
 	unwinding bool // threads that have not ended are made to
+	returned  bool // the program's threads ended by themselves
 	discarded bool // the strategy broke it off
 	idle      int  // waits that nobody had declared (see spin and Pause), and calls of Draw
+
+	standstills int // times that no thread was enabled
 
 	events    []event
 	node      int32 // the strategy's, of the event that comes next
@@ -48,7 +52,7 @@ type Execution struct {
 	memory    memory
 	objects   []*object
 	used      int
-	sets      [][]sighting // of await events
+	sets      [][]sighting // of await and compound events
 	ops       [MaxOps]opRecord
 	opCount   int
 	failure   *Failure
@@ -65,7 +69,7 @@ type event struct {
 	private bool // it touched only its thread's store buffer
 	n       uint16
 	node    int32
-	set     int32 // of an await: in sets
+	set     int32 // of an await or compound: in sets
 	obj     *object
 	clk     clock // dependence, the event included
 }
@@ -83,8 +87,12 @@ type thread struct {
 	op   int8 // the operation under way, or -1
 
 	// The access that it will make when it is next picked.
-	pending kind
-	on      *object
+	pending   kind
+	on        *object
+	footprint footprint // of a compound
+	awaited   *waiter   // of a follow
+
+	background bool // it is a goroutine
 
 	clk  clock // dependence
 	sync clock // synchronization
@@ -108,7 +116,9 @@ type transient struct {
 	pauses    int  // in the current operation
 	pausedAt  int  // positive while it is in Pause: the order of arrival
 	draws     int
-	direction int // see Descending; 0 until chosen
+	selects   int           // see chooseFairly
+	slept     time.Duration // since its last reading of the clock
+	direction int           // see Descending; 0 until chosen
 }
 
 // A sighting is an object as a thread has read it.
@@ -155,7 +165,7 @@ func (x *Execution) close() {
 func (x *Execution) run(program Program, s strategy) {
 	x.serial = serials.Add(1)
 	x.strategy = s
-	x.used, x.opCount, x.idle = 0, 0, 0
+	x.used, x.opCount, x.idle, x.standstills = 0, 0, 0, 0
 	x.events, x.decisions, x.sets, x.details = x.events[:0], x.decisions[:0], x.sets[:0], x.details[:0]
 	x.over, x.unwinding, x.discarded, x.failure, x.node = false, false, false, nil, -1
 	x.choices = x.choices[:0]
@@ -179,6 +189,10 @@ func (x *Execution) run(program Program, s strategy) {
 		x.cur = t
 		t.resume()
 	}
+	x.adoptGoroutines()
+	if initialization.where != "" && controlled.ticks > 0 {
+		x.idle++
+	}
 	x.starting = false
 	if !x.over { // a thread may have panicked before its first access
 		x.decide()
@@ -187,7 +201,7 @@ func (x *Execution) run(program Program, s strategy) {
 		x.cur = x.next
 		x.cur.resume()
 	}
-	x.unwinding = true
+	x.unwinding, x.returned = true, x.callersDone()
 	for _, t := range x.threads[:x.bodies] {
 		if !t.done {
 			x.cur = t
@@ -232,19 +246,7 @@ func (t *thread) run() {
 	if t.body == nil {
 		return // stopped before its first body
 	}
-	defer func() {
-		t.done = true
-		if p := recover(); p != nil && !x.unwinding {
-			if _, ok := p.(unwind); !ok {
-				x.failPanic(t, p, fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
-				x.over = true
-			}
-		}
-		x.endLoans()
-		if !x.starting && !x.over {
-			x.decide()
-		}
-	}()
+	defer func() { t.finish(x, recover()) }()
 	t.body()
 }
 
@@ -257,7 +259,7 @@ func (x *Execution) decide() {
 	}
 	enabled := x.enabled()
 	if enabled == 0 {
-		enabled = x.letSpinnersGo() | x.longestPaused()
+		enabled = x.lastResort()
 	}
 	if enabled == 0 {
 		x.over = true
@@ -270,8 +272,9 @@ func (x *Execution) decide() {
 		x.over, x.discarded = true, true
 		return
 	}
-	x.decisions = append(x.decisions, Decision{N: t % x.bodies, Flush: t >= x.bodies})
-	if t >= x.bodies {
+	flush := t >= x.bodies && !x.threads[t].background
+	x.decisions = append(x.decisions, Decision{N: x.lane(t), Flush: flush})
+	if flush {
 		x.flush(x.threads[t-x.bodies])
 		x.decide()
 		return
@@ -290,7 +293,7 @@ func (x *Execution) enabled() (m mask) {
 }
 
 func (x *Execution) suspended(t *thread) bool {
-	return x.suspend != nil && x.suspend.Thread == t.id && int(t.clk[t.id]) >= x.suspend.After
+	return x.suspend != nil && x.actor(x.suspend.Thread) == t.id && int(t.clk[t.id]) >= x.suspend.After
 }
 
 func (t *thread) ready() bool {
@@ -300,6 +303,10 @@ func (t *thread) ready() bool {
 	switch t.pending {
 	case lock, rlock, announce, acquire:
 		return t.on.opens(t.pending)
+	case follow:
+		return t.awaited.done
+	case standstill:
+		return t.x.hasMoves(t)
 	case await:
 		for _, s := range t.waits {
 			if s.obj.version != s.version {
@@ -329,11 +336,17 @@ func (x *Execution) step(k kind, h *header, what string) *object {
 
 func (x *Execution) turn(t *thread) {
 	x.endLoans()
-	if !x.starting {
+	if !x.starting && !x.over {
 		x.decide()
 		if !x.over && x.next == t {
 			return
 		}
+	}
+	if t.background {
+		if t.park(); x.over {
+			panic(threadsEnded{})
+		}
+		return
 	}
 	t.yield(struct{}{})
 	if x.unwinding {
@@ -409,15 +422,13 @@ func (x *Execution) synchronize(t *thread, o *object, k kind) {
 
 // settle says how an execution ended in which no thread can go on.
 func (x *Execution) settle() {
-	var stuck []Waiting
-	for _, t := range x.threads {
-		if !t.done && !x.suspended(t) {
-			stuck = append(stuck, t.waiting())
-		}
-	}
-	if len(stuck) > 0 {
+	if !x.callersDone() {
 		x.fail(Deadlock, nil, "")
-		x.failure.Waiting = stuck
+		for _, t := range x.threads {
+			if !t.done && !x.suspended(t) && t.pending != standstill {
+				x.failure.Waiting = append(x.failure.Waiting, t.waiting())
+			}
+		}
 		return
 	}
 	if x.suspend != nil {
@@ -431,13 +442,15 @@ func (x *Execution) settle() {
 }
 
 func (t *thread) waiting() Waiting {
-	w := Waiting{Thread: t.id, Op: int(t.op), For: kindNames[t.pending], Holder: -1, on: t.on}
+	w := Waiting{Thread: t.x.lane(t.id), Op: int(t.op), For: kindNames[t.pending], Holder: -1, on: t.on}
 	switch {
 	case t.pending == await && len(t.waits) > 0:
 		w.on = t.waits[0].obj
+	case t.pending == follow:
+		w.Object, w.For = "a channel", t.awaited.String()
 	case t.pending == acquire: // it waits for readers, and is itself the writer
 	case t.on != nil && t.on.writer != setupThread:
-		w.Holder = int(t.on.writer)
+		w.Holder = t.x.lane(int(t.on.writer))
 	}
 	w.where = t.where.where
 	if w.on != nil {
@@ -451,8 +464,11 @@ func (x *Execution) fail(k FailureKind, t *thread, text string) {
 	if x.failure != nil {
 		return
 	}
+	if (k == Deadlock || k == Livelock) && x.suspend == nil && initialization.where != "" {
+		k, text = Uncontrolled, "a call may wait for what "+initialization.where+" starts during package initialization: start it in New"
+	}
 	x.failure = &Failure{Kind: k, Text: text, Thread: -1, Op: -1}
 	if t != nil {
-		x.failure.Thread, x.failure.Op = t.id, int(t.op)
+		x.failure.Thread, x.failure.Op = x.lane(t.id), int(t.op)
 	}
 }

@@ -9,6 +9,7 @@
 // are sequentially consistent, so the interleavings of accesses are all that can
 // happen to a program without data races; and those are found too, by vector
 // clocks on plain memory ([Cell]). [StorePlain] is weaker: it goes through a store buffer.
+// Rewritten code also has goroutines ([Go]), channels ([Select]) and a clock ([Now], [Timer]).
 //
 // [Explore] searches, by one of four strategies, and hands every execution to its
 // caller, who judges it; deadlocks, livelocks, panics, data races, locks held at
@@ -97,7 +98,7 @@ type Stats struct {
 	// Cut is how many threads were made to wait for a change though the program
 	// had not declared that they do: they had read the same values for the eighth
 	// time. What a loop does after more rounds than that is seen only if nobody
-	// is left to end the wait. Waits in [Pause] and calls of [Draw] count too.
+	// is left to end the wait. Waits in [Pause], calls of [Draw] and timers count too.
 	Cut int
 
 	// Exhausted says that there is nothing left to try within the bound.

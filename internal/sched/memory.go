@@ -30,12 +30,12 @@ type memoryAccess struct {
 	writes, atomic bool
 }
 
-func (a *memoryAccess) String() string {
+func (x *Execution) describe(a *memoryAccess) string {
 	verb := "reads"
 	if a.writes {
 		verb = "writes"
 	}
-	return fmt.Sprintf("%c %s %s", 'A'+a.thread, verb, a.site)
+	return fmt.Sprintf("%c %s %s", 'A'+x.lane(a.thread), verb, a.site)
 }
 
 func (m *memory) reset() {
@@ -45,10 +45,16 @@ func (m *memory) reset() {
 	m.accesses, m.loans = m.accesses[:0], m.loans[:0]
 }
 
+// tracedTicks limits the accesses between two steps for which a report walks the stack.
+const tracedTicks = 1 << 12
+
 // Plain checks a plain access of size bytes for data races. It is not a step. site names the
 // expression and its line.
 func Plain(address unsafe.Pointer, size uintptr, writes bool, site string) {
 	if x := tick(); x != nil && address != nil {
+		if x.detailed && x.failure == nil && x.cur.ticks < tracedTicks {
+			site += viaManager()
+		}
 		x.plain(address, size, writes, site)
 	}
 }
@@ -84,7 +90,7 @@ func (x *Execution) touchBlock(block uintptr, a memoryAccess) {
 			}
 		case old.atomic && a.atomic, !old.writes && !a.writes:
 		case old.epoch > x.cur.sync[old.thread]:
-			x.fail(DataRace, x.cur, old.String()+", "+a.String()+", without synchronization")
+			x.fail(DataRace, x.cur, x.describe(old)+", "+x.describe(&a)+", without synchronization")
 		}
 	}
 	if !replaced {

@@ -65,35 +65,39 @@ func (x *Execution) of(h *header, what string) *object {
 type kind uint8
 
 const (
-	read     kind = iota // a load; a compare-and-swap that failed
-	write                // a store
-	update               // reads and writes in one: Add, Swap, a successful compare-and-swap
-	compare              // a compare-and-swap that has not happened yet
-	lock                 // waits until nobody holds it
-	try                  // a TryLock, of any sort, that has not happened yet
-	take                 // a successful TryLock
-	unlock               //
-	rlock                // waits until no writer holds it or waits for it
-	rtake                // a successful TryRLock
-	runlock              //
-	announce             // the first half of a writer's Lock: from here on new readers wait
-	acquire              // the second half: waits until the readers have left
-	refuse               // a writer's TryLock of an RWMutex that failed
-	miss                 // another try that failed
-	await                // waits until something changes that the thread has read
-	buffered             // a plain store enters its thread's buffer; the flush is a write
-	sample               // a reading of the counter
+	read       kind = iota // a load; a compare-and-swap that failed
+	write                  // a store
+	update                 // reads and writes in one: Add, Swap, a successful compare-and-swap
+	compare                // a compare-and-swap that has not happened yet
+	lock                   // waits until nobody holds it
+	try                    // a TryLock, of any sort, that has not happened yet
+	take                   // a successful TryLock
+	unlock                 //
+	rlock                  // waits until no writer holds it or waits for it
+	rtake                  // a successful TryRLock
+	runlock                //
+	announce               // the first half of a writer's Lock: from here on new readers wait
+	acquire                // the second half: waits until the readers have left
+	refuse                 // a writer's TryLock of an RWMutex that failed
+	miss                   // another try that failed
+	await                  // waits until something changes that the thread has read
+	buffered               // a plain store enters its thread's buffer; the flush is a write
+	sample                 // a reading of the counter
+	compound               // writes all objects of a footprint
+	follow                 // waits for the partner of a channel operation
+	standstill             // a compound step that waits until nothing else can run
 )
 
 var kindNames = [...]string{"read", "write", "update", "compare-and-swap", "lock", "try-lock", "try-lock", "unlock",
-	"read-lock", "try-read-lock", "read-unlock", "lock (announce)", "lock (readers have left)", "try-lock", "try-lock", "change", "write", "counter reading"}
+	"read-lock", "try-read-lock", "read-unlock", "lock (announce)", "lock (readers have left)", "try-lock", "try-lock", "change", "write", "counter reading",
+	"channel or timer", "channel", "timer"}
 
 // writes reports whether k is dependent on every access of its object. The
 // others are dependent only on those that write: reads commute, and so do
 // readers of a lock that come and go.
 func (k kind) writes() bool {
 	switch k {
-	case read, rlock, rtake, runlock, miss, await, buffered:
+	case read, rlock, rtake, runlock, miss, await, buffered, follow:
 		return false
 	}
 	return true

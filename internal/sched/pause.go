@@ -1,9 +1,6 @@
 package sched
 
-const (
-	freePauses = 2       // in one operation
-	maxWaits   = 1 << 10 // outside the threads
-)
+const freePauses = 2 // in one operation
 
 // Wait is [Yield] for instrumented code. The loop around it must have no state of its own.
 func Wait() {
@@ -11,9 +8,7 @@ func Wait() {
 	case x != nil && len(x.cur.seen) == 0: // the round has written
 		Pause()
 	case x == nil && explorations.Load() > 0:
-		if controlled.waits++; controlled.waits > maxWaits {
-			panic(Stuck(Where() + " waits while no other thread runs"))
-		}
+		block(" waits while no other thread runs")
 	default:
 		Yield()
 	}
@@ -27,6 +22,8 @@ func Pause() {
 	if x == nil {
 		if p := pacing.Load(); p != nil && p.calling || !Controlled() {
 			Yield()
+		} else if len(controlled.goroutines) > 0 {
+			controlled.pass()
 		}
 		return
 	}
@@ -34,7 +31,7 @@ func Pause() {
 	if t.pauses++; t.pauses > freePauses {
 		x.idle++
 		t.pausedAt = x.idle
-		x.await(t, nil)
+		x.untilEnd(func() { x.await(t, nil) })
 		t.pausedAt = 0
 	}
 }

@@ -62,7 +62,7 @@ func (p *pct) begin(x *Execution) {
 }
 
 func (p *pct) pick(x *Execution, enabled mask) int {
-	for ; p.ranked < len(x.threads); p.ranked++ { // store buffers, when they appear
+	for ; p.ranked < len(x.threads); p.ranked++ { // store buffers and goroutines, when they appear
 		p.priority[p.ranked] = p.depth + p.intN(x.bodies+1)
 	}
 	for i, at := range p.changes {
@@ -94,11 +94,11 @@ func (r *replay) begin(*Execution) { r.at, r.deviated = 0, false }
 func (r *replay) pick(x *Execution, enabled mask) int {
 	for ; r.at < len(r.schedule); r.at++ {
 		d := r.schedule[r.at]
-		t := d.N
+		t := x.actor(d.N)
 		if d.Flush {
 			t += x.bodies
 		}
-		if !d.Choice && d.N < x.bodies && enabled&bit(t) != 0 {
+		if !d.Choice && (!d.Flush || d.N < x.bodies) && enabled&bit(t) != 0 {
 			r.at++
 			return t
 		}

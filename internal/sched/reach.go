@@ -25,7 +25,7 @@ type reference struct {
 }
 
 // opaque lists standard packages whose internal state is not the program's.
-var opaque = []string{"embed", "internal", "log", "os", "reflect", "regexp", "runtime", "testing", "time", "unicode"}
+var opaque = []string{"embed", "expvar", "internal", "log", "os", "reflect", "regexp", "runtime", "testing", "time", "unicode"}
 
 func isOpaque(t reflect.Type) bool {
 	root, _, _ := strings.Cut(t.PkgPath(), "/")
@@ -86,14 +86,14 @@ func (w *walker) walk(v reflect.Value, field string) {
 	}
 }
 
-// Unscheduled names a channel, or a standard lock or atomic, that is reachable from root.
+// Unscheduled names an uninstrumented channel, lock or atomic that is reachable from root.
 // It returns "" if it finds none.
 func Unscheduled[T any](root T) (found string) {
 	w := walker{zeros: true, visit: func(v reflect.Value, field string) bool {
 		switch from := v.Type().PkgPath(); {
 		case found != "", from == "xidlab/internal/sched", from == "xidlab/internal/sync", from == "xidlab/sim/sync":
 			return false
-		case v.Kind() == reflect.Chan, v.Kind() == reflect.Struct && (from == "sync" || from == "sync/atomic"):
+		case v.Kind() == reflect.Chan && !instrumented, v.Kind() == reflect.Struct && (from == "sync" || from == "sync/atomic"):
 			found = field + " (" + v.Type().String() + ")"
 		}
 		return true

@@ -47,7 +47,7 @@ type move struct{ thread, op int }
 type reorder struct {
 	replay
 	plan    []move
-	choices [MaxThreads][]int
+	choices [maxActors][]int
 }
 
 func (r *reorder) skipReturned(x *Execution) {
@@ -97,7 +97,7 @@ func Terminates(program Program, schedule Schedule) bool {
 	defer x.close()
 	x.run(program, &fair{prefix: replay{schedule: schedule}})
 	// A scan of a huge table is still finding new variables.
-	return len(x.events) < x.maxSteps || x.used > fairSteps/16
+	return len(x.events) < x.maxSteps || x.used > fairSteps/16 || x.returned
 }
 
 // fair follows a schedule, and then picks threads at random.

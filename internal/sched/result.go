@@ -78,7 +78,7 @@ func (x *Execution) Schedule() Schedule { return append(Schedule(nil), x.decisio
 func (x *Execution) Steps() int { return len(x.events) }
 
 // ThreadSteps returns the number of accesses of a thread.
-func (x *Execution) ThreadSteps(t int) int { return int(x.threads[t].clk[t]) }
+func (x *Execution) ThreadSteps(t int) int { return int(x.threads[x.actor(t)].clk[x.actor(t)]) }
 
 // Deviated reports whether the schedule that was replayed did not fit.
 func (x *Execution) Deviated() bool { return x.deviated }
@@ -99,8 +99,8 @@ func (x *Execution) Trace() (sum uint64) {
 	}
 	// Which choice it is depends on the order; whose, and his how manieth, does
 	// not. Those before the first access are made in the order of the threads.
-	var made [MaxThreads + 1]int
-	chooser := MaxThreads
+	var made [maxActors + 1]int
+	chooser := maxActors
 	for _, d := range x.decisions {
 		if !d.Choice {
 			chooser = d.N
@@ -128,7 +128,7 @@ func (x *Execution) Events() []Event {
 	var events []Event
 	for i := range x.events {
 		e := &x.events[i]
-		v := Event{Thread: int(e.thread) % x.bodies, Op: int(e.op), Kind: kindNames[e.kind]}
+		v := Event{Thread: x.lane(int(e.thread)), Op: int(e.op), Kind: kindNames[e.kind]}
 		if i < len(x.details) {
 			d := &x.details[i]
 			v.Detail, v.Where, v.File, v.Line = d.text, d.where, d.file, d.line
@@ -222,7 +222,7 @@ func (x *Execution) note(format string, args ...any) {
 func isSupport(f *runtime.Frame) bool {
 	_, self, _, _ := runtime.Caller(0)
 	root := self[:max(0, strings.LastIndex(self, "internal/sched/"))]
-	return strings.HasPrefix(f.File, root+"sim/") || strings.HasPrefix(f.Function, "runtime.")
+	return strings.HasPrefix(f.File, root+"sim/") || strings.HasPrefix(f.Function, "runtime.") || strings.HasPrefix(f.Function, "iter.")
 }
 
 // caller returns the innermost frame outside this package and the named functions.

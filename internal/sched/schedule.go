@@ -94,10 +94,10 @@ func ParseSchedule(text string) (Schedule, error) {
 			s = append(s, access(c))
 			i++
 		default:
-			return bad(fmt.Sprintf("threads are the letters A to %c", 'A'+MaxThreads-1))
+			return bad(fmt.Sprintf("threads are the letters A to %c", 'A'+maxActors-1))
 		}
 	}
 	return s, nil
 }
 
-func isThread(c byte) bool { return 'A' <= c && c < 'A'+MaxThreads || 'a' <= c && c < 'a'+MaxThreads }
+func isThread(c byte) bool { return 'A' <= c && c < 'A'+maxActors || 'a' <= c && c < 'a'+MaxThreads }

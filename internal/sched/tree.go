@@ -146,6 +146,8 @@ func (x *Execution) dependent(e *event, q *thread, writes bool) bool {
 	switch {
 	case e.private, q.pending == buffered, q.pending == read && x.readsOwn(q, q.on):
 		return false // see storeBuffer
+	case e.kind == compound:
+		return q.pending == compound && x.overlaps(q, x.sets[e.set])
 	case e.kind == await:
 		return q.pending != await && writes && contains(x.sets[e.set], q.on)
 	case q.pending == await:
@@ -174,7 +176,7 @@ func (t *tree) before(x *Execution, e *event, after *clock) {
 	if !t.reduce || int(x.node) < t.fresh {
 		return // in an earlier execution they were looked for
 	}
-	if e.kind != await {
+	if e.set < 0 {
 		t.races(x, e, e.obj, after)
 		return
 	}

@@ -16,9 +16,10 @@ func Yield() {
 	case p != nil:
 		p.wait()
 	case x == nil:
+		startDelayed()
 		runtime.Gosched()
 	case !x.unwinding && len(x.cur.seen) > 0:
-		x.await(x.cur, x.cur.seen)
+		x.untilEnd(func() { x.await(x.cur, x.cur.seen) })
 	}
 }
 
@@ -64,7 +65,10 @@ func (x *Execution) await(t *thread, seen []sighting) {
 	}
 	t.seen = t.seen[:0]
 	if x.planned {
-		return
+		if !t.background || x.hasMoves(t) {
+			return
+		}
+		t.waits = t.waits[:0] // its last wait
 	}
 	t.pending, t.on = await, nil
 	if x.detailed {
@@ -73,8 +77,20 @@ func (x *Execution) await(t *thread, seen []sighting) {
 	x.turn(t)
 
 	set := append([]sighting(nil), t.waits...)
+	i := x.recordSet(await, set)
+	for _, s := range set {
+		x.noteRead(s.obj, i)
+	}
+	if x.detailed {
+		x.note("")
+	}
+}
+
+// recordSet records a step that follows the last write of each object, and returns its event.
+func (x *Execution) recordSet(k kind, set []sighting) int32 {
+	t := x.cur
 	x.sets = append(x.sets, set)
-	x.events = append(x.events, event{thread: int8(t.id), op: t.op, kind: await, n: t.clk[t.id] + 1, node: x.node, set: int32(len(x.sets) - 1)})
+	x.events = append(x.events, event{thread: int8(t.id), op: t.op, kind: k, n: t.clk[t.id] + 1, node: x.node, set: int32(len(x.sets) - 1)})
 	i := int32(len(x.events) - 1)
 	e := &x.events[i]
 	e.clk = t.clk
@@ -84,12 +100,7 @@ func (x *Execution) await(t *thread, seen []sighting) {
 	}
 	x.strategy.before(x, e, &e.clk)
 	t.clk = e.clk
-	for _, s := range set {
-		x.noteRead(s.obj, i)
-	}
-	if x.detailed {
-		x.note("")
-	}
+	return i
 }
 
 func contains(set []sighting, o *object) bool {

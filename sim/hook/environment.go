@@ -29,7 +29,7 @@ func Sleep(d time.Duration) {
 	if live.Enabled {
 		live.Sleep(float64(max(d, 0)))
 	} else {
-		sched.Pause()
+		sched.Sleep(d)
 	}
 }
 
@@ -81,3 +81,17 @@ func Rand[T integer]() T {
 
 // RandFloat replaces rand.Float32 and rand.Float64.
 func RandFloat[T float32 | float64]() T { return T(draw()>>40) / (1 << 24) }
+
+// Refuse is inserted before a statement of a downloaded package that the model checker cannot
+// control. It ends the search without a verdict.
+func Refuse(why string) {
+	if sched.Controlled() {
+		panic(sched.Undecided(why))
+	}
+}
+
+// Rewritten initializes a variable at the top of each file that is rewritten for the model checker.
+func Rewritten() bool {
+	sched.Instrument()
+	return true
+}

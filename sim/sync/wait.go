@@ -115,15 +115,17 @@ func (g *WaitGroup) Wait() {
 	poll(g, "WaitGroup", "Wait", func() (over, changed bool) { return g.count == 0, false })
 }
 
-// Go is not supported under the model checker, which cannot schedule a new goroutine.
-// Calling it ends the exploration without a verdict.
+// Go calls f in a goroutine that the model checker schedules.
 func (g *WaitGroup) Go(f func()) {
-	if sched.Controlled() {
-		panic(sched.Undecided(sched.Where() + " starts a goroutine, which the model checker cannot schedule: do the work in the caller"))
-	}
 	g.Add(1)
-	go func() {
-		defer g.Done()
+	sched.Go(func() {
+		returned := false
+		defer func() {
+			if returned || !sched.Controlled() { // a step would delay the report of a panic
+				g.Done()
+			}
+		}()
 		f()
-	}()
+		returned = true
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"hash/fnv"
+	"io"
 	"reflect"
 	"unsafe"
 
@@ -74,7 +75,7 @@ func compare(a, b reflect.Value, pointers func(p, q unsafe.Pointer) int) (c int)
 		return cmp.Compare(a.Uint(), b.Uint())
 	case k == reflect.String:
 		return cmp.Compare(a.String(), b.String())
-	case k == reflect.Pointer || k == reflect.UnsafePointer:
+	case k == reflect.Pointer || k == reflect.UnsafePointer || k == reflect.Chan:
 		return pointers(a.UnsafePointer(), b.UnsafePointer())
 	case k == reflect.Interface:
 		return compare(a.Elem(), b.Elem(), pointers)
@@ -90,4 +91,29 @@ func compare(a, b reflect.Value, pointers func(p, q unsafe.Pointer) int) (c int)
 		return c
 	}
 	return cmp.Compare(fmt.Sprintf("%#v", a), fmt.Sprintf("%#v", b))
+}
+
+// Write writes an encoding of key that is the same for equal keys. It has only the integers and
+// strings, so keys that differ in a pointer collide.
+func Write[K comparable](w io.Writer, key K) { write(w, reflect.ValueOf(key)) }
+
+func write(w io.Writer, v reflect.Value) {
+	switch k := v.Kind(); {
+	case v.CanInt():
+		fmt.Fprint(w, v.Int(), ",")
+	case v.CanUint():
+		fmt.Fprint(w, v.Uint(), ",")
+	case k == reflect.String:
+		fmt.Fprint(w, v.String(), ",")
+	case k == reflect.Interface:
+		write(w, v.Elem())
+	case k == reflect.Struct:
+		for _, field := range v.Fields() {
+			write(w, field)
+		}
+	case k == reflect.Array:
+		for i := range v.Len() {
+			write(w, v.Index(i))
+		}
+	}
 }
