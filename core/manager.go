@@ -129,8 +129,8 @@ type Retainer interface {
 	// and false. The horizon is never above an active Xid, a pinned Xid, or an Xid that
 	// committed after the snapshot of a live guard (including the guard's owner; aborted
 	// xids do not count). It equals the minimum of these if no other call is running,
-	// and may be lower otherwise. It moves backwards only if an older Xid is newly
-	// pinned. A pin at or above PeekNext takes effect once the allocator passes it.
+	// and may be lower otherwise or in a [Lagger]. It moves backwards only if an older Xid
+	// is newly pinned. A pin at or above PeekNext takes effect once the allocator passes it.
 	//
 	// Only guards, pins, active transactions and registered serializable
 	// transactions (see [Serializer]) hold the horizon back. A reader that may run

@@ -1,13 +1,11 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"regexp"
 	"slices"
 	"time"
 
@@ -15,13 +13,11 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
+	"xidlab/internal/lifecycle"
 )
 
 // ErrBroken is wrapped by the error of Measure if a variant violated the contract.
 var ErrBroken = errors.New("contract violation")
-
-// capability finds the interface that an error wrapping [workload.ErrUnsupported] names.
-var capability = regexp.MustCompile(`core\.\w+`)
 
 // sampleEvery is how many calls lie between those that are timed, in slices for
 // latencies. It is a prime, lest it fall into step with a workload.
@@ -63,6 +59,7 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	adopt(m.groups, m.earlierRows())
 	m.broken = keepFailures(m.groups, rec.Run().Failures)
 	m.schedule = newSchedule(&cfg, m.groups, time.Now())
+	defer m.closeKept()
 	err = m.all(ctx)
 	if !m.unsaved { // otherwise err says so
 		if saveErr := m.save(); saveErr != nil {
@@ -87,6 +84,14 @@ type measurement struct {
 	limits    memoryLimits
 	gc        GC // in effect
 	restoreGC func()
+}
+
+func (m *measurement) closeKept() {
+	for _, c := range slices.Concat(m.groups...) {
+		if c.kept != nil {
+			lifecycle.Close(c.kept.manager)
+		}
+	}
 }
 
 func (m *measurement) earlierRows() []result.Row {
@@ -203,11 +208,14 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			r.window, r.steady, r.sample, r.respond = c.warmUp, true, 0, false
 		}
 		out, err := r.do(ctx)
+		if c.kept == nil {
+			lifecycle.Close(r.manager)
+		}
 		var broken *brokenError
 		switch {
 		case errors.Is(err, workload.ErrUnsupported):
 			c.dropped = true
-			m.rec.Skip(result.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: cmp.Or(capability.FindString(err.Error()), "a capability")})
+			m.rec.Skip(result.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: workload.Lacks(err)})
 			m.note("%s does not run %s: %v", c.row.Variant, c.load.Name(), err)
 			return nil
 		case errors.As(err, &broken):

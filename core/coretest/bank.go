@@ -329,10 +329,14 @@ func (b *bank) tell() string {
 	return text
 }
 
+// bankOpen bounds the transactions and savepoints of four deals.
+const bankOpen = 8
+
 // dealsInTurns runs deals of four at a time, one step after the other as the seed
 // says.
 func (t *trial) dealsInTurns(seed uint64, deals int) {
 	rng := rand.New(rand.NewPCG(seed, 35))
+	t.needOpen(bankOpen)
 	b := newBank(t.open())
 	slots := make([]*deal, 2+rng.IntN(3))
 	for deals > 0 {
@@ -356,6 +360,7 @@ func (t *trial) dealsInTurns(seed uint64, deals int) {
 
 // dealsAtOnce runs deals in as many threads.
 func (t *trial) dealsAtOnce(seed uint64, threads, deals int) {
+	t.needOpen(bankOpen)
 	b := newBank(t.open())
 	var wg sync.WaitGroup
 	errs := make([]error, threads)

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"xidlab/core"
+	wrong "xidlab/internal/horizon"
 )
 
 // cases are faults that other systems of this kind had, each turned into a
@@ -192,11 +193,11 @@ var cases = []check{
 			}
 			x := t.allocate()
 			if h, _ := r.OldestRequired(); h > d || h > x {
-				t.fail("%s must not see %s and %s, which committed after it was taken, but OldestRequired() = %s", class.name, name(d), name(x), name(h))
+				t.fail("%s must not see %s and %s, which committed after it was taken, but OldestRequired() = %s; "+wrong.TooHigh, class.name, name(d), name(x), name(h))
 			}
 			if t.have.all(checkpoints) {
 				if _, _, cutoff := t.m.(core.Checkpointer).CheckpointProjection(); cutoff > d {
-					t.fail("%s must not see %s, which committed after it was taken, but the checkpoint's cutoff is %s", class.name, name(d), name(cutoff))
+					t.fail("%s must not see %s, which committed after it was taken, but the cutoff of CheckpointProjection() is %s; "+wrong.TooHigh, class.name, name(d), name(cutoff))
 				}
 			}
 			t.hides(g.snap(), d)
@@ -417,6 +418,7 @@ var cases = []check{
 		r := t.m.(core.Recoverer)
 		t.refused("ObserveCommitted(2^64-1)", r.ObserveCommitted(^core.Xid(0)), ^core.Xid(0), core.Unallocated, core.ErrXidRange)
 		const left = 300
+		t.needOpen(left)
 		early := t.begin()
 		t.observe(core.MaxXid - left)
 		seen := map[core.Xid]bool{early: true}

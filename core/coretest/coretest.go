@@ -12,6 +12,9 @@
 // the sequential specification, and shrinks a program whose results differ. "Stress" runs real
 // threads, records when each operation was called and returned, and checks that history.
 //
+// A [core.Lagger] also gets the layer "Lag". A [core.Limiter] skips the checks that exceed its
+// limit. Each manager that has a method Close is closed.
+//
 // The suite cannot prove that every interleaving is correct. The stress layer sees only those that
 // the machine happens to produce; with the sim build tag it perturbs the scheduler to see more.
 package coretest
@@ -42,7 +45,7 @@ func TestManager(t *testing.T, newManager func() core.Manager) {
 // does a tenth of its random work, as it does with -short.
 func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 	short = short || testing.Short() || raceEnabled
-	have := capabilitiesOf(newManager())
+	have, layers := suiteFor(newManager)
 	t.Logf("capabilities: %v", have)
 	for _, layer := range layers {
 		t.Run(layer.name, func(t *testing.T) {
@@ -54,7 +57,7 @@ func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 					continue
 				}
 				t.Run(c.name, func(t *testing.T) {
-					c.run(newTrial(t, newManager, short))
+					newTrial(t, newManager, short).perform(c)
 				})
 			}
 		})
@@ -71,13 +74,13 @@ func RunSuite(t *testing.T, newManager func() core.Manager, short bool) {
 func Check(newManager func() core.Manager) iter.Seq[Failure] {
 	return func(yield func(Failure) bool) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-		have := capabilitiesOf(newManager())
+		have, layers := suiteFor(newManager)
 		for _, layer := range layers {
 			for _, c := range layer.checks {
 				if !have.all(c.needs) {
 					continue
 				}
-				for _, f := range record(layer.name+"/"+c.name, c, newManager) {
+				for _, f := range record(layer.name+"/"+c.name, c, newManager).failures {
 					if !yield(f) {
 						return
 					}
@@ -100,17 +103,19 @@ func (f Failure) Error() string {
 
 // layers are the layers of the kit, in the order in which they run: the quick
 // and sharp ones first.
-var layers = []struct {
-	name     string
-	checks   []check
-	parallel bool // the check is one thread's work
-}{
+var layers = []layer{
 	{"Promises", promises, true},
 	{"Cases", cases, true},
 	{"Misuse", misuses, true},
 	{"Serializability", serializability, true},
 	{"Specification", matching, true},
 	{"Stress", stresses, false}, // needs the processors for itself
+}
+
+type layer struct {
+	name     string
+	checks   []check
+	parallel bool // the check is one thread's work
 }
 
 // A check is one named property. It is run with a manager of its own.
@@ -190,13 +195,15 @@ type reporter interface {
 	Logf(format string, args ...any)
 	Errorf(format string, args ...any)
 	Fatalf(format string, args ...any)
+	Skipf(format string, args ...any)
 }
 
 // A recorder collects failures. It is safe for concurrent use; Fatalf, as that
 // of testing.T, only from the goroutine of the check.
 type recorder struct {
-	mu   sync.Mutex
-	text []string
+	mu    sync.Mutex
+	text  []string
+	lacks string // if the check was skipped
 }
 
 func (r *recorder) Helper()             {}
@@ -213,9 +220,20 @@ func (r *recorder) Fatalf(format string, args ...any) {
 	runtime.Goexit()
 }
 
+func (r *recorder) Skipf(format string, args ...any) {
+	r.lacks = fmt.Sprintf(format, args...)
+	runtime.Goexit()
+}
+
+// An outcome is the failures of a check, or what the manager lacks for it.
+type outcome struct {
+	failures []Failure
+	lacks    string
+}
+
 // record runs c in a goroutine of its own, so that Fatalf can end it, and turns
 // a panic into a failure.
-func record(name string, c check, newManager func() core.Manager) (found []Failure) {
+func record(name string, c check, newManager func() core.Manager) (found outcome) {
 	var r recorder
 	var t *trial
 	done := make(chan struct{})
@@ -227,7 +245,7 @@ func record(name string, c check, newManager func() core.Manager) (found []Failu
 			}
 		}()
 		t = newTrial(&r, newManager, true)
-		c.run(t)
+		t.perform(c)
 	}()
 	<-done
 	for _, text := range slices.Compact(r.text) {
@@ -235,8 +253,9 @@ func record(name string, c check, newManager func() core.Manager) (found []Failu
 		if t != nil {
 			ops = t.ops
 		}
-		found = append(found, Failure{name, ops, text})
+		found.failures = append(found.failures, Failure{name, ops, text})
 	}
+	found.lacks = r.lacks
 	return found
 }
 

@@ -7,6 +7,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	wrong "xidlab/internal/horizon"
+	"xidlab/internal/lifecycle"
 )
 
 // A machine runs programs on a manager and on the specification in lockstep
@@ -34,6 +36,7 @@ type machine struct {
 	floor     core.Xid   // the horizon must not be answered below, see OldestRequired
 	replayed  bool       // ObserveCommitted has moved the bound, and nothing has allocated since
 	foreign   core.Snapshot
+	other     core.Manager // of foreign
 
 	log []string
 }
@@ -71,6 +74,8 @@ func (m *mismatch) String() string {
 // program with a look at everything.
 func runProgram(open func() core.Manager, prog []op) (found *mismatch) {
 	k := &machine{open: open, m: open(), want: spec.New(), born: map[core.Xid]int{}}
+	defer lifecycle.Close(k.m)
+	defer func() { lifecycle.Close(k.other) }()
 	if core.Collapses(k.m) {
 		k.want.LetCollapse()
 	}
@@ -87,7 +92,8 @@ func runProgram(open func() core.Manager, prog []op) (found *mismatch) {
 	k.sync()
 	for _, o := range prog {
 		k.steps++
-		if i := instructions[o.code]; k.have.all(i.needs) {
+		full := (o.code == opBegin || o.code == opAllocate) && len(k.active) >= core.MaxOpen(k.m)
+		if i := instructions[o.code]; k.have.all(i.needs) && !full {
 			i.do(k, o)
 		}
 		k.sync()
@@ -443,15 +449,17 @@ func (k *machine) required(op) {
 	h, ok := k.m.(core.Retainer).OldestRequired()
 	k.say("OldestRequired() = %s, %v", name(h), ok)
 	k.sync()
-	want, wantOK := k.want.OldestRequired()
-	if h != want || ok != wantOK {
-		k.fail("want %s, %v", name(want), wantOK)
-	}
-	k.horizon(h)
+	k.horizon("OldestRequired()", h, ok)
 }
 
-// horizon checks that h has not moved backwards.
-func (k *machine) horizon(h core.Xid) {
+// horizon compares a result with the exact horizon, and checks that it has not moved backwards.
+func (k *machine) horizon(method string, h core.Xid, ok bool) {
+	exact, lags, flagged := k.want.Required(), core.HorizonLags(k.m), ok == (h < k.next)
+	if h == exact && flagged {
+		k.want.OldestRequired()
+	} else if !lags || !k.want.OldestRequiredAs(h, ok) {
+		k.fail("%s = %s, %v, want %s, %v; %s", method, name(h), ok, name(exact), exact < k.next, wrong.Fault(h, exact, flagged, lags))
+	}
 	if h < k.floor {
 		k.fail("the horizon moved backwards from %s, although no older xid was newly pinned", name(k.floor))
 	}
@@ -540,11 +548,11 @@ func (k *machine) projection(op) {
 	next, set, cutoff := k.m.(core.Checkpointer).CheckpointProjection()
 	k.say("CheckpointProjection() = %s, %s, %s", name(next), nameAll(set), name(cutoff))
 	k.sync()
-	wantNext, want, wantCutoff := k.want.CheckpointProjection()
-	if next != wantNext || !slices.Equal(set, want) || cutoff != wantCutoff {
-		k.fail("want %s, %s, %s", name(wantNext), nameAll(want), name(wantCutoff))
+	wantNext, want := k.want.CheckpointExcluded()
+	if next != wantNext || !slices.Equal(set, want) {
+		k.fail("want %s, %s, %s", name(wantNext), nameAll(want), name(k.want.Required()))
 	}
-	k.horizon(cutoff)
+	k.horizon("the cutoff of CheckpointProjection()", cutoff, cutoff < next)
 }
 
 func (k *machine) reserves(o op) {
@@ -614,9 +622,9 @@ func (k *machine) refusals(xs []core.Xid) (wrong []*core.XidError) {
 // strangers are the snapshots of another manager, and of none.
 func (k *machine) strangers(o op) {
 	if v, _, _, _, _ := k.foreign.Parts(); v == nil {
-		other := k.open()
-		other.Begin()
-		k.foreign = other.Snapshot(core.None)
+		k.other = k.open()
+		k.other.Begin()
+		k.foreign = k.other.Snapshot(core.None)
 	}
 	s := k.foreign
 	if o.a >= 128 {

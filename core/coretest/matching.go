@@ -12,13 +12,13 @@ import (
 var matching = []check{{"random programs return the same results as the specification", 0, func(t *trial) {
 	for seed := range uint64(t.times(1500)) {
 		prog := generate(seed)
-		found := runProgram(t.open, prog)
+		found := runProgram(t.newManager, prog)
 		if found == nil {
 			t.ops += len(prog)
 			continue
 		}
 		t.ops += found.step
-		t.Fatalf("seed %d: %s", seed, explain(t.open, prog))
+		t.Fatalf("seed %d: %s", seed, explain(t.newManager, prog))
 	}
 }}}
 

@@ -232,7 +232,7 @@ func (w *world) fingerprint() []string {
 			lines = append(lines, fmt.Sprintf("PinCount(%s) %d", name(x), p.PinCount(x)))
 		}
 	}
-	if r, ok := m.(core.Retainer); ok {
+	if r, ok := m.(core.Retainer); ok && !core.HorizonLags(m) { // which may advance at any time
 		h, ok := r.OldestRequired()
 		lines = append(lines, fmt.Sprintf("OldestRequired %s, %v", name(h), ok))
 	}

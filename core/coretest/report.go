@@ -21,7 +21,7 @@ type Report struct {
 // A Skip is a check that needs capabilities which the manager lacks.
 type Skip struct {
 	Check string
-	Lacks string // names of interfaces in package core, separated by commas
+	Lacks string // names of interfaces in package core, separated by commas; or, for a [core.Limiter], "room for ..."
 }
 
 // Lacks returns the optional interfaces that m does not implement, such as "core.Pinner".
@@ -38,7 +38,8 @@ func Lacks(m core.Manager) (names []string) {
 // Run runs the suite outside a test, with the reduced random work of -short. It stops when
 // ctx ends, or when one check takes longer than timeout.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
-	r, have := new(Report), capabilitiesOf(newManager())
+	r := new(Report)
+	have, layers := suiteFor(newManager)
 	for _, layer := range layers {
 		for _, c := range layer.checks {
 			switch name := layer.name + "/" + c.name; {
@@ -47,7 +48,7 @@ func Run(ctx context.Context, newManager func() core.Manager, timeout time.Durat
 			case r.Blocked || ctx.Err() != nil:
 				r.NotRun++
 			default:
-				done := make(chan []Failure, 1)
+				done := make(chan outcome, 1)
 				go func() { done <- record(name, c, newManager) }()
 				r.await(ctx, name, done, timeout)
 			}
@@ -56,13 +57,16 @@ func Run(ctx context.Context, newManager func() core.Manager, timeout time.Durat
 	return r
 }
 
-func (r *Report) await(ctx context.Context, name string, done <-chan []Failure, timeout time.Duration) {
+func (r *Report) await(ctx context.Context, name string, done <-chan outcome, timeout time.Duration) {
 	select {
 	case found := <-done:
-		if len(found) == 0 {
+		switch {
+		case len(found.failures) > 0:
+			r.Failures = append(r.Failures, found.failures[0])
+		case found.lacks != "":
+			r.Skipped = append(r.Skipped, Skip{name, found.lacks})
+		default:
 			r.Passed++
-		} else {
-			r.Failures = append(r.Failures, found[0])
 		}
 	case <-time.After(timeout):
 		r.Blocked = true

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"xidlab/core"
+	wrong "xidlab/internal/horizon"
 )
 
 // A runner is a thread that shares nothing with the others but the manager, so
@@ -23,6 +24,7 @@ type runner struct {
 // after another: on one alone, what rolls back would pile up.
 func (t *trial) threads(n, times int, body func(r *runner, i int)) {
 	const timesOfOne = 50
+	t.needOpen(n * perThread)
 	for ; times > 0 && !t.broken; times -= timesOfOne {
 		t.m = t.open()
 		t.threadsOn(n, min(times, timesOfOne), body)
@@ -114,8 +116,8 @@ func freeRunning(t *trial) {
 			w := m.Begin()
 			r.claim(m.Commit(w) == nil, "Commit of the thread's own xid %s failed", name(w))
 			h, _ := m.(core.Retainer).OldestRequired()
-			r.claim(h <= y, "OldestRequired() = %s, above the active xid %s", name(h), name(y))
-			r.claim(h <= w, "OldestRequired() = %s, above %s, which is invisible to a live guard", name(h), name(w))
+			r.claim(h <= y, "OldestRequired() = %s, above the active xid %s; "+wrong.TooHigh, name(h), name(y))
+			r.claim(h <= w, "OldestRequired() = %s, above %s, which is invisible to a live guard; "+wrong.TooHigh, name(h), name(w))
 			r.guarded(g, w, false, "a guard taken before the xid began")
 			r.claim(g.Release() && !g.Release(), "two calls of Release on one guard did not report true and then false")
 		}

@@ -1,6 +1,7 @@
 package coretest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	wrong "xidlab/internal/horizon"
 )
 
 // A trial is one run of a check: a manager, and a diary of what was done to
@@ -16,8 +18,10 @@ import (
 // that does not hold ends the check. One goroutine uses it.
 type trial struct {
 	reporter
-	open  func() core.Manager // another manager of the same kind
-	short bool
+	newManager func() core.Manager
+	other      core.Manager // see open
+	maxOpen    int
+	short      bool
 
 	m     core.Manager
 	have  capabilities
@@ -27,11 +31,12 @@ type trial struct {
 	names int // of snapshots
 
 	broken bool // a thread has objected
+	lagged bool // the last horizon may have been below the exact one
 }
 
 func newTrial(r reporter, open func() core.Manager, short bool) *trial {
 	m := open()
-	return &trial{reporter: r, open: open, short: short, m: m, have: capabilitiesOf(m), has: map[core.Xid]bool{}}
+	return &trial{reporter: r, newManager: open, maxOpen: core.MaxOpen(m), short: short, m: m, have: capabilitiesOf(m), has: map[core.Xid]bool{}}
 }
 
 // times returns n, or a tenth of it in a short run.
@@ -94,6 +99,7 @@ func nameAll(xs []core.Xid) string {
 }
 
 func (t *trial) begin() core.Xid {
+	t.needOneMore()
 	x := t.m.Begin()
 	t.has[x] = true
 	t.say("Begin() = %s", name(x))
@@ -225,6 +231,7 @@ func (t *trial) oldestActive(x core.Xid) {
 // allocate returns a born-committed xid, and claims that it is committed.
 func (t *trial) allocate() core.Xid {
 	t.Helper()
+	t.needOneMore()
 	x := core.AllocateCommitted(t.m)
 	t.has[x] = true
 	t.say("AllocateCommitted() = %s", name(x))
@@ -277,6 +284,10 @@ func (t *trial) tooOld(s snap) {
 	t.Helper()
 	g, err := t.m.(core.Retainer).RetainSnapshot(s.Snapshot)
 	t.say("RetainSnapshot(%s)", s.name)
+	if err == nil && t.lagged { // the layer Lag tests a horizon that has passed s
+		g.Release()
+		return
+	}
 	if !errors.Is(err, core.ErrTooOld) {
 		t.fail("the call returned %v, want %q", err, core.ErrTooOld)
 	}
@@ -300,11 +311,11 @@ func (t *trial) required(x core.Xid) {
 	t.Helper()
 	got, ok := t.m.(core.Retainer).OldestRequired()
 	t.say("OldestRequired() = %s, %v", name(got), ok)
-	switch next := t.m.PeekNext(); {
-	case x == core.None && (ok || got != next):
-		t.fail("want %s (the result of PeekNext) and false", name(next))
-	case x != core.None && (!ok || got != x):
-		t.fail("want %s, true", name(x))
+	next, lags := t.m.PeekNext(), core.HorizonLags(t.m)
+	exact := cmp.Or(x, next)
+	t.lagged = got < exact
+	if flagged := ok == (t.lagged || x != core.None); got > exact || t.lagged && !lags || !flagged {
+		t.fail("want %s, %v; %s", name(exact), x != core.None, wrong.Fault(got, exact, flagged, lags))
 	}
 }
 
@@ -358,7 +369,8 @@ func (t *trial) excluded(want ...core.Xid) {
 		}
 	}
 	if r, ok := t.m.(core.Retainer); ok {
-		if h, _ := r.OldestRequired(); h != cutoff {
+		t.lagged = core.HorizonLags(t.m)
+		if h, _ := r.OldestRequired(); h < cutoff || h > cutoff && !t.lagged {
 			t.fail("the cutoff differs from the result of OldestRequired, which is %s", name(h))
 		}
 	}

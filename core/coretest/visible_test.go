@@ -46,7 +46,7 @@ func TestWrongBatchesAreFound(t *testing.T) {
 			return r == core.Version{Xmin: owner} || core.Visible(s, r.Xmin, r.Xmax)
 		},
 	} {
-		found := record(name, check{run: everyKindOfRow}, func() core.Manager { return batched{spec.New(), rule} })
+		found := record(name, check{run: everyKindOfRow}, func() core.Manager { return batched{spec.New(), rule} }).failures
 		if wrong := name != ""; wrong != (len(found) > 0) || wrong && !strings.Contains(found[0].Text, "VisibleBatch") {
 			t.Errorf("batch %q: found %v", name, found)
 		}

@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/record"
 	"xidlab/harness/workload"
+	"xidlab/internal/lifecycle"
 )
 
 // A cell is one load on one manager in one mode: a recording, in windows between
@@ -80,6 +81,7 @@ func broken(format string, args ...any) error { return &brokenError{fmt.Errorf(f
 // workload.ErrUnsupported.
 func (c *cell) record(ctx context.Context, until time.Time) error {
 	m := c.manager()
+	defer lifecycle.Close(m)
 	recorder := record.New(m, c.clock, c.mode.Workers, c.limits)
 	run, err := c.start(recorder)
 	if err != nil {

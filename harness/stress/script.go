@@ -130,6 +130,9 @@ func Scripts() []*Script {
 // Start implements [workload.Load]. It omits operations that need a capability
 // that the manager lacks.
 func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
+	if err := workload.NeedOpen(m, workers*(mostOpen+3)); err != nil { // with a pair and a whole transaction
+		return nil, fmt.Errorf("workload %s: %w", s.name, err)
+	}
 	r := &scriptRun{board: &board{}}
 	for i := range workers {
 		w, ok := record.WorkerOf(workload.For(m, i))

@@ -111,7 +111,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 		cfg.Clocks = []*record.Clock{record.NewYieldingCounter()}
 	}
-	s := &stress{cfg: cfg, until: time.Now().Add(cfg.Budget), began: time.Now(), rep: &Report{}, unsupported: map[string]bool{}}
+	s := &stress{cfg: cfg, until: time.Now().Add(cfg.Budget), began: time.Now(), rep: &Report{}, unsupported: map[string]int{}}
 	err := s.rounds(ctx)
 	for _, m := range cfg.Modes {
 		s.rep.Memory = max(s.rep.Memory, limits(m.Workers).Bytes(m.Workers))
@@ -128,7 +128,7 @@ type stress struct {
 	cfg          Config
 	began, until time.Time
 	rep          *Report
-	unsupported  map[string]bool // by load
+	unsupported  map[string]int // by load: the fewest workers with which it does not run
 }
 
 type pair struct {
@@ -160,7 +160,10 @@ func (s *stress) left() time.Duration {
 
 func (s *stress) rounds(ctx context.Context) error {
 	rng := rand.New(rand.NewPCG(s.cfg.Seed, 0))
-	unsupported := func(p pair) bool { return s.unsupported[p.load.Name()] }
+	unsupported := func(p pair) bool {
+		least, ok := s.unsupported[p.load.Name()]
+		return ok && p.mode.Workers >= least
+	}
 	for round := 0; s.left() > 0 && (!s.counted() || round < s.cfg.Rounds); round++ {
 		pairs := slices.DeleteFunc(s.pairs(rng), unsupported)
 		if len(pairs) == 0 {
@@ -184,8 +187,12 @@ func (s *stress) rounds(ctx context.Context) error {
 			}
 			err := s.cell(ctx, p, s.cfg.Clocks[rng.IntN(len(s.cfg.Clocks))], rng.Uint64(), share)
 			if errors.Is(err, workload.ErrUnsupported) {
-				s.note("%s does not run %s: %v", s.cfg.Name, p.load.Name(), err)
-				s.unsupported[p.load.Name()] = true
+				what := p.load.Name()
+				if strings.HasPrefix(workload.Lacks(err), "room") {
+					what += fmt.Sprintf(" with %d workers", p.mode.Workers)
+				}
+				s.note("%s does not run %s: %v", s.cfg.Name, what, err)
+				s.unsupported[p.load.Name()] = p.mode.Workers
 				continue
 			}
 			if err != nil || s.rep.Violation != nil {

@@ -15,6 +15,7 @@ import (
 	"xidlab/harness/isolation"
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
+	"xidlab/internal/lifecycle"
 )
 
 // Levels lists the store's isolation levels, weakest first.
@@ -184,6 +185,7 @@ func sizeOf(seed uint64, n int) int { return int((seed + 1) % uint64(n)) }
 
 // run makes one run, judges it, and counts what it showed.
 func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
+	defer lifecycle.Close(m)
 	_, retains := m.(core.Retainer) // only a handover needs it, not the level
 	res, err := levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel, Handover: retains})
 	skipped := errors.Is(err, errors.ErrUnsupported)

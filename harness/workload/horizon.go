@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 
@@ -17,7 +18,7 @@ func txnOldestRequired() *Mix {
 		unit:    "transaction",
 		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
 		step: func(w *mixWorker, c *calls, _ *Sampler) int {
-			alone := len(w.run.workers) == 1 // the horizon is exact only then
+			alone := len(w.run.workers) == 1 && !w.run.lags // the horizon is exact only then
 			for range horizonBatch {
 				x := c.m.Begin()
 				w.committed(x, c.m.Commit(x))
@@ -26,14 +27,15 @@ func txnOldestRequired() *Mix {
 					w.broken("OldestRequired went back from %d to %d although no guard or transaction held it back", w.horizon, h)
 				}
 				if alone && (required || h <= x) {
-					w.broken("OldestRequired is %d, %v with nothing open; xid %d has committed", h, required, x)
+					w.broken("OldestRequired is %d, %v with nothing open; xid %d has committed; "+tooLow, h, required, x)
 				}
 				w.horizon = h
 			}
 			return horizonBatch
 		},
 		finish: func(r *mixRun) ([]Metric, error) {
-			return nil, checkSoleActive(r.m, "OldestRequired", r.r.OldestRequired)
+			x := r.m.Begin() // as in checkSoleActive
+			return nil, cmp.Or(CheckHorizon(r.m, r.r, x), r.m.Commit(x))
 		},
 	}
 }
@@ -55,17 +57,17 @@ func txnOldestActive() *Mix {
 			return horizonBatch
 		},
 		finish: func(r *mixRun) ([]Metric, error) {
-			return nil, checkSoleActive(r.m, "OldestActive", r.m.OldestActive)
+			return nil, checkSoleActive(r.m)
 		},
 	}
 }
 
-// checkSoleActive checks, on an idle manager, that oldest stops at an open transaction. The
+// checkSoleActive checks, on an idle manager, that OldestActive stops at an open transaction. The
 // workers cannot check that, because they ask only after their own commits.
-func checkSoleActive(m core.Manager, method string, oldest func() (core.Xid, bool)) error {
+func checkSoleActive(m core.Manager) error {
 	x := m.Begin()
-	if got, ok := oldest(); !ok || got != x {
-		return fmt.Errorf("%s is %d, %v, though only xid %d is active", method, got, ok, x)
+	if got, ok := m.OldestActive(); !ok || got != x {
+		return fmt.Errorf("OldestActive is %d, %v, though only xid %d is active", got, ok, x)
 	}
 	return m.Commit(x)
 }

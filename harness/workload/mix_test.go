@@ -246,7 +246,7 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 		{"visible-batch/active=256", wrongView{spectest.New()}, "visible is true, want false"},
 		{"old-rows", wrongView{spectest.New()}, "visible is true, want false"},
 		{"txn-horizon/oldest=required", &fallingHorizon{Full: spectest.New()}, "went back"},
-		{"txn-horizon/oldest=required", noHorizon{spectest.New()}, "though only xid"},
+		{"txn-horizon/oldest=required", noHorizon{spectest.New()}, "too high"},
 		{"txn-horizon/oldest=active", noHorizon{spectest.New()}, "though only xid"},
 		{"status", wrongStatus{spectest.New()}, "as committed, want"},
 		{"fresh-snapshot/active=4096", wrongView{spectest.New()}, "which is active"},

@@ -39,8 +39,8 @@ func decide(r *mixRun, rng *rand.Rand, active, aborted int) error {
 			return err
 		}
 	}
-	for range youngXids {
-		r.young = append(r.young, decided{xid: r.m.Begin()})
+	if err := r.beginYoung(youngXids); err != nil {
+		return err
 	}
 	for i, at := range rng.Perm(youngXids) {
 		d := &r.young[at]

@@ -112,6 +112,9 @@ func recentRows(family, function string, check pageCheck, active int) *Mix {
 			function, workingSet, history, active, pagesPerScan*pageRows),
 		unit: "row",
 		prepare: func(r *mixRun, rng *rand.Rand) error {
+			if err := NeedOpen(r.m, active+1); err != nil {
+				return err
+			}
 			for range history - workingSet {
 				if err := r.m.Commit(r.m.Begin()); err != nil {
 					return err

@@ -96,7 +96,7 @@ func retain() *Mix {
 			x := c.m.Begin()
 			w.committed(x, c.m.Commit(x))
 			if h := w.collect(c); h > x {
-				w.broken("OldestRequired is %d, though committed xid %d is invisible to a live guard", h, x)
+				w.broken("OldestRequired is %d, though committed xid %d is invisible to a live guard; "+tooHigh, h, x)
 			}
 			if g.Includes(x) {
 				w.broken("a guard includes xid %d, which began after it", x)
@@ -107,10 +107,7 @@ func retain() *Mix {
 			return batch
 		},
 		finish: func(r *mixRun) ([]Metric, error) {
-			if h, required := r.r.OldestRequired(); required || h != r.m.PeekNext() {
-				return nil, fmt.Errorf("OldestRequired is %d, %v with nothing open; want PeekNext, %d, false", h, required, r.m.PeekNext())
-			}
-			return r.lagMetric(), nil
+			return r.lagMetric(), CheckHorizon(r.m, r.r, core.None)
 		},
 	}
 }
@@ -163,10 +160,7 @@ func everything() *Mix {
 		step: stepMixed,
 		finish: func(r *mixRun) ([]Metric, error) {
 			r.p.PruneAborted(r.m.PeekNext())
-			if h, required := r.r.OldestRequired(); required {
-				return nil, fmt.Errorf("OldestRequired is %d with nothing open; PeekNext is %d", h, r.m.PeekNext())
-			}
-			return r.lagMetric(), nil
+			return r.lagMetric(), CheckHorizon(r.m, r.r, core.None)
 		},
 	}
 }

@@ -22,6 +22,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/internal/lifecycle"
 )
 
 const (
@@ -141,6 +142,7 @@ func (r *run) await(ctx context.Context, done <-chan result.Endurance) (none res
 
 func (r *run) measure(e *result.Endurance) {
 	r.m = r.New()
+	defer lifecycle.Close(r.m)
 	if r.retainer, _ = r.m.(core.Retainer); r.retainer == nil {
 		e.Lacks = append(e.Lacks, "core.Retainer")
 	}
@@ -172,9 +174,14 @@ func (r *run) measure(e *result.Endurance) {
 
 // passes reports whether the horizon advances beyond x within a second, under one goroutine. No
 // preemption can excuse a stall there, so this finds one that began too late to reach the limit.
+// A lagging horizon gets what its contract allows.
 func (r *run) passes(x core.Xid) bool {
-	for end := r.since(r.Clock.Now()) + time.Second; r.horizon() <= x; r.settle(batch) {
-		if r.since(r.Clock.Now()) > end || r.violation.Load() != nil {
+	end, further := r.since(r.Clock.Now())+time.Second, r.settled.Load()
+	if core.HorizonLags(r.m) {
+		end, further = end+time.Second, further+core.MaxHorizonLag
+	}
+	for ; r.horizon() <= x; r.settle(batch) {
+		if r.since(r.Clock.Now()) > end && r.settled.Load() >= further || r.violation.Load() != nil {
 			return false
 		}
 	}

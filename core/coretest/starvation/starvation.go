@@ -88,7 +88,10 @@ func operationNames(m core.Manager, supported bool) (names []string) {
 // the check itself cannot be done, the error is [ErrInvisible] or wraps
 // [ErrNoVerdict].
 func Check(open func() core.Manager, name string, limit int) (worst Result, err error) {
-	m := open()
+	m := func() core.Manager {
+		defer sched.Control()() // for the goroutines that it starts
+		return open()
+	}()
 	if !slices.Contains(Operations(m), name) {
 		return worst, fmt.Errorf("no operation %q: choose from %s", name, strings.Join(Operations(m), ", "))
 	}

@@ -22,7 +22,7 @@ import (
 // functions and methods that take a manager, a snapshot or a guard.
 func TestOperationsAreComplete(t *testing.T) {
 	listed := []string{
-		"Ordered", "Collapses", "Bound", "Parts", "WithOwner", "NewGuard", // no shared state
+		"Ordered", "Collapses", "HorizonLags", "MaxOpen", "Bound", "Parts", "WithOwner", "NewGuard", // no shared state
 		"IsActive", "IsAborted", "IsPinned", // one call of Status or PinCount
 		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch
 	}

@@ -29,7 +29,7 @@ type vacuumed interface {
 // a vacuum is preempted inside the manager. If that stops reclamation, a server with many goroutines
 // grows for as long as the vacuum waits for a CPU.
 func stalledVacuum(b *testing.B, v Variant) {
-	opened := v.New()
+	opened := v.open(b)
 	if err := fallback(opened); err != nil {
 		b.Skip(err)
 	}

@@ -3,6 +3,7 @@ package workloads
 import (
 	"errors"
 	"fmt"
+	"io"
 	"runtime"
 	"slices"
 	"sync"
@@ -62,6 +63,28 @@ func (l inFull) Start(m core.Manager, workers int, seed uint64) (workload.Run, e
 	return l.Load.Start(m, workers, seed)
 }
 
+// open returns a manager that is closed after b. A failure or a skip may leave transactions open,
+// for which Close might wait.
+func (v Variant) open(b *testing.B) core.Manager {
+	m := v.New()
+	closer := func() {
+		switch c := m.(type) {
+		case io.Closer:
+			_ = c.Close()
+		case interface{ Close() }:
+			c.Close()
+		}
+	}
+	b.Cleanup(func() {
+		if b.Failed() || b.Skipped() {
+			go closer()
+		} else {
+			closer()
+		}
+	})
+	return m
+}
+
 func onAll(b *testing.B, l workload.Load, variants []Variant) {
 	for _, v := range variants {
 		b.Run("variant="+v.Name, func(b *testing.B) { run(b, l, v) })
@@ -70,7 +93,7 @@ func onAll(b *testing.B, l workload.Load, variants []Variant) {
 
 func run(b *testing.B, l workload.Load, v Variant) {
 	threads := runtime.GOMAXPROCS(0)
-	m := v.New()
+	m := v.open(b)
 	if err := fallback(m); err != nil {
 		b.Skip(err)
 	}

@@ -80,6 +80,9 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 	if workers < 1 {
 		return nil, fmt.Errorf("replay: %d workers: want at least 1", workers)
 	}
+	if err := l.checkRoom(m, workers, seed); err != nil {
+		return nil, err
+	}
 	r := &run{load: l, m: m}
 	for i, tp := range l.tapes(workers, seed) {
 		r.workers = append(r.workers, newWorker(r, workload.For(m, i), tp))

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/trace"
+	"xidlab/harness/workload"
 )
 
 // Outcomes holds a manager's answers in a serial replay.
@@ -495,8 +496,8 @@ func (s *serial) horizons() error {
 				}
 			}
 		}
-		if got, ok := s.retainer.OldestRequired(); got != want || ok != (want < next) {
-			return fmt.Errorf("OldestRequired = %d, %v, want %d, %v", got, ok, want, want < next)
+		if err := workload.CheckHorizon(s.m, s.retainer, want); err != nil {
+			return err
 		}
 	}
 	if c, ok := s.m.(core.Checkpointer); ok {

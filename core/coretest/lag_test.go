@@ -1,0 +1,76 @@
+package coretest
+
+import (
+	"math"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"xidlab/core"
+	"xidlab/internal/spectest"
+	"xidlab/variants/rwmutex"
+)
+
+func TestEngineThatDeclaresItsLimits(t *testing.T) {
+	t.Parallel()
+	for _, sessions := range []int{1, 4, 24} {
+		var opened, closed atomic.Int64
+		r := Run(t.Context(), func() core.Manager {
+			opened.Add(1)
+			return &spectest.Engine{Full: rwmutex.New(), Period: 7, Sessions: sessions, Declared: true, Closed: &closed}
+		}, time.Hour)
+		if len(r.Failures) > 0 || len(r.Skipped) == 0 || sessions > 1 && r.Passed < len(r.Skipped) || closed.Load() != opened.Load() {
+			t.Errorf("%d sessions: %d passed, %d skipped, %d of %d closed; %v", sessions, r.Passed, len(r.Skipped), closed.Load(), opened.Load(), r.Failures)
+		}
+	}
+}
+
+// The next three forget what holds the horizon back. A lag hides that from short programs.
+type (
+	forgetsGuards   struct{ *rwmutex.Manager }
+	forgetsPins     struct{ *rwmutex.Manager }
+	forgetsRetained struct{ *rwmutex.Manager }
+)
+
+func (m forgetsGuards) OldestRequired() (core.Xid, bool) {
+	if x, ok := m.OldestActive(); ok {
+		return x, true
+	}
+	return m.PeekNext(), false
+}
+
+func (forgetsPins) Pin(core.Xid) error { return nil }
+
+func (m forgetsRetained) RetainSnapshot(core.Snapshot) (core.Guard, error) {
+	return m.Retain(core.None), nil
+}
+
+func TestWrongLag(t *testing.T) {
+	t.Parallel()
+	right := func() spectest.Full { return rwmutex.New() }
+	for _, c := range []struct {
+		inner    func() spectest.Full
+		period   int
+		declared bool
+		want     string
+	}{
+		{right, 50, false, "too low: safe, but not exact; if it lags by design, add the method HorizonLags"},
+		{right, math.MaxInt, true, "it must advance"},
+		{func() spectest.Full { return forgetsGuards{rwmutex.New()} }, 5000, true, "too high: vacuum would remove"},
+		{func() spectest.Full { return forgetsPins{rwmutex.New()} }, 200, true, "too high: vacuum would remove"},
+		{func() spectest.Full { return forgetsRetained{rwmutex.New()} }, 200, true, "RetainSnapshot"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			open := func() core.Manager { return &spectest.Engine{Full: c.inner(), Period: c.period, Declared: c.declared} }
+			_, layers := suiteFor(open)
+			for _, check := range layers[0].checks {
+				if found := record("", check, open).failures; len(found) > 0 && strings.Contains(found[0].Text, c.want) {
+					return
+				}
+			}
+			t.Errorf("%T, period %d: no failure with %q", c.inner(), c.period, c.want)
+		})
+	}
+}

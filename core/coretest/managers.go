@@ -1,0 +1,56 @@
+package coretest
+
+import (
+	"xidlab/core"
+	"xidlab/internal/lifecycle"
+)
+
+// perThread is the most transactions that a thread opens without trial.begin.
+const perThread = 4
+
+// perform runs c, and closes the managers that it has opened.
+func (t *trial) perform(c check) {
+	defer lifecycle.Close(t.m)
+	defer func() { lifecycle.Close(t.other) }()
+	t.needOpen(perThread)
+	c.run(t)
+}
+
+// open returns another manager of the same kind, and closes the one that it returned before.
+func (t *trial) open() core.Manager {
+	lifecycle.Close(t.other)
+	t.other = nil // newManager may panic
+	t.other = t.newManager()
+	return t.other
+}
+
+// needOpen skips the check unless the manager has room for n open transactions.
+func (t *trial) needOpen(n int) {
+	if n > t.maxOpen {
+		t.Skipf("room for more than %d open transactions", t.maxOpen)
+	}
+}
+
+// needOneMore is needOpen for a transaction beside those that the trial has begun.
+func (t *trial) needOneMore() {
+	if len(t.has) < t.maxOpen {
+		return
+	}
+	open := 0
+	for x := range t.has {
+		if core.IsActive(t.m, x) {
+			open++
+		}
+	}
+	t.needOpen(open + 1)
+}
+
+// suiteFor returns the capabilities of the managers, and the layers that apply to them.
+func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
+	m := newManager()
+	defer lifecycle.Close(m)
+	if core.HorizonLags(m) {
+		return capabilitiesOf(m), append([]layer{{"Lag", lagging, true}}, layers...)
+	}
+	return capabilitiesOf(m), layers
+}

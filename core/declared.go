@@ -1,0 +1,40 @@
+package core
+
+import "math"
+
+// A Lagger is a manager whose horizon may be lower than the exact one even while no other call is
+// running, as a watermark is that advances periodically or in the background.
+//
+// All other rules of [Retainer.OldestRequired] hold: the horizon is never too high, moves
+// backwards only for a pin, and comes with true if it is below PeekNext. It must also advance.
+// After an instant without any transaction, guard or pin, it passes the commits before that
+// instant within [MaxHorizonLag] further transactions, unless the exact horizon does not.
+type Lagger interface {
+	// HorizonLags reports whether the horizon may lag; the result is constant.
+	HorizonLags() bool
+}
+
+// MaxHorizonLag is the number of transactions within which the horizon of a [Lagger] advances.
+// Each is Begin, Retain, Commit and Release. Background work gets two more seconds.
+const MaxHorizonLag = 1 << 16
+
+// HorizonLags reports whether m is a [Lagger] whose horizon may lag.
+func HorizonLags(m Manager) bool {
+	l, ok := m.(Lagger)
+	return ok && l.HorizonLags()
+}
+
+// A Limiter is a manager with room for a fixed number of open transactions. Beyond that number,
+// Begin and AllocateCommitted may panic or block. Checks and workloads that need more are skipped.
+type Limiter interface {
+	// MaxOpen returns the limit, or 0 for none; the result is constant.
+	MaxOpen() int
+}
+
+// MaxOpen returns the limit of a [Limiter], or [math.MaxInt] if m has none.
+func MaxOpen(m Manager) int {
+	if l, ok := m.(Limiter); ok && l.MaxOpen() > 0 {
+		return l.MaxOpen()
+	}
+	return math.MaxInt
+}

@@ -1,0 +1,28 @@
+// Package horizon words the checkers' messages about a wrong horizon, so that all of them tell
+// data loss from a safe lag.
+package horizon
+
+import "xidlab/core"
+
+// The ways in which a horizon differs from the exact one.
+const (
+	TooHigh = "too high: vacuum would remove versions that are needed"
+	TooLow  = "too low: safe, but not exact; if it lags by design, add the method HorizonLags() bool"
+
+	Backwards = "too low: safe, but below an earlier result although no older xid was pinned"
+	WrongFlag = "safe, but the boolean must say whether it is below PeekNext"
+)
+
+// Fault says what is wrong with a result that the contract does not allow. flagged is whether its
+// boolean was right, and mayLag whether it need not have been exact.
+func Fault(got, exact core.Xid, flagged, mayLag bool) string {
+	switch {
+	case got > exact:
+		return TooHigh
+	case got < exact && !mayLag:
+		return TooLow
+	case !flagged:
+		return WrongFlag
+	}
+	return Backwards
+}
