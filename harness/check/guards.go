@@ -368,7 +368,7 @@ func (c *checker) prefixes(hs []horizon) {
 				continue
 			}
 			if t.finish == none {
-				c.bad(fmt.Sprintf("%s, which is above %d, but no call committed or aborted that xid", c.say(h.q), t.x), c.with(h.q, int32(k))...)
+				c.bad(fmt.Sprintf("%s, which is above %d, but no call committed or aborted that xid; "+tooHigh, c.say(h.q), t.x), c.with(h.q, int32(k))...)
 			}
 			j := c.join()
 			c.edge(joint, j, becausePrefix, none)
@@ -395,7 +395,7 @@ func (c *checker) passed(hs []horizon) {
 		for ; len(gs) > 0 && c.txns[gs[0].hides].x < h.x; gs = gs[1:] {
 			g := gs[0]
 			if g.release == none {
-				c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a guard that was never released: %s",
+				c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a guard that was never released: %s; "+tooHigh,
 					c.say(h.q), c.txns[g.hides].x, c.say(g.op)), append(c.with(h.q, g.hides), int(g.op))...)
 			}
 			j := c.join()
@@ -437,8 +437,12 @@ func (c *checker) surelyGuarded(hs []horizon) {
 	for _, h := range hs {
 		if i := guarded.covers(h.x, c.ops[h.q].Call, c.ops[h.q].Return); i != none {
 			g, x := c.guarded[guarded.list[i].op], guarded.list[i].x
-			c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a live guard: %s", c.say(h.q), x, c.say(g.op)),
-				append(c.with(h.q, c.find(x)), int(g.op))...)
+			ops := append(c.with(h.q, c.find(x)), int(g.op))
+			replay := slices.IndexFunc(c.ops, func(o history.Op) bool { return o.Kind == history.ObserveCommitted && o.Granted() && o.Xid == x })
+			if replay >= 0 && !slices.Contains(ops, replay) {
+				ops = append(ops, replay)
+			}
+			c.bad(fmt.Sprintf("%s, which is above %d, but that xid is invisible to a live guard: %s; "+tooHigh, c.say(h.q), x, c.say(g.op)), ops...)
 		}
 	}
 }

@@ -123,7 +123,7 @@ func (c *checker) pinSpans() {
 func (c *checker) pinnedBelow(q int32, x core.Xid) {
 	if i := c.pinsBelow.covers(x, c.ops[q].Call, c.ops[q].Return); i != none {
 		s := &c.pinned[i]
-		c.bad(fmt.Sprintf("%s, but %d was pinned throughout the call: %s", c.say(q), s.x, c.say(s.op)), int(s.op), int(q))
+		c.bad(fmt.Sprintf("%s, but %d was pinned throughout the call: %s"+c.ifHorizon(q), c.say(q), s.x, c.say(s.op)), int(s.op), int(q))
 	}
 }
 

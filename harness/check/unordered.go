@@ -102,7 +102,7 @@ func (c *checker) surelyActive(hs []horizon) {
 	for _, h := range hs {
 		if i := active.covers(h.x, c.ops[h.q].Call, c.ops[h.q].Return); i != none {
 			s := &active.list[i]
-			c.bad(fmt.Sprintf("%s, which is above %d, but that xid was active throughout the call", c.say(h.q), s.x), c.with(h.q, s.op)...)
+			c.bad(fmt.Sprintf("%s, which is above %d, but that xid was active throughout the call; "+tooHigh, c.say(h.q), s.x), c.with(h.q, s.op)...)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
+	wrong "xidlab/internal/horizon"
 )
 
 // say is an operation in words: "OldestActive() = 3 true on worker 2". Long sets
@@ -102,6 +103,13 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 		add(st.from)
 		add(st.to)
 		add(c.lookupBehind(st))
+		if g := c.guardBehind(st); g != nil {
+			nodes = append(nodes, g.base, g.op, c.txns[g.hides].commit)
+			support = append(support, fmt.Sprintf("%s is invisible to %s", c.nameNode(c.txns[g.hides].commit), c.name(g.op)))
+		}
+		if len(circle) == 2 && (st.why == becauseGuard || st.why == becausePrefix) && c.ifHorizon(c.opOf(st.to)) != "" {
+			support = append(support, "The horizon is "+tooHigh)
+		}
 		for _, h := range c.heldBy[st.to] {
 			add(h)
 		}
@@ -116,6 +124,26 @@ func (c *checker) witness(circle []step, support []string, nodes []int32) *Viola
 	}
 	text := strings.Join(append([]string{strings.Join(facts[:n], "; ") + last}, support...), ". ")
 	return c.violation(text, append(because, support...), ops)
+}
+
+const tooHigh = wrong.TooHigh
+
+// ifHorizon returns the end of a message about a result of q that is too high.
+func (c *checker) ifHorizon(q int32) string {
+	if q != none && (c.ops[q].Kind == history.OldestRequired || c.ops[q].Kind == history.CheckpointProjection) {
+		return "; " + tooHigh
+	}
+	return ""
+}
+
+// guardBehind returns the guard whose release must precede a horizon according to st, or nil.
+func (c *checker) guardBehind(st step) *guard {
+	for _, g := range c.guarded {
+		if st.why == becauseGuard && g.release == st.from && g.hides != none {
+			return g
+		}
+	}
+	return nil
 }
 
 // lookupBehind returns the Lookup that gave the answer on which st rests, or none if the
