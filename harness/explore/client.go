@@ -28,8 +28,9 @@ type client struct {
 	known               []core.Xid // handed out, in the order of the operations
 	final               []uint64   // see probe
 
-	bodies  []func()
-	started bool // the setup of this execution has returned
+	bodies     []func()
+	started    bool // the setup of this execution has returned
+	unclosable bool // Close has blocked or panicked once
 }
 
 // A uniqueKey is what the client stores under a key.
@@ -42,8 +43,11 @@ type version struct{ xmin, xmax core.Xid }
 
 func newClient(s *script, open func() core.Manager) *client {
 	ops := len(s.stepsOfThreads())
+	sched.Reset()
+	m := open()
+	defer closeManager(m)
 	c := &client{
-		script: s, open: open, traits: traitsOf(open()),
+		script: s, open: open, traits: traitsOf(m),
 		xids:   make([]core.Xid, len(s.vars)),
 		snaps:  make([]core.Snapshot, len(s.vars)),
 		guards: make([]core.Guard, len(s.vars)),
@@ -75,6 +79,9 @@ func (c *client) start() []func() {
 	clear(c.guards)
 	clear(c.keys)
 	c.sequence(c.script.setup, c.setup, c.setupNext)
+	if len(c.setup) > 0 { // otherwise the threads also race with the start of the goroutines
+		sched.Settle()
+	}
 	c.started = true
 	return c.bodies
 }
@@ -84,7 +91,9 @@ func (c *client) start() []func() {
 func (c *client) finish() *sched.Failure {
 	return sched.Sequential(func() {
 		c.conclude()
+		sched.Settle()
 		c.checkLeaks()
+		c.unclosable = c.unclosable || !closeManager(c.m)
 	})
 }
 
@@ -129,11 +138,17 @@ func (c *client) eachAnswer(f func(*step, *answer)) {
 	}
 }
 
+// idleEvery is after how many sequential operations the manager's background work gets its time.
+const idleEvery = 16
+
 func (c *client) sequence(steps []step, answers []answer, nexts []core.Xid) {
 	for i := range steps {
 		c.do(&steps[i], &answers[i])
 		if !c.asked {
 			nexts[i] = c.m.PeekNext()
+		}
+		if (i+1)%idleEvery == 0 {
+			sched.Idle()
 		}
 	}
 }

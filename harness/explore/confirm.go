@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"xidlab/core"
 	"xidlab/internal/sched"
 )
 
@@ -21,11 +20,9 @@ var errUnrepeatable = fmt.Errorf("%w: the same schedule gave different results: 
 
 // checkVisible refuses m before s runs on it: a thread that waited for a standard lock
 // would block the scheduler.
-func (s *script) checkVisible(m core.Manager) error {
-	if len(s.threads) > 1 {
-		if found := sched.Unscheduled(m); found != "" {
-			return fmt.Errorf("%w: %s is not instrumented", ErrInvisible, found)
-		}
+func (s *script) checkVisible(m specimen) error {
+	if len(s.threads) > 1 && m.unscheduled != "" {
+		return fmt.Errorf("%w: %s is not instrumented", ErrInvisible, m.unscheduled)
 	}
 	return nil
 }

@@ -1,10 +1,6 @@
 package explore
 
-import (
-	"strings"
-
-	"xidlab/core"
-)
+import "strings"
 
 // forms has each operation of a manager without serializable transactions once, as it can be called after
 // crossingSetup; Includes twice, since what it needs depends on whom it is asked
@@ -68,16 +64,16 @@ func Crossings() (programs []Program) {
 
 // fitSetup removes from a crossing's set-up what m cannot do. Otherwise every crossing would
 // be skipped, and operations that block would pass as wait-free.
-func fitSetup(text string, m core.Manager) string {
+func fitSetup(text string, have capability) string {
 	threads, ok := strings.CutPrefix(text, crossingSetup)
 	if !ok {
 		return text
 	}
 	setup := crossingSetup
-	if _, ok := m.(core.Pinner); !ok {
+	if have&pins == 0 {
 		setup = strings.Replace(setup, " Pin(1)", "", 1)
 	}
-	if _, ok := m.(core.Retainer); !ok && !strings.Contains(threads, "(g)") {
+	if have&retains == 0 && !strings.Contains(threads, "(g)") {
 		setup = strings.Replace(setup, " g=Retain", "", 1)
 	}
 	return setup + threads

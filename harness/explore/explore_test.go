@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 	"xidlab/internal/sched"
 )
 
@@ -151,7 +152,7 @@ func TestReplaySetup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "in the sequential setup: OldestRequired = 1, want exactly 2, since no other call was running"
+	want := "in the sequential setup: OldestRequired = 1, want exactly 2, since no other call was running; " + horizon.TooLow
 	if r.Failure != NotLinearizable || !slices.Equal(r.Witness, []string{want}) {
 		t.Errorf("%q %q, want %q", r.Failure, r.Witness, want)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/horizon"
 )
 
 // A follower is the specification as it follows a manager's answers: step by
@@ -415,6 +416,10 @@ func (f *follower) retainSnapshot(st *step, a *answer) bool {
 func (f *follower) lookup(snap int, x core.Xid, a *answer) bool {
 	s := f.snaps[snap]
 	want, err := s.Lookup(x)
+	if want && !a.yes && a.refused.kind == noError && f.vagueGap && f.nobodys(x) {
+		f.m.HadReserved(x + 1) // as for Status: the gap began above x
+		want, err = s.Lookup(x)
+	}
 	mayBeBelow := x < s.Bound() || f.asked && !slices.Contains(f.replayed, at(s))
 	if err == nil && a.refused.kind == noError && !want && mayBeBelow && f.m.Status(x) != core.Active && f.nobodys(x) {
 		known := f.said(x)
@@ -486,11 +491,12 @@ func (f *follower) required(h core.Xid, ok, alone bool) bool {
 			f.m.Reserve(h + 1) // it is below the bound
 		}
 	}
-	if alone && (h != want || ok != (want < f.m.PeekNext())) {
-		return f.no("exactly %s, since no other call was running", nameXid(want))
-	}
-	if !f.m.OldestRequiredAs(h, ok) {
-		return f.no("at most %s, and not below an earlier result", nameXid(want))
+	mayLag := !alone || f.lags
+	switch fault := horizon.Fault(h, want, ok == (h < f.m.PeekNext()), mayLag); {
+	case !mayLag && (h != want || ok != (want < f.m.PeekNext())):
+		return f.no("exactly %s, since no other call was running; %s", nameXid(want), fault)
+	case !f.m.OldestRequiredAs(h, ok):
+		return f.no("at most %s, and not below an earlier result; %s", nameXid(want), fault)
 	}
 	return true
 }
@@ -553,6 +559,9 @@ func (f *follower) ends(got []uint64) bool {
 		return false
 	}
 	q := questions{follow: got, may: f.mayForget, explain: f.explain}
+	if f.lags {
+		q.lagged = f.m.OldestRequiredAs
+	}
 	if f.vagueGap {
 		q.horizon = func(h core.Xid) { f.reservedBelow(h) }
 	}

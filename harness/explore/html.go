@@ -19,7 +19,7 @@ var reportTemplate = template.Must(template.New("report").Funcs(template.FuncMap
 func (r *Report) WriteHTML(w io.Writer) error {
 	p := pageData{Report: r, Title: r.title()}
 	for t := range r.threads() {
-		p.Lanes = append(p.Lanes, gridLane{threadName(t), t + 2})
+		p.Lanes = append(p.Lanes, gridLane{r.laneName(t), t + 2})
 	}
 	rows := r.rows()
 	boxes := make([]int, len(r.Ops)) // of the operations that were called

@@ -30,7 +30,7 @@ func (r *Report) WriteText(w io.Writer) error {
 	b.WriteString("\n")
 	paragraph(&b, "program   ", r.Text)
 	if r.About != "" {
-		paragraph(&b, "about     ", r.About)
+		paragraph(&b, "purpose   ", "the program was written to look for this, which need not be the cause: "+r.About)
 	}
 	if len(r.Before) > 0 {
 		b.WriteString("\nfirst\n")
@@ -86,7 +86,7 @@ func (r *Report) writeLanes(b *strings.Builder) {
 	width := (textWidth-numberWidth)/n - 1 // of a lane, without the space before it
 	rail := make([]string, n)              // what stands in the lanes meanwhile
 	for t := range rail {
-		rail[t] = threadName(t)
+		rail[t] = wrap(r.laneName(t), width)[0]
 	}
 	line := func(number string) {
 		s := fmt.Sprintf("%*s", numberWidth, number)

@@ -29,6 +29,15 @@ const (
 func (m *minimiser) minimise(s *script, schedule sched.Schedule) (*script, sched.Schedule) {
 	search := m.cfg
 	search.MaxExecutions, search.Part, search.Parts = dropExecutions, 0, 0
+	if len(s.setup) > maxOps { // starting again after each operation would take too long
+		for i := len(s.setup) - 1; i >= 0; i-- {
+			if smaller := s.without(i); smaller != nil {
+				if found := m.search(smaller, search, false); found != nil {
+					s, schedule = smaller, found
+				}
+			}
+		}
+	}
 	for again := true; again; {
 		again = false
 		for _, smaller := range s.withoutOne() {

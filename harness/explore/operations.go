@@ -143,6 +143,7 @@ var capabilityNames = []string{"Retainer", "Pinner", "Pruner", "Recoverer", "Che
 type traits struct {
 	ordered   bool
 	collapses bool
+	lags      bool
 	have      capability
 }
 
@@ -156,7 +157,7 @@ func (t traits) had(set core.XidSet, known []core.Xid) core.XidSet {
 }
 
 func traitsOf(m core.Manager) traits {
-	return traits{m.Ordered(), core.Collapses(m), capabilitiesOf(m)}
+	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m)}
 }
 
 func capabilitiesOf(m core.Manager) (c capability) {

@@ -47,13 +47,16 @@ const progressSteps = 1000
 // accesses stays bounded as interference grows; see [Ladders].
 func Progress(ctx context.Context, open func() core.Manager, p Program, executions int) ([]OpProgress, error) {
 	defer sched.Control()()
-	m := open()
-	p.Text = fitSetup(p.Text, m)
+	m, err := examineNew(open)
+	if err != nil {
+		return nil, err
+	}
+	p.Text = fitSetup(p.Text, m.have)
 	s, err := p.parse()
 	if err != nil {
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
-	if len(capabilitiesOf(m).lacks(s.needs)) > 0 {
+	if len(m.lacks(s)) > 0 {
 		return nil, nil
 	}
 	if err := s.checkVisible(m); err != nil {
@@ -70,8 +73,9 @@ func Progress(ctx context.Context, open func() core.Manager, p Program, executio
 	if g.undecided != nil {
 		return nil, g.undecided
 	}
-	for t, steps := range longest {
-		for after := 0; after < steps && !g.settled(p); after++ {
+	for i := range longest {
+		t := (i + len(s.threads)) % len(longest) // the manager's goroutines first
+		for after := 0; after < longest[t] && !g.settled(p); after++ {
 			g.search(ctx, &sched.Suspension{Thread: t, After: after})
 		}
 	}
@@ -128,7 +132,10 @@ func (g *progress) search(ctx context.Context, suspend *sched.Suspension) []int 
 			}
 			return false
 		}
-		for t := range longest {
+		for t := range x.Threads() {
+			if t == len(longest) {
+				longest = append(longest, 0)
+			}
 			longest[t] = max(longest[t], x.ThreadSteps(t))
 		}
 		g.buf = x.Ops(g.buf[:0])

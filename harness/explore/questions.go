@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 )
 
 // The final questions are asked of the manager when everything has ended, and
@@ -18,8 +19,9 @@ type questions struct {
 
 	// For the specification, which follows where a manager may choose.
 	follow  []uint64
-	may     func(core.Snapshot) bool // whether it may no longer know
-	horizon func(core.Xid)           // if not nil, is told the manager's horizon before it is asked for its own
+	may     func(core.Snapshot) bool  // whether it may no longer know
+	horizon func(core.Xid)            // if not nil, is told the manager's horizon before it is asked for its own
+	lagged  func(core.Xid, bool) bool // if not nil, reports whether the manager's horizon is allowed
 
 	explain bool
 	names   []string // of the words, if explain is on
@@ -190,6 +192,9 @@ func (q *questions) difference(i int) string {
 		return "a result of the final checks is missing"
 	}
 	name := q.names[i]
+	if name == "OldestRequired" {
+		return q.wrongHorizon(i)
+	}
 	what, member := strings.CutPrefix(name, memberOf)
 	what, size := strings.CutPrefix(what, sizeOf)
 	if !member && !size {
@@ -199,6 +204,19 @@ func (q *questions) difference(i int) string {
 		i--
 	}
 	return fmt.Sprintf("in the end %s is %s, want %s", what, setText(q.follow[i:]), setText(q.words[i:]))
+}
+
+// wrongHorizon is difference for a horizon, which depends on the guards released so far.
+func (q *questions) wrongHorizon(i int) string {
+	when := "in the end"
+	for k, name := range q.names[:i] {
+		if strings.HasPrefix(name, "Release(") && q.words[k] == yes {
+			when = strings.TrimSuffix(when, ",") + ", after " + strings.Replace(name, "()", " of an unnamed guard", 1) + ","
+		}
+	}
+	got, exact := core.Xid(q.follow[i]), core.Xid(q.words[i])
+	fault := horizon.Fault(got, exact, q.follow[i+1] == truth(q.follow[i] < q.follow[0]), q.lagged != nil)
+	return fmt.Sprintf("%s OldestRequired is %s, want %s; %s", when, nameXid(got), nameXid(exact), fault)
 }
 
 func setText(words []uint64) string {
@@ -235,7 +253,13 @@ func (q *questions) required(m core.Manager, of traits) {
 		if i := len(q.words); q.horizon != nil && i < len(q.follow) {
 			q.horizon(core.Xid(q.follow[i]))
 		}
-		h, ok := m.(core.Retainer).OldestRequired()
+		var h core.Xid
+		var ok bool
+		if i := len(q.words); q.lagged != nil && i+1 < len(q.follow) && q.lagged(core.Xid(q.follow[i]), q.follow[i+1] == yes) {
+			h, ok = core.Xid(q.follow[i]), q.follow[i+1] == yes
+		} else {
+			h, ok = m.(core.Retainer).OldestRequired()
+		}
 		q.put(uint64(h), "OldestRequired")
 		q.put(truth(ok), "OldestRequired, whether any xid is required")
 	}

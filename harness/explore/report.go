@@ -2,6 +2,7 @@ package explore
 
 import (
 	"path"
+	"slices"
 	"strconv"
 
 	"xidlab/internal/sched"
@@ -133,6 +134,14 @@ func (r *Report) title() string {
 		return r.Program
 	}
 	return r.Program + " on " + r.Variant
+}
+
+// laneName also says whether the manager has started the thread.
+func (r *Report) laneName(t int) string {
+	if len(r.Ops) > 0 && !slices.ContainsFunc(r.Ops, func(o ReportOp) bool { return o.Thread >= t }) {
+		return threadName(t) + " (goroutine)"
+	}
+	return threadName(t)
 }
 
 // threadName is that of a schedule's text.

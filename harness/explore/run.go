@@ -65,8 +65,11 @@ func Search(ctx context.Context, open func() core.Manager, p Program, cfg Config
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
 	defer sched.Control()()
-	m := open()
-	r := &Result{Lacks: capabilitiesOf(m).lacks(s.needs)}
+	m, err := examineNew(open)
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{Lacks: m.lacks(s)}
 	if len(r.Lacks) > 0 {
 		return r, nil
 	}
@@ -117,8 +120,11 @@ func Replay(open func() core.Manager, p Program, schedule Schedule) (*Report, er
 		return nil, fmt.Errorf("program %s: %w", p.Name, err)
 	}
 	defer sched.Control()()
-	m := open()
-	if lacks := capabilitiesOf(m).lacks(s.needs); len(lacks) > 0 {
+	m, err := examineNew(open)
+	if err != nil {
+		return nil, err
+	}
+	if lacks := m.lacks(s); len(lacks) > 0 {
 		return nil, fmt.Errorf("program %s needs %v, which the manager does not have", p.Name, lacks)
 	}
 	if err := s.checkVisible(m); err != nil {

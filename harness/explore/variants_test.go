@@ -8,10 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/core"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/testsize"
 	"xidlab/variants"
+	"xidlab/variants/epoch"
 )
 
 // TestVariants runs a little of every program on every variant. The whole search
@@ -136,5 +138,16 @@ func TestReleaseWaitsForRetryingPrune(t *testing.T) {
 	list, err := explore.Progress(t.Context(), v.Small, p, explore.ProgressExecutions)
 	if err != nil || !slices.ContainsFunc(list, func(o explore.OpProgress) bool { return o.Op == "Release" && o.Blocked != "" }) {
 		t.Errorf("%s: %+v, %v; want a Release that blocks", p.Name, list, err)
+	}
+}
+
+// A lookup may be the first answer to show that an xid was reserved before a gap began.
+func TestLookupInsideAGap(t *testing.T) {
+	open := func() core.Manager { return epoch.With(epoch.Options{Segment: 8, Block: 4, Cursors: 2}) }
+	for _, end := range []string{"Includes(s, 3) Status(3)", "Status(3) Includes(s, 3)", "Scan(s, 2) Includes(s, 3) Includes(s, 5)"} {
+		r, err := explore.Run(t.Context(), open, explore.Program{Text: "ObserveCommitted(5) || x=Begin s=Snapshot; " + end}, sched.Config{})
+		if err != nil || !r.Stats.Complete {
+			t.Errorf("%s: %+v, %v", end, r, err)
+		}
 	}
 }

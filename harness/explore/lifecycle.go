@@ -1,0 +1,78 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+
+	"xidlab/core"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/sched"
+)
+
+// A specimen is what one manager shows about all of its kind.
+type specimen struct {
+	traits
+	maxOpen     int
+	unscheduled string // see sched.Unscheduled
+}
+
+// examineNew opens and closes a manager. The process must be controlled.
+func examineNew(open func() core.Manager) (s specimen, err error) {
+	defer func() {
+		switch p := recover().(type) {
+		case nil:
+		case sched.Undecided:
+			err = fmt.Errorf("%w: %s", ErrNoVerdict, p)
+		default:
+			panic(p)
+		}
+	}()
+	sched.Reset()
+	m := open()
+	defer closeManager(m)
+	return specimen{traitsOf(m), core.MaxOpen(m), sched.Unscheduled(m)}, nil
+}
+
+// closeManager reports whether Close has returned. As in [lifecycle.Close], it need not.
+func closeManager(m core.Manager) bool {
+	closer := lifecycle.Closer(m)
+	return closer == nil || sched.Sequential(closer) == nil
+}
+
+// lacks returns what the managers would need to run s.
+func (m specimen) lacks(s *script) []string {
+	lacks := m.have.lacks(s.needs)
+	if s.mostOpen() > m.maxOpen {
+		lacks = append(lacks, fmt.Sprintf("room for more than %d open transactions", m.maxOpen))
+	}
+	return lacks
+}
+
+// mostOpen bounds the transactions that are open at once.
+func (s *script) mostOpen() (most int) {
+	open := map[int]bool{} // by variable
+	for i, st := range slices.Concat(s.setup, slices.Concat(s.threads...), s.end) {
+		switch alone := i < len(s.setup); {
+		case st.op.allocates():
+			most = max(most, len(open)+1)
+			if st.op == opBegin || !alone {
+				open[st.dst] = true
+			}
+		case alone && (st.op == opRollback || st.op == opCommit && s.needs&serializes == 0):
+			delete(open, st.args[0].v)
+		}
+	}
+	return most
+}
+
+// Operations returns the names of the operations of a [Program] that the managers support.
+func Operations(open func() core.Manager) (names []string, err error) {
+	defer sched.Control()()
+	m, err := examineNew(open)
+	for _, o := range operations {
+		if o.needs&^m.have == 0 {
+			names = append(names, o.name)
+		}
+	}
+	return names, err
+}
