@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"xidlab/harness/explore"
+	"xidlab/internal/progen"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -44,6 +45,9 @@ func anyProgram(ctx context.Context, name string) (o Outcome) {
 	m, err := FindMutant(name)
 	if err != nil {
 		return Outcome{Error: err.Error()}
+	}
+	if name := m.Killer(variants.Explore); progen.Find(name) != nil {
+		return searchEach(ctx, m.New, explore.Program{Name: name}, onePreemption)
 	}
 	for p, most := range attempts(explore.Programs, m.Killer(variants.Explore|variants.Race), 300, 10_000, 100_000, 0) {
 		cfg := sched.Config{MaxExecutions: most}

@@ -36,7 +36,7 @@ func (plan *Plan) Jobs() (jobs []Job) {
 				s.Program.Asked = plan.Asked
 				s.Deepen = large && plan.Deepen
 				parts := 1
-				if !s.Deepen && len(plan.Programs)*len(plan.Subjects) < plan.Processes {
+				if !s.Deepen && !s.isFamily() && len(plan.Programs)*len(plan.Subjects) < plan.Processes {
 					parts = plan.Processes
 				}
 				for part := range parts {

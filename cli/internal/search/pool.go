@@ -32,6 +32,9 @@ type Pool struct {
 // generous is how many times its share a job may take.
 const generous = 8
 
+// familyShare is the part of the budget, as a divisor, that the generated families may take.
+const familyShare = 4
+
 // grace is what a worker may take beyond the limit of its job before it is taken
 // to hang: long, as that of a variant is a failure, and a machine may be busy.
 const grace = 2 * time.Minute
@@ -47,6 +50,12 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 	outcomes := make([]*Outcome, len(jobs))
 	var mu sync.Mutex
 	next := 0
+	var families time.Duration
+	for i := range jobs {
+		if jobs[i].isFamily() {
+			families++
+		}
+	}
 	hung := map[string]bool{} // variants; each further job could take the whole grace again
 	take := func() int {
 		mu.Lock()
@@ -61,6 +70,9 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 		share := left * time.Duration(p.Processes) / time.Duration(len(jobs)-next)
 		if !jobs[next].Deepen {
 			share *= generous
+		}
+		if jobs[next].isFamily() {
+			share = max(share/generous, p.Budget*time.Duration(p.Processes)/familyShare/families)
 		}
 		jobs[next].Limit = max(min(share, left), p.Least)
 		next++

@@ -9,7 +9,9 @@ import (
 	"io"
 	"strings"
 
+	"xidlab/core"
 	"xidlab/core/coretest/starvation"
+	"xidlab/internal/sched"
 	"xidlab/variants"
 )
 
@@ -24,7 +26,13 @@ func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Varian
 		return 0, err
 	}
 	defer off()
-	for _, op := range starvation.Operations(open()) {
+	var m core.Manager
+	release := sched.Control() // for the goroutines that it starts
+	failure := sched.Sequential(func() { m = open() })
+	if release(); failure != nil {
+		return 0, fmt.Errorf("%s: %w: %s", j.subject(), starvation.ErrNoVerdict, failure.Text)
+	}
+	for _, op := range starvation.Operations(m) {
 		if err := ctx.Err(); err != nil {
 			return starved, err
 		}
@@ -39,7 +47,7 @@ func Starvation(ctx context.Context, w io.Writer, j *Job, list []variants.Varian
 			return starved, err
 		}
 	}
-	if skipped := starvation.Skipped(open()); len(skipped) > 0 {
+	if skipped := starvation.Skipped(m); len(skipped) > 0 {
 		_, err = fmt.Fprintf(w, "%s: skipped for lack of a capability, also as background load: %s\n", j.subject(), strings.Join(skipped, ", "))
 	}
 	return starved, err

@@ -29,12 +29,7 @@ func (c *cell) add(o *Outcome) {
 		c.Exhausted, c.cfg = true, o.Config
 	}
 	c.ended++
-	c.Executions += o.Stats.Executions
-	c.Redundant += o.Stats.Redundant
-	c.Steps += o.Stats.Steps
-	c.Cut += o.Stats.Cut
-	c.Longest = max(c.Longest, o.Stats.Longest)
-	c.Exhausted = c.Exhausted && o.Stats.Exhausted
+	addStats(&c.Stats, o.Stats)
 	c.Complete = o.Stats.Complete // of parts none is
 	c.took += o.Took
 	c.noVerdict = cmp.Or(c.noVerdict, o.NoVerdict)
@@ -43,6 +38,16 @@ func (c *cell) add(o *Outcome) {
 	if c.worst == nil && (c.lacks || c.wrong) {
 		c.worst = o
 	}
+}
+
+// addStats adds all of s but Complete.
+func addStats(sum *sched.Stats, s sched.Stats) {
+	sum.Executions += s.Executions
+	sum.Redundant += s.Redundant
+	sum.Steps += s.Steps
+	sum.Cut += s.Cut
+	sum.Longest = max(sum.Longest, s.Longest)
+	sum.Exhausted = sum.Exhausted && s.Exhausted
 }
 
 // complete reports whether every order of accesses has been seen.

@@ -99,6 +99,9 @@ func (w *Worker) do(j *Job) (o Outcome) {
 	if j.Any {
 		return anyProgram(ctx, j.Mutant)
 	}
+	if j.isFamily() {
+		return searchFamily(ctx, open, j)
+	}
 	if j.Deepen {
 		return deepen(ctx, open, j)
 	}
@@ -122,9 +125,9 @@ func deepen(ctx context.Context, open opener, j *Job) (o Outcome) {
 	if o.Violation != nil && o.Violation.Cut { // there is more time than it was given
 		o.Violation.Minimise(ctx, open, o.Config)
 	}
-	for cfg := j.Config; o.Error == "" && o.NoVerdict == "" && o.Violation == nil && !o.Stats.Complete && len(o.Lacks) == 0 && ctx.Err() == nil; cfg.Bound++ {
+	for cfg := j.Config; !o.ended() && !o.Stats.Complete && ctx.Err() == nil; cfg.Bound++ {
 		next := search(ctx, open, j.Program, cfg)
-		if next.Error == "" && next.NoVerdict == "" && next.Violation == nil && !next.Stats.Exhausted && o.Stats.Exhausted {
+		if !next.ended() && !next.Stats.Exhausted && o.Stats.Exhausted {
 			break // the last bound is what can be said
 		}
 		o = next

@@ -14,6 +14,7 @@ import (
 	"xidlab/core/coretest"
 	"xidlab/core/coretest/starvation"
 	"xidlab/harness/explore"
+	"xidlab/internal/progen"
 	"xidlab/internal/sched"
 	"xidlab/internal/testsize"
 )
@@ -33,7 +34,7 @@ func TestFaultsAreListed(t *testing.T) {
 				if ops := starvation.Operations(m.New()); name != "" && !slices.Contains(ops, name) {
 					t.Errorf("%s: there is no operation %q: choose from %v", m.Name, name, ops)
 				}
-			} else if name != "" && !slices.ContainsFunc(programs, func(p explore.Program) bool { return p.Name == name }) {
+			} else if name != "" && progen.Find(name) == nil && !slices.ContainsFunc(programs, func(p explore.Program) bool { return p.Name == name }) {
 				t.Errorf("%s: there is no program %q: xbench explore -list names them", m.Name, name)
 			}
 		}

@@ -467,18 +467,34 @@ type page struct {
 }
 
 func (o *oldCommits) add(x core.Xid, csn uint64) {
-	o.mutex.Lock()
-	defer o.mutex.Unlock()
-	s := o.state.Write()
-	if s.pages == nil {
-		s.pages = map[core.Xid]*page{}
+	switch fault.On {
+	case "commitcache/page-csn-falls":
+		o.mutex.Lock()
+		defer o.mutex.Unlock()
+		s := o.state.Write()
+		if s.pages == nil {
+			s.pages = map[core.Xid]*page{}
+		}
+		p := s.pages[x/pageXids]
+		if p == nil {
+			p = new(page)
+			s.pages[x/pageXids] = p
+		}
+		p.csns[x%pageXids], p.newest = csn, csn
+	default:
+		o.mutex.Lock()
+		defer o.mutex.Unlock()
+		s := o.state.Write()
+		if s.pages == nil {
+			s.pages = map[core.Xid]*page{}
+		}
+		p := s.pages[x/pageXids]
+		if p == nil {
+			p = new(page)
+			s.pages[x/pageXids] = p
+		}
+		p.csns[x%pageXids], p.newest = csn, max(p.newest, csn)
 	}
-	p := s.pages[x/pageXids]
-	if p == nil {
-		p = new(page)
-		s.pages[x/pageXids] = p
-	}
-	p.csns[x%pageXids], p.newest = csn, max(p.newest, csn)
 }
 
 func (o *oldCommits) finishedBy(x core.Xid, at uint64) answer {
@@ -1042,4 +1058,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	}
 }
 
-const Edits = 0x9aedd8eb7eeda0a5
+const Edits = 0xe6870d8fe86a8f8b

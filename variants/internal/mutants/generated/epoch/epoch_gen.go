@@ -3323,4 +3323,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x27637dcb2370a7c3
+const Edits = 0xbe8ac771a5e71f21

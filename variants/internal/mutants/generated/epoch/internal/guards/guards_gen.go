@@ -146,6 +146,27 @@ func (t *Table) rebuild(scope scope) uint64 {
 		}
 		t.review(slots, held)
 		return oldest
+	case "epoch/index-skips-slot":
+		now := t.clock.Now()
+		slots := t.all()
+		var entries []entry
+		oldest, held := uint64(clock.Never), 0
+		for _, s := range slots {
+			w := s.inspect(0)
+			if w&stateMask != 0 {
+				held++
+			}
+			if s.protects(w, forHorizon) <= now {
+				entries = append(entries, entry{w, s})
+			}
+			oldest = min(oldest, s.protects(w, scope))
+		}
+		if entries != nil {
+			slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.word, b.word) })
+			t.index.listing.Store(&listing{entries: entries})
+		}
+		t.review(slots, held)
+		return oldest
 	case "epoch/claim-protects-all":
 		now := t.clock.Now()
 		slots := t.all()

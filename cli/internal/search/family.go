@@ -1,0 +1,109 @@
+//go:build sim
+
+package search
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"xidlab/harness/explore"
+	"xidlab/internal/progen"
+	"xidlab/internal/sched"
+)
+
+// Programs returns a program that stands for each generated family, and then the written ones.
+func Programs() (all []explore.Program) {
+	for _, f := range progen.Families {
+		all = append(all, explore.Program{Name: f.Name, About: f.Purpose, Text: f.Shape})
+	}
+	return append(all, explore.Programs...)
+}
+
+// FindProgram is [explore.Find] among [Programs].
+func FindProgram(nameOrText string) (explore.Program, error) {
+	all := Programs()
+	if i := slices.IndexFunc(all, func(p explore.Program) bool { return p.Name == nameOrText }); i >= 0 {
+		return all[i], nil
+	}
+	return explore.Find(nameOrText)
+}
+
+func (j *Job) isFamily() bool { return progen.Find(j.Program.Name) != nil }
+
+const (
+	familySamples = 200              // executions of each program under a random strategy
+	minimiseLimit = 20 * time.Second // beyond the job's own: a long program is unreadable as it is
+)
+
+// onePreemption reaches every program of a family soon. It stalls each thread at each of its steps.
+var onePreemption = sched.Config{Strategy: sched.DFS, Bound: 1, Seed: 1}
+
+// searchFamily first searches all programs with onePreemption if the job asks for a complete
+// search, so that there is a bound to report when time runs out.
+func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
+	passes := []sched.Config{j.Config}
+	switch j.Config.Strategy {
+	case sched.DPOR:
+		passes = []sched.Config{onePreemption, j.Config}
+	case sched.PCT, sched.Random:
+		passes[0].MaxExecutions = familySamples
+	}
+	for _, cfg := range passes {
+		cfg.Seed = j.Config.Seed
+		next := searchEach(ctx, open, j.Program, cfg)
+		if o.Stats.Exhausted && !next.Stats.Exhausted && !next.ended() {
+			break
+		}
+		if o = next; o.ended() || !o.Stats.Exhausted || o.Stats.Complete {
+			break
+		}
+	}
+	if o.Violation != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), minimiseLimit)
+		defer cancel()
+		o.Violation.Minimise(ctx, open, o.Config)
+	}
+	return o
+}
+
+// ended reports whether more time would not change o.
+func (o *Outcome) ended() bool {
+	return o.Violation != nil || o.Error != "" || o.NoVerdict != "" || len(o.Lacks) > 0
+}
+
+// searchEach searches the programs that p stands for, up to the first violation. It leaves out
+// those that need more open transactions than the manager has room for.
+func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
+	defer sched.Control()() // saves the package-level variables once
+	supported, err := explore.Operations(open)
+	if err != nil {
+		return outcomeOf(err)
+	}
+	has := func(operation string) bool { return slices.Contains(supported, operation) }
+	o := Outcome{Config: cfg, Stats: sched.Stats{Exhausted: true, Complete: true}}
+	var lacks []string
+	for _, p.Text = range progen.Find(p.Name).Texts(has, cfg.Seed) {
+		r, err := explore.Search(ctx, open, p, cfg)
+		if err != nil {
+			return outcomeOf(err)
+		}
+		if len(r.Lacks) > 0 {
+			lacks = r.Lacks
+			continue
+		}
+		o.Stats.Complete = o.Stats.Complete && r.Stats.Complete
+		addStats(&o.Stats, r.Stats)
+		if o.Violation = r.Violation; o.Violation != nil {
+			o.Violation.Executions = o.Stats.Executions
+			return o
+		}
+		if ctx.Err() != nil && !r.Stats.Exhausted {
+			return o
+		}
+	}
+	if o.Stats.Executions == 0 {
+		o.Lacks = lacks
+	}
+	return o
+}
