@@ -102,8 +102,45 @@ func TestExample(t *testing.T) {
 	s.expect("go tool xbench check -with ./fatal -variant fatal -save results", 1, `xbench check: fatal crashed at .*mine\.go:\d+ .*\n$`)
 	s.expect("go tool xbench report", 0, `Excluded .*: fatal`)
 
-	s.manager("spawns", "m.csn++", "go m.PeekNext()")
-	s.expect("go tool xbench explore -with ./spawns", 2, `^xbench explore: spawns/mine\.go:\d+.*\n$`)
+	s.manager("outside", `"sync"`, `"sync"; "os"`, "m.csn++", "m.csn++; os.Getpid()")
+	s.expect("go tool xbench explore -with ./outside", 2, `^xbench explore: outside/mine\.go:\d+.*\n$`)
+}
+
+// oldLibrary has an old language version, a go:linkname, and an obstacle that only Pid reaches.
+const oldLibrary = `//go:build go1.16
+
+package old
+
+import ("os"; _ "unsafe")
+
+//go:noescape
+//go:linkname nanotime runtime.nanotime
+func nanotime() int64
+
+var stamps = []int64{0}
+
+func Stamp() { for i, last := range stamps { stamps[i] = last + nanotime() } }
+func Pid() int { return os.Getpid() }
+`
+
+func TestExploreLibraries(t *testing.T) {
+	testsize.Compiles(t)
+	t.Parallel()
+	s := exampleModule(t)
+	testfile.Write(t, filepath.Join(s.dir, "old/go.mod"), "module old\ngo 1.16\n")
+	testfile.Write(t, filepath.Join(s.dir, "old/old.go"), oldLibrary)
+	s.expect("go mod edit -require=old@v0.0.0 -replace=old=./old && cp go.mod before", 0)
+	s.manager("grouped", `"sync"`, `"sync"; "old"; "golang.org/x/sync/errgroup"`,
+		"m.csn++", "var g errgroup.Group; g.Go(func() error { m.csn++; old.Stamp(); return nil }); g.Wait()",
+		"func New()", "func New() (*Manager, error) { return open(), nil }\nfunc open()")
+	s.manager("racy", `"sync"`, `"sync"; "old"`, "m.csn++", "m.csn++; go old.Stamp()")
+	s.manager("reaches", `"sync"`, `"sync"; "old"`, "m.csn++", "m.csn++; old.Pid()")
+	s.manager("refused", `"sync"`, `"sync"; "os"`, "m.csn++", "os.Getpid()\nos.Getuid()")
+	s.expect("go tool xbench explore -with ./grouped,./racy,./reaches,./refused -variant grouped,racy,reaches,refused -progress=false "+
+		"-save results -program 'x=Begin y=Begin; Commit(x) || Commit(y)'", 1,
+		`grouped: 1 search.* complete`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
+		`not searched: refused\n  refused/mine\.go:\d+: os\.Getpid.*\n  refused/mine\.go:\d+: os\.Getuid`)
+	s.expect("cmp go.mod before && go tool xbench report && cat report.html", 0, `goroutine`)
 }
 
 func TestUnusablePackages(t *testing.T) {

@@ -26,6 +26,8 @@ type model struct {
 type Options struct {
 	// Variants describes the variants in this build, in their listed order.
 	Variants []Variant
+	// Only, if not nil, limits the variants that the recommendation names as excluded.
+	Only []string
 }
 
 // New builds a report from the result files of one machine.
@@ -51,7 +53,7 @@ func New(files []File, o Options) (*Report, error) {
 		Title: "Which snapshot manager?", Subtitle: m.subtitle(), Variants: m.variantNames(),
 		Asked: "A comparison of MVCC snapshot managers by throughput, latency, memory and correctness.",
 	}
-	m.recommend(r)
+	m.recommend(r, o.Only)
 	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
 	stages := []*Section{m.endurance(), m.store()}
 	if r.Scorecard != nil {

@@ -16,9 +16,10 @@ import (
 const mostSentences = 3
 
 // recommend fills the first screen from the main run.
-func (m *model) recommend(r *Report) {
+func (m *model) recommend(r *Report, only []string) {
 	var sentences, caveats []string
 	failed, unlabelled := m.failed(), m.subjects()
+	failed = slices.DeleteFunc(failed, func(v string) bool { return only != nil && !slices.Contains(only, v) })
 	if r.Excluded = failed; len(failed) > 0 {
 		sentences = append(sentences, exclusion(failed))
 	}

@@ -77,11 +77,15 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 	return err
 }
 
+func returnsError(f *types.Signature) bool {
+	return f.Results().Len() == 2 && types.Identical(f.Results().At(1).Type(), types.Universe.Lookup("error").Type())
+}
+
 func checkNew(constructor types.Type, manager *types.Interface) error {
 	text := func(t types.Type) string { return types.TypeString(t, (*types.Package).Name) }
 	f, ok := constructor.(*types.Signature)
-	if !ok || f.TypeParams().Len() > 0 || f.Results().Len() != 1 || f.Params().Len() > 1 || f.Params().Len() == 1 && !f.Variadic() {
-		return fmt.Errorf("the type of New is %s, but xbench calls it without arguments and expects one result: change it, or wrap it in another package", text(constructor))
+	if !ok || f.TypeParams().Len() > 0 || f.Results().Len() != 1 && !returnsError(f) || f.Params().Len() > 1 || f.Params().Len() == 1 && !f.Variadic() {
+		return fmt.Errorf("the type of New is %s, but xbench calls it without arguments and expects a manager, or a manager and an error: change it, or wrap it in another package", text(constructor))
 	}
 	result := f.Results().At(0).Type()
 	missing, _ := types.MissingMethod(result, manager, true)

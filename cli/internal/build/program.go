@@ -13,25 +13,47 @@ import (
 )
 
 // Program builds an xbench that has the built-in variants followed by the designs, and returns the
-// path of the executable. The packages of the designs in explored are instrumented for the model
-// checker.
-func (m *Module) Program(ctx context.Context, designs, explored []Design) (string, error) {
+// path of the executable.
+func (m *Module) Program(ctx context.Context, designs []Design) (string, error) {
 	files, main := map[string][]byte{}, "xidlab/cmd/xbench"
-	var unchecked map[string][]string
-	if len(explored) > 0 {
-		var err error
-		if files, unchecked, err = instrument.ModelChecker.Overlay(ctx, m.Dir, m.env, m.flags(), importPaths(explored)); err != nil {
-			return "", err
+	if len(designs) > 0 {
+		main = m.addMain(files, instrument.ModelChecker, designs, nil)
+	}
+	return m.link(ctx, main, files)
+}
+
+// A Refusal says why the model checker cannot run a design.
+type Refusal struct {
+	Variant string
+	*instrument.Refusal
+}
+
+// ModelChecker is [Module.Program] with instrumented designs. It leaves out those that are refused,
+// and builds nothing if all are.
+func (m *Module) ModelChecker(ctx context.Context, designs []Design) (exe string, refused []Refusal, err error) {
+	o, err := instrument.ModelChecker.Overlay(ctx, m.Dir, m.env, m.flags(), importPaths(designs))
+	if err != nil {
+		return "", nil, err
+	}
+	var accepted []Design
+	for _, d := range designs {
+		if r := o.Refused[d.ImportPath]; r != nil {
+			refused = append(refused, Refusal{d.Variant, r})
+		} else {
+			accepted = append(accepted, d)
 		}
 	}
-	if len(designs) > 0 {
-		main = m.addMain(files, instrument.ModelChecker, designs, unchecked)
+	if len(accepted) == 0 {
+		return "", refused, nil
 	}
-	exe, err := m.link(ctx, main, files)
-	if err != nil && len(explored) > 0 && !errors.Is(err, ErrEnvironment) {
+	if err := m.copyLibraries(ctx, o); err != nil {
+		return "", nil, err
+	}
+	exe, err = m.link(ctx, m.addMain(o.Files, instrument.ModelChecker, accepted, o.Unchecked), o.Files)
+	if err != nil && !errors.Is(err, ErrEnvironment) {
 		err = fmt.Errorf("the code does not compile with the model checker's sync types: %w; xbench check tests it unchanged", err)
 	}
-	return exe, err
+	return exe, refused, err
 }
 
 func importPaths(designs []Design) (paths []string) {
@@ -78,7 +100,7 @@ func mainSource(library string, designs []Design, unchecked map[string][]string)
 	var imports, list strings.Builder
 	for i, d := range designs {
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
-		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, New: func() core.Manager { return p%d.New() }},\n",
+		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, New: func() core.Manager { return xbenchOpened(p%d.New()) }},\n",
 			d.Variant, d.summary(), d.Source, strings.Join(unchecked[d.ImportPath], ", "), i)
 	}
 	return fmt.Appendf(nil, `package main
@@ -89,13 +111,24 @@ import (
 	"xidlab/variants"
 %s)
 
-var _ core.Manager
+%s
 
 func main() {
 	library.Main(append(variants.All,
 %s	))
 }
-`, library, &imports, &list)
+`, library, &imports, opened("core"), &list)
+}
+
+// opened returns the source of a function that takes the results of either form of New. The gate
+// compiles one file into both sides, whose forms may differ.
+func opened(core string) string {
+	return fmt.Sprintf(`func xbenchOpened(m %s.Manager, failure ...error) %[1]s.Manager {
+	if len(failure) > 0 && failure[0] != nil {
+		panic(failure[0])
+	}
+	return m
+}`, core)
 }
 
 // summary is the import path and the first sentence of the package comment.
@@ -117,7 +150,9 @@ import (
 )
 
 func BenchmarkWorkload(b *xbenchTesting.B) {
-	xbenchWorkloads.Benchmark(b, xbenchWorkloads.Variant{Name: %q, New: func() xbenchCore.Manager { return New() }})
+	xbenchWorkloads.Benchmark(b, xbenchWorkloads.Variant{Name: %q, New: func() xbenchCore.Manager { return xbenchOpened(New()) }})
 }
-`, d.Name, d.Variant)
+
+%s
+`, d.Name, d.Variant, opened("xbenchCore"))
 }

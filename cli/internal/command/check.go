@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"flag"
@@ -19,6 +20,7 @@ import (
 	"xidlab/harness/record"
 	"xidlab/harness/stress"
 	"xidlab/harness/workload"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -154,8 +156,9 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	}
 	defer setProcs(top)()
 	lacks := map[string][]string{} // asked first: New may block once a manager has
+	gaps := map[string][]string{}
 	for _, s := range subjects {
-		lacks[s.Name] = coretest.Lacks(s.New())
+		lacks[s.Name], gaps[s.Name] = lifecycle.Ask(s.New, coretest.Lacks), lifecycle.Ask(s.New, unchecked)
 	}
 	suite := checkConformance(ctx, inv, subjects)
 	defer sched.Perturb(f.seed)() // in a sim build only it does something
@@ -200,7 +203,9 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	default:
 		err = idleOn(subjects, reports, suite)
 	}
-	return join(brokenBy(subjects, reports, suite), join(err, unwritten))
+	broken := brokenBy(subjects, reports, suite)
+	fmt.Fprintf(inv.out, "\n%s\n", checkVerdict(subjects, reports, gaps, cmp.Or(broken, err)))
+	return join(broken, join(err, unwritten))
 }
 
 // brokenBy is the error of the variants that broke a promise.

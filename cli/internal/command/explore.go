@@ -37,7 +37,7 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
 	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
 	fs.DurationVar(&f.budget, "budget", exploreBudget, "approximate total search time")
-	fs.Uint64Var(&f.seed, "seed", 1, "seed for the pct and random strategies")
+	fs.Uint64Var(&f.seed, "seed", 1, "seed for generated-sequences, and for the pct and random strategies")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
 	fs.BoolVar(&f.list, "list", false, "list the programs and exit")
 	fs.BoolVar(&f.asked, "asked", false, "check only the program's own calls, without the added checks of\n\tsnapshot bounds and of the final state")

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -29,7 +28,7 @@ const simBuild = true
 func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	if f.list {
 		w := format.Columns(inv.out)
-		for _, p := range explore.Programs {
+		for _, p := range search.Programs() {
 			size := ""
 			if p.Large {
 				size = " (large)"
@@ -67,12 +66,13 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	}
 	bad := map[string]int{} // failed jobs by variant
 	first := ""
-	var undecided []string
+	var undecided []string // each reason of a variant once
+	reasons := map[[2]string]bool{}
 	p := render.NewProgress(inv.log)
 	seen, waits, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
 		p.Count(len(jobs), j.String())
-		if text := j.String() + ": " + o.NoVerdict; o.NoVerdict != "" && !slices.Contains(undecided, text) {
-			undecided = append(undecided, text)
+		if key := [2]string{j.Variant, o.NoVerdict}; o.NoVerdict != "" && !reasons[key] {
+			reasons[key], undecided = true, append(undecided, j.String()+": "+o.NoVerdict)
 		}
 		if o.Violation != nil || o.Error != "" {
 			bad[j.Variant]++
@@ -104,6 +104,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if len(undecided) > 0 {
 		text := undecided[0]
 		if more := len(undecided) - 1; more > 0 {
+			fmt.Fprintf(inv.out, "\nnot searched:\n  %s\n", strings.Join(undecided, "\n  "))
 			text += fmt.Sprintf(" (and %d more)", more)
 		}
 		err = join(err, usageError(errors.New(text)))
@@ -164,7 +165,7 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 	if err != nil {
 		return nil, err
 	}
-	programs := explore.Programs
+	programs := search.Programs()
 	if f.program == "none" {
 		programs = nil
 	} else if f.program != "" {
@@ -174,7 +175,7 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 			names = []string{f.program} // a text
 		}
 		for _, name := range names {
-			p, err := explore.Find(name)
+			p, err := search.FindProgram(name)
 			if err != nil {
 				return nil, err
 			}
@@ -198,7 +199,7 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (*evidence.Explore, search.Waits, error) {
 	started := time.Now()
 	// Many searches never complete, and each takes at least this long.
-	least := min(max(f.budget/100, 200*time.Millisecond), time.Second)
+	least := min(max(f.budget/300, 200*time.Millisecond), time.Second)
 	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget, Least: least}.Run(ctx, jobs, done)
 	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""

@@ -3,8 +3,10 @@ package command
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"runtime/debug"
+	"slices"
 	"strings"
 
 	"xidlab/cli/internal/build"
@@ -55,19 +57,54 @@ func (inv *invocation) rebuild(ctx context.Context, n needs) error {
 	if err != nil {
 		return failed(err)
 	}
-	if !n.sim {
-		explored = nil
+	var exe string
+	var refused []build.Refusal
+	if n.sim && len(explored) > 0 {
+		exe, refused, err = m.ModelChecker(ctx, explored)
+	} else {
+		exe, err = m.Program(ctx, designs)
 	}
-	exe, err := m.Program(ctx, designs, explored)
 	if err != nil {
 		return failed(err)
 	}
 	show.Clear()
-	err = inv.runChild(ctx, exe, designs)
-	if crash, ok := errors.AsType[*managerCrash](err); ok {
-		return join(err, inv.saveCrash(n.save, crash))
+	if exe != "" {
+		inv.leaveOut(refused, n.variant)
+		err = inv.runChild(ctx, exe, designs)
 	}
-	return err
+	if crash, ok := errors.AsType[*managerCrash](err); ok {
+		err = join(err, inv.saveCrash(n.save, crash))
+	}
+	return inv.reportRefused(refused, err)
+}
+
+// leaveOut removes refused designs from the -variant flag of the command line.
+func (inv *invocation) leaveOut(refused []build.Refusal, variant string) {
+	if len(refused) > 0 && variant != "" {
+		rest := slices.DeleteFunc(split(variant), func(name string) bool {
+			return slices.ContainsFunc(refused, func(r build.Refusal) bool { return r.Variant == name })
+		})
+		inv.args = append(slices.Clip(inv.args), "-variant", strings.Join(rest, ","))
+	}
+}
+
+// reportRefused lists the obstacles, if there are several, and adds the first to the result of
+// searching the other designs.
+func (inv *invocation) reportRefused(refused []build.Refusal, searched error) error {
+	if len(refused) == 0 {
+		return searched
+	}
+	var names []string
+	for _, r := range refused {
+		if names = append(names, r.Variant); len(refused) > 1 || len(r.Lines()) > 1 {
+			fmt.Fprintf(inv.out, "not searched: %s\n  %s\n", r.Variant, strings.Join(r.Lines(), "\n  "))
+		}
+	}
+	err := fmt.Errorf("%w; not searched: %s", refused[0].Refusal, strings.Join(names, ", "))
+	if errors.Is(searched, errReported) {
+		return &codedError{exitCode(searched), err}
+	}
+	return join(searched, usageError(err))
 }
 
 // module returns the module to build in: that of -with, else the current one if it has

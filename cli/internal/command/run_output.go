@@ -27,7 +27,11 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 	var fileErr error
 	if !f.costs && len(r.Measured()) > 0 {
 		files := append(savedEvidence(inv, filepath.Dir(base)), report.File{Path: rec.JSONPath(), Run: r})
-		page, err := report.New(files, report.Options{Variants: described(inv.known())})
+		own := r.Variants()
+		for _, v := range scorecard.Violations(r) {
+			own = append(own, v.Variant)
+		}
+		page, err := report.New(files, report.Options{Variants: described(inv.known()), Only: own})
 		if fileErr = err; err == nil {
 			excluded = page.Excluded
 			for _, sentence := range page.Answer {

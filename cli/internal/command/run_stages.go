@@ -10,11 +10,14 @@ import (
 	"time"
 
 	"xidlab/cli/internal/render"
+	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/harness/workload"
 	"xidlab/internal/endure"
 	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
 	"xidlab/internal/scorecard"
 	"xidlab/variants"
 )
@@ -93,6 +96,12 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, endure.LiveHeap, conformanceTimeout
 	cfg.StallLimit = endure.StallLimit(cfg.Goroutines, len(s.top.Order()))
 	for i, v := range pending {
+		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil {
+			s.rec.Skip(result.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
+			show.Clear()
+			s.note(fmt.Sprintf("%s skips the endurance run, which needs %s: lower -goroutines", v.Name, workload.Lacks(err)))
+			continue
+		}
 		part := show.Part(i, len(pending), cfg.Length)
 		cfg.Name, cfg.New, cfg.Progress = v.Name, v.New, func(done float64) { part(done, v.Name) }
 		var e result.Endurance

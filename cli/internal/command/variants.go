@@ -8,9 +8,12 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/sched"
 	"xidlab/variants"
 )
 
@@ -66,12 +69,26 @@ func (inv *invocation) chosenVariants(list string) ([]variants.Variant, error) {
 
 // tryNew refuses a New that panics, or does not return a new manager each time.
 func tryNew(v variants.Variant) (err error) {
+	closeManager := lifecycle.Close
+	if sched.Instrumented() { // real goroutines would run into the searches
+		defer sched.Control()()
+		closeManager = func(m core.Manager) {
+			if closer := lifecycle.Closer(m); closer != nil {
+				sched.Sequential(closer)
+			}
+		}
+	}
 	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("variant %q: New panics with %q; it must return a manager without any setup", v.Name, fmt.Sprint(p))
+		switch p := recover(); p.(type) {
+		case nil, sched.Undecided: // the searches report it
+		default:
+			err = fmt.Errorf("variant %q: New fails with %q; it must return a manager without any setup", v.Name, fmt.Sprint(p))
 		}
 	}()
-	a, b := reflect.ValueOf(v.New()), reflect.ValueOf(v.New())
+	first, second := v.New(), v.New()
+	defer closeManager(first)
+	defer closeManager(second)
+	a, b := reflect.ValueOf(first), reflect.ValueOf(second)
 	switch pointer := a.Kind() == reflect.Pointer; {
 	case !a.IsValid() || pointer && a.IsNil():
 		return fmt.Errorf("variant %q: New returns nil; it must return a manager", v.Name)

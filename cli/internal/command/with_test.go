@@ -33,10 +33,13 @@ func TestConformanceFailureReachesTheReport(t *testing.T) {
 	if code != exitFailed {
 		t.Errorf("exit code %d", code)
 	}
-	contains(t, out+log, "  FAIL ", "contract violation by lenient")
+	contains(t, out+log, "  FAIL ", "contract violation by lenient", "\nFAIL: contract violation by lenient. Not checked: lenient: missing ")
 	files, _ := filepath.Glob("results/*")
 	out, _ = succeed(t, append([]string{"report"}, files...)...)
 	contains(t, out, "Excluded for failing a correctness check: lenient")
+	if out, _ = succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn -plots=false")...); strings.Contains(out, "lenient") {
+		t.Errorf("a run names a variant that it did not have:\n%s", out)
+	}
 }
 
 func TestUnusableNew(t *testing.T) {

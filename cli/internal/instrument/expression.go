@@ -70,6 +70,9 @@ func (r *rewriter) place(e ast.Expr) string {
 	case *ast.ParenExpr:
 		special[e.X] = r.place(e.X)
 	case *ast.UnaryExpr:
+		if e.Op == token.ARROW {
+			return r.receive(e)
+		}
 		if e.Op == token.AND {
 			special[e.X] = r.place(e.X)
 		}
@@ -101,6 +104,9 @@ func (r *rewriter) name(e ast.Expr, id *ast.Ident) string {
 	s := substituteFor(r.info.Uses[id])
 	if f, ok := r.info.Uses[id].(*types.Func); ok && r.Target == Simulator && s.hook == "" {
 		s = simulatedFunctions[f.FullName()]
+	}
+	if s.hook == "" && r.Target == ModelChecker {
+		s = modelled(r.info.Uses[id])
 	}
 	if s.hook == "" {
 		return r.source(e)
@@ -192,7 +198,12 @@ func (r *rewriter) builtin(e *ast.CallExpr, name string) string {
 	switch name {
 	case "Sizeof", "Alignof", "Offsetof":
 		return r.source(e)
+	case "close":
+		special[e.Fun] = hookName + ".Close"
 	case "len", "cap":
+		if name == "len" && has(0, is[*types.Chan]) {
+			special[e.Fun] = hookName + ".Len"
+		}
 		wrap(0, isMap, "ReadMap")
 		if has(0, is[*types.Array]) {
 			special[e.Args[0]] = r.place(e.Args[0])
@@ -209,7 +220,7 @@ func (r *rewriter) builtin(e *ast.CallExpr, name string) string {
 		if e.Ellipsis.IsValid() {
 			wrap(1, isSlice, "ReadSlice")
 		}
-		if old := e.Args[0]; len(calls(r.info, old)) == 0 && !strings.ContainsAny(r.source(old), "\n{") && !strings.Contains(r.source(old), "append") {
+		if old := e.Args[0]; len(calls(r.info, old)) == 0 && !receives(old) && !strings.ContainsAny(r.source(old), "\n{") && !strings.Contains(r.source(old), "append") {
 			// Evaluating old again has no effect.
 			return r.hook("Appended", r.splice(e, special)+", "+r.source(old), old)
 		}

@@ -1,7 +1,8 @@
 // Package instrument rewrites packages for the model checker or for the simulated machine.
 //
 // The rewritten files import xidlab/sim/sync in place of sync, report plain memory accesses to
-// xidlab/sim/hook, and get repeatable map orders and random numbers from that package. Every
+// xidlab/sim/hook, and get repeatable map orders and random numbers from that package. For the
+// model checker it also has their goroutines, channels and clocks. Every
 // statement keeps its line number. Code whose execution cannot be controlled in this way is
 // rejected with a [Refusal].
 package instrument
@@ -28,10 +29,11 @@ import (
 type origin int
 
 const (
-	standard origin = iota // see standardUse
-	builtIn                // part of xbench: never refused
-	foreign                // cannot be rewritten, so it must not synchronize
-	local                  // rewritten
+	standard   origin = iota // see standardUse
+	builtIn                  // part of xbench: never refused
+	foreign                  // cannot be rewritten, so it must not synchronize
+	downloaded               // rewritten for the model checker; see downloaded.go
+	local                    // rewritten
 )
 
 // minVersion is the language version of the inserted code, which ranges over functions.
@@ -41,7 +43,7 @@ const minVersion = "go1.23"
 type Target int
 
 const (
-	ModelChecker Target = iota // built with the sim tag; only users' packages are rewritten
+	ModelChecker Target = iota // built with the sim tag; users' packages and their libraries are rewritten
 	Simulator                  // built with the predict tag; xidlab's managers and workloads are rewritten too (see costs.go)
 )
 
@@ -58,67 +60,86 @@ type program struct {
 	Target
 	dir       string
 	origins   map[string]origin            // by import path, as the next two
-	sources   map[string]*packages.Package // the local and foreign ones
+	sources   map[string]*packages.Package // all but the standard ones
 	obstacles map[string][]obstacle
 }
 
-// Overlay rewrites the packages with the import paths in paths, which must compile. It returns the
-// new file contents, keyed by absolute file name. The go command runs in dir, with the additional
-// environment variables env and the build flags in flags. The error is a [*Refusal] if the target
-// cannot control the packages' code. For each of paths, unchecked lists the downloaded packages
-// that the rewritten code imports. These packages use no synchronization and are not rewritten, so
-// a data race on their memory can go unnoticed.
-func (t Target) Overlay(ctx context.Context, dir string, env, flags, paths []string) (overlay map[string][]byte, unchecked map[string][]string, err error) {
+// An Overlay is the rewritten code of some packages. Unchecked and Refused are keyed by their
+// import paths.
+type Overlay struct {
+	Files   map[string][]byte           // by absolute file name
+	Modules map[string]*packages.Module // of the files, by path
+
+	// Unchecked lists imported code that uses no synchronization and is not rewritten, so that a
+	// data race on its memory can go unnoticed.
+	Unchecked map[string][]string
+	Refused   map[string]*Refusal
+}
+
+// Overlay rewrites the packages with the import paths in paths, which must compile, and their
+// imports. The go command runs in dir, with the additional environment variables env and the
+// build flags in flags.
+func (t Target) Overlay(ctx context.Context, dir string, env, flags, paths []string) (*Overlay, error) {
 	p, err := t.load(ctx, dir, env, flags, paths)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	if err := p.refusal(paths); err != nil {
-		return nil, nil, err
-	}
-	overlay = map[string][]byte{}
-	for path, pkg := range p.sources {
-		if !p.rewritten(path) {
+	o := &Overlay{map[string][]byte{}, map[string]*packages.Module{}, map[string][]string{}, map[string]*Refusal{}}
+	var accepted []string
+	for _, path := range paths {
+		if r := p.refusal(path); r != nil {
+			o.Refused[path] = r
 			continue
 		}
+		accepted, o.Unchecked[path] = append(accepted, p.imports(path)...), p.unchecked(path)
+	}
+	for path, pkg := range p.sources {
+		if !p.rewritten(path) || p.origins[path] != builtIn && !slices.Contains(accepted, path) {
+			continue
+		}
+		o.Modules[pkg.Module.Path] = pkg.Module
 		for _, file := range pkg.Syntax {
 			name := pkg.Fset.File(file.FileStart).Name()
 			src, err := os.ReadFile(name)
 			if err != nil {
-				return nil, nil, err
+				return nil, err
 			}
-			overlay[name] = []byte(p.rewrite(pkg, file, string(src)))
+			o.Files[name] = []byte(p.rewrite(pkg, file, string(src)))
 		}
 	}
-	unchecked = map[string][]string{}
-	for _, path := range paths {
-		unchecked[path] = p.foreignImports(path)
-	}
-	return overlay, unchecked, nil
+	return o, nil
 }
 
 func (p *program) rewritten(path string) bool {
-	return p.origins[path] == local || p.Target == Simulator && p.origins[path] == builtIn && within(path, simulated...)
+	return p.origins[path] >= downloaded || p.Target == Simulator && p.origins[path] == builtIn && within(path, simulated...)
 }
 
-// foreignImports returns the foreign packages that path imports, directly or through local ones.
-func (p *program) foreignImports(path string) (found []string) {
-	seen := map[string]bool{}
-	var visit func(path string)
-	visit = func(path string) {
-		switch {
-		case seen[path]:
-		case p.origins[path] == local:
-			for imported := range p.sources[path].Imports {
-				visit(imported)
+// imports returns path and what it imports, directly or through local and downloaded packages.
+func (p *program) imports(path string) []string {
+	found := []string{path}
+	for i := 0; i < len(found); i++ {
+		if p.origins[found[i]] < downloaded {
+			continue
+		}
+		for imported := range p.sources[found[i]].Imports {
+			if !slices.Contains(found, imported) {
+				found = append(found, imported)
 			}
+		}
+	}
+	slices.Sort(found)
+	return found
+}
+
+func (p *program) unchecked(root string) (found []string) {
+	for _, path := range p.imports(root) {
+		switch {
 		case p.origins[path] == foreign && !within(path, pureModules...):
 			found = append(found, path)
+		case p.origins[path] == downloaded && hasAssembly(p.sources[path]):
+			found = append(found, "the assembly of "+path)
 		}
-		seen[path] = true
 	}
-	visit(path)
-	slices.Sort(found)
 	return found
 }
 
@@ -135,10 +156,13 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 		return nil, cmp.Or(ctx.Err(), err)
 	}
 	p := &program{t, dir, map[string]origin{}, map[string]*packages.Package{}, map[string][]obstacle{}}
+	used := map[string]bool{} // by xbench itself, which needs real goroutines and clocks
 	for pkg := range packages.Postorder(slices.DeleteFunc(slices.Clone(roots), func(r *packages.Package) bool { return r.PkgPath != library })) {
 		if within(pkg.PkgPath, "xidlab") {
 			p.origins[pkg.PkgPath] = builtIn
 		}
+		// Only the go command's driver uses x/sync, and a rewritten xbench builds nothing.
+		used[pkg.PkgPath] = !within(pkg.PkgPath, "golang.org/x/sync")
 	}
 	var needed []string
 	for path := range p.origins {
@@ -165,7 +189,11 @@ func (t Target) load(ctx context.Context, dir string, env, flags, paths []string
 		if len(pkg.Errors) > 0 {
 			return nil, fmt.Errorf("cannot instrument %s: %w", pkg.PkgPath, pkg.Errors[0])
 		}
-		p.sources[pkg.PkgPath] = pkg
+		path, cgo := pkg.PkgPath, !slices.Equal(pkg.GoFiles, pkg.CompiledGoFiles)
+		p.sources[path] = pkg
+		if t == ModelChecker && p.origins[path] == foreign && !used[path] && !cgo && !within(path, pureModules...) && !within(path, "xidlab") {
+			p.origins[path] = downloaded
+		}
 	}
 	return p, nil
 }

@@ -17,12 +17,12 @@ import (
 // TestManagers builds the table in testdata/managers into one program, and compares each
 // verdict with the comment of its row.
 func TestManagers(t *testing.T) {
-	overlay, _, err := ModelChecker.Overlay(t.Context(), ".", nil, []string{"-tags=sim"}, []string{"xidlab/cli/internal/instrument/testdata/managers"})
-	if err != nil {
-		t.Fatal(err)
+	overlay, err := ModelChecker.Overlay(t.Context(), ".", nil, []string{"-tags=sim"}, []string{"xidlab/cli/internal/instrument/testdata/managers"})
+	if err != nil || len(overlay.Refused) > 0 {
+		t.Fatal(err, overlay)
 	}
 	dir, replace := t.TempDir(), map[string]string{}
-	for name, text := range overlay {
+	for name, text := range overlay.Files {
 		if !strings.Contains(name, "testdata") {
 			t.Errorf("%s is not the user's file", name)
 		}

@@ -18,19 +18,27 @@ import (
 // A Refusal reports code that a target cannot control. Its message is one line
 // that begins with a file and line.
 type Refusal struct {
-	target Target
-	first  obstacle
-	more   int
+	target    Target
+	obstacles []obstacle
 }
 
 func (r *Refusal) Error() string {
 	instead := [...]string{ModelChecker: "test with xbench check", Simulator: "measure with xbench run"}[r.target]
-	remedy := strings.Replace(r.first.remedy, "the sim tag", "the "+r.target.Tag()+" tag", 1)
-	text := fmt.Sprintf("%v, which %v cannot control: %s, or %s", r.first, r.target, remedy, instead)
-	if r.more > 0 {
-		text += fmt.Sprintf(" (and %d more)", r.more)
+	first := r.obstacles[0]
+	remedy := strings.Replace(first.remedy, "the sim tag", "the "+r.target.Tag()+" tag", 1)
+	text := fmt.Sprintf("%v, which %v cannot control: %s, or %s", first, r.target, remedy, instead)
+	if more := len(r.obstacles) - 1; more > 0 {
+		text += fmt.Sprintf(" (and %d more)", more)
 	}
 	return text
+}
+
+// Lines returns the position, cause and remedy of every obstacle.
+func (r *Refusal) Lines() (lines []string) {
+	for _, o := range r.obstacles {
+		lines = append(lines, o.String()+": "+o.remedy)
+	}
+	return lines
 }
 
 // An obstacle is one line's reason for a refusal.
@@ -38,6 +46,7 @@ type obstacle struct {
 	file          string
 	line          int
 	cause, remedy string
+	statement     ast.Node // around it, or nil
 }
 
 func (o obstacle) String() string { return fmt.Sprintf("%s:%d: %s", o.file, o.line, o.cause) }
@@ -47,14 +56,14 @@ const (
 	useCopy = "point a replace directive at a local copy that declares " + minVersion + " or later"
 )
 
-// refusal returns the obstacles in the packages at paths and in the local ones, or nil.
-func (p *program) refusal(paths []string) error {
+// refusal returns the obstacles in the package root and in the local ones that it imports, or nil.
+func (p *program) refusal(root string) *Refusal {
 	var all []obstacle
-	for path, pkg := range p.sources {
-		switch {
-		case p.origins[path] == local:
+	for _, path := range p.imports(root) {
+		switch pkg, o := p.sources[path], p.origins[path]; {
+		case o == local, o == downloaded && path == root:
 			all = append(all, p.inspect(path)...)
-		case p.origins[path] != builtIn && slices.Contains(paths, path):
+		case o == foreign && path == root:
 			all = append(all, p.obstacleAt(pkg, pkg.Syntax[0].Package, path+" is in a downloaded or outdated module", useCopy))
 		}
 	}
@@ -64,18 +73,20 @@ func (p *program) refusal(paths []string) error {
 	byLine := func(a, b obstacle) int { return cmp.Or(cmp.Compare(a.file, b.file), a.line-b.line) }
 	slices.SortStableFunc(all, byLine)
 	all = slices.CompactFunc(all, func(a, b obstacle) bool { return byLine(a, b) == 0 })
-	return &Refusal{p.Target, all[0], len(all) - 1}
+	return &Refusal{p.Target, all}
 }
 
 func (p *program) obstacleAt(pkg *packages.Package, pos token.Pos, cause, remedy string) obstacle {
 	at := pkg.Fset.Position(pos)
-	if rel, err := filepath.Rel(p.dir, at.Filename); err == nil {
+	if p.origins[pkg.PkgPath] != local {
+		at.Filename = pkg.PkgPath + "/" + filepath.Base(at.Filename)
+	} else if rel, err := filepath.Rel(p.dir, at.Filename); err == nil {
 		at.Filename = rel
 	}
-	return obstacle{at.Filename, at.Line, cause, remedy}
+	return obstacle{file: at.Filename, line: at.Line, cause: cause, remedy: remedy}
 }
 
-// inspect returns the obstacles in a local or foreign package.
+// inspect returns the obstacles in a package whose source is loaded.
 func (p *program) inspect(path string) []obstacle {
 	found, done := p.obstacles[path]
 	if done {
@@ -106,7 +117,13 @@ func (p *program) inspect(path string) []obstacle {
 			}
 		}
 		ast.PreorderStack(file, nil, func(n ast.Node, outer []ast.Node) bool {
-			add(n.Pos(), construct(pkg.TypesInfo, n, outer), useTag)
+			known := len(found)
+			if !p.schedules(path) {
+				add(n.Pos(), concurrency(pkg.TypesInfo, n), useTag)
+			}
+			if p.origins[path] != downloaded { // libraries test alignment; other uses do not repeat, which the search notices
+				add(n.Pos(), construct(pkg.TypesInfo, n, outer), useTag)
+			}
 			switch n := n.(type) {
 			case *ast.Ident:
 				cause, remedy := p.use(path, pkg.TypesInfo.Uses[n])
@@ -115,6 +132,9 @@ func (p *program) inspect(path string) []obstacle {
 				if p.Target == ModelChecker && copiesUnseen(pkg, n) {
 					add(n.Pos(), n.Name.Name+" has a value receiver, so a call through an interface copies the whole struct", "use a pointer receiver")
 				}
+			}
+			for i := known; i < len(found); i++ {
+				found[i].statement = enclosingStatement(outer)
 			}
 			return true
 		})
@@ -165,21 +185,32 @@ func copiesUnseen(pkg *packages.Package, f *ast.FuncDecl) bool {
 	return false
 }
 
-// construct says what is wrong with a node inside outer, or returns "".
-func construct(info *types.Info, n ast.Node, outer []ast.Node) string {
+// schedules reports whether the target controls the goroutines, channels and clocks of a package.
+func (p *program) schedules(path string) bool { return p.Target == ModelChecker && p.rewritten(path) }
+
+// concurrency says how a node uses goroutines or channels, or returns "".
+func concurrency(info *types.Info, n ast.Node) string {
 	switch n := n.(type) {
 	case *ast.GoStmt:
 		return "a go statement starts a goroutine"
 	case *ast.SelectStmt:
 		return "select waits on channels"
+	case ast.Expr:
+		if is[*types.Chan](info.TypeOf(n)) {
+			return "the code uses a channel"
+		}
+	}
+	return ""
+}
+
+// construct says what else is wrong with a node inside outer, or returns "".
+func construct(info *types.Info, n ast.Node, outer []ast.Node) string {
+	switch n := n.(type) {
 	case *ast.FuncDecl:
 		if n.Body == nil {
 			return n.Name.Name + " is written in assembly"
 		}
 	case ast.Expr:
-		if is[*types.Chan](info.TypeOf(n)) {
-			return "the code uses a channel"
-		}
 		backToPointer := func(n ast.Node) bool { return converts(info, n, types.Uintptr, types.UnsafePointer) }
 		if converts(info, n, types.UnsafePointer, types.Uintptr) && !slices.ContainsFunc(outer, backToPointer) {
 			return "the code uses an address as a number"
@@ -206,7 +237,10 @@ func (p *program) use(user string, obj types.Object) (cause, remedy string) {
 	switch p.origins[path] {
 	case standard:
 		if p.origins[user] == foreign && (within(path, "sync") || path != "maps" && substituteFor(obj).hook != "") {
-			return "it uses " + name, useCopy
+			return "it uses " + name, [...]string{ModelChecker: useTag, Simulator: useCopy}[p.Target]
+		}
+		if p.schedules(user) && controllable(obj, p.origins[user]) {
+			return "", ""
 		}
 		if _, isType := obj.(*types.TypeName); !isType {
 			return standardUse(obj), useTag
@@ -215,10 +249,12 @@ func (p *program) use(user string, obj types.Object) (cause, remedy string) {
 		if path != "xidlab/core" && !within(path, "xidlab/core/ssi", "xidlab/variants", "xidlab/internal", "xidlab/sim") {
 			return name + " keeps its state in an uninstrumented package", useTag
 		}
-	case foreign:
+	case foreign, downloaded:
+		if p.schedules(user) && p.schedules(path) {
+			break
+		}
 		if inner := p.inspect(path); len(inner) > 0 && !within(path, pureModules...) {
 			first := inner[0]
-			first.file = path + "/" + filepath.Base(first.file)
 			return fmt.Sprintf("%s runs uninstrumented code (%v)", name, first), first.remedy
 		}
 	}

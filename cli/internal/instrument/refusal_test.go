@@ -3,7 +3,6 @@
 package instrument
 
 import (
-	"errors"
 	"fmt"
 	"go/build"
 	"maps"
@@ -19,7 +18,7 @@ import (
 )
 
 // userModule writes a module that requires this one, and returns its directory. The module
-// old is too old to be rewritten, so it is treated like one in the module cache.
+// old has an old language version, so it is treated like one in the module cache.
 func userModule(t *testing.T, files map[string]string) string {
 	t.Helper()
 	root, err := filepath.Abs("../../..")
@@ -46,6 +45,7 @@ func userModule(t *testing.T, files map[string]string) string {
 func TestRefusals(t *testing.T) {
 	testsize.Compiles(t)
 	t.Parallel()
+	const simulatorOnly = 10 // the first cases
 	cases := []struct{ imports, line, want string }{
 		{"", "func f() { go f() }", "a go statement"},
 		{"", "func f() { select {} }", "select"},
@@ -54,16 +54,17 @@ func TestRefusals(t *testing.T) {
 		{`. "time"`, "var _ = AfterFunc", "time.AfterFunc depends on the clock"},
 		{`clock "time"`, "var _ = clock.Now()", "time.Now depends on the clock"},
 		{`"context"`, "var _ = context.Background()", "channels"},
+		{`"hash/maphash"`, "var _ = maphash.MakeSeed()", "random seed"},
+		{`"old/locked"`, "var _ = locked.F", "old/locked/l.go:1: it uses sync.Mutex"},
+		{`"golang.org/x/sync/singleflight"`, "var _ singleflight.Group", "singleflight.go:"},
+
 		{`"runtime"`, "var _ = runtime.SetFinalizer", "garbage collector"},
 		{`"iter"`, "var _ = iter.Pull[int]", "goroutine"},
-		{`"hash/maphash"`, "var _ = maphash.MakeSeed()", "random seed"},
 		{`"math/rand"`, "var _ = rand.Perm(2)", "global random generator"},
 		{`"os"`, "var _ = os.Getpid()", "os.Getpid"},
 		{`"unsafe"`, "var _ = uintptr(unsafe.Pointer(new(int))) >> 11", "an address as a number"},
 		{`_ "unsafe"`, "//go:linkname f\nfunc f() {}", "go:linkname"},
 		{`"xidlab/core/spec"`, "var _ = spec.New()", "spec.New"},
-		{`"old/locked"`, "var _ = locked.F", "old/locked/l.go:1: it uses sync.Mutex"},
-		{`"golang.org/x/sync/singleflight"`, "var _ singleflight.Group", "singleflight.go:"},
 		{"", "func (m M) Commit() { _ = m.n }\ntype M struct{ n int }\nfunc (*M) Begin() {}\nfunc (M) Rollback() {}\nfunc (M) Snapshot() {}", "Commit has a value receiver"},
 		{"", "func f()", "assembly"},
 	}
@@ -73,44 +74,55 @@ func TestRefusals(t *testing.T) {
 		files[fmt.Sprintf("p%d/p.go", i)] = fmt.Sprintf("package p\nimport (%s)\n%s\n", c.imports, c.line)
 		paths = append(paths, fmt.Sprint("user/p", i))
 	}
-	p, err := ModelChecker.load(t.Context(), userModule(t, files), nil, nil, paths)
+	dir := userModule(t, files)
+	refuses := func(target Target, from, to int) {
+		o, err := target.Overlay(t.Context(), dir, nil, nil, paths[:to])
+		if err != nil || len(o.Refused) != to-from {
+			t.Fatalf("%v: %v, %v", target, o.Refused, err)
+		}
+		for i := from; i < to; i++ {
+			want := fmt.Sprintf(`^p%d.p\.go:3: .*%s.*xbench (check|run)$`, i, regexp.QuoteMeta(cases[i].want))
+			if r := o.Refused[paths[i]]; r == nil || !regexp.MustCompile(want).MatchString(r.Error()) {
+				t.Errorf("%s: got %v, want %s", cases[i].line, r, want)
+			}
+		}
+	}
+	refuses(Simulator, 0, simulatorOnly)
+	refuses(ModelChecker, simulatorOnly, len(cases))
+}
+
+// overlayOf rewrites a package of one file.
+func overlayOf(t *testing.T, source string) (o *Overlay, dir string) {
+	dir = userModule(t, map[string]string{"m.go": source})
+	o, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for i, c := range cases {
-		if got := p.inspect(paths[i]); len(got) == 0 || got[0].line != 3 || !strings.Contains(got[0].cause, c.want) {
-			t.Errorf("%s: got %v, want %q at line 3", c.line, got, c.want)
-		}
-	}
-	want := fmt.Sprintf(`^p0.p\.go:3: a go statement .*xbench check \(and %d more\)$`, len(cases)-1)
-	if r, ok := errors.AsType[*Refusal](p.refusal(paths)); !ok || !regexp.MustCompile(want).MatchString(r.Error()) {
-		t.Errorf("got %v, want %s", r, want)
-	}
+	return o, dir
 }
 
-func TestOnlyLocalFilesAreRewritten(t *testing.T) {
+func TestRewrittenFiles(t *testing.T) {
 	testsize.Compiles(t)
 	t.Parallel()
-	dir := userModule(t, map[string]string{"m.go": `package user
-		import ("container/heap"; "math/bits"; "near"; "old/tree"; "xidlab/variants/epoch")
-		var _, _, _, _ = heap.Init, bits.Len, &near.Mu, epoch.New
-		func f(t *tree.T) { t.Add() }`})
-	overlay, unchecked, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"})
-	if !slices.Equal(unchecked["user"], []string{"old/tree"}) {
-		t.Errorf("unchecked packages: %v", unchecked)
+	o, dir := overlayOf(t, `package user
+		import ("container/heap"; "math/bits"; "near"; "old/tree"; "xidlab/variants/epoch"; "golang.org/x/mod/semver")
+		var _, _, _, _, _ = heap.Init, bits.Len, &near.Mu, epoch.New, semver.Compare
+		func f(t *tree.T) { t.Add() }`)
+	if !slices.Equal(o.Unchecked["user"], []string{"golang.org/x/mod/semver"}) { // xbench uses it too
+		t.Errorf("unchecked packages: %v", o.Unchecked)
 	}
-	want := []string{filepath.Join(dir, "m.go"), filepath.Join(dir, "near", "n.go")}
-	if got := slices.Sorted(maps.Keys(overlay)); err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %v, %v; want %v", got, err, want)
+	want := []string{filepath.Join(dir, "m.go"), filepath.Join(dir, "near", "n.go"), filepath.Join(dir, "old", "tree", "t.go")}
+	if got := slices.Sorted(maps.Keys(o.Files)); !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 
 func TestOldConstraintIsRefusedAtItsLine(t *testing.T) {
 	testsize.Compiles(t)
 	t.Parallel()
-	dir := userModule(t, map[string]string{"m.go": "//go:build go1.18\n\npackage user\n"})
-	if _, _, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"}); err == nil || !strings.HasPrefix(err.Error(), "m.go:1: a build constraint selects go1.18") {
-		t.Errorf("got %v", err)
+	o, _ := overlayOf(t, "//go:build go1.18\n\npackage user\n")
+	if r := o.Refused["user"]; r == nil || !strings.HasPrefix(r.Error(), "m.go:1: a build constraint selects go1.18") {
+		t.Errorf("got %v", r)
 	}
 }
 
@@ -120,9 +132,8 @@ func TestCgoIsRefused(t *testing.T) {
 	if _, err := exec.LookPath("cc"); err != nil || !build.Default.CgoEnabled {
 		t.Skip("needs cgo and a C compiler")
 	}
-	dir := userModule(t, map[string]string{"m.go": "package user\n\nimport \"C\"\n\nvar N C.int\n"})
-	_, _, err := ModelChecker.Overlay(t.Context(), dir, nil, nil, []string{"user"})
-	if r, ok := errors.AsType[*Refusal](err); !ok || !strings.HasPrefix(r.Error(), "m.go:3: the file uses cgo") {
-		t.Errorf("got %v, want a refusal at m.go:3", err)
+	o, _ := overlayOf(t, "package user\n\nimport \"C\"\n\nvar N C.int\n")
+	if r := o.Refused["user"]; r == nil || !strings.HasPrefix(r.Error(), "m.go:3: the file uses cgo") {
+		t.Errorf("got %v, want a refusal at m.go:3", r)
 	}
 }

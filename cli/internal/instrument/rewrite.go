@@ -26,8 +26,11 @@ type rewriter struct {
 	file     *ast.File
 	src      string
 	escaping map[types.Object]bool
-	moved    texts    // the variables that hold operands of the current assignment
-	trailer  []string // statements for an init function at the end of the file
+	moved    texts      // the variables that hold operands of the current assignment
+	trailer  []string   // statements for an init function at the end of the file
+	renamed  []renaming // in source order
+	refusals texts      // that precede statements of a downloaded package
+	bodies   texts      // for its functions that had none
 }
 
 // texts holds the replacements of those children of a node that are not plain reads.
@@ -35,7 +38,23 @@ type texts map[ast.Node]string
 
 func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) string {
 	r := &rewriter{program: p, pkg: pkg, info: pkg.TypesInfo, file: file, src: src, moved: texts{}, escaping: escaping(pkg.TypesInfo, file)}
-	body := r.splice(file, texts{file.Name: file.Name.Name + "; import " + hookName + ` "xidlab/sim/hook"`})
+	r.refusals, r.bodies = texts{}, texts{}
+	header, special := "", texts{file.Name: file.Name.Name + "; import " + hookName + ` "xidlab/sim/hook"`}
+	if p.origins[pkg.PkgPath] == downloaded {
+		header = r.prepareDownloaded()
+	}
+	if p.Target == ModelChecker {
+		r.renameTypes()
+		var last ast.Node = file.Name
+		for _, d := range file.Decls {
+			if g, ok := d.(*ast.GenDecl); ok && g.Tok == token.IMPORT {
+				last, special[g] = g, r.text(g, file)
+			}
+		}
+		special[last] += "; var _ = " + hookName + ".Rewritten()"
+	}
+	header += strings.TrimPrefix(r.between(file.FileStart, file.Pos()), "\ufeff")
+	body := r.splice(file, special)
 	scope := pkg.Types.Scope()
 	for _, name := range scope.Names() {
 		if v, ok := scope.Lookup(name).(*types.Var); ok && file.Pos() <= v.Pos() && v.Pos() < file.End() {
@@ -43,7 +62,7 @@ func (p *program) rewrite(pkg *packages.Package, file *ast.File, src string) str
 		}
 	}
 	return fmt.Sprintf("%s%s%s\nfunc init() { _ = %s.Wait; %s }\n",
-		r.between(file.FileStart, file.Pos()), body, r.between(file.End(), file.FileEnd), hookName, strings.Join(r.trailer, "; "))
+		header, body, r.between(file.End(), file.FileEnd), hookName, strings.Join(r.trailer, "; "))
 }
 
 // global returns the statement that registers a package-level variable.
@@ -55,6 +74,11 @@ func (r *rewriter) global(name string) string {
 }
 
 func (r *rewriter) between(from, to token.Pos) string {
+	for _, n := range r.renamed {
+		if from <= n.Pos() && n.End() <= to {
+			return r.between(from, n.Pos()) + n.name + r.between(n.End(), to)
+		}
+	}
 	return r.src[from-r.file.FileStart : to-r.file.FileStart]
 }
 
@@ -87,7 +111,7 @@ func (r *rewriter) splice(n ast.Node, special texts) string {
 			text = r.charged(text, child, n)
 		}
 		b.WriteString(r.between(at, child.Pos()))
-		b.WriteString(text)
+		b.WriteString(r.refusals[child] + text)
 		at = child.End()
 		return false
 	})
@@ -105,9 +129,15 @@ func (r *rewriter) text(n, parent ast.Node) string {
 		}
 	case *ast.FuncDecl:
 		if n.Body == nil {
-			return r.source(n)
+			return r.source(n) + r.bodies[n]
 		}
 		return r.between(n.Pos(), n.Body.Pos()) + r.splice(n.Body, nil)
+	case *ast.GoStmt:
+		return r.goStatement(n)
+	case *ast.SendStmt:
+		return hookName + ".Select(" + r.sendCase(n) + ")"
+	case *ast.SelectStmt:
+		return r.selectStatement(n)
 	case *ast.IncDecStmt:
 		special[n.X] = r.write(n.X)
 	case *ast.AssignStmt:
@@ -125,7 +155,7 @@ func (r *rewriter) text(n, parent ast.Node) string {
 		case r.Target == Simulator: // see charged
 		case r.onlyPolls(n):
 			body = "{ " + hookName + ".Wait(); continue;" + body[1:]
-		case !strings.Contains(body, hookName):
+		case !strings.Contains(body, hookName), strings.Contains(body, "recover()"):
 			body = "{ " + hookName + ".Iterate();" + body[1:]
 		}
 		special[n.Body] = body
@@ -137,43 +167,59 @@ func (r *rewriter) text(n, parent ast.Node) string {
 // compiler reads s after f, which may lock or grow it.
 func (r *rewriter) assignment(n *ast.AssignStmt, parent ast.Node) string {
 	hooked := func(e ast.Expr) bool { return r.write(e) != r.source(e) }
-	var before strings.Builder
+	var operands []ast.Expr
 	if n.Tok != token.DEFINE && slices.ContainsFunc(n.Lhs, hooked) {
-		for i, e := range r.orderedOperands(slices.Concat(n.Lhs, n.Rhs)) {
-			names := fmt.Sprint(hookName, i)
-			if results, ok := r.info.TypeOf(e).(*types.Tuple); ok {
-				for j := 1; j < results.Len(); j++ {
-					names += fmt.Sprint(", ", hookName, i+j) // only the last operand has several
-				}
-			}
-			fmt.Fprintf(&before, "%s := %s; ", names, r.read(e))
-			r.moved[e] = names
-			defer delete(r.moved, e)
-		}
+		operands = r.orderedOperands(slices.Concat(n.Lhs, n.Rhs))
 	}
+	before, restore := r.move(operands)
+	defer restore()
 	special := texts{}
 	for _, e := range n.Lhs {
-		special[e] = r.source(e)
-		if n.Tok != token.DEFINE {
-			special[e] = r.write(e)
-		}
+		special[e] = r.target(e, n)
 	}
 	text := r.splice(n, special)
-	if before.Len() == 0 {
+	if before == "" {
 		return text
 	}
-	block := "{ " + before.String() + text + " }"
+	block := "{ " + before + text + " }"
 	switch parent.(type) {
-	case *ast.BlockStmt, *ast.CaseClause:
+	case *ast.BlockStmt, *ast.CaseClause, *ast.CommClause:
 		return block
 	}
 	return "func() " + block + "()"
 }
 
+// target returns the text of e on the left side of n.
+func (r *rewriter) target(e ast.Expr, n *ast.AssignStmt) string {
+	if n.Tok == token.DEFINE {
+		return r.source(e)
+	}
+	return r.write(e)
+}
+
+// move returns statements that evaluate operands into variables, which stand for them until restore.
+func (r *rewriter) move(operands []ast.Expr) (statements string, restore func()) {
+	for i, e := range operands {
+		names := fmt.Sprint(hookName, i)
+		if results, ok := r.info.TypeOf(e).(*types.Tuple); ok {
+			for j := 1; j < results.Len(); j++ {
+				names += fmt.Sprint(", ", hookName, i+j) // only the last operand has several
+			}
+		}
+		statements += fmt.Sprintf("%s := %s; ", names, r.read(e))
+		r.moved[e] = names
+	}
+	return statements, func() {
+		for _, e := range operands {
+			delete(r.moved, e)
+		}
+	}
+}
+
 // orderedOperands returns the outermost parts of exprs that Go evaluates from left to right.
-// It returns nil if they call no function, or one would change its type in a variable.
+// It returns nil if they neither call nor receive, or one would change its type in a variable.
 func (r *rewriter) orderedOperands(exprs []ast.Expr) (found []ast.Expr) {
-	movable := len(calls(r.info, exprs...)) > 0
+	movable := len(calls(r.info, exprs...)) > 0 || receives(exprs...)
 	for _, root := range exprs {
 		ast.Inspect(root, func(n ast.Node) bool {
 			e, _ := n.(ast.Expr)
@@ -188,6 +234,10 @@ func (r *rewriter) orderedOperands(exprs []ast.Expr) (found []ast.Expr) {
 				ordered = true
 			case *ast.CallExpr:
 				ordered = !r.info.Types[e.Fun].IsType()
+			case *ast.UnaryExpr:
+				ordered = e.Op == token.ARROW
+			case *ast.ParenExpr: // it cannot hold two results
+				_, ordered = r.info.TypeOf(e).(*types.Tuple)
 			case *ast.BinaryExpr:
 				ordered = e.Op == token.LAND || e.Op == token.LOR
 				movable = movable && (!ordered || r.info.TypeOf(e) == types.Typ[types.Bool])
@@ -210,11 +260,13 @@ func (r *rewriter) ranged(n *ast.RangeStmt) string {
 	switch t := r.info.TypeOf(n.X); {
 	case is[*types.Map](t):
 		return r.hook("Entries", r.read(n.X), n.X)
+	case is[*types.Chan](t):
+		return hookName + ".Received(" + r.read(n.X) + ")"
 	case is[*types.Slice](t) && values:
 		return r.hook("Elements", r.read(n.X), n.X)
 	case is[*types.Pointer](t) && values:
 		return r.hook("Elements", "("+r.read(n.X)+")[:]", n.X)
-	case is[*types.Array](t) && !values && len(calls(r.info, n.X)) == 0:
+	case is[*types.Array](t) && !values && len(calls(r.info, n.X)) == 0 && !receives(n.X):
 		return r.source(n.X) // not evaluated
 	case is[*types.Array](t) && !values:
 		return r.place(n.X)
@@ -242,7 +294,7 @@ func (r *rewriter) onlyPolls(n *ast.ForStmt) bool {
 
 // soleCallee returns the function that e calls, if e makes one static call.
 func (r *rewriter) soleCallee(e ast.Expr) *types.Func {
-	if found := calls(r.info, e); len(found) == 1 {
+	if found := calls(r.info, e); len(found) == 1 && !receives(e) {
 		return typeutil.StaticCallee(r.info, found[0])
 	}
 	return nil

@@ -39,6 +39,46 @@ func substituteFor(obj types.Object) substitute {
 	return substitute{}
 }
 
+// modelled returns the replacement of a function or type in the model checker alone, or the zero
+// substitute.
+func modelled(obj types.Object) substitute {
+	if obj == nil || obj.Pkg() == nil || obj.Pkg().Scope().Lookup(obj.Name()) != obj {
+		return substitute{}
+	}
+	switch name := obj.Pkg().Path() + "." + obj.Name(); name {
+	case "context.AfterFunc":
+		return substitute{hook: "AfterCancel"}
+	case "hash/maphash.Bytes", "hash/maphash.String":
+		return substitute{hook: "Hash" + obj.Name()}
+	case "hash/maphash.Comparable":
+		return substitute{"HashComparable", "[int]"}
+	case "hash/maphash.WriteComparable":
+		return substitute{obj.Name(), "[int]"}
+	case "hash/maphash.MakeSeed", "hash/maphash.Seed", "hash/maphash.Hash",
+		"context.Cause", "context.WithCancel", "context.WithCancelCause", "context.WithDeadline",
+		"context.WithDeadlineCause", "context.WithTimeout", "context.WithTimeoutCause",
+		"time.Now", "time.Since", "time.Until", "time.After", "time.AfterFunc", "time.Tick",
+		"time.NewTimer", "time.NewTicker", "time.Timer", "time.Ticker":
+		return substitute{hook: obj.Name()}
+	}
+	return substitute{}
+}
+
+// diagnostics are for logs and metrics. If an answer depends on one, executions do not repeat.
+var diagnostics = strings.Fields(`runtime.NumGoroutine runtime.ReadMemStats runtime.Callers runtime.Stack debug.Stack`)
+
+// controllable reports whether the model checker accepts obj in a rewritten package, whatever
+// standardUse says.
+func controllable(obj types.Object, user origin) bool {
+	path, name := obj.Pkg().Path(), obj.Pkg().Name()+"."+obj.Name()
+	return within(path, "context", "expvar", "hash/maphash", "sync", "time") || slices.Contains(diagnostics, name) ||
+		user == downloaded && path == "reflect" && !usesChannel(obj)
+}
+
+func usesChannel(obj types.Object) bool {
+	return obj.Pkg().Path() == "reflect" && slices.Contains([]string{"Select", "Send", "Recv", "TrySend", "TryRecv", "Close"}, obj.Name())
+}
+
 // harmlessPackages give callers no way to synchronize, and their results repeat.
 var harmlessPackages = strings.Fields(`bufio bytes cmp container crypto/md5 crypto/sha1 crypto/sha256
 	crypto/sha512 embed encoding errors fmt hash io iter log maps math path regexp slices sort strconv
@@ -57,7 +97,7 @@ func standardUse(obj types.Object) string {
 		return "WaitGroup.Go starts a goroutine"
 	case name == "iter.Pull", name == "iter.Pull2":
 		return name + " starts a goroutine"
-	case path == "context", name == "io.Pipe":
+	case path == "context", name == "io.Pipe", usesChannel(obj):
 		return name + " synchronizes through channels"
 	case path == "hash/maphash":
 		return name + " has a random seed"

@@ -33,11 +33,14 @@ func Conformance(w io.Writer, variant string, r *coretest.Report) {
 	counts := map[string]int{}
 	for _, s := range r.Skipped {
 		first, _, _ := strings.Cut(s.Lacks, ",")
+		if !strings.Contains(first, " ") { // an interface
+			first = "core." + first
+		}
 		counts[first]++
 	}
 	var needs []string
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		needs = append(needs, fmt.Sprintf("core.%s (%d)", name, counts[name]))
+		needs = append(needs, fmt.Sprintf("%s (%d)", name, counts[name]))
 	}
 	if len(needs) > 0 {
 		fmt.Fprint(w, format.Paragraph("  skipped for lack of ", 4, strings.Join(needs, ", ")))

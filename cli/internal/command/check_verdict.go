@@ -1,0 +1,57 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/core"
+	"xidlab/core/coretest"
+	"xidlab/harness/stress"
+	"xidlab/internal/format"
+	"xidlab/variants"
+)
+
+// unchecked returns what no check covers on managers like m.
+func unchecked(m core.Manager) (gaps []string) {
+	if lacks := coretest.Lacks(m); len(lacks) > 0 {
+		gaps = append(gaps, "missing "+strings.ReplaceAll(strings.Join(lacks, "/"), "core.", ""))
+	}
+	if core.HorizonLags(m) {
+		gaps = append(gaps, "an exact horizon")
+	}
+	if l, ok := m.(core.Limiter); ok && l.MaxOpen() > 0 {
+		gaps = append(gaps, fmt.Sprintf("more than %d open transactions", l.MaxOpen()))
+	}
+	return gaps
+}
+
+// checkVerdict is the last line of xbench check: the result, which err decides, and what was not
+// checked. gaps holds the result of unchecked for each variant.
+func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps map[string][]string, err error) string {
+	var omitted []string
+	operations, left := 0, 0
+	for i, r := range reports {
+		operations, left = operations+r.Ops, left+r.Left
+		own := gaps[subjects[i].Name]
+		if r.Cells == 0 {
+			own = append(slices.Clip(own), "any history")
+		}
+		if len(own) > 0 {
+			omitted = append(omitted, subjects[i].Name+": "+strings.Join(own, ", "))
+		}
+	}
+	if left > 0 {
+		omitted = append(omitted, format.Plural(left, "recording")+" (raise -duration)")
+	}
+	omitted = append(omitted, "rare schedules and data races (xbench explore)", "isolation (-isolation)")
+	verdict := "PASS: no violation in " + format.Compact(operations) + " operations of " + format.Plural(len(subjects), "variant")
+	switch {
+	case exitCode(err) == exitFailed:
+		verdict = "FAIL: " + oneLine(err)
+	case err != nil:
+		cause, _, _ := strings.Cut(oneLine(err), ":")
+		verdict = "NO VERDICT: " + cause
+	}
+	return verdict + ". Not checked: " + strings.Join(omitted, "; ")
+}

@@ -1,0 +1,165 @@
+package managers
+
+import (
+	"context"
+	"errors"
+	"hash/maphash"
+	"sync"
+	"time"
+
+	"xidlab/core"
+)
+
+// served starts serve in New, and lets each thread call.
+func served(serve, call func(m *manager)) func() core.Manager {
+	return func() core.Manager {
+		m := beside(call, call)().(*manager)
+		m.requests = make(chan chan int)
+		go serve(m)
+		return m
+	}
+}
+
+func counter(m *manager) {
+	for reply := range m.requests {
+		m.n++
+		reply <- m.n
+	}
+}
+
+func ask(m *manager) {
+	reply := make(chan int)
+	m.requests <- reply
+	<-reply
+}
+
+func everyMinute(f func(m *manager)) func(m *manager) {
+	return func(m *manager) {
+		for range time.Tick(time.Minute) {
+			f(m)
+		}
+	}
+}
+
+func waitsOnCond(m *manager) {
+	m.Lock()
+	for cond := sync.NewCond(m); ; {
+		cond.Wait()
+	}
+}
+
+// once runs f in one thread.
+func once(f func()) func() core.Manager { return beside(func(*manager) { f() }, func(*manager) {}) }
+
+var token = func() chan int {
+	c := make(chan int, 1)
+	c <- 0
+	return c
+}()
+
+type (
+	pipe     chan error
+	received bool
+)
+
+func put[C ~chan T, T any](c C, values ...T) {
+	for _, v := range values {
+		c <- v
+	}
+}
+
+func (p pair) report(c chan<- int) { c <- p.a }
+
+func first(a, b <-chan int) int {
+	select {
+	case v := <-a:
+		return v
+	case v, ok := (<-b):
+		assert(ok)
+		return v
+	}
+}
+
+func goStatements() {
+	c, p := make(chan int), &pair{a: 1}
+	go p.report(c)
+	p.a = 2
+	assert(<-c == 1)
+	go put(c, p.a,
+		3)
+	p.a = <-c + <-c
+	assert(p.a == 5)
+	go func(c chan int, n int) {
+		p.b = n
+		c <- n
+	}(func() (chan int, int) { return c, 7 }())
+	p.b += <-c // the access follows the receive
+	go close(c)
+	_, ok := <-c
+	assert(p.b == 14 && !ok)
+	var wg sync.WaitGroup
+	wg.Go(func() { p.b++ })
+	wg.Wait()
+	assert(p.b == 15)
+}
+
+func selectStatements() {
+	errs, c, lists, p := make(pipe, 2), make(chan int, 1), make(chan []int, 1), new(pair)
+	errs <- nil
+	errs <- // a comment
+	errors.ErrUnsupported
+	assert(len(errs) == 2 && cap(errs) == 2 && <-errs == nil)
+	var ok received
+loop:
+	for i := 0; ; i++ {
+		select {
+		case c <- func() int {
+			return i + 1
+		}():
+			if i == 0 {
+				break
+			}
+			break loop
+		default:
+			assert(false)
+		case p.a, ok = <-c:
+			continue
+		}
+	}
+	assert(p.a == 1 && bool(ok) && first(nil, c) == 3)
+	lists <- nil
+	assert(len(append(<-lists, 1)) == 1)
+}
+
+func contexts() {
+	type key struct{}
+	parent, cancel := context.WithCancelCause(context.Background())
+	child, release := context.WithTimeout(context.WithValue(parent, key{}, 1), time.Hour)
+	defer release()
+	ran := make(chan bool)
+	stop := context.AfterFunc(child, func() { close(ran) })
+	assert(context.AfterFunc(child, func() { assert(false) })() && child.Err() == nil && child.Value(key{}) == 1)
+	cancel(errors.ErrUnsupported)
+	assert(child.Err() == context.Canceled && context.Cause(child) == errors.ErrUnsupported && !stop())
+	<-ran
+	detached, release := context.WithTimeout(context.WithoutCancel(child), time.Minute)
+	defer release()
+	<-detached.Done()
+	deadline, _ := detached.Deadline()
+	assert(detached.Err() == context.DeadlineExceeded && time.Until(deadline) <= 0)
+}
+
+func timers() {
+	began := time.Now()
+	own := struct{ *time.Timer }{time.NewTimer(time.Hour)}
+	assert(interface{ Reset(time.Duration) bool }(own).Reset(time.Minute))
+	<-own.C
+	assert(time.Since(began).Round(time.Second) == time.Minute && !own.Stop())
+}
+
+func hashes() {
+	var h maphash.Hash
+	h.WriteString("key")
+	seed := maphash.MakeSeed()
+	assert(h.Sum64() == maphash.String(seed, "key") && maphash.Comparable(seed, pair{1, 2}) != maphash.Comparable(seed, pair{2, 1}))
+}
