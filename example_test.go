@@ -138,9 +138,9 @@ func TestExploreLibraries(t *testing.T) {
 	s.manager("refused", `"sync"`, `"sync"; "os"`, "m.csn++", "os.Getpid()\nos.Getuid()")
 	s.expect("go tool xbench explore -with ./grouped,./racy,./reaches,./refused -variant grouped,racy,reaches,refused -progress=false "+
 		"-save results -program 'x=Begin y=Begin; Commit(x) || Commit(y)'", 1,
-		`grouped: 1 search.* complete`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
+		`\(custom\) +\d+ +WRONG +not searched`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
 		`not searched: refused\n  refused/mine\.go:\d+: os\.Getpid.*\n  refused/mine\.go:\d+: os\.Getuid`)
-	s.expect("cmp go.mod before && go tool xbench report && cat report.html", 0, `goroutine`)
+	s.expect("cmp go.mod before && go tool xbench report results/*/*.json && cat report.html", 0, `goroutine`)
 }
 
 func TestUnusablePackages(t *testing.T) {

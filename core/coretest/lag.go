@@ -101,6 +101,7 @@ func (l *lagTrial) ask(further int) core.Xid {
 
 func (l *lagTrial) judge(method string, h core.Xid, further int) {
 	if exact := l.exact(); h > exact || h < l.floor {
+		l.passed = exact
 		l.fail("after %d further transactions %s = %s and the exact horizon is %s; %s", further, method, name(h), name(exact), wrong.Fault(h, exact, true, true))
 	}
 	l.floor, l.highest = h, max(l.highest, h)

@@ -74,3 +74,16 @@ func TestWrongLag(t *testing.T) {
 		})
 	}
 }
+
+func TestLongDiaryKeepsTheGuardAndTheCommit(t *testing.T) {
+	found := record("", check{run: func(t *trial) {
+		t.retain(core.None)
+		for range 50 {
+			t.commit(t.begin())
+		}
+		t.required(1)
+	}}, func() core.Manager { return forgetsGuards{rwmutex.New()} }).failures
+	if len(found) != 1 || !strings.HasPrefix(found[0].Text, "s1 = Retain(None); Commit(1); (60 operations)") {
+		t.Error(found)
+	}
+}

@@ -1,6 +1,8 @@
 package coretest
 
 import (
+	"fmt"
+
 	"xidlab/core"
 	"xidlab/internal/lifecycle"
 )
@@ -43,6 +45,13 @@ func (t *trial) needOneMore() {
 		}
 	}
 	t.needOpen(open + 1)
+}
+
+// suggestLimit is deferred around a Begin.
+func (t *trial) suggestLimit() {
+	if p := recover(); p != nil {
+		panic(fmt.Sprintf("%v, in Begin; if that is a limit of open transactions by design, state it with the method MaxOpen() int", p))
+	}
 }
 
 // suiteFor returns the capabilities of the managers, and the layers that apply to them.

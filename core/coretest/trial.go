@@ -30,8 +30,9 @@ type trial struct {
 	ops   int
 	names int // of snapshots
 
-	broken bool // a thread has objected
-	lagged bool // the last horizon may have been below the exact one
+	broken bool     // a thread has objected
+	passed core.Xid // the exact horizon, if the last one was wrong
+	lagged bool     // the last horizon may have been below the exact one
 }
 
 func newTrial(r reporter, open func() core.Manager, short bool) *trial {
@@ -56,12 +57,25 @@ func (t *trial) say(format string, args ...any) {
 // fail ends the check with the end of the diary and a sentence.
 func (t *trial) fail(format string, args ...any) {
 	t.Helper()
-	const most = 40
-	diary := t.diary
-	if len(diary) > most {
-		diary = append([]string{fmt.Sprintf("(%d operations) …", len(diary)-most)}, diary[len(diary)-most:]...)
+	t.Fatalf("%s: %s", strings.Join(t.excerpt(), "; "), fmt.Sprintf(format, args...))
+}
+
+// excerpt returns the end of the diary. If a horizon was too high, it also has the commit that the
+// horizon passed, and the last guards before it.
+func (t *trial) excerpt() []string {
+	const most, mostGuards = 40, 4
+	cut := len(t.diary) - most
+	if cut <= 0 {
+		return t.diary
 	}
-	t.Fatalf("%s: %s", strings.Join(diary, "; "), fmt.Sprintf(format, args...))
+	var kept []string
+	if at := slices.Index(t.diary, "Commit("+name(t.passed)+")"); at >= 0 && t.passed != core.None {
+		kept = slices.DeleteFunc(slices.Clone(t.diary[:min(at, cut)]), func(line string) bool { return !strings.Contains(line, "Retain") })
+		if kept = kept[max(0, len(kept)-mostGuards):]; at < cut {
+			kept = append(kept, t.diary[at])
+		}
+	}
+	return slices.Concat(kept, []string{fmt.Sprintf("(%d operations) …", cut-len(kept))}, t.diary[cut:])
 }
 
 // forget empties the diary, after a part that worked.
@@ -100,6 +114,7 @@ func nameAll(xs []core.Xid) string {
 
 func (t *trial) begin() core.Xid {
 	t.needOneMore()
+	defer t.suggestLimit()
 	x := t.m.Begin()
 	t.has[x] = true
 	t.say("Begin() = %s", name(x))
@@ -315,6 +330,7 @@ func (t *trial) required(x core.Xid) {
 	exact := cmp.Or(x, next)
 	t.lagged = got < exact
 	if flagged := ok == (t.lagged || x != core.None); got > exact || t.lagged && !lags || !flagged {
+		t.passed = exact
 		t.fail("want %s, %v; %s", name(exact), x != core.None, wrong.Fault(got, exact, flagged, lags))
 	}
 }

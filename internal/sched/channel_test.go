@@ -249,3 +249,16 @@ func TestChannelMemoryModel(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise the oracle would also judge the order in which the receiver returns first.
+func TestChannelOrdersCalls(t *testing.T) {
+	Explore(t.Context(), Config{}, func() []func() {
+		c := make(chan int, 1)
+		return []func(){func() { Call(0); send(c); Return(0) }, func() { Call(1); receive(c); Return(1) }}
+	}, func(x *Execution) bool {
+		if ops := x.Ops(nil); ops[0].CallsBefore != 0b01 || ops[1].CallsBefore != 0b11 {
+			t.Errorf("%+v", ops)
+		}
+		return true
+	})
+}

@@ -28,7 +28,7 @@ func TestEngineWithLagLimitAndClose(t *testing.T) {
 	}
 	expect("check -workload stress/everything,retain,pgbench-mixed -duration 1s -pinned=false -clock counter -gc calm", exitOK,
 		"\nPASS: no violation in ", "Not checked: engine: an exact horizon, more than 20 open transactions; ")
-	expect("check -isolation -level snapshot-isolation -duration 500ms", exitOK, "savepoints")
+	expect("check -isolation -level snapshot-isolation -workload lists,savepoints -duration 500ms", exitOK, "savepoints")
 	const run = oneSample + "-plots=false -workload retain,txn-horizon,txn-snapshot"
 	expect(run, exitOK, "room for more than 20 open transactions")
 	declared = false
