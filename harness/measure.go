@@ -176,6 +176,10 @@ func (m *measurement) setGC(gc GC) {
 	}
 }
 
+// mostKept is the most memory that a workload's manager may hold between its samples. The Go GC
+// would otherwise scan it during the samples of all variants, and without pause at the heap's limit.
+const mostKept = 16 << 20
+
 // slice measures one slice of c. Its error ends the measurement.
 func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, window time.Duration) error {
 	if c.dropped {
@@ -195,12 +199,18 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 		if k.sample > 0 && r.crowded() {
 			r.sample = 1 // what matters is the tail: the few calls in which a worker lost its CPU
 		}
+		_, keep := c.load.(reusable)
+		keep = keep && !c.heavy
+		weigh, before := keep && c.kept == nil && !m.cfg.Store, uint64(0)
+		if weigh {
+			before = readMemory().HeapAlloc
+		}
 		if c.kept != nil {
 			r.manager, r.started = c.kept.manager, c.kept.started
 		} else if c.manager != nil {
 			r.manager = c.manager()
 		}
-		if _, ok := c.load.(reusable); ok {
+		if keep {
 			c.kept = r
 		}
 		discard := c.warmUp > 0 && !warm
@@ -208,6 +218,9 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			r.window, r.steady, r.sample, r.respond = c.warmUp, true, 0, false
 		}
 		out, err := r.do(ctx)
+		if weigh && readMemory().HeapAlloc > before+mostKept {
+			c.kept, c.heavy = nil, true
+		}
 		if c.kept == nil {
 			lifecycle.Close(r.manager)
 		}

@@ -487,3 +487,29 @@ func TestConfigIsChecked(t *testing.T) {
 		}
 	}
 }
+
+type sharedLoad struct{ workload.Load }
+
+func (sharedLoad) Reusable() {}
+
+type weighty struct {
+	core.Manager
+	weight []byte
+	closed *int
+}
+
+func (w weighty) Close() { *w.closed++ }
+
+func TestOnlySmallManagersAreKept(t *testing.T) {
+	for _, bytes := range []int{0, 2 * mostKept} {
+		opened, closed := 0, 0
+		cfg := small(t, []Variant{{"weighty", "", func() core.Manager {
+			opened++
+			return weighty{rwmutex.New(), make([]byte, bytes), &closed}
+		}}}, "txn")
+		cfg.Loads[0], cfg.Threads = sharedLoad{cfg.Loads[0]}, []int{1}
+		if mustMeasure(t, cfg); (opened == 1) != (bytes == 0) || closed != opened {
+			t.Errorf("%d bytes: %d opened, %d closed", bytes, opened, closed)
+		}
+	}
+}

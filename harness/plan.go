@@ -21,6 +21,7 @@ type cell struct {
 	dropped bool                // it could not be measured, or its figures are worth nothing
 	untimed bool                // it has no latency sample
 	kept    *sliceRun           // the previous sample, if the load is reusable
+	heavy   bool                // its manager is too large to keep
 
 	units, mallocs, bytes float64
 	room                  int64         // that its next slice gets, see makeRoom
