@@ -101,7 +101,7 @@ func (r *rewriter) communication(clause *ast.CommClause, name string) (operation
 		for _, e := range comm.Lhs {
 			targets = append(targets, r.target(e, comm))
 		}
-		results := []string{name + ".Value", name + ".OK == (0 == 0)"}[:len(targets)] // an untyped bool
+		results := []string{name + ".Value", name + ".OK" + asUntyped}[:len(targets)]
 		return from(comm.Rhs[0]), fmt.Sprint(strings.Join(targets, ", "), " ", comm.Tok, " ", strings.Join(results, ", "))
 	}
 	return hookName + ".Default()", ""

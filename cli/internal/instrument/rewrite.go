@@ -206,7 +206,10 @@ func (r *rewriter) move(operands []ast.Expr) (statements string, restore func())
 				names += fmt.Sprint(", ", hookName, i+j) // only the last operand has several
 			}
 		}
-		statements += fmt.Sprintf("%s := %s; ", names, r.read(e))
+		statements += fmt.Sprintf("%s := %s; ", names, r.typed(e))
+		if _, two := r.info.TypeOf(e).(*types.Tuple); two && asReceive(ast.Unparen(e)) != nil {
+			names += asUntyped
+		}
 		r.moved[e] = names
 	}
 	return statements, func() {
@@ -214,6 +217,28 @@ func (r *rewriter) move(operands []ast.Expr) (statements string, restore func())
 			delete(r.moved, e)
 		}
 	}
+}
+
+// asUntyped follows a bool, and makes it assignable to any boolean type.
+const asUntyped = " == (0 == 0)"
+
+// typed is read, and keeps the type that an untyped comparison or shift gets from its context.
+func (r *rewriter) typed(e ast.Expr) string {
+	if b, ok := ast.Unparen(e).(*ast.BinaryExpr); ok {
+		own := new(types.Info{Types: map[ast.Expr]types.TypeAndValue{}})
+		err := types.CheckExpr(r.pkg.Fset, r.pkg.Types, b.Pos(), b, own)
+		if t := r.info.TypeOf(e); err == nil && !types.Identical(types.Default(own.TypeOf(b)), t) {
+			return types.TypeString(t, r.qualifier) + "(" + r.read(e) + ")"
+		}
+	}
+	return r.read(e)
+}
+
+func (r *rewriter) qualifier(pkg *types.Package) string {
+	if pkg == r.pkg.Types {
+		return ""
+	}
+	return pkg.Name()
 }
 
 // orderedOperands returns the outermost parts of exprs that Go evaluates from left to right.

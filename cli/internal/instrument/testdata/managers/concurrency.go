@@ -94,9 +94,11 @@ func goStatements() {
 		c <- n
 	}(func() (chan int, int) { return c, 7 }())
 	p.b += <-c // the access follows the receive
+	go func(received, uint64) {}(p.a > 0, 1<<p.a)
 	go close(c)
-	_, ok := <-c
-	assert(p.b == 14 && !ok)
+	var ok received
+	p.a, ok = <-c
+	assert(p.b == 14 && !bool(ok))
 	var wg sync.WaitGroup
 	wg.Go(func() { p.b++ })
 	wg.Wait()
