@@ -6,7 +6,7 @@ import "math"
 // running, as a watermark is that advances periodically or in the background.
 //
 // All other rules of [Retainer.OldestRequired] hold: the horizon is never too high, moves
-// backwards only for a pin, and comes with true if it is below PeekNext. It must also advance.
+// backwards only for a pin, and comes with true exactly if it is below PeekNext. It must also advance.
 // After an instant without any transaction, guard or pin, it passes the commits before that
 // instant within [MaxHorizonLag] further transactions, unless the exact horizon does not.
 type Lagger interface {

@@ -65,7 +65,8 @@ func modelled(obj types.Object) substitute {
 }
 
 // diagnostics are for logs and metrics. If an answer depends on one, executions do not repeat.
-var diagnostics = strings.Fields(`runtime.NumGoroutine runtime.ReadMemStats runtime.Callers runtime.Stack debug.Stack`)
+var diagnostics = strings.Fields(`runtime.NumGoroutine runtime.ReadMemStats runtime.Callers runtime.Stack debug.Stack
+	pprof.Do pprof.Labels pprof.SetGoroutineLabels pprof.WithLabels`)
 
 // controllable reports whether the model checker accepts obj in a rewritten package, whatever
 // standardUse says.
