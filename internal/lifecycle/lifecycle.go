@@ -21,7 +21,7 @@ func Closer(m core.Manager) func() {
 	return nil
 }
 
-const patience = 2 * time.Second
+const patience = 10 * time.Second
 
 // blocking has the types whose Close has once taken longer than patience.
 var blocking sync.Map

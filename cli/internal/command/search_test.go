@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/harness/explore"
+	"xidlab/cli/internal/search"
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
 	"xidlab/variants"
@@ -100,7 +100,7 @@ func TestMutants(t *testing.T) {
 // TestDocs: docs/listings has a row for each program and each mutant.
 func TestDocs(t *testing.T) {
 	programs := testfile.Read(t, "../../../docs/listings/programs.md")
-	for _, p := range explore.Programs {
+	for _, p := range search.Programs() {
 		if !strings.Contains(programs, " "+p.Name+" ") {
 			t.Errorf("no program %s: go run ./paper -measure -anew -only explore && go run ./paper", p.Name)
 		}
