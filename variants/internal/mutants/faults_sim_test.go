@@ -57,13 +57,20 @@ func TestCheckNoticesNewEdits(t *testing.T) {
 // that kill their mutants.
 func TestFaultsAreSound(t *testing.T) {
 	for _, m := range Faults {
-		p, err := explore.Find(cmp.Or(m.Killer(Explore|Race), "snapshot"))
-		if err != nil {
-			t.Fatal(err)
+		killers, cfg := []string{cmp.Or(m.Killer(Explore|Race), "snapshot")}, sched.Config{MaxExecutions: testsize.Pick(100, 100_000)}
+		if f := progen.Find(killers[0]); f != nil {
+			killers = f.Texts(func(string) bool { return true }, 1)
+			cfg = sched.Config{Strategy: sched.DFS, Bound: 1, MaxExecutions: testsize.Pick(20, 0)}
 		}
-		r, err := explore.Run(t.Context(), m.New, p, sched.Config{MaxExecutions: testsize.Pick(100, 100_000)})
-		if err != nil || r.Violation != nil || r.Stats.Executions == 0 {
-			t.Errorf("%s, switched off, on %s: %v, %+v", m.Name, p.Name, err, r)
+		for _, killer := range killers {
+			p, err := explore.Find(killer)
+			if err != nil {
+				t.Fatal(err)
+			}
+			r, err := explore.Run(t.Context(), m.New, p, cfg)
+			if err != nil || r.Violation != nil || r.Stats.Executions == 0 {
+				t.Errorf("%s, switched off, on %s: %v, %+v", m.Name, killer, err, r)
+			}
 		}
 	}
 }
