@@ -140,7 +140,7 @@ func TestExploreLibraries(t *testing.T) {
 		"-save results -program 'x=Begin y=Begin; Commit(x) || Commit(y)'", 1,
 		`\(custom\) +\d+ +WRONG +not searched`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
 		`not searched: refused\n  refused/mine\.go:\d+: os\.Getpid.*\n  refused/mine\.go:\d+: os\.Getuid`)
-	s.expect("cmp go.mod before && go tool xbench report results/*/*.json && cat report.html", 0, `goroutine`)
+	s.expect("cmp go.mod before && go tool xbench report results/*/*.json && cat report.html", 0, `data race: D reads stamps`)
 }
 
 func TestUnusablePackages(t *testing.T) {

@@ -40,13 +40,15 @@ func TestManagers(t *testing.T) {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	row := regexp.MustCompile(`^\t\t"(.*?)":.* // (.*)`)
-	for i, line := range strings.Split(testfile.Read(t, "testdata/managers/managers.go"), "\n") {
-		if m := row.FindStringSubmatch(line); m != nil {
-			want := "^" + strings.ReplaceAll(m[2], "@", fmt.Sprint("managers.go:", i+1))
-			if got := verdicts[m[1]]; !regexp.MustCompile(want).MatchString(got) {
-				t.Errorf("%s: want %s, got:\n%.1500s", m[1], want, got)
+	for _, file := range []string{"managers.go", "concurrency.go"} {
+		for i, line := range strings.Split(testfile.Read(t, "testdata/managers/"+file), "\n") {
+			if m := row.FindStringSubmatch(line); m != nil {
+				want := "^" + strings.ReplaceAll(m[2], "@", fmt.Sprint(file, ":", i+1))
+				if got := verdicts[m[1]]; !regexp.MustCompile(want).MatchString(got) {
+					t.Errorf("%s: want %s, got:\n%.1500s", m[1], want, got)
+				}
+				delete(verdicts, m[1])
 			}
-			delete(verdicts, m[1])
 		}
 	}
 	for name := range verdicts {

@@ -1,3 +1,5 @@
+//go:build sim
+
 package managers
 
 import (
@@ -164,4 +166,27 @@ func hashes() {
 	h.WriteString("key")
 	seed := maphash.MakeSeed()
 	assert(h.Sum64() == maphash.String(seed, "key") && maphash.Comparable(seed, pair{1, 2}) != maphash.Comparable(seed, pair{2, 1}))
+}
+
+type mailbox struct{ requests chan chan int }
+
+// Concurrent is the part of [Table] that the simulator would refuse.
+func Concurrent() map[string]func() core.Manager {
+	raise := func(m *manager) { m.Lock(); m.n = 1; m.Unlock() }
+	return map[string]func() core.Manager{
+		"server":         served(counter, ask),                                                            // complete
+		"idle on a Cond": served(waitsOnCond, raise),                                                      // complete
+		"global channel": with(func(m *manager, i int) { <-token; m.n++; token <- i }),                    // complete
+		"go":             once(goStatements),                                                              // complete
+		"select":         once(selectStatements),                                                          // complete
+		"maphash":        once(hashes),                                                                    // complete
+		"context":        once(contexts),                                                                  // incomplete
+		"timer":          once(timers),                                                                    // incomplete
+		"ticker":         served(everyMinute(raise), raise),                                               // incomplete
+		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}), // no verdict: .*managers.go.*Gosched
+		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:27\).*@(?s).*C \(goroutine\).*send via[^|]*@
+		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                          // data race: .*@
+		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits for a channel \(receive\).*concurrency.go:35
+		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),               // panic.*close of closed channel(?s).*@
+	}
 }

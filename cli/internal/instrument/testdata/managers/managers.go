@@ -40,7 +40,7 @@ type manager struct {
 	pointers map[*atomic.Int32]bool
 	slots    []atomic.Int32
 	queue    list.List
-	requests chan chan int
+	mailbox
 }
 
 type pair struct{ a, b int }
@@ -124,21 +124,6 @@ func Table() map[string]func() core.Manager {
 		"half atomic":     beside(func(m *manager) { atomic.AddUint64(&m.word, 1) }, func(m *manager) { _ = m.word }),               // data race: .*@.*@(?s).*Add\(1\) = 1 +m.word
 		"moved atomics":   beside(func(m *manager) { m.slots[0].Add(1) }, func(m *manager) { _ = append(m.slots, atomic.Int32{}) }), // data race: .*@.*@
 		"plain spin":      beside(plainSpin, raise),                                                                                 // data race: A reads m.n
-
-		"server":         served(counter, ask),                                                            // complete
-		"idle on a Cond": served(waitsOnCond, raise),                                                      // complete
-		"global channel": with(func(m *manager, i int) { <-token; m.n++; token <- i }),                    // complete
-		"go":             once(goStatements),                                                              // complete
-		"select":         once(selectStatements),                                                          // complete
-		"maphash":        once(hashes),                                                                    // complete
-		"context":        once(contexts),                                                                  // incomplete
-		"timer":          once(timers),                                                                    // incomplete
-		"ticker":         served(everyMinute(raise), raise),                                               // incomplete
-		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}), // no verdict: .*managers.go.*Gosched
-		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:25\).*@(?s).*C \(goroutine\).*send via @
-		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                          // data race: .*@
-		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits for a channel \(receive\).*concurrency.go:33
-		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),               // panic.*close of closed channel(?s).*@
 
 		"unsorted keys":    with(func(m *manager, i int) { assert(slices.IsSorted(slices.Collect(maps.Keys(m.set)))) }), // panic(?s).*@
 		"forgotten unlock": with(func(m *manager, i int) { m.rw.Lock() }),                                               // deadlock: .*@. waits for a lock that is never unlocked(?s).*Lock.. +m.rw

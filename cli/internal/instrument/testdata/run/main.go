@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"log"
+	"maps"
 	"os"
 	"strings"
 
@@ -15,7 +16,9 @@ import (
 
 func main() {
 	results := map[string]string{}
-	for name, open := range managers.Table() {
+	table := managers.Table()
+	maps.Copy(table, managers.Concurrent())
+	for name, open := range table {
 		results[name] = verdict(open)
 	}
 	if err := json.NewEncoder(os.Stdout).Encode(results); err != nil {

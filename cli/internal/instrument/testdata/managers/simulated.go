@@ -1,0 +1,5 @@
+//go:build !sim
+
+package managers
+
+type mailbox struct{}
