@@ -204,7 +204,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 		err = idleOn(subjects, reports, suite)
 	}
 	broken := brokenBy(subjects, reports, suite)
-	fmt.Fprintf(inv.out, "\n%s\n", checkVerdict(subjects, reports, gaps, cmp.Or(broken, err)))
+	fmt.Fprintf(inv.out, "\n%s\n", checkVerdict(subjects, reports, gaps, racesFound(), cmp.Or(broken, err)))
 	return join(broken, join(err, unwritten))
 }
 

@@ -28,7 +28,7 @@ func unchecked(m core.Manager) (gaps []string) {
 
 // checkVerdict is the last line of xbench check: the result, which err decides, and what was not
 // checked. gaps holds the result of unchecked for each variant.
-func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps map[string][]string, err error) string {
+func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps map[string][]string, races int, err error) string {
 	var omitted []string
 	operations, left := 0, 0
 	for i, r := range reports {
@@ -49,6 +49,8 @@ func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps ma
 	switch {
 	case exitCode(err) == exitFailed:
 		verdict = "FAIL: " + oneLine(err)
+	case races > 0:
+		verdict = "FAIL: the race detector found " + format.Plural(races, "data race")
 	case err != nil:
 		cause, _, _ := strings.Cut(oneLine(err), ":")
 		verdict = "NO VERDICT: " + cause

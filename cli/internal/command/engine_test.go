@@ -35,3 +35,7 @@ func TestEngineWithLagLimitAndClose(t *testing.T) {
 	expect(oneSample+"-plots=false -workload txn-snapshot", exitFailed, "add the method MaxOpen")
 	expect(run, exitFailed, "too low: safe, but not exact")
 }
+
+func TestDataRaceIsNoPass(t *testing.T) {
+	contains(t, checkVerdict(nil, nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
+}

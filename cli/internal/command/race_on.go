@@ -1,0 +1,7 @@
+//go:build race
+
+package command
+
+import "runtime"
+
+func racesFound() int { return runtime.RaceErrors() }
