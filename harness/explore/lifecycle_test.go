@@ -48,3 +48,23 @@ func TestDeclaredLagAndLimit(t *testing.T) {
 		}
 	}
 }
+
+// blind is an unordered manager whose snapshots include nothing.
+type blind struct{ *spec.Manager }
+
+type blindView struct{ core.View }
+
+func (blind) Ordered() bool                             { return false }
+func (blindView) Lookup(core.Xid, uint64) (bool, error) { return false, nil }
+
+func (m blind) Snapshot(self core.Xid) core.Snapshot {
+	view, owner, low, high, at := m.Manager.Snapshot(self).Parts()
+	return core.NewSnapshot(blindView{view}, owner, low, high, at)
+}
+
+func TestReservationDoesNotHideAReplayedXid(t *testing.T) {
+	p := Program{Text: "Begin ObserveCommitted(5) s=Snapshot Includes(s, 5)", Asked: true}
+	if r, err := Run(t.Context(), func() core.Manager { return blind{spec.New()} }, p, Config{}); err != nil || r.Violation == nil {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
