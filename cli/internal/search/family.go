@@ -59,6 +59,7 @@ func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 			break
 		}
 	}
+	o.Stats.Exhausted = o.Stats.Exhausted && o.Stats.Cut == 0 // or it would count as complete within a bound
 	if o.Violation != nil {
 		ctx, cancel := context.WithTimeout(context.Background(), minimiseLimit)
 		defer cancel()
@@ -73,7 +74,7 @@ func (o *Outcome) ended() bool {
 }
 
 // searchEach searches the programs that p stands for, up to the first violation. It leaves out
-// those that need more open transactions than the manager has room for.
+// those that need more open transactions than the manager has room for, and counts them as cut.
 func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
 	defer sched.Control()() // saves the package-level variables once
 	supported, err := explore.Operations(open)
@@ -89,7 +90,8 @@ func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.C
 			return outcomeOf(err)
 		}
 		if len(r.Lacks) > 0 {
-			lacks = r.Lacks
+			lacks, o.Stats.Complete = r.Lacks, false
+			o.Stats.Cut++
 			continue
 		}
 		o.Stats.Complete = o.Stats.Complete && r.Stats.Complete
