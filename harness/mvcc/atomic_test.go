@@ -17,6 +17,9 @@ import (
 type atomicManager struct {
 	steps atomic.Uint64
 	m     *spec.Manager
+
+	prunes bool // a prune may be deferred, so a release may change what later snapshots include
+	aborts bool
 }
 
 func newAtomic() core.Manager { return &atomicManager{m: spec.New()} }
@@ -44,7 +47,7 @@ func (a *atomicManager) Commit(x core.Xid) error {
 }
 
 func (a *atomicManager) Rollback(x core.Xid) error {
-	return step(a, func() error { return a.m.Rollback(x) })
+	return step(a, func() error { a.aborts = true; return a.m.Rollback(x) })
 }
 
 func (a *atomicManager) Status(x core.Xid) core.Status {
@@ -59,8 +62,9 @@ func (a *atomicManager) PeekNext() core.Xid { return look(a, a.m.PeekNext) }
 
 func (a *atomicManager) Ordered() bool { return a.m.Ordered() }
 
+// Retain is a look, because only steps can tell which guards are live.
 func (a *atomicManager) Retain(x core.Xid) core.Guard {
-	return step(a, func() core.Guard { return a.guard(a.m.Retain(x)) })
+	return look(a, func() core.Guard { return a.guard(a.m.Retain(x)) })
 }
 
 func (a *atomicManager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
@@ -70,7 +74,7 @@ func (a *atomicManager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error
 	}), err
 }
 
-// guard is g, whose release is a step too.
+// guard is g, whose release is scheduled too.
 func (a *atomicManager) guard(g core.Guard) core.Guard {
 	return core.NewGuard(g.Snapshot, &atomicHolder{a, g}, 0)
 }
@@ -80,14 +84,19 @@ type atomicHolder struct {
 	g core.Guard
 }
 
-func (h *atomicHolder) Release(uint64) bool { return step(h.a, h.g.Release) }
+func (h *atomicHolder) Release(uint64) bool {
+	if look(h.a, func() bool { return h.a.prunes }) {
+		return step(h.a, h.g.Release)
+	}
+	return h.g.Release()
+}
 
 func (a *atomicManager) OldestRequired() (x core.Xid, ok bool) {
 	return step(a, func() core.Xid { x, ok = a.m.OldestRequired(); return x }), ok
 }
 
 func (a *atomicManager) PruneAborted(below core.Xid) int {
-	return step(a, func() int { return a.m.PruneAborted(below) })
+	return step(a, func() int { a.prunes = a.aborts; return a.m.PruneAborted(below) })
 }
 
 func (a *atomicManager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {

@@ -8,8 +8,16 @@
 //
 // Version chains are partitioned into stripes. A stripe's latch protects its index,
 // its chains and their versions, for both reads and writes. No operation holds two
-// latches. Code that holds one calls only the manager, which never calls back, so
-// the store cannot deadlock.
+// latches. Code that holds one looks xids up in a snapshot. Its only other call of the
+// manager is ReservesUniqueKey, which must be atomic with the claim of the key. The
+// manager never calls back, so the store cannot deadlock.
+//
+// # Hint bits
+//
+// A version records the known outcomes of its creator and deleter. A rollback sets
+// these hints in its own versions, so only a writer at read committed ever calls
+// Status. Readers ignore the hints and ask their snapshot, so that a recorded history
+// tests the manager's answers about aborted transactions too.
 //
 // # Write conflicts
 //

@@ -133,7 +133,7 @@ var programs = []program{
 			func() { f.check(f.update(s, 2).Commit()) },
 			func() { s.Vacuum() },
 		}
-	}, faults: []fault.Fault{"store/vacuum-by-peek-next", "store/vacuum-ignores-guards"}},
+	}, faults: []fault.Fault{"store/vacuum-by-peek-next", "store/vacuum-ignores-guards", "store/resolves-above-horizon"}},
 
 	{name: "a snapshot handed over, an update, the vacuum", threads: func(s *store, f *failure) []func() {
 		return []func(){
@@ -219,6 +219,60 @@ var programs = []program{
 		}
 		return []func(){add(1), add(2)}
 	}, faults: []fault.Fault{"store/last-committer-wins"}},
+
+	{name: "a rollback, an update of the same row", threads: func(s *store, f *failure) []func() {
+		first := f.update(s, 2)
+		return []func(){
+			func() { f.check(first.Rollback()) },
+			func() {
+				x, want := f.begin(s, mvcc.ReadCommitted), 1
+				if _, err := x.Put(row(1), 3); err == nil {
+					want = 3
+				}
+				if err := x.Commit(); !errors.Is(err, mvcc.ErrConflict) {
+					f.check(err)
+				}
+				s.Vacuum()
+				x = f.begin(s, mvcc.Snapshot)
+				f.read(x, want)
+				f.check(x.Rollback())
+			},
+		}
+	}},
+
+	{name: "a rollback, then a deletion, a writer", threads: func(s *store, f *failure) []func() {
+		f.check(f.update(s, 2).Rollback())
+		deleter, writer := f.update(s, 0), f.begin(s, mvcc.Snapshot)
+		return []func(){
+			func() { f.check(deleter.Commit()) },
+			func() {
+				if _, err := writer.Put(row(1), 3); !errors.Is(err, mvcc.ErrConflict) {
+					f.note("a write over a concurrent deletion returns %v", err)
+				}
+			},
+		}
+	}, faults: []fault.Fault{"store/keeps-aborted-hint"}},
+
+	{name: "a rollback that moved a unique key, a writer that frees it", threads: func(s *store, f *failure) []func() {
+		claim := func(x *txn, id uint64, name string) error {
+			_, err := x.PutUnique(row(id), 1, name)
+			return err
+		}
+		x := f.begin(s, mvcc.Snapshot)
+		f.check(errors.Join(claim(x, 1, "a"), x.Commit()))
+		mover := f.begin(s, mvcc.Snapshot)
+		f.check(errors.Join(claim(mover, 1, "b"), claim(mover, 2, "a")))
+		return []func(){
+			func() { f.check(mover.Rollback()) },
+			func() {
+				x := f.begin(s, mvcc.Snapshot)
+				if _, err := x.Delete(row(1)); err == nil {
+					f.check(claim(x, 3, "a"))
+				}
+				f.check(x.Rollback())
+			},
+		}
+	}, faults: []fault.Fault{"store/hints-rows-first"}},
 
 	{name: "write skew", threads: func(s *store, f *failure) []func() {
 		committed := 0

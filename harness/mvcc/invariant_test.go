@@ -52,11 +52,12 @@ func TestInvariant(t *testing.T) {
 		}
 		put(2)
 		rows := &s.scopes.Load().all[0].rows
+		now := m.Retain(core.None)
 		panics := func() (p any) {
 			defer func() { p = recover() }()
 			for i := range rows.stripes {
 				if st := &rows.stripes[i]; st.data.Read().chains.get(place{id: 1}) != nil {
-					sweepStripe(st, s, m.PeekNext())
+					sweepStripe(st, s, &horizon{m.PeekNext(), now})
 				}
 			}
 			return nil

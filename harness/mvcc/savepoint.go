@@ -14,6 +14,8 @@ type Savepoint struct {
 	xid         core.Xid
 	subs        int // how many there were before
 	rows, vault int // what was declared before
+
+	written, claimed int // the lengths of the write sets before
 }
 
 // Savepoint sets a savepoint, nested inside the current ones.
@@ -25,7 +27,7 @@ func (t *Txn[V]) Savepoint() (Savepoint, error) {
 		return Savepoint{}, unsupported("GroupCommitter")
 	}
 	t.begin()
-	p := Savepoint{t.s.m.Begin(), len(t.subs), len(t.writes.Rows), len(t.writes.Vault)}
+	p := Savepoint{t.s.m.Begin(), len(t.subs), len(t.writes.Rows), len(t.writes.Vault), t.written.len, t.claimed.len}
 	t.subs = append(t.subs, p.xid)
 	t.points = append(t.points, p)
 	return p, nil
@@ -53,6 +55,7 @@ func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	if err != nil {
 		return err
 	}
+	t.abortFrom(p)
 	for _, x := range slices.Backward(t.subs[p.subs:]) {
 		if err := t.s.m.Rollback(x); err != nil {
 			return err

@@ -286,6 +286,36 @@ func TestSavepoints(t *testing.T) {
 	})
 }
 
+// TestRollbackToFreesOnlyLaterRows tries every position of a savepoint among ten writes.
+func TestRollbackToFreesOnlyLaterRows(t *testing.T) {
+	const rows = 10
+	onEach(t, func(t *testing.T, m core.Manager) {
+		for before := range uint64(rows) {
+			s := mvcc.Open[int](m, mvcc.Options{Stripes: 2})
+			x := begin(t, s, mvcc.Snapshot)
+			var p mvcc.Savepoint
+			var err error
+			for id := range uint64(rows) {
+				if id == before {
+					p, err = x.Savepoint()
+				}
+				put(t, x, row(id), 1)
+			}
+			if err := errors.Join(err, x.RollbackTo(p)); err != nil {
+				t.Fatal(err)
+			}
+			for id := range uint64(rows) {
+				other := begin(t, s, mvcc.Snapshot)
+				_, err := other.Put(row(id), 2)
+				if err = errors.Join(err, other.Rollback()); errors.Is(err, mvcc.ErrConflict) != (id < before) {
+					t.Errorf("savepoint after %d writes: a write of row %d returns %v", before, id, err)
+				}
+			}
+			commit(t, x)
+		}
+	})
+}
+
 // TestDeletionReads: a deletion says whether there was a value. Who was told so comes
 // before who changes that, also if the deletion did nothing, or was undone.
 func TestDeletionReads(t *testing.T) {

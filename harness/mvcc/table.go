@@ -18,9 +18,7 @@ type version[V any] struct {
 	deletion   Version // of who deleted it last; 0 if that was a replacement
 	xmin, xmax core.Xid
 
-	// Hint bits: the vacuum has seen that xmin or xmax committed, and need not ask again. No
-	// writer replaces a committed xmax.
-	xminCommitted, xmaxCommitted bool
+	xminHint, xmaxHint hint
 }
 
 // A chain is the versions of one key, the oldest first. Of versions whose creators
@@ -84,7 +82,7 @@ func (d *striped[V]) number() Version {
 }
 
 // add puts a new version at the end of the chain at p.
-func (d *striped[V]) add(p place, v version[V]) Version {
+func (d *striped[V]) add(p place, v version[V]) (*chain[V], Version) {
 	v.number = d.number()
 	c := d.chains.get(p)
 	if c == nil {
@@ -96,7 +94,7 @@ func (d *striped[V]) add(p place, v version[V]) Version {
 		clear(c.inline[:]) // the old copies would keep their values alive
 	}
 	d.markDirty(p, c)
-	return v.number
+	return c, v.number
 }
 
 // find returns the version that somebody sees who sees the transactions of sees;

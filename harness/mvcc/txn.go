@@ -40,6 +40,9 @@ type Txn[V any] struct {
 	writes core.Writes   // to be declared, at Serializable
 	failed error
 	live   int // of the store's liveSnapshots
+
+	written writeSet[V]
+	claimed writeSet[struct{}]
 }
 
 // Begin starts a transaction.
@@ -148,6 +151,7 @@ func (t *Txn[V]) Rollback() error {
 	t.unwatch()
 	var errs []error
 	if t.xid != core.None {
+		t.abortFrom(Savepoint{})
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))
 		}

@@ -27,21 +27,27 @@ func (t *Txn[V]) claim(k Key, name string) error {
 	c := d.chains.get(p)
 	if c != nil {
 		for _, v := range c.versions {
+			if v.xminHint == aborted || v.xmaxHint == committed {
+				continue
+			}
+			// The latch keeps others from claiming the key between this check and our claim.
 			held := t.s.reserver.ReservesUniqueKey(v.xmin, v.xmax, own)
 			if held {
 				return &KeyError{k, v.xmin, fmt.Errorf("%w %q", ErrDuplicate, name)}
 			}
 		}
 	}
-	if _, _, other := head(c, t.meets); other != core.None && t.level != ReadCommitted {
+	if _, _, other := head(c, t, outcome{}); other != core.None && t.level != ReadCommitted {
 		return &KeyError{k, other, ErrConflict}
 	}
-	d.add(p, version[struct{}]{xmin: t.writer()})
+	c, _ = d.add(p, version[struct{}]{xmin: t.writer()})
+	t.claimed.add(write[struct{}]{st, c, t.writer()})
 	return nil
 }
 
 // free ends the claim of a row that t has just ended. Nobody else can have done
-// that, nor made another claim: he would have had to write the row first.
+// that, nor made another claim: he would have had to write the row first. So the
+// row's claim is the newest one that is not hinted as aborted.
 func (t *Txn[V]) free(k Key, name string) {
 	p := place{name: name}
 	st := t.s.scope(k).claims.stripe(p)
@@ -49,7 +55,11 @@ func (t *Txn[V]) free(k Key, name string) {
 	defer st.latch.Unlock()
 	d := st.data.Write()
 	c := d.chains.get(p)
-	v, _, _ := head(c, t.meets)
-	v.xmax = t.writer()
+	i := len(c.versions) - 1
+	for c.versions[i].xminHint == aborted {
+		i--
+	}
+	c.versions[i].xmax, c.versions[i].xmaxHint = t.writer(), unknown
 	d.markDirty(p, c)
+	t.claimed.add(write[struct{}]{st, c, t.writer()})
 }

@@ -53,8 +53,17 @@ func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
 		return w, t.failed
 	}
 	t.begin()
-	w, freed, err := t.install(k, f, name)
-	if err == nil && freed != name {
+	w, freed, other := t.install(k, f, name, outcome{})
+	for other != core.None && t.level == ReadCommitted {
+		o := t.ask(other)
+		if o.hint == unknown {
+			break
+		}
+		w, freed, other = t.install(k, f, name, o)
+	}
+	if other != core.None {
+		err = &KeyError{k, other, ErrConflict}
+	} else if freed != name {
 		if freed != "" {
 			t.free(k, freed)
 		}
@@ -76,35 +85,57 @@ func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
 	return w, nil
 }
 
-// install is write, but for unique keys: it returns the one that was held so far.
-func (t *Txn[V]) install(k Key, f func(*V) V, name string) (w Wrote, freed string, err error) {
+// An outcome is what the manager has said about an xid.
+type outcome struct {
+	xid  core.Xid
+	hint hint
+}
+
+// ask needs no latch, because a finished xid keeps its outcome while any version refers to it.
+func (t *Txn[V]) ask(x core.Xid) outcome {
+	switch t.s.m.Status(x) {
+	case core.Committed:
+		return outcome{x, committed}
+	case core.Aborted:
+		return outcome{x, aborted}
+	}
+	return outcome{x, unknown}
+}
+
+// install is write without the unique keys: it returns the one that the row held so far. If the
+// write of another transaction is in the way, it writes nothing and returns that xid.
+func (t *Txn[V]) install(k Key, f func(*V) V, name string, known outcome) (w Wrote, freed string, other core.Xid) {
 	p := k.place()
 	st := t.s.scope(k).rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	d := st.data.Write()
 	c := d.chains.get(p)
-	last, over, other := head(c, t.meets)
-	if other != core.None {
-		return w, "", &KeyError{k, other, ErrConflict}
+	last, over, other := head(c, t, known)
+	if w.Over = over; other != core.None || f == nil && last == nil {
+		return w, "", other
 	}
-	w.Over = over
-	if f == nil && last == nil {
-		return w, "", nil
+	var value V
+	switch {
+	case f == nil:
+	case last == nil:
+		value = f(nil)
+	default:
+		value = f(&last.value) // before any change, which the write set would miss if f panics
 	}
-	var old *V
 	if last != nil {
-		old, freed = &last.value, last.name
-		last.xmax, last.deletion = t.writer(), 0
+		freed = last.name
+		last.xmax, last.xmaxHint, last.deletion = t.writer(), unknown, 0
 		d.markDirty(p, c)
 	}
 	if f == nil {
 		last.deletion = d.number()
 		w.Version = last.deletion
 	} else {
-		w.Version = d.add(p, version[V]{value: f(old), name: name, xmin: t.writer()})
+		c, w.Version = d.add(p, version[V]{value: value, name: name, xmin: t.writer()})
 	}
-	return w, freed, nil
+	t.written.add(write[V]{st, c, t.writer()})
+	return w, freed, core.None
 }
 
 // A meeting is what the write of another transaction means to a writer.
@@ -116,32 +147,30 @@ const (
 	refuses
 )
 
-// meets says what a write of x means to t as a writer. Called under the latch of
-// what x wrote: while it is held, nobody else gets to write there.
-func (t *Txn[V]) meets(x core.Xid) meeting {
-	if t.mine(x) || t.level != ReadCommitted && t.snap.Includes(x) {
+// meets says what a write of x with the hint h means to t as a writer. It sets the hint if x is
+// the known xid. The caller holds the latch of what x wrote.
+func (t *Txn[V]) meets(x core.Xid, h *hint, known outcome) meeting {
+	if x == known.xid {
+		*h = known.hint
+	}
+	switch {
+	case *h == aborted:
+		return void
+	case t.mine(x), t.level == ReadCommitted && *h == committed, t.level != ReadCommitted && t.snap.Includes(x):
 		return stands
 	}
-	switch t.s.m.Status(x) {
-	case core.Aborted:
-		return void
-	case core.Committed:
-		if t.level == ReadCommitted {
-			return stands
-		}
-	}
-	return refuses // active, or committed after the snapshot
+	return refuses
 }
 
-// head returns the version that a writer replaces, nil if there is none, and the
+// head returns the version that t replaces as a writer, nil if there is none, and the
 // number of what is replaced; or the xid that refuses it.
-func head[V any](c *chain[V], meets func(core.Xid) meeting) (*version[V], Version, core.Xid) {
+func head[V, W any](c *chain[V], t *Txn[W], known outcome) (*version[V], Version, core.Xid) {
 	if c == nil {
 		return nil, 0, core.None
 	}
 	for i := len(c.versions) - 1; i >= 0; i-- {
 		v := &c.versions[i]
-		switch meets(v.xmin) {
+		switch t.meets(v.xmin, &v.xminHint, known) {
 		case void:
 			continue
 		case refuses:
@@ -150,7 +179,7 @@ func head[V any](c *chain[V], meets func(core.Xid) meeting) (*version[V], Versio
 		if v.xmax == core.None {
 			return v, v.number, core.None
 		}
-		switch meets(v.xmax) {
+		switch t.meets(v.xmax, &v.xmaxHint, known) {
 		case void:
 			return v, v.number, core.None
 		case refuses:

@@ -1,0 +1,198 @@
+package mvcc
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/variants/rwmutex"
+)
+
+// A spy records the calls that a store makes of its manager. It marks a call with "!" if a latch
+// is held. Lookups through a snapshot are not calls of the manager's interfaces.
+type spy struct {
+	core.Manager // only its methods, so that the store can use no capability that is not recorded
+	m            *rwmutex.Manager
+	store        *Store[int]
+	calls        []string
+}
+
+func latched[V any](t *table[V]) bool {
+	for i := range t.stripes {
+		if !t.stripes[i].latch.TryLock() {
+			return true
+		}
+		t.stripes[i].latch.Unlock()
+	}
+	return false
+}
+
+func (s *spy) note(call string) *rwmutex.Manager {
+	for _, sc := range s.store.scopes.Load().all {
+		if latched(&sc.rows) || latched(&sc.claims) {
+			call += "!"
+		}
+	}
+	s.calls = append(s.calls, call)
+	return s.m
+}
+
+func (s *spy) Begin() core.Xid                   { return s.note("Begin").Begin() }
+func (s *spy) Snapshot(x core.Xid) core.Snapshot { return s.note("Snapshot").Snapshot(x) }
+func (s *spy) Commit(x core.Xid) error           { return s.note("Commit").Commit(x) }
+func (s *spy) Rollback(x core.Xid) error         { return s.note("Rollback").Rollback(x) }
+func (s *spy) Status(x core.Xid) core.Status     { return s.note("Status").Status(x) }
+func (s *spy) OldestActive() (core.Xid, bool)    { return s.note("OldestActive").OldestActive() }
+func (s *spy) PeekNext() core.Xid                { return s.note("PeekNext").PeekNext() }
+func (s *spy) OldestRequired() (core.Xid, bool)  { return s.note("OldestRequired").OldestRequired() }
+func (s *spy) PruneAborted(x core.Xid) int       { return s.note("PruneAborted").PruneAborted(x) }
+func (s *spy) CommitGroup(xs ...core.Xid) error  { return s.note("CommitGroup").CommitGroup(xs...) }
+
+func (s *spy) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
+	return s.note("ReservesUniqueKey").ReservesUniqueKey(xmin, xmax, own)
+}
+
+func (s *spy) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
+	return s.note("RetainSnapshot").RetainSnapshot(snap)
+}
+
+func (s *spy) Retain(x core.Xid) core.Guard {
+	g := s.note("Retain").Retain(x)
+	return core.NewGuard(g.Snapshot, spiedGuard{s, g}, 0)
+}
+
+type spiedGuard struct {
+	spy   *spy
+	guard core.Guard
+}
+
+func (g spiedGuard) Release(uint64) bool {
+	g.spy.note("Release")
+	return g.guard.Release()
+}
+
+// A spied is a store on a spy.
+type spied struct {
+	*testing.T
+	*spy
+}
+
+func newSpied(t *testing.T) spied {
+	m := rwmutex.New()
+	s := &spy{Manager: m, m: m}
+	s.store = Open[int](s, Options{Stripes: 2})
+	return spied{t, s}
+}
+
+func (s spied) must(err error) {
+	s.Helper()
+	if err != nil {
+		s.Fatal(err)
+	}
+}
+
+func rowKey(id int) Key { return Row(core.RowKey{Collection: "rows", ID: uint64(id)}) }
+
+// writing returns an open transaction that has written the rows from 0 to n-1.
+func (s spied) writing(level Level, n int) *Txn[int] {
+	s.Helper()
+	txn, err := s.store.Begin(level)
+	s.must(err)
+	for id := range n {
+		_, err = txn.Put(rowKey(id), id)
+		s.must(err)
+	}
+	return txn
+}
+
+// expect checks the calls that f makes.
+func (s spied) expect(what, want string, f func()) {
+	s.Helper()
+	s.calls = nil
+	f()
+	if got := strings.Join(s.calls, " "); got != want {
+		s.Errorf("%s calls %q, want %q", what, got, want)
+	}
+}
+
+func TestCallsOfATransaction(t *testing.T) {
+	for _, n := range []int{1, 50} {
+		s := newSpied(t)
+		s.must(s.writing(Snapshot, n).Commit())
+		s.expect("a reader", "Retain Release", func() {
+			txn := s.writing(Snapshot, 0)
+			_, err := txn.Get(rowKey(0))
+			s.must(err)
+			_, err = txn.Scan(Collection("rows"))
+			s.must(errors.Join(err, txn.Commit()))
+		})
+		s.expect("a writer that rolls back", "Retain Begin Rollback Release", func() { s.must(s.writing(Snapshot, n).Rollback()) })
+		s.expect("the next writer", "Retain Begin Commit Release", func() { s.must(s.writing(Snapshot, n).Commit()) })
+
+		early, late, other := s.writing(Snapshot, 0), s.writing(Snapshot, 0), s.writing(Snapshot, n)
+		conflict := func(txn *Txn[int]) func() {
+			return func() {
+				if _, err := txn.Put(rowKey(0), 0); !errors.Is(err, ErrConflict) {
+					t.Errorf("got %v, want a conflict", err)
+				}
+				s.must(txn.Rollback())
+			}
+		}
+		s.expect("a conflict with an active writer", "Begin Rollback Release", conflict(early))
+		s.expect("the same at read committed", "Begin Status Rollback", conflict(s.writing(ReadCommitted, 0)))
+		s.must(other.Commit())
+		s.expect("a conflict with a committed writer", "Begin Rollback Release", conflict(late))
+
+		s.expect("a writer at read committed", "Begin Status Rollback", func() { s.must(s.writing(ReadCommitted, 1).Rollback()) })
+		s.expect("the next, which finds hints", "Begin Commit", func() { s.must(s.writing(ReadCommitted, 1).Commit()) })
+	}
+}
+
+func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {
+	s := newSpied(t)
+	put := func(name string) func() {
+		return func() {
+			txn := s.writing(Snapshot, 0)
+			_, err := txn.PutUnique(rowKey(0), 0, name)
+			s.must(errors.Join(err, txn.Commit()))
+		}
+	}
+	s.expect("a new key", "Retain Begin Commit Release", put("a"))
+	s.expect("freeing it", "Retain Begin Commit Release", put("b"))
+	s.expect("taking it again", "Retain Begin ReservesUniqueKey! Commit Release", put("a"))
+}
+
+func TestCallsOfAVacuum(t *testing.T) {
+	for _, n := range []int{1, 50} {
+		s := newSpied(t)
+		vacuum := func(when string, removed, unsettled int) {
+			t.Helper()
+			got, dirty := 0, 0
+			s.expect("a vacuum after "+when, "OldestRequired Retain Release PruneAborted", func() { got = s.store.Vacuum() })
+			for i, stripes := 0, s.store.scope(rowKey(0)).rows.stripes; i < len(stripes); i++ {
+				dirty += len(stripes[i].data.Read().dirty)
+			}
+			if got != removed || dirty != unsettled {
+				t.Errorf("%s: %d versions removed and %d rows left to revisit, want %d and %d", when, got, dirty, removed, unsettled)
+			}
+		}
+		txn := s.writing(Snapshot, n)
+		vacuum("an active creator", 0, n)
+		reader := s.m.Retain(core.None)
+		s.must(s.m.Commit(s.m.Begin()))
+		s.must(txn.Rollback())
+		vacuum("an aborted creator", n, 0)
+		txn = s.writing(Snapshot, n)
+		s.must(txn.Rollback())
+		vacuum("an aborted creator above the horizon", n, 0)
+		reader.Release()
+		s.must(s.writing(Snapshot, n).Commit())
+		vacuum("a committed creator", 0, 0)
+		reader = s.m.Retain(core.None)
+		s.must(s.writing(Snapshot, n).Commit())
+		vacuum("an update beside a reader", 0, n)
+		reader.Release()
+		vacuum("the reader", n, 0)
+	}
+}
