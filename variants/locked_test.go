@@ -217,6 +217,7 @@ func TestSnapshotAllocations(t *testing.T) {
 			func(m keeper) { must(m.Rollback(m.Begin())) },
 			func(m keeper) { m.AllocateCommitted(); sink = m.Snapshot(core.None) }, nil},
 		{"all are active", func(keeper) {}, func(m keeper) { sink = m.Snapshot(m.Begin()) }, nil},
+		{"a guard", func(keeper) {}, func(m keeper) { m.Retain(core.None).Release() }, nil},
 		{"few are active", some(5), turn, map[string]float64{"rwmutex": 1, "sharded, 2 shards": 1}},
 		{"many are active", some(1000), turn, map[string]float64{"rwmutex": 2, "sharded, 2 shards": 3}},
 		{"many are active, none finishes", some(1000), func(m keeper) { sink = m.Snapshot(core.None) }, nil},

@@ -203,8 +203,8 @@ var All = []Variant{
 		Summary: "model of RocksDB WritePrepared: a fixed-size cache maps xids to CSNs",
 		Models:  "RocksDB WritePrepared",
 		Price: Price{
-			Snapshot: "reads the CSN under a mutex; copies no active set",
-			Blocks:   "Begin, commit and Snapshot each have a mutex; Begin and commit share the prepared heap",
+			Snapshot: "reads the CSN, under a mutex for a guard; copies no active set",
+			Blocks:   "Begin, commit and Retain each have a mutex; Begin and commit share the prepared heap",
 			Order:    "real time",
 			Memory:   "a fixed cache, the active set, unpruned aborts, and evicted commits newer than the oldest guard",
 			Stale:    "reads of an unregistered snapshot can fail after a prune, or once a later commit is evicted from the cache; use Retain to prevent that",

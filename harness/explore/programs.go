@@ -269,6 +269,8 @@ var plainPrograms = []Program{
 	// Prunes.
 	{Name: "prune", Text: "x=Begin Rollback(x); PruneAborted || s=Snapshot Includes(s, x) Includes(s, x)",
 		About: "a pruned xid changes from invisible to visible within one snapshot"},
+	{Name: "prune-two", Text: "x=Begin Begin y=Begin Rollback(x) Rollback(y); PruneAborted || s=Snapshot; Includes(s, x) Includes(s, y)",
+		About: "a snapshot taken during a prune has only a part of it, so one pruned xid is visible and another is not"},
 	{Name: "prune-buffered", Text: "x=Begin y=Begin Rollback(x); PruneAborted(y) || Snapshot Commit(y) s=Snapshot Includes(s, x); Includes(s, x)",
 		About: "a prune reads the clock before other threads can see its earlier writes"},
 	{Name: "prune-status", Text: "x=Begin y=Begin Rollback(x); PruneAborted(y) || Status(x) Status(x) || Rollback(y); Status(y)",

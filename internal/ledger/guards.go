@@ -16,6 +16,30 @@ type Guards[S any] struct {
 	late             guardHeap[S]
 }
 
+// maxSpares bounds a [Spares], so that a burst's memory is returned.
+const maxSpares = 32
+
+// Spares are released guards, kept so that a manager does not allocate under its lock. The
+// zero value is empty.
+type Spares[S any] struct{ list []*Guard[S] }
+
+// Put keeps g, which was removed from its list, if there is room.
+func (s *Spares[S]) Put(g *Guard[S]) {
+	if len(s.list) < maxSpares {
+		s.list = append(s.list, g)
+	}
+}
+
+// Take returns a guard that can be inserted again and has its old State, or nil.
+func (s *Spares[S]) Take() *Guard[S] {
+	if len(s.list) == 0 {
+		return nil
+	}
+	g := s.list[len(s.list)-1]
+	s.list, g.retired, g.position = s.list[:len(s.list)-1], false, 0
+	return g
+}
+
 // A Guard is one of the list, of which the manager knows a State beside. (The
 // manager defines a type of its own by it, for the methods.)
 type Guard[S any] struct {
@@ -27,7 +51,7 @@ type Guard[S any] struct {
 	older, younger *Guard[S]
 }
 
-// Insert enters g, once. It costs O(1) for a new snapshot, otherwise O(log n).
+// Insert enters g, which is new or comes from [Spares.Take]. It costs O(1) for a new snapshot, otherwise O(log n).
 func (l *Guards[S]) Insert(g *Guard[S]) {
 	if l.youngest != nil && l.youngest.At > g.At {
 		heap.Push(&l.late, g)

@@ -80,11 +80,10 @@ func (m *Manager) advance(x core.Xid, csn uint64) {
 	m.prepared.delay(core.Xid(maxXid)) // I3
 
 	m.dbMutex.Lock()
-	list := m.snapshots.Write()
-	list.announced = maxCSN // I5
-	floor := min(maxCSN, list.guards.Since())
-	m.lost.Write().firstSnapshot = list.first
+	m.announced.Store(maxCSN) // I5
+	floor := min(maxCSN, m.snapshots.Read().guards.Since())
 	m.dbMutex.Unlock()
+	m.lost.Write().firstSnapshot = m.first.Load() // I6: a snapshot that this misses sees the announcement
 
 	m.old.setFloor(floor, m.lost.Write())
 	m.maxEvictedCSN.Store(maxCSN)

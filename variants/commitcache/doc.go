@@ -15,7 +15,10 @@
 //     maxEvictedXid, and every prepared xid up to it is in the delayed set.
 //   - I4: the old-commit map has every evicted entry above its floor, and no registered
 //     snapshot is below that floor.
-//   - I5: a new snapshot is at or above the announced eviction bound.
+//   - I5: a new snapshot is at or above the announced CSN. An eviction announces its bound
+//     before it raises it. A prune or a replay announces its own CSN before it changes anything
+//     else that a snapshot reads.
+//   - I6: first is at most the CSN of every snapshot.
 //
 // # Cache size
 //
@@ -25,7 +28,7 @@
 // sample. Before that, commits are only slightly cheaper: they skip a few
 // comparisons, and the advance of the eviction bounds that is due once per 1% of the
 // cache. The rows and long readers of the default workloads fit in it, as RocksDB
-// intends. It stays in the CPU's caches more than the original, and idle transactions
+// intends, except those of old-rows. It stays in the CPU's caches more than the original, and idle transactions
 // move to the delayed set sooner.
 //
 // # Departures
@@ -36,8 +39,8 @@
 //   - A guard also protects younger unregistered snapshots. So one old-commit map keeps
 //     every evicted commit that is newer than the oldest guard, at about eight bytes each.
 //     RocksDB keeps, for each snapshot, only the commits that overlap it.
-//   - Snapshot takes dbMutex twice but does not enter the list. It may answer
-//     [xidlab/core.ErrTooOld] after an eviction.
+//   - After an eviction, a lookup through an unregistered snapshot may answer
+//     [xidlab/core.ErrTooOld]. RocksDB fails the whole read instead.
 //   - A snapshot also reads nextXid, and looks up its owner.
 //   - Rollback writes no compensation. It sets a bit in the entry and adds to an aborted set.
 //   - Commit and Rollback check for misuse.

@@ -27,6 +27,9 @@ type Manager struct {
 	// Written under commitQueue, rarely.
 	maxEvictedXid, maxEvictedCSN atomic.Uint64 // I3
 	oldestAborted                atomic.Uint64
+	announced                    atomic.Uint64 // I5
+
+	first atomic.Uint64 // I6; written once
 
 	prepared prepared
 	old      oldCommits
@@ -68,7 +71,7 @@ func With(o Options) *Manager {
 	m.nextXid.Store(1)
 	m.oldestAborted.Store(uint64(noXid))
 	m.prepared.top.Store(uint64(noXid))
-	m.snapshots.Write().first = contract.NoGuard
+	m.first.Store(contract.NoGuard)
 	m.lost.Write().minXid = noXid
 	return m
 }
@@ -113,7 +116,10 @@ func (m *Manager) finish(f contract.Finish) (uint64, error) {
 
 // publish makes the book's current instant that of new snapshots. It needs commitQueue.
 func (m *Manager) publish() {
-	if x := uint64(m.book.OldestAborted()); x != m.oldestAborted.Load() {
+	if x, old := uint64(m.book.OldestAborted()), m.oldestAborted.Load(); x != old {
+		if x > old { // a prune
+			m.announced.Store(m.book.Now()) // I5
+		}
 		m.oldestAborted.Store(x)
 	}
 	m.published.Store(m.book.Now())

@@ -78,7 +78,7 @@ func (o *oldCommits) setFloor(floor uint64, lost *loss) {
 // A loss bounds the discarded entries that an unregistered snapshot may have needed.
 // Commits that preceded every snapshot, such as an initial load, do not count.
 type loss struct {
-	firstSnapshot uint64 // snapshotList.first at the last advance
+	firstSnapshot uint64 // Manager.first at the last advance
 	maxCSN        uint64
 	minXid        core.Xid
 }

@@ -22,10 +22,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 	m.prepared.delay(x)              // I3
 	m.maxEvictedXid.Store(uint64(x)) // before nextXid: a snapshot with the new bound looks up the gap
 
-	m.dbMutex.Lock() // a snapshot gets both the new bound and the new CSN, or neither
+	m.announced.Store(m.book.Now()) // I5: a snapshot gets both the new bound and the new CSN, or neither
 	m.nextXid.Store(uint64(x) + 1)
 	m.publish()
-	m.dbMutex.Unlock()
 	return nil
 }
 

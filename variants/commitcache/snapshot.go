@@ -8,11 +8,8 @@ import (
 
 // A snapshotList is the state under dbMutex.
 type snapshotList struct {
-	announced uint64 // maxEvictedCSN, or the value that it is about to get
-	first     uint64 // the CSN of the first snapshot ever taken
-	unlisted  int    // calls of Snapshot under way; stands in for their list updates
-	guards    ledger.Guards[*guard]
-	spare     []*guard
+	guards ledger.Guards[*guard]
+	spare  []*guard
 }
 
 // A guard is a reusable entry of the snapshot list.
@@ -27,50 +24,52 @@ type guard struct {
 // Collapses implements [core.Collapser]: eviction discards CSNs that no guard needs.
 func (m *Manager) Collapses() bool { return true }
 
-// Snapshot implements [core.Manager] in O(1). Such a snapshot is never released, so the
-// call takes dbMutex twice, to model both GetSnapshot and ReleaseSnapshot.
+// Snapshot implements [core.Manager] in O(1). It models a read that names no snapshot, for
+// which RocksDB takes no lock and checks afterwards that no eviction has passed the read.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
-	m.lockAndCapture(&s, self)
-	m.snapshots.Write().unlisted++
-	m.dbMutex.Unlock()
-
-	m.dbMutex.Lock()
-	m.snapshots.Write().unlisted--
-	m.dbMutex.Unlock()
+	minUncommitted := m.prepared.oldest(m.PeekNext())
+	if _, ok := m.capture(&s, self, minUncommitted); !ok {
+		m.commitQueue.Lock()
+		m.capture(&s, self, minUncommitted)
+		m.commitQueue.Unlock()
+	}
 	return s
 }
 
 // Retain implements [core.Retainer]. It takes a snapshot and adds it to the list of
 // registered snapshots.
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	minUncommitted, at := m.lockAndCapture(&g.Snapshot, self)
+	minUncommitted := m.prepared.oldest(m.PeekNext())
+	m.dbMutex.Lock()
+	at, ok := m.capture(&g.Snapshot, self, minUncommitted)
+	if !ok {
+		m.dbMutex.Unlock()
+		m.lockBoth()
+		at, _ = m.capture(&g.Snapshot, self, minUncommitted)
+		m.commitQueue.Unlock()
+	}
 	m.register(&g, minUncommitted, at)
 	m.dbMutex.Unlock()
 	return g
 }
 
-// lockAndCapture takes a snapshot and returns with dbMutex held.
-func (m *Manager) lockAndCapture(s *core.Snapshot, self core.Xid) (minUncommitted core.Xid, at uint64) {
-	minUncommitted = m.prepared.oldest(m.PeekNext()) // before the CSN, which then covers all below
-	m.dbMutex.Lock()
-	at = m.published.Load()
-	next := m.PeekNext()
-	if at != m.published.Load() || at < m.snapshots.Read().announced { // I5
-		// A commit is under way. Retry once, behind it.
-		m.dbMutex.Unlock()
-		m.commitQueue.Lock()
-		m.dbMutex.Lock()
-		at, next = m.published.Load(), m.PeekNext()
-		m.commitQueue.Unlock()
+// capture takes a snapshot and returns its CSN. The caller has read minUncommitted before, so
+// the CSN covers every xid below that. It fails if a commit, prune or replay is under way,
+// which cannot happen under commitQueue.
+func (m *Manager) capture(s *core.Snapshot, self, minUncommitted core.Xid) (at uint64, ok bool) {
+	if m.first.Load() == contract.NoGuard {
+		m.first.CompareAndSwap(contract.NoGuard, m.published.Load()) // I6
 	}
-	list := m.snapshots.Write()
-	list.first = min(list.first, at)
+	at = m.published.Load()
+	next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
+	if at < m.announced.Load() || at != m.published.Load() { // I5
+		return 0, false
+	}
 	if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
 		self = core.None
 	}
-	low := min(minUncommitted, core.Xid(m.oldestAborted.Load()))
-	core.SetSnapshot(s, (*view)(m), self, low, next, at)
-	return minUncommitted, at
+	core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
+	return at, true
 }
 
 // register makes result, whose snapshot is set, a guard. It needs dbMutex.

@@ -35,3 +35,14 @@ func TestUnregisteredSnapshotAfterEviction(t *testing.T) {
 		}
 	}
 }
+
+// TestSnapshotTakesNoLock: as in RocksDB, only a registered snapshot needs the DB mutex.
+func TestSnapshotTakesNoLock(t *testing.T) {
+	m := New()
+	x := m.AllocateCommitted()
+	m.lockBoth()
+	defer m.unlockBoth()
+	if !m.Snapshot(core.None).Includes(x) {
+		t.Errorf("a snapshot does not include xid %d", x)
+	}
+}

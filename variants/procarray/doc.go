@@ -44,7 +44,7 @@
 //   - Only Retain publishes an xmin. RetainSnapshot takes the lock exclusively.
 //   - A subtransaction has a slot of its own.
 //   - pg_xact is one page, without group update. There is no WAL and no lock manager.
-//   - Locks are Go's. Members of a group clear yield instead of sleeping on a semaphore.
+//   - Locks are Go's. Members of a group clear sleep on a mutex instead of a semaphore.
 //   - VisibleBatch filters with a bitmap, as in rwmutex. Single lookups search linearly.
 //   - SSI is package ssi, not PostgreSQL's predicate locks.
 package procarray

@@ -43,10 +43,10 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 }
 
 // A member is a connection's place in a group clear. Its request belongs to the
-// group's leader from the push until waiting is false.
+// group's leader from the push until the leader unlocks pending.
 type member struct {
 	request sync.Cell[request]
-	waiting atomic.Bool
+	pending sync.Mutex // the backend's semaphore; predict can simulate a mutex, but not a channel
 }
 
 type request struct {
@@ -61,7 +61,7 @@ func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
 	c := m.connections.Acquire()
 	defer c.Unlock()
 	me := &c.State.member
-	me.waiting.Store(true)
+	me.pending.Lock()
 	var top *member
 	for pushed := false; !pushed; {
 		top = m.clearGroup.Load()
@@ -71,9 +71,8 @@ func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
 	if top == nil {
 		m.lead()
 	}
-	for me.waiting.Load() {
-		sync.Yield()
-	}
+	me.pending.Lock() // sleeps until the leader has cleared f
+	defer me.pending.Unlock()
 	r := me.request.Read()
 	return r.at, r.err
 }
@@ -90,7 +89,7 @@ func (m *Manager) lead() {
 	m.procArrayLock.Unlock()
 	for group != nil {
 		next := group.request.Read().next // a woken member may reuse its request
-		group.waiting.Store(false)
+		group.pending.Unlock()
 		group = next
 	}
 }

@@ -50,6 +50,7 @@ type state struct {
 	now    uint64   // the instant, see I3
 	active ledger.Ascending
 	guards ledger.Guards[walk]
+	spares ledger.Spares[walk]
 	aborts ledger.Aborts
 	pins   ledger.Pins
 

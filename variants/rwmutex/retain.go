@@ -24,9 +24,11 @@ type guard ledger.Guard[walk]
 
 // A walk is what a guard's snapshot hides.
 type walk struct {
-	m    *Manager
+	m    *Manager // never changes, so Release may read it without the lock
 	view *view    // what this lists as active, if it is not nil
 	rest core.Xid // then everything from here on
+
+	token uint64 // advances at each release, because guards are reused
 }
 
 // floor returns the smallest Xid in [from, limit) that the guard hides and that has
@@ -58,7 +60,7 @@ func (s *state) passes(x core.Xid) bool {
 }
 
 // guarding returns the guard, not registered yet, of a snapshot that m took, or
-// nil.
+// nil. It needs the lock for writing.
 func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	v, _, low, high, at := snap.Parts()
 	w := walk{rest: low}
@@ -73,7 +75,12 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	if w.m != m {
 		return nil
 	}
-	return &ledger.Guard[walk]{At: at, State: w}
+	g := m.state.Write().spares.Take()
+	if g == nil {
+		return &ledger.Guard[walk]{At: at, State: w}
+	}
+	g.At, g.State.view, g.State.rest = at, w.view, w.rest
+	return g
 }
 
 // Retain implements [core.Retainer]. It costs as much as Snapshot, but takes the
@@ -112,28 +119,29 @@ func (s *state) passed(g *ledger.Guard[walk]) bool {
 	return g.State.floor(s, core.None, s.answered) < s.answered
 }
 
-// register needs the lock for writing. The guard is its own holder, so a token
-// has nothing to tell apart.
+// register needs the lock for writing.
 func (s *state) register(g *ledger.Guard[walk], snap core.Snapshot) core.Guard {
 	s.guards.Insert(g)
-	return core.NewGuard(snap, (*guard)(g), 0)
+	return core.NewGuard(snap, (*guard)(g), g.State.token)
 }
 
 // Release implements [core.Holder]: O(1), unless it sets a prune free.
-func (g *guard) Release(uint64) bool {
+func (g *guard) Release(token uint64) bool {
 	m := g.State.m
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return g.release()
+	return g.release(token)
 }
 
 // release needs the lock for writing.
-func (g *guard) release() bool {
+func (g *guard) release(token uint64) bool {
 	s := g.State.m.state.Write()
-	if !s.guards.Remove((*ledger.Guard[walk])(g)) {
+	if token != g.State.token {
 		return false
 	}
-	g.State.view = nil
+	s.guards.Remove((*ledger.Guard[walk])(g))
+	g.State.view, g.State.token = nil, token+1
+	s.spares.Put((*ledger.Guard[walk])(g))
 	since := s.guards.Since()
 	if ready := s.deferred.Take(since); len(ready) > 0 {
 		s.forget(ready)

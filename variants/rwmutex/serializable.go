@@ -69,7 +69,7 @@ func (h *host) Register(x core.Xid) (core.Guard, error) {
 	snap := m.capture(s, x)
 	g := m.guarding(snap)
 	s.guards.Insert(g)
-	return core.NewGuard(snap, (*held)(g), 0), nil
+	return core.NewGuard(snap, (*held)(g), g.State.token), nil
 }
 
 // Commit implements ssi.Host: the instant now begins with the commit.
@@ -93,4 +93,4 @@ func (h *host) Status(x core.Xid) core.Status { return h.state.Read().status(x) 
 type held ledger.Guard[walk]
 
 // Release implements [core.Holder].
-func (g *held) Release(uint64) bool { return (*guard)(g).release() }
+func (g *held) Release(token uint64) bool { return (*guard)(g).release(token) }

@@ -10,6 +10,7 @@ import (
 type claims struct {
 	pins   ledger.Pins
 	guards ledger.Guards[hidden]
+	spares ledger.Spares[hidden]
 
 	answered core.Xid      // the largest that was ever answered
 	forgot   uint64        // the instant when something was last forgotten
@@ -37,10 +38,12 @@ type guard ledger.Guard[hidden]
 
 // A hidden is what a guard's snapshot hides.
 type hidden struct {
-	m     *Manager
+	m     *Manager // never changes, so Release may read it without a lock
 	view  *view    // what this does not include; or, if nil,
 	rest  core.Xid // everything from here on
 	walks []walk   // by class; made when first needed
+
+	token uint64 // advances at each release, because guards are reused
 }
 
 // A walk is where a guard's search is in one class.
@@ -103,7 +106,7 @@ func (m *Manager) passes(f *fates, x core.Xid) bool {
 }
 
 // guarding returns the guard, not registered yet, of a snapshot that m took, or
-// nil.
+// nil. It needs horizon.
 func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
 	v, _, low, high, at := s.Parts()
 	h := hidden{rest: low}
@@ -118,7 +121,12 @@ func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
 	if h.m != m {
 		return nil
 	}
-	return &ledger.Guard[hidden]{At: at, State: h}
+	g := m.claims.Write().spares.Take()
+	if g == nil {
+		return &ledger.Guard[hidden]{At: at, State: h}
+	}
+	g.At, g.State.view, g.State.rest = at, h.view, h.rest
+	return g
 }
 
 // Retain implements [core.Retainer], and costs as much as Snapshot. It blocks
@@ -136,12 +144,12 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 // guards). Unless a guard at least as old as s is live, it also takes all locks
 // and scans the aborted Xids that are invisible to s.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
 	g := m.guarding(s)
 	if g == nil {
 		return core.Guard{}, core.ErrForeign
 	}
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
 	if m.claims.Read().forgot > g.At || m.passed(g) {
 		return core.Guard{}, core.ErrTooOld
 	}
@@ -160,25 +168,26 @@ func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
 	return g.State.floor(core.None, answered) < answered
 }
 
-// register needs horizon. The guard is its own holder, so a token has nothing
-// to tell apart.
+// register needs horizon.
 func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard {
 	m.claims.Write().guards.Insert(g)
-	return core.NewGuard(s, (*guard)(g), 0)
+	return core.NewGuard(s, (*guard)(g), g.State.token)
 }
 
 // Release implements [core.Holder]: O(1) and no shard's lock, unless a prune
 // waits.
-func (g *guard) Release(uint64) bool {
+func (g *guard) Release(token uint64) bool {
 	m := g.State.m
 	m.horizon.Lock()
 	defer m.horizon.Unlock()
 	c := m.claims.Write()
 	oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
-	if !c.guards.Remove((*ledger.Guard[hidden])(g)) {
+	if token != g.State.token {
 		return false
 	}
-	g.State.view, g.State.walks = nil, nil
+	c.guards.Remove((*ledger.Guard[hidden])(g))
+	g.State.view, g.State.walks, g.State.token = nil, nil, token+1
+	c.spares.Put((*ledger.Guard[hidden])(g))
 	if oldest && (c.stale || len(c.deferred) > 0) {
 		m.settle()
 	}

@@ -126,11 +126,10 @@ func (m *Manager) advance(x core.Xid, csn uint64) {
 		maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
 		defer m.prepared.delay(core.Xid(maxXid))
 		m.dbMutex.Lock()
-		list := m.snapshots.Write()
-		list.announced = maxCSN
-		floor := min(maxCSN, list.guards.Since())
-		m.lost.Write().firstSnapshot = list.first
+		m.announced.Store(maxCSN)
+		floor := min(maxCSN, m.snapshots.Read().guards.Since())
 		m.dbMutex.Unlock()
+		m.lost.Write().firstSnapshot = m.first.Load()
 		m.old.setFloor(floor, m.lost.Write())
 		m.maxEvictedCSN.Store(maxCSN)
 		m.maxEvictedXid.Store(maxXid)
@@ -139,10 +138,9 @@ func (m *Manager) advance(x core.Xid, csn uint64) {
 		maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
 		m.prepared.delay(core.Xid(maxXid))
 		m.dbMutex.Lock()
-		list := m.snapshots.Write()
-		floor := min(maxCSN, list.guards.Since())
-		m.lost.Write().firstSnapshot = list.first
+		floor := min(maxCSN, m.snapshots.Read().guards.Since())
 		m.dbMutex.Unlock()
+		m.lost.Write().firstSnapshot = m.first.Load()
 		m.old.setFloor(floor, m.lost.Write())
 		m.maxEvictedCSN.Store(maxCSN)
 		m.maxEvictedXid.Store(maxXid)
@@ -151,11 +149,10 @@ func (m *Manager) advance(x core.Xid, csn uint64) {
 		maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
 		m.prepared.delay(core.Xid(maxXid))
 		m.dbMutex.Lock()
-		list := m.snapshots.Write()
-		list.announced = maxCSN
-		floor := min(maxCSN, list.guards.Since())
-		m.lost.Write().firstSnapshot = list.first
+		m.announced.Store(maxCSN)
+		floor := min(maxCSN, m.snapshots.Read().guards.Since())
 		m.dbMutex.Unlock()
+		m.lost.Write().firstSnapshot = m.first.Load()
 		m.old.setFloor(floor, m.lost.Write())
 		m.maxEvictedCSN.Store(maxCSN)
 		m.maxEvictedXid.Store(maxXid)
@@ -286,6 +283,8 @@ type Manager struct {
 	step                         uint64
 	maxEvictedXid, maxEvictedCSN atomic.Uint64
 	oldestAborted                atomic.Uint64
+	announced                    atomic.Uint64
+	first                        atomic.Uint64
 	prepared                     prepared
 	old                          oldCommits
 	_                            contract.Pad
@@ -321,7 +320,7 @@ func With(o Options) *Manager {
 	m.nextXid.Store(1)
 	m.oldestAborted.Store(uint64(noXid))
 	m.prepared.top.Store(uint64(noXid))
-	m.snapshots.Write().first = contract.NoGuard
+	m.first.Store(contract.NoGuard)
 	m.lost.Write().minXid = noXid
 	return m
 }
@@ -413,10 +412,24 @@ func (m *Manager) finish(f contract.Finish) (uint64, error) {
 }
 
 func (m *Manager) publish() {
-	if x := uint64(m.book.OldestAborted()); x != m.oldestAborted.Load() {
-		m.oldestAborted.Store(x)
+	switch fault.On {
+	case "commitcache/prune-unannounced":
+		if x, old := uint64(m.book.OldestAborted()), m.oldestAborted.Load(); x != old {
+			if false {
+				m.announced.Store(m.book.Now())
+			}
+			m.oldestAborted.Store(x)
+		}
+		m.published.Store(m.book.Now())
+	default:
+		if x, old := uint64(m.book.OldestAborted()), m.oldestAborted.Load(); x != old {
+			if x > old {
+				m.announced.Store(m.book.Now())
+			}
+			m.oldestAborted.Store(x)
+		}
+		m.published.Store(m.book.Now())
 	}
-	m.published.Store(m.book.Now())
 }
 
 func (m *Manager) PeekNext() core.Xid {
@@ -692,10 +705,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		m.prepared.delay(x)
 		m.maxEvictedXid.Store(uint64(x))
-		m.dbMutex.Lock()
+		m.announced.Store(m.book.Now())
 		m.nextXid.Store(uint64(x) + 1)
 		m.publish()
-		m.dbMutex.Unlock()
 		return nil
 	case "commitcache/replay-torn":
 		m.prepareQueue.Lock()
@@ -722,10 +734,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		m.maxEvictedXid.Store(uint64(x))
 		m.prepared.delay(x)
-		m.dbMutex.Lock()
+		m.announced.Store(m.book.Now())
 		m.nextXid.Store(uint64(x) + 1)
 		m.publish()
-		m.dbMutex.Unlock()
 		return nil
 	case "commitcache/replay-bound-late":
 		m.prepareQueue.Lock()
@@ -737,10 +748,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 			return err
 		}
 		m.prepared.delay(x)
-		m.dbMutex.Lock()
+		m.announced.Store(m.book.Now())
 		m.nextXid.Store(uint64(x) + 1)
 		m.publish()
-		m.dbMutex.Unlock()
 		m.maxEvictedXid.Store(uint64(x))
 		return nil
 	default:
@@ -754,10 +764,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		}
 		m.prepared.delay(x)
 		m.maxEvictedXid.Store(uint64(x))
-		m.dbMutex.Lock()
+		m.announced.Store(m.book.Now())
 		m.nextXid.Store(uint64(x) + 1)
 		m.publish()
-		m.dbMutex.Unlock()
 		return nil
 	}
 }
@@ -789,11 +798,8 @@ func (m *Manager) finishedAfter(at uint64, from, limit core.Xid) (xids []core.Xi
 }
 
 type snapshotList struct {
-	announced uint64
-	first     uint64
-	unlisted  int
-	guards    ledger.Guards[*guard]
-	spare     []*guard
+	guards ledger.Guards[*guard]
+	spare  []*guard
 }
 
 type guard struct {
@@ -809,64 +815,74 @@ func (m *Manager) Collapses() bool {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
-	m.lockAndCapture(&s, self)
-	m.snapshots.Write().unlisted++
-	m.dbMutex.Unlock()
-	m.dbMutex.Lock()
-	m.snapshots.Write().unlisted--
-	m.dbMutex.Unlock()
+	minUncommitted := m.prepared.oldest(m.PeekNext())
+	if _, ok := m.capture(&s, self, minUncommitted); !ok {
+		m.commitQueue.Lock()
+		m.capture(&s, self, minUncommitted)
+		m.commitQueue.Unlock()
+	}
 	return s
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	minUncommitted, at := m.lockAndCapture(&g.Snapshot, self)
+	minUncommitted := m.prepared.oldest(m.PeekNext())
+	m.dbMutex.Lock()
+	at, ok := m.capture(&g.Snapshot, self, minUncommitted)
+	if !ok {
+		m.dbMutex.Unlock()
+		m.lockBoth()
+		at, _ = m.capture(&g.Snapshot, self, minUncommitted)
+		m.commitQueue.Unlock()
+	}
 	m.register(&g, minUncommitted, at)
 	m.dbMutex.Unlock()
 	return g
 }
 
-func (m *Manager) lockAndCapture(s *core.Snapshot, self core.Xid) (minUncommitted core.Xid, at uint64) {
+func (m *Manager) capture(s *core.Snapshot, self, minUncommitted core.Xid) (at uint64, ok bool) {
 	switch fault.On {
 	case "commitcache/torn-snapshot":
-		minUncommitted = m.prepared.oldest(m.PeekNext())
-		m.dbMutex.Lock()
-		at = m.published.Load()
-		next := m.PeekNext()
-		if at < m.snapshots.Read().announced {
-			m.dbMutex.Unlock()
-			m.commitQueue.Lock()
-			m.dbMutex.Lock()
-			at, next = m.published.Load(), m.PeekNext()
-			m.commitQueue.Unlock()
+		if m.first.Load() == contract.NoGuard {
+			m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
 		}
-		list := m.snapshots.Write()
-		list.first = min(list.first, at)
+		at = m.published.Load()
+		next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
+		if at < m.announced.Load() {
+			return 0, false
+		}
 		if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
 			self = core.None
 		}
-		low := min(minUncommitted, core.Xid(m.oldestAborted.Load()))
-		core.SetSnapshot(s, (*view)(m), self, low, next, at)
-		return minUncommitted, at
+		core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
+		return at, true
+	case "commitcache/first-unrecorded":
+		if false {
+			m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
+		}
+		at = m.published.Load()
+		next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
+		if at < m.announced.Load() || at != m.published.Load() {
+			return 0, false
+		}
+		if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
+			self = core.None
+		}
+		core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
+		return at, true
 	default:
-		minUncommitted = m.prepared.oldest(m.PeekNext())
-		m.dbMutex.Lock()
-		at = m.published.Load()
-		next := m.PeekNext()
-		if at != m.published.Load() || at < m.snapshots.Read().announced {
-			m.dbMutex.Unlock()
-			m.commitQueue.Lock()
-			m.dbMutex.Lock()
-			at, next = m.published.Load(), m.PeekNext()
-			m.commitQueue.Unlock()
+		if m.first.Load() == contract.NoGuard {
+			m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
 		}
-		list := m.snapshots.Write()
-		list.first = min(list.first, at)
+		at = m.published.Load()
+		next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
+		if at < m.announced.Load() || at != m.published.Load() {
+			return 0, false
+		}
 		if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
 			self = core.None
 		}
-		low := min(minUncommitted, core.Xid(m.oldestAborted.Load()))
-		core.SetSnapshot(s, (*view)(m), self, low, next, at)
-		return minUncommitted, at
+		core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
+		return at, true
 	}
 }
 
@@ -1058,4 +1074,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	}
 }
 
-const Edits = 0xe6870d8fe86a8f8b
+const Edits = 0x162c2175d0e341fc

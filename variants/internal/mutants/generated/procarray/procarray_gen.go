@@ -143,7 +143,7 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 
 type member struct {
 	request sync.Cell[request]
-	waiting atomic.Bool
+	pending sync.Mutex
 }
 
 type request struct {
@@ -157,7 +157,7 @@ func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
 	c := m.connections.Acquire()
 	defer c.Unlock()
 	me := &c.State.member
-	me.waiting.Store(true)
+	me.pending.Lock()
 	var top *member
 	for pushed := false; !pushed; {
 		top = m.clearGroup.Load()
@@ -167,9 +167,8 @@ func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
 	if top == nil {
 		m.lead()
 	}
-	for me.waiting.Load() {
-		sync.Yield()
-	}
+	me.pending.Lock()
+	defer me.pending.Unlock()
 	r := me.request.Read()
 	return r.at, r.err
 }
@@ -188,14 +187,14 @@ func (m *Manager) lead() {
 		m.procArrayLock.Unlock()
 		for group != nil {
 			next := group.request.Read().next
-			group.waiting.Store(false)
+			group.pending.Unlock()
 			group = next
 		}
 	case "procarray/wake-before-clear":
 		m.procArrayLock.Lock()
 		group := m.clearGroup.Swap(nil)
 		for p := group; p != nil; {
-			p.waiting.Store(false)
+			p.pending.Unlock()
 			r := p.request.Write()
 			r.at, r.err = m.clear(&r.finish)
 			p = r.next
@@ -203,7 +202,6 @@ func (m *Manager) lead() {
 		m.procArrayLock.Unlock()
 		for group != nil {
 			next := group.request.Read().next
-			group.waiting.Store(false)
 			group = next
 		}
 	default:
@@ -217,7 +215,7 @@ func (m *Manager) lead() {
 		m.procArrayLock.Unlock()
 		for group != nil {
 			next := group.request.Read().next
-			group.waiting.Store(false)
+			group.pending.Unlock()
 			group = next
 		}
 	}
@@ -638,4 +636,4 @@ func (m *Manager) snapshotData(c *connection) *contract.Copy {
 	}
 }
 
-const Edits = 0x481f97912ea584c0
+const Edits = 0xed5f97c9e01c8f2e

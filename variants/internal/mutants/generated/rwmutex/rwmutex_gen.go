@@ -70,6 +70,7 @@ type state struct {
 	now      uint64
 	active   ledger.Ascending
 	guards   ledger.Guards[walk]
+	spares   ledger.Spares[walk]
 	aborts   ledger.Aborts
 	pins     ledger.Pins
 	answered core.Xid
@@ -495,9 +496,10 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 type guard ledger.Guard[walk]
 
 type walk struct {
-	m    *Manager
-	view *view
-	rest core.Xid
+	m     *Manager
+	view  *view
+	rest  core.Xid
+	token uint64
 }
 
 func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
@@ -539,7 +541,12 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 	if w.m != m {
 		return nil
 	}
-	return &ledger.Guard[walk]{At: at, State: w}
+	g := m.state.Write().spares.Take()
+	if g == nil {
+		return &ledger.Guard[walk]{At: at, State: w}
+	}
+	g.At, g.State.view, g.State.rest = at, w.view, w.rest
+	return g
 }
 
 func (m *Manager) Retain(self core.Xid) core.Guard {
@@ -607,28 +614,47 @@ func (s *state) passed(g *ledger.Guard[walk]) bool {
 
 func (s *state) register(g *ledger.Guard[walk], snap core.Snapshot) core.Guard {
 	s.guards.Insert(g)
-	return core.NewGuard(snap, (*guard)(g), 0)
+	return core.NewGuard(snap, (*guard)(g), g.State.token)
 }
 
-func (g *guard) Release(uint64) bool {
+func (g *guard) Release(token uint64) bool {
 	m := g.State.m
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return g.release()
+	return g.release(token)
 }
 
-func (g *guard) release() bool {
-	s := g.State.m.state.Write()
-	if !s.guards.Remove((*ledger.Guard[walk])(g)) {
-		return false
+func (g *guard) release(token uint64) bool {
+	switch fault.On {
+	case "rwmutex/stale-release":
+		s := g.State.m.state.Write()
+		if s.guards.Oldest() == nil {
+			return false
+		}
+		s.guards.Remove((*ledger.Guard[walk])(g))
+		g.State.view, g.State.token = nil, token+1
+		s.spares.Put((*ledger.Guard[walk])(g))
+		since := s.guards.Since()
+		if ready := s.deferred.Take(since); len(ready) > 0 {
+			s.forget(ready)
+		}
+		s.aborts.Drop(since)
+		return true
+	default:
+		s := g.State.m.state.Write()
+		if token != g.State.token {
+			return false
+		}
+		s.guards.Remove((*ledger.Guard[walk])(g))
+		g.State.view, g.State.token = nil, token+1
+		s.spares.Put((*ledger.Guard[walk])(g))
+		since := s.guards.Since()
+		if ready := s.deferred.Take(since); len(ready) > 0 {
+			s.forget(ready)
+		}
+		s.aborts.Drop(since)
+		return true
 	}
-	g.State.view = nil
-	since := s.guards.Since()
-	if ready := s.deferred.Take(since); len(ready) > 0 {
-		s.forget(ready)
-	}
-	s.aborts.Drop(since)
-	return true
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
@@ -736,7 +762,7 @@ func (h *host) Register(x core.Xid) (core.Guard, error) {
 	snap := m.capture(s, x)
 	g := m.guarding(snap)
 	s.guards.Insert(g)
-	return core.NewGuard(snap, (*held)(g), 0), nil
+	return core.NewGuard(snap, (*held)(g), g.State.token), nil
 }
 
 func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
@@ -757,8 +783,8 @@ func (h *host) Status(x core.Xid) core.Status {
 
 type held ledger.Guard[walk]
 
-func (g *held) Release(uint64) bool {
-	return (*guard)(g).release()
+func (g *held) Release(token uint64) bool {
+	return (*guard)(g).release(token)
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
@@ -939,4 +965,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0xd1d69b210d15ed4c
+const Edits = 0x5bab92243998f5a

@@ -768,6 +768,7 @@ func (m *Manager) OldestPinned() (core.Xid, bool) {
 type claims struct {
 	pins     ledger.Pins
 	guards   ledger.Guards[hidden]
+	spares   ledger.Spares[hidden]
 	answered core.Xid
 	forgot   uint64
 	deferred ledger.Prunes
@@ -782,6 +783,7 @@ type hidden struct {
 	view  *view
 	rest  core.Xid
 	walks []walk
+	token uint64
 }
 
 type walk struct {
@@ -850,7 +852,12 @@ func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
 	if h.m != m {
 		return nil
 	}
-	return &ledger.Guard[hidden]{At: at, State: h}
+	g := m.claims.Write().spares.Take()
+	if g == nil {
+		return &ledger.Guard[hidden]{At: at, State: h}
+	}
+	g.At, g.State.view, g.State.rest = at, h.view, h.rest
+	return g
 }
 
 func (m *Manager) Retain(self core.Xid) core.Guard {
@@ -873,12 +880,12 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	switch fault.On {
 	case "sharded/passed-in-two-holds":
+		m.horizon.Lock()
+		defer m.horizon.Unlock()
 		g := m.guarding(s)
 		if g == nil {
 			return core.Guard{}, core.ErrForeign
 		}
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
 		if m.claims.Read().forgot > g.At || m.passed(g) {
 			return core.Guard{}, core.ErrTooOld
 		}
@@ -886,12 +893,12 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 		m.horizon.Lock()
 		return m.register(g, s), nil
 	default:
+		m.horizon.Lock()
+		defer m.horizon.Unlock()
 		g := m.guarding(s)
 		if g == nil {
 			return core.Guard{}, core.ErrForeign
 		}
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
 		if m.claims.Read().forgot > g.At || m.passed(g) {
 			return core.Guard{}, core.ErrTooOld
 		}
@@ -922,23 +929,44 @@ func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
 
 func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard {
 	m.claims.Write().guards.Insert(g)
-	return core.NewGuard(s, (*guard)(g), 0)
+	return core.NewGuard(s, (*guard)(g), g.State.token)
 }
 
-func (g *guard) Release(uint64) bool {
-	m := g.State.m
-	m.horizon.Lock()
-	defer m.horizon.Unlock()
-	c := m.claims.Write()
-	oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
-	if !c.guards.Remove((*ledger.Guard[hidden])(g)) {
-		return false
+func (g *guard) Release(token uint64) bool {
+	switch fault.On {
+	case "sharded/stale-release":
+		m := g.State.m
+		m.horizon.Lock()
+		defer m.horizon.Unlock()
+		c := m.claims.Write()
+		oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
+		if c.guards.Oldest() == nil {
+			return false
+		}
+		c.guards.Remove((*ledger.Guard[hidden])(g))
+		g.State.view, g.State.walks, g.State.token = nil, nil, token+1
+		c.spares.Put((*ledger.Guard[hidden])(g))
+		if oldest && (c.stale || len(c.deferred) > 0) {
+			m.settle()
+		}
+		return true
+	default:
+		m := g.State.m
+		m.horizon.Lock()
+		defer m.horizon.Unlock()
+		c := m.claims.Write()
+		oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
+		if token != g.State.token {
+			return false
+		}
+		c.guards.Remove((*ledger.Guard[hidden])(g))
+		g.State.view, g.State.walks, g.State.token = nil, nil, token+1
+		c.spares.Put((*ledger.Guard[hidden])(g))
+		if oldest && (c.stale || len(c.deferred) > 0) {
+			m.settle()
+		}
+		return true
 	}
-	g.State.view, g.State.walks = nil, nil
-	if oldest && (c.stale || len(c.deferred) > 0) {
-		m.settle()
-	}
-	return true
 }
 
 func (m *Manager) settle() {
@@ -1557,4 +1585,4 @@ func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {
 	return gone, err
 }
 
-const Edits = 0x108549396637f706
+const Edits = 0x462d0cb030ac0365
