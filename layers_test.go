@@ -69,8 +69,8 @@ internal/machine/*         : internal/machine internal/machine/job
 internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
 internal/cpuload           : harness/pin
 internal/endure            : core harness/pin harness/result internal/lifecycle
-internal/oltp              : core harness/levels harness/mvcc harness/workload
-internal/scorecard         : harness/result harness/stats harness/summary internal/format
+internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format
+internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp
 internal/scorecard/*       : harness/report/sample harness/result
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
