@@ -112,7 +112,7 @@ func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
 		if curve.Last().Limit() != nil {
 			field = format.Code(field)
 		}
-		g.rows = append(g.rows, []string{format.Code(curve.Variant), field, strconv.Itoa(curve.Last().Cores), transfers, waiting, evidence.Millions(curve.Last().Rate) + curve.Last().Mark(), evidence.Millions(curve.Points[0].Rate)})
+		g.rows = append(g.rows, []string{format.Code(curve.Variant) + f.evidence.Prediction.Remark(curve), field, strconv.Itoa(curve.Last().Cores), transfers, waiting, evidence.Millions(curve.Last().Rate) + curve.Last().Mark(), evidence.Millions(curve.Points[0].Rate)})
 		g.note = "Predicted for " + format.Code(curve.Workload) + ", not measured. Curves that end early are left out."
 	}
 	return g

@@ -47,6 +47,14 @@ type Curve struct {
 	Workload string  `json:"workload"`
 	Unit     string  `json:"unit"`
 	Points   []Point `json:"points"` // in ascending order of core count
+	// Hypothetical is set if the variant read a time stamp counter that the machine does not have.
+	Hypothetical bool `json:"hypothetical,omitempty"`
+}
+
+// hypothetical reports whether the machine cannot run what the curve shows. A file without the
+// field [Curve.Hypothetical] is judged by the names of its machine and variant.
+func (p *Prediction) hypothetical(c Curve) bool {
+	return c.Hypothetical || p.Machine.Name == "graviton2" && c.Variant == "epoch-tsc"
 }
 
 // A Point is the predicted number of operations per second, of all cores together.
@@ -173,9 +181,10 @@ func CrossoverOf(curves []Curve) (x Crossover, ok bool) {
 	return x, true
 }
 
-// Crossover is [CrossoverOf] for curves of p. It also counts the variants without any figure as ended.
+// Crossover is [CrossoverOf] for curves of p. It also counts the variants without any figure as ended,
+// and leaves the hypothetical curves out.
 func (p *Prediction) Crossover(curves []Curve) (Crossover, bool) {
-	x, ok := CrossoverOf(curves)
+	x, ok := CrossoverOf(slices.DeleteFunc(slices.Clone(curves), p.hypothetical))
 	for _, w := range p.Withheld {
 		if ok && w.Workload == curves[0].Workload && !slices.ContainsFunc(curves, func(c Curve) bool { return c.Variant == w.Variant }) {
 			x.Ended = append(x.Ended, w.Variant)

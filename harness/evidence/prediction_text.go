@@ -22,6 +22,14 @@ func (p *Prediction) Describe() string {
 		p.Machine.Name, size, p.Machine.Basis, format.Plural(p.Seeds, "seed"), p.Machine.Band)
 }
 
+// Remark returns " (hypothetical)" for the name of a curve that the machine cannot run, and else "".
+func (p *Prediction) Remark(c Curve) string {
+	if p.hypothetical(c) {
+		return " (hypothetical)"
+	}
+	return ""
+}
+
 // Gaps says which curves of a workload have no figures, and why, in a sentence for each reason.
 func (p *Prediction) Gaps(workload string) (sentences []string) {
 	of := slices.DeleteFunc(slices.Clone(p.Withheld), func(w Withheld) bool { return w.Workload != workload })
@@ -67,6 +75,11 @@ func (f *File) PredictionCaveats() (sentences []string) {
 	for _, group := range groupBy(p.Withheld, func(w Withheld) string { return w.Workload }) {
 		if name := group[0].Workload; !slices.ContainsFunc(p.Curves, func(c Curve) bool { return c.Workload == name }) {
 			sentences = append(sentences, name+" has no curve. "+strings.Join(p.Gaps(name), " "))
+		}
+	}
+	for _, curves := range groupBy(p.Curves, func(c Curve) string { return c.Variant }) {
+		if slices.ContainsFunc(curves, p.hypothetical) {
+			sentences = append(sentences, fmt.Sprintf("%s is hypothetical, and is not ranked: %s has no time stamp counter that it can use, so there it would run on the logical clock.", curves[0].Variant, p.Machine.Name))
 		}
 	}
 	for _, x := range p.Skipped {

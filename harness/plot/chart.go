@@ -39,6 +39,7 @@ type Chart struct {
 	categories      []string // of a dot plot, where x is the index; see dots
 	grouped         bool     // a dot plot in landscape format; see drawGrouped
 	bars            bool     // the landscape format has bars; see drawBars
+	keyed           bool     // the lines converge, so a legend names them instead of labels at their ends
 	total           string   // the category that summarizes the others, or ""
 	verdicts        bool     // lines are verdicts, not variants
 	predicted       bool     // the points are predictions; see plotter.predictions
@@ -166,7 +167,7 @@ func (c *Chart) draw(dc draw.Canvas) {
 		c.drawGrouped(dc, nil)
 		return
 	}
-	if c.categories != nil {
+	if c.categories != nil || c.keyed {
 		dc = c.legend(dc, func(l line) pens { return pensOf(l.look) })
 	}
 	c.drawPanels(dc, c.panels, c.columns, nil)

@@ -12,6 +12,7 @@ import (
 // A line is one variant in one panel.
 type line struct {
 	name   string
+	remark string // follows the name in its label
 	look   look
 	points []point // ascending by x
 
@@ -84,10 +85,10 @@ func (pn plotter) pens(l line) pens {
 func (pn plotter) GlyphBoxes(*gonum.Plot) []gonum.GlyphBox {
 	var boxes []gonum.GlyphBox
 	for _, l := range pn.lines {
-		if pn.chart.categories != nil {
+		if pn.chart.categories != nil || pn.chart.keyed {
 			break // they are in the legend
 		}
-		width := labelGap + words(labelSize, ink, false).Width(l.name)
+		width := labelGap + words(labelSize, ink, false).Width(l.name+l.remark)
 		boxes = append(boxes, gonum.GlyphBox{X: 1, Y: 0.5, Rectangle: vg.Rectangle{Max: vg.Point{X: width}}})
 	}
 	if pn.title != "" {
@@ -117,6 +118,9 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 	if pn.chart.predicted {
 		pn.predictions(c, toX, toY)
 		return
+	}
+	for _, r := range pn.chart.figure.rules {
+		c.StrokeLine2(ruleStyle, c.Min.X, toY(r.at), c.Max.X, toY(r.at))
 	}
 	for i, l := range pn.lines {
 		pens := pn.pens(l)
@@ -152,7 +156,9 @@ func (pn plotter) Plot(c draw.Canvas, p *gonum.Plot) {
 			pn.in.mark(at(i, pt), pn.chart, pn.panel, l, pt)
 		}
 	}
-	pn.label(c, at)
+	if !pn.chart.keyed {
+		pn.label(c, at)
+	}
 }
 
 // smooth returns the path of the line's curve.
@@ -213,7 +219,7 @@ func (pn plotter) label(c draw.Canvas, at func(i int, pt point) vg.Point) {
 		} else {
 			c.StrokeLine2(leader, ends[i].X+radius+1.5, ends[i].Y, x-2, y)
 		}
-		c.FillText(style, vg.Point{X: x, Y: y + raise}, l.name)
+		c.FillText(style, vg.Point{X: x, Y: y + raise}, l.name+l.remark)
 	}
 }
 

@@ -42,7 +42,7 @@ func Predicted(f *evidence.File, onPage []string) (charts []*Chart) {
 			predicted: true, columns: 1, panels: []panel{{}},
 		}
 		for _, curve := range curves {
-			l := line{name: curve.Variant, look: looks[curve.Variant]}
+			l := line{name: curve.Variant, remark: p.Remark(curve), look: looks[curve.Variant]}
 			for _, pt := range curve.Points {
 				const mega = 1e6
 				l.points = append(l.points, point{x: float64(pt.Cores), y: pt.Rate / mega, lo: pt.Low / mega, hi: pt.High / mega, hollow: pt.Unsteady, note: "predicted"})

@@ -29,7 +29,7 @@ func (c *Chart) Alt() string { return c.alt(c.panels) }
 func (c *Chart) alt(panels []panel) string {
 	var names []string
 	for _, l := range firstLines(panels) {
-		names = append(names, l.name)
+		names = append(names, l.name+l.remark)
 	}
 	points, hollow := pointsOf(panels...), 0
 	for _, pt := range points {
@@ -79,7 +79,7 @@ func (c *Chart) extremes(p panel) string {
 			var here []place
 			for _, l := range p.lines {
 				if i := slices.IndexFunc(l.points, func(pt point) bool { return pt.x == x }); i >= 0 {
-					here = append(here, place{l.name, l.points[i]})
+					here = append(here, place{l.name + l.remark, l.points[i]})
 				}
 			}
 			if len(here) > len(at) && (at == nil || !c.predicted) { // predicted curves may end early
@@ -129,7 +129,7 @@ func (c *Chart) where(x float64) string {
 
 // tell is the tooltip of a point.
 func (c *Chart) tell(p panel, l line, pt point) string {
-	parts := []string{l.name}
+	parts := []string{l.name + l.remark}
 	if c.categories != nil {
 		parts = append(parts, c.xText(pt.x))
 	} else {

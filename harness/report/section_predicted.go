@@ -74,11 +74,11 @@ func (m *model) curves(s *Section, f *evidence.File) {
 			s.note(literal(sentence)) // the Markdown form has no captions
 		}
 		// The section has said what the caption says.
-		s.add(&Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(curves))
+		s.add(&Figure{ID: fmt.Sprintf("figure-%d", m.drawn), Chart: m.predictions[i], Command: again(f), machine: p.Describe()}, limitTable(p, curves))
 	}
 }
 
-func limitTable(curves []evidence.Curve) *Table {
+func limitTable(p *evidence.Prediction, curves []evidence.Curve) *Table {
 	t := &Table{Caption: "Predicted at the end of each curve: the cache line for which cores wait longest, and the share of their time."}
 	t.column("Variant", "Limiting cache line")
 	t.figures("Cores", "Transfers per op", "Waiting", "Predicted ops per second")
@@ -88,7 +88,7 @@ func limitTable(curves []evidence.Curve) *Table {
 		if c.Last().Limit() != nil {
 			name = code(field)
 		}
-		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant), name, Text(fmt.Sprint(c.Last().Cores)), Text(transfers), Text(waiting), Text(thousands(math.Round(c.Last().Rate/unit)*unit)+c.Last().Mark()))})
+		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant)+Text(p.Remark(c)), name, Text(fmt.Sprint(c.Last().Cores)), Text(transfers), Text(waiting), Text(thousands(math.Round(c.Last().Rate/unit)*unit)+c.Last().Mark()))})
 	}
 	return t
 }

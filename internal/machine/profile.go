@@ -27,6 +27,9 @@ type Profile struct {
 	Switch  float64 `json:"switch"`  // a thread starts after this time, as does a pinned goroutine whose waker blocks
 	Yield   float64 `json:"yield"`   // runtime.Gosched of a pinned goroutine, with nothing else to run
 	Counter float64 `json:"counter"` // a fenced reading of the time stamp counter
+	// NoCounter is set if the machine has no time stamp counter that the hardware clock can use.
+	// Counter is then an assumption, and a prediction that depends on it is hypothetical.
+	NoCounter bool `json:"no_counter,omitempty"`
 
 	Costs Work `json:"costs"` // of one unit of each kind
 

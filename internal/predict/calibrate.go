@@ -118,6 +118,7 @@ func (m *Measurement) Trial(ctx context.Context, simulate Simulator, s Settings)
 	last := &p.Levels[len(p.Levels)-1]
 	last.Cores = max(last.Cores, min(m.run.Env.CPUs(), machine.MaxCores))
 	p.Name, p.Basis = m.run.Env.Fingerprint(), fmt.Sprintf("Calibrated on a run with %s, starting from the profile %s.", format.Plural(m.run.Env.CPUs(), "CPU"), p.Name)
+	p.NoCounter = m.run.Env.Arch != "amd64" || slices.ContainsFunc(m.run.Designs, func(d result.Design) bool { return d.Fallback != "" })
 	if last.Cores > m.run.Env.CPUs() {
 		p.Basis += " The other cores are assumed to behave alike; real machines of this size may have slower cache-line transfers."
 	}

@@ -198,6 +198,24 @@ func TestCalibration(t *testing.T) {
 	}
 }
 
+func TestFitKnowsWhetherThereIsACounter(t *testing.T) {
+	for _, c := range []struct {
+		arch, fallback string
+		want           bool
+	}{{"amd64", "", false}, {"arm64", "", true}, {"amd64", "the counters differ", true}} {
+		r := measuredOn(t, profile(t, DefaultProfile), 1)
+		r.Env.Arch, r.Designs, r.Rows = c.arch, result.Designs{{Fallback: c.fallback}}, r.Rows[3:5]
+		m, err := NewMeasurement(r, anyRow)
+		if err != nil {
+			t.Fatal(err)
+		}
+		trial, err := m.Trial(t.Context(), formula, Settings{Machine: profile(t, "graviton2"), Seed: 1, Seeds: 1, Length: 1})
+		if err != nil || trial.Machine.NoCounter != c.want {
+			t.Errorf("%+v: %+v, %v", c, trial, err)
+		}
+	}
+}
+
 func TestUnusableRuns(t *testing.T) {
 	for want, drop := range map[string]func(result.Row) bool{
 		"one-thread case": func(r result.Row) bool { return r.Threads == 1 },

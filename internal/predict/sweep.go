@@ -91,6 +91,7 @@ func addCurve(p *evidence.Prediction, w Workload, jobs []job.Job, outcomes []job
 			p.Withheld = append(p.Withheld, evidence.Withheld{Variant: variant, Workload: w.Name, From: cores, To: jobs[len(jobs)-1].Cores, Reason: reason})
 			break
 		}
+		c.Hypothetical = c.Hypothetical || p.Machine.NoCounter && seeds[0].Readings > 0
 		c.Points = append(c.Points, point(cores, p.Machine.Band, seeds))
 	}
 	if len(c.Points) > 0 {

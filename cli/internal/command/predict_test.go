@@ -24,6 +24,8 @@ func formulaSimulator(midway func(context.Context)) func(context.Context, *invoc
 		for _, j := range jobs {
 			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Late: 1, Work: machine.Work{Op: 1000}}}
 			switch {
+			case j.Variant == "epoch-tsc":
+				o.Units, o.Readings = 2*o.Units, 2
 			case j.Variant == "rwmutex":
 				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}
 			case j.Variant == "readview" && j.Cores > 2:
@@ -98,6 +100,27 @@ func TestUnvalidatedFiguresAreWithheld(t *testing.T) {
 	out, _ = succeed(t, strings.Fields("predict -variant epoch -workload txn -machine xeon -cores 64")...)
 	contains(t, strings.Join(strings.Fields(out), " "), "txn has no curve", "such a machine above 32 cores")
 	succeed(t, "report", "-o", "report.html")
+}
+
+func TestPredictionWithoutTheCounter(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const line = "predict -variant rwmutex,epoch,epoch-tsc -workload txn -cores 1,8 "
+	out, _ := succeed(t, strings.Fields(line+"-machine xeon -save=")...)
+	if !strings.Contains(out, "epoch-tsc is predicted to") || strings.Contains(out, "hypothetical") {
+		t.Errorf("on x86:\n%s", out)
+	}
+	out, _ = succeed(t, strings.Fields(line+"-machine graviton2")...)
+	contains(t, out, "epoch is predicted to overtake rwmutex")
+	succeed(t, strings.Fields(oneSample+"-variant rwmutex,epoch -workload txn -plots=false")...)
+	succeed(t, "report", "-o", "report.md")
+	files, _ := filepath.Glob("results/*/*-prediction*")
+	for _, text := range []string{out, testfile.Read(t, files[1]), testfile.Read(t, "report.md")} {
+		contains(t, strings.ReplaceAll(text, "`", ""), "epoch-tsc (hypothetical)", "is hypothetical")
+	}
+	f, err := evidence.Load(files[2])
+	if err != nil || f.Prediction.Curves[1].Hypothetical || !f.Prediction.Curves[2].Hypothetical {
+		t.Errorf("%+v, %v", f, err)
+	}
 }
 
 func TestPredictJSON(t *testing.T) {

@@ -21,7 +21,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 		t := format.RightColumns(w)
 		width := len("cores")
 		for _, c := range curves {
-			width = max(width, format.Width(c.Variant))
+			width = max(width, format.Width(c.Variant+p.Remark(c)))
 		}
 		fmt.Fprintf(t, "%-*s\t", width, "cores")
 		for _, pt := range columns {
@@ -29,7 +29,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 		}
 		fmt.Fprint(t, "band of the last\t\n")
 		for _, c := range curves {
-			fmt.Fprintf(t, "%-*s\t", width, c.Variant)
+			fmt.Fprintf(t, "%-*s\t", width, c.Variant+p.Remark(c))
 			for _, pt := range c.Points {
 				fmt.Fprint(t, evidence.Millions(pt.Rate)+pt.Mark()+"\t")
 			}
@@ -40,7 +40,7 @@ func Prediction(w io.Writer, f *evidence.File) {
 		for _, sentence := range p.Gaps(curves[0].Workload) {
 			fmt.Fprint(w, format.Paragraph("", 2, sentence))
 		}
-		limits(w, curves)
+		limits(w, p, curves)
 		if x, ok := p.Crossover(curves); ok {
 			fmt.Fprint(w, format.Paragraph("", 2, x.Sentence(func(name string) string { return name })))
 		}
@@ -51,12 +51,12 @@ func Prediction(w io.Writer, f *evidence.File) {
 	}
 }
 
-func limits(w io.Writer, curves []evidence.Curve) {
+func limits(w io.Writer, p *evidence.Prediction, curves []evidence.Curve) {
 	t := format.Columns(w)
 	fmt.Fprint(t, "\n  \tcores\ttransfers/op\twaiting\tlimiting cache line\n")
 	for _, c := range curves {
 		field, transfers, waiting := c.Last().LimitCells()
-		fmt.Fprintf(t, "  %s\t%5d\t%12s\t%7s\t%s\n", c.Variant, c.Last().Cores, transfers, waiting, field)
+		fmt.Fprintf(t, "  %s\t%5d\t%12s\t%7s\t%s\n", c.Variant+p.Remark(c), c.Last().Cores, transfers, waiting, field)
 	}
 	t.Flush()
 }
