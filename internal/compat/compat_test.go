@@ -79,18 +79,40 @@ func writes(t *testing.T, write func(io.Writer) error, name string) {
 	}
 }
 
+// eachRelease runs a test on the files of each of the releases.
+func eachRelease(t *testing.T, test func(*testing.T), releases ...string) {
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			unpack(t, release)
+			test(t)
+		})
+	}
+}
+
 func TestResult(t *testing.T) {
-	unpack(t, "8fed4c3")
-	run := load(t, "result.json", result.Load)
-	holds(t, run, testfile.Read(t, "result.json"))
-	writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
+	eachRelease(t, func(t *testing.T) {
+		run := load(t, "result.json", result.Load)
+		holds(t, run, testfile.Read(t, "result.json"))
+		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
+	}, "8fed4c3", "90c6cc2")
+}
+
+func TestCompressedResult(t *testing.T) {
+	unpack(t, "90c6cc2")
+	holds(t, load(t, "result.json.gz", result.Load), testfile.Read(t, "result.json"))
 }
 
 func TestEvidence(t *testing.T) {
-	unpack(t, "8fed4c3")
-	for _, kind := range []string{"explore", "mistakes", "mutants", "check", "isolation", "selftest"} {
-		name := "evidence-" + kind + ".json"
-		t.Run(kind, func(t *testing.T) { holds(t, load(t, name, evidence.Load), testfile.Read(t, name)) })
+	for release, kinds := range map[string][]string{
+		"8fed4c3": {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
+		"90c6cc2": {"explore", "check", "selftest"},
+	} {
+		eachRelease(t, func(t *testing.T) {
+			for _, kind := range kinds {
+				name := "evidence-" + kind + ".json"
+				t.Run(kind, func(t *testing.T) { holds(t, load(t, name, evidence.Load), testfile.Read(t, name)) })
+			}
+		}, release)
 	}
 }
 
@@ -109,8 +131,9 @@ func TestHistory(t *testing.T) {
 	writes(t, load(t, "every.txt", history.ReadFile).WriteBinary, "every.history")
 }
 
-func TestGate(t *testing.T) {
-	unpack(t, "8fed4c3")
+func TestGate(t *testing.T) { eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2") }
+
+func opensGateFiles(t *testing.T) {
 	holds(t, load(t, "gate-state.json", gate.LoadState), testfile.Read(t, "gate-state.json"))
 
 	var r gate.Result
@@ -129,8 +152,9 @@ func TestGate(t *testing.T) {
 	holds(t, records, "["+strings.Join(lines[1:], ",")+"]")
 }
 
-func TestPredictor(t *testing.T) {
-	unpack(t, "c417ce7")
+func TestPredictor(t *testing.T) { eachRelease(t, opensPredictorFiles, "c417ce7", "90c6cc2") }
+
+func opensPredictorFiles(t *testing.T) {
 	for _, name := range []string{"evidence-prediction.json", "evidence-validation.json"} {
 		holds(t, load(t, name, evidence.Load), testfile.Read(t, name))
 	}
@@ -140,6 +164,15 @@ func TestPredictor(t *testing.T) {
 	}
 	profile.Basis = strings.TrimPrefix(profile.Basis, `Read from the file "profile.json", which says: `)
 	holds(t, profile, testfile.Read(t, "profile.json"))
+}
+
+// The release predicted epoch-tsc on graviton2 without a label.
+func TestStoredPredictionIsHypothetical(t *testing.T) {
+	unpack(t, "90c6cc2")
+	caveats := strings.Join(load(t, "evidence-prediction.json", evidence.Load).PredictionCaveats(), "\n")
+	if !strings.Contains(caveats, "epoch-tsc is hypothetical") {
+		t.Errorf("the caveats are\n%s", caveats)
+	}
 }
 
 func TestOutsideVariant(t *testing.T) {

@@ -34,12 +34,14 @@ const (
 	// leastSlices are those of the seven blocks that a PASS takes.
 	leastSlices = 7 * 4
 
-	// gatePackage has the workloads of xbench as benchmarks; the harness, which
-	// does the measuring, is the working tree's on both sides.
-	gatePackage, gateSame = "./harness/gate/workloads", "harness"
+	gatePackage = "./harness/gate/workloads" // the workloads of xbench as benchmarks
 
 	stalledLoad = "stalled-vacuum" // a workload that only the gate has
 )
+
+// gateSame are the folders that are the working tree's on both sides: the harness, which does
+// the measuring, and the helpers that gatePackage imports and an older base may lack.
+var gateSame = []string{"harness", "internal/format", "internal/testfile", "internal/testsize"}
 
 // The workloads that are judged by default: with one thread, and, since threads
 // in each other's way are noisy, a few with two.
@@ -150,7 +152,7 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 		o.Tests[d.Dir] = d.Benchmarks()
 	}
 	if _, outside := ownModule(dir); outside == nil && f.pkg == "" && f.base != "" {
-		o.Same = []string{gateSame}
+		o.Same = gateSame
 		if f.variant == "" {
 			o.MayBeNew = ofUnreleased
 		}
