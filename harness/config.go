@@ -39,7 +39,7 @@ type Config struct {
 	// MinRounds, if not 0, is the minimum number of rounds, in place of what a confidence interval needs.
 	// Cases without a sample in each round may then get just one.
 	MinRounds int
-	// Store records the cases in [result.Stages.Store], without reference cases.
+	// Store records the cases with [result.Recorder.PutStore], without reference cases.
 	Store bool
 	// Untimed turns latency sampling off.
 	Untimed bool

@@ -96,7 +96,7 @@ func (m *measurement) closeKept() {
 
 func (m *measurement) earlierRows() []result.Row {
 	if m.cfg.Store {
-		return m.rec.Run().Store
+		return slices.Concat(m.rec.Run().Store, m.rec.Run().Lengths)
 	}
 	return m.rec.Run().Rows
 }

@@ -68,11 +68,11 @@ func TestScheduleOnTopologies(t *testing.T) {
 		budget  time.Duration // the default of xbench run
 		threads []int
 	}{
-		{165 * time.Second, []int{1}},
-		{165 * time.Second, []int{1, 2}},
-		{295 * time.Second, []int{1, 2, 4, 8}},
-		{490 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
-		{620 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},
+		{150 * time.Second, []int{1}},
+		{150 * time.Second, []int{1, 2}},
+		{290 * time.Second, []int{1, 2, 4, 8}},
+		{500 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
+		{640 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},
 	} {
 		samples, expected, took := simulate(t, defaultRun(9, c.budget, c.threads...), 1)
 		t.Logf("threads %v: samples by priority %v in %v", c.threads, samples, took)

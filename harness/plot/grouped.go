@@ -2,145 +2,132 @@ package plot
 
 import (
 	"math"
-	"strings"
 
-	gonum "gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"xidlab/internal/format"
 )
 
-// The grouped layout turns a dot plot into landscape format: a column for each
-// category, the variants side by side in it, and the panels stacked. Its height does
-// not grow with the number of variants or categories.
+// The grouped layout shows a dot plot of ratios in landscape format, as a table. It has a row for
+// each category, a column for each variant, and the panels side by side. A cell has its ratio as a
+// number, above a bar that starts at 1.
 const (
-	groupedAxis  = vg.Length(46) // room for the y axis
-	groupedTitle = vg.Length(14) // room above each panel
-	categorySize = vg.Length(8)
-	categoryLine = vg.Length(9.5)
+	groupedWidth = vg.Length(760) // unless the cells need more
+	cellWidth    = vg.Length(36)  // at least
+	cellHeight   = vg.Length(19)
+	panelGap     = vg.Length(14)
+	headLine     = vg.Length(14)
+	headSlant    = math.Pi / 6 // of names that are wider than their columns
+
+	// mostBar limits the scale, so that one huge ratio does not shrink all other bars to nothing.
+	mostBar = 8
 )
+
+// A grid has the measures of the grouped layout.
+type grid struct {
+	labels, column vg.Length // widths
+	head           vg.Length // the height of the panels' titles and the variants' names
+	overhang       vg.Length // of a slanted name beyond the last column, or 0 if none is slanted
+	width          vg.Length
+}
+
+func (c *Chart) grid() (g grid) {
+	g.labels = words(labelSize, ink, false).Width(c.yLabel)
+	for _, name := range c.categories {
+		g.labels = max(g.labels, words(labelSize, ink, name == c.total).Width(name))
+	}
+	widest := vg.Length(0)
+	for _, l := range c.panels[0].lines {
+		widest = max(widest, words(labelSize, ink, false).Width(l.name))
+	}
+	columns, fixed := vg.Length(len(c.panels)*len(c.panels[0].lines)), g.labels+panelGap*vg.Length(len(c.panels))
+	g.column, g.head = (groupedWidth-fixed)/columns, 2*headLine
+	if widest+4 > g.column {
+		sin, cos := math.Sincos(headSlant)
+		g.overhang, g.head = max(widest*vg.Length(cos)-cellWidth/2, 1), g.head+widest*vg.Length(sin)
+		g.column = max((groupedWidth-fixed-g.overhang)/columns, cellWidth)
+	}
+	g.width = fixed + columns*g.column + g.overhang
+	return g
+}
 
 func (c *Chart) groupedSize() (w, h vg.Length) {
 	if c.bars {
 		return c.barsSize()
 	}
-	w = max(760, groupedAxis+42*vg.Length(len(c.categories)))
-	_, labels := c.categoryLabels(w)
-	return w, c.legendHeight(w) + max(190, 130*vg.Length(len(c.panels))) + labels
+	g := c.grid()
+	return g.width, g.head + cellHeight*vg.Length(len(c.categories))
 }
 
-// categoryLabels breaks each category's name into lines that fit its column.
-func (c *Chart) categoryLabels(width vg.Length) (labels [][]string, height vg.Length) {
-	room := (width-groupedAxis)/vg.Length(len(c.categories)) - 2
-	for _, name := range c.categories {
-		style := words(categorySize, ink, name == c.total)
-		var lines []string
-		for part := range strings.SplitSeq(name, "/") {
-			line := ""
-			for _, r := range part {
-				if line != "" && style.Width(line+string(r)) > room {
-					cut := strings.LastIndexAny(line, "-= ") + 1
-					if cut == 0 {
-						cut = len(line)
-					}
-					lines, line = append(lines, strings.TrimSpace(line[:cut])), line[cut:]
-				}
-				line += string(r)
-			}
-			lines = append(lines, line)
-		}
-		labels = append(labels, lines)
-		height = max(height, categoryLine*vg.Length(len(lines))+5)
-	}
-	return labels, height
+// barLimit returns the ratio whose bar fills half a cell.
+func (c *Chart) barLimit() float64 {
+	_, _, lo, hi := c.dataRange()
+	return min(max(math.Ceil(max(hi, 1/lo)), 2), mostBar)
 }
 
-// drawGrouped draws the legend and all panels. in is nil for a file.
+// drawGrouped draws all panels. in is nil for a file.
 func (c *Chart) drawGrouped(dc draw.Canvas, in *inline) {
 	if c.bars {
 		c.drawBars(dc, in)
 		return
 	}
-	dc = c.legend(dc, plotter{in: in}.pens)
-	labels, below := c.categoryLabels(dc.Size().X)
-	style := words(axisSize, ink, false)
-	style.Rotation, style.XAlign, style.YAlign = math.Pi/2, draw.XCenter, draw.YTop
-	dc.FillText(style, vg.Point{X: dc.Min.X, Y: dc.Center().Y + below/2}, c.yLabel)
-
-	dc = draw.Crop(dc, groupedAxis, 0, below, 0)
-	column := dc.Size().X / vg.Length(len(labels))
-	for i, lines := range labels {
-		style := words(categorySize, ink, c.categories[i] == c.total)
-		style.XAlign, style.YAlign = draw.XCenter, draw.YTop
-		for k, line := range lines {
-			dc.FillText(style, vg.Point{X: dc.Min.X + column*(vg.Length(i)+0.5), Y: dc.Min.Y - 3 - categoryLine*vg.Length(k)}, line)
-		}
-	}
-	tiles := draw.Tiles{Rows: len(c.panels), Cols: 1}
-	for i, p := range c.panels {
-		area := tiles.At(dc, 0, i)
-		if len(c.panels) > 1 {
-			area.Max.Y -= groupedTitle
-			dc.FillText(words(axisSize, ink, true), vg.Point{X: area.Min.X, Y: area.Max.Y + 2}, p.title)
-		}
-		plotter{c, p, in}.groups(area, column)
-	}
-}
-
-// groups draws one panel.
-func (pn plotter) groups(dc draw.Canvas, column vg.Length) {
-	toY := pn.chart.groupedGrid(dc, column)
-	lanes := vg.Length(len(pn.lines))
-	step := min(0.88*column/lanes, 10)
-	for i, l := range pn.lines {
-		pens := pn.pens(l)
-		toX := func(pt point) vg.Length {
-			return dc.Min.X + column*vg.Length(pt.x+0.5) + step*(vg.Length(i)-(lanes-1)/2)
-		}
-		for _, pt := range l.points {
-			if pt.hi > pt.lo {
-				dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 0.9}, toX(pt), toY(pt.lo), toX(pt), toY(pt.hi))
-			}
-		}
-		for _, pt := range l.points {
-			at := vg.Point{X: toX(pt), Y: toY(pt.y)}
-			l.look.marker.draw(dc, at, min(max(0.4*step, 2), 2.6), pens, pt.hollow)
-			pn.in.mark(at, pn.chart, pn.panel, l, pt)
-		}
-	}
-}
-
-// groupedGrid draws a panel's axes, grid and rules, and returns its y scale.
-func (c *Chart) groupedGrid(dc draw.Canvas, column vg.Length) (toY func(float64) vg.Length) {
-	_, _, lo, hi := c.ranges()
-	var scale gonum.Normalizer = gonum.LinearScale{}
-	if c.figure.log {
-		scale = gonum.LogScale{}
-	}
-	toY = func(y float64) vg.Length { return dc.Y(scale.Normalize(lo, hi, c.figure.place(y))) }
-	grid, edge := draw.LineStyle{Color: hairline, Width: 0.6}, draw.LineStyle{Color: faint, Width: 0.7}
-	style := words(tickSize, ink, false)
-	style.XAlign, style.YAlign = draw.XRight, draw.YCenter
-	decades := math.Log10(hi / lo)
-	for _, t := range c.figure.ticks().Ticks(lo, hi) {
-		// Where the ticker labels only a few powers of ten, 3, 30 and 300 fit between them.
-		if c.figure.log && decades >= denseDecades && decades < 4.5 && strings.Trim(plain(t.Value), "0.") == "3" {
-			t.Label = c.figure.text(t.Value)
-		}
-		if !t.IsMinor() && t.Value >= lo {
-			dc.StrokeLine2(grid, dc.Min.X, toY(t.Value), dc.Max.X, toY(t.Value))
-			dc.FillText(style, vg.Point{X: dc.Min.X - 3, Y: toY(t.Value) + 1}, t.Label)
-		}
-	}
+	g := c.grid()
+	rows := draw.Crop(dc, 0, -g.overhang, 0, -g.head)
+	height := rows.Size().Y / vg.Length(len(c.categories))
 	for i, name := range c.categories {
-		x, pen := dc.Min.X+column*vg.Length(i), grid
+		top, pen := rows.Max.Y-height*vg.Length(i), draw.LineStyle{Color: hairline, Width: 0.6}
 		if i == 0 || name == c.total {
-			pen = edge
+			pen.Color = faint
 		}
-		dc.StrokeLine2(pen, x, dc.Min.Y, x, dc.Max.Y)
+		dc.StrokeLine2(pen, rows.Min.X, top, rows.Max.X, top)
+		style := words(labelSize, ink, name == c.total)
+		style.YAlign = draw.YCenter
+		dc.FillText(style, vg.Point{X: rows.Min.X, Y: top - height/2 + 1}, name)
 	}
-	dc.StrokeLine2(edge, dc.Min.X, dc.Min.Y, dc.Max.X, dc.Min.Y)
-	for _, r := range c.figure.rules {
-		dc.StrokeLine2(ruleStyle, dc.Min.X, toY(r.at), dc.Max.X, toY(r.at))
+	dc.FillText(words(labelSize, faint, false), vg.Point{X: rows.Min.X, Y: rows.Max.Y + 3}, c.yLabel)
+	left := rows.Min.X + g.labels
+	for _, p := range c.panels {
+		dc.StrokeLine2(draw.LineStyle{Color: faint, Width: 0.6}, left+panelGap/2, rows.Min.Y, left+panelGap/2, rows.Max.Y)
+		left += panelGap
+		if len(c.panels) > 1 {
+			dc.FillText(words(axisSize, ink, true), vg.Point{X: left, Y: dc.Max.Y - headLine + 3}, p.title)
+		}
+		for _, l := range p.lines {
+			column := rows
+			column.Min.X, column.Max.X = left, left+g.column
+			plotter{c, p, in}.column(column, l, g.overhang > 0)
+			left += g.column
+		}
 	}
-	return toY
+}
+
+// column draws the cells of one variant, and its name above them.
+func (pn plotter) column(dc draw.Canvas, l line, slanted bool) {
+	c, pens, middle := pn.chart, pn.pens(l), dc.Center().X
+	style := words(labelSize, pens.label, false)
+	style.XAlign = draw.XCenter
+	name := style
+	if slanted {
+		name.XAlign, name.Rotation = draw.XLeft, headSlant
+	}
+	dc.FillText(name, vg.Point{X: middle, Y: dc.Max.Y + 3}, l.name)
+
+	limit, height := c.barLimit(), dc.Size().Y/vg.Length(len(c.categories))
+	toX := func(ratio float64) vg.Length {
+		return middle + (dc.Size().X/2-2)*vg.Length(min(max(math.Log(ratio)/math.Log(limit), -1), 1))
+	}
+	for _, pt := range l.points {
+		y := dc.Max.Y - height*vg.Length(pt.x+0.5) - 5
+		dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 4}, middle, y, toX(pt.y), y)
+		text := format.Fixed(pt.y, min(max(1-int(math.Floor(math.Log10(pt.y))), 0), 4))
+		if pt.hollow {
+			dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 2.4}, middle, y, toX(pt.y), y)
+			text = "?" + text
+		}
+		dc.StrokeLine2(draw.LineStyle{Color: pens.label, Width: 0.7}, toX(pt.lo), y, toX(pt.hi), y)
+		dc.StrokeLine2(draw.LineStyle{Color: pens.leader, Width: 0.6}, middle, y-3, middle, y+3)
+		dc.FillText(style, vg.Point{X: middle, Y: y + 3.5}, text)
+		pn.in.mark(vg.Point{X: middle, Y: y + 5}, c, pn.panel, l, pt)
+	}
 }

@@ -57,14 +57,18 @@ func (c *Chart) inlinePanel(id string, p panel) (string, error) {
 	w, h := inlineWidth, inlineHeight
 	if c.categories != nil {
 		h = 50 + c.legendHeight(w-4) + c.dotsHeight()
+	} else if c.keyed {
+		h += c.legendHeight(w - 4)
 	}
 	title := c.title
 	if p.title != "" && len(c.panels) > 1 {
 		title += " (" + p.title + ")"
 	}
 	return c.inlineSVG(id, title, c.alt([]panel{p}), w, h, func(dc draw.Canvas, in *inline) {
-		if c.categories != nil {
+		if c.categories != nil || c.keyed {
 			dc = c.legend(dc, in.pens)
+		}
+		if c.categories != nil {
 			dc = draw.Crop(dc, 8, 0, 0, 0) // half of the first tick's label
 		}
 		c.drawPanels(dc, []panel{p}, 1, in)
@@ -128,12 +132,8 @@ func (in *inline) mark(at vg.Point, c *Chart, p panel, l line, pt point) {
 	if in == nil {
 		return
 	}
-	touch := 9
-	if c.grouped {
-		touch = 4 // its markers are close together
-	}
-	in.marks = append(in.marks, fmt.Sprintf(`<circle class="pt pt-%s" cx="%.1f" cy="%.1f" r="%d"><title>%s</title></circle>`,
-		identifier(l.name), float64(at.X), float64(in.height-at.Y), touch, html.EscapeString(c.tell(p, l, pt))))
+	in.marks = append(in.marks, fmt.Sprintf(`<circle class="pt pt-%s" cx="%.1f" cy="%.1f" r="9"><title>%s</title></circle>`,
+		identifier(l.name), float64(at.X), float64(in.height-at.Y), html.EscapeString(c.tell(p, l, pt))))
 }
 
 var (

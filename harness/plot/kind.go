@@ -30,8 +30,9 @@ func Kinds() []Kind {
 		{"costs", "costs as multiples of their performance targets, from a run with -costs", (*drawing).costs},
 		{"overview", "speed-up of every variant over the baseline on every workload", (*drawing).overview},
 		{"store", "speed-up on each workload of the store stage", (*drawing).store},
+		{"length", "speed-up in the store against the operations in a transaction", (*drawing).length},
 		{"endurance", "heap, throughput, horizon lag and tail latency against time", (*drawing).endurance},
-		{"scorecard", "speed-up alone, on the trace and in the store; fits a slide", (*drawing).scorecard},
+		{"scorecard", "speed-up over the best other design in each setting; fits a slide", (*drawing).scorecard},
 	}
 }
 
@@ -90,6 +91,7 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 var wanting = map[string]string{
 	"overview":  ": measure two variants or more",
 	"store":     ": measure two variants or more with xbench run -store",
+	"length":    ": measure two variants or more with -workload ycsb-a/ops=1,ycsb-a/ops=16",
 	"endurance": ": measure it with xbench run -endure 5s",
 	"scorecard": ": measure two variants or more on all workloads",
 	"response":  ": measure them with xbench run -rate",

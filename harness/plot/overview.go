@@ -23,18 +23,15 @@ func (d *drawing) overview() []*Chart {
 	if s == nil {
 		return nil
 	}
-	name := "speed-up over " + s.Baseline
 	c := &Chart{
 		Name:     "overview",
 		title:    "Speed-up over " + s.Baseline,
 		subtitle: "throughput ratio, log scale; higher is better (" + s.Mode + ")",
-		yLabel:   name,
+		yLabel:   "speed-up over " + s.Baseline,
 		grouped:  true,
-		figure: figure{
-			text: func(y float64) string { return plain(y) + "×" }, name: name, log: true, fixed: true, order: 1,
-			rules: []rule{{1, s.Baseline + " (baseline)"}},
-		},
+		figure:   speedups(s.Baseline),
 	}
+	c.figure.log, c.figure.rules[0].label = true, s.Baseline+" (baseline)"
 	var samples []int
 	add := func(p summary.Panel, of summary.Case) {
 		for v, cell := range of.Cells {
@@ -64,6 +61,6 @@ func (d *drawing) overview() []*Chart {
 			omitted += fmt.Sprintf(" With %s, the mean covers the %d workloads that every variant ran.", format.Plural(p.Threads, "thread"), p.Common)
 		}
 	}
-	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+omitted)
+	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Bars start at 1×, and are cut off at "+plain(c.barLimit())+"× faster or slower."+omitted)
 	return c.dotted("workload")
 }

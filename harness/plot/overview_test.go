@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
+	"xidlab/internal/scorecard/scorecardtest"
 )
 
 func TestOverviewShowsTheSummary(t *testing.T) {
@@ -42,5 +43,26 @@ func TestTenVariantsShareNoColourOrMarker(t *testing.T) {
 		if len(colours) != 10 || len(markers) != 10 {
 			t.Errorf("%q: %d colours, %d markers", names, len(colours), len(markers))
 		}
+	}
+}
+
+func TestChartsCompareWithTheBestOtherDesign(t *testing.T) {
+	designs := append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 8, Trace: 3, Store: 1.5})
+	for name, want := range map[string][]string{
+		"scorecard":       {"alone", "0.125×", "0.25×", "2×", "4×"},
+		"length":          {"1", "0.667×", "0.833×", "1.2×", "1.2×"},
+		"length-baseline": {"1", "1.25×", "1.5×", "1.5×"},
+	} {
+		charts := Charts(scorecardtest.Run(designs...))
+		_, rows := charts[slices.IndexFunc(charts, func(c *Chart) bool { return c.Name == name })].Table()
+		for i := range rows[0] {
+			rows[0][i], _, _ = strings.Cut(rows[0][i], " (")
+		}
+		if !slices.Equal(rows[0], want) {
+			t.Errorf("%s starts with %q, want %q", name, rows[0], want)
+		}
+	}
+	if c := only(Charts(scorecardtest.Run(designs[2:]...)), "scorecard")[0]; c.Title() != "Speed-up over epoch" {
+		t.Errorf("with one design the title is %q", c.Title())
 	}
 }

@@ -225,10 +225,10 @@ func TestEncode(t *testing.T) {
 		text := svgText(t, svg)
 		want := []string{c.title, "rwmutex", "sharded", "epoch-ordered", c.yLabel, c.xLabel}
 		if c.categories != nil {
-			want = append(want[:5], strings.Split(strings.Join(c.categories, "/"), "/")...)
+			want = append(want[:5], c.categories...) // each whole, on one line
 		}
 		if c.Kind == "overview" {
-			want[1] += " (baseline)"
+			want[1] = "speed-up over rwmutex"
 		}
 		for _, want := range want {
 			if !slices.Contains(text, want) {

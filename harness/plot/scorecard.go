@@ -1,29 +1,51 @@
 package plot
 
 import (
+	"slices"
+
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
 	"xidlab/harness/summary"
+	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
 )
 
-// scorecard draws the speed-ups of package scorecard. It needs two variants.
+const (
+	bestOther = "the best other design"
+	oneDesign = "The epoch variants count as one design."
+)
+
+// speedups is the figure of a chart of throughput ratios.
+func speedups(over string) figure {
+	return figure{text: func(y float64) string { return plain(y) + "×" }, name: "speed-up over " + over, fixed: true, order: 1, rules: []rule{{1, over}}}
+}
+
+// scorecard draws each variant's speed-up over the best other design. It needs two variants, and
+// uses the baseline if all are of one design.
 func (d *drawing) scorecard() []*Chart {
 	card := scorecard.New(d.run, nil)
 	if card == nil {
 		return nil
 	}
-	name := "speed-up over " + card.Baseline
+	over, rival := bestOther, card.BestRival
+	if !slices.ContainsFunc(card.Lines, func(l *scorecard.Line) bool {
+		return !l.Failed && format.Design(l.Variant) != format.Design(card.Baseline)
+	}) {
+		over, rival = card.Baseline, func(*scorecard.Line, scorecard.Setting) *scorecard.Line { return card.Line(card.Baseline) }
+	}
 	c := &Chart{
-		Name: "scorecard", title: "Speed-up over " + card.Baseline, subtitle: "throughput ratio; higher is better",
-		yLabel: name, grouped: true, bars: true,
-		figure: figure{text: func(y float64) string { return plain(y) + "×" }, name: name, fixed: true, order: 1, rules: []rule{{1, "baseline"}}},
+		Name: "scorecard", title: "Speed-up over " + over, subtitle: "throughput ratio; higher is better",
+		yLabel: "speed-up over " + over, grouped: true, bars: true, figure: speedups(over),
 	}
 	for s := range scorecard.Settings {
 		for _, l := range card.Lines {
-			x := l.Speedups[s]
-			pt := single(x.Median, x.Unreliable, "")
+			other := rival(l, s)
+			if other == nil {
+				continue
+			}
+			x := l.Over(other, s)
+			pt := single(x.Median, l.Speedups[s].Unreliable || other.Speedups[s].Unreliable, "")
 			if !x.Short() {
 				pt.lo, pt.hi = x.Lo, x.Hi
 			}
@@ -39,6 +61,9 @@ func (d *drawing) scorecard() []*Chart {
 		return nil
 	}
 	d.caption(c, "Whiskers: 95 % confidence interval, if there are enough samples.")
+	if over == bestOther {
+		c.caveat(oneDesign)
+	}
 	c.caveat(card.Method())
 	return c.dotted("setting")
 }
@@ -78,6 +103,7 @@ func (c *Chart) drawBars(dc draw.Canvas, in *inline) {
 	}
 	for i, name := range c.categories {
 		dc.FillText(head, vg.Point{X: toX(float64(i), 0), Y: dc.Max.Y - row/3}, name)
+		dc.StrokeLine2(ruleStyle, toX(float64(i), 1), dc.Min.Y, toX(float64(i), 1), dc.Max.Y-row)
 	}
 	for i, l := range pn.lines {
 		pens, y := pn.pens(l), dc.Max.Y-row*(vg.Length(i)+1.5)
@@ -93,7 +119,7 @@ func (c *Chart) drawBars(dc draw.Canvas, in *inline) {
 			if !pt.hollow { // legible on a dark bar
 				dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 1.2}, toX(pt.x, pt.lo), y, to, y)
 			}
-			dc.FillText(style, vg.Point{X: toX(pt.x, pt.hi) + 4, Y: y + 2}, summary.Factor(pt.y)+"×")
+			dc.FillText(style, vg.Point{X: toX(pt.x, max(pt.hi, 1)) + 4, Y: y + 2}, summary.Factor(pt.y)+"×")
 			in.mark(vg.Point{X: to, Y: y}, c, pn.panel, l, pt)
 		}
 	}

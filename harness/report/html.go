@@ -83,10 +83,11 @@ func render(r *Report, level detail) ([]byte, error) {
 	var b bytes.Buffer
 	err = t.Execute(&b, struct {
 		*Report
+		Opening    []Text
 		Style      template.CSS
 		Script     template.JS
 		ScriptHash string
-	}{r, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
+	}{r, r.opening(), template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
 }
 

@@ -6,6 +6,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
 	"xidlab/internal/oltp"
+	"xidlab/internal/scorecard"
 )
 
 func (m *model) otherRuns() *Section {
@@ -78,6 +79,7 @@ func (m *model) glossary() *Section {
 	terms := Terms{
 		{"Sample", "The work of all threads in one short time window."},
 		{"Speed-up", "The median throughput ratio of samples taken next to each other in random order."},
+		{"Best other design", "The fastest variant of another design in the same setting. The epoch variants count as one design."},
 		{"Unreliable", "In at least half of the samples, external load interfered or the threads may not have overlapped."},
 		{"Pinned", "Each thread is bound to one CPU."},
 		{"gc ballast, gc off", "The Go GC runs with a live heap as ballast, or is off during samples."},
@@ -86,7 +88,7 @@ func (m *model) glossary() *Section {
 	}
 	seen := map[string]bool{}
 	for _, r := range m.runs {
-		for _, row := range slices.Concat(r.Measured(), r.StoreRun().Measured()) {
+		for _, row := range slices.Concat(r.Measured(), scorecard.StoreCases(r).Measured()) {
 			name := row.FullName()
 			if seen[name] {
 				continue

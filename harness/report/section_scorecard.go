@@ -34,10 +34,10 @@ func (m *model) endurance() *Section {
 
 func (m *model) store() *Section {
 	s := m.measuredSection("store", "In a store", "xbench run",
-		"Whole transactions on an MVCC store, beside a vacuum. Only commits count.", m.figures("store"))
+		"Whole transactions on an MVCC store, beside a vacuum. Only commits count.", m.figures("store", "length"))
 	stores := &model{variants: m.variants}
 	for _, r := range m.runs {
-		store := r.StoreRun()
+		store := scorecard.StoreCases(r)
 		if !slices.ContainsFunc(store.Variants(), func(v string) bool { return !slices.Contains(m.variantNames(), v) }) {
 			stores.runs = append(stores.runs, store)
 		}

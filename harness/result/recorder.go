@@ -81,8 +81,13 @@ func Resume(path string) (*Recorder, error) {
 // sample of zero ops.
 func (r *Recorder) Put(row Row) error { return r.put(&r.run.Rows, row) }
 
-// PutStore is like Put, for a row of [Stages.Store].
-func (r *Recorder) PutStore(row Row) error { return r.put(&r.run.Store, row) }
+// PutStore is like Put, for a row of [Stages.Store] or, if it has the parameter ops, of [Stages.Lengths].
+func (r *Recorder) PutStore(row Row) error {
+	if _, ok := row.Param("ops"); ok {
+		return r.put(&r.run.Lengths, row)
+	}
+	return r.put(&r.run.Store, row)
+}
 
 func (r *Recorder) put(rows *[]Row, row Row) error {
 	if err := row.check(); err != nil {
@@ -155,7 +160,7 @@ func (r *Recorder) Run() *Run {
 	defer r.mu.Unlock()
 	run := r.run
 	run.Rows = append([]Row(nil), run.Rows...)
-	run.Store = slices.Clone(run.Store)
+	run.Store, run.Lengths = slices.Clone(run.Store), slices.Clone(run.Lengths)
 	return &run
 }
 

@@ -13,6 +13,9 @@ type Stages struct {
 	// Store has the benchmark cases on the MVCC store. They have their own mode and numbers of
 	// workers, and so are not among [Run.Rows].
 	Store []Row `json:"store,omitempty"`
+	// Lengths has the further cases of that stage, whose parameter ops gives the number of operations in
+	// a transaction. They are not part of the scorecard.
+	Lengths []Row `json:"lengths,omitempty"`
 	// Scorecard is set if the run is summarized by a scorecard, as one of all workloads is.
 	Scorecard bool `json:"scorecard,omitempty"`
 	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs in some stage.
@@ -86,6 +89,7 @@ func (r *Run) Without(variants []string) *Run {
 	omitted := func(row Row) bool { return slices.Contains(variants, row.Variant) }
 	rest.Rows = slices.DeleteFunc(slices.Clone(r.Rows), omitted)
 	rest.Store = slices.DeleteFunc(slices.Clone(r.Store), omitted)
+	rest.Lengths = slices.DeleteFunc(slices.Clone(r.Lengths), omitted)
 	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s Skip) bool { return slices.Contains(variants, s.Variant) })
 	rest.Endurance = slices.DeleteFunc(slices.Clone(r.Endurance), func(e Endurance) bool { return slices.Contains(variants, e.Variant) })
 	if r.Concluded {
@@ -105,6 +109,9 @@ func (r *Recorder) Update(change func(*Stages)) {
 func (s *Stages) check() error {
 	if err := checkRows(s.Store); err != nil {
 		return fmt.Errorf("store: %w", err)
+	}
+	if err := checkRows(s.Lengths); err != nil {
+		return fmt.Errorf("lengths: %w", err)
 	}
 	for i, c := range s.Checks {
 		if c.Variant == "" || c.Operations < 0 {

@@ -75,7 +75,8 @@ func (s *Summary) noWinner(p Panel) string {
 	return fmt.Sprintf("No winner: this run is too imprecise to rank the variants with %s; use a longer -duration or more -slices.", threads)
 }
 
-// lead gives the overall speed-up of the best variant other than the baseline.
+// lead gives the overall speed-up of the best variant other than the baseline: first over the best
+// other design, and then over the baseline.
 func (s *Summary) lead(most Panel) string {
 	best := -1
 	for v, cell := range most.Overall.Cells {
@@ -83,9 +84,19 @@ func (s *Summary) lead(most Panel) string {
 			best = v
 		}
 	}
-	text := fmt.Sprintf("%s has %s× the throughput of %s", s.Variants[best], Factor(most.Overall.Cells[best].Speedup.Median), s.Baseline)
+	cells := most.Overall.Cells
+	rival, overRival := s.Baseline, cells[best].Speedup.Median
+	for v, other := range s.Variants {
+		if r := stats.Summarize(ratios(cells[best], cells[v])).Median; r < overRival && format.Design(other) != format.Design(s.Variants[best]) {
+			rival, overRival = other, r
+		}
+	}
+	text := fmt.Sprintf("%s has %s× the throughput of %s", s.Variants[best], Factor(overRival), rival)
+	if rival != s.Baseline {
+		text += fmt.Sprintf(", the best other design, and %s× that of %s", Factor(cells[best].Speedup.Median), s.Baseline)
+	}
 	if few := s.Panels[0]; len(s.Panels) > 1 && few.Common == most.Common {
-		text += fmt.Sprintf(", and %s× with %s", Factor(few.Overall.Cells[best].Speedup.Median), format.Plural(few.Threads, "thread"))
+		text += fmt.Sprintf(" (%s× with %s)", Factor(few.Overall.Cells[best].Speedup.Median), format.Plural(few.Threads, "thread"))
 	}
 	if most.Common == 1 {
 		return fmt.Sprintf("On %s, %s.", most.common()[0].Workload, text)

@@ -65,7 +65,7 @@ func TestConclusions(t *testing.T) {
 		run  *result.Run
 		want string
 	}{
-		{exact(1, 2, 4), "Choose epoch: it is the fastest with 2 threads. Over 4 workloads (geometric mean), epoch has 4.00× the throughput of rwmutex"},
+		{exact(1, 2, 4), "Choose epoch: it is the fastest with 2 threads. Over 4 workloads (geometric mean), epoch has 2.00× the throughput of sharded, the best other design, and 4.00× that of rwmutex (4.00× with 1 thread)."},
 		{exact(1, 2, 4), "geometric mean 1.00 2.00 ±"},
 		{exact(1, 4, 4.1), "Choose sharded or epoch: they tie"},
 		{exact(1, 0.5), "Choose rwmutex"},

@@ -93,3 +93,12 @@ func quoted(arg string) string {
 	}
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 }
+
+// Design returns the design that a variant belongs to. The epoch variants are one design, and
+// every other variant is a design of its own.
+func Design(variant string) string {
+	if strings.HasPrefix(variant, "epoch-") {
+		return "epoch"
+	}
+	return variant
+}

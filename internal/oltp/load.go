@@ -3,13 +3,16 @@
 package oltp
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
 
 	"xidlab/harness/levels"
+	"xidlab/internal/format"
 )
 
 // The size of a workload's main table.
@@ -18,6 +21,9 @@ const (
 	MinRows     = 1_000
 	MaxRows     = 10_000_000
 )
+
+// maxLength is the most operations in one transaction.
+const maxLength = 1024
 
 const (
 	ycsbOperations = 4
@@ -31,11 +37,15 @@ const (
 
 // A Load is one of the workloads. It implements workload.Load.
 type Load struct {
-	family, summary string
-	rows            int
-	tables          func(workers int) []table
-	transact        func(*worker) error
-	operations      func() []operation // drawn once; each worker starts at a random position
+	family     string
+	rows       int
+	length     int  // operations in a transaction
+	usual      int  // the length if the name gives none
+	named      bool // the name gives the length
+	deposits   bool // an operation updates a row of every table
+	summary    func(length int) string
+	tables     func(workers int) []table
+	operations func() []operation // drawn once; each worker starts at a random position
 }
 
 // A table has rows with the ids 0 to rows-1.
@@ -63,32 +73,54 @@ func Families() (names []string) {
 	return names
 }
 
-// Find returns the workload with a name such as "tpc-b" or "tpc-b/rows=5000". It returns nil and
-// no error if the name belongs to none of the families.
+// Find returns the workload with a name such as "tpc-b" or "ycsb-a/rows=5000/ops=10". It returns
+// nil and no error if the name belongs to none of the families.
 func Find(name string) (*Load, error) {
-	family, param, hasParam := strings.Cut(name, "/")
-	for i, l := range All(DefaultRows) {
-		if l.family != family {
-			continue
-		}
-		if !hasParam {
-			return l, nil
-		}
-		value, ok := strings.CutPrefix(param, "rows=")
-		rows, err := strconv.Atoi(value)
-		if !ok || err != nil || rows < MinRows || rows > MaxRows {
-			return nil, fmt.Errorf("workload %q: want %s/rows=N, with N from %d to %d", name, family, MinRows, MaxRows)
-		}
-		return All(rows)[i], nil
+	parts := strings.Split(name, "/")
+	i := slices.Index(Families(), parts[0])
+	if i < 0 {
+		return nil, nil
 	}
-	return nil, nil
+	rows, length := 0, 0
+	for _, param := range parts[1:] {
+		key, value, _ := strings.Cut(param, "=")
+		switch n, err := strconv.Atoi(value); {
+		case err == nil && key == "rows" && rows == 0 && MinRows <= n && n <= MaxRows:
+			rows = n
+		case err == nil && key == "ops" && length == 0 && 1 <= n && n <= maxLength:
+			length = n
+		default:
+			return nil, fmt.Errorf("workload %q: %s takes /rows=N, from %d to %d, and /ops=N, from 1 to %d, each at most once", name, parts[0], MinRows, MaxRows, maxLength)
+		}
+	}
+	l := All(cmp.Or(rows, DefaultRows))[i]
+	if length > 0 {
+		l = l.WithLength(length)
+	}
+	return l, nil
 }
 
-// Name returns the name in results, such as "tpc-b/rows=100000".
-func (l *Load) Name() string { return l.family + "/rows=" + strconv.Itoa(l.rows) }
+// WithLength returns the workload with n operations in each transaction.
+func (l *Load) WithLength(n int) *Load {
+	other := *l
+	other.length, other.named = n, true
+	return &other
+}
+
+// Length returns the number of operations in a transaction. In tpc-b an operation is a deposit.
+func (l *Load) Length() int { return l.length }
+
+// Name returns the name in results, such as "tpc-b/rows=100000" or "ycsb-a/rows=100000/ops=10".
+func (l *Load) Name() string {
+	name := l.family + "/rows=" + strconv.Itoa(l.rows)
+	if l.named {
+		name += "/ops=" + strconv.Itoa(l.length)
+	}
+	return name
+}
 
 // Summary describes the workload in one line.
-func (l *Load) Summary() string { return l.summary }
+func (l *Load) Summary() string { return l.summary(l.length) }
 
 // Unit is what the workload counts. Aborted transactions do not count.
 func (l *Load) Unit() string { return "commit" }
@@ -98,9 +130,11 @@ func (l *Load) LongSamples() {}
 
 func ycsb(family string, rows, updatePercent int) *Load {
 	return &Load{
-		family: family, rows: rows, transact: (*worker).ycsb,
-		summary: fmt.Sprintf("%d operations on Zipfian rows of a store, %d %% of them updates", ycsbOperations, updatePercent),
-		tables:  func(int) []table { return []table{{accounts, rows}} },
+		family: family, rows: rows, length: ycsbOperations, usual: ycsbOperations,
+		summary: func(n int) string {
+			return fmt.Sprintf("%s on Zipfian rows of a store, %d %% of them updates", format.Plural(n, "operation"), updatePercent)
+		},
+		tables: func(int) []table { return []table{{accounts, rows}} },
 		operations: sync.OnceValue(func() []operation {
 			rng := rand.New(rand.NewPCG(0, 0))
 			zipf, scattered := levels.NewZipf(rows, ycsbSkew), rng.Perm(rows)
@@ -119,8 +153,10 @@ func ycsb(family string, rows, updatePercent int) *Load {
 func tpcb(rows int) *Load {
 	n := (rows + accountsPerBranch - 1) / accountsPerBranch
 	return &Load{
-		family: "tpc-b", rows: rows, transact: (*worker).tpcb,
-		summary: "a deposit in a store: updates an account, a teller, a branch and a history row",
+		family: "tpc-b", rows: rows, length: 1, usual: 1, deposits: true,
+		summary: func(n int) string {
+			return format.Plural(n, "deposit") + " in a store; a deposit updates an account, a teller, a branch and a history row"
+		},
 		tables: func(workers int) []table {
 			return []table{{accounts, rows}, {tellers, n * tellersPerBranch}, {branches, n}, {history, workers}}
 		},

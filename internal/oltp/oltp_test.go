@@ -44,6 +44,29 @@ func TestSumsHoldOnEveryVariant(t *testing.T) {
 	}
 }
 
+// TestLength counts the operations of the transactions, and the vacuums that they cause.
+func TestLength(t *testing.T) {
+	for name, want := range map[string]struct{ length, period int }{
+		"ycsb-a": {4, 256}, "ycsb-a/ops=1": {1, 1024}, "ycsb-b/ops=10": {10, 102}, "tpc-b": {1, 256}, "tpc-b/ops=3": {3, 85}, "tpc-b/ops=300": {300, 1},
+	} {
+		l, err := Find(name + "/rows=1000")
+		if err != nil {
+			t.Fatal(err)
+		}
+		started, err := l.Start(rwmutex.New(), 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := started.(*run)
+		w := r.workers[0]
+		w.at = 0
+		commits := w.Step(nil)
+		if _, err := r.Finish(); err != nil || commits != stepTransactions || w.at != commits*want.length || r.period != int64(want.period) {
+			t.Errorf("%s: %d operations in %d commits, a vacuum every %d steps, %v; want %+v", name, w.at, commits, r.period, err, want)
+		}
+	}
+}
+
 type losesCommit struct{ *rwmutex.Manager }
 
 func (m losesCommit) Commit(x core.Xid) error {
@@ -79,12 +102,14 @@ func TestFaultyManagersFail(t *testing.T) {
 }
 
 func TestFind(t *testing.T) {
-	for name, want := range map[string]string{"tpc-b": "tpc-b/rows=100000", "ycsb-b/rows=5000": "ycsb-b/rows=5000"} {
+	for name, want := range map[string]string{"tpc-b": "tpc-b/rows=100000", "ycsb-b/rows=5000": "ycsb-b/rows=5000",
+		"ycsb-a/ops=10": "ycsb-a/rows=100000/ops=10", "tpc-b/ops=2/rows=5000": "tpc-b/rows=5000/ops=2"} {
 		if l, err := Find(name); err != nil || l.Name() != want {
 			t.Errorf("%s: %v, %v", name, l, err)
 		}
 	}
-	for _, name := range []string{"tpc-b/", "tpc-b/5000", "tpc-b/rows=0", "tpc-b/rows=x", "tpc-b/rows=10000001"} {
+	for _, name := range []string{"tpc-b/", "tpc-b/5000", "tpc-b/rows=0", "tpc-b/rows=x", "tpc-b/rows=10000001",
+		"ycsb-a/ops=0", "ycsb-a/ops=1025", "ycsb-a/ops=", "ycsb-a/ops=1/ops=2", "ycsb-a/op=1"} {
 		if _, err := Find(name); err == nil {
 			t.Errorf("%s was accepted", name)
 		}

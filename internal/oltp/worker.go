@@ -33,7 +33,7 @@ type worker struct {
 func (w *worker) Step(*workload.Sampler) (commits int) {
 	w.yield = true
 	for range stepTransactions {
-		switch err := w.run.load.transact(w); {
+		switch err := w.transact(); {
 		case err == nil:
 			commits++
 		case errors.Is(err, mvcc.ErrConflict):
@@ -54,26 +54,26 @@ func (w *worker) next() operation {
 	return w.ops[w.at]
 }
 
-func (w *worker) ycsb() error {
+func (w *worker) transact() error {
+	l := w.run.load
 	txn, err := w.run.store.Begin(mvcc.Snapshot)
 	if err != nil {
 		return err
 	}
 	added := int32(0)
-	for i := 0; i < ycsbOperations && err == nil; i++ {
+	for i := 0; i < l.length && err == nil; i++ {
 		op := w.next()
-		err = w.add(txn, accounts, int(op.row), op.delta)
+		if l.deposits {
+			err = w.deposit(txn, op)
+		} else {
+			err = w.add(txn, accounts, int(op.row), op.delta)
+		}
 		added += op.delta
 	}
 	return w.end(txn, added, err)
 }
 
-func (w *worker) tpcb() error {
-	txn, err := w.run.store.Begin(mvcc.Snapshot)
-	if err != nil {
-		return err
-	}
-	op := w.next()
+func (w *worker) deposit(txn *mvcc.Txn[int64], op operation) (err error) {
 	account := int(op.row)
 	branch := account / accountsPerBranch
 	ids := [...]int{account, branch*tellersPerBranch + w.at%tellersPerBranch, branch, w.index}
@@ -82,7 +82,7 @@ func (w *worker) tpcb() error {
 			err = w.add(txn, table, ids[i], op.delta)
 		}
 	}
-	return w.end(txn, op.delta, err)
+	return err
 }
 
 // add computes the new value from the snapshot's, so a wrong snapshot changes the table's sum.

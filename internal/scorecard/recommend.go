@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"xidlab/harness/stats"
 	"xidlab/harness/summary"
@@ -28,11 +27,11 @@ func (l *Line) Objection() string {
 	return ""
 }
 
-// Recommendation returns at most three sentences: the choice, its lead over the best design that
-// is not an epoch variant, and the variants that are ruled out or else the choice's worst case.
+// Recommendation returns at most three sentences: the choice, the [Card.Headline],
+// and the variants that are ruled out or else the choice's worst case.
 func (c *Card) Recommendation() []string {
 	choice, leader := c.choose()
-	return present(choice, c.lead(leader), cmp.Or(c.objections(), c.worstCase(leader)))
+	return present(choice, c.Headline(), cmp.Or(c.objections(), c.worstCase(leader)))
 }
 
 func present(sentences ...string) []string {
@@ -103,14 +102,12 @@ func (c *Card) choose() (sentence string, leader *Line) {
 	return sentence + ".", leader
 }
 
-func isEpoch(variant string) bool { return variant == "epoch" || strings.HasPrefix(variant, "epoch-") }
-
-// rivals are the other designs that are not epoch variants, recommended or not.
-func (c *Card) rivals(leader *Line) []*Line {
-	return slices.DeleteFunc(slices.Clone(c.Lines), func(l *Line) bool { return leader == nil || l == leader || isEpoch(l.Variant) })
+// rivals are the variants of other designs, recommended or not.
+func (c *Card) rivals(of *Line) []*Line {
+	return slices.DeleteFunc(slices.Clone(c.Lines), func(l *Line) bool { return of == nil || format.Design(l.Variant) == format.Design(of.Variant) })
 }
 
-// BestRival returns the fastest other design in a setting that is not an epoch variant, or nil.
+// BestRival returns the fastest variant of another design in a setting, or nil.
 func (c *Card) BestRival(of *Line, s Setting) (best *Line) {
 	for _, l := range c.rivals(of) {
 		if r := of.Over(l, s); r.N > 0 && (best == nil || r.Median < of.Over(best, s).Median) {
@@ -120,21 +117,31 @@ func (c *Card) BestRival(of *Line, s Setting) (best *Line) {
 	return best
 }
 
-func (c *Card) lead(leader *Line) string {
+// Headline gives the leader's speed-up over the best other design in each setting. It is "" if
+// there is no leader or no other design.
+func (c *Card) Headline() string {
+	_, leader := c.choose()
 	var ratios []string
 	for s := range Settings {
-		if best := c.BestRival(leader, s); best != nil {
-			ratios = append(ratios, fmt.Sprintf("%s× %s (%s)", summary.Factor(leader.Over(best, s).Median), s.Phrase(), best.Variant))
+		best := c.BestRival(leader, s)
+		if best == nil {
+			continue
 		}
+		r, note := leader.Over(best, s), best.Variant
+		switch {
+		case c.run.Busy || leader.Speedups[s].Unreliable || best.Speedups[s].Unreliable:
+			note += "; unreliable"
+		case r.Short():
+			note += "; few samples"
+		case r.Lo <= 1 && 1 <= r.Hi:
+			note += "; not significant"
+		}
+		ratios = append(ratios, fmt.Sprintf("%s× %s (%s)", summary.Factor(r.Median), s.Phrase(), note))
 	}
 	if len(ratios) == 0 {
 		return ""
 	}
-	other := "other "
-	if isEpoch(leader.Variant) {
-		other = ""
-	}
-	return fmt.Sprintf("Over the best %sdesign that is not an epoch variant, %s has a speed-up of %s.", other, leader.Variant, format.List(ratios, "and"))
+	return fmt.Sprintf("Over the best other design, %s has a speed-up of %s.", leader.Variant, format.List(ratios, "and"))
 }
 
 func (c *Card) objections() string {
@@ -155,7 +162,7 @@ func (c *Card) worstCase(leader *Line) (sentence string) {
 	lowest := math.Inf(1)
 	for _, b := range slices.Concat(c.cases[:]...) {
 		for _, l := range c.rivals(leader) {
-			r := seriesOf(b.cells[leader.Variant].Row).over(seriesOf(b.cells[l.Variant].Row), stats.DefaultConfidence)
+			r := b.over(leader.Variant, l.Variant)
 			if r.N > 0 && r.Short() {
 				return ""
 			}

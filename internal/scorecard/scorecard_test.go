@@ -46,6 +46,9 @@ func TestText(t *testing.T) {
 				r.Store[i].Slices = r.Store[i].Slices[:2]
 			}
 		}, []string{"epoch leads", "1.50 12 µs"}, []string{"Choose", "worst case"}},
+		"a leader that is no epoch variant": {func(r *result.Run) {
+			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 8, Trace: 3, Store: 3})...)
+		}, []string{"Choose mine", "mine has a speed-up of 2.00× alone (epoch), 1.00× on the trace (epoch; not significant)"}, nil},
 		"a tie": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 3.9, Trace: 3, Store: 1.5})...)
 		}, []string{"Choose epoch or epoch-tsc", "2.00× alone (sharded)"}, nil},
@@ -70,6 +73,28 @@ func TestFamilyCountsOnce(t *testing.T) {
 	}
 	if got := New(r, nil).Line("epoch").Speedups[Alone].Median; math.Abs(got-8) > 1e-9 {
 		t.Errorf("the mean of 4 and a family at 16 is %v, want 8", got)
+	}
+}
+
+func TestWideCellsFit(t *testing.T) {
+	designs := scorecardtest.Ten()
+	designs[3].Alone, designs[3].Trace, designs[3].Store = 300, 300, 300
+	r := scorecardtest.Run(designs...)
+	for _, row := range slices.Concat(r.Rows, r.Store) {
+		for i := range row.Slices {
+			if row.Slices[i].Contamination.CoRun = 0.4; row.Variant == designs[3].Name && i%2 == 1 {
+				row.Slices[i].Seconds /= 30
+			}
+		}
+	}
+	table := strings.Split(New(r, nil).table(), "\n")
+	for _, line := range table[2 : len(table)-1] {
+		if n := format.Width(line); n > 100 || n != format.Width(table[1]) || format.Width(table[0]) > 100 {
+			t.Fatalf("a line has %d columns:\n%s", n, strings.Join(table, "\n"))
+		}
+	}
+	if !strings.Contains(table[5], "00%") {
+		t.Errorf("no cell is wide: %s", table[5])
 	}
 }
 

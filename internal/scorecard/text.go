@@ -19,6 +19,7 @@ const (
 )
 
 const (
+	textWidth = 100
 	nameWidth = 17
 	// otherLines is the most lines that the text has beside one for each variant.
 	otherLines = 20
@@ -108,11 +109,7 @@ func (c *Card) Legend() string {
 // Text returns the card for a terminal of 100 columns. Unless whole is set, it omits the caveats
 // that do not fit into 30 lines with ten variants.
 func (c *Card) Text(whole bool) string {
-	text := fmt.Sprintf("%*s %32s  %36s\n", nameWidth+11, "", "SPEED-UP over "+shorten(cmp.Or(format.Line(c.Baseline), "the baseline")), c.load()) + row(Heads())
-	for _, l := range c.Lines {
-		text += row(c.Cells(l))
-	}
-	text += "\n"
+	text := c.table() + "\n"
 	for _, sentence := range c.Recommendation() {
 		text += format.Paragraph("", 2, format.Line(sentence))
 	}
@@ -125,18 +122,48 @@ func (c *Card) Text(whole bool) string {
 	}
 }
 
-func row(cells []string) string {
-	text := fmt.Sprintf("%-*s", nameWidth, shorten(cells[0]))
-	for i, width := range []int{10, 10, 10, 10, 7, 7, 10, 10} {
-		text += fmt.Sprintf(" %*s", width, cells[i+1])
+// table aligns the lines. If the cells leave less room than usual, the gaps shrink first and
+// then the names.
+func (c *Card) table() string {
+	rows := [][]string{Heads()}
+	for _, l := range c.Lines {
+		rows = append(rows, c.Cells(l))
 	}
-	return text + "\n"
+	widths := make([]int, len(Heads()))
+	for _, cells := range rows {
+		for i, cell := range cells {
+			widths[i] = max(widths[i], format.Width(cell))
+		}
+	}
+	sum := func(widths []int) (n int) {
+		for _, w := range widths {
+			n += w
+		}
+		return n
+	}
+	names, gaps := min(widths[0], nameWidth), len(widths)-1
+	gap := min(max((textWidth-names-sum(widths[1:]))/gaps, 1), 4)
+	widths[0] = max(min(names, textWidth-sum(widths[1:])-gap*gaps), 3)
+	for i := range gaps {
+		widths[i+1] += gap
+	}
+	speedups := "SPEED-UP over " + shorten(cmp.Or(format.Line(c.Baseline), "the baseline"), nameWidth)
+	last := 2 + int(Settings) // the columns up to the last speed-up
+	text := fmt.Sprintf("%*s  %*s\n", sum(widths[:last]), speedups, sum(widths[last:])-2, c.load())
+	for _, cells := range rows {
+		text += fmt.Sprintf("%-*s", widths[0], shorten(cells[0], widths[0]))
+		for i, cell := range cells[1:] {
+			text += fmt.Sprintf("%*s", widths[i+1], cell)
+		}
+		text += "\n"
+	}
+	return text
 }
 
 // shorten keeps both ends of a long name, because related designs tend to differ in the suffix.
-func shorten(name string) string {
-	if r := []rune(name); len(r) > nameWidth {
-		return string(r[:nameWidth/2]) + "…" + string(r[len(r)-nameWidth/2:])
+func shorten(name string, width int) string {
+	if r, keep := []rune(name), (width-1)/2; len(r) > width {
+		return string(r[:keep]) + "…" + string(r[len(r)-keep:])
 	}
 	return name
 }

@@ -26,8 +26,8 @@ const (
 	builtinTrace = "pgbench-mixed"
 
 	// What the samples may take. The check, the endurance runs and the plots come on top.
-	usualDuration       = 165 * time.Second
-	threadCountDuration = 65 * time.Second // for each beyond two
+	usualDuration       = 150 * time.Second
+	threadCountDuration = 70 * time.Second // for each beyond two
 	pacedDuration       = 100 * time.Second
 	quickDuration       = 8 * time.Second
 	quickFullDuration   = 18 * time.Second
@@ -96,6 +96,7 @@ EXAMPLES
   xbench run -variant epoch -endure 1h             an hour on one manager
   xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
   xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
+  xbench run -workload ycsb-a/ops=10               ten operations per transaction in the store
   xbench run -trace shop.trace -pace 1x            a trace at its recorded pace
   xbench run -threads 2 -cpus 0,2 -duration 10m    longer, on chosen CPUs
   xbench run -rate 200k,2M -workload txn           response times at these rates

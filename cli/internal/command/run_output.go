@@ -22,7 +22,7 @@ import (
 // Files come first, so a slow or closed standard output loses none of them.
 func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Config, draw bool) error {
 	r, base := rec.Run(), plotBase(rec.JSONPath())
-	paths := fmt.Sprintf("results  %s  (for benchstat -col /variant)\n         %s\n", rec.BenchPath(), rec.JSONPath())
+	paths := pathLine("results  "+rec.BenchPath(), "  ", "(for benchstat -col /variant)") + "         " + rec.JSONPath() + "\n"
 	var answer, excluded []string
 	var fileErr error
 	if !f.costs && len(r.Measured()) > 0 {
@@ -61,6 +61,15 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 	return join(fileErr, err)
 }
 
+// pathLine appends a remark to a line that ends in a path. The name of the machine's folder can be
+// long, so the remark gets its own line if both do not fit in 100 columns.
+func pathLine(line, gap, remark string) string {
+	if format.Width(line+gap+remark) > 100 {
+		gap = "\n         "
+	}
+	return line + gap + remark + "\n"
+}
+
 // savedEvidence loads the current ones of the files that -save wrote into dir.
 // A file that cannot be read gets a note, and must not cost the run its report.
 func savedEvidence(inv *invocation, dir string) (files []report.File) {
@@ -82,7 +91,7 @@ func savedEvidence(inv *invocation, dir string) (files []report.File) {
 func writeDrawings(page *report.Report, r *result.Run, base string) (paths string, err error) {
 	plots, plotErr := plot.Write(plot.Charts(r), base)
 	if len(plots) > 0 {
-		paths = fmt.Sprintf("plots    %s-*.svg and .png, %d files\n", base, len(plots))
+		paths = pathLine("plots    "+base+"-*.svg", " ", fmt.Sprintf("and .png, %d files", len(plots)))
 	}
 	err = writeFile(base+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
 	if err == nil {
@@ -127,7 +136,7 @@ func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, 
 // conclusion is the scorecard, or the matrix of speed-ups if the run has none.
 func conclusion(f *runFlags, r *result.Run, answer, excluded []string) (text string) {
 	if card := scorecard.New(r, excluded); card != nil {
-		for _, part := range []*result.Run{r, r.StoreRun()} {
+		for _, part := range []*result.Run{r, scorecard.StoreCases(r)} {
 			if s := summary.New(part); s != nil && f.details {
 				text += "\n" + s.Text(nil)
 			}

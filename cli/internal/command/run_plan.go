@@ -151,12 +151,12 @@ func favourScorecard(cfg *harness.Config, quick bool) {
 	}
 }
 
-// storeConfig takes a third of the budget. The workers are unpinned goroutines, as in a server.
+// storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.
 func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
 	cfg := &harness.Config{
 		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
 		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
-		Budget:  max(main.Budget/3, 1), Slices: main.Slices, Seed: main.Seed,
+		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed,
 		MinRounds: 9, // enough to rank 13 variants
 	}
 	if f.quick {
@@ -166,10 +166,25 @@ func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
 	if f.quick && !isSet(f.set, "rows") {
 		rows = quickRows
 	}
-	for _, l := range oltp.All(rows) {
+	loads := oltp.All(rows)
+	for _, l := range loads {
 		cfg.Loads = append(cfg.Loads, l)
 	}
+	addLengths(cfg, loads[0], slices.Max(main.Threads)) // ycsb-a; more would not fit in the budget
 	return cfg
+}
+
+// addLengths adds the further transaction lengths of l, for one number of workers. With many more
+// workers than CPUs, nearly every long transaction would end in a write conflict.
+func addLengths(cfg *harness.Config, l *oltp.Load, workers int) {
+	var added []string
+	for _, n := range []int{1, 4, 16, 64} {
+		if n != l.Length() {
+			other := l.WithLength(n)
+			cfg.Loads, added = append(cfg.Loads, other), append(added, other.Name())
+		}
+	}
+	cfg.Wanted = func(_, load string, threads int) bool { return threads == workers || !slices.Contains(added, load) }
 }
 
 func (p *runPlan) checkBudget(v variants.Variant) time.Duration {

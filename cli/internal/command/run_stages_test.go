@@ -90,7 +90,7 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 	before := loadRun(t, file)
 	code, out, log := inv.capture(t.Context(), "run", "-resume", file)
 	after := loadRun(t, file)
-	if code != exitOK || after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Measured()) != 2 || len(before.Checks) != 2 ||
+	if code != exitOK || after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Lengths) != 3*2 || len(after.Measured()) != 2 || len(before.Checks) != 2 ||
 		!reflect.DeepEqual(after.Checks, before.Checks) || !reflect.DeepEqual(after.Endurance[:1], before.Endurance) {
 		t.Fatalf("exit code %d, stages %+v\n%s", code, after.Stages, log)
 	}

@@ -41,7 +41,7 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 
 // The budgets are those with which package harness tests its schedule.
 func TestDefaultRunOnTopologies(t *testing.T) {
-	for cpus, seconds := range map[int]time.Duration{1: 165, 2: 165, 8: 295, 64: 490, 192: 620} {
+	for cpus, seconds := range map[int]time.Duration{1: 150, 2: 150, 8: 290, 64: 500, 192: 640} {
 		var top pin.Topology
 		for id := range cpus {
 			top.CPUs = append(top.CPUs, pin.CPU{ID: id, Core: id})
@@ -94,5 +94,13 @@ func TestReleasedResult(t *testing.T) {
 		if row := resumed.Rows[i]; !reflect.DeepEqual(row.Slices[:2], before.Slices) || !row.Pinned && len(row.Slices) != 3 {
 			t.Errorf("%s: samples %+v, before %+v", row.Name(), row.Slices, before.Slices)
 		}
+	}
+}
+
+func TestPathLineFits(t *testing.T) {
+	short, long := "results  a.bench", "results  results/intel-xeon-platinum-8375c-2cpu-0123456789/20260102T030405Z.bench"
+	const remark = "(for benchstat -col /variant)"
+	if got := pathLine(short, "  ", remark) + pathLine(long, "  ", remark); got != short+"  "+remark+"\n"+long+"\n         "+remark+"\n" {
+		t.Errorf("got\n%s", got)
 	}
 }

@@ -34,6 +34,7 @@ func List(out io.Writer, variants []harness.Variant, builtinTrace string) error 
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
 	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot alone selects the four listed above.\n"+
+		"  ycsb-a, ycsb-b and tpc-b take /rows=N, and /ops=N for the operations or deposits in a transaction.\n"+
 		"  xbench run -trace FILE replays a trace of your own.\n"+
 		"  Begin, Snapshot, Includes and the like are methods of package core. Includes asks whether an xid is\n"+
 		"  visible in a snapshot. A guard is a snapshot that Retain has registered, so that vacuum respects it.\n")

@@ -52,6 +52,7 @@ func Run(designs ...Design) *result.Run {
 		for _, workers := range []int{2, 256} {
 			r.Store = append(r.Store, Row(d.Name, "tpc-b", workers, 9, d.Store, result.Param{Key: "rows", Value: "100000"}))
 		}
+		r.Lengths = append(r.Lengths, Row(d.Name, "tpc-b", 2, 9, 1, result.Param{Key: "rows", Value: "100000"}, result.Param{Key: "ops", Value: "16"}))
 		r.Checks = append(r.Checks, result.Check{Variant: d.Name, Operations: 250_000})
 		e := result.Endurance{
 			Variant: d.Name, Goroutines: 64, Planned: 5, Seconds: 5, Transactions: 5e6, PeakHeap: 5 << 20,

@@ -1,0 +1,52 @@
+package scorecard
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/internal/scorecard/scorecardtest"
+)
+
+func outline(sweeps []Sweep, variant string) string {
+	var parts []string
+	for _, w := range sweeps {
+		for _, p := range w.Points {
+			if p.Variant == variant {
+				parts = append(parts, fmt.Sprintf("%s/%d@%d %.2f %.2f %s", w.Row.Workload, w.Row.Threads, p.Length, p.OverBaseline.Median, p.OverRival.Median, p.Rival))
+			}
+		}
+	}
+	return strings.Join(parts, "; ")
+}
+
+func TestSweeps(t *testing.T) {
+	const want = "tpc-b/2@1 1.50 1.20 sharded; tpc-b/2@16 1.00 1.00 rwmutex"
+	r := scorecardtest.Run(scorecardtest.Three()...)
+	if got := outline(Sweeps(r), "epoch"); got != want {
+		t.Errorf("the store stage: %s", got)
+	}
+	if got := New(r, nil).Line("epoch").Speedups[Store].Median; got < 1.499 || got > 1.501 {
+		t.Errorf("further lengths change the scorecard's store to %v", got)
+	}
+
+	selected := *r
+	selected.Rows, selected.Stages = slices.Concat(r.Store, r.Lengths), result.Stages{}
+	for _, row := range r.Store[:2] { // the usual length, named
+		row.Params = append(slices.Clone(row.Params), result.Param{Key: "ops", Value: "1"})
+		selected.Rows = append(selected.Rows, row)
+	}
+	if got := outline(Sweeps(&selected), "epoch"); got != want {
+		t.Errorf("selected workloads: %s", got)
+	}
+
+	r.Checks[1].Violation = "wrong"
+	if got := outline(Sweeps(r), "epoch"); !strings.HasPrefix(got, "tpc-b/2@1 1.50 1.50 rwmutex") {
+		t.Errorf("beside a rival that violates the contract: %s", got)
+	}
+	if r.Lengths = nil; len(Sweeps(r)) > 0 {
+		t.Error("one length makes a sweep")
+	}
+}
