@@ -64,6 +64,13 @@ func measurements(ctx context.Context, j *job, anew, long bool, only []string, s
 			}
 			args = append(args, input)
 		}
+		if s.mutexes {
+			copies := filepath.Join(j.root, filepath.FromSlash(mutexFolder))
+			defer os.RemoveAll(copies)
+			if err := writeMutexCopies(os.DirFS(j.root), copies); err != nil {
+				return err
+			}
+		}
 		fmt.Fprintf(stdout, "%-10s %s; about %s\n           xbench %s\n", s.name, s.about, took(s.usual), strings.Join(args, " "))
 		begun := time.Now()
 		if err := carryOut(ctx, j.root, xbench, args, s.mayMiss, stderr); err != nil {

@@ -19,8 +19,11 @@ type step struct {
 	input   string   // the step whose result file follows args, or ""
 	long    bool     // only if it is asked for: it takes an hour
 	mayMiss bool     // exit code 1 is a result: a missed target
+	mutexes bool     // it needs the copies in mutexFolder
 	usual   time.Duration
 }
+
+const lengthLoads = "ycsb-a/ops=1,ycsb-a/ops=4,ycsb-a/ops=16,ycsb-a/ops=64,ycsb-b/ops=1,ycsb-b/ops=4,ycsb-b/ops=16,ycsb-b/ops=64"
 
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
@@ -28,6 +31,10 @@ var plan = []step{
 		args: []string{"run", "-explain", "-pinned=true", "-gc=ballast", "-slices=40", "-duration=4m", "-endure=0", "-store=false"}},
 	{name: "scorecard", usual: 4 * time.Minute, about: "the default run, with every stage",
 		args: []string{"run"}},
+	{name: "locks", usual: 5 * time.Minute, mutexes: true, about: "unpinned: the designs with a reader-writer lock, and copies with a plain mutex that exist during go run ./paper -measure",
+		args: append([]string{"run", "-pinned=false", "-gc=ballast", "-threads=2", "-endure=0", "-duration=5m"}, mutexFlags()...)},
+	{name: "length", usual: 4 * time.Minute, about: "the store with short and long transactions",
+		args: []string{"run", "-workload=" + lengthLoads, "-threads=2", "-gc=ballast", "-slices=25", "-duration=4m"}},
 	{name: "endurance", usual: 5 * time.Minute, about: "long runs on one manager",
 		args: []string{"run", "-workload=txn", "-goroutines=64", "-endure=30s", "-duration=5s"}},
 	{name: "thousand", usual: 2 * time.Minute, about: "long runs with a thousand goroutines",

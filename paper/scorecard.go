@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 
 	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
@@ -12,7 +13,8 @@ import (
 
 // scorecardVerbs are those about the scorecard and the endurance runs.
 var scorecardVerbs = map[string]verb{
-	"score":   {"score alone|trace|store VARIANT [rival] [in=scorecard]: over the baseline, or the best design that is not an epoch variant", (*engine).score},
+	"score":   {"score alone|trace|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
+	"length":  {"length WORKLOAD OPERATIONS VARIANT [rival]: in the store, over the baseline or the best other design", (*engine).length},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -53,11 +55,11 @@ func (e *engine) ofLine(c *call, step string, figures func(*scorecard.Card, *sco
 }
 
 func (e *engine) score(c *call, s style) (value, error) {
-	rival := c.flag("rival")
+	rival, over := c.flag("rival"), c.opt("over")
 	return e.ofLine(c, "scorecard", func(card *scorecard.Card, l *scorecard.Line) map[string]value {
 		all := map[string]value{}
 		for setting := range scorecard.Settings {
-			other := card.Line(card.Baseline)
+			other := card.Line(cmp.Or(over, card.Baseline))
 			if rival {
 				other = card.BestRival(l, setting)
 			}
@@ -66,13 +68,40 @@ func (e *engine) score(c *call, s style) (value, error) {
 			}
 			ratio := l.Over(other, setting).Median
 			v := numValue(ratio, s.number(ratio))
-			if l.Speedups[setting].Unreliable {
+			if l.Speedups[setting].Unreliable || other.Speedups[setting].Unreliable {
 				v.doubt = "threads often waited for a CPU"
 			}
 			all[setting.String()] = v
 		}
 		return all
 	})
+}
+
+func (e *engine) length(c *call, s style) (value, error) {
+	rival := c.flag("rival")
+	if err := c.want("a workload", "a number of operations", "a variant"); err != nil {
+		return value{}, err
+	}
+	f, err := e.store.runOf("length")
+	if err != nil {
+		return value{}, err
+	}
+	for _, w := range scorecard.Sweeps(f.run) {
+		for _, p := range w.Points {
+			x := p.OverBaseline
+			if rival {
+				x = p.OverRival
+			}
+			if w.Row.Workload == c.args[0] && strconv.Itoa(p.Length) == c.args[1] && p.Variant == c.args[2] && x.N > 0 {
+				v := numValue(x.Median, s.number(x.Median), f.path)
+				if x.Unreliable || f.run.Busy {
+					v.doubt = "the machine was busy"
+				}
+				return v, nil
+			}
+		}
+	}
+	return value{}, fmt.Errorf("%s has no speed-up of %s on %s with %s operations", f.path, c.args[2], c.args[0], c.args[1])
 }
 
 func (e *engine) endured(c *call, s style) (value, error) {
