@@ -2,8 +2,9 @@
 //
 // Each variant has the same colour, dash and marker in every plot. The colours are the
 // colour-blind-safe palette of Okabe and Ito; dashes and markers distinguish the variants in
-// greyscale. Lines are labelled at their ends, and dot plots have a legend. Whiskers show the
-// confidence interval of the median, and hollow markers show unreliable measurements.
+// greyscale. Lines are labelled at their ends unless they converge. Other plots have a legend or
+// column heads. Whiskers show the confidence interval of the median, and hollow markers show
+// unreliable measurements.
 //
 // [Chart.Encode] draws for files. [Chart.Inline] draws for a page with the style sheet [CSS];
 // [Chart.Alt] and [Chart.Table] provide text alternatives.

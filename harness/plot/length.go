@@ -16,7 +16,7 @@ func (d *drawing) length() (charts []*Chart) {
 		return nil
 	}
 	return slices.Concat(
-		d.lengthChart(sweeps, "length", bestOther, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverRival, p.Rival }),
+		d.lengthChart(sweeps, "length-rival", bestOther, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverRival, p.Rival }),
 		d.lengthChart(sweeps, "length-baseline", sweeps[0].Baseline, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverBaseline, sweeps[0].Baseline }))
 }
 
@@ -26,9 +26,12 @@ func (d *drawing) lengthChart(sweeps []scorecard.Sweep, name, over string, speed
 		Name: name, title: "Speed-up over " + over + " by transaction length", subtitle: "throughput ratio in the store; higher is better",
 		xLabel: "operations per transaction", yLabel: "speed-up", xLog: true, keyed: true, figure: speedups(over),
 	}
+	c.figure.name = c.yLabel
 	var samples []int
+	conflicts := ""
 	for _, w := range sweeps {
 		panel := join(w.Row.Workload, params(w.Row, "ops"), format.Plural(w.Row.Threads, "worker"), w.Row.Mode())
+		conflicts += " Up to " + format.Significant(w.Conflicts, 2) + " % of the transactions of " + w.Row.Workload + " with " + format.Plural(w.Row.Threads, "worker") + " end in a write conflict."
 		for _, p := range w.Points {
 			if x, other := speedup(p); x.N > 0 && other != p.Variant {
 				samples = append(samples, x.N)
@@ -42,7 +45,7 @@ func (d *drawing) lengthChart(sweeps []scorecard.Sweep, name, over string, speed
 	}
 	c.arrange()
 	c.ticksAtPoints(func(x float64) string { return strconv.Itoa(int(x)) })
-	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Only commits count, and longer transactions conflict more often.")
+	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Only commits count."+conflicts)
 	if over == bestOther {
 		c.caveat(oneDesign)
 	}

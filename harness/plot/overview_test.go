@@ -50,7 +50,7 @@ func TestChartsCompareWithTheBestOtherDesign(t *testing.T) {
 	designs := append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 8, Trace: 3, Store: 1.5})
 	for name, want := range map[string][]string{
 		"scorecard":       {"alone", "0.125×", "0.25×", "2×", "4×"},
-		"length":          {"1", "0.667×", "0.833×", "1.2×", "1.2×"},
+		"length-rival":    {"1", "0.667×", "0.833×", "1.2×", "1.2×"},
 		"length-baseline": {"1", "1.25×", "1.5×", "1.5×"},
 	} {
 		charts := Charts(scorecardtest.Run(designs...))

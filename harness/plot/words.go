@@ -170,7 +170,10 @@ func (c *Chart) Table() (head []string, rows [][]string) {
 	for _, s := range c.Series() {
 		names = append(names, s.Name)
 	}
-	head = append(head, names...)
+	for _, name := range names {
+		lines := firstLines(c.panels)
+		head = append(head, name+lines[slices.IndexFunc(lines, func(l line) bool { return l.name == name })].remark)
+	}
 	if c.Kind == "why" {
 		head = append(head, "meaning")
 	}

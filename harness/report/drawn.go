@@ -72,8 +72,9 @@ func (f *Figure) Data() *Table {
 		series[s.Name] = true
 	}
 	for _, h := range head {
-		if series[h] {
-			t.variant(h)
+		if name, _, _ := strings.Cut(h, " (hypothetical)"); series[name] {
+			t.variant(name)
+			t.Columns[len(t.Columns)-1].Head += Text(h[len(name):])
 			continue
 		}
 		t.column(h)

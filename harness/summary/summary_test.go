@@ -87,6 +87,9 @@ func TestConclusions(t *testing.T) {
 			r.Env.Allowed = "0"
 			eachSample(r.Rows[2:3], func(s *result.Slice) { s.Contamination.Steal = time.Second })
 		}), "?4.00"},
+		{edited(exact(1, 4), func(r *result.Run) {
+			r.Rows[0].Metrics = []result.Metric{{Name: "write-conflicts-percent", Value: 79}}
+		}), "most transactions end in a write conflict on w0 with 1 thread."},
 		{edited(exact(1, 4), func(r *result.Run) { r.Caveats = []string{"Little memory."} }), "Limits: Little memory."},
 		{edited(exact(1, 4), func(r *result.Run) {
 			r.Partial, r.Failures = true, []result.Failure{{Variant: "mine", Workload: "w0"}}

@@ -12,9 +12,10 @@ import (
 
 // A Sweep is one store workload, measured with several transaction lengths and otherwise equal conditions.
 type Sweep struct {
-	Row      *result.Row // any of its cases
-	Baseline string
-	Points   []Point
+	Row       *result.Row // any of its cases
+	Baseline  string
+	Points    []Point
+	Conflicts float64 // the highest percentage of transactions that met a write conflict
 }
 
 // A Point has the speed-ups of one variant at one transaction length.
@@ -59,6 +60,10 @@ func sweeps(s *summary.Summary) (list []Sweep) {
 		i := slices.IndexFunc(list, func(w Sweep) bool { return differInLength(w.Row, b.row) })
 		if i < 0 {
 			i, list = len(list), append(list, Sweep{Row: b.row, Baseline: s.Baseline})
+		}
+		for _, cell := range b.cells {
+			percent, _ := cell.Row.Metric("write-conflicts-percent")
+			list[i].Conflicts = max(list[i].Conflicts, percent)
 		}
 		if !slices.ContainsFunc(list[i].Points, func(p Point) bool { return p.Length == load.Length() }) { // ycsb-a and ycsb-a/ops=4
 			list[i].Points = append(list[i].Points, b.points(s, load.Length())...)

@@ -13,6 +13,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 	"xidlab/internal/oltp"
 )
 
@@ -47,6 +48,12 @@ func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
 		} else if l != nil {
 			add(l)
 			continue
+		}
+		if _, err := strconv.Atoi(name); err == nil {
+			return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, as in ycsb-a/ops=1,ycsb-a/ops=16", name)
+		}
+		if strings.Contains(name, "/ops=") {
+			return nil, fmt.Errorf("unknown workload %q: only %s take /ops=N", name, format.List(oltp.Families(), "and"))
 		}
 		found, err := workload.Find(name, append(oltp.Families(), builtinTrace)...)
 		if err != nil {

@@ -117,6 +117,7 @@ func TestPredictionWithoutTheCounter(t *testing.T) {
 	for _, text := range []string{out, testfile.Read(t, files[1]), testfile.Read(t, "report.md")} {
 		contains(t, strings.ReplaceAll(text, "`", ""), "epoch-tsc (hypothetical)", "is hypothetical")
 	}
+	contains(t, testfile.Read(t, "report.md"), "| `epoch` | `epoch-tsc` (hypothetical) |")
 	f, err := evidence.Load(files[2])
 	if err != nil || f.Prediction.Curves[1].Hypothetical || !f.Prediction.Curves[2].Hypothetical {
 		t.Errorf("%+v, %v", f, err)

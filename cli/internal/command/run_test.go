@@ -104,3 +104,11 @@ func TestPathLineFits(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestLengthRefusals(t *testing.T) {
+	for list, want := range map[string]string{
+		"ycsb-a/ops=1,4": "repeat the name for each value", "txn/ops=10": "only ycsb-a, ycsb-b and tpc-b take", "ycsb-a/ops=0": "from 1 to 1024",
+	} {
+		refuses(t, exitUsage, want, "run", "-workload", list)
+	}
+}
