@@ -1,6 +1,10 @@
 package mvcc
 
-import "xidlab/core"
+import (
+	"slices"
+
+	"xidlab/core"
+)
 
 // A hint is the outcome of a version's creator or deleter, as far as the store knows it. Writers
 // and the vacuum read hints instead of asking the manager.
@@ -76,6 +80,9 @@ func (s *writeSet[V]) abortFrom(n int) {
 // abortFrom hints the writes since the savepoint p as aborted. The claims come first, so a writer
 // that gets one of the rows finds the claims of that row hinted too (see [Txn.free]).
 func (t *Txn[V]) abortFrom(p Savepoint) {
-	t.claimed.abortFrom(p.claimed)
+	for _, w := range slices.Backward(t.claimed[p.claimed:]) {
+		w.abort()
+	}
+	t.claimed = t.claimed[:p.claimed]
 	t.written.abortFrom(p.written)
 }

@@ -23,8 +23,10 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	if t.failed != nil {
 		return f, t.failed
 	}
-	if err := t.record(k); err != nil {
-		return f, err
+	if t.level == Serializable { // saves a call and a copy of k at the other levels
+		if err := t.record(k); err != nil {
+			return f, err
+		}
 	}
 	t.statement()
 	defer t.endStatement()
@@ -32,7 +34,9 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	st := t.s.scope(k).rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
-	return found(k, st.data.Read().chains.get(p), t.sees), nil
+	f.Key = k
+	f.read(st.data.Read().chains.get(p), t)
+	return f, nil
 }
 
 // record notes, at Serializable, that t reads a key or a scope: before it does or
@@ -67,13 +71,12 @@ func (t *Txn[V]) endStatement() {
 	}
 }
 
-func found[V any](k Key, c *chain[V], sees func(core.Xid) bool) (f Found[V]) {
-	f.Key = k
-	v, deletion := c.find(sees)
+// read fills f with what t sees of c. It writes in place, because a Found is too large to copy for every row.
+func (f *Found[V]) read(c *chain[V], t *Txn[V]) {
+	v, deletion := c.find(t.sees)
 	if f.Version = deletion; v != nil {
 		f.Value, f.OK, f.Version = v.value, true, v.number
 	}
-	return f
 }
 
 // Scan reads a whole collection or scope, in key order. It returns the keys that
@@ -96,7 +99,8 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 		st := &rows.stripes[i]
 		st.latch.Lock()
 		for p, c := range st.data.Read().chains.all() {
-			if f := found(scope.at(p), c, t.sees); f.OK || t.s.opt.Buried {
+			f := Found[V]{Key: scope.at(p)}
+			if f.read(c, t); f.OK || t.s.opt.Buried {
 				all = append(all, f)
 			}
 		}

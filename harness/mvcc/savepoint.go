@@ -27,7 +27,7 @@ func (t *Txn[V]) Savepoint() (Savepoint, error) {
 		return Savepoint{}, unsupported("GroupCommitter")
 	}
 	t.begin()
-	p := Savepoint{t.s.m.Begin(), len(t.subs), len(t.writes.Rows), len(t.writes.Vault), t.written.len, t.claimed.len}
+	p := Savepoint{t.s.m.Begin(), len(t.subs), len(t.writes.Rows), len(t.writes.Vault), t.written.len, len(t.claimed)}
 	t.subs = append(t.subs, p.xid)
 	t.points = append(t.points, p)
 	return p, nil

@@ -42,7 +42,7 @@ type Txn[V any] struct {
 	live   int // of the store's liveSnapshots
 
 	written writeSet[V]
-	claimed writeSet[struct{}]
+	claimed []write[struct{}] // of unique keys
 }
 
 // Begin starts a transaction.

@@ -41,7 +41,7 @@ func (t *Txn[V]) claim(k Key, name string) error {
 		return &KeyError{k, other, ErrConflict}
 	}
 	c, _ = d.add(p, version[struct{}]{xmin: t.writer()})
-	t.claimed.add(write[struct{}]{st, c, t.writer()})
+	t.claimed = append(t.claimed, write[struct{}]{st, c, t.writer()})
 	return nil
 }
 
@@ -61,5 +61,5 @@ func (t *Txn[V]) free(k Key, name string) {
 	}
 	c.versions[i].xmax, c.versions[i].xmaxHint = t.writer(), unknown
 	d.markDirty(p, c)
-	t.claimed.add(write[struct{}]{st, c, t.writer()})
+	t.claimed = append(t.claimed, write[struct{}]{st, c, t.writer()})
 }
