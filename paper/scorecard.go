@@ -14,7 +14,7 @@ import (
 // scorecardVerbs are those about the scorecard and the endurance runs.
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
-	"length":  {"length WORKLOAD OPERATIONS VARIANT [rival]: in the store, over the baseline or the best other design", (*engine).length},
+	"length":  {"length WORKLOAD/ops=N VARIANT [rival]: in the store, over the baseline or the best other design", (*engine).length},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -79,7 +79,7 @@ func (e *engine) score(c *call, s style) (value, error) {
 
 func (e *engine) length(c *call, s style) (value, error) {
 	rival := c.flag("rival")
-	if err := c.want("a workload", "a number of operations", "a variant"); err != nil {
+	if err := c.want("a workload with its length", "a variant"); err != nil {
 		return value{}, err
 	}
 	f, err := e.store.runOf("length")
@@ -92,7 +92,7 @@ func (e *engine) length(c *call, s style) (value, error) {
 			if rival {
 				x = p.OverRival
 			}
-			if w.Row.Workload == c.args[0] && strconv.Itoa(p.Length) == c.args[1] && p.Variant == c.args[2] && x.N > 0 {
+			if w.Row.Workload+"/ops="+strconv.Itoa(p.Length) == c.args[0] && p.Variant == c.args[1] && x.N > 0 {
 				v := numValue(x.Median, s.number(x.Median), f.path)
 				if x.Unreliable || f.run.Busy {
 					v.doubt = "the machine was busy"
@@ -101,7 +101,7 @@ func (e *engine) length(c *call, s style) (value, error) {
 			}
 		}
 	}
-	return value{}, fmt.Errorf("%s has no speed-up of %s on %s with %s operations", f.path, c.args[2], c.args[0], c.args[1])
+	return value{}, fmt.Errorf("%s has no speed-up of %s on %s", f.path, c.args[1], c.args[0])
 }
 
 func (e *engine) endured(c *call, s style) (value, error) {

@@ -117,17 +117,28 @@ func (pn plotter) column(dc draw.Canvas, l line, slanted bool) {
 	toX := func(ratio float64) vg.Length {
 		return middle + (dc.Size().X/2-2)*vg.Length(min(max(math.Log(ratio)/math.Log(limit), -1), 1))
 	}
+	toY := func(pt point) vg.Length { return dc.Max.Y - height*vg.Length(pt.x+0.5) - 5 }
+	// Each kind of stroke has its own loop, because a page merges consecutive paths of one style.
 	for _, pt := range l.points {
-		y := dc.Max.Y - height*vg.Length(pt.x+0.5) - 5
-		dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 4}, middle, y, toX(pt.y), y)
+		dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 4}, middle, toY(pt), toX(pt.y), toY(pt))
+	}
+	for _, pt := range l.points {
+		if pt.hollow {
+			dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 2.4}, middle, toY(pt), toX(pt.y), toY(pt))
+		}
+	}
+	for _, pt := range l.points {
+		dc.StrokeLine2(draw.LineStyle{Color: pens.label, Width: 0.7}, toX(pt.lo), toY(pt), toX(pt.hi), toY(pt))
+	}
+	for _, pt := range l.points {
+		dc.StrokeLine2(draw.LineStyle{Color: pens.leader, Width: 0.6}, middle, toY(pt)-3, middle, toY(pt)+3)
+	}
+	for _, pt := range l.points {
 		text := format.Fixed(pt.y, min(max(1-int(math.Floor(math.Log10(pt.y))), 0), 4))
 		if pt.hollow {
-			dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 2.4}, middle, y, toX(pt.y), y)
 			text = "?" + text
 		}
-		dc.StrokeLine2(draw.LineStyle{Color: pens.label, Width: 0.7}, toX(pt.lo), y, toX(pt.hi), y)
-		dc.StrokeLine2(draw.LineStyle{Color: pens.leader, Width: 0.6}, middle, y-3, middle, y+3)
-		dc.FillText(style, vg.Point{X: middle, Y: y + 3.5}, text)
-		pn.in.mark(vg.Point{X: middle, Y: y + 5}, c, pn.panel, l, pt)
+		dc.FillText(style, vg.Point{X: middle, Y: toY(pt) + 3.5}, text)
+		pn.in.mark(vg.Point{X: middle, Y: toY(pt) + 5}, c, pn.panel, l, pt)
 	}
 }

@@ -34,7 +34,7 @@ const (
 	fullDetail    detail = iota // plots of open sections have a second scale or a narrow layout
 	oneLayout                   // only the overview has
 	noFoldedPlots               // and folded sections have only the tables
-	noTooltips                  // and no point has a tooltip
+	noTooltips                  // and no point has a tooltip, and only the opening plot has a narrow layout
 )
 
 // tooltip matches what a plot has for one point. The plot's table says the same.
@@ -65,7 +65,8 @@ func render(r *Report, level detail) ([]byte, error) {
 		if folded && level >= noFoldedPlots {
 			return drawing{}, nil
 		}
-		return svg(f, f == r.Overview || f == r.Slide || !folded && level == fullDetail)
+		overview := f == r.Overview && (r.Scorecard == nil || level < noTooltips)
+		return svg(f, overview || f == r.Slide || !folded && level == fullDetail)
 	}
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"blocks": blocks, "svg": draw, "kind": kindOf, "repeats": repeats, "short": short,

@@ -51,7 +51,7 @@ func TestScorecardFirst(t *testing.T) {
 	x.none("outside the first viewport", `() => [".recommendation", ".scorecard table", ".scorecard .own svg", ".caveats"].filter(s => {
 		const r = document.querySelector(s).getBoundingClientRect();
 		return !r.height || r.bottom > innerHeight })`)
-	if svg := string(x.download("scorecard.svg")); !strings.Contains(svg, "4.00×") || !strings.Contains(svg, "tpc-b") {
+	if svg := string(x.download("scorecard.svg")); !strings.Contains(svg, "2.00×") || !strings.Contains(svg, "tpc-b") {
 		t.Error("the saved plot lacks its figures or its method")
 	}
 	x.do(chromedp.EmulateViewport(390, 900))
