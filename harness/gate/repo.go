@@ -135,7 +135,7 @@ func (r *repo) copyFolder(ctx context.Context, dir, folder string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.RemoveAll(filepath.Join(dir, folder)); err != nil {
+	if err := os.RemoveAll(filepath.Join(dir, folder)); err != nil || out == "" { // the working tree may lack it
 		return err
 	}
 	for name := range strings.SplitSeq(strings.TrimSuffix(out, "\x00"), "\x00") {
