@@ -54,6 +54,7 @@ func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
 	}
 	t.begin()
 	w, freed, other := t.install(k, f, name, outcome{})
+	// A steady writer of the row can prolong this loop. It ends as soon as Status finds that writer active.
 	for other != core.None && t.level == ReadCommitted {
 		o := t.ask(other)
 		if o.hint == unknown {

@@ -57,7 +57,7 @@ func sweeps(s *summary.Summary) (list []Sweep) {
 		if load == nil {
 			continue
 		}
-		i := slices.IndexFunc(list, func(w Sweep) bool { return differInLength(w.Row, b.row) })
+		i := slices.IndexFunc(list, func(w Sweep) bool { return sameSweep(w.Row, b.row) })
 		if i < 0 {
 			i, list = len(list), append(list, Sweep{Row: b.row, Baseline: s.Baseline})
 		}
@@ -74,8 +74,8 @@ func sweeps(s *summary.Summary) (list []Sweep) {
 	})
 }
 
-// differInLength reports whether two cases differ in nothing but the transaction length.
-func differInLength(a, b *result.Row) bool {
+// sameSweep reports whether two cases differ in nothing but the transaction length.
+func sameSweep(a, b *result.Row) bool {
 	rowsA, _ := a.Param("rows")
 	rowsB, _ := b.Param("rows")
 	return a.Workload == b.Workload && a.Threads == b.Threads && rowsA == rowsB

@@ -62,6 +62,7 @@ func (m *Manager) capture(s *core.Snapshot, self, minUncommitted core.Xid) (at u
 	}
 	at = m.published.Load()
 	next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
+	// announced is read first: a later eviction may overwrite it, but only after published has moved.
 	if at < m.announced.Load() || at != m.published.Load() { // I5
 		return 0, false
 	}
