@@ -20,7 +20,9 @@ import (
 //
 // False positives are allowed: a manager may treat nearly simultaneous commits as
 // having happened in either order, and may promote many single-key reads to a
-// read of their collection or scope. A transaction that is concurrent with no
+// read of their collection or scope. It may also summarize the commits that are
+// concurrent with a transaction, once they have more than eight reads and writes, and
+// assume any conflict with them. A transaction that is concurrent with no
 // other registered transaction never gets a serialization failure.
 //
 // The caller must prevent write-write conflicts (first-committer-wins) and must
@@ -137,7 +139,8 @@ func (w Writes) Empty() bool { return len(w.Rows)+len(w.Vault) == 0 }
 // A SerializationError says which dangerous structure a commit would have completed.
 // The structure is In -> Pivot -> Out, where each arrow is an rw-conflict (see
 // [Serializer]), and the transaction that failed is part of it. It unwraps to
-// [ErrSerialization].
+// [ErrSerialization]. A member is None if the manager has summarized it; the
+// conflicts with that member are then only assumed.
 type SerializationError struct {
 	Xid            Xid // the transaction whose commit failed
 	In, Pivot, Out Xid // the failed Xid equals In or Pivot; In and Out may be the same transaction
@@ -156,7 +159,16 @@ func (e *SerializationError) Error() string {
 		if key == "" {
 			key = "something"
 		}
-		fmt.Fprintf(&b, "%d read %s, which %d wrote", uint64(r), key, uint64(w))
+		switch {
+		case r == None && w == None:
+			b.WriteString("that transaction may have read what another one wrote")
+		case r == None:
+			fmt.Fprintf(&b, "a summarized transaction may have read %s, which %d wrote", key, uint64(w))
+		case w == None:
+			fmt.Fprintf(&b, "%d read %s, which a summarized transaction may have written", uint64(r), key)
+		default:
+			fmt.Fprintf(&b, "%d read %s, which %d wrote", uint64(r), key, uint64(w))
+		}
 	}
 	edge(e.In, e.Pivot, e.InKey)
 	b.WriteString("; ")

@@ -206,7 +206,7 @@ func (d *deal) end(rng *rand.Rand) error {
 	var e *core.SerializationError
 	switch {
 	case errors.As(err, &e):
-		if e.Xid != d.x || e.In != d.x && e.Pivot != d.x || e.In == e.Pivot || e.Pivot == e.Out {
+		if e.Xid != d.x || e.In != d.x && e.Pivot != d.x || e.In == e.Pivot || e.Pivot == e.Out && e.Pivot != core.None {
 			return fmt.Errorf("CommitSerializable(%s) failed without reporting a dangerous structure: %v", name(d.x), err)
 		}
 		for _, s := range d.subs {

@@ -1,6 +1,7 @@
 package coretest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -215,11 +216,84 @@ var serializability = []check{
 			t.forget()
 		}
 		t.read(b, aRow(1)) // late
-		t.refuses(b, a, b, a, aRow(2))
+		if e := t.refusesSome(b, aRow(2)); cmp.Or(e.In, a) != a || e.Pivot != b || cmp.Or(e.Out, a) != a { // None is a summarized a
+			t.fail("the structure is %s -> %s -> %s; want %s -> %s -> %[4]s", name(e.In), name(e.Pivot), name(e.Out), name(a), name(b))
+		}
 		t.rollback(b)
 		t.read(c, aScope("t"))
 		t.refusesSome(c, item{row: &core.RowKey{Collection: "d", ID: 1}})
 		t.rollback(c)
+	}},
+	{"a pivot is tracked while a concurrent transaction is active", serializes, func(t *trial) {
+		for _, wrote := range [][]item{nil, {aRow(3)}} {
+			pivot, out := t.serial(), t.serial()
+			t.read(pivot, aRow(1))
+			t.commits(out, aRow(1))
+			in := t.serial() // sees out
+			t.commits(pivot, aRow(2))
+			for range 40 { // later pivots, whose Touts are invisible to in
+				p, o := t.serial(), t.serial()
+				t.quietRead(p, aRow(1))
+				t.quietCommits(o, aRow(1))
+				t.quietCommits(p, aRow(2))
+				t.forget()
+			}
+			t.say("40 more pairs like %s and %s commit", name(pivot), name(out))
+			t.read(in, aRow(2))
+			t.refusesSome(in, wrote...)
+			t.rollback(in)
+		}
+	}},
+	{"each write of a large transaction causes conflicts", serializes, func(t *trial) {
+		var writes []item
+		for i := range 40 { // each twice
+			writes = append(writes, aRow(uint64(i/2)), anEntry("t", fmt.Sprint(i/2)), anEntry(fmt.Sprint(i/2), "a"), anOrphan(fmt.Sprint(i/2)))
+		}
+		reads := append([]item{aCollection(), aScope("t"), aScope("7")}, writes...)
+		for _, read := range reads {
+			a, b := t.serial(), t.serial()
+			t.read(a, aRow(500))
+			t.read(b, read)
+			t.say("CommitSerializable(%s, %d keys that include it)", name(a), len(writes))
+			t.quietCommits(a, writes...)
+			t.refusesSome(b, aRow(500))
+			t.rollback(b)
+			t.forget()
+		}
+	}},
+	{"each of many open transactions keeps its repeated reads and its predicates", serializes, func(t *trial) {
+		const open = 40
+		t.needOpen(2*open + 1)
+		for _, wrote := range []item{aRow(1), anEntry("0", "a"), anEntry("23", "a")} {
+			var readers []core.Xid
+			for range open {
+				x := t.serial()
+				for i := range 24 {
+					t.quietRead(x, aRow(uint64(i%2)))
+					t.quietRead(x, aScope(fmt.Sprint(i)))
+				}
+				readers = append(readers, x)
+			}
+			t.say("each reads rows 0 and 1 in turn, and the scopes of tenants 0 to 23")
+			w := t.serial()
+			t.read(w, aRow(500))
+			t.commits(w, wrote)
+			var later []core.Xid
+			for range open {
+				later = append(later, t.serial())
+			}
+			for i, x := range readers {
+				t.refusesSome(x, aRow(500))
+				t.rollback(x)
+				if i == open/2 { // lets the manager free records
+					t.commits(t.serial(), aRow(600), aRow(601), aRow(602))
+				}
+			}
+			for _, x := range later {
+				t.rollback(x)
+			}
+			t.forget()
+		}
 	}},
 	{"a serializable transaction and its savepoints commit together or not at all", serializes, func(t *trial) {
 		before := t.snapshot(core.None)

@@ -204,17 +204,48 @@ func (m *Manager) refusal(x core.Xid, writes core.Writes) (e *core.Serialization
 	return e
 }
 
+// exactRecords is how many reads and writes of concurrent commits a manager must remember
+// before it may summarize any.
+const exactRecords = 8
+
+// maySummarize reports whether a manager may have summarized the commits that are concurrent
+// with the active x, or with a commit that x does not see.
+func (m *Manager) maySummarize(x core.Xid) bool {
+	if !m.IsRegistered(x) {
+		return false
+	}
+	t := m.serials[x]
+	for _, old := range m.serials {
+		if old != t && (old.committed == 0 || t.sees(old)) {
+			continue
+		}
+		records := 0
+		for _, o := range m.serials {
+			if o != old && o.committed != 0 && overlap(old, o) {
+				records += len(o.reads) + len(o.writes)
+			}
+		}
+		if records > exactRecords {
+			return true
+		}
+	}
+	return false
+}
+
 // MayRefuseCommit reports whether an implementation is allowed to refuse the commit of x with
 // these writes, even if m would accept it. A refusal is a serialization failure from
 // CommitSerializable or WouldBeDangerous.
 func (m *Manager) MayRefuseCommit(x core.Xid, writes core.Writes) (may bool) {
 	m.completed(vague, x, writes, func(_, _, _ *serial) bool { may = true; return false })
-	return may
+	return may || m.maySummarize(x)
 }
 
 // Explains reports whether the structure and the keys in e justify a
 // serialization failure of e.Xid with these writes.
 func (m *Manager) Explains(e *core.SerializationError, writes core.Writes) (ok bool) {
+	if e.In == core.None || e.Pivot == core.None || e.Out == core.None {
+		return (e.In == e.Xid || e.Pivot == e.Xid) && m.maySummarize(e.Xid)
+	}
 	m.completed(vague, e.Xid, writes, func(in, pivot, out *serial) bool {
 		named := func(key string, r, w *serial) bool {
 			finished := r.xid != e.Xid && w.xid != e.Xid

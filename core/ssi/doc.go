@@ -33,6 +33,12 @@
 // pivot as soon as an active transaction has read one of its writes would cause more
 // failures.
 //
+// # Bounded memory
+//
+// An open transaction needs the records of all later commits. A lock partition keeps at most
+// [Options.Most] of them, and merges older ones into summaries that assume the worst.
+// A transaction that outlives its records may therefore fail without a real conflict.
+//
 // # Equal CSNs
 //
 // CSNs come from the manager: a commit is visible exactly to the snapshots whose CSN is

@@ -151,7 +151,7 @@ func TestHistories(t *testing.T) {
 	for seed := range uint64(300) {
 		rng := rand.New(rand.NewPCG(seed, 6))
 		o := Options{Parts: 1 + rng.IntN(3), Groups: 1 + rng.IntN(3), Stripes: 1 + rng.IntN(2), Buckets: 1 + rng.IntN(4),
-			Reads: 1 + rng.IntN(8), Least: 1 << rng.IntN(4), Collide: rng.IntN(4) == 0}
+			Reads: 1 + rng.IntN(8), Least: 1 << rng.IntN(4), Most: 8 << rng.IntN(3), Collide: rng.IntN(4) == 0}
 		k, h, s := New(o), &lazyClock{}, &store{}
 		var open, committed []*attempt
 		overlap := 2 + rng.IntN(6)

@@ -7,37 +7,18 @@ import (
 )
 
 // reads is what one transaction has read. Nobody else sees it before the
-// transaction commits. The zero value is empty, and has no limit yet: see reset.
+// transaction commits.
 type reads struct {
 	singles []key // some perhaps twice
 	wholes  []key // each once; no single key that was added later lies in one
 	limit   int   // of singles: at so many, what is twice goes, or singles become wholes
+	few     int   // up to so many wholes are searched one by one
 
-	among map[key]struct{} // the wholes, if there are more than fewWholes
-}
-
-// fewWholes are looked through one after the other.
-const fewWholes = 16
-
-// reset makes r empty, with room for limit single reads. Of what was there nothing
-// is kept alive.
-func (r *reads) reset(limit int) {
-	r.singles, r.wholes, r.among, r.limit = emptied(r.singles), emptied(r.wholes), nil, limit
-}
-
-// emptied returns s without what is in it, to be used again; without its room, too,
-// if that is more than most transactions need.
-func emptied(s []key) []key {
-	const most = 128
-	if cap(s) > most {
-		return nil
-	}
-	clear(s)
-	return s[:0]
+	among map[key]struct{} // the wholes, if there are more than few
 }
 
 // add notes a read, and returns how many wholes it has put in the place of
-// singles. O(1) amortised, while nothing is promoted.
+// singles. It takes O(log limit), amortized.
 func (r *reads) add(k key) (promoted int) {
 	if r.covers(&k) {
 		return 0
@@ -83,7 +64,7 @@ func (r *reads) addWhole(w key) {
 	switch n := len(r.wholes); {
 	case r.among != nil:
 		r.among[w] = struct{}{}
-	case n > fewWholes:
+	case n > r.few:
 		r.among = make(map[key]struct{}, 2*n)
 		for _, w := range r.wholes {
 			r.among[w] = struct{}{}
@@ -97,46 +78,48 @@ func (r *reads) addWhole(w key) {
 // would stand for one read only, there is nothing to gain, and the limit doubles.
 func (r *reads) shrink() (promoted int) {
 	slices.SortFunc(r.singles, byWhole)
-	r.keep(slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) }))
-	for len(r.singles) > r.limit/2 {
-		from, to := r.longest()
-		if to-from < 2 && r.limit > 1 {
-			r.limit = 2 * max(len(r.singles), r.limit)
+	r.singles = slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) })
+	left := len(r.singles)
+	if left <= r.limit/2 {
+		return 0
+	}
+	runs := r.runs()
+	slices.SortStableFunc(runs, func(a, b []key) int { return len(b) - len(a) })
+	for ; left > r.limit/2; promoted++ {
+		run := runs[promoted]
+		if len(run) < 2 && r.limit > 1 {
+			r.limit = 2 * max(left, r.limit)
 			break
 		}
-		w := r.singles[from].in()
-		if !r.covers(&w) { // it may have been read after them
+		if w := run[0].in(); !r.covers(&w) { // it may have been read after them
 			r.addWhole(w)
 		}
-		r.keep(slices.Delete(r.singles, from, to))
-		promoted++
+		for i := range run {
+			run[i].kind = collection // marks it for removal
+		}
+		left -= len(run)
 	}
+	r.singles = slices.DeleteFunc(r.singles, func(k key) bool { return k.isWhole() })
 	return promoted
 }
 
-// keep makes s, a front part of the singles, all of them.
-func (r *reads) keep(s []key) {
-	clear(r.singles[len(s):])
-	r.singles = s
-}
-
-// longest returns where the singles are that lie in one whole and are the most.
-func (r *reads) longest() (from, to int) {
-	for i := 0; i < len(r.singles); {
-		w, j := r.singles[i].in(), i+1
-		for j < len(r.singles) && r.singles[j].liesIn(&w) {
-			j++
+// runs splits the sorted singles into the runs that lie in one whole each.
+func (r *reads) runs() (runs [][]key) {
+	for rest := r.singles; len(rest) > 0; {
+		w, n := rest[0].in(), 1
+		for n < len(rest) && rest[n].liesIn(&w) {
+			n++
 		}
-		if j-i > to-from {
-			from, to = i, j
-		}
-		i = j
+		runs, rest = append(runs, rest[:n]), rest[n:]
 	}
-	return from, to
+	return runs
 }
 
 // byWhole orders keys so that those of one whole are together, and equal ones.
 func byWhole(a, b key) int {
-	return cmp.Or(cmp.Compare(a.whole, b.whole), cmp.Compare(a.kind, b.kind), strings.Compare(a.collection, b.collection),
+	if a.whole != b.whole {
+		return cmp.Compare(a.whole, b.whole)
+	}
+	return cmp.Or(cmp.Compare(a.kind, b.kind), strings.Compare(a.collection, b.collection),
 		strings.Compare(a.tenant, b.tenant), cmp.Compare(a.hash, b.hash), cmp.Compare(a.id, b.id), strings.Compare(a.name, b.name))
 }

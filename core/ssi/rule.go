@@ -16,33 +16,25 @@ type out struct {
 // It also returns the earliest of t's out-conflicts, as far as it is needed. It
 // needs the locks of all that t has read and declared.
 func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
-	at := t.snapshot()
+	at := t.at
 	if invariants.Enabled && k.horizon.Load() > at {
 		panic("ssi: records of transactions concurrent with an active one may have been freed")
 	}
 	first := out{csn: never}
 	for i := range t.reads.singles {
 		of := &t.reads.singles[i]
-		s := k.parts[k.part(of)].marks.Read()
-		for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
-			if !m.at(of, writer) {
-				continue
-			}
-			if e := first.add(t, m, of, at); e != nil {
+		if s := k.parts[k.part(of)].marks.Read(); s.last > at {
+			if e := first.search(t, s, of); e != nil {
 				return first, e
 			}
 		}
 	}
 	for i := range t.reads.wholes {
 		of := &t.reads.wholes[i]
-		n := k.perGroup
+		n := k.sizes.stripes
 		for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-			log := k.stripes[s].writers.Read()
-			for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
-				if !m.at(of, writer) {
-					continue
-				}
-				if e := first.add(t, m, of, at); e != nil {
+			if log := k.stripes[s].writers.Read(); log.last > at {
+				if e := first.search(t, log, of); e != nil {
 					return first, e
 				}
 			}
@@ -64,6 +56,24 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 		}
 	}
 	return first, nil
+}
+
+// search notes the conflicts from t to the writers of a key or whole that t read. The shelf s
+// has records that are newer than the snapshot of t.
+func (o *out) search(t *tx, s *shelf, of *key) *core.SerializationError {
+	at := t.at
+	for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
+		if !m.at(of, writer) {
+			continue
+		}
+		if e := o.add(t, m, of, at); e != nil {
+			return e
+		}
+	}
+	if m, ok := s.evictedWriter(of, at); ok {
+		return o.add(t, &m, of, at)
+	}
+	return nil
 }
 
 // add takes note of a conflict from t to p, at a key that t read. It refuses t as
@@ -93,15 +103,18 @@ func (o *out) pivot(t *tx, s *shelf, of *key) *core.SerializationError {
 	from := o.csn - 1 // who committed before o is no Tin
 	for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
 		if r.at(of, reader) && o.csn <= r.limit {
-			return o.refusal(t, r, of)
+			return o.refusal(t, r.xid, of)
 		}
+	}
+	if s.last > from && s.evictedReader(of, o.csn) {
+		return o.refusal(t, core.None, of)
 	}
 	return nil
 }
 
 // refusal is that of t, which wrote of, between r and o.
-func (o *out) refusal(t *tx, r *mark, of *key) *core.SerializationError {
-	return &core.SerializationError{Xid: t.xid, In: r.xid, Pivot: t.xid, Out: o.xid, InKey: of.String(), OutKey: o.key.String()}
+func (o *out) refusal(t *tx, r core.Xid, of *key) *core.SerializationError {
+	return &core.SerializationError{Xid: t.xid, In: r, Pivot: t.xid, Out: o.xid, InKey: of.String(), OutKey: o.key.String()}
 }
 
 // leaveMarks notes what t, which has just committed, read and wrote. It needs the
@@ -109,13 +122,17 @@ func (o *out) refusal(t *tx, r *mark, of *key) *core.SerializationError {
 func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 	r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
 	if len(t.writes) == 0 {
-		r.limit = t.snapshot()
+		r.limit = t.at
 	}
 	w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
 	for i := range t.reads.singles {
 		of := &t.reads.singles[i]
 		s := k.parts[k.part(of)].marks.Write()
-		if m := s.newest(of, reader, csn-1); m != nil && m.xid == t.xid && m.at(of, reader) {
+		m := s.newest(of, reader, csn-1)
+		for m != nil && m.xid == t.xid && !m.at(of, reader) {
+			m = s.older(m, csn-1)
+		}
+		if m != nil && m.xid == t.xid {
 			continue // t read it twice
 		}
 		s.room(k)
@@ -132,34 +149,8 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 		s.put(&t.reads.wholes[i], &r)
 	}
 	for i := range t.wholes {
-		s := k.stripes[k.group(&t.wholes[i])*k.perGroup+t.stripe].writers.Write()
+		s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
 		s.room(k)
 		s.put(&t.wholes[i], &w)
 	}
-}
-
-// oldest returns a number up to which no active transaction, now or later, needs
-// a mark. Limit is a number that every snapshot captured from now on has reached.
-//
-// The records are looked at after that is so. Whoever is registered then has
-// announced its number, or that it has none yet; whoever comes later captures
-// later.
-func (k *Tracker) oldest(limit uint64, again bool) uint64 {
-	h := k.horizon.Load()
-	if !again {
-		return h
-	}
-	for t := k.records.Load(); t != nil; t = t.older {
-		switch at := t.at.Load(); at {
-		case free:
-		case settingIn:
-			return h
-		default:
-			limit = min(limit, at-firstAt)
-		}
-	}
-	for h < limit && !k.horizon.CompareAndSwap(h, limit) {
-		h = k.horizon.Load()
-	}
-	return max(h, limit)
 }

@@ -50,6 +50,14 @@ func (m *mark) at(k *key, r role) bool {
 		(k.kind == row || m.hash == k.hash && m.tenant == k.tenant && m.name == k.name)
 }
 
+// key returns the key of m. The mark of a row does not store its hash.
+func (m *mark) key(x hasher) key {
+	if m.kind == row {
+		return x.row(core.RowKey{Collection: m.collection, ID: m.id})
+	}
+	return key{hash: m.hash, collection: m.collection, tenant: m.tenant, name: m.name, kind: m.kind}
+}
+
 // A shelf keeps the marks at some keys, in a ring, in the order of their numbers:
 // it belongs to the holder of a lock, and they are put there under that lock by
 // those who have just drawn theirs. A search follows a chain, newest first, and
@@ -60,7 +68,8 @@ func (m *mark) at(k *key, r role) bool {
 // If the mark whose turn it is may still be needed, the ring grows, so that less than
 // half of it is in use; if at the end of a round less than an eighth is, it shrinks.
 // So a mark costs O(1) amortised, and a shelf is at most eight times as large as it
-// had to be since the last round began, or the least size.
+// had to be since the last round began, or the least size. A ring of the largest size
+// moves its oldest mark to a [summary] instead of growing.
 //
 // A place is counted up for ever, modulo 2^32. That which is no longer there is
 // recognised by its distance; should it come round again after 2^32 marks without a
@@ -82,16 +91,17 @@ type shelf struct {
 type ring struct {
 	marks []*[perChunk]mark // a power of two; so small that the allocator keeps to cache lines
 	mask  uint32            // of a place
-	heads []uint32          // places of the heads of chains, if there are more marks than few
+	heads []uint32          // places of the heads of chains, if there are more than sizes.fewMarks
+
+	summaries []summary // nil until a mark is evicted
 }
 
 const (
 	perChunk = 4 // marks
 	chains   = 8
-	few      = 32
 )
 
-func newRing(n int) *ring {
+func newRing(n, few int) *ring {
 	n = powerOfTwo(max(n, perChunk))
 	r := &ring{marks: make([]*[perChunk]mark, n/perChunk), mask: uint32(n - 1)}
 	for i := range r.marks {
@@ -166,13 +176,25 @@ func (s *shelf) put(k *key, m *mark) {
 // room makes room for another mark. With the least size of 1, what nobody needs is
 // given up each time, so that a test sees whether it was needed.
 func (s *shelf) room(k *Tracker) {
-	n := s.size()
-	if h := k.oldest(0, false); n > 0 && k.least > 1 && s.in(s.next).csn <= h && (s.next&s.mask != 0 || n <= k.least) {
-		return // what is overwritten nobody needs
+	z, n, h := &k.sizes, s.size(), k.horizon.Load()
+	if n == 0 {
+		s.resize(k, z.least, h)
+		return
 	}
-	h := k.oldest(s.last, true)
-	if need := s.live(h) + 1; 2*need > n || 8*need < n && n > k.least || k.least == 1 {
-		s.resize(k, max(2*need, k.least), h)
+	obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
+	if obsolete && z.least > 1 && (!wrapped || n <= z.warm) {
+		return
+	}
+	if s.summaries == nil || wrapped || obsolete { // a ring that evicts scans the buckets only once per round
+		h = k.oldest(s.last, h+1)
+		need := s.live(h) + 1
+		if to := min(max(2*need, z.warm), z.most); to > n || 8*need < n && n > z.warm || z.least == 1 && need <= n {
+			s.resize(k, to, h)
+			return
+		}
+	}
+	if s.in(s.next).csn > h {
+		s.summarize(k, h)
 	}
 }
 
@@ -182,16 +204,15 @@ func (s *shelf) live(h uint64) int {
 }
 
 // resize gives the shelf a ring of at least n, with the marks that have numbers above
-// h.
+// h. It drops the summaries: a ring that has them is resized only once its oldest mark is
+// obsolete, and they stand for still older marks.
 func (s *shelf) resize(k *Tracker, n int, h uint64) {
 	old := *s
-	*s = shelf{ring: newRing(n), last: old.last, next: 1}
+	*s = shelf{ring: newRing(n, k.sizes.fewMarks), last: old.last, next: 1}
+	k.resized(s, old.size())
 	for i := old.live(h); i > 0; i-- {
 		m := old.in(old.next - uint32(i))
-		of := key{hash: m.hash, collection: m.collection, tenant: m.tenant, name: m.name, id: m.id, kind: m.kind}
-		if m.kind == row {
-			of.hash = k.hash.row(core.RowKey{Collection: m.collection, ID: m.id}).hash
-		}
+		of := m.key(k.hash)
 		s.put(&of, m)
 	}
 }

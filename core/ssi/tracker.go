@@ -1,7 +1,6 @@
 package ssi
 
 import (
-	"cmp"
 	"math/bits"
 	"slices"
 
@@ -31,42 +30,6 @@ type Host interface {
 	Status(x core.Xid) core.Status
 }
 
-// Options are the sizes of a [Tracker]. A zero field selects the default. Tests
-// use small sizes to reach the slow paths often.
-type Options struct {
-	// Parts is the number of lock partitions for single keys, and Groups the number
-	// for collections and scopes. Each group has Stripes locks: a writer takes one,
-	// and a predicate reader takes all. Buckets is the number of lock partitions
-	// for registered transactions; calls in the same bucket wait for each other.
-	// Each is rounded up to a power of two.
-	Parts, Groups, Stripes, Buckets int
-
-	// Block is the number of consecutive xids that share a bucket, rounded up to a power
-	// of two. Set it to the number of consecutive xids that one processor is likely to
-	// get. Default 1.
-	Block int
-
-	// Reads limits the single-key reads that are tracked for one transaction. At this
-	// number, the tracker replaces them by reads of their whole collections or scopes.
-	// Default 1024.
-	Reads int
-
-	// Least is the minimum capacity of a partition, in read and write records. With
-	// 1, every insertion looks for obsolete records. Default 8.
-	Least int
-
-	// Unlocked disables locking. The caller must serialize all calls.
-	Unlocked bool
-
-	// Collide makes every key hash to 0, so that tests can force collisions.
-	Collide bool
-}
-
-// Small returns small sizes, with which tests reach the slow paths often.
-func Small() Options {
-	return Options{Parts: 2, Groups: 1, Stripes: 2, Buckets: 16, Block: 1, Reads: 3, Least: 1}
-}
-
 // A Tracker records the reads of one manager's registered transactions, and the
 // reads and writes of the committed ones. It rejects a commit that would complete
 // a dangerous structure; see the package comment.
@@ -86,128 +49,73 @@ func Small() Options {
 // locks.
 type Tracker struct {
 	hash     hasher
-	reads    int // the limit
-	least    int
-	block    uint // log2
 	unlocked bool
-	parts    []part
-	stripes  []stripe // group after group
-	perGroup int      // stripes
-	groups   []group
-	buckets  []bucket
+	sizes    sizes
+	tally    *sync.Tally
 
-	records atomic.Pointer[tx] // all, whether in use or not: a stack that only grows
-	horizon atomic.Uint64      // everything with numbers up to here may be forgotten
-	tally   *sync.Tally
+	// The tables are allocated on first use, because most managers never see a serializable transaction.
+	allocated  atomic.Bool
+	allocating sync.Mutex
+	parts      []part
+	stripes    []stripe // group after group
+	groups     []group
+	buckets    []bucket
+
+	spares sync.Pool     // of *tx, for buckets with several transactions
+	trimAt atomic.Uint64 // see trim; 0 if no trim is scheduled
+	_      [line]byte
+
+	horizon atomic.Uint64 // no transaction needs the records up to this CSN
+	excess  atomic.Int64  // the total capacity of the rings beyond sizes.warm
+	_       [line - 16]byte
 }
 
 // line keeps two processors from fighting over neighbours.
 const line = 128
 
+type shelfCell = sync.Cell[shelf]
+
 // A part is the marks of those who read and wrote some of the single keys.
 type part struct {
 	mu    sync.Mutex
-	marks sync.Cell[shelf] // guarded by mu
+	marks shelfCell // guarded by mu
 	_     [line - 64]byte
 }
 
 // A group is the marks of those who read and wrote in some of the wholes.
 type group struct {
-	readers sync.Cell[shelf] // at wholes; written with all stripes locked, read with any
+	readers shelfCell // at wholes; written with all stripes locked, read with any
 }
 
 // A stripe is one lock of a group, and the marks of the writers who took it.
 type stripe struct {
 	mu      sync.Mutex
-	writers sync.Cell[shelf] // at wholes; guarded by mu
+	writers shelfCell // at wholes; guarded by mu
 	_       [line - 64]byte
 }
 
-// A bucket is some of the registered transactions.
-type bucket struct {
-	mu  sync.Mutex
-	txs sync.Cell[txs] // guarded by mu, with what the records say, but for at
-	_   [line - 56]byte
-}
-
-type txs struct {
-	active []registered // in no order: mostly one
-	spare  []*tx
-}
-
-type registered struct {
-	xid core.Xid
-	tx  *tx
-}
-
-// find returns the record of x, or nil.
-func (s *txs) find(x core.Xid) *tx {
-	for i := range s.active {
-		if s.active[i].xid == x {
-			return s.active[i].tx
-		}
-	}
-	return nil
-}
-
-// A tx is the record of a registered transaction: used by one after the other.
-type tx struct {
-	at    atomic.Uint64 // free, settingIn, or the snapshot's number and firstAt more
-	older *tx           // of all records
-
-	xid   core.Xid
-	guard core.Guard
-	reads reads
-
-	// For the time of a commit, or of a question: what it wrote, each once, and
-	// what locks that takes.
-	writes []key // single
-	wholes []key // in which they lie
-	locks  lockSet
-	stripe int // in each group
-}
-
-const (
-	free      = 0
-	settingIn = 1 // registered, its snapshot not yet captured: overlaps with everybody
-	firstAt   = 2
-)
-
-// snapshot returns the number of t's snapshot.
-func (t *tx) snapshot() uint64 { return t.at.Load() - firstAt }
-
 // New returns a tracker for a manager that has seen no transactions.
 func New(o Options) *Tracker {
-	k := &Tracker{
-		hash:     hasher(!o.Collide),
-		reads:    cmp.Or(o.Reads, 1024),
-		least:    cmp.Or(o.Least, 8),
-		unlocked: o.Unlocked,
-		parts:    make([]part, powerOfTwo(cmp.Or(o.Parts, 256))),
-		groups:   make([]group, powerOfTwo(cmp.Or(o.Groups, 16))),
-		buckets:  make([]bucket, powerOfTwo(cmp.Or(o.Buckets, 64))),
-		tally:    new(sync.Tally),
-	}
-	k.perGroup = powerOfTwo(cmp.Or(o.Stripes, 16))
-	k.stripes = make([]stripe, len(k.groups)*k.perGroup)
-	for 1<<k.block < o.Block {
-		k.block++
-	}
-	return k
+	return &Tracker{hash: hasher(!o.Collide), unlocked: o.Unlocked, sizes: o.sizes()}
 }
 
-func powerOfTwo(n int) int {
-	p := 1
-	for p < n {
-		p *= 2
+func (k *Tracker) allocate() {
+	k.allocating.Lock()
+	defer k.allocating.Unlock()
+	if s := &k.sizes; k.buckets == nil {
+		k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
+		k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
+		k.allocated.Store(true) // publishes the tables
 	}
-	return p
 }
 
 // bucket returns the bucket of x, locked.
 func (k *Tracker) bucket(x core.Xid) *bucket {
+	if !k.allocated.Load() {
+		k.allocate()
+	}
 	const fibonacci = 0x9e3779b97f4a7c15 // neighbours are far apart
-	b := &k.buckets[uint64(x)>>k.block*fibonacci>>32&0xffffffff*uint64(len(k.buckets))>>32]
+	b := &k.buckets[uint64(x)>>k.sizes.block*fibonacci>>32&0xffffffff*uint64(len(k.buckets))>>32]
 	if !k.unlocked {
 		b.mu.Lock()
 	}
@@ -228,63 +136,27 @@ func (k *Tracker) group(whole *key) int { return int(whole.whole & uint64(len(k.
 func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
 	b := k.bucket(x)
 	defer k.leave(b)
-	s := b.txs.Write()
-	if s.find(x) != nil {
+	if b.txs.Write().find(x) != nil {
 		return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
 	}
 	// Before the capture: whatever overlaps with the snapshot is kept from here on.
-	t := k.enter(s, x)
+	t := k.enter(b, x)
 	g, err := h.Register(x)
 	if err != nil {
-		s.drop(t)
+		k.drop(b, t)
 		return core.Snapshot{}, err
 	}
-	_, _, _, _, at := g.Parts()
-	t.at.Store(at + firstAt)
+	if _, _, _, _, t.at = g.Parts(); t.prev == nil {
+		b.oldest.Store(t.at + firstAt)
+	}
 	t.guard = g
 	return g.Snapshot, nil
 }
 
 // Registered reports whether x is registered. Use it only with
 // [Options.Unlocked].
-func (k *Tracker) Registered(x core.Xid) bool { return k.bucket(x).txs.Read().find(x) != nil }
-
-// enter makes a record for x, setting in.
-func (k *Tracker) enter(s *txs, x core.Xid) *tx {
-	var t *tx
-	if n := len(s.spare); n > 0 {
-		t, s.spare = s.spare[n-1], s.spare[:n-1]
-	} else {
-		t = new(tx)
-		for {
-			t.older = k.records.Load()
-			if k.records.CompareAndSwap(t.older, t) {
-				break
-			}
-		}
-	}
-	t.xid = x
-	t.reads.limit = k.reads
-	s.active = append(s.active, registered{x, t})
-	t.at.Store(settingIn)
-	return t
-}
-
-// drop ends the registration of t.
-func (s *txs) drop(t *tx) {
-	for i := range s.active {
-		if s.active[i].tx == t {
-			last := len(s.active) - 1
-			s.active[i] = s.active[last]
-			s.active = s.active[:last]
-			break
-		}
-	}
-	t.at.Store(free)
-	t.guard = core.Guard{}
-	t.reads.reset(0)
-	t.writes, t.wholes = emptied(t.writes), emptied(t.wholes)
-	s.spare = append(s.spare, t)
+func (k *Tracker) Registered(x core.Xid) bool {
+	return k.allocated.Load() && k.bucket(x).txs.Read().find(x) != nil
 }
 
 // find returns the record of x, which is in b if it is registered.
@@ -349,10 +221,11 @@ func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) err
 		k.leave(b)
 		return err
 	}
-	g := t.guard
-	b.txs.Write().drop(t)
+	g, at := t.guard, t.at
+	k.drop(b, t)
 	k.leave(b)
 	g.Release()
+	k.trim(at)
 	return nil
 }
 
@@ -378,18 +251,21 @@ func (k *Tracker) commit(h Host, t *tx, w core.Writes, subs []core.Xid) error {
 // Rollback rolls x back and forgets what it read. It reports false if x is not
 // registered.
 func (k *Tracker) Rollback(h Host, x core.Xid) bool {
+	if !k.allocated.Load() {
+		return false
+	}
 	b := k.bucket(x)
-	s := b.txs.Write()
-	t := s.find(x)
+	t := b.txs.Write().find(x)
 	if t == nil {
 		k.leave(b)
 		return false
 	}
 	h.Rollback(x)
-	g := t.guard
-	s.drop(t)
+	g, at := t.guard, t.at
+	k.drop(b, t)
 	k.leave(b)
 	g.Release()
+	k.trim(at)
 	return true
 }
 
@@ -405,7 +281,7 @@ func (k *Tracker) declare(t *tx, w core.Writes) error {
 		}
 		t.writes = append(t.writes, k.hash.vault(v))
 	}
-	sorted := len(t.writes) > 16
+	sorted := len(t.writes) > k.sizes.few
 	if sorted {
 		slices.SortFunc(t.writes, byWhole)
 		t.writes = slices.CompactFunc(t.writes, func(x, y key) bool { return x.equal(&y) })
@@ -434,7 +310,7 @@ func (k *Tracker) lock(t *tx) {
 	if k.unlocked {
 		return
 	}
-	n := k.perGroup
+	n := k.sizes.stripes
 	t.stripe = sync.Local(n)
 	if t.locks == nil {
 		t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)

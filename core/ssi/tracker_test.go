@@ -74,7 +74,7 @@ var long = flag.Bool("long", false, "count what is kept after a million transact
 // is at most eight times as large as it has to be.
 func TestStateIsBounded(t *testing.T) {
 	const perTransaction, slack = 6, 8
-	for _, o := range []Options{{}, {Parts: 4, Groups: 2, Stripes: 2}, {Parts: 1, Groups: 1, Stripes: 1, Unlocked: true}, {Parts: 1, Collide: true}} {
+	for _, o := range []Options{{Buckets: 64}, {Parts: 4, Groups: 2, Stripes: 2}, {Parts: 1, Groups: 1, Stripes: 1, Unlocked: true}, {Parts: 1, Collide: true}} {
 		for _, active := range []int{1, 10, 300} {
 			for _, n := range []int{2000, 6000} {
 				if o.Collide || invariants.Enabled {
@@ -83,8 +83,8 @@ func TestStateIsBounded(t *testing.T) {
 					n = 1_000_000
 				}
 				k, h := New(o), &clock{}
-				least := 8 * (len(k.parts) + len(k.groups) + len(k.stripes))
 				overlap(t, k, h, active, n)
+				least := 8 * (len(k.parts) + len(k.groups) + len(k.stripes))
 				kept := counted(k, "ssi-reads-kept") + counted(k, "ssi-writes-kept")
 				if most := uint64(least + slack*perTransaction*2*active); kept > most {
 					t.Errorf("%+v: after %d transactions, %d at a time: %d marks are kept, want at most %d", o, n, active, kept, most)
@@ -100,6 +100,7 @@ func TestStateIsBounded(t *testing.T) {
 // TestStateShrinks: after many that overlapped, as few as there are now.
 func TestStateShrinks(t *testing.T) {
 	k, h := New(Options{Parts: 2, Groups: 1, Stripes: 1}), &clock{}
+	k.sizes.slack = 1 << 30 // no trim: the rings must shrink by themselves
 	overlap(t, k, h, 300, 600)
 	before := counted(k, "ssi-reads-kept") + counted(k, "ssi-writes-kept")
 	if before < 300 {
@@ -131,8 +132,7 @@ func BenchmarkOverlap(b *testing.B) {
 // save most; and where there is nothing to save, they stay.
 func TestPromotion(t *testing.T) {
 	const limit = 8
-	var r reads
-	r.reset(limit)
+	r := reads{limit: limit}
 	x := hasher(true)
 	promoted := 0
 	for i := range uint64(100) {
@@ -150,7 +150,7 @@ func TestPromotion(t *testing.T) {
 		t.Errorf("the other read is not kept as it was: %v", r.singles)
 	}
 
-	r.reset(limit)
+	r = reads{limit: limit}
 	for i := range uint64(limit) {
 		r.add(x.row(core.RowKey{Collection: "many", ID: i}))
 	}
@@ -159,7 +159,7 @@ func TestPromotion(t *testing.T) {
 		t.Errorf("wholes %v, single reads %v: want many, and the read that was too much", r.wholes, r.singles)
 	}
 
-	r.reset(limit)
+	r = reads{limit: limit}
 	for i := range uint64(100) { // each in a whole of its own
 		r.add(x.vault(core.VaultKey{Collection: "v", Tenant: fmt.Sprint(i), Key: "k"}))
 	}
@@ -167,7 +167,7 @@ func TestPromotion(t *testing.T) {
 		t.Errorf("%d single reads and %d wholes, want 100 and 0", len(r.singles), len(r.wholes))
 	}
 
-	r.reset(limit)
+	r = reads{limit: limit}
 	for range 100 { // twice is once
 		for i := range uint64(4) {
 			r.add(x.row(core.RowKey{Collection: "c", ID: i}))
@@ -227,6 +227,7 @@ func TestKeys(t *testing.T) {
 // a search go on in another chain, and nothing else.
 func TestTrespassers(t *testing.T) {
 	k, h := New(Options{Parts: 1, Least: 4}), &clock{}
+	k.allocate()
 	s := k.parts[0].marks.Write()
 	s.room(k)
 	s.next = 1<<32 - 6
@@ -253,10 +254,9 @@ func TestTrespassers(t *testing.T) {
 // TestManyWholes: wholes are told apart, and each is kept once, also when there are
 // many, and when what lies in one was read before it, and becomes too much.
 func TestManyWholes(t *testing.T) {
-	const n = 20 * fewWholes
+	const n = 320
 	for _, x := range []hasher{true, false} {
-		var r reads
-		r.reset(8)
+		r := reads{limit: 8, few: 16}
 		for range 2 {
 			for i := range n {
 				tenant := fmt.Sprint(i % (n / 2))
@@ -275,7 +275,7 @@ func TestManyWholes(t *testing.T) {
 			t.Errorf("%d single reads are kept of what lies in none of the wholes, want 3", len(r.singles))
 		}
 
-		r.reset(8)
+		r = reads{limit: 8, few: 16}
 		for i := range uint64(6) {
 			r.add(x.row(core.RowKey{Collection: "c", ID: i}))
 		}
@@ -295,7 +295,7 @@ func TestManyWholes(t *testing.T) {
 func TestNothingIsKeptOfOneThatEnded(t *testing.T) {
 	for _, n := range []uint64{10, 5000} {
 		for _, commits := range []bool{true, false} {
-			k, h := New(Options{}), &clock{}
+			k, h := New(Options{Buckets: 1}), &clock{}
 			const x = core.Xid(1)
 			k.Begin(h, x)
 			var w core.Writes
@@ -313,7 +313,7 @@ func TestNothingIsKeptOfOneThatEnded(t *testing.T) {
 			} else if err := k.Commit(h, x, w, nil); err != nil {
 				t.Fatal(err)
 			}
-			for r := k.records.Load(); r != nil; r = r.older {
+			for _, r := range []*tx{k.buckets[0].txs.Read().spare} {
 				for what, s := range map[string][]key{"single reads": r.reads.singles, "wholes read": r.reads.wholes, "writes": r.writes, "wholes written in": r.wholes} {
 					if cap(s) > 128 {
 						t.Errorf("%d keys, committed %v: room for %d %s is kept", n, commits, cap(s), what)

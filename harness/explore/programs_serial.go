@@ -100,6 +100,12 @@ var serialPrograms = []Program{
 		About: "after a serialization failure, a savepoint is committed or cannot roll back"},
 
 	// What is remembered, and how long.
+	{Name: "serial-first-use", Large: true, Text: "x=Begin y=Begin; BeginSerializable(x) || BeginSerializable(y)",
+		About: "two transactions race to create the manager's conflict tables"},
+	{Name: "serial-summary", Text: "x=Begin y=Begin u=Begin v=Begin w=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, b[1]) RecordRead(y, a[1]) CommitSerializable(x, a[1]) " +
+		"BeginSerializable(u) CommitSerializable(u, c[1], c[2], c[3], c[4], c[5], c[6], c[7]) BeginSerializable(v) CommitSerializable(v, c[1], c[2], c[3], c[4], c[5], c[6], c[7]) BeginSerializable(w); " +
+		"CommitSerializable(w, c[1], c[2], c[3], c[4], c[5], c[6], c[7]) || CommitSerializable(y, b[1])",
+		About: "write skew is missed because later commits make the manager summarize the records that show it"},
 	{Name: "serial-reclaim", Text: "x=Begin y=Begin z=Begin BeginSerializable(z) BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]) CommitSerializable(x, a[2]); Rollback(z) || CommitSerializable(y, a[1])",
 		About: "when the oldest transaction ends, the manager frees conflict records that a newer transaction still needs"},
 	{Name: "serial-reclaim-out", Text: "i=Begin p=Begin o=Begin z=Begin BeginSerializable(z) BeginSerializable(p) RecordRead(p, a[2]) BeginSerializable(o) CommitSerializable(o, a[2]) BeginSerializable(i) RecordRead(i, a[2]) CommitSerializable(p, a[1]); CommitSerializable(z) || RecordRead(i, a[1]) CommitSerializable(i, a[3])",

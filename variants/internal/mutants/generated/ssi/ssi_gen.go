@@ -9,8 +9,10 @@ package ssi
 import (
 	"cmp"
 	"github.com/cespare/xxhash/v2"
+	"maps"
 	"math"
 	"math/bits"
+	"runtime"
 	"slices"
 	"sort"
 	"strings"
@@ -20,6 +22,188 @@ import (
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
+
+type bucket struct {
+	mu     sync.Mutex
+	oldest atomic.Uint64
+	txs    sync.Cell[txs]
+	_      [line - 64]byte
+}
+
+const (
+	empty       = 0
+	registering = 1
+	firstAt     = 2
+)
+
+type txs struct {
+	first, last *tx
+	n           int
+	byXid       map[core.Xid]*tx
+	peak        int
+	spare       *tx
+}
+
+type tx struct {
+	xid        core.Xid
+	at         uint64
+	prev, next *tx
+	guard      core.Guard
+	reads      reads
+	writes     []key
+	wholes     []key
+	locks      lockSet
+	stripe     int
+}
+
+func (s *txs) find(x core.Xid) *tx {
+	if s.byXid != nil {
+		return s.byXid[x]
+	}
+	t := s.last
+	for t != nil && t.xid != x {
+		t = t.prev
+	}
+	return t
+}
+
+func (k *Tracker) enter(b *bucket, x core.Xid) *tx {
+	switch fault.On {
+	case "ssi/registered-after-capture":
+		s := b.txs.Write()
+		t := s.spare
+		if s.spare = nil; t == nil && s.n > 0 {
+			t, _ = k.spares.Get().(*tx)
+		}
+		if t == nil {
+			t = new(tx)
+		}
+		t.xid, t.prev, t.reads.limit, t.reads.few = x, s.last, k.sizes.reads, k.sizes.few
+		if s.last == nil {
+			s.first = t
+		} else {
+			s.last.next = t
+		}
+		s.last = t
+		switch s.n++; {
+		case s.byXid != nil:
+			s.byXid[x], s.peak = t, max(s.peak, s.n)
+		case s.n > k.sizes.few:
+			s.byXid, s.peak = maps.Collect(s.all), s.n
+		}
+		return t
+	default:
+		s := b.txs.Write()
+		t := s.spare
+		if s.spare = nil; t == nil && s.n > 0 {
+			t, _ = k.spares.Get().(*tx)
+		}
+		if t == nil {
+			t = new(tx)
+		}
+		t.xid, t.prev, t.reads.limit, t.reads.few = x, s.last, k.sizes.reads, k.sizes.few
+		if s.last == nil {
+			s.first = t
+			b.oldest.Store(registering)
+		} else {
+			s.last.next = t
+		}
+		s.last = t
+		switch s.n++; {
+		case s.byXid != nil:
+			s.byXid[x], s.peak = t, max(s.peak, s.n)
+		case s.n > k.sizes.few:
+			s.byXid, s.peak = maps.Collect(s.all), s.n
+		}
+		return t
+	}
+}
+
+func (s *txs) all(yield func(core.Xid, *tx) bool) {
+	for t := s.first; t != nil && yield(t.xid, t); {
+		t = t.next
+	}
+}
+
+func (k *Tracker) drop(b *bucket, t *tx) {
+	switch fault.On {
+	case "ssi/bucket-skips-second":
+		s := b.txs.Write()
+		if t.next == nil {
+			s.last = t.prev
+		} else {
+			t.next.prev = t.prev
+		}
+		switch {
+		case t.prev != nil:
+			t.prev.next = t.next
+		case t.next != nil:
+			s.first = t.next
+			b.oldest.Store(t.next.at + firstAt)
+			b.oldest.Store(s.last.at + firstAt)
+		default:
+			s.first = nil
+			b.oldest.Store(empty)
+		}
+		if s.n--; s.byXid != nil {
+			delete(s.byXid, t.xid)
+			if 4*s.n <= s.peak {
+				if s.byXid = nil; s.n > k.sizes.few {
+					s.byXid, s.peak = maps.Collect(s.all), s.n
+				}
+			}
+		}
+		t.prev, t.next, t.guard = nil, nil, core.Guard{}
+		t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
+		t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
+		if s.spare == nil {
+			s.spare = t
+		} else {
+			k.spares.Put(t)
+		}
+	default:
+		s := b.txs.Write()
+		if t.next == nil {
+			s.last = t.prev
+		} else {
+			t.next.prev = t.prev
+		}
+		switch {
+		case t.prev != nil:
+			t.prev.next = t.next
+		case t.next != nil:
+			s.first = t.next
+			b.oldest.Store(t.next.at + firstAt)
+		default:
+			s.first = nil
+			b.oldest.Store(empty)
+		}
+		if s.n--; s.byXid != nil {
+			delete(s.byXid, t.xid)
+			if 4*s.n <= s.peak {
+				if s.byXid = nil; s.n > k.sizes.few {
+					s.byXid, s.peak = maps.Collect(s.all), s.n
+				}
+			}
+		}
+		t.prev, t.next, t.guard = nil, nil, core.Guard{}
+		t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
+		t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
+		if s.spare == nil {
+			s.spare = t
+		} else {
+			k.spares.Put(t)
+		}
+	}
+}
+
+func (k *Tracker) emptied(s []key) []key {
+	if cap(s) > k.sizes.spareKeys {
+		return nil
+	}
+	clear(s)
+	return s[:0]
+}
 
 const (
 	promotions = iota
@@ -36,54 +220,46 @@ func (k *Tracker) count(e *core.SerializationError) {
 }
 
 func (k *Tracker) Counters() []core.Counter {
-	active, reads, writes := uint64(0), uint64(0), uint64(0)
-	each := func(n int, lock func(i int) interface {
-		Lock()
-		Unlock()
-	}, look func(i int)) {
-		for i := range n {
-			if m := lock(i); !k.unlocked {
-				m.Lock()
-				look(i)
-				m.Unlock()
-			} else {
-				look(i)
-			}
+	var active, reads, writes uint64
+	var sums [refusedIns + 1]uint64
+	if k.allocated.Load() {
+		active, reads, writes = k.gauges()
+		for kind := range sums {
+			sums[kind] = k.tally.Sum(kind)
 		}
 	}
-	type locker = interface {
-		Lock()
-		Unlock()
-	}
-	each(len(k.buckets), func(i int) locker { return &k.buckets[i].mu }, func(i int) {
-		active += uint64(len(k.buckets[i].txs.Read().active))
-	})
-	count := func(s *shelf) {
-		for i := range s.size() {
-			if m := s.in(uint32(i)); m.csn == 0 {
-				continue
-			} else if m.role == reader {
-				reads++
-			} else {
-				writes++
-			}
-		}
-	}
-	each(len(k.stripes), func(i int) locker { return &k.stripes[i].mu }, func(i int) {
-		count(k.stripes[i].writers.Read())
-		if i%k.perGroup == 0 {
-			count(k.groups[i/k.perGroup].readers.Read())
-		}
-	})
-	each(len(k.parts), func(i int) locker { return &k.parts[i].mu }, func(i int) { count(k.parts[i].marks.Read()) })
 	return []core.Counter{
 		{Name: "ssi-registered", Gauge: true, Value: active, Meaning: "active serializable transactions; each keeps its read set"},
 		{Name: "ssi-reads-kept", Gauge: true, Value: reads, Meaning: "read records kept for committed serializable transactions: 128 bytes each"},
 		{Name: "ssi-writes-kept", Gauge: true, Value: writes, Meaning: "write records kept for committed serializable transactions, per key and per collection or scope"},
-		{Name: "ssi-promotions", Value: k.tally.Sum(promotions), Meaning: "times that single-key reads were replaced by a read of their collection or scope, which saves memory but causes more false positives"},
-		{Name: "ssi-refused-pivots", Value: k.tally.Sum(refusedPivots), Meaning: "serialization failures in which the failed transaction was the pivot of a dangerous structure"},
-		{Name: "ssi-refused-ins", Value: k.tally.Sum(refusedIns), Meaning: "serialization failures in which the failed transaction was the first (Tin) of a dangerous structure, and the other two had committed"},
+		{Name: "ssi-promotions", Value: sums[promotions], Meaning: "times that single-key reads were replaced by a read of their collection or scope, which saves memory but causes more false positives"},
+		{Name: "ssi-refused-pivots", Value: sums[refusedPivots], Meaning: "serialization failures in which the failed transaction was the pivot of a dangerous structure"},
+		{Name: "ssi-refused-ins", Value: sums[refusedIns], Meaning: "serialization failures in which the failed transaction was the first (Tin) of a dangerous structure, and the other two had committed"},
 	}
+}
+
+func (k *Tracker) gauges() (active, reads, writes uint64) {
+	for i := range k.buckets {
+		b := &k.buckets[i]
+		if !k.unlocked {
+			b.mu.Lock()
+		}
+		active += uint64(b.txs.Read().n)
+		k.leave(b)
+	}
+	k.eachShelf(func(c *shelfCell) {
+		s := c.Read()
+		for i := range s.size() {
+			switch m := s.in(uint32(i)); {
+			case m.csn == 0:
+			case m.role == reader:
+				reads++
+			default:
+				writes++
+			}
+		}
+	})
+	return active, reads, writes
 }
 
 type key struct {
@@ -182,26 +358,63 @@ func (x hasher) vault(v core.VaultKey) key {
 	return k
 }
 
+type Options struct {
+	Parts, Groups, Stripes, Buckets int
+	Block                           int
+	Reads                           int
+	Least                           int
+	Most                            int
+	Unlocked                        bool
+	Collide                         bool
+}
+
+func Small() Options {
+	return Options{Parts: 2, Groups: 1, Stripes: 2, Buckets: 4, Block: 1, Reads: 3, Least: 1, Most: 8}
+}
+
+type sizes struct {
+	parts, groups, stripes, buckets int
+	block                           uint
+	reads                           int
+	least, warm, most               int
+	slack                           int64
+	few                             int
+	fewMarks                        int
+	spareKeys                       int
+}
+
+func (o Options) sizes() sizes {
+	const maxCPUs, defaultParts, defaultMost = 1024, 256, 1024
+	cpus := min(runtime.GOMAXPROCS(0), maxCPUs)
+	if o.Unlocked {
+		cpus = 1
+	}
+	s := sizes{
+		parts:   powerOfTwo(cmp.Or(o.Parts, max(defaultParts, 4*cpus))),
+		groups:  powerOfTwo(cmp.Or(o.Groups, 16)),
+		stripes: powerOfTwo(cmp.Or(o.Stripes, max(16, cpus/4))),
+		buckets: powerOfTwo(cmp.Or(o.Buckets, max(64, 4*cpus))),
+		block:   uint(bits.TrailingZeros(uint(powerOfTwo(o.Block)))),
+		reads:   cmp.Or(o.Reads, 1024),
+		least:   cmp.Or(o.Least, 8),
+	}
+	s.most = powerOfTwo(max(cmp.Or(o.Most, defaultMost*max(1, defaultParts/s.parts)), s.least, 8))
+	s.warm = min(powerOfTwo(max(s.least, s.buckets/8, perChunk)), s.most)
+	s.slack = int64(min(4, s.most/32) * (s.parts + s.groups*s.stripes))
+	s.few, s.fewMarks, s.spareKeys = min(16, s.most/8), min(32, s.most/2), min(128, s.most/2)
+	return s
+}
+
+func powerOfTwo(n int) int {
+	return 1 << bits.Len(uint(max(n, 1)-1))
+}
+
 type reads struct {
 	singles []key
 	wholes  []key
 	limit   int
+	few     int
 	among   map[key]struct{}
-}
-
-const fewWholes = 16
-
-func (r *reads) reset(limit int) {
-	r.singles, r.wholes, r.among, r.limit = emptied(r.singles), emptied(r.wholes), nil, limit
-}
-
-func emptied(s []key) []key {
-	const most = 128
-	if cap(s) > most {
-		return nil
-	}
-	clear(s)
-	return s[:0]
 }
 
 func (r *reads) add(k key) (promoted int) {
@@ -247,7 +460,7 @@ func (r *reads) addWhole(w key) {
 	switch n := len(r.wholes); {
 	case r.among != nil:
 		r.among[w] = struct{}{}
-	case n > fewWholes:
+	case n > r.few:
 		r.among = make(map[key]struct{}, 2*n)
 		for _, w := range r.wholes {
 			r.among[w] = struct{}{}
@@ -259,62 +472,170 @@ func (r *reads) shrink() (promoted int) {
 	switch fault.On {
 	case "ssi/promotion-forgets":
 		slices.SortFunc(r.singles, byWhole)
-		r.keep(slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) }))
-		for len(r.singles) > r.limit/2 {
-			from, to := r.longest()
-			if to-from < 2 && r.limit > 1 {
-				r.limit = 2 * max(len(r.singles), r.limit)
+		r.singles = slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) })
+		left := len(r.singles)
+		if left <= r.limit/2 {
+			return 0
+		}
+		runs := r.runs()
+		slices.SortStableFunc(runs, func(a, b []key) int { return len(b) - len(a) })
+		for ; left > r.limit/2; promoted++ {
+			run := runs[promoted]
+			if len(run) < 2 && r.limit > 1 {
+				r.limit = 2 * max(left, r.limit)
 				break
 			}
-			w := r.singles[from].in()
-			if !r.covers(&w) {
+			if w := run[0].in(); !r.covers(&w) {
 			}
-			r.keep(slices.Delete(r.singles, from, to))
-			promoted++
+			for i := range run {
+				run[i].kind = collection
+			}
+			left -= len(run)
 		}
+		r.singles = slices.DeleteFunc(r.singles, func(k key) bool { return k.isWhole() })
 		return promoted
 	default:
 		slices.SortFunc(r.singles, byWhole)
-		r.keep(slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) }))
-		for len(r.singles) > r.limit/2 {
-			from, to := r.longest()
-			if to-from < 2 && r.limit > 1 {
-				r.limit = 2 * max(len(r.singles), r.limit)
+		r.singles = slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) })
+		left := len(r.singles)
+		if left <= r.limit/2 {
+			return 0
+		}
+		runs := r.runs()
+		slices.SortStableFunc(runs, func(a, b []key) int { return len(b) - len(a) })
+		for ; left > r.limit/2; promoted++ {
+			run := runs[promoted]
+			if len(run) < 2 && r.limit > 1 {
+				r.limit = 2 * max(left, r.limit)
 				break
 			}
-			w := r.singles[from].in()
-			if !r.covers(&w) {
+			if w := run[0].in(); !r.covers(&w) {
 				r.addWhole(w)
 			}
-			r.keep(slices.Delete(r.singles, from, to))
-			promoted++
+			for i := range run {
+				run[i].kind = collection
+			}
+			left -= len(run)
 		}
+		r.singles = slices.DeleteFunc(r.singles, func(k key) bool { return k.isWhole() })
 		return promoted
 	}
 }
 
-func (r *reads) keep(s []key) {
-	clear(r.singles[len(s):])
-	r.singles = s
-}
-
-func (r *reads) longest() (from, to int) {
-	for i := 0; i < len(r.singles); {
-		w, j := r.singles[i].in(), i+1
-		for j < len(r.singles) && r.singles[j].liesIn(&w) {
-			j++
+func (r *reads) runs() (runs [][]key) {
+	for rest := r.singles; len(rest) > 0; {
+		w, n := rest[0].in(), 1
+		for n < len(rest) && rest[n].liesIn(&w) {
+			n++
 		}
-		if j-i > to-from {
-			from, to = i, j
-		}
-		i = j
+		runs, rest = append(runs, rest[:n]), rest[n:]
 	}
-	return from, to
+	return runs
 }
 
 func byWhole(a, b key) int {
-	return cmp.Or(cmp.Compare(a.whole, b.whole), cmp.Compare(a.kind, b.kind), strings.Compare(a.collection, b.collection),
+	if a.whole != b.whole {
+		return cmp.Compare(a.whole, b.whole)
+	}
+	return cmp.Or(cmp.Compare(a.kind, b.kind), strings.Compare(a.collection, b.collection),
 		strings.Compare(a.tenant, b.tenant), cmp.Compare(a.hash, b.hash), cmp.Compare(a.id, b.id), strings.Compare(a.name, b.name))
+}
+
+func (k *Tracker) oldest(limit, need uint64) uint64 {
+	h := k.horizon.Load()
+	for i := range k.buckets {
+		switch at := k.buckets[i].oldest.Load(); {
+		case at == empty:
+		case at < need+firstAt:
+			return h
+		default:
+			limit = min(limit, at-firstAt)
+		}
+	}
+	for h < limit && !k.horizon.CompareAndSwap(h, limit) {
+		h = k.horizon.Load()
+	}
+	return max(h, limit)
+}
+
+func (k *Tracker) resized(s *shelf, from int) {
+	change := int64(max(s.size(), k.sizes.warm) - max(from, k.sizes.warm))
+	if change != 0 && k.excess.Add(change) > k.sizes.slack {
+		k.trimAt.CompareAndSwap(0, s.last)
+	}
+}
+
+func (k *Tracker) trim(at uint64) {
+	switch fault.On {
+	case "ssi/trim-past-horizon":
+		for range 2 {
+			due := k.trimAt.Load()
+			if due == 0 || at >= due && k.horizon.Load() < due {
+				return
+			}
+			h := k.oldest(due, due)
+			if h < due || !k.trimAt.CompareAndSwap(due, 0) {
+				return
+			}
+			k.eachShelf(func(c *shelfCell) {
+				if s := c.Write(); s.size() > k.sizes.warm {
+					due = max(due, s.last)
+					h := s.last
+					if need := s.live(h) + 1; 8*need < s.size() || need == 1 {
+						s.resize(k, max(2*need, k.sizes.warm), h)
+					}
+				}
+			})
+			if k.excess.Load() > k.sizes.slack {
+				k.trimAt.CompareAndSwap(0, due)
+				k.oldest(due, 0)
+			}
+		}
+	default:
+		for range 2 {
+			due := k.trimAt.Load()
+			if due == 0 || at >= due && k.horizon.Load() < due {
+				return
+			}
+			h := k.oldest(due, due)
+			if h < due || !k.trimAt.CompareAndSwap(due, 0) {
+				return
+			}
+			k.eachShelf(func(c *shelfCell) {
+				if s := c.Write(); s.size() > k.sizes.warm {
+					due = max(due, s.last)
+					if need := s.live(h) + 1; 8*need < s.size() || need == 1 {
+						s.resize(k, max(2*need, k.sizes.warm), h)
+					}
+				}
+			})
+			if k.excess.Load() > k.sizes.slack {
+				k.trimAt.CompareAndSwap(0, due)
+				k.oldest(due, 0)
+			}
+		}
+	}
+}
+
+func (k *Tracker) eachShelf(visit func(*shelfCell)) {
+	locked := func(from, to int, c *shelfCell) {
+		for i := from; i < to && !k.unlocked; i++ {
+			k.mutex(i).Lock()
+		}
+		visit(c)
+		for i := from; i < to && !k.unlocked; i++ {
+			k.mutex(i).Unlock()
+		}
+	}
+	for i := range k.stripes {
+		locked(i, i+1, &k.stripes[i].writers)
+	}
+	for i := range k.groups {
+		locked(i*k.sizes.stripes, (i+1)*k.sizes.stripes, &k.groups[i].readers)
+	}
+	for i := range k.parts {
+		locked(len(k.stripes)+i, len(k.stripes)+i+1, &k.parts[i].marks)
+	}
 }
 
 type out struct {
@@ -326,33 +647,25 @@ type out struct {
 func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 	switch fault.On {
 	case "ssi/writer-not-concurrent":
-		at := t.snapshot()
+		at := t.at
 		if invariants.Enabled && k.horizon.Load() > at {
 			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Read()
-			for m := s.newest(of, writer, 0); m != nil; m = s.older(m, 0) {
-				if !m.at(of, writer) {
-					continue
-				}
-				if e := first.add(t, m, of, at); e != nil {
+			if s := k.parts[k.part(of)].marks.Read(); s.last > 0 {
+				if e := first.search(t, s, of); e != nil {
 					return first, e
 				}
 			}
 		}
 		for i := range t.reads.wholes {
 			of := &t.reads.wholes[i]
-			n := k.perGroup
+			n := k.sizes.stripes
 			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				log := k.stripes[s].writers.Read()
-				for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
-					if !m.at(of, writer) {
-						continue
-					}
-					if e := first.add(t, m, of, at); e != nil {
+				if log := k.stripes[s].writers.Read(); log.last > at {
+					if e := first.search(t, log, of); e != nil {
 						return first, e
 					}
 				}
@@ -375,19 +688,15 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 		}
 		return first, nil
 	case "ssi/collection-ignored":
-		at := t.snapshot()
+		at := t.at
 		if invariants.Enabled && k.horizon.Load() > at {
 			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Read()
-			for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
-				if !m.at(of, writer) {
-					continue
-				}
-				if e := first.add(t, m, of, at); e != nil {
+			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
+				if e := first.search(t, s, of); e != nil {
 					return first, e
 				}
 			}
@@ -397,14 +706,10 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 			if of.kind == collection {
 				continue
 			}
-			n := k.perGroup
+			n := k.sizes.stripes
 			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				log := k.stripes[s].writers.Read()
-				for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
-					if !m.at(of, writer) {
-						continue
-					}
-					if e := first.add(t, m, of, at); e != nil {
+				if log := k.stripes[s].writers.Read(); log.last > at {
+					if e := first.search(t, log, of); e != nil {
 						return first, e
 					}
 				}
@@ -427,19 +732,15 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 		}
 		return first, nil
 	case "ssi/scope-ignored":
-		at := t.snapshot()
+		at := t.at
 		if invariants.Enabled && k.horizon.Load() > at {
 			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Read()
-			for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
-				if !m.at(of, writer) {
-					continue
-				}
-				if e := first.add(t, m, of, at); e != nil {
+			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
+				if e := first.search(t, s, of); e != nil {
 					return first, e
 				}
 			}
@@ -449,14 +750,10 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 			if of.kind != collection {
 				continue
 			}
-			n := k.perGroup
+			n := k.sizes.stripes
 			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				log := k.stripes[s].writers.Read()
-				for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
-					if !m.at(of, writer) {
-						continue
-					}
-					if e := first.add(t, m, of, at); e != nil {
+				if log := k.stripes[s].writers.Read(); log.last > at {
+					if e := first.search(t, log, of); e != nil {
 						return first, e
 					}
 				}
@@ -479,36 +776,28 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 		}
 		return first, nil
 	case "ssi/locks-one-stripe":
-		at := t.snapshot()
+		at := t.at
 		if invariants.Enabled && k.horizon.Load() > at {
 			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Read()
-			for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
-				if !m.at(of, writer) {
-					continue
-				}
-				if e := first.add(t, m, of, at); e != nil {
+			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
+				if e := first.search(t, s, of); e != nil {
 					return first, e
 				}
 			}
 		}
 		for i := range t.reads.wholes {
 			of := &t.reads.wholes[i]
-			n := k.perGroup
+			n := k.sizes.stripes
 			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
 				if s%n != t.stripe {
 					continue
 				}
-				log := k.stripes[s].writers.Read()
-				for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
-					if !m.at(of, writer) {
-						continue
-					}
-					if e := first.add(t, m, of, at); e != nil {
+				if log := k.stripes[s].writers.Read(); log.last > at {
+					if e := first.search(t, log, of); e != nil {
 						return first, e
 					}
 				}
@@ -531,33 +820,25 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 		}
 		return first, nil
 	default:
-		at := t.snapshot()
+		at := t.at
 		if invariants.Enabled && k.horizon.Load() > at {
 			panic("ssi: records of transactions concurrent with an active one may have been freed")
 		}
 		first := out{csn: never}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Read()
-			for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
-				if !m.at(of, writer) {
-					continue
-				}
-				if e := first.add(t, m, of, at); e != nil {
+			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
+				if e := first.search(t, s, of); e != nil {
 					return first, e
 				}
 			}
 		}
 		for i := range t.reads.wholes {
 			of := &t.reads.wholes[i]
-			n := k.perGroup
+			n := k.sizes.stripes
 			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				log := k.stripes[s].writers.Read()
-				for m := log.newest(of, writer, at); m != nil; m = log.older(m, at) {
-					if !m.at(of, writer) {
-						continue
-					}
-					if e := first.add(t, m, of, at); e != nil {
+				if log := k.stripes[s].writers.Read(); log.last > at {
+					if e := first.search(t, log, of); e != nil {
 						return first, e
 					}
 				}
@@ -579,6 +860,39 @@ func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
 			}
 		}
 		return first, nil
+	}
+}
+
+func (o *out) search(t *tx, s *shelf, of *key) *core.SerializationError {
+	switch fault.On {
+	case "ssi/writer-not-concurrent":
+		at := t.at
+		for m := s.newest(of, writer, 0); m != nil; m = s.older(m, 0) {
+			if !m.at(of, writer) {
+				continue
+			}
+			if e := o.add(t, m, of, at); e != nil {
+				return e
+			}
+		}
+		if m, ok := s.evictedWriter(of, at); ok {
+			return o.add(t, &m, of, at)
+		}
+		return nil
+	default:
+		at := t.at
+		for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
+			if !m.at(of, writer) {
+				continue
+			}
+			if e := o.add(t, m, of, at); e != nil {
+				return e
+			}
+		}
+		if m, ok := s.evictedWriter(of, at); ok {
+			return o.add(t, &m, of, at)
+		}
+		return nil
 	}
 }
 
@@ -617,39 +931,51 @@ func (o *out) pivot(t *tx, s *shelf, of *key) *core.SerializationError {
 		from := uint64(0)
 		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
 			if r.at(of, reader) {
-				return o.refusal(t, r, of)
+				return o.refusal(t, r.xid, of)
 			}
+		}
+		if s.last > from && s.evictedReader(of, o.csn) {
+			return o.refusal(t, core.None, of)
 		}
 		return nil
 	case "ssi/out-is-not-in":
 		from := o.csn - 1
 		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
 			if r.at(of, reader) && o.csn <= r.limit && r.xid != o.xid {
-				return o.refusal(t, r, of)
+				return o.refusal(t, r.xid, of)
 			}
+		}
+		if s.last > from && s.evictedReader(of, o.csn) {
+			return o.refusal(t, core.None, of)
 		}
 		return nil
 	case "ssi/pivot-strict":
 		from := o.csn - 1
 		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
 			if r.at(of, reader) && (o.csn < r.limit || o.csn == r.limit && r.xid == o.xid) {
-				return o.refusal(t, r, of)
+				return o.refusal(t, r.xid, of)
 			}
+		}
+		if s.last > from && s.evictedReader(of, o.csn) {
+			return o.refusal(t, core.None, of)
 		}
 		return nil
 	default:
 		from := o.csn - 1
 		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
 			if r.at(of, reader) && o.csn <= r.limit {
-				return o.refusal(t, r, of)
+				return o.refusal(t, r.xid, of)
 			}
+		}
+		if s.last > from && s.evictedReader(of, o.csn) {
+			return o.refusal(t, core.None, of)
 		}
 		return nil
 	}
 }
 
-func (o *out) refusal(t *tx, r *mark, of *key) *core.SerializationError {
-	return &core.SerializationError{Xid: t.xid, In: r.xid, Pivot: t.xid, Out: o.xid, InKey: of.String(), OutKey: o.key.String()}
+func (o *out) refusal(t *tx, r core.Xid, of *key) *core.SerializationError {
+	return &core.SerializationError{Xid: t.xid, In: r, Pivot: t.xid, Out: o.xid, InKey: of.String(), OutKey: o.key.String()}
 }
 
 func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
@@ -657,7 +983,7 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 	case "ssi/tout-strict":
 		r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
 		if len(t.writes) == 0 {
-			r.limit = t.snapshot()
+			r.limit = t.at
 		}
 		w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
 		if first.csn == csn {
@@ -666,7 +992,11 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
 			s := k.parts[k.part(of)].marks.Write()
-			if m := s.newest(of, reader, csn-1); m != nil && m.xid == t.xid && m.at(of, reader) {
+			m := s.newest(of, reader, csn-1)
+			for m != nil && m.xid == t.xid && !m.at(of, reader) {
+				m = s.older(m, csn-1)
+			}
+			if m != nil && m.xid == t.xid {
 				continue
 			}
 			s.room(k)
@@ -683,20 +1013,24 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 			s.put(&t.reads.wholes[i], &r)
 		}
 		for i := range t.wholes {
-			s := k.stripes[k.group(&t.wholes[i])*k.perGroup+t.stripe].writers.Write()
+			s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
 			s.room(k)
 			s.put(&t.wholes[i], &w)
 		}
 	case "ssi/read-only-backwards":
 		r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
 		if len(t.writes) != 0 {
-			r.limit = t.snapshot()
+			r.limit = t.at
 		}
 		w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
 			s := k.parts[k.part(of)].marks.Write()
-			if m := s.newest(of, reader, csn-1); m != nil && m.xid == t.xid && m.at(of, reader) {
+			m := s.newest(of, reader, csn-1)
+			for m != nil && m.xid == t.xid && !m.at(of, reader) {
+				m = s.older(m, csn-1)
+			}
+			if m != nil && m.xid == t.xid {
 				continue
 			}
 			s.room(k)
@@ -713,20 +1047,24 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 			s.put(&t.reads.wholes[i], &r)
 		}
 		for i := range t.wholes {
-			s := k.stripes[k.group(&t.wholes[i])*k.perGroup+t.stripe].writers.Write()
+			s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
 			s.room(k)
 			s.put(&t.wholes[i], &w)
 		}
 	default:
 		r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
 		if len(t.writes) == 0 {
-			r.limit = t.snapshot()
+			r.limit = t.at
 		}
 		w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
 		for i := range t.reads.singles {
 			of := &t.reads.singles[i]
 			s := k.parts[k.part(of)].marks.Write()
-			if m := s.newest(of, reader, csn-1); m != nil && m.xid == t.xid && m.at(of, reader) {
+			m := s.newest(of, reader, csn-1)
+			for m != nil && m.xid == t.xid && !m.at(of, reader) {
+				m = s.older(m, csn-1)
+			}
+			if m != nil && m.xid == t.xid {
 				continue
 			}
 			s.room(k)
@@ -743,31 +1081,11 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 			s.put(&t.reads.wholes[i], &r)
 		}
 		for i := range t.wholes {
-			s := k.stripes[k.group(&t.wholes[i])*k.perGroup+t.stripe].writers.Write()
+			s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
 			s.room(k)
 			s.put(&t.wholes[i], &w)
 		}
 	}
-}
-
-func (k *Tracker) oldest(limit uint64, again bool) uint64 {
-	h := k.horizon.Load()
-	if !again {
-		return h
-	}
-	for t := k.records.Load(); t != nil; t = t.older {
-		switch at := t.at.Load(); at {
-		case free:
-		case settingIn:
-			return h
-		default:
-			limit = min(limit, at-firstAt)
-		}
-	}
-	for h < limit && !k.horizon.CompareAndSwap(h, limit) {
-		h = k.horizon.Load()
-	}
-	return max(h, limit)
 }
 
 type mark struct {
@@ -799,6 +1117,13 @@ func (m *mark) at(k *key, r role) bool {
 		(k.kind == row || m.hash == k.hash && m.tenant == k.tenant && m.name == k.name)
 }
 
+func (m *mark) key(x hasher) key {
+	if m.kind == row {
+		return x.row(core.RowKey{Collection: m.collection, ID: m.id})
+	}
+	return key{hash: m.hash, collection: m.collection, tenant: m.tenant, name: m.name, kind: m.kind}
+}
+
 type shelf struct {
 	*ring
 	last  uint64
@@ -807,18 +1132,18 @@ type shelf struct {
 }
 
 type ring struct {
-	marks []*[perChunk]mark
-	mask  uint32
-	heads []uint32
+	marks     []*[perChunk]mark
+	mask      uint32
+	heads     []uint32
+	summaries []summary
 }
 
 const (
 	perChunk = 4
 	chains   = 8
-	few      = 32
 )
 
-func newRing(n int) *ring {
+func newRing(n, few int) *ring {
 	n = powerOfTwo(max(n, perChunk))
 	r := &ring{marks: make([]*[perChunk]mark, n/perChunk), mask: uint32(n - 1)}
 	for i := range r.marks {
@@ -886,23 +1211,47 @@ func (s *shelf) put(k *key, m *mark) {
 func (s *shelf) room(k *Tracker) {
 	switch fault.On {
 	case "ssi/freed-early":
-		n := s.size()
-		if h := k.oldest(0, false); n > 0 && k.least > 1 && s.in(s.next).csn <= h && (s.next&s.mask != 0 || n <= k.least) {
+		z, n, h := &k.sizes, s.size(), k.horizon.Load()
+		if n == 0 {
+			s.resize(k, z.least, h)
 			return
 		}
-		h := k.oldest(s.last, true)
-		h = s.last
-		if need := s.live(h) + 1; 2*need > n || 8*need < n && n > k.least || k.least == 1 {
-			s.resize(k, max(2*need, k.least), h)
+		obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
+		if obsolete && z.least > 1 && (!wrapped || n <= z.warm) {
+			return
+		}
+		if s.summaries == nil || wrapped || obsolete {
+			h = k.oldest(s.last, h+1)
+			h = s.last
+			need := s.live(h) + 1
+			if to := min(max(2*need, z.warm), z.most); to > n || 8*need < n && n > z.warm || z.least == 1 && need <= n {
+				s.resize(k, to, h)
+				return
+			}
+		}
+		if s.in(s.next).csn > h {
+			s.summarize(k, h)
 		}
 	default:
-		n := s.size()
-		if h := k.oldest(0, false); n > 0 && k.least > 1 && s.in(s.next).csn <= h && (s.next&s.mask != 0 || n <= k.least) {
+		z, n, h := &k.sizes, s.size(), k.horizon.Load()
+		if n == 0 {
+			s.resize(k, z.least, h)
 			return
 		}
-		h := k.oldest(s.last, true)
-		if need := s.live(h) + 1; 2*need > n || 8*need < n && n > k.least || k.least == 1 {
-			s.resize(k, max(2*need, k.least), h)
+		obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
+		if obsolete && z.least > 1 && (!wrapped || n <= z.warm) {
+			return
+		}
+		if s.summaries == nil || wrapped || obsolete {
+			h = k.oldest(s.last, h+1)
+			need := s.live(h) + 1
+			if to := min(max(2*need, z.warm), z.most); to > n || 8*need < n && n > z.warm || z.least == 1 && need <= n {
+				s.resize(k, to, h)
+				return
+			}
+		}
+		if s.in(s.next).csn > h {
+			s.summarize(k, h)
 		}
 	}
 }
@@ -913,15 +1262,122 @@ func (s *shelf) live(h uint64) int {
 
 func (s *shelf) resize(k *Tracker, n int, h uint64) {
 	old := *s
-	*s = shelf{ring: newRing(n), last: old.last, next: 1}
+	*s = shelf{ring: newRing(n, k.sizes.fewMarks), last: old.last, next: 1}
+	k.resized(s, old.size())
 	for i := old.live(h); i > 0; i-- {
 		m := old.in(old.next - uint32(i))
-		of := key{hash: m.hash, collection: m.collection, tenant: m.tenant, name: m.name, id: m.id, kind: m.kind}
-		if m.kind == row {
-			of.hash = k.hash.row(core.RowKey{Collection: m.collection, ID: m.id}).hash
-		}
+		of := m.key(k.hash)
 		s.put(&of, m)
 	}
+}
+
+type summary struct {
+	lastWriter uint64
+	lastPivot  uint64
+	firstOut   uint64
+	lastIn     uint64
+}
+
+const marksPerSummary = 4
+
+func (s *shelf) summaryAt(hash uint64) *summary {
+	if s.summaries == nil {
+		return nil
+	}
+	return &s.summaries[hash>>32&uint64(len(s.summaries)-1)]
+}
+
+func (s *shelf) summarize(k *Tracker, h uint64) {
+	switch fault.On {
+	case "ssi/summary-forgets-writer":
+		if s.summaries == nil {
+			s.summaries = make([]summary, s.size()/marksPerSummary)
+		}
+		m := s.in(s.next)
+		sum := s.summaryAt(m.key(k.hash).hash)
+		if m.role == reader {
+			sum.lastIn = max(sum.lastIn, m.limit)
+			return
+		}
+		if m.limit == never {
+			return
+		}
+		if sum.lastPivot <= h {
+			sum.firstOut = never
+		}
+		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
+	case "ssi/summary-forgets-reader":
+		if s.summaries == nil {
+			s.summaries = make([]summary, s.size()/marksPerSummary)
+		}
+		m := s.in(s.next)
+		sum := s.summaryAt(m.key(k.hash).hash)
+		if m.role == reader {
+			return
+		}
+		sum.lastWriter = m.csn
+		if m.limit == never {
+			return
+		}
+		if sum.lastPivot <= h {
+			sum.firstOut = never
+		}
+		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
+	case "ssi/summary-keeps-last-out":
+		if s.summaries == nil {
+			s.summaries = make([]summary, s.size()/marksPerSummary)
+		}
+		m := s.in(s.next)
+		sum := s.summaryAt(m.key(k.hash).hash)
+		if m.role == reader {
+			sum.lastIn = max(sum.lastIn, m.limit)
+			return
+		}
+		sum.lastWriter = m.csn
+		if m.limit == never {
+			return
+		}
+		if sum.lastPivot <= h {
+			sum.firstOut = never
+		}
+		sum.firstOut = never
+		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
+	default:
+		if s.summaries == nil {
+			s.summaries = make([]summary, s.size()/marksPerSummary)
+		}
+		m := s.in(s.next)
+		sum := s.summaryAt(m.key(k.hash).hash)
+		if m.role == reader {
+			sum.lastIn = max(sum.lastIn, m.limit)
+			return
+		}
+		sum.lastWriter = m.csn
+		if m.limit == never {
+			return
+		}
+		if sum.lastPivot <= h {
+			sum.firstOut = never
+		}
+		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
+	}
+}
+
+func (s *shelf) evictedWriter(k *key, at uint64) (m mark, ok bool) {
+	sum := s.summaryAt(k.hash)
+	if sum == nil || sum.lastWriter <= at {
+		return m, false
+	}
+	m.csn, m.limit = at+1, never
+	if sum.lastPivot > at {
+		m.limit = sum.firstOut
+	}
+	return m, true
+}
+
+func (s *shelf) evictedReader(k *key, out uint64) bool {
+	sum := s.summaryAt(k.hash)
+	return sum != nil && out <= sum.lastIn
 }
 
 type Host interface {
@@ -931,130 +1387,77 @@ type Host interface {
 	Status(x core.Xid) core.Status
 }
 
-type Options struct {
-	Parts, Groups, Stripes, Buckets int
-	Block                           int
-	Reads                           int
-	Least                           int
-	Unlocked                        bool
-	Collide                         bool
-}
-
-func Small() Options {
-	return Options{Parts: 2, Groups: 1, Stripes: 2, Buckets: 16, Block: 1, Reads: 3, Least: 1}
-}
-
 type Tracker struct {
-	hash     hasher
-	reads    int
-	least    int
-	block    uint
-	unlocked bool
-	parts    []part
-	stripes  []stripe
-	perGroup int
-	groups   []group
-	buckets  []bucket
-	records  atomic.Pointer[tx]
-	horizon  atomic.Uint64
-	tally    *sync.Tally
+	hash       hasher
+	unlocked   bool
+	sizes      sizes
+	tally      *sync.Tally
+	allocated  atomic.Bool
+	allocating sync.Mutex
+	parts      []part
+	stripes    []stripe
+	groups     []group
+	buckets    []bucket
+	spares     sync.Pool
+	trimAt     atomic.Uint64
+	_          [line]byte
+	horizon    atomic.Uint64
+	excess     atomic.Int64
+	_          [line - 16]byte
 }
 
 const line = 128
 
+type shelfCell = sync.Cell[shelf]
+
 type part struct {
 	mu    sync.Mutex
-	marks sync.Cell[shelf]
+	marks shelfCell
 	_     [line - 64]byte
 }
 
 type group struct {
-	readers sync.Cell[shelf]
+	readers shelfCell
 }
 
 type stripe struct {
 	mu      sync.Mutex
-	writers sync.Cell[shelf]
+	writers shelfCell
 	_       [line - 64]byte
 }
 
-type bucket struct {
-	mu  sync.Mutex
-	txs sync.Cell[txs]
-	_   [line - 56]byte
+func New(o Options) *Tracker {
+	return &Tracker{hash: hasher(!o.Collide), unlocked: o.Unlocked, sizes: o.sizes()}
 }
 
-type txs struct {
-	active []registered
-	spare  []*tx
-}
-
-type registered struct {
-	xid core.Xid
-	tx  *tx
-}
-
-func (s *txs) find(x core.Xid) *tx {
-	for i := range s.active {
-		if s.active[i].xid == x {
-			return s.active[i].tx
+func (k *Tracker) allocate() {
+	switch fault.On {
+	case "ssi/tables-published-early":
+		k.allocated.Store(true)
+		k.allocating.Lock()
+		defer k.allocating.Unlock()
+		if s := &k.sizes; k.buckets == nil {
+			k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
+			k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
+			k.allocated.Store(true)
+		}
+	default:
+		k.allocating.Lock()
+		defer k.allocating.Unlock()
+		if s := &k.sizes; k.buckets == nil {
+			k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
+			k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
+			k.allocated.Store(true)
 		}
 	}
-	return nil
-}
-
-type tx struct {
-	at     atomic.Uint64
-	older  *tx
-	xid    core.Xid
-	guard  core.Guard
-	reads  reads
-	writes []key
-	wholes []key
-	locks  lockSet
-	stripe int
-}
-
-const (
-	free      = 0
-	settingIn = 1
-	firstAt   = 2
-)
-
-func (t *tx) snapshot() uint64 {
-	return t.at.Load() - firstAt
-}
-
-func New(o Options) *Tracker {
-	k := &Tracker{
-		hash:     hasher(!o.Collide),
-		reads:    cmp.Or(o.Reads, 1024),
-		least:    cmp.Or(o.Least, 8),
-		unlocked: o.Unlocked,
-		parts:    make([]part, powerOfTwo(cmp.Or(o.Parts, 256))),
-		groups:   make([]group, powerOfTwo(cmp.Or(o.Groups, 16))),
-		buckets:  make([]bucket, powerOfTwo(cmp.Or(o.Buckets, 64))),
-		tally:    new(sync.Tally),
-	}
-	k.perGroup = powerOfTwo(cmp.Or(o.Stripes, 16))
-	k.stripes = make([]stripe, len(k.groups)*k.perGroup)
-	for 1<<k.block < o.Block {
-		k.block++
-	}
-	return k
-}
-
-func powerOfTwo(n int) int {
-	p := 1
-	for p < n {
-		p *= 2
-	}
-	return p
 }
 
 func (k *Tracker) bucket(x core.Xid) *bucket {
+	if !k.allocated.Load() {
+		k.allocate()
+	}
 	const fibonacci = 0x9e3779b97f4a7c15
-	b := &k.buckets[uint64(x)>>k.block*fibonacci>>32&0xffffffff*uint64(len(k.buckets))>>32]
+	b := &k.buckets[uint64(x)>>k.sizes.block*fibonacci>>32&0xffffffff*uint64(len(k.buckets))>>32]
 	if !k.unlocked {
 		b.mu.Lock()
 	}
@@ -1076,82 +1479,47 @@ func (k *Tracker) group(whole *key) int {
 }
 
 func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
-	b := k.bucket(x)
-	defer k.leave(b)
-	s := b.txs.Write()
-	if s.find(x) != nil {
-		return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
+	switch fault.On {
+	case "ssi/bucket-announces-newest":
+		b := k.bucket(x)
+		defer k.leave(b)
+		if b.txs.Write().find(x) != nil {
+			return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
+		}
+		t := k.enter(b, x)
+		g, err := h.Register(x)
+		if err != nil {
+			k.drop(b, t)
+			return core.Snapshot{}, err
+		}
+		if _, _, _, _, t.at = g.Parts(); t.prev == nil {
+			b.oldest.Store(t.at + firstAt)
+		}
+		t.guard = g
+		b.oldest.Store(t.at + firstAt)
+		return g.Snapshot, nil
+	default:
+		b := k.bucket(x)
+		defer k.leave(b)
+		if b.txs.Write().find(x) != nil {
+			return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
+		}
+		t := k.enter(b, x)
+		g, err := h.Register(x)
+		if err != nil {
+			k.drop(b, t)
+			return core.Snapshot{}, err
+		}
+		if _, _, _, _, t.at = g.Parts(); t.prev == nil {
+			b.oldest.Store(t.at + firstAt)
+		}
+		t.guard = g
+		return g.Snapshot, nil
 	}
-	t := k.enter(s, x)
-	g, err := h.Register(x)
-	if err != nil {
-		s.drop(t)
-		return core.Snapshot{}, err
-	}
-	_, _, _, _, at := g.Parts()
-	t.at.Store(at + firstAt)
-	t.guard = g
-	return g.Snapshot, nil
 }
 
 func (k *Tracker) Registered(x core.Xid) bool {
-	return k.bucket(x).txs.Read().find(x) != nil
-}
-
-func (k *Tracker) enter(s *txs, x core.Xid) *tx {
-	switch fault.On {
-	case "ssi/registered-after-capture":
-		var t *tx
-		if n := len(s.spare); n > 0 {
-			t, s.spare = s.spare[n-1], s.spare[:n-1]
-		} else {
-			t = new(tx)
-			for {
-				t.older = k.records.Load()
-				if k.records.CompareAndSwap(t.older, t) {
-					break
-				}
-			}
-		}
-		t.xid = x
-		t.reads.limit = k.reads
-		s.active = append(s.active, registered{x, t})
-		return t
-	default:
-		var t *tx
-		if n := len(s.spare); n > 0 {
-			t, s.spare = s.spare[n-1], s.spare[:n-1]
-		} else {
-			t = new(tx)
-			for {
-				t.older = k.records.Load()
-				if k.records.CompareAndSwap(t.older, t) {
-					break
-				}
-			}
-		}
-		t.xid = x
-		t.reads.limit = k.reads
-		s.active = append(s.active, registered{x, t})
-		t.at.Store(settingIn)
-		return t
-	}
-}
-
-func (s *txs) drop(t *tx) {
-	for i := range s.active {
-		if s.active[i].tx == t {
-			last := len(s.active) - 1
-			s.active[i] = s.active[last]
-			s.active = s.active[:last]
-			break
-		}
-	}
-	t.at.Store(free)
-	t.guard = core.Guard{}
-	t.reads.reset(0)
-	t.writes, t.wholes = emptied(t.writes), emptied(t.wholes)
-	s.spare = append(s.spare, t)
+	return k.allocated.Load() && k.bucket(x).txs.Read().find(x) != nil
 }
 
 func (k *Tracker) find(h Host, op string, b *bucket, x core.Xid) (*tx, error) {
@@ -1186,7 +1554,7 @@ func (k *Tracker) record(h Host, op string, x core.Xid, what key) error {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		s := p.marks.Read()
-		for m := s.newest(&what, writer, t.snapshot()); m != nil; m = s.older(m, t.snapshot()) {
+		for m := s.newest(&what, writer, t.at); m != nil; m = s.older(m, t.at) {
 			if m.at(&what, writer) {
 				return nil
 			}
@@ -1235,10 +1603,11 @@ func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) err
 			k.leave(b)
 			return err
 		}
-		g := t.guard
-		b.txs.Write().drop(t)
+		g, at := t.guard, t.at
+		k.drop(b, t)
 		k.leave(b)
 		g.Release()
+		k.trim(at)
 		return nil
 	default:
 		b := k.bucket(x)
@@ -1250,10 +1619,11 @@ func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) err
 			k.leave(b)
 			return err
 		}
-		g := t.guard
-		b.txs.Write().drop(t)
+		g, at := t.guard, t.at
+		k.drop(b, t)
 		k.leave(b)
 		g.Release()
+		k.trim(at)
 		return nil
 	}
 }
@@ -1321,69 +1691,111 @@ func (k *Tracker) commit(h Host, t *tx, w core.Writes, subs []core.Xid) error {
 func (k *Tracker) Rollback(h Host, x core.Xid) bool {
 	switch fault.On {
 	case "ssi/rollback-keeps-guard":
+		if !k.allocated.Load() {
+			return false
+		}
 		b := k.bucket(x)
-		s := b.txs.Write()
-		t := s.find(x)
+		t := b.txs.Write().find(x)
 		if t == nil {
 			k.leave(b)
 			return false
 		}
 		h.Rollback(x)
-		g := t.guard
-		s.drop(t)
+		g, at := t.guard, t.at
+		k.drop(b, t)
 		k.leave(b)
 		_ = g
+		k.trim(at)
 		return true
 	default:
+		if !k.allocated.Load() {
+			return false
+		}
 		b := k.bucket(x)
-		s := b.txs.Write()
-		t := s.find(x)
+		t := b.txs.Write().find(x)
 		if t == nil {
 			k.leave(b)
 			return false
 		}
 		h.Rollback(x)
-		g := t.guard
-		s.drop(t)
+		g, at := t.guard, t.at
+		k.drop(b, t)
 		k.leave(b)
 		g.Release()
+		k.trim(at)
 		return true
 	}
 }
 
 func (k *Tracker) declare(t *tx, w core.Writes) error {
-	t.writes, t.wholes = t.writes[:0], t.wholes[:0]
-	for _, r := range w.Rows {
-		t.writes = append(t.writes, k.hash.row(r))
-	}
-	for _, v := range w.Vault {
-		if v.Whole {
-			return core.ErrWholeScope
+	switch fault.On {
+	case "ssi/writes-merged":
+		t.writes, t.wholes = t.writes[:0], t.wholes[:0]
+		for _, r := range w.Rows {
+			t.writes = append(t.writes, k.hash.row(r))
 		}
-		t.writes = append(t.writes, k.hash.vault(v))
-	}
-	sorted := len(t.writes) > 16
-	if sorted {
-		slices.SortFunc(t.writes, byWhole)
-		t.writes = slices.CompactFunc(t.writes, func(x, y key) bool { return x.equal(&y) })
-	} else {
-		kept := t.writes[:0]
+		for _, v := range w.Vault {
+			if v.Whole {
+				return core.ErrWholeScope
+			}
+			t.writes = append(t.writes, k.hash.vault(v))
+		}
+		sorted := len(t.writes) > k.sizes.few
+		if sorted {
+			slices.SortFunc(t.writes, byWhole)
+			t.writes = slices.CompactFunc(t.writes, func(x, y key) bool { return x.whole == y.whole && x.id == y.id })
+		} else {
+			kept := t.writes[:0]
+			for i := range t.writes {
+				if !slices.ContainsFunc(kept, func(x key) bool { return x.equal(&t.writes[i]) }) {
+					kept = append(kept, t.writes[i])
+				}
+			}
+			t.writes = kept
+		}
 		for i := range t.writes {
-			if !slices.ContainsFunc(kept, func(x key) bool { return x.equal(&t.writes[i]) }) {
-				kept = append(kept, t.writes[i])
+			w := &t.writes[i]
+			if n := len(t.wholes); n == 0 || !w.liesIn(&t.wholes[n-1]) {
+				if sorted || !slices.ContainsFunc(t.wholes, func(x key) bool { return w.liesIn(&x) }) {
+					t.wholes = append(t.wholes, w.in())
+				}
 			}
 		}
-		t.writes = kept
-	}
-	for i := range t.writes {
-		w := &t.writes[i]
-		if n := len(t.wholes); n == 0 || !w.liesIn(&t.wholes[n-1]) {
-			if sorted || !slices.ContainsFunc(t.wholes, func(x key) bool { return w.liesIn(&x) }) {
-				t.wholes = append(t.wholes, w.in())
+		return nil
+	default:
+		t.writes, t.wholes = t.writes[:0], t.wholes[:0]
+		for _, r := range w.Rows {
+			t.writes = append(t.writes, k.hash.row(r))
+		}
+		for _, v := range w.Vault {
+			if v.Whole {
+				return core.ErrWholeScope
+			}
+			t.writes = append(t.writes, k.hash.vault(v))
+		}
+		sorted := len(t.writes) > k.sizes.few
+		if sorted {
+			slices.SortFunc(t.writes, byWhole)
+			t.writes = slices.CompactFunc(t.writes, func(x, y key) bool { return x.equal(&y) })
+		} else {
+			kept := t.writes[:0]
+			for i := range t.writes {
+				if !slices.ContainsFunc(kept, func(x key) bool { return x.equal(&t.writes[i]) }) {
+					kept = append(kept, t.writes[i])
+				}
+			}
+			t.writes = kept
+		}
+		for i := range t.writes {
+			w := &t.writes[i]
+			if n := len(t.wholes); n == 0 || !w.liesIn(&t.wholes[n-1]) {
+				if sorted || !slices.ContainsFunc(t.wholes, func(x key) bool { return w.liesIn(&x) }) {
+					t.wholes = append(t.wholes, w.in())
+				}
 			}
 		}
+		return nil
 	}
-	return nil
 }
 
 func (k *Tracker) lock(t *tx) {
@@ -1392,7 +1804,7 @@ func (k *Tracker) lock(t *tx) {
 		if k.unlocked {
 			return
 		}
-		n := k.perGroup
+		n := k.sizes.stripes
 		t.stripe = sync.Local(n)
 		if t.locks == nil {
 			t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
@@ -1424,7 +1836,7 @@ func (k *Tracker) lock(t *tx) {
 		if k.unlocked {
 			return
 		}
-		n := k.perGroup
+		n := k.sizes.stripes
 		t.stripe = sync.Local(n)
 		if t.locks == nil {
 			t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
@@ -1461,7 +1873,7 @@ func (k *Tracker) lock(t *tx) {
 		if k.unlocked {
 			return
 		}
-		n := k.perGroup
+		n := k.sizes.stripes
 		t.stripe = sync.Local(n)
 		if t.locks == nil {
 			t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
@@ -1513,4 +1925,4 @@ func (k *Tracker) mutex(i int) *sync.Mutex {
 	return &k.parts[i-len(k.stripes)].mu
 }
 
-const Edits = 0x1e07466a14ccc1be
+const Edits = 0x67c55be36b9bfd6c
