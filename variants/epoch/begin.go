@@ -68,16 +68,24 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 	}
 }
 
-// takeSlow takes the xid at the cursor, or else allocates a single xid. It returns None if the caller has to allocate a
-// block.
+// takeSlow takes an xid from the cursor's block, or else allocates a single xid. It returns None if the caller has to
+// allocate a block.
+//
+// Goroutines that share a cursor race for the same xid. The loser tries the following xids, because a new block for
+// each lost race would waste all but one of its xids.
 //
 // OldestActive and OldestRequired seal the unused xids that they scan past, so no Begin can take them. If
 // a scan followed each transaction, a block would cost dozens of seals and yield one xid. So a cursor
 // whose block was sealed early allocates single xids for as long as scans stay close.
 func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
-	if m.xids.InsideBlock(old) && m.take(old, state) {
-		cursor.Pass(old)
-		return old
+	for x := old; m.xids.InsideBlock(x); x++ {
+		if m.take(x, state) {
+			cursor.Pass(x)
+			return x
+		}
+		if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
+			break
+		}
 	}
 	const tries = 4 // a scan may seal a single xid before it is taken
 	for i := 0; i < tries && m.xids.SealedEarly(old); i++ {

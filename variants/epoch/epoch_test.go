@@ -7,6 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/coretest"
+	"xidlab/core/ssi"
 	"xidlab/internal/testsize"
 	"xidlab/variants/epoch/internal/status"
 )
@@ -16,8 +17,9 @@ import (
 func TestSmall(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, o := range []Options{
-		{Segment: 2, Block: 1, Fan: 2, Reclaim: Recycle}, {Segment: 8, Block: 1, Fan: 2},
-		{Segment: 4, Block: 2, Cursors: 1, Fan: 2}, {Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8},
+		{Segment: 2, Block: 1, Fan: 2, Reclaim: Recycle, Serializable: ssi.Small()}, {Segment: 8, Block: 1, Fan: 2},
+		{Segment: 4, Block: 2, Cursors: 1, Fan: 2, Serializable: ssi.Small()},
+		{Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8, Serializable: ssi.Options{Collide: true, Reads: 4}},
 		{Segment: 8, Block: 4, Cursors: 2, Fan: 2, Reclaim: Recycle, Clock: Hardware},
 	} {
 		t.Run(fmt.Sprintf("%d words, blocks of %d, reclaim %d", o.Segment, o.Block, o.Reclaim), func(t *testing.T) {
@@ -32,8 +34,8 @@ func TestOptions(t *testing.T) {
 		o              Options
 		segment, block int
 	}{
-		{Options{}, 4096, 64}, {Options{Segment: -1, Block: 1}, 2, 1}, {Options{Segment: 3, Block: 1}, 4, 1},
-		{Options{Segment: 4, Block: 1}, 4, 1}, {Options{Segment: 5, Block: 3}, 8, 4}, {Options{Segment: 64}, 128, 64},
+		{Options{Cursors: 8}, 4096, 64}, {Options{Segment: -1, Block: 1}, 2, 1}, {Options{Segment: 3, Block: 1}, 4, 1},
+		{Options{Segment: 4, Block: 1}, 4, 1}, {Options{Segment: 5, Block: 3}, 8, 4}, {Options{Segment: 64, Block: 64}, 128, 64},
 	} {
 		m := With(c.o)
 		if segment, block := int(2*m.halfSegment), int(m.xids.BlockSize()); segment != c.segment || block != c.block {

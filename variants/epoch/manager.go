@@ -60,25 +60,23 @@ func With(o Options) *Manager { return newManager(o, tsc.Check) }
 
 func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manager {
 	m := &Manager{tally: new(sync.Tally)}
-	cpus, policy, inUse := runtime.GOMAXPROCS(0), placement.ByStack, 0
+	policy := placement.ByStack
 	if m.clock.Init(); o.Clock == Hardware {
 		var skew uint64
 		if skew, m.fallback = checkCounter(); m.fallback == nil {
 			m.clock.UseHardware(skew)
-			o, inUse = o.scaledTo(cpus)
 			policy = placement.ByProcessor
 		}
 	}
-	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
-	segment := powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block))
-	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
-	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(segment/2)
+	l := o.layout(runtime.GOMAXPROCS(0), m.clock.IsHardware())
+	o.Serializable.Block = cmp.Or(o.Serializable.Block, l.block)
+	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(l.segment/2)
 	m.oldest.Store(1)
 	m.horizon.Store(&commitlog.Horizon{Xid: 1})
-	m.xids.Init(block, powerOfTwo(cmp.Or(o.Cursors, 4*cpus)), policy, m.tally)
-	m.words.Init(&m.clock, m.tally, placesFor(cpus)/2)
-	m.guards.Init(&m.clock, placesFor(cpus), policy, m.runDeferred, m.awaitPrune)
-	config := commitlog.Config{Segment: segment, Fan: powerOfTwo(max(cmp.Or(o.Fan, 64), 2)), LowStep: inUse / 2, Recycle: o.Reclaim == Recycle}
+	m.xids.Init(l.block, l.cursors, policy, m.tally)
+	m.words.Init(&m.clock, m.tally, l.places/2)
+	m.guards.Init(&m.clock, l.places, l.ShrinkAfter, policy, m.runDeferred, m.awaitPrune)
+	config := commitlog.Config{Segment: l.segment, Fan: l.fan, LowStep: l.lowStep, Recycle: o.Reclaim == Recycle, Thresholds: l.Thresholds}
 	m.log.Init(config, &m.clock, &m.xids, &m.words, m.tally)
 	return m
 }

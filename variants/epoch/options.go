@@ -1,25 +1,23 @@
 package epoch
 
-import (
-	"math/bits"
+import "xidlab/core/ssi"
 
-	"xidlab/core/ssi"
-	"xidlab/variants/epoch/internal/sizes"
-)
-
-// Options configure a [Manager]. A zero field selects its default. Sizes are rounded up to powers of two.
+// Options configure a [Manager]. Sizes are rounded up to powers of two. A zero field selects its default, which follows
+// the other fields and the value of GOMAXPROCS at creation, so that a segment holds one block per cursor.
 type Options struct {
 	// Segment is the number of xids in a segment of the commit log, and at least twice Block. Larger
 	// segments are allocated less often, but one active transaction keeps a whole segment. The default
-	// is 4096 (32 KiB). With the Hardware clock and no Block, it is 16384, or more above 32 processors.
+	// is 4096 (32 KiB), or 16384 with the Hardware clock and no Block. It grows with the cursors, to 2 MiB
+	// for 1024 CPUs. A Segment of at most 4 is meant for tests, and makes every internal threshold small too.
 	Segment int
 
 	// Block is the number of xids that are reserved at a time. With 1, all goroutines share one
 	// counter, and the manager is Ordered. The default is 64. With the Hardware clock and no Segment,
-	// it is 8 per processor, between 256 and 512.
+	// it is 256 or 512. It is smaller if the cursors' blocks would not fit in a Segment.
 	Block int
 
-	// Cursors is the number of blocks that are in use at a time. The default is four times GOMAXPROCS.
+	// Cursors is the number of blocks that are in use at a time. The default is four times GOMAXPROCS,
+	// or as many as fit in a Segment. Set it if GOMAXPROCS will rise much later on.
 	Cursors int
 
 	// Fan is the fan-out of the tree that holds the older segments, and at least 2. Up to twice as
@@ -73,35 +71,3 @@ const (
 )
 
 func (c Clock) String() string { return [...]string{"logical", "hardware"}[c] }
-
-// The default sizes for the logical clock.
-const defaultBlock, defaultSegment = 64, 4096
-
-// scaledTo sets Block and Segment for the hardware clock on that many processors, unless o sets either. inUse is the
-// number of xids in one block per processor, or 0 if o is unchanged.
-//
-// With the hardware clock, the allocator's counter limits throughput: each new block causes a cache miss in every
-// processor's next snapshot. So blocks grow with the number of processors, which keeps the rate of misses fixed. A
-// segment holds one block per processor, so that compaction seals no block in use. The price is that OldestActive and
-// OldestRequired have more xids to seal.
-func (o Options) scaledTo(processors int) (_ Options, inUse int) {
-	const (
-		blockPerProcessor  = 8
-		minBlock, maxBlock = 256, 512 // larger blocks gain little, as one thread allocates each segment
-		minSegment         = 16384
-		maxProcessors      = 256 // for segments of at most 1 MiB
-	)
-	if o.Block != 0 || o.Segment != 0 {
-		return o, 0
-	}
-	processors = powerOfTwo(min(processors, maxProcessors))
-	o.Block = min(max(minBlock, blockPerProcessor*processors), maxBlock)
-	o.Segment = max(minSegment, processors*o.Block)
-	return o, processors * o.Block
-}
-
-// placesFor returns the initial number of guard slots, each of which is a starting point for the search for a free one.
-func placesFor(cpus int) int { return max(sizes.MinPlaces, powerOfTwo(sizes.PlacesPerCPU*cpus)) }
-
-// powerOfTwo rounds n up to a power of two.
-func powerOfTwo(n int) int { return 1 << bits.Len(uint(max(n, 1)-1)) }

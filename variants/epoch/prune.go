@@ -10,20 +10,18 @@ import (
 // PruneAborted makes the unpinned aborts below an xid count as committed, and returns their number. It
 // takes effect in O(1), and then counts by reading the log from where the last prune stopped. If
 // guards exist, it returns 0, and the prune runs when the last of them is released. A deferred prune
-// occupies 24 bytes. PruneAborted takes the maintenance mutex.
+// occupies 32 bytes. PruneAborted takes the maintenance mutex.
 func (m *Manager) PruneAborted(below core.Xid) int {
 	m.maintenance.Lock()
 	pruned, done := m.pruneOrDefer(below)
 	m.guards.SetThrottled(false)
 	m.maintenance.Unlock()
 	// Each deferred prune leaves a rule that only compaction removes. Compact here too, in case no Begin does.
-	if done || len(m.log.Current().Prunes().Rules()) > maxRules {
+	if done || len(m.log.Current().Prunes().Rules()) > m.log.Thresholds.Rules {
 		m.log.Compact(&m.guards)
 	}
 	return pruned
 }
-
-const maxRules = 16
 
 // pruneOrDefer prunes at an instant without guards, or else defers the prune.
 func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {

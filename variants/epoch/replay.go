@@ -11,9 +11,9 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
 	}
 	if x >= m.PeekNext() && m.log.JumpOver(x) {
-		const gapsPerCompaction = 16 // compact here, because during replay no Begin does
+		// Compact here, because during replay no Begin does.
 		left, gaps := m.gapsLeft.Write(), m.log.Current().Gaps()
-		if *left = min(*left, gaps); gaps > *left+gapsPerCompaction {
+		if *left = min(*left, gaps); gaps > *left+m.log.Thresholds.Gaps {
 			m.log.Compact(&m.guards)
 			*left = m.log.Current().Gaps()
 		}

@@ -26,9 +26,6 @@ func (m *Manager) Status(x core.Xid) core.Status {
 }
 
 func (m *Manager) statusSlow(x core.Xid) core.Status {
-	if x == core.None {
-		return core.Committed
-	}
 	_, _, w := m.log.Load(x)
 	for {
 		switch w.State() {

@@ -81,7 +81,7 @@ func TestRulesGoWithoutTransactions(t *testing.T) {
 		m.PruneAborted(m.PeekNext())
 		g.Release()
 	}
-	if n := len(m.log.Current().Prunes().Rules()); n > maxRules+1 {
+	if n := len(m.log.Current().Prunes().Rules()); n > m.log.Thresholds.Rules+1 {
 		t.Errorf("%d rules after the guards have ended", n)
 	}
 }

@@ -87,12 +87,12 @@ func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) co
 }
 
 // aborts does the work of eachAbort for [x, end) within the segment s. It stops before end if the array of s was
-// reused, and returns where. It handles 64 xids at a time, because one rule usually covers all their aborts.
+// reused, and returns where. It handles up to 64 xids at a time, because one rule usually covers all their aborts.
 func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abortVisitor) (stop, open core.Xid) {
 	open = noXid
 	var buffer [64]status.Word
 	for next := x; x < end; x = next {
-		next = min(end, x|63+1)
+		next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
 		words := buffer[:next-x]
 		var set, last uint64
 		if s.compacted() {

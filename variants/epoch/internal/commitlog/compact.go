@@ -26,7 +26,7 @@ type compaction struct {
 	oldest   uint64 // no guard is older than this CSN
 	swept    uint64 // the CSN of the last rule that the sweep applies, or 0
 	dropped  uint64 // the largest CSN that the changes drop
-	budget   int    // the work that the current part may still do; see Directory.budget
+	budget   int    // the work that the current part may still do; see sizes.For
 	oldGuard bool   // a guard still needs a frame from an earlier compaction
 	changes  []change
 	unused   []*frameRef // dropped frames, which are freed once the changes are installed
@@ -39,11 +39,6 @@ const (
 	visitCost     = 64  // visit a segment
 	unchangedCost = 512 // visit an older segment in vain; high, because one guard may keep thousands of them
 )
-
-// budget limits the work in each of a compaction's three parts: the sweep, the older segments and the newest. It is
-// enough to rewrite three arrays, so compaction outruns allocation. But a compaction must end well within a scheduler
-// time slice, or every thread that adds a segment would start the same work and be preempted in it.
-func (d *Directory) budget() int { return max(1<<17, 32<<d.shift) }
 
 // Compact shrinks the log as far as the guards allow, with bounded work.
 func (l *Log) Compact(g *guards.Table) {
@@ -122,7 +117,7 @@ func (c *compaction) install(next *Directory, completed int, g *guards.Table) bo
 // the index at which the next compaction resumes.
 func (c *compaction) visitAll() (resume uint64) {
 	d := c.d
-	c.budget, resume = d.budget(), d.resume
+	c.budget, resume = d.log.Thresholds.Budget, d.resume
 	for wrapped := false; c.budget > 0; {
 		i, s := d.older.next(resume, true)
 		if s == nil || wrapped && i >= d.resume {
@@ -138,7 +133,7 @@ func (c *compaction) visitAll() (resume uint64) {
 		}
 		resume = i + 1
 	}
-	c.budget = d.budget()
+	c.budget = d.log.Thresholds.Budget
 	for i, s := range d.newest {
 		if s != nil && s.hasCSNs() && c.budget > 0 {
 			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))

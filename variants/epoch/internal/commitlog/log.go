@@ -51,6 +51,9 @@ type Log struct {
 	examined    sync.Cell[uint64]     // the CSN of the last rule that PrunedSince has checked
 	allocating  sync.Gauge            // threads inside Extend
 	_           [88]byte
+
+	Thresholds sizes.Thresholds
+	_          [72]byte
 }
 
 // A Config has the sizes of a Log. Segment and Fan are powers of two.
@@ -59,6 +62,7 @@ type Config struct {
 	Fan     int // fan-out of the trie
 	LowStep int // the least number of xids between two moves of the low mark
 	Recycle bool
+	sizes.Thresholds
 }
 
 // orderedStride is the distance between the words of consecutive xids if blocks have one xid. Concurrent transactions
@@ -68,7 +72,7 @@ const orderedStride = 73
 
 // Init creates the first segment.
 func (l *Log) Init(s Config, clk *clock.Clock, xids *allocator.Allocator, words *status.Words, tally *sync.Tally) {
-	l.clock, l.xids, l.words, l.tally = clk, xids, words, tally
+	l.clock, l.xids, l.words, l.tally, l.Thresholds = clk, xids, words, tally, s.Thresholds
 	l.shift, l.stride, l.maxNewest, l.recycle = uint(bits.TrailingZeros(uint(s.Segment))), 1, 2*s.Fan, s.Recycle
 	if xids.BlockSize() == 1 {
 		l.stride = orderedStride
@@ -76,7 +80,7 @@ func (l *Log) Init(s Config, clk *clock.Clock, xids *allocator.Allocator, words 
 	l.Low.step = uint64(max(minLowStep, s.Segment/lowSteps, s.LowStep))
 	l.Low.due.Store(l.Low.step)
 	older := trie{bits: uint(bits.TrailingZeros(uint(s.Fan)))}
-	l.dir.Store(&Directory{log: l, settled: 1, shift: l.shift, mask: 1<<l.shift - 1, stride: l.stride, older: older, prunes: prunes.NewList()})
+	l.dir.Store(&Directory{log: l, settled: 1, shift: l.shift, mask: 1<<l.shift - 1, stride: l.stride, older: older, prunes: prunes.NewList(s.Rules)})
 	l.Extend(core.None)
 	l.Cell(l.Current().Segment(core.None), core.None).Store(uint64(status.New(status.Committed, 0))) // makes Commit(None) fail
 }

@@ -9,6 +9,7 @@ import (
 	"xidlab/variants/epoch/internal/clock"
 	"xidlab/variants/epoch/internal/guards"
 	"xidlab/variants/epoch/internal/placement"
+	"xidlab/variants/epoch/internal/sizes"
 	"xidlab/variants/epoch/internal/status"
 )
 
@@ -18,7 +19,7 @@ func newLog(recycle bool) *Log {
 	clk.Init()
 	xids.Init(1, 0, placement.ByStack, tally)
 	words.Init(clk, tally, 1)
-	l.Init(Config{Segment: 8, Fan: 2, Recycle: recycle}, clk, xids, words, tally)
+	l.Init(Config{Segment: 8, Fan: 2, Recycle: recycle, Thresholds: sizes.For(8)}, clk, xids, words, tally)
 	return l
 }
 
@@ -26,7 +27,7 @@ func newLog(recycle bool) *Log {
 func TestStaleWriterFails(t *testing.T) {
 	l := newLog(true)
 	var table guards.Table
-	table.Init(l.clock, 2, placement.ByStack, nil, nil)
+	table.Init(l.clock, 2, 0, placement.ByStack, nil, nil)
 	s, c, stale := l.Load(3)
 	for x := core.Xid(1); x < 8; x++ {
 		l.xids.NewBlock()

@@ -29,7 +29,7 @@ func (l *Log) reuse(freed []*Segment) {
 	}
 	var initial status.Word
 	for _, s := range freed {
-		if l.spares.Load().len() == maxSpares {
+		if l.spares.Load().len() == l.Thresholds.Spares {
 			return
 		}
 		if initial == 0 {
@@ -76,9 +76,6 @@ func (l *Log) ResumeReuse() { l.checkpoints.Add(-1) }
 
 func (l *Log) Recycles() bool { return l.recycle }
 
-// maxSpares limits the arrays that wait for reuse. The Go GC frees the others.
-const maxSpares = 8
-
 // A spare is a node in the stack of segments that are ready to be installed. Each node is pushed only
 // once, so the CAS that pops it has no ABA problem.
 type spare struct {
@@ -98,7 +95,7 @@ func (p *spare) len() int {
 func (l *Log) putSpare(s *Segment) {
 	for {
 		top := l.spares.Load()
-		if top.len() == maxSpares || l.spares.CompareAndSwap(top, &spare{s, top, top.len() + 1}) {
+		if top.len() == l.Thresholds.Spares || l.spares.CompareAndSwap(top, &spare{s, top, top.len() + 1}) {
 			return
 		}
 	}

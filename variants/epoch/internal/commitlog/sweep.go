@@ -49,7 +49,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 		return nil, 0
 	}
 	last := d.prunes.Rules()[s.rules-1]
-	c.swept, c.budget = last.CSN, d.budget()
+	c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 	d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 		switch {
 		case c.budget <= 0:

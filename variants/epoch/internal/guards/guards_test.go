@@ -8,12 +8,13 @@ import (
 	"xidlab/core"
 	"xidlab/variants/epoch/internal/clock"
 	"xidlab/variants/epoch/internal/placement"
+	"xidlab/variants/epoch/internal/sizes"
 )
 
 func newTable() *Table {
 	g, clk := new(Table), new(clock.Clock)
 	clk.Init()
-	g.Init(clk, 16, placement.ByStack, nil, nil)
+	g.Init(clk, 16, sizes.ShrinkAfter, placement.ByStack, nil, nil)
 	return g
 }
 

@@ -6,7 +6,6 @@ import (
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/epoch/internal/clock"
 	"xidlab/variants/epoch/internal/placement"
-	"xidlab/variants/epoch/internal/sizes"
 )
 
 // A Table holds the slots. It starts with one for each Place, doubles when it is crowded, and
@@ -24,7 +23,8 @@ type Table struct {
 	places    []Place
 	placement placement.Policy
 	clock     *clock.Clock
-	_         [96]byte
+	patience  int64 // the table shrinks once t.wasted exceeds this
+	_         [88]byte
 	index     index
 	credit    atomic.Int64 // counts down to the next scan by the method Age
 	wasted    atomic.Int64 // the total size of the latest consecutive scans that found the table mostly free
@@ -41,8 +41,9 @@ type Place struct {
 
 // Init creates the table; its number of [Place] entries must be a power of two. Release uses the two callbacks: runDeferred
 // if a prune that was waiting for guards may now be due (see SetWaiting), and awaitPrune while the table is throttled.
-func (t *Table) Init(clk *clock.Clock, places int, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
+func (t *Table) Init(clk *clock.Clock, places int, patience int64, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
 	t.clock, t.places, t.placement, t.runDeferred, t.awaitPrune = clk, make([]Place, places), p, runDeferred, awaitPrune
+	t.patience = patience
 	slots := t.withSlots(nil, places)
 	t.slots.Store(slots)
 	for i, s := range *slots {
@@ -129,7 +130,7 @@ func (t *Table) review(slots []*Slot, held int) {
 	t.credit.Store(int64(len(slots)))
 	if held*8 >= len(slots) {
 		t.wasted.Store(0)
-	} else if t.wasted.Add(int64(len(slots))) > sizes.ShrinkAfter {
+	} else if t.wasted.Add(int64(len(slots))) > t.patience {
 		t.wasted.Store(0)
 		t.shrink(max(len(t.places), 2*held))
 		t.index.listing.Store(nil) // the listing would keep the removed slots alive

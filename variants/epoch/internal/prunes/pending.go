@@ -21,7 +21,7 @@ type Pending struct {
 // NewPending returns a prune of the xids in [settled, below) that have aborted by the CSN lastAbort. It spares the pins
 // of l.
 func (l *List) NewPending(words *status.Words, settled, below core.Xid, lastAbort uint64) *Pending {
-	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins}}
+	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins, pinChanges: l.pinChanges}}
 }
 
 // Pending returns the prune that is under way, or nil.
@@ -37,6 +37,7 @@ func (l *List) Finish(r Rule, helper bool) {
 		l.rules = slices.Clip(l.rules)
 	}
 	if r.From < r.Below {
+		r.span = newSpan(r.Below, len(l.rules), func(i int) span { return l.rules[i].span })
 		l.rules, l.below = append(l.rules, r), max(l.below, r.Below)
 	}
 }
@@ -71,17 +72,35 @@ func (p *Pending) Push(csn uint64) uint64 {
 // A deferral d is a prune that waits for the guards up to d.csn. It covers the xids under d.below that had aborted by
 // d.csn.
 type deferral struct {
-	below    core.Xid
-	csn      uint64
-	maxBelow core.Xid // the largest xid limit of any deferral since the list was last empty
+	below core.Xid
+	csn   uint64
+	span  span
 }
 
 // deferrals ascend in csn.
 type deferrals []deferral
 
-// cover reports whether one of ds covers every xid less than end that had aborted by the given CSN.
+// cover reports whether one of ds covers every xid less than end that had aborted by the given CSN. It takes O(log n).
 func (ds deferrals) cover(end core.Xid, abort uint64) bool {
-	return slices.ContainsFunc(ds[ds.before(abort):], func(d deferral) bool { return end <= d.below })
+	for i := len(ds) - 1; i >= 0 && ds[i].csn >= abort; {
+		switch d := &ds[i]; {
+		case end <= d.below:
+			return true
+		case end <= d.span.maxBelow:
+			i--
+		default:
+			i -= d.span.length
+		}
+	}
+	return false
+}
+
+// maxBelow returns an xid limit that is at least that of each of ds.
+func (ds deferrals) maxBelow() (below core.Xid) {
+	for i := len(ds) - 1; i >= 0; i -= ds[i].span.length {
+		below = max(below, ds[i].span.maxBelow)
+	}
+	return below
 }
 
 func (ds deferrals) before(csn uint64) int {
@@ -91,11 +110,8 @@ func (ds deferrals) before(csn uint64) int {
 // Defer appends a prune that waits for the guards up to csn, and abandons the pending one, if any.
 // Deferrals are never merged: RetainSnapshot may yet add a guard that only the later one waits for.
 func (l *List) Defer(below core.Xid, csn uint64) {
-	maxBelow := below
-	if n := len(l.deferred); n > 0 {
-		maxBelow = max(maxBelow, l.deferred[n-1].maxBelow)
-	}
-	l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, maxBelow})
+	s := newSpan(below, len(l.deferred), func(i int) span { return l.deferred[i].span })
+	l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, s})
 }
 
 // Waiting returns the number of deferred prunes.
@@ -107,16 +123,26 @@ func (l *List) WaitsFor(i int) uint64 { return l.deferred[i].csn }
 // Ready returns how many deferred prunes can run if the oldest guard has this CSN.
 func (l *List) Ready(oldestGuard uint64) int { return l.deferred.before(oldestGuard) }
 
-// StartDeferred replaces the first n deferred prunes by one pending prune. It takes O(1): during a
+// StartDeferred replaces the first n deferred prunes by one pending prune. It takes O(log n): during a
 // longer step, other threads could keep replacing the directory and starve the caller's Release.
 func (l *List) StartDeferred(words *status.Words, settled core.Xid, n int) {
-	last := l.deferred[n-1]
-	p := l.NewPending(words, settled, last.maxBelow, last.csn)
+	last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+	p := l.NewPending(words, settled, maxBelow, last.csn)
 	p.deferred = true
-	if last.below < last.maxBelow { // otherwise the last deferral covers everything that the others do
+	if last.below < maxBelow { // otherwise the last deferral covers everything that the others do
 		p.rule.parts = l.deferred[:n]
 	}
-	if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-		l.deferred = nil // frees the array
+	l.pending, l.deferred = p, withoutFirst(l.deferred, n)
+}
+
+// withoutFirst removes n elements from a list in O(1). If the list's array has become much too large,
+// the next append moves the list to a new one.
+func withoutFirst[T Rule | deferral](list []T, n int) []T {
+	switch list = list[n:]; {
+	case len(list) == 0:
+		return nil
+	case cap(list) > 4*len(list):
+		return slices.Clip(list)
 	}
+	return list
 }

@@ -17,7 +17,8 @@ func (l *List) OldestPin() core.Xid { return l.oldestPin }
 
 // AddPins changes the number of pins on x, in O(log n). The result must not be negative.
 func (l *List) AddPins(x core.Xid, change int) {
-	l.pins = l.pins.with(x, l.pins.count(x)+change)
+	l.pinChanges++
+	l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
 	l.oldestPin = l.pins.first(core.None)
 	if change < 0 {
 		l.Mark.unpin(x)
@@ -26,7 +27,7 @@ func (l *List) AddPins(x core.Xid, change int) {
 
 // CopyPins copies the pins and the Mark from another list, in O(1).
 func (l *List) CopyPins(from *List) {
-	l.pins, l.oldestPin, l.Mark = from.pins, from.oldestPin, from.Mark
+	l.pins, l.oldestPin, l.pinChanges, l.Mark = from.pins, from.oldestPin, from.pinChanges, from.Mark
 }
 
 // A pinSet counts references to xids. It is a treap (Seidel and Aragon, 1996) whose priorities are
@@ -37,22 +38,34 @@ func (l *List) CopyPins(from *List) {
 type pinSet struct {
 	xid         core.Xid
 	references  int
+	since       uint64 // the change that pinned xid; it has had a pin ever since
 	left, right *pinSet
+}
+
+// find returns the node of x, or nil.
+func (p *pinSet) find(x core.Xid) *pinSet {
+	for p != nil && p.xid != x {
+		if x < p.xid {
+			p = p.left
+		} else {
+			p = p.right
+		}
+	}
+	return p
 }
 
 // count returns the references to x.
 func (p *pinSet) count(x core.Xid) int {
-	for p != nil {
-		switch {
-		case x < p.xid:
-			p = p.left
-		case x > p.xid:
-			p = p.right
-		default:
-			return p.references
-		}
+	if p = p.find(x); p == nil {
+		return 0
 	}
-	return 0
+	return p.references
+}
+
+// pinnedSince reports whether x is in p, and in every earlier set from the given change on.
+func (p *pinSet) pinnedSince(x core.Xid, change uint64) bool {
+	p = p.find(x)
+	return p != nil && p.since <= change
 }
 
 // first returns the smallest pinned xid that is at least from, or NoPin.
@@ -70,24 +83,24 @@ func (p *pinSet) first(from core.Xid) core.Xid {
 
 // with returns a set in which x has this number of references. A rotation may modify the child node in place, because
 // only an insertion rotates, and then the child is new.
-func (p *pinSet) with(x core.Xid, references int) *pinSet {
+func (p *pinSet) with(x core.Xid, references int, change uint64) *pinSet {
 	switch {
 	case p == nil && references == 0:
 		return nil
 	case p == nil:
-		return &pinSet{xid: x, references: references}
+		return &pinSet{xid: x, references: references, since: change}
 	case p.xid == x && references == 0:
 		return p.left.join(p.right)
 	}
 	switch p = new(*p); {
 	case x < p.xid:
-		if p.left = p.left.with(x, references); p.left.outranks(p) {
+		if p.left = p.left.with(x, references, change); p.left.outranks(p) {
 			top := p.left
 			p.left, top.right = top.right, p
 			return top
 		}
 	case x > p.xid:
-		if p.right = p.right.with(x, references); p.right.outranks(p) {
+		if p.right = p.right.with(x, references, change); p.right.outranks(p) {
 			top := p.right
 			p.right, top.left = top.left, p
 			return top

@@ -20,7 +20,7 @@ func TestPinSet(t *testing.T) {
 		v := versions[i]
 		for range 1 + rng.IntN(5) {
 			x, n := rng.IntN(xids), rng.IntN(3)
-			v.set, v.want[x] = v.set.with(core.Xid(x), n), n
+			v.set, v.want[x] = v.set.with(core.Xid(x), n, 0), n
 		}
 		versions = append(versions, v)
 	}
@@ -48,7 +48,7 @@ func TestPinSetIsBalanced(t *testing.T) {
 	for _, step := range []core.Xid{1, 64, 4096, 1 << 32} {
 		var p *pinSet
 		for i := range core.Xid(1 << 12) {
-			p = p.with(i*step, 1)
+			p = p.with(i*step, 1, 0)
 		}
 		if depth := p.depth(); depth > 3*12 {
 			t.Errorf("4096 xids that are %d apart: depth %d", step, depth)

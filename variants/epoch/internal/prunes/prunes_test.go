@@ -19,7 +19,7 @@ func newWords() *status.Words {
 // TestReaderPushesPrune: an abort that a snapshot has found unpruned stays so for that snapshot (I10).
 func TestReaderPushesPrune(t *testing.T) {
 	const x, abort, snapshot = 3, 4, 7
-	l := NewList()
+	l := NewList(1)
 	p := l.NewPending(newWords(), 1, x+1, clock.Never)
 	l.Start(p)
 	loaded := p.Load()
@@ -48,7 +48,7 @@ func TestHelperCopiesRules(t *testing.T) {
 
 // TestDeferralsMakeOneRule: prunes that run together each keep their own limit and CSN.
 func TestDeferralsMakeOneRule(t *testing.T) {
-	l := NewList()
+	l := NewList(1)
 	limits := []core.Xid{5, 9, 7, 7, 2}
 	for i, below := range limits {
 		l.Defer(below, uint64(10+i))

@@ -25,6 +25,8 @@ type Rule struct {
 	LastAbort   uint64   // the rule covers aborts up to this CSN
 	CSN         uint64   // the CSN at which the prune took effect
 	pinned      *pinSet
+	pinChanges  uint64 // List.pinChanges at the time of pinned
+	span        span
 	parts       deferrals // the deferred prunes that the rule combines, or nil; it covers only their union
 }
 
@@ -50,16 +52,19 @@ type List struct {
 	rules   []Rule   // ascending in LastAbort and CSN; later lists append to the same array
 	below   core.Xid // no rule covers this xid or a larger one
 	pending *Pending // the prune that is under way, or nil; no sweep applies it
+	few     int
 
 	// Only the holder of the maintenance mutex changes these, except that any thread may remove deferrals to run them.
-	deferred  deferrals    // later lists append to the same array
-	Granted   guards.Grant // the guard of the last RetainSnapshot that succeeded
-	pins      *pinSet
-	oldestPin core.Xid // the smallest pinned xid, or NoPin
-	Mark      Mark
+	deferred   deferrals    // later lists append to the same array
+	Granted    guards.Grant // the guard of the last RetainSnapshot that succeeded
+	pins       *pinSet
+	oldestPin  core.Xid // the smallest pinned xid, or NoPin
+	pinChanges uint64   // how often the pins have changed
+	Mark       Mark
 }
 
-func NewList() List { return List{oldestPin: NoPin} }
+// NewList returns an empty list, whose method AllPrunedAt reads at most the given number of rules.
+func NewList(few int) List { return List{few: few, oldestPin: NoPin} }
 
 // Rules returns the rules of the completed prunes that no sweep has applied yet, oldest first.
 func (l *List) Rules() []Rule { return l.rules }
@@ -71,8 +76,8 @@ func (l *List) UpTo(csn uint64) int {
 
 // Drop removes the first n rules.
 func (l *List) Drop(n int) {
-	if l.rules = l.rules[n:]; len(l.rules) == 0 {
-		l.rules, l.below = nil, 0
+	if l.rules = withoutFirst(l.rules, n); l.rules == nil {
+		l.below = 0
 	}
 }
 
@@ -83,10 +88,9 @@ func (l *List) MayCover(x core.Xid) bool { return x < l.below || l.pending != ni
 // covers x, or Never. It pushes an undecided prune, so after Never, x stays unpruned for that snapshot.
 func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	if x < l.below {
-		for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):] {
-			if r.covers(x, abort) {
-				return r.CSN
-			}
+		later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
+		if r := firstCovering(later, x, abort); r != nil {
+			return r.CSN
 		}
 	}
 	if p := l.pending; p != nil && p.rule.covers(x, abort) {
@@ -97,12 +101,32 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	return clock.Never
 }
 
+// firstCovering returns the first of the rules that covers x, which aborted at the given CSN, or nil. It skips
+// a run of rules in one step if their limits are too low, or if x was pinned during all of them.
+func firstCovering(rules []Rule, x core.Xid, abort uint64) *Rule {
+	n := len(rules)
+	if n == 0 {
+		return nil
+	}
+	last := &rules[n-1]
+	start := max(0, n-last.span.length)
+	if r := firstCovering(rules[:start], x, abort); r != nil {
+		return r
+	}
+	if last.span.maxBelow <= x || last.pinned.pinnedSince(x, rules[start].pinChanges) {
+		return nil
+	}
+	if r := firstCovering(rules[start:n-1], x, abort); r != nil || !last.covers(x, abort) {
+		return r
+	}
+	return last
+}
+
 // AllPrunedAt is a shortcut for calling PrunedAt on each abort in [from, end). It takes the largest CSN of these
 // aborts. It succeeds only if the first few rules show that all have the same result.
 func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok bool) {
-	const few = 16
 	if from < l.below {
-		for _, r := range l.rules[:min(len(l.rules), few)] {
+		for _, r := range l.rules[:min(len(l.rules), l.few)] {
 			if r.Below > from {
 				return r.CSN, r.coversAll(from, end, abort)
 			}

@@ -1,13 +1,13 @@
 //go:build !sim
 
-// Package sizes holds the constants that the sim build shrinks, so that the model checker reaches
-// the slow paths within a few operations.
+// Package sizes holds the thresholds of a manager, and the constants that the sim build shrinks. Both
+// are small in tests, so that a few operations reach the slow paths.
 package sizes
 
 const (
 	MinPlaces      = 16   // the least number of initial guard slots; a power of two
 	PlacesPerCPU   = 4    // initial guard slots per CPU, if that exceeds MinPlaces
-	ShrinkAfter    = 4096 // slots that scans read before a mostly free guard table shrinks; a short lull does not suffice
+	ShrinkAfter    = 4096 // see Thresholds
 	CachedSegments = 128
 	EagerTicks     = 16 // one tick in so many clears the logical clock's flag
 )

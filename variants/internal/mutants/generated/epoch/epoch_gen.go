@@ -193,9 +193,14 @@ func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
 func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
 	switch fault.On {
 	case "epoch/single-untaken":
-		if m.xids.InsideBlock(old) && m.take(old, state) {
-			cursor.Pass(old)
-			return old
+		for x := old; m.xids.InsideBlock(x); x++ {
+			if m.take(x, state) {
+				cursor.Pass(x)
+				return x
+			}
+			if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
+				break
+			}
 		}
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
@@ -213,9 +218,14 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		}
 		return core.None
 	case "epoch/single-before-segment":
-		if m.xids.InsideBlock(old) && m.take(old, state) {
-			cursor.Pass(old)
-			return old
+		for x := old; m.xids.InsideBlock(x); x++ {
+			if m.take(x, state) {
+				cursor.Pass(x)
+				return x
+			}
+			if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
+				break
+			}
 		}
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
@@ -233,9 +243,14 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		}
 		return core.None
 	default:
-		if m.xids.InsideBlock(old) && m.take(old, state) {
-			cursor.Pass(old)
-			return old
+		for x := old; m.xids.InsideBlock(x); x++ {
+			if m.take(x, state) {
+				cursor.Pass(x)
+				return x
+			}
+			if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
+				break
+			}
 		}
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
@@ -1580,6 +1595,66 @@ func (m *Manager) publish(h *commitlog.Horizon, next commitlog.Horizon) bool {
 	}
 }
 
+const defaultBlock, defaultSegment = 64, 4096
+
+type layout struct {
+	block, cursors, segment, fan int
+	lowStep                      int
+	places                       int
+	sizes.Thresholds
+}
+
+func (o Options) layout(cpus int, hardware bool) layout {
+	const (
+		maxCPUs    = 1024
+		maxSegment = 1 << 18
+		minBlock   = 8
+	)
+	cpus = powerOfTwo(min(cpus, maxCPUs))
+	given := func(n, otherwise int) int {
+		if n != 0 {
+			return powerOfTwo(n)
+		}
+		return otherwise
+	}
+	block, segment, inUse := defaultBlock, defaultSegment, 4*cpus
+	scaled := hardware && o.Block == 0 && o.Segment == 0
+	if scaled {
+		block, segment, inUse = min(max(256, 8*cpus), 512), 16384, cpus
+	}
+	inUse = given(o.Cursors, inUse)
+	room := given(o.Segment, maxSegment)
+	l := layout{fan: max(given(o.Fan, 64), 2), places: placesFor(cpus)}
+	fitting := room / inUse
+	if o.Cursors == 0 {
+		fitting = max(fitting, minBlock)
+	}
+	l.block = given(o.Block, max(2, min(block, fitting, room/2)))
+	if o.Cursors == 0 {
+		inUse = min(inUse, max(room/l.block, 2))
+	}
+	if l.block > 1 {
+		segment = max(segment, inUse*l.block)
+	}
+	l.segment = max(given(o.Segment, segment), 2*l.block)
+	l.cursors = given(o.Cursors, min(4*cpus, l.segment/l.block))
+	if scaled {
+		l.lowStep = inUse * l.block / 2
+	}
+	if l.Thresholds = sizes.For(l.segment); l.segment <= sizes.SmallSegment {
+		l.places = 2
+	}
+	return l
+}
+
+func placesFor(cpus int) int {
+	return max(sizes.MinPlaces, powerOfTwo(sizes.PlacesPerCPU*cpus))
+}
+
+func powerOfTwo(n int) int {
+	return 1 << bits.Len(uint(max(n, 1)-1))
+}
+
 type Manager struct {
 	log         commitlog.Log
 	xids        allocator.Allocator
@@ -1613,25 +1688,23 @@ func With(o Options) *Manager {
 
 func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manager {
 	m := &Manager{tally: new(sync.Tally)}
-	cpus, policy, inUse := runtime.GOMAXPROCS(0), placement.ByStack, 0
+	policy := placement.ByStack
 	if m.clock.Init(); o.Clock == Hardware {
 		var skew uint64
 		if skew, m.fallback = checkCounter(); m.fallback == nil {
 			m.clock.UseHardware(skew)
-			o, inUse = o.scaledTo(cpus)
 			policy = placement.ByProcessor
 		}
 	}
-	block := powerOfTwo(cmp.Or(o.Block, defaultBlock))
-	segment := powerOfTwo(max(cmp.Or(o.Segment, defaultSegment), 2*block))
-	o.Serializable.Block = cmp.Or(o.Serializable.Block, block)
-	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(segment/2)
+	l := o.layout(runtime.GOMAXPROCS(0), m.clock.IsHardware())
+	o.Serializable.Block = cmp.Or(o.Serializable.Block, l.block)
+	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(l.segment/2)
 	m.oldest.Store(1)
 	m.horizon.Store(&commitlog.Horizon{Xid: 1})
-	m.xids.Init(block, powerOfTwo(cmp.Or(o.Cursors, 4*cpus)), policy, m.tally)
-	m.words.Init(&m.clock, m.tally, placesFor(cpus)/2)
-	m.guards.Init(&m.clock, placesFor(cpus), policy, m.runDeferred, m.awaitPrune)
-	config := commitlog.Config{Segment: segment, Fan: powerOfTwo(max(cmp.Or(o.Fan, 64), 2)), LowStep: inUse / 2, Recycle: o.Reclaim == Recycle}
+	m.xids.Init(l.block, l.cursors, policy, m.tally)
+	m.words.Init(&m.clock, m.tally, l.places/2)
+	m.guards.Init(&m.clock, l.places, l.ShrinkAfter, policy, m.runDeferred, m.awaitPrune)
+	config := commitlog.Config{Segment: l.segment, Fan: l.fan, LowStep: l.lowStep, Recycle: o.Reclaim == Recycle, Thresholds: l.Thresholds}
 	m.log.Init(config, &m.clock, &m.xids, &m.words, m.tally)
 	return m
 }
@@ -1773,32 +1846,6 @@ const (
 
 func (c Clock) String() string {
 	return [...]string{"logical", "hardware"}[c]
-}
-
-const defaultBlock, defaultSegment = 64, 4096
-
-func (o Options) scaledTo(processors int) (_ Options, inUse int) {
-	const (
-		blockPerProcessor  = 8
-		minBlock, maxBlock = 256, 512
-		minSegment         = 16384
-		maxProcessors      = 256
-	)
-	if o.Block != 0 || o.Segment != 0 {
-		return o, 0
-	}
-	processors = powerOfTwo(min(processors, maxProcessors))
-	o.Block = min(max(minBlock, blockPerProcessor*processors), maxBlock)
-	o.Segment = max(minSegment, processors*o.Block)
-	return o, processors * o.Block
-}
-
-func placesFor(cpus int) int {
-	return max(sizes.MinPlaces, powerOfTwo(sizes.PlacesPerCPU*cpus))
-}
-
-func powerOfTwo(n int) int {
-	return 1 << bits.Len(uint(max(n, 1)-1))
 }
 
 func (m *Manager) Pin(x core.Xid) error {
@@ -1986,13 +2033,11 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 	pruned, done := m.pruneOrDefer(below)
 	m.guards.SetThrottled(false)
 	m.maintenance.Unlock()
-	if done || len(m.log.Current().Prunes().Rules()) > maxRules {
+	if done || len(m.log.Current().Prunes().Rules()) > m.log.Thresholds.Rules {
 		m.log.Compact(&m.guards)
 	}
 	return pruned
 }
-
-const maxRules = 16
 
 func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 	switch fault.On {
@@ -2424,9 +2469,8 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 		return &core.XidError{Op: "observe committed", Xid: x, Status: core.Unallocated, Err: core.ErrXidRange}
 	}
 	if x >= m.PeekNext() && m.log.JumpOver(x) {
-		const gapsPerCompaction = 16
 		left, gaps := m.gapsLeft.Write(), m.log.Current().Gaps()
-		if *left = min(*left, gaps); gaps > *left+gapsPerCompaction {
+		if *left = min(*left, gaps); gaps > *left+m.log.Thresholds.Gaps {
 			m.log.Compact(&m.guards)
 			*left = m.log.Current().Gaps()
 		}
@@ -3167,9 +3211,6 @@ func (m *Manager) Status(x core.Xid) core.Status {
 func (m *Manager) statusSlow(x core.Xid) core.Status {
 	switch fault.On {
 	case "epoch/reserved-is-active":
-		if x == core.None {
-			return core.Committed
-		}
 		_, _, w := m.log.Load(x)
 		for {
 			switch w.State() {
@@ -3198,9 +3239,6 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 			_, _, w = m.log.Load(x)
 		}
 	case "epoch/status-unpushed":
-		if x == core.None {
-			return core.Committed
-		}
 		_, _, w := m.log.Load(x)
 		for {
 			switch w.State() {
@@ -3229,9 +3267,6 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 			_, _, w = m.log.Load(x)
 		}
 	default:
-		if x == core.None {
-			return core.Committed
-		}
 		_, _, w := m.log.Load(x)
 		for {
 			switch w.State() {
@@ -3323,4 +3358,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xbe8ac771a5e71f21
+const Edits = 0x5a97c45782f79d98

@@ -139,7 +139,7 @@ func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abo
 		open = noXid
 		var buffer [64]status.Word
 		for next := x; x < end; x = next {
-			next = min(end, x|63+1)
+			next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
 			words := buffer[:next-x]
 			var set, last uint64
 			if s.compacted() {
@@ -172,7 +172,7 @@ func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abo
 		open = noXid
 		var buffer [64]status.Word
 		for next := x; x < end; x = next {
-			next = min(end, x|63+1)
+			next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
 			words := buffer[:next-x]
 			var set, last uint64
 			if s.compacted() {
@@ -205,7 +205,7 @@ func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abo
 		open = noXid
 		var buffer [64]status.Word
 		for next := x; x < end; x = next {
-			next = min(end, x|63+1)
+			next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
 			words := buffer[:next-x]
 			var set, last uint64
 			if s.compacted() {
@@ -1036,10 +1036,6 @@ const (
 	unchangedCost = 512
 )
 
-func (d *Directory) budget() int {
-	return max(1<<17, 32<<d.shift)
-}
-
 func (l *Log) Compact(g *guards.Table) {
 	switch fault.On {
 	case "epoch/collapse-past-guards":
@@ -1511,7 +1507,7 @@ func (c *compaction) install(next *Directory, completed int, g *guards.Table) bo
 
 func (c *compaction) visitAll() (resume uint64) {
 	d := c.d
-	c.budget, resume = d.budget(), d.resume
+	c.budget, resume = d.log.Thresholds.Budget, d.resume
 	for wrapped := false; c.budget > 0; {
 		i, s := d.older.next(resume, true)
 		if s == nil || wrapped && i >= d.resume {
@@ -1527,7 +1523,7 @@ func (c *compaction) visitAll() (resume uint64) {
 		}
 		resume = i + 1
 	}
-	c.budget = d.budget()
+	c.budget = d.log.Thresholds.Budget
 	for i, s := range d.newest {
 		if s != nil && s.hasCSNs() && c.budget > 0 {
 			c.visit(s, core.Xid((d.base+uint64(i))<<d.shift))
@@ -2866,6 +2862,8 @@ type Log struct {
 	examined    sync.Cell[uint64]
 	allocating  sync.Gauge
 	_           [88]byte
+	Thresholds  sizes.Thresholds
+	_           [72]byte
 }
 
 type Config struct {
@@ -2873,12 +2871,13 @@ type Config struct {
 	Fan     int
 	LowStep int
 	Recycle bool
+	sizes.Thresholds
 }
 
 const orderedStride = 73
 
 func (l *Log) Init(s Config, clk *clock.Clock, xids *allocator.Allocator, words *status.Words, tally *sync.Tally) {
-	l.clock, l.xids, l.words, l.tally = clk, xids, words, tally
+	l.clock, l.xids, l.words, l.tally, l.Thresholds = clk, xids, words, tally, s.Thresholds
 	l.shift, l.stride, l.maxNewest, l.recycle = uint(bits.TrailingZeros(uint(s.Segment))), 1, 2*s.Fan, s.Recycle
 	if xids.BlockSize() == 1 {
 		l.stride = orderedStride
@@ -2886,7 +2885,7 @@ func (l *Log) Init(s Config, clk *clock.Clock, xids *allocator.Allocator, words 
 	l.Low.step = uint64(max(minLowStep, s.Segment/lowSteps, s.LowStep))
 	l.Low.due.Store(l.Low.step)
 	older := trie{bits: uint(bits.TrailingZeros(uint(s.Fan)))}
-	l.dir.Store(&Directory{log: l, settled: 1, shift: l.shift, mask: 1<<l.shift - 1, stride: l.stride, older: older, prunes: prunes.NewList()})
+	l.dir.Store(&Directory{log: l, settled: 1, shift: l.shift, mask: 1<<l.shift - 1, stride: l.stride, older: older, prunes: prunes.NewList(s.Rules)})
 	l.Extend(core.None)
 	l.Cell(l.Current().Segment(core.None), core.None).Store(uint64(status.New(status.Committed, 0)))
 }
@@ -4020,7 +4019,7 @@ func (l *Log) reuse(freed []*Segment) {
 		}
 		var initial status.Word
 		for _, s := range freed {
-			if l.spares.Load().len() == maxSpares {
+			if l.spares.Load().len() == l.Thresholds.Spares {
 				return
 			}
 			if initial == 0 {
@@ -4043,7 +4042,7 @@ func (l *Log) reuse(freed []*Segment) {
 		}
 		var initial status.Word
 		for _, s := range freed {
-			if l.spares.Load().len() == maxSpares {
+			if l.spares.Load().len() == l.Thresholds.Spares {
 				return
 			}
 			if initial == 0 {
@@ -4066,7 +4065,7 @@ func (l *Log) reuse(freed []*Segment) {
 		}
 		var initial status.Word
 		for _, s := range freed {
-			if l.spares.Load().len() == maxSpares {
+			if l.spares.Load().len() == l.Thresholds.Spares {
 				return
 			}
 			if initial == 0 {
@@ -4088,7 +4087,7 @@ func (l *Log) reuse(freed []*Segment) {
 		}
 		var initial status.Word
 		for _, s := range freed {
-			if l.spares.Load().len() == maxSpares {
+			if l.spares.Load().len() == l.Thresholds.Spares {
 				return
 			}
 			if initial == 0 {
@@ -4134,8 +4133,6 @@ func (l *Log) Recycles() bool {
 	return l.recycle
 }
 
-const maxSpares = 8
-
 type spare struct {
 	s     *Segment
 	next  *spare
@@ -4152,7 +4149,7 @@ func (p *spare) len() int {
 func (l *Log) putSpare(s *Segment) {
 	for {
 		top := l.spares.Load()
-		if top.len() == maxSpares || l.spares.CompareAndSwap(top, &spare{s, top, top.len() + 1}) {
+		if top.len() == l.Thresholds.Spares || l.spares.CompareAndSwap(top, &spare{s, top, top.len() + 1}) {
 			return
 		}
 	}
@@ -4724,7 +4721,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return nil, 0
 		}
 		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.budget()
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4755,7 +4752,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return nil, 0
 		}
 		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.budget()
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4784,11 +4781,73 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return nil, 0
 		}
 		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.budget()
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
 				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.compacted():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
+				c.sweepArray(in, x, end, last.LastAbort)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return left, 0
+		}
+		return nil, s.rules
+	case "epoch/sweep-ends-with-budget":
+		d := c.d
+		if p := d.prunes.Pending(); p != nil {
+			p.Push(d.log.clock.Capture())
+		}
+		var s sweep
+		if d.sweep != nil {
+			s = *d.sweep
+		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
+			s = sweepOf(d.prunes.Rules()[:n])
+		} else {
+			return nil, 0
+		}
+		last := d.prunes.Rules()[s.rules-1]
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, x, s.end}
+			case in == nil:
+			case in.compacted():
+				c.reduce(in, x&^core.Xid(d.mask))
+			default:
+				c.sweepArray(in, x, end, last.LastAbort)
+			}
+			return left == nil
+		})
+		if left != nil {
+			return nil, s.rules
+		}
+		return nil, s.rules
+	case "epoch/sweep-resumes-late":
+		d := c.d
+		if p := d.prunes.Pending(); p != nil {
+			p.Push(d.log.clock.Capture())
+		}
+		var s sweep
+		if d.sweep != nil {
+			s = *d.sweep
+		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
+			s = sweepOf(d.prunes.Rules()[:n])
+		} else {
+			return nil, 0
+		}
+		last := d.prunes.Rules()[s.rules-1]
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
+			switch {
+			case c.budget <= 0:
+				left = &sweep{s.rules, end, s.end}
 			case in == nil:
 			case in.compacted():
 				c.reduce(in, x&^core.Xid(d.mask))
@@ -4815,7 +4874,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return nil, 0
 		}
 		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.budget()
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4846,7 +4905,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			return nil, 0
 		}
 		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.budget()
+		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:

@@ -15,7 +15,6 @@ import (
 	"xidlab/variants/internal/mutants/generated/epoch/internal/clock"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/counter"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/placement"
-	"xidlab/variants/internal/mutants/generated/epoch/internal/sizes"
 )
 
 type index struct {
@@ -664,7 +663,8 @@ type Table struct {
 	places    []Place
 	placement placement.Policy
 	clock     *clock.Clock
-	_         [96]byte
+	patience  int64
+	_         [88]byte
 	index     index
 	credit    atomic.Int64
 	wasted    atomic.Int64
@@ -676,8 +676,9 @@ type Place struct {
 	_        [112]byte
 }
 
-func (t *Table) Init(clk *clock.Clock, places int, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
+func (t *Table) Init(clk *clock.Clock, places int, patience int64, p placement.Policy, runDeferred func(uint64), awaitPrune func()) {
 	t.clock, t.places, t.placement, t.runDeferred, t.awaitPrune = clk, make([]Place, places), p, runDeferred, awaitPrune
+	t.patience = patience
 	slots := t.withSlots(nil, places)
 	t.slots.Store(slots)
 	for i, s := range *slots {
@@ -817,7 +818,7 @@ func (t *Table) review(slots []*Slot, held int) {
 		t.credit.Store(int64(len(slots)))
 		if held*8 >= len(slots) {
 			t.wasted.Store(0)
-		} else if t.wasted.Add(int64(len(slots))) > sizes.ShrinkAfter {
+		} else if t.wasted.Add(int64(len(slots))) > t.patience {
 			t.wasted.Store(0)
 			t.index.listing.Store(nil)
 		}
@@ -825,7 +826,7 @@ func (t *Table) review(slots []*Slot, held int) {
 		t.credit.Store(int64(len(slots)))
 		if held*8 >= len(slots) {
 			t.wasted.Store(0)
-		} else if t.wasted.Add(int64(len(slots))) > sizes.ShrinkAfter {
+		} else if t.wasted.Add(int64(len(slots))) > t.patience {
 			t.wasted.Store(0)
 			t.shrink(max(len(t.places), 2*held))
 			t.index.listing.Store(nil)

@@ -25,7 +25,7 @@ type Pending struct {
 }
 
 func (l *List) NewPending(words *status.Words, settled, below core.Xid, lastAbort uint64) *Pending {
-	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins}}
+	return &Pending{words: words, rule: Rule{From: max(l.Mark.First(), settled), Below: below, LastAbort: lastAbort, pinned: l.pins, pinChanges: l.pinChanges}}
 }
 
 func (l *List) Pending() *Pending {
@@ -43,6 +43,7 @@ func (l *List) Finish(r Rule, helper bool) {
 			l.rules = slices.Clip(l.rules)
 		}
 		if r.From < r.Below {
+			r.span = newSpan(r.Below, len(l.rules), func(i int) span { return l.rules[i].span })
 			l.rules, l.below = []Rule{r}, r.Below
 		}
 	default:
@@ -50,6 +51,7 @@ func (l *List) Finish(r Rule, helper bool) {
 			l.rules = slices.Clip(l.rules)
 		}
 		if r.From < r.Below {
+			r.span = newSpan(r.Below, len(l.rules), func(i int) span { return l.rules[i].span })
 			l.rules, l.below = append(l.rules, r), max(l.below, r.Below)
 		}
 	}
@@ -110,15 +112,32 @@ func (p *Pending) Push(csn uint64) uint64 {
 }
 
 type deferral struct {
-	below    core.Xid
-	csn      uint64
-	maxBelow core.Xid
+	below core.Xid
+	csn   uint64
+	span  span
 }
 
 type deferrals []deferral
 
 func (ds deferrals) cover(end core.Xid, abort uint64) bool {
-	return slices.ContainsFunc(ds[ds.before(abort):], func(d deferral) bool { return end <= d.below })
+	for i := len(ds) - 1; i >= 0 && ds[i].csn >= abort; {
+		switch d := &ds[i]; {
+		case end <= d.below:
+			return true
+		case end <= d.span.maxBelow:
+			i--
+		default:
+			i -= d.span.length
+		}
+	}
+	return false
+}
+
+func (ds deferrals) maxBelow() (below core.Xid) {
+	for i := len(ds) - 1; i >= 0; i -= ds[i].span.length {
+		below = max(below, ds[i].span.maxBelow)
+	}
+	return below
 }
 
 func (ds deferrals) before(csn uint64) int {
@@ -129,17 +148,11 @@ func (l *List) Defer(below core.Xid, csn uint64) {
 	switch fault.On {
 	case "epoch/deferrals-merged":
 		l.deferred = nil
-		maxBelow := below
-		if n := len(l.deferred); n > 0 {
-			maxBelow = max(maxBelow, l.deferred[n-1].maxBelow)
-		}
-		l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, maxBelow})
+		s := newSpan(below, len(l.deferred), func(i int) span { return l.deferred[i].span })
+		l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, s})
 	default:
-		maxBelow := below
-		if n := len(l.deferred); n > 0 {
-			maxBelow = max(maxBelow, l.deferred[n-1].maxBelow)
-		}
-		l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, maxBelow})
+		s := newSpan(below, len(l.deferred), func(i int) span { return l.deferred[i].span })
+		l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, s})
 	}
 }
 
@@ -158,35 +171,39 @@ func (l *List) Ready(oldestGuard uint64) int {
 func (l *List) StartDeferred(words *status.Words, settled core.Xid, n int) {
 	switch fault.On {
 	case "epoch/deferral-covers-later":
-		last := l.deferred[n-1]
-		p := l.NewPending(words, settled, last.maxBelow, clock.Never)
+		last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+		p := l.NewPending(words, settled, maxBelow, clock.Never)
 		p.deferred = true
-		if last.below < last.maxBelow {
+		if last.below < maxBelow {
 			p.rule.parts = l.deferred[:n]
 		}
-		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-			l.deferred = nil
-		}
+		l.pending, l.deferred = p, withoutFirst(l.deferred, n)
 	case "epoch/deferrals-share-bound":
-		last := l.deferred[n-1]
-		p := l.NewPending(words, settled, last.maxBelow, last.csn)
+		last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+		p := l.NewPending(words, settled, maxBelow, last.csn)
 		p.deferred = true
-		if last.below < last.maxBelow {
+		if last.below < maxBelow {
 		}
-		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-			l.deferred = nil
-		}
+		l.pending, l.deferred = p, withoutFirst(l.deferred, n)
 	default:
-		last := l.deferred[n-1]
-		p := l.NewPending(words, settled, last.maxBelow, last.csn)
+		last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+		p := l.NewPending(words, settled, maxBelow, last.csn)
 		p.deferred = true
-		if last.below < last.maxBelow {
+		if last.below < maxBelow {
 			p.rule.parts = l.deferred[:n]
 		}
-		if l.pending, l.deferred = p, l.deferred[n:]; len(l.deferred) == 0 {
-			l.deferred = nil
-		}
+		l.pending, l.deferred = p, withoutFirst(l.deferred, n)
 	}
+}
+
+func withoutFirst[T Rule | deferral](list []T, n int) []T {
+	switch list = list[n:]; {
+	case len(list) == 0:
+		return nil
+	case cap(list) > 4*len(list):
+		return slices.Clip(list)
+	}
+	return list
 }
 
 const NoPin = core.Xid(1<<64 - 1)
@@ -202,12 +219,14 @@ func (l *List) OldestPin() core.Xid {
 func (l *List) AddPins(x core.Xid, change int) {
 	switch fault.On {
 	case "epoch/pruned-misses-unpin":
-		l.pins = l.pins.with(x, l.pins.count(x)+change)
+		l.pinChanges++
+		l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
 		l.oldestPin = l.pins.first(core.None)
 		if change < 0 {
 		}
 	default:
-		l.pins = l.pins.with(x, l.pins.count(x)+change)
+		l.pinChanges++
+		l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
 		l.oldestPin = l.pins.first(core.None)
 		if change < 0 {
 			l.Mark.unpin(x)
@@ -216,27 +235,43 @@ func (l *List) AddPins(x core.Xid, change int) {
 }
 
 func (l *List) CopyPins(from *List) {
-	l.pins, l.oldestPin, l.Mark = from.pins, from.oldestPin, from.Mark
+	l.pins, l.oldestPin, l.pinChanges, l.Mark = from.pins, from.oldestPin, from.pinChanges, from.Mark
 }
 
 type pinSet struct {
 	xid         core.Xid
 	references  int
+	since       uint64
 	left, right *pinSet
 }
 
-func (p *pinSet) count(x core.Xid) int {
-	for p != nil {
-		switch {
-		case x < p.xid:
+func (p *pinSet) find(x core.Xid) *pinSet {
+	for p != nil && p.xid != x {
+		if x < p.xid {
 			p = p.left
-		case x > p.xid:
+		} else {
 			p = p.right
-		default:
-			return p.references
 		}
 	}
-	return 0
+	return p
+}
+
+func (p *pinSet) count(x core.Xid) int {
+	if p = p.find(x); p == nil {
+		return 0
+	}
+	return p.references
+}
+
+func (p *pinSet) pinnedSince(x core.Xid, change uint64) bool {
+	switch fault.On {
+	case "epoch/pin-hides-earlier-rules":
+		p = p.find(x)
+		return p != nil
+	default:
+		p = p.find(x)
+		return p != nil && p.since <= change
+	}
 }
 
 func (p *pinSet) first(from core.Xid) core.Xid {
@@ -251,26 +286,26 @@ func (p *pinSet) first(from core.Xid) core.Xid {
 	return x
 }
 
-func (p *pinSet) with(x core.Xid, references int) *pinSet {
+func (p *pinSet) with(x core.Xid, references int, change uint64) *pinSet {
 	switch fault.On {
 	case "epoch/rule-shares-pins":
 		switch {
 		case p == nil && references == 0:
 			return nil
 		case p == nil:
-			return &pinSet{xid: x, references: references}
+			return &pinSet{xid: x, references: references, since: change}
 		case p.xid == x && references == 0:
 			return p.left.join(p.right)
 		}
 		switch {
 		case x < p.xid:
-			if p.left = p.left.with(x, references); p.left.outranks(p) {
+			if p.left = p.left.with(x, references, change); p.left.outranks(p) {
 				top := p.left
 				p.left, top.right = top.right, p
 				return top
 			}
 		case x > p.xid:
-			if p.right = p.right.with(x, references); p.right.outranks(p) {
+			if p.right = p.right.with(x, references, change); p.right.outranks(p) {
 				top := p.right
 				p.right, top.left = top.left, p
 				return top
@@ -284,19 +319,19 @@ func (p *pinSet) with(x core.Xid, references int) *pinSet {
 		case p == nil && references == 0:
 			return nil
 		case p == nil:
-			return &pinSet{xid: x, references: references}
+			return &pinSet{xid: x, references: references, since: change}
 		case p.xid == x && references == 0:
 			return p.left.join(p.right)
 		}
 		switch p = new(*p); {
 		case x < p.xid:
-			if p.left = p.left.with(x, references); p.left.outranks(p) {
+			if p.left = p.left.with(x, references, change); p.left.outranks(p) {
 				top := p.left
 				p.left, top.right = top.right, p
 				return top
 			}
 		case x > p.xid:
-			if p.right = p.right.with(x, references); p.right.outranks(p) {
+			if p.right = p.right.with(x, references, change); p.right.outranks(p) {
 				top := p.right
 				p.right, top.left = top.left, p
 				return top
@@ -309,17 +344,32 @@ func (p *pinSet) with(x core.Xid, references int) *pinSet {
 }
 
 func (p *pinSet) join(larger *pinSet) *pinSet {
-	if p == nil || larger == nil {
-		return cmp.Or(p, larger)
+	switch fault.On {
+	case "epoch/unpin-drops-larger":
+		if p == nil || larger == nil {
+			return cmp.Or(p, larger)
+		}
+		if p.outranks(larger) {
+			p = new(*p)
+			p.right = p.right.join(larger)
+			return p
+		}
+		larger = new(*larger)
+		larger = p
+		return larger
+	default:
+		if p == nil || larger == nil {
+			return cmp.Or(p, larger)
+		}
+		if p.outranks(larger) {
+			p = new(*p)
+			p.right = p.right.join(larger)
+			return p
+		}
+		larger = new(*larger)
+		larger.left = p.join(larger.left)
+		return larger
 	}
-	if p.outranks(larger) {
-		p = new(*p)
-		p.right = p.right.join(larger)
-		return p
-	}
-	larger = new(*larger)
-	larger.left = p.join(larger.left)
-	return larger
 }
 
 func (p *pinSet) outranks(q *pinSet) bool {
@@ -337,6 +387,8 @@ type Rule struct {
 	LastAbort   uint64
 	CSN         uint64
 	pinned      *pinSet
+	pinChanges  uint64
+	span        span
 	parts       deferrals
 }
 
@@ -367,18 +419,20 @@ func (r *Rule) coversAll(from, end core.Xid, abort uint64) bool {
 }
 
 type List struct {
-	rules     []Rule
-	below     core.Xid
-	pending   *Pending
-	deferred  deferrals
-	Granted   guards.Grant
-	pins      *pinSet
-	oldestPin core.Xid
-	Mark      Mark
+	rules      []Rule
+	below      core.Xid
+	pending    *Pending
+	few        int
+	deferred   deferrals
+	Granted    guards.Grant
+	pins       *pinSet
+	oldestPin  core.Xid
+	pinChanges uint64
+	Mark       Mark
 }
 
-func NewList() List {
-	return List{oldestPin: NoPin}
+func NewList(few int) List {
+	return List{few: few, oldestPin: NoPin}
 }
 
 func (l *List) Rules() []Rule {
@@ -390,8 +444,8 @@ func (l *List) UpTo(csn uint64) int {
 }
 
 func (l *List) Drop(n int) {
-	if l.rules = l.rules[n:]; len(l.rules) == 0 {
-		l.rules, l.below = nil, 0
+	if l.rules = withoutFirst(l.rules, n); l.rules == nil {
+		l.below = 0
 	}
 }
 
@@ -403,10 +457,9 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	switch fault.On {
 	case "epoch/sentence-of-another":
 		if x < l.below {
-			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):] {
-				if r.covers(x, abort) {
-					return l.rules[len(l.rules)-1].CSN
-				}
+			later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
+			if r := firstCovering(later, x, abort); r != nil {
+				return l.rules[len(l.rules)-1].CSN
 			}
 		}
 		if p := l.pending; p != nil && p.rule.covers(x, abort) {
@@ -417,10 +470,9 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 		return clock.Never
 	case "epoch/sweep-covers-later":
 		if x < l.below {
-			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):] {
-				if r.covers(x, abort) {
-					return r.CSN
-				}
+			later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
+			if r := firstCovering(later, x, abort); r != nil {
+				return r.CSN
 			}
 		}
 		if p := l.pending; p != nil && p.rule.covers(x, abort) {
@@ -431,10 +483,9 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 		return clock.Never
 	default:
 		if x < l.below {
-			for _, r := range l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):] {
-				if r.covers(x, abort) {
-					return r.CSN
-				}
+			later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
+			if r := firstCovering(later, x, abort); r != nil {
+				return r.CSN
 			}
 		}
 		if p := l.pending; p != nil && p.rule.covers(x, abort) {
@@ -446,12 +497,30 @@ func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
 	}
 }
 
+func firstCovering(rules []Rule, x core.Xid, abort uint64) *Rule {
+	n := len(rules)
+	if n == 0 {
+		return nil
+	}
+	last := &rules[n-1]
+	start := max(0, n-last.span.length)
+	if r := firstCovering(rules[:start], x, abort); r != nil {
+		return r
+	}
+	if last.span.maxBelow <= x || last.pinned.pinnedSince(x, rules[start].pinChanges) {
+		return nil
+	}
+	if r := firstCovering(rules[start:n-1], x, abort); r != nil || !last.covers(x, abort) {
+		return r
+	}
+	return last
+}
+
 func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok bool) {
 	switch fault.On {
 	case "epoch/sentence-of-another":
-		const few = 16
 		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), few)] {
+			for _, r := range l.rules[:min(len(l.rules), l.few)] {
 				if r.Below > from {
 					return l.rules[len(l.rules)-1].CSN, r.coversAll(from, end, abort)
 				}
@@ -463,10 +532,23 @@ func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok boo
 		}
 		csn = l.pending.Push(0)
 		return csn, l.pending.rule.coversAll(from, end, abort) && abort < csn
-	default:
-		const few = 16
+	case "epoch/later-rules-unread":
 		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), few)] {
+			for _, r := range l.rules[:min(len(l.rules), l.few)] {
+				if r.Below > from {
+					return r.CSN, r.coversAll(from, end, abort)
+				}
+			}
+			return clock.Never, true
+		}
+		if l.pending == nil {
+			return clock.Never, true
+		}
+		csn = l.pending.Push(0)
+		return csn, l.pending.rule.coversAll(from, end, abort) && abort < csn
+	default:
+		if from < l.below {
+			for _, r := range l.rules[:min(len(l.rules), l.few)] {
 				if r.Below > from {
 					return r.CSN, r.coversAll(from, end, abort)
 				}
@@ -508,5 +590,29 @@ func (m *Mark) unpin(x core.Xid) {
 		m.from, m.to = x, x+1
 	default:
 		m.from, m.to = min(m.from, x), max(m.to, x+1)
+	}
+}
+
+type span struct {
+	length   int
+	maxBelow core.Xid
+}
+
+func newSpan(below core.Xid, n int, at func(i int) span) span {
+	switch fault.On {
+	case "epoch/span-omits-first-half":
+		if n > 0 {
+			if a := at(n - 1); n > a.length && at(n-1-a.length).length == a.length {
+				return span{2*a.length + 1, max(below, a.maxBelow)}
+			}
+		}
+		return span{1, below}
+	default:
+		if n > 0 {
+			if a := at(n - 1); n > a.length && at(n-1-a.length).length == a.length {
+				return span{2*a.length + 1, max(below, a.maxBelow, at(n-1-a.length).maxBelow)}
+			}
+		}
+		return span{1, below}
 	}
 }

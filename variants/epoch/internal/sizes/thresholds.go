@@ -1,0 +1,28 @@
+package sizes
+
+// Thresholds are the counts at which a manager takes another path. They affect only time and memory.
+type Thresholds struct {
+	Budget      int    // the work of a compaction on the older segments, and again on the newest, in words read
+	SweepBudget int    // the same for its sweep
+	Rules       int    // with more rules, a deferred prune compacts the log, and a scan checks aborts one by one
+	Window      int    // a scan for aborts reads this many xids at a time; a power of two, at most 64
+	Gaps        uint64 // replay compacts the log after so many new gaps
+	Spares      int    // the most arrays that wait for reuse
+	ShrinkAfter int64  // slots that scans read before a mostly free guard table shrinks; a short lull does not suffice
+}
+
+// SmallSegment is the largest segment size that selects small thresholds. With them, a test of a few
+// operations reaches every path.
+const SmallSegment = 4
+
+// For returns the thresholds for segments of this many xids.
+//
+// The budget is enough to rewrite three arrays, so compaction outruns allocation. But a compaction must end well within
+// a scheduler time slice, or every thread that adds a segment would start the same work and be preempted in it.
+func For(segment int) Thresholds {
+	if segment <= SmallSegment {
+		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2}
+	}
+	budget := max(1<<17, 32*segment)
+	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter}
+}
