@@ -9,8 +9,14 @@ import (
 )
 
 // matching is the layer of random programs.
-var matching = []check{{"random programs return the same results as the specification", 0, func(t *trial) {
-	for seed := range uint64(t.times(1500)) {
+var matching = []check{
+	{"random programs return the same results as the specification", 0, func(t *trial) { t.matches(t.times(1500), generate) }},
+	{"bursts of one operation return the same results as the specification", 0, func(t *trial) { t.matches(t.times(500), generateBursts) }},
+}
+
+// matches runs the programs of the first n seeds.
+func (t *trial) matches(n int, generate func(seed uint64) []op) {
+	for seed := range uint64(n) {
 		prog := generate(seed)
 		found := runProgram(t.newManager, prog)
 		if found == nil {
@@ -20,7 +26,7 @@ var matching = []check{{"random programs return the same results as the specific
 		t.ops += found.step
 		t.Fatalf("seed %d: %s", seed, explain(t.newManager, prog))
 	}
-}}}
+}
 
 // explain shrinks a program that fails and describes what is left of it.
 func explain(open func() core.Manager, prog []op) string {

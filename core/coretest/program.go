@@ -50,13 +50,14 @@ var frequencies = [opCodes]int{
 	opReserves: 4, opGroup: 4, opForeign: 1, opAudit: 2,
 }
 
+const longestProgram = 400
+
 // decode makes a program of a fuzzer's bytes, four an op; the rest is ignored,
 // and so is what exceeds a length that the interpreter runs in milliseconds.
 func decode(data []byte) []op {
-	const longest = 400
 	var prog []op
 	for chunk := range slices.Chunk(data, 4) {
-		if len(chunk) < 4 || len(prog) == longest {
+		if len(chunk) < 4 || len(prog) == longestProgram {
 			break
 		}
 		prog = append(prog, op{chunk[0] % opCodes, chunk[1], chunk[2], chunk[3]})

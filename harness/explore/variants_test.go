@@ -4,6 +4,7 @@ package explore_test
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +39,16 @@ func TestVariants(t *testing.T) {
 	}
 }
 
+func commits(n int) string { return strings.Repeat("AllocateCommitted ", n) }
+
+// numbered repeats a format with the numbers from 1 to n.
+func numbered(n int, format string) (calls string) {
+	for i := range n {
+		calls += fmt.Sprintf(format, i+1)
+	}
+	return calls
+}
+
 // TestFewPreemptions runs programs that are too long for every order of accesses, and
 // of which a few preemptions, at the right accesses, are enough to see a mistake.
 func TestFewPreemptions(t *testing.T) {
@@ -55,6 +66,21 @@ func TestFewPreemptions(t *testing.T) {
 		{1, "an xid that is about to be born committed is guessed and finished, and its place in the log is gone",
 			"AllocateCommitted || Commit(1) AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted " +
 				"AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted AllocateCommitted"},
+		{1, "a group lists a member twice, which finishes meanwhile", "x=Begin; CommitGroup(x, x) || Commit(x)"},
+		{2, "a helper links a member after its group has failed", "x=Begin y=Begin; CommitGroup(x, y) || Rollback(y) Commit(x); Status(x)"},
+		{1, "two horizons drop the same retained snapshot", "x=Begin s=Snapshot g=RetainSnapshot(s) Release(g); OldestRequired || OldestRequired"},
+		{1, "two transactions add the same part of the log", "Begin Begin Begin Begin || Begin Begin Begin Begin Begin Begin"},
+		{1, "the oldest active xid is sought across a compressed part of the log", "Retain AllocateCommitted; OldestActive || " + commits(14)},
+		{2, "two groups enlarge the table of groups", "a=Begin b=Begin; CommitGroup(a, b) || CommitGroup(a, b) || CommitGroup(a, b)"},
+		{1, "retained snapshots that have ended are dropped from below an older one",
+			"x=Begin y=Begin s=Snapshot g=RetainSnapshot(s) Commit(x) t=Snapshot RetainSnapshot(t) Commit(y) u=Snapshot " +
+				numbered(12, "h%[1]d=RetainSnapshot(u) Release(h%[1]d) ") + "; OldestRequired || Release(g); OldestRequired"},
+		{0, "pins are removed from the middle of many",
+			numbered(12, "Pin(%d) ") + "Unpin(6) Unpin(3) Unpin(9) Unpin(8) Unpin(5) Unpin(2) Unpin(11) " + numbered(12, "PinCount(%d) ") + "; OldestPinned"},
+		{1, "a checkpoint scans a part of the log that is reused meanwhile", "x=Begin; CheckpointExcluded || Commit(x) " + commits(14)},
+		{1, "a prune counts in a part of the log that is reused meanwhile", "x=Begin Rollback(x); PruneAborted || " + commits(14) + "; Status(x)"},
+		{2, "a guard appears while a reader delays a prune", "x=Begin Rollback(x); PruneAborted || Status(x) g=Retain Includes(g, x); Includes(g, x)"},
+		{1, "a prune that is about to run at once finds a new guard", "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Release(g) || Retain PruneAborted"},
 	} {
 		for _, v := range variants.All {
 			r, err := explore.Run(context.Background(), v.Small, explore.Program{Text: c.text, Asked: true},

@@ -8,9 +8,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
+	"xidlab/core"
 
 	"xidlab/cli/internal/render"
 	"xidlab/core/coretest"
@@ -172,7 +174,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 			reports = append(reports, new(stress.Report))
 			continue
 		}
-		cfg.Name, cfg.Manager = s.Name, s.New
+		cfg.Name, cfg.Manager = s.Name, eitherSize(s)
 		cfg.Budget = f.duration / time.Duration(len(subjects)) // however long others took: on a busy machine it is more
 		cfg.Progress = show.Part(i, len(subjects), cfg.Budget)
 		if f.recordings != "" {
@@ -243,6 +245,18 @@ func idleOn(subjects []variants.Variant, reports []*stress.Report, suite conform
 		return nil
 	}
 	return environmentError(fmt.Errorf("vacuous check: hardly any operations overlapped on %s; use two idle CPUs, or -threads 8 and a longer -duration", strings.Join(idle, ", ")))
+}
+
+// eitherSize returns a constructor that gives every third manager the small sizes of v. A recording
+// is too short to cross most thresholds of the default sizes.
+func eitherSize(v variants.Variant) func() core.Manager {
+	var made atomic.Int64
+	return func() core.Manager {
+		if made.Add(1)%3 == 0 {
+			return v.Small()
+		}
+		return v.New()
+	}
 }
 
 // checkSubjects returns what to stress, and switches a mutant on until off is
