@@ -3,6 +3,7 @@ package variants
 import (
 	"flag"
 	"fmt"
+	"regexp"
 	"runtime"
 	"runtime/metrics"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/internal/mutation/mutationtest"
 )
 
 var serverSoak = flag.Duration("server-soak", 0, "length of each case of TestServerSoak; 0 skips the test")
@@ -23,11 +25,10 @@ const (
 	serverHeapLimit       = 64 * mebibyte
 	serverStandstillLimit = 1500 * time.Millisecond
 	serverHeapCap         = 512 * mebibyte // ends a case early
-	serverHeapNoise       = 4 * mebibyte   // a smaller rise is no failure
+	serverCPUs            = 2
 
 	samplePeriod = 4096 // transactions of one worker
 	heapPeriod   = 100 * time.Millisecond
-	heapWindows  = 6 // in a run
 )
 
 type serverMix struct {
@@ -55,6 +56,7 @@ func TestServerSoak(t *testing.T) {
 	if *serverSoak <= 0 {
 		t.Skip("depends on time and load: enable it with -server-soak 60s")
 	}
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(serverCPUs)) // the limits depend on the goroutines per CPU
 	for _, v := range All {
 		if !strings.HasPrefix(v.Name, "epoch") {
 			continue
@@ -74,6 +76,23 @@ func TestServerSoak(t *testing.T) {
 	}
 }
 
+// Both mutants are linearizable. They fail only when a goroutine is preempted inside the manager.
+func TestServerSoakCatchesMutants(t *testing.T) {
+	if *serverSoak <= 0 {
+		t.Skip("depends on time and load: enable it with -server-soak 60s")
+	}
+	binary := mutationtest.Mutate(t, "epoch", "internal/mutants/edits/epoch-starvation.mutants").Build(t, ".")
+	for _, c := range []struct{ mutant, mix, want string }{
+		{"epoch/collect-tries-turn", "commits", "heap (reaches|exceeds)"},
+		{"epoch/claim-protects-all", "both", "horizon stalls"},
+	} {
+		out := binary.Run(t, c.mutant, "^TestServerSoak$/^epoch$/^"+c.mix+"$", "-server-soak", serverSoak.String())
+		if t.Log(c.mutant, out); !regexp.MustCompile(c.want).MatchString(out) {
+			t.Errorf("%s: want %q", c.mutant, c.want)
+		}
+	}
+}
+
 // A server is one case of the soak. Its workers take the samples themselves, because a
 // separate goroutine would wait a whole scheduler round for each.
 type server struct {
@@ -87,10 +106,12 @@ type server struct {
 	err     atomic.Pointer[error]
 
 	transactions atomic.Int64
+	begun        atomic.Int64                  // the workers that have run
+	allBegun     atomic.Int64                  // when the last of them first ran, in nanoseconds; 0 before that
 	horizon      atomic.Pointer[horizonSample] // the highest
 	standstill   atomic.Int64                  // the longest, in nanoseconds
 	stalledFrom  atomic.Int64                  // when that began, in nanoseconds
-	heap         [heapWindows]atomic.Int64     // the peak of each window, in bytes
+	heap         []atomic.Int64                // the bytes in each heapPeriod, or 0
 	readingHeap  atomic.Int64                  // when a worker last started to, in nanoseconds
 }
 
@@ -102,6 +123,7 @@ type horizonSample struct {
 func (s *server) run() {
 	runtime.GC() // the previous case's manager is not live
 	s.horizon.Store(new(horizonSample))
+	s.heap = make([]atomic.Int64, s.length/heapPeriod+1)
 	s.start = time.Now()
 	var wg sync.WaitGroup
 	for range s.goroutines {
@@ -115,6 +137,9 @@ func (s *server) run() {
 }
 
 func (s *server) work() {
+	if s.begun.Add(1) == int64(s.goroutines) {
+		s.allBegun.Store(int64(time.Since(s.start)))
+	}
 	for i := 1; !s.stop.Load(); i++ {
 		x := s.m.Begin()
 		var g core.Guard
@@ -150,13 +175,17 @@ func (s *server) vacuum() {
 
 // sampleHorizon measures a standstill from after one call of OldestRequired to before
 // another, so the preemption of one sampler cannot lengthen it.
+//
+// The time until every worker has run once does not count. The first preempted transaction
+// and the first guards all wait for that round, so their two stalls would add up.
 func (s *server) sampleHorizon() {
 	before := time.Since(s.start)
 	xid, _ := s.m.OldestRequired()
 	for {
 		last := s.horizon.Load()
-		if raiseTo(&s.standstill, int64(before-last.seen)) {
-			s.stalledFrom.Store(int64(last.seen))
+		begun := s.allBegun.Load()
+		if from := max(int64(last.seen), begun); begun != 0 && raiseTo(&s.standstill, int64(before)-from) {
+			s.stalledFrom.Store(from)
 		}
 		if xid <= last.xid || s.horizon.CompareAndSwap(last, &horizonSample{xid, time.Since(s.start)}) {
 			return
@@ -178,7 +207,7 @@ func (s *server) sampleHeap() {
 	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/memory/classes/heap/objects:bytes"}}
 	metrics.Read(samples)
 	live, allocated := samples[0].Value.Uint64(), samples[1].Value.Uint64()
-	raiseTo(&s.heap[min(now*heapWindows/s.length, heapWindows-1)], int64(live))
+	raiseTo(&s.heap[min(now, s.length)/heapPeriod], int64(live))
 	if allocated > serverHeapCap { // garbage included, because the GC may lag
 		s.err.CompareAndSwap(nil, new(fmt.Errorf("stopped early: the heap exceeds the cap of %d MiB", serverHeapCap/mebibyte)))
 		s.stop.Store(true)
@@ -195,25 +224,57 @@ func raiseTo(peak *atomic.Int64, n int64) bool {
 	return false
 }
 
-func (s *server) report(t *testing.T) {
-	var heap [heapWindows]float64
-	for i := range heap {
-		heap[i] = float64(s.heap[i].Load()) / mebibyte
+// rises reports whether the heap, given as its samples in MiB in each third of a run, has an upward trend.
+//
+// A level heap swings widely, as preempted transactions pile up and end. So a single late peak is no rise.
+// The median of the last third must exceed every earlier sample, with a margin. A steady leak exceeds them by 25 %.
+func rises(thirds [3][]float64) bool {
+	const factor, noise = 1.1, 4
+	return median(thirds[2]) > factor*slices.Max(slices.Concat(thirds[0], thirds[1]))+noise
+}
+
+func TestHeapTrend(t *testing.T) {
+	for _, c := range []struct {
+		name   string
+		thirds [3][]float64
+		want   bool
+	}{
+		{"level", [3][]float64{{1, 30, 50}, {50, 51, 50}, {52, 50, 51}}, false},
+		{"a late swing", [3][]float64{{1, 30, 50}, {20, 50, 30}, {25, 120, 55}}, false},
+		{"a steady leak", [3][]float64{{0, 15, 30}, {30, 45, 60}, {60, 75, 90}}, true},
+		{"a late leak", [3][]float64{{20, 50, 30}, {20, 50, 30}, {40, 70, 100}}, true},
+	} {
+		if got := rises(c.thirds); got != c.want {
+			t.Errorf("%s: rises is %v", c.name, got)
+		}
 	}
-	peak, standstill := slices.Max(heap[:]), time.Duration(s.standstill.Load()).Round(time.Millisecond)
-	t.Logf("%d goroutines, %.1f s, %d M transactions, peak live heap %.1f MiB (by window %.1f), longest standstill %v (from %.1f s)",
-		s.goroutines, s.elapsed.Seconds(), s.transactions.Load()/1e6, peak, heap, standstill, time.Duration(s.stalledFrom.Load()).Seconds())
-	if err := s.err.Load(); err != nil {
+}
+
+func (s *server) report(t *testing.T) {
+	var thirds [3][]float64
+	for i := range s.heap {
+		if bytes, third := s.heap[i].Load(), &thirds[3*i/len(s.heap)]; bytes > 0 {
+			*third = append(*third, float64(bytes)/mebibyte)
+		}
+	}
+	var medians, peaks [3]float64
+	for i, third := range thirds {
+		if third != nil {
+			medians[i], peaks[i] = median(third), slices.Max(third)
+		}
+	}
+	peak, standstill := slices.Max(peaks[:]), time.Duration(s.standstill.Load()).Round(time.Millisecond)
+	t.Logf("%d goroutines, %.1f s, %d M transactions, live heap by thirds: median %.1f MiB, peak %.1f MiB, longest standstill %v (from %.1f s)",
+		s.goroutines, s.elapsed.Seconds(), s.transactions.Load()/1e6, medians, peaks, standstill, time.Duration(s.stalledFrom.Load()).Seconds())
+	switch err := s.err.Load(); {
+	case err != nil:
 		t.Error(*err)
-	} else if slices.Contains(heap[:], 0) {
-		t.Error("a window has no sample of the heap: the workers were stuck, or the run is too short")
+	case slices.Contains(peaks[:], 0) || s.allBegun.Load() == 0 || time.Duration(s.allBegun.Load()) > s.length/2:
+		t.Error("a third has no sample of the heap, or a worker began late: the workers were stuck, or the run is too short")
+	case s.steady && rises(thirds):
+		t.Errorf("the live heap rises to a median of %.1f MiB", medians[2])
 	}
 	if s.steady {
-		// The first two windows are the warm-up, and each pair spans at least one scheduler round.
-		early, late := max(heap[2], heap[3]), max(heap[4], heap[5])
-		if late > early*1.25+serverHeapNoise/mebibyte {
-			t.Errorf("the live heap rises from %.1f to %.1f MiB", early, late)
-		}
 		return
 	}
 	if peak > serverHeapLimit/mebibyte {
