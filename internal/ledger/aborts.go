@@ -33,10 +33,6 @@ type Aborts struct {
 	lost         loss
 }
 
-// maxRecent bounds Aborts.recent while no prune waits. The journal is quicker than a bitset,
-// but takes an entry for each abort that comes out of order.
-const maxRecent = 32
-
 // A loss summarises the forgotten Xids that have left: the last instant and the largest Xid.
 type loss struct {
 	at  uint64

@@ -46,7 +46,7 @@ func (s *Ascending) Insert(x core.Xid) { s.set.insert(x, struct{}{}) }
 // Remove takes x out, and reports whether it was there.
 func (s *Ascending) Remove(x core.Xid) bool {
 	c := &s.set.top
-	if n := len(c.keys) - 1; n >= c.head && c.keys[n] == x && !oversized(n-c.head, cap(c.keys)) {
+	if n := len(c.keys) - 1; n >= c.head && c.keys[n] == x && !Oversized(n-c.head, cap(c.keys)) {
 		c.keys = c.keys[:n]
 		return true
 	}

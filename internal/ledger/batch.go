@@ -9,9 +9,6 @@ type Cut struct {
 	Indexes []Index    // by class; a power of two
 }
 
-// filterWords is the size of the bitmap of active Xids that a batch keeps on its stack.
-const filterWords = 128
-
 // A filter has bit x%(64*filterWords) set for each active x.
 type filter [filterWords]uint64
 

@@ -16,16 +16,13 @@ type Guards[S any] struct {
 	late             guardHeap[S]
 }
 
-// maxSpares bounds a [Spares], so that a burst's memory is returned.
-const maxSpares = 32
-
 // Spares are released guards, kept so that a manager does not allocate under its lock. The
 // zero value is empty.
 type Spares[S any] struct{ list []*Guard[S] }
 
 // Put keeps g, which was removed from its list, if there is room.
 func (s *Spares[S]) Put(g *Guard[S]) {
-	if len(s.list) < maxSpares {
+	if len(s.list) < MaxSpares {
 		s.list = append(s.list, g)
 	}
 }
@@ -133,7 +130,7 @@ func (h *guardHeap[S]) Pop() any {
 	g := (*h)[n]
 	(*h)[n] = nil
 	*h = (*h)[:n]
-	if oversized(n, cap(*h)) {
+	if Oversized(n, cap(*h)) {
 		*h = append(guardHeap[S](nil), *h...)
 	}
 	return g

@@ -33,10 +33,6 @@ type slot struct {
 	bits atomic.Uint64
 }
 
-// steadySlots is the size to which tables double, however few words they hold, so that a
-// steady flow of aborts and prunes rarely needs a new one.
-const steadySlots = 256
-
 // find returns the slot of key, or false and the free slot where it belongs.
 func (t *table) find(key core.Xid) (*slot, bool) {
 	i, _ := bits.Mul64(uint64(key)*0x9e3779b97f4a7c15, uint64(len(t.slots))) // Fibonacci hashing
@@ -128,7 +124,7 @@ func (a *Aborts) publishForgotten() {
 
 // shrinkIndex gives the memory of a burst back.
 func (a *Aborts) shrinkIndex() {
-	if oversized(4*a.indexed(), len(a.writer.table.slots)) {
+	if Oversized(4*a.indexed(), len(a.writer.table.slots)) {
 		a.reindex()
 	}
 }

@@ -31,7 +31,7 @@ func (j *journal) pop() entry {
 	e := j.entries[j.head]
 	j.head++
 	if rest := j.entries[j.head:]; len(rest) < j.head {
-		if oversized(len(rest), cap(j.entries)) {
+		if Oversized(len(rest), cap(j.entries)) {
 			j.entries = nil
 		}
 		j.entries, j.head = append(j.entries[:0], rest...), 0

@@ -55,7 +55,7 @@ func TestSortedMap(t *testing.T) {
 		if each := moved / (2 * n); each > maxMove*3/4 {
 			t.Errorf("orders %d: an update moves %d entries", i, each)
 		}
-		if cap(m.top.keys) > minCap || m.popped+cap(m.lower) >= 8 {
+		if cap(m.top.keys) > SmallBuffer || m.popped+cap(m.lower) >= 8 {
 			t.Errorf("orders %d: an empty map has room for %d entries and %d chunks", i, cap(m.top.keys), cap(m.lower))
 		}
 	}

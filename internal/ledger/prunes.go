@@ -26,7 +26,7 @@ func (w *Prunes) Take(since uint64) []Prune {
 	}
 	ready := (*w)[:n]
 	*w = (*w)[n:]
-	if len(*w) <= max(n, 16) { // frees the array, at O(1) for each prune taken
+	if len(*w) <= max(n, fewPrunes) { // frees the array, at O(1) for each prune taken
 		*w = append(Prunes(nil), *w...)
 	}
 	for i := len(ready) - 1; i > 0; i-- {

@@ -9,13 +9,10 @@ import (
 	"xidlab/internal/invariants"
 )
 
-const (
-	maxMove = 256  // entries that one insertion or removal may shift
-	minCap  = 1024 // a buffer of up to so many entries is never shrunk
-)
-
-// oversized reports whether a buffer should be traded for one that fits.
-func oversized(length, capacity int) bool { return capacity > minCap && length < capacity/8 }
+// Oversized reports whether a buffer should be traded for one that fits.
+func Oversized(length, capacity int) bool {
+	return capacity > SmallBuffer && length < capacity/shrinkRatio
+}
 
 // A value is what a sortedMap stores; struct{} makes it a set.
 type value interface{ struct{} | uint64 }
@@ -83,7 +80,7 @@ func (c *chunk[V]) remove(i int) {
 			c.vals = c.vals[:at+copy(c.vals[at:], c.vals[at+1:])]
 		}
 	}
-	if oversized(c.len(), cap(c.keys)) {
+	if Oversized(c.len(), cap(c.keys)) {
 		old := *c
 		*c = chunk[V]{}
 		c.extend(old, 0, old.len())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -67,7 +68,7 @@ func With(o Options) *Manager {
 	m := &Manager{cache: newCache(cmp.Or(o.Entries, 1<<16))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.prepared.below}, o.Serializable)
 	m.book.Init(&m.commitQueue, m.status)
-	m.step = uint64(len(m.cache) / 100)
+	m.step = uint64(len(m.cache) / ledger.EvictionSteps)
 	m.nextXid.Store(1)
 	m.oldestAborted.Store(uint64(noXid))
 	m.prepared.top.Store(uint64(noXid))

@@ -2,6 +2,7 @@ package commitcache
 
 import (
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
 )
 
@@ -17,7 +18,7 @@ type oldState struct {
 	pages map[core.Xid]*page // by xid / pageXids
 }
 
-const pageXids = 63 // a page is 512 bytes
+const pageXids = ledger.PageXids
 
 type page struct {
 	csns   [pageXids]uint64 // 0 if absent

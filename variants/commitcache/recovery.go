@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/ledger"
 )
 
 // ObserveCommitted implements [core.Recoverer]. The skipped xids, the gap, get no
@@ -31,7 +32,7 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 // longWalk is the number of xids that a search looks up one by one. It takes the rest from
 // [Manager.finishedAfter], because a range may hold a gap of any length. A lookup that misses
 // the cache takes locks, so the walk is much shorter than that scan.
-func (m *Manager) longWalk() core.Xid { return core.Xid(max(len(m.cache)/16, 8)) }
+func (m *Manager) longWalk() core.Xid { return core.Xid(max(len(m.cache)/16, ledger.MinWalk)) }
 
 // finishedAfter returns the xids in [from, limit) whose CSN is known and above at, in
 // ascending order. It reads the whole cache and old-commit map, and needs commitQueue.

@@ -111,7 +111,7 @@ func (g *guard) unregister(token uint64) bool {
 	}
 	g.token++
 	list.guards.Remove(&g.entry)
-	if len(list.spare) < contract.MaxSpare {
+	if len(list.spare) < ledger.MaxSpares {
 		list.spare = append(list.spare, g)
 	}
 	return true

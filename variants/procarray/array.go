@@ -2,6 +2,7 @@ package procarray
 
 import (
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync/atomic"
 )
@@ -76,7 +77,7 @@ func (a *array) extend(x core.Xid) *atomic.Uint64 {
 
 // compact leaves the occupied slots, of which there are at most running, and one free slot.
 func (a *array) compact(running int) {
-	size := contract.PowerOfTwo(max(running+running/2, 16)) // whole cache lines
+	size := contract.PowerOfTwo(max(running+running/2, ledger.FirstRoom))
 	old, n := a.xids, 0
 	a.xids, a.hints = make([]atomic.Uint64, size), make([]int32, size)
 	for i := range old {

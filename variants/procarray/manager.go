@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -88,13 +89,12 @@ func (m *Manager) Begin() core.Xid {
 
 // freeSlot returns the last free slot, or nil. It needs xidGenLock.
 func (m *Manager) freeSlot() *atomic.Uint64 {
-	const nearby = 16 // slots to try before reading the cache line of procArrayLock
 	xids := m.array.Read().xids
 	for i := len(xids) - 1; i >= 0; i-- {
 		if xids[i].Load() == free {
 			return &xids[i]
 		}
-		if i == len(xids)-nearby && m.running() == len(xids) {
+		if i == len(xids)-ledger.NearbySlots && m.running() == len(xids) {
 			break
 		}
 	}

@@ -98,7 +98,7 @@ func (g *guard) unregister(token uint64) bool {
 	l.registered.Remove(&g.entry)
 	g.entry = ledger.Guard[*contract.Copy]{}
 	g.c.State.publishXmin()
-	if len(l.spare) < contract.MaxSpare {
+	if len(l.spare) < ledger.MaxSpares {
 		l.spare = append(l.spare, g)
 	}
 	return true

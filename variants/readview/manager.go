@@ -60,8 +60,7 @@ func With(o Options) *Manager {
 	for i := range m.shards {
 		*m.shards[i].active.Write() = m.shards[i].inline[:0]
 	}
-	const room = 16 // whole cache lines
-	*m.ids.Write(), *m.committers.Write() = make([]core.Xid, 0, room), make([]uint64, 0, room)
+	*m.ids.Write(), *m.committers.Write() = make([]core.Xid, 0, ledger.FirstRoom), make([]uint64, 0, ledger.FirstRoom)
 	m.nextID.Store(1)
 	return m
 }

@@ -12,8 +12,8 @@ import (
 // system looks up a row's writer here; the model maintains it for its cost only.
 type shard struct {
 	mutex  sync.Mutex
-	active sync.Cell[[]core.Xid] // ascending
-	inline [12]core.Xid          // the first storage of active; fills two cache lines
+	active sync.Cell[[]core.Xid]      // ascending
+	inline [ledger.ShardXids]core.Xid // the first storage of active
 }
 
 func (m *Manager) shard(x core.Xid) *shard { return &m.shards[int(x)&(len(m.shards)-1)] }

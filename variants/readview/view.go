@@ -2,6 +2,7 @@ package readview
 
 import (
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -152,7 +153,7 @@ func (v *view) Release(token uint64) (released bool) {
 	return released
 }
 
-func (v *view) surplus() bool { return len(v.c.State.Read().closed) >= contract.MaxSpare }
+func (v *view) surplus() bool { return len(v.c.State.Read().closed) >= ledger.MaxSpares }
 
 // close needs v's connection, and mutex if v is surplus.
 func (v *view) close() {

@@ -58,9 +58,6 @@ type view struct {
 	abortedLow, abortedHigh core.Xid // nothing outside had aborted
 }
 
-// inlined is how many Xids are copied into the same object as the view.
-const inlined = 8
-
 // view needs mu for reading. Readers may race to store the copy of one instant:
 // any of them will do.
 func (m *Manager) view(s *state, active int) *view {
@@ -68,10 +65,10 @@ func (m *Manager) view(s *state, active int) *view {
 		return v
 	}
 	var v *view
-	if active <= inlined {
+	if active <= ledger.InlineXids {
 		small := new(struct {
 			view
-			buf [inlined]core.Xid
+			buf [ledger.InlineXids]core.Xid
 		})
 		v = &small.view
 		v.active = s.active.AppendTo(small.buf[:0])
@@ -156,7 +153,7 @@ func (v *idle) RolledBack(x core.Xid, at uint64) (bool, error) {
 func (*idle) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) { return nil, nil }
 
 // bigCopy is the number of active Xids above which a copy is worth dropping.
-const bigCopy = 1024
+const bigCopy = ledger.SmallBuffer
 
 // dropBigCopy follows the removal of each active Xid, with mu held for writing. The cached
 // copy of a burst would otherwise live until some snapshot needs a copy again.

@@ -101,17 +101,17 @@ type part struct {
 	aborted  struct{ low, high core.Xid } // nothing outside had aborted
 }
 
-// small is how many Xids, and parts, are copied into the object of the view.
-const small = 8
+// inlineParts is how many parts are copied into the object of the view.
+const inlineParts = 4
 
 // view needs every lock.
 func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 	var v *view
-	if listed <= small && len(m.shards) <= small/2 {
+	if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
 		one := new(struct {
 			view
-			listed [small]core.Xid
-			parts  [small / 2]part
+			listed [ledger.InlineXids]core.Xid
+			parts  [inlineParts]part
 		})
 		v = &one.view
 		v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]

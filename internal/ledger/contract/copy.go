@@ -24,7 +24,7 @@ type Copy struct {
 }
 
 // window is the number of bits in Copy.recent.
-const window = 64
+const window = ledger.CopyWindow
 
 type list struct {
 	book     *Book
@@ -48,9 +48,6 @@ type Copier struct {
 	used int // copies of slab
 }
 
-// slabCopies is the number of Copy values allocated at once.
-const slabCopies = 12
-
 // Copy returns a copy of active, whose xids are below xmax, at b's current instant.
 // Like a plain copy, it reads all of active. A shared commit lock is enough.
 func (p *Copier) Copy(b *Book, active []core.Xid, xmax core.Xid, order Order) *Copy {
@@ -65,7 +62,7 @@ func (p *Copier) Copy(b *Book, active []core.Xid, xmax core.Xid, order Order) *C
 		return c
 	}
 	if p.used == len(p.slab) {
-		p.slab, p.used = make([]Copy, slabCopies), 0
+		p.slab, p.used = make([]Copy, ledger.SlabCopies), 0
 	}
 	c := &p.slab[p.used]
 	p.used++
@@ -86,7 +83,7 @@ func newList(b *Book, xids []core.Xid, order Order) *list {
 
 // equal is slices.Equal at the speed of a memory copy: only array comparison is vectorized.
 func equal(a, b []core.Xid) bool {
-	const n = 64
+	const n = ledger.CompareBlock
 	for len(a) >= n && len(a) == len(b) && *(*[n]core.Xid)(a) == *(*[n]core.Xid)(b) {
 		a, b = a[n:], b[n:]
 	}

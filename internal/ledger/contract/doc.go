@@ -11,6 +11,3 @@ package contract
 
 // Pad separates fields by two cache lines, which some processors fetch together.
 type Pad [128]byte
-
-// MaxSpare bounds a free list of guard records, so that a burst's memory is returned.
-const MaxSpare = 32

@@ -1,0 +1,10 @@
+//go:build sim || invariants
+
+package ledger
+
+const (
+	maxMove, shrinkRatio, fewPrunes, filterWords, maxRecent, steadySlots = 4, 4, 1, 1, 2, 4
+	SmallBuffer, MaxSpares, InlineXids, FirstRoom                        = 4, 2, 2, 2
+	CopyWindow, SlabCopies, CompareBlock                                 = 2, 2, 2
+	NearbySlots, ShardXids, PageXids, EvictionSteps, MinWalk             = 2, 1, 3, 4, 2
+)
