@@ -65,7 +65,7 @@ func (a *Aborts) Add(x core.Xid, lastPrune uint64) {
 }
 
 // Has reports whether x is there, forgotten or not. It only reads, as do
-// Aborted, Bounds, Len, Stale, Pinned, AppendTo, Committed and RolledBack.
+// Aborted, Skip, Bounds, Len, Stale, Pinned, AppendTo, Committed and RolledBack.
 func (a *Aborts) Has(x core.Xid) bool {
 	return x >= a.lo && a.aborted.intersects(a.class.word(x)) || a.Stale() && a.stale.get(x) != nil
 }
@@ -76,6 +76,17 @@ func (a *Aborts) Aborted(x core.Xid) bool {
 		return false
 	}
 	return x > a.maxForgotten || a.aborted.intersects(a.class.word(x))
+}
+
+// Skip returns an Xid of the class above x such that all between the two count as aborted.
+// It passes a run of aborts one word at a time.
+func (a *Aborts) Skip(x core.Xid) core.Xid {
+	x += 1 << a.class.Shift
+	w := a.class.word(x)
+	if b := a.aborted.words.get(w.key); b != nil {
+		x += core.Xid(bits.TrailingZeros64(^(*b >> bits.TrailingZeros64(w.bits)))) << a.class.Shift
+	}
+	return x
 }
 
 // Bounds returns the smallest and the largest Xid that count as aborted, or an empty range.

@@ -55,11 +55,7 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 			return x
 		}
 	}
-	x := max(from, g.bound) // a gap has no CSN, but is hidden if it begins here or later
-	for x < limit && m.book.Outcome(x) == core.Aborted {
-		x++
-	}
-	return min(x, limit)
+	return m.book.FirstCommitted(max(from, g.bound), limit) // a gap has no CSN, but is hidden if it begins here or later
 }
 
 // RetainSnapshot implements [core.Retainer].

@@ -42,7 +42,7 @@ func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
 			}
 		}
 	}
-	for x := max(w.rest, from); x < limit; x++ {
+	for x := max(w.rest, from); x < limit; x = s.aborts.Skip(x) {
 		if !s.passes(x) {
 			return x
 		}
@@ -96,7 +96,7 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 // RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
 // horizon has passed s, or an xid was pruned since s was taken. It costs O(log
 // guards). Unless a guard at least as old as s is live, it also scans the aborted
-// Xids that are invisible to s.
+// Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

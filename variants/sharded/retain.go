@@ -74,7 +74,7 @@ func (h *hidden) floor(from, limit core.Xid) core.Xid {
 			switch x := w.seek(h.m.after(k, from)); {
 			case x >= limit:
 			case h.m.passes(h.m.shards[k].fates.Read(), x):
-				w.seek(x + h.m.stride())
+				w.seek(h.m.shards[k].fates.Read().aborts.Skip(x))
 				moved = true
 			default:
 				limit = x
@@ -142,7 +142,7 @@ func (m *Manager) Retain(self core.Xid) core.Guard {
 // RetainSnapshot implements [core.Retainer]. It fails exactly if a returned
 // horizon has passed s, or an xid was pruned since s was taken. It costs O(log
 // guards). Unless a guard at least as old as s is live, it also takes all locks
-// and scans the aborted Xids that are invisible to s.
+// and scans the aborted Xids that are invisible to s, consecutive ones 64 at a time.
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	m.horizon.Lock()
 	defer m.horizon.Unlock()

@@ -63,6 +63,15 @@ func (b *Book) Outcome(x core.Xid) core.Status {
 	return core.Committed
 }
 
+// FirstCommitted returns the smallest committed xid in [from, limit), or limit. No xid below
+// limit is active.
+func (b *Book) FirstCommitted(from, limit core.Xid) core.Xid {
+	for from < limit && b.Outcome(from) == core.Aborted {
+		from = b.state.Read().aborts.Skip(from)
+	}
+	return min(from, limit)
+}
+
 // OldestAborted returns the smallest aborted xid, or a value above every xid.
 func (b *Book) OldestAborted() core.Xid {
 	x, _ := b.state.Read().aborts.Bounds()

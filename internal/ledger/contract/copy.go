@@ -81,6 +81,19 @@ func newList(b *Book, xids []core.Xid, order Order) *list {
 	return l
 }
 
+// covering returns a part of l that has all its xids in [from, limit).
+func (l *list) covering(from, limit core.Xid) []core.Xid {
+	switch {
+	case from > l.max || limit <= l.min:
+		return nil
+	case l.order == Sorted:
+		i, _ := ledger.Find(l.xids, from)
+		n, _ := ledger.Find(l.xids[i:], limit)
+		return l.xids[i : i+n]
+	}
+	return l.xids
+}
+
 // equal is slices.Equal at the speed of a memory copy: only array comparison is vectorized.
 func equal(a, b []core.Xid) bool {
 	const n = ledger.CompareBlock
@@ -138,10 +151,10 @@ func (c *Copy) unfinished(x core.Xid) bool {
 	return slices.Contains(xids, x)
 }
 
-// listed yields the unfinished xids below xmax in any order.
-func (c *Copy) listed() iter.Seq[core.Xid] {
+// listed yields older, which is a part of c's list, and then the xids of the bitmap.
+func (c *Copy) listed(older []core.Xid) iter.Seq[core.Xid] {
 	return func(yield func(core.Xid) bool) {
-		for _, x := range c.older.xids {
+		for _, x := range older {
 			if !yield(x) {
 				return
 			}
@@ -169,7 +182,7 @@ func (c *Copy) RolledBack(x core.Xid, at uint64) (bool, error) { return c.older.
 
 // InProgress implements [core.View].
 func (c *Copy) InProgress(_, high core.Xid, _ uint64) (core.XidSet, error) {
-	set := slices.Sorted(c.listed())
+	set := slices.Sorted(c.listed(c.older.xids))
 	for x := c.xmax; x < high; x++ {
 		set = append(set, x)
 	}
@@ -185,14 +198,13 @@ func (c *Copy) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 // FirstHidden implements [Reader].
 func (c *Copy) FirstHidden(from, limit core.Xid) core.Xid {
 	b := c.older.book
-	for x := range c.listed() {
+	for x := range c.listed(c.older.covering(from, limit)) {
 		if from <= x && x < limit && b.Outcome(x) == core.Committed {
 			limit = x
+			if c.older.order == Sorted && x <= c.older.max {
+				break // every xid that follows is larger
+			}
 		}
 	}
-	x := max(from, c.xmax)
-	for x < limit && b.Outcome(x) == core.Aborted {
-		x++
-	}
-	return min(x, limit)
+	return b.FirstCommitted(max(from, c.xmax), limit)
 }
