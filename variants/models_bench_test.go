@@ -56,7 +56,7 @@ func payingAgain(m core.Manager, cost func(i int)) (without, with func(int)) {
 
 func connectionCost(open func() contract.Model) (without, with func(int)) {
 	var connections contract.Connections[int]
-	connections.Init(contract.MaxConnections)
+	connections.Init(0)
 	return payingAgain(open(), func(int) { connections.Acquire().Unlock() })
 }
 

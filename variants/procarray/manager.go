@@ -45,7 +45,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // the number of connections, each of which caches a snapshot; default and maximum 64
+	Connections  int // the number of connections, each of which caches a snapshot; at most 1,024; default GOMAXPROCS, at least 64
 	IdleSlots    int // the array is not compacted while at most this many slots are free; default 16
 	Serializable contract.SSIOptions
 }
@@ -58,7 +58,7 @@ func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.procArrayLock, m.status)
-	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
+	m.connections.Init(o.Connections)
 	m.array.Write().compact(0)
 	m.nextXid.Store(1)
 	*m.xmax.Write() = 1

@@ -43,7 +43,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // the number of connections, each of which keeps read views for reuse; default and maximum 64
+	Connections  int // the number of connections, each of which keeps read views for reuse; at most 1,024; default GOMAXPROCS, at least 64
 	Shards       int // shards of the active-transaction map, rounded up to a power of two; default 256
 	Serializable contract.SSIOptions
 }
@@ -56,7 +56,7 @@ func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.mutex, m.status)
-	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
+	m.connections.Init(o.Connections)
 	for i := range m.shards {
 		*m.shards[i].active.Write() = m.shards[i].inline[:0]
 	}

@@ -2,20 +2,21 @@ package contract
 
 import (
 	"math/bits"
+	"runtime"
 
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )
 
 // MaxConnections is the largest size of a [Connections].
-const MaxConnections = 64
+const MaxConnections = 1024
 
 // Connections lends per-connection state for the length of a call. A goroutine tends to
 // get the same connection each time, so its mutex stays in that processor's cache.
 // Connections are locked before any lock of the model.
 type Connections[S any] struct {
 	all     []Connection[S]
-	opened  atomic.Uint64 // a bit for each connection ever used; written under opening
+	opened  [MaxConnections / 64]atomic.Uint64 // a bit for each connection ever used; written under opening
 	opening sync.Mutex
 }
 
@@ -27,7 +28,11 @@ type Connection[S any] struct {
 }
 
 // Init makes n connections, rounded up to a power of two from 1 to MaxConnections.
+// If n is 0, it makes one for each CPU, and at least 64.
 func (cs *Connections[S]) Init(n int) {
+	if n == 0 {
+		n = max(runtime.GOMAXPROCS(0), 64)
+	}
 	cs.all = make([]Connection[S], PowerOfTwo(min(n, MaxConnections)))
 }
 
@@ -38,9 +43,9 @@ func PowerOfTwo(n int) int { return 1 << bits.Len(uint(max(n, 1)-1)) }
 func (cs *Connections[S]) Acquire() *Connection[S] {
 	n := len(cs.all)
 	for i, left := sync.Local(n), n-1; ; i, left = (i+1)&(n-1), left-1 {
-		if bit := uint64(1) << (i % MaxConnections); cs.opened.Load()&bit == 0 {
+		if set, bit := &cs.opened[uint(i)%MaxConnections/64], uint64(1)<<(uint(i)%64); set.Load()&bit == 0 {
 			cs.opening.Lock()
-			cs.opened.Store(cs.opened.Load() | bit)
+			set.Store(set.Load() | bit)
 			cs.opening.Unlock()
 		}
 		c := &cs.all[i]
@@ -56,8 +61,12 @@ func (cs *Connections[S]) Acquire() *Connection[S] {
 
 // Opened yields every connection that was acquired before the call, without locking it.
 func (cs *Connections[S]) Opened(yield func(*Connection[S]) bool) {
-	for set := cs.opened.Load(); set != 0 && yield(&cs.all[bits.TrailingZeros64(set)]); {
-		set &= set - 1
+	for first := 0; first < len(cs.all); first += 64 {
+		for set := cs.opened[first/64].Load(); set != 0; set &= set - 1 {
+			if !yield(&cs.all[first+bits.TrailingZeros64(set)]) {
+				return
+			}
+		}
 	}
 }
 
