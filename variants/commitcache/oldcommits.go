@@ -1,6 +1,8 @@
 package commitcache
 
 import (
+	"maps"
+
 	"xidlab/core"
 	"xidlab/internal/ledger"
 	"xidlab/internal/sync"
@@ -16,6 +18,8 @@ type oldCommits struct {
 type oldState struct {
 	floor uint64             // every evicted entry with a larger CSN is in pages
 	pages map[core.Xid]*page // by xid / pageXids
+	swept uint64             // the floor at the last sweep of pages
+	peak  int                // the most pages that this Go map has held at a sweep
 }
 
 const pageXids = ledger.PageXids
@@ -54,7 +58,8 @@ func (o *oldCommits) finishedBy(x core.Xid, at uint64) answer {
 	return discarded
 }
 
-// setFloor discards the pages that have no CSN above floor.
+// setFloor discards the pages that have no CSN above floor. That sweep reads every page, so it
+// waits until the floor has risen by one CSN for each.
 func (o *oldCommits) setFloor(floor uint64, lost *loss) {
 	if floor == o.state.Read().floor {
 		return
@@ -63,6 +68,10 @@ func (o *oldCommits) setFloor(floor uint64, lost *loss) {
 	defer o.mutex.Unlock()
 	s := o.state.Write()
 	s.floor = floor
+	if floor < s.swept+uint64(len(s.pages)) {
+		return
+	}
+	s.swept, s.peak = floor, max(s.peak, len(s.pages))
 	for key, p := range s.pages {
 		if p.newest <= floor {
 			for i, csn := range &p.csns {
@@ -72,7 +81,9 @@ func (o *oldCommits) setFloor(floor uint64, lost *loss) {
 		}
 	}
 	if len(s.pages) == 0 {
-		s.pages = nil // a Go map never shrinks
+		s.pages, s.peak = nil, 0 // a Go map never shrinks
+	} else if ledger.Oversized(len(s.pages), s.peak) {
+		s.pages, s.peak = maps.Collect(maps.All(s.pages)), 0
 	}
 }
 
