@@ -189,7 +189,7 @@ var All = []Variant{
 			Snapshot: "copies the active set; an empty copy is reused until a transaction begins",
 			Blocks:   "Begin, commit, abort and Snapshot share one mutex; writers also lock a shard and the commit list",
 			Order:    "real time",
-			Memory:   "the active set at its peak, unpruned aborts, and a copy per snapshot",
+			Memory:   "the active set, unpruned aborts, and a copy per snapshot",
 			Stale:    "RetainSnapshot fails once the horizon or a prune has passed the snapshot; reads of an unregistered snapshot can fail after a prune",
 		},
 		New: func() core.Manager { return readview.New() },

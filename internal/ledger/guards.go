@@ -48,6 +48,9 @@ type Guard[S any] struct {
 	older, younger *Guard[S]
 }
 
+// Unlisted returns a guard that counts as removed, for [Guards.Move] to enter.
+func Unlisted[S any](state S) Guard[S] { return Guard[S]{State: state, retired: true} }
+
 // Insert enters g, which is new or comes from [Spares.Take]. It costs O(1) for a new snapshot, otherwise O(log n).
 func (l *Guards[S]) Insert(g *Guard[S]) {
 	if l.youngest != nil && l.youngest.At > g.At {
@@ -86,6 +89,28 @@ func (l *Guards[S]) Remove(g *Guard[S]) bool {
 	}
 	g.older, g.younger = nil, nil
 	return true
+}
+
+// Move gives g, which is entered or was removed, the instant at. It
+// costs as much as Insert.
+func (l *Guards[S]) Move(g *Guard[S], at uint64) {
+	last := l.youngest
+	switch {
+	case last == g && g.At <= at:
+		g.At = at
+	case g.younger != nil && last.At <= at: // Remove and Insert within the list, without the calls
+		if g.younger.older = g.older; g.older != nil {
+			g.older.younger = g.younger
+		} else {
+			l.oldest = g.younger
+		}
+		g.At, g.older, g.younger = at, last, nil
+		last.younger, l.youngest = g, g
+	default:
+		l.Remove(g)
+		g.At, g.retired, g.position = at, false, 0
+		l.Insert(g)
+	}
 }
 
 // Oldest returns the guard of the smallest instant, or nil.

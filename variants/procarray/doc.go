@@ -26,7 +26,7 @@
 //   - The API has no connections, so each snapshot borrows one under an uncontended
 //     mutex. Slots belong to transactions and are found by a short search. The array
 //     grows and shrinks with their number, under both locks, so idle connections are
-//     hardly scanned.
+//     hardly scanned. When a large array shrinks, they drop their cached snapshots.
 //   - Snapshots are immutable: the scan buffer is compared with the previous list and
 //     copied if it differs. The list includes the owner, and its newest xids are a bitmap.
 //   - A snapshot also reads nextXid, because its bound must be exact.

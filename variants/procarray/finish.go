@@ -2,6 +2,7 @@ package procarray
 
 import (
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -35,9 +36,13 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 	atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
 
 	if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
+		large := cap(m.array.Read().xids) > ledger.SmallBuffer
 		m.xidGenLock.Lock()
 		m.array.Write().compact(m.running())
 		m.xidGenLock.Unlock()
+		if large {
+			m.connections.WhileIdle((*backend).dropSnapshot)
+		}
 	}
 	return at, nil
 }

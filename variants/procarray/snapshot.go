@@ -26,6 +26,12 @@ type local struct {
 	spare      []*guard
 }
 
+// dropSnapshot frees what b keeps of a large array, which it may not scan again for a long time.
+func (b *backend) dropSnapshot() {
+	l := b.local.Write()
+	l.last, l.xip, l.copier = nil, nil, contract.Copier{}
+}
+
 // Snapshot implements [core.Manager]. It scans the array unless nothing has finished
 // since the connection's previous snapshot.
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {

@@ -9,7 +9,8 @@
 // # Invariants
 //
 //   - I1: while mutex is free, ids holds exactly the active xids, in ascending order.
-//   - I2: every open view is in the list of views, which is ordered by instant.
+//   - I2: every view that is open or can be reopened is in the list of views, which is ordered
+//     by instant.
 //   - I3: a view that lists no xid is current until nextID advances or a prune runs.
 //   - I4: a view from Retain is open before any transaction that is invisible to it
 //     commits.
@@ -27,6 +28,7 @@
 //   - OldestRequired is an exact xid, derived from the oldest open view without cloning it.
 //   - PruneAborted, and a Release that lets a deferred prune run, lock every
 //     connection and the mutex.
+//   - RetainSnapshot keeps a view that is older than the newest in a heap beside the list.
 //   - Pins, checkpoints, unique-key admission and replay take the mutex.
 //
 // Simplifications:
@@ -38,6 +40,8 @@
 //   - A writer closes its view as a reader does, by clearing a flag. The view moves
 //     in the list at its next use instead of at commit. Snapshot never opens its
 //     view, so the end of a statement does not take the mutex.
+//   - A purge takes the outdated closed views that it passes off the list. After a burst, the
+//     vector and the shards shrink, and idle connections drop their copies.
 //   - Every reader without an xid may reuse a view, not only an autocommit reader.
 //   - A subtransaction has an id of its own.
 //   - Locks are Go's. There is no redo log, undo log or lock system.

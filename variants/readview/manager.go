@@ -34,8 +34,8 @@ type Manager struct {
 
 	_     contract.Pad
 	mutex sync.Mutex
-	ids   sync.Cell[[]core.Xid] // rw_trx_ids
-	views sync.Cell[viewList]
+	ids   sync.Cell[[]core.Xid]           // rw_trx_ids
+	views sync.Cell[ledger.Guards[*view]] // I2
 	book  contract.Book
 }
 
@@ -114,12 +114,29 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
+	if ledger.Oversized(len(*ids), cap(*ids)) {
+		m.shrink()
+	}
 	m.mutex.Unlock()
 	m.shard(f.Xid).toggle(f.Xid)
 	for _, x := range f.Subs {
 		m.shard(x).toggle(x)
 	}
 	return at, nil
+}
+
+// shrink frees the vector of a burst, and the copies of it that idle connections keep. It
+// needs mutex.
+func (m *Manager) shrink() {
+	ids := m.ids.Write()
+	*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
+	m.connections.WhileIdle(func(state *sync.Cell[session]) {
+		s := state.Write()
+		for _, v := range s.closed {
+			v.unlist()
+		}
+		s.copier = contract.Copier{}
+	})
 }
 
 // remove is slices.Delete of one element, without a call for the last.

@@ -20,60 +20,38 @@ func (m *Manager) horizon() core.Xid {
 	if ids := *m.ids.Read(); len(ids) > 0 {
 		h = ids[0]
 	}
-	oldest, _ := m.views.Read().oldestOpen()
-	return m.book.Horizon(h, oldest)
+	return m.book.Horizon(h, m.oldestReader())
+}
+
+// oldestReader returns the ids of the oldest view that is open or can be reopened, or nil.
+// It takes the older views off the list, so that no purge passes them again. A closed view
+// that can be reopened is current (I3), so neither it nor a newer view lowers the horizon.
+// It needs mutex, under which nextID is constant.
+func (m *Manager) oldestReader() contract.Reader {
+	views := m.views.Write()
+	for e := views.Oldest(); e != nil; e = views.Oldest() {
+		if v := e.State; v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
+			return v.ids
+		}
+		views.Remove(e)
+	}
+	return nil
 }
 
 // PruneAborted implements [core.Pruner].
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 	m.connections.Exclusively(&m.mutex, func() {
-		_, at := m.views.Read().oldestOpen()
-		forgotten = m.book.Prune(below, at)
+		forgotten = m.book.Prune(below, m.oldestOpen())
 	})
 	return forgotten
 }
 
-// A viewList holds open and closed views in the order of their instants (I2).
-type viewList struct{ oldest, newest *view }
-
-// oldestOpen returns the ids of the oldest open view and its instant.
-func (l *viewList) oldestOpen() (contract.Reader, uint64) {
-	for v := l.oldest; v != nil; v = v.newer {
-		if v.open.Load() {
-			return v.ids, v.ids.At()
-		}
+// oldestOpen returns the instant of the oldest open view, and takes the closed views before it
+// off the list. It needs every connection and mutex.
+func (m *Manager) oldestOpen() uint64 {
+	views := m.views.Write()
+	for e := views.Oldest(); e != nil && !e.State.open.Load(); e = views.Oldest() {
+		e.State.unlist()
 	}
-	return nil, contract.NoGuard
-}
-
-// place gives v new ids and moves it to their position, in O(1) if they are current.
-func (l *viewList) place(v *view, ids *contract.Copy) {
-	if v.ids != nil {
-		l.unlink(v)
-	}
-	v.ids, v.older, v.newer = ids, l.newest, nil
-	for v.older != nil && v.older.ids.At() > ids.At() {
-		v.older, v.newer = v.older.older, v.older
-	}
-	l.join(v.older, v)
-	l.join(v, v.newer)
-}
-
-func (l *viewList) unlink(v *view) {
-	l.join(v.older, v.newer)
-	v.older, v.newer = nil, nil
-}
-
-// join makes two views adjacent; nil stands for an end of the list.
-func (l *viewList) join(older, newer *view) {
-	if older == nil {
-		l.oldest = newer
-	} else {
-		older.newer = newer
-	}
-	if newer == nil {
-		l.newest = older
-	} else {
-		newer.older = older
-	}
+	return views.Since()
 }

@@ -35,5 +35,8 @@ func (s *shard) toggle(x core.Xid) {
 			*active = slices.Insert(*active, i, x)
 		}
 	}
+	if room := cap(*active); room > len(s.inline) && len(*active) <= room/8 {
+		*active = append(s.inline[:0], *active...) // frees the storage of a burst
+	}
 	s.mutex.Unlock()
 }

@@ -12,7 +12,7 @@ type connection = contract.Connection[sync.Cell[session]]
 
 // A session is the state of one connection.
 type session struct {
-	closed []*view // still in the list of views; the last is used next
+	closed []*view // possibly still in the list of views; the last is used next
 	copier contract.Copier
 }
 
@@ -23,11 +23,17 @@ type view struct {
 	token uint64      // advances at each release; under c
 	open  atomic.Bool // written under c
 
-	ids        *contract.Copy // written under c and mutex; nil until the view is listed
+	ids        *contract.Copy // written under c and mutex; if nil, the view is not listed
 	lowLimitNo uint64         // likewise; see Manager.enlist
 
-	older, newer *view // under mutex
-	_            [64]byte
+	entry ledger.Guard[*view] // under mutex
+	_     [64]byte
+}
+
+func newView(m *Manager, c *connection) *view {
+	v := &view{m: m, c: c}
+	v.entry = ledger.Unlisted(v)
+	return v
 }
 
 // Snapshot implements [core.Manager]. It prepares a read view but does not mark it as
@@ -62,7 +68,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	return g
 }
 
-// RetainSnapshot implements [core.Retainer] in O(views).
+// RetainSnapshot implements [core.Retainer] in O(log views).
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	ids := m.book.CopyOf(s)
 	if ids == nil {
@@ -76,7 +82,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	if m.book.TooOld(ids) {
 		return core.Guard{}, core.ErrTooOld
 	}
-	m.views.Write().place(v, ids)
+	v.place(ids)
 	v.open.Store(true)
 	v.lend(&g)
 	return g, nil
@@ -86,7 +92,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 func (m *Manager) closedView(c *connection) *view {
 	s := c.State.Write()
 	if len(s.closed) == 0 {
-		s.closed = append(s.closed, &view{m: m, c: c})
+		s.closed = append(s.closed, newView(m, c))
 	}
 	return s.closed[len(s.closed)-1]
 }
@@ -119,7 +125,20 @@ func (m *Manager) reopen(v *view) bool {
 func (m *Manager) prepare(v *view) {
 	v.lowLimitNo = m.minNo.Load()
 	ids := v.c.State.Write().copier.Copy(&m.book, *m.ids.Read(), m.PeekNext(), contract.Sorted)
-	m.views.Write().place(v, ids)
+	v.place(ids)
+}
+
+// place gives v new ids and moves it to their position, in O(1) if they are current. Like
+// unlist, it needs v's connection and mutex.
+func (v *view) place(ids *contract.Copy) {
+	v.ids = ids
+	v.m.views.Write().Move(&v.entry, ids.At())
+}
+
+// unlist takes v, which is closed, off the list. It must be prepared before its next use.
+func (v *view) unlist() {
+	v.m.views.Write().Remove(&v.entry)
+	v.ids = nil
 }
 
 // Release implements [core.Holder]. It only clears a flag, unless a prune waits for v or
@@ -146,8 +165,7 @@ func (v *view) Release(token uint64) (released bool) {
 	m.connections.Exclusively(&m.mutex, func() {
 		if released = v.token == token; released {
 			v.close()
-			_, at := m.views.Read().oldestOpen()
-			m.book.Settle(at)
+			m.book.Settle(m.oldestOpen())
 		}
 	})
 	return released
@@ -160,7 +178,7 @@ func (v *view) close() {
 	v.token++
 	v.open.Store(false)
 	if v.surplus() {
-		v.m.views.Write().unlink(v)
+		v.unlist()
 		return
 	}
 	s := v.c.State.Write()

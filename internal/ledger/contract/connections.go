@@ -70,6 +70,17 @@ func (cs *Connections[S]) Opened(yield func(*Connection[S]) bool) {
 	}
 }
 
+// WhileIdle calls f for each opened connection that is free, and holds it meanwhile. It never
+// waits, so the caller may hold any lock.
+func (cs *Connections[S]) WhileIdle(f func(*S)) {
+	for c := range cs.Opened {
+		if c.TryLock() {
+			f(&c.State)
+			c.Unlock()
+		}
+	}
+}
+
 // Exclusively calls f with every connection and then lock held.
 func (cs *Connections[S]) Exclusively(lock Locker, f func()) {
 	cs.opening.Lock()
