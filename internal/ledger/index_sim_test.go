@@ -51,5 +51,5 @@ func TestIndexBesideWriter(t *testing.T) {
 }
 
 func TestMutants(t *testing.T) {
-	mutationtest.Mutate(t, ".", "ledger.mutants", "sim").Kill(t, "TestIndexBesideWriter|TestAbortsModel|TestSortedMap|TestSortedMapAsQueue|TestOldAbortMovesFewWords|TestRemovalFromPushedSet")
+	mutationtest.Mutate(t, ".", "ledger.mutants", "sim").Kill(t, "TestIndexBesideWriter|TestAbortsModel|TestSortedMap|TestSortedMapAsQueue|TestOldAbortMovesFewWords|TestRemovalFromPushedSet|TestSkip")
 }

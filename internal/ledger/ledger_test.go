@@ -263,3 +263,49 @@ func TestGuards(t *testing.T) {
 		}
 	}
 }
+
+// TestSkip: a run of aborts takes one step for each word, and ends at the first other Xid.
+func TestSkip(t *testing.T) {
+	for _, class := range []Class{{}, {3, 5}} {
+		nth := func(i core.Xid) core.Xid { return i<<class.Shift | class.Rest }
+		for _, end := range []core.Xid{2, 3, 63, 64, 65, 640} {
+			a := NewAborts(class, new(Index))
+			for i := core.Xid(1); i < end+3; i++ {
+				if i != end {
+					a.Add(nth(i), 0)
+				}
+			}
+			x, steps := nth(1), core.Xid(0)
+			for ; a.Aborted(x); steps++ {
+				x = a.Skip(x)
+			}
+			if x != nth(end) || steps > 1+end/64 {
+				t.Errorf("class %v: %d steps lead to %d, want at most %d to %d", class, steps, x, 1+end/64, nth(end))
+			}
+		}
+	}
+}
+
+// TestGuardsMove compares the oldest instant with that of a map, while guards move and leave.
+func TestGuardsMove(t *testing.T) {
+	rng := rand.New(rand.NewPCG(7, 7))
+	var l Guards[int]
+	guards := slices.Repeat([]Guard[int]{Unlisted(0)}, 6)
+	live := map[int]uint64{}
+	for now := uint64(10); now < 5000; now++ {
+		if i := rng.IntN(len(guards)); rng.IntN(3) == 0 {
+			l.Remove(&guards[i])
+			delete(live, i)
+		} else {
+			live[i] = now - rng.Uint64N(2)*rng.Uint64N(10)
+			l.Move(&guards[i], live[i])
+		}
+		want := uint64(math.MaxUint64)
+		for _, at := range live {
+			want = min(want, at)
+		}
+		if l.Since() != want {
+			t.Fatalf("at %d the oldest guard is of %d, want %d", now, l.Since(), want)
+		}
+	}
+}

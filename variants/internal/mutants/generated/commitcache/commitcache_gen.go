@@ -8,6 +8,7 @@ package commitcache
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"xidlab/core"
 	"xidlab/internal/fault"
@@ -206,11 +207,7 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 				return x
 			}
 		}
-		x := max(from, g.bound)
-		for x < limit && m.book.Outcome(x) == core.Aborted {
-			x++
-		}
-		return min(x, limit)
+		return m.book.FirstCommitted(max(from, g.bound), limit)
 	case "commitcache/walk-ends-at-gap":
 		m := g.m
 		from = max(from, g.minUncommitted)
@@ -225,11 +222,7 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 				return x
 			}
 		}
-		x := max(from, g.bound)
-		for x < limit && m.book.Outcome(x) == core.Aborted {
-			x++
-		}
-		return min(x, limit)
+		return m.book.FirstCommitted(max(from, g.bound), limit)
 	default:
 		m := g.m
 		from = max(from, g.minUncommitted)
@@ -244,11 +237,7 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 				return x
 			}
 		}
-		x := max(from, g.bound)
-		for x < limit && m.book.Outcome(x) == core.Aborted {
-			x++
-		}
-		return min(x, limit)
+		return m.book.FirstCommitted(max(from, g.bound), limit)
 	}
 }
 
@@ -316,7 +305,7 @@ func With(o Options) *Manager {
 	m := &Manager{cache: newCache(cmp.Or(o.Entries, 1<<16))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.prepared.below}, o.Serializable)
 	m.book.Init(&m.commitQueue, m.status)
-	m.step = uint64(len(m.cache) / 100)
+	m.step = uint64(len(m.cache) / ledger.EvictionSteps)
 	m.nextXid.Store(1)
 	m.oldestAborted.Store(uint64(noXid))
 	m.prepared.top.Store(uint64(noXid))
@@ -470,9 +459,11 @@ type oldCommits struct {
 type oldState struct {
 	floor uint64
 	pages map[core.Xid]*page
+	swept uint64
+	peak  int
 }
 
-const pageXids = 63
+const pageXids = ledger.PageXids
 
 type page struct {
 	csns   [pageXids]uint64
@@ -531,6 +522,10 @@ func (o *oldCommits) setFloor(floor uint64, lost *loss) {
 	defer o.mutex.Unlock()
 	s := o.state.Write()
 	s.floor = floor
+	if floor < s.swept+uint64(len(s.pages)) {
+		return
+	}
+	s.swept, s.peak = floor, max(s.peak, len(s.pages))
 	for key, p := range s.pages {
 		if p.newest <= floor {
 			for i, csn := range &p.csns {
@@ -540,7 +535,9 @@ func (o *oldCommits) setFloor(floor uint64, lost *loss) {
 		}
 	}
 	if len(s.pages) == 0 {
-		s.pages = nil
+		s.pages, s.peak = nil, 0
+	} else if ledger.Oversized(len(s.pages), s.peak) {
+		s.pages, s.peak = maps.Collect(maps.All(s.pages)), 0
 	}
 }
 
@@ -772,7 +769,7 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 }
 
 func (m *Manager) longWalk() core.Xid {
-	return core.Xid(max(len(m.cache)/16, 8))
+	return core.Xid(max(len(m.cache)/16, ledger.MinWalk))
 }
 
 func (m *Manager) finishedAfter(at uint64, from, limit core.Xid) (xids []core.Xid) {
@@ -922,7 +919,7 @@ func (g *guard) unregister(token uint64) bool {
 	}
 	g.token++
 	list.guards.Remove(&g.entry)
-	if len(list.spare) < contract.MaxSpare {
+	if len(list.spare) < ledger.MaxSpares {
 		list.spare = append(list.spare, g)
 	}
 	return true

@@ -11,6 +11,7 @@ import (
 	"iter"
 	"math"
 	"math/bits"
+	"runtime"
 	"slices"
 	"xidlab/core"
 	"xidlab/internal/fault"
@@ -62,6 +63,13 @@ func (b *Book) Outcome(x core.Xid) core.Status {
 		return core.Aborted
 	}
 	return core.Committed
+}
+
+func (b *Book) FirstCommitted(from, limit core.Xid) core.Xid {
+	for from < limit && b.Outcome(from) == core.Aborted {
+		from = b.state.Read().aborts.Skip(from)
+	}
+	return min(from, limit)
 }
 
 func (b *Book) OldestAborted() core.Xid {
@@ -174,11 +182,11 @@ func (b *Book) Settle(oldest uint64) (forgotten int) {
 	}
 }
 
-const MaxConnections = 64
+const MaxConnections = 1024
 
 type Connections[S any] struct {
 	all     []Connection[S]
-	opened  atomic.Uint64
+	opened  [MaxConnections / 64]atomic.Uint64
 	opening sync.Mutex
 }
 
@@ -189,6 +197,9 @@ type Connection[S any] struct {
 }
 
 func (cs *Connections[S]) Init(n int) {
+	if n == 0 {
+		n = max(runtime.GOMAXPROCS(0), 64)
+	}
 	cs.all = make([]Connection[S], PowerOfTwo(min(n, MaxConnections)))
 }
 
@@ -199,9 +210,9 @@ func PowerOfTwo(n int) int {
 func (cs *Connections[S]) Acquire() *Connection[S] {
 	n := len(cs.all)
 	for i, left := sync.Local(n), n-1; ; i, left = (i+1)&(n-1), left-1 {
-		if bit := uint64(1) << (i % MaxConnections); cs.opened.Load()&bit == 0 {
+		if set, bit := &cs.opened[uint(i)%MaxConnections/64], uint64(1)<<(uint(i)%64); set.Load()&bit == 0 {
 			cs.opening.Lock()
-			cs.opened.Store(cs.opened.Load() | bit)
+			set.Store(set.Load() | bit)
 			cs.opening.Unlock()
 		}
 		c := &cs.all[i]
@@ -216,8 +227,21 @@ func (cs *Connections[S]) Acquire() *Connection[S] {
 }
 
 func (cs *Connections[S]) Opened(yield func(*Connection[S]) bool) {
-	for set := cs.opened.Load(); set != 0 && yield(&cs.all[bits.TrailingZeros64(set)]); {
-		set &= set - 1
+	for first := 0; first < len(cs.all); first += 64 {
+		for set := cs.opened[first/64].Load(); set != 0; set &= set - 1 {
+			if !yield(&cs.all[first+bits.TrailingZeros64(set)]) {
+				return
+			}
+		}
+	}
+}
+
+func (cs *Connections[S]) WhileIdle(f func(*S)) {
+	for c := range cs.Opened {
+		if c.TryLock() {
+			f(&c.State)
+			c.Unlock()
+		}
 	}
 }
 
@@ -243,7 +267,7 @@ type Copy struct {
 	at     uint64
 }
 
-const window = 64
+const window = ledger.CopyWindow
 
 type list struct {
 	book     *Book
@@ -265,8 +289,6 @@ type Copier struct {
 	used int
 }
 
-const slabCopies = 12
-
 func (p *Copier) Copy(b *Book, active []core.Xid, xmax core.Xid, order Order) *Copy {
 	var recent uint64
 	n := len(active)
@@ -279,7 +301,7 @@ func (p *Copier) Copy(b *Book, active []core.Xid, xmax core.Xid, order Order) *C
 		return c
 	}
 	if p.used == len(p.slab) {
-		p.slab, p.used = make([]Copy, slabCopies), 0
+		p.slab, p.used = make([]Copy, ledger.SlabCopies), 0
 	}
 	c := &p.slab[p.used]
 	p.used++
@@ -298,12 +320,33 @@ func newList(b *Book, xids []core.Xid, order Order) *list {
 	return l
 }
 
-func equal(a, b []core.Xid) bool {
-	const n = 64
-	for len(a) >= n && len(a) == len(b) && *(*[n]core.Xid)(a) == *(*[n]core.Xid)(b) {
-		a, b = a[n:], b[n:]
+func (l *list) covering(from, limit core.Xid) []core.Xid {
+	switch {
+	case from > l.max || limit <= l.min:
+		return nil
+	case l.order == Sorted:
+		i, _ := ledger.Find(l.xids, from)
+		n, _ := ledger.Find(l.xids[i:], limit)
+		return l.xids[i : i+n]
 	}
-	return slices.Equal(a, b)
+	return l.xids
+}
+
+func equal(a, b []core.Xid) bool {
+	switch fault.On {
+	case "contract/block-not-compared":
+		const n = ledger.CompareBlock
+		for len(a) >= n && len(a) == len(b) {
+			a, b = a[n:], b[n:]
+		}
+		return slices.Equal(a, b)
+	default:
+		const n = ledger.CompareBlock
+		for len(a) >= n && len(a) == len(b) && *(*[n]core.Xid)(a) == *(*[n]core.Xid)(b) {
+			a, b = a[n:], b[n:]
+		}
+		return slices.Equal(a, b)
+	}
 }
 
 func (b *Book) CopyOf(s core.Snapshot) *Copy {
@@ -357,9 +400,9 @@ func (c *Copy) unfinished(x core.Xid) bool {
 	return slices.Contains(xids, x)
 }
 
-func (c *Copy) listed() iter.Seq[core.Xid] {
+func (c *Copy) listed(older []core.Xid) iter.Seq[core.Xid] {
 	return func(yield func(core.Xid) bool) {
-		for _, x := range c.older.xids {
+		for _, x := range older {
 			if !yield(x) {
 				return
 			}
@@ -386,7 +429,7 @@ func (c *Copy) RolledBack(x core.Xid, at uint64) (bool, error) {
 }
 
 func (c *Copy) InProgress(_, high core.Xid, _ uint64) (core.XidSet, error) {
-	set := slices.Sorted(c.listed())
+	set := slices.Sorted(c.listed(c.older.xids))
 	for x := c.xmax; x < high; x++ {
 		set = append(set, x)
 	}
@@ -400,21 +443,18 @@ func (c *Copy) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []boo
 
 func (c *Copy) FirstHidden(from, limit core.Xid) core.Xid {
 	b := c.older.book
-	for x := range c.listed() {
+	for x := range c.listed(c.older.covering(from, limit)) {
 		if from <= x && x < limit && b.Outcome(x) == core.Committed {
 			limit = x
+			if c.older.order == Sorted && x <= c.older.max {
+				break
+			}
 		}
 	}
-	x := max(from, c.xmax)
-	for x < limit && b.Outcome(x) == core.Aborted {
-		x++
-	}
-	return min(x, limit)
+	return b.FirstCommitted(max(from, c.xmax), limit)
 }
 
 type Pad [128]byte
-
-const MaxSpare = 32
 
 type Finish struct {
 	Kind Kind
@@ -776,4 +816,4 @@ func (f *Frontend) excluded() (core.Xid, core.XidSet) {
 	}
 }
 
-const Edits = 0x47ba4b27b7f61a62
+const Edits = 0x409aa74618f64c65

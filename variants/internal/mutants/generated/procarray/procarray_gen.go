@@ -75,7 +75,7 @@ func (a *array) extend(x core.Xid) *atomic.Uint64 {
 }
 
 func (a *array) compact(running int) {
-	size := contract.PowerOfTwo(max(running+running/2, 16))
+	size := contract.PowerOfTwo(max(running+running/2, ledger.FirstRoom))
 	old, n := a.xids, 0
 	a.xids, a.hints = make([]atomic.Uint64, size), make([]int32, size)
 	for i := range old {
@@ -115,7 +115,11 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 		*m.xmax.Write() = xmax
 		atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
 		if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
+			large := cap(m.array.Read().xids) > ledger.SmallBuffer
 			m.array.Write().compact(m.running())
+			if large {
+				m.connections.WhileIdle((*backend).dropSnapshot)
+			}
 		}
 		return at, nil
 	default:
@@ -133,9 +137,13 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 		*m.xmax.Write() = xmax
 		atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
 		if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
+			large := cap(m.array.Read().xids) > ledger.SmallBuffer
 			m.xidGenLock.Lock()
 			m.array.Write().compact(m.running())
 			m.xidGenLock.Unlock()
+			if large {
+				m.connections.WhileIdle((*backend).dropSnapshot)
+			}
 		}
 		return at, nil
 	}
@@ -282,7 +290,7 @@ func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.procArrayLock, m.status)
-	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
+	m.connections.Init(o.Connections)
 	m.array.Write().compact(0)
 	m.nextXid.Store(1)
 	*m.xmax.Write() = 1
@@ -333,13 +341,12 @@ func (m *Manager) Begin() core.Xid {
 }
 
 func (m *Manager) freeSlot() *atomic.Uint64 {
-	const nearby = 16
 	xids := m.array.Read().xids
 	for i := len(xids) - 1; i >= 0; i-- {
 		if xids[i].Load() == free {
 			return &xids[i]
 		}
-		if i == len(xids)-nearby && m.running() == len(xids) {
+		if i == len(xids)-ledger.NearbySlots && m.running() == len(xids) {
 			break
 		}
 	}
@@ -533,7 +540,7 @@ func (g *guard) unregister(token uint64) bool {
 	l.registered.Remove(&g.entry)
 	g.entry = ledger.Guard[*contract.Copy]{}
 	g.c.State.publishXmin()
-	if len(l.spare) < contract.MaxSpare {
+	if len(l.spare) < ledger.MaxSpares {
 		l.spare = append(l.spare, g)
 	}
 	return true
@@ -583,6 +590,18 @@ type local struct {
 	copier     contract.Copier
 	registered ledger.Guards[*contract.Copy]
 	spare      []*guard
+}
+
+func (b *backend) dropSnapshot() {
+	switch fault.On {
+	case "procarray/shrink-drops-xmin":
+		b.xmin.Store(nil)
+		l := b.local.Write()
+		l.last, l.xip, l.copier = nil, nil, contract.Copier{}
+	default:
+		l := b.local.Write()
+		l.last, l.xip, l.copier = nil, nil, contract.Copier{}
+	}
 }
 
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
@@ -636,4 +655,4 @@ func (m *Manager) snapshotData(c *connection) *contract.Copy {
 	}
 }
 
-const Edits = 0xed5f97c9e01c8f2e
+const Edits = 0x2b485dc1eaca0ee1

@@ -31,7 +31,7 @@ type Manager struct {
 	_                  contract.Pad
 	mutex              sync.Mutex
 	ids                sync.Cell[[]core.Xid]
-	views              sync.Cell[viewList]
+	views              sync.Cell[ledger.Guards[*view]]
 	book               contract.Book
 }
 
@@ -51,12 +51,11 @@ func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.mutex, m.status)
-	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
+	m.connections.Init(o.Connections)
 	for i := range m.shards {
 		*m.shards[i].active.Write() = m.shards[i].inline[:0]
 	}
-	const room = 16
-	*m.ids.Write(), *m.committers.Write() = make([]core.Xid, 0, room), make([]uint64, 0, room)
+	*m.ids.Write(), *m.committers.Write() = make([]core.Xid, 0, ledger.FirstRoom), make([]uint64, 0, ledger.FirstRoom)
 	m.nextID.Store(1)
 	return m
 }
@@ -122,12 +121,41 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
+	if ledger.Oversized(len(*ids), cap(*ids)) {
+		m.shrink()
+	}
 	m.mutex.Unlock()
 	m.shard(f.Xid).toggle(f.Xid)
 	for _, x := range f.Subs {
 		m.shard(x).toggle(x)
 	}
 	return at, nil
+}
+
+func (m *Manager) shrink() {
+	switch fault.On {
+	case "readview/shrink-loses-ids":
+		ids := m.ids.Write()
+		*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
+		*ids = (*ids)[:0]
+		m.connections.WhileIdle(func(state *sync.Cell[session]) {
+			s := state.Write()
+			for _, v := range s.closed {
+				v.unlist()
+			}
+			s.copier = contract.Copier{}
+		})
+	default:
+		ids := m.ids.Write()
+		*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
+		m.connections.WhileIdle(func(state *sync.Cell[session]) {
+			s := state.Write()
+			for _, v := range s.closed {
+				v.unlist()
+			}
+			s.copier = contract.Copier{}
+		})
+	}
 }
 
 func remove[T ~uint64](s *[]T, i int) {
@@ -184,79 +212,53 @@ func (m *Manager) horizon() core.Xid {
 	if ids := *m.ids.Read(); len(ids) > 0 {
 		h = ids[0]
 	}
-	oldest, _ := m.views.Read().oldestOpen()
-	return m.book.Horizon(h, oldest)
+	return m.book.Horizon(h, m.oldestReader())
+}
+
+func (m *Manager) oldestReader() contract.Reader {
+	switch fault.On {
+	case "readview/current-view-unlisted":
+		views := m.views.Write()
+		for e := views.Oldest(); e != nil; e = views.Oldest() {
+			if v := e.State; v.open.Load() {
+				return v.ids
+			}
+			views.Remove(e)
+		}
+		return nil
+	default:
+		views := m.views.Write()
+		for e := views.Oldest(); e != nil; e = views.Oldest() {
+			if v := e.State; v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
+				return v.ids
+			}
+			views.Remove(e)
+		}
+		return nil
+	}
 }
 
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 	switch fault.On {
 	case "readview/prune-beside-close":
 		new(contract.Connections[session]).Exclusively(&m.mutex, func() {
-			_, at := m.views.Read().oldestOpen()
-			forgotten = m.book.Prune(below, at)
+			forgotten = m.book.Prune(below, m.oldestOpen())
 		})
 		return forgotten
 	default:
 		m.connections.Exclusively(&m.mutex, func() {
-			_, at := m.views.Read().oldestOpen()
-			forgotten = m.book.Prune(below, at)
+			forgotten = m.book.Prune(below, m.oldestOpen())
 		})
 		return forgotten
 	}
 }
 
-type viewList struct{ oldest, newest *view }
-
-func (l *viewList) oldestOpen() (contract.Reader, uint64) {
-	for v := l.oldest; v != nil; v = v.newer {
-		if v.open.Load() {
-			return v.ids, v.ids.At()
-		}
+func (m *Manager) oldestOpen() uint64 {
+	views := m.views.Write()
+	for e := views.Oldest(); e != nil && !e.State.open.Load(); e = views.Oldest() {
+		e.State.unlist()
 	}
-	return nil, contract.NoGuard
-}
-
-func (l *viewList) place(v *view, ids *contract.Copy) {
-	switch fault.On {
-	case "readview/old-view-in-front":
-		if v.ids != nil {
-			l.unlink(v)
-		}
-		v.ids, v.older, v.newer = ids, l.newest, nil
-		for false {
-			v.older, v.newer = v.older.older, v.older
-		}
-		l.join(v.older, v)
-		l.join(v, v.newer)
-	default:
-		if v.ids != nil {
-			l.unlink(v)
-		}
-		v.ids, v.older, v.newer = ids, l.newest, nil
-		for v.older != nil && v.older.ids.At() > ids.At() {
-			v.older, v.newer = v.older.older, v.older
-		}
-		l.join(v.older, v)
-		l.join(v, v.newer)
-	}
-}
-
-func (l *viewList) unlink(v *view) {
-	l.join(v.older, v.newer)
-	v.older, v.newer = nil, nil
-}
-
-func (l *viewList) join(older, newer *view) {
-	if older == nil {
-		l.oldest = newer
-	} else {
-		older.newer = newer
-	}
-	if newer == nil {
-		l.newest = older
-	} else {
-		newer.older = older
-	}
+	return views.Since()
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
@@ -313,7 +315,7 @@ func (m *Manager) delist(no uint64) {
 type shard struct {
 	mutex  sync.Mutex
 	active sync.Cell[[]core.Xid]
-	inline [12]core.Xid
+	inline [ledger.ShardXids]core.Xid
 }
 
 func (m *Manager) shard(x core.Xid) *shard {
@@ -335,6 +337,9 @@ func (s *shard) toggle(x core.Xid) {
 			*active = slices.Insert(*active, i, x)
 		}
 	}
+	if room := cap(*active); room > len(s.inline) && len(*active) <= room/8 {
+		*active = append(s.inline[:0], *active...)
+	}
 	s.mutex.Unlock()
 }
 
@@ -346,14 +351,20 @@ type session struct {
 }
 
 type view struct {
-	m            *Manager
-	c            *connection
-	token        uint64
-	open         atomic.Bool
-	ids          *contract.Copy
-	lowLimitNo   uint64
-	older, newer *view
-	_            [64]byte
+	m          *Manager
+	c          *connection
+	token      uint64
+	open       atomic.Bool
+	ids        *contract.Copy
+	lowLimitNo uint64
+	entry      ledger.Guard[*view]
+	_          [64]byte
+}
+
+func newView(m *Manager, c *connection) *view {
+	v := &view{m: m, c: c}
+	v.entry = ledger.Unlisted(v)
+	return v
 }
 
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
@@ -413,7 +424,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 	if m.book.TooOld(ids) {
 		return core.Guard{}, core.ErrTooOld
 	}
-	m.views.Write().place(v, ids)
+	v.place(ids)
 	v.open.Store(true)
 	v.lend(&g)
 	return g, nil
@@ -422,7 +433,7 @@ func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
 func (m *Manager) closedView(c *connection) *view {
 	s := c.State.Write()
 	if len(s.closed) == 0 {
-		s.closed = append(s.closed, &view{m: m, c: c})
+		s.closed = append(s.closed, newView(m, c))
 	}
 	return s.closed[len(s.closed)-1]
 }
@@ -464,7 +475,23 @@ func (m *Manager) reopen(v *view) bool {
 func (m *Manager) prepare(v *view) {
 	v.lowLimitNo = m.minNo.Load()
 	ids := v.c.State.Write().copier.Copy(&m.book, *m.ids.Read(), m.PeekNext(), contract.Sorted)
-	m.views.Write().place(v, ids)
+	v.place(ids)
+}
+
+func (v *view) place(ids *contract.Copy) {
+	switch fault.On {
+	case "readview/old-view-in-front":
+		v.ids = ids
+		v.m.views.Write().Move(&v.entry, v.m.book.Now())
+	default:
+		v.ids = ids
+		v.m.views.Write().Move(&v.entry, ids.At())
+	}
+}
+
+func (v *view) unlist() {
+	v.m.views.Write().Remove(&v.entry)
+	v.ids = nil
 }
 
 func (v *view) Release(token uint64) (released bool) {
@@ -489,26 +516,25 @@ func (v *view) Release(token uint64) (released bool) {
 	m.connections.Exclusively(&m.mutex, func() {
 		if released = v.token == token; released {
 			v.close()
-			_, at := m.views.Read().oldestOpen()
-			m.book.Settle(at)
+			m.book.Settle(m.oldestOpen())
 		}
 	})
 	return released
 }
 
 func (v *view) surplus() bool {
-	return len(v.c.State.Read().closed) >= contract.MaxSpare
+	return len(v.c.State.Read().closed) >= ledger.MaxSpares
 }
 
 func (v *view) close() {
 	v.token++
 	v.open.Store(false)
 	if v.surplus() {
-		v.m.views.Write().unlink(v)
+		v.unlist()
 		return
 	}
 	s := v.c.State.Write()
 	s.closed = append(s.closed, v)
 }
 
-const Edits = 0x1635b87b069a0ca7
+const Edits = 0x132b26754e0e355d

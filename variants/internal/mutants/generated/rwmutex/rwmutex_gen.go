@@ -511,7 +511,7 @@ func (w *walk) floor(s *state, from, limit core.Xid) core.Xid {
 			}
 		}
 	}
-	for x := max(w.rest, from); x < limit; x++ {
+	for x := max(w.rest, from); x < limit; x = s.aborts.Skip(x) {
 		if !s.passes(x) {
 			return x
 		}
@@ -829,17 +829,15 @@ type view struct {
 	abortedLow, abortedHigh core.Xid
 }
 
-const inlined = 8
-
 func (m *Manager) view(s *state, active int) *view {
 	if v := m.recent.Load(); v != nil && v.at == s.now {
 		return v
 	}
 	var v *view
-	if active <= inlined {
+	if active <= ledger.InlineXids {
 		small := new(struct {
 			view
-			buf [inlined]core.Xid
+			buf [ledger.InlineXids]core.Xid
 		})
 		v = &small.view
 		v.active = s.active.AppendTo(small.buf[:0])
@@ -932,7 +930,7 @@ func (*idle) InProgress(_, _ core.Xid, _ uint64) (core.XidSet, error) {
 	return nil, nil
 }
 
-const bigCopy = 1024
+const bigCopy = ledger.SmallBuffer
 
 func (m *Manager) dropBigCopy(s *state) {
 	if s.active.Len() == bigCopy {

@@ -809,7 +809,7 @@ func (h *hidden) floor(from, limit core.Xid) core.Xid {
 			switch x := w.seek(h.m.after(k, from)); {
 			case x >= limit:
 			case h.m.passes(h.m.shards[k].fates.Read(), x):
-				w.seek(x + h.m.stride())
+				w.seek(h.m.shards[k].fates.Read().aborts.Skip(x))
 				moved = true
 			default:
 				limit = x
@@ -1405,17 +1405,17 @@ type part struct {
 	aborted  struct{ low, high core.Xid }
 }
 
-const small = 8
+const inlineParts = 4
 
 func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 	switch fault.On {
 	case "sharded/copied-shard-by-shard":
 		var v *view
-		if listed <= small && len(m.shards) <= small/2 {
+		if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
 			one := new(struct {
 				view
-				listed [small]core.Xid
-				parts  [small / 2]part
+				listed [ledger.InlineXids]core.Xid
+				parts  [inlineParts]part
 			})
 			v = &one.view
 			v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]
@@ -1435,11 +1435,11 @@ func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
 		return v
 	default:
 		var v *view
-		if listed <= small && len(m.shards) <= small/2 {
+		if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
 			one := new(struct {
 				view
-				listed [small]core.Xid
-				parts  [small / 2]part
+				listed [ledger.InlineXids]core.Xid
+				parts  [inlineParts]part
 			})
 			v = &one.view
 			v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]
