@@ -10,6 +10,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/spec"
 	"xidlab/internal/invariants"
+	"xidlab/internal/ledger"
 	"xidlab/internal/sched"
 	"xidlab/variants/rwmutex"
 	"xidlab/variants/sharded"
@@ -218,7 +219,7 @@ func TestSnapshotAllocations(t *testing.T) {
 			func(m keeper) { m.AllocateCommitted(); sink = m.Snapshot(core.None) }, nil},
 		{"all are active", func(keeper) {}, func(m keeper) { sink = m.Snapshot(m.Begin()) }, nil},
 		{"a guard", func(keeper) {}, func(m keeper) { m.Retain(core.None).Release() }, nil},
-		{"few are active", some(5), turn, map[string]float64{"rwmutex": 1, "sharded, 2 shards": 1}},
+		{"few are active", some(ledger.InlineXids - 1), turn, map[string]float64{"rwmutex": 1, "sharded, 2 shards": 1}},
 		{"many are active", some(1000), turn, map[string]float64{"rwmutex": 2, "sharded, 2 shards": 3}},
 		{"many are active, none finishes", some(1000), func(m keeper) { sink = m.Snapshot(core.None) }, nil},
 	} {
