@@ -16,16 +16,13 @@ type Guards[S any] struct {
 	late             guardHeap[S]
 }
 
-// maxSpares bounds a [Spares], so that a burst's memory is returned.
-const maxSpares = 32
-
 // Spares are released guards, kept so that a manager does not allocate under its lock. The
 // zero value is empty.
 type Spares[S any] struct{ list []*Guard[S] }
 
 // Put keeps g, which was removed from its list, if there is room.
 func (s *Spares[S]) Put(g *Guard[S]) {
-	if len(s.list) < maxSpares {
+	if len(s.list) < MaxSpares {
 		s.list = append(s.list, g)
 	}
 }
@@ -50,6 +47,9 @@ type Guard[S any] struct {
 	position       int32 // in the heap, from 1; 0 in the list
 	older, younger *Guard[S]
 }
+
+// Unlisted returns a guard that counts as removed, for [Guards.Move] to enter.
+func Unlisted[S any](state S) Guard[S] { return Guard[S]{State: state, retired: true} }
 
 // Insert enters g, which is new or comes from [Spares.Take]. It costs O(1) for a new snapshot, otherwise O(log n).
 func (l *Guards[S]) Insert(g *Guard[S]) {
@@ -89,6 +89,28 @@ func (l *Guards[S]) Remove(g *Guard[S]) bool {
 	}
 	g.older, g.younger = nil, nil
 	return true
+}
+
+// Move gives g, which is entered or was removed, the instant at. It
+// costs as much as Insert.
+func (l *Guards[S]) Move(g *Guard[S], at uint64) {
+	last := l.youngest
+	switch {
+	case last == g && g.At <= at:
+		g.At = at
+	case g.younger != nil && last.At <= at: // Remove and Insert within the list, without the calls
+		if g.younger.older = g.older; g.older != nil {
+			g.older.younger = g.younger
+		} else {
+			l.oldest = g.younger
+		}
+		g.At, g.older, g.younger = at, last, nil
+		last.younger, l.youngest = g, g
+	default:
+		l.Remove(g)
+		g.At, g.retired, g.position = at, false, 0
+		l.Insert(g)
+	}
 }
 
 // Oldest returns the guard of the smallest instant, or nil.
@@ -133,7 +155,7 @@ func (h *guardHeap[S]) Pop() any {
 	g := (*h)[n]
 	(*h)[n] = nil
 	*h = (*h)[:n]
-	if oversized(n, cap(*h)) {
+	if Oversized(n, cap(*h)) {
 		*h = append(guardHeap[S](nil), *h...)
 	}
 	return g

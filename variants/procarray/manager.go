@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"xidlab/core"
+	"xidlab/internal/ledger"
 	"xidlab/internal/ledger/contract"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
@@ -44,7 +45,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // the number of connections, each of which caches a snapshot; default and maximum 64
+	Connections  int // the number of connections, each of which caches a snapshot; at most 1,024; default GOMAXPROCS, at least 64
 	IdleSlots    int // the array is not compacted while at most this many slots are free; default 16
 	Serializable contract.SSIOptions
 }
@@ -57,7 +58,7 @@ func With(o Options) *Manager {
 	m := &Manager{idleSlots: cmp.Or(o.IdleSlots, 16)}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.procArrayLock, m.status)
-	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
+	m.connections.Init(o.Connections)
 	m.array.Write().compact(0)
 	m.nextXid.Store(1)
 	*m.xmax.Write() = 1
@@ -88,13 +89,12 @@ func (m *Manager) Begin() core.Xid {
 
 // freeSlot returns the last free slot, or nil. It needs xidGenLock.
 func (m *Manager) freeSlot() *atomic.Uint64 {
-	const nearby = 16 // slots to try before reading the cache line of procArrayLock
 	xids := m.array.Read().xids
 	for i := len(xids) - 1; i >= 0; i-- {
 		if xids[i].Load() == free {
 			return &xids[i]
 		}
-		if i == len(xids)-nearby && m.running() == len(xids) {
+		if i == len(xids)-ledger.NearbySlots && m.running() == len(xids) {
 			break
 		}
 	}

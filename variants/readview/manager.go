@@ -34,8 +34,8 @@ type Manager struct {
 
 	_     contract.Pad
 	mutex sync.Mutex
-	ids   sync.Cell[[]core.Xid] // rw_trx_ids
-	views sync.Cell[viewList]
+	ids   sync.Cell[[]core.Xid]           // rw_trx_ids
+	views sync.Cell[ledger.Guards[*view]] // I2
 	book  contract.Book
 }
 
@@ -43,7 +43,7 @@ type frontend = contract.Frontend
 
 // Options are the sizes of a [Manager]. A zero field selects the default.
 type Options struct {
-	Connections  int // the number of connections, each of which keeps read views for reuse; default and maximum 64
+	Connections  int // the number of connections, each of which keeps read views for reuse; at most 1,024; default GOMAXPROCS, at least 64
 	Shards       int // shards of the active-transaction map, rounded up to a power of two; default 256
 	Serializable contract.SSIOptions
 }
@@ -56,12 +56,11 @@ func With(o Options) *Manager {
 	m := &Manager{shards: make([]shard, contract.PowerOfTwo(cmp.Or(o.Shards, 256)))}
 	m.frontend = contract.NewFrontend(m, &m.book, contract.Hooks{Finish: m.finish, Horizon: m.horizon, Active: m.active}, o.Serializable)
 	m.book.Init(&m.mutex, m.status)
-	m.connections.Init(cmp.Or(o.Connections, contract.MaxConnections))
+	m.connections.Init(o.Connections)
 	for i := range m.shards {
 		*m.shards[i].active.Write() = m.shards[i].inline[:0]
 	}
-	const room = 16 // whole cache lines
-	*m.ids.Write(), *m.committers.Write() = make([]core.Xid, 0, room), make([]uint64, 0, room)
+	*m.ids.Write(), *m.committers.Write() = make([]core.Xid, 0, ledger.FirstRoom), make([]uint64, 0, ledger.FirstRoom)
 	m.nextID.Store(1)
 	return m
 }
@@ -115,12 +114,29 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 		i, _ = m.locate(sub)
 		remove(ids, i)
 	}
+	if ledger.Oversized(len(*ids), cap(*ids)) {
+		m.shrink()
+	}
 	m.mutex.Unlock()
 	m.shard(f.Xid).toggle(f.Xid)
 	for _, x := range f.Subs {
 		m.shard(x).toggle(x)
 	}
 	return at, nil
+}
+
+// shrink frees the vector of a burst, and the copies of it that idle connections keep. It
+// needs mutex.
+func (m *Manager) shrink() {
+	ids := m.ids.Write()
+	*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
+	m.connections.WhileIdle(func(state *sync.Cell[session]) {
+		s := state.Write()
+		for _, v := range s.closed {
+			v.unlist()
+		}
+		s.copier = contract.Copier{}
+	})
 }
 
 // remove is slices.Delete of one element, without a call for the last.

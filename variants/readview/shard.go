@@ -12,8 +12,8 @@ import (
 // system looks up a row's writer here; the model maintains it for its cost only.
 type shard struct {
 	mutex  sync.Mutex
-	active sync.Cell[[]core.Xid] // ascending
-	inline [12]core.Xid          // the first storage of active; fills two cache lines
+	active sync.Cell[[]core.Xid]      // ascending
+	inline [ledger.ShardXids]core.Xid // the first storage of active
 }
 
 func (m *Manager) shard(x core.Xid) *shard { return &m.shards[int(x)&(len(m.shards)-1)] }
@@ -34,6 +34,9 @@ func (s *shard) toggle(x core.Xid) {
 		} else {
 			*active = slices.Insert(*active, i, x)
 		}
+	}
+	if room := cap(*active); room > len(s.inline) && len(*active) <= room/8 {
+		*active = append(s.inline[:0], *active...) // frees the storage of a burst
 	}
 	s.mutex.Unlock()
 }
