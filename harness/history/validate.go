@@ -36,7 +36,7 @@ func (h *Header) validate() error {
 	case int(h.Clock) >= len(clockNames):
 		return fmt.Errorf("%w: unknown clock %v", ErrInvalid, h.Clock)
 	case h.Skew < 0 || h.Skew > maxSkew:
-		return fmt.Errorf("%w: skew %d is not in 0..%d", ErrInvalid, h.Skew, maxSkew)
+		return fmt.Errorf("%w: skew %d is not in 0..%d", ErrInvalid, h.Skew, int64(maxSkew))
 	}
 	return nil
 }

@@ -58,7 +58,7 @@ func usage(clock int32, who int) Usage {
 	}
 	var ru unix.Rusage
 	if err := unix.Getrusage(who, &ru); err == nil {
-		u.Voluntary, u.Involuntary, u.Faults = ru.Nvcsw, ru.Nivcsw, ru.Minflt+ru.Majflt
+		u.Voluntary, u.Involuntary, u.Faults = int64(ru.Nvcsw), int64(ru.Nivcsw), int64(ru.Minflt)+int64(ru.Majflt)
 	}
 	return u
 }
