@@ -163,7 +163,7 @@ func (r *run) measure(e *result.Endurance) {
 	further := int64(0)
 	for n := int64(warmUp); ; n *= 2 {
 		e.RestingHeap, further = r.settle(n), further+n
-		if e.RestingHeap-r.initialHeap <= leakBytes || further >= min(e.Transactions/8, mostFurther) {
+		if e.RestingHeap-r.initialHeap <= r.noise() || further >= min(e.Transactions/8, mostFurther) {
 			break
 		}
 	}

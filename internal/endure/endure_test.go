@@ -192,3 +192,17 @@ func TestSlowManagerIsNotBlocked(t *testing.T) {
 		}
 	})
 }
+
+func TestNoiseGrowsWithTheGoroutines(t *testing.T) {
+	for _, c := range []struct {
+		goroutines int
+		kept       int64
+		grows      bool
+	}{{64, 2 << 20, true}, {2048, 2 << 20, true}, {8192, 2 << 20, false}, {8192, 5 << 20, true}} {
+		r := &run{Config: Config{Length: 5 * time.Second, Goroutines: c.goroutines, Cap: DefaultCap(c.goroutines), StallLimit: time.Second}}
+		e := result.Endurance{Transactions: 1 << 20, RestingHeap: c.kept}
+		if r.judge(&e, c.kept, 0); e.Grows != c.grows || e.Short {
+			t.Errorf("%d goroutines, %d MiB kept: grows %v, undecided %v", c.goroutines, c.kept>>20, e.Grows, e.Short)
+		}
+	}
+}

@@ -15,9 +15,13 @@ const (
 	leakFactor  = 1.5
 	levelFactor = 1.25
 
-	// With fewer transactions, a leak of eight bytes in each would stay below leakBytes.
-	leastTransactions = leakBytes / 8
+	// A run is too short if a leak of so many bytes in each transaction would count as noise.
+	leastLeak = 8
 )
+
+// noise returns the growth that is no leak. The Go runtime keeps its records of threads and of
+// blocked goroutines after a run, and on a big machine those alone exceed leakBytes.
+func (r *run) noise() int64 { return max(leakBytes, 512*int64(r.Goroutines)) }
 
 // StallLimit returns how long the horizon may stall. A preempted transaction rightly holds it
 // until every other goroutine has had a time slice of up to 20 ms, and so does a guard taken
@@ -73,17 +77,17 @@ func (r *run) judge(e *result.Endurance, finalHeap, further int64) {
 	median := firstHalf[len(firstHalf)/2]
 	rising := r.Length > r.StallLimit && final > r.Cap/2 && float64(final) > leakFactor*slices.Max(firstHalf)
 	switch e.Capped = peak > r.Cap; {
-	case kept > leakBytes && float64(kept) > leakFactor*median:
+	case kept > r.noise() && float64(kept) > leakFactor*median:
 		e.Grows, e.BytesPerTxn = true, float64(kept)/float64(e.Transactions+further)
 	case e.Capped || rising:
 		e.Grows, e.BytesPerTxn = true, float64(peak)/float64(max(e.Transactions, 1))
 	}
 	e.LongestStall, e.Stalls = m.longest.Seconds(), m.longest >= r.StallLimit || m.behind
 	// A stall over half of the run might have reached the limit in a longer one.
-	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < leastTransactions
+	e.Short = r.Length <= r.StallLimit || m.longest > r.Length/2 || m.horizon < m.early || e.Transactions < r.noise()/leastLeak
 	// Memory that stays at rest is a cache only if the heap was level at about that size. Otherwise
 	// the heap under load may hide a slow leak.
-	if !e.Grows && kept > leakBytes && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
+	if !e.Grows && kept > r.noise() && (median > leakFactor*float64(kept) || float64(final) > levelFactor*median) {
 		e.Short = true
 	}
 }
