@@ -65,11 +65,12 @@ func simulate(t *testing.T, cfg *Config, slowdown time.Duration) (samples map[pr
 
 func TestScheduleOnTopologies(t *testing.T) {
 	for _, c := range []struct {
-		budget  time.Duration // the default of xbench run
+		budget  time.Duration // the default of xbench run with these thread counts
 		threads []int
 	}{
 		{150 * time.Second, []int{1}},
 		{150 * time.Second, []int{1, 2}},
+		{220 * time.Second, []int{1, 4, 16}},
 		{290 * time.Second, []int{1, 2, 4, 8}},
 		{500 * time.Second, []int{1, 2, 4, 8, 16, 32, 64}},
 		{640 * time.Second, []int{1, 2, 4, 8, 16, 32, 64, 128, 192}},

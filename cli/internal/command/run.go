@@ -47,6 +47,8 @@ type runFlags struct {
 	seed                                          uint64
 	out, gc                                       string
 	pinned                                        pinnedFlag
+
+	begunThreads []int // the thread counts in the rows of a resumed run
 }
 
 // newRunFlags returns the flags of xbench run, and their set.
@@ -65,7 +67,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
 	fs.StringVar(&f.pace, "pace", paceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
 	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M)")
-	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: from 1 to the number of CPUs)")
+	fs.StringVar(&f.threads, "threads", "", fmt.Sprintf("thread counts, `N,...` (default: 1, the number of CPUs and, up to\n\t%d CPUs, one between; for selected workloads every power of two)", mostForThreeCounts))
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")
 	fs.DurationVar(&f.duration, "duration", usualDuration, "time budget for the samples; exceeded if their minimum takes longer\n\t(default: up to "+usualDuration.String()+", plus "+threadCountDuration.String()+" per -threads entry after the second;\n\twith -quick "+quickFullDuration.String()+", or "+quickDuration.String()+" for selected workloads;\n\twith -costs "+costsDuration.String()+", with both "+quickCostsDuration.String()+", with -pace "+pacedDuration.String()+")")
 	fs.IntVar(&f.slices, "slices", 0, "take `N` samples of every benchmark case (default: as many as fit)")
@@ -89,7 +91,7 @@ With -workload, -trace, -pace or -costs, only the check and those workloads run.
 ^C keeps what was measured; -resume continues.
 
 EXAMPLES
-  xbench run                                       everything: under four minutes on two CPUs
+  xbench run                                       everything: under five minutes
   xbench run -quick                                a first look
   xbench run -with ./mine                          with your own manager
   xbench run -details                              with the tables of every mode
@@ -144,6 +146,13 @@ func resumed(now *runFlags) (*result.Recorder, *runFlags, error) {
 		return nil, nil, fmt.Errorf("resume: %s was started with %q, which is not an xbench run command: start a new run", path, strings.Join(line, " "))
 	}
 	f.details = f.details || now.details
+	// The release that began the run may have had other defaults.
+	for _, row := range rec.Run().Rows {
+		f.begunThreads = append(f.begunThreads, row.Threads)
+	}
+	if ended := rec.Run().Endurance; len(ended) > 0 {
+		f.goroutines = ended[0].Goroutines
+	}
 	return rec, f, nil
 }
 
@@ -296,7 +305,7 @@ func configure(inv *invocation, f *runFlags, top pin.Topology) (plan *runPlan, n
 	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
 		return nil, nil, usageError(err)
 	}
-	if plan, err = planStages(f, cfg, chosen); err != nil {
+	if plan, err = planStages(f, cfg, chosen, len(top.Order())); err != nil {
 		return nil, nil, usageError(err)
 	}
 	return plan, notes, nil

@@ -22,8 +22,16 @@ const (
 	endurance, quickEndurance = 5 * time.Second, 750 * time.Millisecond
 
 	leastEndurance, mostEndurance = 100 * time.Millisecond, 1000 * time.Hour
-	mostGoroutines                = 10_000
+	mostGoroutines                = 1024 * goroutinesPerCPU
 	mostMemoryCap                 = 1 << 20 // MiB
+
+	// With equally many goroutines for each CPU, a preempted one waits equally long on every machine.
+	// The stall limit then stays below the length of the run, and the heap cap grows with the CPUs.
+	goroutinesPerCPU, leastGoroutines = 32, 64
+
+	// Starting and stopping more threads than this takes so long that a third thread count would
+	// not fit in five minutes.
+	mostForThreeCounts = 128
 
 	quickRows   = 25_000 // filling the store takes longer than a short sample
 	manyWorkers = 256
@@ -43,7 +51,7 @@ func (f *stageFlags) define(fs *flag.FlagSet) {
 	fs.BoolVar(&f.store, "store", true, "measure YCSB and TPC-B on an MVCC store; -store=false skips that")
 	fs.IntVar(&f.rows, "rows", oltp.DefaultRows, fmt.Sprintf("the store has `N` rows (default: %d; with -quick %d)", oltp.DefaultRows, quickRows))
 	fs.Func("endure", fmt.Sprintf("length of each variant's endurance run, a `DURATION` such as 10m;\n\t0 skips it (default: %v; with -quick %v)", endurance, quickEndurance), f.setEndure)
-	fs.IntVar(&f.goroutines, "goroutines", 64, "the endurance run has `N` goroutines")
+	fs.IntVar(&f.goroutines, "goroutines", 0, fmt.Sprintf("the endurance run has `N` goroutines\n\t(default: %d for each CPU, at least %d)", goroutinesPerCPU, leastGoroutines))
 	fs.IntVar(&f.memoryCap, "memory-cap", 0, "stop an endurance run when the live heap has grown by `MIB`\n\t(default: 2 for each goroutine, at least 128)")
 }
 
@@ -68,11 +76,15 @@ type runPlan struct {
 }
 
 // planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
-// asks for more.
-func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*runPlan, error) {
+// asks for more. The endurance run uses all cpus of the process, whichever -cpus selects.
+func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpus int) (*runPlan, error) {
 	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
+	goroutines := f.goroutines
+	if goroutines == 0 && !isSet(f.set, "goroutines") {
+		goroutines = min(max(cpus*goroutinesPerCPU, leastGoroutines), mostGoroutines)
+	}
 	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck}
-	p.endurance = endure.Config{Length: endurance, Goroutines: f.goroutines, Cap: endure.DefaultCap(f.goroutines)}
+	p.endurance = endure.Config{Length: endurance, Goroutines: goroutines, Cap: endure.DefaultCap(goroutines)}
 	if f.quick {
 		p.check, p.endurance.Length = quickRunCheck, quickEndurance
 	}
@@ -88,8 +100,8 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*r
 	store := f.store && (full || isSet(f.set, "store"))
 	p.scorecard = full || store || p.endurance.Length > 0
 	switch {
-	case f.goroutines < 1 || f.goroutines > mostGoroutines:
-		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", f.goroutines, mostGoroutines)
+	case goroutines < 1 || goroutines > mostGoroutines:
+		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)
 	case f.memoryCap < 0 || f.memoryCap > mostMemoryCap:
 		return nil, fmt.Errorf("-memory-cap %d: give a number of MiB from 1 to %d", f.memoryCap, mostMemoryCap)
 	case f.rows < oltp.MinRows || f.rows > oltp.MaxRows:
@@ -100,6 +112,9 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*r
 		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: give -endure 5s")
 	case !store && isSet(f.set, "rows"):
 		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
+	}
+	if full && f.threads == "" {
+		cfg.Threads = fewThreads(cfg.Threads, f.begunThreads)
 	}
 	if full {
 		favourScorecard(cfg, f.quick)
@@ -112,6 +127,17 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant) (*r
 		cfg.Budget = max(cfg.Budget-p.store.Budget, 1)
 	}
 	return p, nil
+}
+
+// fewThreads keeps the first, the middle and the last of the ascending thread counts, so that a run
+// with every workload takes less than five minutes. It also keeps those that the run has begun.
+func fewThreads(threads, begun []int) []int {
+	most := threads[len(threads)-1]
+	keep := append([]int{threads[0], most}, begun...)
+	if most <= mostForThreeCounts {
+		keep = append(keep, threads[(len(threads)-1)/2])
+	}
+	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
 }
 
 const oldRows = "old-rows" // its setup is a million transactions

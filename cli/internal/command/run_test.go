@@ -3,18 +3,23 @@ package command
 import (
 	"archive/zip"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"xidlab/harness"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/internal/endure"
 	"xidlab/internal/testfile"
 )
 
@@ -39,25 +44,145 @@ func TestRunEndsInAnAnswer(t *testing.T) {
 	}
 }
 
+// machineOf has the given number of CPUs, and that many siblings on each core.
+func machineOf(cpus, siblings int) (top pin.Topology) {
+	for id := range cpus {
+		top.CPUs = append(top.CPUs, pin.CPU{ID: id, Core: id % (cpus / siblings)})
+	}
+	return top
+}
+
+func planOn(t *testing.T, top pin.Topology, f *runFlags) *runPlan {
+	t.Helper()
+	plan, _, err := configure(testInvocation(io.Discard, io.Discard), f, top)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return plan
+}
+
+// scheduled returns how long the harness expects cfg to take before its first sample. That
+// exceeds the budget if the fewest samples do not fit in it.
+func scheduled(t *testing.T, cfg harness.Config) (left time.Duration) {
+	t.Helper()
+	rec, err := result.Create(t.TempDir(), result.Run{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.Clock = new(stepClock)
+	cfg.Progress = func(at harness.Progress) {
+		left = at.Left
+		runtime.Goexit() // this machine may lack the CPUs for the sample
+	}
+	var wg sync.WaitGroup
+	wg.Go(func() {
+		_, err := harness.Measure(t.Context(), cfg, rec)
+		t.Errorf("no sample was begun: %v", err)
+	})
+	wg.Wait()
+	return left
+}
+
 // The budgets are those with which package harness tests its schedule.
 func TestDefaultRunOnTopologies(t *testing.T) {
-	for cpus, seconds := range map[int]time.Duration{1: 150, 2: 150, 8: 290, 64: 500, 192: 640} {
-		var top pin.Topology
-		for id := range cpus {
-			top.CPUs = append(top.CPUs, pin.CPU{ID: id, Core: id})
-		}
-		f, _ := newRunFlags(io.Discard)
-		plan, _, err := configure(testInvocation(io.Discard, io.Discard), f, top)
-		if err != nil {
+	for _, c := range []struct {
+		cpus, siblings, goroutines int
+		threads                    []int
+		budget                     time.Duration
+	}{
+		{1, 1, 64, []int{1}, 150 * time.Second},
+		{2, 1, 64, []int{1, 2}, 150 * time.Second},
+		{4, 2, 128, []int{1, 2, 4}, 220 * time.Second},
+		{8, 1, 256, []int{1, 2, 8}, 220 * time.Second},
+		{16, 1, 512, []int{1, 4, 16}, 220 * time.Second},
+		{16, 2, 512, []int{1, 4, 16}, 220 * time.Second},
+		{64, 1, 2048, []int{1, 8, 64}, 220 * time.Second},
+		{64, 2, 2048, []int{1, 8, 64}, 220 * time.Second},
+		{128, 2, 4096, []int{1, 8, 128}, 220 * time.Second},
+		{192, 1, 6144, []int{1, 192}, 150 * time.Second},
+		{256, 1, 8192, []int{1, 256}, 150 * time.Second},
+		{256, 2, 8192, []int{1, 256}, 150 * time.Second},
+	} {
+		t.Run(fmt.Sprintf("cpus=%d/siblings=%d", c.cpus, c.siblings), func(t *testing.T) {
+			top := machineOf(c.cpus, c.siblings)
+			f, _ := newRunFlags(io.Discard)
+			plan := planOn(t, top, f)
+			cfg, store := *plan.workloads, *plan.store
+			store.Variants = cfg.Variants
+			announced := plan.expected(&result.Run{})
+			total := announced + max(scheduled(t, cfg)-cfg.Budget, 0) + max(scheduled(t, store)-store.Budget, 0)
+			t.Logf("announces %v, and schedules %v", announced, total)
+			if total >= 5*time.Minute {
+				t.Errorf("the run takes %v, want less than five minutes", total)
+			}
+
+			cfg.Budget += store.Budget
+			modes := []harness.Mode{{Pinned: true, GC: harness.GCOff}, {GC: harness.GCOff}, {Pinned: true, GC: harness.GCBallast}}
+			if cfg.Budget > c.budget || cfg.Budget < min(c.budget, harness.FullBudget(cfg)) || !slices.Equal(cfg.Threads, c.threads) || !slices.Equal(cfg.Modes, modes) {
+				t.Errorf("budget %v, threads %v, modes %v", cfg.Budget, cfg.Threads, cfg.Modes)
+			}
+
+			e := plan.endurance
+			if e.Goroutines != c.goroutines || e.Cap != int64(c.goroutines)*(2<<20) {
+				t.Errorf("the endurance run has %d goroutines and a cap of %d MiB", e.Goroutines, e.Cap>>20)
+			}
+			if limit := endure.StallLimit(e.Goroutines, c.cpus); c.cpus > 1 && limit >= e.Length {
+				t.Errorf("a run of %v has no verdict with a stall limit of %v", e.Length, limit)
+			}
+
+			// The logs of the check are preallocated for each worker.
+			check, _, err := testInvocation(io.Discard, io.Discard).configureCheck(&checkFlags{duration: plan.check, clock: "counter", pressure: "both"}, top)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if len(check.Modes) > 8 || slices.ContainsFunc(check.Modes, func(m stress.Mode) bool { return m.Workers > 64 }) {
+				t.Errorf("the check has the modes %v, want at most 8, with at most 64 workers", check.Modes)
+			}
+		})
+	}
+}
+
+func TestFlagsOnABigMachine(t *testing.T) {
+	for args, want := range map[string]struct {
+		threads    []int
+		goroutines int
+	}{
+		"-threads 1,2,3,64 -goroutines 5": {[]int{1, 2, 3, 64}, 5},
+		"-workload txn":                   {[]int{1, 2, 4, 8, 16, 32, 64}, 2048},
+		"-cpus 0-15":                      {[]int{1, 4, 16}, 2048},
+		"-quick":                          {[]int{1, 8, 64}, 2048},
+	} {
+		f, fs := newRunFlags(io.Discard)
+		if err := fs.Parse(strings.Fields(args)); err != nil {
 			t.Fatal(err)
 		}
-		cfg := plan.workloads
-		cfg.Budget += plan.store.Budget
-		modes := []harness.Mode{{Pinned: true, GC: harness.GCOff}, {GC: harness.GCOff}, {Pinned: true, GC: harness.GCBallast}}
-		most := seconds * time.Second
-		if cfg.Budget > most || cfg.Budget < min(most, harness.FullBudget(*cfg)) || slices.Max(cfg.Threads) != cpus || !slices.Equal(cfg.Modes, modes) {
-			t.Errorf("%d CPUs: budget %v, threads %v, modes %v", cpus, cfg.Budget, cfg.Threads, cfg.Modes)
+		if p := planOn(t, machineOf(64, 2), f); !slices.Equal(p.workloads.Threads, want.threads) || p.endurance.Goroutines != want.goroutines {
+			t.Errorf("%s: threads %v and %d goroutines, want %v", args, p.workloads.Threads, p.endurance.Goroutines, want)
 		}
+	}
+}
+
+func TestResumeKeepsEarlierDefaults(t *testing.T) {
+	rec, err := result.Create(t.TempDir(), result.Run{Command: []string{"xbench", "run"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := rec.Put(result.Row{Workload: "txn", Variant: "epoch", Threads: 2}); err != nil {
+		t.Fatal(err)
+	}
+	rec.Update(func(st *result.Stages) {
+		st.Endurance = []result.Endurance{{Variant: "epoch", Goroutines: 64, Planned: 5}}
+	})
+	if err := rec.Save(); err != nil {
+		t.Fatal(err)
+	}
+	f, _ := newRunFlags(io.Discard)
+	f.resume = rec.JSONPath()
+	if _, f, err = resumed(f); err != nil {
+		t.Fatal(err)
+	}
+	if p := planOn(t, machineOf(16, 1), f); !slices.Equal(p.workloads.Threads, []int{1, 2, 4, 16}) || p.endurance.Goroutines != 64 {
+		t.Errorf("threads %v and %d goroutines", p.workloads.Threads, p.endurance.Goroutines)
 	}
 }
 
