@@ -21,6 +21,24 @@ step() {
 	echo "--- $name: $((SECONDS - start)) s"
 }
 
+# What needs the net, or a lock that others hold for a while, is tried again.
+again() {
+	local try
+	for try in 1 2 3 4 5; do
+		"$@" && return
+		echo "try $try failed: $*"
+		sleep $((10 * try))
+	done
+	"$@"
+}
+
+installed() {
+	local as=()
+	[ "$(id -u)" -eq 0 ] || as=(sudo)
+	again "${as[@]}" apt-get update -qq
+	again "${as[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends "$@"
+}
+
 # The packages that the sim and invariants tags change.
 managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
 explorer=(./harness/explore ./internal/stall ./cli/...)
