@@ -109,6 +109,21 @@ func TestBucketAfterBurst(t *testing.T) {
 	}
 }
 
+// TestChainsAfterManyRecords: a search follows a chain however many records its ring has seen.
+func TestChainsAfterManyRecords(t *testing.T) {
+	for bit := range 33 {
+		k, h := New(Options{Parts: 1, Least: 64, Collide: true}), &clock{}
+		begin(t, k, h, 1, 100)
+		s := k.parts[0].marks.Write()
+		s.room(k)
+		s.next = uint32(uint64(1)<<bit - 3)
+		updateRows(t, k, h, 5)
+		if err := k.Commit(h, 1, rowsOf(101), nil); !errors.Is(err, core.ErrSerialization) {
+			t.Errorf("a conflict across the place 2^%d: %v", bit, err)
+		}
+	}
+}
+
 // TestPromotesManyWholesAtOnce: one pass promotes just enough of the largest groups.
 func TestPromotesManyWholesAtOnce(t *testing.T) {
 	const tenants = 100

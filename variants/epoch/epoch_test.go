@@ -17,7 +17,7 @@ import (
 func TestSmall(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, o := range []Options{
-		{Segment: 2, Block: 1, Fan: 2, Reclaim: Recycle, Serializable: ssi.Small()}, {Segment: 8, Block: 1, Fan: 2},
+		{Segment: 2, Block: 1, Fan: 2, Reclaim: Recycle, Serializable: ssi.Small()}, {Segment: 4, Block: 1, Fan: 4},
 		{Segment: 4, Block: 2, Cursors: 1, Fan: 2, Serializable: ssi.Small()},
 		{Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8, Serializable: ssi.Options{Collide: true, Reads: 4}},
 		{Segment: 8, Block: 4, Cursors: 2, Fan: 2, Reclaim: Recycle, Clock: Hardware},

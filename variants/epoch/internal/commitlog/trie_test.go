@@ -73,6 +73,29 @@ func TestTrie(t *testing.T) {
 	}
 }
 
+// TestFirstAbove compares the search for a CSN with a scan, on frames whose CSNs are in no order.
+func TestFirstAbove(t *testing.T) {
+	const n = 40
+	r := rand.New(rand.NewPCG(1, 1))
+	for bits := uint(1); bits <= 3; bits++ {
+		var changes []change
+		for i, csn := range r.Perm(n) {
+			changes = append(changes, change{uint64(i), newCompacted(summary{frame: refTo(new(frame)), max: uint64(csn)})})
+		}
+		d := Directory{older: (&trie{bits: bits}).with(changes), base: n}
+		for i := range uint64(n * n) {
+			from, csn := i/n, i%n
+			want, wantPassed := from, uint64(0)
+			for ; want < n && changes[want].s.summary.max <= csn; want++ {
+				wantPassed = max(wantPassed, changes[want].s.summary.max)
+			}
+			if got, passed := d.firstAbove(from, csn); got != want || passed != wantPassed {
+				t.Fatalf("%d bits: firstAbove(%d, %d) = %d, %d, want %d, %d", bits, from, csn, got, passed, want, wantPassed)
+			}
+		}
+	}
+}
+
 func firstFrom(m map[uint64]*Segment, sorted []uint64, i uint64, live bool) (uint64, *Segment) {
 	for _, k := range sorted {
 		if k >= i && (m[k].hasCSNs() || !live) {
