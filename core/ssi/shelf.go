@@ -166,6 +166,9 @@ func (s *shelf) put(k *key, m *mark) {
 	if to.kind|k.kind != row {
 		to.hash, to.tenant, to.name = k.hash, k.tenant, k.name
 	}
+	if s.next-1-*head > s.mask { // the chain is empty; its old head could later become the place of a newer mark, and close a cycle
+		*head = s.next - 1 - s.mask
+	}
 	to.csn, to.limit, to.xid, to.out = m.csn, m.limit, m.xid, m.out
 	to.id, to.collection, to.older, to.kind, to.role = k.id, k.collection, *head, k.kind, m.role
 	*head = s.next

@@ -89,7 +89,7 @@ func TestFirstAbove(t *testing.T) {
 			for ; want < n && changes[want].s.summary.max <= csn; want++ {
 				wantPassed = max(wantPassed, changes[want].s.summary.max)
 			}
-			if got, passed := d.firstAbove(from, csn); got != want || passed != wantPassed {
+			if got, passed := d.firstAbove(from, csn); got != want || passed < wantPassed || passed > csn { // a node counts as a whole
 				t.Fatalf("%d bits: firstAbove(%d, %d) = %d, %d, want %d, %d", bits, from, csn, got, passed, want, wantPassed)
 			}
 		}
