@@ -173,6 +173,9 @@ func (e *SerializationError) Error() string {
 	edge(e.In, e.Pivot, e.InKey)
 	b.WriteString("; ")
 	edge(e.Pivot, e.Out, e.OutKey)
+	if e.In == None || e.Pivot == None || e.Out == None {
+		b.WriteString("; the manager summarized old commits because a transaction stayed open for very many of them")
+	}
 	b.WriteString("; roll back and try again")
 	return b.String()
 }

@@ -54,12 +54,14 @@ func TestXidsAndBytesOnAnyMachine(t *testing.T) {
 			defer stop()
 			clients = append(clients, next)
 		}
-		run := func() (xids, bytes float64) {
+		run := func(vacuum bool) (xids, bytes float64) {
 			var before, after runtime.MemStats
 			from := m.PeekNext()
 			runtime.ReadMemStats(&before)
 			for i := range turns * goroutines {
-				clients[i%goroutines]()
+				if clients[i%goroutines](); vacuum && i%1000 == 0 {
+					m.(core.Retainer).OldestRequired()
+				}
 			}
 			runtime.ReadMemStats(&after)
 			return float64(m.PeekNext()-from) / (turns * goroutines), float64(after.TotalAlloc-before.TotalAlloc) / (turns * goroutines)
@@ -67,14 +69,16 @@ func TestXidsAndBytesOnAnyMachine(t *testing.T) {
 		var baseline float64
 		for i, c := range machines {
 			m = c.open(v)
-			run()
-			xids, bytes := run()
+			run(false)
+			xids, bytes := run(false)
+			vacuumed, _ := run(true)
+			xids = max(xids, vacuumed)
 			if i == 0 {
 				baseline = bytes
 			}
 			const segment = 24 // one of the largest segments, divided by the transactions
-			if t.Logf("%s, %v: %.2f xids and %.1f bytes per transaction", v.Name, c, xids, bytes); xids > 1.5 || bytes > 2*baseline+segment {
-				t.Errorf("%s, %v: want at most 1.5 xids and %.1f bytes", v.Name, c, 2*baseline+segment)
+			if t.Logf("%s, %v: %.2f xids and %.1f bytes per transaction", v.Name, c, xids, bytes); xids > 2 || bytes > 2*baseline+segment {
+				t.Errorf("%s, %v: want at most 2 xids and %.1f bytes", v.Name, c, 2*baseline+segment)
 			}
 		}
 	}

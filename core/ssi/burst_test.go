@@ -43,7 +43,7 @@ func updateRows(t *testing.T, k *Tracker, h Host, n uint64) {
 // TestIdleTransaction: the records that it keeps are capped, it still cannot commit a
 // write skew, and its end frees the memory even if no transaction follows.
 func TestIdleTransaction(t *testing.T) {
-	k, h := New(Options{Parts: 4, Groups: 1, Stripes: 1, Buckets: 4, Most: 64}), &clock{}
+	k, h := New(Options{Parts: 4, Groups: 1, Stripes: 1, Buckets: 256, Most: 64}), &clock{} // the buckets of 64 CPUs
 	begin(t, k, h, 1, 100)
 	updateRows(t, k, h, 2000)
 	if got, want := capacity(k), 5*64; got != want {

@@ -57,11 +57,11 @@ type sizes struct {
 	block                           uint // log2
 	reads                           int
 
-	// The capacity of a ring is least at first, then at least warm, and never above most. A ring that
-	// fills up costs a scan of the buckets, so warm grows with their number.
-	least, warm, most int
+	// The capacity of a ring is cold at first and after a trim, and otherwise between warm and most. A ring
+	// that fills up costs a scan of the buckets, so warm grows with their number.
+	least, cold, warm, most int
 
-	slack     int64 // the total capacity beyond warm that rings may keep while they are unused
+	slack     int64 // the total capacity beyond cold that rings may keep while they are unused
 	few       int   // up to so many transactions, writes or predicates are searched one by one
 	fewMarks  int   // a ring of up to this capacity uses the chain heads in its shelf
 	spareKeys int   // the largest slice of keys that is kept for the next transaction
@@ -83,8 +83,9 @@ func (o Options) sizes() sizes {
 		least:   cmp.Or(o.Least, 8),
 	}
 	s.most = powerOfTwo(max(cmp.Or(o.Most, defaultMost*max(1, defaultParts/s.parts)), s.least, 8))
-	s.warm = min(powerOfTwo(max(s.least, s.buckets/8, perChunk)), s.most)
-	s.slack = int64(min(4, s.most/32) * (s.parts + s.groups*s.stripes))
+	s.cold = powerOfTwo(max(s.least, perChunk))
+	s.warm = min(max(s.cold, s.buckets/8), s.most)
+	s.slack = int64(min(4, s.most/32)*(s.parts+s.groups*s.stripes) + s.stripes*(s.warm-s.cold)) // one group may be busy
 	s.few, s.fewMarks, s.spareKeys = min(16, s.most/8), min(32, s.most/2), min(128, s.most/2)
 	return s
 }

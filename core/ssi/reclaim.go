@@ -26,7 +26,7 @@ func (k *Tracker) oldest(limit, need uint64) uint64 {
 // resized records that the ring of s, which had the given capacity, was replaced. If the rings have
 // grown beyond their slack, it schedules a trim.
 func (k *Tracker) resized(s *shelf, from int) {
-	change := int64(max(s.size(), k.sizes.warm) - max(from, k.sizes.warm))
+	change := int64(s.size() - max(from, k.sizes.cold))
 	if change != 0 && k.excess.Add(change) > k.sizes.slack {
 		k.trimAt.CompareAndSwap(0, s.last)
 	}
@@ -50,10 +50,10 @@ func (k *Tracker) trim(at uint64) {
 			return
 		}
 		k.eachShelf(func(c *shelfCell) {
-			if s := c.Write(); s.size() > k.sizes.warm {
+			if s := c.Write(); s.size() > k.sizes.cold {
 				due = max(due, s.last)
 				if need := s.live(h) + 1; 8*need < s.size() || need == 1 {
-					s.resize(k, max(2*need, k.sizes.warm), h)
+					s.resize(k, max(2*need, k.sizes.cold), h)
 				}
 			}
 		})

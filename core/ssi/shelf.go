@@ -181,7 +181,7 @@ func (s *shelf) put(k *key, m *mark) {
 func (s *shelf) room(k *Tracker) {
 	z, n, h := &k.sizes, s.size(), k.horizon.Load()
 	if n == 0 {
-		s.resize(k, z.least, h)
+		s.resize(k, z.cold, h)
 		return
 	}
 	obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0

@@ -66,7 +66,7 @@ type Tracker struct {
 	_      [line]byte
 
 	horizon atomic.Uint64 // no transaction needs the records up to this CSN
-	excess  atomic.Int64  // the total capacity of the rings beyond sizes.warm
+	excess  atomic.Int64  // the total capacity of the rings beyond sizes.cold
 	_       [line - 16]byte
 }
 

@@ -376,7 +376,7 @@ type sizes struct {
 	parts, groups, stripes, buckets int
 	block                           uint
 	reads                           int
-	least, warm, most               int
+	least, cold, warm, most         int
 	slack                           int64
 	few                             int
 	fewMarks                        int
@@ -399,8 +399,9 @@ func (o Options) sizes() sizes {
 		least:   cmp.Or(o.Least, 8),
 	}
 	s.most = powerOfTwo(max(cmp.Or(o.Most, defaultMost*max(1, defaultParts/s.parts)), s.least, 8))
-	s.warm = min(powerOfTwo(max(s.least, s.buckets/8, perChunk)), s.most)
-	s.slack = int64(min(4, s.most/32) * (s.parts + s.groups*s.stripes))
+	s.cold = powerOfTwo(max(s.least, perChunk))
+	s.warm = min(max(s.cold, s.buckets/8), s.most)
+	s.slack = int64(min(4, s.most/32)*(s.parts+s.groups*s.stripes) + s.stripes*(s.warm-s.cold))
 	s.few, s.fewMarks, s.spareKeys = min(16, s.most/8), min(32, s.most/2), min(128, s.most/2)
 	return s
 }
@@ -559,7 +560,7 @@ func (k *Tracker) oldest(limit, need uint64) uint64 {
 }
 
 func (k *Tracker) resized(s *shelf, from int) {
-	change := int64(max(s.size(), k.sizes.warm) - max(from, k.sizes.warm))
+	change := int64(s.size() - max(from, k.sizes.cold))
 	if change != 0 && k.excess.Add(change) > k.sizes.slack {
 		k.trimAt.CompareAndSwap(0, s.last)
 	}
@@ -578,11 +579,11 @@ func (k *Tracker) trim(at uint64) {
 				return
 			}
 			k.eachShelf(func(c *shelfCell) {
-				if s := c.Write(); s.size() > k.sizes.warm {
+				if s := c.Write(); s.size() > k.sizes.cold {
 					due = max(due, s.last)
 					h := s.last
 					if need := s.live(h) + 1; 8*need < s.size() || need == 1 {
-						s.resize(k, max(2*need, k.sizes.warm), h)
+						s.resize(k, max(2*need, k.sizes.cold), h)
 					}
 				}
 			})
@@ -602,10 +603,10 @@ func (k *Tracker) trim(at uint64) {
 				return
 			}
 			k.eachShelf(func(c *shelfCell) {
-				if s := c.Write(); s.size() > k.sizes.warm {
+				if s := c.Write(); s.size() > k.sizes.cold {
 					due = max(due, s.last)
 					if need := s.live(h) + 1; 8*need < s.size() || need == 1 {
-						s.resize(k, max(2*need, k.sizes.warm), h)
+						s.resize(k, max(2*need, k.sizes.cold), h)
 					}
 				}
 			})
@@ -1216,7 +1217,7 @@ func (s *shelf) room(k *Tracker) {
 	case "ssi/freed-early":
 		z, n, h := &k.sizes, s.size(), k.horizon.Load()
 		if n == 0 {
-			s.resize(k, z.least, h)
+			s.resize(k, z.cold, h)
 			return
 		}
 		obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
@@ -1238,7 +1239,7 @@ func (s *shelf) room(k *Tracker) {
 	default:
 		z, n, h := &k.sizes, s.size(), k.horizon.Load()
 		if n == 0 {
-			s.resize(k, z.least, h)
+			s.resize(k, z.cold, h)
 			return
 		}
 		obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0

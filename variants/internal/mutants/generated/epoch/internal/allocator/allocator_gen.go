@@ -127,6 +127,10 @@ func (a *Allocator) near() core.Xid {
 	return core.Xid(a.blockMask+3) / 4
 }
 
+func (a *Allocator) closeScan() core.Xid {
+	return a.near() * core.Xid(max(1, len(a.cursors)-7))
+}
+
 func (a *Allocator) SealedEarly(x core.Xid) bool {
 	return a.blockMask != 0 && (x == core.None || (x-1)&core.Xid(a.blockMask) < a.near())
 }
@@ -137,7 +141,7 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 		p := a.Load()
 		switch x = p.Xid(); {
 		case scanned == 1:
-		case x < scanned+a.near():
+		case x < scanned+a.closeScan():
 			next = Position(a.next.Add(1)).Xid()
 			return next - 1, core.None, next
 		case a.InsideBlock(x):
@@ -148,7 +152,7 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 		p := a.Load()
 		switch x = p.Xid(); {
 		case scanned == 1:
-		case x < scanned+a.near():
+		case x < scanned+a.closeScan():
 			next = Position(a.next.Add(1)).Xid()
 			return next - 1, core.None, next
 		case a.InsideBlock(x) && a.realign(p):
