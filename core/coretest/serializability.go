@@ -215,7 +215,7 @@ var serializability = []check{
 			t.quietCommits(x, aRow(1000+i), anEntry(fmt.Sprint(i), "a"))
 			t.forget()
 		}
-		t.read(b, aRow(1)) // late
+		t.read(b, aRow(1))                                                                                 // late
 		if e := t.refusesSome(b, aRow(2)); cmp.Or(e.In, a) != a || e.Pivot != b || cmp.Or(e.Out, a) != a { // None is a summarized a
 			t.fail("the structure is %s -> %s -> %s; want %s -> %s -> %[4]s", name(e.In), name(e.Pivot), name(e.Out), name(a), name(b))
 		}
