@@ -22,7 +22,7 @@ func (k *Tracker) count(e *core.SerializationError) {
 func (k *Tracker) Counters() []core.Counter {
 	var active, reads, writes uint64
 	var sums [refusedIns + 1]uint64
-	if k.allocated.Load() {
+	if k.hasTables() {
 		active, reads, writes = k.gauges()
 		for kind := range sums {
 			sums[kind] = k.tally.Sum(kind)

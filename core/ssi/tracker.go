@@ -99,6 +99,13 @@ func New(o Options) *Tracker {
 	return &Tracker{hash: hasher(!o.Collide), unlocked: o.Unlocked, sizes: o.sizes()}
 }
 
+func (k *Tracker) hasTables() bool {
+	if k.unlocked {
+		return k.buckets != nil
+	}
+	return k.allocated.Load()
+}
+
 func (k *Tracker) allocate() {
 	k.allocating.Lock()
 	defer k.allocating.Unlock()
@@ -111,7 +118,7 @@ func (k *Tracker) allocate() {
 
 // bucket returns the bucket of x, locked.
 func (k *Tracker) bucket(x core.Xid) *bucket {
-	if !k.allocated.Load() {
+	if !k.hasTables() {
 		k.allocate()
 	}
 	const fibonacci = 0x9e3779b97f4a7c15 // neighbours are far apart
@@ -156,7 +163,7 @@ func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
 // Registered reports whether x is registered. Use it only with
 // [Options.Unlocked].
 func (k *Tracker) Registered(x core.Xid) bool {
-	return k.allocated.Load() && k.bucket(x).txs.Read().find(x) != nil
+	return k.hasTables() && k.bucket(x).txs.Read().find(x) != nil
 }
 
 // find returns the record of x, which is in b if it is registered.
@@ -251,7 +258,7 @@ func (k *Tracker) commit(h Host, t *tx, w core.Writes, subs []core.Xid) error {
 // Rollback rolls x back and forgets what it read. It reports false if x is not
 // registered.
 func (k *Tracker) Rollback(h Host, x core.Xid) bool {
-	if !k.allocated.Load() {
+	if !k.hasTables() {
 		return false
 	}
 	b := k.bucket(x)

@@ -222,7 +222,7 @@ func (k *Tracker) count(e *core.SerializationError) {
 func (k *Tracker) Counters() []core.Counter {
 	var active, reads, writes uint64
 	var sums [refusedIns + 1]uint64
-	if k.allocated.Load() {
+	if k.hasTables() {
 		active, reads, writes = k.gauges()
 		for kind := range sums {
 			sums[kind] = k.tally.Sum(kind)
@@ -1434,6 +1434,13 @@ func New(o Options) *Tracker {
 	return &Tracker{hash: hasher(!o.Collide), unlocked: o.Unlocked, sizes: o.sizes()}
 }
 
+func (k *Tracker) hasTables() bool {
+	if k.unlocked {
+		return k.buckets != nil
+	}
+	return k.allocated.Load()
+}
+
 func (k *Tracker) allocate() {
 	switch fault.On {
 	case "ssi/tables-published-early":
@@ -1457,7 +1464,7 @@ func (k *Tracker) allocate() {
 }
 
 func (k *Tracker) bucket(x core.Xid) *bucket {
-	if !k.allocated.Load() {
+	if !k.hasTables() {
 		k.allocate()
 	}
 	const fibonacci = 0x9e3779b97f4a7c15
@@ -1523,7 +1530,7 @@ func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
 }
 
 func (k *Tracker) Registered(x core.Xid) bool {
-	return k.allocated.Load() && k.bucket(x).txs.Read().find(x) != nil
+	return k.hasTables() && k.bucket(x).txs.Read().find(x) != nil
 }
 
 func (k *Tracker) find(h Host, op string, b *bucket, x core.Xid) (*tx, error) {
@@ -1695,7 +1702,7 @@ func (k *Tracker) commit(h Host, t *tx, w core.Writes, subs []core.Xid) error {
 func (k *Tracker) Rollback(h Host, x core.Xid) bool {
 	switch fault.On {
 	case "ssi/rollback-keeps-guard":
-		if !k.allocated.Load() {
+		if !k.hasTables() {
 			return false
 		}
 		b := k.bucket(x)
@@ -1712,7 +1719,7 @@ func (k *Tracker) Rollback(h Host, x core.Xid) bool {
 		k.trim(at)
 		return true
 	default:
-		if !k.allocated.Load() {
+		if !k.hasTables() {
 			return false
 		}
 		b := k.bucket(x)
