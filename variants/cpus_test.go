@@ -71,14 +71,15 @@ func TestXidsAndBytesOnAnyMachine(t *testing.T) {
 			m = c.open(v)
 			run(false)
 			xids, bytes := run(false)
-			vacuumed, _ := run(true)
-			xids = max(xids, vacuumed)
+			if vacuumed, _ := run(true); vacuumed > 2 {
+				t.Errorf("%s, %v: %.2f xids per transaction beside a vacuum, want at most 2", v.Name, c, vacuumed)
+			}
 			if i == 0 {
 				baseline = bytes
 			}
 			const segment = 24 // one of the largest segments, divided by the transactions
-			if t.Logf("%s, %v: %.2f xids and %.1f bytes per transaction", v.Name, c, xids, bytes); xids > 2 || bytes > 2*baseline+segment {
-				t.Errorf("%s, %v: want at most 2 xids and %.1f bytes", v.Name, c, 2*baseline+segment)
+			if t.Logf("%s, %v: %.2f xids and %.1f bytes per transaction", v.Name, c, xids, bytes); xids > 1.5 || bytes > 2*baseline+segment {
+				t.Errorf("%s, %v: want at most 1.5 xids and %.1f bytes", v.Name, c, 2*baseline+segment)
 			}
 		}
 	}
