@@ -21,6 +21,8 @@ type client struct {
 	guards []core.Guard
 	keys   []uniqueKey
 
+	opened map[string]core.Session // by name
+
 	// The answers of the execution. That of an operation that gave a snapshot
 	// is completed in the end by what the snapshot includes.
 	setup, threads, end []answer
@@ -53,6 +55,7 @@ func newClient(s *script, open func() core.Manager) *client {
 		guards: make([]core.Guard, len(s.vars)),
 		keys:   make([]uniqueKey, len(s.keys)),
 		setup:  make([]answer, len(s.setup)), threads: make([]answer, ops), end: make([]answer, len(s.end)),
+		opened:    map[string]core.Session{},
 		setupNext: make([]core.Xid, len(s.setup)), endNext: make([]core.Xid, len(s.end)),
 	}
 	first := 0
@@ -78,6 +81,7 @@ func (c *client) start() []func() {
 	clear(c.snaps)
 	clear(c.guards)
 	clear(c.keys)
+	clear(c.opened)
 	c.sequence(c.script.setup, c.setup, c.setupNext)
 	if len(c.setup) > 0 { // otherwise the threads also race with the start of the goroutines
 		sched.Settle()
@@ -91,6 +95,7 @@ func (c *client) start() []func() {
 func (c *client) finish() *sched.Failure {
 	return sched.Sequential(func() {
 		c.conclude()
+		c.closeSessions()
 		sched.Settle()
 		c.checkLeaks()
 		c.unclosable = c.unclosable || !closeManager(c.m)
@@ -156,6 +161,10 @@ func (c *client) sequence(steps []step, answers []answer, nexts []core.Xid) {
 // do runs one operation and records its answer.
 func (c *client) do(st *step, a *answer) {
 	*a = answer{set: a.set[:0]}
+	if st.via.session != "" {
+		c.doInSession(st, a)
+		return
+	}
 	switch st.op {
 	case opBegin:
 		a.x = c.m.Begin()

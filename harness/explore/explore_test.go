@@ -287,6 +287,7 @@ func TestParse(t *testing.T) {
 			"x=Begin g=Retain(x); Includes(g, x) Snapshot(7) || Commit(None) || t=WithOwner(g, x) InProgress(t); Release(g)"},
 		{"ObserveCommitted(MaxXid) || ObserveCommitted(MaxXid+1)", "ObserveCommitted(MaxXid) || ObserveCommitted(MaxXid+1)"},
 		{"x=Begin; Insert(k, x) || Delete(k, 3)", "x=Begin; Insert(k, x) || Delete(k, 3)"},
+		{"x=c.Begin;g=c.Retain(x) Commit(x) y=c.Begin||d.Retain;c.Rollback(y) c.Close(g)", "x=c.Begin; g=c.Retain(x) Commit(x) y=c.Begin || d.Retain; c.Rollback(y) c.Close(g)"},
 	} {
 		s, err := parse(c.text)
 		if err != nil {
@@ -322,6 +323,17 @@ func TestParse(t *testing.T) {
 		{"Commit(99999999999999999999)", "value out of range"},
 		{"Commit(MaxXidder)", "want MaxXid, or an offset such as MaxXid+1"},
 		{"Insert(1, 2)", "is not a valid key"},
+		{"c.Snapshot", "is not an operation of a session"},
+		{"c.Begin c.Begin", "c may still have a transaction"},
+		{"x=c.Begin; c.Begin || Commit(x)", "c may still have a transaction"},
+		{"x=Begin c.Commit(x)", "c can only finish the result of its latest Begin"},
+		{"c.Retain c.Retain", "c has a guard"},
+		{"c.Begin c.Retain", "c makes its transaction the owner"},
+		{"g=c.Retain Release(g)", "write c.Release(g)"},
+		{"g=Retain c.Release(g)", "c can only release the result of its latest Retain"},
+		{"g=c.Retain c.Close(g) c.Begin", "c is closed"},
+		{"c.Begin || c.Retain", "c is used by two threads"},
+		{"x=c.Begin BeginSerializable(x) c.Commit(x)", "use a plain Commit"},
 		{strings.Repeat("Begin || ", 8) + "Begin", "at most 8 and 64"},
 		{strings.Repeat("Begin ", 65), "at most 8 and 64"},
 	} {

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"context"
+	"errors"
 	"strings"
 
 	"xidlab/core"
@@ -81,7 +82,7 @@ func (s *script) withoutOne() (smaller []*script) {
 }
 
 // without returns s without its operation number n, in the order of the text;
-// nil if nothing remains for a thread to do.
+// nil if nothing remains for a thread to do, or if the rest misuses a session.
 func (s *script) without(n int) *script {
 	gone := map[int]bool{} // variables
 	i := -1
@@ -113,7 +114,9 @@ func (s *script) without(n int) *script {
 		return nil
 	}
 	w, err := parse(setup + ";" + strings.Join(threads, "||") + ";" + kept(s.end))
-	if err != nil {
+	if errors.Is(err, errSessionMisuse) {
+		return nil
+	} else if err != nil {
 		panic("explore: a minimised program is invalid: " + err.Error())
 	}
 	w.asked = s.asked

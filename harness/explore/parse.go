@@ -62,6 +62,9 @@ func parse(text string) (*script, error) {
 	if p.end, err = p.sequence(end, "the end"); err != nil {
 		return nil, err
 	}
+	if err := p.checkSessions(); err != nil {
+		return nil, fmt.Errorf("%w: %w", errSessionMisuse, err)
+	}
 	return p.script, nil
 }
 
@@ -110,12 +113,20 @@ func (p *parser) step(word string, args []string) (step, error) {
 	if !named {
 		name, opName = "", word
 	}
+	var via route
+	if session, method, ok := strings.Cut(opName, "."); ok {
+		op, known := sessionOps[method]
+		if !known || !isName(session) {
+			return step{}, fmt.Errorf("%q is not an operation of a session: want a name, a dot, and Begin, Commit, Rollback, Retain, Release or Close", opName)
+		}
+		via, opName = route{session, method == "Close"}, operations[op].name
+	}
 	i := slices.IndexFunc(operations[:], func(o operation) bool { return o.name == opName })
 	if i < 0 {
 		return step{}, fmt.Errorf("%q is not an operation; the operations are %s", opName, operationNames())
 	}
 	o := &operations[i]
-	st := step{op: opcode(i), dst: -1}
+	st := step{op: opcode(i), dst: -1, via: via}
 	if least, most := o.arity(); len(args) < least || len(args) > most {
 		return step{}, fmt.Errorf("%s has %d arguments, want %s", o.name, len(args), amount(least, most))
 	}

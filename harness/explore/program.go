@@ -46,6 +46,13 @@ import (
 // every version of the key, and adds a version created by x if none reserves it.
 // Delete makes x the deleter of the version that reserves it. The arguments of
 // CommitSerializable after x are its writes and its released savepoints.
+//
+// A prefix such as c. sends an operation through the [core.Session] of that name:
+//
+//	x=c.Begin  c.Commit(x)  c.Rollback(x)  g=c.Retain  g=c.Retain(x)  c.Release(g)  c.Close(g)
+//
+// The arguments must be the session's current transaction and guard. A session is opened
+// at its first use. One thread may use it, besides the setup and the end.
 type Program struct {
 	Name  string // one word, for the command line
 	Text  string
@@ -126,6 +133,7 @@ type step struct {
 	op   opcode
 	args []arg
 	dst  int // the variable that gets the answer, or -1
+	via  route
 }
 
 // An arg is a variable, a unique key, an Xid, or something to read or write.
@@ -245,7 +253,7 @@ func (s *script) text(st *step) string {
 // call returns a step in the notation, without its name.
 func (s *script) call(st *step) string {
 	if len(st.args) == 0 {
-		return operations[st.op].name
+		return st.opName()
 	}
 	args := make([]string, len(st.args))
 	for i, a := range st.args {
@@ -260,7 +268,7 @@ func (s *script) call(st *step) string {
 			args[i] = nameXid(a.x)
 		}
 	}
-	return operations[st.op].name + "(" + strings.Join(args, ", ") + ")"
+	return st.opName() + "(" + strings.Join(args, ", ") + ")"
 }
 
 func nameXid(x core.Xid) string {
