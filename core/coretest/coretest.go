@@ -6,12 +6,14 @@
 //	func TestManager(t *testing.T) { coretest.TestManager(t, func() core.Manager { return New() }) }
 //	func FuzzManager(f *testing.F) { coretest.FuzzManager(f, func() core.Manager { return New() }) }
 //
-// The suite has five layers. "Promises" tests each guarantee of the contract with a few
+// The suite has seven layers. "Promises" tests each guarantee of the contract with a few
 // operations. "Cases" reproduces bugs of other systems. "Misuse" checks that invalid calls return
-// the documented error and change nothing. "Matching" runs seeded random programs in lockstep with
+// the documented error and change nothing. "Serializability" and "Sessions" do the same for
+// [core.Serializer] and for [core.Open]. "Specification" runs seeded random programs in lockstep with
 // the sequential specification, and shrinks a program whose results differ. "Stress" runs real
 // threads, records when each operation was called and returned, and checks that history.
 //
+// For a [core.Opener], the last two run again with a random part of the calls made through sessions.
 // A [core.Lagger] also gets the layer "Lag". A [core.Limiter] skips the checks that exceed its
 // limit. Each manager that has a method Close is closed.
 //
@@ -108,6 +110,7 @@ var layers = []layer{
 	{"Cases", cases, true},
 	{"Misuse", misuses, true},
 	{"Serializability", serializability, true},
+	{"Sessions", sessions, true},
 	{"Specification", matching, true},
 	{"Stress", stresses, false}, // needs the processors for itself
 }
@@ -162,6 +165,9 @@ func (c capabilities) String() string {
 }
 
 func capabilitiesOf(m core.Manager) (c capabilities) {
+	if r, ok := m.(*router); ok {
+		m = r.Manager
+	}
 	is := func(bit capabilities, ok bool) {
 		if ok {
 			c |= bit

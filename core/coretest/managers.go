@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"fmt"
+	"slices"
 
 	"xidlab/core"
 	"xidlab/internal/lifecycle"
@@ -58,8 +59,12 @@ func (t *trial) suggestLimit() {
 func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
 	m := newManager()
 	defer lifecycle.Close(m)
+	suite := layers
 	if core.HorizonLags(m) {
-		return capabilitiesOf(m), append([]layer{{"Lag", lagging, true}}, layers...)
+		suite = slices.Concat([]layer{{"Lag", lagging, true}}, suite)
 	}
-	return capabilitiesOf(m), layers
+	if _, ok := m.(core.Opener); ok {
+		suite = slices.Concat(suite, routedLayers)
+	}
+	return capabilitiesOf(m), suite
 }
