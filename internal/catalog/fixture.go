@@ -22,7 +22,8 @@ type Fixture struct {
 	core.Checkpointer
 	core.Serializer
 
-	size int // of the state, and of a large group
+	size int            // of the state, and of a large group
+	idle []core.Session // of the state
 
 	Call    int          // of the operation, from 0
 	Xids    []core.Xid   // of the state
@@ -33,13 +34,14 @@ type Fixture struct {
 	Arguments  []core.Xid // begun for the operation
 	Registered []core.Xid // serializable
 
-	Open core.Xid   // of the overlapping writer
-	Held core.Guard // of the overlapping guards
+	Open    core.Xid     // of the overlapping writer
+	Held    core.Guard   // of the overlapping guards
+	Session core.Session // of the thread that uses sessions, or nil
 
 	Err error // the first unexpected one
 }
 
-// NewFixture returns a fixture whose states have size aborts, transactions, guards, gaps or pins.
+// NewFixture returns a fixture whose states have size aborts, transactions, guards, gaps, pins or sessions.
 func NewFixture(m core.Manager, size int) *Fixture {
 	f := &Fixture{Manager: m, size: size}
 	f.Retainer, _ = m.(core.Retainer)

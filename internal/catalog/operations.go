@@ -112,6 +112,14 @@ var Operations = []Operation{
 	}},
 	{"Counters", Has[core.Explainer], direct(func(f *Fixture) { f.Manager.(core.Explainer).Counters() })},
 
+	{"Open", opens, direct(func(f *Fixture) { core.Open(f.Manager) })},
+	{"Session.Begin", opens, with(idleSession, func(f *Fixture, s core.Session) { _, err := s.Begin(); f.Must(err) })},
+	{"Session.Commit", opens, with(activeSession, func(f *Fixture, s core.Session) { f.Must(s.Commit()) })},
+	{"Session.Rollback", opens, with(activeSession, func(f *Fixture, s core.Session) { f.Must(s.Rollback()) })},
+	{"Session.Retain", opens, with(anySession, func(f *Fixture, s core.Session) { _, err := s.Retain(); f.Must(err) })},
+	{"Session.Release", opens, with(guardedSession, func(f *Fixture, s core.Session) { f.Must(s.Release()) })},
+	{"Session.Close", opens, with(guardedSession, func(_ *Fixture, s core.Session) { s.Close() })},
+
 	{"BeginSerializable", Has[core.Serializer], with(active, func(f *Fixture, x core.Xid) { _, err := f.BeginSerializable(x); f.Must(err) })},
 	{"RecordRead", Has[core.Serializer], with(registered, func(f *Fixture, x core.Xid) { f.Must(f.RecordRead(x, core.RowKey{Collection: "b"})) })},
 	{"RecordCollectionRead", Has[core.Serializer], with(registered, func(f *Fixture, x core.Xid) { f.Must(f.RecordCollectionRead(x, row.Collection)) })},

@@ -35,6 +35,7 @@ var States = []State{
 			f.Must(f.Pin(abort(f)))
 		}
 	}},
+	{"many idle sessions", opens, idleSessions},
 	{"many serializable transactions", Has[core.Serializer], func(f *Fixture) {
 		for range f.size {
 			f.Register(f.begin())

@@ -117,21 +117,32 @@ func (t *otherThread) do(op string, call func()) {
 }
 
 func (t *otherThread) transactions(n int) {
-	f := t.f
 	for i := range n {
-		var x core.Xid
-		var g core.Guard
-		t.do("Begin", func() { x = f.Begin() })
-		if t.load.guards {
-			t.do("Retain", func() { g = f.Retain(x) })
+		t.transaction()
+		if t.load.guards && i%horizonPeriod == 0 {
+			t.do("OldestRequired", func() { t.f.OldestRequired() })
 		}
-		t.do("Commit", func() { f.Must(f.Commit(x)) })
-		if t.load.guards {
-			t.do("Release", func() { g.Release() })
-			if i%horizonPeriod == 0 {
-				t.do("OldestRequired", func() { f.OldestRequired() })
-			}
+	}
+}
+
+func (t *otherThread) transaction() {
+	f := t.f
+	if t.load.session {
+		if f.Session == nil {
+			t.do("Open", func() { f.Session = core.Open(f.Manager) })
 		}
+		t.do("a session's transaction", func() { f.Transact(f.Session) })
+		return
+	}
+	var x core.Xid
+	var g core.Guard
+	t.do("Begin", func() { x = f.Begin() })
+	if t.load.guards {
+		t.do("Retain", func() { g = f.Retain(x) })
+	}
+	t.do("Commit", func() { f.Must(f.Commit(x)) })
+	if t.load.guards {
+		t.do("Release", func() { g.Release() })
 	}
 }
 

@@ -29,6 +29,13 @@ var needs = map[string]need{
 	"RetainSnapshot":    newGuard | effect,
 	"Release":           oldGuard,
 
+	"Session.Begin":    newTransaction,
+	"Session.Commit":   arguments,
+	"Session.Rollback": arguments,
+	"Session.Retain":   newGuard,
+	"Session.Release":  oldGuard,
+	"Session.Close":    arguments | oldGuard,
+
 	"BeginSerializable":    arguments | newGuard | effect,
 	"RecordRead":           arguments | newGuard,
 	"RecordCollectionRead": arguments | newGuard,
@@ -61,11 +68,16 @@ var longHistory = catalog.State{Name: "a long run of transactions while a guard 
 
 // A load is the kind of transaction that the other thread repeats.
 type load struct {
-	name   string
-	guards bool
+	name    string
+	guards  bool
+	session bool // makes the calls
 }
 
-var loads = []load{{"commits", false}, {"commits with guards and horizons", true}}
+var loads = []load{
+	{name: "commits"},
+	{name: "commits with guards and horizons", guards: true},
+	{name: "a session's commits with guards and horizons", guards: true, session: true},
+}
 
 // A scenario is a call in a state, beside a load.
 type scenario struct {
@@ -95,7 +107,9 @@ func scenarios(open func() core.Manager, name string, depth Depth) (list []scena
 	for _, state := range states {
 		for call := range calls {
 			for _, load := range loads {
-				list = append(list, scenario{open, op, need, state, call, load})
+				if !load.session || catalog.Has[core.Opener](m) && (depth == Full || state.Name == newManager) {
+					list = append(list, scenario{open, op, need, state, call, load})
+				}
 			}
 		}
 	}

@@ -13,9 +13,10 @@
 //
 //   - States: six of the starvation check's, of size 8, and a long run of transactions while a
 //     guard is held; all of them, with more arguments, if XIDLAB_LONG=1.
-//   - Loads: commits; commits with short guards and a periodic OldestRequired.
+//   - Loads: commits; commits with short guards and a periodic OldestRequired; for a [core.Opener],
+//     the latter through a session too, on a new manager or, if XIDLAB_LONG=1, in every state.
 //   - A call may hold: the transactions that it begins or finishes, or its pin; Retain,
-//     RetainSnapshot, Release and serializable calls also a guard.
+//     RetainSnapshot, Release, Close and serializable calls also a guard.
 //   - Memory: the bytes that the manager reaches grow by at most one per transaction, plus 1.25
 //     times the reference's growth if that holds a guard; after the long history they exceed the
 //     reference's by at most 4 KiB.

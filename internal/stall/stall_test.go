@@ -10,6 +10,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
+	"xidlab/internal/catalog"
 	"xidlab/internal/sched"
 )
 
@@ -159,7 +160,7 @@ func TestVacuousChecksFail(t *testing.T) {
 func TestTablesMatchTheCatalog(t *testing.T) {
 	open := func() core.Manager { return spec.New() }
 	for name := range needs {
-		if !slices.Contains(Operations(open()), name) {
+		if !slices.ContainsFunc(catalog.Operations, func(op catalog.Operation) bool { return op.Name == name }) {
 			t.Errorf("needs has the unknown operation %s", name)
 		}
 	}

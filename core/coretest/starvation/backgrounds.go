@@ -53,6 +53,14 @@ var threads = []thread{
 		f.Allow(core.ErrTooOld, err)
 		g.Release()
 	}},
+	{"sessions", catalog.Has[core.Opener], func(f *catalog.Fixture) {
+		previous := f.Session
+		if f.Session = core.Open(f.Manager); previous != nil {
+			f.Transact(previous)
+			previous.Close()
+		}
+		f.Transact(f.Session)
+	}},
 	{"pins", catalog.Has[core.Pinner], func(f *catalog.Fixture) { f.Must(f.Pin(1)); f.Unpin(1) }},
 	{"horizons", catalog.Always, func(f *catalog.Fixture) {
 		f.OldestActive()
@@ -85,7 +93,10 @@ func backgrounds(m core.Manager) []background {
 
 // polled names the operations that a poller interrupts at each reading of the time stamp
 // counter. A reading is slow enough for a poller on another CPU to complete a call.
-var polled = []string{"AllocateCommitted", "Commit", "Rollback", "CommitGroup", "CommitSerializable", "PruneAborted", "Release"}
+var polled = []string{
+	"AllocateCommitted", "Commit", "Rollback", "CommitGroup", "CommitSerializable", "PruneAborted", "Release",
+	"Session.Commit", "Session.Rollback", "Session.Release", "Session.Close",
+}
 
 // poll asks about the operation's transactions, an abort, and the last two xids allocated.
 func poll(f *catalog.Fixture) {

@@ -13,10 +13,10 @@
 // by xbench explore -with. Accesses to non-atomic memory are not counted. Nothing
 // else in the process may use a manager during a check.
 //
-//   - States: a new manager; 128 aborts, open transactions, guards, gaps, pins or serializable
-//     transactions; a history or prune behind a guard.
-//   - Backgrounds: writers, replay, readers, guards, pins, horizons, prunes and checkpoints: alone,
-//     with a writer, and all together.
+//   - States: a new manager; 128 aborts, open transactions, guards, gaps, pins, idle sessions or
+//     serializable transactions; a history or prune behind a guard.
+//   - Backgrounds: writers, replay, readers, guards, sessions, pins, horizons, prunes and
+//     checkpoints: alone, with a writer, and all together.
 //   - Verdict: a call starves if it has not returned after 16,384 of its own steps; a deadlock or
 //     panic also fails the check.
 //   - Skipped: operations, states and backgrounds that need a missing capability; the output lists

@@ -19,10 +19,11 @@ import (
 )
 
 // TestOperationsAreComplete compares the list with all interface methods of core, and all its
-// functions and methods that take a manager, a snapshot or a guard.
+// functions and methods that take a manager, a snapshot or a guard. A session's methods
+// are listed apart from the manager's methods of the same name.
 func TestOperationsAreComplete(t *testing.T) {
 	listed := []string{
-		"Ordered", "Collapses", "HorizonLags", "MaxOpen", "Bound", "Parts", "WithOwner", "NewGuard", // no shared state
+		"Ordered", "Collapses", "HorizonLags", "MaxOpen", "Bound", "Parts", "WithOwner", "NewGuard", "Manager", // no shared state
 		"IsActive", "IsAborted", "IsPinned", // one call of Status or PinCount
 		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch
 	}
@@ -47,12 +48,17 @@ func TestOperationsAreComplete(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		prefixes := map[ast.Expr]string{}
 		for node := range ast.Preorder(file) {
 			switch node := node.(type) {
+			case *ast.TypeSpec:
+				if node.Name.Name == "Session" {
+					prefixes[node.Type] = "Session."
+				}
 			case *ast.InterfaceType:
 				for _, method := range node.Methods.List {
 					for _, name := range method.Names {
-						declared = append(declared, name.Name)
+						declared = append(declared, prefixes[node]+name.Name)
 					}
 				}
 			case *ast.FuncDecl:
