@@ -15,18 +15,21 @@ func (m *Manager) PeekNext() core.Xid { return m.xids.PeekNext() }
 // it also increments the shared allocator, and once per segment it extends and compacts the commit log.
 func (m *Manager) Begin() core.Xid {
 	cursor, x := m.xids.Cursor()
-	if m.xids.InsideBlock(x) { // fast path: succeeds if no thread has changed x's word yet
-		if s := m.log.Cached(x); s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) {
-			cursor.Pass(x)
-			return x
-		}
+	if m.xids.InsideBlock(x) && m.log.Cached(x).TryBegin(x) { // fast path
+		cursor.Pass(x)
+		return x
 	}
 	if !m.Ordered() {
 		if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
 			return taken
 		}
 	}
-	x, s, c := m.newBlock(cursor, x)
+	return m.beginBlock(cursor, x)
+}
+
+// beginBlock allocates a block for the cursor, and begins the block's first xid.
+func (m *Manager) beginBlock(cursor *allocator.Cursor, old core.Xid) core.Xid {
+	x, s, c := m.newBlock(cursor, old)
 	if c != nil {
 		c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) // I11: x is active even if the CAS fails
 	}
@@ -90,12 +93,15 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 	const tries = 4 // a scan may seal a single xid before it is taken
 	for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 		m.prepare()
-		x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
+		x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
 		if x == core.None {
 			break
 		}
 		if m.allocated(x, next); rest != old {
 			cursor.Replace(old, rest) // I4: publish the xids only once their segment exists
+		}
+		if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
+			return x
 		}
 		// I11: the first xid of a block is the caller's, even if another thread has guessed it and changed its word.
 		if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {

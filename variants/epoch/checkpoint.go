@@ -29,7 +29,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 		h := m.horizon.Load()
 		d, xmax, csn := m.capture()
 		if m.horizon.Load() == h { // h is unchanged, so it was the current horizon at the capture
-			return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+			return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 		}
 	}
 }

@@ -31,7 +31,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "gaps", Gauge: true, Value: usage.Gaps, Meaning: "ranges of xids that ObserveCommitted has skipped; each lookup of an active xid searches them"},
 		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len()), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids allocated above the last result of OldestActive"},
-		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().Xid), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
+		{Name: "horizon-lag", Gauge: true, Value: lag(core.Xid(m.horizon.Load())), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.Settled()), Meaning: "xids above the point below which all have committed; only these can need a lookup in the log"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(d.Prunes().Waiting()), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, m.ssi.Counters()...)

@@ -30,8 +30,9 @@ type Manager struct {
 	clock clock.Clock
 
 	oldest  atomic.Uint64 // every xid below it has finished; see OldestActive
-	horizon atomic.Pointer[commitlog.Horizon]
-	_       [112]byte
+	horizon atomic.Uint64 // the largest xid that a scan of OldestRequired has published
+	passed  atomic.Uint64 // a CSN that is at least that of every commit below the horizon; see publish
+	_       [104]byte
 
 	request     atomic.Uint64 // asks the next Begin to extend and compact the log; see prepare.go
 	halfSegment core.Xid
@@ -72,7 +73,7 @@ func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manage
 	o.Serializable.Block = cmp.Or(o.Serializable.Block, l.block)
 	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(l.segment/2)
 	m.oldest.Store(1)
-	m.horizon.Store(&commitlog.Horizon{Xid: 1})
+	m.horizon.Store(1)
 	m.xids.Init(l.block, l.cursors, policy, m.tally)
 	m.words.Init(&m.clock, m.tally, l.places/2)
 	m.guards.Init(&m.clock, l.places, l.ShrinkAfter, policy, m.runDeferred, m.awaitPrune)

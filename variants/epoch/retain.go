@@ -41,25 +41,15 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 	}
 	m.maintenance.Lock()
 	defer m.maintenance.Unlock()
-	// Announce the guard, then check the horizon and the directory and replace each by a copy,
-	// so a vacuum that missed the guard fails its CAS and checks again.
+	// Announce the guard first. A vacuum that misses it then makes one of the checks fail, or else
+	// looks for it again before it publishes its result (I8, I14).
 	grant := m.guards.Request(csn)
-	if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
+	if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
 		grant.Refuse()
 		m.tally.Add(counter.TooOld, 1)
 		return core.Guard{}, core.ErrTooOld
 	}
 	return grant.Guard(snap), nil
-}
-
-// touchHorizon replaces the published horizon by a copy, unless it has passed csn (I8).
-func (m *Manager) touchHorizon(csn uint64) bool {
-	for h := m.horizon.Load(); h.CSN <= csn; h = m.horizon.Load() {
-		if m.publish(h, *h) {
-			return true
-		}
-	}
-	return false
 }
 
 // touchDirectory installs a copy of the directory that records the new guard. It fails if a compaction (I14) or a

@@ -166,6 +166,12 @@ func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, co
 	return c, core.Xid(c.next.Load())
 }
 
+// Load returns the xid that c points to.
+func (c *Cursor) Load() core.Xid { return core.Xid(c.next.Load()) }
+
+// Clear empties a cursor that only the caller uses.
+func (c *Cursor) Clear() { atomic.StorePlain(&c.next, uint64(core.None)) }
+
 // Pass moves c past x, which the caller has taken. A plain store suffices: at worst a delayed store moves c back to an
 // xid that is taken, and the next Begin then allocates a new block (I11).
 func (c *Cursor) Pass(x core.Xid) { atomic.StorePlain(&c.next, uint64(x)+1) }

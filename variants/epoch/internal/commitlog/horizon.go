@@ -25,7 +25,11 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 	d := l.Current()
 	// I13: no check of Reused is needed. A commit in a reused array is newer than the oldest guard, and stops the scan.
 	for range shortScan {
-		_, _, w := d.Load(h.Xid)
+		_, c := d.Recent(h.Xid)
+		if c == nil {
+			break
+		}
+		w := status.Word(c.Load())
 		if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 			return h
 		}

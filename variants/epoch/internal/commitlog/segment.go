@@ -43,6 +43,11 @@ func (s *Segment) Has(x core.Xid) bool { return s != nil && uint64(x-s.first) < 
 // BlockCell is [Log.Cell] for blocks of more than one xid, where the stride is 1.
 func (s *Segment) BlockCell(x core.Xid) *status.Cell { return &s.array[x-s.first] }
 
+// TryBegin begins x if s, which may be nil, has its word and no thread has touched that. Blocks must have several xids.
+func (s *Segment) TryBegin(x core.Xid) bool {
+	return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
+}
+
 // Initial returns the Reserved word of an xid in s that no thread has touched.
 func (s *Segment) Initial() status.Word { return s.initial }
 

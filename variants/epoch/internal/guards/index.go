@@ -30,7 +30,7 @@ type entry struct {
 	slot *Slot
 }
 
-func (e entry) gone() bool { return e.slot.word.Load() != e.word }
+func (e entry) gone() bool { return (e.slot.word.Load()^e.word)&^unwatched != 0 }
 
 // protects returns the guard's CSN, or Never if the guard has left its slot or the scope does not count it.
 func (e entry) protects(scope scope) uint64 {
@@ -110,7 +110,12 @@ func (t *Table) addRetained(e entry) {
 }
 
 // OldestRetained returns the smallest CSN of a guard of RetainSnapshot, or Never.
-func (t *Table) OldestRetained() uint64 { return t.firstRetained(forHorizon) }
+func (t *Table) OldestRetained() uint64 {
+	if t.index.retained.Load() == nil {
+		return clock.Never
+	}
+	return t.firstRetained(forHorizon)
+}
 
 func (t *Table) firstRetained(scope scope) uint64 {
 	for {

@@ -38,11 +38,12 @@ type Slot struct {
 // The values and states of a slot's word.
 const (
 	free      = 0
-	closed    = 1 << stateBits // removed from the table, and never claimed again
+	closed    = 1 << stateBits // removed from the table, and never claimed again; larger multiples are parked
 	Claimed   = 1              // a claim; its CSN is the last one that a vacuum pushed, or 0
 	announced = 2              // bit 1: a guard, with its CSN; bit 0 is then the low bit of its token, not Claimed
+	unwatched = 4              // bit 2, beside announced: a session's guard that no prune has counted; see Lease
 
-	stateBits = 2
+	stateBits = 3
 	stateMask = 1<<stateBits - 1
 )
 
@@ -63,10 +64,14 @@ func (s *Slot) Announce(claim, csn, token uint64) bool {
 }
 
 // inspect returns the word of s. If it is a claim below the given CSN, inspect raises it to that CSN. The caller has read that
-// CSN from the clock. So unless the word is an announcement, the slot's next guard has at least that CSN (I7).
+// CSN from the clock. So unless the word is an announcement, the slot's next guard has at least that CSN (I7). A parked
+// slot has no room for a CSN, so inspect evicts it.
 func (s *Slot) inspect(now uint64) uint64 {
 	for {
 		w := s.word.Load()
+		if isParked(w) && !s.word.CompareAndSwap(w, free) {
+			continue
+		}
 		if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
 			return w
 		}
@@ -76,6 +81,10 @@ func (s *Slot) inspect(now uint64) uint64 {
 // ended reports whether the Release of the guard that announced w has begun. A later guard can announce the same word,
 // so the method loads s.uses before and after the word, to get both values at one instant.
 func (s *Slot) ended(w uint64) bool {
+	if w&unwatched != 0 { // I20: if the CAS fails, the guard has ended or is watched already
+		s.word.CompareAndSwap(w, w&^unwatched)
+		w &^= unwatched
+	}
 	uses := s.uses.Load()
 	return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
 }

@@ -15,7 +15,7 @@ import (
 // fit: Knuth, The Art of Computer Programming, vol. 1, 2.5), so a goroutine tends to keep its own cache line. The table
 // doubles when one pass finds three quarters of the slots held, so a claim takes at most four probes, amortized.
 //
-// A slot leaves the table only after a CAS from free to closed. So a vacuum finds every slot that
+// A slot leaves the table only after a CAS from free or parked to closed. So a vacuum finds every slot that
 // is held, whichever version of the table it loads (I7).
 type Table struct {
 	signals
@@ -26,8 +26,9 @@ type Table struct {
 	patience  int64 // the table shrinks once t.wasted exceeds this
 	_         [88]byte
 	index     index
-	credit    atomic.Int64 // counts down to the next scan by the method Age
-	wasted    atomic.Int64 // the total size of the latest consecutive scans that found the table mostly free
+	credit    atomic.Int64  // counts down to the next scan by the method Age
+	wasted    atomic.Int64  // the total size of the latest consecutive scans that found the table mostly free
+	leases    atomic.Uint64 // how many leases were made
 }
 
 // A Place is the starting point of the search for a free slot, for the goroutines that map to it.
@@ -84,7 +85,7 @@ func (t *Table) offer(s *Slot) {
 	}
 }
 
-// Search claims a free slot. It is lock-free: a pass fails only if other threads hold the slots.
+// Search claims a free or parked slot. It is lock-free: a pass fails only if other threads hold the slots.
 func (t *Table) Search(place *Place) *Slot {
 	hint := place.position.Load()
 	i, misses := int(uint32(hint)), int(hint>>32)
@@ -95,7 +96,7 @@ func (t *Table) Search(place *Place) *Slot {
 			if i++; i >= n {
 				i, misses = 0, 0
 			}
-			if s := (*slots)[i]; s.TryClaim() {
+			if s := (*slots)[i]; s.take(Claimed) {
 				place.last.Store(s)
 				place.position.Store(uint64(misses)<<32 | uint64(i))
 				return s
@@ -108,14 +109,14 @@ func (t *Table) Search(place *Place) *Slot {
 	}
 }
 
-// shrink closes and removes free slots, but keeps at least the given number of slots. If another thread resizes the
+// shrink closes and removes free and parked slots, but keeps at least the given number of slots. If another thread resizes the
 // table meanwhile, the closed slots stay in the table until the next call.
 func (t *Table) shrink(keep int) {
 	slots := t.slots.Load()
 	var kept []*Slot
 	for _, s := range *slots {
 		if len(kept) >= keep {
-			s.word.CompareAndSwap(free, closed)
+			s.take(closed)
 		}
 		if s.word.Load() != closed {
 			kept = append(kept, s)
@@ -154,8 +155,15 @@ func (t *Table) Age(reads int64) {
 }
 
 // Oldest returns a CSN that is at most that of every guard, and of every future Retain.
-func (t *Table) Oldest() uint64 {
+func (t *Table) Oldest() uint64 { return t.OldestSince(0) }
+
+// OldestSince is Oldest for a caller that knows a CSN at or below an earlier result. If the clock is still at that CSN, no
+// Retain can have an older one, and a table of the initial size is not scanned. A larger one needs scans to shrink.
+func (t *Table) OldestSince(known uint64) uint64 {
 	now := t.clock.Now() // I7: read the clock before the slots, so that any guard that the scan misses has at least this CSN
+	if now == known && !t.grown(t.all()) {
+		return min(now, t.OldestRetained())
+	}
 	return min(now, t.first(now, forHorizon))
 }
 

@@ -9,6 +9,8 @@ type Thresholds struct {
 	Gaps        uint64 // replay compacts the log after so many new gaps
 	Spares      int    // the most arrays that wait for reuse
 	ShrinkAfter int64  // slots that scans read before a mostly free guard table shrinks; a short lull does not suffice
+
+	SharedBlocks int // blocks' worth of xids that a session takes from the shared cursors before it gets its own block
 }
 
 // SmallSegment is the largest segment size that selects small thresholds. With them, a test of a few
@@ -21,8 +23,8 @@ const SmallSegment = 4
 // a scheduler time slice, or every thread that adds a segment would start the same work and be preempted in it.
 func For(segment int) Thresholds {
 	if segment <= SmallSegment {
-		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2}
+		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2, SharedBlocks: 1}
 	}
 	budget := max(1<<17, 32*segment)
-	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter}
+	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter, SharedBlocks: 16}
 }

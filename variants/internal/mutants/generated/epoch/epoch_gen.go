@@ -33,76 +33,29 @@ func (m *Manager) PeekNext() core.Xid {
 }
 
 func (m *Manager) Begin() core.Xid {
+	cursor, x := m.xids.Cursor()
+	if m.xids.InsideBlock(x) && m.log.Cached(x).TryBegin(x) {
+		cursor.Pass(x)
+		return x
+	}
+	if !m.Ordered() {
+		if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
+			return taken
+		}
+	}
+	return m.beginBlock(cursor, x)
+}
+
+func (m *Manager) beginBlock(cursor *allocator.Cursor, old core.Xid) core.Xid {
 	switch fault.On {
 	case "epoch/begin-unmarked":
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.Initial() {
-				cursor.Pass(x)
-				return x
-			}
-		}
-		if !m.Ordered() {
-			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
-				return taken
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
+		x, s, c := m.newBlock(cursor, old)
 		if false {
 			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
 		}
 		return x
-	case "epoch/fast-begin-unmarked":
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.Initial() {
-				cursor.Pass(x)
-				return x
-			}
-		}
-		if !m.Ordered() {
-			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
-				return taken
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
-		}
-		return x
-	case "epoch/fast-begin-overwrites":
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.Initial() {
-				s.BlockCell(x).Store(uint64(s.Initial().Begun()))
-				cursor.Pass(x)
-				return x
-			}
-		}
-		if !m.Ordered() {
-			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
-				return taken
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
-		}
-		return x
 	default:
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun())) {
-				cursor.Pass(x)
-				return x
-			}
-		}
-		if !m.Ordered() {
-			if taken := m.takeSlow(cursor, x, status.InProgress); taken != core.None {
-				return taken
-			}
-		}
-		x, s, c := m.newBlock(cursor, x)
+		x, s, c := m.newBlock(cursor, old)
 		if c != nil {
 			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
 		}
@@ -205,12 +158,15 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 			m.prepare()
-			x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
+			x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
 			if x == core.None {
 				break
 			}
 			if m.allocated(x, next); rest != old {
 				cursor.Replace(old, rest)
+			}
+			if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
+				return x
 			}
 			if m.take(x, state) || state == status.InProgress {
 				return x
@@ -230,12 +186,15 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 			m.prepare()
-			x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
+			x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
 			if x == core.None {
 				break
 			}
 			if _ = next; rest != old {
 				cursor.Replace(old, rest)
+			}
+			if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
+				return x
 			}
 			if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
 				return x
@@ -255,12 +214,15 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 			m.prepare()
-			x, rest, next := m.xids.NewSingle(max(core.Xid(m.oldest.Load()), m.horizon.Load().Xid))
+			x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
 			if x == core.None {
 				break
 			}
 			if m.allocated(x, next); rest != old {
 				cursor.Replace(old, rest)
+			}
+			if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
+				return x
 			}
 			if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
 				return x
@@ -406,7 +368,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			h := m.horizon.Load()
 			d, xmax, csn := m.capture()
 			if true {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 			}
 		}
 	case "epoch/cutoff-after":
@@ -433,7 +395,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			h := m.horizon.Load()
 			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, m.oldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), m.oldestPin())
 			}
 		}
 	case "epoch/checkpoint-unkept":
@@ -446,7 +408,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			h := m.horizon.Load()
 			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 			}
 		}
 	case "epoch/checkpoint-defers-prune":
@@ -458,7 +420,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			h := m.horizon.Load()
 			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 			}
 		}
 	case "epoch/projection-retries-walk":
@@ -473,7 +435,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			m.CheckpointExcluded()
 			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 			}
 		}
 	case "epoch/checkpoint-holds-horizon":
@@ -485,7 +447,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			h := m.horizon.Load()
 			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 			}
 		}
 	default:
@@ -498,7 +460,7 @@ func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 			h := m.horizon.Load()
 			d, xmax, csn := m.capture()
 			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(h.Xid, d.Prunes().OldestPin())
+				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
 			}
 		}
 	}
@@ -908,7 +870,7 @@ func (m *Manager) Counters() []core.Counter {
 		{Name: "gaps", Gauge: true, Value: usage.Gaps, Meaning: "ranges of xids that ObserveCommitted has skipped; each lookup of an active xid searches them"},
 		{Name: "guard-slots", Gauge: true, Value: uint64(m.guards.Len()), Meaning: "slots for guards: the table doubles when it is crowded, and shrinks when less than an eighth is held"},
 		{Name: "oldest-active-lag", Gauge: true, Value: lag(core.Xid(m.oldest.Load())), Meaning: "xids allocated above the last result of OldestActive"},
-		{Name: "horizon-lag", Gauge: true, Value: lag(m.horizon.Load().Xid), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
+		{Name: "horizon-lag", Gauge: true, Value: lag(core.Xid(m.horizon.Load())), Meaning: "xids allocated above the last computed horizon, or all xids if none was computed"},
 		{Name: "settled-lag", Gauge: true, Value: lag(d.Settled()), Meaning: "xids above the point below which all have committed; only these can need a lookup in the log"},
 		{Name: "prunes-waiting", Gauge: true, Value: uint64(d.Prunes().Waiting()), Meaning: "calls of PruneAborted that wait for older guards"},
 	}, m.ssi.Counters()...)
@@ -1442,156 +1404,129 @@ func (m *Manager) helpGroup(c *status.Cell, w status.Word) {
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	switch fault.On {
-	case "epoch/horizon-republished":
-		h := m.horizon.Load()
-		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
-		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			if reached.Xid <= h.Xid {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
-		}
-		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(reached.Xid, pin), true
-		}
-		return reached.Xid, reached.Xid < m.PeekNext()
-	case "epoch/horizon-republished-lower":
-		h := m.horizon.Load()
-		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
-		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			if m.guards.OldestRetained() < reached.CSN {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
-		}
-		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(reached.Xid, pin), true
-		}
-		return reached.Xid, reached.Xid < m.PeekNext()
 	case "epoch/pins-read-once":
-		h := m.horizon.Load()
+		h := core.Xid(m.horizon.Load())
 		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
+		oldest := m.guards.OldestSince(m.passed.Load())
 		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
+		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
+			h = reached.Xid
 		}
 		if pin < next {
-			return min(reached.Xid, pin), true
+			return min(h, pin), true
 		}
-		return reached.Xid, reached.Xid < m.PeekNext()
+		return h, h < m.PeekNext()
 	case "epoch/required-old-bound":
-		h := m.horizon.Load()
+		h := core.Xid(m.horizon.Load())
 		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
+		oldest := m.guards.OldestSince(m.passed.Load())
 		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
+		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
+			h = reached.Xid
 		}
 		pin = min(pin, m.oldestPin())
 		if pin < next {
-			return min(reached.Xid, pin), true
+			return min(h, pin), true
 		}
-		return reached.Xid, reached.Xid < next
+		return h, h < next
+	case "epoch/horizon-falls-in-gap":
+		h := core.Xid(m.horizon.Load())
+		pin := m.oldestPin()
+		oldest := m.guards.OldestSince(m.passed.Load())
+		next := m.PeekNext()
+		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); m.publish(reached) {
+			h = reached.Xid
+		}
+		pin = min(pin, m.oldestPin())
+		if pin < next {
+			return min(h, pin), true
+		}
+		return h, h < m.PeekNext()
 	case "epoch/required-retries-walk":
-		h := m.horizon.Load()
+		h := core.Xid(m.horizon.Load())
 		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
+		oldest := m.guards.OldestSince(m.passed.Load())
 		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			reached = m.log.Advance(*h, min(pin, next), m.guards.Oldest())
-			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
+		for d := (*commitlog.Directory)(nil); d != m.log.Current(); m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest) {
+			d = m.log.Current()
+		}
+		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
+			h = reached.Xid
 		}
 		pin = min(pin, m.oldestPin())
 		if pin < next {
-			return min(reached.Xid, pin), true
+			return min(h, pin), true
 		}
-		return reached.Xid, reached.Xid < m.PeekNext()
+		return h, h < m.PeekNext()
 	case "epoch/required-rescans-slots":
-		h := m.horizon.Load()
+		h := core.Xid(m.horizon.Load())
 		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
+		oldest := m.guards.OldestSince(m.passed.Load())
 		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			m.guards.CheckReached(0)
-			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
+		for d := (*commitlog.Directory)(nil); d != m.log.Current(); m.guards.CheckReached(0) {
+			d = m.log.Current()
+		}
+		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
+			h = reached.Xid
 		}
 		pin = min(pin, m.oldestPin())
 		if pin < next {
-			return min(reached.Xid, pin), true
+			return min(h, pin), true
 		}
-		return reached.Xid, reached.Xid < m.PeekNext()
+		return h, h < m.PeekNext()
 	default:
-		h := m.horizon.Load()
+		h := core.Xid(m.horizon.Load())
 		pin := m.oldestPin()
-		oldest := m.guards.Oldest()
+		oldest := m.guards.OldestSince(m.passed.Load())
 		next := m.PeekNext()
-		reached := m.log.Advance(*h, min(pin, next), oldest)
-		for reached != *h && !m.publish(h, reached) {
-			h = m.horizon.Load()
-			pin, next = m.oldestPin(), m.PeekNext()
-			if reached.Xid <= h.Xid || m.guards.OldestRetained() < reached.CSN {
-				reached = *h
-			}
-			reached.CSN = max(reached.CSN, h.CSN)
+		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
+			h = reached.Xid
 		}
 		pin = min(pin, m.oldestPin())
 		if pin < next {
-			return min(reached.Xid, pin), true
+			return min(h, pin), true
 		}
-		return reached.Xid, reached.Xid < m.PeekNext()
+		return h, h < m.PeekNext()
 	}
 }
 
-func (m *Manager) publish(h *commitlog.Horizon, next commitlog.Horizon) bool {
+func (m *Manager) publish(reached commitlog.Horizon) bool {
 	switch fault.On {
-	case "epoch/horizon-overwritten":
-		if invariants.Enabled && (next.Xid < h.Xid || next.CSN < h.CSN) {
-			panic("epoch: the horizon fell")
+	case "epoch/horizon-untouched":
+		if m.guards.OldestRetained() < reached.CSN {
+			return false
 		}
-		m.horizon.Store(&next)
+		counter.RaiseTo(&m.passed, reached.CSN)
+		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+		return true
+	case "epoch/horizon-republished":
+		counter.RaiseTo(&m.passed, reached.CSN)
+		if false {
+			return false
+		}
+		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+		return true
+	case "epoch/horizon-republished-lower":
+		m.passed.Store(reached.CSN)
+		if m.guards.OldestRetained() < reached.CSN {
+			return false
+		}
+		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+		return true
+	case "epoch/horizon-overwritten":
+		counter.RaiseTo(&m.passed, reached.CSN)
+		if m.guards.OldestRetained() < reached.CSN {
+			return false
+		}
+		m.horizon.Store(uint64(reached.Xid))
 		return true
 	default:
-		if invariants.Enabled && (next.Xid < h.Xid || next.CSN < h.CSN) {
-			panic("epoch: the horizon fell")
+		counter.RaiseTo(&m.passed, reached.CSN)
+		if m.guards.OldestRetained() < reached.CSN {
+			return false
 		}
-		return m.horizon.CompareAndSwap(h, &next)
+		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+		return true
 	}
 }
 
@@ -1660,8 +1595,9 @@ type Manager struct {
 	xids        allocator.Allocator
 	clock       clock.Clock
 	oldest      atomic.Uint64
-	horizon     atomic.Pointer[commitlog.Horizon]
-	_           [112]byte
+	horizon     atomic.Uint64
+	passed      atomic.Uint64
+	_           [104]byte
 	request     atomic.Uint64
 	halfSegment core.Xid
 	words       status.Words
@@ -1700,7 +1636,7 @@ func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manage
 	o.Serializable.Block = cmp.Or(o.Serializable.Block, l.block)
 	m.ssi, m.halfSegment = ssi.New(o.Serializable), core.Xid(l.segment/2)
 	m.oldest.Store(1)
-	m.horizon.Store(&commitlog.Horizon{Xid: 1})
+	m.horizon.Store(1)
 	m.xids.Init(l.block, l.cursors, policy, m.tally)
 	m.words.Init(&m.clock, m.tally, l.places/2)
 	m.guards.Init(&m.clock, l.places, l.ShrinkAfter, policy, m.runDeferred, m.awaitPrune)
@@ -2552,7 +2488,22 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.maintenance.Lock()
 		defer m.maintenance.Unlock()
 		grant := m.guards.Request(csn)
-		if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
+		if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
+			m.tally.Add(counter.TooOld, 1)
+			return core.Guard{}, core.ErrTooOld
+		}
+		return grant.Guard(snap), nil
+	case "epoch/horizon-checked-early":
+		view, _, _, _, csn := snap.Parts()
+		if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
+			return core.Guard{}, core.ErrForeign
+		}
+		m.maintenance.Lock()
+		defer m.maintenance.Unlock()
+		passed := m.passed.Load() > csn
+		grant := m.guards.Request(csn)
+		if passed || !m.touchDirectory(grant, csn) {
+			grant.Refuse()
 			m.tally.Add(counter.TooOld, 1)
 			return core.Guard{}, core.ErrTooOld
 		}
@@ -2565,31 +2516,12 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 		m.maintenance.Lock()
 		defer m.maintenance.Unlock()
 		grant := m.guards.Request(csn)
-		if !m.touchHorizon(csn) || !m.touchDirectory(grant, csn) {
+		if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
 			grant.Refuse()
 			m.tally.Add(counter.TooOld, 1)
 			return core.Guard{}, core.ErrTooOld
 		}
 		return grant.Guard(snap), nil
-	}
-}
-
-func (m *Manager) touchHorizon(csn uint64) bool {
-	switch fault.On {
-	case "epoch/horizon-untouched":
-		for h := m.horizon.Load(); h.CSN <= csn; h = m.horizon.Load() {
-			if true {
-				return true
-			}
-		}
-		return false
-	default:
-		for h := m.horizon.Load(); h.CSN <= csn; h = m.horizon.Load() {
-			if m.publish(h, *h) {
-				return true
-			}
-		}
-		return false
 	}
 }
 
@@ -2732,6 +2664,186 @@ func (m *Manager) finishRegistered(x core.Xid, outcome status.State) uint64 {
 		}
 		m.tally.Add(counter.FinishRetries, 1)
 	}
+}
+
+type session struct {
+	_      [64]byte
+	m      *Manager
+	xid    core.Xid
+	shared int
+	closed bool
+	lease  guards.Lease
+	cursor allocator.Cursor
+}
+
+func (m *Manager) Open() core.Session {
+	return &session{m: m, shared: m.sharedXids(), lease: m.guards.NewLease()}
+}
+
+func (m *Manager) sharedXids() int {
+	return m.log.Thresholds.SharedBlocks * int(m.xids.BlockSize())
+}
+
+func (s *session) Manager() core.Manager {
+	return s.m
+}
+
+func (s *session) Begin() (core.Xid, error) {
+	m, x := s.m, s.cursor.Load()
+	if s.xid == core.None && m.xids.InsideBlock(x) && m.log.Cached(x).TryBegin(x) {
+		s.cursor.Pass(x)
+		s.xid = x
+		return x, nil
+	}
+	switch {
+	case s.closed:
+		return core.None, core.ErrClosed
+	case s.xid != core.None && m.Status(s.xid) == core.Active:
+		return core.None, core.ErrBusy
+	case m.xids.InsideBlock(x) && s.takeOwn(x):
+		s.xid = x
+	case s.shared > 0 || m.Ordered():
+		s.shared--
+		s.xid = m.Begin()
+	default:
+		s.xid = m.beginBlock(&s.cursor, x)
+	}
+	return s.xid, nil
+}
+
+func (s *session) takeOwn(x core.Xid) bool {
+	switch fault.On {
+	case "epoch/session-trusts-block":
+		if s.m.take(x, status.InProgress) || true {
+			s.cursor.Pass(x)
+			return true
+		}
+		s.cursor.Clear()
+		s.shared = s.m.sharedXids()
+		return false
+	default:
+		if s.m.take(x, status.InProgress) {
+			s.cursor.Pass(x)
+			return true
+		}
+		s.cursor.Clear()
+		s.shared = s.m.sharedXids()
+		return false
+	}
+}
+
+func (s *session) Commit() error {
+	switch fault.On {
+	case "epoch/session-commits-by-store":
+		m, x := s.m, s.xid
+		if seg := m.log.Cached(x); seg.Has(x) {
+			if c := m.log.Cell(seg, x); status.Word(c.Load()) == seg.Initial().Begun() {
+				c.Store(uint64(status.New(status.Committed, m.clock.Obtain())))
+				s.xid = core.None
+				return nil
+			}
+		}
+		return s.finished(m.Commit(x))
+	default:
+		m, x := s.m, s.xid
+		if seg := m.log.Cached(x); seg.Has(x) {
+			if _, ok := status.Decide(m.log.Cell(seg, x), seg.Initial().Begun(), status.Committed, &m.clock); ok {
+				s.xid = core.None
+				return nil
+			}
+		}
+		return s.finished(m.Commit(x))
+	}
+}
+
+func (s *session) Rollback() error {
+	return s.finished(s.m.Rollback(s.xid))
+}
+
+func (s *session) finished(err error) error {
+	if err == nil {
+		s.xid = core.None
+	}
+	return err
+}
+
+func (s *session) Retain() (snap core.Snapshot, err error) {
+	switch fault.On {
+	case "epoch/session-captures-then-claims":
+		switch {
+		case s.closed:
+			return snap, core.ErrClosed
+		case s.lease.Held():
+			return snap, core.ErrBusy
+		}
+		for m := s.m; ; {
+			report := m.guards.ReportCapture()
+			d, _, low, xmax, csn := m.snapshotParts(core.None)
+			claim := s.lease.Claim()
+			if s.lease.Announce(claim, csn) {
+				if report {
+					m.guards.ReportAnnouncement()
+				}
+				core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+				return snap, nil
+			}
+		}
+	case "epoch/session-unreported":
+		switch {
+		case s.closed:
+			return snap, core.ErrClosed
+		case s.lease.Held():
+			return snap, core.ErrBusy
+		}
+		for m := s.m; ; {
+			claim := s.lease.Claim()
+			report := false
+			d, _, low, xmax, csn := m.snapshotParts(core.None)
+			if s.lease.Announce(claim, csn) {
+				if report {
+					m.guards.ReportAnnouncement()
+				}
+				core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+				return snap, nil
+			}
+		}
+	default:
+		switch {
+		case s.closed:
+			return snap, core.ErrClosed
+		case s.lease.Held():
+			return snap, core.ErrBusy
+		}
+		for m := s.m; ; {
+			claim := s.lease.Claim()
+			report := m.guards.ReportCapture()
+			d, _, low, xmax, csn := m.snapshotParts(core.None)
+			if s.lease.Announce(claim, csn) {
+				if report {
+					m.guards.ReportAnnouncement()
+				}
+				core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+				return snap, nil
+			}
+		}
+	}
+}
+
+func (s *session) Release() error {
+	if !s.lease.Held() {
+		return core.ErrNoGuard
+	}
+	s.lease.Release()
+	return nil
+}
+
+func (s *session) Close() {
+	if s.xid != core.None {
+		_ = s.m.Rollback(s.xid)
+	}
+	_ = s.Release()
+	s.cursor.Clear()
+	s.xid, s.closed = core.None, true
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
@@ -3358,4 +3470,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x5a97c45782f79d98
+const Edits = 0x1075e16486bcc5e4

@@ -179,6 +179,14 @@ func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, co
 	return c, core.Xid(c.next.Load())
 }
 
+func (c *Cursor) Load() core.Xid {
+	return core.Xid(c.next.Load())
+}
+
+func (c *Cursor) Clear() {
+	atomic.StorePlain(&c.next, uint64(core.None))
+}
+
 func (c *Cursor) Pass(x core.Xid) {
 	atomic.StorePlain(&c.next, uint64(x)+1)
 }

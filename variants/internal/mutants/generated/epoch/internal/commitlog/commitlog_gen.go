@@ -2289,7 +2289,11 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 		d := l.Current()
 		for range shortScan {
-			_, _, w := d.Load(h.Xid)
+			_, c := d.Recent(h.Xid)
+			if c == nil {
+				break
+			}
+			w := status.Word(c.Load())
 			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
@@ -2313,7 +2317,11 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 		d := l.Current()
 		for range shortScan {
-			_, _, w := d.Load(h.Xid)
+			_, c := d.Recent(h.Xid)
+			if c == nil {
+				break
+			}
+			w := status.Word(c.Load())
 			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
@@ -2337,7 +2345,11 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 		d := l.Current()
 		for range 0 {
-			_, _, w := d.Load(h.Xid)
+			_, c := d.Recent(h.Xid)
+			if c == nil {
+				break
+			}
+			w := status.Word(c.Load())
 			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
@@ -2361,7 +2373,11 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 		d := l.Current()
 		for range shortScan {
-			_, _, w := d.Load(h.Xid)
+			_, c := d.Recent(h.Xid)
+			if c == nil {
+				break
+			}
+			w := status.Word(c.Load())
 			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
@@ -2386,7 +2402,11 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 		}
 		d := l.Current()
 		for range shortScan {
-			_, _, w := d.Load(h.Xid)
+			_, c := d.Recent(h.Xid)
+			if c == nil {
+				break
+			}
+			w := status.Word(c.Load())
 			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
 				return h
 			}
@@ -4236,6 +4256,23 @@ func (s *Segment) Has(x core.Xid) bool {
 
 func (s *Segment) BlockCell(x core.Xid) *status.Cell {
 	return &s.array[x-s.first]
+}
+
+func (s *Segment) TryBegin(x core.Xid) bool {
+	switch fault.On {
+	case "epoch/begin-unmarked":
+		return s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
+	case "epoch/fast-begin-unmarked":
+		return s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
+	case "epoch/fast-begin-overwrites":
+		ok := s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
+		if ok {
+			s.BlockCell(x).Store(uint64(s.initial.Begun()))
+		}
+		return ok
+	default:
+		return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
+	}
 }
 
 func (s *Segment) Initial() status.Word {

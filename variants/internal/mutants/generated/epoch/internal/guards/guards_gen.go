@@ -29,10 +29,12 @@ type entry struct {
 
 func (e entry) gone() bool {
 	switch fault.On {
+	case "epoch/watched-is-gone":
+		return e.slot.word.Load() != e.word
 	case "epoch/index-trusts-younger":
 		return e.slot.word.Load()&announced == 0
 	default:
-		return e.slot.word.Load() != e.word
+		return (e.slot.word.Load()^e.word)&^unwatched != 0
 	}
 }
 
@@ -230,6 +232,9 @@ func (t *Table) addRetained(e entry) {
 }
 
 func (t *Table) OldestRetained() uint64 {
+	if t.index.retained.Load() == nil {
+		return clock.Never
+	}
 	return t.firstRetained(forHorizon)
 }
 
@@ -294,6 +299,106 @@ func (h *heap) filtered(seen map[*Slot]bool) *heap {
 	}
 	seen[h.slot] = true
 	return rest.merge(&heap{entry: h.entry, size: 1})
+}
+
+type Lease struct {
+	slot    *Slot
+	parked  uint64
+	word    uint64
+	token   uint64
+	claimed bool
+}
+
+func (t *Table) NewLease() Lease {
+	switch fault.On {
+	case "epoch/parked-anonymous":
+		return Lease{slot: t.Place().Slot(), parked: closed + 1<<stateBits}
+	default:
+		return Lease{slot: t.Place().Slot(), parked: closed + t.leases.Add(1)<<stateBits}
+	}
+}
+
+func (l *Lease) Held() bool {
+	return l.word != 0
+}
+
+func (l *Lease) Claim() uint64 {
+	if l.slot.word.Load() == l.parked {
+		return l.parked
+	}
+	return l.claimAgain()
+}
+
+func (l *Lease) claimAgain() uint64 {
+	if l.claimed {
+		return l.slot.Claim()
+	}
+	if t := l.slot.table; !l.slot.TryClaim() {
+		l.slot = t.Search(t.Place())
+	}
+	l.token, l.claimed = l.slot.Token(), true
+	return Claimed
+}
+
+func (l *Lease) Announce(claim, csn uint64) bool {
+	switch fault.On {
+	case "epoch/lease-announces-by-store":
+		w := announcement(csn, l.token) | unwatched
+		if l.slot.word.Store(w); false {
+			return false
+		}
+		l.word, l.claimed = w, false
+		return true
+	default:
+		w := announcement(csn, l.token) | unwatched
+		if !l.slot.word.CompareAndSwap(claim, w) {
+			return false
+		}
+		l.word, l.claimed = w, false
+		return true
+	}
+}
+
+func (l *Lease) Release() {
+	switch fault.On {
+	case "epoch/lease-parks-by-store":
+		s, w := l.slot, l.word
+		watched := s.word.Load() != w
+		if !watched {
+			s.word.Store(l.parked)
+		}
+		if l.word = 0; watched {
+			s.Release(l.token)
+		} else if s.table.throttled.Load() {
+			s.table.awaitPrune()
+		}
+	default:
+		s, w := l.slot, l.word
+		if l.word = 0; !s.word.CompareAndSwap(w, l.parked) {
+			s.Release(l.token)
+		} else if s.table.throttled.Load() {
+			s.table.awaitPrune()
+		}
+	}
+}
+
+func isParked(w uint64) bool {
+	return w&stateMask == 0 && w > closed
+}
+
+func (s *Slot) take(next uint64) bool {
+	switch fault.On {
+	case "epoch/parked-taken-by-store":
+		w := s.word.Load()
+		if isParked(w) {
+			s.word.Store(next)
+			return true
+		}
+		return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
+	default:
+		w := s.word.Load()
+		return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
+	}
 }
 
 type signals struct {
@@ -396,7 +501,8 @@ const (
 	closed    = 1 << stateBits
 	Claimed   = 1
 	announced = 2
-	stateBits = 2
+	unwatched = 4
+	stateBits = 3
 	stateMask = 1<<stateBits - 1
 )
 
@@ -437,9 +543,32 @@ func (s *Slot) Announce(claim, csn, token uint64) bool {
 
 func (s *Slot) inspect(now uint64) uint64 {
 	switch fault.On {
+	case "epoch/parked-ignored":
+		for {
+			w := s.word.Load()
+			if false {
+				continue
+			}
+			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
+				return w
+			}
+		}
+	case "epoch/parked-evicted-once":
+		for {
+			w := s.word.Load()
+			if isParked(w) && !s.word.CompareAndSwap(w, free) {
+				return w
+			}
+			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
+				return w
+			}
+		}
 	case "epoch/setting-in-ignored":
 		for {
 			w := s.word.Load()
+			if isParked(w) && !s.word.CompareAndSwap(w, free) {
+				continue
+			}
 			if true {
 				return w
 			}
@@ -450,6 +579,9 @@ func (s *Slot) inspect(now uint64) uint64 {
 			if w == Claimed {
 				return announced
 			}
+			if isParked(w) && !s.word.CompareAndSwap(w, free) {
+				continue
+			}
 			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
 				return w
 			}
@@ -457,6 +589,9 @@ func (s *Slot) inspect(now uint64) uint64 {
 	default:
 		for {
 			w := s.word.Load()
+			if isParked(w) && !s.word.CompareAndSwap(w, free) {
+				continue
+			}
 			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
 				return w
 			}
@@ -466,10 +601,23 @@ func (s *Slot) inspect(now uint64) uint64 {
 
 func (s *Slot) ended(w uint64) bool {
 	switch fault.On {
+	case "epoch/lease-unwatched":
+		if w&unwatched != 0 {
+		}
+		uses := s.uses.Load()
+		return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
 	case "epoch/ended-by-parity":
+		if w&unwatched != 0 {
+			s.word.CompareAndSwap(w, w&^unwatched)
+			w &^= unwatched
+		}
 		uses := s.uses.Load()
 		return (w^uses)&1 != 0
 	default:
+		if w&unwatched != 0 {
+			s.word.CompareAndSwap(w, w&^unwatched)
+			w &^= unwatched
+		}
 		uses := s.uses.Load()
 		return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
 	}
@@ -668,6 +816,7 @@ type Table struct {
 	index     index
 	credit    atomic.Int64
 	wasted    atomic.Int64
+	leases    atomic.Uint64
 }
 
 type Place struct {
@@ -734,7 +883,7 @@ func (t *Table) Search(place *Place) *Slot {
 				if i++; i >= n {
 					i, misses = 0, 0
 				}
-				if s := (*slots)[i]; s.TryClaim() {
+				if s := (*slots)[i]; s.take(Claimed) {
 					place.last.Store(s)
 					place.position.Store(uint64(misses)<<32 | uint64(i))
 					return s
@@ -755,7 +904,7 @@ func (t *Table) Search(place *Place) *Slot {
 				if i++; i >= n {
 					i, misses = 0, 0
 				}
-				if s := (*slots)[i]; s.TryClaim() {
+				if s := (*slots)[i]; s.take(Claimed) {
 					place.last.Store(s)
 					place.position.Store(uint64(misses)<<32 | uint64(i))
 					return s
@@ -790,7 +939,7 @@ func (t *Table) shrink(keep int) {
 		var kept []*Slot
 		for _, s := range *slots {
 			if len(kept) >= keep {
-				s.word.CompareAndSwap(free, closed)
+				s.take(closed)
 			}
 			if s.word.Load() != closed {
 				kept = append(kept, s)
@@ -802,7 +951,7 @@ func (t *Table) shrink(keep int) {
 		var kept []*Slot
 		for _, s := range *slots {
 			if len(kept) >= keep {
-				s.word.CompareAndSwap(free, closed)
+				s.take(closed)
 			}
 			if s.word.Load() != closed {
 				kept = append(kept, s)
@@ -849,15 +998,40 @@ func (t *Table) Age(reads int64) {
 }
 
 func (t *Table) Oldest() uint64 {
+	return t.OldestSince(0)
+}
+
+func (t *Table) OldestSince(known uint64) uint64 {
 	switch fault.On {
+	case "epoch/horizon-unscanned":
+		now := t.clock.Now()
+		if now >= known && !t.grown(t.all()) {
+			return min(now, t.OldestRetained())
+		}
+		return min(now, t.first(now, forHorizon))
+	case "epoch/horizon-unscanned-retained":
+		now := t.clock.Now()
+		if now == known && !t.grown(t.all()) {
+			return now
+		}
+		return min(now, t.first(now, forHorizon))
 	case "epoch/slots-then-clock":
 		now := t.clock.Now()
+		if now == known && !t.grown(t.all()) {
+			return min(now, t.OldestRetained())
+		}
 		return min(t.first(now, forHorizon), t.clock.Now())
 	case "epoch/collapse-slots-then-clock":
 		now := t.clock.Now()
+		if now == known && !t.grown(t.all()) {
+			return min(now, t.OldestRetained())
+		}
 		return min(t.first(now, forHorizon), t.clock.Now())
 	default:
 		now := t.clock.Now()
+		if now == known && !t.grown(t.all()) {
+			return min(now, t.OldestRetained())
+		}
 		return min(now, t.first(now, forHorizon))
 	}
 }

@@ -11,21 +11,22 @@ import ()
 const MinPlaces, PlacesPerCPU, ShrinkAfter, CachedSegments, EagerTicks = 2, 0, 0, 2, 2
 
 type Thresholds struct {
-	Budget      int
-	SweepBudget int
-	Rules       int
-	Window      int
-	Gaps        uint64
-	Spares      int
-	ShrinkAfter int64
+	Budget       int
+	SweepBudget  int
+	Rules        int
+	Window       int
+	Gaps         uint64
+	Spares       int
+	ShrinkAfter  int64
+	SharedBlocks int
 }
 
 const SmallSegment = 4
 
 func For(segment int) Thresholds {
 	if segment <= SmallSegment {
-		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2}
+		return Thresholds{Budget: 2048, SweepBudget: 192, Rules: 2, Window: 4, Gaps: 2, Spares: 2, SharedBlocks: 1}
 	}
 	budget := max(1<<17, 32*segment)
-	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter}
+	return Thresholds{Budget: budget, SweepBudget: budget, Rules: 16, Window: min(64, segment/2), Gaps: 16, Spares: 8, ShrinkAfter: ShrinkAfter, SharedBlocks: 16}
 }

@@ -1,0 +1,129 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/allocator"
+	"xidlab/variants/epoch/internal/guards"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// A session has its own cursor and its own guard slot, so it need not look for either. Neither is more than a hint: a
+// scan may seal the cursor's xids (I11) and evict the slot (see guards.Lease). So an idle session holds nothing back, and
+// the manager keeps no list of sessions. It commits with the same step as a plain call, status.Decide.
+//
+// A block of its own wastes xids if the session is mostly idle, or if scans seal the block early. So a new session, and
+// one whose block was sealed, first takes several blocks' worth of xids from the shared cursors. That bounds the waste
+// per transaction for any number of sessions.
+type session struct {
+	_      [64]byte // with the cursor's padding, keeps other sessions off these cache lines
+	m      *Manager
+	xid    core.Xid // None once the session has finished it
+	shared int      // how many more xids the session takes from the shared cursors
+	closed bool
+	lease  guards.Lease
+	cursor allocator.Cursor
+}
+
+// Open returns a new session. Its guard costs two atomic updates, and a guard of [Manager.Retain] costs four.
+func (m *Manager) Open() core.Session {
+	return &session{m: m, shared: m.sharedXids(), lease: m.guards.NewLease()}
+}
+
+func (m *Manager) sharedXids() int { return m.log.Thresholds.SharedBlocks * int(m.xids.BlockSize()) }
+
+// Manager returns the session's manager; see [core.Open].
+func (s *session) Manager() core.Manager { return s.m }
+
+func (s *session) Begin() (core.Xid, error) {
+	m, x := s.m, s.cursor.Load()
+	if s.xid == core.None && m.xids.InsideBlock(x) && m.log.Cached(x).TryBegin(x) { // fast path; Close empties the cursor
+		s.cursor.Pass(x)
+		s.xid = x
+		return x, nil
+	}
+	switch {
+	case s.closed:
+		return core.None, core.ErrClosed
+	case s.xid != core.None && m.Status(s.xid) == core.Active:
+		return core.None, core.ErrBusy
+	case m.xids.InsideBlock(x) && s.takeOwn(x):
+		s.xid = x
+	case s.shared > 0 || m.Ordered():
+		s.shared--
+		s.xid = m.Begin()
+	default:
+		s.xid = m.beginBlock(&s.cursor, x)
+	}
+	return s.xid, nil
+}
+
+// takeOwn begins the cursor's xid x. If that fails, the session gives up its block.
+func (s *session) takeOwn(x core.Xid) bool {
+	if s.m.take(x, status.InProgress) {
+		s.cursor.Pass(x)
+		return true
+	}
+	s.cursor.Clear()
+	s.shared = s.m.sharedXids()
+	return false
+}
+
+func (s *session) Commit() error {
+	m, x := s.m, s.xid
+	if seg := m.log.Cached(x); seg.Has(x) {
+		// Fast path. The word need not be loaded first: the CAS fails if another thread has changed it since Begin (I1).
+		if _, ok := status.Decide(m.log.Cell(seg, x), seg.Initial().Begun(), status.Committed, &m.clock); ok {
+			s.xid = core.None
+			return nil
+		}
+	}
+	return s.finished(m.Commit(x))
+}
+
+func (s *session) Rollback() error { return s.finished(s.m.Rollback(s.xid)) }
+
+func (s *session) finished(err error) error {
+	if err == nil {
+		s.xid = core.None
+	}
+	return err
+}
+
+// Retain has the steps of [Manager.Retain], but its claim usually exists already.
+func (s *session) Retain() (snap core.Snapshot, err error) {
+	switch {
+	case s.closed:
+		return snap, core.ErrClosed
+	case s.lease.Held():
+		return snap, core.ErrBusy
+	}
+	for m := s.m; ; {
+		claim := s.lease.Claim() // I7: claim before the capture
+		report := m.guards.ReportCapture()
+		d, _, low, xmax, csn := m.snapshotParts(core.None) // s.xid has begun, so it needs no check to be the owner
+		if s.lease.Announce(claim, csn) {
+			if report {
+				m.guards.ReportAnnouncement()
+			}
+			core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+			return snap, nil
+		}
+	}
+}
+
+func (s *session) Release() error {
+	if !s.lease.Held() {
+		return core.ErrNoGuard
+	}
+	s.lease.Release()
+	return nil
+}
+
+func (s *session) Close() {
+	if s.xid != core.None {
+		_ = s.m.Rollback(s.xid) // fails only if a plain call has finished the transaction
+	}
+	_ = s.Release()
+	s.cursor.Clear()
+	s.xid, s.closed = core.None, true
+}
