@@ -276,6 +276,8 @@ var sessions = []check{
 			b.retain()
 			t.allocate()
 			g := t.retain(core.None)
+			young.retain() // reusing this snapshot would make the prune wait for young too
+			young.release()
 			t.prune(t.m.PeekNext(), 0)
 			s := young.retain()
 			ends := []func(){a.release, b.close, func() { t.release(g, true) }}
