@@ -45,6 +45,18 @@ var sessionPrograms = []Program{
 	{Name: "session-close", Text: "x=Begin g=c.Retain Commit(x); c.Close(g) || h=d.Retain OldestRequired; OldestRequired",
 		About: "closing one session removes the guard of another, or leaves its own"},
 
+	// The models of databases.
+	{Name: "session-group-clear", Text: "x=c.Begin y=Begin; c.Commit(x) || Commit(y) Status(x)",
+		About: "a session and a plain call commit in one group, and one of the two is lost"},
+	{Name: "session-unlist", Text: warm + "v=d.Retain d.Release(v) x=Begin; g=c.Retain || OldestRequired Commit(x); OldestRequired",
+		About: "a horizon takes the idle sessions off its list, and with them one that has just taken a guard"},
+	{Name: "session-reopen", Text: warm + "; g=c.Retain || AllocateCommitted OldestRequired; OldestRequired",
+		About: "a session reopens its read view after a horizon has passed it"},
+	{Name: "session-reopen-prune", Text: "x=Begin Rollback(x) " + warm + "; g=c.Retain Includes(g, x) || PruneAborted; Status(x)",
+		About: "a session reopens its read view after a prune has passed it"},
+	{Name: "session-reopen-deferred", Text: "x=Begin Rollback(x) a=Retain AllocateCommitted " + warm + "; g=c.Retain Includes(g, x) || PruneAborted Release(a); Status(x)",
+		About: "a session reopens a read view from before a deferred prune, which then waits for it"},
+
 	// Prunes.
 	{Name: "session-prune", Text: warm + "x=Begin Rollback(x); g=c.Retain Includes(g, x) || PruneAborted; Status(x)",
 		About: "a prune runs at once although a session has just taken a guard"},
