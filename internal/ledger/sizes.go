@@ -28,6 +28,7 @@ const (
 	CompareBlock = 64 // Xids that contract compares as one array
 
 	NearbySlots   = 16  // slots that procarray's Begin tries before it reads the cache line of procArrayLock
+	IdleSessions  = 64  // procarray unlists its idle sessions once they outnumber the others by more than this
 	ShardXids     = 12  // Xids that a shard of readview stores inline; the shard then fills two cache lines
 	PageXids      = 63  // Xids in a page of commitcache's old-commit map; the page then takes 512 bytes
 	EvictionSteps = 100 // advances of commitcache's eviction bounds in one pass over its cache

@@ -17,16 +17,23 @@
 //     members off the list.
 //   - I5: Retain sets its backend's xmin to protect the guard before it releases
 //     procArrayLock.
+//   - I6: a session that has a guard is in the list of sessions, which changes only under the
+//     exclusive lock.
+//   - I7: while a prune waits, the Release of the oldest guard takes the exclusive lock. If that
+//     guard is a session's, its xmin is a clone.
 //
 // # Departures
 //
 // The contract of package core forces these differences from the original
 // (docs/designs.md has the benchmark):
 //
-//   - The API has no connections, so each snapshot borrows one under an uncontended
-//     mutex. Slots belong to transactions and are found by a short search. The array
-//     grows and shrinks with their number, under both locks, so idle connections are
-//     hardly scanned. When a large array shrinks, they drop their cached snapshots.
+//   - A session is a connection. A plain call names none, so its snapshot borrows one under
+//     an uncontended mutex.
+//   - Any thread may finish a transaction, so slots belong to transactions and are found by a
+//     short search. The array grows and shrinks with their number, under both locks. When a
+//     large array shrinks, idle connections and all sessions drop their cached snapshots.
+//   - Idle sessions must not slow the horizon, so a scan that finds many takes them off its
+//     list. A session's first Retain, and its first after that, take the lock exclusively.
 //   - Snapshots are immutable: the scan buffer is compared with the previous list and
 //     copied if it differs. The list includes the owner, and its newest xids are a bitmap.
 //   - A snapshot also reads nextXid, because its bound must be exact.
@@ -35,7 +42,7 @@
 //   - Commit and Rollback check for misuse.
 //   - OldestRequired is exact: it skips aborted xids, and records its answer.
 //   - PruneAborted, and a Release that lets a deferred prune run, lock every
-//     connection and the array.
+//     borrowed connection and the array. So a session clears its xmin by compare-and-swap.
 //   - Pins, checkpoints, unique-key admission and replay take procArrayLock exclusively.
 //
 // Simplifications:

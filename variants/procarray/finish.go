@@ -8,11 +8,14 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-// finish commits or aborts: it writes pg_xact, then clears the transaction's slots.
-func (m *Manager) finish(f contract.Finish) (uint64, error) {
+func (m *Manager) finish(f contract.Finish) (uint64, error) { return m.finishAs(nil, f) }
+
+// finishAs commits or aborts: it writes pg_xact, then clears the transaction's slots. me is the
+// caller's place in a group clear, or nil if the caller has no session.
+func (m *Manager) finishAs(me *member, f contract.Finish) (uint64, error) {
 	m.xact.record(&f)
 	if !m.procArrayLock.TryLock() {
-		return m.groupClear(f)
+		return m.groupClear(me, f)
 	}
 	at, err := m.clear(&f)
 	m.procArrayLock.Unlock()
@@ -42,6 +45,9 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 		m.xidGenLock.Unlock()
 		if large {
 			m.connections.WhileIdle((*backend).dropSnapshot)
+			for _, s := range *m.sessions.Read() {
+				s.seat.Write().cache = cache{}
+			}
 		}
 	}
 	return at, nil
@@ -62,10 +68,12 @@ type request struct {
 }
 
 // groupClear queues f. The thread that finds the stack empty leads the group.
-func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
-	c := m.connections.Acquire()
-	defer c.Unlock()
-	me := &c.State.member
+func (m *Manager) groupClear(me *member, f contract.Finish) (uint64, error) {
+	if me == nil {
+		c := m.connections.Acquire()
+		defer c.Unlock()
+		me = &c.State.member
+	}
 	me.pending.Lock()
 	var top *member
 	for pushed := false; !pushed; {

@@ -23,6 +23,7 @@ type Manager struct {
 	connections contract.Connections[backend]
 	array       sync.Cell[array] // resized under both locks, read under either
 	idleSlots   int
+	sessions    sync.Cell[[]*session] // under procArrayLock (I6)
 
 	_          contract.Pad
 	xidGenLock sync.Mutex

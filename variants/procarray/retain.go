@@ -20,7 +20,7 @@ type guard struct {
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	c := m.connections.Acquire()
 	m.procArrayLock.RLock()
-	data, next := m.snapshotData(c), m.PeekNext()
+	data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
 	m.register(&g, c, data) // I5
 	m.procArrayLock.RUnlock()
 	c.Unlock()
@@ -83,8 +83,7 @@ func (g *guard) Release(token uint64) (released bool) {
 	g.c.Unlock()
 	m.connections.Exclusively(&m.procArrayLock, func() {
 		released = g.unregister(token)
-		_, at := m.oldestXmin()
-		m.book.Settle(at)
+		m.settle(m.book.Settle)
 	})
 	return released
 }
@@ -104,37 +103,65 @@ func (g *guard) unregister(token uint64) bool {
 	return true
 }
 
-// oldestXmin returns the oldest registered snapshot and its instant. Under the shared
-// lock it may miss a new one, which hides only xids that are still unfinished (I5).
-func (m *Manager) oldestXmin() (oldest contract.Reader, at uint64) {
-	at = contract.NoGuard
+// An xminScan is the result of a scan of all xmins.
+type xminScan struct {
+	xmin    *contract.Copy // the oldest registered snapshot, or nil
+	at      uint64         // its instant, or contract.NoGuard
+	session *session       // its holder, or nil for a borrowed connection
+	crowded bool           // the idle sessions should be unlisted
+}
+
+// scanXmins needs procArrayLock. Under the shared lock it may miss a new snapshot, which
+// hides only xids that are still unfinished (I5).
+func (m *Manager) scanXmins() (found xminScan) {
+	found.at = contract.NoGuard
 	for c := range m.connections.Opened {
-		if xmin := c.State.xmin.Load(); xmin != nil && xmin.At() < at {
-			oldest, at = xmin, xmin.At()
+		if xmin := c.State.xmin.Load(); xmin != nil && xmin.At() < found.at {
+			found.xmin, found.at = xmin, xmin.At()
 		}
 	}
-	return oldest, at
+	sessions, idle := *m.sessions.Read(), 0
+	for _, s := range sessions {
+		if xmin := s.xmin.Load(); xmin == nil {
+			idle++
+		} else if xmin.At() < found.at {
+			found.xmin, found.at, found.session = xmin, xmin.At(), s
+		}
+	}
+	found.crowded = idle > len(sessions)-idle+ledger.IdleSessions
+	return found
 }
 
 // OldestRequired implements [core.Retainer] by a scan of all xids and xmins.
 func (m *Manager) OldestRequired() (core.Xid, bool) {
 	m.procArrayLock.RLock()
-	defer m.procArrayLock.RUnlock()
-	h := m.horizon()
-	return h, h < m.PeekNext()
+	found := m.scanXmins()
+	h := m.horizonOf(found.xmin)
+	held := h < m.PeekNext()
+	m.procArrayLock.RUnlock()
+	if found.crowded {
+		m.procArrayLock.Lock()
+		m.unlistIdle()
+		m.procArrayLock.Unlock()
+	}
+	return h, held
 }
 
 // horizon needs procArrayLock.
-func (m *Manager) horizon() core.Xid {
-	oldest, _ := m.oldestXmin()
+func (m *Manager) horizon() core.Xid { return m.horizonOf(m.scanXmins().xmin) }
+
+func (m *Manager) horizonOf(xmin *contract.Copy) core.Xid {
+	var oldest contract.Reader
+	if xmin != nil {
+		oldest = xmin
+	}
 	return m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
 }
 
 // PruneAborted implements [core.Pruner].
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 	m.connections.Exclusively(&m.procArrayLock, func() {
-		_, at := m.oldestXmin()
-		forgotten = m.book.Prune(below, at)
+		forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 	})
 	return forgotten
 }

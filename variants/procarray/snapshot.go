@@ -19,17 +19,22 @@ type backend struct {
 
 // local is the part of a backend that other threads do not read.
 type local struct {
-	last       *contract.Copy // the previous snapshot
-	xip        []core.Xid     // scan buffer
-	copier     contract.Copier
+	cache
 	registered ledger.Guards[*contract.Copy]
 	spare      []*guard
+}
+
+// A cache is what a backend keeps from one snapshot to the next.
+type cache struct {
+	last   *contract.Copy // the previous snapshot
+	xip    []core.Xid     // scan buffer
+	copier contract.Copier
 }
 
 // dropSnapshot frees what b keeps of a large array, which it may not scan again for a long time.
 func (b *backend) dropSnapshot() {
 	l := b.local.Write()
-	l.last, l.xip, l.copier = nil, nil, contract.Copier{}
+	l.cache = cache{}
 }
 
 // Snapshot implements [core.Manager]. It scans the array unless nothing has finished
@@ -37,16 +42,15 @@ func (b *backend) dropSnapshot() {
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	c := m.connections.Acquire()
 	m.procArrayLock.RLock()
-	data, next := m.snapshotData(c), m.PeekNext()
+	data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
 	m.procArrayLock.RUnlock()
 	c.Unlock()
 	data.Fill(&s, self, next)
 	return s
 }
 
-// snapshotData needs c and procArrayLock.
-func (m *Manager) snapshotData(c *connection) *contract.Copy {
-	l := c.State.local.Write()
+// snapshotData needs procArrayLock.
+func (m *Manager) snapshotData(l *cache) *contract.Copy {
 	if l.last != nil && l.last.At() == m.book.Now() { // I3
 		return l.last
 	}

@@ -1,6 +1,7 @@
 package readview
 
 import (
+	"errors"
 	"testing"
 
 	"xidlab/core"
@@ -39,4 +40,55 @@ func TestBurstOfGuards(t *testing.T) {
 	if m.views.Read().Oldest() != nil {
 		t.Error("a closed view is still listed")
 	}
+}
+
+// TestBurstBesideASession: an idle session does not keep its copy of a large vector either.
+func TestBurstBesideASession(t *testing.T) {
+	const n = 4 * ledger.SmallBuffer
+	m := New()
+	for range n {
+		m.Begin()
+	}
+	c := usedClient(t, m)
+	for x := core.Xid(n); x > 0; x-- {
+		if err := m.Commit(x); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if c.view.ids != nil || c.buffer.Read().large {
+		t.Error("the idle session keeps its copy of the vector")
+	}
+}
+
+// TestBurstOfSessions: no purge passes the view of an idle session twice, and none that of a closed one.
+func TestBurstOfSessions(t *testing.T) {
+	m := New()
+	usedClient(t, m)
+	usedClient(t, m)
+	m.AllocateCommitted()
+	m.OldestRequired()
+	usedClient(t, m).Close()
+	if m.views.Read().Oldest() != nil {
+		t.Error("the view of an idle or closed session is still listed")
+	}
+}
+
+// TestWatchEnds: once a deferred prune has run, the next Release takes no lock.
+func TestWatchEnds(t *testing.T) {
+	m := New()
+	old, young := m.Open(), m.Open().(*client)
+	_, oldErr := old.Retain()
+	m.PruneAborted(1)
+	_, youngErr := young.Retain()
+	if err := errors.Join(oldErr, youngErr, old.Release()); err != nil || young.state.Load() != open {
+		t.Errorf("a view that no prune waits for is watched, or a call failed: %v", err)
+	}
+}
+
+func usedClient(t *testing.T, m *Manager) *client {
+	s := m.Open()
+	if _, err := s.Retain(); err != nil || s.Release() != nil {
+		t.Fatalf("Retain or Release failed: %v", err)
+	}
+	return s.(*client)
 }

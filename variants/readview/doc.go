@@ -14,20 +14,26 @@
 //   - I3: a view that lists no xid is current until nextID advances or a prune runs.
 //   - I4: a view from Retain is open before any transaction that is invisible to it
 //     commits.
+//   - I5: a purge or prune claims a session's closed view before it passes it, and a claimed view
+//     cannot be reopened.
+//   - I6: while a prune waits, the Release of the oldest open view takes the mutex. If that view
+//     is a session's, it is claimed.
 //
 // # Departures
 //
 // The contract of package core forces these differences from the original
 // (docs/designs.md has the benchmark):
 //
-//   - The API has no connections, so each snapshot borrows one under an uncontended mutex.
+//   - A session is a connection. A plain call names none, so its snapshot borrows one under an
+//     uncontended mutex.
 //   - Snapshots are immutable: the vector is compared with the previous copy and copied if
 //     it differs. The copy includes the owner, and its newest xids are a bitmap.
 //   - Rollback undoes no rows, so a lookup also asks a lock-free aborted set.
 //   - Commit and Rollback check for misuse.
 //   - OldestRequired is an exact xid, derived from the oldest open view without cloning it.
 //   - PruneAborted, and a Release that lets a deferred prune run, lock every
-//     connection and the mutex.
+//     borrowed connection and the mutex. So a session closes and reopens its view by
+//     compare-and-swap, and reads the id counter before it reopens instead of afterwards.
 //   - RetainSnapshot keeps a view that is older than the newest in a heap beside the list.
 //   - Pins, checkpoints, unique-key admission and replay take the mutex.
 //
@@ -41,7 +47,8 @@
 //     in the list at its next use instead of at commit. Snapshot never opens its
 //     view, so the end of a statement does not take the mutex.
 //   - A purge takes the outdated closed views that it passes off the list. After a burst, the
-//     vector and the shards shrink, and idle connections drop their copies.
+//     vector and the shards shrink, and idle connections drop their copies. A session drops
+//     its copies when its view leaves the list.
 //   - Every reader without an xid may reuse a view, not only an autocommit reader.
 //   - A subtransaction has an id of its own.
 //   - Locks are Go's. There is no redo log, undo log or lock system.

@@ -15,7 +15,7 @@ import (
 //
 // Begin, the linearization point of a commit or abort, and the preparation of a view
 // all take effect under mutex (I1). Only closing and reopening a view do not; see
-// [Manager.reopen].
+// [Manager.reopen] and [client].
 //
 // Lock order: connections, mutex. Any other lock is taken only while no lock is held.
 type Manager struct {
@@ -26,6 +26,8 @@ type Manager struct {
 	_      contract.Pad
 	nextID atomic.Uint64 // advanced under mutex
 	nextNo atomic.Uint64 // advanced under serialisationMutex; shares the cache line on purpose
+
+	settled atomic.Uint64 // the instant after the last prune or deferred prune (I3); written under mutex
 
 	_                  contract.Pad
 	serialisationMutex sync.Mutex
@@ -137,6 +139,7 @@ func (m *Manager) shrink() {
 		}
 		s.copier = contract.Copier{}
 	})
+	m.oldestReader() // evicts the outdated views of sessions
 }
 
 // remove is slices.Delete of one element, without a call for the last.

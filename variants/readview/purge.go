@@ -3,6 +3,7 @@ package readview
 import (
 	"xidlab/core"
 	"xidlab/internal/ledger/contract"
+	"xidlab/internal/sync/atomic"
 )
 
 // OldestRequired implements [core.Retainer]. It derives the horizon from the oldest
@@ -33,7 +34,11 @@ func (m *Manager) oldestReader() contract.Reader {
 		if v := e.State; v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
 			return v.ids
 		}
-		views.Remove(e)
+		if c := e.State.client; c == nil {
+			views.Remove(e)
+		} else if !c.evict() {
+			return c.view.ids
+		}
 	}
 	return nil
 }
@@ -41,17 +46,34 @@ func (m *Manager) oldestReader() contract.Reader {
 // PruneAborted implements [core.Pruner].
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 	m.connections.Exclusively(&m.mutex, func() {
-		forgotten = m.book.Prune(below, m.oldestOpen())
+		forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 	})
 	return forgotten
 }
 
-// oldestOpen returns the instant of the oldest open view, and takes the closed views before it
-// off the list. It needs every connection and mutex.
-func (m *Manager) oldestOpen() uint64 {
-	views := m.views.Write()
-	for e := views.Oldest(); e != nil && !e.State.open.Load(); e = views.Oldest() {
-		e.State.unlist()
+// settle calls run with the instant of the oldest open view, which cannot close meanwhile. It needs
+// every connection and mutex.
+func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
+	v := m.oldestOpen()
+	forgotten = run(m.views.Read().Since())
+	atomic.StorePlain(&m.settled, m.book.Now()) // I3
+	if v != nil && v.client != nil && !m.book.Awaits(v.ids.At()) {
+		v.client.state.Store(open) // or else overlapping views would watch each other forever
 	}
-	return views.Since()
+	return forgotten
+}
+
+// oldestOpen returns the oldest open view or nil, and takes the closed views before it off the
+// list. It needs every connection and mutex.
+func (m *Manager) oldestOpen() *view {
+	views := m.views.Write()
+	for e := views.Oldest(); e != nil; e = views.Oldest() {
+		switch v := e.State; {
+		case v.open.Load() || v.client != nil && v.client.watch():
+			return v
+		case v.client == nil:
+			v.unlist()
+		}
+	}
+	return nil
 }

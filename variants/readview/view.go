@@ -16,12 +16,13 @@ type session struct {
 	copier contract.Copier
 }
 
-// A view is a read view. It belongs to one connection, which reuses it.
+// A view is a read view. It belongs to one connection or client, which reuses it.
 type view struct {
-	m     *Manager
-	c     *connection
-	token uint64      // advances at each release; under c
-	open  atomic.Bool // written under c
+	m      *Manager
+	c      *connection
+	client *client     // if set, c is nil, and the client's state takes the place of its lock
+	token  uint64      // advances at each release; under c
+	open   atomic.Bool // written under c
 
 	ids        *contract.Copy // written under c and mutex; if nil, the view is not listed
 	lowLimitNo uint64         // likewise; see Manager.enlist
@@ -43,7 +44,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	v := m.closedView(c)
 	if !m.reusable(v, self) || v.ids.Xmax() != m.PeekNext() { // I3
 		m.mutex.Lock()
-		m.prepare(v)
+		m.prepare(v, &c.State.Write().copier)
 		m.mutex.Unlock()
 	}
 	v.ids.Fill(&s, self, v.ids.Xmax())
@@ -58,7 +59,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	v := m.closedView(c)
 	if !m.reusable(v, self) || !m.reopen(v) {
 		m.mutex.Lock()
-		m.prepare(v)
+		m.prepare(v, &c.State.Write().copier)
 		v.open.Store(true) // I4
 		m.mutex.Unlock()
 	}
@@ -122,9 +123,9 @@ func (m *Manager) reopen(v *view) bool {
 }
 
 // prepare copies the vector into v and makes it the newest view. It needs mutex.
-func (m *Manager) prepare(v *view) {
+func (m *Manager) prepare(v *view, copier *contract.Copier) {
 	v.lowLimitNo = m.minNo.Load()
-	ids := v.c.State.Write().copier.Copy(&m.book, *m.ids.Read(), m.PeekNext(), contract.Sorted)
+	ids := copier.Copy(&m.book, *m.ids.Read(), m.PeekNext(), contract.Sorted)
 	v.place(ids)
 }
 
@@ -165,7 +166,7 @@ func (v *view) Release(token uint64) (released bool) {
 	m.connections.Exclusively(&m.mutex, func() {
 		if released = v.token == token; released {
 			v.close()
-			m.book.Settle(m.oldestOpen())
+			m.settle(m.book.Settle)
 		}
 	})
 	return released

@@ -816,4 +816,76 @@ func (f *Frontend) excluded() (core.Xid, core.XidSet) {
 	}
 }
 
+type Session struct {
+	frontend *Frontend
+	finish   func(Finish) (uint64, error)
+	xid      core.Xid
+	guarded  bool
+	closed   bool
+}
+
+func NewSession(f *Frontend, finish func(Finish) (uint64, error)) Session {
+	return Session{frontend: f, finish: finish}
+}
+
+func (s *Session) Manager() core.Manager {
+	return s.frontend.model
+}
+
+func (s *Session) Begin() (core.Xid, error) {
+	switch {
+	case s.closed:
+		return core.None, core.ErrClosed
+	case s.xid != core.None && s.frontend.model.Status(s.xid) == core.Active:
+		return core.None, core.ErrBusy
+	}
+	s.xid = s.frontend.model.Begin()
+	return s.xid, nil
+}
+
+func (s *Session) Commit() error {
+	_, err := s.finish(Finish{Kind: commit, Xid: s.xid})
+	if err == nil {
+		s.xid = core.None
+	}
+	return err
+}
+
+func (s *Session) Rollback() error {
+	_, err := s.finish(Finish{Kind: rollback, Xid: s.xid})
+	if err != nil && errors.Is(err, core.ErrRegistered) {
+		err = s.frontend.Rollback(s.xid)
+	}
+	if err == nil {
+		s.xid = core.None
+	}
+	return err
+}
+
+func (s *Session) StartGuard() (self core.Xid, err error) {
+	switch {
+	case s.closed:
+		return core.None, core.ErrClosed
+	case s.guarded:
+		return core.None, core.ErrBusy
+	}
+	s.guarded = true
+	return s.xid, nil
+}
+
+func (s *Session) EndGuard() error {
+	if !s.guarded {
+		return core.ErrNoGuard
+	}
+	s.guarded = false
+	return nil
+}
+
+func (s *Session) Shut() {
+	if s.xid != core.None {
+		_ = s.Rollback()
+	}
+	s.xid, s.closed = core.None, true
+}
+
 const Edits = 0x409aa74618f64c65

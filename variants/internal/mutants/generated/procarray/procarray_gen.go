@@ -89,9 +89,13 @@ func (a *array) compact(running int) {
 }
 
 func (m *Manager) finish(f contract.Finish) (uint64, error) {
+	return m.finishAs(nil, f)
+}
+
+func (m *Manager) finishAs(me *member, f contract.Finish) (uint64, error) {
 	m.xact.record(&f)
 	if !m.procArrayLock.TryLock() {
-		return m.groupClear(f)
+		return m.groupClear(me, f)
 	}
 	at, err := m.clear(&f)
 	m.procArrayLock.Unlock()
@@ -119,6 +123,9 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 			m.array.Write().compact(m.running())
 			if large {
 				m.connections.WhileIdle((*backend).dropSnapshot)
+				for _, s := range *m.sessions.Read() {
+					s.seat.Write().cache = cache{}
+				}
 			}
 		}
 		return at, nil
@@ -143,6 +150,9 @@ func (m *Manager) clear(f *contract.Finish) (uint64, error) {
 			m.xidGenLock.Unlock()
 			if large {
 				m.connections.WhileIdle((*backend).dropSnapshot)
+				for _, s := range *m.sessions.Read() {
+					s.seat.Write().cache = cache{}
+				}
 			}
 		}
 		return at, nil
@@ -161,10 +171,12 @@ type request struct {
 	err    error
 }
 
-func (m *Manager) groupClear(f contract.Finish) (uint64, error) {
-	c := m.connections.Acquire()
-	defer c.Unlock()
-	me := &c.State.member
+func (m *Manager) groupClear(me *member, f contract.Finish) (uint64, error) {
+	if me == nil {
+		c := m.connections.Acquire()
+		defer c.Unlock()
+		me = &c.State.member
+	}
 	me.pending.Lock()
 	var top *member
 	for pushed := false; !pushed; {
@@ -260,6 +272,7 @@ type Manager struct {
 	connections   contract.Connections[backend]
 	array         sync.Cell[array]
 	idleSlots     int
+	sessions      sync.Cell[[]*session]
 	_             contract.Pad
 	xidGenLock    sync.Mutex
 	nextXid       atomic.Uint64
@@ -437,7 +450,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	case "procarray/xmin-after-unlock":
 		c := m.connections.Acquire()
 		m.procArrayLock.RLock()
-		data, next := m.snapshotData(c), m.PeekNext()
+		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
 		m.procArrayLock.RUnlock()
 		m.register(&g, c, data)
 		c.Unlock()
@@ -446,7 +459,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 	default:
 		c := m.connections.Acquire()
 		m.procArrayLock.RLock()
-		data, next := m.snapshotData(c), m.PeekNext()
+		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
 		m.register(&g, c, data)
 		m.procArrayLock.RUnlock()
 		c.Unlock()
@@ -525,8 +538,7 @@ func (g *guard) Release(token uint64) (released bool) {
 	g.c.Unlock()
 	m.connections.Exclusively(&m.procArrayLock, func() {
 		released = g.unregister(token)
-		_, at := m.oldestXmin()
-		m.book.Settle(at)
+		m.settle(m.book.Settle)
 	})
 	return released
 }
@@ -546,34 +558,268 @@ func (g *guard) unregister(token uint64) bool {
 	return true
 }
 
-func (m *Manager) oldestXmin() (oldest contract.Reader, at uint64) {
-	at = contract.NoGuard
+type xminScan struct {
+	xmin    *contract.Copy
+	at      uint64
+	session *session
+	crowded bool
+}
+
+func (m *Manager) scanXmins() (found xminScan) {
+	found.at = contract.NoGuard
 	for c := range m.connections.Opened {
-		if xmin := c.State.xmin.Load(); xmin != nil && xmin.At() < at {
-			oldest, at = xmin, xmin.At()
+		if xmin := c.State.xmin.Load(); xmin != nil && xmin.At() < found.at {
+			found.xmin, found.at = xmin, xmin.At()
 		}
 	}
-	return oldest, at
+	sessions, idle := *m.sessions.Read(), 0
+	for _, s := range sessions {
+		if xmin := s.xmin.Load(); xmin == nil {
+			idle++
+		} else if xmin.At() < found.at {
+			found.xmin, found.at, found.session = xmin, xmin.At(), s
+		}
+	}
+	found.crowded = idle > len(sessions)-idle+ledger.IdleSessions
+	return found
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	m.procArrayLock.RLock()
-	defer m.procArrayLock.RUnlock()
-	h := m.horizon()
-	return h, h < m.PeekNext()
+	switch fault.On {
+	case "procarray/unlist-beside-retain":
+		m.procArrayLock.RLock()
+		found := m.scanXmins()
+		h := m.horizonOf(found.xmin)
+		held := h < m.PeekNext()
+		m.procArrayLock.RUnlock()
+		if found.crowded {
+			m.procArrayLock.RLock()
+			m.unlistIdle()
+			m.procArrayLock.RUnlock()
+		}
+		return h, held
+	default:
+		m.procArrayLock.RLock()
+		found := m.scanXmins()
+		h := m.horizonOf(found.xmin)
+		held := h < m.PeekNext()
+		m.procArrayLock.RUnlock()
+		if found.crowded {
+			m.procArrayLock.Lock()
+			m.unlistIdle()
+			m.procArrayLock.Unlock()
+		}
+		return h, held
+	}
 }
 
 func (m *Manager) horizon() core.Xid {
-	oldest, _ := m.oldestXmin()
+	return m.horizonOf(m.scanXmins().xmin)
+}
+
+func (m *Manager) horizonOf(xmin *contract.Copy) core.Xid {
+	var oldest contract.Reader
+	if xmin != nil {
+		oldest = xmin
+	}
 	return m.book.Horizon(m.array.Read().oldest(*m.xmax.Read()), oldest)
 }
 
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 	m.connections.Exclusively(&m.procArrayLock, func() {
-		_, at := m.oldestXmin()
-		forgotten = m.book.Prune(below, at)
+		forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 	})
 	return forgotten
+}
+
+type session struct {
+	contract.Session
+	m      *Manager
+	held   *contract.Copy
+	xmin   atomic.Pointer[contract.Copy]
+	seat   sync.Cell[seat]
+	member member
+	_      contract.Pad
+}
+
+type seat struct {
+	position int
+	cache
+}
+
+func (m *Manager) Open() core.Session {
+	s := &session{m: m}
+	s.Session = contract.NewSession(&m.frontend, s.finish)
+	return s
+}
+
+func (s *session) finish(f contract.Finish) (uint64, error) {
+	return s.m.finishAs(&s.member, f)
+}
+
+func (s *session) Retain() (snapshot core.Snapshot, err error) {
+	switch fault.On {
+	case "procarray/session-xmin-after-unlock":
+		self, err := s.StartGuard()
+		if err != nil {
+			return snapshot, err
+		}
+		m := s.m
+		m.procArrayLock.RLock()
+		if s.seat.Read().position == 0 {
+			m.procArrayLock.RUnlock()
+			return s.enter(self), nil
+		}
+		next := s.register()
+		s.xmin.Store(nil)
+		m.procArrayLock.RUnlock()
+		s.xmin.Store(s.held)
+		s.held.Fill(&snapshot, self, next)
+		return snapshot, nil
+	default:
+		self, err := s.StartGuard()
+		if err != nil {
+			return snapshot, err
+		}
+		m := s.m
+		m.procArrayLock.RLock()
+		if s.seat.Read().position == 0 {
+			m.procArrayLock.RUnlock()
+			return s.enter(self), nil
+		}
+		next := s.register()
+		m.procArrayLock.RUnlock()
+		s.held.Fill(&snapshot, self, next)
+		return snapshot, nil
+	}
+}
+
+func (s *session) enter(self core.Xid) (snapshot core.Snapshot) {
+	m := s.m
+	m.procArrayLock.Lock()
+	list := m.sessions.Write()
+	*list = append(*list, s)
+	s.seat.Write().position = len(*list)
+	next := s.register()
+	m.procArrayLock.Unlock()
+	s.held.Fill(&snapshot, self, next)
+	return snapshot
+}
+
+func (s *session) register() core.Xid {
+	s.held = s.m.snapshotData(&s.seat.Write().cache)
+	s.xmin.Store(s.held)
+	return s.m.PeekNext()
+}
+
+func (s *session) Release() error {
+	switch fault.On {
+	case "procarray/release-ignores-watch":
+		if err := s.EndGuard(); err != nil {
+			return err
+		}
+		if m := s.m; s.xmin.Swap(nil) == nil {
+			m.connections.Exclusively(&m.procArrayLock, func() {
+				s.xmin.Store(nil)
+				m.settle(m.book.Settle)
+			})
+		}
+		s.held = nil
+		return nil
+	default:
+		if err := s.EndGuard(); err != nil {
+			return err
+		}
+		if m := s.m; !s.xmin.CompareAndSwap(s.held, nil) {
+			m.connections.Exclusively(&m.procArrayLock, func() {
+				s.xmin.Store(nil)
+				m.settle(m.book.Settle)
+			})
+		}
+		s.held = nil
+		return nil
+	}
+}
+
+func (s *session) Close() {
+	s.Shut()
+	_ = s.Release()
+	s.m.procArrayLock.Lock()
+	if s.seat.Read().position > 0 {
+		s.unlist()
+	}
+	s.m.procArrayLock.Unlock()
+}
+
+func (s *session) unlist() {
+	list, position := s.m.sessions.Write(), s.seat.Read().position
+	last := len(*list) - 1
+	moved := (*list)[last]
+	(*list)[position-1], moved.seat.Write().position = moved, position
+	(*list)[last], *s.seat.Write() = nil, seat{}
+	if *list = (*list)[:last]; ledger.Oversized(last, cap(*list)) {
+		*list = append([]*session(nil), *list...)
+	}
+}
+
+func (m *Manager) unlistIdle() {
+	switch fault.On {
+	case "procarray/unlist-guarded":
+		for i := len(*m.sessions.Read()) - 1; i >= 0; i-- {
+			if s := (*m.sessions.Read())[i]; true {
+				s.unlist()
+			}
+		}
+	default:
+		for i := len(*m.sessions.Read()) - 1; i >= 0; i-- {
+			if s := (*m.sessions.Read())[i]; s.xmin.Load() == nil {
+				s.unlist()
+			}
+		}
+	}
+}
+
+func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
+	switch fault.On {
+	case "procarray/watch-once":
+		found := m.scanXmins()
+		for found.session != nil && !found.session.watch(found.xmin) {
+			break
+		}
+		forgotten = run(found.at)
+		if found.session != nil && !m.book.Awaits(found.at) {
+			found.session.xmin.Store(found.xmin)
+		}
+		if found.crowded {
+			m.unlistIdle()
+		}
+		return forgotten
+	default:
+		found := m.scanXmins()
+		for found.session != nil && !found.session.watch(found.xmin) {
+			found = m.scanXmins()
+		}
+		forgotten = run(found.at)
+		if found.session != nil && !m.book.Awaits(found.at) {
+			found.session.xmin.Store(found.xmin)
+		}
+		if found.crowded {
+			m.unlistIdle()
+		}
+		return forgotten
+	}
+}
+
+func (s *session) watch(xmin *contract.Copy) bool {
+	switch fault.On {
+	case "procarray/watch-by-store":
+		clone := *xmin
+		s.xmin.Store(&clone)
+		return true
+	default:
+		clone := *xmin
+		return s.xmin.CompareAndSwap(xmin, &clone)
+	}
 }
 
 type connection = contract.Connection[backend]
@@ -585,11 +831,15 @@ type backend struct {
 }
 
 type local struct {
-	last       *contract.Copy
-	xip        []core.Xid
-	copier     contract.Copier
+	cache
 	registered ledger.Guards[*contract.Copy]
 	spare      []*guard
+}
+
+type cache struct {
+	last   *contract.Copy
+	xip    []core.Xid
+	copier contract.Copier
 }
 
 func (b *backend) dropSnapshot() {
@@ -597,10 +847,10 @@ func (b *backend) dropSnapshot() {
 	case "procarray/shrink-drops-xmin":
 		b.xmin.Store(nil)
 		l := b.local.Write()
-		l.last, l.xip, l.copier = nil, nil, contract.Copier{}
+		l.cache = cache{}
 	default:
 		l := b.local.Write()
-		l.last, l.xip, l.copier = nil, nil, contract.Copier{}
+		l.cache = cache{}
 	}
 }
 
@@ -609,7 +859,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	case "procarray/bound-after-unlock":
 		c := m.connections.Acquire()
 		m.procArrayLock.RLock()
-		data, next := m.snapshotData(c), m.PeekNext()
+		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
 		m.procArrayLock.RUnlock()
 		next = m.PeekNext()
 		c.Unlock()
@@ -618,7 +868,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	default:
 		c := m.connections.Acquire()
 		m.procArrayLock.RLock()
-		data, next := m.snapshotData(c), m.PeekNext()
+		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
 		m.procArrayLock.RUnlock()
 		c.Unlock()
 		data.Fill(&s, self, next)
@@ -626,10 +876,9 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	}
 }
 
-func (m *Manager) snapshotData(c *connection) *contract.Copy {
+func (m *Manager) snapshotData(l *cache) *contract.Copy {
 	switch fault.On {
 	case "procarray/reuse-by-xmax":
-		l := c.State.local.Write()
 		if l.last != nil && l.last.Xmax() == *m.xmax.Read() {
 			return l.last
 		}
@@ -641,7 +890,6 @@ func (m *Manager) snapshotData(c *connection) *contract.Copy {
 		l.last = l.copier.Copy(&m.book, l.xip[:n], xmax, contract.Unsorted)
 		return l.last
 	default:
-		l := c.State.local.Write()
 		if l.last != nil && l.last.At() == m.book.Now() {
 			return l.last
 		}
@@ -655,4 +903,4 @@ func (m *Manager) snapshotData(c *connection) *contract.Copy {
 	}
 }
 
-const Edits = 0x2b485dc1eaca0ee1
+const Edits = 0xf5bef2b95dafffc5

@@ -17,6 +17,176 @@ import (
 	"xidlab/variants/internal/mutants/generated/contract"
 )
 
+type client struct {
+	contract.Session
+	state      atomic.Uint32
+	emptyUntil core.Xid
+	at         uint64
+	view       view
+	buffer     sync.Cell[buffer]
+	_          contract.Pad
+}
+
+const (
+	closed   = 0
+	open     = 1
+	claimed  = 2
+	unlisted = closed | claimed
+	watched  = open | claimed
+)
+
+type buffer struct {
+	copier contract.Copier
+	large  bool
+}
+
+func (m *Manager) Open() core.Session {
+	c := &client{Session: contract.NewSession(&m.frontend, m.finish)}
+	c.view.m, c.view.client, c.view.entry = m, c, ledger.Unlisted(&c.view)
+	return c
+}
+
+func (c *client) Retain() (s core.Snapshot, err error) {
+	switch fault.On {
+	case "readview/reopen-claimed":
+		self, err := c.StartGuard()
+		if err != nil {
+			return s, err
+		}
+		if !c.current() || c.state.Swap(open) == watched {
+			c.prepare()
+		}
+		c.view.ids.Fill(&s, self, c.view.ids.Xmax())
+		return s, nil
+	default:
+		self, err := c.StartGuard()
+		if err != nil {
+			return s, err
+		}
+		if !c.current() || !c.state.CompareAndSwap(closed, open) {
+			c.prepare()
+		}
+		c.view.ids.Fill(&s, self, c.view.ids.Xmax())
+		return s, nil
+	}
+}
+
+func (c *client) current() bool {
+	switch fault.On {
+	case "readview/reopen-across-prune":
+		m := c.view.m
+		return c.emptyUntil != core.None && c.emptyUntil == m.PeekNext()
+	default:
+		m := c.view.m
+		return c.emptyUntil != core.None && c.emptyUntil == m.PeekNext() && m.settled.Load() <= c.at
+	}
+}
+
+func (c *client) prepare() {
+	switch fault.On {
+	case "readview/session-open-after-unlock":
+		m := c.view.m
+		m.mutex.Lock()
+		b := c.buffer.Write()
+		b.large = b.large || len(*m.ids.Read()) > ledger.SmallBuffer
+		m.prepare(&c.view, &b.copier)
+		m.mutex.Unlock()
+		c.state.Store(open)
+		ids := c.view.ids
+		if c.emptyUntil, c.at = core.None, ids.At(); ids.Empty() {
+			c.emptyUntil = ids.Xmax()
+		}
+	default:
+		m := c.view.m
+		m.mutex.Lock()
+		b := c.buffer.Write()
+		b.large = b.large || len(*m.ids.Read()) > ledger.SmallBuffer
+		m.prepare(&c.view, &b.copier)
+		c.state.Store(open)
+		m.mutex.Unlock()
+		ids := c.view.ids
+		if c.emptyUntil, c.at = core.None, ids.At(); ids.Empty() {
+			c.emptyUntil = ids.Xmax()
+		}
+	}
+}
+
+func (c *client) Release() error {
+	switch fault.On {
+	case "readview/close-ignores-claim":
+		if err := c.EndGuard(); err != nil {
+			return err
+		}
+		if m := c.view.m; c.state.Swap(closed) == closed {
+			m.connections.Exclusively(&m.mutex, func() {
+				c.state.Store(closed)
+				m.settle(m.book.Settle)
+			})
+		}
+		return nil
+	default:
+		if err := c.EndGuard(); err != nil {
+			return err
+		}
+		if m := c.view.m; !c.state.CompareAndSwap(open, closed) {
+			m.connections.Exclusively(&m.mutex, func() {
+				c.state.Store(closed)
+				m.settle(m.book.Settle)
+			})
+		}
+		return nil
+	}
+}
+
+func (c *client) Close() {
+	c.Shut()
+	_ = c.Release()
+	c.view.m.mutex.Lock()
+	c.evict()
+	c.view.m.mutex.Unlock()
+}
+
+func (c *client) evict() bool {
+	switch fault.On {
+	case "readview/evict-by-store":
+		if c.state.Load() != closed || c.state.Swap(unlisted) == watched {
+			return false
+		}
+		c.unlist()
+		return true
+	default:
+		if c.state.Load() != closed || !c.state.CompareAndSwap(closed, unlisted) {
+			return false
+		}
+		c.unlist()
+		return true
+	}
+}
+
+func (c *client) watch() bool {
+	switch fault.On {
+	case "readview/watch-in-two-steps":
+		if state := c.state.Load() | claimed; c.state.Swap(state) <= watched && state == watched {
+			return true
+		}
+		c.unlist()
+		return false
+	default:
+		if c.state.Load() == watched || c.state.Add(claimed) == watched {
+			return true
+		}
+		c.unlist()
+		return false
+	}
+}
+
+func (c *client) unlist() {
+	c.view.unlist()
+	if c.buffer.Read().large {
+		*c.buffer.Write() = buffer{}
+	}
+}
+
 type Manager struct {
 	frontend
 	connections        contract.Connections[sync.Cell[session]]
@@ -24,6 +194,7 @@ type Manager struct {
 	_                  contract.Pad
 	nextID             atomic.Uint64
 	nextNo             atomic.Uint64
+	settled            atomic.Uint64
 	_                  contract.Pad
 	serialisationMutex sync.Mutex
 	committers         sync.Cell[[]uint64]
@@ -145,6 +316,7 @@ func (m *Manager) shrink() {
 			}
 			s.copier = contract.Copier{}
 		})
+		m.oldestReader()
 	default:
 		ids := m.ids.Write()
 		*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
@@ -155,6 +327,7 @@ func (m *Manager) shrink() {
 			}
 			s.copier = contract.Copier{}
 		})
+		m.oldestReader()
 	}
 }
 
@@ -223,7 +396,11 @@ func (m *Manager) oldestReader() contract.Reader {
 			if v := e.State; v.open.Load() {
 				return v.ids
 			}
-			views.Remove(e)
+			if c := e.State.client; c == nil {
+				views.Remove(e)
+			} else if !c.evict() {
+				return c.view.ids
+			}
 		}
 		return nil
 	default:
@@ -232,7 +409,11 @@ func (m *Manager) oldestReader() contract.Reader {
 			if v := e.State; v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
 				return v.ids
 			}
-			views.Remove(e)
+			if c := e.State.client; c == nil {
+				views.Remove(e)
+			} else if !c.evict() {
+				return c.view.ids
+			}
 		}
 		return nil
 	}
@@ -242,23 +423,38 @@ func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
 	switch fault.On {
 	case "readview/prune-beside-close":
 		new(contract.Connections[session]).Exclusively(&m.mutex, func() {
-			forgotten = m.book.Prune(below, m.oldestOpen())
+			forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 		})
 		return forgotten
 	default:
 		m.connections.Exclusively(&m.mutex, func() {
-			forgotten = m.book.Prune(below, m.oldestOpen())
+			forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 		})
 		return forgotten
 	}
 }
 
-func (m *Manager) oldestOpen() uint64 {
-	views := m.views.Write()
-	for e := views.Oldest(); e != nil && !e.State.open.Load(); e = views.Oldest() {
-		e.State.unlist()
+func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
+	v := m.oldestOpen()
+	forgotten = run(m.views.Read().Since())
+	atomic.StorePlain(&m.settled, m.book.Now())
+	if v != nil && v.client != nil && !m.book.Awaits(v.ids.At()) {
+		v.client.state.Store(open)
 	}
-	return views.Since()
+	return forgotten
+}
+
+func (m *Manager) oldestOpen() *view {
+	views := m.views.Write()
+	for e := views.Oldest(); e != nil; e = views.Oldest() {
+		switch v := e.State; {
+		case v.open.Load() || v.client != nil && v.client.watch():
+			return v
+		case v.client == nil:
+			v.unlist()
+		}
+	}
+	return nil
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
@@ -353,6 +549,7 @@ type session struct {
 type view struct {
 	m          *Manager
 	c          *connection
+	client     *client
 	token      uint64
 	open       atomic.Bool
 	ids        *contract.Copy
@@ -372,7 +569,7 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 	v := m.closedView(c)
 	if !m.reusable(v, self) || v.ids.Xmax() != m.PeekNext() {
 		m.mutex.Lock()
-		m.prepare(v)
+		m.prepare(v, &c.State.Write().copier)
 		m.mutex.Unlock()
 	}
 	v.ids.Fill(&s, self, v.ids.Xmax())
@@ -387,7 +584,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		v := m.closedView(c)
 		if !m.reusable(v, self) || !m.reopen(v) {
 			m.mutex.Lock()
-			m.prepare(v)
+			m.prepare(v, &c.State.Write().copier)
 			m.mutex.Unlock()
 			v.open.Store(true)
 		}
@@ -400,7 +597,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 		v := m.closedView(c)
 		if !m.reusable(v, self) || !m.reopen(v) {
 			m.mutex.Lock()
-			m.prepare(v)
+			m.prepare(v, &c.State.Write().copier)
 			v.open.Store(true)
 			m.mutex.Unlock()
 		}
@@ -472,9 +669,9 @@ func (m *Manager) reopen(v *view) bool {
 	}
 }
 
-func (m *Manager) prepare(v *view) {
+func (m *Manager) prepare(v *view, copier *contract.Copier) {
 	v.lowLimitNo = m.minNo.Load()
-	ids := v.c.State.Write().copier.Copy(&m.book, *m.ids.Read(), m.PeekNext(), contract.Sorted)
+	ids := copier.Copy(&m.book, *m.ids.Read(), m.PeekNext(), contract.Sorted)
 	v.place(ids)
 }
 
@@ -516,7 +713,7 @@ func (v *view) Release(token uint64) (released bool) {
 	m.connections.Exclusively(&m.mutex, func() {
 		if released = v.token == token; released {
 			v.close()
-			m.book.Settle(m.oldestOpen())
+			m.settle(m.book.Settle)
 		}
 	})
 	return released
@@ -537,4 +734,4 @@ func (v *view) close() {
 	s.closed = append(s.closed, v)
 }
 
-const Edits = 0x132b26754e0e355d
+const Edits = 0x4136b97d9ed872de
