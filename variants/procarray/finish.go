@@ -8,14 +8,11 @@ import (
 	"xidlab/internal/sync/atomic"
 )
 
-func (m *Manager) finish(f contract.Finish) (uint64, error) { return m.finishAs(nil, f) }
-
-// finishAs commits or aborts: it writes pg_xact, then clears the transaction's slots. me is the
-// caller's place in a group clear, or nil if the caller has no session.
-func (m *Manager) finishAs(me *member, f contract.Finish) (uint64, error) {
+// finish commits or aborts: it writes pg_xact, then clears the transaction's slots.
+func (m *Manager) finish(f contract.Finish) (uint64, error) {
 	m.xact.record(&f)
 	if !m.procArrayLock.TryLock() {
-		return m.groupClear(me, f)
+		return m.groupClear(nil, f)
 	}
 	at, err := m.clear(&f)
 	m.procArrayLock.Unlock()
@@ -67,7 +64,8 @@ type request struct {
 	err    error
 }
 
-// groupClear queues f. The thread that finds the stack empty leads the group.
+// groupClear queues f. The thread that finds the stack empty leads the group. A caller
+// without a session passes nil, and borrows a connection.
 func (m *Manager) groupClear(me *member, f contract.Finish) (uint64, error) {
 	if me == nil {
 		c := m.connections.Acquire()

@@ -42,7 +42,18 @@ func (m *Manager) Open() core.Session {
 	return s
 }
 
-func (s *session) finish(f contract.Finish) (uint64, error) { return s.m.finishAs(&s.member, f) }
+// finish is [Manager.finish] with the session's own place in a group clear. Sharing the body would
+// add a call to every commit.
+func (s *session) finish(f contract.Finish) (uint64, error) {
+	m := s.m
+	m.xact.record(&f)
+	if !m.procArrayLock.TryLock() {
+		return m.groupClear(&s.member, f)
+	}
+	at, err := m.clear(&f)
+	m.procArrayLock.Unlock()
+	return at, err
+}
 
 // Retain implements [core.Session].
 func (s *session) Retain() (snapshot core.Snapshot, err error) {

@@ -89,13 +89,9 @@ func (a *array) compact(running int) {
 }
 
 func (m *Manager) finish(f contract.Finish) (uint64, error) {
-	return m.finishAs(nil, f)
-}
-
-func (m *Manager) finishAs(me *member, f contract.Finish) (uint64, error) {
 	m.xact.record(&f)
 	if !m.procArrayLock.TryLock() {
-		return m.groupClear(me, f)
+		return m.groupClear(nil, f)
 	}
 	at, err := m.clear(&f)
 	m.procArrayLock.Unlock()
@@ -654,7 +650,14 @@ func (m *Manager) Open() core.Session {
 }
 
 func (s *session) finish(f contract.Finish) (uint64, error) {
-	return s.m.finishAs(&s.member, f)
+	m := s.m
+	m.xact.record(&f)
+	if !m.procArrayLock.TryLock() {
+		return m.groupClear(&s.member, f)
+	}
+	at, err := m.clear(&f)
+	m.procArrayLock.Unlock()
+	return at, err
 }
 
 func (s *session) Retain() (snapshot core.Snapshot, err error) {
