@@ -22,8 +22,9 @@ func VisibleBatch(s Snapshot, rows []Version, visible []bool) error {
 `
 
 // backport lets the current workloads build in a checkout of xidlab whose core has Visible
-// and lacks VisibleBatch. It changes no other checkout.
-func backport(top string) error {
+// and lacks VisibleBatch or sessions. Sessions come from the working tree at work, and make
+// plain calls in the checkout. It changes no other checkout.
+func backport(top, work string) error {
 	files, err := fs.Glob(os.DirFS(top), "core/*.go")
 	if err != nil {
 		return err
@@ -36,7 +37,20 @@ func backport(top string) error {
 		}
 		source = append(source, text...)
 	}
-	if !bytes.Contains(source, []byte("\nfunc Visible(s Snapshot, xmin, xmax Xid) bool")) || bytes.Contains(source, []byte("\nfunc VisibleBatch(")) {
+	has := func(declaration string) bool { return bytes.Contains(source, []byte("\n"+declaration)) }
+	if !has("func Visible(s Snapshot, xmin, xmax Xid) bool") {
+		return nil
+	}
+	if !has("func Open(") {
+		sessions, err := os.ReadFile(filepath.Join(work, "core", "session.go"))
+		if err == nil {
+			err = os.WriteFile(filepath.Join(top, "core", "session.go"), sessions, 0o666)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if has("func VisibleBatch(") {
 		return nil
 	}
 	return os.WriteFile(filepath.Join(top, "core", "gate_backport.go"), []byte(batchBackport), 0o666)

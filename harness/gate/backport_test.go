@@ -11,10 +11,10 @@ import (
 	"testing/fstest"
 )
 
-// TestBackport: core compiles afterwards, and has VisibleBatch if it is xidlab's.
+// TestBackport: core compiles afterwards, and has VisibleBatch and Open if it is xidlab's.
 func TestBackport(t *testing.T) {
 	const old = "package core\ntype Xid uint64\ntype Snapshot struct{}\nfunc Visible(s Snapshot, xmin, xmax Xid) bool { return true }\n"
-	for source, want := range map[string]bool{old: true, old + "func VisibleBatch() {}\n": true, "package core\n": false} {
+	for source, want := range map[string]bool{old: true, old + "func VisibleBatch() {}\n": true, old + "func Open() {}\n": true, "package core\n": false} {
 		must := func(err error) {
 			t.Helper()
 			if err != nil {
@@ -23,7 +23,9 @@ func TestBackport(t *testing.T) {
 		}
 		top, fset := t.TempDir(), token.NewFileSet()
 		must(os.CopyFS(top, fstest.MapFS{"core/core.go": {Data: []byte(source)}}))
-		must(backport(top))
+		work := t.TempDir()
+		must(os.CopyFS(work, fstest.MapFS{"core/session.go": {Data: []byte("package core\nfunc Open() {}\n")}}))
+		must(backport(top, work))
 		names, err := filepath.Glob(filepath.Join(top, "core", "*.go"))
 		must(err)
 		files := make([]*ast.File, len(names))
@@ -33,8 +35,10 @@ func TestBackport(t *testing.T) {
 		}
 		core, err := new(types.Config).Check("core", fset, files, nil)
 		must(err)
-		if got := core.Scope().Lookup("VisibleBatch") != nil; got != want {
-			t.Errorf("VisibleBatch exists: %v, want %v in\n%s", got, want, source)
+		for _, name := range []string{"VisibleBatch", "Open"} {
+			if got := core.Scope().Lookup(name) != nil; got != want {
+				t.Errorf("%s exists: %v, want %v in\n%s", name, got, want, source)
+			}
 		}
 	}
 }

@@ -59,7 +59,7 @@ func (e *Experiment) openBase(ctx context.Context) (err error) {
 		a.hint = "; " + text
 	}
 	if len(e.Same) > 0 {
-		if err := backport(top); err != nil {
+		if err := backport(top, e.repo.top); err != nil {
 			return &EnvironmentError{err}
 		}
 		a.name += fmt.Sprintf(" (with %s of the working tree)", strings.Join(e.Same, ", "))
