@@ -19,6 +19,7 @@ type entry struct {
 	kind      history.Kind
 	ok        bool
 	alone     bool // of Lookup: one question, to which ok is the answer
+	closes    bool // it is part of the Close of a session
 	result    history.Result
 }
 

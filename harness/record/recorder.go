@@ -87,7 +87,8 @@ func (r *Recorder) Worker(i int) *Worker { return r.workers[i] }
 // recorded as those of an extra worker, and each of its workers gets its own [Worker].
 // The result implements the same interfaces as the recorded manager if that manager
 // has every capability, or all but group commit. Otherwise the result implements only
-// [core.Manager]; use [workload.Capability] to reach its capabilities.
+// [core.Manager]; use [workload.Capability] to reach its capabilities. In both cases it is also
+// a [core.Opener], whose sessions are recorded.
 func (r *Recorder) Manager() workload.PerWorker {
 	own := r.workers[len(r.workers)-1]
 	switch {
@@ -131,6 +132,7 @@ type (
 
 	plain interface {
 		core.Manager
+		core.Opener
 		workload.Proxy
 		recording() *Worker
 	}

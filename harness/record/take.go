@@ -26,6 +26,7 @@ func (r *Recorder) Take() *history.History {
 		n, xids = n+len(w.log), xids+len(w.arena)
 	}
 	t := taking{Recorder: r, ops: make([]history.Op, 0, n), xids: make([]core.Xid, 0, xids), makers: make([][]int, len(r.workers))}
+	t.findRollbacks()
 	t.findOwners()
 	for asked := range 2 { // of a snapshot that another worker took
 		for _, w := range r.workers {
@@ -142,6 +143,11 @@ func (t *taking) entry(w *Worker, e *entry) {
 		}
 	case history.Release:
 		o.Of, o.Yes = t.number(e.of), e.ok
+		if e.closes { // it overlaps the rollback, and one worker's operations cannot overlap
+			o.Worker += int32(len(t.workers))
+		}
+	case history.IsActive:
+		o.Xid, o.Yes = e.x, e.ok
 	case history.Status:
 		o.Xid, o.Status = e.x, core.Status(e.y)
 	case history.OldestActive, history.OldestRequired, history.OldestPinned:

@@ -54,6 +54,7 @@ var _ interface {
 	core.Checkpointer
 	core.KeyReserver
 	core.GroupCommitter
+	core.Opener
 } = (*Worker)(nil)
 
 // called notes that an operation is about to be called. Whatever takes time

@@ -37,6 +37,7 @@ type actor struct {
 	pair   [2]core.Xid      // a creator and a deleter, or None
 	snaps  [8]core.Snapshot // not guarded
 	taken  int              // how many there were; the zero Snapshot is not asked
+	conn   connection
 	_      [128]byte
 }
 
@@ -69,7 +70,10 @@ func (a *actor) finish() {
 	for _, x := range a.pins {
 		a.w.Unpin(x)
 	}
-	a.open, a.guards, a.pins, a.pair = nil, nil, nil, [2]core.Xid{}
+	if a.conn.Session != nil {
+		a.conn.Close()
+	}
+	a.open, a.guards, a.pins, a.pair, a.conn = nil, nil, nil, [2]core.Xid{}, connection{}
 }
 
 // some returns an xid that some actor began lately, None before there is one.

@@ -69,6 +69,9 @@ func (c *coverer) add(h *history.History) {
 			if p.Worker == o.Worker || !p.IsPending() && p.Return-h.Skew < o.Call+h.Skew {
 				continue
 			}
+			if o.Kind == history.Release && p.Call == o.Call && p.Return == o.Return {
+				continue // the two effects of one Close
+			}
 			overlapped[i], overlapped[k] = true, true
 			c.pair(o, p, &met[i])
 			c.pair(p, o, &met[k])

@@ -66,6 +66,15 @@ var actions = map[string]struct {
 	"finish-pair":   {finishPair, nil},
 	"key":           {key, offers[core.KeyReserver]},
 	"misuse-range":  {misuseRange, both[core.Pinner, core.Recoverer]},
+
+	"session-begin":   {sessionBegin, nil},
+	"session-finish":  {sessionFinish, nil},
+	"session-retain":  {sessionRetain, nil},
+	"session-release": {sessionRelease, nil},
+	"session-write":   {sessionWrite, nil},
+	"session-close":   {sessionClose, nil},
+	"session-group":   {sessionGroup, offers[core.GroupCommitter]},
+	"session-share":   {sessionShare, offers[core.Retainer]},
 }
 
 func offers[C any](m core.Manager) bool  { _, ok := m.(C); return ok }
@@ -91,7 +100,7 @@ func Scripts() []*Script {
 		{"stress/groups", "transactions commit with their savepoints while readers take snapshots", []role{{"group": 4, "begin": 1, "misuse-group": 1}, reader}},
 		{"stress/autocommit", "AllocateCommitted runs alongside ordinary transactions and readers", []role{{"allocate": 6, "begin": 2, "commit": 2}, reader}},
 		{"stress/guards", "guards are taken and released alongside writers and OldestRequired", []role{
-			{"retain": 4, "release": 5, "retain-older": 3, "snapshot": 2, "reread": 1},
+			{"retain": 4, "release": 5, "retain-older": 3, "snapshot": 2, "reread": 1, "session-retain": 1, "session-share": 1, "session-release": 1},
 			{"write": 4, "required": 3, "projection": 1},
 		}},
 		{"stress/horizons", "OldestActive runs alongside short and long transactions", []role{
@@ -119,10 +128,15 @@ func Scripts() []*Script {
 			{"snapshot": 4, "reread": 1, "status": 2, "retain": 1, "release": 2},
 		}},
 		{"stress/keys", "unique-key checks run while the creator and deleter commit or abort", []role{{"finish-pair": 2, "write": 1}, {"key": 1}}},
+		{"stress/sessions", "sessions begin, retain, finish and close while plain calls finish their transactions and ask for horizons", []role{
+			{"session-write": 4, "session-begin": 3, "session-finish": 2, "session-retain": 3, "session-release": 2, "session-close": 2, "session-group": 1, "required": 1},
+			{"session-write": 3, "session-close": 1, "write": 2, "steal": 2, "snapshot": 2, "status": 2, "required": 4, "oldest-active": 1, "prune": 1},
+		}},
 		{"stress/everything", "every worker runs a mix of all operations", []role{{
 			"begin": 8, "commit": 6, "rollback": 3, "steal": 1, "write": 2, "abort": 1, "allocate": 2, "group": 1, "snapshot": 5, "reread": 1, "retain": 2, "retain-older": 1, "release": 2,
 			"status": 2, "oldest-active": 1, "peek": 1, "required": 2, "pin": 1, "unpin": 1, "pinned": 1, "prune": 1, "observe": 1, "excluded": 1, "projection": 1,
 			"finish-pair": 1, "key": 2, "misuse": 1, "misuse-group": 1, "misuse-range": 1,
+			"session-write": 2, "session-begin": 1, "session-finish": 1, "session-retain": 1, "session-release": 1, "session-close": 1,
 		}}},
 	}
 }
@@ -130,10 +144,10 @@ func Scripts() []*Script {
 // Start implements [workload.Load]. It omits operations that need a capability
 // that the manager lacks.
 func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
-	if err := workload.NeedOpen(m, workers*(mostOpen+3)); err != nil { // with a pair and a whole transaction
+	if err := workload.NeedOpen(m, workers*(mostOpen+4)); err != nil { // with a pair, a whole transaction and the session's
 		return nil, fmt.Errorf("workload %s: %w", s.name, err)
 	}
-	r := &scriptRun{board: &board{}}
+	r := &scriptRun{m: m, board: &board{}}
 	for i := range workers {
 		w, ok := record.WorkerOf(workload.For(m, i))
 		if !ok {
@@ -171,6 +185,7 @@ func (r role) of(m core.Manager) (list []action) {
 
 // A scriptRun is a script on one manager.
 type scriptRun struct {
+	m      core.Manager
 	board  *board
 	actors []*actor
 }
@@ -178,10 +193,18 @@ type scriptRun struct {
 // Worker implements [workload.Run].
 func (r *scriptRun) Worker(i int) workload.Worker { return r.actors[i] }
 
-// Finish implements [workload.Run]: it ends what the workers have left open.
+// Finish implements [workload.Run]: it ends what the workers have left open. It then checks the
+// horizon, because the history checker accepts one that is too low, such as that of a leaked guard.
 func (r *scriptRun) Finish() ([]workload.Metric, error) {
 	for _, a := range r.actors {
 		a.finish()
+	}
+	retainer, ok := workload.Capability[core.Retainer](r.m)
+	if _, active := r.m.OldestActive(); !ok || active { // a refused group leaves its members active
+		return nil, nil
+	}
+	if err := workload.CheckHorizon(r.m, retainer, core.None); err != nil {
+		return nil, fmt.Errorf("after every guard was released and every session closed: %w", err)
 	}
 	return nil, nil
 }

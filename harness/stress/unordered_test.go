@@ -130,20 +130,25 @@ func (b *blocks) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
 	return next, excluded, cutoff
 }
 
+// A lagging manager declares that its horizon is not exact. That of blocks stops at an unused xid.
+type lagging struct{ spectest.Full }
+
+func (lagging) HorizonLags() bool { return true }
+
 // TestUnordered: a manager that is not ordered, and right, raises no alarm; one whose
 // blocks leak into older snapshots is found.
 func TestUnordered(t *testing.T) {
 	const specSteps = 200 // each operation of the specification reads its whole history
 	t.Run("sound", func(t *testing.T) {
-		cfg := interleaved(func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New()}) }, scripts()...)
+		cfg := interleaved(func() core.Manager { return lagging{spectest.Lock(&blocks{Manager: spec.New()})} }, scripts()...)
 		cfg.Steps = 10
 		runSound(t, cfg)
 		runSound(t, parallel(cfg, testsize.Pick(2, 40)))
 	})
 	t.Run("leaks", func(t *testing.T) {
-		requireProof(t, specSteps, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), leaks: true}) }, "Snapshot", "Retain")
+		requireProof(t, specSteps, func() core.Manager { return lagging{spectest.Lock(&blocks{Manager: spec.New(), leaks: true})} }, "Snapshot", "Retain")
 	})
 	t.Run("quiet", func(t *testing.T) {
-		requireProof(t, specSteps, func() core.Manager { return spectest.Lock(&blocks{Manager: spec.New(), quiet: true}) }, "Snapshot", "Retain")
+		requireProof(t, specSteps, func() core.Manager { return lagging{spectest.Lock(&blocks{Manager: spec.New(), quiet: true})} }, "Snapshot", "Retain")
 	})
 }

@@ -81,7 +81,7 @@ func TestWrongManagers(t *testing.T) {
 	}{
 		"stale snapshots":       {mistakes{stale: true}, []string{"Snapshot", "Lookup"}},
 		"lost commits":          {mistakes{loses: true}, []string{"Commit"}},
-		"forgetful Status":      {mistakes{forgets: true}, []string{"Status"}},
+		"forgetful Status":      {mistakes{forgets: true}, []string{"Status", "IsActive"}}, // a session's Begin calls Status,
 		"a horizon too high":    {mistakes{horizon: true}, []string{"OldestRequired"}},
 		"incomplete checkpoint": {mistakes{excludes: true}, []string{"CheckpointExcluded"}},
 		"guards that end":       {mistakes{releases: true}, nil}, // whatever shows it first
