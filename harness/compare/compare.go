@@ -7,6 +7,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	"xidlab/harness/result"
@@ -147,7 +148,7 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 	}
 	added := slices.Concat(addedByScorecard(a, b), addedByScorecard(b, a))
 	if len(added) > 0 {
-		c.Warnings = append(c.Warnings, "Not compared, as only one run has a scorecard: "+format.List(added, "and")+".")
+		c.Warnings = append(c.Warnings, "Not compared, as only one run measures them for its scorecard: "+format.List(added, "and")+".")
 	}
 	rows := c.match(a, b, o, func(row *result.Row) string {
 		if row.Variant == result.Reference || slices.Contains(added, row.Workload) || c.Relative && row.Variant == result.Baseline {
@@ -199,11 +200,12 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 }
 
 // addedByScorecard returns the workloads that r has only for its scorecard. They must not make a
-// comparison with a release that had none incomplete.
+// comparison incomplete with a release that had no scorecard, or no sessions.
 func addedByScorecard(r, other *result.Run) []string {
-	return slices.DeleteFunc([]string{"old-rows", "txn-horizon"}, func(workload string) bool {
+	return slices.DeleteFunc([]string{"old-rows", "txn-horizon", "session-txn", "session-guarded"}, func(workload string) bool {
 		is := func(row result.Row) bool { return row.Workload == workload }
-		return !r.Scorecard || other.Scorecard || !slices.ContainsFunc(r.Rows, is) || slices.ContainsFunc(other.Rows, is)
+		expected := other.Scorecard && !strings.HasPrefix(workload, "session-")
+		return !r.Scorecard || expected || !slices.ContainsFunc(r.Rows, is) || slices.ContainsFunc(other.Rows, is)
 	})
 }
 

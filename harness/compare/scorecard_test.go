@@ -16,3 +16,11 @@ func TestScorecardRowsAreNotMissingFromOlderRuns(t *testing.T) {
 		}
 	}
 }
+
+func TestSessionRowsAreNotMissingFromOlderScorecards(t *testing.T) {
+	old, newer := scorecardtest.Run(scorecardtest.Three()...), scorecardtest.Run(scorecardtest.Three()...)
+	newer.Rows = append(newer.Rows, scorecardtest.Row("epoch", "session-txn", 2, 9, 1))
+	if c, err := Runs(old, newer, Options{Confidence: 0.95, Margin: 0.05}); err != nil || !old.Scorecard || len(c.OnlyB) > 0 {
+		t.Errorf("%+v, %v", c, err)
+	}
+}

@@ -19,6 +19,8 @@ type calls struct {
 	r core.Retainer           // nil if not offered
 	p core.Pruner             // nil if not offered
 	s core.Serializer         // nil if not offered
+
+	session core.Session // nil unless the mix opens one
 }
 
 func newCalls(m core.Manager) calls {
@@ -67,6 +69,9 @@ func (c calls) timed(s *Sampler) calls {
 	}
 	if c.p != nil {
 		t.p = timedPruner{c.p, s}
+	}
+	if c.session != nil {
+		t.session = timedSession{c.session, s}
 	}
 	return t
 }

@@ -248,6 +248,9 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 		{"txn-horizon/oldest=required", &fallingHorizon{Full: spectest.New()}, "went back"},
 		{"txn-horizon/oldest=required", noHorizon{spectest.New()}, "too high"},
 		{"txn-horizon/oldest=active", noHorizon{spectest.New()}, "though only xid"},
+		{"session-txn", wrongCommit{spectest.New()}, "which committed"},
+		{"session-guarded", wrongCommit{spectest.New()}, "does not include itself"},
+		{"session-guarded", stalledHorizon{spectest.New()}, "too low"},
 		{"status", wrongStatus{spectest.New()}, "as committed, want"},
 		{"fresh-snapshot/active=4096", wrongView{spectest.New()}, "which is active"},
 		{"oldest-active", wrongOldest{spectest.New()}, "OldestActive is 4096, true; xid 1 is active"},
@@ -277,7 +280,7 @@ func TestMixesSayWhatTheyNeed(t *testing.T) {
 		if err != nil && !errors.Is(err, ErrUnsupported) {
 			t.Errorf("%s: %v", l.Name(), err)
 		}
-		if needs := slices.Contains([]string{"retain", "rollback", "mixed", "long-readers", "guard", "serializable", "txn-horizon/oldest=required"}, l.Name()); needs != (err != nil) {
+		if needs := slices.Contains([]string{"retain", "rollback", "mixed", "long-readers", "guard", "serializable", "txn-horizon/oldest=required", "session-guarded"}, l.Name()); needs != (err != nil) {
 			t.Errorf("%s: got %v", l.Name(), err)
 		}
 	}
@@ -374,7 +377,7 @@ func (m *counting) OldestRequired() (core.Xid, bool) {
 }
 func (m *counting) Retain(self core.Xid) core.Guard {
 	m.retains.Add(1)
-	return core.NewGuard(core.Snapshot{}, m, 0)
+	return core.NewGuard(m.Full.Snapshot(self), m, 0)
 }
 func (m *counting) Release(uint64) bool { m.releases.Add(1); return true }
 func (m *counting) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -417,6 +420,8 @@ func TestOperationsDoWhatTheySay(t *testing.T) {
 		{"old-rows", [10]int64{}},
 		{"txn-horizon/oldest=required", [10]int64{0: 1, 1: 1, 4: 1}},
 		{"txn-horizon/oldest=active", [10]int64{0: 1, 1: 1, 4: 1}},
+		{"session-txn", [10]int64{0: 1, 1: 1}},
+		{"session-guarded", [10]int64{0: 1, 1: 1, 5: 1, 6: 1}},
 		{"status", [10]int64{3: 1}},
 		{"oldest-active", [10]int64{4: 1}},
 		{"guard", [10]int64{5: 1, 6: 1}},

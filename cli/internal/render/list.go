@@ -25,7 +25,7 @@ func List(out io.Writer, variants []harness.Variant, builtinTrace string) error 
 	for _, l := range oltp.All(oltp.DefaultRows) {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
-	fmt.Fprintf(w, "\nSINGLE OPERATIONS, measured by xbench run -costs or when named; old-rows and txn-horizon also by default\n")
+	fmt.Fprintf(w, "\nSINGLE OPERATIONS, measured by xbench run -costs or when named; old-rows and those below it also by default\n")
 	for _, l := range workload.Operations() {
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}

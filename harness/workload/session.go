@@ -1,0 +1,102 @@
+package workload
+
+import (
+	"math/rand/v2"
+
+	"xidlab/core"
+)
+
+// sessionBatch is the number of transactions in a step of a mix that uses sessions.
+const sessionBatch = 32
+
+// openSession gives w its own session, which Finish closes.
+func openSession(_ *mixRun, w *mixWorker, _ *rand.Rand) { w.plain.session = core.Open(w.plain.m) }
+
+// accepted notes an error of a session that was used correctly.
+func (w *mixWorker) accepted(err error) {
+	if err != nil {
+		w.broken("a session rejected a valid call: %w", err)
+	}
+}
+
+func sessionTxn() *Mix {
+	return &Mix{
+		name:    "session-txn",
+		summary: "short transactions through each worker's own session: Begin, Commit",
+		unit:    "transaction",
+		equip:   openSession,
+		step: func(w *mixWorker, c *calls, _ *Sampler) int {
+			for range sessionBatch {
+				x, err := c.session.Begin()
+				w.accepted(err)
+				w.committed(x, c.session.Commit())
+			}
+			return sessionBatch
+		},
+	}
+}
+
+func sessionGuarded() *Mix {
+	return &Mix{
+		name:    "session-guarded",
+		summary: "guarded transactions through each worker's own session: Begin, Retain, Commit, Release",
+		unit:    "transaction",
+		prepare: func(r *mixRun, _ *rand.Rand) error { return r.needRetainer() },
+		equip:   openSession,
+		step: func(w *mixWorker, c *calls, _ *Sampler) int {
+			for i := range sessionBatch {
+				x, err := c.session.Begin()
+				w.accepted(err)
+				s, err := c.session.Retain()
+				w.accepted(err)
+				// Only one snapshot of a step is checked, because a lookup costs as much as a Retain.
+				if i == 0 && err == nil && (!s.Includes(x) || !s.Includes(w.latest(0))) {
+					w.broken("the snapshot of xid %d does not include itself or %d, which committed before it", x, w.latest(0))
+				}
+				w.committed(x, c.session.Commit())
+				w.accepted(c.session.Release())
+			}
+			return sessionBatch
+		},
+		finish: func(r *mixRun) ([]Metric, error) { return nil, CheckHorizon(r.m, r.r, core.None) },
+	}
+}
+
+// timedSession times the calls that the mixes make.
+type timedSession struct {
+	core.Session
+	s *Sampler
+}
+
+func (t timedSession) Begin() (core.Xid, error) {
+	if !t.s.Due() {
+		return t.Session.Begin()
+	}
+	start := t.s.Now()
+	x, err := t.Session.Begin()
+	t.s.Record(OpBegin, start)
+	return x, err
+}
+
+func (t timedSession) Retain() (core.Snapshot, error) {
+	if !t.s.Due() {
+		return t.Session.Retain()
+	}
+	start := t.s.Now()
+	s, err := t.Session.Retain()
+	t.s.Record(OpRetain, start)
+	return s, err
+}
+
+func (t timedSession) Commit() error  { return t.end(OpCommit, core.Session.Commit) }
+func (t timedSession) Release() error { return t.end(OpRelease, core.Session.Release) }
+
+func (t timedSession) end(op Op, call func(core.Session) error) error {
+	if !t.s.Due() {
+		return call(t.Session)
+	}
+	start := t.s.Now()
+	err := call(t.Session)
+	t.s.Record(op, start)
+	return err
+}
