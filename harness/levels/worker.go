@@ -12,9 +12,10 @@ import (
 
 // A worker runs one transaction after the other, and records them.
 type worker struct {
-	run *run
-	id  int
-	rng *rand.Rand
+	run  *run
+	conn *mvcc.Conn[value]
+	id   int
+	rng  *rand.Rand
 
 	plan   plan
 	at     int // in its ops
@@ -81,7 +82,9 @@ func (w *worker) begin(attempt int) (err error) {
 			return err
 		}
 	}
-	if w.tx, err = r.store.Begin(r.cfg.Level); err == nil && r.cfg.Handover && w.rng.IntN(4) == 0 {
+	if !r.cfg.Handover || w.rng.IntN(4) != 0 {
+		w.tx, err = w.conn.Begin(r.cfg.Level)
+	} else if w.tx, err = r.store.Begin(r.cfg.Level); err == nil { // a session's snapshot would end with its guard
 		r.shared.Store(&handover{w.tx.Snapshot(), w.rec.Invoked})
 	}
 	return err

@@ -149,6 +149,63 @@ func TestCallsOfATransaction(t *testing.T) {
 	}
 }
 
+// An opener is a spy with sessions. It records a session's call as "s.Begin", and so on.
+type opener struct{ *spy }
+
+func (o opener) Open() core.Session { return spiedSession{core.Open(o.m), o.spy} }
+
+type spiedSession struct {
+	session core.Session
+	spy     *spy
+}
+
+func (s spiedSession) note(call string) core.Session {
+	s.spy.note("s." + call)
+	return s.session
+}
+
+func (s spiedSession) Begin() (core.Xid, error)       { return s.note("Begin").Begin() }
+func (s spiedSession) Commit() error                  { return s.note("Commit").Commit() }
+func (s spiedSession) Rollback() error                { return s.note("Rollback").Rollback() }
+func (s spiedSession) Retain() (core.Snapshot, error) { return s.note("Retain").Retain() }
+func (s spiedSession) Release() error                 { return s.note("Release").Release() }
+func (s spiedSession) Close()                         { s.note("Close").Close() }
+
+func TestCallsOfAConnection(t *testing.T) {
+	s := newSpied(t)
+	s.store = Open[int](opener{s.spy}, Options{Stripes: 2})
+	c := s.store.Connect()
+	writing := func(level Level) *Txn[int] {
+		txn, err := c.Begin(level)
+		s.must(err)
+		_, err = txn.Put(rowKey(0), 1)
+		s.must(err)
+		if f, err := txn.Get(rowKey(0)); err != nil || f.Value != 1 {
+			t.Errorf("at %v, a transaction reads %+v, %v, and not its own write", level, f, err)
+		}
+		return txn
+	}
+	refuses := func(level Level, want error) {
+		t.Helper()
+		if _, err := c.Begin(level); !errors.Is(err, want) {
+			t.Errorf("Begin: %v, want %v", err, want)
+		}
+	}
+	s.expect("a writer at read committed", "s.Begin s.Retain s.Release s.Rollback", func() { s.must(writing(ReadCommitted).Rollback()) })
+	refuses(Serializable, errors.ErrUnsupported)
+	s.expect("a writer", "s.Retain s.Begin s.Commit s.Release", func() { s.must(writing(Snapshot).Commit()) })
+	s.expect("a savepoint", "s.Retain s.Begin Begin CommitGroup s.Release", func() {
+		txn := writing(Snapshot)
+		_, err := txn.Savepoint()
+		s.must(errors.Join(err, txn.Commit()))
+	})
+	writing(Snapshot)
+	refuses(Snapshot, core.ErrBusy)
+	s.expect("closing twice", "s.Rollback s.Release s.Close", func() { s.must(errors.Join(c.Close(), c.Close())) })
+	refuses(Snapshot, core.ErrClosed)
+	s.must(s.writing(Snapshot, 1).Commit()) // a conflict, unless Close has set the hints
+}
+
 func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {
 	s := newSpied(t)
 	put := func(name string) func() {

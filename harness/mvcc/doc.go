@@ -4,6 +4,9 @@
 // with savepoints, unique keys and vacuum. It has no log, and its only index is
 // that of the unique keys.
 //
+// A [Conn] runs one transaction after another through a [core.Session]. [Store.Begin]
+// starts a transaction without a connection.
+//
 // # Latches
 //
 // Version chains are partitioned into stripes. A stripe's latch protects its index,

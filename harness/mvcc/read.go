@@ -28,7 +28,9 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 			return f, err
 		}
 	}
-	t.statement()
+	if err := t.statement(); err != nil {
+		return f, err
+	}
 	defer t.endStatement()
 	p := k.place()
 	st := t.s.scope(k).rows.stripe(p)
@@ -54,20 +56,16 @@ func (t *Txn[V]) record(k Key) error {
 }
 
 // statement takes the snapshot of a statement that reads, at ReadCommitted.
-func (t *Txn[V]) statement() {
-	switch {
-	case t.level != ReadCommitted:
-	case t.s.retainer != nil:
-		t.guard = t.s.retainer.Retain(t.xid)
-		t.snap = t.guard.Snapshot
-	default:
-		t.snap = t.s.m.Snapshot(t.xid)
+func (t *Txn[V]) statement() error {
+	if t.level != ReadCommitted {
+		return nil
 	}
+	return t.retain()
 }
 
 func (t *Txn[V]) endStatement() {
 	if t.level == ReadCommitted {
-		t.guard.Release()
+		t.release()
 	}
 }
 
@@ -92,7 +90,9 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 	if err := t.record(scope); err != nil {
 		return nil, err
 	}
-	t.statement()
+	if err := t.statement(); err != nil {
+		return nil, err
+	}
 	defer t.endStatement()
 	rows := &t.s.scope(scope).rows
 	for i := range rows.stripes {

@@ -26,7 +26,9 @@ func (t *Txn[V]) Savepoint() (Savepoint, error) {
 	if t.s.groups == nil {
 		return Savepoint{}, unsupported("GroupCommitter")
 	}
-	t.begin()
+	if err := t.begin(); err != nil {
+		return Savepoint{}, err
+	}
 	p := Savepoint{t.s.m.Begin(), len(t.subs), len(t.writes.Rows), len(t.writes.Vault), t.written.len, len(t.claimed)}
 	t.subs = append(t.subs, p.xid)
 	t.points = append(t.points, p)

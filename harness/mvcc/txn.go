@@ -41,11 +41,13 @@ type Txn[V any] struct {
 	failed error
 	live   int // of the store's liveSnapshots
 
+	session core.Session // of its Conn, or nil; it then holds the guard
+
 	written writeSet[V]
 	claimed []write[struct{}] // of unique keys
 }
 
-// Begin starts a transaction.
+// Begin starts a transaction that makes plain calls of the manager. A [Conn] uses a session instead.
 func (s *Store[V]) Begin(level Level) (*Txn[V], error) {
 	return s.start(new(Txn[V]), level) // small enough to inline, so the Txn can stay on the caller's stack
 }
@@ -56,16 +58,17 @@ func (s *Store[V]) start(t *Txn[V], level Level) (*Txn[V], error) {
 	case level == Serializable && s.serial == nil:
 		return nil, unsupported("Serializer")
 	case level == Serializable:
-		t.xid = s.m.Begin()
 		var err error
-		if t.snap, err = s.serial.BeginSerializable(t.xid); err != nil {
-			return nil, errors.Join(err, s.m.Rollback(t.xid))
+		if t.xid, err = t.beginXid(); err != nil {
+			return nil, err
 		}
-	case level == Snapshot && s.retainer != nil:
-		t.guard = s.retainer.Retain(core.None)
-		t.snap = t.guard.Snapshot
+		if t.snap, err = s.serial.BeginSerializable(t.xid); err != nil {
+			return nil, errors.Join(err, t.rollbackXid())
+		}
 	case level == Snapshot:
-		t.snap = s.m.Snapshot(core.None)
+		if err := t.retain(); err != nil {
+			return nil, err
+		}
 	}
 	t.watch()
 	return t, nil
@@ -105,13 +108,13 @@ func (t *Txn[V]) mine(x core.Xid) bool {
 }
 
 // begin draws the xid, for the first write. The snapshot keeps its instant.
-func (t *Txn[V]) begin() {
+func (t *Txn[V]) begin() (err error) {
 	if t.xid == core.None {
-		t.xid = t.s.m.Begin()
-		if t.level != ReadCommitted {
+		if t.xid, err = t.beginXid(); t.level != ReadCommitted {
 			t.snap = t.snap.WithOwner(t.xid)
 		}
 	}
+	return err
 }
 
 // writer is whose versions are written now: the innermost savepoint.
@@ -137,7 +140,7 @@ func (t *Txn[V]) Commit() error {
 	case len(t.subs) > 0:
 		err = t.s.groups.CommitGroup(append([]core.Xid{t.xid}, t.subs...)...)
 	default:
-		err = t.s.m.Commit(t.xid)
+		err = t.commitXid()
 	}
 	if err != nil {
 		return errors.Join(err, t.Rollback())
@@ -155,7 +158,7 @@ func (t *Txn[V]) Rollback() error {
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))
 		}
-		errs = append(errs, t.s.m.Rollback(t.xid))
+		errs = append(errs, t.rollbackXid())
 	}
 	t.end()
 	return errors.Join(errs...)
@@ -165,7 +168,9 @@ func (t *Txn[V]) Rollback() error {
 var errEnded = errors.New("mvcc: the transaction has ended")
 
 func (t *Txn[V]) end() {
-	t.guard.Release()
+	if t.level == Snapshot {
+		t.release()
+	}
 	*t = Txn[V]{s: t.s, failed: errEnded}
 }
 

@@ -52,7 +52,9 @@ func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
 	if t.failed != nil {
 		return w, t.failed
 	}
-	t.begin()
+	if err := t.begin(); err != nil {
+		return w, err
+	}
 	w, freed, other := t.install(k, f, name, outcome{})
 	// A steady writer of the row can prolong this loop. It ends as soon as Status finds that writer active.
 	for other != core.None && t.level == ReadCommitted {

@@ -18,6 +18,7 @@ const stepTransactions = 8
 type worker struct {
 	_     [128]byte
 	run   *run
+	conn  *mvcc.Conn[int64]
 	index int
 	ops   []operation
 	at    int
@@ -56,7 +57,7 @@ func (w *worker) next() operation {
 
 func (w *worker) transact() error {
 	l := w.run.load
-	txn, err := w.run.store.Begin(mvcc.Snapshot)
+	txn, err := w.conn.Begin(mvcc.Snapshot)
 	if err != nil {
 		return err
 	}
