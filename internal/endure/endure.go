@@ -205,12 +205,14 @@ func (r *run) serve() {
 
 // settle runs n transactions and some vacuums in one goroutine, and returns the live heap.
 func (r *run) settle(n int64) int64 {
-	for s := new(session); n > 0 && r.violation.Load() == nil; n-- {
+	s := session{Session: core.Open(r.m)}
+	for ; n > 0 && r.violation.Load() == nil; n-- {
 		r.settled.Add(1)
 		if s.transact(r); s.count%batch == 0 {
 			r.vacuum()
 		}
 	}
+	s.Close()
 	return r.heap(true)
 }
 

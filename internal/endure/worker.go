@@ -14,39 +14,40 @@ const (
 
 // A session runs the server's mix.
 type session struct {
+	core.Session
 	count     int
 	committed core.Xid // the latest
 }
 
 // transact runs Begin, Retain, a visibility check, Commit or Rollback, and Release.
 func (s *session) transact(r *run) {
-	x := r.m.Begin()
-	g := s.read(r, x)
-	var err error
+	x, err := s.Begin()
+	r.accepted(err)
+	s.read(r)
 	if s.count++; s.count%rollbackOneIn == 0 {
-		err = r.m.Rollback(x)
+		err = s.Rollback()
 	} else {
-		s.committed, err = x, r.m.Commit(x)
+		s.committed, err = x, s.Commit()
 	}
-	if err != nil {
-		r.fail("the manager rejected an operation on an open transaction: " + err.Error())
-	}
-	g.Release()
+	r.accepted(err)
+	r.accepted(s.Release())
 }
 
 // read takes a guard, and checks that the session's latest commit is visible to it.
-func (s *session) read(r *run, self core.Xid) (g core.Guard) {
-	if r.retainer != nil {
-		g = r.retainer.Retain(self)
-	} else {
-		g.Snapshot = r.m.Snapshot(self) // may become too old to answer
-	}
-	if visible, err := g.Lookup(s.committed); err == nil && !visible {
+func (s *session) read(r *run) {
+	snap, err := s.Retain() // without a Retainer, it may become too old to answer
+	r.accepted(err)
+	if visible, err := snap.Lookup(s.committed); err == nil && !visible {
 		r.fail(fmt.Sprintf("a snapshot does not include xid %d, which committed before it", s.committed))
 	} else if err != nil && r.retainer != nil {
 		r.fail("a lookup through a live guard failed: " + err.Error())
 	}
-	return g
+}
+
+func (r *run) accepted(err error) {
+	if err != nil {
+		r.fail("a session rejected a valid call: " + err.Error())
+	}
 }
 
 // horizon is the oldest active xid on a manager without guards.
@@ -76,7 +77,7 @@ type worker struct {
 // work times every transaction from the end of the previous one, with one read of the clock. It
 // reports after a batch, and when a reading of the monitor is due.
 func (w *worker) work(r *run) {
-	var s session
+	s := session{Session: core.Open(r.m)}
 	period := int64(float64(readingPeriod) / r.Clock.Nanoseconds(1))
 	for !r.stop.Load() {
 		began := r.Clock.Now()
@@ -95,4 +96,5 @@ func (w *worker) work(r *run) {
 			r.stop.Store(true)
 		}
 	}
+	s.Close() // not deferred, because a panic may have left a lock held
 }

@@ -10,6 +10,9 @@
 //
 // # From the trace to the manager
 //
+// A Load opens a core.Session for each session of the trace. It begins, commits and rolls back the
+// transaction through that session, and takes its guard there. All other calls are plain calls.
+//
 // A [trace.Draw], which marks a transaction's first write, calls Begin, and the new xid becomes
 // the owner of the current snapshot. Under read committed, a snapshot calls Snapshot(own xid). At
 // stronger levels it calls Retain if the manager is a core.Retainer, because the snapshot is in

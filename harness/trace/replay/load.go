@@ -181,6 +181,9 @@ func (r *run) Finish() ([]workload.Metric, error) {
 	var behind int64
 	var errs []error
 	for i, w := range r.workers {
+		for k := range w.live {
+			w.live[k].conn.Close()
+		}
 		lag.Merge(w.lag)
 		sum.add(w.counts)
 		behind = max(behind, w.behind)

@@ -12,9 +12,7 @@ import (
 func (w *worker) register(i uint32, ss *session, s *workload.Sampler) {
 	x := w.top(ss)
 	if x == core.None {
-		t := w.timer(s)
-		x = w.m.Begin()
-		w.record(s, workload.OpBegin, t)
+		x = w.begin(ss, s)
 	}
 	t := w.timer(s)
 	snap, err := w.serial.BeginSerializable(x)
@@ -59,7 +57,7 @@ func (w *worker) validated(ss *session, s *workload.Sampler) bool {
 	}
 	w.serialRefused++
 	for n := len(ss.xids); n > 1; n-- {
-		w.rollback(ss.xids[n-1].writer, s)
+		w.rollback(ss, ss.xids[n-1].writer, s)
 	}
 	w.forget(ss, s)
 	return false
@@ -81,10 +79,10 @@ func (w *worker) abandon(ss *session) {
 // it or not.
 func (w *worker) forget(ss *session, s *workload.Sampler) {
 	if len(ss.xids) > 0 {
-		w.rollback(ss.xids[0].writer, s)
+		w.rollback(ss, ss.xids[0].writer, s)
 	} else {
 		t := w.timer(s)
-		err := w.m.Rollback(ss.registered)
+		err := ss.conn.Rollback()
 		w.record(s, workload.OpRollback, t)
 		if err != nil {
 			w.broken("rollback of serializable xid %d: %w", ss.registered, err)
