@@ -26,7 +26,7 @@ import (
 func TestRunEndsInAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)
-	contains(t, out, "SPEED-UP over rwmutex", "geometric mean of 11", builtinTrace, "Limits:")
+	contains(t, out, "SPEED-UP over rwmutex", "geometric mean of 13", builtinTrace, "Limits:")
 	if n := strings.Count(log+out, "\n"); n > 60-len([]string{"plots", "report"}) || !strings.HasPrefix(log, "Expected duration: ") {
 		t.Errorf("%d lines:\n%s%s", n, log, out)
 	}
