@@ -271,6 +271,37 @@ func TestMixesNoticeBrokenPromises(t *testing.T) {
 	}
 }
 
+// alwaysTooOld answers ErrTooOld for every xid.
+type alwaysTooOld struct {
+	spectest.Full
+	core.View
+	collapses bool
+}
+
+func (m alwaysTooOld) Collapses() bool                       { return m.collapses }
+func (m alwaysTooOld) Lookup(core.Xid, uint64) (bool, error) { return false, core.ErrTooOld }
+func (m alwaysTooOld) Snapshot(core.Xid) core.Snapshot {
+	return core.NewSnapshot(m, core.None, 1, core.MaxXid, 0)
+}
+
+// Only a manager that compacts its log may refuse an unguarded read, which then does not count.
+func TestRefusedReadIsNotCounted(t *testing.T) {
+	step := func(collapses bool) (units int, panicked bool) {
+		r, err := readMostly().Start(alwaysTooOld{Full: spectest.New(), collapses: collapses}, 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() { panicked = recover() != nil }()
+		return r.Worker(0).Step(nil), false
+	}
+	if units, panicked := step(true); units != 1 || panicked {
+		t.Errorf("a step did %d transactions (panic: %v), want only the write", units, panicked)
+	}
+	if _, panicked := step(false); !panicked {
+		t.Error("a manager that does not compact its log may refuse a read")
+	}
+}
+
 // poor has no capabilities.
 type poor struct{ core.Manager }
 

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 
@@ -105,6 +106,28 @@ func (w *mixWorker) read(snap *core.Snapshot, s *Sampler) {
 	}
 }
 
+// readFresh runs n read-only transactions with unguarded snapshots, and returns how many it completed. If the worker
+// stalls in one, a manager that compacts its log may answer ErrTooOld. That is correct, and ends the step early.
+func (w *mixWorker) readFresh(m core.Manager, s *Sampler, n int) (done int) {
+	defer func() {
+		if p := recover(); p != nil {
+			if err, ok := p.(error); !ok || !errors.Is(err, core.ErrTooOld) || !w.run.collapses() {
+				panic(p)
+			}
+		}
+	}()
+	for ; done < n; done++ {
+		snap := m.Snapshot(core.None)
+		w.read(&snap, s)
+	}
+	return done
+}
+
+func (r *mixRun) collapses() bool {
+	c, ok := Capability[core.Collapser](r.m)
+	return ok && c.Collapses()
+}
+
 func readMostly() *Mix {
 	return &Mix{
 		name:    "read-mostly",
@@ -116,15 +139,12 @@ func readMostly() *Mix {
 			const batch = 16
 			x := c.m.Begin()
 			w.committed(x, c.m.Commit(x))
-			for range batch - 1 {
-				snap := c.m.Snapshot(core.None)
-				w.read(&snap, s)
-			}
+			reads := w.readFresh(c.m, s, batch-1)
 			snap := c.m.Snapshot(core.None)
 			if misses(snap, x) {
 				w.broken("a snapshot does not include xid %d, which committed before it", x)
 			}
-			return batch
+			return 1 + reads
 		},
 	}
 }
