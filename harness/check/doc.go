@@ -65,7 +65,8 @@
 //     bound, no higher xid is allocated until a Begin, an AllocateCommitted or a
 //     higher ObserveCommitted is called.
 //   - ErrTooOld is accepted if a transaction may have finished or been pruned since
-//     the snapshot, and no guard taken with the snapshot is live.
+//     the snapshot, and no guard taken with the snapshot is live. After a prune,
+//     RetainSnapshot may return it for a guarded snapshot too.
 //   - In an unordered manager, an xid that was never handed out may count as committed
 //     once the bound is above it, as a discarded reserved xid. The checker assumes
 //     that ordered managers do not discard xids.

@@ -280,12 +280,16 @@ func (c *checker) mayHaveFinished(from, to int64) bool {
 
 // tooOld: q, about snapshot s, was refused as too old. That needs a reason:
 // something may have finished since (a manager that does not collapse needs a commit),
-// or may have been forgotten; and no guard of the same snapshot may live.
+// or may have been forgotten; and no guard of the same snapshot may live. Only after
+// a prune may RetainSnapshot refuse a snapshot that has a guard.
 func (c *checker) tooOld(q, s int32) {
 	if s == none {
 		return
 	}
 	o := &c.ops[q]
+	if o.Kind == history.RetainSnapshot && (c.past.pruned > 1 || c.firstPrune <= o.Return) {
+		return
+	}
 	for _, g := range c.guardsOf[s] {
 		if o.Kind == history.RetainSnapshot && g.op != s {
 			continue // before it was granted, a horizon may have passed the snapshot that nobody asked for

@@ -129,7 +129,7 @@ func Scripts() []*Script {
 		}},
 		{"stress/keys", "unique-key checks run while the creator and deleter commit or abort", []role{{"finish-pair": 2, "write": 1}, {"key": 1}}},
 		{"stress/sessions", "sessions begin, retain, finish and close while plain calls finish their transactions and ask for horizons", []role{
-			{"session-write": 4, "session-begin": 3, "session-finish": 2, "session-retain": 3, "session-release": 2, "session-close": 2, "session-group": 1, "required": 1},
+			{"session-write": 4, "session-begin": 3, "session-finish": 2, "session-retain": 3, "session-release": 2, "session-close": 2, "session-group": 1, "session-share": 1, "release": 1, "required": 1},
 			{"session-write": 3, "session-close": 1, "write": 2, "steal": 2, "snapshot": 2, "status": 2, "required": 4, "oldest-active": 1, "prune": 1},
 		}},
 		{"stress/everything", "every worker runs a mix of all operations", []role{{

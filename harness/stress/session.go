@@ -74,8 +74,6 @@ func (a *actor) askSession() {
 }
 
 // sessionShare makes a plain guard of the session's snapshot, which may outlive the session's own.
-// A script that prunes must not use it: a deferred prune can make a guarded snapshot too old to
-// retain, and the checker does not accept that refusal.
 func sessionShare(a *actor) {
 	if !a.conn.guarded || len(a.guards) == mostGuards {
 		release(a)
