@@ -50,11 +50,11 @@ var sessionPrograms = []Program{
 		About: "a session and a plain call commit in one group, and one of the two is lost"},
 	{Name: "session-unlist", Text: warm + "v=d.Retain d.Release(v) x=Begin; g=c.Retain || OldestRequired Commit(x); OldestRequired",
 		About: "a horizon takes the idle sessions off its list, and with them one that has just taken a guard"},
-	{Name: "session-reopen", Text: warm + "; g=c.Retain || AllocateCommitted OldestRequired; OldestRequired",
+	{Name: "session-reopen", Text: "w=c.Retain c.Release(w); g=c.Retain || AllocateCommitted OldestRequired; OldestRequired",
 		About: "a session reopens its read view after a horizon has passed it"},
-	{Name: "session-reopen-prune", Text: "x=Begin Rollback(x) " + warm + "; g=c.Retain Includes(g, x) || PruneAborted; Status(x)",
+	{Name: "session-reopen-prune", Text: "x=Begin Rollback(x) w=c.Retain c.Release(w); g=c.Retain Includes(g, x) || PruneAborted; Status(x)",
 		About: "a session reopens its read view after a prune has passed it"},
-	{Name: "session-reopen-deferred", Text: "x=Begin Rollback(x) a=Retain AllocateCommitted " + warm + "; g=c.Retain Includes(g, x) || PruneAborted Release(a); Status(x)",
+	{Name: "session-reopen-deferred", Text: "x=Begin Rollback(x) a=Retain AllocateCommitted w=c.Retain c.Release(w); g=c.Retain Includes(g, x) || PruneAborted Release(a); Status(x)",
 		About: "a session reopens a read view from before a deferred prune, which then waits for it"},
 
 	// Prunes.
