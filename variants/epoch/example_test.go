@@ -10,20 +10,24 @@ import (
 // A reader keeps seeing a deleted row, and the vacuum may remove the row only after that reader.
 func Example() {
 	m := epoch.New()
+	writer, reader := core.Open(m), core.Open(m) // one session for each connection
+	defer writer.Close()
+	defer reader.Close()
 
-	row := core.Version{Xmin: m.Begin()} // insert a row
-	fmt.Println(m.Commit(row.Xmin))      // <nil>
+	var row core.Version
+	row.Xmin, _ = writer.Begin() // insert a row; only a busy or closed session returns an error
+	fmt.Println(writer.Commit()) // <nil>
 
-	reader := m.Retain(core.None) // a guard: a snapshot that the vacuum respects
+	snap, _ := reader.Retain() // a guard: a snapshot that the vacuum respects
 
-	row.Xmax = m.Begin()            // delete the row
-	fmt.Println(m.Commit(row.Xmax)) // <nil>
+	row.Xmax, _ = writer.Begin() // delete the row
+	fmt.Println(writer.Commit()) // <nil>
 
-	fmt.Println(core.Visible(reader.Snapshot, row.Xmin, row.Xmax)) // true: the reader is older
+	fmt.Println(core.Visible(snap, row.Xmin, row.Xmax)) // true: the reader is older
 	horizon, _ := m.OldestRequired()
 	fmt.Println(row.Xmax < horizon) // false: the vacuum must keep the row
 
-	reader.Release()
+	fmt.Println(reader.Release()) // <nil>
 	horizon, _ = m.OldestRequired()
 	fmt.Println(row.Xmax < horizon) // true: the vacuum may remove it
 
@@ -32,5 +36,6 @@ func Example() {
 	// <nil>
 	// true
 	// false
+	// <nil>
 	// true
 }
