@@ -36,7 +36,7 @@ var ladders = []ladder{
 	{opRetain, "", "Retain", "Begin"},
 	{opRelease, "g=Retain", "Release(g)", "OldestRequired"},
 	{opRetainSnapshot, "s=Snapshot", "RetainSnapshot(s)", "OldestRequired"},
-	{opOldestRequired, "AllocateCommitted x1=Begin x2=Begin x3=Begin Begin", "OldestRequired", "Commit(x#) OldestRequired"},
+	{opOldestRequired, "x=Begin x1=Begin x2=Begin x3=Begin Begin Rollback(x) Rollback(x1) Rollback(x2) Rollback(x3)", "OldestRequired", "Pin(x#) OldestRequired Unpin(x#)"},
 	{opPin, "", "Pin(1)", "OldestRequired"},
 	{opUnpin, "Pin(1)", "Unpin(1)", "OldestRequired"},
 	{opPinCount, "", "PinCount(1)", "Pin(1)"},

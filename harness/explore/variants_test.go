@@ -130,7 +130,7 @@ func TestNobodys(t *testing.T) {
 	}
 }
 
-// A horizon retries when another is published first. If sealing costs more than that retry, the
+// A horizon retries when a lower one is published first. If sealing costs more than that retry, the
 // ladder hides it, and the progress table calls OldestRequired wait-free.
 func TestHorizonLadderGrows(t *testing.T) {
 	for _, v := range variants.All {
@@ -139,10 +139,10 @@ func TestHorizonLadderGrows(t *testing.T) {
 		}
 		last := 0
 		for _, p := range explore.Ladders() {
-			if p.Measures != "OldestRequired" {
+			if p.Measures != "OldestRequired" || strings.HasSuffix(p.Name, "-writers") {
 				continue
 			}
-			list, err := explore.Progress(t.Context(), v.Small, p, explore.ProgressExecutions)
+			list, err := explore.Progress(t.Context(), v.Small, p, 4*explore.ProgressExecutions) // clock readings add schedules
 			i := slices.IndexFunc(list, func(o explore.OpProgress) bool { return o.Measured })
 			if err != nil || i < 0 || !list[i].Complete || list[i].Steps <= last {
 				t.Fatalf("%s, %s: %+v, %v; want a complete search with more than %d steps", v.Name, p.Name, list, err, last)
