@@ -17,9 +17,36 @@
 // A slot that it finds free can only get a later snapshot. It raises a claim to its reading of the clock,
 // so that announcing an older snapshot fails and Retain captures a new one.
 //
-// A vacuum publishes its result, a new horizon or a new directory of the log, by CAS. [Manager.RetainSnapshot]
-// announces an older snapshot, and refuses it if either result has passed it already. Otherwise it replaces
-// both by copies, so a concurrent vacuum fails its CAS and checks again.
+// [Manager.RetainSnapshot] announces an older snapshot, and then refuses it if a vacuum has passed it already.
+// A vacuum looks for such guards again before its result takes effect. So at least one of the two sees the other.
+//
+// # Why memory is bounded
+//
+// Each xid needs a status word, but only while some snapshot can tell its CSN from an older one. The log is
+// therefore cut into segments, and each segment shrinks independently of the others. For example, with 4096
+// xids in a segment, suppose that xid 5000 stays open, xid 9000 aborts, and a reader takes a guard at xid 20,000:
+//
+//   - The segment of 5000 keeps its array of 32 KiB, because that word will still change.
+//   - The segment of 9000 becomes a bitmap of its aborts. A prune removes that too.
+//   - The other segments that finished before the guard are dropped. Their xids count as committed.
+//   - Later segments become frames, usually under two bytes per xid, until the guard is released.
+//
+// So memory grows with open transactions, unpruned aborts, and the commits since the oldest guard. It does not
+// grow with the number of transactions as such. Three facts keep that true under any schedule.
+//
+// First, the threads that allocate xids also compact. One Begin per segment does so (prepare.go), and its budget
+// covers several segments. No background goroutine exists that could fall behind.
+//
+// Second, compaction takes no lock (I18). A thread that stalls in it keeps only the directory that it has
+// loaded, and the next Begin that compacts does its work.
+//
+// Third, nothing that is idle or stalled counts as a transaction or a guard. Compaction seals the unused xids of
+// an old block (I11), pushes a claim that was never announced (I7), and evicts the slot of an idle session.
+//
+// # Sessions
+//
+// A plain call finds a block of xids and a guard slot by a hash of its stack address. A session ([Manager.Open])
+// keeps both between its transactions. It runs the same steps on the same words, so the two kinds of call can be mixed.
 //
 // # Terms
 //
@@ -48,10 +75,10 @@
 //	clock      I3                               issues CSNs
 //	status     I1, I2, I12                      status words, the commit step and the push
 //	allocator  I11                              hands out blocks of xids
-//	guards     I7, I15                          the slots of registered snapshots
+//	guards     I7, I15, I20                     the slots of registered snapshots
 //	prunes     I10                              which aborts are pruned, and when
 //	commitlog  I4, I6, I9, I13, I14, I16, I18   stores and compacts the status words
 //	epoch      I5, I8, I17, I19                 snapshot.go, horizon.go, commit.go, deferred.go
 //
-// docs/epoch.md has a reading order, figures and the memory bound.
+// docs/epoch.md has a reading order, figures, and the bytes that each cause of growth costs.
 package epoch

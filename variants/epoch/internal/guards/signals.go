@@ -5,17 +5,26 @@ import (
 	"xidlab/variants/epoch/internal/counter"
 )
 
-// signals holds the flags and CSNs through which guards and prunes coordinate. A prune either takes effect at an
-// instant without guards, or is deferred until the guards that it has found are released.
+// signals lets guards and prunes notice each other without a lock or a second scan of the slots. A prune either takes effect
+// at an instant without guards, or is deferred until the guards that it has found are released.
 //
-// Two flags tell a prune in O(1) whether a guard has appeared since it scanned the slots. The prune clears both before
-// the scan, and the scan pushes every claim. So a Retain that the scan does not count must capture its snapshot after
-// the scan. That Retain sets the first flag before it captures, and the second after it announces.
+// For example, xid 7 has aborted, and a vacuum calls PruneAborted(8) beside reader A. The prune clears both flags, takes the
+// fence 12, sets waiting to 12, and scans the slots. What follows depends on how far A has got:
 //
-// Only the second flag makes the prune start over. If the first did too, a prune and a Retain could livelock: each new
+//   - A has a guard at CSN 10. The scan finds it, and the prune is deferred; see epoch's deferPrune. A's
+//     Release reads waiting, which is at least 10, and so runs the prune.
+//   - A has not announced a guard, and stays idle. Both flags stay clear, so the prune knows in O(1)
+//     that no guard exists (Quiet), and takes effect.
+//   - A captures a snapshot after the scan, and sets capturing first. A Retain that the scan did not count
+//     always does so, because the scan has pushed its claim (I7). The prune scans again. That pushes
+//     A's claim once more, so the prune still takes effect before A's guard exists (NoneLived).
+//   - A has also announced that snapshot, and set announced. The prune starts over, and sets throttled. A
+//     can take further guards, but its next Release waits until the prune has returned.
+//
+// The last two cases need separate flags. If capturing made the prune start over, the two threads could livelock: each new
 // scan would push the claim, and each new capture would set the flag again.
 type signals struct {
-	capturing, announced atomic.Bool
+	capturing, announced atomic.Bool // a Retain has begun a capture, or has announced a guard, since the prune cleared them
 
 	waiting      atomic.Uint64 // some prune waits for the guards up to this CSN; 0 if none waits
 	waitingFirst atomic.Uint64 // every deferred prune waits for the guards up to this CSN

@@ -27,6 +27,7 @@ import (
 // Release has two steps. First it increments the counter of uses, which succeeds for only one copy of the guard: from
 // then on prunes ignore the guard. Then it frees the slot: from then on horizons ignore the guard too. In between it
 // runs the prunes that waited for the guard. So a thread that sees the horizon move also sees these prunes' effect.
+// A session usually needs only one step; see [Lease].
 type Slot struct {
 	table *Table
 	word  atomic.Uint64 // a state in the low bits, and a CSN above them
