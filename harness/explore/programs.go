@@ -329,6 +329,8 @@ var plainPrograms = []Program{
 		About: "Release returns while another thread is still running the prune that the guard deferred"},
 	{Name: "prune-release-twice", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Release(g) Status(x)",
 		About: "a second Release finds the guard released, but its deferred prune has not run yet"},
+	{Name: "prune-release-retry", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) Status(x) || Pin(9)",
+		About: "a Release loses the CAS of the directory, and returns without running its deferred prune"},
 	{Name: "prune-release-pin", Text: "x=Begin Rollback(x) g=Retain PruneAborted; Release(g) || Pin(x) Status(x); Status(x)",
 		About: "a deferred prune forgets an abort that was pinned before it took effect"},
 	{Name: "prune-release-retain", Text: "x=Begin Rollback(x) s=Snapshot g=Retain PruneAborted; Release(g) || RetainSnapshot(s); Status(x)",

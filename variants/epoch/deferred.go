@@ -9,16 +9,29 @@ import (
 
 // deferPrune defers a prune if a guard exists. The caller holds the maintenance mutex.
 //
-// The Release of the last such guard runs the prune before it frees its slot. That Release must not wait for the
-// maintenance mutex: if the mutex's holder stalled, the slot would stay held and the log would grow. So the directory
-// holds the three things that Release needs: the deferred prunes, the pins, and RetainSnapshot's latest guard.
+// A prune makes aborted xids count as committed, which is safe only once no older guard can see their rows. For example,
+// xid 7 has aborted, reader A has a guard at CSN 10, and a vacuum calls PruneAborted(8):
+//
+//  1. deferPrune takes the fence 12, and sets the signal "waiting" to 12.
+//  2. It scans the slots and finds A. It installs a directory that lists the prune as waiting for the
+//     guards up to 12. PruneAborted returns 0.
+//  3. Reader B takes a guard at 13. The prune does not wait for B, so new readers cannot delay it forever.
+//  4. A's Release ends its guard, reads the signal, and calls runDeferred. That finds no live guard up
+//     to 12, and installs a directory in which the prune has started.
+//  5. completePrune gives the prune the CSN 15, and replaces it by a rule. Snapshots from 15 on see 7 as
+//     committed, and B still sees it as aborted. Only then does A's Release free its slot.
+//
+// If A's Release falls between the scan and the CAS of step 2, it sees the signal, but finds no prune in the directory. It
+// installs a copy of the directory anyway. The CAS of step 2 then fails, and the next scan finds no guard.
+//
+// Steps 4 and 5 do not take the maintenance mutex: if its holder stalled, A's slot would stay held and the log would grow.
+// So the directory has all that they need: the deferred prunes, the pins, and the latest guard of RetainSnapshot.
 //
 //	I19 A Release starts a deferred prune by a CAS of the directory from which it read all three. Pin,
 //	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS.
 //
-// deferPrune first takes a fence: a CSN that separates earlier snapshots from later ones. If the guard that it finds is
-// released meanwhile, the Release replaces the directory, and deferPrune scans again. If all guards are newer than the
-// fence, it takes a new fence and makes every Release wait for this prune. So each thread causes at most two retries.
+// If step 2 finds only guards like B, the prune can neither run nor wait for them. It takes a new fence, and makes every
+// Release wait until it has returned. So each thread causes at most two retries.
 func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 	for {
 		m.guards.ResetReports()
@@ -43,17 +56,21 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 	}
 }
 
-// runDeferred runs, at one CSN, the deferred prunes whose guards have all been released. It reads no transaction's
-// status word, and retries only if another directory was installed. Release passes the CSN up to which it saw a prune
-// waiting for guards. Other callers pass 0.
+// runDeferred is step 4 of the example at deferPrune. It runs, at one CSN, the deferred prunes whose guards have all
+// been released. Release passes the value of the signal "waiting", and other callers pass 0.
 func (m *Manager) runDeferred(waiting uint64) {
-	for {
+	for retry := false; ; retry = true {
 		d := m.afterDeferredPrune()
 		list, last := d.Prunes(), waiting
 		if n := list.Waiting(); n > 0 {
 			last = max(last, list.WaitsFor(n-1))
 		}
 		if last == 0 {
+			return
+		}
+		// After a failed CAS, every prune that has counted the caller's guard is in the list or has run. Later prunes are
+		// left to their own guards, because a stream of them could starve the caller.
+		if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
 			return
 		}
 		list.Granted.Complete() // help a stalled RetainSnapshot, so that the scan below counts its guard
@@ -99,8 +116,8 @@ func (m *Manager) afterDeferredPrune() *commitlog.Directory {
 	}
 }
 
-// completePrune gives the deferred prune p its CSN, and then replaces p by its rule in the directory. Another thread
-// may have done either step already. helper is true if the caller did not start p.
+// completePrune is step 5 of the example at deferPrune. It gives p its CSN, and then replaces p by its rule in the
+// directory. Another thread may have done either already. helper is true if the caller did not start p.
 func (m *Manager) completePrune(p *prunes.Pending, helper bool) {
 	for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
 	}

@@ -973,13 +973,16 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 func (m *Manager) runDeferred(waiting uint64) {
 	switch fault.On {
 	case "epoch/waiting-cleared-early":
-		for {
+		for retry := false; ; retry = true {
 			d := m.afterDeferredPrune()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
 				last = max(last, list.WaitsFor(n-1))
 			}
 			if last == 0 {
+				return
+			}
+			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
 				return
 			}
 			list.Granted.Complete()
@@ -1003,13 +1006,16 @@ func (m *Manager) runDeferred(waiting uint64) {
 			return
 		}
 	case "epoch/release-leaves-directory":
-		for {
+		for retry := false; ; retry = true {
 			d := m.afterDeferredPrune()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
 				last = max(last, list.WaitsFor(n-1))
 			}
 			if last == 0 {
+				return
+			}
+			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
 				return
 			}
 			list.Granted.Complete()
@@ -1032,13 +1038,48 @@ func (m *Manager) runDeferred(waiting uint64) {
 			return
 		}
 	case "epoch/release-skips-pending":
-		for {
+		for retry := false; ; retry = true {
 			d := m.log.Current()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
 				last = max(last, list.WaitsFor(n-1))
 			}
 			if last == 0 {
+				return
+			}
+			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
+				return
+			}
+			list.Granted.Complete()
+			oldest := m.guards.OldestLive(last + 1)
+			n := list.Ready(oldest)
+			if n == 0 && oldest <= last {
+				return
+			}
+			next := *list
+			if n > 0 {
+				next.StartDeferred(&m.words, d.Settled(), n)
+			}
+			if !m.log.SwapPrunes(d, &next) {
+				continue
+			}
+			if n > 0 {
+				m.completePrune(next.Pending(), false)
+				m.clearWaiting(list, n)
+			}
+			return
+		}
+	case "epoch/release-retries-never":
+		for retry := false; ; retry = true {
+			d := m.afterDeferredPrune()
+			list, last := d.Prunes(), waiting
+			if n := list.Waiting(); n > 0 {
+				last = max(last, list.WaitsFor(n-1))
+			}
+			if last == 0 {
+				return
+			}
+			if retry && waiting != 0 {
 				return
 			}
 			list.Granted.Complete()
@@ -1061,13 +1102,16 @@ func (m *Manager) runDeferred(waiting uint64) {
 			return
 		}
 	case "epoch/grant-not-completed":
-		for {
+		for retry := false; ; retry = true {
 			d := m.afterDeferredPrune()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
 				last = max(last, list.WaitsFor(n-1))
 			}
 			if last == 0 {
+				return
+			}
+			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
 				return
 			}
 			oldest := m.guards.OldestLive(last + 1)
@@ -1089,13 +1133,16 @@ func (m *Manager) runDeferred(waiting uint64) {
 			return
 		}
 	default:
-		for {
+		for retry := false; ; retry = true {
 			d := m.afterDeferredPrune()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
 				last = max(last, list.WaitsFor(n-1))
 			}
 			if last == 0 {
+				return
+			}
+			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
 				return
 			}
 			list.Granted.Complete()
@@ -3470,4 +3517,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x1075e16486bcc5e4
+const Edits = 0xa0308b1502f7f5
