@@ -93,7 +93,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 	const tries = 4 // a scan may seal a single xid before it is taken
 	for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 		m.prepare()
-		x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
+		x, rest, next := m.xids.NewSingle(m.scanned())
 		if x == core.None {
 			break
 		}
@@ -110,6 +110,9 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 	}
 	return core.None
 }
+
+// scanned returns the xid that OldestActive or OldestRequired has reached, or 1 if neither has scanned the log.
+func (m *Manager) scanned() core.Xid { return core.Xid(max(m.oldest.Load(), m.horizon.Load())) }
 
 // take changes the word of x from Reserved to InProgress or Committed. It fails if another thread has
 // taken or sealed x.

@@ -13,7 +13,7 @@ import (
 //
 // A block of its own wastes xids if the session is mostly idle, or if scans seal the block early. So a new session, and
 // one whose block was sealed, first takes several blocks' worth of xids from the shared cursors. That bounds the waste
-// per transaction for any number of sessions.
+// per transaction for any number of sessions. It takes more of them if a scan is still close to the allocator.
 type session struct {
 	_      [64]byte // with the cursor's padding, keeps other sessions off these cache lines
 	m      *Manager
@@ -48,8 +48,11 @@ func (s *session) Begin() (core.Xid, error) {
 		return core.None, core.ErrBusy
 	case m.xids.InsideBlock(x) && s.takeOwn(x):
 		s.xid = x
-	case s.shared > 0 || m.Ordered():
+	case s.shared > 0:
 		s.shared--
+		s.xid = m.Begin()
+	case m.Ordered() || m.xids.IsClose(m.PeekNext(), m.scanned()):
+		s.shared = m.sharedXids()
 		s.xid = m.Begin()
 	default:
 		s.xid = m.beginBlock(&s.cursor, x)

@@ -121,9 +121,11 @@ func (a *Allocator) Blocks() uint64 {
 // near returns a quarter of a block.
 func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
 
-// closeScan returns the distance from the counter within which a scan counts as close. A scan wastes the block of every
-// cursor. So the distance grows with the cursors beyond the first eight, which bounds the waste per transaction.
-func (a *Allocator) closeScan() core.Xid { return a.near() * core.Xid(max(1, len(a.cursors)-7)) }
+// IsClose reports whether a scan that has reached the given xid is close to the counter's next xid. A scan wastes the block
+// of every cursor. So the distance grows with the cursors beyond the first eight, which bounds the waste per transaction.
+func (a *Allocator) IsClose(next, scanned core.Xid) bool {
+	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, len(a.cursors)-7))
+}
 
 // SealedEarly is called when a cursor's xid x could not be taken. It reports whether the cursor was never filled, or
 // had used at most about a quarter of its block.
@@ -139,7 +141,7 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 	p := a.Load()
 	switch x = p.Xid(); {
 	case scanned == 1: // there has been no scan
-	case x < scanned+a.closeScan():
+	case a.IsClose(x, scanned):
 		next = Position(a.next.Add(1)).Xid()
 		return next - 1, core.None, next
 	case a.InsideBlock(x) && a.realign(p):

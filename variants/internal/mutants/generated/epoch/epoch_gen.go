@@ -158,7 +158,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 			m.prepare()
-			x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
+			x, rest, next := m.xids.NewSingle(m.scanned())
 			if x == core.None {
 				break
 			}
@@ -186,7 +186,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 			m.prepare()
-			x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
+			x, rest, next := m.xids.NewSingle(m.scanned())
 			if x == core.None {
 				break
 			}
@@ -214,7 +214,7 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		const tries = 4
 		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
 			m.prepare()
-			x, rest, next := m.xids.NewSingle(core.Xid(max(m.oldest.Load(), m.horizon.Load())))
+			x, rest, next := m.xids.NewSingle(m.scanned())
 			if x == core.None {
 				break
 			}
@@ -230,6 +230,10 @@ func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.
 		}
 		return core.None
 	}
+}
+
+func (m *Manager) scanned() core.Xid {
+	return core.Xid(max(m.oldest.Load(), m.horizon.Load()))
 }
 
 func (m *Manager) take(x core.Xid, state status.State) bool {
@@ -2749,8 +2753,11 @@ func (s *session) Begin() (core.Xid, error) {
 		return core.None, core.ErrBusy
 	case m.xids.InsideBlock(x) && s.takeOwn(x):
 		s.xid = x
-	case s.shared > 0 || m.Ordered():
+	case s.shared > 0:
 		s.shared--
+		s.xid = m.Begin()
+	case m.Ordered() || m.xids.IsClose(m.PeekNext(), m.scanned()):
+		s.shared = m.sharedXids()
 		s.xid = m.Begin()
 	default:
 		s.xid = m.beginBlock(&s.cursor, x)

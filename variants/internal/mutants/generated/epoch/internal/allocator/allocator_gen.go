@@ -127,8 +127,8 @@ func (a *Allocator) near() core.Xid {
 	return core.Xid(a.blockMask+3) / 4
 }
 
-func (a *Allocator) closeScan() core.Xid {
-	return a.near() * core.Xid(max(1, len(a.cursors)-7))
+func (a *Allocator) IsClose(next, scanned core.Xid) bool {
+	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, len(a.cursors)-7))
 }
 
 func (a *Allocator) SealedEarly(x core.Xid) bool {
@@ -141,7 +141,7 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 		p := a.Load()
 		switch x = p.Xid(); {
 		case scanned == 1:
-		case x < scanned+a.closeScan():
+		case a.IsClose(x, scanned):
 			next = Position(a.next.Add(1)).Xid()
 			return next - 1, core.None, next
 		case a.InsideBlock(x):
@@ -152,7 +152,7 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 		p := a.Load()
 		switch x = p.Xid(); {
 		case scanned == 1:
-		case x < scanned+a.closeScan():
+		case a.IsClose(x, scanned):
 			next = Position(a.next.Add(1)).Xid()
 			return next - 1, core.None, next
 		case a.InsideBlock(x) && a.realign(p):
