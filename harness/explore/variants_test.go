@@ -167,6 +167,16 @@ func TestReleaseWaitsForRetryingPrune(t *testing.T) {
 	}
 }
 
+// The Release of a session has its own fast path, which must wait too.
+func TestSessionWaitsForRetryingPrune(t *testing.T) {
+	v := variants.All[slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == "epoch-ordered" })]
+	p := explore.Program{Text: "x=Begin Rollback(x); PruneAborted || g=c.Retain c.Release(g)", Measures: "Release", Rounds: 1}
+	list, err := explore.Progress(t.Context(), v.Small, p, explore.ProgressExecutions)
+	if err != nil || !slices.ContainsFunc(list, func(o explore.OpProgress) bool { return o.Op == "Release" && o.Blocked != "" }) {
+		t.Errorf("%+v, %v; want a Release that blocks", list, err)
+	}
+}
+
 // A lookup may be the first answer to show that an xid was reserved before a gap began.
 func TestLookupInsideAGap(t *testing.T) {
 	open := func() core.Manager { return epoch.With(epoch.Options{Segment: 8, Block: 4, Cursors: 2}) }

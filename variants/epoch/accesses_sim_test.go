@@ -14,6 +14,7 @@ import (
 // alone and on a warm manager.
 // With the clock's rhythm in this build every second tick leaves its mark clear.
 func TestAccesses(t *testing.T) {
+	var conn core.Session
 	for _, c := range []struct {
 		name  string
 		block int
@@ -32,12 +33,15 @@ func TestAccesses(t *testing.T) {
 		{"Begin, Rollback", 64, func(m *Manager, s core.Snapshot) { _ = m.Rollback(m.Begin()) }, "2 updates, 1 stores, 6 reads"},
 		{"OldestActive", 64, func(m *Manager, s core.Snapshot) { m.OldestActive() }, "0 updates, 0 stores, 5 reads"},
 		{"Retain, Release", 64, func(m *Manager, s core.Snapshot) { m.Retain(core.None).Release() }, "3 updates, 1 stores, 12 reads"},
+		{"Begin, Commit of a session", 64, func(*Manager, core.Snapshot) { _, _ = conn.Begin(); _ = conn.Commit() }, "2 updates, 1 stores, 4 reads"},
+		{"Retain, Release of a session", 64, func(*Manager, core.Snapshot) { _, _ = conn.Retain(); _ = conn.Release() }, "2 updates, 0 stores, 10 reads"},
 	} {
 		execution := sched.Replay(func() []func() {
 			m := With(Options{Block: c.block})
 			m.Begin() // stays open
 			_ = m.Commit(m.Begin())
 			s := m.Snapshot(core.None)
+			conn = ownBlock(m)
 			return []func(){func() {
 				for range 6 {
 					c.op(m, s)

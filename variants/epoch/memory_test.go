@@ -46,6 +46,7 @@ func finish(m *Manager, commit bool) {
 
 func keepers() []keeper {
 	var guard core.Guard
+	var idle core.Session
 	return []keeper{
 		{"steady", nothing, func(m *Manager, i int) { finish(m, true) }, nothing, 0, 0},
 		{"snapshots", nothing, func(m *Manager, i int) { m.Snapshot(core.None); finish(m, true) }, nothing, 0, 0},
@@ -62,6 +63,7 @@ func keepers() []keeper {
 		// code: that bit each.
 		{"half aborts", nothing, func(m *Manager, i int) { finish(m, uint64(i)*0x9e3779b97f4a7c15>>63 == 0) },
 			func(m *Manager) { m.PruneAborted(m.PeekNext()) }, 1.015 / 8, 0.02},
+		{"idle session", func(m *Manager) { idle = ownBlock(m); transact(idle) }, func(m *Manager, i int) { finish(m, true) }, nothing, 0, 0},
 		{"open", func(m *Manager) { m.Begin() }, func(m *Manager, i int) { finish(m, true) }, nothing, 0, 0},
 		{"guard", func(m *Manager) { guard = m.Retain(core.None) }, func(m *Manager, i int) { finish(m, i%16 != 0) },
 			func(m *Manager) { guard.Release(); m.PruneAborted(m.PeekNext()) }, 0.55, 0.75},

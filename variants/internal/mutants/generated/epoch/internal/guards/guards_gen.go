@@ -372,6 +372,13 @@ func (l *Lease) Release() {
 		} else if s.table.throttled.Load() {
 			s.table.awaitPrune()
 		}
+	case "epoch/prune-chases-sessions":
+		s, w := l.slot, l.word
+		if l.word = 0; !s.word.CompareAndSwap(w, l.parked) {
+			s.Release(l.token)
+		} else if false {
+			s.table.awaitPrune()
+		}
 	default:
 		s, w := l.slot, l.word
 		if l.word = 0; !s.word.CompareAndSwap(w, l.parked) {
@@ -964,6 +971,14 @@ func (t *Table) shrink(keep int) {
 func (t *Table) review(slots []*Slot, held int) {
 	switch fault.On {
 	case "epoch/prune-chases-guards":
+		t.credit.Store(int64(len(slots)))
+		if held*8 >= len(slots) {
+			t.wasted.Store(0)
+		} else if t.wasted.Add(int64(len(slots))) > t.patience {
+			t.wasted.Store(0)
+			t.index.listing.Store(nil)
+		}
+	case "epoch/prune-chases-sessions":
 		t.credit.Store(int64(len(slots)))
 		if held*8 >= len(slots) {
 			t.wasted.Store(0)
