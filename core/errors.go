@@ -51,6 +51,9 @@ type XidError struct {
 }
 
 func (e *XidError) Error() string {
+	if e.Xid == None && e.Err == ErrNotActive { // as from a session; None counts as committed, which would mislead
+		return fmt.Sprintf("%s without a transaction: %v; call Begin first", e.Op, e.Err)
+	}
 	return fmt.Sprintf("%s of xid %d: %v (it is %v)", e.Op, uint64(e.Xid), e.Err, e.Status)
 }
 

@@ -1,6 +1,9 @@
 package core
 
-import "errors"
+import (
+	"errors"
+	"reflect"
+)
 
 // A Session is the handle of one connection. It has at most one transaction and one guard, which
 // begin and end in any order. One goroutine at a time may use it.
@@ -55,11 +58,11 @@ type Opener interface {
 //
 // A type that embeds an Opener inherits its Open, whose sessions would bypass the methods that the type
 // overrides. To prevent that, a session may name its manager with a method Manager() Manager, as
-// those of the built-in variants do. If that is not m, Open returns a session that makes plain calls.
+// those of the built-in variants do. If that has another type than m, Open returns a session that makes plain calls.
 func Open(m Manager) Session {
 	if o, ok := m.(Opener); ok {
 		s := o.Open()
-		if named, ok := s.(interface{ Manager() Manager }); !ok || named.Manager() == m {
+		if named, ok := s.(interface{ Manager() Manager }); !ok || reflect.TypeOf(named.Manager()) == reflect.TypeOf(m) {
 			return s
 		}
 		s.Close()
@@ -73,7 +76,7 @@ type plainSession struct {
 	m        Manager
 	retainer Retainer // or nil
 	xid      Xid      // None once the session has finished it
-	holder   Holder   // of the guard, or nil
+	holder   Holder   // of the guard, or nil; outside this package, keep the Guard itself
 	token    uint64
 	guarded  bool
 	closed   bool

@@ -69,6 +69,27 @@ func TestOpenDoesNotBypassAnEmbeddingType(t *testing.T) {
 	}
 }
 
+// A byValue cannot be compared with ==.
+type byValue struct {
+	core.Manager
+	_ []int
+}
+
+func (m byValue) Open() core.Session { return &namedSession{core.Open(m.Manager), m} }
+
+func TestOpenAcceptsAnIncomparableManager(t *testing.T) {
+	if _, own := core.Open(byValue{Manager: spec.New()}).(*namedSession); !own {
+		t.Error("Open does not return the manager's own session")
+	}
+}
+
+func TestCommitWithoutATransactionSaysSo(t *testing.T) {
+	const want = "commit without a transaction: not active; call Begin first"
+	if err := core.Open(spec.New()).Commit(); !errors.Is(err, core.ErrNotActive) || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
 // The conformance suite checks the rest of the fallback session, on the specification.
 func TestFallbackSessionHoldsAGuard(t *testing.T) {
 	m := spec.New()
