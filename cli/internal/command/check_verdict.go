@@ -2,6 +2,7 @@ package command
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -17,6 +18,9 @@ func unchecked(m core.Manager) (gaps []string) {
 	if lacks := coretest.Lacks(m); len(lacks) > 0 {
 		gaps = append(gaps, "missing "+strings.ReplaceAll(strings.Join(lacks, "/"), "core.", ""))
 	}
+	if bypassesSessions(m) {
+		gaps = append(gaps, "the sessions of its Open (they name a manager of another type)")
+	}
 	if core.HorizonLags(m) {
 		gaps = append(gaps, "an exact horizon")
 	}
@@ -24,6 +28,18 @@ func unchecked(m core.Manager) (gaps []string) {
 		gaps = append(gaps, fmt.Sprintf("more than %d open transactions", l.MaxOpen()))
 	}
 	return gaps
+}
+
+// bypassesSessions reports whether m has sessions that [core.Open] replaces by plain calls.
+func bypassesSessions(m core.Manager) bool {
+	o, ok := m.(core.Opener)
+	if !ok {
+		return false
+	}
+	own, used := o.Open(), core.Open(m)
+	defer own.Close()
+	defer used.Close()
+	return reflect.TypeOf(own) != reflect.TypeOf(used)
 }
 
 // checkVerdict is the last line of xbench check: the result, which err decides, and what was not

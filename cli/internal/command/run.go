@@ -19,6 +19,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
 )
 
 const (
@@ -208,6 +209,9 @@ func run(ctx context.Context, inv *invocation, f *runFlags, rec *result.Recorder
 	for _, v := range cfg.Variants {
 		if rec.Run().Designs.Changed(designsOf(inv.known()), v.Name) {
 			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
+		}
+		if lifecycle.Ask(v.New, bypassesSessions) {
+			fmt.Fprintf(inv.log, "note: the sessions of %s name a manager of another type, so plain calls replace them: see go doc xidlab/core.Open\n", format.Line(v.Name))
 		}
 	}
 	stages := &stagedRun{invocation: inv, flags: f, plan: plan, top: top, rec: rec}
