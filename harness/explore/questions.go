@@ -198,25 +198,30 @@ func (q *questions) difference(i int) string {
 	what, member := strings.CutPrefix(name, memberOf)
 	what, size := strings.CutPrefix(what, sizeOf)
 	if !member && !size {
-		return fmt.Sprintf("in the end %s is %s, want %s", name, wordText(name, q.follow[i]), wordText(name, q.words[i]))
+		return fmt.Sprintf("%s %s is %s, want %s", q.when(i), name, wordText(name, q.follow[i]), wordText(name, q.words[i]))
 	}
 	for q.names[i] != sizeOf+what {
 		i--
 	}
-	return fmt.Sprintf("in the end %s is %s, want %s", what, setText(q.follow[i:]), setText(q.words[i:]))
+	return fmt.Sprintf("%s %s is %s, want %s", q.when(i), what, setText(q.follow[i:]), setText(q.words[i:]))
 }
 
-// wrongHorizon is difference for a horizon, which depends on the guards released so far.
-func (q *questions) wrongHorizon(i int) string {
+// when names the guards that the final checks have released before word i, because its value may depend on them.
+func (q *questions) when(i int) string {
 	when := "in the end"
 	for k, name := range q.names[:i] {
 		if strings.HasPrefix(name, "Release(") && q.words[k] == yes {
 			when = strings.TrimSuffix(when, ",") + ", after " + strings.Replace(name, "()", " of an unnamed guard", 1) + ","
 		}
 	}
+	return when
+}
+
+// wrongHorizon is difference for a horizon.
+func (q *questions) wrongHorizon(i int) string {
 	got, exact := core.Xid(q.follow[i]), core.Xid(q.words[i])
 	fault := horizon.Fault(got, exact, q.follow[i+1] == truth(q.follow[i] < q.follow[0]), q.lagged != nil)
-	return fmt.Sprintf("%s OldestRequired is %s, want %s; %s", when, nameXid(got), nameXid(exact), fault)
+	return fmt.Sprintf("%s OldestRequired is %s, want %s; %s", q.when(i), nameXid(got), nameXid(exact), fault)
 }
 
 func setText(words []uint64) string {

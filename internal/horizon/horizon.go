@@ -7,7 +7,7 @@ import "xidlab/core"
 // The ways in which a horizon differs from the exact one.
 const (
 	TooHigh = "too high: vacuum would remove versions that are needed"
-	TooLow  = "too low: safe, but not exact; if it lags by design, add the method HorizonLags() bool"
+	TooLow  = "too low: safe, but not exact; if it lags by design, add the method HorizonLags() bool; if not, look for a guard that was kept"
 
 	Backwards = "too low: safe, but below an earlier result although no older xid was pinned"
 	WrongFlag = "safe, but the boolean must say whether it is below PeekNext"
