@@ -2,6 +2,7 @@ package readview
 
 import (
 	"errors"
+	"reflect"
 	"testing"
 
 	"xidlab/core"
@@ -70,6 +71,15 @@ func TestBurstOfSessions(t *testing.T) {
 	usedClient(t, m).Close()
 	if m.views.Read().Oldest() != nil {
 		t.Error("the view of an idle or closed session is still listed")
+	}
+}
+
+func TestCloseFreesTheBuffer(t *testing.T) {
+	m := New()
+	m.Begin()
+	c := usedClient(t, m)
+	if c.Close(); !reflect.ValueOf(*c.buffer.Read()).IsZero() {
+		t.Error("the closed session keeps its copy of the vector")
 	}
 }
 

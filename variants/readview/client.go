@@ -110,6 +110,7 @@ func (c *client) Close() {
 	_ = c.Release() // fails only if there is no guard
 	c.view.m.mutex.Lock()
 	c.evict()
+	*c.buffer.Write() = buffer{}
 	c.view.m.mutex.Unlock()
 }
 

@@ -143,6 +143,7 @@ func (c *client) Close() {
 	_ = c.Release()
 	c.view.m.mutex.Lock()
 	c.evict()
+	*c.buffer.Write() = buffer{}
 	c.view.m.mutex.Unlock()
 }
 
