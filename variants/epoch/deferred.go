@@ -16,8 +16,9 @@ import (
 //  2. It scans the slots and finds A. It installs a directory that lists the prune as waiting for the
 //     guards up to 12. PruneAborted returns 0.
 //  3. Reader B takes a guard at 13. The prune does not wait for B, so new readers cannot delay it forever.
-//  4. A's Release ends its guard, reads the signal, and calls runDeferred. That finds no live guard up
-//     to 12, and installs a directory in which the prune has started.
+//  4. A's Release ends its guard and reads the signal; a session does so only if step 2 has marked its
+//     guard (I20). No other live guard is at 12 or below, so it calls runDeferred. That checks the
+//     guards again, and installs a directory in which the prune has started.
 //  5. completePrune gives the prune the CSN 15, and replaces it by a rule. Snapshots from 15 on see 7 as
 //     committed, and B still sees it as aborted. Only then does A's Release free its slot.
 //
@@ -25,13 +26,15 @@ import (
 // installs a copy of the directory anyway. The CAS of step 2 then fails, and the next scan finds no guard.
 //
 // Steps 4 and 5 do not take the maintenance mutex: if its holder stalled, A's slot would stay held and the log would grow.
-// So the directory has all that they need: the deferred prunes, the pins, and the latest guard of RetainSnapshot.
+// So the directory has the three things that they need. These are the deferred prunes, the pins whose aborts must stay, and
+// the latest guard of RetainSnapshot. That is the only kind of guard that can appear at 12 or below after step 2.
 //
 //	I19 A Release starts a deferred prune by a CAS of the directory from which it read all three. Pin,
 //	    Unpin, RetainSnapshot and deferPrune complete a started prune before their own CAS.
 //
-// If step 2 finds only guards like B, the prune can neither run nor wait for them. It takes a new fence, and makes every
-// Release wait until it has returned. So each thread causes at most two retries.
+// Step 2 may find only guards above the fence. The prune cannot be deferred then, because no Release would run it. Unlike
+// in step 5, it cannot run either: the contract defers a new prune while any guard exists. So deferPrune takes a new fence,
+// and makes every Release wait until the prune has returned. A waiting thread takes no new guard, which bounds the retries.
 func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 	for {
 		m.guards.ResetReports()
@@ -68,8 +71,9 @@ func (m *Manager) runDeferred(waiting uint64) {
 		if last == 0 {
 			return
 		}
-		// After a failed CAS, every prune that has counted the caller's guard is in the list or has run. Later prunes are
-		// left to their own guards, because a stream of them could starve the caller.
+		// The directory has changed since the caller's guard ended. So a deferPrune that counted that guard has either
+		// installed its prune already, or will fail its CAS. Its fence is at most waiting. Later prunes are left to their
+		// own guards, because a stream of them could starve the caller.
 		if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
 			return
 		}

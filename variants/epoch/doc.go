@@ -24,15 +24,18 @@
 //
 // Each xid needs a status word, but only while some snapshot can tell its CSN from an older one. The log is
 // therefore cut into segments, and each segment shrinks independently of the others. For example, with 4096
-// xids in a segment, suppose that xid 5000 stays open, xid 9000 aborts, and a reader takes a guard at xid 20,000:
+// xids in a segment, suppose that xid 5000 stays open, xid 9000 aborts, and a reader takes a guard
+// when the next xid is 20,000:
 //
 //   - The segment of 5000 keeps its array of 32 KiB, because that word will still change.
 //   - The segment of 9000 becomes a bitmap of its aborts. A prune removes that too.
 //   - The other segments that finished before the guard are dropped. Their xids count as committed.
 //   - Later segments become frames, usually under two bytes per xid, until the guard is released.
 //
-// So memory grows with open transactions, unpruned aborts, and the commits since the oldest guard. It does not
-// grow with the number of transactions as such. Three facts keep that true under any schedule.
+// So the log grows with open transactions, unpruned aborts, and the commits since the oldest guard. It does not
+// grow with the number of transactions as such. Each guard, pin and deferred prune adds a small record. A snapshot
+// that the caller keeps, even a released one, keeps the segments of its instant from the Go GC. Three facts keep
+// these bounds true under any schedule.
 //
 // First, the threads that allocate xids also compact. One Begin per segment does so (prepare.go), and its budget
 // covers several segments. No background goroutine exists that could fall behind.
@@ -40,8 +43,9 @@
 // Second, compaction takes no lock (I18). A thread that stalls in it keeps only the directory that it has
 // loaded, and the next Begin that compacts does its work.
 //
-// Third, nothing that is idle or stalled counts as a transaction or a guard. Compaction seals the unused xids of
-// an old block (I11), pushes a claim that was never announced (I7), and evicts the slot of an idle session.
+// Third, a reservation holds nothing back, because compaction cancels it. Goroutines reserve xids in blocks, and
+// compaction seals the unused xids of an old block (I11). It raises a claim that was never announced (I7). It
+// frees a slot that an idle session has kept for its next guard.
 //
 // # Sessions
 //

@@ -5,19 +5,19 @@ import (
 	"xidlab/variants/epoch/internal/counter"
 )
 
-// signals lets guards and prunes notice each other without a lock or a second scan of the slots. A prune either takes effect
+// signals lets guards and prunes notice each other without a lock, and usually with one scan of the slots. A prune either takes effect
 // at an instant without guards, or is deferred until the guards that it has found are released.
 //
 // For example, xid 7 has aborted, and a vacuum calls PruneAborted(8) beside reader A. The prune clears both flags, takes the
 // fence 12, sets waiting to 12, and scans the slots. What follows depends on how far A has got:
 //
 //   - A has a guard at CSN 10. The scan finds it, and the prune is deferred; see epoch's deferPrune. A's
-//     Release reads waiting, which is at least 10, and so runs the prune.
+//     Release sees that waiting is at least 10. It runs the prune, unless that waits for another guard too.
 //   - A has not announced a guard, and stays idle. Both flags stay clear, so the prune knows in O(1)
 //     that no guard exists (Quiet), and takes effect.
-//   - A captures a snapshot after the scan, and sets capturing first. A Retain that the scan did not count
-//     always does so, because the scan has pushed its claim (I7). The prune scans again. That pushes
-//     A's claim once more, so the prune still takes effect before A's guard exists (NoneLived).
+//   - A captures a snapshot after the scan, and sets capturing first. Even an earlier Retain has to capture
+//     again, because the scan has changed its claim (I7). The prune scans a second time, which changes A's
+//     claim again. A's announcement then fails, so the prune precedes A's guard and takes effect (NoneLived).
 //   - A has also announced that snapshot, and set announced. The prune starts over, and sets throttled. A
 //     can take further guards, but its next Release waits until the prune has returned.
 //
@@ -26,7 +26,7 @@ import (
 type signals struct {
 	capturing, announced atomic.Bool // a Retain has begun a capture, or has announced a guard, since the prune cleared them
 
-	waiting      atomic.Uint64 // some prune waits for the guards up to this CSN; 0 if none waits
+	waiting      atomic.Uint64 // some prune may wait for the guards up to this CSN; if it is 0, none does
 	waitingFirst atomic.Uint64 // every deferred prune waits for the guards up to this CSN
 	throttled    atomic.Bool   // new guards have made a prune retry, so each Release waits for it
 	runDeferred  func(waiting uint64)
