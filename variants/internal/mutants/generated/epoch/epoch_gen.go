@@ -3524,4 +3524,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0x59b1df511e4d4e57
+const Edits = 0xf712725dfb696e7d

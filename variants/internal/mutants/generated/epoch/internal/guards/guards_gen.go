@@ -379,6 +379,13 @@ func (l *Lease) Release() {
 		} else if false {
 			s.table.awaitPrune()
 		}
+	case "epoch/claim-protects-all":
+		s, w := l.slot, l.word
+		if l.word = 0; !s.word.CompareAndSwap(w, free) {
+			s.Release(l.token)
+		} else if s.table.throttled.Load() {
+			s.table.awaitPrune()
+		}
 	default:
 		s, w := l.slot, l.word
 		if l.word = 0; !s.word.CompareAndSwap(w, l.parked) {
