@@ -38,6 +38,8 @@ import (
 // variants/epoch/internal: each mechanism imports only those listed above it, and none
 // imports the protocol in variants/epoch.
 //
+// harness/gate/internal: checkout and build know nothing of samples or verdicts.
+//
 // internal/ledger: variants may not import each other, and what managers with
 // locks write down under them is the same; it stays free of locks itself.
 const layers = `
@@ -105,6 +107,9 @@ harness/survey             : core harness/* internal/format internal/lifecycle
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
+harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
+harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host internal/gotool
+harness/gate/internal/*        :
 harness/gate               : harness/* internal/benchsource internal/fileuse internal/format internal/gotool internal/profdiff
 harness/trace/pglog        : harness/trace internal/format internal/logwrap internal/textfile
 harness/plot               : harness/* internal/format internal/scorecard
