@@ -10,6 +10,8 @@ import (
 	"slices"
 
 	"golang.org/x/sync/errgroup"
+
+	"xidlab/harness/gate/internal/benchsource"
 )
 
 // binary is the file of a side. All names are equally long.
@@ -28,7 +30,7 @@ func (e *Experiment) dropUnselected() error {
 		for side, pkg := range p.sides {
 			needed := pkg.broken != nil && len(pkg.benchmarks) == 0 // it may have some
 			for _, t := range e.Targets {
-				functions, err := selected(pkg.benchmarks, t.Bench, e.Skip)
+				functions, err := benchsource.Selected(pkg.benchmarks, t.Bench, e.Skip)
 				if err != nil {
 					return err
 				}

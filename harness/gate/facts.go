@@ -8,7 +8,8 @@ import (
 	"regexp"
 	"strings"
 
-	"xidlab/internal/benchsource"
+	"xidlab/harness/gate/internal/benchout"
+	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/internal/format"
 )
 
@@ -17,7 +18,7 @@ type packageFacts struct {
 	tests   [2]benchsource.Package
 	sources [2]uint64       // a checksum of the Go files that each side links
 	linked  map[string]bool // their folders in the repository
-	units   units
+	units   benchout.Units
 
 	opened    []string // the repository's files that a benchmark of either side opened
 	unwatched bool     // opened may be incomplete
@@ -31,7 +32,7 @@ func (e *Experiment) facts(pkg string) *packageFacts {
 		e.packageFacts = map[string]*packageFacts{}
 	}
 	if e.packageFacts[pkg] == nil {
-		e.packageFacts[pkg] = &packageFacts{linked: map[string]bool{}, units: units{}}
+		e.packageFacts[pkg] = &packageFacts{linked: map[string]bool{}, units: benchout.Units{}}
 	}
 	return e.packageFacts[pkg]
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"golang.org/x/exp/trace"
+
+	"xidlab/harness/gate/internal/benchsource"
 )
 
 const goroutinesOnOneCPU = "contention was not measured: its function starts goroutines, but had one CPU; add -cpu 1,2"
@@ -66,7 +68,7 @@ func goroutineStarters(file string, found map[string]bool) error {
 
 func outermostBenchmark(stack trace.Stack) (function string) {
 	for frame := range stack.Frames() {
-		if parts := strings.Split(path.Base(frame.Func), "."); len(parts) > 1 && benchmarkFuncName.MatchString(parts[1]) {
+		if parts := strings.Split(path.Base(frame.Func), "."); len(parts) > 1 && benchsource.IsBenchmark(parts[1]) {
 			function = parts[1]
 		}
 	}

@@ -110,9 +110,9 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 			return rest(fails, failure.why), nil
 		case p.ended || len(p.functions) == 0:
 			// A failure after the last benchmark recurs in the calibration of those that cause it.
-			return rest(skips, p.out.cause(0, "TestMain did not run it")), nil
+			return rest(skips, p.out.Cause(0, "TestMain did not run it")), nil
 		case !failed:
-			failure = &failedError{why: p.out.cause(0, "it ended the process with exit status 0")}
+			failure = &failedError{why: p.out.Cause(0, "it ended the process with exit status 0")}
 		}
 		if repeated || restarts == mostRestarts {
 			return rest(fails, failure.why), nil

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/harness/gate/internal/benchsource"
 )
 
 // A candidate is a benchmark that at least one side has.
@@ -101,7 +103,7 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []
 	var sides [2]listing
 	for _, side := range []Side{B, A} {
 		pkg := p.sides[side]
-		functions, err := selected(pkg.benchmarks, t.Bench, e.Skip)
+		functions, err := benchsource.Selected(pkg.benchmarks, t.Bench, e.Skip)
 		switch {
 		case pkg.broken != nil:
 			if len(pkg.benchmarks) == 0 {

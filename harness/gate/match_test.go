@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"xidlab/harness/gate/internal/benchout"
 )
 
 // Every pair of statuses has one outcome. The flags excuse only a missing benchmark.
@@ -48,7 +50,7 @@ func TestMayBeNew(t *testing.T) {
 // Every sample of a sub-benchmark pays for the set-up of its siblings.
 func TestListedCosts(t *testing.T) {
 	var now time.Time
-	p := &pass{runner: runner{now: func() time.Time { return now }}, between: map[string]time.Duration{}, out: transcript{result: metrics{}}}
+	p := &pass{runner: runner{now: func() time.Time { return now }}, between: map[string]time.Duration{}, out: benchout.Transcript{Result: benchout.Metrics{}}}
 	for _, x := range []struct {
 		after      time.Duration
 		kind, name string

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/perf/benchunit"
+	"xidlab/harness/gate/internal/benchout"
 )
 
 // A Unit says how to judge a custom metric, as a Unit line of the Go benchmark data format does.
@@ -47,44 +47,13 @@ func (m Metric) String() string {
 	return fmt.Sprintf("%s → %s %s", text(m.A), text(m.B), m.Unit)
 }
 
-// tidyUnit gives MB/s and B/s, for example, the same name.
-func tidyUnit(unit string) string {
-	_, tidy := benchunit.Tidy(1, unit)
-	return tidy
-}
-
-// units holds what a package's Unit lines declare, by tidy name.
-type units map[string]Unit
-
-// read applies the line if it is a Unit line. That may follow the name of a running benchmark.
-func (u units) read(line string) {
-	if u == nil || !strings.Contains(line, "Unit") {
-		return
-	}
-	fields := strings.Fields(line)
-	if strings.HasPrefix(line, "Benchmark") {
-		fields = fields[1:]
-	}
-	if len(fields) < 3 || fields[0] != "Unit" {
-		return
-	}
-	name := tidyUnit(fields[1])
-	for _, field := range fields[2:] {
-		switch field {
-		case "better=lower", "better=higher":
-			u[name] = Unit{Direction(strings.TrimPrefix(field, "better=")), u[name].Exact}
-		case "assume=exact":
-			u[name] = Unit{u[name].Better, true}
-		}
-	}
-}
-
 // judgedUnits returns the metrics of the base's sample that have a direction.
 func (e *Experiment) judgedUnits(b Benchmark, base Slice) (judged map[string]Unit) {
 	for name := range base.custom() {
-		unit := e.facts(b.Package).units[tidyUnit(name)]
+		declared := e.facts(b.Package).units[benchout.TidyUnit(name)]
+		unit := Unit{Direction(declared.Better), declared.Exact}
 		for given, better := range e.Better {
-			if tidyUnit(given) == tidyUnit(name) {
+			if benchout.TidyUnit(given) == benchout.TidyUnit(name) {
 				unit.Better = better
 			}
 		}
@@ -99,8 +68,8 @@ func (e *Experiment) judgedUnits(b Benchmark, base Slice) (judged map[string]Uni
 	return judged
 }
 
-// slice converts a result line.
-func (m metrics) slice() Slice {
+// sliceOf converts a result line.
+func sliceOf(m benchout.Metrics) Slice {
 	var custom []string
 	for _, unit := range slices.Sorted(maps.Keys(m)) {
 		if value := m[unit]; !slices.Contains([]string{"ns/op", "B/op", "allocs/op", "co-run"}, unit) && finite(value) {
@@ -117,11 +86,11 @@ func (m metrics) slice() Slice {
 func finite(x float64) bool  { return !math.IsNaN(x) && !math.IsInf(x, 0) }
 func plain(x float64) string { return strconv.FormatFloat(x, 'f', -1, 64) }
 
-func (s Slice) custom() metrics {
+func (s Slice) custom() benchout.Metrics {
 	if s.Metrics == "" {
 		return nil
 	}
-	return parseMetrics("\t" + s.Metrics)
+	return benchout.ParseMetrics("\t" + s.Metrics)
 }
 
 // medians compares the samples on every custom metric.

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"golang.org/x/perf/benchfmt"
+
+	"xidlab/harness/gate/internal/benchout"
 )
 
 func TestCustomMetrics(t *testing.T) {
@@ -44,10 +46,8 @@ func TestCustomMetrics(t *testing.T) {
 
 func TestDirections(t *testing.T) {
 	e := &Experiment{Options: Options{Better: map[string]Direction{"hits": Higher}}}
-	for _, line := range []string{"Unit B/s better=higher", "BenchmarkX \tUnit hits assume=exact better=lower", "Unit nan better=lower", "no Unit other better=lower"} {
-		e.facts("p").units.read(line)
-	}
-	sample := parseResult("BenchmarkX\t1\t5 ns/op\t2 MB/s\t3 hits\tNaN nan\t4 other\t0 B/op\t0 allocs/op").slice()
+	e.facts("p").units = benchout.Units{"B/s": {Better: "higher"}, "hits": {Better: "lower", Exact: true}, "nan": {Better: "lower"}}
+	sample := sliceOf(benchout.ParseMetrics("BenchmarkX\t1\t5 ns/op\t2 MB/s\t3 hits\tNaN nan\t4 other\t0 B/op\t0 allocs/op"))
 	if got := e.judgedUnits(Benchmark{Package: "p"}, sample); !reflect.DeepEqual(got, map[string]Unit{"MB/s": {Higher, false}, "hits": {Higher, true}}) {
 		t.Error(got)
 	}

@@ -13,6 +13,8 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
+
+	"xidlab/harness/gate/internal/benchsource"
 )
 
 // A testPackage has tests.
@@ -151,7 +153,7 @@ func (t *tree) nestedModules(pattern string, reached []string) (nested []string)
 			if err != nil || slices.Contains(reached, module) || slices.Contains(nested, at) || at == "." {
 				break
 			}
-			if names, _ := declaredBenchmarks(file); len(names) > 0 {
+			if names, _ := benchsource.Declared(file); len(names) > 0 {
 				nested = append(nested, at)
 			}
 		}
@@ -172,7 +174,7 @@ func (t *tree) inspect(ctx context.Context, p *listedPackage) testPackage {
 		if !isTestFile(file) {
 			continue
 		}
-		names, err := declaredBenchmarks(t.source(p.Dir, file))
+		names, err := benchsource.Declared(t.source(p.Dir, file))
 		pkg.testFiles = append(pkg.testFiles, t.source(p.Dir, file))
 		parsed = parsed && err == nil
 		pkg.benchmarks = append(pkg.benchmarks, names...)

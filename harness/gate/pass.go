@@ -8,12 +8,14 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"xidlab/harness/gate/internal/benchout"
 )
 
 // A pass is one process that runs each selected benchmark for one iteration.
 type pass struct {
 	runner
-	out transcript
+	out benchout.Transcript
 
 	mu        sync.Mutex // watch reads what event writes
 	entries   listing
@@ -46,15 +48,15 @@ func (p *pass) event(kind, name string) {
 			p.functions = append(p.functions, name)
 		}
 	case "=== NAME": // without a name, it follows a result
-		if name == "" && p.running && p.out.result != nil {
-			p.end(entry{name: p.open[len(p.open)-1].name, status: works, sample: p.out.result.slice()})
+		if name == "" && p.running && p.out.Result != nil {
+			p.end(entry{name: p.open[len(p.open)-1].name, status: works, sample: sliceOf(p.out.Result)})
 		}
 	case "--- SKIP":
-		p.end(entry{name: name, status: skips, reason: p.out.skipReason()})
+		p.end(entry{name: name, status: skips, reason: p.out.SkipReason()})
 	case "--- FAIL":
 		inherited := slices.ContainsFunc(p.entries, func(x entry) bool { return x.status == fails && within(x.name, name) })
-		if !inherited || p.running || len(p.out.logged) > 0 {
-			p.end(entry{name: name, status: fails, reason: cmp.Or(p.out.messages(), "it failed without a message")})
+		if !inherited || p.running || p.out.Messages() != "" {
+			p.end(entry{name: name, status: fails, reason: cmp.Or(p.out.Messages(), "it failed without a message")})
 		}
 	case "PASS", "FAIL":
 		p.open, p.running, p.ended = nil, false, true
@@ -106,9 +108,9 @@ func (p *pass) watch() error {
 // A query selects benchmarks of one binary.
 type query struct {
 	bench, skip string
-	functions   []string // that the patterns select, according to the sources
-	without     []string // names to leave out too
-	units       units    // if set, receives the Unit lines
+	functions   []string       // that the patterns select, according to the sources
+	without     []string       // names to leave out too
+	units       benchout.Units // if set, receives the Unit lines
 }
 
 func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string) (*pass, error) {
@@ -116,7 +118,7 @@ func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string
 	if limit.left() <= 0 {
 		return p, errTimeUp
 	}
-	p.out.event, p.out.units = p.event, q.units
+	p.out.Event, p.out.Units = p.event, q.units
 	// Package testing uses the first alternative that matches, even in part. Sorting puts
 	// a parent before its sub-benchmarks.
 	var skip []string

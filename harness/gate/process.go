@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"xidlab/harness/gate/internal/benchout"
 )
 
 // A runner starts processes of one test binary.
@@ -47,11 +49,11 @@ const watchEvery = 200 * time.Millisecond
 
 // run runs the benchmarks that args select. It calls watch periodically, on another
 // goroutine; an error from it kills the process and is returned.
-func (r runner) run(ctx context.Context, out *transcript, watch func() error, args ...string) (used footprint, err error) {
+func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() error, args ...string) (used footprint, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	procs := strconv.Itoa(r.procs)
-	stdout, stderr := &lineWriter{each: out.stdout}, &lineWriter{each: out.stderr}
+	stdout, stderr, flush := out.Writers()
 	cmd := exec.CommandContext(ctx, r.Path, slices.Concat([]string{"-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)...)
 	// -test.cpu alone takes effect after package initialization and TestMain.
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.Dir, append(environment(), "GOMAXPROCS="+procs), stdout, stderr
@@ -80,13 +82,12 @@ func (r runner) run(ctx context.Context, out *transcript, watch func() error, ar
 	}
 	used.wall = r.now().Sub(began)
 	used.Steal, used.load = readCounters(r.cpus).since(before, cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
-	stdout.flush()
-	stderr.flush()
+	flush()
 	switch {
 	case ctx.Err() != nil:
 		return used, context.Cause(ctx)
 	case err != nil && !errors.Is(err, exec.ErrWaitDelay): // a child of the benchmark may keep the pipes open
-		return used, &failedError{why: out.cause(cmd.ProcessState.ExitCode(), err.Error())}
+		return used, &failedError{why: out.Cause(cmd.ProcessState.ExitCode(), err.Error())}
 	}
 	return used, nil
 }
@@ -116,7 +117,7 @@ func iterations(n int) string { return strconv.Itoa(n) + "x" }
 
 // sample runs one benchmark.
 func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args ...string) (measurement, error) {
-	var out transcript
+	var out benchout.Transcript
 	began := r.now()
 	watch := func() error {
 		if r.now().Sub(began) > r.timeout {
@@ -129,13 +130,13 @@ func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args 
 	switch {
 	case err != nil:
 		return measurement{}, err
-	case out.result == nil:
+	case out.Result == nil:
 		return measurement{}, errNoResult
-	case !(out.result["ns/op"] > 0) || math.IsInf(out.result["ns/op"], 0):
+	case !(out.Result["ns/op"] > 0) || math.IsInf(out.Result["ns/op"], 0):
 		return measurement{}, errNoTime
 	}
-	if share, ok := out.result["co-run"]; ok && share >= 0 && share <= 1 {
+	if share, ok := out.Result["co-run"]; ok && share >= 0 && share <= 1 {
 		used.CoRun = share
 	}
-	return measurement{out.result.slice(), used}, nil
+	return measurement{sliceOf(out.Result), used}, nil
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/google/pprof/profile"
 
-	"xidlab/internal/profdiff"
+	"xidlab/harness/gate/internal/profdiff"
 )
 
 // A Profile shows where a failing benchmark's cost grew.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/gate/internal/benchout"
 	"xidlab/internal/format"
 )
 
@@ -92,7 +93,7 @@ func (e *Experiment) noteUnjudged(reports []Report) {
 			unchecked++
 		}
 		for _, m := range r.Metrics {
-			if reported[tidyUnit(m.Unit)] = true; m.Verdict == Undecided && m.A != nil && !r.Identical {
+			if reported[benchout.TidyUnit(m.Unit)] = true; m.Verdict == Undecided && m.A != nil && !r.Identical {
 				shown[m.Unit] = true
 			}
 		}
@@ -105,7 +106,7 @@ func (e *Experiment) noteUnjudged(reports []Report) {
 		e.note("shown but not judged: " + format.First(slices.Sorted(maps.Keys(shown)), 8) + "; -better UNIT=lower or UNIT=higher judges a metric")
 	}
 	for _, unit := range slices.Sorted(maps.Keys(e.Better)) {
-		if !reported[tidyUnit(unit)] {
+		if !reported[benchout.TidyUnit(unit)] {
 			e.note("-better " + unit + " has no effect: no measured benchmark reports a custom metric of that name")
 		}
 	}

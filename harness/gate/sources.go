@@ -13,7 +13,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"xidlab/internal/benchsource"
+	"xidlab/harness/gate/internal/benchsource"
 )
 
 // sourceFacts describes the sources of a package that is linked into a test binary.

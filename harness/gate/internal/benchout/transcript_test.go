@@ -1,15 +1,16 @@
-package gate
+package benchout
 
 import (
 	"io"
+	"maps"
 	"strings"
 	"testing"
 	"testing/iotest"
 )
 
-func transcribe(t *testing.T, stdout, stderr string) *transcript {
+func transcribe(t *testing.T, stdout, stderr string) *Transcript {
 	t.Helper()
-	out := &transcript{}
+	out := &Transcript{}
 	for w, text := range map[*lineWriter]string{{each: out.stdout}: stdout, {each: out.stderr}: stderr} {
 		if _, err := io.Copy(w, iotest.OneByteReader(strings.NewReader(text))); err != nil || len(w.partial) > longestLine {
 			t.Fatalf("%v, %d bytes kept", err, len(w.partial))
@@ -23,7 +24,7 @@ func TestResultAmidOutput(t *testing.T) {
 	const fake = "       1\t 9 ns/op\t 9 B/op\t 9 allocs/op\n"
 	for _, printed := range []string{"", ".", "42", "a\tb 7", "line\n", "\r50%", "\xff\x16", fake, "    x.go:1: text\n", "    x.go:1: ", strings.Repeat(".", 3*longestLine)} {
 		out := transcribe(t, "BenchmarkX \t"+printed+"12345678\t  2.5 ns/op\t 8.00 MB/s\t 16 B/op\t 1 allocs/op\n--- BENCH: BenchmarkX\n    x.go:3: "+fake+"PASS\n", "")
-		if m := out.result; m["ns/op"] != 2.5 || m["B/op"] != 16 || m["allocs/op"] != 1 {
+		if m := out.Result; m["ns/op"] != 2.5 || m["B/op"] != 16 || m["allocs/op"] != 1 {
 			t.Errorf("after %.20q: %v", printed, m)
 		}
 	}
@@ -42,22 +43,18 @@ func TestCrashCause(t *testing.T) {
 		{"goos: linux\ncannot listen\n", "", 1, "exit: cannot listen"},
 		{"goos: linux\nBenchmarkX \t", "", -1, "exit"},
 	} {
-		if got := transcribe(t, c.stdout, c.stderr).cause(c.code, "exit"); got != c.want {
+		if got := transcribe(t, c.stdout, c.stderr).Cause(c.code, "exit"); got != c.want {
 			t.Errorf("%+v: %q", c, got)
 		}
 	}
 }
 
-func TestSelectedFunctions(t *testing.T) {
-	for _, c := range []struct{ bench, skip, want string }{
-		{".", "", "X Y Z"}, {"X/a|Z", "", "X Z"}, {"(X|Y)/Z", "", "X Y"}, {"[/X]", "", "X"}, {`X\|Y`, "", ""},
-		{"/a", "X|Y/a", "Y Z"},
-	} {
-		if got, err := selected([]string{"X", "Y", "Z"}, c.bench, c.skip); err != nil || strings.Join(got, " ") != c.want {
-			t.Errorf("%+v: %v, %v", c, got, err)
-		}
+func TestUnitLines(t *testing.T) {
+	out := Transcript{Units: Units{}}
+	for _, line := range []string{"Unit MB/s better=higher", "BenchmarkX \tUnit hits assume=exact better=lower", "no Unit other better=lower"} {
+		out.stdout(line)
 	}
-	if _, err := selected(nil, ".", "X/("); err == nil || !strings.HasPrefix(err.Error(), "-skip: ") {
-		t.Errorf("a bad pattern: %v", err)
+	if want := (Units{"B/s": {"higher", false}, "hits": {"lower", true}}); !maps.Equal(out.Units, want) {
+		t.Errorf("got %v, want %v", out.Units, want)
 	}
 }

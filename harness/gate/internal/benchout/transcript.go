@@ -1,10 +1,12 @@
-package gate
+// Package benchout parses the output of a Go test binary that runs benchmarks. The benchmarks may
+// print anything themselves, and may crash.
+package benchout
 
 import (
 	"bytes"
 	"cmp"
+	"io"
 	"regexp"
-	"strconv"
 	"strings"
 )
 
@@ -33,47 +35,15 @@ func (w *lineWriter) flush() {
 	w.partial = w.partial[:0]
 }
 
-// metrics are the values of a result line, by unit.
-type metrics map[string]float64
-
-// parseResult returns the metrics at the end of a line, or nil. A benchmark's own
-// output lands between its name and its metrics, so benchfmt cannot read the line. The
-// metrics are one write, which -test.benchmem ends with B/op and allocs/op.
-func parseResult(line string) metrics {
-	if !strings.HasSuffix(line, " allocs/op") {
-		return nil
-	}
-	m := parseMetrics(line)
-	if _, ok := m["B/op"]; !ok {
-		return nil
-	}
-	return m
-}
-
-// parseMetrics reads the tab-separated metrics at the end of a line, after its first field.
-func parseMetrics(line string) metrics {
-	m := metrics{}
-	fields := strings.Split(line, "\t")
-	for i := len(fields) - 1; i > 0; i-- {
-		number, unit, ok := strings.Cut(strings.TrimSpace(fields[i]), " ")
-		value, err := strconv.ParseFloat(number, 64)
-		if !ok || err != nil {
-			break
-		}
-		m[unit] = value
-	}
-	return m
-}
-
-// A transcript is the part of a test binary's output that the gate needs. Its size does
+// A Transcript is the part of a test binary's output that the gate needs. Its size does
 // not depend on how much the benchmarks print.
-type transcript struct {
-	// event, if set, receives the lines that -test.v=test2json frames, such as
-	// "=== RUN" with a name. Afterwards result and logged are cleared.
-	event func(kind, name string)
-	units units // if set, receives the Unit lines
+type Transcript struct {
+	// Event, if set, receives the lines that -test.v=test2json frames, such as
+	// "=== RUN" with a name. Afterwards Result and the messages are cleared.
+	Event func(kind, name string)
+	Units Units // if set, receives the Unit lines
 
-	result   metrics  // the last one
+	Result   Metrics  // the last one
 	reported bool     // the result is final
 	logged   []string // the last messages of b.Log, b.Fatal and b.Skip
 	inLog    bool     // an indented line continues the last message
@@ -95,12 +65,19 @@ var (
 	routineLine = regexp.MustCompile(`^(Benchmark\S*\s*($|--- )|goos: |goarch: |pkg: |cpu: |--- |PASS$|FAIL$)`)
 )
 
-func (t *transcript) stdout(line string) {
-	t.units.read(line)
+// Writers returns the standard output and standard error for the process. The caller calls flush
+// after the process has ended, to parse last lines that lack a newline.
+func (t *Transcript) Writers() (stdout, stderr io.Writer, flush func()) {
+	out, log := &lineWriter{each: t.stdout}, &lineWriter{each: t.stderr}
+	return out, log, func() { out.flush(); log.flush() }
+}
+
+func (t *Transcript) stdout(line string) {
+	t.Units.read(line)
 	// The messages of a benchmark follow its result, and may quote another.
-	t.reported = t.reported || t.event == nil && t.result != nil && strings.HasPrefix(line, "--- BENCH: ")
+	t.reported = t.reported || t.Event == nil && t.Result != nil && strings.HasPrefix(line, "--- BENCH: ")
 	if m := parseResult(line); m != nil && !t.reported {
-		t.result, t.inLog = m, false
+		t.Result, t.inLog = m, false
 		return
 	}
 	if t.inLog && strings.HasPrefix(line, "        ") {
@@ -109,10 +86,10 @@ func (t *transcript) stdout(line string) {
 		return
 	}
 	t.inLog = false
-	if i := strings.LastIndex(line, frame); i >= 0 && t.event != nil {
+	if i := strings.LastIndex(line, frame); i >= 0 && t.Event != nil {
 		if m := eventLine.FindStringSubmatch(line[i+1:]); m != nil {
-			t.event(m[1], m[2])
-			t.result, t.logged = nil, nil
+			t.Event(m[1], m[2])
+			t.Result, t.logged = nil, nil
 			return
 		}
 	}
@@ -128,7 +105,7 @@ func (t *transcript) stdout(line string) {
 	}
 }
 
-func (t *transcript) stderr(line string) {
+func (t *Transcript) stderr(line string) {
 	if strings.TrimSpace(line) == "" {
 		return
 	}
@@ -144,10 +121,11 @@ func (t *transcript) stderr(line string) {
 	}
 }
 
-func (t *transcript) messages() string { return strings.Join(t.logged, "; ") }
+// Messages returns what the current benchmark has logged last, or "".
+func (t *Transcript) Messages() string { return strings.Join(t.logged, "; ") }
 
-// skipReason is the last message without its file and line, which differ between sides.
-func (t *transcript) skipReason() string {
+// SkipReason is the last message without its file and line, which differ between sides.
+func (t *Transcript) SkipReason() string {
 	if len(t.logged) == 0 {
 		return ""
 	}
@@ -155,12 +133,12 @@ func (t *transcript) skipReason() string {
 	return text
 }
 
-// cause explains an exit with that code and status text.
-func (t *transcript) cause(code int, status string) string {
+// Cause explains an exit with that code and status text.
+func (t *Transcript) Cause(code int, status string) string {
 	if t.crash != "" && code != 0 && code != 1 { // the runtime exits with 2, or by a signal
 		return shorten(t.crash)
 	}
-	for _, text := range []string{t.messages(), shorten(cmp.Or(t.lastError, t.printed))} {
+	for _, text := range []string{t.Messages(), shorten(cmp.Or(t.lastError, t.printed))} {
 		if text != "" {
 			status += ": " + text
 		}

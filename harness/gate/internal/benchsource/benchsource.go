@@ -1,4 +1,4 @@
-// Package benchsource locates a benchmark in its test files, and compares two versions of it.
+// Package benchsource finds and selects the benchmarks of test files, and compares two versions of one.
 package benchsource
 
 import (

@@ -1,4 +1,4 @@
-package gate
+package benchsource
 
 import (
 	"fmt"
@@ -34,8 +34,8 @@ func parseFilter(pattern string) (f filter, err error) {
 	return f, err
 }
 
-// selected returns the benchmark functions that go test starts under these patterns.
-func selected(functions []string, bench, skip string) ([]string, error) {
+// Selected returns the benchmark functions that go test starts under these patterns.
+func Selected(functions []string, bench, skip string) ([]string, error) {
 	include, err := parseFilter(bench)
 	if err != nil {
 		return nil, fmt.Errorf("-bench: %w", err)
