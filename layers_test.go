@@ -81,9 +81,6 @@ internal/format            :
 internal/gotool            :
 internal/textfile          :
 internal/logwrap           :
-internal/benchsource       :
-internal/fileuse           :
-internal/profdiff          :
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
 variants/epoch/internal/sizes      :
@@ -109,8 +106,9 @@ harness/evidence           : core harness/* internal/format internal/machine int
 harness/record             : core core/spec harness harness/* internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
 harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host internal/gotool
+harness/gate/internal/repotest : harness/gate/internal/host internal/testfile
 harness/gate/internal/*        :
-harness/gate               : harness/* internal/benchsource internal/fileuse internal/format internal/gotool internal/profdiff
+harness/gate               : harness/* internal/format
 harness/trace/pglog        : harness/trace internal/format internal/logwrap internal/textfile
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
@@ -131,8 +129,7 @@ cmd/*                      : variants cli
 // TestLayers reads the sources itself, whatever their build tags. (A test that
 // ran go list would see one set of tags, and go test would cache its verdict.)
 // Tests may import what they like. As for the go command, what is in testdata or
-// below a name that begins with a dot is no package of ours: .git has, while a
-// gate runs, a checkout of another commit.
+// below a name that begins with a dot is no package of ours.
 func TestLayers(t *testing.T) {
 	files := 0
 	err := fs.WalkDir(os.DirFS("."), ".", func(name string, d fs.DirEntry, err error) error {
