@@ -57,7 +57,7 @@ type Skipped struct {
 // List returns the leaf benchmarks that match the pattern, in the binary's order, and those that skip
 // themselves. It runs each once.
 func (b Binary) List(ctx context.Context, pkg, pattern string, procs int) (found []Benchmark, skipped []Skipped, err error) {
-	p, err := runner{b, nil, procs, 10 * patience, time.Now, nil}.pass(ctx, query{bench: pattern}, &budget{})
+	p, err := runner{Binary: b, procs: procs, timeout: 10 * patience, now: time.Now}.pass(ctx, query{bench: pattern}, &budget{})
 	for _, x := range p.entries {
 		switch bench := (Benchmark{Package: pkg, Bench: x.name, CPUs: procs}); x.status {
 		case works:
@@ -76,7 +76,7 @@ func (b Binary) List(ctx context.Context, pkg, pattern string, procs int) (found
 
 func (b Binary) sampler(ctx context.Context, bench Benchmark, cpus []int) sampler {
 	return func(n int) (measurement, error) {
-		s, err := runner{b, cpus, bench.CPUs, patience, time.Now, nil}.sample(ctx, bench, iterations(n))
+		s, err := runner{Binary: b, cpus: cpus, procs: bench.CPUs, timeout: patience, now: time.Now}.sample(ctx, bench, iterations(n))
 		if err != nil {
 			err = fmt.Errorf("%v: %w", bench, err)
 		}

@@ -13,6 +13,7 @@ const (
 	mostIterations = 1_000_000_000 // the limit of package testing
 	calibrations   = 2             // samples of each side that make its baseline
 	grossSlowdown  = 3             // see [Subject.Gross]
+	leastNanos     = 1e-4          // below it, too few digits are printed: the body ignores b.N
 	byTime         = 0             // as an iteration count: as many as fill a slice
 )
 
@@ -28,7 +29,7 @@ func ramp(run sampler, slice time.Duration, most int) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		if s.Nanoseconds < 1e-4 { // too few digits are printed: the body ignores b.N
+		if s.Nanoseconds < leastNanos {
 			return 0, errNoTime
 		}
 		timed := s.Nanoseconds * float64(n)
@@ -144,7 +145,7 @@ func (e *Experiment) Start(ctx context.Context) (*State, error) {
 // that only the working tree has. It leaves a third of the remaining budget for measuring blocks.
 // Start calls it; call it directly for a resumed state.
 func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
-	if err := e.timeIdentical(ctx, s); err != nil {
+	if err := e.screenIdentical(ctx, s); err != nil {
 		return err
 	}
 	reserve := e.Left() / 3

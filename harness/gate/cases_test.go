@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/gate/internal/repotest"
 	"xidlab/harness/pin"
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
@@ -26,8 +27,8 @@ func casesOptions(t *testing.T, bench string) Options {
 	}
 	testfile.Write(t, filepath.Join(dir, ".gitignore"), "data.bin\n")
 	testfile.Write(t, filepath.Join(dir, "data.bin"), "")
-	inGit(t, dir, "init", "-q", "-b", "main")
-	commit(t, dir)
+	repotest.Git(t, dir, "init", "-q", "-b", "main")
+	repotest.Commit(t, dir)
 	testfile.Write(t, clock, "")
 	t.Setenv("CASES_CLOCK", clock)
 	o := options(dir)
@@ -43,8 +44,17 @@ func casesOptions(t *testing.T, bench string) Options {
 	return o
 }
 
-// judge runs a whole gate.
+// judge runs a whole gate. In long test runs, go test must agree with its verdicts.
 func judge(t *testing.T, o Options) *Result {
+	t.Helper()
+	r := runGate(t, o)
+	if testsize.Long() {
+		wantGoTestToAgree(t, o, r)
+	}
+	return r
+}
+
+func runGate(t *testing.T, o Options) *Result {
 	t.Helper()
 	e := mustOpen(t, o)
 	s := mustStart(t, e)
@@ -175,15 +185,15 @@ func TestBrokenPackage(t *testing.T) {
 	o := casesOptions(t, "Healthy|Other")
 	testfile.Write(t, filepath.Join(o.Dir, "other/o_test.go"), "package other\nimport \"testing\"\nfunc BenchmarkOther(*testing.B) { missing() }\n")
 	testfile.Write(t, filepath.Join(o.Dir, "unit/u_test.go"), "package unit\nfunc init() { panic(\"has no benchmarks\") }\n")
-	commit(t, o.Dir)
+	repotest.Commit(t, o.Dir)
 	wantOutcomes(t, judge(t, o), Error, map[string]string{"Healthy": "PASS", "Other": "ERROR: the working tree does not build: .*undefined: missing"})
 }
 
 func TestFirstBenchmark(t *testing.T) {
 	testsize.Compiles(t)
 	o := casesOptions(t, "Healthy")
-	inGit(t, o.Dir, "rm", "-q", "--cached", "*_test.go")
-	inGit(t, o.Dir, "commit", "-q", "-m", "x")
+	repotest.Git(t, o.Dir, "rm", "-q", "--cached", "*_test.go")
+	repotest.Git(t, o.Dir, "commit", "-q", "-m", "x")
 	o.AllowNew = true
 	r := judge(t, o)
 	wantOutcomes(t, r, Pass, map[string]string{"Healthy": "new"})
@@ -212,7 +222,7 @@ func TestResumeAfterError(t *testing.T) {
 func TestBinaryMethods(t *testing.T) {
 	testsize.Compiles(t)
 	e := mustOpen(t, casesOptions(t, "Healthy"))
-	binary := e.binary(B, e.Benchmarks[0].Package, e.First[0])
+	binary := e.runner(B, e.Benchmarks[0], e.First[0]).Binary
 	found, skipped, err := binary.List(t.Context(), "p", "Print$|Skips", 2)
 	if err != nil || len(found) != 1 || found[0].ID() != "p.Print-2" || len(skipped) != 1 || skipped[0].Reason != "no GPU" {
 		t.Fatalf("%v, %v, %v", found, skipped, err)

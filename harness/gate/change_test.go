@@ -4,11 +4,11 @@ import (
 	"errors"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
 	"time"
 
+	"xidlab/harness/gate/internal/repotest"
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
 )
@@ -17,14 +17,14 @@ import (
 func change(t *testing.T, files map[string]string) Options {
 	t.Helper()
 	dir := t.TempDir()
-	inGit(t, dir, "init", "-q", "-b", "main")
+	repotest.Git(t, dir, "init", "-q", "-b", "main")
 	testfile.Write(t, filepath.Join(dir, "go.mod"), "module m\ngo 1.24\n")
 	for _, side := range []string{"$1", "$2"} {
 		for name, text := range files {
-			testfile.Write(t, filepath.Join(dir, name), alternatives.ReplaceAllString(text, side))
+			repotest.Files{name: alternatives.ReplaceAllString(text, side)}.Write(t, dir)
 		}
 		if side == "$1" {
-			commit(t, dir)
+			repotest.Commit(t, dir)
 		}
 	}
 	o := options(dir)
@@ -54,9 +54,6 @@ func printed(t *testing.T, r *Result) string {
 
 func TestIdentity(t *testing.T) {
 	testsize.Compiles(t)
-	if runtime.GOOS != "linux" {
-		t.Skip("only Linux reports which files are opened")
-	}
 	fixed := testFile("func BenchmarkX(b *testing.B) { takes(b, 1000) }")
 	o := change(t, map[string]string{
 		"go.mod":           "module m\ngo 1.24\ntoolchain go1.24.«0|1»\n",
@@ -75,7 +72,7 @@ func TestIdentity(t *testing.T) {
 	matches(t, printed(t, judge(t, o)),
 		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
 		`unread.X +PASS .* 7 `, `embed.X +PASS .* 7 `, `init.X +FAIL`, `stat.X +FAIL`,
-		`m/init has equal binaries, but is measured in full: the sides differ in README.md`,
+		`init.X .*measured in full: its binaries are equal, but its first samples differed`,
 		`the toolchain line changed from go1.24.0 to go1.24.1`)
 }
 
@@ -129,12 +126,14 @@ func BenchmarkLate(b *testing.B) { if takes(b, 1000); b.N > 1 { «b.Fail()|» } 
 func BenchmarkStill(b *testing.B) { if takes(b, 1000); b.N > 1 { b.Fail() } }`),
 		"typo/p_test.go":      testFile(`func BenchmarkTypo(b *testing.B) { «take|takes»(b, 1000) }`),
 		"generated/p_test.go": testFile(`func BenchmarkGenerated(b *testing.B) { takes(b, «1|2»*ns) }`),
-		"reads/p_test.go":     testFile(`func BenchmarkData(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fatal(err) }; takes(b, «1|2») }`),
+		"silent/p_test.go":    testFile(`func BenchmarkSilent(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fail() }; takes(b, «1|2») }`),
+		"limit":               "«|1»", "input/p_test.go": testFile(`func BenchmarkInput(b *testing.B) { if data, _ := os.ReadFile("../limit"); len(data) == 0 { b.Fail() }; takes(b, 1000) }`),
+		"reads/p_test.go": testFile(`func BenchmarkData(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fatal(err) }; takes(b, «1|2») }`),
 	})
 	o.AllowNew = true
 	r := judge(t, o)
 	wantOutcomes(t, r, Error, map[string]string{
-		"Fatal": "new", "Late": "new", "Typo": "new", "Still": "ERROR",
+		"Fatal": "new", "Late": "new", "Typo": "new", "Input": "new", "Silent": "ERROR: .*the base lacks data/", "Still": "ERROR",
 		"Generated": "ERROR: .*the base lacks generated/gen.go", "Data": "ERROR: .*the base lacks data/x.bin",
 	})
 	matches(t, printed(t, r), `Late +new +1000 +it fails on the base`)
@@ -145,7 +144,7 @@ func BenchmarkStill(b *testing.B) { if takes(b, 1000); b.N > 1 { b.Fail() } }`),
 func TestWorkspaceRootHint(t *testing.T) {
 	testsize.Compiles(t)
 	o := change(t, map[string]string{"go.work": "go 1.24\nuse ./a\nuse ./b\n", "a/go.mod": "module a\n", "b/go.mod": "module b\n"})
-	inGit(t, o.Dir, "rm", "-q", "go.mod")
+	repotest.Git(t, o.Dir, "rm", "-q", "go.mod")
 	t.Setenv("GOFLAGS", "")
 	if _, err := open(t, o); err == nil || !strings.HasSuffix(err.Error(), "-pkg ./a/...,./b/...") {
 		t.Error(err)

@@ -71,7 +71,7 @@ const mostTraced = 16
 // while that shows concurrency, and then traces their sub-benchmarks. After a tenth of the
 // remaining budget, whatever has not been cleared counts as concurrent.
 func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[string][]*candidate, unusable []string) {
-	file, reserve := filepath.Join(e.bin(), "trace"), e.Left()/10*9
+	file, reserve := filepath.Join(e.sides.Scratch, "trace"), e.Left()/10*9
 	runParallel := false // in the last trace
 	shows := func(q query) bool {
 		runParallel = false
@@ -79,11 +79,11 @@ func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[st
 			if e.Left() < reserve {
 				return true
 			}
-			_, err := e.runner(side, Benchmark{Package: g.pkg.path, CPUs: g.target.CPUs}, e.First[0]).pass(ctx, q, e.budget, "-test.trace="+file)
+			_, err := e.runner(side, Benchmark{Package: g.pkg.Path, CPUs: g.target.CPUs}, e.First[0]).pass(ctx, q, e.budget, "-test.trace="+file)
 			if err != nil {
 				return true
 			}
-			e.findGoroutines(g.pkg.path, file)
+			e.findGoroutines(g.pkg.Path, file)
 			if runParallel, err = traceHas(file, "testing.(*B).RunParallel"); runParallel || err != nil {
 				return true
 			}

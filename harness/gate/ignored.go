@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -13,14 +12,14 @@ import (
 func (e *Experiment) markMissingData(ctx context.Context, g *group) error {
 	var suspects []*candidate
 	for _, c := range g.candidates {
-		if c.is(absent, works) && slices.Contains(g.pkg.sides[A].benchmarks, function(c.Bench)) {
+		if c.is(absent, works) && slices.Contains(g.pkg.Sides[A].Benchmarks, function(c.Bench)) {
 			suspects = append(suspects, c)
 		}
 	}
 	if len(suspects) == 0 {
 		return nil
 	}
-	ignored, err := e.ignoredFiles(ctx)
+	ignored, err := e.base.Ignored(ctx)
 	if err != nil {
 		return err
 	}
@@ -42,19 +41,4 @@ func (e *Experiment) markMissingData(ctx context.Context, g *group) error {
 		}
 	}
 	return nil
-}
-
-// ignoredFiles lists the files of the working tree that git ignores and the base lacks.
-func (e *Experiment) ignoredFiles(ctx context.Context) ([]string, error) {
-	if e.ignored != nil {
-		return e.ignored, nil
-	}
-	e.ignored = []string{}
-	out, err := git(ctx, e.repo.top, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
-	for file := range strings.SplitSeq(out, "\x00") {
-		if !exists(filepath.Join(e.trees[A].checkout.top, file)) {
-			e.ignored = append(e.ignored, file)
-		}
-	}
-	return e.ignored, err
 }

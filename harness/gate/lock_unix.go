@@ -13,11 +13,11 @@ import (
 func lock(file string) (unlock func(), err error) {
 	f, err := os.OpenFile(file, os.O_CREATE|os.O_RDWR, 0o666)
 	if err != nil {
-		return nil, &EnvironmentError{err}
+		return nil, &EnvironmentError{Err: err}
 	}
 	if err := unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); err != nil {
 		f.Close()
-		return nil, &EnvironmentError{errors.New("another xbench gate is running in this working tree: wait for it to end")}
+		return nil, &EnvironmentError{Err: errors.New("another xbench gate is running in this working tree: wait for it to end")}
 	}
 	return func() { f.Close() }, nil
 }

@@ -157,21 +157,6 @@ func TestLongBlockAheadOfShortOnes(t *testing.T) {
 	}
 }
 
-func TestSlowSampleDeniesIdentityWhenTimeEnds(t *testing.T) {
-	tries := 0
-	base := func(int) (measurement, error) {
-		if tries++; tries > 1 {
-			return measurement{}, errNoTime
-		}
-		return measurement{Slice: Slice{Nanoseconds: 1000}}, nil
-	}
-	work := func(int) (measurement, error) { return measurement{Slice: Slice{Nanoseconds: 2000}}, nil }
-	got, err := (&Experiment{Options: Options{Slice: time.Millisecond}}).timeOnce(base, work)
-	if err != nil || got[A].Nanoseconds != 1000 || got[B].Nanoseconds != 2000 {
-		t.Errorf("%+v, %v", got, err)
-	}
-}
-
 func TestLongErrorRates(t *testing.T) {
 	tenPercent := extra(func(n float64) float64 { return math.Floor(n/50_000) * 5.3e6 })
 	for name, c := range map[string]struct {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/benchsource"
+	"xidlab/harness/gate/internal/build"
 )
 
 // A candidate is a benchmark that at least one side has.
@@ -20,6 +21,7 @@ type candidate struct {
 	runParallel bool // by testing.B.RunParallel
 	waits       waitLog
 	repaired    bool // it fails on the base alone, and counts as new
+	contradicts bool // its binaries are equal, but its screen did not agree
 }
 
 func (c *candidate) is(a, b status) bool { return c.sides[A].status == a && c.sides[B].status == b }
@@ -28,16 +30,15 @@ func (c *candidate) has(s status) bool   { return c.sides[A].status == s || c.si
 // A group is the candidates of one target in one package.
 type group struct {
 	target     Target
-	pkg        pair
+	pkg        build.Pair
 	candidates []*candidate
 }
 
 // list gives every benchmark of either side its place in the experiment.
 func (e *Experiment) list(ctx context.Context) error {
 	var groups []*group
-	defer e.watchFiles()()
 	for _, t := range e.Targets {
-		for _, p := range e.packages {
+		for _, p := range e.sides.Pairs {
 			g, err := e.listGroup(ctx, t, p, nil)
 			if err != nil {
 				return err
@@ -72,9 +73,11 @@ func (e *Experiment) list(ctx context.Context) error {
 	if len(e.candidates) == 0 || len(e.Benchmarks) == 0 && !e.KeepGoing {
 		return e.nothingMatches()
 	}
-	for i, p := range e.packages {
-		if !slices.ContainsFunc(slices.Concat(e.Benchmarks, e.New), func(b Benchmark) bool { return b.Package == p.path }) {
-			e.packages[i].sides = [2]testPackage{} // keeps its number
+	for i, p := range e.sides.Pairs {
+		if !slices.ContainsFunc(slices.Concat(e.Benchmarks, e.New), func(b Benchmark) bool { return b.Package == p.Path }) {
+			for side, pkg := range p.Sides { // it is not built again, and keeps its number
+				e.sides.Pairs[i].Sides[side] = build.Package{Source: pkg.Source}
+			}
 		}
 	}
 	return nil
@@ -99,28 +102,28 @@ func (e *Experiment) blockCost(c *candidate) time.Duration {
 }
 
 // listGroup lists both sides, leaving out some names, and pairs their entries.
-func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []string) (*group, error) {
+func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, without []string) (*group, error) {
 	var sides [2]listing
 	for _, side := range []Side{B, A} {
-		pkg := p.sides[side]
-		functions, err := benchsource.Selected(pkg.benchmarks, t.Bench, e.Skip)
+		pkg := p.Sides[side]
+		functions, err := benchsource.Selected(pkg.Benchmarks, t.Bench, e.Skip)
 		switch {
-		case pkg.broken != nil:
-			if len(pkg.benchmarks) == 0 {
+		case pkg.Broken != nil:
+			if len(pkg.Benchmarks) == 0 {
 				functions = []string{""}
 			}
 			for _, name := range functions {
-				sides[side] = append(sides[side], entry{name: name, status: fails, reason: pkg.broken.Error()})
+				sides[side] = append(sides[side], entry{name: name, status: fails, reason: pkg.Broken.Error()})
 			}
 		case side == A && e.Base == "":
 			sides[A] = sides[B]
 		case len(functions) > 0:
-			r := e.runner(side, Benchmark{Package: p.path, CPUs: t.CPUs}, e.First[0])
-			q := query{t.Bench, e.Skip, functions, without, e.facts(p.path).units}
-			e.watched(p.path, func() { sides[side], err = r.list(ctx, q, e.budget) })
+			r := e.runner(side, Benchmark{Package: p.Path, CPUs: t.CPUs}, e.First[0])
+			q := query{t.Bench, e.Skip, functions, without, e.facts(p.Path).units}
+			sides[side], err = r.list(ctx, q, e.budget)
 			for i, x := range sides[side] {
 				if x.status == fails {
-					sides[side][i].reason = e.trees[side].name + ": " + x.reason + skipHint
+					sides[side][i].reason = e.sides.Trees[side].Name + ": " + x.reason + skipHint
 				}
 			}
 		}
@@ -128,8 +131,7 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p pair, without []
 			return nil, err
 		}
 	}
-	g := &group{t, p, match(Benchmark{Package: p.path, CPUs: t.CPUs}, sides)}
-	e.checkData(p)
+	g := &group{t, p, match(Benchmark{Package: p.Path, CPUs: t.CPUs}, sides)}
 	return g, cmp.Or(e.markMissingData(ctx, g), e.markRepairs(ctx, g))
 }
 
@@ -157,7 +159,7 @@ func match(b Benchmark, sides [2]listing) (all []*candidate) {
 
 // place puts a candidate into exactly one of the experiment's lists.
 func (e *Experiment) place(c *candidate) {
-	a, b, base := c.sides[A], c.sides[B], e.trees[A].name
+	a, b, base := c.sides[A], c.sides[B], e.sides.Trees[A].Name
 	report := func(v Verdict, reason string) {
 		e.unjudged = append(e.unjudged, Report{Benchmark: c.Benchmark, Verdict: v, Reason: reason})
 	}

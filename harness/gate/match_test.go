@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/benchout"
+	"xidlab/harness/gate/internal/build"
 )
 
 // Every pair of statuses has one outcome. The flags excuse only a missing benchmark.
@@ -21,7 +22,7 @@ func TestPlace(t *testing.T) {
 				if want == '-' {
 					continue
 				}
-				e := &Experiment{Options: Options{AllowNew: allow, AllowRemoved: allow}, trees: [2]*tree{{}, {}}}
+				e := &Experiment{Options: Options{AllowNew: allow, AllowRemoved: allow}, sides: &build.Sides{Trees: [2]*build.Tree{{}, {}}}}
 				e.place(&candidate{sides: [2]entry{{status: status(a)}, {status: status(b)}}})
 				got := strings.Repeat("C", len(e.Benchmarks)) + strings.Repeat("N", len(e.New)) + strings.Repeat("R", len(e.Removed)) + strings.Repeat("S", len(e.Skipped))
 				for _, r := range e.unjudged {
@@ -36,7 +37,7 @@ func TestPlace(t *testing.T) {
 }
 
 func TestMayBeNew(t *testing.T) {
-	e := &Experiment{Options: Options{MayBeNew: func(b Benchmark) bool { return b.Bench == "Allowed" }}, trees: [2]*tree{{}, {}}}
+	e := &Experiment{Options: Options{MayBeNew: func(b Benchmark) bool { return b.Bench == "Allowed" }}, sides: &build.Sides{Trees: [2]*build.Tree{{}, {}}}}
 	for _, name := range []string{"Allowed", "Other"} {
 		c := &candidate{sides: [2]entry{{status: absent}, {status: works}}}
 		c.Bench = name

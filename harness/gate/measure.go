@@ -20,7 +20,12 @@ func (e *Experiment) candidate(b Benchmark) *candidate {
 }
 
 func (e *Experiment) runner(side Side, b Benchmark, layout uint64) runner {
-	return runner{e.binary(side, b.Package, layout), e.cpus(b), b.CPUs, cmp.Or(e.Timeout, patience), e.Now, e.testArgs}
+	tree, dir := e.sides.Trees[side], e.sides.Pair(b.Package).Sides[side].Dir
+	return runner{
+		Binary: Binary{Path: e.sides.Binary(int(side), b.Package, layout), Dir: dir},
+		cpus:   e.cpus(b), procs: b.CPUs, timeout: cmp.Or(e.Timeout, patience), now: e.Now,
+		flags: e.sides.Args, env: tree.TestEnviron(dir), wrapper: tree.Wrapper(),
+	}
 }
 
 // sample runs n iterations of one side.
@@ -48,7 +53,7 @@ func (e *Experiment) blame(b *Subject, err error) error {
 	if !ok {
 		return err
 	}
-	side := e.trees[at.side].name
+	side := e.sides.Trees[at.side].Name
 	if failure, ok := errors.AsType[*failedError](err); ok && e.KeepGoing {
 		b.Error = side + ": " + failure.why + skipHint
 	}
@@ -70,7 +75,7 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 
 // link builds b's package in a link order, if Config.Prepare has not.
 func (e *Experiment) link(ctx context.Context, b *Subject, layout uint64) error {
-	return e.buildPackages(ctx, []uint64{layout}, func(p pair) bool { return p.path == b.Package })
+	return e.sides.Build(ctx, []uint64{layout}, false, func(pkg string) bool { return pkg == b.Package })
 }
 
 // count returns n, unless package testing chooses the iteration count.
@@ -120,7 +125,7 @@ func (e *Experiment) disturbance(b *Subject, used footprint) string {
 func (e *Experiment) Config() *Config {
 	return &Config{
 		Rule: e.Rule, Seed: e.Seed, Layouts: e.First, Confirm: e.Confirm,
-		Slice: e.measure, Prepare: func(ctx context.Context) error { return e.build(ctx, e.Confirm) },
+		Slice: e.measure, Prepare: func(ctx context.Context) error { return e.sides.Build(ctx, e.Confirm, false, everyPackage) },
 		Now: e.Now,
 
 		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,

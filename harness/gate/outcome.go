@@ -95,7 +95,7 @@ func (b *Report) words() string {
 		parts = append(parts, b.Reason)
 	}
 	if b.Identical {
-		return "identical binaries and data: timed once"
+		return "identical binaries, and a few samples agree"
 	}
 	for _, e := range b.Exact {
 		switch {

@@ -9,8 +9,14 @@ import (
 	"slices"
 	"time"
 
-	"xidlab/internal/fileuse"
+	"xidlab/harness/gate/internal/build"
+	"xidlab/harness/gate/internal/checkout"
+	"xidlab/harness/gate/internal/host"
 )
+
+// An EnvironmentError reports that this machine lacks something that the gate needs, or does not
+// permit an action. Its field Err holds the cause.
+type EnvironmentError = host.Error
 
 // A Target selects benchmarks.
 type Target struct {
@@ -67,7 +73,8 @@ type Options struct {
 
 	// Long is the duration of the samples that check each verdict, see [LongSamples]; 0: none.
 	Long time.Duration
-	// Identity passes a package's benchmarks after one sample if its binaries and data are equal.
+	// Identity shortens the measurement of a package whose binaries and testdata folders are equal,
+	// as long as the samples of both sides agree.
 	// It has no effect without Base.
 	Identity bool
 	// Better gives custom metrics a direction, by unit. It overrides the benchmarks' Unit lines.
@@ -81,7 +88,7 @@ type Options struct {
 // An Experiment holds the builds of both sides and the benchmarks that both have.
 type Experiment struct {
 	Options
-	Work       string // the folder that holds the binaries, the checkout of the base, and the state file
+	Work       string // the folder that holds the state file
 	Commit     string // the base commit
 	Dirty      int    // number of uncommitted files in the working tree
 	Unchanged  bool   // the working tree equals the base
@@ -97,12 +104,10 @@ type Experiment struct {
 	// without reporting them. Allocation counts are omitted for those benchmarks.
 	Slow map[string]int
 
-	repo     *repo
-	trees    [2]*tree
-	packages []pair
-	unlock   func()
+	base   *checkout.Base // nil without Options.Base
+	sides  *build.Sides
+	unlock func()
 
-	built      map[string]bool // paths of binaries
 	candidates map[Benchmark]*candidate
 	unjudged   []Report // outcomes that need no blocks
 	newNanos   map[string]float64
@@ -110,10 +115,6 @@ type Experiment struct {
 	advised    time.Duration // the budget that a note has named
 
 	packageFacts map[string]*packageFacts
-	watcher      *fileuse.Watcher // during the listing, or nil
-	watchError   error
-	testArgs     []string // those of GOFLAGS, and TestArgs
-	ignored      []string // see ignoredFiles
 	injection    injection
 }
 
@@ -124,39 +125,25 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
-	e = &Experiment{Options: o, built: map[string]bool{}, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}}
+	e = &Experiment{Options: o, budget: &budget{total: o.Budget, began: o.Now(), now: o.Now}}
 	defer func() {
 		if err != nil {
 			// What an interrupted run has left is as good as it was.
-			e.Close(e.unlock != nil && exists(e.StatePath()))
+			e.Close(e.unlock != nil && host.Exists(e.StatePath()))
 			e = nil
 		}
 	}()
-	if o.Base == "" {
-		if e.Work, err = os.MkdirTemp("", "xbench-gate-*"); err != nil {
-			return e, &EnvironmentError{err}
-		}
-		if e.trees[B], _, err = workingTree(ctx, o.Dir); err != nil {
-			return e, err
-		}
-		e.trees[A] = e.trees[B]
-	} else if err := e.openBase(ctx); err != nil {
-		return e, err
-	}
 	e.layouts()
-	if err := os.MkdirAll(e.bin(), 0o777); err != nil {
-		return e, &EnvironmentError{err}
-	}
-	if err := e.findPackages(ctx); err != nil {
+	if err := e.prepareSides(ctx); err != nil {
 		return e, err
 	}
 	if err := e.dropUnselected(); err != nil {
 		return e, err
 	}
-	if err := e.build(ctx, e.First[:1]); err != nil {
+	if err := e.sides.Build(ctx, e.First[:1], e.KeepGoing, everyPackage); err != nil {
 		return e, err
 	}
-	if err := e.markEqualBinaries(ctx); err != nil {
+	if err := e.markIdentical(ctx); err != nil {
 		return e, err
 	}
 	e.budget.building.Store(int64(e.budget.spent()))
@@ -168,8 +155,8 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 		return e, err
 	}
 	listed := e.budget.spent()
-	err = e.buildPackages(ctx, e.First[1:], func(p pair) bool {
-		return !e.facts(p.path).identical && slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == p.path && e.affordable(e.blockCost(e.candidate(b))) })
+	err = e.sides.Build(ctx, e.First[1:], false, func(pkg string) bool {
+		return !e.facts(pkg).identical && slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == pkg && e.affordable(e.blockCost(e.candidate(b))) })
 	})
 	e.budget.building.Add(int64(e.budget.spent() - listed))
 	return e, err
@@ -185,27 +172,23 @@ func (e *Experiment) note(text string) {
 	}
 }
 
-// Close releases the experiment's resources. If keep is true, it keeps the files that a later run
-// needs to resume.
+// Close releases the experiment's resources. If keep is true, it keeps the state file, from which a
+// later run resumes.
 func (e *Experiment) Close(keep bool) (err error) {
-	defer func() {
-		err = errors.Join(err, e.trees[A].removeAlias())
-		if e.unlock != nil {
-			e.unlock()
-		}
-	}()
 	if e.Base == "" {
-		if e.Work == "" {
-			return nil
-		}
 		return os.RemoveAll(e.Work)
 	}
-	if keep || e.Work == "" || e.unlock == nil {
+	if e.unlock == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), time.Minute) // after an interruption too
-	defer cancel()
-	return errors.Join(e.repo.remove(ctx, filepath.Join(e.Work, "base")), os.RemoveAll(e.bin()), remove(e.StatePath()))
+	defer e.unlock()
+	if e.base != nil {
+		err = e.base.Remove()
+	}
+	if keep {
+		return err
+	}
+	return errors.Join(err, remove(e.StatePath()))
 }
 
 func remove(file string) error {
@@ -218,19 +201,17 @@ func remove(file string) error {
 // FindState returns the path of the state file for the working tree that contains the folder. The file
 // need not exist.
 func FindState(ctx context.Context, dir string) (string, error) {
-	r, err := findRepo(ctx, dir)
+	r, err := checkout.Find(ctx, dir)
 	if err != nil {
 		return "", err
 	}
-	return filepath.Join(r.dir, workFolder, stateFile), nil
+	return filepath.Join(r.GitDir, workFolder, stateFile), nil
 }
 
 const workFolder, stateFile = "xbench-gate", "state.json"
 
 // StatePath returns the path of the run's state file.
 func (e *Experiment) StatePath() string { return filepath.Join(e.Work, stateFile) }
-
-func (e *Experiment) bin() string { return filepath.Join(e.Work, "bin") }
 
 // layouts draws link orders.
 func (e *Experiment) layouts() {

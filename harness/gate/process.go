@@ -5,14 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
 	"os/exec"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"xidlab/harness/gate/internal/benchout"
+	"xidlab/harness/gate/internal/host"
 )
 
 // A runner starts processes of one test binary.
@@ -23,6 +22,8 @@ type runner struct {
 	timeout time.Duration
 	now     func() time.Time
 	flags   []string // the user's test flags
+	env     []string // nil: that of this process
+	wrapper []string // the command that runs the binary, if any
 }
 
 // A failedError is a failure of the code under test, as opposed to the gate or the machine.
@@ -54,11 +55,13 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	defer cancel(nil)
 	procs := strconv.Itoa(r.procs)
 	stdout, stderr, flush := out.Writers()
-	cmd := exec.CommandContext(ctx, r.Path, slices.Concat([]string{"-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)...)
+	args = slices.Concat(r.wrapper, []string{r.Path, "-test.run=^$", "-test.benchmem", "-test.cpu=" + procs, "-test.timeout=0"}, args, r.flags)
+	cmd := exec.CommandContext(ctx, args[0], args[1:]...)
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.Dir, r.env, stdout, stderr
 	// -test.cpu alone takes effect after package initialization and TestMain.
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = r.Dir, append(environment(), "GOMAXPROCS="+procs), stdout, stderr
+	cmd.Env = append(cmd.Environ(), "GOMAXPROCS="+procs)
 	cmd.WaitDelay = time.Second
-	apart(cmd)
+	host.Detach(cmd)
 	before, began := readCounters(r.cpus), r.now()
 	if err := start(cmd, r.cpus); err != nil {
 		return used, err
@@ -78,7 +81,7 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 	used.RunDelay, used.CoRun = await(cmd.Process.Pid), Unknown
 	err = cmd.Wait()
 	if cmd.ProcessState == nil {
-		return used, &EnvironmentError{err}
+		return used, &EnvironmentError{Err: err}
 	}
 	used.wall = r.now().Sub(began)
 	used.Steal, used.load = readCounters(r.cpus).since(before, cmd.ProcessState.UserTime()+cmd.ProcessState.SystemTime())
@@ -90,13 +93,6 @@ func (r runner) run(ctx context.Context, out *benchout.Transcript, watch func() 
 		return used, &failedError{why: out.Cause(cmd.ProcessState.ExitCode(), err.Error())}
 	}
 	return used, nil
-}
-
-// environment is the same for both sides: PWD would tell them apart.
-func environment() []string {
-	return slices.DeleteFunc(os.Environ(), func(s string) bool {
-		return strings.HasPrefix(s, "PWD=") || strings.HasPrefix(s, "GOMAXPROCS=")
-	})
 }
 
 // A measurement is the result of one process that ran one benchmark.
@@ -133,7 +129,7 @@ func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args 
 	case out.Result == nil:
 		return measurement{}, errNoResult
 	case !(out.Result["ns/op"] > 0) || math.IsInf(out.Result["ns/op"], 0):
-		return measurement{}, errNoTime
+		return measurement{sliceOf(out.Result), used}, errNoTime
 	}
 	if share, ok := out.Result["co-run"]; ok && share >= 0 && share <= 1 {
 		used.CoRun = share

@@ -122,7 +122,7 @@ func (e *Experiment) profile(ctx context.Context, b *Subject, plan profilePlan, 
 		}
 		located := map[string]string{}
 		for _, f := range p.Function {
-			located[f.Filename] = e.locate(Side(side), f.Filename)
+			located[f.Filename] = e.sides.Trees[side].Locate(f.Filename)
 		}
 		sides[side] = profdiff.Side{Profile: p, Locate: func(file string) string { return located[file] }}
 	}
@@ -138,7 +138,7 @@ func (e *Experiment) profile(ctx context.Context, b *Subject, plan profilePlan, 
 
 // takeProfiles runs the sides in turns, and merges the runs of each.
 func (e *Experiment) takeProfiles(ctx context.Context, b *Subject, plan profilePlan) (merged [2]*profile.Profile, err error) {
-	file := filepath.Join(e.bin(), "profile")
+	file := filepath.Join(e.sides.Scratch, "profile")
 	args := append([]string{"-test." + plan.kind + "profile=" + file}, plan.args...)
 	var runs [2][]*profile.Profile
 	for i := range 2 * plan.runs {

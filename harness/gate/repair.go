@@ -2,12 +2,15 @@ package gate
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/internal/format"
 )
 
 var compilerError = regexp.MustCompile(`does not build: \S+\.go:\d+:\d+: `)
@@ -16,26 +19,24 @@ var compilerError = regexp.MustCompile(`does not build: \S+\.go:\d+:\d+: `)
 // not if the base's checkout may be incomplete: every later change would then pass unmeasured. In
 // that case it returns advice to append to the failure.
 func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure string) (advice string, err error) {
-	if e.Base == "" || e.trees[A].hint != "" {
+	if e.Base == "" || e.sides.Trees[A].Hint != "" {
 		return "", nil
 	}
-	p, f := e.packages[slices.IndexFunc(e.packages, func(p pair) bool { return p.path == c.Package })], e.facts(c.Package)
-	unbuilt := p.sides[A].broken != nil
-	if f.identical || e.Unchanged || unbuilt && (!compilerError.MatchString(failure) || p.sides[A].unloaded) {
+	p := e.sides.Pair(c.Package)
+	unbuilt := p.Sides[A].Broken != nil
+	if e.Unchanged || unbuilt && (!compilerError.MatchString(failure) || p.Sides[A].Unloaded) {
 		return "", nil
 	}
-	ignored, err := e.ignoredFiles(ctx)
-	if err != nil {
-		return "", err
-	}
-	dir := e.inRepository(B, p.sides[B].dir)
-	for _, file := range ignored {
-		name, in := path.Base(file), path.Dir(file)
-		source := f.linked[in] && (unbuilt || path.Ext(file) == ".go") && name[0] != '.'
-		data := in == dir && name[0] != '.' || strings.HasPrefix(file, path.Join(dir, "testdata")+"/") || slices.Contains(f.opened, file)
-		if source || data || path.Ext(name) != "" && strings.Contains(failure, name) {
-			return "; the base lacks " + file + ", which git ignores: create it with -setup", nil
+	if e.facts(c.Package).identical { // only other data can have repaired it
+		changed, err := e.base.Repo.Changed(ctx, e.Commit)
+		if err != nil || !slices.ContainsFunc(changed, func(file string) bool { return path.Ext(file) != ".go" && path.Ext(file) != ".md" }) {
+			return "", err
 		}
+	}
+	if file, err := e.lackedFile(ctx, c.Benchmark, failure); err != nil {
+		return "", err
+	} else if file != "" {
+		return "; the base lacks " + file + ", which git ignores: create it with -setup", nil
 	}
 	if !e.AllowNew {
 		return "; if the change repairs it, add -allow-new", nil
@@ -43,6 +44,36 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 	c.repaired = true
 	e.note(fmt.Sprintf("%s counts as new, because the change repairs it (%s)", function(c.Bench), strings.TrimSuffix(failure, skipHint)))
 	return "", nil
+}
+
+// lackedFile returns a git-ignored file that may be the cause of a failure on the base, or "". If no
+// such file is near the package, it runs the base again with all of them.
+func (e *Experiment) lackedFile(ctx context.Context, b Benchmark, failure string) (string, error) {
+	ignored, err := e.base.Ignored(ctx)
+	if err != nil {
+		return "", err
+	}
+	p := e.sides.Pair(b.Package)
+	dir, unbuilt := e.sides.Trees[B].InRepository(p.Sides[B].Dir), p.Sides[A].Broken != nil
+	for _, file := range ignored {
+		name, in := path.Base(file), path.Dir(file)
+		source := p.Linked[in] && (unbuilt || path.Ext(file) == ".go") && name[0] != '.'
+		data := in == dir && name[0] != '.' || strings.HasPrefix(file, path.Join(dir, "testdata")+"/")
+		if source || data || path.Ext(name) != "" && strings.Contains(failure, name) {
+			return file, nil
+		}
+	}
+	if unbuilt {
+		return "", nil
+	}
+	var again error
+	linked, err := e.base.WithIgnored(ctx, func() {
+		_, again = ramp(e.sampler(ctx, &Subject{Benchmark: b}, A, 0), e.Slice, mostIterations)
+	})
+	if _, fails := errors.AsType[*failedError](again); err != nil || len(linked) == 0 || fails && again != errNoTime {
+		return "", err
+	}
+	return format.First(linked, 3), ctx.Err()
 }
 
 // markRepairs applies markRepaired to the failures of a listing.

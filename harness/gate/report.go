@@ -149,7 +149,7 @@ func (r *Result) explanation() string {
 		return "No benchmark was measured on both sides."
 	}
 	if !slices.ContainsFunc(r.Benchmarks, func(b Report) bool { return b.Verdict != Error && !b.Identical }) {
-		return "Equal binaries with equal data cannot differ; -measure-identical measures them in full."
+		return "The binaries are equal, and a few short samples of each side agree; -measure-identical measures them in full."
 	}
 	return fmt.Sprintf("FAIL needs an e-value (strength of evidence) of %.4g for \"slower\", a change of at least %s, and a confirming second measurement; PASS needs an e-value of 20 for \"not slower by %s\".",
 		r.Rule.perTest(0, r.Long > 0).FailAt(), signed(r.Rule.Threshold), format.Percent(2*r.Rule.Threshold))

@@ -74,6 +74,9 @@ func (e *Experiment) Result(s *State) *Result {
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
 	r := e.Rule.final(b, e.AllocTolerance)
+	if e.candidate(b.Benchmark).contradicts {
+		r.Notes = append(r.Notes, contradictsIdentity)
+	}
 	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {
 		return r
 	}

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/harness/gate/internal/host"
+	"xidlab/harness/gate/internal/repotest"
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
 )
@@ -25,23 +27,9 @@ func scratch(t *testing.T) (dir string) {
 	if err := os.CopyFS(dir, os.DirFS("testdata/scratch")); err != nil {
 		t.Fatal(err)
 	}
-	inGit(t, dir, "init", "-q", "-b", "main")
-	commit(t, dir)
+	repotest.Git(t, dir, "init", "-q", "-b", "main")
+	repotest.Commit(t, dir)
 	return dir
-}
-
-func inGit(t *testing.T, dir string, args ...string) {
-	t.Helper()
-	args = append([]string{"-C", dir, "-c", "user.name=x", "-c", "user.email=x@example.com", "-c", "commit.gpgsign=false"}, args...)
-	if out, err := exec.CommandContext(t.Context(), "git", args...).CombinedOutput(); err != nil {
-		t.Fatalf("git %v: %v\n%s", args, err, out)
-	}
-}
-
-func commit(t *testing.T, dir string) {
-	t.Helper()
-	inGit(t, dir, "add", "-A")
-	inGit(t, dir, "commit", "-q", "-m", "x")
 }
 
 // edit replaces a text that stands once in the file.
@@ -127,7 +115,7 @@ func TestExperiment(t *testing.T) {
 	if bytes[A] != 1048 || bytes[B] <= bytes[A] {
 		t.Errorf("%v bytes per Reverse; want 1024 and a header of the base, and more", bytes)
 	}
-	if a, b := e.binary(A, e.packages[0].path, 1).Path, e.binary(B, e.packages[0].path, 4e9).Path; len(a) != len(b) {
+	if a, b := e.sides.Binary(int(A), e.sides.Pairs[0].Path, 1), e.sides.Binary(int(B), e.sides.Pairs[0].Path, 4e9); len(a) != len(b) {
 		t.Errorf("the paths %s and %s are not equally long", a, b)
 	}
 	if _, err := Open(t.Context(), options(dir)); err == nil || !strings.Contains(err.Error(), "another xbench gate") {
@@ -136,9 +124,8 @@ func TestExperiment(t *testing.T) {
 	if err := e.Close(false); err != nil {
 		t.Fatal(err)
 	}
-	left, err := git(t.Context(), dir, "worktree", "list")
-	if err != nil || strings.Contains(left, "\n") {
-		t.Errorf("%v; left behind: %s", err, left)
+	if left := repotest.Git(t, dir, "worktree", "list"); strings.Contains(left, "\n") || host.Exists(e.base.Top) || host.Exists(e.sides.Scratch) {
+		t.Errorf("%s is left behind, or one of %s", e.base.Top, left)
 	}
 }
 
@@ -154,7 +141,7 @@ func TestEqualSides(t *testing.T) {
 	}
 	seen := map[string]bool{}
 	for _, layout := range e.First {
-		a, b := testfile.Read(t, e.binary(A, e.packages[0].path, layout).Path), testfile.Read(t, e.binary(B, e.packages[0].path, layout).Path)
+		a, b := testfile.Read(t, e.sides.Binary(int(A), e.sides.Pairs[0].Path, layout)), testfile.Read(t, e.sides.Binary(int(B), e.sides.Pairs[0].Path, layout))
 		if a != b || seen[a] {
 			t.Errorf("link order %d: equal %v, as another one %v", layout, a == b, seen[a])
 		}
@@ -162,30 +149,6 @@ func TestEqualSides(t *testing.T) {
 		if slices.Contains(e.Confirm, layout) {
 			t.Errorf("link order %d is that of a confirmation too", layout)
 		}
-	}
-}
-
-// TestBase: a branch is compared with the commit where it began, whatever has happened
-// since to what it began from.
-func TestBase(t *testing.T) {
-	dir := scratch(t)
-	began, err := git(t.Context(), dir, "rev-parse", "HEAD")
-	if err != nil {
-		t.Fatal(err)
-	}
-	inGit(t, dir, "checkout", "-q", "-b", "branch")
-	testfile.Write(t, filepath.Join(dir, "branch.txt"), "")
-	commit(t, dir)
-	inGit(t, dir, "checkout", "-q", "main")
-	testfile.Write(t, filepath.Join(dir, "main.txt"), "")
-	commit(t, dir)
-	inGit(t, dir, "checkout", "-q", "branch")
-	r, err := findRepo(t.Context(), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got, err := r.base(t.Context(), "main"); got != began || err != nil {
-		t.Errorf("%s, %v; want %s", got, err, began)
 	}
 }
 
@@ -239,7 +202,7 @@ func TestRefusals(t *testing.T) {
 	}{
 		{"a base that does not build", func(t *testing.T, dir string, o *Options) {
 			edit(t, work(dir), "return sum", "return summ")
-			commit(t, dir)
+			repotest.Commit(t, dir)
 			edit(t, work(dir), "return summ", "return sum")
 		}, false, "the base .* does not build: .*undefined: summ"},
 		{"a working tree that does not build", func(t *testing.T, dir string, o *Options) {
@@ -258,7 +221,7 @@ func TestRefusals(t *testing.T) {
 		}, false, "New: the benchmark is in the working tree, but not in the base .*-allow-new"},
 		{"a package that is gone", func(t *testing.T, dir string, o *Options) {
 			testfile.Write(t, filepath.Join(dir, "sub/x_test.go"), "package sub\nimport \"testing\"\nfunc BenchmarkX(b *testing.B) {}\n")
-			commit(t, dir)
+			repotest.Commit(t, dir)
 			os.RemoveAll(filepath.Join(dir, "sub"))
 		}, false, "X: the benchmark is in the base"},
 		{"a benchmark that fails", func(t *testing.T, dir string, o *Options) {
@@ -272,20 +235,20 @@ func TestRefusals(t *testing.T) {
 		}, false, "Sum/size=1000: the benchmark is skipped at run time in the working tree, but not in the base"},
 		{"a benchmark that is not skipped any more", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
-			commit(t, dir)
+			repotest.Commit(t, dir)
 			edit(t, tests(dir), `b.Skip("no paper"); total := 0`, "total := 0")
 		}, false, `Sum/size=1000: the benchmark is skipped at run time in the base .*\(no paper\)`},
 		{"nothing but what is skipped", func(t *testing.T, dir string, o *Options) {
 			edit(t, tests(dir), "total := 0", `b.Skip("no paper"); total := 0`)
-			commit(t, dir)
+			repotest.Commit(t, dir)
 			o.Targets[0].Bench = "Sum"
 		}, false, "no benchmark present on both sides matches Sum, except 1 that are skipped at run time, such as Sum/size=1000"},
 		{"nothing that matches", func(t *testing.T, dir string, o *Options) { o.Targets[0].Bench = "Nothing" }, false, "no benchmark present on both sides matches Nothing"},
 		{"no such commit", func(t *testing.T, dir string, o *Options) { o.Base = "nowhere" }, false, `there is no commit "nowhere"`},
 		{"a history of its own", func(t *testing.T, dir string, o *Options) {
-			inGit(t, dir, "checkout", "-q", "--orphan", "other")
+			repotest.Git(t, dir, "checkout", "-q", "--orphan", "other")
 			testfile.Write(t, filepath.Join(dir, "other.txt"), "")
-			commit(t, dir)
+			repotest.Commit(t, dir)
 			o.Base = "main"
 		}, false, "main and HEAD have no commit in common"},
 		{"no repository", func(t *testing.T, dir string, o *Options) { os.RemoveAll(filepath.Join(dir, ".git")) }, false, "is not in a git repository"},
@@ -370,7 +333,7 @@ func BenchmarkParts(b *testing.B) {
 	b.Run("rest", func(b *testing.B) { for b.Loop() { sink = Reverse(text) } })
 }
 `)
-	commit(t, dir)
+	repotest.Commit(t, dir)
 	testfile.Write(t, filepath.Join(dir, "skip_test.go"), "\n"+testfile.Read(t, filepath.Join(dir, "skip_test.go"))) // another line
 	o := options(dir)
 	o.Targets = append(o.Targets, o.Targets[0])
@@ -405,7 +368,7 @@ import "testing"
 func BenchmarkZero(b *testing.B) { b.ReportMetric(200/max(float64(b.N), 1e9), "ns/op") } // as an empty one does
 func BenchmarkOther(b *testing.B) { for b.Loop() { sink = Reverse(text) }; b.ReportMetric(0, "ns/op") }
 `)
-	commit(t, dir)
+	repotest.Commit(t, dir)
 	e := mustOpen(t, options(dir))
 	s := mustStart(t, e)
 	cfg := e.Config()
@@ -450,7 +413,7 @@ func TestSame(t *testing.T) {
 	sub := filepath.Join(dir, "ruler")
 	old := filepath.Join(sub, "old.go")
 	testfile.Write(t, old, "package ruler\nvar _ = gone\n")
-	commit(t, dir)
+	repotest.Commit(t, dir)
 	os.Remove(old) // on both sides, or the base does not build
 	testfile.Write(t, filepath.Join(sub, "ruler_test.go"), "package ruler\nimport (\"testing\"; scratch \"example.com/scratch\")\nfunc BenchmarkRuler(b *testing.B) { for b.Loop() { scratch.Sum(nil) } }\n")
 	o := options(dir)
@@ -460,71 +423,6 @@ func TestSame(t *testing.T) {
 	if len(e.Benchmarks) != 1 {
 		t.Errorf("%v; want the one that only the working tree has", e.Benchmarks)
 	}
-}
-
-// TestOtherWorkingTrees: a working tree whose folder is not there now, as on another
-// disk, is none of ours.
-func TestOtherWorkingTrees(t *testing.T) {
-	dir := scratch(t)
-	other := filepath.Join(t.TempDir(), "other")
-	inGit(t, dir, "worktree", "add", "-q", other)
-	if err := os.Rename(other, other+".away"); err != nil {
-		t.Fatal(err)
-	}
-	r, base := checkedOut(t, dir)
-	// As when the last gate was killed: the folder is gone, git does not know.
-	if err := os.RemoveAll(base); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.checkOut(t.Context(), base, "HEAD", nil); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.remove(t.Context(), base); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.Rename(other+".away", other); err != nil {
-		t.Fatal(err)
-	}
-	inGit(t, other, "status")
-	list, err := git(t.Context(), dir, "worktree", "list")
-	if err != nil || strings.Contains(list, base) || exists(base) {
-		t.Errorf("%v; the base is left in %s", err, list)
-	}
-}
-
-// TestIndexOfHook: in a hook git names the index of the commit that is being made.
-// The base is not written into it.
-func TestIndexOfHook(t *testing.T) {
-	dir := scratch(t)
-	index := filepath.Join(t.TempDir(), "index")
-	t.Setenv("GIT_INDEX_FILE", index)
-	testfile.Write(t, filepath.Join(dir, "new.txt"), "x")
-	inGit(t, dir, "add", "new.txt")
-	before := testfile.Read(t, index)
-	// It may name its folder too, which is no reason to take another top.
-	t.Setenv("GIT_DIR", filepath.Join(dir, ".git"))
-	os.Mkdir(filepath.Join(dir, "sub"), 0o777)
-	if r, err := findRepo(t.Context(), filepath.Join(dir, "sub")); err != nil || r.at != "sub"+string(filepath.Separator) {
-		t.Errorf("%+v, %v", r, err)
-	}
-	checkedOut(t, dir)
-	if after, err := os.ReadFile(index); err != nil || string(after) != before {
-		t.Errorf("%v: the index was changed", err)
-	}
-}
-
-// checkedOut checks HEAD out below the folder of git.
-func checkedOut(t *testing.T, dir string) (r *repo, base string) {
-	t.Helper()
-	r, err := findRepo(t.Context(), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	base = filepath.Join(r.dir, "base")
-	if err := r.checkOut(t.Context(), base, "HEAD", nil); err != nil {
-		t.Fatal(err)
-	}
-	return r, base
 }
 
 // TestStateSurvives: what an interrupted run has left is there still after one that
@@ -538,67 +436,33 @@ func TestStateSurvives(t *testing.T) {
 	if _, err := open(t, o); err == nil {
 		t.Fatal("no error")
 	}
-	if !exists(filepath.Join(work, stateFile)) {
+	if !host.Exists(filepath.Join(work, stateFile)) {
 		t.Error("the state is gone")
-	}
-}
-
-// TestWorkspace: the base has the workspace of its own sources, wherever that of the
-// working tree is.
-func TestWorkspace(t *testing.T) {
-	root := t.TempDir()
-	top, base := filepath.Join(root, "tree"), filepath.Join(root, "tree/.git/base")
-	for _, c := range []struct {
-		name, workspace string   // of the working tree, below root
-		files           []string // workspaces that are there, below root
-		want            string   // below base; "off"; or of the error
-	}{
-		{"none", "", nil, "off"},
-		{"at the top", "tree/go.work", []string{"tree/go.work", "tree/.git/base/go.work"}, "go.work"},
-		{"between", "tree/m/go.work", []string{"tree/go.work", "tree/m/go.work", "tree/.git/base/go.work", "tree/.git/base/m/go.work"}, "m/go.work"},
-		{"new", "tree/go.work", []string{"tree/go.work"}, "off"},
-		{"gone", "", []string{"tree/.git/base/go.work"}, "go.work"},
-		{"switched off", "off", []string{"tree/go.work", "tree/.git/base/go.work"}, "off"},
-		{"asked for", "tree/ci/go.work", []string{"tree/go.work", "tree/ci/go.work", "tree/.git/base/go.work"}, "ci/go.work"},
-		{"of a parent", "go.work", []string{"go.work", "tree/.git/base/go.work"}, "is outside the repository.*GOWORK=off"},
-	} {
-		if err := errors.Join(os.RemoveAll(root), os.MkdirAll(filepath.Join(base, "m/p"), 0o777), os.MkdirAll(filepath.Join(top, "m/p"), 0o777)); err != nil {
-			t.Fatal(err)
-		}
-		for _, f := range c.files {
-			testfile.Write(t, filepath.Join(root, f), "go 1.24\n")
-		}
-		workspace := c.workspace
-		if strings.HasSuffix(workspace, "go.work") {
-			workspace = filepath.Join(root, workspace)
-		}
-		got, err := baseWorkspace(workspace, top, filepath.Join(top, "m/p"), base, filepath.Join(base, "m/p"))
-		if at, relErr := filepath.Rel(base, got); relErr == nil {
-			got = filepath.ToSlash(at)
-		}
-		if err != nil && !regexp.MustCompile(c.want).MatchString(err.Error()) || err == nil && got != c.want {
-			t.Errorf("%s: %s, %v; want %s", c.name, got, err, c.want)
-		}
 	}
 }
 
 // TestKey: with other test data, another base or another collector it is another
 // experiment, though the binaries are the same.
 func TestKey(t *testing.T) {
-	sides := [2]testPackage{{path: "p", dir: t.TempDir()}, {path: "p", dir: t.TempDir()}}
-	e := &Experiment{Work: t.TempDir(), Commit: "1", First: []uint64{1}, packages: []pair{{"p", sides}}}
-	for _, side := range []Side{A, B} {
-		testfile.Write(t, e.binary(side, "p", 1).Path, "binary")
+	dir := scratch(t)
+	e := &Experiment{Options: options(dir), First: []uint64{1}}
+	defer e.Close(false)
+	if err := e.prepareSides(t.Context()); err != nil {
+		t.Fatal(err)
 	}
+	binary := func(side Side) string { return e.sides.Binary(int(side), e.sides.Pairs[0].Path, 1) }
+	testfile.Write(t, binary(A), "binary")
+	testfile.Write(t, binary(B), "binary")
 	seen := map[string]string{}
 	for _, c := range []struct {
 		name   string
 		change func()
 	}{
 		{"as it is", func() {}},
-		{"binary", func() { testfile.Write(t, e.binary(B, "p", 1).Path, "another") }},
+		{"binary", func() { testfile.Write(t, binary(B), "another") }},
+		{"tool", func() { testfile.Write(t, filepath.Join(e.sides.Scratch, "work/tools/x"), "") }},
 		{"base", func() { e.Commit = "2" }},
-		{"disturbed", func() { e.Disturbed = true }},
+		{"disturbed", func() { e.Disturbed = false }},
 		{"slice", func() { e.Slice = time.Second }},
 		{"CPUs", func() { e.CPUs = []int{1} }},
 		{"rule", func() { e.Rule.Threshold = 0.1 }},
@@ -606,9 +470,9 @@ func TestKey(t *testing.T) {
 		{"benchmarks", func() { e.Benchmarks = []Benchmark{{Bench: "BenchmarkX"}} }},
 		{"environment", func() { t.Setenv("GOGC", "17") }},
 		{"test data", func() {
-			testfile.Write(t, filepath.Join(sides[B].dir, "testdata/x"), "1")
+			testfile.Write(t, filepath.Join(dir, "testdata/x"), "1")
 		}},
-		{"test data changed", func() { testfile.Write(t, filepath.Join(sides[B].dir, "testdata/x"), "2") }},
+		{"test data changed", func() { testfile.Write(t, filepath.Join(dir, "testdata/x"), "2") }},
 	} {
 		c.change()
 		key, err := e.Key()

@@ -112,7 +112,7 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 		return nil, err
 	}
 	defer out.Close()
-	if err := e.build(ctx, e.Confirm); err != nil {
+	if err := e.sides.Build(ctx, e.Confirm, false, everyPackage); err != nil {
 		return records, err
 	}
 	start, err := e.Start(ctx)
@@ -140,7 +140,7 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 			return records, err
 		}
 		if err := json.NewEncoder(out).Encode(r); err != nil {
-			return records, &EnvironmentError{err}
+			return records, &EnvironmentError{Err: err}
 		}
 		records = append(records, *r)
 		if t.Progress != nil {
@@ -155,14 +155,13 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 // beside the time of a slice, several times.
 func (e *Experiment) more(ctx context.Context, b *Subject, share float64) (int, error) {
 	const times = 7
-	base := e.binary(A, b.Package, e.First[0])
 	n := [2]int{b.Iterations, b.Iterations + max(b.Iterations/2, 1)}
 	var took [2][]float64
 	for range times {
 		for k := range n {
-			s, err := base.Slice(ctx, b.Benchmark, e.cpus(b.Benchmark), n[k], b.Usual, e.Slice)
+			s, err := e.sample(ctx, b, A, e.First[0], n[k])
 			if err != nil {
-				return 0, err
+				return 0, fmt.Errorf("%v: %w", b.Benchmark, err)
 			}
 			took[k] = append(took[k], s.Nanoseconds*float64(n[k]))
 		}
@@ -233,7 +232,7 @@ func (t *SelfTest) open() (out io.WriteCloser, records []Record, err error) {
 		err = json.NewEncoder(f).Encode(t.Header)
 	}
 	if err != nil {
-		return nil, nil, &EnvironmentError{err}
+		return nil, nil, &EnvironmentError{Err: err}
 	}
 	return f, records, nil
 }
@@ -249,7 +248,7 @@ func ReadSelfTest(file string) (Header, []Record, error) {
 func readRecords(file string) (h Header, records []Record, whole int, err error) {
 	data, err := os.ReadFile(file)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return h, nil, 0, &EnvironmentError{err}
+		return h, nil, 0, &EnvironmentError{Err: err}
 	}
 	whole = bytes.LastIndexByte(data, '\n') + 1
 	lines := bufio.NewScanner(bytes.NewReader(data[:whole]))
@@ -277,7 +276,7 @@ func SelfTestSeed(file string) (seed uint64, ok bool, err error) {
 		return 0, false, nil
 	}
 	if err != nil {
-		return 0, false, &EnvironmentError{err}
+		return 0, false, &EnvironmentError{Err: err}
 	}
 	defer f.Close()
 	var h Header

@@ -15,7 +15,7 @@ func (s *State) Save(file string) error {
 		err = atomicfile.Write(file, data)
 	}
 	if err != nil {
-		return &EnvironmentError{err}
+		return &EnvironmentError{Err: err}
 	}
 	return nil
 }
@@ -28,7 +28,7 @@ func LoadState(file string) (*State, error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, &EnvironmentError{err}
+		return nil, &EnvironmentError{Err: err}
 	}
 	var s State
 	if json.Unmarshal(data, &s) != nil || s.Schema != StateSchema || len(s.Subjects) == 0 {

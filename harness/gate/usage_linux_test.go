@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/pin"
 )
 
@@ -70,7 +71,7 @@ func TestAwaitEndsChildren(t *testing.T) {
 	var out strings.Builder
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "(sleep 300; echo survived) &")
 	cmd.Stdout = &out
-	apart(cmd)
+	host.Detach(cmd)
 	if err := start(cmd, nil); err != nil {
 		t.Fatal(err)
 	}

@@ -23,7 +23,7 @@ type Report struct {
 
 	Long      LongReport `json:"long,omitzero"`
 	Metrics   []Metric   `json:"metrics,omitempty"`
-	Identical bool       `json:"identical,omitempty"` // it passes because binaries and data are equal; its figures are of one sample
+	Identical bool       `json:"identical,omitempty"` // it passes because the binaries are equal and a few samples agree; its figures are of the median sample
 	Accepted  bool       `json:"accepted,omitempty"`  // its FAIL or INCONCLUSIVE does not count; see [Options.Accept]
 	Notes     []string   `json:"notes,omitempty"`     // limitations of this comparison
 	File      string     `json:"file,omitempty"`      // where the benchmark is declared, from the top of the repository

@@ -1,4 +1,4 @@
-package gate
+package checkout
 
 import (
 	"cmp"
@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"xidlab/harness/gate/internal/host"
 )
 
 // A submodule is a commit that a repository of the base has at a path.
@@ -20,30 +22,31 @@ type submodule struct {
 
 const fetchTimeout = 10 * time.Minute
 
-// addSubmodule checks a submodule out as an independent repository. (git submodule update
-// would write to the configuration that the base shares with the working tree.)
-func (c *checkout) addSubmodule(ctx context.Context, s submodule, parentGitDirs []string) error {
+// addSubmodule checks a submodule out as an independent repository. Unlike git submodule
+// update, it takes the commit from the user's clone if that has it.
+func (c *Base) addSubmodule(ctx context.Context, s submodule, parentGitDirs []string) error {
 	at := filepath.Join(s.parent, s.path)
-	dir, own := filepath.Join(c.top, at), filepath.Join(c.work, at)
-	if files, err := os.ReadDir(own); err == nil && len(files) == 0 || !exists(dir) {
+	dir, own := filepath.Join(c.Top, at), filepath.Join(c.Work, at)
+	if files, err := os.ReadDir(own); err == nil && len(files) == 0 || !host.Exists(dir) {
 		return nil // the working tree does without it: it is not initialized, or the checkout is sparse
 	}
-	name, url := declaredSubmodule(ctx, filepath.Join(c.top, s.parent), s.path)
+	name, url := declaredSubmodule(ctx, filepath.Join(c.Top, s.parent), s.path)
 	var clones []string
-	if gitDir, err := otherGit(ctx, c.top, "rev-parse", "--resolve-git-dir", filepath.Join(own, ".git")); err == nil {
+	if gitDir, err := otherGit(ctx, c.Top, "rev-parse", "--resolve-git-dir", filepath.Join(own, ".git")); err == nil {
 		clones = append(clones, gitDir)
 	}
 	for _, parent := range parentGitDirs {
-		if gitDir := filepath.Join(parent, "modules", name); filepath.IsLocal(name) && exists(gitDir) && !slices.Contains(clones, gitDir) {
+		if gitDir := filepath.Join(parent, "modules", name); filepath.IsLocal(name) && host.Exists(gitDir) && !slices.Contains(clones, gitDir) {
 			clones = append(clones, gitDir)
 		}
 	}
 	if len(clones) > 0 {
-		configured, _ := otherGit(ctx, c.top, "config", "--file", filepath.Join(clones[0], "config"), "remote.origin.url") // "" if unset
+		configured, _ := otherGit(ctx, c.Top, "config", "--file", filepath.Join(clones[0], "config"), "remote.origin.url") // "" if unset
 		url = cmp.Or(configured, url)
 	}
-	var err error
-	if !exists(filepath.Join(dir, ".git")) { // a hook may have checked it out
+	// A hook may have checked it out, with a .git file that now leads nowhere.
+	err := os.RemoveAll(filepath.Join(dir, ".git"))
+	if err == nil {
 		err = cloneCommit(ctx, dir, s.commit, clones, url)
 	}
 	switch {
@@ -51,8 +54,8 @@ func (c *checkout) addSubmodule(ctx context.Context, s submodule, parentGitDirs 
 		return c.completeRepository(ctx, at, clones)
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case !exists(own): // the change removed it, and the base may build without it
-		c.omitted = append(c.omitted, fmt.Sprintf("the base lacks its submodule %s (%v); run git submodule update --init once at the base commit", at, err))
+	case !host.Exists(own): // the change removed it, and the base may build without it
+		c.Omitted = append(c.Omitted, fmt.Sprintf("the base lacks its submodule %s (%v); run git submodule update --init once at the base commit", at, err))
 		return nil
 	}
 	return fmt.Errorf("submodule %s: %w; fetch its commit %s into your clone of it (actions/checkout: submodules: recursive, fetch-depth: 0)", at, err, s.commit)
@@ -88,12 +91,9 @@ func cloneCommit(ctx context.Context, dir, commit string, clones []string, url s
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	steps := [][]string{
-		{"init", "--quiet", "--template="},
+		initArgs(commit),
 		{"config", "core.hooksPath", os.DevNull},
 		{"config", "protocol.version", "2"}, // serves commits that no branch names
-	}
-	if len(commit) == 64 {
-		steps[0] = append(steps[0], "--object-format=sha256")
 	}
 	if len(clones) == 0 { // as in git, .gitmodules alone may not name a local repository
 		steps = append(steps, []string{"config", "protocol.file.allow", "never"})

@@ -1,4 +1,4 @@
-package gate
+package build
 
 import (
 	"context"
@@ -15,33 +15,37 @@ import (
 	"golang.org/x/mod/modfile"
 
 	"xidlab/harness/gate/internal/benchsource"
+	"xidlab/harness/gate/internal/host"
 )
 
-// A testPackage has tests.
-type testPackage struct {
-	path, dir  string
-	benchmarks []string // the benchmark functions that its test files declare
-	broken     error    // why it does not load or build, or nil
-	needsPaths bool     // it is built without -trimpath
-	unloaded   bool     // a package or file that it needs is missing
-	testFiles  []string
+// A Package is a package with tests. The zero value stands for one that a side lacks.
+type Package struct {
+	Path, Dir  string
+	Benchmarks []string            // the benchmark functions that its test files declare
+	Source     benchsource.Package // the declarations of its test files, if it has benchmarks
+	Broken     error               // why it does not load or build, or nil
+	Unloaded   bool                // a package or file that it needs is missing
+
+	needsPaths bool // it is built without -trimpath
 }
+
+func (p Package) builds() bool { return p.Path != "" && p.Broken == nil }
 
 // A listedPackage is a package as go list describes it.
 type listedPackage struct {
-	ImportPath, Dir string
-	Standard        bool
-	Module          struct{ Dir string }
-	Match, Deps     []string
-	Error           *loadError
-	DepsErrors      []*loadError
+	ImportPath, Dir, Name string
+	Standard              bool
+	Module                struct{ Dir string }
+	Match, Deps           []string
+	Error                 *loadError
+	DepsErrors            []*loadError
 
-	GoFiles, CgoFiles, TestGoFiles, XTestGoFiles, InvalidGoFiles []string
-	CFiles, CXXFiles, HFiles, SFiles, SysoFiles                  []string
+	GoFiles, CgoFiles, TestGoFiles, XTestGoFiles, InvalidGoFiles         []string
+	CFiles, CXXFiles, HFiles, SFiles, SysoFiles, SwigFiles, SwigCXXFiles []string
 }
 
-const listedFields = "ImportPath,Dir,Standard,Module,Match,Deps,Error,DepsErrors," +
-	"GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,InvalidGoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles"
+const listedFields = "ImportPath,Dir,Name,Standard,Module,Match,Deps,Error,DepsErrors," +
+	"GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,InvalidGoFiles,CFiles,CXXFiles,HFiles,SFiles,SysoFiles,SwigFiles,SwigCXXFiles"
 
 type loadError struct{ Pos, Err string }
 
@@ -57,7 +61,7 @@ func (p *listedPackage) files() []string {
 }
 
 // goList runs go list. Errors of single packages and patterns are in the result.
-func (t *tree) goList(ctx context.Context, args ...string) (listed []*listedPackage, err error) {
+func (t *Tree) goList(ctx context.Context, args ...string) (listed []*listedPackage, err error) {
 	out, err := t.goTool(ctx, append([]string{"list", "-e", "-buildvcs=false", "-json=" + listedFields}, args...)...)
 	if err != nil {
 		return nil, err
@@ -65,7 +69,7 @@ func (t *tree) goList(ctx context.Context, args ...string) (listed []*listedPack
 	for d := json.NewDecoder(strings.NewReader(out)); d.More(); {
 		p := new(listedPackage)
 		if err := d.Decode(p); err != nil {
-			return nil, fmt.Errorf("cannot read the output of go list in %s: %w", t.name, err)
+			return nil, fmt.Errorf("cannot read the output of go list in %s: %w", t.Name, err)
 		}
 		listed = append(listed, p)
 	}
@@ -74,20 +78,20 @@ func (t *tree) goList(ctx context.Context, args ...string) (listed []*listedPack
 
 // A selection is what some patterns match on one side. Its maps are keyed by cleaned patterns.
 type selection struct {
-	packages []testPackage
+	packages []Package
 	modules  []string // the folders of the modules that were reached
 	matched  map[string]bool
 	missing  map[string]error // what the pattern names is new, removed or mistyped
 }
 
 // packages returns the packages of the patterns that have tests.
-func (t *tree) packages(ctx context.Context, patterns []string) (selection, error) {
+func (t *Tree) packages(ctx context.Context, patterns []string) (selection, error) {
 	s := selection{matched: map[string]bool{}, missing: map[string]error{}}
 	var present []string
 	for _, pattern := range patterns {
-		if dir := t.patternRoot(pattern); dir != "" && !exists(dir) {
+		if dir := t.patternRoot(pattern); dir != "" && !host.Exists(dir) {
 			s.missing[path.Clean(pattern)] = fmt.Errorf("no package of %s has tests: there is no folder %s", pattern, dir)
-		} else if dir == "" || t.checkout == nil || !t.checkout.lacksModule(dir) {
+		} else if dir == "" || t.checkout == nil || !t.checkout.LacksModule(dir) {
 			present = append(present, pattern)
 		}
 	}
@@ -123,19 +127,19 @@ func (t *tree) packages(ctx context.Context, patterns []string) (selection, erro
 }
 
 // patternRoot returns the folder where a pattern starts, or "" for an import path.
-func (t *tree) patternRoot(pattern string) string {
+func (t *Tree) patternRoot(pattern string) string {
 	if start, _, ok := strings.Cut(pattern, "..."); ok {
 		pattern = start[:strings.LastIndex(start, "/")+1]
 	}
 	if !modfile.IsDirectoryPath(pattern) {
 		return ""
 	}
-	return absoluteIn(t.dir, pattern)
+	return host.AbsoluteIn(t.dir, pattern)
 }
 
 // nestedModules returns the modules with benchmarks that lie below a pattern such as
 // ./... and are not among those reached.
-func (t *tree) nestedModules(pattern string, reached []string) (nested []string) {
+func (t *Tree) nestedModules(pattern string, reached []string) (nested []string) {
 	root := t.patternRoot(pattern)
 	if root == "" || !strings.HasSuffix(pattern, "/...") {
 		return nil
@@ -148,7 +152,7 @@ func (t *tree) nestedModules(pattern string, reached []string) (nested []string)
 		case entry.IsDir() && (unsearchedFolder.MatchString(entry.Name()) || file == t.goEnv.GOMODCACHE):
 			return fs.SkipDir
 		case isTestFile(name):
-			module := filepath.Dir(findUp("go.mod", filepath.Dir(file), root))
+			module := filepath.Dir(host.FindUp("go.mod", filepath.Dir(file), root))
 			at, err := filepath.Rel(t.dir, module)
 			if err != nil || slices.Contains(reached, module) || slices.Contains(nested, at) || at == "." {
 				break
@@ -167,26 +171,30 @@ var unsearchedFolder = regexp.MustCompile(`^([._].*|testdata|vendor)$`)
 func isTestFile(name string) bool { return strings.HasSuffix(name, "_test.go") }
 
 // inspect finds the benchmarks of a package, and whether it loads.
-func (t *tree) inspect(ctx context.Context, p *listedPackage) testPackage {
-	pkg := testPackage{path: p.ImportPath, dir: p.Dir}
+func (t *Tree) inspect(ctx context.Context, p *listedPackage) Package {
+	pkg := Package{Path: p.ImportPath, Dir: p.Dir}
+	var testFiles []string
 	parsed := true
 	for _, file := range p.files() {
 		if !isTestFile(file) {
 			continue
 		}
 		names, err := benchsource.Declared(t.source(p.Dir, file))
-		pkg.testFiles = append(pkg.testFiles, t.source(p.Dir, file))
+		testFiles = append(testFiles, t.source(p.Dir, file))
 		parsed = parsed && err == nil
-		pkg.benchmarks = append(pkg.benchmarks, names...)
+		pkg.Benchmarks = append(pkg.Benchmarks, names...)
 	}
-	pkg.unloaded = p.Error != nil || len(p.DepsErrors) > 0
+	if len(pkg.Benchmarks) > 0 {
+		pkg.Source = benchsource.Parse(testFiles)
+	}
+	pkg.Unloaded = p.Error != nil || len(p.DepsErrors) > 0
 	switch {
 	case p.Error != nil:
-		pkg.broken = t.failure(p.Error.Error(), p.Error)
+		pkg.Broken = t.failure(p.Error.Error(), p.Error)
 	case len(p.DepsErrors) > 0:
-		pkg.broken = t.failure(p.DepsErrors[0].Error(), p.DepsErrors[0])
+		pkg.Broken = t.failure(p.DepsErrors[0].Error(), p.DepsErrors[0])
 	case !parsed: // the toolchain decides: it may know newer syntax than our parser
-		pkg.broken = t.build(ctx, pkg, 1, os.DevNull)
+		pkg.Broken = t.build(ctx, pkg, 1, os.DevNull)
 	}
 	return pkg
 }

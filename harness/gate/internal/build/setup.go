@@ -1,0 +1,166 @@
+package build
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+
+	"xidlab/harness/gate/internal/checkout"
+	"xidlab/harness/gate/internal/host"
+	"xidlab/internal/gotool"
+)
+
+// setUpWorkingTree runs the set-up command and settles how the working tree is built.
+func (s *Sides) setUpWorkingTree(ctx context.Context) error {
+	b := s.Trees[Work]
+	if err := b.readGoEnv(ctx); err != nil {
+		return err
+	}
+	b.flags = b.flags.WithTags(s.Tags)
+	if s.Setup != "" {
+		if err := s.runSetup(ctx, Work); err != nil {
+			return err
+		}
+		if err := b.readGoEnv(ctx); err != nil { // the command may have created a workspace
+			return err
+		}
+		b.flags = b.flags.WithTags(s.Tags)
+	}
+	fromEnvironment, ignored := b.flags.TestArgs()
+	if s.Args = slices.Concat(fromEnvironment, s.TestArgs); len(ignored) > 0 {
+		s.Note("the gate ignores " + gotool.Flags(ignored).String() + " in GOFLAGS: use its own -bench, -skip, -cpu, -slice and -long")
+	}
+	if err := b.probeLinker(ctx); err != nil {
+		return err
+	}
+	if b.fixedLayout {
+		s.Note(fmt.Sprintf("the linker of %s has no -randlayout: each side has one link order, so an effect of code layout may be mistaken for a real change in speed; Go 1.23 or later avoids this", b.goEnv.GOVERSION))
+	}
+	if err := b.loadOverlay(); err != nil {
+		return err
+	}
+	return s.replaceTests(Work)
+}
+
+// setUpBase does the same for the base, and reports whether the base has a module.
+func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
+	a, b := s.Trees[Base], s.Trees[Work]
+	if mod := b.goEnv.GOMOD; mod == "" || mod != os.DevNull && host.FindUp("go.mod", host.Resolved(b.dir), a.checkout.Repo.Top) == "" {
+		return false, errors.New("the working tree is not a Go module in this repository, so the base cannot be built: add a go.mod, and unset GO111MODULE")
+	}
+	if err := a.follow(b); err != nil {
+		return false, err
+	}
+	// Without this check the go command could find a go.mod above the base.
+	if !host.Exists(a.dir) || a.goEnv.GOMOD == "" && a.goEnv.GOWORK == "off" {
+		s.Note(a.Name + " has no Go module in this folder, so every benchmark is new")
+		return false, nil
+	}
+	if s.Setup != "" {
+		if err := s.runSetup(ctx, Base); err != nil {
+			return false, err
+		}
+		if err := a.follow(b); err != nil {
+			return false, err
+		}
+	}
+	if a.goEnv.GOWORK == "off" && cmp.Or(b.goEnv.GOWORK, "off") != "off" {
+		s.Note("only the working tree has a go.work, so the sides may use different dependencies; GOWORK=off builds both without it")
+	}
+	if err := a.loadOverlay(); err != nil {
+		return false, err
+	}
+	s.compareHarness(ctx)
+	s.compareToolchains()
+	for _, arg := range s.TestArgs {
+		if strings.Contains(arg, a.checkout.Work+string(os.PathSeparator)) {
+			s.Note("with " + arg + ", both sides read the working tree's copy: a relative path gives each its own")
+		}
+	}
+	if _, shared := a.checkout.Environ(everyVariable); len(shared) > 0 {
+		s.Note("through " + strings.Join(shared, ", ") + ", both sides use files that only the working tree has, so changes there are not measured; -setup can give the base its own")
+	}
+	return true, s.replaceTests(Base)
+}
+
+// compareHarness notes if Config.Tests run on two versions of xidlab.
+func (s *Sides) compareHarness(ctx context.Context) {
+	if len(s.Tests) == 0 {
+		return
+	}
+	var versions [2]string
+	for side, t := range s.Trees { // the build reports a missing module
+		versions[side], _ = t.goTool(ctx, "list", "-m", "-f", "{{(or .Replace .).Version}}", "xidlab")
+	}
+	if versions[Base] != versions[Work] {
+		s.Note("the two sides require different versions of xidlab, so a difference may come from its workloads")
+		s.Trees[Base].Hint = "; choose a base that requires the same version of xidlab"
+	}
+}
+
+var toolchainLine = regexp.MustCompile(`(?m)^\s*toolchain\s+([^\s/]+)`)
+
+// compareToolchains notes a change of the toolchain line, which has no effect on either side.
+func (s *Sides) compareToolchains() {
+	line := func(file string) string {
+		data, _ := os.ReadFile(file) // a missing file has no such line
+		if m := toolchainLine.FindSubmatch(data); m != nil {
+			return string(m[1])
+		}
+		return "none"
+	}
+	a, b := s.Trees[Base].goEnv, s.Trees[Work].goEnv
+	for _, files := range [][2]string{{a.GOMOD, b.GOMOD}, {a.GOWORK, b.GOWORK}} {
+		if was, is := line(files[Base]), line(files[Work]); was != is {
+			s.Note(fmt.Sprintf("the toolchain line changed from %s to %s, which is not measured: both sides are built with %s; run go test -bench with each, and use xbench compare", was, is, b.GOVERSION))
+		}
+	}
+}
+
+// follow gives the base the toolchain and flags of the working tree, and its own module
+// and workspace.
+func (t *Tree) follow(work *Tree) (err error) {
+	c := t.checkout
+	t.goEnv, t.fixedLayout = work.goEnv, work.fixedLayout
+	t.goEnv.GOMOD = host.FindUp("go.mod", t.dir, c.Top)
+	if t.goEnv.GOWORK, err = baseWorkspace(work.goEnv.GOWORK, c.Work, work.dir, c.Top, t.dir); err != nil {
+		return err
+	}
+	if err = t.relocateFlags(work.flags); err == nil {
+		err = t.relocateModules()
+	}
+	if err != nil {
+		return t.failure(err.Error(), err)
+	}
+	return nil
+}
+
+// runSetup runs Config.Setup on one side.
+func (s *Sides) runSetup(ctx context.Context, side int) error {
+	t, top := s.Trees[side], s.Trees[Work].dir
+	if r, err := checkout.Find(ctx, top); err == nil { // a self-test needs no repository
+		top = r.Top
+	}
+	var out, log bytes.Buffer
+	cmd := exec.CommandContext(ctx, "sh", "-c", s.Setup)
+	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &log, host.PipeDelay
+	cmd.Env = append(t.buildEnviron(setupVariable), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
+	host.Detach(cmd)
+	switch err := cmd.Run(); {
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case err == nil || errors.Is(err, exec.ErrWaitDelay):
+		return nil
+	case cmd.Process == nil:
+		return &host.Error{Err: fmt.Errorf("cannot run -setup in %s: %w", t.Name, err)}
+	default:
+		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason"))
+	}
+}

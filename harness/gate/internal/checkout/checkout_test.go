@@ -1,0 +1,251 @@
+package checkout
+
+import (
+	"errors"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/gate/internal/host"
+	"xidlab/harness/gate/internal/repotest"
+	"xidlab/internal/testfile"
+)
+
+func scratch(t *testing.T) (dir string) {
+	t.Helper()
+	_, dir = repotest.Files{"repo/a/data": "old", "repo/b/data": "old", "repo/.gitignore": "*.bin\nout\n"}.Committed(t)
+	return dir
+}
+
+// checkOut clones HEAD.
+func checkOut(t *testing.T, dir string) (*Base, error) {
+	t.Helper()
+	r, err := Find(t.Context(), dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	base, err := r.CheckOut(t.Context(), dir, repotest.Git(t, dir, "rev-parse", "HEAD"), nil)
+	if err == nil {
+		t.Cleanup(func() {
+			if err := base.Remove(); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	return base, err
+}
+
+func mustCheckOut(t *testing.T, dir string) *Base {
+	t.Helper()
+	base, err := checkOut(t, dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return base
+}
+
+// The base is a repository of its own with the user's history, whatever kind the user's is.
+func TestOwnClone(t *testing.T) {
+	origin := scratch(t)
+	repotest.Files{"a/data": "new"}.Write(t, origin)
+	repotest.Commit(t, origin)
+	repotest.Git(t, origin, "tag", "-a", "-m", "x", "v1")
+	repotest.Git(t, origin, "config", "uploadpack.allowFilter", "true")
+	for kind, commands := range map[string][]string{
+		"plain":     {"clone $URL w"},
+		"shallow":   {"clone --depth=1 $URL w"},
+		"partial":   {"clone --filter=blob:none --sparse $URL w", "-C w sparse-checkout set a"},
+		"split":     {"clone -c core.splitIndex=true $URL w"},
+		"linked":    {"clone --bare $URL bare", "-C bare worktree add ../w main"},
+		"submodule": {"init", "submodule add $URL w"},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			root := host.Resolved(t.TempDir())
+			for _, command := range commands {
+				repotest.Git(t, root, strings.Fields(strings.ReplaceAll(command, "$URL", "file://"+origin))...)
+			}
+			dir := filepath.Join(root, "w")
+			trees, base := repotest.Git(t, dir, "worktree", "list"), mustCheckOut(t, dir)
+			repotest.Git(t, base.Top, "config", "user.mark", "base")
+			for command, want := range map[string]string{
+				"rev-parse --show-toplevel": base.Top, "rev-parse --git-common-dir": ".git", "status --porcelain": "",
+				"describe": "v1", "config remote.origin.url": "file://" + origin, "log --format=%H": repotest.Git(t, dir, "log", "--format=%H"),
+			} {
+				if got := repotest.Git(t, base.Top, strings.Fields(command)...); got != want {
+					t.Errorf("git %s: %q, want %q", command, got, want)
+				}
+			}
+			if got := testfile.Read(t, filepath.Join(base.Top, "a/data")); got != "new" {
+				t.Errorf("the base has %q", got)
+			}
+			if repotest.Git(t, dir, "worktree", "list") != trees || strings.Contains(repotest.Git(t, dir, "config", "-l"), "user.mark") {
+				t.Error("the user's repository has changed")
+			}
+		})
+	}
+}
+
+func TestSite(t *testing.T) {
+	dir := scratch(t)
+	for _, temporary := range []string{t.TempDir(), dir, filepath.Join(dir, ".git"), filepath.Join(dir, "missing"), "."} {
+		t.Setenv("TMPDIR", temporary)
+		killed := mustCheckOut(t, dir)
+		repotest.Files{"left": ""}.Write(t, killed.Top)
+		base := mustCheckOut(t, dir)
+		if _, inside := host.Below(dir, base.Top); inside || filepath.Base(base.Top) != "repo" {
+			t.Errorf("TMPDIR=%s: the base is at %s", temporary, base.Top)
+		}
+		if base.Top != killed.Top || host.Exists(filepath.Join(base.Top, "left")) {
+			t.Errorf("TMPDIR=%s: the base at %s does not replace that of a killed run at %s", temporary, base.Top, killed.Top)
+		}
+	}
+}
+
+// A site's name can be short enough to be somebody else's.
+func TestSiteSparesOtherFolders(t *testing.T) {
+	parents, c := []string{t.TempDir()}, &Base{Repo: &Repo{GitDir: "/r/.git"}, Work: "/r"}
+	if err := c.claimSite(parents); err != nil {
+		t.Fatal(err)
+	}
+	theirs := filepath.Join(c.site, ownerFile)
+	testfile.Write(t, theirs, "/other/.git")
+	if err := errors.Join(c.claimSite(parents), c.Remove()); err != nil || !host.Exists(theirs) {
+		t.Errorf("%v, or the folder of another gate is gone", err)
+	}
+	repotest.WantErrorLine(t, c.claimSite([]string{theirs}), "set TMPDIR")
+}
+
+func TestMirror(t *testing.T) {
+	for work, want := range map[string]string{
+		"/home/runner/work/app/app": "/tmp/xxxxxxx/work/app/app", "/home/u/app": "/tmp/xx/app", "/src": "/tmp/xx/src",
+	} {
+		length, rest := mirror(filepath.FromSlash("/tmp"), filepath.FromSlash(work))
+		if got := path.Join("/tmp", strings.Repeat("x", length), filepath.ToSlash(rest)); got != want {
+			t.Errorf("%s: %s, want %s", work, got, want)
+		}
+	}
+}
+
+func TestEnviron(t *testing.T) {
+	dir := scratch(t)
+	repotest.Files{"out/x": "", "my out/x.bin": ""}.Write(t, dir)
+	base := mustCheckOut(t, dir)
+	for _, c := range []struct {
+		name, value, want string // $W is the working tree, and $B the base
+		shared            bool
+	}{
+		{"TOP", "$W", "$B", false},
+		{"LIST", "$W/a:$W/b:/usr/bin", "$B/a:$B/b:/usr/bin", false},
+		{"FLAGS", "-O2 -I$W/a -Wl,-rpath,$W/b", "-O2 -I$B/a -Wl,-rpath,$B/b", false},
+		{"OUTPUT", "$W/new.log", "$B/new.log", false},
+		{"OTHER", "$W-old:/mnt$W", "$W-old:/mnt$W", false},
+		{"IGNORED", "$W/out:$W/a", "$W/out:$B/a", true},
+		{"SPACES", "$W/my out", "$W/my out", true},
+		{"GOMODCACHE", "$W/cache", "$W/cache", false},
+	} {
+		expand := strings.NewReplacer("$W", dir, "$B", base.Top).Replace
+		t.Setenv(c.name, expand(c.value))
+		env, shared := base.Environ(func(string) bool { return true })
+		if !slices.Contains(env, c.name+"="+expand(c.want)) || slices.Contains(shared, c.name) != c.shared {
+			t.Errorf("%+v: shared %q, or another value", c, shared)
+		}
+	}
+}
+
+func TestWithIgnored(t *testing.T) {
+	dir := scratch(t)
+	repotest.Files{"out/deep/x": "1", "a/y.bin": "2"}.Write(t, dir)
+	base, got := mustCheckOut(t, dir), ""
+	linked, err := base.WithIgnored(t.Context(), func() {
+		got = testfile.Read(t, filepath.Join(base.Top, "out/deep/x")) + testfile.Read(t, filepath.Join(base.Top, "a/y.bin"))
+	})
+	if err != nil || got != "12" || !slices.Equal(linked, []string{"a/y.bin", "out/"}) {
+		t.Errorf("read %q through %q: %v", got, linked, err)
+	}
+	if host.Exists(filepath.Join(base.Top, "out")) || !host.Exists(filepath.Join(dir, "out/deep/x")) {
+		t.Error("a link is left, or the user's file is gone")
+	}
+}
+
+// TestBase: a branch is compared with the commit where it began, whatever has happened
+// since to what it began from.
+func TestBase(t *testing.T) {
+	dir := scratch(t)
+	began := repotest.Git(t, dir, "rev-parse", "HEAD")
+	repotest.Git(t, dir, "checkout", "-q", "-b", "branch")
+	testfile.Write(t, filepath.Join(dir, "branch.txt"), "")
+	repotest.Commit(t, dir)
+	repotest.Git(t, dir, "checkout", "-q", "main")
+	testfile.Write(t, filepath.Join(dir, "main.txt"), "")
+	repotest.Commit(t, dir)
+	repotest.Git(t, dir, "checkout", "-q", "branch")
+	r, err := Find(t.Context(), dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := r.MergeBase(t.Context(), "main"); got != began || err != nil {
+		t.Errorf("%s, %v; want %s", got, err, began)
+	}
+}
+
+// TestOtherWorkingTrees: a working tree whose folder is not there now, as on another
+// disk, is none of ours.
+func TestOtherWorkingTrees(t *testing.T) {
+	dir := scratch(t)
+	other := filepath.Join(t.TempDir(), "other")
+	repotest.Git(t, dir, "worktree", "add", "-q", other)
+	if err := os.Rename(other, other+".away"); err != nil {
+		t.Fatal(err)
+	}
+	base := mustCheckOut(t, dir).Top
+	if err := os.Rename(other+".away", other); err != nil {
+		t.Fatal(err)
+	}
+	repotest.Git(t, other, "status")
+	list, err := git(t.Context(), dir, "worktree", "list")
+	if err != nil || strings.Contains(list, base) {
+		t.Errorf("%v; the base is left in %s", err, list)
+	}
+}
+
+// TestIndexOfHook: in a hook git names the index of the commit that is being made.
+// The base is not written into it.
+func TestIndexOfHook(t *testing.T) {
+	dir := scratch(t)
+	index := filepath.Join(t.TempDir(), "index")
+	t.Setenv("GIT_INDEX_FILE", index)
+	testfile.Write(t, filepath.Join(dir, "new.txt"), "x")
+	repotest.Git(t, dir, "add", "new.txt")
+	before := testfile.Read(t, index)
+	// It may name its folder too, which is no reason to take another top.
+	t.Setenv("GIT_DIR", filepath.Join(dir, ".git"))
+	os.Mkdir(filepath.Join(dir, "sub"), 0o777)
+	if r, err := Find(t.Context(), filepath.Join(dir, "sub")); err != nil || r.at != "sub"+string(filepath.Separator) {
+		t.Errorf("%+v, %v", r, err)
+	}
+	mustCheckOut(t, dir)
+	if after, err := os.ReadFile(index); err != nil || string(after) != before {
+		t.Errorf("%v: the index was changed", err)
+	}
+}
+
+func TestCheckoutFailures(t *testing.T) {
+	_, dir := repotest.Files{"repo/p_test.go": "package p\n", "repo/.gitattributes": "*.go filter=x\n"}.Committed(t)
+	repotest.Files{".git/hooks/post-checkout": "#!/bin/sh\necho checking; echo licence expired; exit 1"}.Write(t, dir)
+	_, err := checkOut(t, dir)
+	repotest.WantErrorLine(t, err, "post-checkout hook failed: .*licence expired; .*"+withoutHooks)
+	for setting := range strings.FieldsSeq(withoutHooks) {
+		name, value, _ := strings.Cut(setting, "=")
+		t.Setenv(name, value)
+	}
+	mustCheckOut(t, dir)
+
+	for key, value := range map[string]string{"required": "true", "clean": "cat", "smudge": "echo over quota >&2; false"} {
+		repotest.Git(t, dir, "config", "filter.x."+key, value)
+	}
+	_, err = checkOut(t, dir)
+	repotest.WantErrorLine(t, err, "^cannot check the base out: git worktree: over quota")
+}

@@ -1,0 +1,122 @@
+package checkout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+
+	"xidlab/harness/gate/internal/host"
+)
+
+// A Repo is the user's repository, whose working tree is judged.
+type Repo struct {
+	Top    string // the top of the working tree
+	GitDir string // where git keeps what belongs to this working tree
+	common string // where it keeps what all working trees share
+	at     string // the folder in which the gate runs, relative to Top
+}
+
+// Find returns the repository that contains the folder.
+func Find(ctx context.Context, dir string) (*Repo, error) {
+	if _, err := exec.LookPath("git"); err != nil {
+		return nil, &host.Error{Err: errors.New("git is needed to check out the base, but was not found: install it")}
+	}
+	top, err := git(ctx, dir, "rev-parse", "--show-toplevel")
+	if err != nil && strings.Contains(err.Error(), "dubious ownership") {
+		return nil, fmt.Errorf("%w; if you trust it, add it to git's safe.directory", err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s is not in a git repository, so there is no base to compare with: %w", dir, err)
+	}
+	at, err := git(ctx, dir, "rev-parse", "--show-prefix")
+	if err != nil {
+		return nil, err
+	}
+	own, err := git(ctx, dir, "rev-parse", "--absolute-git-dir")
+	if err != nil {
+		return nil, err
+	}
+	common, err := git(ctx, top, "rev-parse", "--git-common-dir")
+	if err != nil {
+		return nil, err
+	}
+	return &Repo{Top: top, GitDir: own, common: host.AbsoluteIn(top, common), at: filepath.FromSlash(at)}, nil
+}
+
+// MergeBase returns the commit where HEAD and ref part.
+func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
+	if _, err := git(ctx, r.Top, "rev-parse", "--verify", "--quiet", "--end-of-options", ref+"^{commit}"); err != nil {
+		if !strings.Contains(err.Error(), ": exit status ") { // git gave a reason
+			return "", fmt.Errorf("cannot read the commit %q: %w", ref, err)
+		}
+		hint := ""
+		if r.shallow(ctx) {
+			hint = "; this clone is shallow: fetch more of the history (actions/checkout: fetch-depth: 0)"
+		}
+		return "", fmt.Errorf("there is no commit %q: git branch -a lists the branches%s", ref, hint)
+	}
+	commit, err := git(ctx, r.Top, "merge-base", ref, "HEAD")
+	if err != nil && !strings.HasSuffix(err.Error(), "exit status 1") { // git gave a reason
+		return "", fmt.Errorf("cannot find the merge base of %s and HEAD: %w", ref, err)
+	}
+	if err != nil {
+		hint := "their histories may be unrelated"
+		if r.shallow(ctx) {
+			hint = "this clone is shallow: fetch more of the history (actions/checkout: fetch-depth: 0)"
+		}
+		return "", fmt.Errorf("%s and HEAD have no commit in common: %s", ref, hint)
+	}
+	return commit, nil
+}
+
+func (r *Repo) shallow(ctx context.Context) bool {
+	out, _ := git(ctx, r.Top, "rev-parse", "--is-shallow-repository")
+	return out == "true"
+}
+
+// Status returns how many files are uncommitted, and whether the working tree equals the commit.
+func (r *Repo) Status(ctx context.Context, commit string) (dirty int, equal bool, err error) {
+	out, err := git(ctx, r.Top, "status", "--porcelain")
+	if err != nil {
+		return 0, false, err
+	}
+	if out != "" {
+		return strings.Count(out, "\n") + 1, false, nil
+	}
+	head, err := git(ctx, r.Top, "rev-parse", "HEAD")
+	return 0, head == commit, err
+}
+
+// Changed lists the files in which the working tree differs from the commit, without ignored ones.
+func (r *Repo) Changed(ctx context.Context, commit string) ([]string, error) {
+	tracked, err := r.files(ctx, "diff", "-z", "--name-only", commit, "--")
+	if err != nil {
+		return nil, err
+	}
+	untracked, err := r.files(ctx, "ls-files", "-z", "--others", "--exclude-standard")
+	return append(tracked, untracked...), err
+}
+
+// files runs a git command that prints names with -z.
+func (r *Repo) files(ctx context.Context, args ...string) ([]string, error) {
+	out, err := git(ctx, r.Top, args...)
+	return strings.FieldsFunc(out, func(c rune) bool { return c == 0 }), err
+}
+
+// RemoveWorktree removes a linked working tree, or what is left of it. It does not prune, because
+// the user's other working trees may be on a disk that is not mounted.
+func (r *Repo) RemoveWorktree(ctx context.Context, dir string) error {
+	// Git refuses a folder that it does not know as a working tree. That is removed all the same.
+	_, _ = git(ctx, r.Top, "worktree", "remove", "--force", "--force", dir)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err := os.RemoveAll(dir); err != nil {
+		return &host.Error{Err: err}
+	}
+	return nil
+}
