@@ -106,6 +106,7 @@ harness/evidence           : core harness/* internal/format internal/machine int
 harness/record             : core core/spec harness harness/* internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
 harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host internal/gotool
+harness/gate/internal/profdiff : harness/gate/internal/benchsource
 harness/gate/internal/repotest : harness/gate/internal/host internal/testfile
 harness/gate/internal/*        :
 harness/gate               : harness/* internal/format
