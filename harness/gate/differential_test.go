@@ -1,11 +1,11 @@
 package gate
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -78,7 +78,7 @@ func BenchmarkFAILStack(b *testing.B) {
 			o.Base, o.Setup = "HEAD~1", c.setup
 			// An earlier job has left the base in the build cache.
 			repotest.Git(t, o.Dir, "stash", "-q")
-			command(t, o.Dir, nil, "go build -trimpath ./...")
+			command(t, o.Dir, nil, nil, "go build -trimpath ./...")
 			repotest.Git(t, o.Dir, "stash", "pop", "-q")
 			repotest.Commit(t, o.Dir)
 			for name, value := range c.env {
@@ -122,7 +122,7 @@ func wantGoTestToAgree(t *testing.T, o Options, r *Result) {
 		if Side(side) == A {
 			repotest.Git(t, top, "checkout", "-q", r.Commit)
 		} else { // uncommitted and ignored files count
-			command(t, o.Dir, nil, "git ls-files -z -mo | xargs -0 -I% sh -c 'mkdir -p \"$1/$(dirname \"$0\")\" && cp \"$0\" \"$1/$0\"' % "+top)
+			command(t, o.Dir, nil, nil, "git ls-files -z -mo | xargs -0 -I% sh -c 'mkdir -p \"$1/$(dirname \"$0\")\" && cp \"$0\" \"$1/$0\"' % "+top)
 		}
 		figures[side] = goTest(t, o, top, judged)
 	}
@@ -144,21 +144,27 @@ func goTest(t *testing.T, o Options, top string, reports []Report) map[Benchmark
 	for _, variable := range os.Environ() {
 		env = append(env, strings.ReplaceAll(variable, o.Dir, top))
 	}
-	env = append(env, "GOBIN="+t.TempDir())
-	patterns, found := map[int][]string{}, map[Benchmark]benchout.Metrics{}
+	bin := t.TempDir()
+	env = append(env, "GOBIN="+bin, "PATH="+bin+":"+strings.ReplaceAll(os.Getenv("PATH"), o.Dir, top))
+	command(t, top, env, nil, o.Setup)
+	runs, found := map[Benchmark][]Benchmark{}, map[Benchmark]benchout.Metrics{}
 	for _, b := range reports {
-		patterns[b.CPUs] = append(patterns[b.CPUs], b.pattern())
+		run := Benchmark{Package: b.Package, CPUs: b.CPUs}
+		runs[run] = append(runs[run], b.Benchmark)
 	}
-	for cpus, list := range patterns {
-		script := fmt.Sprintf("PATH=$GOBIN:$PATH; %s && go test -vet=off -run '^$' -benchtime 100x -benchmem -cpu %d -bench '%s' ./...", cmp.Or(o.Setup, ":"), cpus, strings.Join(list, "|"))
-		b := Benchmark{CPUs: cpus}
-		for line := range strings.Lines(command(t, top, env, script)) {
-			if pkg, ok := strings.CutPrefix(line, "pkg: "); ok {
-				b.Package = strings.TrimSpace(pkg)
-			} else if strings.HasPrefix(line, "Benchmark") {
-				b.Bench = strings.TrimSuffix(strings.Fields(line)[0], fmt.Sprint("-", cpus))
+	for run, benchmarks := range runs {
+		var patterns []string
+		for _, b := range benchmarks {
+			patterns = append(patterns, b.pattern())
+		}
+		script := fmt.Sprintf("GOMAXPROCS=%d go test -vet=off -run '^$' -benchtime 100x -benchmem -bench '%s' %s", run.CPUs, strings.Join(patterns, "|"), run.Package)
+		b := run
+		for line := range strings.Lines(command(t, top, env, o.CPUs, script)) {
+			// A benchmark's own output may surround its name.
+			if m := printedName.FindStringSubmatch(line); m != nil {
+				b.Bench = strings.TrimSuffix(m[1], fmt.Sprint("-", b.CPUs))
 			}
-			if strings.HasSuffix(line, " allocs/op\n") { // the benchmark's own output may have ended the line of its name
+			if strings.HasSuffix(line, " allocs/op\n") {
 				found[b] = benchout.ParseMetrics(line)
 			}
 		}
@@ -166,15 +172,20 @@ func goTest(t *testing.T, o Options, top string, reports []Report) map[Benchmark
 	return found
 }
 
-// command runs a shell command, and returns its standard output.
-func command(t *testing.T, dir string, env []string, script string) string {
+var printedName = regexp.MustCompile(`(Benchmark\S+) *\t`)
+
+// command runs a shell command on the CPUs, if any are given, and returns its output.
+func command(t *testing.T, dir string, env []string, cpus []int, script string) string {
 	t.Helper()
-	var log strings.Builder
+	var out strings.Builder
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", script)
-	cmd.Dir, cmd.Env, cmd.Stderr = dir, env, &log
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s%s", script, err, out, &log)
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, env, &out, &out
+	err := start(cmd, cpus)
+	if err == nil {
+		err = cmd.Wait()
 	}
-	return string(out)
+	if err != nil {
+		t.Fatalf("%s: %v\n%s", script, err, &out)
+	}
+	return out.String()
 }
