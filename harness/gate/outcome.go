@@ -156,9 +156,16 @@ func (p *Profile) lines() (lines []string) {
 		return nil
 	}
 	for _, g := range p.Grew {
-		line := fmt.Sprintf("%s: %s → %s %s", g.Function, grouped(g.A), grouped(g.B), p.Unit)
+		name := g.Function
+		if g.Was != "" {
+			name += " (was " + g.Was + ")"
+		}
+		line := fmt.Sprintf("%s: %s → %s %s", name, grouped(g.A), grouped(g.B), p.Unit)
 		if g.Callee != "" {
 			line += ", mainly in " + g.Callee
+		}
+		if g.Unchanged {
+			line += "; its own code is unchanged"
 		}
 		if g.File != "" {
 			line += fmt.Sprintf(" (%s:%d)", g.File, g.Line)

@@ -5,7 +5,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io/fs"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +18,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 	"github.com/google/pprof/profile"
 
+	"xidlab/harness/gate/internal/benchsource"
 	"xidlab/harness/gate/internal/profdiff"
 )
 
@@ -33,6 +37,9 @@ type Growth struct {
 	Line     int     `json:"line,omitempty"`
 	A        float64 `json:"a"`
 	B        float64 `json:"b"`
+	Was      string  `json:"was,omitempty"` // its name in the base, if that differs
+	// Unchanged is set if its code is the same. The entry of the changed caller then includes its cost.
+	Unchanged bool `json:"unchanged,omitempty"`
 }
 
 const (
@@ -114,6 +121,7 @@ func (e *Experiment) profile(ctx context.Context, b *Subject, plan profilePlan, 
 	out := &Profile{Unit: plan.unit}
 	name := fmt.Sprintf("%.80s-%08x", unsafeInFileName.ReplaceAllString(b.Benchmark.String(), "_"), uint32(xxhash.Sum64String(fmt.Sprint(b.ID(), b.CPUs))))
 	var sides [2]profdiff.Side
+	dirs := map[string]bool{} // of the repository's code in the profiles
 	for side, p := range profiles {
 		var data bytes.Buffer
 		out.Files[side] = filepath.Join(dir, strings.Join([]string{name, sideNames[side], plan.kind, "pprof"}, "."))
@@ -123,15 +131,22 @@ func (e *Experiment) profile(ctx context.Context, b *Subject, plan profilePlan, 
 		located := map[string]string{}
 		for _, f := range p.Function {
 			located[f.Filename] = e.sides.Trees[side].Locate(f.Filename)
+			if file := located[f.Filename]; file != "" {
+				dirs[path.Dir(file)] = true
+			}
 		}
 		sides[side] = profdiff.Side{Profile: p, Locate: func(file string) string { return located[file] }}
+	}
+	if e.base != nil {
+		functions := benchsource.PairFunctions([2]fs.FS{A: os.DirFS(e.base.Top), B: os.DirFS(e.base.Work)}, slices.Sorted(maps.Keys(dirs)))
+		sides[A].Functions, sides[B].Functions = functions[A], functions[B]
 	}
 	grown, ops := profdiff.Grown(sides[A], sides[B], plan.sampleType), float64(plan.iterations)*float64(plan.runs)
 	for _, g := range grown[:min(len(grown), mostGrown)] {
 		if g.File == "" {
 			g.Line = 0
 		}
-		out.Grew = append(out.Grew, Growth{g.Function, g.Callee, g.File, g.Line, g.Before / ops, g.After / ops})
+		out.Grew = append(out.Grew, Growth{g.Function, g.Callee, g.File, g.Line, g.Before / ops, g.After / ops, g.Was, g.Unchanged})
 	}
 	return out, nil
 }

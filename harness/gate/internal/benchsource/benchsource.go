@@ -1,4 +1,5 @@
-// Package benchsource finds and selects the benchmarks of test files, and compares two versions of one.
+// Package benchsource finds and selects the benchmarks of test files, and compares two versions of
+// a benchmark or of a function.
 package benchsource
 
 import (
@@ -25,25 +26,28 @@ type declaration struct {
 
 // Parse reads as much of the files as it can. The build reports their errors.
 func Parse(files []string) Package {
-	p, set := Package{}, token.NewFileSet()
+	p := Package{}
 	for _, file := range files {
-		source, err := os.ReadFile(file)
-		if err != nil {
-			continue
-		}
-		parsed, err := parser.ParseFile(set, file, source, parser.SkipObjectResolution)
-		if err != nil {
-			continue
-		}
-		for _, decl := range parsed.Decls {
-			eachName(decl, func(name string, node ast.Node) {
-				from, to := set.PositionFor(node.Pos(), false), set.PositionFor(node.End(), false)
-				p[name] = append(p[name], scan(from, source[from.Offset:to.Offset]))
-			})
-		}
+		source, _ := os.ReadFile(file)
+		declarations(file, source, func(name string, _ ast.Node, d declaration) { p[name] = append(p[name], d) })
 	}
 	delete(p, "_")
 	return p
+}
+
+// declarations visits the top-level declarations of a file, if it parses.
+func declarations(file string, source []byte, visit func(name string, node ast.Node, d declaration)) {
+	set := token.NewFileSet()
+	parsed, err := parser.ParseFile(set, file, string(source), parser.SkipObjectResolution)
+	if err != nil {
+		return
+	}
+	for _, decl := range parsed.Decls {
+		eachName(decl, func(name string, node ast.Node) {
+			from, to := set.PositionFor(node.Pos(), false), set.PositionFor(node.End(), false)
+			visit(name, node, scan(from, source[from.Offset:to.Offset]))
+		})
+	}
 }
 
 func eachName(decl ast.Decl, visit func(string, ast.Node)) {

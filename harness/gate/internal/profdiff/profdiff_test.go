@@ -1,9 +1,13 @@
 package profdiff
 
 import (
+	"io/fs"
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
+
+	"xidlab/harness/gate/internal/benchsource"
 
 	"github.com/google/pprof/profile"
 )
@@ -18,7 +22,7 @@ func side(samples map[string]int64) Side {
 		}
 		p.Sample = append(p.Sample, &profile.Sample{Location: []*profile.Location{at}, Value: []int64{n}})
 	}
-	return Side{p, func(file string) string { return strings.Repeat("p.go", strings.Count(file, "/p.")) }}
+	return Side{Profile: p, Locate: func(file string) string { return strings.Repeat("p.go", strings.Count(file, "/p.")) }}
 }
 
 func TestGrown(t *testing.T) {
@@ -27,11 +31,34 @@ func TestGrown(t *testing.T) {
 		"m/v2/p.Put[a/b.T] m/p.Benchmark": 200, "runtime.mallocgc fmt.Sprint m/v2/p.Put m/p.Benchmark": 80,
 		"m/p.Noisy": 115, "m/p.Rare": 8, "runtime.scanobject runtime.gcBgMarkWorker": 30,
 	})
-	want := []Growth{{"p.Put", "fmt.Sprint", "p.go", 12, 200, 280}, {"runtime.gcBgMarkWorker", "", "", 11, 0, 30}}
+	want := []Growth{{"p.Put", "fmt.Sprint", "p.go", 12, 200, 280, "", false}, {"runtime.gcBgMarkWorker", "", "", 11, 0, 30, "", false}}
 	if got := Grown(before, after, "cpu"); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}
 	if got := Grown(after, side(nil), "cpu"); len(got) > 0 {
 		t.Errorf("an empty profile: %+v", got)
+	}
+}
+
+func TestRenamedFunctionAndChangedCaller(t *testing.T) {
+	const loop = "(x int) int { for range 9 { x = x*31 + 7 }; return x }\n"
+	var trees [2]fs.FS
+	for i, source := range []string{
+		"func mix" + loop + "func via() { mix(1) }\nfunc Encode() { via() }\nfunc Benchmark() { Encode() }",
+		"func stir" + loop + "func via() { stir(1) }\nfunc Encode() { via(); via() }\nfunc Benchmark() { Encode(); println() }",
+	} {
+		trees[i] = fstest.MapFS{"p.go": {Data: []byte("package p" + strings.Repeat("\n", 9) + source)}}
+	}
+	functions := benchsource.PairFunctions(trees, []string{"."})
+	before := side(map[string]int64{"m/p.mix m/p.via m/p.Encode m/p.Benchmark": 100})
+	after := side(map[string]int64{"m/p.stir m/p.via m/p.Encode m/p.Benchmark": 200})
+	before.Functions, after.Functions = functions[0], functions[1]
+	want := []Growth{{"p.Encode", "p.stir", "p.go", 12, 100, 200, "", false}, {"p.stir", "", "p.go", 10, 100, 200, "p.mix", true}}
+	if got := Grown(before, after, "cpu"); !slices.Equal(got, want) {
+		t.Errorf("%+v", got)
+	}
+	after.Profile.Sample[0].Value[0] = 100
+	if got := Grown(before, after, "cpu"); len(got) > 0 {
+		t.Errorf("only the name differs: %+v", got)
 	}
 }
