@@ -140,7 +140,11 @@ func helpCommand(inv *invocation, root *ffcli.Command) *ffcli.Command {
 				for _, c := range root.Subcommands {
 					names = append(names, c.Name)
 					if c.Name == args[0] {
-						_, err := io.WriteString(inv.out, ffcli.DefaultUsageFunc(c))
+						usage := c.UsageFunc
+						if usage == nil {
+							usage = ffcli.DefaultUsageFunc
+						}
+						_, err := io.WriteString(inv.out, usage(c))
 						return err
 					}
 				}

@@ -59,16 +59,15 @@ func gateCommand(inv *invocation) *ffcli.Command {
 	return &ffcli.Command{
 		Name: "gate", ShortUsage: "xbench gate -base REF [flags]", ShortHelp: "Decide whether the working tree is slower than a commit.",
 		LongHelp: `Builds both sides and runs them alternately, in fresh processes, until each
-benchmark passes or fails or the budget is spent. The manual's page on the gate has the method.
+benchmark passes or fails or the budget is spent. docs/gate.md has the method.
 
 EXAMPLES
+  xbench gate -base main -pkg ./...             the Go benchmarks of any module
   xbench gate -base main                        the workloads of xbench: up to five minutes
   xbench gate -base HEAD~1 -quick               a first look, in 25 s
   xbench gate -base main -variant epoch         one variant
   xbench gate -base main -with ./mine           your own manager, on the same workloads
-  xbench gate -base main -pkg ./... -bench .    the Go benchmarks of any module
   xbench gate -self-test                        error rates on this machine
-  xbench gate -self-test -quick -runs 100 -slowed 40 -cost-runs 20 -o runs.jsonl
 
 EXIT CODES
   0    pass: nothing is slower by twice the threshold
@@ -79,7 +78,7 @@ EXIT CODES
   4    git or Go is missing, or a checkout, a write or the requested CPU pinning failed
   130  interrupted; the same command resumes
 `,
-		FlagSet: fs,
+		FlagSet: fs, UsageFunc: gateUsage,
 		Exec: noArguments(func(ctx context.Context) error {
 			o, notes, err := f.options(ctx, inv, fs)
 			if err != nil {

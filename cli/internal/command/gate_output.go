@@ -22,8 +22,9 @@ const stepSummaryLimit = 1_000_000
 
 var sampleFiles = [2]string{gate.A: "base.txt", gate.B: "work.txt"}
 
-// report writes the result in every form that is asked for.
-func (f *gateFlags) report(inv *invocation, r *gate.Result) (err error) {
+// report writes the result in every form that is asked for. The table leaves out the first notes,
+// which the log already has.
+func (f *gateFlags) report(inv *invocation, r *gate.Result, logged int) (err error) {
 	inv.gateReported = true
 	if f.junit != "" {
 		err = writeFile(f.junit, r.WriteJUnit)
@@ -31,7 +32,11 @@ func (f *gateFlags) report(inv *invocation, r *gate.Result) (err error) {
 	if err := errors.Join(err, removeSections(f.summary, earlierError), appendSummary(f.summary, r.WriteMarkdownWithin)); err != nil {
 		return err
 	}
-	write, rest := r.WriteTable, inv.out
+	table := *r
+	if logged > 0 {
+		table.Notes = append([]string{"see also " + format.Plural(logged, "note") + " at the start of the log"}, r.Notes[logged:]...)
+	}
+	write, rest := table.WriteTable, inv.out
 	if f.json {
 		write, rest = r.WriteJSON, inv.log // JSON and nothing else; GitHub reads both
 	}

@@ -15,7 +15,7 @@ import (
 func writeGateReports(t *testing.T, r *gate.Result) {
 	t.Helper()
 	var out bytes.Buffer
-	if err := (&gateFlags{junit: "gate.xml", summary: "gate.md"}).report(testInvocation(&out, &out), r); err != nil {
+	if err := (&gateFlags{junit: "gate.xml", summary: "gate.md"}).report(testInvocation(&out, &out), r, 0); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -82,7 +82,7 @@ func BenchmarkWorkload(b *testing.B) {
 	inv := testInvocation(nil, nil)
 	inv.topology = func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{}}} }
 	code, out, log := inv.capture(t.Context(), gateArgs("-pkg=", "-workload", "txn", "-variant", "rwmutex", "-budget", "1s")...)
-	if code != exitInconclusive || strings.Count(out+log, "only one CPU is available") != 2 { // in the log, and in the report
+	if code != exitInconclusive || strings.Count(out+log, "only one CPU is available") != 1 {
 		t.Errorf("exit code %d\n%s%s", code, out, log)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -51,10 +52,16 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	}
 	show.Say("building both sides")
 	o.KeepGoing, o.Budget = true, f.budget
+	logged, measured := len(notes), false // the log has the first notes, and the table gets the others
 	o.OnNote = func(text string) {
-		notes = append(notes, text)
-		show.Clear()
-		inv.note(format.Line(text))
+		if slices.Contains(notes, text) {
+			return
+		}
+		if notes = append(notes, text); !measured || f.json {
+			show.Clear()
+			inv.note(format.Line(text))
+			logged++
+		}
 	}
 	e, err := gate.Open(ctx, o)
 	if err != nil {
@@ -121,6 +128,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		keep, old = true, state
 		return failed(err)
 	}
+	measured = true
 	r := e.Result(state)
 	if r.Verdict == gate.Fail {
 		show.Say("profiling")
@@ -131,7 +139,7 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	}
 	show.Clear()
 	r.Took, r.Notes, r.Resumed = time.Since(began), notes, old != nil
-	if err := cmp.Or(f.report(inv, r), f.writeSamples(state)); err != nil {
+	if err := cmp.Or(f.report(inv, r, logged), f.writeSamples(state)); err != nil {
 		keep = true
 		return environmentError(fmt.Errorf("%w; run the same command with a writable output to reuse the measurements", err))
 	}

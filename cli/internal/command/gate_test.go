@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"encoding/xml"
 	"errors"
+	"flag"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -92,7 +93,12 @@ func TestGate(t *testing.T) {
 	dir := scratchModule(t)
 	replaceIn(t, filepath.Join(dir, "work.go"), "var rounds = 1", "var rounds = 8")
 	junit, summary := filepath.Join(dir, "junit.xml"), filepath.Join(dir, "summary.md")
-	code, out, log := command(t, gateArgs("-junit", junit, "-summary", summary, "-annotate")...)
+	code, out, log := command(t, gateArgs("-junit", junit, "-summary", summary, "-annotate", "-accept", "None")...)
+	for _, note := range []string{"1 uncommitted change", "-accept None has no effect"} { // an early and a late one
+		if strings.Count(out+log, note) != 1 || !strings.Contains(testfile.Read(t, summary), strings.TrimPrefix(note, "-")) {
+			t.Errorf("want %q in the summary, and once in\n%s%s", note, out, log)
+		}
+	}
 	if code != exitFailed || !strings.Contains(log, "note: the comparison includes 1 uncommitted change in the working tree") || !strings.Contains(log, "FAIL: against HEAD (") {
 		t.Errorf("exit code %d, log %s", code, log)
 	}
@@ -388,7 +394,7 @@ func TestGateAnnotatesJSON(t *testing.T) {
 	r := &gate.Result{Benchmarks: []gate.Report{{Verdict: gate.Fail, Reason: "slow"}}}
 	var out, log bytes.Buffer
 	f := &gateFlags{json: true, annotate: true}
-	if err := f.report(testInvocation(&out, &log), r); err != nil || !json.Valid(out.Bytes()) || !strings.HasPrefix(log.String(), "::error title=FAIL") {
+	if err := f.report(testInvocation(&out, &log), r, 0); err != nil || !json.Valid(out.Bytes()) || !strings.HasPrefix(log.String(), "::error title=FAIL") {
 		t.Errorf("%v\n%s%s", err, out.String(), log.String())
 	}
 }
@@ -402,5 +408,22 @@ func TestGateSelfTestBuiltIn(t *testing.T) {
 	code, out, log := onHost(t, strings.Fields("gate -self-test -quick -slice 5ms -layouts 1 -budget 3s -variant rwmutex -slowdown 60 -alpha 1e-9 -runs 1 -slowed 1")...)
 	if code != exitOK && code != exitInconclusive || !strings.Contains(out, "runs, A against A slowed") {
 		t.Errorf("exit code %d\n%s%s", code, out, log)
+	}
+}
+
+func TestGateHelp(t *testing.T) {
+	_, help, _ := command(t, "help", "gate")
+	if _, same, _ := command(t, "gate", "-h"); same != help {
+		t.Errorf("gate -h differs from help gate:\n%s", same)
+	}
+	fs := newFlagSet("gate", nil)
+	new(gateFlags).define(fs)
+	fs.VisitAll(func(f *flag.Flag) {
+		if n := len(regexp.MustCompile(`(?m)^  -`+f.Name+`[ =]`).FindAllString(help, -1)); n != 1 {
+			t.Errorf("the help lists -%s %d times: put it into one of gateFlagGroups", f.Name, n)
+		}
+	})
+	if first := regexp.MustCompile(`(?s)MAIN FLAGS\n.*?\n\n`).FindString(help); strings.Count(first, "\n  -") != 10 {
+		t.Errorf("want ten main flags:\n%s", help)
 	}
 }
