@@ -72,7 +72,7 @@ func TestIdentity(t *testing.T) {
 	matches(t, printed(t, judge(t, o)),
 		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
 		`unread.X +PASS .* 7 `, `embed.X +PASS .* 7 `, `init.X +FAIL`, `stat.X +FAIL`,
-		`init.X .*measured in full: its binaries are equal, but its first samples differed`,
+		`init.X .*measured in full: its binaries are equal, but its first samples did not agree`,
 		`the toolchain line changed from go1.24.0 to go1.24.1`)
 }
 

@@ -28,15 +28,18 @@ func (e *Experiment) screenIdentical(ctx context.Context, s *State) error {
 	reserve := e.Left() / 2
 	limit := time.Duration(0) // the first pairs may use the reserve, unless changed packages need it
 	for _, b := range s.Subjects {
-		if b.Identical = nil; !e.facts(b.Package).identical { // the data may have changed since an interruption
+		b.Identical = nil // the data may have changed since an interruption
+		if b.equal = e.facts(b.Package).identical; !b.equal {
 			limit = reserve
 		} else if b.Uncalibrated {
 			due = append(due, b)
 		}
 	}
 	for i, b := range due {
+		// Most screens end early, so one may take several times its part of the time.
+		share := (e.Left() - reserve) / time.Duration(max((len(due)-i)/4, 1))
 		sc := screen{
-			rule: e.Rule, tolerance: e.AllocTolerance, slice: e.Slice, share: (e.Left() - reserve) / time.Duration(len(due)-i),
+			rule: e.Rule, tolerance: e.AllocTolerance, slice: e.Slice, share: share,
 			units: func(base Slice) map[string]Unit { return e.judgedUnits(b.Benchmark, base) },
 		}
 		agree, err := sc.run([2]sampler{e.sampler(ctx, b, A, limit), e.sampler(ctx, b, B, limit)})
@@ -44,16 +47,14 @@ func (e *Experiment) screenIdentical(ctx context.Context, s *State) error {
 		switch {
 		case agree:
 			b.Identical = &[2]Slice{medianSlice(sc.samples[A]), medianSlice(sc.samples[B])}
-		case err == nil:
-			e.candidate(b.Benchmark).contradicts = true
-		case !failed && err != errTimeUp: // calibration reports those
+		case err != nil && !failed && err != errTimeUp: // calibration reports those
 			return err
 		}
 	}
 	return nil
 }
 
-const contradictsIdentity = "measured in full: its binaries are equal, but its first samples differed"
+const contradictsIdentity = "measured in full: its binaries are equal, but its first samples did not agree"
 
 // medianSlice returns the sample whose time is in the middle.
 func medianSlice(samples []Slice) Slice {

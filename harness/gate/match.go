@@ -21,7 +21,6 @@ type candidate struct {
 	runParallel bool // by testing.B.RunParallel
 	waits       waitLog
 	repaired    bool // it fails on the base alone, and counts as new
-	contradicts bool // its binaries are equal, but its screen did not agree
 }
 
 func (c *candidate) is(a, b status) bool { return c.sides[A].status == a && c.sides[B].status == b }

@@ -74,7 +74,7 @@ func (e *Experiment) Result(s *State) *Result {
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
 	r := e.Rule.final(b, e.AllocTolerance)
-	if e.candidate(b.Benchmark).contradicts {
+	if b.equal && r.Verdict != Pass && len(b.First) > 0 {
 		r.Notes = append(r.Notes, contradictsIdentity)
 	}
 	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {

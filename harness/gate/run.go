@@ -73,6 +73,8 @@ type Subject struct {
 	Long      LongSamples     `json:"long,omitzero"`
 	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged
 	Identical *[2]Slice       `json:"identical,omitempty"` // the median sample of each side, if the benchmark passes by identity
+
+	equal bool // its binaries are equal, so a PASS needs no long samples
 }
 
 // A Progress describes the latest block and how far the run has advanced.

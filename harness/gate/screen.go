@@ -14,14 +14,17 @@ import (
 //
 // The time and each judged metric have a lead: the number of pairs in which the working tree is worse
 // by less than the threshold, minus the number of other pairs. The sides agree when every lead
-// reaches agreeingLead, and differ when one falls to differingLead. If a real slowdown exceeds the
-// threshold in a share q of the pairs, it passes with a probability below ((1-q)/q)^agreeingLead.
-// That is one in a thousand for q = 0.8. Slow benchmarks need only leastLead, which gives one in 16.
+// reaches agreeingLead. If a real slowdown exceeds the threshold in a share q of the pairs, it
+// passes that way with a probability below ((1-q)/q)^agreeingLead, which is 1/1024 for q = 0.8. A
+// screen that has become slow needs only leastLead, which gives 1/16.
+//
+// The sides differ when the pairs would FAIL by [Rule.Judge], so noise alone rarely starts a full
+// measurement.
 type screen struct {
 	rule      Rule
 	tolerance float64       // [Options.AllocTolerance]
 	slice     time.Duration // [Options.Slice]
-	share     time.Duration // of the budget; after it, the majority of at least leastLead pairs decides
+	share     time.Duration // the time after which it takes no more pairs
 	units     func(base Slice) map[string]Unit
 
 	samples [2][]Slice
@@ -29,11 +32,13 @@ type screen struct {
 }
 
 const (
-	agreeingLead, leastLead, differingLead = 5, 2, -7
+	agreeingLead, leastLead = 5, 2
 
-	mostPairs   = 60
-	slowScreen  = 12   // the slices after which leastLead is enough
-	grossSaving = 0.25 // a working tree that saves this share of the time is not identical either
+	clearPairs, noisyPairs, mostPairs = 7, 20, 200
+
+	samplesPerSlice = 6    // a screen's samples are that much shorter than those of a block
+	slowScreen      = 8    // the slices after which a screen is slow
+	grossSaving     = 0.25 // a working tree that always saves this share of the time is not identical either
 )
 
 // run samples until it can report whether the sides agree.
@@ -43,7 +48,7 @@ func (s *screen) run(run [2]sampler) (agree bool, err error) {
 	if _, err := ramp(func(count int) (measurement, error) {
 		n, s.samples = count, [2][]Slice{}
 		return s.addPair(run, n)
-	}, s.slice/4, mostIterations); err != nil && err != errNoTime {
+	}, s.slice/samplesPerSlice, mostIterations); err != nil && err != errNoTime {
 		return false, err
 	}
 	for {
@@ -53,20 +58,41 @@ func (s *screen) run(run [2]sampler) (agree bool, err error) {
 			return false, err
 		}
 		last := err != nil || s.spent >= s.share || pairs == mostPairs
-		need := agreeingLead
-		if last {
-			need = 1
-		} else if s.spent >= slowScreen*s.slice {
-			need = leastLead
+		var verdicts []Verdict
+		for _, worse := range s.quantities() {
+			verdicts = append(verdicts, s.judge(s.logRatios(worse), last))
 		}
-		lead, allocates := s.lead(), s.allocationsDiffer()
-		switch {
-		case lead >= need && !allocates:
-			return median(s.ratios(timeOf)) > 1-grossSaving, nil
-		case last, lead <= differingLead, allocates && pairs >= exactBlocks:
+		switch apart := s.alwaysApart(); {
+		case slices.Contains(verdicts, Fail), apart && (last || pairs >= clearPairs):
 			return false, nil
+		case !apart && !slices.Contains(verdicts, Undecided):
+			return true, nil
 		}
 	}
+}
+
+// judge returns Pass if the pairs agree in one quantity. It decides if no more pairs will be taken.
+func (s *screen) judge(xs []float64, last bool) Verdict {
+	lead := 0
+	for _, x := range xs {
+		if x < math.Log1p(s.rule.Threshold) {
+			lead++
+		} else {
+			lead--
+		}
+	}
+	t, slow := s.rule.Tally(xs), s.spent >= slowScreen*s.slice
+	switch {
+	case lead >= agreeingLead, slow && lead >= leastLead, last && lead > 0:
+		return Pass
+	case s.rule.Judge(t) == Fail, slow && t.N >= clearPairs && lead == -t.N:
+		return Fail
+	case !last:
+		return Undecided
+	case t.N >= noisyPairs && t.ForFail < sufficient && t.Slowdown < 2*s.rule.Threshold: // identity excuses noise
+		return Pass
+	}
+	return Fail
 }
 
 // addPair samples both sides, and returns the slower sample.
@@ -90,42 +116,36 @@ func timeOf(a, b Slice) float64 {
 	return max(b.Nanoseconds, leastNanos) / max(a.Nanoseconds, leastNanos)
 }
 
-// ratios returns for each pair the factor by which the working tree is worse.
-func (s *screen) ratios(worse func(a, b Slice) float64) (all []float64) {
-	for i, a := range s.samples[A] {
-		all = append(all, worse(a, s.samples[B][i]))
-	}
-	return all
-}
+// A quantity returns the factor by which the working tree's sample is worse than the base's.
+type quantity func(a, b Slice) float64
 
-// lead returns the smallest lead of the time and the judged metrics.
-func (s *screen) lead() int {
-	lead := func(worse func(a, b Slice) float64) (n int) {
-		for _, ratio := range s.ratios(worse) {
-			if ratio < 1+s.rule.Threshold {
-				n++
-			} else {
-				n--
-			}
-		}
-		return n
-	}
-	least := lead(timeOf)
+// quantities returns the time and the judged metrics.
+func (s *screen) quantities() []quantity {
+	all := []quantity{timeOf}
 	for name, unit := range s.units(s.samples[A][0]) {
-		least = min(least, lead(func(a, b Slice) float64 {
+		all = append(all, func(a, b Slice) float64 {
 			value, reported := b.custom()[name]
 			if !reported {
 				return math.Inf(1)
 			}
 			return unit.worsening(a.custom()[name], value)
-		}))
+		})
 	}
-	return least
+	return all
 }
 
-// allocationsDiffer reports whether every sample of one side allocates more than every sample of the other.
-func (s *screen) allocationsDiffer() bool {
-	return slices.ContainsFunc(counts, func(c count) bool {
+// logRatios returns the logarithm of a quantity in each pair, like [Block.X].
+func (s *screen) logRatios(worse quantity) (xs []float64) {
+	for i, a := range s.samples[A] {
+		xs = append(xs, math.Log(worse(a, s.samples[B][i])))
+	}
+	return xs
+}
+
+// alwaysApart reports whether every sample of one side allocates more than every sample of the other,
+// or the working tree is much faster in every pair.
+func (s *screen) alwaysApart() bool {
+	return slices.Max(s.logRatios(timeOf)) < math.Log1p(-grossSaving) || slices.ContainsFunc(counts, func(c count) bool {
 		more, _ := c.compare(s.samples, s.tolerance)
 		less, _ := c.compare([2][]Slice{s.samples[B], s.samples[A]}, s.tolerance)
 		return more.fails() || less.fails()

@@ -56,15 +56,16 @@ func TestScreen(t *testing.T) {
 		{"equal", time.Microsecond, -1, work(same), true, 5},
 		{"equal and slow", time.Second, -1, work(same), true, 2},
 		{"noise", time.Microsecond, -1, work(slower, 1, 2), true, 9},
-		{"slower", time.Microsecond, -1, work(slower), false, 7},
-		{"slower, but not in the first pair", time.Second, -1, work(slower, 1, 2, 3, 4, 5, 6, 7, 8), false, 9},
-		{"much faster", time.Microsecond, -1, work(Slice{Nanoseconds: 0.5, Bytes: 1024}), false, 5},
+		{"slower", time.Microsecond, -1, work(slower), false, 9},
+		{"slower and slow", time.Second, -1, work(slower), false, 7},
+		{"slower, but not in the first pair", time.Second, -1, work(slower, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13), false, 14},
+		{"much faster", time.Microsecond, -1, work(Slice{Nanoseconds: 0.5, Bytes: 1024}), false, 7},
 		{"more bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1100}), false, 7},
 		{"fewer bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1}), false, 7},
 		{"tolerated bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1030}), true, 5},
 		{"more allocations", time.Second, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Allocs: 1}), false, 7},
-		{"a worse metric", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Metrics: "2 q"}), false, 7},
-		{"a lost metric", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Metrics: "1 r"}), false, 7},
+		{"a worse metric", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Metrics: "2 q"}), false, 9},
+		{"a lost metric", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Metrics: "1 r"}), false, 9},
 		{"no time on either side", 0, -1, work(same), true, 5},
 		{"no time, and more bytes", 0, -1, work(Slice{Bytes: 4096}), false, 7},
 		{"the budget ends after agreement", time.Microsecond, 2, work(same), true, 2},
@@ -78,22 +79,23 @@ func TestScreen(t *testing.T) {
 	}
 }
 
-// With 4 % of noise in each sample, few equal sides are measured in full, and few slowdowns pass.
+// Equal sides are hardly ever measured in full, however noisy the samples are, and few slowdowns pass.
 func TestScreenErrorRates(t *testing.T) {
-	const runs = 500
+	const runs = 200
 	rng := rand.New(rand.NewPCG(1, 1))
 	for _, c := range []struct {
-		each        time.Duration
-		slowdown    float64
-		least, most int // runs that agree
+		each            time.Duration
+		noise, slowdown float64
+		least, most     int // runs that agree
 	}{
-		{time.Microsecond, 0, runs - 2, runs}, {time.Microsecond, 0.1, 0, runs / 100},
-		{time.Second, 0, runs - 2, runs}, {time.Second, 0.1, 0, runs / 10}, {time.Second, 0.35, 0, 0},
+		{time.Microsecond, 0.04, 0, runs, runs}, {time.Microsecond, 0.04, 0.1, 0, runs / 100},
+		{time.Microsecond, 0.2, 0, runs - 2, runs}, {time.Microsecond, 0.2, 0.35, 0, runs / 100},
+		{time.Second, 0.04, 0, runs, runs}, {time.Second, 0.04, 0.1, 0, runs / 10}, {time.Second, 0.04, 0.35, 0, 0},
 	} {
 		agreed := 0
 		for range runs {
 			agree, _, _ := screened(t, c.each, -1, func(side Side, _ int) Slice {
-				return Slice{Nanoseconds: (1 + float64(side)*c.slowdown) * math.Exp(0.04*rng.NormFloat64())}
+				return Slice{Nanoseconds: (1 + float64(side)*c.slowdown) * math.Exp(c.noise*rng.NormFloat64())}
 			})
 			if agree {
 				agreed++
@@ -102,5 +104,14 @@ func TestScreenErrorRates(t *testing.T) {
 		if agreed < c.least || agreed > c.most {
 			t.Errorf("%+v: %d of %d runs agree", c, agreed, runs)
 		}
+	}
+}
+
+// Long samples check a FAIL of equal binaries, but not a PASS, which identity supports.
+func TestLongSamplesOfEqualBinaries(t *testing.T) {
+	cfg, s := modelled(1, 0, ample, unchanged, slower)
+	s.Subjects[0].equal, s.Subjects[1].equal = true, true
+	if r := finish(t, cfg, s); r[0].Verdict != Pass || r[0].Long.N > 0 || r[1].Verdict != Fail || r[1].Long.Status != LongAgreed {
+		t.Errorf("%+v", r)
 	}
 }
