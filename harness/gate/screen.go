@@ -13,10 +13,11 @@ import (
 // track those. It takes pairs of short samples, one of each side, in alternating order.
 //
 // The time and each judged metric have a lead: the number of pairs in which the working tree is worse
-// by less than the threshold, minus the number of other pairs. The sides agree when every lead
-// reaches agreeingLead. If a real slowdown exceeds the threshold in a share q of the pairs, it
-// passes that way with a probability below ((1-q)/q)^agreeingLead, which is 1/1024 for q = 0.8. A
-// screen that has become slow needs only leastLead, which gives 1/16.
+// by less than a limit, minus the number of other pairs. The limit is the threshold, raised by the
+// noise of the pairs to at most three thresholds. The sides agree when every lead reaches
+// agreeingLead. If a real slowdown exceeds the limit in a share q of the pairs, it passes with a
+// probability of about ((1-q)/q)^agreeingLead, which is 1/256 for q = 0.8. A slow benchmark needs
+// only leastLead, with the plain threshold.
 //
 // The sides differ when the pairs would FAIL by [Rule.Judge], so noise alone rarely starts a full
 // measurement.
@@ -32,12 +33,12 @@ type screen struct {
 }
 
 const (
-	agreeingLead, leastLead = 5, 2
+	agreeingLead, leastLead = 4, 2
 
 	clearPairs, noisyPairs, mostPairs = 7, 20, 200
 
 	samplesPerSlice = 6    // a screen's samples are that much shorter than those of a block
-	slowScreen      = 8    // the slices after which a screen is slow
+	slowPair        = 4    // a benchmark is slow if a pair takes that many slices
 	grossSaving     = 0.25 // a working tree that always saves this share of the time is not identical either
 )
 
@@ -73,15 +74,19 @@ func (s *screen) run(run [2]sampler) (agree bool, err error) {
 
 // judge returns Pass if the pairs agree in one quantity. It decides if no more pairs will be taken.
 func (s *screen) judge(xs []float64, last bool) Verdict {
+	t, slow := s.rule.Tally(xs), s.spent >= slowPair*s.slice*time.Duration(len(xs))
+	limit := s.rule.Threshold
+	if !slow && t.N >= agreeingLead {
+		limit += min(medianDeviation(xs), 2*s.rule.Threshold)
+	}
 	lead := 0
 	for _, x := range xs {
-		if x < math.Log1p(s.rule.Threshold) {
+		if x < math.Log1p(limit) {
 			lead++
 		} else {
 			lead--
 		}
 	}
-	t, slow := s.rule.Tally(xs), s.spent >= slowScreen*s.slice
 	switch {
 	case lead >= agreeingLead, slow && lead >= leastLead, last && lead > 0:
 		return Pass
@@ -93,6 +98,15 @@ func (s *screen) judge(xs []float64, last bool) Verdict {
 		return Pass
 	}
 	return Fail
+}
+
+// medianDeviation returns the median distance from the median, which outliers do not raise.
+func medianDeviation(xs []float64) float64 {
+	middle, distances := median(xs), make([]float64, len(xs))
+	for i, x := range xs {
+		distances[i] = math.Abs(x - middle)
+	}
+	return median(distances)
 }
 
 // addPair samples both sides, and returns the slower sample.
@@ -126,7 +140,7 @@ func (s *screen) quantities() []quantity {
 		all = append(all, func(a, b Slice) float64 {
 			value, reported := b.custom()[name]
 			if !reported {
-				return math.Inf(1)
+				return math.MaxFloat32
 			}
 			return unit.worsening(a.custom()[name], value)
 		})
