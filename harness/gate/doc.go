@@ -20,7 +20,7 @@
 // each custom metric add tests of the same kind, among which a benchmark's alpha/m is divided.
 //
 // The gate runs Go test binaries with equal settings and reads only their output and resource usage,
-// so it works on any module.
+// so it works on any module. Each side behaves as under go test in a clone of its own.
 //
 // # Samples and blocks
 //

@@ -65,6 +65,9 @@ func Prepare(ctx context.Context, cfg Config) (*Sides, error) {
 			s.Note(text)
 			base.Hint = "; " + text
 		}
+		for _, text := range c.Notes {
+			s.Note(text)
+		}
 		if len(cfg.Copied) > 0 {
 			base.Name += fmt.Sprintf(" (with %s of the working tree)", strings.Join(cfg.Copied, ", "))
 			base.Hint = "; -pkg PATTERN -bench REGEXP compares each side's own benchmarks"

@@ -26,6 +26,7 @@ type Base struct {
 	Scratch string   // an empty folder outside both trees, which Remove removes too
 	GoMods  []string // the clone's go.mod files
 	Omitted []string // notes on submodules that could not be checked out
+	Notes   []string // other ways in which the clone is unlike the working tree
 
 	site        string      // the folder that holds Top and Scratch
 	modulePaths [][2]string // of each module that both sides have in one folder: the base's, then the working tree's
@@ -58,6 +59,9 @@ func (r *Repo) CheckOut(ctx context.Context, dir, commit string, same []string) 
 		if err := r.copyFolder(ctx, c.Top, folder); err != nil {
 			return nil, fmt.Errorf("cannot copy %s from the working tree to the base: %w", folder, err)
 		}
+	}
+	if !host.SameFileSystem(c.Top, r.Top) {
+		c.Notes = append(c.Notes, "the base is on another file system than the working tree, so reading or writing its files may take a different time; set TMPDIR to a folder on the same one")
 	}
 	c.Dir = filepath.Join(c.Top, r.at)
 	return c, nil
