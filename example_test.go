@@ -104,7 +104,8 @@ func TestExample(t *testing.T) {
 
 	const sessionsOnly = "package only\nimport \"xidlab/variants/hekaton\"\nfunc New() *hekaton.Manager { return hekaton.New() }\n"
 	testfile.Write(t, filepath.Join(s.dir, "only", "only.go"), sessionsOnly)
-	s.expect("go tool xbench check -with ./only -variant osic,only -duration 400ms", 0, `only: conformance suite: 4 passed`, `PASS.* of 2 variants`)
+	// A design may have the name of a sessions-only model, which earlier releases lack.
+	s.expect("go tool xbench check -with hekaton=./only -variant osic,hekaton -duration 400ms", 0, `hekaton: conformance suite: 4 passed`, `PASS.* of 2 variants`)
 
 	s.manager("outside", `"sync"`, `"sync"; "os"`, "m.csn++", "m.csn++; os.Getpid()")
 	s.expect("go tool xbench explore -with ./outside", 2, `^xbench explore: outside/mine\.go:\d+.*\n$`)

@@ -98,7 +98,9 @@ func (m *Module) importer(designs []Design) string {
 
 func mainSource(library string, hasSessionsOnly bool, designs []Design, unchecked map[string][]string) []byte {
 	var imports, list, openers strings.Builder
+	var names []string
 	for i, d := range designs {
+		names = append(names, d.Variant)
 		opener := fmt.Sprint("xbenchOpened", i)
 		fmt.Fprintf(&imports, "\tp%d %q\n", i, d.ImportPath)
 		fmt.Fprintln(&openers, d.opened(opener, "core"))
@@ -106,8 +108,9 @@ func mainSource(library string, hasSessionsOnly bool, designs []Design, unchecke
 			d.Variant, d.summary(), d.Source, strings.Join(unchecked[d.ImportPath], ", "), opener, i)
 	}
 	builtIn := "variants.All"
-	if hasSessionsOnly {
-		builtIn = "append(variants.All, variants.SessionsOnly...)"
+	if hasSessionsOnly { // a design replaces the one that has its name
+		imports.WriteString("\t\"slices\"\n")
+		builtIn = fmt.Sprintf("slices.DeleteFunc(slices.Concat(variants.All, variants.SessionsOnly), func(v variants.Variant) bool { return slices.Contains(%#v, v.Name) })", names)
 	}
 	return fmt.Appendf(nil, `package main
 

@@ -59,6 +59,10 @@ func (w withFlag) open(ctx context.Context, tags string) (*build.Module, []build
 func (inv *invocation) addDesigns(ctx context.Context, m *build.Module, requests []build.Request, verify bool) (designs []build.Design, err error) {
 	for _, r := range requests {
 		d, err := m.Find(ctx, r)
+		// Earlier releases let a design have the name of a sessions-only variant, which it now replaces.
+		inv.variants = slices.DeleteFunc(slices.Clone(inv.variants), func(v variants.Variant) bool {
+			return v.Name == d.Variant && builtIn(v) && hasVariant(variants.SessionsOnly, v.Name)
+		})
 		switch {
 		case err != nil:
 		case hasVariant(inv.variants, d.Variant) || d.Variant == result.Reference:
