@@ -1,25 +1,9 @@
 package gate
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
-
-// accept applies [Options.Accept].
-func (e *Experiment) accept(reports []Report) {
-	for _, name := range e.Accept {
-		used := false
-		for i := range reports {
-			if r := &reports[i]; r.named(name) && (r.Verdict == Fail || r.Verdict == Inconclusive) {
-				r.Accepted, used = true, true
-			}
-		}
-		if !used {
-			e.note(fmt.Sprintf("-accept %s has no effect: no benchmark of that name fails or is inconclusive", name))
-		}
-	}
-}
 
 func (cfg *Config) accepts(b Benchmark) bool { return slices.ContainsFunc(cfg.accepted, b.named) }
 

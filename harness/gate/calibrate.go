@@ -1,11 +1,7 @@
 package gate
 
 import (
-	"cmp"
-	"context"
-	"errors"
 	"math"
-	"slices"
 	"time"
 )
 
@@ -127,119 +123,10 @@ func (b *Subject) calibrate(run [2]sampler, slice time.Duration, parallel bool) 
 	return nil
 }
 
-// Start calibrates the benchmarks and returns a state in which no blocks have been measured yet. A
-// benchmark is inconclusive if it prints no time on the base, or if the budget is too small for
-// it.
-func (e *Experiment) Start(ctx context.Context) (*State, error) {
-	s := &State{Schema: StateSchema, Seed: e.Seed}
-	for _, b := range e.Benchmarks {
-		s.Subjects = append(s.Subjects, &Subject{Benchmark: b, Uncalibrated: true})
-	}
-	if err := e.Calibrate(ctx, s); err != nil {
-		return nil, err
-	}
-	return s, nil
+// A sideError is an error in running one side.
+type sideError struct {
+	side Side
+	error
 }
 
-// Calibrate calibrates the benchmarks that still need it, cheapest first, and times the benchmarks
-// that only the working tree has. It leaves a third of the remaining budget for measuring blocks.
-// Start calls it; call it directly for a resumed state.
-func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
-	if err := e.screenIdentical(ctx, s); err != nil {
-		return err
-	}
-	reserve := e.Left() / 3
-	estimate := func(b *Subject) time.Duration { return cmp.Or(b.Cost, e.blockCost(e.candidate(b.Benchmark))) }
-	var round time.Duration
-	for _, b := range slices.SortedStableFunc(slices.Values(s.Subjects), func(x, y *Subject) int { return cmp.Compare(estimate(x), estimate(y)) }) {
-		if b.Error != "" { // its cause may be gone, or the timeout longer
-			b.Error, b.Uncalibrated = "", b.Iterations == 0
-		}
-		if b.Identical != nil {
-			continue
-		}
-		if b.Long.Length != e.Long {
-			b.Long = LongSamples{Length: e.Long}
-		}
-		if b.Uncalibrated && e.affordable(estimate(b)) {
-			if err := e.calibrate(ctx, b, reserve); err != nil {
-				return err
-			}
-		}
-		if b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
-			round += estimate(b)
-		}
-	}
-	e.advise(round)
-	return e.timeNew(ctx, max(reserve, leastBlocks*round))
-}
-
-func (e *Experiment) calibrate(ctx context.Context, b *Subject, reserve time.Duration) error {
-	// A self-test injects iterations, so it needs a fixed count.
-	parallel := e.Base != "" && b.CPUs > 1 && e.candidate(b.Benchmark).runParallel
-	base := func(n int) (measurement, error) {
-		s, err := e.sampler(ctx, b, A, reserve)(n)
-		b.Units = e.judgedUnits(b.Benchmark, s.Slice)
-		return s, err
-	}
-	err := b.calibrate([2]sampler{base, e.sampler(ctx, b, B, reserve)}, e.Slice, parallel)
-	if b.Uncalibrated = errors.Is(err, errTimeUp); b.Uncalibrated {
-		return nil
-	}
-	if err == (sideError{A, errNoTime}) {
-		b.Untimed = noTime
-		return nil
-	}
-	if err := e.blame(b, err); b.Error == "" {
-		return err
-	}
-	if at, _ := errors.AsType[sideError](err); at.side == A {
-		return e.markLateRepair(ctx, b, reserve)
-	}
-	return nil
-}
-
-// sampler returns a sampler that stops when only reserve is left of the budget.
-func (e *Experiment) sampler(ctx context.Context, b *Subject, side Side, reserve time.Duration) sampler {
-	return func(n int) (measurement, error) {
-		if e.Left() <= reserve {
-			return measurement{}, errTimeUp
-		}
-		s, err := e.sample(ctx, b, side, e.First[0], n)
-		e.budget.excuse(err)
-		return s, err
-	}
-}
-
-// timeNew takes one sample of each new benchmark. One that fails becomes an error, because
-// it would break the base of the next change.
-func (e *Experiment) timeNew(ctx context.Context, reserve time.Duration) error {
-	if !e.KeepGoing {
-		return nil
-	}
-	e.newNanos = map[string]float64{}
-	for _, name := range slices.Clone(e.New) {
-		if e.candidate(name).has(skips) {
-			continue
-		}
-		b := &Subject{Benchmark: name}
-		run := e.sampler(ctx, b, B, reserve)
-		var s measurement
-		n, err := ramp(run, e.Slice, mostIterations)
-		if err == nil {
-			s, err = run(n)
-		}
-		switch err {
-		case nil:
-			e.newNanos[name.ID()] = s.Nanoseconds
-		case errTimeUp, errNoTime:
-		default:
-			if err := e.blame(b, sideError{B, err}); b.Error == "" {
-				return err
-			}
-			e.New = slices.DeleteFunc(e.New, func(x Benchmark) bool { return x == name })
-			e.unjudged = append(e.unjudged, e.Rule.Report(b))
-		}
-	}
-	return nil
-}
+func (e sideError) Unwrap() error { return e.error }

@@ -1,12 +1,8 @@
 package gate
 
 import (
-	"bufio"
-	"bytes"
 	"context"
-	"io"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 )
@@ -115,23 +111,16 @@ func (e *Experiment) markConcurrent(ctx context.Context, g *group, usable map[st
 	search(slices.Sorted(maps.Keys(usable)), unusable)
 }
 
-// traceHas reports whether a stack in an execution trace has the function. Every version of
-// the format stores function names as plain text.
-func traceHas(file, function string) (bool, error) {
-	f, err := os.Open(file)
-	if err != nil {
-		return false, err
+const goroutinesOnOneCPU = "contention was not measured: its function starts goroutines, but had one CPU; add -cpu 1,2"
+
+// findGoroutines reads the first execution trace of a package, which covers all its benchmarks.
+func (e *Experiment) findGoroutines(pkg, file string) {
+	f := e.facts(pkg)
+	if f.goroutines != nil {
+		return
 	}
-	defer f.Close()
-	const chunk = 64 << 10
-	for r := bufio.NewReaderSize(f, chunk); ; {
-		data, err := r.Peek(chunk)
-		if found := bytes.Contains(data, []byte(function)); found || err == io.EOF {
-			return found, nil
-		}
-		if err != nil {
-			return false, err
-		}
-		_, _ = r.Discard(chunk - len(function)) // these bytes are buffered
+	f.goroutines = map[string]bool{}
+	if err := goroutineStarters(file, f.goroutines); err != nil {
+		e.note("cannot tell which benchmarks start goroutines (" + err.Error() + "); -cpu 1,2 measures contention in all")
 	}
 }

@@ -2,6 +2,7 @@ package gate
 
 import (
 	"bufio"
+	"bytes"
 	"io"
 	"os"
 	"path"
@@ -11,20 +12,6 @@ import (
 
 	"xidlab/harness/gate/internal/benchsource"
 )
-
-const goroutinesOnOneCPU = "contention was not measured: its function starts goroutines, but had one CPU; add -cpu 1,2"
-
-// findGoroutines reads the first execution trace of a package, which covers all its benchmarks.
-func (e *Experiment) findGoroutines(pkg, file string) {
-	f := e.facts(pkg)
-	if f.goroutines != nil {
-		return
-	}
-	f.goroutines = map[string]bool{}
-	if err := goroutineStarters(file, f.goroutines); err != nil {
-		e.note("cannot tell which benchmarks start goroutines (" + err.Error() + "); -cpu 1,2 measures contention in all")
-	}
-}
 
 // goroutineStarters adds the benchmark functions that start a goroutine, directly or in a
 // sub-benchmark. Those of the runtime and of package testing do not count.
@@ -73,4 +60,25 @@ func outermostBenchmark(stack trace.Stack) (function string) {
 		}
 	}
 	return function
+}
+
+// traceHas reports whether a stack in an execution trace has the function. Every version of
+// the format stores function names as plain text.
+func traceHas(file, function string) (bool, error) {
+	f, err := os.Open(file)
+	if err != nil {
+		return false, err
+	}
+	defer f.Close()
+	const chunk = 64 << 10
+	for r := bufio.NewReaderSize(f, chunk); ; {
+		data, err := r.Peek(chunk)
+		if found := bytes.Contains(data, []byte(function)); found || err == io.EOF {
+			return found, nil
+		}
+		if err != nil {
+			return false, err
+		}
+		_, _ = r.Discard(chunk - len(function)) // these bytes are buffered
+	}
 }

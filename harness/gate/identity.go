@@ -60,18 +60,3 @@ const contradictsIdentity = "measured in full: its binaries are equal, but its f
 func medianSlice(samples []Slice) Slice {
 	return slices.SortedFunc(slices.Values(samples), func(x, y Slice) int { return cmp.Compare(x.Nanoseconds, y.Nanoseconds) })[len(samples)/2]
 }
-
-func (r Rule) identical(b *Subject) Report {
-	base, work := b.Identical[A], b.Identical[B]
-	samples := [2][]Slice{{base}, {work}}
-	out := Report{
-		Benchmark: b.Benchmark, Verdict: Pass, Identical: true, First: r.Tally(nil),
-		Nanos: [2]float64{base.Nanoseconds, work.Nanoseconds}, Metrics: medians(samples),
-	}
-	for _, c := range counts {
-		if e, known := c.compare(samples, 0); known && !e.alwaysZero() {
-			out.Exact = append(out.Exact, Exact{Unit: e.Unit, A: e.A, B: e.B, Exact: e.A == e.B})
-		}
-	}
-	return out
-}

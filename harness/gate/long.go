@@ -2,6 +2,7 @@ package gate
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -161,3 +162,6 @@ func (l *LongReport) conclude(b *Subject, verdict Verdict, findings []finding) {
 }
 
 const noTimeForLong = "no time for long ones"
+
+// errObstacle ends a long block after [LongSamples.Obstacle] was set.
+var errObstacle = errors.New("the base cannot run long samples")

@@ -191,5 +191,3 @@ func (e *Experiment) place(c *candidate) {
 		report(Error, fmt.Sprintf("the benchmark is skipped at run time in the working tree, but not in %s (%s)%s", base, cmp.Or(b.reason, "no reason given"), skipHint))
 	}
 }
-
-const skipHint = "; -skip leaves it out"

@@ -38,14 +38,6 @@ func (e *Experiment) sample(ctx context.Context, b *Subject, side Side, layout u
 	return r.sample(ctx, b.Benchmark, iterations(n))
 }
 
-// A sideError is an error in running one side.
-type sideError struct {
-	side Side
-	error
-}
-
-func (e sideError) Unwrap() error { return e.error }
-
 // blame adds the side and the benchmark to an error. With KeepGoing, a failure of the
 // benchmark itself also becomes the subject's Error.
 func (e *Experiment) blame(b *Subject, err error) error {

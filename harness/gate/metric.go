@@ -47,27 +47,6 @@ func (m Metric) String() string {
 	return fmt.Sprintf("%s → %s %s", text(m.A), text(m.B), m.Unit)
 }
 
-// judgedUnits returns the metrics of the base's sample that have a direction.
-func (e *Experiment) judgedUnits(b Benchmark, base Slice) (judged map[string]Unit) {
-	for name := range base.custom() {
-		declared := e.facts(b.Package).units[benchout.TidyUnit(name)]
-		unit := Unit{Direction(declared.Better), declared.Exact}
-		for given, better := range e.Better {
-			if benchout.TidyUnit(given) == benchout.TidyUnit(name) {
-				unit.Better = better
-			}
-		}
-		if unit.Better == "" {
-			continue
-		}
-		if judged == nil {
-			judged = map[string]Unit{}
-		}
-		judged[name] = unit
-	}
-	return judged
-}
-
 // sliceOf converts a result line.
 func sliceOf(m benchout.Metrics) Slice {
 	var custom []string

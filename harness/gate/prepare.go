@@ -14,10 +14,6 @@ import (
 	"xidlab/harness/gate/internal/host"
 )
 
-// An EnvironmentError reports that this machine lacks something that the gate needs, or does not
-// permit an action. Its field Err holds the cause.
-type EnvironmentError = host.Error
-
 // A Target selects benchmarks.
 type Target struct {
 	Packages []string // package patterns, as for the go command

@@ -22,26 +22,6 @@ import (
 	"xidlab/harness/gate/internal/profdiff"
 )
 
-// A Profile shows where a failing benchmark's cost grew.
-type Profile struct {
-	Unit  string    `json:"unit"`  // of the costs: "ns/op" of CPU time, "B/op" or "allocs/op"
-	Files [2]string `json:"files"` // each side's profile, for go tool pprof
-	Grew  []Growth  `json:"grew"`  // the largest first
-}
-
-// A Growth is a function whose cost grew. That includes its calls of code outside the repository.
-type Growth struct {
-	Function string  `json:"function"`
-	Callee   string  `json:"callee,omitempty"` // the call that accounts for most of the growth
-	File     string  `json:"file,omitempty"`   // from the top of the repository
-	Line     int     `json:"line,omitempty"`
-	A        float64 `json:"a"`
-	B        float64 `json:"b"`
-	Was      string  `json:"was,omitempty"` // its name in the base, if that differs
-	// Unchanged is set if its code is the same. The entry of the changed caller then includes its cost.
-	Unchanged bool `json:"unchanged,omitempty"`
-}
-
 const (
 	alwaysProfiled = 3 // benchmarks, even if the budget is spent
 	mostGrown      = 5 // functions of each

@@ -1,14 +1,7 @@
 package gate
 
 import (
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
 	"time"
-
-	"xidlab/harness/gate/internal/benchout"
-	"xidlab/internal/format"
 )
 
 // A Result is the outcome of a gate run.
@@ -40,91 +33,6 @@ type Result struct {
 // ResultSchema is the version of [Result].
 const ResultSchema = 1
 
-// Result returns the final verdicts for s. No blocks may be added afterwards.
-func (e *Experiment) Result(s *State) *Result {
-	r := &Result{
-		Schema: ResultSchema, Base: e.Base, Commit: e.Commit, Dirty: e.Dirty, Rule: e.Rule, Seed: e.Seed,
-		Layouts: e.First, CPUs: e.CPUs, Slice: e.Slice, New: e.New, Skipped: e.Skipped,
-		Removed: e.Removed, NewNanos: e.newNanos, AllocTolerance: e.AllocTolerance, Long: e.Long,
-	}
-	for _, b := range s.Subjects {
-		if !e.candidate(b.Benchmark).repaired {
-			r.Benchmarks = append(r.Benchmarks, e.report(b))
-		}
-	}
-	r.Benchmarks = append(r.Benchmarks, e.unjudged...)
-	for i := range r.Benchmarks {
-		e.describeSource(&r.Benchmarks[i])
-	}
-	for _, b := range e.New {
-		if e.candidate(b).repaired {
-			r.Repaired = append(r.Repaired, b)
-		}
-	}
-	e.accept(r.Benchmarks)
-	e.noteUnjudged(r.Benchmarks)
-	r.Notes = slices.Clone(e.Notes)
-	r.Verdict = Overall(r.Benchmarks)
-	if len(r.Benchmarks) == 0 && e.allSkip() {
-		r.Verdict = Error
-	}
-	return r
-}
-
-// report returns the final report on b, which says if contention was not measured.
-func (e *Experiment) report(b *Subject) Report {
-	r := e.Rule.final(b, e.AllocTolerance)
-	if b.equal && r.Verdict != Pass && len(b.First) > 0 {
-		r.Notes = append(r.Notes, contradictsIdentity)
-	}
-	if r.Identical || slices.ContainsFunc(e.Targets, func(t Target) bool { return t.CPUs > 1 }) {
-		return r
-	}
-	if concurrent := e.candidate(b.Benchmark).concurrent; concurrent && e.ContentionCPUs == 1 {
-		r.Reason = strings.TrimPrefix(r.Reason+"; "+noContention, "; ")
-	} else if !concurrent && e.facts(b.Package).goroutines[function(b.Bench)] {
-		r.Notes = append(r.Notes, goroutinesOnOneCPU)
-	}
-	return r
-}
-
-// noteUnjudged names the remedy for verdicts without long samples and metrics without a direction.
-func (e *Experiment) noteUnjudged(reports []Report) {
-	unchecked, reported, shown := 0, map[string]bool{}, map[string]bool{}
-	for _, r := range reports {
-		if r.Long.Why == noTimeForLong {
-			unchecked++
-		}
-		for _, m := range r.Metrics {
-			if reported[benchout.TidyUnit(m.Unit)] = true; m.Verdict == Undecided && m.A != nil && !r.Identical {
-				shown[m.Unit] = true
-			}
-		}
-	}
-	if unchecked > 0 {
-		e.note(fmt.Sprintf("the budget had no room for long samples of %s, so periodic and one-time costs may be misjudged; about %v more would check them",
-			format.Plural(unchecked, "benchmark"), time.Duration(unchecked)*clearLead*sliceCount*e.Long))
-	}
-	if len(shown) > 0 {
-		e.note("shown but not judged: " + format.First(slices.Sorted(maps.Keys(shown)), 8) + "; -better UNIT=lower or UNIT=higher judges a metric")
-	}
-	for _, unit := range slices.Sorted(maps.Keys(e.Better)) {
-		if !reported[benchout.TidyUnit(unit)] {
-			e.note("-better " + unit + " has no effect: no measured benchmark reports a custom metric of that name")
-		}
-	}
-}
-
-// allSkip reports whether every benchmark skips itself on each side that has it.
-func (e *Experiment) allSkip() bool {
-	for _, c := range e.candidates {
-		if !c.has(skips) {
-			return false
-		}
-	}
-	return true
-}
-
 // Cause returns the first reason for a verdict of Error.
 func (r *Result) Cause() string {
 	for _, b := range r.Benchmarks {
@@ -133,4 +41,24 @@ func (r *Result) Cause() string {
 		}
 	}
 	return "every benchmark is skipped at run time: provide what they need, or select others with -bench or -workload"
+}
+
+// A Profile shows where a failing benchmark's cost grew.
+type Profile struct {
+	Unit  string    `json:"unit"`  // of the costs: "ns/op" of CPU time, "B/op" or "allocs/op"
+	Files [2]string `json:"files"` // each side's profile, for go tool pprof
+	Grew  []Growth  `json:"grew"`  // the largest first
+}
+
+// A Growth is a function whose cost grew. That includes its calls of code outside the repository.
+type Growth struct {
+	Function string  `json:"function"`
+	Callee   string  `json:"callee,omitempty"` // the call that accounts for most of the growth
+	File     string  `json:"file,omitempty"`   // from the top of the repository
+	Line     int     `json:"line,omitempty"`
+	A        float64 `json:"a"`
+	B        float64 `json:"b"`
+	Was      string  `json:"was,omitempty"` // its name in the base, if that differs
+	// Unchanged is set if its code is the same. The entry of the changed caller then includes its cost.
+	Unchanged bool `json:"unchanged,omitempty"`
 }

@@ -145,3 +145,5 @@ func Overall(reports []Report) Verdict {
 	}
 	return worst
 }
+
+const skipHint = "; -skip leaves it out"
