@@ -63,7 +63,7 @@ func BenchmarkFAILStack(b *testing.B) {
 	takes(b, size(file+"size"))
 }`)}},
 
-		{name: "assembly", files: map[string]string{
+		{name: "assembly", env: map[string]string{"GOFLAGS": "-cover"}, files: map[string]string{
 			"inc/rounds.inc": "#define ROUNDS «1|4»\n", "p/p.go": "package p\nvar rounds int64", "p/p_test.go": testFile(included),
 			"p/p.s": "#include \"../inc/rounds.inc\"\nDATA ·rounds+0(SB)/8, $ROUNDS\nGLOBL ·rounds(SB), 16, $8\n"}},
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/gate/internal/checkout"
 	"xidlab/internal/format"
 )
 
@@ -27,11 +28,8 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 	if e.Unchanged || unbuilt && (!compilerError.MatchString(failure) || p.Sides[A].Unloaded) {
 		return "", nil
 	}
-	if e.facts(c.Package).identical { // only other data can have repaired it
-		changed, err := e.base.Repo.Changed(ctx, e.Commit)
-		if err != nil || !slices.ContainsFunc(changed, func(file string) bool { return path.Ext(file) != ".go" && path.Ext(file) != ".md" }) {
-			return "", err
-		}
+	if e.facts(c.Package).identical && !slices.ContainsFunc(e.base.Changed, checkout.MayBeData) { // nothing can have repaired it
+		return "", nil
 	}
 	if file, err := e.lackedFile(ctx, c.Benchmark, failure); err != nil {
 		return "", err
@@ -47,7 +45,7 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 }
 
 // lackedFile returns a git-ignored file that may be the cause of a failure on the base, or "". If no
-// such file is near the package, it runs the base again with all of them.
+// such file is near the package, it runs the base again with copies of the others.
 func (e *Experiment) lackedFile(ctx context.Context, b Benchmark, failure string) (string, error) {
 	ignored, err := e.base.Ignored(ctx)
 	if err != nil {
@@ -63,17 +61,18 @@ func (e *Experiment) lackedFile(ctx context.Context, b Benchmark, failure string
 			return file, nil
 		}
 	}
-	if unbuilt {
+	others := slices.DeleteFunc(slices.Clone(ignored), func(file string) bool { return !checkout.MayBeData(file) })
+	if unbuilt || len(others) == 0 {
 		return "", nil
 	}
 	var again error
-	linked, err := e.base.WithIgnored(ctx, func() {
+	err = e.base.WithCopies(others, func() {
 		_, again = ramp(e.sampler(ctx, &Subject{Benchmark: b}, A, 0), e.Slice, mostIterations)
 	})
-	if _, fails := errors.AsType[*failedError](again); err != nil || len(linked) == 0 || fails && again != errNoTime {
+	if _, fails := errors.AsType[*failedError](again); err != nil && !errors.Is(err, checkout.ErrTooLarge) || fails && again != errNoTime {
 		return "", err
 	}
-	return format.First(linked, 3), ctx.Err()
+	return format.First(others, 3), ctx.Err()
 }
 
 // markRepairs applies markRepaired to the failures of a listing.

@@ -5,16 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"slices"
 	"strconv"
 
 	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
 
+	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
 )
 
@@ -67,7 +70,7 @@ func (s *Sides) Build(ctx context.Context, layouts []uint64, keepGoing bool, wan
 		}
 		j.pair.Sides[j.side].Broken = errs[i]
 		s.built[file(j, j.side)] = true
-		if errs[i] == nil && s.Checkout == nil {
+		if errs[i] == nil && s.Checkout == nil { // the base of a self-test has the same bytes, in a file of its own
 			if err := copyBinary(file(j, Work), file(j, Base)); err != nil {
 				return &host.Error{Err: err}
 			}
@@ -76,7 +79,6 @@ func (s *Sides) Build(ctx context.Context, layouts []uint64, keepGoing bool, wan
 	return nil
 }
 
-// copyBinary gives the base of a self-test the same bytes, in a file of its own.
 func copyBinary(from, to string) error {
 	data, err := os.ReadFile(from)
 	if err != nil {
@@ -108,11 +110,14 @@ func (t *Tree) build(ctx context.Context, pkg Package, layout uint64, to string)
 	return err
 }
 
-// Equal reports whether both sides of a pair have the same folder, test binary and testdata. Build
+// Equal reports whether both sides of a pair have the same folder, test binary and data. Build
 // must have built the pair in that link order. What cannot be read counts as different.
 func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) {
 	a, b := p.Sides[Base], p.Sides[Work]
 	if !a.builds() || !b.builds() || p.sources[Base] != p.sources[Work] || s.Trees[Base].InRepository(a.Dir) != s.Trees[Work].InRepository(b.Dir) {
+		return false, nil
+	}
+	if s.dataChanged(b.Dir) {
 		return false, nil
 	}
 	var sums [2]uint64
@@ -131,6 +136,24 @@ func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) 
 		sums[side] = h.Sum64()
 	}
 	return sums[Base] == sums[Work], nil
+}
+
+// dataChanged reports whether a tracked file has changed that is probably data of the package in dir:
+// one below that folder, or one that a link in its testdata leads to.
+func (s *Sides) dataChanged(dir string) bool {
+	work := s.Trees[Work]
+	changedBelow := func(path string, counts func(name string) bool) bool {
+		return slices.ContainsFunc(s.Checkout.Changed, func(file string) bool {
+			name, below := host.Below(host.Resolved(path), filepath.Join(work.top, file))
+			return below && counts(filepath.ToSlash(name))
+		})
+	}
+	changed := changedBelow(dir, checkout.MayBeData)
+	_ = filepath.WalkDir(filepath.Join(dir, "testdata"), func(path string, entry fs.DirEntry, err error) error {
+		changed = changed || err == nil && entry.Type() == fs.ModeSymlink && changedBelow(path, func(string) bool { return true })
+		return nil
+	})
+	return changed
 }
 
 // Hash writes the binaries of a link order, the testdata folders and the installed tools to h.

@@ -10,34 +10,33 @@ import (
 	"xidlab/internal/gotool"
 )
 
-// goBin returns the side's GOBIN, where a set-up command installs its tools.
-func (t *Tree) goBin() string { return filepath.Join(t.scratch, "tools") }
-
-func everyVariable(string) bool { return true }
-
-// setupVariable selects the variables that lead into the base for a set-up command. The others
-// still name the working tree, from which the command may copy files.
-func setupVariable(name string) bool { return name == "PATH" || strings.HasPrefix(name, "CGO_") }
-
-// environ returns the user's environment on this side, for a process that runs in dir. The side's
-// GOBIN comes first on PATH, and then the further folders.
-func (t *Tree) environ(relocates func(name string) bool, dir string, folders ...string) []string {
-	env := os.Environ()
+// usersEnviron returns the environment that the user would have on this side.
+func (t *Tree) usersEnviron() []string {
 	if t.checkout != nil {
-		env, _ = t.checkout.Environ(relocates)
+		return t.checkout.Environ()
 	}
+	return os.Environ()
+}
+
+// searchPath returns the side's GOBIN, the further folders, and those of PATH in env.
+func (t *Tree) searchPath(env []string, folders ...string) []string {
 	folders = append([]string{t.goBin()}, folders...)
 	for _, variable := range env {
 		if name, value, _ := strings.Cut(variable, "="); name == "PATH" || name == "Path" && runtime.GOOS == "windows" {
 			folders = append(folders, filepath.SplitList(value)...)
 		}
 	}
-	return append(env, "PWD="+dir, "GOBIN="+t.goBin(), "PATH="+strings.Join(folders, string(filepath.ListSeparator)))
+	return folders
 }
 
-// buildEnviron returns the environment of the go command and of the set-up command.
-func (t *Tree) buildEnviron(relocates func(name string) bool) []string {
-	env := t.environ(relocates, t.dir)
+// withPaths adds PWD and the searchPath to env.
+func (t *Tree) withPaths(env []string, dir string, folders ...string) []string {
+	return append(env, "PWD="+dir, "PATH="+strings.Join(t.searchPath(env, folders...), string(filepath.ListSeparator)))
+}
+
+// buildEnviron adds the settings of the go command and of the set-up command to env.
+func (t *Tree) buildEnviron(env []string) []string {
+	env = t.withPaths(env, t.dir)
 	if t.goEnv.GOVERSION != "" {
 		env = append(env, "GOTOOLCHAIN="+toolchain(t.goEnv.GOVERSION))
 	}
@@ -52,7 +51,7 @@ func (t *Tree) buildEnviron(relocates func(name string) bool) []string {
 
 // TestEnviron returns the environment that go test gives the test binary of the package in dir.
 func (t *Tree) TestEnviron(dir string) []string {
-	env := t.environ(everyVariable, dir, filepath.Join(t.goEnv.GOROOT, "bin"))
+	env := append(t.withPaths(t.usersEnviron(), dir, filepath.Join(t.goEnv.GOROOT, "bin")), "GOBIN="+t.goBin())
 	if !t.flags.TrimsPaths() { // only the gate's own -trimpath has removed GOROOT from the binary
 		env = append(env, "GOROOT="+t.goEnv.GOROOT)
 	}
@@ -65,6 +64,3 @@ func (t *Tree) TestEnviron(dir string) []string {
 	}
 	return env
 }
-
-// Wrapper returns the command of -exec in GOFLAGS, through which go test runs a test binary.
-func (t *Tree) Wrapper() []string { return gotool.ParseFlags(t.flags.Last("exec")) }

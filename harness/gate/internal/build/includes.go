@@ -13,14 +13,11 @@ import (
 	"xidlab/harness/gate/internal/host"
 )
 
-// stampFile is the Go file that trackIncludes adds to a package. It has only a comment.
-const stampFile = "xbench_includes.go"
-
 // trackIncludes keeps Go's build cache from returning an object whose included files have changed.
 //
 // The cache looks only at the files in a package's folder. C and assembly may include any file, under
 // a name that a macro or a flag gives. So each such package of the repository gets a checksum of
-// all files that could be included, in a comment. The comment changes the cache's key, and not the
+// all files that could be included, in a comment in an added file. The comment changes the cache's key, and not the
 // compiled code.
 func (t *Tree) trackIncludes(linked []*listedPackage) error {
 	stamps, sums := map[string][]byte{}, map[string]uint64{}
@@ -37,7 +34,13 @@ func (t *Tree) trackIncludes(linked []*listedPackage) error {
 		if _, known := sums[root]; !known {
 			sums[root] = t.includable(root)
 		}
-		stamps[filepath.Join(p.Dir, stampFile)] = fmt.Appendf(nil, "package %s // %016x\n", p.Name, sums[root])
+		// With an added C file, the go command compiles copies of the others. Only the cover tool,
+		// which does not read overlays, makes that necessary.
+		file, text := "xbench_includes.go", "package "+p.Name
+		if slices.ContainsFunc(t.flags, func(flag string) bool { return strings.HasPrefix(strings.TrimLeft(flag, "-"), "cover") }) {
+			file, text = "xbench_includes.h", ""
+		}
+		stamps[filepath.Join(p.Dir, file)] = fmt.Appendf(nil, "%s // %016x\n", text, sums[root])
 	}
 	if len(stamps) == 0 {
 		return nil

@@ -115,12 +115,12 @@ func (t *Tree) relocateFlags(flags gotool.Flags) (err error) {
 			if value, err = t.ownFile(value, fmt.Sprint(i, ".json")); err == nil {
 				err = c.Rewrite(value, t.dir, editOverlay)
 			}
-		case "exec":
-			value, _ = c.RelocateText(value)
+		case "exec", "toolexec":
+			value = c.RelocateText(value)
 		case "pgo":
 			value = c.Relocate(t.dir, value)
 		case "ldflags", "gcflags", "asmflags":
-			value, _ = c.RelocateText(value)
+			value = c.RelocateText(value)
 			if pattern, rest, ok := strings.Cut(value, "="); ok {
 				value = c.BaseImport(pattern) + "=" + rest
 			}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"regexp"
@@ -84,8 +85,12 @@ func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
 			s.Note("with " + arg + ", both sides read the working tree's copy: a relative path gives each its own")
 		}
 	}
-	if _, shared := a.checkout.Environ(everyVariable); len(shared) > 0 {
-		s.Note("through " + strings.Join(shared, ", ") + ", both sides use files that only the working tree has, so changes there are not measured; -setup can give the base its own")
+	variables, err := a.checkout.ShareIgnored(ctx)
+	if err != nil {
+		return false, err
+	}
+	if len(variables) > 0 {
+		s.Note(strings.Join(variables, ", ") + " leads to git-ignored files that only the working tree has, so changes there are not measured; -setup can give the base its own")
 	}
 	return true, s.replaceTests(Base)
 }
@@ -151,16 +156,36 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 	var out, log bytes.Buffer
 	cmd := exec.CommandContext(ctx, "sh", "-c", s.Setup)
 	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &log, host.PipeDelay
-	cmd.Env = append(t.buildEnviron(setupVariable), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
+	env := os.Environ()
+	if t.checkout != nil {
+		env = t.checkout.SetupEnviron()
+	}
+	installed, sharesGoBin := tools(t.usersGoBin()), t.namesUsersGoBin(s.Setup)
+	if !sharesGoBin {
+		env = append(env, "GOBIN="+t.goBin())
+	}
+	cmd.Env = append(t.buildEnviron(env), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
 	host.Detach(cmd)
-	switch err := cmd.Run(); {
+	err := cmd.Run()
+	own := slices.Sorted(maps.Keys(tools(t.goBin())))
+	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case err == nil || errors.Is(err, exec.ErrWaitDelay):
-		return nil
-	case cmd.Process == nil:
+	case err != nil && cmd.Process == nil:
 		return &host.Error{Err: fmt.Errorf("cannot run -setup in %s: %w", t.Name, err)}
-	default:
-		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason"))
+	case err != nil && !errors.Is(err, exec.ErrWaitDelay):
+		why := cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason")
+		if strings.Contains(why, t.usersGoBin()) && len(own) > 0 {
+			why += "; " + goBinRemedy
+		}
+		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)
+	case sharesGoBin:
+		return t.adoptTools(installed)
 	}
+	if i := slices.IndexFunc(own, func(name string) bool { return !installed[name].IsZero() }); i >= 0 {
+		s.Note(fmt.Sprintf("-setup installs %s, and %s has an older one that both sides would share; %s", own[i], t.usersGoBin(), goBinRemedy))
+	}
+	return nil
 }
+
+const goBinRemedy = "each side has its own GOBIN, so run a tool by its name and not from that folder"

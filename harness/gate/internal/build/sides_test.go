@@ -299,6 +299,50 @@ func TestSetupCommand(t *testing.T) {
 	}
 }
 
+// Each side ends up with its own tool, wherever the set-up command looks for it.
+func TestInstalledTools(t *testing.T) {
+	const install = `bin=${GOBIN:-$GOPATH'/b'in}; mkdir -p $bin; rm -f $bin/wrap; cp wrap $bin; `
+	root, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n", "repo/wrap": "#!old"}.Committed(t)
+	repotest.Files{"repo/wrap": "#!new"}.Write(t, root)
+	for name, value := range map[string]string{"GOPATH": root, "GOBIN": "", "GOFLAGS": "-exec=wrap"} {
+		t.Setenv(name, value)
+	}
+	run := func(command string) (*prepared, error) {
+		o := options(t, dir)
+		o.Setup = install + command
+		return pairSides(t, o)
+	}
+	_, err := run("cmp wrap $GOPATH'/b'in/wrap") // as a Makefile would, unseen
+	repotest.WantErrorLine(t, err, "each side has its own GOBIN")
+	for i, command := range []string{"cmp wrap $GOBIN/wrap", "cmp wrap $(go env GOPATH)/bin/wrap", "true"} {
+		e, err := run(command)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for side, want := range []string{Base: "#!old", Work: "#!new"} {
+			if got := testfile.Read(t, e.Trees[side].Wrapper()[0]); got != want {
+				t.Errorf("%s: %s runs %s", command, e.Trees[side].Name, got)
+			}
+		}
+		if noted := strings.Contains(fmt.Sprint(e.notes), "has an older one"); noted != (i == 2) {
+			t.Errorf("%s: notes %q", command, e.notes)
+		}
+	}
+}
+
+func TestDataChanged(t *testing.T) {
+	root, dir := repotest.Files{
+		"repo/beside/x.conf": "1", "repo/linked/testdata": "-> ../shared", "repo/shared/x.md": "1", "repo/text/README.md": "1", "repo/text/.ci/x": "1",
+	}.Committed(t)
+	repotest.Files{"repo/beside/x.conf": "2", "repo/shared/x.md": "2", "repo/text/README.md": "2", "repo/text/.ci/x": "2"}.Write(t, root)
+	s := &Sides{Config: options(t, dir), Trees: [2]*Tree{Work: {top: dir}}}
+	for folder, want := range map[string]bool{"beside": true, "linked": true, "text": false} {
+		if got := s.dataChanged(filepath.Join(dir, folder)); got != want {
+			t.Errorf("%s: %v, want %v", folder, got, want)
+		}
+	}
+}
+
 func TestOldToolchain(t *testing.T) {
 	root, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n"}.Committed(t)
 	installed, err := exec.LookPath("go")

@@ -41,12 +41,12 @@ type Tree struct {
 }
 
 // goEnv holds settings from go env, so it includes those of go env -w.
-type goEnv struct{ GOVERSION, GOROOT, GOWORK, GOMOD, GOFLAGS, GOMODCACHE, GOCACHE string }
+type goEnv struct{ GOVERSION, GOROOT, GOWORK, GOMOD, GOFLAGS, GOMODCACHE, GOCACHE, GOPATH, GOBIN string }
 
 // readGoEnv sets goEnv and flags of the working tree.
 func (t *Tree) readGoEnv(ctx context.Context) error {
 	t.goEnv, t.flags = goEnv{}, nil // the settings of an earlier call must not reach the go command
-	out, err := t.goTool(ctx, "env", "-json", "GOVERSION", "GOROOT", "GOWORK", "GOMOD", "GOFLAGS", "GOMODCACHE", "GOCACHE")
+	out, err := t.goTool(ctx, "env", "-json", "GOVERSION", "GOROOT", "GOWORK", "GOMOD", "GOFLAGS", "GOMODCACHE", "GOCACHE", "GOPATH", "GOBIN")
 	if errors.Is(err, exec.ErrNotFound) {
 		return &host.Error{Err: errors.New("the go command is needed to build both sides, but was not found: install it")}
 	}
@@ -105,7 +105,7 @@ func toolchain(version string) string {
 // goTool runs the go tool in the tree and returns what it says.
 func (t *Tree) goTool(ctx context.Context, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, "go", args...)
-	cmd.Dir, cmd.Env = t.dir, t.buildEnviron(everyVariable)
+	cmd.Dir, cmd.Env = t.dir, t.buildEnviron(t.usersEnviron())
 	var out, log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &log
 	host.Detach(cmd)

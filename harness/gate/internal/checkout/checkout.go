@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -24,6 +25,7 @@ type Base struct {
 	Work    string   // the top of the working tree, as the go command spells it
 	Dir     string   // the clone's counterpart of the folder in which the gate runs
 	Scratch string   // an empty folder outside both trees, which Remove removes too
+	Changed []string // the tracked files in which the working tree differs
 	GoMods  []string // the clone's go.mod files
 	Omitted []string // notes on submodules that could not be checked out
 	Notes   []string // other ways in which the clone is unlike the working tree
@@ -31,6 +33,7 @@ type Base struct {
 	site        string      // the folder that holds Top and Scratch
 	modulePaths [][2]string // of each module that both sides have in one folder: the base's, then the working tree's
 	ignored     []string    // see Ignored
+	shared      []string    // see ShareIgnored
 }
 
 // CheckOut clones the commit. The gate runs in the absolute folder dir. The folders in same are
@@ -51,6 +54,9 @@ func (r *Repo) CheckOut(ctx context.Context, dir, commit string, same []string) 
 	}
 	if err == nil {
 		err = c.completeRepository(ctx, ".", []string{r.GitDir, r.common})
+	}
+	if err == nil {
+		c.Changed, err = r.files(ctx, "diff", "-z", "--name-only", "--no-renames", commit, "--")
 	}
 	if err != nil {
 		return nil, &host.Error{Err: fmt.Errorf("cannot check the base out: %w", err)}
@@ -94,6 +100,12 @@ func (c *Base) completeRepository(ctx context.Context, folder string, gitDirs []
 	}
 	return nil
 }
+
+var notData = regexp.MustCompile(`(^|/)(\.|go\.(mod|sum|work)$|node_modules/)|\.(go|md)$`)
+
+// MayBeData reports whether a benchmark is likely to read a file of that slash-separated name. It is
+// false for Go sources, documents, hidden files and the dependencies of other tools.
+func MayBeData(name string) bool { return !notData.MatchString(name) }
 
 // LacksModule reports whether dir is a folder of the base with no module above or below it.
 func (c *Base) LacksModule(dir string) bool {

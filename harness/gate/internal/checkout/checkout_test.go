@@ -93,7 +93,10 @@ func TestSite(t *testing.T) {
 	for _, temporary := range []string{t.TempDir(), dir, filepath.Join(dir, ".git"), filepath.Join(dir, "missing"), "."} {
 		t.Setenv("TMPDIR", temporary)
 		killed := mustCheckOut(t, dir)
-		repotest.Files{"left": ""}.Write(t, killed.Top)
+		repotest.Files{"left/file": ""}.Write(t, killed.Top)
+		if err := os.Chmod(filepath.Join(killed.Top, "left"), 0o500); err != nil {
+			t.Fatal(err)
+		}
 		base := mustCheckOut(t, dir)
 		if _, inside := host.Below(dir, base.Top); inside || filepath.Base(base.Top) != "repo" {
 			t.Errorf("TMPDIR=%s: the base is at %s", temporary, base.Top)
@@ -131,42 +134,54 @@ func TestMirror(t *testing.T) {
 
 func TestEnviron(t *testing.T) {
 	dir := scratch(t)
-	repotest.Files{"out/x": "", "my out/x.bin": ""}.Write(t, dir)
+	repotest.Files{"c/data": "old", "d/data": "old"}.Write(t, dir)
+	repotest.Commit(t, dir)
+	repotest.Files{"out/x": "", "my out/x.bin": "", "c/x.bin": "", "d/x.bin": "", "d/data": "new"}.Write(t, dir)
 	base := mustCheckOut(t, dir)
 	for _, c := range []struct {
-		name, value, want string // $W is the working tree, and $B the base
-		shared            bool
+		name, value, want, inSetup string // $W is the working tree, and $B the base
+		noted                      bool
 	}{
-		{"TOP", "$W", "$B", false},
-		{"LIST", "$W/a:$W/b:/usr/bin", "$B/a:$B/b:/usr/bin", false},
-		{"FLAGS", "-O2 -I$W/a -Wl,-rpath,$W/b", "-O2 -I$B/a -Wl,-rpath,$B/b", false},
-		{"OUTPUT", "$W/new.log", "$B/new.log", false},
-		{"OTHER", "$W-old:/mnt$W", "$W-old:/mnt$W", false},
-		{"IGNORED", "$W/out:$W/a", "$W/out:$B/a", true},
-		{"SPACES", "$W/my out", "$W/my out", true},
-		{"GOMODCACHE", "$W/cache", "$W/cache", false},
+		{"TOP", "$W", "$B", "$W", false},
+		{"XDG_DATA_DIRS", "$W/a:$W/b:/usr", "$B/a:$B/b:/usr", "$W/a:$W/b:/usr", false},
+		{"CGO_LDFLAGS", "-L$W/a -Wl,-rpath,$W/later", "-L$B/a -Wl,-rpath,$W/later", "-L$B/a -Wl,-rpath,$B/later", false},
+		{"OTHER", "$W-old:/mnt$W:$W/../repo", "$W-old:/mnt$W:$W/../repo", "$W-old:/mnt$W:$W/../repo", false},
+		{"IGNORED", "$W/out", "$W/out", "$W/out", true},
+		{"SPACES", "$W/my out", "$W/my out", "$W/my out", true},
+		{"PARTLY_IGNORED", "$W/c", "$W/c", "$W/c", true},
+		{"AND_CHANGED", "$W/d", "$B/d", "$W/d", true},
+		{"GOMODCACHE", "$W/a", "$W/a", "$W/a", false},
+		{"PATH", "$W/later:/bin", "$B/later:$W/later:/bin", "$B/later:$W/later:/bin", false},
 	} {
 		expand := strings.NewReplacer("$W", dir, "$B", base.Top).Replace
 		t.Setenv(c.name, expand(c.value))
-		env, shared := base.Environ(func(string) bool { return true })
-		if !slices.Contains(env, c.name+"="+expand(c.want)) || slices.Contains(shared, c.name) != c.shared {
-			t.Errorf("%+v: shared %q, or another value", c, shared)
+		noted, err := base.ShareIgnored(t.Context())
+		if err != nil || slices.Contains(noted, c.name) != c.noted {
+			t.Errorf("%s: noted %q, %v", c.name, noted, err)
+		}
+		if !slices.Contains(base.Environ(), c.name+"="+expand(c.want)) || !slices.Contains(base.SetupEnviron(), c.name+"="+expand(c.inSetup)) {
+			t.Errorf("%+v: it has another value", c)
 		}
 	}
 }
 
-func TestWithIgnored(t *testing.T) {
+func TestWithCopies(t *testing.T) {
 	dir := scratch(t)
 	repotest.Files{"out/deep/x": "1", "a/y.bin": "2"}.Write(t, dir)
 	base, got := mustCheckOut(t, dir), ""
-	linked, err := base.WithIgnored(t.Context(), func() {
+	ignored, err := base.Ignored(t.Context())
+	err = errors.Join(err, base.WithCopies(ignored, func() {
 		got = testfile.Read(t, filepath.Join(base.Top, "out/deep/x")) + testfile.Read(t, filepath.Join(base.Top, "a/y.bin"))
-	})
-	if err != nil || got != "12" || !slices.Equal(linked, []string{"a/y.bin", "out/"}) {
-		t.Errorf("read %q through %q: %v", got, linked, err)
+		testfile.Write(t, filepath.Join(base.Top, "a/y.bin"), "overwritten")
+	}))
+	if err != nil || got != "12" || host.Exists(filepath.Join(base.Top, "out")) || testfile.Read(t, filepath.Join(dir, "a/y.bin")) != "2" {
+		t.Errorf("read %q from %q: %v; or a copy is left, or the user's file has changed", got, ignored, err)
 	}
-	if host.Exists(filepath.Join(base.Top, "out")) || !host.Exists(filepath.Join(dir, "out/deep/x")) {
-		t.Error("a link is left, or the user's file is gone")
+	if err := os.Truncate(filepath.Join(dir, "a/y.bin"), 1<<30); err != nil {
+		t.Fatal(err)
+	}
+	if err := base.WithCopies(ignored, func() { t.Error("it was tried") }); !errors.Is(err, ErrTooLarge) {
+		t.Errorf("a large file: %v", err)
 	}
 }
 

@@ -1,7 +1,9 @@
 package checkout
 
 import (
+	"context"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -9,24 +11,78 @@ import (
 	"xidlab/harness/gate/internal/host"
 )
 
-// unrelocated matches the variables that Environ leaves alone. They name caches and the state of
-// the shell, or the caller sets them for each side.
-var unrelocated = regexp.MustCompile(`^(_|PWD|OLDPWD|HOME|TMPDIR|XDG_.*|GIT_.*|GO(BIN|CACHE|COVERDIR|ENV|FLAGS|MODCACHE|PATH|PROXY|ROOT|TMPDIR|WORK))$`)
+// unrelocated matches the variables that stay as they are. They name caches and the state of the
+// shell, or the caller sets them for each side.
+var unrelocated = regexp.MustCompile(`^(_|PWD|OLDPWD|HOME|TMPDIR|XDG_(CACHE|STATE|RUNTIME)_.*|GIT_.*|GO(BIN|CACHE|COVERDIR|ENV|FLAGS|MODCACHE|PATH|PROXY|ROOT|TMPDIR|WORK))$`)
 
-// Environ returns the environment that the user would have in the base. In the variables that
-// relocates selects, a path into the working tree leads into the base, as PATH=$PWD/bin would.
-// Environ also returns the names of those with a path that only the working tree has.
-func (c *Base) Environ(relocates func(name string) bool) (env, shared []string) {
+// Environ returns the environment that the user would have in the base. A path into the working tree
+// leads into the base, as DATA=$PWD/data would there, unless [Base.ShareIgnored] has kept it.
+func (c *Base) Environ() []string {
+	return c.environ(func(_, value string) string { return c.RelocateText(value) })
+}
+
+// SetupEnviron returns the environment of a set-up command in the base. Only the search paths of the
+// shell and of the C compiler lead into the base, where the command may create them. The other
+// variables still name the working tree, from which it may copy files.
+func (c *Base) SetupEnviron() []string {
+	return c.environ(func(name, value string) string {
+		if !strings.HasPrefix(name, "CGO_") {
+			return value
+		}
+		return c.replacePaths(value, func(string) bool { return true })
+	})
+}
+
+func (c *Base) environ(relocate func(name, value string) string) (env []string) {
 	for _, variable := range slices.DeleteFunc(os.Environ(), selectsRepository) {
-		if name, value, _ := strings.Cut(variable, "="); relocates(name) && !unrelocated.MatchString(name) {
-			moved, all := c.RelocateText(value)
-			if variable = name + "=" + moved; !all {
-				shared = append(shared, name)
+		switch name, value, _ := strings.Cut(variable, "="); {
+		case name == "PATH": // the working tree's folders follow the base's, for tools that git ignores
+			var folders []string
+			for _, folder := range filepath.SplitList(value) {
+				folders = append(folders, c.replacePaths(folder, func(string) bool { return true }), folder)
 			}
+			variable = "PATH=" + strings.Join(slices.Compact(folders), string(filepath.ListSeparator))
+		case !unrelocated.MatchString(name):
+			variable = name + "=" + relocate(name, value)
 		}
 		env = append(env, variable)
 	}
-	return env, shared
+	return env
+}
+
+// ShareIgnored returns the names of the variables with a path to git-ignored files that the base lacks.
+// Such a path keeps leading to the working tree, unless a tracked file below it has changed. The
+// top of the working tree always leads to the base.
+func (c *Base) ShareIgnored(ctx context.Context) (variables []string, err error) {
+	for _, variable := range os.Environ() {
+		name, value, _ := strings.Cut(variable, "=")
+		c.replacePaths(value, func(at string) bool {
+			below := func(file string) bool {
+				_, ok := host.Below(at, file)
+				return ok
+			}
+			if at == "." || unrelocated.MatchString(name) || err != nil {
+				return false
+			}
+			var ignored []string
+			if ignored, err = c.Ignored(ctx); slices.ContainsFunc(ignored, below) {
+				variables = append(variables, name)
+				if !slices.ContainsFunc(c.Changed, below) {
+					c.shared = append(c.shared, at)
+				}
+			}
+			return false
+		})
+	}
+	return slices.Compact(variables), err
+}
+
+// RelocateText translates the working tree's paths in a text such as a list of folders or of compiler
+// flags. It keeps a path that the base lacks.
+func (c *Base) RelocateText(text string) string {
+	return c.replacePaths(text, func(at string) bool {
+		return host.Exists(filepath.Join(c.Top, at)) && !slices.Contains(c.shared, at)
+	})
 }
 
 const separators = " \t\n:;,='\""
@@ -34,27 +90,22 @@ const separators = " \t\n:;,='\""
 // beforePath matches a text after which an absolute path can start.
 var beforePath = regexp.MustCompile(`(^|[` + separators + `])(-[A-Za-z]+|//)?$`)
 
-// RelocateText replaces the working tree's path with the base's in a text such as a list of folders
-// or of compiler flags. It keeps a path that only the working tree has, and then reports false.
-func (c *Base) RelocateText(text string) (moved string, all bool) {
-	all = true
+// replacePaths replaces the working tree's path with the base's wherever moves says so. moves gets
+// the whole path, relative to the working tree.
+func (c *Base) replacePaths(text string, moves func(at string) bool) string {
 	for _, work := range slices.Compact([]string{c.Work, c.Repo.Top}) {
 		parts := strings.Split(text, work)
 		text = parts[0]
 		for _, after := range parts[1:] {
-			top, end := work, strings.IndexAny(after+":", separators)
-			if name := after[:end]; beforePath.MatchString(text) && (name == "" || os.IsPathSeparator(name[0])) {
-				if whole, _, _ := strings.Cut(after, ":"); host.Exists(work + whole) { // a name with spaces
-					name = whole
-				}
-				if host.Exists(c.Top+name) || !host.Exists(work+name) {
-					top = c.Top
-				} else {
-					all = false
-				}
+			top, name := work, after[:strings.IndexAny(after+":", separators)]
+			if whole, _, _ := strings.Cut(after, ":"); host.Exists(work + whole) { // a name with spaces
+				name = whole
+			}
+			if at := filepath.Join(".", name); beforePath.MatchString(text) && (name == "" || os.IsPathSeparator(name[0])) && filepath.IsLocal(at) && moves(at) {
+				top = c.Top
 			}
 			text += top + after
 		}
 	}
-	return text, all
+	return text
 }

@@ -11,40 +11,50 @@ import (
 )
 
 // Ignored lists the files of the working tree that git ignores and the base lacks.
-func (c *Base) Ignored(ctx context.Context) (files []string, err error) {
-	if c.ignored == nil {
-		c.ignored, err = c.lacked(ctx)
+func (c *Base) Ignored(ctx context.Context) ([]string, error) {
+	if c.ignored != nil {
+		return c.ignored, nil
 	}
+	names, err := c.Repo.files(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
+	c.ignored = slices.DeleteFunc(names, func(name string) bool { return host.Exists(filepath.Join(c.Top, name)) })
 	return c.ignored, err
 }
 
-func (c *Base) lacked(ctx context.Context, flags ...string) ([]string, error) {
-	names, err := c.Repo.files(ctx, append([]string{"ls-files", "-z", "--others", "--ignored", "--exclude-standard"}, flags...)...)
-	return slices.DeleteFunc(names, func(name string) bool { return host.Exists(filepath.Join(c.Top, name)) }), err
-}
+// ErrTooLarge reports that [Base.WithCopies] would have to copy too much.
+var ErrTooLarge = errors.New("the files are too large to copy")
 
-// WithIgnored calls try while the base has symbolic links to the ignored files and folders that it
-// lacks, and returns their names. It does not call try if there are none.
-func (c *Base) WithIgnored(ctx context.Context, try func()) (linked []string, err error) {
-	// A folder gets one link. If the base has it, its files get their own.
-	folders, err := c.lacked(ctx, "--directory")
-	if err != nil {
-		return nil, err
-	}
-	files, err := c.Ignored(ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range slices.Concat(folders, files) {
-		if link := filepath.Join(c.Top, name); c.Owns(link) && os.Symlink(filepath.Join(c.Repo.Top, name), link) == nil {
-			linked = append(linked, name)
+// WithCopies calls try while the base has copies of some files of the working tree that it lacks. They
+// are not links, because the base's code might write to them.
+func (c *Base) WithCopies(names []string, try func()) (err error) {
+	const mostBytes, leastSize = 512 << 20, 8 << 10
+	var created []string
+	defer func() {
+		for _, path := range created {
+			err = errors.Join(err, os.RemoveAll(path))
+		}
+	}()
+	room := int64(mostBytes)
+	for _, name := range names {
+		from, to := filepath.Join(c.Repo.Top, name), filepath.Join(c.Top, name)
+		first := to // the first folder or file on its path that the base lacks
+		for !host.Exists(filepath.Dir(first)) {
+			first = filepath.Dir(first)
+		}
+		info, err := os.Stat(from)
+		if _, lacked := os.Lstat(first); err != nil || lacked == nil || !c.Owns(first) {
+			continue
+		}
+		if room -= max(info.Size(), leastSize); room < 0 || info.IsDir() { // a link or a nested repository of unknown size
+			return ErrTooLarge
+		}
+		if !info.Mode().IsRegular() {
+			continue
+		}
+		created = append(created, first)
+		if err := errors.Join(copyFile(from, to), os.Chmod(to, info.Mode()|0o200)); err != nil {
+			return &host.Error{Err: err}
 		}
 	}
-	if len(linked) > 0 {
-		try()
-	}
-	for _, name := range linked {
-		err = errors.Join(err, os.RemoveAll(filepath.Join(c.Top, name)))
-	}
-	return linked, err
+	try()
+	return nil
 }

@@ -91,16 +91,6 @@ func (r *Repo) Status(ctx context.Context, commit string) (dirty int, equal bool
 	return 0, head == commit, err
 }
 
-// Changed lists the files in which the working tree differs from the commit, without ignored ones.
-func (r *Repo) Changed(ctx context.Context, commit string) ([]string, error) {
-	tracked, err := r.files(ctx, "diff", "-z", "--name-only", commit, "--")
-	if err != nil {
-		return nil, err
-	}
-	untracked, err := r.files(ctx, "ls-files", "-z", "--others", "--exclude-standard")
-	return append(tracked, untracked...), err
-}
-
 // files runs a git command that prints names with -z.
 func (r *Repo) files(ctx context.Context, args ...string) ([]string, error) {
 	out, err := git(ctx, r.Top, args...)

@@ -3,6 +3,7 @@ package checkout
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -51,7 +52,7 @@ func (c *Base) claimSite(parents []string) error {
 			site := filepath.Join(parent, (name + strings.Repeat("_", length))[:length])
 			owner := filepath.Join(site, ownerFile)
 			if text, _ := os.ReadFile(owner); string(text) == c.Repo.GitDir {
-				_ = os.RemoveAll(site) // if it stays, Mkdir fails
+				_ = removeSite(site) // if it stays, Mkdir fails
 			}
 			if err := os.Mkdir(site, 0o700); errors.Is(err, os.ErrExist) {
 				continue
@@ -93,8 +94,35 @@ func (c *Base) Remove() error {
 	if c.site = ""; site == "" {
 		return nil
 	}
-	if err := os.RemoveAll(site); err != nil {
+	if err := removeSite(site); err != nil {
 		return &host.Error{Err: err}
 	}
 	return nil
+}
+
+// removeSite also removes read-only folders, such as those of a module cache. If it fails, the owner
+// file stays, so that the next run tries again.
+func removeSite(site string) error {
+	text, _ := os.ReadFile(filepath.Join(site, ownerFile))
+	if os.RemoveAll(site) == nil {
+		return nil
+	}
+	if info, err := os.Lstat(site); err != nil || !info.IsDir() { // another user's link
+		return err
+	}
+	root, err := os.OpenRoot(site) // no link leads out of a root
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	_ = fs.WalkDir(root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && entry.IsDir() {
+			_ = root.Chmod(name, 0o700) // RemoveAll reports what stays
+		}
+		return nil
+	})
+	if err = os.RemoveAll(site); err != nil {
+		_ = root.WriteFile(ownerFile, text, 0o700)
+	}
+	return err
 }
