@@ -128,12 +128,14 @@ func BenchmarkStill(b *testing.B) { if takes(b, 1000); b.N > 1 { b.Fail() } }`),
 		"generated/p_test.go": testFile(`func BenchmarkGenerated(b *testing.B) { takes(b, «1|2»*ns) }`),
 		"silent/p_test.go":    testFile(`func BenchmarkSilent(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fail() }; takes(b, «1|2») }`),
 		"limit":               "«|1»", "input/p_test.go": testFile(`func BenchmarkInput(b *testing.B) { if data, _ := os.ReadFile("../limit"); len(data) == 0 { b.Fail() }; takes(b, 1000) }`),
-		"reads/p_test.go": testFile(`func BenchmarkData(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fatal(err) }; takes(b, «1|2») }`),
+		"beside/p_test.go": testFile(`func BenchmarkBeside(b *testing.B) { if _, err := os.Stat("../../fixture"); err != nil { b.Fatal(err) }; takes(b, «1|2») }`),
+		"reads/p_test.go":  testFile(`func BenchmarkData(b *testing.B) { if _, err := os.ReadFile("../data/x.bin"); err != nil { b.Fatal(err) }; takes(b, «1|2») }`),
 	})
+	testfile.Write(t, filepath.Join(o.Dir, "../fixture"), "")
 	o.AllowNew = true
 	r := judge(t, o)
 	wantOutcomes(t, r, Error, map[string]string{
-		"Fatal": "new", "Late": "new", "Typo": "new", "Input": "new", "Silent": "ERROR: .*the base lacks data/", "Still": "ERROR",
+		"Fatal": "new", "Late": "new", "Typo": "new", "Input": "new", "Beside": "ERROR: .*outside the repository", "Silent": "ERROR: .*the base lacks data/", "Still": "ERROR",
 		"Generated": "ERROR: .*the base lacks generated/gen.go", "Data": "ERROR: .*the base lacks data/x.bin",
 	})
 	matches(t, printed(t, r), `Late +new +1000 +it fails on the base`)

@@ -36,6 +36,9 @@ func (e *Experiment) markRepaired(ctx context.Context, c *candidate, failure str
 	} else if file != "" {
 		return "; the base lacks " + file + ", which git ignores: create it with -setup", nil
 	}
+	if !unbuilt && !e.facts(c.Package).identical && e.needsWorkingTree(ctx, c.Benchmark) {
+		return "; the new code fails in the base's folder too, so the base lacks an untracked file or one outside the repository: create it with -setup", ctx.Err()
+	}
 	if !e.AllowNew {
 		return "; if the change repairs it, add -allow-new", nil
 	}
@@ -55,7 +58,7 @@ func (e *Experiment) lackedFile(ctx context.Context, b Benchmark, failure string
 	dir, unbuilt := e.sides.Trees[B].InRepository(p.Sides[B].Dir), p.Sides[A].Broken != nil
 	for _, file := range ignored {
 		name, in := path.Base(file), path.Dir(file)
-		source := p.Linked[in] && (unbuilt || path.Ext(file) == ".go") && name[0] != '.'
+		source := p.Linked[in] && (unbuilt || path.Ext(file) == ".go") && name[0] != '.' || name == "go.work"
 		data := in == dir && name[0] != '.' || strings.HasPrefix(file, path.Join(dir, "testdata")+"/")
 		if source || data || path.Ext(name) != "" && strings.Contains(failure, name) {
 			return file, nil
@@ -73,6 +76,18 @@ func (e *Experiment) lackedFile(ctx context.Context, b Benchmark, failure string
 		return "", err
 	}
 	return format.First(others, 3), ctx.Err()
+}
+
+// needsWorkingTree reports whether the working tree's binary fails in the base's folder, for another
+// reason than a data file of the change.
+func (e *Experiment) needsWorkingTree(ctx context.Context, b Benchmark) bool {
+	r := e.runner(A, b, e.First[0])
+	r.Path = e.runner(B, b, e.First[0]).Path
+	_, err := r.sample(ctx, b, iterations(1))
+	dir := e.sides.Trees[B].InRepository(e.sides.Pair(b.Package).Sides[B].Dir)
+	return err != nil && err != errNoTime && !slices.ContainsFunc(e.base.Changed, func(file string) bool {
+		return strings.HasPrefix(file, path.Join(dir, "testdata")+"/") || path.Ext(file) != ".go" && strings.Contains(err.Error(), path.Base(file))
+	})
 }
 
 // markRepairs applies markRepaired to the failures of a listing.

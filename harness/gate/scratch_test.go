@@ -461,6 +461,8 @@ func TestKey(t *testing.T) {
 		{"as it is", func() {}},
 		{"binary", func() { testfile.Write(t, binary(B), "another") }},
 		{"tool", func() { testfile.Write(t, filepath.Join(e.sides.Scratch, "work/tools/x"), "") }},
+		{"changed data", func() { e.base.Changed = []string{"data"} }},
+		{"its content", func() { testfile.Write(t, filepath.Join(dir, "data"), "") }},
 		{"base", func() { e.Commit = "2" }},
 		{"disturbed", func() { e.Disturbed = false }},
 		{"slice", func() { e.Slice = time.Second }},

@@ -156,7 +156,8 @@ func (s *Sides) dataChanged(dir string) bool {
 	return changed
 }
 
-// Hash writes the binaries of a link order, the testdata folders and the installed tools to h.
+// Hash writes the binaries of a link order, the testdata folders, the changed data files and the
+// installed tools to h.
 func (s *Sides) Hash(h io.Writer, layout uint64) error {
 	for _, p := range s.Pairs {
 		for side, pkg := range p.Sides {
@@ -165,6 +166,13 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 			}
 			if err := hashInputs(h, s.Binary(side, p.Path, layout), pkg); err != nil {
 				return err
+			}
+		}
+	}
+	if c := s.Checkout; c != nil {
+		for _, file := range c.Changed {
+			if checkout.MayBeData(file) {
+				fmt.Fprintln(h, file, host.HashFile(h, filepath.Join(c.Work, file)) == nil) // it may be gone
 			}
 		}
 	}

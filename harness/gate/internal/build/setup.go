@@ -59,18 +59,22 @@ func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
 	if err := a.follow(b); err != nil {
 		return false, err
 	}
-	// Without this check the go command could find a go.mod above the base.
-	if !host.Exists(a.dir) || a.goEnv.GOMOD == "" && a.goEnv.GOWORK == "off" {
-		s.Note(a.Name + " has no Go module in this folder, so every benchmark is new")
-		return false, nil
-	}
-	if s.Setup != "" {
+	a.checkout.Settings = b.cgoSettings
+	// The command may create the workspace of modules in other folders.
+	if s.Setup != "" && host.Exists(a.dir) && (a.hasModule() || len(a.checkout.GoMods) > 0 && b.goEnv.GOMOD == os.DevNull) {
 		if err := s.runSetup(ctx, Base); err != nil {
 			return false, err
 		}
 		if err := a.follow(b); err != nil {
 			return false, err
 		}
+	}
+	if !host.Exists(a.dir) || !a.hasModule() {
+		if workspace := b.InRepository(b.goEnv.GOWORK); workspace != "" && !a.checkout.LacksModule(a.dir) && !slices.Contains(a.checkout.Changed, workspace) {
+			return false, fmt.Errorf("%s lacks %s, which git does not track: create it with -setup, or run the gate in the folder of a module", a.Name, workspace)
+		}
+		s.Note(a.Name + " has no Go module in this folder, so every benchmark is new")
+		return false, nil
 	}
 	if a.goEnv.GOWORK == "off" && cmp.Or(b.goEnv.GOWORK, "off") != "off" {
 		s.Note("only the working tree has a go.work, so the sides may use different dependencies; GOWORK=off builds both without it")
@@ -94,6 +98,10 @@ func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
 	}
 	return true, s.replaceTests(Base)
 }
+
+// hasModule reports whether the base has a module or workspace of its own in its folder. Without one,
+// the go command could find one above the base.
+func (t *Tree) hasModule() bool { return t.goEnv.GOMOD != "" || t.goEnv.GOWORK != "off" }
 
 // compareHarness notes if Config.Tests run on two versions of xidlab.
 func (s *Sides) compareHarness(ctx context.Context) {
@@ -150,8 +158,9 @@ func (t *Tree) follow(work *Tree) (err error) {
 // runSetup runs Config.Setup on one side.
 func (s *Sides) runSetup(ctx context.Context, side int) error {
 	t, top := s.Trees[side], s.Trees[Work].dir
-	if r, err := checkout.Find(ctx, top); err == nil { // a self-test needs no repository
-		top = r.Top
+	repo, err := checkout.Find(ctx, top)
+	if err == nil { // a self-test needs no repository
+		top = repo.Top
 	}
 	var out, log bytes.Buffer
 	cmd := exec.CommandContext(ctx, "sh", "-c", s.Setup)
@@ -160,13 +169,13 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 	if t.checkout != nil {
 		env = t.checkout.SetupEnviron()
 	}
-	installed, sharesGoBin := tools(t.usersGoBin()), t.namesUsersGoBin(s.Setup)
+	installed, sharesGoBin := tools(t.usersGoBin()), t.namesUsersGoBin(ctx, s.Setup, repo)
 	if !sharesGoBin {
 		env = append(env, "GOBIN="+t.goBin())
 	}
 	cmd.Env = append(t.buildEnviron(env), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
 	host.Detach(cmd)
-	err := cmd.Run()
+	err = cmd.Run()
 	own := slices.Sorted(maps.Keys(tools(t.goBin())))
 	switch {
 	case ctx.Err() != nil:
@@ -177,15 +186,15 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		why := cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason")
 		if strings.Contains(why, t.usersGoBin()) && len(own) > 0 {
 			why += "; " + goBinRemedy
+		} else if t.checkout != nil && strings.Contains(why, t.top) {
+			why += "; the base lacks git-ignored files, which $XBENCH_WORKTREE has"
 		}
 		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)
-	case sharesGoBin:
-		return t.adoptTools(installed)
 	}
 	if i := slices.IndexFunc(own, func(name string) bool { return !installed[name].IsZero() }); i >= 0 {
 		s.Note(fmt.Sprintf("-setup installs %s, and %s has an older one that both sides would share; %s", own[i], t.usersGoBin(), goBinRemedy))
 	}
-	return nil
+	return t.adoptTools(installed)
 }
 
 const goBinRemedy = "each side has its own GOBIN, so run a tool by its name and not from that folder"

@@ -312,7 +312,7 @@ func TestInstalledTools(t *testing.T) {
 		o.Setup = install + command
 		return pairSides(t, o)
 	}
-	_, err := run("cmp wrap $GOPATH'/b'in/wrap") // as a Makefile would, unseen
+	_, err := run("cmp wrap $GOPATH'/b'in/wrap") // a name that the gate cannot see
 	repotest.WantErrorLine(t, err, "each side has its own GOBIN")
 	for i, command := range []string{"cmp wrap $GOBIN/wrap", "cmp wrap $(go env GOPATH)/bin/wrap", "true"} {
 		e, err := run(command)
@@ -327,6 +327,31 @@ func TestInstalledTools(t *testing.T) {
 		if noted := strings.Contains(fmt.Sprint(e.notes), "has an older one"); noted != (i == 2) {
 			t.Errorf("%s: notes %q", command, e.notes)
 		}
+	}
+	repotest.Files{"repo/script": "cmp wrap ${GOPATH}/bin/wrap"}.Write(t, root)
+	repotest.Git(t, dir, "add", "script")
+	if _, err := run(`sh "$XBENCH_WORKTREE/script"`); err != nil {
+		t.Errorf("a script that names the folder: %v", err)
+	}
+}
+
+func TestUntrackedWorkspace(t *testing.T) {
+	_, dir := repotest.Files{"repo/.gitignore": "go.work", "repo/go.work": "go 1.20\nuse ./m\n", "repo/m/go.mod": goModOf("m"), "repo/m/p_test.go": "package p\n"}.Committed(t)
+	t.Setenv("GOFLAGS", "")
+	o := options(t, dir)
+	_, err := pairSides(t, o, "./m")
+	repotest.WantErrorLine(t, err, "lacks go.work, which git does not track: create it with -setup")
+	o.Setup = "test -e go.work || go work init m"
+	wantPairs(t, mustPairSides(t, o, "./m"), "m=m")
+}
+
+func TestStoredCgoFlags(t *testing.T) {
+	root, dir := repotest.Files{"goenv": "CGO_CFLAGS=-I$ROOT/repo/inc\n", "repo/inc/x.h": "", "repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n"}.Committed(t)
+	t.Setenv("CGO_CFLAGS", "")
+	t.Setenv("GOENV", filepath.Join(root, "goenv"))
+	base := mustPairSides(t, options(t, dir)).Trees[Base]
+	if got, err := base.goTool(t.Context(), "env", "CGO_CFLAGS"); got != "-I"+filepath.Join(base.top, "inc") {
+		t.Errorf("the base is compiled with %q: %v", got, err)
 	}
 }
 

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
 	"xidlab/internal/gotool"
 )
@@ -22,12 +24,12 @@ func (t *Tree) usersGoBin() string {
 	return cmp.Or(t.goEnv.GOBIN, filepath.Join(first, "bin"))
 }
 
-var defaultGoBin = regexp.MustCompile(`(GOPATH\W*|(~|HOME\W*)/go)/bin\b`)
+var defaultGoBin = regexp.MustCompile(`(GOPATH[)}"']*|(~|HOME[)}"']*)/go)/bin`)
 
-// namesUsersGoBin reports whether a set-up command looks for tools in that folder. It must then
-// install them there too, or it would run none or old ones.
-func (t *Tree) namesUsersGoBin(command string) bool {
-	return defaultGoBin.MatchString(command) || strings.Contains(command, t.usersGoBin())
+// namesUsersGoBin reports whether a set-up command, or a file of the repository such as a Makefile,
+// names that folder. The command must then install its tools there, or it would run none or old ones.
+func (t *Tree) namesUsersGoBin(ctx context.Context, command string, repo *checkout.Repo) bool {
+	return defaultGoBin.MatchString(command) || strings.Contains(command, t.usersGoBin()) || repo != nil && repo.Mentions(ctx, defaultGoBin.String())
 }
 
 // tools returns when each file in a folder was last written.

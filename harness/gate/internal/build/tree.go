@@ -33,6 +33,7 @@ type Tree struct {
 	scratch  string         // the side's folder for tools, overlays and binaries
 
 	goEnv        goEnv
+	cgoSettings  []string          // of the working tree, as variables
 	flags        gotool.Flags      // GOFLAGS of this side
 	overlay      map[string]string // the replacements of -overlay, by absolute path
 	overlayFlags gotool.Flags      // override the -overlay in flags, after addFiles
@@ -46,21 +47,26 @@ type goEnv struct{ GOVERSION, GOROOT, GOWORK, GOMOD, GOFLAGS, GOMODCACHE, GOCACH
 // readGoEnv sets goEnv and flags of the working tree.
 func (t *Tree) readGoEnv(ctx context.Context) error {
 	t.goEnv, t.flags = goEnv{}, nil // the settings of an earlier call must not reach the go command
-	out, err := t.goTool(ctx, "env", "-json", "GOVERSION", "GOROOT", "GOWORK", "GOMOD", "GOFLAGS", "GOMODCACHE", "GOCACHE", "GOPATH", "GOBIN")
+	cgo := strings.Fields("CC CXX CGO_CFLAGS CGO_CPPFLAGS CGO_CXXFLAGS CGO_FFLAGS CGO_LDFLAGS")
+	out, err := t.goTool(ctx, append(strings.Fields("env -json GOVERSION GOROOT GOWORK GOMOD GOFLAGS GOMODCACHE GOCACHE GOPATH GOBIN"), cgo...)...)
 	if errors.Is(err, exec.ErrNotFound) {
 		return &host.Error{Err: errors.New("the go command is needed to build both sides, but was not found: install it")}
 	}
 	if err != nil {
 		return err
 	}
-	if err := json.Unmarshal([]byte(out), &t.goEnv); err != nil {
+	var values map[string]string
+	if err := cmp.Or(json.Unmarshal([]byte(out), &t.goEnv), json.Unmarshal([]byte(out), &values)); err != nil {
 		return &host.Error{Err: fmt.Errorf("cannot read the output of go env: %w", err)}
 	}
 	release, _, _ := strings.Cut(t.goEnv.GOVERSION, " ")
 	if release == "" || version.IsValid(release) && version.Compare(release, "go1.20") < 0 {
 		return &host.Error{Err: fmt.Errorf("%s is too old for the gate: put Go 1.20 or later first in PATH", cmp.Or(release, "this go"))}
 	}
-	t.flags = gotool.ParseFlags(t.goEnv.GOFLAGS)
+	t.flags, t.cgoSettings = gotool.ParseFlags(t.goEnv.GOFLAGS), nil
+	for _, name := range cgo {
+		t.cgoSettings = append(t.cgoSettings, name+"="+values[name])
+	}
 	return nil
 }
 
@@ -127,7 +133,7 @@ func (t *Tree) failure(log string, err error) error {
 		return &host.Error{Err: fmt.Errorf("cannot build %s here: %s", t.Name, line)}
 	}
 	why, hint := gotool.Complaint(log, err), t.Hint
-	if hint == "" && t.checkout != nil && (missingPackage.MatchString(why) || missingCode.MatchString(why)) {
+	if hint == "" && t.checkout != nil && (missingPackage.MatchString(why) || missingCode.MatchString(why) || strings.Contains(why, "inconsistent vendoring")) {
 		hint = "; if it needs generated or git-ignored files, create them with -setup COMMAND"
 	}
 	if strings.Contains(why, "does not contain modules listed in go.work") {

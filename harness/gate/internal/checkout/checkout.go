@@ -30,10 +30,14 @@ type Base struct {
 	Omitted []string // notes on submodules that could not be checked out
 	Notes   []string // other ways in which the clone is unlike the working tree
 
+	// Settings are variables from go env -w. The caller sets them, to have their paths relocated.
+	Settings []string
+
 	site        string      // the folder that holds Top and Scratch
 	modulePaths [][2]string // of each module that both sides have in one folder: the base's, then the working tree's
 	ignored     []string    // see Ignored
 	shared      []string    // see ShareIgnored
+	created     []string    // the ignored files that the base has too, after Ignored
 }
 
 // CheckOut clones the commit. The gate runs in the absolute folder dir. The folders in same are

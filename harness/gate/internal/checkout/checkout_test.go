@@ -136,20 +136,22 @@ func TestEnviron(t *testing.T) {
 	dir := scratch(t)
 	repotest.Files{"c/data": "old", "d/data": "old"}.Write(t, dir)
 	repotest.Commit(t, dir)
-	repotest.Files{"out/x": "", "my out/x.bin": "", "c/x.bin": "", "d/x.bin": "", "d/data": "new"}.Write(t, dir)
+	repotest.Files{"out/x": "", "my out/x.bin": "", "c/x.bin": "", "d/x.bin": "", "d/data": "new", "e/x.bin": "", "e/y.bin": ""}.Write(t, dir)
 	base := mustCheckOut(t, dir)
+	repotest.Files{"e/x.bin": ""}.Write(t, base.Top)
 	for _, c := range []struct {
 		name, value, want, inSetup string // $W is the working tree, and $B the base
 		noted                      bool
 	}{
-		{"TOP", "$W", "$B", "$W", false},
-		{"XDG_DATA_DIRS", "$W/a:$W/b:/usr", "$B/a:$B/b:/usr", "$W/a:$W/b:/usr", false},
+		{"TOP", "$W", "$B", "$B", false},
+		{"XDG_DATA_DIRS", "$W/a:$W/b:/usr", "$B/a:$B/b:/usr", "$B/a:$B/b:/usr", false},
 		{"CGO_LDFLAGS", "-L$W/a -Wl,-rpath,$W/later", "-L$B/a -Wl,-rpath,$W/later", "-L$B/a -Wl,-rpath,$B/later", false},
 		{"OTHER", "$W-old:/mnt$W:$W/../repo", "$W-old:/mnt$W:$W/../repo", "$W-old:/mnt$W:$W/../repo", false},
-		{"IGNORED", "$W/out", "$W/out", "$W/out", true},
-		{"SPACES", "$W/my out", "$W/my out", "$W/my out", true},
-		{"PARTLY_IGNORED", "$W/c", "$W/c", "$W/c", true},
-		{"AND_CHANGED", "$W/d", "$B/d", "$W/d", true},
+		{"IGNORED", "$W/out", "$W/out", "$B/out", true},
+		{"SPACES", "$W/my out", "$W/my out", "$B/my out", true},
+		{"PARTLY_IGNORED", "$W/c", "$W/c", "$B/c", true},
+		{"AND_CHANGED", "$W/d", "$B/d", "$B/d", true},
+		{"AND_GENERATED", "$W/e", "$B/e", "$B/e", true},
 		{"GOMODCACHE", "$W/a", "$W/a", "$W/a", false},
 		{"PATH", "$W/later:/bin", "$B/later:$W/later:/bin", "$B/later:$W/later:/bin", false},
 	} {

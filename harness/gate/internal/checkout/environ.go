@@ -17,33 +17,33 @@ var unrelocated = regexp.MustCompile(`^(_|PWD|OLDPWD|HOME|TMPDIR|XDG_(CACHE|STAT
 
 // Environ returns the environment that the user would have in the base. A path into the working tree
 // leads into the base, as DATA=$PWD/data would there, unless [Base.ShareIgnored] has kept it.
-func (c *Base) Environ() []string {
-	return c.environ(func(_, value string) string { return c.RelocateText(value) })
+func (c *Base) Environ() []string { return c.environ(c.RelocateText) }
+
+// SetupEnviron returns the environment of a set-up command in the base. Even a path that the base
+// lacks leads there, because the command may create it and must not write to the working tree.
+func (c *Base) SetupEnviron() []string { return c.environ(c.relocateAll) }
+
+func (c *Base) relocateAll(text string) string {
+	return c.replacePaths(text, func(string) bool { return true })
 }
 
-// SetupEnviron returns the environment of a set-up command in the base. Only the search paths of the
-// shell and of the C compiler lead into the base, where the command may create them. The other
-// variables still name the working tree, from which it may copy files.
-func (c *Base) SetupEnviron() []string {
-	return c.environ(func(name, value string) string {
-		if !strings.HasPrefix(name, "CGO_") {
-			return value
-		}
-		return c.replacePaths(value, func(string) bool { return true })
-	})
+// variables returns the user's environment, and those Settings that name the working tree.
+func (c *Base) variables() []string {
+	settings := slices.DeleteFunc(slices.Clone(c.Settings), func(setting string) bool { return c.relocateAll(setting) == setting })
+	return append(slices.DeleteFunc(os.Environ(), selectsRepository), settings...)
 }
 
-func (c *Base) environ(relocate func(name, value string) string) (env []string) {
-	for _, variable := range slices.DeleteFunc(os.Environ(), selectsRepository) {
+func (c *Base) environ(relocate func(value string) string) (env []string) {
+	for _, variable := range c.variables() {
 		switch name, value, _ := strings.Cut(variable, "="); {
 		case name == "PATH": // the working tree's folders follow the base's, for tools that git ignores
 			var folders []string
 			for _, folder := range filepath.SplitList(value) {
-				folders = append(folders, c.replacePaths(folder, func(string) bool { return true }), folder)
+				folders = append(folders, c.relocateAll(folder), folder)
 			}
 			variable = "PATH=" + strings.Join(slices.Compact(folders), string(filepath.ListSeparator))
 		case !unrelocated.MatchString(name):
-			variable = name + "=" + relocate(name, value)
+			variable = name + "=" + relocate(value)
 		}
 		env = append(env, variable)
 	}
@@ -51,10 +51,10 @@ func (c *Base) environ(relocate func(name, value string) string) (env []string) 
 }
 
 // ShareIgnored returns the names of the variables with a path to git-ignored files that the base lacks.
-// Such a path keeps leading to the working tree, unless a tracked file below it has changed. The
-// top of the working tree always leads to the base.
+// Such a path keeps leading to the working tree, unless a tracked file below it has changed or
+// the base has other ignored files there. The top of the working tree always leads to the base.
 func (c *Base) ShareIgnored(ctx context.Context) (variables []string, err error) {
-	for _, variable := range os.Environ() {
+	for _, variable := range c.variables() {
 		name, value, _ := strings.Cut(variable, "=")
 		c.replacePaths(value, func(at string) bool {
 			below := func(file string) bool {
@@ -67,14 +67,14 @@ func (c *Base) ShareIgnored(ctx context.Context) (variables []string, err error)
 			var ignored []string
 			if ignored, err = c.Ignored(ctx); slices.ContainsFunc(ignored, below) {
 				variables = append(variables, name)
-				if !slices.ContainsFunc(c.Changed, below) {
+				if !slices.ContainsFunc(c.Changed, below) && !slices.ContainsFunc(c.created, below) {
 					c.shared = append(c.shared, at)
 				}
 			}
 			return false
 		})
 	}
-	return slices.Compact(variables), err
+	return slices.Compact(slices.Sorted(slices.Values(variables))), err
 }
 
 // RelocateText translates the working tree's paths in a text such as a list of folders or of compiler

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"xidlab/harness/gate/internal/host"
 )
@@ -16,7 +15,14 @@ func (c *Base) Ignored(ctx context.Context) ([]string, error) {
 		return c.ignored, nil
 	}
 	names, err := c.Repo.files(ctx, "ls-files", "-z", "--others", "--ignored", "--exclude-standard")
-	c.ignored = slices.DeleteFunc(names, func(name string) bool { return host.Exists(filepath.Join(c.Top, name)) })
+	c.ignored = []string{}
+	for _, name := range names {
+		if host.Exists(filepath.Join(c.Top, name)) {
+			c.created = append(c.created, name)
+		} else {
+			c.ignored = append(c.ignored, name)
+		}
+	}
 	return c.ignored, err
 }
 

@@ -91,6 +91,13 @@ func (r *Repo) Status(ctx context.Context, commit string) (dirty int, equal bool
 	return 0, head == commit, err
 }
 
+// Mentions reports whether a tracked text file matches an extended regular expression. Documents and
+// hidden folders at the top do not count.
+func (r *Repo) Mentions(ctx context.Context, pattern string) bool {
+	_, err := git(ctx, r.Top, "grep", "-qIE", "-e", pattern, "--", ":!*.md", ":!.*")
+	return err == nil
+}
+
 // files runs a git command that prints names with -z.
 func (r *Repo) files(ctx context.Context, args ...string) ([]string, error) {
 	out, err := git(ctx, r.Top, args...)
