@@ -9,7 +9,7 @@ import (
 // packageFacts is what the binaries and the listing showed about a package.
 type packageFacts struct {
 	units      benchout.Units
-	identical  bool            // its binaries and testdata folders are equal
+	identical  bool            // its binaries and data are equal
 	goroutines map[string]bool // the benchmark functions that start some; nil before a trace
 }
 

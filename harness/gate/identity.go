@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// markIdentical finds the packages whose binaries and testdata folders are equal.
+// markIdentical finds the packages whose binaries and data are equal.
 func (e *Experiment) markIdentical(ctx context.Context) (err error) {
 	if !e.Identity || e.Base == "" {
 		return nil

@@ -67,7 +67,12 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 
 // link builds b's package in a link order, if Config.Prepare has not.
 func (e *Experiment) link(ctx context.Context, b *Subject, layout uint64) error {
-	return e.sides.Build(ctx, []uint64{layout}, false, func(pkg string) bool { return pkg == b.Package })
+	return exported(e.sides.Build(ctx, []uint64{layout}, false, func(pkg string) bool { return pkg == b.Package }))
+}
+
+// buildConfirming builds every package in the link orders of the second phase.
+func (e *Experiment) buildConfirming(ctx context.Context) error {
+	return exported(e.sides.Build(ctx, e.Confirm, false, everyPackage))
 }
 
 // count returns n, unless package testing chooses the iteration count.
@@ -117,7 +122,7 @@ func (e *Experiment) disturbance(b *Subject, used footprint) string {
 func (e *Experiment) Config() *Config {
 	return &Config{
 		Rule: e.Rule, Seed: e.Seed, Layouts: e.First, Confirm: e.Confirm,
-		Slice: e.measure, Prepare: func(ctx context.Context) error { return e.sides.Build(ctx, e.Confirm, false, everyPackage) },
+		Slice: e.measure, Prepare: e.buildConfirming,
 		Now: e.Now,
 
 		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,

@@ -69,7 +69,7 @@ type Options struct {
 
 	// Long is the duration of the samples that check each verdict, see [LongSamples]; 0: none.
 	Long time.Duration
-	// Identity shortens the measurement of a package whose binaries and testdata folders are equal,
+	// Identity shortens the measurement of a package whose binaries and data are equal,
 	// as long as the samples of both sides agree.
 	// It has no effect without Base.
 	Identity bool
@@ -126,7 +126,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 		if err != nil {
 			// What an interrupted run has left is as good as it was.
 			e.Close(e.unlock != nil && host.Exists(e.StatePath()))
-			e = nil
+			e, err = nil, exported(err)
 		}
 	}()
 	e.layouts()
@@ -179,7 +179,7 @@ func (e *Experiment) Close(keep bool) (err error) {
 	}
 	defer e.unlock()
 	if e.base != nil {
-		err = e.base.Remove()
+		err = exported(e.base.Remove())
 	}
 	if keep {
 		return err
@@ -199,7 +199,7 @@ func remove(file string) error {
 func FindState(ctx context.Context, dir string) (string, error) {
 	r, err := checkout.Find(ctx, dir)
 	if err != nil {
-		return "", err
+		return "", exported(err)
 	}
 	return filepath.Join(r.GitDir, workFolder, stateFile), nil
 }

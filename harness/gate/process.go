@@ -136,7 +136,3 @@ func (r runner) sample(ctx context.Context, b Benchmark, benchtime string, args 
 	}
 	return measurement{sliceOf(out.Result), used}, nil
 }
-
-// An EnvironmentError reports that this machine lacks something that the gate needs, or does not
-// permit an action. Its field Err holds the cause.
-type EnvironmentError = host.Error

@@ -114,5 +114,5 @@ func (e *Experiment) markLateRepair(ctx context.Context, b *Subject, reserve tim
 	if b.Error += advice; c.repaired {
 		e.New = append(e.New, b.Benchmark)
 	}
-	return err
+	return exported(err)
 }

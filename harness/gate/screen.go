@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -13,11 +12,12 @@ import (
 // track those. It takes pairs of short samples, one of each side, in alternating order.
 //
 // The time and each judged metric have a lead: the number of pairs in which the working tree is worse
-// by less than a limit, minus the number of other pairs. The limit is the threshold, raised by the
-// noise of the pairs to at most three thresholds. The sides agree when every lead reaches
-// agreeingLead. If a real slowdown exceeds the limit in a share q of the pairs, it passes with a
-// probability of about ((1-q)/q)^agreeingLead, which is 1/256 for q = 0.8. A slow benchmark needs
-// only leastLead, with the plain threshold.
+// by less than the threshold, minus the number of other pairs. A quantity agrees when its lead
+// reaches the number of pairs that fit into screenSlices, kept between leastLead and mostLead. If a
+// real slowdown exceeds the threshold in a share q of the pairs, it reaches a lead of n with a
+// probability below ((1-q)/q)^n. For q = 0.8 that is 1/16 with leastLead, and 1/4096 with mostLead.
+// A noisy quantity also agrees when it reaches mostLead against a threshold that its noise has
+// raised, at most threefold.
 //
 // The sides differ when the pairs would FAIL by [Rule.Judge], so noise alone rarely starts a full
 // measurement.
@@ -28,28 +28,24 @@ type screen struct {
 	share     time.Duration // the time after which it takes no more pairs
 	units     func(base Slice) map[string]Unit
 
-	samples [2][]Slice
-	spent   time.Duration
+	samples         [2][]Slice
+	spent, pairCost time.Duration // of all pairs, and of the last
 }
 
 const (
-	agreeingLead, leastLead = 4, 2
+	leastLead, mostLead = 2, 6
 
 	clearPairs, noisyPairs, mostPairs = 7, 20, 200
 
 	samplesPerSlice = 6    // a screen's samples are that much shorter than those of a block
-	slowPair        = 4    // a benchmark is slow if a pair takes that many slices
+	screenSlices    = 8    // the intended duration of a screen
 	grossSaving     = 0.25 // a working tree that always saves this share of the time is not identical either
 )
 
 // run samples until it can report whether the sides agree.
 func (s *screen) run(run [2]sampler) (agree bool, err error) {
-	// Either side may be the slower one, by any factor. The last step is the first pair.
-	var n int
-	if _, err := ramp(func(count int) (measurement, error) {
-		n, s.samples = count, [2][]Slice{}
-		return s.addPair(run, n)
-	}, s.slice/samplesPerSlice, mostIterations); err != nil && err != errNoTime {
+	n, err := s.iterations(run)
+	if err != nil {
 		return false, err
 	}
 	for {
@@ -57,6 +53,9 @@ func (s *screen) run(run [2]sampler) (agree bool, err error) {
 		pairs := len(s.samples[A])
 		if err != nil && (err != errTimeUp || pairs < leastLead) {
 			return false, err
+		}
+		if pairs < leastLead {
+			continue
 		}
 		last := err != nil || s.spent >= s.share || pairs == mostPairs
 		var verdicts []Verdict
@@ -72,25 +71,54 @@ func (s *screen) run(run [2]sampler) (agree bool, err error) {
 	}
 }
 
+// iterations returns the count of a sample. Either side may be the slower one by any factor, so a pair
+// of single iterations chooses the side that is calibrated. A slow benchmark keeps that pair.
+func (s *screen) iterations(run [2]sampler) (int, error) {
+	pair, err := s.addPair(run, 1)
+	if err != nil {
+		return 0, err
+	}
+	slower, tried := A, 1
+	if pair[B].Nanoseconds > pair[A].Nanoseconds {
+		slower = B
+	}
+	// A longer sample varies less, and costs little more if the process is slow to start.
+	startup := pair[slower].wall - time.Duration(pair[slower].Nanoseconds)
+	length := min(max(s.slice/samplesPerSlice, startup/2), s.slice)
+	n, err := ramp(func(count int) (measurement, error) {
+		if tried = count; count == 1 {
+			return pair[slower], nil
+		}
+		return run[slower](count)
+	}, length, mostIterations)
+	if err == errNoTime {
+		n, err = tried, nil
+	}
+	if n != 1 {
+		s.samples = [2][]Slice{}
+	}
+	return n, err
+}
+
 // judge returns Pass if the pairs agree in one quantity. It decides if no more pairs will be taken.
 func (s *screen) judge(xs []float64, last bool) Verdict {
-	t, slow := s.rule.Tally(xs), s.spent >= slowPair*s.slice*time.Duration(len(xs))
-	limit := s.rule.Threshold
-	if !slow && t.N >= agreeingLead {
-		limit += min(medianDeviation(xs), 2*s.rule.Threshold)
-	}
-	lead := 0
-	for _, x := range xs {
-		if x < math.Log1p(limit) {
-			lead++
-		} else {
-			lead--
+	leadBelow := func(limit float64) (lead int) {
+		for _, x := range xs {
+			if x < math.Log1p(limit) {
+				lead++
+			} else {
+				lead--
+			}
 		}
+		return lead
 	}
+	t, lead := s.rule.Tally(xs), leadBelow(s.rule.Threshold)
+	need := int(min(max(screenSlices*s.slice/max(s.pairCost, 1), leastLead), mostLead))
+	noise := min(medianDeviation(xs), 2*s.rule.Threshold)
 	switch {
-	case lead >= agreeingLead, slow && lead >= leastLead, last && lead > 0:
+	case lead >= need, leadBelow(s.rule.Threshold+noise) >= mostLead, last && lead > 0:
 		return Pass
-	case s.rule.Judge(t) == Fail, slow && t.N >= clearPairs && lead == -t.N:
+	case s.rule.Judge(t) == Fail, need == leastLead && t.N >= clearPairs && lead == -t.N:
 		return Fail
 	case !last:
 		return Undecided
@@ -109,20 +137,20 @@ func medianDeviation(xs []float64) float64 {
 	return median(distances)
 }
 
-// addPair samples both sides, and returns the slower sample.
-func (s *screen) addPair(run [2]sampler, n int) (slower measurement, err error) {
-	var pair [2]measurement
+// addPair samples both sides.
+func (s *screen) addPair(run [2]sampler, n int) (pair [2]measurement, err error) {
 	for i := range pair {
 		side := (i + len(s.samples[A])) % 2
 		if pair[side], err = run[side](n); err != nil && err != errNoTime {
-			return slower, err
+			return pair, err
 		}
-		s.spent += pair[side].wall
 	}
+	s.pairCost = pair[A].wall + pair[B].wall
+	s.spent += s.pairCost
 	for side, m := range pair {
 		s.samples[side] = append(s.samples[side], m.Slice)
 	}
-	return slices.MaxFunc(pair[:], func(x, y measurement) int { return cmp.Compare(x.Nanoseconds, y.Nanoseconds) }), nil
+	return pair, nil
 }
 
 // timeOf takes two samples without a time as equal. Their allocations and metrics still count.

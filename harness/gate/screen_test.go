@@ -53,20 +53,21 @@ func TestScreen(t *testing.T) {
 		agree  bool
 		pairs  int
 	}{
-		{"equal", time.Microsecond, -1, work(same), true, 4},
+		{"equal", time.Microsecond, -1, work(same), true, 6},
 		{"equal and slow", time.Second, -1, work(same), true, 2},
-		{"noise", time.Microsecond, -1, work(slower, 1, 2), true, 8},
+		{"equal and rather slow", 30 * time.Millisecond, -1, work(same), true, 4},
+		{"noise", time.Microsecond, -1, work(slower, 1, 2), true, 10},
 		{"slower", time.Microsecond, -1, work(slower), false, 9},
 		{"slower and slow", time.Second, -1, work(slower), false, 7},
 		{"slower, but not in the first pair", time.Second, -1, work(slower, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13), false, 14},
 		{"much faster", time.Microsecond, -1, work(Slice{Nanoseconds: 0.5, Bytes: 1024}), false, 7},
 		{"more bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1100}), false, 7},
 		{"fewer bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1}), false, 7},
-		{"tolerated bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1030}), true, 4},
+		{"tolerated bytes", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1030}), true, 6},
 		{"more allocations", time.Second, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Allocs: 1}), false, 7},
 		{"a worse metric", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Metrics: "2 q"}), false, 9},
 		{"a lost metric", time.Microsecond, -1, work(Slice{Nanoseconds: 1, Bytes: 1024, Metrics: "1 r"}), false, 9},
-		{"no time on either side", 0, -1, work(same), true, 4},
+		{"no time on either side", 0, -1, work(same), true, 6},
 		{"no time, and more bytes", 0, -1, work(Slice{Bytes: 4096}), false, 7},
 		{"the budget ends after agreement", time.Microsecond, 2, work(same), true, 2},
 		{"the budget ends in a tie", time.Microsecond, 2, work(slower, 1), false, 2},
@@ -88,8 +89,8 @@ func TestScreenErrorRates(t *testing.T) {
 		noise, slowdown float64
 		least, most     int // runs that agree
 	}{
-		{time.Microsecond, 0.04, 0, runs, runs}, {time.Microsecond, 0.02, 0.1, 0, runs / 100}, {time.Microsecond, 0.04, 0.1, 0, runs / 5}, {time.Microsecond, 0.04, 0.15, 0, runs / 100},
-		{time.Microsecond, 0.2, 0, runs - 2, runs}, {time.Microsecond, 0.1, 0.35, 0, runs / 100}, {time.Microsecond, 0.2, 0.5, 0, runs / 100},
+		{time.Microsecond, 0.04, 0, runs, runs}, {time.Microsecond, 0.02, 0.1, 0, runs / 100}, {time.Microsecond, 0.04, 0.1, 0, runs / 10}, {time.Microsecond, 0.04, 0.15, 0, runs / 100},
+		{time.Microsecond, 0.2, 0, runs - runs/50, runs}, {time.Microsecond, 0.1, 0.35, 0, runs / 100}, {time.Microsecond, 0.2, 0.5, 0, runs / 100},
 		{time.Second, 0.04, 0, runs, runs}, {time.Second, 0.04, 0.1, 0, runs / 10}, {time.Second, 0.04, 0.35, 0, 0},
 	} {
 		agreed := 0

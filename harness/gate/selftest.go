@@ -112,7 +112,7 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 		return nil, err
 	}
 	defer out.Close()
-	if err := e.sides.Build(ctx, e.Confirm, false, everyPackage); err != nil {
+	if err := e.buildConfirming(ctx); err != nil {
 		return records, err
 	}
 	start, err := e.Start(ctx)
