@@ -44,7 +44,7 @@ func TestScreen(t *testing.T) {
 			return same
 		}
 	}
-	slower := Slice{Nanoseconds: 1.1, Bytes: 1024}
+	slower := Slice{Nanoseconds: 1.12, Bytes: 1024}
 	for _, c := range []struct {
 		name   string
 		each   time.Duration
