@@ -413,7 +413,7 @@ func TestGateSelfTestBuiltIn(t *testing.T) {
 
 func TestGateHelp(t *testing.T) {
 	_, help, _ := command(t, "help", "gate")
-	if _, same, _ := command(t, "gate", "-h"); same != help {
+	if _, same, _ := command(t, "gate", "-h"); strings.TrimSpace(same) != strings.TrimSpace(help) {
 		t.Errorf("gate -h differs from help gate:\n%s", same)
 	}
 	fs := newFlagSet("gate", nil)

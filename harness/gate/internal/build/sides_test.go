@@ -301,6 +301,7 @@ func TestSetupCommand(t *testing.T) {
 
 // Each side ends up with its own tool, wherever the set-up command looks for it.
 func TestInstalledTools(t *testing.T) {
+	testsize.Compiles(t)
 	const install = `bin=${GOBIN:-$GOPATH'/b'in}; mkdir -p $bin; rm -f $bin/wrap; cp wrap $bin; `
 	root, dir := repotest.Files{"repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n", "repo/wrap": "#!old"}.Committed(t)
 	repotest.Files{"repo/wrap": "#!new"}.Write(t, root)
@@ -336,6 +337,7 @@ func TestInstalledTools(t *testing.T) {
 }
 
 func TestUntrackedWorkspace(t *testing.T) {
+	testsize.Compiles(t)
 	_, dir := repotest.Files{"repo/.gitignore": "go.work", "repo/go.work": "go 1.20\nuse ./m\n", "repo/m/go.mod": goModOf("m"), "repo/m/p_test.go": "package p\n"}.Committed(t)
 	t.Setenv("GOFLAGS", "")
 	o := options(t, dir)
@@ -346,6 +348,7 @@ func TestUntrackedWorkspace(t *testing.T) {
 }
 
 func TestStoredCgoFlags(t *testing.T) {
+	testsize.Compiles(t)
 	root, dir := repotest.Files{"goenv": "CGO_CFLAGS=-I$ROOT/repo/inc\n", "repo/inc/x.h": "", "repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n"}.Committed(t)
 	t.Setenv("CGO_CFLAGS", "")
 	t.Setenv("GOENV", filepath.Join(root, "goenv"))

@@ -12,6 +12,7 @@ import (
 	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/gate/internal/repotest"
 	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
 )
 
 func scratch(t *testing.T) (dir string) {
@@ -49,6 +50,7 @@ func mustCheckOut(t *testing.T, dir string) *Base {
 
 // The base is a repository of its own with the user's history, whatever kind the user's is.
 func TestOwnClone(t *testing.T) {
+	testsize.Compiles(t)
 	origin := scratch(t)
 	repotest.Files{"a/data": "new"}.Write(t, origin)
 	repotest.Commit(t, origin)
