@@ -118,7 +118,9 @@ func (s *screen) judge(xs []float64, last bool) Verdict {
 	switch {
 	case lead >= need, leadBelow(s.rule.Threshold+noise) >= mostLead, last && lead > 0:
 		return Pass
-	case s.rule.Judge(t) == Fail, need == leastLead && t.N >= clearPairs && t.Tolerant == 0: // a slow benchmark cannot wait for that
+	case s.rule.Judge(t) == Fail:
+		return Fail
+	case need == leastLead && t.N >= clearPairs && t.Tolerant == 0: // further slow pairs would use up the budget
 		return Fail
 	case !last:
 		return Undecided

@@ -59,7 +59,7 @@ func (w withFlag) open(ctx context.Context, tags string) (*build.Module, []build
 func (inv *invocation) addDesigns(ctx context.Context, m *build.Module, requests []build.Request, verify bool) (designs []build.Design, err error) {
 	for _, r := range requests {
 		d, err := m.Find(ctx, r)
-		// Earlier releases let a design have the name of a sessions-only variant, which it now replaces.
+		// The names of the sessions-only variants are not reserved. A design with such a name replaces that variant.
 		inv.variants = slices.DeleteFunc(slices.Clone(inv.variants), func(v variants.Variant) bool {
 			return v.Name == d.Variant && builtIn(v) && hasVariant(variants.SessionsOnly, v.Name)
 		})

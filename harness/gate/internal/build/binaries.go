@@ -143,8 +143,9 @@ func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) 
 func (s *Sides) dataChanged(dir string) bool {
 	work := s.Trees[Work]
 	changedBelow := func(path string, counts func(name string) bool) bool {
+		path = host.Resolved(path)
 		return slices.ContainsFunc(s.Checkout.Changed, func(file string) bool {
-			name, below := host.Below(host.Resolved(path), filepath.Join(work.top, file))
+			name, below := host.Below(path, filepath.Join(work.top, file))
 			return below && counts(filepath.ToSlash(name))
 		})
 	}

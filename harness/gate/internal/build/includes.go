@@ -17,8 +17,8 @@ import (
 //
 // The cache looks only at the files in a package's folder. C and assembly may include any file, under
 // a name that a macro or a flag gives. So each such package of the repository gets a checksum of
-// all files that could be included, in a comment in an added file. The comment changes the cache's key, and not the
-// compiled code.
+// all files that could be included, in a comment in an added file. The comment changes the
+// cache's key, and not the compiled code.
 func (t *Tree) trackIncludes(linked []*listedPackage) error {
 	stamps, sums := map[string][]byte{}, map[string]uint64{}
 	for _, p := range linked {

@@ -156,7 +156,7 @@ func TestBaseWithoutPackages(t *testing.T) {
 // or the shared one if the library is outside the repository.
 func TestRelocation(t *testing.T) {
 	testsize.Compiles(t)
-	const own, shared = "base/lib/lib.go", "shared lib/lib.go"
+	const own, shared = "base/lib/lib.go", "outer lib/lib.go"
 	replace := func(path string) string {
 		return goModOf("m") + "require x.test/lib v0.0.0\nreplace x.test/lib => " + path + "\n"
 	}
@@ -169,7 +169,7 @@ func TestRelocation(t *testing.T) {
 		{"outer link", "", own, repotest.Files{"repo/go.mod": replace("$ROOT/link"), "link": "-> repo/lib"}},
 		{"committed link", "", own, repotest.Files{"repo/go.mod": replace("./link"), "repo/link": "-> $ROOT/repo/lib"}},
 		{"linked go.mod", "", own, repotest.Files{"repo/go.mod": "-> ../real.mod", "real.mod": replace("$ROOT/repo/lib")}},
-		{"outside", "", shared, repotest.Files{"repo/go.mod": replace(`"../shared lib"`)}},
+		{"outside", "", shared, repotest.Files{"repo/go.mod": replace(`"../outer lib"`)}},
 		{"workspace use", "", own, repotest.Files{"repo/go.mod": goModOf("m"), "repo/go.work": "go 1.20\nuse (\n$ROOT/repo\n$ROOT/repo/lib\n)\n"}},
 		{"workspace replace", "", own, repotest.Files{"repo/go.work": "go 1.20\nuse .\nreplace x.test/lib => $ROOT/repo/lib\n"}},
 		{"modfile", "-modfile=$ROOT/repo/ci/alt.mod", own, repotest.Files{"repo/ci/alt.mod": replace("../repo/lib")}},
@@ -187,7 +187,7 @@ func TestRelocation(t *testing.T) {
 			files := repotest.Files{
 				"repo/go.mod": replace("../none"), "repo/p.go": "package p\nimport _ \"x.test/lib\"\n", "repo/p_test.go": "package p\n",
 				"repo/lib/go.mod": goModOf("lib"), "repo/lib/lib.go": "package lib\n",
-				"shared lib/go.mod": goModOf("lib"), shared: "package lib\n",
+				"outer lib/go.mod": goModOf("lib"), shared: "package lib\n",
 			}
 			maps.Copy(files, c.files)
 			root, dir := files.Committed(t)
@@ -360,9 +360,9 @@ func TestStoredCgoFlags(t *testing.T) {
 
 func TestDataChanged(t *testing.T) {
 	root, dir := repotest.Files{
-		"repo/beside/x.conf": "1", "repo/linked/testdata": "-> ../shared", "repo/shared/x.md": "1", "repo/text/README.md": "1", "repo/text/.ci/x": "1",
+		"repo/beside/x.conf": "1", "repo/linked/testdata": "-> ../common", "repo/common/x.md": "1", "repo/text/README.md": "1", "repo/text/.ci/x": "1",
 	}.Committed(t)
-	repotest.Files{"repo/beside/x.conf": "2", "repo/shared/x.md": "2", "repo/text/README.md": "2", "repo/text/.ci/x": "2"}.Write(t, root)
+	repotest.Files{"repo/beside/x.conf": "2", "repo/common/x.md": "2", "repo/text/README.md": "2", "repo/text/.ci/x": "2"}.Write(t, root)
 	s := &Sides{Config: options(t, dir), Trees: [2]*Tree{Work: {top: dir}}}
 	for folder, want := range map[string]bool{"beside": true, "linked": true, "text": false} {
 		if got := s.dataChanged(filepath.Join(dir, folder)); got != want {

@@ -125,7 +125,7 @@ func TestSiteSparesOtherFolders(t *testing.T) {
 
 func TestMirror(t *testing.T) {
 	for work, want := range map[string]string{
-		"/home/runner/work/app/app": "/tmp/xxxxxxx/work/app/app", "/home/u/app": "/tmp/xx/app", "/src": "/tmp/xx/src",
+		"/jobs/number/work/app/app": "/tmp/xxxxxxx/work/app/app", "/jobs/1/app": "/tmp/xx/app", "/src": "/tmp/xx/src",
 	} {
 		length, rest := mirror(filepath.FromSlash("/tmp"), filepath.FromSlash(work))
 		if got := path.Join("/tmp", strings.Repeat("x", length), filepath.ToSlash(rest)); got != want {

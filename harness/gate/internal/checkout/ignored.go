@@ -46,8 +46,11 @@ func (c *Base) WithCopies(names []string, try func()) (err error) {
 		for !host.Exists(filepath.Dir(first)) {
 			first = filepath.Dir(first)
 		}
+		if _, err := os.Lstat(first); err == nil || !c.Owns(first) { // never write over an entry, or through a link
+			continue
+		}
 		info, err := os.Stat(from)
-		if _, lacked := os.Lstat(first); err != nil || lacked == nil || !c.Owns(first) {
+		if err != nil { // a dangling link
 			continue
 		}
 		if room -= max(info.Size(), leastSize); room < 0 || info.IsDir() { // a link or a nested repository of unknown size

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/gate/internal/benchsource"
-
 	"github.com/google/pprof/profile"
+
+	"xidlab/harness/gate/internal/benchsource"
 )
 
 // A Side is one of the two profiles.
