@@ -76,14 +76,14 @@ func BenchmarkFAILStack(b *testing.B) {
 		t.Run(c.name, func(t *testing.T) {
 			o := change(t, c.files)
 			o.Base, o.Setup = "HEAD~1", c.setup
-			// An earlier job has left the base in the build cache.
-			repotest.Git(t, o.Dir, "stash", "-q")
-			command(t, o.Dir, nil, nil, "go build -trimpath ./...")
-			repotest.Git(t, o.Dir, "stash", "pop", "-q")
-			repotest.Commit(t, o.Dir)
 			for name, value := range c.env {
 				t.Setenv(name, strings.ReplaceAll(value, "$CLONE", o.Dir))
 			}
+			// An earlier job has left the base in the build cache. A package is compiled anew with its tests.
+			repotest.Git(t, o.Dir, "stash", "-q")
+			command(t, o.Dir, nil, nil, "go test -c -trimpath -vet=off -o /dev/null ./p")
+			repotest.Git(t, o.Dir, "stash", "pop", "-q")
+			repotest.Commit(t, o.Dir)
 			r := runGate(t, o)
 			for _, b := range r.Benchmarks {
 				if !strings.HasPrefix(b.Bench, "Benchmark"+string(b.Verdict)) || b.Identical != (b.Verdict == Pass) {
