@@ -33,7 +33,7 @@ import (
 // internal/endure, internal/oltp, internal/scorecard: the stages of xbench run. Of harness, only
 // plot and report import one: the gate copies harness into commits that lack them, but builds neither.
 //
-// internal/horizon, internal/lifecycle, internal/onerow: for the same reason, not for the packages that the gate builds.
+// internal/horizon, internal/lifecycle, internal/onerow, internal/stack: for the same reason, not for the packages that the gate builds.
 //
 // variants/epoch/internal: each mechanism imports only those listed above it, and none
 // imports the protocol in variants/epoch.
@@ -51,15 +51,16 @@ internal/spectest          : core core/spec
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
 internal/horizon           : core
 internal/lifecycle         : core
+internal/stack             : internal/format
 internal/onerow            : core internal/horizon internal/sched
 internal/progen            :
-core/coretest              : core core/spec internal/horizon internal/lifecycle internal/onerow internal/sched
+core/coretest              : core core/spec internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
 internal/stall             : core internal/catalog internal/sched
 internal/testsize          :
 internal/integration/*     :
-internal/sched             :
+internal/sched             : internal/stack
 internal/invariants        :
 internal/fault             :
 internal/mutation          :
@@ -99,8 +100,8 @@ variants/*                 : core core/ssi internal/sync internal/sync/atomic in
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format internal/horizon internal/lifecycle internal/onerow
 harness/check              : core harness/* internal/format internal/horizon
-harness/stress             : core harness/* internal/format internal/lifecycle internal/onerow
-harness/survey             : core harness/* internal/format internal/lifecycle
+harness/stress             : core harness/* internal/format internal/lifecycle internal/onerow internal/stack
+harness/survey             : core harness/* internal/format internal/lifecycle internal/stack
 harness/mvcc               : core internal/sync internal/sync/atomic internal/invariants
 harness/evidence           : core harness/* internal/format internal/machine internal/textfile
 harness/record             : core core/spec harness harness/* internal/tsc
@@ -119,10 +120,10 @@ example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/scorecard
 cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp
-cli/internal/search        : core core/coretest core/coretest/starvation internal/progen internal/sched internal/stall variants harness/*
+cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/progen internal/sched internal/stack internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/lifecycle internal/oltp internal/scorecard
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/lifecycle internal/oltp internal/scorecard internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
