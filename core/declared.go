@@ -15,7 +15,7 @@ type Lagger interface {
 }
 
 // MaxHorizonLag is the number of transactions within which the horizon of a [Lagger] advances.
-// Each is Begin, Retain, Commit and Release. Background work gets two more seconds.
+// They may all commit, all abort, or all only retain and release a guard. Background work gets two more seconds.
 const MaxHorizonLag = 1 << 16
 
 // HorizonLags reports whether m is a [Lagger] whose horizon may lag.

@@ -33,6 +33,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/sched"
+	"xidlab/internal/stack"
 )
 
 // TestManager checks that the managers that newManager returns satisfy the
@@ -248,7 +249,7 @@ func record(name string, c check, newManager func() core.Manager) (found outcome
 		defer close(done)
 		defer func() {
 			if p := recover(); p != nil {
-				r.Errorf("panic: %v", p)
+				r.Errorf("panic: %s", stack.Panic(p))
 			}
 		}()
 		t = newTrial(&r, newManager, true)

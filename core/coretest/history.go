@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/internal/stack"
 )
 
 // A history is what some threads did to a manager, and when: each operation is
@@ -165,7 +166,7 @@ func backOff(spins int) {
 func (w *worker) guarded(script func(*worker)) {
 	defer func() {
 		if p := recover(); p != nil {
-			text := fmt.Sprintf("thread %d panicked: %v", w.id, p)
+			text := fmt.Sprintf("thread %d panicked: %s", w.id, stack.Panic(p))
 			w.crash.Store(&text)
 		}
 	}()

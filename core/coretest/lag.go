@@ -21,6 +21,9 @@ var lagging = []check{
 		l.hold(t.retain(core.None))
 		l.await(x)
 	}},
+	{"a lagging horizon advances beside writers that take no guard", retains, func(t *trial) { advancesBeside(t, commitsOnly) }},
+	{"a lagging horizon advances beside transactions that all abort", retains, func(t *trial) { advancesBeside(t, abortsOnly) }},
+	{"a lagging horizon advances beside readers that have no xid", retains, func(t *trial) { advancesBeside(t, readersOnly) }},
 	{"a lagging horizon is safe when it advances", retains, func(t *trial) {
 		period := newLagTrial(t).period()
 		programs := min(t.times(2000), max(2, t.times(1_000_000)/(lagPhases*period.transactions)))
@@ -42,11 +45,30 @@ const (
 	lagPoll   = 10 * time.Millisecond
 )
 
+// A mix is the calls that each transaction makes while a check waits for the horizon.
+type mix string
+
+const (
+	guardedCommits mix = "Begin, Retain, Commit and Release"
+	commitsOnly    mix = "Begin and Commit"
+	abortsOnly     mix = "Begin and Rollback"
+	readersOnly    mix = "Retain and Release"
+)
+
+// advancesBeside waits twice, since a new manager may move its horizon once whatever the calls.
+func advancesBeside(t *trial, m mix) {
+	l := newLagTrial(t)
+	l.mix = m
+	l.catchUp()
+	l.catchUp()
+}
+
 // A lagTrial computes the exact horizon in time that does not grow with the history, unlike the
 // specification.
 type lagTrial struct {
 	*trial
 	retainer         core.Retainer
+	mix              mix
 	active, pins     []core.Xid
 	guards, released []*reader
 	floor, highest   core.Xid // of the results since the last pin, and of all
@@ -63,7 +85,9 @@ type lag struct {
 	wait         time.Duration
 }
 
-func newLagTrial(t *trial) *lagTrial { return &lagTrial{trial: t, retainer: t.m.(core.Retainer)} }
+func newLagTrial(t *trial) *lagTrial {
+	return &lagTrial{trial: t, retainer: t.m.(core.Retainer), mix: guardedCommits}
+}
 
 func (l *lagTrial) hold(g guard) { l.guards = append(l.guards, &reader{g, core.MaxXid}) }
 
@@ -114,13 +138,7 @@ func (l *lagTrial) run(limit lag, enough func(core.Xid) bool) (took lag, ok bool
 	for !enough(l.ask(took.transactions)) {
 		switch {
 		case took.transactions < limit.transactions:
-			x := l.m.Begin()
-			g := l.retainer.Retain(x)
-			if err := l.m.Commit(x); err != nil {
-				l.finish("Commit", x, err)
-			}
-			g.Release()
-			l.hide(x)
+			l.transact()
 			took.transactions++
 			runtime.Gosched()
 		case took.wait < limit.wait:
@@ -133,13 +151,36 @@ func (l *lagTrial) run(limit lag, enough func(core.Xid) bool) (took lag, ok bool
 	return took, true
 }
 
+// transact runs one transaction of the mix, without an entry in the diary.
+func (l *lagTrial) transact() {
+	x := core.None
+	if l.mix != readersOnly {
+		x = l.m.Begin()
+	}
+	if l.mix == readersOnly || l.mix == guardedCommits {
+		g := l.retainer.Retain(x)
+		defer g.Release()
+	}
+	switch l.mix {
+	case abortsOnly:
+		if err := l.m.Rollback(x); err != nil {
+			l.finish("Rollback", x, err)
+		}
+	case commitsOnly, guardedCommits:
+		if err := l.m.Commit(x); err != nil {
+			l.finish("Commit", x, err)
+		}
+		l.hide(x)
+	}
+}
+
 func (l *lagTrial) pass(period lag) { l.run(period, func(core.Xid) bool { return false }) }
 
 // await claims that the horizon passes x, if the exact one does.
 func (l *lagTrial) await(x core.Xid) lag {
 	took, ok := l.run(lag{core.MaxHorizonLag, lagGrace}, func(h core.Xid) bool { return h > x || l.exact() <= x })
 	if !ok {
-		l.fail("OldestRequired() is still %s, want more than %s; too low: safe, but it must advance within core.MaxHorizonLag transactions and %v", name(l.floor), name(x), lagGrace)
+		l.fail("OldestRequired() is still %s, want more than %s; too low: safe, but it must advance within core.MaxHorizonLag transactions and %v, also if each calls only %s", name(l.floor), name(x), lagGrace, l.mix)
 	}
 	return took
 }

@@ -87,3 +87,64 @@ func TestLongDiaryKeepsTheGuardAndTheCommit(t *testing.T) {
 		t.Error(found)
 	}
 }
+
+// stalling has a watermark that only every other of some calls moves.
+type stalling struct {
+	core.Manager
+	core.Retainer
+	moves     string // the names of those calls
+	calls     int
+	watermark core.Xid
+}
+
+func (m *stalling) called(name string) {
+	if strings.Contains(m.moves, name) {
+		if m.calls++; m.calls%2 == 0 {
+			m.watermark = m.PeekNext()
+		}
+	}
+}
+
+func (m *stalling) HorizonLags() bool { return true }
+
+func (m *stalling) Commit(x core.Xid) error {
+	m.called("Commit")
+	return m.Manager.Commit(x)
+}
+
+func (m *stalling) Rollback(x core.Xid) error {
+	m.called("Rollback")
+	return m.Manager.Rollback(x)
+}
+
+func (m *stalling) Retain(x core.Xid) core.Guard {
+	m.called("Retain")
+	return m.Retainer.Retain(x)
+}
+
+func (m *stalling) OldestRequired() (core.Xid, bool) {
+	h, _ := m.Retainer.OldestRequired()
+	h = min(h, max(m.watermark, 1))
+	return h, h < m.PeekNext()
+}
+
+func TestLagInEachMix(t *testing.T) {
+	t.Parallel()
+	for moves, want := range map[string]mix{"Retain": commitsOnly, "Commit Retain": abortsOnly, "Commit Rollback": readersOnly, "Commit Rollback Retain": ""} {
+		synctest.Test(t, func(t *testing.T) {
+			got := ""
+			for _, c := range lagging[:4] {
+				if found := record("", c, func() core.Manager {
+					m := rwmutex.New()
+					return &stalling{Manager: m, Retainer: m, moves: moves}
+				}).failures; len(found) > 0 {
+					_, got, _ = strings.Cut(found[0].Text, "calls only ")
+					break
+				}
+			}
+			if got != string(want) {
+				t.Errorf("a horizon that moves in %s stalls beside %q, want %q", moves, got, want)
+			}
+		})
+	}
+}

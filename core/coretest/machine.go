@@ -9,6 +9,7 @@ import (
 	"xidlab/core/spec"
 	wrong "xidlab/internal/horizon"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/stack"
 )
 
 // A machine runs programs on a manager and on the specification in lockstep
@@ -86,7 +87,7 @@ func runProgram(open func() core.Manager, prog []op) (found *mismatch) {
 		case *mismatch:
 			found = p
 		default:
-			found = &mismatch{k.steps, k.log, fmt.Sprintf("panic: %v", p)}
+			found = &mismatch{k.steps, k.log, "panic: " + stack.Panic(p)}
 		}
 	}()
 	k.sync()

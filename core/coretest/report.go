@@ -2,10 +2,10 @@ package coretest
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"xidlab/core"
+	"xidlab/internal/stack"
 )
 
 // A Report is the result of [Run]. Each check is counted once: as passed, failed,
@@ -15,7 +15,7 @@ type Report struct {
 	Failures []Failure // the first failure of each failed check
 	Skipped  []Skip
 	NotRun   int  // checks not run because of an interruption or a blocked check
-	Blocked  bool // the last failure is a timeout, and that check's goroutines are still running
+	Blocked  bool // the last failure is a blocked call or a timeout, and that check's goroutines are still running
 }
 
 // A Skip is a check that needs capabilities which the manager lacks.
@@ -40,7 +40,8 @@ func Lacks(m core.Manager) (names []string) {
 }
 
 // Run runs the suite outside a test, with the reduced random work of -short. It stops when
-// ctx ends, or when one check takes longer than timeout.
+// ctx ends, or when one check takes longer than timeout. It also stops after about six seconds in
+// which a call and all goroutines of the manager are blocked. To see that, it uses the runtime's block profile.
 func Run(ctx context.Context, newManager func() core.Manager, timeout time.Duration) *Report {
 	r := new(Report)
 	have, layers := suiteFor(newManager)
@@ -52,30 +53,32 @@ func Run(ctx context.Context, newManager func() core.Manager, timeout time.Durat
 			case r.Blocked || ctx.Err() != nil:
 				r.NotRun++
 			default:
-				done := make(chan outcome, 1)
-				go func() { done <- record(name, c, newManager) }()
-				r.await(ctx, name, done, timeout)
+				r.await(ctx, name, timeout, func() outcome { return record(name, c, newManager) })
 			}
 		}
 	}
 	return r
 }
 
-func (r *Report) await(ctx context.Context, name string, done <-chan outcome, timeout time.Duration) {
-	select {
-	case found := <-done:
-		switch {
-		case len(found.failures) > 0:
-			r.Failures = append(r.Failures, found.failures[0])
-		case found.lacks != "":
-			r.Skipped = append(r.Skipped, Skip{name, found.lacks})
-		default:
-			r.Passed++
-		}
-	case <-time.After(timeout):
+func (r *Report) await(ctx context.Context, name string, timeout time.Duration, check func() outcome) {
+	var found outcome
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		found = check()
+	}()
+	blocked := stack.Await(ctx, done, timeout, nil)
+	switch {
+	case blocked != "":
 		r.Blocked = true
-		r.Failures = append(r.Failures, Failure{Check: name, Text: fmt.Sprintf("no result after %v: a call is blocked or in an endless loop; run xbench explore to locate a deadlock", timeout)})
-	case <-ctx.Done():
+		r.Failures = append(r.Failures, Failure{Check: name, Text: blocked})
+	case ctx.Err() != nil:
 		r.NotRun++
+	case len(found.failures) > 0:
+		r.Failures = append(r.Failures, found.failures[0])
+	case found.lacks != "":
+		r.Skipped = append(r.Skipped, Skip{name, found.lacks})
+	default:
+		r.Passed++
 	}
 }

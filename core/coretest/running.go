@@ -8,6 +8,7 @@ import (
 
 	"xidlab/core"
 	wrong "xidlab/internal/horizon"
+	"xidlab/internal/stack"
 )
 
 // A runner is a thread that shares nothing with the others but the manager, so
@@ -41,7 +42,7 @@ func (t *trial) threadsOn(n, times int, body func(r *runner, i int)) {
 		wg.Go(func() {
 			defer func() {
 				if p := recover(); p != nil {
-					r.wrong = fmt.Sprintf("panic: %v", p)
+					r.wrong = "panic: " + stack.Panic(p)
 				}
 				if r.wrong != "" {
 					stopped.Store(true)

@@ -40,8 +40,16 @@ var sessionsOnlyLayers = []layer{{"SessionsOnly", []check{
 		mark := m.rows.HighestMark()
 		m.transact(m.clients[0]) // a horizon may stop at the last commit that the guard includes
 		m.retain(m.clients[1])
-		m.await(mark)
+		m.await(mark, guardedCommits)
 		m.askAll()
+		m.end()
+	}},
+	{"the horizon advances beside writers, aborts or readers alone", 0, func(t *trial) {
+		m := newMarkTrial(t, t.m, 1)
+		for _, each := range []mix{commitsOnly, commitsOnly, abortsOnly, readersOnly} {
+			m.transact(m.clients[0])
+			m.await(m.rows.HighestMark(), each)
+		}
 		m.end()
 	}},
 }, true}}
@@ -189,20 +197,31 @@ func (m *markTrial) askAll() {
 	}
 }
 
-// await runs transactions in the first session until the horizon passes a mark.
-func (m *markTrial) await(mark core.Xid) {
+// await runs transactions of a mix in the first session until the horizon passes a mark.
+func (m *markTrial) await(mark core.Xid, each mix) {
 	c, slept := m.clients[0], time.Duration(0)
 	for n := 0; m.horizon() <= mark; n++ {
 		if n >= core.MaxHorizonLag {
 			if slept += lagPoll; slept > lagGrace {
-				m.fail("the horizon has not passed the mark %s within core.MaxHorizonLag transactions", name(mark))
+				m.fail("the horizon has not passed the mark %s within core.MaxHorizonLag transactions that call only %s", name(mark), each)
 			}
 			time.Sleep(lagPoll)
 		}
-		m.begin(c)
-		m.retain(c)
-		m.commit(c)
-		m.release(c)
+		guards := each == guardedCommits || each == readersOnly
+		if each != readersOnly {
+			m.begin(c)
+		}
+		if guards {
+			m.retain(c)
+		}
+		if each == abortsOnly {
+			m.rollback(c)
+		} else if each != readersOnly {
+			m.commit(c)
+		}
+		if guards {
+			m.release(c)
+		}
 	}
 }
 

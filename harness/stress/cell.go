@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"runtime/debug"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/onerow"
+	"xidlab/internal/stack"
 )
 
 // A cell is one load on one manager in one mode: a recording, in windows between
@@ -69,12 +69,19 @@ type hand struct {
 }
 
 // A brokenError is a promise that was broken in a way that no history shows.
-type brokenError struct{ err error }
+type brokenError struct {
+	err    error
+	frames string // of the manager's code, each line after a line break; or ""
+}
 
 func (e *brokenError) Error() string { return e.err.Error() }
 func (e *brokenError) Unwrap() error { return e.err }
 
-func broken(format string, args ...any) error { return &brokenError{fmt.Errorf(format, args...)} }
+// blockedError returns what [stack.Await] has said as an error.
+func blockedError(who, blocked string) error {
+	first, frames, _ := strings.Cut(blocked, "\n")
+	return &brokenError{fmt.Errorf("in %s: %s", who, first), strings.TrimSuffix("\n"+frames, "\n")}
+}
 
 // record runs the cell for a time after its setup, or until take says no. The error of a
 // manager that broke a promise is a *brokenError, and whatever was recorded has
@@ -104,7 +111,7 @@ func (c *cell) record(ctx context.Context, length time.Duration) error {
 		}
 		on := c.take(recorder.Take())
 		if err := recorder.Err(); err != nil {
-			return &brokenError{err}
+			return &brokenError{err: err}
 		}
 		if !on {
 			return nil
@@ -113,7 +120,7 @@ func (c *cell) record(ctx context.Context, length time.Duration) error {
 	err = crew.finish()
 	c.take(recorder.Take())
 	if err == nil && recorder.Err() != nil {
-		err = &brokenError{recorder.Err()}
+		err = &brokenError{err: recorder.Err()}
 	}
 	return err
 }
@@ -127,35 +134,56 @@ func (c *cell) continues(windows int, until time.Time) bool {
 }
 
 // start starts the load. What it notices while it prepares is a broken promise.
-func (c *cell) start(r *record.Recorder) (run workload.Run, err error) {
-	defer caught("the load's setup", &err)
-	if run, err = c.load.Start(r.Manager(), c.mode.Workers, c.seed); err != nil && !errors.Is(err, workload.ErrUnsupported) {
-		err = &brokenError{err}
+func (c *cell) start(r *record.Recorder) (workload.Run, error) {
+	var started workload.Run
+	if err := watched("the load's setup", func() (err error) {
+		started, err = c.load.Start(r.Manager(), c.mode.Workers, c.seed)
+		return err
+	}); err != nil {
+		return nil, err
 	}
-	return run, err
+	return started, nil
 }
 
-// finish ends the load, and hears what it has noticed.
-func (c *crew) finish() (err error) {
-	defer caught("the load's cleanup", &err)
-	defer func() {
-		for _, h := range c.workers {
-			h.rec.Pause() // they are idle, and the load may have used them
+// watched runs f, which calls the manager. Its error, its panic or a blocked call is a broken promise,
+// except an error that wraps workload.ErrUnsupported.
+func watched(who string, f func() error) error {
+	var err error
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer caught(who, &err)
+		if err = f(); err != nil && !errors.Is(err, workload.ErrUnsupported) {
+			err = &brokenError{err: err}
 		}
 	}()
-	if _, err = c.run.Finish(); err == nil {
-		err = onerow.CheckIdle(c.recorder.Worker(0).Recorded())
-	}
-	if err != nil {
-		err = &brokenError{err}
+	if blocked := stack.Await(context.Background(), done, setupPatience, nil); blocked != "" {
+		return blockedError(who, blocked)
 	}
 	return err
 }
 
+// finish ends the load, and hears what it has noticed.
+func (c *crew) finish() error {
+	return watched("the load's cleanup", func() error {
+		defer func() {
+			for _, h := range c.workers {
+				h.rec.Pause() // they are idle, and the load may have used them
+			}
+		}()
+		if _, err := c.run.Finish(); err != nil {
+			return &brokenError{err: err} // even if it says that something is unsupported
+		}
+		return onerow.CheckIdle(c.recorder.Worker(0).Recorded())
+	})
+}
+
+var errPanicked = errors.New("panicked")
+
 // caught makes a panic an error.
 func caught(who string, err *error) {
 	if p := recover(); p != nil {
-		*err = broken("%s panicked: %v: %s", who, p, at(debug.Stack()))
+		*err = &brokenError{fmt.Errorf("%s %w: %v", who, errPanicked, p), stack.Current().Own().Lines()}
 	}
 }
 
@@ -196,44 +224,47 @@ func (c *crew) windowed(d time.Duration) error {
 	for _, h := range c.workers {
 		h.next <- struct{}{}
 	}
-	var err error
-	const grace = time.Second // for the others, if one blocks or panics
-	timeout := time.NewTimer(window + patience)
-	defer timeout.Stop()
-	for _, h := range c.workers {
-		switch {
-		case !h.await(timeout):
-			c.stop.Store(true)
-			err = errors.Join(err, broken("worker %d has not returned for %v: its current call is blocked", h.rec.Number(), patience))
-		case h.err != nil:
-			err = errors.Join(err, h.err)
-		default:
-			continue
+	for i, h := range c.workers {
+		if blocked := h.await(); blocked != "" {
+			return c.abort(c.workers[i+1:], blockedError(fmt.Sprint("worker ", h.rec.Number()), blocked))
 		}
-		timeout.Reset(grace)
+		if h.err != nil {
+			return c.abort(c.workers[i+1:], h.err)
+		}
+	}
+	return nil
+}
+
+// abort gives the remaining workers a moment to end the window. It prefers a panic to a blocked call,
+// which often waits for a lock that the panic has left held.
+func (c *crew) abort(remaining []*hand, err error) error {
+	c.stop.Store(true)
+	moment := time.Second
+	for _, h := range remaining {
+		select {
+		case <-h.done:
+			if h.err != nil && !errors.Is(err, errPanicked) {
+				err = h.err
+			}
+		case <-time.After(moment):
+			moment = 10 * time.Millisecond // the others have had the second too
+		}
 	}
 	return err
 }
 
-// await reports whether h ends its window before the timeout. Counted steps may take any
-// time, so the timeout starts again if some worker has ended one meanwhile.
-func (h *hand) await(timeout *time.Timer) bool {
-	for {
-		select {
-		case <-h.done:
-			return true
-		case <-timeout.C:
-		}
+// await waits until h ends its window, or returns what [stack.Await] says of the blocked calls. Counted steps may
+// take any time, so the timeout starts again if some worker has ended one meanwhile.
+func (h *hand) await() (blocked string) {
+	return stack.Await(context.Background(), h.done, window+patience, func() bool {
 		var taken int64
 		for _, other := range h.workers {
 			taken += other.taken.Load()
 		}
-		if taken == h.takenAtTimeout {
-			return false
-		}
+		advanced := taken != h.takenAtTimeout
 		h.takenAtTimeout = taken
-		timeout.Reset(patience)
-	}
+		return advanced
+	})
 }
 
 // live is the life of a worker.
@@ -270,15 +301,4 @@ func (h *hand) work() (err error) {
 	}
 	h.rec.Pause()
 	return nil
-}
-
-// at returns the place in a stack where a panic came from, in one line.
-func at(stack []byte) string {
-	lines := strings.Split(string(stack), "\n")
-	for i, line := range lines {
-		if strings.HasPrefix(line, "panic(") && i+3 < len(lines) {
-			return strings.TrimSpace(lines[i+2]) + " " + strings.TrimSpace(lines[i+3])
-		}
-	}
-	return "at an unknown place"
 }

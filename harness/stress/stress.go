@@ -91,6 +91,8 @@ const (
 	window   = 8 * time.Millisecond // at most, between two pauses of the workers
 	patience = time.Minute          // with workers that do not come back: one may be starved
 	grace    = time.Minute          // beyond the budget, if nothing would be proved
+
+	setupPatience = time.Hour // a setup may make millions of calls
 )
 
 // limits of the logs, for each of so many workers.
@@ -296,14 +298,17 @@ func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uin
 
 // noticed returns an error as a violation of the operations that have not
 // returned.
-func noticed(err error, h *history.History) *check.Violation {
+func noticed(err *brokenError, h *history.History) *check.Violation {
 	v := &check.Violation{Manager: h.Manager, Clock: h.Clock.String(), Text: oneLine(err)}
 	for i := range h.Ops {
 		if o := &h.Ops[i]; o.IsPending() {
-			v.Text += fmt.Sprintf("; worker %d has not returned from %v", o.Worker, o)
+			if len(v.Ops) == 0 {
+				v.Text += fmt.Sprintf("; worker %d has not returned from %v", o.Worker, o)
+			}
 			v.Ops = append(v.Ops, check.Operation{Index: i, Worker: int(o.Worker), Call: o.Call, Text: o.String()})
 		}
 	}
+	v.Text += err.frames
 	return v
 }
 

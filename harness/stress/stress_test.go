@@ -197,7 +197,7 @@ func runFailing(t *testing.T, fail func()) *Violation {
 func TestBlocks(t *testing.T) {
 	var v *Violation
 	synctest.Test(t, func(t *testing.T) { v = runFailing(t, func() { <-t.Context().Done() }) })
-	if v == nil || len(v.Proof.Ops) == 0 || !strings.Contains(v.Proof.Text, "has not returned for") || !strings.Contains(v.Proof.Text, "has not returned from Commit(") {
+	if v == nil || len(v.Proof.Ops) == 0 || !strings.Contains(v.Proof.Text, "deadlock: a call is blocked") || !strings.Contains(v.Proof.Text, "has not returned from Commit(") {
 		t.Fatalf("got %+v", v)
 	}
 	if err := v.History.Validate(); err != nil {

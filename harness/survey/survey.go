@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/stack"
 )
 
 // Levels lists the store's isolation levels, weakest first.
@@ -183,11 +184,24 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 // so that a survey which begins with that seed runs it again.
 func sizeOf(seed uint64, n int) int { return int((seed + 1) % uint64(n)) }
 
+// patience is how long one run may take.
+const patience = 10 * time.Minute
+
 // run makes one run, judges it, and counts what it showed.
 func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
 	defer lifecycle.Close(m)
 	_, retains := m.(core.Retainer) // only a handover needs it, not the level
-	res, err := levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel, Handover: retains})
+	var res *levels.Result
+	var err error
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		res, err = levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel, Handover: retains})
+	}()
+	if blocked := stack.Await(context.Background(), done, patience, nil); blocked != "" {
+		v.Err = errors.New(blocked)
+		return
+	}
 	skipped := errors.Is(err, errors.ErrUnsupported)
 	t.Unsupported = skipped && t.Runs == 0
 	if skipped {

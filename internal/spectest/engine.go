@@ -12,13 +12,13 @@ import (
 // number of sessions, and Close.
 type Engine struct {
 	Full
-	Period   int           // commits between two advances of the horizon; 0 for an exact one
+	Period   int           // transactions between two advances of the horizon; 0 for an exact one
 	Sessions int           // Begin panics beyond this number; 0 for any
 	Declared bool          // whether it states these two
 	Closed   *atomic.Int64 // or nil
 
 	mu        sync.Mutex
-	commits   int
+	calls     int
 	watermark core.Xid
 	open      []core.Xid
 }
@@ -55,13 +55,34 @@ func (e *Engine) admit(allocate func() core.Xid) core.Xid {
 	return e.open[len(e.open)-1]
 }
 
+// count notes the end of a transaction, or the start of a reader.
+func (e *Engine) count() {
+	if e.calls++; e.Period > 0 && e.calls%e.Period == 0 {
+		e.watermark = e.PeekNext()
+	}
+}
+
 func (e *Engine) Commit(x core.Xid) error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	if e.commits++; e.Period > 0 && e.commits%e.Period == 0 {
-		e.watermark = e.PeekNext()
-	}
+	e.count()
 	return e.Full.Commit(x)
+}
+
+func (e *Engine) Rollback(x core.Xid) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.count()
+	return e.Full.Rollback(x)
+}
+
+func (e *Engine) Retain(self core.Xid) core.Guard {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if self == core.None {
+		e.count()
+	}
+	return e.Full.Retain(self)
 }
 
 func (e *Engine) lower(h core.Xid) core.Xid {

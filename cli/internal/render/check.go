@@ -80,10 +80,12 @@ func Scripts(out io.Writer) error {
 
 // Proof writes a violation and the operations that show it.
 func Proof(out io.Writer, v *check.Violation) {
-	fmt.Fprintf(out, "  %s\n", strings.ReplaceAll(v.Text, "\n", "\n  "))
+	var b strings.Builder
+	fmt.Fprintf(&b, "  %s\n", strings.ReplaceAll(format.Printable(v.Text), "\n", "\n  "))
 	for _, o := range v.Ops {
-		fmt.Fprintf(out, "    worker %d, %s  %s\n", o.Worker, span(&o, v.Clock), o.Text)
+		fmt.Fprintf(&b, "    worker %d, %s  %s\n", o.Worker, span(&o, v.Clock), o.Text)
 	}
+	fmt.Fprint(out, atMost(b.String(), failureLines))
 }
 
 // span is when an operation ran.

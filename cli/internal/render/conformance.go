@@ -11,8 +11,8 @@ import (
 	"xidlab/internal/format"
 )
 
-// detailedFailures limits the output: one bug often fails dozens of checks.
-const detailedFailures = 3
+// failureLines is the room for a failure of the suite. One of a recorded history follows it on the same screen.
+const failureLines = 24
 
 // Conformance writes the result of the conformance suite for one variant.
 func Conformance(w io.Writer, variant string, r *coretest.Report) {
@@ -21,14 +21,9 @@ func Conformance(w io.Writer, variant string, r *coretest.Report) {
 		fmt.Fprintf(w, ", %d not run", r.NotRun)
 	}
 	fmt.Fprintln(w)
-	for _, f := range r.Failures[:min(len(r.Failures), detailedFailures)] {
-		fmt.Fprintf(w, "  FAIL %s\n", f.Check)
-		for line := range strings.Lines(f.Text) {
-			fmt.Fprint(w, format.Paragraph("    ", 6, format.Line(strings.TrimSpace(line))))
-		}
-	}
-	if more := len(r.Failures) - detailedFailures; more > 0 {
-		fmt.Fprintf(w, "  and %d more; coretest.TestManager shows all in a Go test\n", more)
+	if len(r.Failures) > 0 {
+		suiteFailure(w, r)
+		return
 	}
 	counts := map[string]int{}
 	for _, s := range r.Skipped {
@@ -46,4 +41,36 @@ func Conformance(w io.Writer, variant string, r *coretest.Report) {
 		fmt.Fprint(w, format.Paragraph("  skipped for lack of ", 4, strings.Join(needs, ", ")))
 	}
 	fmt.Fprintln(w)
+}
+
+// suiteFailure writes one failure and counts the others, since one bug often fails dozens of checks.
+// It takes the first, which is from the simplest layer, unless a call has blocked.
+func suiteFailure(w io.Writer, r *coretest.Report) {
+	f := r.Failures[0]
+	if r.Blocked {
+		f = r.Failures[len(r.Failures)-1]
+	}
+	var b strings.Builder
+	for line := range strings.Lines(f.Text) {
+		indent := "    "
+		if strings.HasPrefix(line, " ") {
+			indent += "  "
+		}
+		b.WriteString(format.Paragraph(indent, len(indent)+2, format.Line(line)))
+	}
+	fmt.Fprintf(w, "  FAIL %s\n%s", f.Check, atMost(b.String(), failureLines))
+	if more := len(r.Failures) - 1; more > 0 {
+		fmt.Fprintf(w, "  and %s\n", format.Plural(more, "more failed check"))
+	}
+	fmt.Fprint(w, "  coretest.TestManager repeats the suite in a Go test\n\n")
+}
+
+// atMost leaves out lines in the middle of a text.
+func atMost(text string, most int) string {
+	lines := slices.Collect(strings.Lines(text))
+	if len(lines) <= most {
+		return text
+	}
+	first, last := most/2, len(lines)-(most-1-most/2)
+	return strings.Join(lines[:first], "") + fmt.Sprintf("    (%d lines left out)\n", last-first) + strings.Join(lines[last:], "")
 }
