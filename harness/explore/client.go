@@ -33,6 +33,9 @@ type client struct {
 	bodies     []func()
 	started    bool // the setup of this execution has returned
 	unclosable bool // Close has blocked or panicked once
+
+	reached  *step // the last one of the setup or the end that was called
+	returned bool  // and whether it has returned
 }
 
 // A uniqueKey is what the client stores under a key.
@@ -78,7 +81,7 @@ func newClient(s *script, open func() core.Manager) *client {
 
 // start is the sched.Program: a fresh manager, the setup, and then the threads.
 func (c *client) start() []func() {
-	c.started = false
+	c.started, c.reached = false, nil
 	c.m = c.open()
 	clear(c.xids)
 	clear(c.snaps)
@@ -151,8 +154,9 @@ const idleEvery = 16
 
 func (c *client) sequence(steps []step, answers []answer, nexts []core.Xid) {
 	for i := range steps {
+		c.reached, c.returned = &steps[i], false
 		c.do(&steps[i], &answers[i])
-		if !c.asked {
+		if c.returned = true; !c.asked {
 			nexts[i] = c.m.PeekNext()
 		}
 		if (i+1)%idleEvery == 0 {

@@ -89,5 +89,5 @@ func (c *client) confirmLivelock(schedule sched.Schedule, steps int) error {
 	if len(events) < steps {
 		return errUnrepeatable
 	}
-	return fmt.Errorf("%w: %s exceeds the limit of %d steps: use smaller sizes, or call runtime.Gosched in a loop that waits", ErrNoVerdict, events[steps-1].Where, steps)
+	return fmt.Errorf("%w: %s%s%d steps: use smaller sizes, or call runtime.Gosched in a loop that waits", ErrNoVerdict, events[steps-1].Where, sched.OverLimit, steps)
 }

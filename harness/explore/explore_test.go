@@ -97,7 +97,7 @@ func TestViolations(t *testing.T) {
 		{horizonLow, "release-horizon", NotLinearizable, "x=Begin g=Retain Commit(x); Release(g)", "in the end OldestRequired is 1, want 2"},
 		{cachesForEver, "writers", NotLinearizable, "x=Begin; Commit(x) || Snapshot Snapshot",
 			"A: Commit(x) -> ok returned before B: Snapshot was called."},
-		{deadlocks, "checkpoint-begin", "deadlock", "Begin || AllocateCommitted", "A waits for"},
+		{deadlocks, "checkpoint-begin", "deadlock", "Begin || AllocateCommitted", "A waits to lock"},
 		{leaks, "double-finish", "leaked lock", "x=Begin; Commit(x) || Rollback(x)", "still held after all threads have ended"},
 		{readsForgotten, "serial-skew", NotSerializable, "x=Begin y=Begin BeginSerializable(x) BeginSerializable(y) RecordRead(x, a[1]) RecordRead(y, a[2]); CommitSerializable(x, a[2]) || CommitSerializable(y, a[1])",
 			"1 read a[1] before 2 wrote it\n2 read a[2] before 1 wrote it"},

@@ -49,6 +49,9 @@ func (r *Report) WriteHTML(w io.Writer) error {
 			c.Number = row.event + 1
 			c.What, c.Object, c.Place = describe(e)
 			c.Title = strings.TrimSpace(e.Kind + "  " + e.Where)
+			if _, caller := splitWhere(e.Via); caller != "" {
+				c.Place += " via " + caller
+			}
 			if e.Kind == "write" || e.Kind == "update" {
 				c.Kind += " changes"
 			}

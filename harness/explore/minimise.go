@@ -25,17 +25,31 @@ const (
 	dropExecutions   = 20_000 // for each operation that might be dropped
 	switchExecutions = 50_000 // for each number of switches
 	mostSwitches     = 6
+
+	resamples, leastSamples = 10, 1000 // in place of dropExecutions, after a short random search
 )
 
 func (m *minimiser) minimise(s *script, schedule sched.Schedule) (*script, sched.Schedule) {
 	search := m.cfg
 	search.MaxExecutions, search.Part, search.Parts = dropExecutions, 0, 0
+	if sampled := m.cfg.MaxExecutions; sampled > 0 && (search.Strategy == sched.PCT || search.Strategy == sched.Random) {
+		search.MaxExecutions = min(dropExecutions, max(resamples*sampled, leastSamples)) // such a search never ends early
+	}
 	if len(s.setup) > maxOps { // starting again after each operation would take too long
 		for i := len(s.setup) - 1; i >= 0; i-- {
 			if smaller := s.without(i); smaller != nil {
 				if found := m.search(smaller, search, false); found != nil {
 					s, schedule = smaller, found
 				}
+			}
+		}
+	}
+	// A failure in the setup has no schedule. As a thread, the same calls show their steps.
+	if len(schedule) == 0 && len(s.setup) > 0 {
+		if alone, err := parse(s.sequence(s.setup)); err == nil {
+			alone.asked = s.asked
+			if found := m.search(alone, search, false); found != nil {
+				s, schedule = alone, found
 			}
 		}
 	}

@@ -2,6 +2,7 @@ package explore
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"unicode/utf8"
@@ -235,5 +236,31 @@ func randomReport(rng *rand.Rand) *Report {
 			continue
 		}
 		r.Events, waiting[i] = append(r.Events, waiting[i][0]), waiting[i][1:]
+	}
+}
+
+// TestReportFitsOneScreen: however long a report is, its end and its command remain.
+func TestReportFitsOneScreen(t *testing.T) {
+	for _, run := range []int{1, 500} { // accesses between two switches
+		r := lateDraw()
+		r.Text, r.Failure, r.Schedule = strings.Repeat("Begin ", 500), strings.Repeat("wrong ", 500), strings.Repeat("AB", 500)
+		r.Witness, r.Before = slices.Repeat(r.Witness, 50), slices.Repeat(r.Before, 300)
+		var events []sched.Event
+		for i := range 1000 {
+			op := i / run % 2
+			events = append(events, sched.Event{Thread: r.Ops[op].Thread, Op: op, Detail: "Load()", File: "a.go", Line: i + 1})
+		}
+		r.Events = append(events, r.Events[len(r.Events)-1])
+		var b strings.Builder
+		if err := r.WriteText(&b); err != nil {
+			t.Fatal(err)
+		}
+		text := b.String()
+		if checkWidth(t, text); strings.Count(text, "\n") > textHeight || !strings.Contains(text, "true  (!)") || !strings.Contains(text, r.Replay) {
+			t.Errorf("%d lines:\n%s", strings.Count(text, "\n"), text)
+		}
+		if run > 1 && !(strings.Contains(text, "a.go:500\n") && strings.Contains(text, "a.go:501\n")) {
+			t.Errorf("the switch is left out:\n%s", text)
+		}
 	}
 }

@@ -3,6 +3,7 @@ package explore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"xidlab/core"
@@ -215,47 +216,83 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 		Program: p.Name, About: p.About, Text: p.Text,
 		Schedule: schedule.String(), Events: x.Events(),
 	}
-	failing := -1
-	var after *sched.Failure
-	switch f := x.Failure(); {
+	failing, f := -1, x.Failure()
+	ended := f == nil && !x.Deviated() // the threads have
+	if ended {
+		f = e.c.finish()
+	}
+	switch {
 	case x.Deviated():
 		r.Failure = ScheduleMismatch
 	case f != nil:
-		text, stack, _ := strings.Cut(f.Error(), "\n")
-		r.Failure, failing = text, f.Op
-		if stack != "" {
-			r.Witness = strings.Split(strings.TrimSpace(stack), "\n")
+		r.Failure, r.Witness = describeFailure(f)
+		if failing = f.Op; len(f.Waiting) > 0 {
+			failing = f.Waiting[0].Op
 		}
-	default:
-		if after = e.c.finish(); after != nil {
-			r.Failure = after.Error()
-		} else if cycle := e.c.anomaly(); cycle != nil {
-			r.Failure, r.Witness = NotSerializable, cycle
-		} else if !e.check(x) {
-			r.Failure = NotLinearizable
-			e.literal = true
-			if e.check(x) { // it is another order of calls that is wrong
-				e.literal = false
-			}
-			r.Witness, failing = e.witness(ctx, x)
+	case e.c.anomaly() != nil:
+		r.Failure, r.Witness = NotSerializable, e.c.anomaly()
+	case !e.check(x):
+		r.Failure = NotLinearizable
+		e.literal = true
+		if e.check(x) { // it is another order of calls that is wrong
+			e.literal = false
 		}
+		r.Witness, failing = e.witness(ctx, x)
 	}
-	r.Before = sequential(s, s.setup, e.c.setup)
+	r.Witness = append(r.Witness, origins(x, r.Events)...)
+	if e.c.reached != nil { // or else New has failed
+		r.Before = e.c.sequential(s, s.setup, e.c.setup)
+	}
 	for i, op := range x.Ops(nil) {
 		r.Ops = append(r.Ops, ReportOp{
 			Thread: op.Thread, Text: s.text(s.stepsOfThreads()[i]), Answer: e.answerOf(x, i, op),
 			Called: op.Called, Returned: op.Returned, Failing: i == failing,
 		})
 	}
-	if x.Failure() == nil && after == nil {
-		r.After = sequential(s, s.end, e.c.end)
+	if ended {
+		r.After = e.c.sequential(s, s.end, e.c.end)
 	}
 	return r
 }
 
-func sequential(s *script, steps []step, answers []answer) (ops []ReportOp) {
+// describeFailure returns the first line of f, and the others: further threads that wait, or the frames of a panic.
+func describeFailure(f *sched.Failure) (first string, rest []string) {
+	short := *f
+	short.Waiting = f.Waiting[:min(len(f.Waiting), 1)]
+	lines := strings.Split(short.Error(), "\n")
+	for _, line := range lines[1:] {
+		rest = append(rest, strings.TrimSpace(line))
+	}
+	for _, w := range f.Waiting[len(short.Waiting):] {
+		rest = append(rest, w.Sentence()+".")
+	}
+	return lines[0], rest
+}
+
+// origins introduces the goroutines that take a step in x, or wait in its failure.
+func origins(x *sched.Execution, events []Event) (lines []string) {
+	for t := range x.Threads() {
+		steps := slices.ContainsFunc(events, func(e Event) bool { return e.Thread == t })
+		waits := x.Failure() != nil && slices.ContainsFunc(x.Failure().Waiting, func(w sched.Waiting) bool { return w.Thread == t })
+		if origin := x.Origin(t); origin != "" && (steps || waits) {
+			lines = append(lines, fmt.Sprintf("%s is %s.", threadName(t), origin))
+		}
+	}
+	return lines
+}
+
+// sequential lists those steps of the setup or the end that were called.
+func (c *client) sequential(s *script, steps []step, answers []answer) (ops []ReportOp) {
 	for i := range steps {
-		ops = append(ops, ReportOp{Text: s.text(&steps[i]), Answer: answers[i].text(steps[i].op), Called: true, Returned: true})
+		o := ReportOp{Text: s.text(&steps[i]), Called: true}
+		if c.reached == &steps[i] && !c.returned {
+			o.Failing = true
+			return append(ops, o)
+		}
+		o.Answer, o.Returned = answers[i].text(steps[i].op), true
+		if ops = append(ops, o); c.reached == &steps[i] {
+			break
+		}
 	}
 	return ops
 }
@@ -268,7 +305,7 @@ func (e *explorer) answerOf(x *sched.Execution, i int, op sched.Op) string {
 	if f := x.Failure(); f != nil {
 		for _, w := range f.Waiting {
 			if w.Op == i {
-				return fmt.Sprintf("waits for %s (%s)", w.Object, w.For)
+				return w.String()
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/sched"
 )
 
 // A step that goes through a session has the opcode and the arguments of the plain call with the same
@@ -153,7 +154,7 @@ func (c *client) doInSession(st *step, a *answer) {
 		a.yes = c.guards[st.args[0].v].Release() != st.via.closes // Close has released the guard already
 	}
 	if err != nil {
-		panic(fmt.Sprintf("%s fails without cause: %v", c.call(st), err))
+		panic(sched.Breach(fmt.Sprintf("%s fails without cause: %v", c.call(st), err)))
 	}
 }
 

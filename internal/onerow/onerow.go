@@ -85,6 +85,6 @@ func (m *Manager) row(x core.Xid) *row {
 // mustHold panics if a horizon has passed the mark of x.
 func (m *Manager) mustHold(x, mark core.Xid, because string) {
 	if h := core.Xid(m.highestHorizon.Load()); mark < h {
-		panic(fmt.Sprintf("Horizon returned %d, which is above the mark %d of xid %d, but %s; %s", h, mark, x, because, horizon.TooHigh))
+		panic(sched.Breach(fmt.Sprintf("Horizon returned %d, which is above the mark %d of xid %d, but %s; %s", h, mark, x, because, horizon.TooHigh)))
 	}
 }

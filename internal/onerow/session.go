@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"xidlab/core"
+	"xidlab/internal/sched"
 )
 
 // A session does a store's duties around the calls of the wrapped session. It is also the view of its snapshots.
@@ -30,7 +31,7 @@ func (s *session) Begin() (core.Xid, error) {
 		return x, err
 	}
 	if _, taken := s.m.rows.LoadOrStore(x, &row{mark: x}); taken || x == core.None || x > core.MaxXid {
-		panic(fmt.Sprintf("Begin returned the xid %d; want one from 1 to MaxXid that was not returned before", x))
+		panic(sched.Breach(fmt.Sprintf("Begin returned the xid %d; want one from 1 to MaxXid that was not returned before", x)))
 	}
 	s.xid = x
 	return x, nil
@@ -38,7 +39,7 @@ func (s *session) Begin() (core.Xid, error) {
 
 func (s *session) writeBack(x, stamp core.Xid) {
 	if !s.stampOK || x != s.xid || stamp == core.None || stamp > core.MaxXid {
-		panic(fmt.Sprintf("the manager called writeBack(%d, %d); want at most one call in Commit, with the session's xid and a stamp from 1 to MaxXid", x, stamp))
+		panic(sched.Breach(fmt.Sprintf("the manager called writeBack(%d, %d); want at most one call in Commit, with the session's xid and a stamp from 1 to MaxXid", x, stamp)))
 	}
 	s.stampOK = false
 	s.setMark(stamp)
@@ -88,7 +89,7 @@ func (s *session) Retain() (core.Snapshot, error) {
 		return snap, err
 	}
 	if s.snap, s.owner = snap, s.xid; snap.Bound() > core.MaxXid+1 {
-		panic(fmt.Sprintf("Retain returned a snapshot with the bound %d; want at most MaxXid+1", snap.Bound()))
+		panic(sched.Breach(fmt.Sprintf("Retain returned a snapshot with the bound %d; want at most MaxXid+1", snap.Bound())))
 	}
 	return core.NewSnapshot(s, s.xid, 1, core.MaxXid+1, 0), nil
 }

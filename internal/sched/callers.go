@@ -5,6 +5,8 @@ import (
 	"path"
 	"runtime"
 	"strings"
+
+	"xidlab/internal/stack"
 )
 
 // managerFrames returns the calls of the manager's code that lead to the current access, innermost first.
@@ -30,13 +32,16 @@ func packageOf(f runtime.Frame) string {
 
 func via(f runtime.Frame) string { return fmt.Sprintf(" via %s:%d", path.Base(f.File), f.Line) }
 
-// viaCaller names the caller of the current function, or returns "". A channel operation is often
-// in a helper whose own line says little.
-func viaCaller() string {
-	if frames := managerFrames(); len(frames) > 1 {
-		return via(frames[1])
+// callerOfHelper returns the function and line that have called the current function, or "" if that is the operation itself.
+func (t *thread) callerOfHelper() string {
+	frames := stack.Current().Own()
+	if t.background && len(frames) > 0 {
+		frames = frames[:len(frames)-1] // the go statement
 	}
-	return ""
+	if len(frames) < 2 {
+		return ""
+	}
+	return frames[1].String()
 }
 
 // viaManager names the line at which the manager's package has called another one, or returns "".

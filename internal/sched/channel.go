@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"unsafe"
@@ -26,6 +27,9 @@ type channel struct {
 	closedBy *stamp
 	queue    []offer
 	known    bool
+
+	name string // for reports; see [Made]
+	size string // its name among the [Sizes], or ""
 }
 
 type message struct {
@@ -75,6 +79,7 @@ func channelOf(v reflect.Value) *channel {
 		return c
 	}
 	c.known, c.unused = true, v.Cap()-v.Len()
+	c.name = cmp.Or(initialization.channels[address], "a channel")
 	both := reflect.NewAt(reflect.ChanOf(reflect.BothDir, v.Type().Elem()), unsafe.Pointer(&address)).Elem()
 	for range v.Len() {
 		value, _ := both.Recv()
@@ -150,6 +155,9 @@ func (c *channel) put(sender offer) {
 		freedBy, c.freed = c.freed[0], c.freed[1:]
 	}
 	c.buffer = append(c.buffer, message{sender.cases[sender.index].Send, sender.arrived})
+	if c.size != "" {
+		Reached(c.size, !c.hasRoom())
+	}
 	sender.complete(reflect.Value{}, true, freedBy)
 }
 
@@ -239,7 +247,7 @@ func (w *waiter) wait() {
 			g.park()
 			g.waiter = nil
 		default:
-			block(" waits for a channel that no goroutine serves")
+			block(" waits for " + w.names() + ", which no goroutine serves")
 		}
 	}
 }
@@ -267,12 +275,6 @@ func (w *waiter) outcome() string {
 	return "received"
 }
 
-// A channelError is the runtime's panic for the misuse of a channel.
-type channelError string
-
-func (e channelError) Error() string { return string(e) }
-func (channelError) RuntimeError()   {}
-
 // Select is [reflect.Select], except that the value is valid only if ok is set. The search tries
 // each case that is ready. A send or a receive is a Select of one case.
 func Select(cases ...reflect.SelectCase) (chosen int, value reflect.Value, ok bool) {
@@ -291,13 +293,15 @@ func Select(cases ...reflect.SelectCase) (chosen int, value reflect.Value, ok bo
 	}
 	w.arrived = transact(w.String(), w.footprint)
 	w.arrive()
-	if x := running.Load(); x != nil && x.detailed && len(cases) > 1 && w.done && w.partner == nil {
-		x.details[len(x.details)-1].text += ": " + w.outcome()
+	if x := running.Load(); x != nil && x.detailed {
+		if x.noteObject(w.names()); len(cases) > 1 && w.done && w.partner == nil {
+			x.details[len(x.details)-1].text += ": " + w.outcome()
+		}
 	}
 	w.wait()
 	sent := cases[w.chosen].Dir == reflect.SelectSend
 	if sent && !w.ok {
-		panic(channelError("send on closed channel"))
+		panic(misuseError("send on closed channel"))
 	}
 	return w.chosen, w.value, w.ok && !sent
 }
@@ -310,8 +314,9 @@ func Close(v reflect.Value) {
 	}
 	c := channelOf(v)
 	by := transact("close", c.whole)
+	running.Load().noteObject(c.name)
 	if c.closed {
-		panic(channelError("close of closed channel"))
+		panic(misuseError("close of closed channel"))
 	}
 	c.closed, c.closedBy = true, by
 	for len(c.queue) > 0 {
@@ -327,5 +332,6 @@ func Len(v reflect.Value) int {
 	}
 	c := channelOf(v)
 	transact("len", c.whole)
+	running.Load().noteObject(c.name)
 	return len(c.buffer)
 }

@@ -80,7 +80,7 @@ func (s statement) run(channels [2]chan int, id int) (result string) {
 	defer func() {
 		switch p := recover(); p.(type) {
 		case nil:
-		case channelError:
+		case misuseError:
 			result = "!!"
 		default:
 			panic(p)

@@ -18,6 +18,10 @@ var controlled struct {
 	counter counter
 	time    logicalTime
 	starts  header // of goroutines
+
+	detailed bool           // the execution is for a report; this also holds in its setup and end
+	made     map[string]int // the channels of such an execution, by name
+
 	sequential
 }
 
@@ -33,9 +37,11 @@ func Control() (release func()) {
 		saveGlobals()
 	}
 	return func() {
-		if explorations.Add(-1) == 0 {
+		// The deferred calls of the goroutines that end here must not reach real locks and channels.
+		if explorations.Load() == 1 {
 			resetControlled()
 		}
+		explorations.Add(-1)
 	}
 }
 
@@ -51,6 +57,7 @@ func resetControlled() {
 	controlled.sequential, controlled.time = sequential{}, logicalTime{}
 	clear(controlled.shadows)
 	controlled.held, controlled.ticks, controlled.selects, controlled.draws = 0, 0, 0, 0
+	controlled.detailed, controlled.made = false, nil
 	controlled.counter = counter{highest: CounterSkew}
 	restoreGlobals()
 }
@@ -72,13 +79,6 @@ func Shadow[T any](address unsafe.Pointer) *T {
 	}
 	return s
 }
-
-// An Undecided is the panic of code that the model checker cannot judge. It ends the
-// execution as [Uncontrolled].
-type Undecided string
-
-// A Stuck is the panic of code that waits while no other thread exists.
-type Stuck string
 
 const (
 	pauseTicks  = 1 << 18 // a thread with this many accesses between steps may be polling plain memory
@@ -123,28 +123,3 @@ func checkTicks(n, limit int) {
 
 // Where returns the function and line of the program's code that is running or panicking.
 func Where() string { return caller().where }
-
-// failPanic records a recovered panic p, which text describes.
-func (x *Execution) failPanic(t *thread, p any, text string) {
-	switch p := p.(type) {
-	case Undecided:
-		x.fail(Uncontrolled, t, string(p))
-	case Stuck:
-		x.fail(Deadlock, t, string(p))
-	default:
-		x.fail(Panic, t, text)
-	}
-}
-
-// Sequential runs f after the threads have ended, and returns its panic as a failure.
-func Sequential(f func()) (failure *Failure) {
-	defer func() {
-		if p := recover(); p != nil {
-			var x Execution
-			x.failPanic(nil, p, fmt.Sprintf("%v, after the threads have ended, in %s", p, Where()))
-			failure = x.failure
-		}
-	}()
-	f()
-	return nil
-}

@@ -3,7 +3,6 @@ package sched
 import (
 	"fmt"
 	"iter"
-	"runtime/debug"
 	"sync/atomic"
 	"time"
 )
@@ -92,7 +91,8 @@ type thread struct {
 	footprint footprint // of a compound
 	awaited   *waiter   // of a follow
 
-	background bool // it is a goroutine
+	background bool   // it is a goroutine
+	origin     string // of a goroutine, in a detailed execution; see [Execution.Origin]
 
 	clk  clock // dependence
 	sync clock // synchronization
@@ -171,6 +171,7 @@ func (x *Execution) run(program Program, s strategy) {
 	x.choices = x.choices[:0]
 	x.memory.reset()
 	resetControlled()
+	controlled.detailed = x.detailed
 	bodies := x.start(program)
 	for len(x.workers) < len(bodies) {
 		x.workers = append(x.workers, x.worker(len(x.workers)))
@@ -216,7 +217,7 @@ func (x *Execution) run(program Program, s strategy) {
 func (x *Execution) start(program Program) (bodies []func()) {
 	defer func() {
 		if p := recover(); p != nil {
-			x.failPanic(nil, p, fmt.Sprintf("panic before the threads start: %v\n%s", p, debug.Stack()))
+			x.failPanic(nil, p, ", before the threads start")
 			x.over = true
 		}
 	}()
@@ -447,7 +448,7 @@ func (t *thread) waiting() Waiting {
 	case t.pending == await && len(t.waits) > 0:
 		w.on = t.waits[0].obj
 	case t.pending == follow:
-		w.Object, w.For = "a channel", t.awaited.String()
+		w.Object, w.For = t.awaited.names(), t.awaited.String()
 	case t.pending == acquire: // it waits for readers, and is itself the writer
 	case t.on != nil && t.on.writer != setupThread:
 		w.Holder = t.x.lane(int(t.on.writer))

@@ -45,7 +45,7 @@ func TestFailures(t *testing.T) {
 		want    string
 		program Program
 	}{
-		{Deadlock, "A waits for ", func() []func() {
+		{Deadlock, "A waits to lock ", func() []func() {
 			var a, b Mutex
 			both := func(a, b *Mutex) func() {
 				return func() { a.Lock(); b.Lock(); b.Unlock(); a.Unlock() }
@@ -59,7 +59,7 @@ func TestFailures(t *testing.T) {
 				func() { rw.Lock(); rw.Unlock() },
 			}
 		}},
-		{Deadlock, "(change)", func() []func() { // a wait that nobody ends
+		{Deadlock, "waits for a change of ", func() []func() { // a wait that nobody ends
 			var a Uint64
 			return []func(){func() {
 				for a.Load() == 0 {

@@ -52,9 +52,6 @@ func (x *Execution) recordCompound(name string) *stamp {
 		s.obj.wrote, s.obj.lastWrite = t.clk, i
 	}
 	if x.detailed {
-		if !t.background {
-			name += viaCaller()
-		}
 		x.note("%s", name)
 	}
 	return t.stamp()
@@ -79,6 +76,7 @@ func (x *Execution) follow(w *waiter) {
 	}
 	if x.detailed {
 		x.note("%s", w.outcome())
+		x.noteObject(w.names())
 	}
 }
 

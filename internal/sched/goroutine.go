@@ -3,7 +3,6 @@ package sched
 import (
 	"fmt"
 	"iter"
-	"runtime/debug"
 	"slices"
 )
 
@@ -24,7 +23,17 @@ type goroutine struct {
 }
 
 // Go is the go statement. Unless the process is [Controlled], it starts a real goroutine.
-func Go(f func()) {
+func Go(f func()) { spawn(f, here("the goroutine started by ")) }
+
+// here returns prefix and [Where] if the execution is for a report, and otherwise "".
+func here(prefix string) string {
+	if Controlled() && controlled.detailed {
+		return prefix + Where()
+	}
+	return ""
+}
+
+func spawn(f func(), origin string) {
 	if !Controlled() {
 		goUncontrolled(f)
 		return
@@ -34,22 +43,23 @@ func Go(f func()) {
 		panic(Undecided(Where() + " starts a goroutine or a timer, which only the model checker's searches schedule: leave out -starvation"))
 	}
 	if x == nil {
-		newGoroutine(f)
+		newGoroutine(f, origin)
 		return
 	}
 	parent := x.cur
 	x.access(&controlled.starts, write, "goroutines")
 	if x.detailed {
 		x.note("go")
+		x.noteObject(fmt.Sprintf("%c", 'A'+x.Threads()))
 	}
 	past := parent.stamp()
 	x.starting = true
 	defer func() { x.starting, x.cur = false, parent }()
-	x.adopt(newGoroutine(f), past)
+	x.adopt(newGoroutine(f, origin), past)
 }
 
-func newGoroutine(f func()) *goroutine {
-	g := &goroutine{thread: thread{background: true, op: -1}}
+func newGoroutine(f func(), origin string) *goroutine {
+	g := &goroutine{thread: thread{background: true, origin: origin, op: -1}}
 	g.resume, g.stop = iter.Pull(func(yield func(struct{}) bool) {
 		g.yield = yield
 		defer g.exit()
@@ -74,7 +84,7 @@ func (g *goroutine) exit() {
 	case Undecided, Stuck:
 		panic(p)
 	default:
-		panic(fmt.Sprintf("%v, in the goroutine of %s", p, Where()))
+		panic(failureOf(p, ", in a goroutine"))
 	}
 }
 
@@ -82,7 +92,7 @@ func (g *goroutine) exit() {
 func (t *thread) finish(x *Execution, p any) {
 	t.done = true
 	if _, unwound := p.(unwind); p != nil && !unwound && !x.unwinding {
-		x.failPanic(t, p, fmt.Sprintf("panic: %v\n%s", p, debug.Stack()))
+		x.failPanic(t, p, "")
 		x.over = true
 	}
 	x.endLoans()
@@ -97,7 +107,7 @@ func (x *Execution) adopt(g *goroutine, past *stamp) {
 		x.addBuffers()
 	}
 	if len(x.threads) == maxActors {
-		x.fail(Uncontrolled, nil, fmt.Sprintf("the manager starts more than %d goroutines: start fewer in builds with the sim tag", maxActors-2*x.bodies))
+		x.fail(Uncontrolled, nil, fmt.Sprintf("the manager%s%d goroutines: start fewer in builds with the sim tag", OverLimit, maxActors-2*x.bodies))
 		x.over = true
 		return
 	}
@@ -172,6 +182,9 @@ func (x *Execution) actor(lane int) int {
 
 // Threads returns the number of the program's threads and goroutines.
 func (x *Execution) Threads() int { return max(x.bodies, len(x.threads)-x.bodies) }
+
+// Origin says what has started a goroutine of an execution that was replayed. It is "" for a thread of the program.
+func (x *Execution) Origin(thread int) string { return x.threads[x.actor(thread)].origin }
 
 // callersDone reports whether each of the program's own threads has ended or is suspended.
 func (x *Execution) callersDone() bool {

@@ -159,9 +159,4 @@ func Acquire[K comparable](key K) {
 }
 
 // Site returns " in " and [Where] if the execution is for a report, and otherwise "".
-func Site() string {
-	if x := running.Load(); x != nil && x.detailed {
-		return " in " + Where()
-	}
-	return ""
-}
+func Site() string { return here(" in ") }

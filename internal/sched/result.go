@@ -1,6 +1,7 @@
 package sched
 
 import (
+	"cmp"
 	"fmt"
 	"hash/maphash"
 	"os"
@@ -22,9 +23,10 @@ const (
 	LeakedLock                      // a lock is held at the end
 	BadUnlock                       // a lock is given back that is not held
 	Uncontrolled                    // an execution does not repeat
+	Breached                        // a checker has found a wrong result; see [Breach]
 )
 
-var failureNames = [...]string{"deadlock", "livelock", "panic", "data race", "leaked lock", "unlock of an unlocked lock", "not repeatable"}
+var failureNames = [...]string{"deadlock", "livelock", "panic", "data race", "leaked lock", "unlock of an unlocked lock", "not repeatable", "contract violation"}
 
 func (k FailureKind) String() string { return failureNames[k] }
 
@@ -53,17 +55,11 @@ func (f *Failure) Error() string {
 		s += ": " + f.Text
 	}
 	for i, w := range f.Waiting {
-		sep := ", "
+		sep := "; "
 		if i == 0 {
 			sep = ": "
 		}
-		s += fmt.Sprintf("%s%c waits for %s (%s)", sep, 'A'+w.Thread, w.Object, w.For)
-		if w.Holder >= 0 {
-			s += fmt.Sprintf(", which %c holds", 'A'+w.Holder)
-		}
-		if w.where != "" {
-			s += ", in " + w.where
-		}
+		s += sep + w.Sentence()
 	}
 	return s
 }
@@ -121,6 +117,7 @@ type Event struct {
 	Where      string // the function and the line of the program's code
 	File       string
 	Line       int
+	Via        string // the caller of that function, in the form of Where; "" if the function is the operation itself
 }
 
 // Events returns the accesses of an execution that was replayed.
@@ -129,12 +126,13 @@ func (x *Execution) Events() []Event {
 	for i := range x.events {
 		e := &x.events[i]
 		v := Event{Thread: x.lane(int(e.thread)), Op: int(e.op), Kind: kindNames[e.kind]}
+		if e.obj != nil {
+			v.Object = e.obj.name()
+		}
 		if i < len(x.details) {
 			d := &x.details[i]
 			v.Detail, v.Where, v.File, v.Line = d.text, d.where, d.file, d.line
-		}
-		if e.obj != nil {
-			v.Object = e.obj.name()
+			v.Object, v.Via = cmp.Or(d.object, v.Object), d.via
 		}
 		events = append(events, v)
 	}
@@ -202,10 +200,15 @@ func (d *detail) variable() string {
 type detail struct {
 	text, where, file string
 	line              int
+	via               string // see Event
+	object            string // of a step on channels, which has no single object
 }
 
 // locate notes where the current thread's next access is made.
-func (x *Execution) locate(t *thread) { t.where = caller() }
+func (x *Execution) locate(t *thread) {
+	t.where = caller()
+	t.where.via = t.callerOfHelper()
+}
 
 // note says what the access did that was recorded last.
 func (x *Execution) note(format string, args ...any) {

@@ -4,6 +4,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unsafe"
 )
 
 // sequential is the state of the goroutines outside the threads of an execution.
@@ -103,6 +104,8 @@ func Idle() {
 var initialization struct {
 	where   string // of a goroutine or timer, or ""
 	delayed []func()
+
+	channels map[unsafe.Pointer]string // their names
 }
 
 func initializing() bool {

@@ -99,7 +99,10 @@ type Timer struct {
 	deadline, period time.Duration
 	timeout          bool // a call has set it, to expire once after leastTimeout or more
 	started          *stamp
+	setBy            string // see here
 }
+
+const clockOrigin = "the clock, which lets timers expire"
 
 func (t *Timer) channel() *channel { return channelOf(reflect.ValueOf(t.C)) }
 
@@ -136,7 +139,10 @@ func (t *Timer) Reset(d, period time.Duration) (pending bool) {
 	}
 	l := &controlled.time
 	t.started = transact("start timer", t.footprint)
-	pending = t.disarm()
+	pending, t.setBy = t.disarm(), here(" set by ")
+	if c := t.channel(); c != nil {
+		c.name = "the timer" + t.setBy
+	}
 	t.deadline, t.period = l.now+min(d, century), min(period, century)
 	t.timeout = period == 0 && d >= leastTimeout && !inBackground()
 	if l.armed = append(l.armed, t); d <= 0 {
@@ -146,10 +152,10 @@ func (t *Timer) Reset(d, period time.Duration) (pending bool) {
 	early, late := !l.hasEarly && !t.timeout, !l.hasLate
 	l.hasEarly, l.hasLate = l.hasEarly || early, true
 	if early {
-		Go(l.expireEarly)
+		spawn(l.expireEarly, clockOrigin)
 	}
 	if late {
-		Go(l.expireLate)
+		spawn(l.expireLate, clockOrigin)
 	}
 	return pending
 }
@@ -169,7 +175,7 @@ func (t *Timer) expire() {
 		by = x.cur.stamp()
 	}
 	if t.F != nil {
-		Go(t.F)
+		spawn(t.F, "the function of the timer"+t.setBy)
 		return
 	}
 	send := []reflect.SelectCase{{Dir: reflect.SelectSend, Send: reflect.ValueOf(timeOrigin.Add(l.now))}, {Dir: reflect.SelectDefault}}

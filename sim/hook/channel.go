@@ -10,6 +10,20 @@ import (
 // Go replaces the go statement.
 func Go(f func()) { sched.Go(f) }
 
+// Named follows the make of a channel. name is for reports. size stands for the channel in the list of
+// those that a search has not filled.
+func Named[C any](c C, name, size string) C {
+	sched.Made(reflect.ValueOf(c), name, size)
+	return c
+}
+
+// Full wraps the test of whether a batch has reached its size.
+func Full(full bool, site string) bool {
+	sched.Iterate()
+	sched.Reached(site, full)
+	return full
+}
+
 // A Case is a case of [Select].
 type Case interface {
 	request() reflect.SelectCase

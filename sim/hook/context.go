@@ -34,7 +34,7 @@ func origin(ctx context.Context) *cancelable {
 }
 
 func newCancelable(parent context.Context) *cancelable {
-	c := &cancelable{done: make(chan struct{})}
+	c := &cancelable{done: Named(make(chan struct{}), "the Done channel of a context", "")}
 	c.Context = context.WithValue(parent, cancelableKey{}, c)
 	c.deadline, _ = parent.Deadline()
 	inherit := func() { c.cancel(parent.Err(), Cause(parent)) }

@@ -204,3 +204,21 @@ func TestMutants(t *testing.T) {
 		}
 	}
 }
+
+// A goroutine that outlives the search is unwound. Its deferred Unlock must not reach the real lock.
+func TestGoroutineEndsWithALock(t *testing.T) {
+	unwound := 0
+	stats := sched.Explore(t.Context(), sched.Config{}, func() []func() {
+		var mu sync.Mutex
+		hook.Go(func() {
+			defer func() { unwound++ }()
+			mu.Lock()
+			defer mu.Unlock()
+			hook.Receive(make(chan int))
+		})
+		return []func(){func() {}}
+	}, func(x *sched.Execution) bool { return x.Failure() == nil })
+	if !stats.Complete || unwound != stats.Executions+stats.Repeated {
+		t.Errorf("%d unwound: %+v", unwound, stats)
+	}
+}

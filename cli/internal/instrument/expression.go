@@ -76,6 +76,8 @@ func (r *rewriter) place(e ast.Expr) string {
 		if e.Op == token.AND {
 			special[e.X] = r.place(e.X)
 		}
+	case *ast.BinaryExpr:
+		return r.comparison(e)
 	case *ast.IndexExpr:
 		special[e.X] = r.indexed(e.X, e)
 	case *ast.SliceExpr:
@@ -198,6 +200,10 @@ func (r *rewriter) builtin(e *ast.CallExpr, name string) string {
 	switch name {
 	case "Sizeof", "Alignof", "Offsetof":
 		return r.source(e)
+	case "make":
+		if r.Target == ModelChecker && is[*types.Chan](r.info.TypeOf(e)) {
+			return r.made(e)
+		}
 	case "close":
 		special[e.Fun] = hookName + ".Close"
 	case "len", "cap":

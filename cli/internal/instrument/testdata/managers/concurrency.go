@@ -186,7 +186,7 @@ func Concurrent() map[string]func() core.Manager {
 		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}), // no verdict: .*managers.go.*Gosched
 		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:27\).*@(?s).*C \(goroutine\).*send via[^|]*@
 		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                          // data race: .*@
-		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits for a channel \(receive\).*concurrency.go:35
+		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits to receive from the channel made at concurrency.go:33, .*concurrency.go:35
 		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),               // panic.*close of closed channel(?s).*@
 	}
 }

@@ -110,7 +110,7 @@ func Table() map[string]func() core.Manager {
 		"long scan":  with(longScan),                                                      // no verdict: .*longScan.*limit of 10000 steps
 
 		"field":           with(func(m *manager, i int) { m.n++ }),                                                                  // data race: A writes m.n \(@\), B writes m.n \(@\)
-		"read lock":       with(func(m *manager, i int) { m.rw.RLock(); m.n++; m.rw.RUnlock() }),                                    // data race(?s).*RLock\(\) +m.rw #0 +@.*<html.*m.rw #0.*@
+		"read lock":       with(func(m *manager, i int) { m.rw.RLock(); m.n++; m.rw.RUnlock() }),                                    // data race(?s).*RLock\(\), RUnlock\(\) m.rw #0 +@.*<html.*m.rw #0.*@
 		"global":          with(func(*manager, int) { global++ }),                                                                   // data race: A writes global \(@\)
 		"dependency":      with(func(m *manager, i int) { lib.Put(m.set, i, i) }),                                                   // data race: A writes m\[k\] \(lib.go:21\) via @
 		"append":          with(func(m *manager, i int) { _ = append(m.ints, i) }),                                                  // data race: .*@.*@

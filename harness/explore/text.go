@@ -1,0 +1,150 @@
+package explore
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"xidlab/internal/format"
+)
+
+// The report fits on one screen. Its HTML form has what the text leaves out.
+const (
+	textWidth  = 100
+	textHeight = 46
+
+	failureLines, witnessLines, programLines, sequenceLines = 3, 12, 2, 3
+)
+
+// WriteText writes the report for a terminal of 100 columns, in at most 46 lines: what failed, why,
+// the steps of the threads in their order, and how to replay them. It says where it leaves steps out.
+func (r *Report) WriteText(w io.Writer) error {
+	head := paragraph("FAIL ", r.title()+": "+r.Failure, failureLines)
+	if r.Failure == "" {
+		head = paragraph("ok   ", r.title()+": nothing is wrong with this execution", failureLines)
+	}
+	var witness []string
+	for _, line := range r.Witness {
+		lines := paragraph("    ", line, witnessLines/2)
+		lines[0] = lines[0][2:]
+		witness = append(witness, lines...)
+	}
+	head = slices.Concat(head, shorten(witness, witnessLines, "  "), []string{""},
+		paragraph("program   ", r.Text, programLines), listOps("setup     ", r.Before))
+
+	tail := slices.Concat(listOps("end       ", r.After), r.pauses())
+	if r.Found != "" {
+		found := r.Found
+		if seed := fmt.Sprint("seed ", r.Seed); !strings.Contains(found, seed) {
+			found += "; " + seed
+		}
+		tail = append(tail, paragraph("found by  ", found, 2)...)
+	}
+	if r.Schedule != "" {
+		tail = append(tail, paragraph("schedule  ", r.Schedule, 1)...)
+	}
+	if r.Replay != "" {
+		tail = append(tail, "replay    "+r.Replay) // a command may not be wrapped
+	}
+	steps := r.stepTable(textHeight - len(head) - len(tail) - 2)
+	if len(steps) > 0 {
+		steps = slices.Concat([]string{""}, steps, []string{""})
+	}
+	_, err := io.WriteString(w, strings.Join(slices.Concat(head, steps, tail), "\n")+"\n")
+	return err
+}
+
+// paragraph wraps s after a label. Beyond the most lines it keeps the start.
+func paragraph(label, s string, most int) []string {
+	const more = " …"
+	lines := wrap(format.Printable(s), textWidth-len(label))
+	if len(lines) > most {
+		lines = wrap(format.Printable(s), textWidth-len(label)-format.Width(more))[:most]
+		lines[most-1] += more
+	}
+	for i := range lines {
+		lines[i], label = label+lines[i], strings.Repeat(" ", len(label))
+	}
+	return lines
+}
+
+// shorten replaces lines in the middle by one that counts them.
+func shorten(lines []string, most int, indent string) []string {
+	if len(lines) <= most {
+		return lines
+	}
+	first := (most - 1) / 3
+	last := len(lines) - (most - 1 - first)
+	return slices.Concat(lines[:first], []string{fmt.Sprintf("%s(%d lines left out)", indent, last-first)}, lines[last:])
+}
+
+// listOps lists sequential operations with their results.
+func listOps(label string, ops []ReportOp) []string {
+	if len(ops) == 0 {
+		return nil
+	}
+	var texts []string
+	for _, o := range ops {
+		if o.Returned {
+			texts = append(texts, o.Text+" -> "+o.ending())
+		} else {
+			texts = append(texts, o.Text+" "+o.ending()+failingMark)
+		}
+	}
+	text := strings.Join(texts, ";  ")
+	return shorten(paragraph(label, text, len(text)), sequenceLines, strings.Repeat(" ", len(label)))
+}
+
+// pauses says where a call was when other threads ran. In a minimal schedule the bug needs each of these.
+func (r *Report) pauses() (lines []string) {
+	const most = 3
+	last := map[int]int{} // the event of each operation
+	for i := range r.Events {
+		e := &r.Events[i]
+		if before, ok := last[e.Op]; ok && e.Op >= 0 && before < i-1 {
+			var others []string
+			for _, other := range r.Events[before+1 : i] {
+				others = append(others, threadName(other.Thread))
+			}
+			slices.Sort(others)
+			if from, to := gap(&r.Events[before], e); from != "" && to != "" && from != to {
+				text := fmt.Sprintf("%s pauses in %s between %s and %s, for %s", threadName(e.Thread), r.Ops[e.Op].Text, from, to, format.List(slices.Compact(others), "and"))
+				lines = append(lines, paragraph("switch    ", text, 1)...)
+			}
+		}
+		last[e.Op] = i
+	}
+	if len(lines) > most {
+		return nil
+	}
+	return lines
+}
+
+// gap returns the lines of two accesses. If they are in helpers, it prefers the lines of one function that lead to them.
+func gap(a, b *Event) (from, to string) {
+	for _, pair := range [][2]string{{a.Where, b.Where}, {a.Via, b.Where}, {a.Where, b.Via}, {a.Via, b.Via}} {
+		f, from := splitWhere(pair[0])
+		if g, to := splitWhere(pair[1]); f == g && from != to {
+			return from, to
+		}
+	}
+	_, _, from = describe(a)
+	_, _, to = describe(b)
+	return from, to
+}
+
+// wrap fits s into a column. It keeps the spacing of a text that fits, and splits
+// words that are wider than the column.
+func wrap(s string, width int) []string {
+	if format.Width(s) <= width {
+		return []string{s}
+	}
+	var words []string
+	for word := range strings.FieldsSeq(s) {
+		for part := range slices.Chunk([]rune(word), max(width, 1)) {
+			words = append(words, string(part))
+		}
+	}
+	return format.Wrap(strings.Join(words, " "), func(_ int, line string) bool { return format.Width(line) <= width })
+}
