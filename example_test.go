@@ -99,13 +99,13 @@ func TestExample(t *testing.T) {
 	s.expect(regexp.MustCompile(`go tool xbench .*-replay .*`).FindString(out), 1, `data race`, place)
 
 	s.manager("fatal", "m.mu.Lock()\n", "")
-	s.expect("go tool xbench check -with ./fatal -variant fatal -save results", 1, `xbench check: fatal crashed at .*mine\.go:\d+ .*\n$`)
+	s.expect("go tool xbench check -with ./fatal -variant fatal -save results", 1, `xbench check: fatal crashed at .*mine\.go:\d+ .*\nFAIL: fatal crashed .*\n$`)
 	s.expect("go tool xbench report", 0, `Excluded .*: fatal`)
 
 	const sessionsOnly = "package only\nimport \"xidlab/variants/hekaton\"\nfunc New() *hekaton.Manager { return hekaton.New() }\n"
 	testfile.Write(t, filepath.Join(s.dir, "only", "only.go"), sessionsOnly)
 	// A design may have the name of a sessions-only model.
-	s.expect("go tool xbench check -with hekaton=./only -variant osic,hekaton -duration 400ms", 0, `hekaton: conformance suite: 4 passed`, `PASS.* of 2 variants`)
+	s.expect("go tool xbench check -with hekaton=./only -variant osic,hekaton -duration 400ms", 0, `hekaton: conformance suite: 5 passed`, `PASS.* of 2 variants`)
 
 	s.manager("outside", `"sync"`, `"sync"; "os"`, "m.csn++", "m.csn++; os.Getpid()")
 	s.expect("go tool xbench explore -with ./outside", 2, `^xbench explore: outside/mine\.go:\d+.*\n$`)
@@ -141,9 +141,12 @@ func TestExploreLibraries(t *testing.T) {
 	s.manager("racy", `"sync"`, `"sync"; "old"`, "m.csn++", "m.csn++; go old.Stamp()")
 	s.manager("reaches", `"sync"`, `"sync"; "old"`, "m.csn++", "m.csn++; old.Pid()")
 	s.manager("refused", `"sync"`, `"sync"; "os"`, "m.csn++", "os.Getpid()\nos.Getuid()")
-	s.expect("go tool xbench explore -with ./grouped,./racy,./reaches,./refused -variant grouped,racy,reaches,refused -progress=false "+
+	s.manager("sized", "m.csn++", "m.csn++; wide <- 1; if len(m.log) >= 64 { panic(1) }; if 2 > len(m.log) { panic(2) }; narrow := make(chan int, 1); narrow <- 1",
+		"func New()", "var wide chan int\nfunc New() *Manager { wide = make(chan int, 9); return open() }\nfunc open()")
+	s.expect("go tool xbench explore -with ./grouped,./racy,./reaches,./refused,./sized -variant grouped,racy,reaches,refused,sized -progress=false "+
 		"-save results -program 'x=Begin y=Begin; Commit(x) || Commit(y)'", 1,
-		`\(custom\) +\d+ +WRONG +not searched`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
+		`sized: no search filled channel wide \(mine\.go:\d+\), len\(m\.log\) >= 64 \(mine\.go:\d+\), so`,
+		`FAIL: 1 of 4 searches found a violation, in racy\.`, `\nFAIL: .* Not checked: refused\n$`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
 		`not searched: refused\n  refused/mine\.go:\d+: os\.Getpid.*\n  refused/mine\.go:\d+: os\.Getuid`)
 	s.expect("cmp go.mod before && go tool xbench report results/*/*.json && cat report.html", 0, `data race: D reads stamps`)
 }

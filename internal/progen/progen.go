@@ -13,13 +13,16 @@ type Family struct {
 
 	// Texts returns the programs for a manager that supports the operations for which has is true.
 	Texts func(has func(operation string) bool, seed uint64) []string
+	// Sampled says that the programs have too many schedules for a systematic search.
+	Sampled bool
 }
 
 // Families lists all of them.
 var Families = []Family{
-	{"generated-sequences", "a wrong answer after a long history of overlapping guards, pins and prunes", "(long random programs of one thread)", sequences},
-	{"generated-pairs", "a wrong answer to any two operations", "(each start state; operation || operation)", pairs},
-	{"generated-rounds", "a wrong answer to an operation that stalls during a write, a read and a vacuum", "(each start state; operation || writer reader vacuum)", rounds},
+	{"generated-sequences", "a wrong answer after a long history of overlapping guards, pins and prunes", "(long random programs of one thread)", sequences, false},
+	{"generated-pairs", "a wrong answer to any two operations", "(each start state; operation || operation)", pairs, false},
+	{"generated-rounds", "a wrong answer to an operation that stalls during a write, a read and a vacuum", "(each start state; operation || writer reader vacuum)", rounds, false},
+	{"generated-queues", "a waiter that its leader forgets, or a request that a full channel loses", "(four or five threads with like calls; bursts of one kind of transaction)", queues, true},
 }
 
 // Find returns the family with a name, or nil.

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
+
 	"xidlab/core"
 
 	"xidlab/cli/internal/render"
@@ -22,6 +23,7 @@ import (
 	"xidlab/harness/record"
 	"xidlab/harness/stress"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
 	"xidlab/variants"
@@ -110,9 +112,9 @@ EXAMPLES
 			}
 			if len(files) > 0 {
 				if f.isolation {
-					return isolationFiles(ctx, inv, f, files)
+					return inv.conclude(isolationFiles(ctx, inv, f, files), "the isolation level holds in "+format.Plural(len(files), "file"), "executions that the files do not record")
 				}
-				return checkFiles(ctx, inv, f, files)
+				return inv.conclude(checkFiles(ctx, inv, f, files), "the contract holds in "+format.Plural(len(files), "file"), "executions that the files do not record")
 			}
 			if f.quick && !isSet(fs, "duration") {
 				f.duration = checkQuickDuration
@@ -120,7 +122,7 @@ EXAMPLES
 			if err := checkSave(fs, "list"); err != nil {
 				return err
 			}
-			if n := (needs{with: f.with, variant: f.variant, sim: f.mutant != "", save: f.save}); inv.lacks(n) {
+			if n := (needs{with: f.with, variant: f.variant, sim: f.mutant != "", save: f.save, verdict: true}); inv.lacks(n) {
 				return inv.rebuild(ctx, n)
 			}
 			if f.isolation {
@@ -162,6 +164,9 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	for _, s := range subjects {
 		lacks[s.Name], gaps[s.Name] = lifecycle.Ask(s.New, coretest.Lacks), lifecycle.Ask(s.New, unchecked)
 	}
+	if f.trace != "" {
+		gaps[""] = []string{"the trace as a whole (each recording replays one part of about " + format.Compact(excerptOps) + " operations)"}
+	}
 	suite := checkConformance(ctx, inv, subjects)
 	defer sched.Perturb(f.seed)() // in a sim build only it does something
 
@@ -192,7 +197,11 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 		}
 	}
 	show.Clear()
-	unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports, lacks))
+	broken := brokenBy(subjects, reports, suite)
+	if broken == nil { // the table would push a failure off the screen
+		unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports, lacks))
+		fmt.Fprintln(inv.out)
+	}
 	inv.labelModels(f.variant, f.mutant)
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) {
 		e.Check = suite.addTo(checkEvidence(f, cfg, subjects, reports, lacks, time.Since(began)))
@@ -205,8 +214,7 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	default:
 		err = idleOn(subjects, reports, suite)
 	}
-	broken := brokenBy(subjects, reports, suite)
-	fmt.Fprintf(inv.out, "\n%s\n", checkVerdict(subjects, reports, gaps, racesFound(), cmp.Or(broken, err)))
+	inv.verdict = checkVerdict(subjects, reports, gaps, racesFound(), cmp.Or(broken, err))
 	return join(broken, join(err, unwritten))
 }
 

@@ -76,7 +76,9 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 		}
 	}
 	show.Clear()
-	unwritten = join(unwritten, render.Survey(inv.out, reports))
+	if wrong == nil { // the table would push a failure off the screen
+		unwritten = join(unwritten, render.Survey(inv.out, reports))
+	}
 	inv.labelModels(f.variant, f.mutant)
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) { e.Isolation = isolationEvidence(f, loads, reports, time.Since(began)) }))
 	if err != nil {
@@ -87,6 +89,7 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 	if wrong != nil {
 		err = join(fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(wrong, ", ")), err)
 	}
+	inv.verdict = verdictLine(err, "no forbidden anomaly on "+format.Plural(len(subjects), "variant"), "levels and workloads that a variant skips", "the contract itself (xbench check and xbench explore)")
 	return join(err, unwritten)
 }
 
@@ -120,7 +123,7 @@ func writeSurveyed(inv *invocation, f *checkFlags, v *survey.Violation) error {
 	}
 	again := selfCommand() + fmt.Sprintf(" check -isolation %s -level %v -workload %s -seed %d -duration 5s", which, survey.Judged(v.Level), v.Workload, v.Seed)
 	if v.Err != nil {
-		fmt.Fprintf(inv.out, "  %v\n  %s runs it again\n\n", v.Err, again)
+		fmt.Fprintf(inv.out, "  %s\n  %s runs it again\n\n", strings.ReplaceAll(format.Printable(v.Err.Error()), "\n", "\n  "), again)
 		return nil
 	}
 	name := strings.NewReplacer("/", "-", " ", "-").Replace(fmt.Sprintf("%s-%v-%s-%d", v.Name, survey.Judged(v.Level), v.Workload, v.Seed))

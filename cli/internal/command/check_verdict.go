@@ -1,6 +1,7 @@
 package command
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -45,9 +46,9 @@ func bypassesSessions(m core.Manager) bool {
 }
 
 // checkVerdict is the last line of xbench check: the result, which err decides, and what was not
-// checked. gaps holds the result of unchecked for each variant.
+// checked. gaps holds the result of unchecked for each variant, and under "" what holds for all.
 func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps map[string][]string, races int, err error) string {
-	var omitted []string
+	omitted := slices.Clone(gaps[""])
 	operations, left := 0, 0
 	for i, r := range reports {
 		operations, left = operations+r.Ops, left+r.Left
@@ -63,15 +64,8 @@ func checkVerdict(subjects []variants.Variant, reports []*stress.Report, gaps ma
 		omitted = append(omitted, format.Plural(left, "recording")+" (raise -duration)")
 	}
 	omitted = append(omitted, "rare schedules and data races (xbench explore)", "isolation (-isolation)")
-	verdict := "PASS: no violation in " + format.Compact(operations) + " operations of " + format.Plural(len(subjects), "variant")
-	switch {
-	case exitCode(err) == exitFailed:
-		verdict = "FAIL: " + oneLine(err)
-	case races > 0:
-		verdict = "FAIL: the race detector found " + format.Plural(races, "data race")
-	case err != nil:
-		cause, _, _ := strings.Cut(oneLine(err), ":")
-		verdict = "NO VERDICT: " + cause
+	if races > 0 && exitCode(err) != exitFailed {
+		err = &codedError{exitFailed, errors.New("the race detector found " + format.Plural(races, "data race"))}
 	}
-	return verdict + ". Not checked: " + strings.Join(omitted, "; ")
+	return verdictLine(err, "no violation in "+format.Compact(operations)+" operations of "+format.Plural(len(subjects), "variant"), omitted...)
 }

@@ -29,7 +29,8 @@ type invocation struct {
 	out, log  io.Writer          // results go to out, everything else to log
 	help      bytes.Buffer       // what package flag would print
 
-	gateReported bool // see withdrawGateReports
+	gateReported bool   // see withdrawGateReports
+	verdict      string // the last line of the output, which follows that of an error; or ""
 }
 
 // Main runs this process's command line on the variants and returns the exit code.
@@ -115,6 +116,9 @@ func (inv *invocation) execute(ctx context.Context) int {
 	if errors.Is(err, flag.ErrHelp) { // perhaps after a file
 		_, err = inv.help.WriteTo(inv.out)
 	}
+	if err == nil {
+		inv.writeVerdict()
+	}
 	if !errors.Is(err, out.err) {
 		err = join(err, out.err)
 	}
@@ -127,6 +131,7 @@ func (inv *invocation) execute(ctx context.Context) int {
 	if !errors.Is(err, errReported) {
 		fmt.Fprintf(inv.log, "%s: %v\n", at, oneLine(err))
 	}
+	inv.writeVerdict()
 	return exitCode(err)
 }
 

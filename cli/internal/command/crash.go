@@ -9,6 +9,7 @@ import (
 
 	"xidlab/cli/internal/build"
 	"xidlab/harness/evidence"
+	"xidlab/internal/stack"
 )
 
 // stackFrame matches a function and its position in a stack trace.
@@ -25,6 +26,11 @@ func crashError(crash string, designs []build.Design) error {
 			if strings.HasPrefix(strings.ReplaceAll(frame[1], "%2e", "."), d.ImportPath+".") {
 				return &codedError{exitFailed, &managerCrash{d.Variant, frame[2]}}
 			}
+		}
+	}
+	if crashed := stack.Parse(crash); len(crashed) > 0 && !strings.Contains(crash, "xidlab/variants/") {
+		if at, own := crashed[0].Innermost(); !own && strings.HasPrefix(at.Function, "xidlab/") && !strings.HasPrefix(at.Function, "xidlab/core.") && len(crashed[0].Own()) == 0 {
+			return environmentError(fmt.Errorf("xbench itself crashed in %v (trace above): this is a bug in xidlab, not in the manager", at))
 		}
 	}
 	return &codedError{exitFailed, errors.New("a manager or xbench itself crashed (trace above); try the variants one by one with -variant")}

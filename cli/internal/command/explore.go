@@ -36,7 +36,7 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tthe name \"none\" runs only the progress check")
 	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
 	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
-	fs.DurationVar(&f.budget, "budget", exploreBudget, "approximate total search time")
+	fs.DurationVar(&f.budget, "budget", exploreBudget, "total search time, without the build")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for generated-sequences, and for the pct and random strategies")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
 	fs.BoolVar(&f.list, "list", false, "list the programs and exit")
@@ -51,7 +51,8 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Model check the variants on small programs.",
 		LongHelp: `A stateless model checker runs small programs on each variant, and checks their
 interleavings against the sequential specification until the budget is spent.
-A violation is minimized, printed, and saved as HTML and as a file for -replay.
+Each violation is minimized, and saved as HTML and as a file for -replay. The shortest is printed.
+The last line says PASS, FAIL or NO VERDICT, and what was not checked.
 xbench first compiles itself with -tags sim, so it needs the go command. The manual's
 page on verification has the method and its limits.
 
@@ -80,7 +81,7 @@ EXAMPLES
 			if other := firstChanged(fs, "mutant", "mistakes"); len(f.with) > 0 && other != "" {
 				return usageError(fmt.Errorf("-%s runs built-in mutants: leave out -with", other))
 			}
-			if n := (needs{with: f.with, variant: f.variant, sim: true}); inv.lacks(n) {
+			if n := (needs{with: f.with, variant: f.variant, sim: true, verdict: true}); inv.lacks(n) {
 				return inv.rebuild(ctx, n)
 			}
 			return explorePrograms(ctx, inv, f)

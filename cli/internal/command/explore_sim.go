@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -40,10 +39,10 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		return w.Flush()
 	}
 	if f.replay != "" {
-		return replayFile(ctx, inv, f)
+		return inv.conclude(replayFile(ctx, inv, f), "the violation no longer occurs", "other schedules and programs (leave out -replay)")
 	}
 	if f.starvation {
-		return checkStarvation(ctx, inv, f)
+		return inv.conclude(checkStarvation(ctx, inv, f), "no operation starves", "other schedules, and the results of the calls (leave out -starvation)")
 	}
 	if f.mistakes {
 		if f.variant != "" || f.mutant != "" || f.program != "" || f.strategy != "" || f.asked {
@@ -52,7 +51,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		if err := checkPool(f.budget, f.processes); err != nil {
 			return usageError(err)
 		}
-		return showMistakes(ctx, inv, f)
+		return inv.conclude(showMistakes(ctx, inv, f), "the model checker found each of the planted bugs", "the variants themselves (leave out -mistakes)")
 	}
 	jobs, err := plannedJobs(inv, f)
 	if err != nil {
@@ -66,53 +65,66 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if err != nil {
 		return err
 	}
-	bad := map[string]int{} // failed jobs by variant
-	first := ""
+	failures := &search.Failures{Dir: f.out, Command: f.command()}
 	var undecided []string // each reason of a variant once
 	reasons := map[[2]string]bool{}
-	p := render.NewProgress(inv.log)
-	seen, waits, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
-		p.Count(len(jobs), j.String())
+	p, began := render.NewProgress(inv.log), time.Now()
+	p.Stage(fmt.Sprintf("searching for at most %v", f.budget))
+	found, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
+		p.Bar(min(time.Since(began).Seconds()/f.budget.Seconds(), 1), j.String())
 		if key := [2]string{j.Variant, o.NoVerdict}; o.NoVerdict != "" && !reasons[key] {
-			reasons[key], undecided = true, append(undecided, j.String()+": "+o.NoVerdict)
+			reasons[key], undecided = true, append(undecided, format.Line(j.String()+": "+o.NoVerdict))
 		}
-		if o.Violation != nil || o.Error != "" {
-			bad[j.Variant]++
-			p.Clear()
-			first = cmp.Or(first, reportViolation(inv, f, j, o, bad[j.Variant] <= detailedViolations))
-		}
+		failures.Add(j, o)
 	})
 	p.Clear()
 	if errors.Is(err, context.Canceled) {
 		fmt.Fprintln(inv.log, "interrupted: the results below cover only the searches so far")
 	}
-	search.Print(inv.out, seen)
-	writeWaits(inv.out, waits)
+	if failures.Print(inv.out); failures.Subjects == nil { // the tables would push a failure off the screen
+		search.Print(inv.out, found.Explore)
+		writeWaits(inv.out, found.waits)
+	}
+	if failures.Unwritten != nil {
+		fmt.Fprintf(inv.log, "xbench explore: a violation could not be written: %v; the schedule is above\n", failures.Unwritten)
+	}
 	inv.labelModels(f.variant, f.mutant)
 	for _, v := range inv.variants {
 		if v.Uninstrumented != "" {
-			fmt.Fprintf(inv.out, "not checked: %s uses %s, which is not instrumented, so a missing lock around it can pass; run xbench check with GOFLAGS=-race\n", v.Name, v.Uninstrumented)
+			found.gaps = append(found.gaps, fmt.Sprintf("%s uses %s, which is not instrumented, so a missing lock around it can pass (run xbench check with GOFLAGS=-race)", v.Name, v.Uninstrumented))
 		}
 	}
-	if first != "" && len(jobs) > f.processes { // the tables have scrolled it away
-		fmt.Fprintf(inv.out, "\nfirst violation: %s", first)
-	}
-	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = seen })
+	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = found.Explore })
 	if err == nil {
-		err = searchVerdict(seen, len(bad))
-	}
-	if err == nil && len(undecided) == 0 && len(seen.Searches) == 0 && len(waits.Subjects) > 0 && !slices.ContainsFunc(waits.Subjects, func(s string) bool { return len(waits.Ops[s]) > 0 }) {
-		err = usageError(errors.New("no verdict: no program of the progress check ran, because they make plain calls: leave out -program none"))
+		err = found.verdict(failures.Subjects, len(undecided) > 0)
 	}
 	if len(undecided) > 0 {
 		text := undecided[0]
 		if more := len(undecided) - 1; more > 0 {
-			fmt.Fprintf(inv.out, "\nnot searched:\n  %s\n", strings.Join(undecided, "\n  "))
-			text += fmt.Sprintf(" (and %d more)", more)
+			if text += fmt.Sprintf(" (and %d more)", more); failures.Subjects == nil {
+				fmt.Fprintf(inv.out, "\nnot searched:\n  %s\n", strings.Join(undecided, "\n  "))
+			}
+		}
+		if err != nil {
+			found.gaps = append(found.gaps, "the searches without a verdict")
 		}
 		err = join(err, usageError(errors.New(text)))
 	}
+	t := found.Totals("", "")
+	passed := fmt.Sprintf("no violation in %s executions; %d of %d searches were complete", format.Compact(t.Executions), t.States[evidence.Complete], t.Searched())
+	if len(found.Searches) == 0 {
+		passed, found.gaps = "the progress check found no violation", append(found.gaps, "the results of the calls (leave out -program none)")
+	} else if f.program != "" {
+		found.gaps = append(found.gaps, "the other programs")
+	}
+	inv.verdict = verdictLine(err, passed, append(found.gaps, "real threads and long histories (xbench check)")...)
 	return join(err, unsaved)
+}
+
+// noVerdict is the error of a manager that the model checker cannot judge.
+func (inv *invocation) noVerdict(err error) error {
+	inv.verdict = verdictLine(err, "")
+	return usageError(err)
 }
 
 // writeWaits prints the progress table, and names the subjects on which none of its programs ran.
@@ -133,17 +145,29 @@ func writeWaits(w io.Writer, waits search.Waits) {
 	}
 }
 
-// searchVerdict returns an error if any job has failed, or every program was skipped. A search
-// is one program on one subject, however many jobs it takes.
-func searchVerdict(e *evidence.Explore, failedVariants int) error {
-	states := e.Totals("", "").States
-	switch ran := len(e.Searches) - states[evidence.Lacks]; {
-	case states[evidence.Wrong] > 0:
-		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found a violation", states[evidence.Wrong], ran)}
-	case failedVariants > 0:
-		return &codedError{exitFailed, errors.New("the progress check found a violation")}
-	case ran == 0 && len(e.Searches) > 0:
+// findings is the result of a run of jobs.
+type findings struct {
+	*evidence.Explore
+	waits search.Waits
+	gaps  []string
+}
+
+// verdict returns an error if some managers have failed, or if nothing ran although all jobs had a verdict.
+// A search is one program on one subject, however many jobs it takes.
+func (f *findings) verdict(failed []string, undecided bool) error {
+	t := f.Totals("", "")
+	switch ran := len(f.Searches) - t.States[evidence.Lacks]; {
+	case t.States[evidence.Wrong] > 0:
+		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found a violation, in %s", t.States[evidence.Wrong], ran, format.List(failed, "and"))}
+	case failed != nil:
+		return &codedError{exitFailed, errors.New("the progress check found a violation, in " + format.List(failed, "and"))}
+	case undecided:
+	case ran == 0 && len(f.Searches) > 0:
 		return usageError(errors.New("no verdict: every chosen program needs a capability that the manager lacks: choose others with -program"))
+	case len(f.Searches) > 0 && t.Searched() == 0, len(f.Searches)+len(f.waits.Subjects) == 0 && f.WallSeconds >= f.BudgetSeconds:
+		return usageError(errors.New("no verdict: the time was over before the first search: raise -budget"))
+	case len(f.Searches) == 0 && len(f.waits.Subjects) > 0 && len(f.Waits) == 0:
+		return usageError(errors.New("no verdict: no program of the progress check ran, because they make plain calls: leave out -program none"))
 	}
 	return nil
 }
@@ -159,7 +183,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		n, err := search.Starvation(ctx, inv.out, &s, inv.variants)
 		if errors.Is(err, workload.ErrUnsupported) {
 			if skipped++; skipped == len(subjects) {
-				return usageError(errors.New("no verdict: -starvation makes plain calls, but the manager offers only sessions; choose others with -variant"))
+				return inv.noVerdict(errors.New("no verdict: -starvation makes plain calls, but the manager offers only sessions; choose others with -variant"))
 			}
 			fmt.Fprintf(inv.out, "%s: not checked, because it offers only sessions\n", s.Variant)
 			continue
@@ -169,7 +193,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		}
 		starved += n
 		if starved == 0 && search.StarvationUndecided(err) {
-			return usageError(err)
+			return inv.noVerdict(err)
 		}
 		if err != nil {
 			return &codedError{exitFailed, err}
@@ -179,7 +203,7 @@ func checkStarvation(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	if starved > 0 {
 		return &codedError{exitFailed, fmt.Errorf("operations that starve: %d", starved)}
 	}
-	_, err = fmt.Fprintf(inv.out, "no operation starves: each returns within %d of its own steps\n"+
+	_, err = fmt.Fprintf(inv.out, "each operation returns within %d of its own steps\n"+
 		"other threads ran every %d steps; for shorter retry loops, see the progress table of xbench explore\n", search.StarvationLimit, search.StarvationPeriod)
 	return err
 }
@@ -224,15 +248,13 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 }
 
 // search runs the jobs within the budget and returns what they found.
-func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (*evidence.Explore, search.Waits, error) {
+func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (findings, error) {
 	started := time.Now()
-	// Many searches never complete, and each takes at least this long.
-	least := min(max(f.budget/300, 200*time.Millisecond), time.Second)
-	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget, Least: least}.Run(ctx, jobs, done)
+	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget}.Run(ctx, jobs, done)
 	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
 	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
-	return e, search.GatherWaits(jobs, outcomes), err
+	return findings{e, search.GatherWaits(jobs, outcomes), search.Gaps(e, jobs, outcomes)}, err
 }
 
 // command is the start of a shell command that explores the same variants.
@@ -300,34 +322,6 @@ func chosenSearch(f *exploreFlags, large bool) (cfg sched.Config, err error) {
 	return cfg, err
 }
 
-// detailedViolations is how many schedules are printed for a variant. One bug often fails
-// dozens of programs.
-const detailedViolations = 3
-
-// reportViolation shows what a job has found, and writes it. It returns the short form.
-func reportViolation(inv *invocation, f *exploreFlags, j *search.Job, o *search.Outcome, detailed bool) (short string) {
-	if o.Violation == nil {
-		short = fmt.Sprintf("%s: %s\n", j, o.Error)
-		fmt.Fprint(inv.out, short)
-		return short
-	}
-	r, file, err := search.WriteViolation(f.out, f.command(), j, o)
-	short = fmt.Sprintf("%s: %s\n  %s\n", j, format.Line(r.Failure), r.Replay)
-	if !detailed && err == nil {
-		fmt.Fprint(inv.out, "FAIL ", short)
-		return short
-	}
-	if err := r.WriteText(inv.out); err != nil {
-		fmt.Fprintln(inv.log, "xbench explore:", err)
-	}
-	if err != nil {
-		fmt.Fprintf(inv.log, "xbench explore: the violation could not be written: %v; the schedule is above\n", err)
-		return ""
-	}
-	fmt.Fprintf(inv.out, "\n%s.html shows it\n\n", file)
-	return short
-}
-
 // replayFile shows a violation again.
 func replayFile(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	r, err := search.Replay(ctx, f.replay, f.command(), inv.variants)
@@ -340,7 +334,6 @@ func replayFile(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	if r.Failure != "" {
 		return &codedError{exitFailed, fmt.Errorf("%s on %s: %s", cmp.Or(r.Program, "the program"), r.Variant, r.Failure)}
 	}
-	fmt.Fprintf(inv.out, "\nthe violation no longer occurs\n")
 	return nil
 }
 
@@ -351,7 +344,8 @@ func showMistakes(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	if err != nil {
 		return err
 	}
-	e, _, err := f.search(ctx, search.Mistakes(), func(*search.Job, *search.Outcome) {})
+	found, err := f.search(ctx, search.Mistakes(), func(*search.Job, *search.Outcome) {})
+	e := found.Explore
 	missed, unwritten := render.Mistakes(inv.out, e)
 	unsaved := join(unwritten, save.save(inv, err != nil, func(to *evidence.File) { to.Explore = e }))
 	switch {

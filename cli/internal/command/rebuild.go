@@ -19,6 +19,7 @@ type needs struct {
 	variant string // the -variant flag
 	save    string // the results folder in which to record a crash, or ""
 	sim     bool   // the model checker's build
+	verdict bool   // the command ends in a verdict, which a child that crashes cannot print
 }
 
 // lacks reports whether another executable has to run the command.
@@ -75,7 +76,26 @@ func (inv *invocation) rebuild(ctx context.Context, n needs) error {
 	if crash, ok := errors.AsType[*managerCrash](err); ok {
 		err = join(err, inv.saveCrash(n.save, crash))
 	}
-	return inv.reportRefused(refused, err)
+	all := inv.reportRefused(refused, err)
+	if n.verdict && exe != "" && all != nil && !errors.Is(all, errReported) {
+		inv.verdict = parentVerdict(err, refused)
+	}
+	return all
+}
+
+// parentVerdict replaces that of a child which has crashed, or from which designs were left out.
+func parentVerdict(child error, refused []build.Refusal) string {
+	var omitted []string
+	for _, r := range refused {
+		omitted = append(omitted, r.Variant)
+	}
+	switch reported := errors.Is(child, errReported); {
+	case reported && exitCode(child) == exitFailed:
+		child = &codedError{exitFailed, errors.New("a violation was found (above)")}
+	case reported || child == nil:
+		child = errors.New("the model checker cannot run every variant")
+	}
+	return verdictLine(child, "", omitted...)
 }
 
 // leaveOut removes refused designs from the -variant flag of the command line.
@@ -100,7 +120,7 @@ func (inv *invocation) reportRefused(refused []build.Refusal, searched error) er
 			fmt.Fprintf(inv.out, "not searched: %s\n  %s\n", r.Variant, strings.Join(r.Lines(), "\n  "))
 		}
 	}
-	err := fmt.Errorf("%w; not searched: %s", refused[0].Refusal, strings.Join(names, ", "))
+	err := fmt.Errorf("%w; NO VERDICT, not searched: %s", refused[0].Refusal, strings.Join(names, ", "))
 	if errors.Is(searched, errReported) {
 		return &codedError{exitCode(searched), err}
 	}

@@ -123,6 +123,9 @@ func TestSaveInterruptedSearch(t *testing.T) {
 			cancel() // it reports no progress
 		}
 		log := interrupting{word: "%", cancel: cancel} // the progress line after the first job
+		if strings.HasPrefix(args, "explore") {
+			log.word = "searching"
+		}
 		if code := testInvocation(io.Discard, &log, append(strings.Fields(args), "-save", dir)...).execute(ctx); code != exitInterrupted {
 			t.Errorf("%s: exit code %d, %s", args, code, log.String())
 		}

@@ -42,7 +42,7 @@ func (c *cell) state() string {
 	switch {
 	case c.wrong:
 		return evidence.Wrong
-	case c.ended == 0 || c.noVerdict != "":
+	case c.ended == 0 || c.noVerdict != "" || c.Executions == 0 && !c.lacks && !c.Exhausted:
 		return evidence.NotSearched
 	case c.lacks:
 		return evidence.Lacks

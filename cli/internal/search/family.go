@@ -3,9 +3,11 @@
 package search
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
-	"time"
+	"strings"
 
 	"xidlab/harness/explore"
 	"xidlab/internal/progen"
@@ -31,10 +33,7 @@ func FindProgram(nameOrText string) (explore.Program, error) {
 
 func (j *Job) isFamily() bool { return progen.Find(j.Program.Name) != nil }
 
-const (
-	familySamples = 200              // executions of each program under a random strategy
-	minimiseLimit = 20 * time.Second // beyond the job's own: a long program is unreadable as it is
-)
+const familySamples = 200 // executions of each program under a random strategy
 
 // onePreemption reaches every program of a family soon. It stalls each thread at each of its steps.
 var onePreemption = sched.Config{Strategy: sched.DFS, Bound: 1, Seed: 1}
@@ -42,6 +41,9 @@ var onePreemption = sched.Config{Strategy: sched.DFS, Bound: 1, Seed: 1}
 // searchFamily first searches all programs with onePreemption if the job asks for a complete
 // search, so that there is a bound to report when time runs out.
 func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
+	if progen.Find(j.Program.Name).Sampled && j.Config.Strategy == sched.DPOR {
+		return sampleFamily(ctx, open, j)
+	}
 	passes := []sched.Config{j.Config}
 	switch j.Config.Strategy {
 	case sched.DPOR:
@@ -60,10 +62,23 @@ func searchFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 		}
 	}
 	o.Stats.Exhausted = o.Stats.Exhausted && o.Stats.Cut == 0 // or it would count as complete within a bound
-	if o.Violation != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), minimiseLimit)
-		defer cancel()
-		o.Violation.Minimise(ctx, open, o.Config)
+	return o
+}
+
+// sampleFamily runs random schedules of each program. It takes more in each round, so that even
+// a short search reaches all programs.
+func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
+	var sum sched.Stats
+	for samples := familySamples / 8; samples <= familySamples; samples *= 2 {
+		for i, cfg := range []sched.Config{{Strategy: sched.PCT, Bound: 2}, {Strategy: sched.Random}, {Strategy: sched.PCT, Bound: 3}} {
+			cfg.Seed, cfg.MaxExecutions = j.Config.Seed*2*familySamples+uint64(samples+i), samples
+			leftOut := o.LeftOut
+			o = searchEach(ctx, open, j.Program, cfg)
+			addStats(&sum, o.Stats)
+			if o.Stats, o.LeftOut = sum, cmp.Or(leftOut, o.LeftOut); o.ended() || ctx.Err() != nil {
+				return o
+			}
+		}
 	}
 	return o
 }
@@ -75,6 +90,7 @@ func (o *Outcome) ended() bool {
 
 // searchEach searches the programs that p stands for, up to the first violation. It leaves out
 // those that need more open transactions than the manager has room for, and counts them as cut.
+// So it does with the programs of a sampled family that exceed the limits of goroutines or steps.
 func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
 	defer sched.Control()() // saves the package-level variables once
 	supported, err := explore.Operations(open)
@@ -84,8 +100,14 @@ func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.C
 	has := func(operation string) bool { return slices.Contains(supported, operation) }
 	o := Outcome{Config: cfg, Stats: sched.Stats{Exhausted: true, Complete: true}}
 	var lacks []string
-	for _, p.Text = range progen.Find(p.Name).Texts(has, cfg.Seed) {
+	family := progen.Find(p.Name)
+	for _, p.Text = range family.Texts(has, cfg.Seed) {
 		r, err := explore.Search(ctx, open, p, cfg)
+		if family.Sampled && errors.Is(err, explore.ErrNoVerdict) && strings.Contains(err.Error(), sched.OverLimit) {
+			o.LeftOut, o.Stats.Complete = "programs of "+p.Name+" with too many goroutines or steps", false
+			o.Stats.Cut++
+			continue
+		}
 		if err != nil {
 			return outcomeOf(err)
 		}

@@ -29,6 +29,7 @@ type Job struct {
 	Deepen  bool // raise the bound for as long as there is time
 	Config  sched.Config
 	Limit   time.Duration // is handed in when it starts
+	Spare   time.Duration // likewise: what the minimisation of a violation may take beyond Limit
 }
 
 const (
@@ -49,8 +50,12 @@ type Outcome struct {
 	Blocked   string // an operation that blocks, against its claim
 	Kit       *coretest.Failure
 	Stress    *stressed
-	Error     string // the process, or the job itself, failed
+	Error     string // the manager has ended the process, or the job itself failed
 	NoVerdict string // why the manager is shown neither right nor wrong
+
+	Late    bool            // the job's limit has ended it
+	LeftOut string          // programs of a family that exceed a limit of the model checker
+	Sizes   map[string]bool // see [sched.Sizes]
 }
 
 // open returns the managers that the job is about, and how to end its fault.
@@ -79,6 +84,11 @@ func (j *Job) open(list []variants.Variant) (open opener, off func(), err error)
 type opener = func() core.Manager
 
 func (j *Job) subject() string { return cmp.Or(j.Variant, j.Mutant) }
+
+// isUsers reports whether the job is about a variant that is not built in.
+func (j *Job) isUsers() bool {
+	return j.Variant != "" && !slices.ContainsFunc(slices.Concat(variants.All, variants.SessionsOnly), func(v variants.Variant) bool { return v.Name == j.Variant })
+}
 
 // String names the job in progress lines and errors.
 func (j *Job) String() string {

@@ -20,9 +20,12 @@ type Plan struct {
 	Processes    int
 }
 
-// Jobs returns the small searches first, so that the large ones get the time left over.
+// Jobs returns the small searches first, then the progress checks. The large searches get the time left over.
 func (plan *Plan) Jobs() (jobs []Job) {
 	for _, large := range []bool{false, true} {
+		if large && plan.Progress {
+			jobs = append(jobs, plan.progressJobs()...)
+		}
 		for _, p := range plan.Programs {
 			if p.Large != large {
 				continue
@@ -46,15 +49,15 @@ func (plan *Plan) Jobs() (jobs []Job) {
 			}
 		}
 	}
-	if plan.Progress {
-		var ladders []Job
-		for _, p := range slices.Concat(explore.Crossings(), explore.Ladders()) {
-			for _, s := range plan.Subjects {
-				s.Layer, s.Program = layerProgress, p
-				ladders = append(ladders, s)
-			}
+	return jobs
+}
+
+func (plan *Plan) progressJobs() (jobs []Job) {
+	for _, p := range slices.Concat(explore.Crossings(), explore.Ladders()) {
+		for _, s := range plan.Subjects {
+			s.Layer, s.Program = layerProgress, p
+			jobs = append(jobs, s)
 		}
-		jobs = append(ladders, jobs...)
 	}
 	return jobs
 }

@@ -12,71 +12,46 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"time"
 
-	"xidlab/variants"
+	"xidlab/internal/sched"
+	"xidlab/internal/stack"
 )
 
 // A Pool executes jobs in worker processes.
 type Pool struct {
 	Processes int
 	Budget    time.Duration // for all jobs together
-	Least     time.Duration // the smallest time limit that a job gets
+	Least     time.Duration // the smallest time limit that a job gets; unless it is 0, the jobs may overrun the budget
 
 	grace time.Duration // for tests; 0: the constant
 }
-
-// generous is how many times its share a job may take.
-const generous = 8
-
-// familyShare is the part of the budget, as a divisor, that the generated families may take.
-const familyShare = 4
 
 // grace is what a worker may take beyond the limit of its job before it is taken
 // to hang: long, as that of a variant is a failure, and a machine may be busy.
 const grace = 2 * time.Minute
 
+// leastGrace is the least for a user's manager. Its hang is no failure, so the wait ends with the budget.
+const leastGrace = 10 * time.Second
+
 const hangs = "no verdict: the search hangs, in an endless loop or on uninstrumented synchronization: test the variant with xbench check"
 
 // Run does the jobs, in order as far as there are processes, and calls done for
-// each when it has ended, one at a time. Of the time that is left each may take
-// some times its share, since most need next to nothing; those that can use any
-// amount get their share. The outcome of a job that has not ended is nil.
+// each when it has ended, one at a time. The outcome of a job that has not ended is nil.
 func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([]*Outcome, error) {
 	deadline := time.Now().Add(p.Budget)
 	outcomes := make([]*Outcome, len(jobs))
 	var mu sync.Mutex
-	next := 0
-	var families time.Duration
-	for i := range jobs {
-		if jobs[i].isFamily() {
-			families++
-		}
-	}
-	hung := map[string]bool{} // variants; each further job could take the whole grace again
+	times := newTimetable(p, jobs)
 	take := func() int {
 		mu.Lock()
 		defer mu.Unlock()
-		for next < len(jobs) && hung[jobs[next].Variant] {
-			next++
-		}
-		if next == len(jobs) || ctx.Err() != nil {
+		if ctx.Err() != nil {
 			return -1
 		}
-		left := time.Until(deadline)
-		share := left * time.Duration(p.Processes) / time.Duration(len(jobs)-next)
-		if !jobs[next].Deepen {
-			share *= generous
-		}
-		if jobs[next].isFamily() {
-			share = max(share/generous, p.Budget*time.Duration(p.Processes)/familyShare/families)
-		}
-		jobs[next].Limit = max(min(share, left), p.Least)
-		next++
-		return next - 1
+		return times.take(time.Until(deadline))
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -97,7 +72,11 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 						return
 					}
 				}
-				o, alive := w.do(ctx, &jobs[i], cmp.Or(p.grace, grace))
+				wait := grace
+				if jobs[i].isUsers() {
+					wait = min(max(time.Until(deadline)-jobs[i].Limit-jobs[i].Spare, leastGrace), grace)
+				}
+				o, alive := w.do(ctx, &jobs[i], cmp.Or(p.grace, wait))
 				if !alive || jobs[i].Layer == layerStress { // which may leave threads behind
 					w.end()
 					w = nil
@@ -107,9 +86,7 @@ func (p Pool) Run(ctx context.Context, jobs []Job, done func(*Job, *Outcome)) ([
 				}
 				mu.Lock()
 				outcomes[i] = &o
-				if o.NoVerdict == hangs {
-					hung[jobs[i].Variant] = true
-				}
+				times.ended(&jobs[i], &o)
 				done(&jobs[i], &o)
 				mu.Unlock()
 			}
@@ -165,12 +142,12 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 			return Outcome{NoVerdict: "no verdict: a package prints to standard output during initialization: print to standard error"}, false
 		}
 		w.cmd.Wait() // so that all of stderr is there
-		return Outcome{Error: "the process ended: " + firstLine(w.stderr.String(), err)}, false
-	case <-time.After(j.Limit + grace):
+		return outcomeOfCrash(w.stderr.String(), w.cmd.ProcessState), false
+	case <-time.After(j.Limit + j.Spare + grace):
 		w.cmd.Process.Kill()
 		<-answer
 		// A built-in variant is fully instrumented, so its hang is a failure.
-		if j.Variant != "" && !slices.ContainsFunc(slices.Concat(variants.All, variants.SessionsOnly), func(v variants.Variant) bool { return v.Name == j.Variant }) {
+		if j.isUsers() {
 			return Outcome{NoVerdict: hangs}, false
 		}
 		return Outcome{Error: "it hangs"}, false
@@ -181,14 +158,24 @@ func (w *process) do(ctx context.Context, j *Job, grace time.Duration) (o Outcom
 	}
 }
 
-// firstLine returns the line of a crash that says why.
-func firstLine(stderr string, err error) string {
-	for line := range strings.Lines(stderr) {
-		if line = strings.TrimSpace(line); line != "" {
-			return line
+// outcomeOfCrash blames the manager only for what its own code has done. The searches recover its panics,
+// so that leaves an endless recursion, a panic in an uninstrumented goroutine, and a call of os.Exit.
+func outcomeOfCrash(stderr string, state *os.ProcessState) Outcome {
+	why, _, _ := strings.Cut(strings.TrimSpace(stderr), "\n")
+	crashed := stack.Parse(stderr)
+	switch {
+	case len(crashed) == 0 && state.ExitCode() >= 0 && why == "":
+		return Outcome{Error: "the manager ended the process: " + state.String()}
+	case state.ExitCode() < 0 || strings.Contains(stderr, "out of memory") || strings.Contains(stderr, "cannot allocate memory"):
+		return Outcome{NoVerdict: fmt.Sprintf("no verdict: the search's process ended (%s): allow it more memory, or use fewer -processes", cmp.Or(why, state.String()))}
+	case len(crashed) > 0:
+		at, own := crashed[0].Innermost()
+		if frames := crashed[0].Own(); own || len(frames) > 0 && strings.Contains(stderr, "stack overflow") {
+			return Outcome{Error: fmt.Sprintf("the process ended: %s, in %v", why, frames[0])}
 		}
+		why += ", in " + at.String()
 	}
-	return err.Error()
+	return Outcome{NoVerdict: "no verdict: " + sched.OwnFault + why}
 }
 
 func (w *process) end() {

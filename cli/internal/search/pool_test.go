@@ -6,6 +6,7 @@ import (
 	"context"
 	"log"
 	"os"
+	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,12 @@ import (
 
 func TestMain(m *testing.M) {
 	if IsWorker() {
-		w := Worker{Variants: append(variants.All, variants.Variant{Name: "hanging", New: func() core.Manager { select {} }})}
+		debug.SetMaxStack(1 << 20)
+		w := Worker{Variants: append(variants.All,
+			variants.Variant{Name: "hanging", New: func() core.Manager { select {} }},
+			variants.Variant{Name: "recursing", New: recurse},
+			variants.Variant{Name: "exiting", New: func() core.Manager { os.Exit(3); return nil }},
+		)}
 		log.Fatal(w.Serve(os.Stdin, os.Stdout))
 	}
 	m.Run()
@@ -45,7 +51,7 @@ func TestWorkers(t *testing.T) {
 		t.Errorf("after that: %+v, alive %v", o, alive)
 	}
 	w.cmd.Process.Kill()
-	if o, alive := w.do(t.Context(), &search, grace); alive || !strings.Contains(o.Error, "the process ended") {
+	if o, alive := w.do(t.Context(), &search, grace); alive || o.Error != "" || !strings.Contains(o.NoVerdict, "process ended") {
 		t.Errorf("killed: %+v, alive %v", o, alive)
 	}
 
@@ -62,8 +68,23 @@ func TestWorkers(t *testing.T) {
 
 func TestHangEndsTheVariant(t *testing.T) {
 	job := Job{Layer: layerExplore, Variant: "hanging", Program: explore.Programs[0]}
-	outcomes, err := Pool{Processes: 1, grace: time.Millisecond}.Run(t.Context(), []Job{job, job}, func(*Job, *Outcome) {})
+	outcomes, err := Pool{Processes: 1, Least: time.Millisecond, grace: time.Millisecond}.Run(t.Context(), []Job{job, job}, func(*Job, *Outcome) {})
 	if err != nil || outcomes[0].NoVerdict != hangs || outcomes[1] != nil {
 		t.Errorf("%v: %+v, then %+v", err, outcomes[0], outcomes[1])
+	}
+}
+
+func recurse() core.Manager { return struct{ core.Manager }{recurse()} }
+
+func TestWhoseCrash(t *testing.T) {
+	var jobs []Job
+	for _, name := range []string{"recursing", "exiting", "rwmutex"} {
+		jobs = append(jobs, Job{Layer: layerExplore, Variant: name, Program: explore.Programs[0]})
+	}
+	jobs[2].Config.Strategy = -1 // the model checker panics
+	o, err := Pool{Processes: 1, Budget: time.Hour}.Run(t.Context(), jobs, func(*Job, *Outcome) {})
+	if err != nil || !strings.Contains(o[0].Error, "in search.recurse (pool_test.go") || !strings.Contains(o[1].Error, "exit status 3") ||
+		o[2].Error != "" || !strings.Contains(o[2].NoVerdict, sched.OwnFault) {
+		t.Errorf("%v\n%+v\n%+v\n%+v", err, o[0], o[1], o[2])
 	}
 }

@@ -27,13 +27,13 @@ type saved struct {
 	Seed            uint64
 }
 
-// WriteViolation writes the violation in o to base.json, for [Replay], and to
-// base.html, in dir. It returns the report even if writing fails. command runs
+// writeViolation writes the violation in o to base.json, for [Replay], and to
+// base.html, in dir. It completes the report even if writing fails. command runs
 // xbench explore on these variants.
-func WriteViolation(dir, command string, j *Job, o *Outcome) (r *explore.Report, base string, err error) {
+func writeViolation(dir, command string, j *Job, o *Outcome) (base string, err error) {
 	v := o.Violation
 	base = filepath.Join(dir, strings.NewReplacer("/", "-", " ", "-").Replace(j.subject())+"-"+cmp.Or(j.Program.Name, "program"))
-	r = v.Report
+	r := v.Report
 	r.Variant, r.Seed = j.subject(), j.Config.Seed
 	r.Found = describeFinding(&o.Config, v)
 	r.Replay = command + " -replay " + base + ".json"
@@ -41,9 +41,9 @@ func WriteViolation(dir, command string, j *Job, o *Outcome) (r *explore.Report,
 	text, err := json.MarshalIndent(s, "", "  ")
 	var page bytes.Buffer
 	if err := cmp.Or(err, r.WriteHTML(&page), os.MkdirAll(dir, 0o777)); err != nil {
-		return r, base, err
+		return base, err
 	}
-	return r, base, cmp.Or(atomicfile.Write(base+".json", append(text, '\n')), atomicfile.Write(base+".html", page.Bytes()))
+	return base, cmp.Or(atomicfile.Write(base+".json", append(text, '\n')), atomicfile.Write(base+".html", page.Bytes()))
 }
 
 // Replay runs the schedule in a violation file again.

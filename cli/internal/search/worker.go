@@ -63,7 +63,7 @@ func (w *Worker) Serve(in io.Reader, out io.Writer) error {
 		}
 		began := time.Now()
 		o := w.do(&j)
-		o.Took = time.Since(began)
+		o.Took, o.Sizes = time.Since(began), sched.Sizes()
 		if err := outcomes.Encode(o); err != nil {
 			return err
 		}
@@ -94,22 +94,32 @@ func (w *Worker) do(j *Job) (o Outcome) {
 		if err != nil && ctx.Err() == nil {
 			return outcomeOf(err)
 		}
-		return Outcome{Progress: p}
+		return Outcome{Progress: p, Late: err != nil}
 	}
 	if j.Any {
 		return anyProgram(ctx, j.Mutant)
 	}
-	if j.isFamily() {
-		return searchFamily(ctx, open, j)
+	switch {
+	case j.isFamily():
+		o = searchFamily(ctx, open, j)
+	case j.Deepen:
+		o = deepen(ctx, open, j)
+	default:
+		o = search(ctx, open, j.Program, j.Config)
 	}
-	if j.Deepen {
-		return deepen(ctx, open, j)
+	o.Late = ctx.Err() != nil && !o.Stats.Complete && !o.ended()
+	if o.Violation != nil {
+		deadline, _ := ctx.Deadline()
+		ctx, cancel := context.WithDeadline(context.Background(), deadline.Add(j.Spare))
+		defer cancel()
+		o.Violation.Minimise(ctx, open, o.Config)
 	}
-	return search(ctx, open, j.Program, j.Config)
+	o.Config.Seed = j.Config.Seed // which a family derives its own from
+	return o
 }
 
 func search(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
-	r, err := explore.Run(ctx, open, p, cfg)
+	r, err := explore.Search(ctx, open, p, cfg)
 	if err != nil {
 		return outcomeOf(err)
 	}
@@ -122,9 +132,6 @@ func deepen(ctx context.Context, open opener, j *Job) (o Outcome) {
 	hope, cancel := context.WithTimeout(ctx, j.Limit/4)
 	o = search(hope, open, j.Program, sched.Config{})
 	cancel()
-	if o.Violation != nil && o.Violation.Cut { // there is more time than it was given
-		o.Violation.Minimise(ctx, open, o.Config)
-	}
 	for cfg := j.Config; !o.ended() && !o.Stats.Complete && ctx.Err() == nil; cfg.Bound++ {
 		next := search(ctx, open, j.Program, cfg)
 		if !next.ended() && !next.Stats.Exhausted && o.Stats.Exhausted {

@@ -1,0 +1,118 @@
+//go:build sim
+
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+
+	"xidlab/harness/explore"
+	"xidlab/internal/format"
+)
+
+// Failures saves the violations of a run, and prints one for each manager.
+type Failures struct {
+	Dir     string // for the files
+	Command string // runs xbench explore on these variants
+
+	Subjects  []string // that have failed, in that order
+	Unwritten error    // the first
+
+	of map[string][]failure
+}
+
+// A failure is what one job has found.
+type failure struct {
+	search string // the job's name
+	kind   string
+	text   string          // if there is no report
+	report *explore.Report // or nil
+	page   string          // its HTML file, or ""
+	cut    bool            // it is not minimal
+}
+
+// Add takes the outcome of a job, whether it has failed or not. Of the parts of one search it keeps the shortest failure.
+func (fs *Failures) Add(j *Job, o *Outcome) {
+	f := failure{search: j.String(), kind: "failure without a schedule", text: o.Error}
+	if v := o.Violation; v != nil {
+		f.kind, f.report, f.cut = v.Kind, v.Report, v.Cut
+	} else if o.Error == "" {
+		return
+	}
+	all := fs.of[j.subject()]
+	if slices.ContainsFunc(all, func(g failure) bool { return g.search == f.search && byRank(g, f) <= 0 }) {
+		return
+	}
+	if f.report != nil {
+		if base, err := writeViolation(fs.Dir, fs.Command, j, o); err != nil {
+			f.report.Replay, fs.Unwritten = "", cmp.Or(fs.Unwritten, err)
+		} else {
+			f.page = base + ".html"
+		}
+	}
+	if fs.of == nil {
+		fs.of = map[string][]failure{}
+	}
+	if all == nil {
+		fs.Subjects = append(fs.Subjects, j.subject())
+	}
+	fs.of[j.subject()] = append(slices.DeleteFunc(all, func(g failure) bool { return g.search == f.search }), f)
+}
+
+func byRank(a, b failure) int { return slices.Compare(a.rank(), b.rank()) }
+
+// rank is least for the failure that is easiest to read: a minimal one with few steps, but with some.
+func (f *failure) rank() []int {
+	switch r := f.report; {
+	case r == nil:
+		return []int{3}
+	case len(r.Events) == 0:
+		return []int{2, len(r.Before)}
+	case f.cut:
+		return []int{1, len(r.Events) + len(r.Before) + len(r.Ops)}
+	default:
+		return []int{0, len(r.Events) + len(r.Before) + len(r.Ops)}
+	}
+}
+
+// otherKinds is how many further kinds of failure get a line.
+const otherKinds = 2
+
+// Print writes the shortest failure of each manager, and counts its others by their kind.
+func (fs *Failures) Print(w io.Writer) {
+	for _, subject := range fs.Subjects {
+		all := fs.of[subject]
+		slices.SortStableFunc(all, byRank)
+		var shortest []failure // of each kind
+		counts := map[string]int{}
+		for _, f := range all {
+			if counts[f.kind]++; counts[f.kind] == 1 {
+				shortest = append(shortest, f)
+			}
+		}
+		first := shortest[0]
+		if first.report == nil {
+			fmt.Fprint(w, format.Paragraph("FAIL ", len("FAIL "), format.Line(first.search+": "+first.text)))
+		} else {
+			_ = first.report.WriteText(w) // the command reports a failed write of its output
+		}
+		if first.page != "" {
+			fmt.Fprintf(w, "page      %s has every step\n", format.Line(first.page))
+		}
+		fmt.Fprintf(w, "similar   %s of the kind %q in all\n", format.Plural(counts[first.kind], "failure"), first.kind)
+		for i, f := range shortest[1:] {
+			if i == otherKinds {
+				fmt.Fprintf(w, "also      %s\n", format.Plural(len(shortest)-1-otherKinds, "further kind"))
+				break
+			}
+			example := format.Line(f.text)
+			if f.report != nil {
+				example = cmp.Or(f.report.Replay, format.Line(f.report.Failure))
+			}
+			fmt.Fprintf(w, "also      %d × %s: %s\n", counts[f.kind], f.kind, example)
+		}
+		fmt.Fprintln(w)
+	}
+}

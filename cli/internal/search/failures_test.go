@@ -1,0 +1,120 @@
+//go:build sim
+
+package search
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/core"
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+	"xidlab/sim/hook"
+	"xidlab/sim/sync"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
+)
+
+// A grouping manager commits in groups. Its leader wakes the followers with wake.
+type grouping struct {
+	core.Manager
+	wake func(*sync.Cond)
+
+	mu      sync.Mutex
+	cond    sync.Cond
+	queue   []func()
+	leading bool
+}
+
+func (m *grouping) Commit(x core.Xid) (err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	done := false
+	m.queue = append(m.queue, func() { err, done = m.Manager.Commit(x), true })
+	for m.leading && !done {
+		m.cond.Wait()
+	}
+	if done {
+		return err
+	}
+	batch := m.queue
+	m.queue, m.leading = nil, true
+	m.mu.Unlock() // while the leader writes its log
+	m.mu.Lock()
+	for _, commit := range batch {
+		commit()
+	}
+	m.leading = false
+	m.wake(&m.cond)
+	return err
+}
+
+func explored(program string, open opener) (Job, *Outcome) {
+	p, _ := FindProgram(program)
+	j := Job{Layer: layerExplore, Variant: "mine", Program: p, Limit: time.Hour}
+	w := Worker{Variants: []variants.Variant{{Name: "mine", New: open}}}
+	o := w.do(&j)
+	return j, &o
+}
+
+func TestQueuesFindAForgottenWaiter(t *testing.T) {
+	open := func(wake func(*sync.Cond)) opener {
+		return func() core.Manager {
+			m := &grouping{Manager: rwmutex.New(), wake: wake}
+			m.cond.L = &m.mu
+			return m
+		}
+	}
+	cfg := sched.Config{Strategy: sched.Random, MaxExecutions: 50}
+	if o := searchEach(t.Context(), open((*sync.Cond).Broadcast), explore.Program{Name: "generated-queues"}, cfg); o.ended() || o.LeftOut != "" {
+		t.Errorf("with Broadcast: %+v", o)
+	}
+	j, o := explored("generated-queues", open((*sync.Cond).Signal))
+	failures := Failures{Dir: t.TempDir(), Command: "xbench explore"}
+	for i := range 100 {
+		failures.Add(&Job{Variant: "mine", Program: explore.Program{Name: fmt.Sprint(i)}}, &Outcome{Error: "the setup fails"})
+		failures.Add(&j, o)
+	}
+	var b strings.Builder
+	failures.Print(&b)
+	want := regexp.MustCompile(`^FAIL generated-queues on mine: deadlock: (?s:.*)Signal\(\) m.cond(?s:.*)\nreplay +xbench explore -replay (?s:.*)\nsimilar +1 failure .*\nalso +100 × `)
+	if !want.MatchString(b.String()) || strings.Count(b.String(), "\n") > 52 {
+		t.Error(&b)
+	}
+}
+
+// A queueing manager sends each commit to a goroutine.
+type queueing struct {
+	core.Manager
+	commits chan core.Xid
+}
+
+func (m *queueing) Commit(x core.Xid) error {
+	hook.Select(hook.To(m.commits)(x))
+	return m.Manager.Commit(x)
+}
+
+func TestUnfilledChannelIsAGap(t *testing.T) {
+	sched.Instrument()
+	for size, gap := range map[int]bool{16: false, 100: true} {
+		open := func() core.Manager {
+			m := &queueing{rwmutex.New(), hook.Named(make(chan core.Xid, size), "channel commits", "channel commits (a.go:1)")}
+			hook.Go(func() {
+				for range hook.Received(m.commits) {
+				}
+			})
+			return m
+		}
+		j := Job{Layer: layerExplore, Variant: "mine", Program: explore.Program{Name: "generated-queues"}}
+		o := searchEach(t.Context(), open, j.Program, sched.Config{Strategy: sched.PCT, Bound: 2, MaxExecutions: 10})
+		o.Sizes = sched.Sizes()
+		jobs, outcomes := []Job{j}, []*Outcome{&o}
+		gaps := strings.Join(Gaps(Evidence(jobs, outcomes, ""), jobs, outcomes), "; ")
+		if o.ended() || strings.Contains(gaps, "no search filled channel commits (a.go:1)") != gap {
+			t.Errorf("capacity %d: %s; %+v", size, gaps, o)
+		}
+	}
+}

@@ -1,0 +1,77 @@
+//go:build sim
+
+package search
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"xidlab/harness/evidence"
+	"xidlab/internal/format"
+)
+
+// mostSizes is how many channels and batches of one manager a verdict names.
+const mostSizes = 4
+
+// Gaps says what the jobs have not covered. e is their [Evidence].
+func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) {
+	var late, unstarted int
+	sizes, leftOut, failed := map[string]map[string]bool{}, map[string]string{}, map[string]bool{}
+	for i, o := range outcomes {
+		if o == nil {
+			continue
+		}
+		s := jobs[i].subject()
+		if sizes[s] == nil {
+			sizes[s] = map[string]bool{}
+		}
+		for size, full := range o.Sizes {
+			sizes[s][size] = sizes[s][size] || full
+		}
+		leftOut[s], failed[s] = cmp.Or(leftOut[s], o.LeftOut), failed[s] || o.Violation != nil || o.Error != ""
+	}
+	for i, o := range outcomes {
+		switch {
+		case failed[jobs[i].subject()]: // its searches were shortened
+		case o == nil:
+			unstarted++
+		case o.Late:
+			late++
+		}
+	}
+	var incomplete, lacking int
+	for _, s := range e.Subjects() {
+		states := e.Totals("", s).States
+		if lacking += states[evidence.Lacks]; failed[s] {
+			continue
+		}
+		incomplete += states[evidence.Cut] + states[evidence.Bounded]
+		maps.DeleteFunc(sizes[s], func(_ string, full bool) bool { return full })
+		if len(sizes[s]) > 0 {
+			gaps = append(gaps, fmt.Sprintf("%s: no search filled %s, so make each size 2 in a file with the build tag sim", s, format.First(slices.Sorted(maps.Keys(sizes[s])), mostSizes)))
+		}
+		if leftOut[s] != "" {
+			gaps = append(gaps, s+": "+leftOut[s])
+		}
+	}
+	if incomplete > 0 {
+		gaps = append(gaps, "some schedules of "+format.Plural(incomplete, "program"))
+	}
+	var short []string
+	if late > 0 {
+		short = append(short, fmt.Sprintf("%d ran out of time", late))
+	}
+	if unstarted > 0 {
+		short = append(short, fmt.Sprintf("%d did not start", unstarted))
+	}
+	if short != nil {
+		gaps = append(gaps, "of the searches and progress checks, "+strings.Join(short, " and ")+" (raise -budget)")
+	}
+	if lacking > 0 {
+		gaps = append(gaps, format.Plural(lacking, "program")+" with calls that the manager lacks")
+	}
+	return gaps
+}

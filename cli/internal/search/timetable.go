@@ -1,0 +1,87 @@
+//go:build sim
+
+package search
+
+import (
+	"slices"
+	"time"
+)
+
+const (
+	generous    = 8 // how many times its share a job may take, since most need next to nothing
+	familyShare = 4 // the part of the budget, as a divisor, that the generated families may take
+	reserve     = 4 // the part of its first share, as a divisor, that is kept for each job
+
+	// One bug fails dozens of programs, so a manager's other searches are short once one has failed.
+	afterFailure = 200 * time.Millisecond
+
+	minimiseLimit = 20 * time.Second // beyond the job's own: a long program is unreadable as it is
+	minimiseShare = 4                // the part of the budget, as a divisor, that this may take
+	overrun       = 20               // the part of the budget, as a divisor, by which this may exceed it
+)
+
+// A timetable shares the budget of a Pool among its jobs, which start in their order.
+type timetable struct {
+	Pool
+	jobs    []Job
+	next    int
+	weights []float64 // of each job
+	waiting float64   // the sum for the jobs that have not started
+	unit    float64   // the time for each weight that the whole budget has
+
+	failed, hung map[string]bool // by subject; each further job of one that hangs could take the whole grace again
+}
+
+func newTimetable(p Pool, jobs []Job) *timetable {
+	t := &timetable{Pool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
+	var families []int
+	for i := range jobs {
+		switch {
+		case jobs[i].isFamily():
+			families = append(families, i)
+		case jobs[i].Deepen: // it can use any amount
+			t.weights[i] = generous
+		default:
+			t.weights[i] = 1
+		}
+		t.waiting += t.weights[i]
+	}
+	weight := max(t.waiting/(familyShare-1)/float64(len(families)), generous)
+	for _, i := range families {
+		t.weights[i], t.waiting = weight, t.waiting+weight
+	}
+	t.unit = float64(p.Budget) / t.waiting
+	return t
+}
+
+// take gives the next job its limits, when so much of the budget is left. It returns its index, or -1 if no more may start.
+func (t *timetable) take(left time.Duration) int {
+	for ; t.next < len(t.jobs) && (left > 0 || t.Least > 0); t.next++ {
+		j, weight := &t.jobs[t.next], t.weights[t.next]
+		share := float64(left) * float64(t.Processes) * weight / t.waiting
+		t.waiting -= weight
+		failed := t.failed[j.subject()] && !j.Any
+		if t.hung[j.subject()] || failed && j.Layer == layerProgress {
+			continue
+		}
+		limit := share
+		if weight == 1 {
+			limit = max(share, min(generous*share, float64(left)-t.waiting*t.unit/reserve))
+		}
+		j.Limit = max(time.Duration(min(limit, float64(left))), t.Least)
+		spare := []time.Duration{minimiseLimit, t.Budget / minimiseShare, left + t.Budget/overrun - j.Limit}
+		if failed {
+			j.Limit, spare = min(j.Limit, afterFailure), append(spare, afterFailure)
+		}
+		j.Spare = max(slices.Min(spare), 0)
+		t.next++
+		return t.next - 1
+	}
+	return -1
+}
+
+// ended takes note of an outcome.
+func (t *timetable) ended(j *Job, o *Outcome) {
+	t.failed[j.subject()] = t.failed[j.subject()] || o.Violation != nil || o.Error != ""
+	t.hung[j.subject()] = t.hung[j.subject()] || o.NoVerdict == hangs
+}
