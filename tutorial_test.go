@@ -1,0 +1,93 @@
+package xidlab
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"xidlab/internal/testfile"
+	"xidlab/internal/testsize"
+)
+
+var fencedBlock = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
+
+// TestTutorial runs each command of the tutorial, applies each diff, and compares each block of
+// the language "output" with what the command before it has printed.
+func TestTutorial(t *testing.T) {
+	testsize.Compiles(t)
+	t.Parallel()
+	clone, err := os.Getwd()
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := shell{t, t.TempDir(), []string{
+		"XIDLAB=" + clone, "GOWORK=off", "GIT_CONFIG_GLOBAL=" + os.DevNull,
+		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.test", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.test",
+	}}
+	out, compared := "", 0
+	for _, block := range fencedBlock.FindAllStringSubmatch(testfile.Read(t, "docs/tutorial.md"), -1) {
+		switch language, text := block[1], block[2]; language {
+		case "sh":
+			for line := range strings.Lines(text) {
+				out = s.follow(strings.TrimSpace(line))
+			}
+		case "diff":
+			s.patch(filepath.Join(s.dir, "mine", "mine.go"), text)
+		case "output":
+			if compared++; !strings.Contains(out, text) {
+				t.Errorf("the tutorial shows\n%s\nbut the command prints\n%s", text, out)
+			}
+		}
+	}
+	if compared == 0 || !strings.Contains(out, "FAIL: against HEAD") {
+		t.Errorf("%d outputs were compared, and the last command printed\n%s", compared, out)
+	}
+}
+
+// follow runs a command whose comment may give its exit code.
+func (s shell) follow(line string) string {
+	s.Helper()
+	command, comment, _ := strings.Cut(line, " # ")
+	var verdict []string
+	if strings.Contains(command, "xbench check") || strings.Contains(command, "xbench explore") {
+		verdict = []string{`\n(PASS|FAIL|NO VERDICT): .*\n$`}
+	}
+	switch comment {
+	case "":
+		if !strings.Contains(command, "-replay") {
+			command = shortened(command)
+		}
+		return s.expect(command, 0, verdict...)
+	case "usually exits with 1": // real threads need not meet
+		return s.expect(shortened(command)+" || true", 0, verdict...)
+	case "exits with 1":
+		out := s.expect(command, 1, verdict...)
+		if n := strings.Count(out, "\n"); n > 60 {
+			s.Errorf("%s prints %d lines:\n%s", command, n, out)
+		}
+		return out
+	}
+	s.Fatalf("%s: unknown comment", line)
+	return ""
+}
+
+// patch applies a diff of one hunk, without a header, to a file.
+func (s shell) patch(file, diff string) {
+	s.Helper()
+	var before, after string
+	for line := range strings.Lines(diff) {
+		if line[0] != '+' {
+			before += line[1:]
+		}
+		if line[0] != '-' {
+			after += line[1:]
+		}
+	}
+	source := testfile.Read(s.T, file)
+	if strings.Count(source, before) != 1 {
+		s.Fatalf("the diff does not apply:\n%s", diff)
+	}
+	testfile.Write(s.T, file, strings.Replace(source, before, after, 1))
+}
