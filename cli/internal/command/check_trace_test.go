@@ -1,6 +1,7 @@
 package command
 
 import (
+	"path/filepath"
 	"testing"
 
 	"xidlab/harness/trace"
@@ -33,4 +34,17 @@ func TestSplitTraceLosesNothing(t *testing.T) {
 	if ops != len(whole.Ops) {
 		t.Errorf("the parts have %d operations of %d", ops, len(whole.Ops))
 	}
+}
+
+func TestVerdictOfATraceNamesItsParts(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "a.trace")
+	whole, err := trace.Pgbench()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := trace.WriteFile(file, splitTrace(whole, 500)[0]); err != nil {
+		t.Fatal(err)
+	}
+	_, out, _ := command(t, "check", "-variant", "rwmutex", "-trace", file, "-duration", "50ms", "-pinned=false", "-clock", "counter")
+	contains(t, out, "Not checked: the trace as a whole (each recording replays one part")
 }

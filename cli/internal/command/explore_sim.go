@@ -89,36 +89,9 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 		fmt.Fprintf(inv.log, "xbench explore: a violation could not be written: %v; the schedule is above\n", failures.Unwritten)
 	}
 	inv.labelModels(f.variant, f.mutant)
-	for _, v := range inv.variants {
-		if v.Uninstrumented != "" {
-			found.gaps = append(found.gaps, fmt.Sprintf("%s uses %s, which is not instrumented, so a missing lock around it can pass (run xbench check with GOFLAGS=-race)", v.Name, v.Uninstrumented))
-		}
-	}
 	unsaved := save.save(inv, err != nil, func(e *evidence.File) { e.Explore = found.Explore })
-	if err == nil {
-		err = found.verdict(failures.Subjects, len(undecided) > 0)
-	}
-	if len(undecided) > 0 {
-		text := undecided[0]
-		if more := len(undecided) - 1; more > 0 {
-			if text += fmt.Sprintf(" (and %d more)", more); failures.Subjects == nil {
-				fmt.Fprintf(inv.out, "\nnot searched:\n  %s\n", strings.Join(undecided, "\n  "))
-			}
-		}
-		if err != nil {
-			found.gaps = append(found.gaps, "the searches without a verdict")
-		}
-		err = join(err, usageError(errors.New(text)))
-	}
-	t := found.Totals("", "")
-	passed := fmt.Sprintf("no violation in %s executions; %d of %d searches were complete", format.Compact(t.Executions), t.States[evidence.Complete], t.Searched())
-	if len(found.Searches) == 0 {
-		passed, found.gaps = "the progress check found no violation", append(found.gaps, "the results of the calls (leave out -program none)")
-	} else if f.program != "" {
-		found.gaps = append(found.gaps, "the other programs")
-	}
-	inv.verdict = verdictLine(err, passed, append(found.gaps, "real threads and long histories (xbench check)")...)
-	return join(err, unsaved)
+	found.failed, found.undecided = failures.Subjects, undecided
+	return join(found.conclude(inv, err), unsaved)
 }
 
 // noVerdict is the error of a manager that the model checker cannot judge.
@@ -143,33 +116,6 @@ func writeWaits(w io.Writer, waits search.Waits) {
 	if len(skipped) > 0 {
 		fmt.Fprintf(w, "progress was not checked for %s: no program of that check ran\n", format.List(skipped, "and"))
 	}
-}
-
-// findings is the result of a run of jobs.
-type findings struct {
-	*evidence.Explore
-	waits search.Waits
-	gaps  []string
-}
-
-// verdict returns an error if some managers have failed, or if nothing ran although all jobs had a verdict.
-// A search is one program on one subject, however many jobs it takes.
-func (f *findings) verdict(failed []string, undecided bool) error {
-	t := f.Totals("", "")
-	switch ran := len(f.Searches) - t.States[evidence.Lacks]; {
-	case t.States[evidence.Wrong] > 0:
-		return &codedError{exitFailed, fmt.Errorf("%d of %d searches found a violation, in %s", t.States[evidence.Wrong], ran, format.List(failed, "and"))}
-	case failed != nil:
-		return &codedError{exitFailed, errors.New("the progress check found a violation, in " + format.List(failed, "and"))}
-	case undecided:
-	case ran == 0 && len(f.Searches) > 0:
-		return usageError(errors.New("no verdict: every chosen program needs a capability that the manager lacks: choose others with -program"))
-	case len(f.Searches) > 0 && t.Searched() == 0, len(f.Searches)+len(f.waits.Subjects) == 0 && f.WallSeconds >= f.BudgetSeconds:
-		return usageError(errors.New("no verdict: the time was over before the first search: raise -budget"))
-	case len(f.Searches) == 0 && len(f.waits.Subjects) > 0 && len(f.Waits) == 0:
-		return usageError(errors.New("no verdict: no program of the progress check ran, because they make plain calls: leave out -program none"))
-	}
-	return nil
 }
 
 // checkStarvation is explore -starvation.
@@ -254,7 +200,7 @@ func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(
 	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
 	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
-	return findings{e, search.GatherWaits(jobs, outcomes), search.Gaps(e, jobs, outcomes)}, err
+	return findings{Explore: e, waits: search.GatherWaits(jobs, outcomes), gaps: search.Gaps(e, jobs, outcomes)}, err
 }
 
 // command is the start of a shell command that explores the same variants.

@@ -14,6 +14,8 @@ func verdictLine(err error, passed string, omitted ...string) string {
 	case exitCode(err) == exitFailed:
 		worst, _, _ := strings.Cut(err.Error(), "\n") // see join
 		line = "FAIL: " + worst
+	case exitCode(err) == exitInterrupted:
+		line = "NO VERDICT: interrupted"
 	case err != nil:
 		cause := oneLine(err)
 		if _, reason, ok := strings.Cut(cause, "no verdict: "); ok {

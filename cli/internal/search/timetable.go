@@ -12,6 +12,9 @@ const (
 	familyShare = 4 // the part of the budget, as a divisor, that the generated families may take
 	reserve     = 4 // the part of its first share, as a divisor, that is kept for each job
 
+	// With less, a search may end before its first execution. So a very short budget leaves out the last jobs instead.
+	shortest = 10 * time.Millisecond
+
 	// One bug fails dozens of programs, so a manager's other searches are short once one has failed.
 	afterFailure = 200 * time.Millisecond
 
@@ -68,7 +71,7 @@ func (t *timetable) take(left time.Duration) int {
 		if weight == 1 {
 			limit = max(share, min(generous*share, float64(left)-t.waiting*t.unit/reserve))
 		}
-		j.Limit = max(time.Duration(min(limit, float64(left))), t.Least)
+		j.Limit = max(time.Duration(min(max(limit, float64(shortest)), float64(left))), t.Least)
 		spare := []time.Duration{minimiseLimit, t.Budget / minimiseShare, left + t.Budget/overrun - j.Limit}
 		if failed {
 			j.Limit, spare = min(j.Limit, afterFailure), append(spare, afterFailure)

@@ -12,7 +12,7 @@ import (
 
 // TestBudgetHolds: even if every job takes all its time, each gets some, and all end within a tenth of the budget.
 func TestBudgetHolds(t *testing.T) {
-	const budget = 10 * time.Second
+	const budget = time.Minute
 	for _, programs := range [][]explore.Program{Programs(), Programs()[4:14], Programs()[:1]} {
 		for _, fails := range []bool{false, true} {
 			plan := Plan{Subjects: []Job{{Variant: "a"}, {Variant: "b"}}, Programs: programs, Deepen: true, Progress: len(programs) > 10, Processes: 2}
