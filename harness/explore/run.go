@@ -228,6 +228,8 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 		r.Failure, r.Witness = describeFailure(f)
 		if failing = f.Op; len(f.Waiting) > 0 {
 			failing = f.Waiting[0].Op
+		} else if f.Kind == sched.DataRace { // it has two sides, and no wrong result
+			failing = -1
 		}
 	case e.c.anomaly() != nil:
 		r.Failure, r.Witness = NotSerializable, e.c.anomaly()
@@ -269,10 +271,10 @@ func describeFailure(f *sched.Failure) (first string, rest []string) {
 	return lines[0], rest
 }
 
-// origins introduces the goroutines that take a step in x, or wait in its failure.
+// origins introduces the goroutines that start or take a step in x, or wait in its failure.
 func origins(x *sched.Execution, events []Event) (lines []string) {
 	for t := range x.Threads() {
-		steps := slices.ContainsFunc(events, func(e Event) bool { return e.Thread == t })
+		steps := slices.ContainsFunc(events, func(e Event) bool { return e.Thread == t || e.Object == threadName(t) })
 		waits := x.Failure() != nil && slices.ContainsFunc(x.Failure().Waiting, func(w sched.Waiting) bool { return w.Thread == t })
 		if origin := x.Origin(t); origin != "" && (steps || waits) {
 			lines = append(lines, fmt.Sprintf("%s is %s.", threadName(t), origin))

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -112,13 +113,15 @@ func (l *stepLine) step() string {
 		if done[object] == nil {
 			objects = append(objects, object)
 		}
-		switch what {
-		case "change":
-			what = "wakes"
-		case "Lock()": // its first half says no more
-			done[object] = slices.DeleteFunc(done[object], func(s string) bool { return strings.HasPrefix(s, "Lock():") })
-		}
+		what = cmp.Or(map[string]string{"change": "wakes", "closed": "sees the close of"}[what], what)
+		// The first half of a Lock or a Wait, says nothing more than what follows it.
+		done[object] = slices.DeleteFunc(done[object], func(s string) bool {
+			return what == "Lock()" && strings.HasPrefix(s, "Lock():") || s == "Wait()" && strings.HasPrefix(what, s)
+		})
 		done[object] = slices.Compact(append(done[object], what))
+	}
+	if len(objects) > 1 && objects[0] == "" && slices.Equal(done[""], []string{"wakes"}) { // the next step says whether the wait is over
+		objects = objects[1:]
 	}
 	for i, object := range objects {
 		whats := done[object]

@@ -39,7 +39,11 @@ func (r *Report) WriteText(w io.Writer) error {
 		if seed := fmt.Sprint("seed ", r.Seed); !strings.Contains(found, seed) {
 			found += "; " + seed
 		}
-		tail = append(tail, paragraph("found by  ", found, 2)...)
+		label := "found by  "
+		if r.Failure == "" {
+			label = "method    "
+		}
+		tail = append(tail, paragraph(label, found, 2)...)
 	}
 	if r.Schedule != "" {
 		tail = append(tail, paragraph("schedule  ", r.Schedule, 1)...)

@@ -3,34 +3,9 @@ package sched
 import (
 	"fmt"
 	"path"
-	"runtime"
-	"strings"
 
 	"xidlab/internal/stack"
 )
-
-// managerFrames returns the calls of the manager's code that lead to the current access, innermost first.
-func managerFrames() (found []runtime.Frame) {
-	var pcs [64]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
-	for f, more := frames.Next(); more; f, more = frames.Next() {
-		switch pkg := packageOf(f); {
-		case pkg == "xidlab/harness/explore", pkg == "xidlab/core":
-			return found
-		case pkg != "xidlab/internal/sched" && !isSupport(&f):
-			found = append(found, f)
-		}
-	}
-	return found
-}
-
-func packageOf(f runtime.Frame) string {
-	dir, name := path.Split(f.Function)
-	name, _, _ = strings.Cut(name, ".")
-	return dir + name
-}
-
-func via(f runtime.Frame) string { return fmt.Sprintf(" via %s:%d", path.Base(f.File), f.Line) }
 
 // callerOfHelper returns the function and line that have called the current function, or "" if that is the operation itself.
 func (t *thread) callerOfHelper() string {
@@ -44,15 +19,13 @@ func (t *thread) callerOfHelper() string {
 	return frames[1].String()
 }
 
-// viaManager names the line at which the manager's package has called another one, or returns "".
+// viaManager names the line at which the manager's package has called another one. Within one
+// package it names the caller of a helper. Otherwise it returns "".
 func viaManager() string {
-	frames := managerFrames()
+	frames := stack.Current().Own()
 	for i, f := range frames {
-		if packageOf(f) == packageOf(frames[len(frames)-1]) {
-			if i > 0 {
-				return via(f)
-			}
-			break
+		if i > 0 && path.Dir(f.File) == path.Dir(frames[len(frames)-1].File) {
+			return fmt.Sprintf(" via %s:%d", path.Base(f.File), f.Line)
 		}
 	}
 	return ""

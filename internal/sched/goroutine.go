@@ -50,7 +50,9 @@ func spawn(f func(), origin string) {
 	x.access(&controlled.starts, write, "goroutines")
 	if x.detailed {
 		x.note("go")
-		x.noteObject(fmt.Sprintf("%c", 'A'+x.Threads()))
+		if x.noteObject(fmt.Sprintf("%c", 'A'+x.Threads())); origin == clockOrigin {
+			x.noteObject("the clock")
+		}
 	}
 	past := parent.stamp()
 	x.starting = true

@@ -57,6 +57,13 @@ func (x *Execution) noteObject(name string) {
 	}
 }
 
+// Blocks marks the current thread's last step, for reports, as a look at a condition that does not hold yet.
+func Blocks() {
+	if x := running.Load(); x != nil && x.detailed {
+		x.details[len(x.details)-1].text += " blocks on"
+	}
+}
+
 // String says what w waits for, as in "waits to lock m.mu #1, which B holds".
 func (w Waiting) String() string {
 	verb := "to lock"

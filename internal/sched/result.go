@@ -186,8 +186,15 @@ func (d *detail) variable() string {
 		return ""
 	}
 	start := end
-	for start > 0 && (strings.ContainsRune("._[]", rune(line[start-1])) || unicode.IsLetter(rune(line[start-1])) || unicode.IsDigit(rune(line[start-1]))) {
-		start--
+	for depth := 0; start > 0; start-- { // an index may hold any expression
+		c := rune(line[start-1])
+		if c == ']' {
+			depth++
+		} else if c == '[' && depth > 0 {
+			depth--
+		} else if depth == 0 && c != '.' && c != '_' && !unicode.IsLetter(c) && !unicode.IsDigit(c) {
+			break
+		}
 	}
 	name := line[start:end]
 	if !strings.Contains(name, ".") {

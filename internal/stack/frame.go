@@ -66,11 +66,12 @@ func (f Frame) standard() bool {
 }
 
 // In reports whether f lies in or below one of these folders of xidlab. Tests and their data do not count.
-// It goes by the file, since an inlined closure is named after the function that it is inlined in.
+// The file counts, since an inlined closure is named after the function that it is inlined in. So does
+// the function, since the frame may come from a program that was built in another folder.
 func (f Frame) In(dirs ...string) bool {
-	file, ok := strings.CutPrefix(f.File, folders().xidlab)
-	return ok && !strings.HasSuffix(file, "_test.go") && !strings.Contains(file, "/testdata/") &&
-		slices.ContainsFunc(dirs, func(dir string) bool { return strings.HasPrefix(file, dir+"/") })
+	return !strings.HasSuffix(f.File, "_test.go") && !strings.Contains(f.File, "/testdata/") && slices.ContainsFunc(dirs, func(dir string) bool {
+		return strings.HasPrefix(f.File, folders().xidlab+dir+"/") || strings.HasPrefix(f.Function, "xidlab/"+dir+".") || strings.HasPrefix(f.Function, "xidlab/"+dir+"/")
+	})
 }
 
 // driver reports whether f belongs to code that calls managers.

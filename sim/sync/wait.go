@@ -23,6 +23,7 @@ func poll[T any](p *T, what, method string, try func() (over, changed bool)) {
 			sched.Acquire(p)
 			return
 		}
+		sched.Blocks()
 	}
 }
 

@@ -114,7 +114,7 @@ EXAMPLES
 				if f.isolation {
 					return inv.conclude(isolationFiles(ctx, inv, f, files), "the isolation level holds in "+format.Plural(len(files), "file"), "executions that the files do not record")
 				}
-				return inv.conclude(checkFiles(ctx, inv, f, files), "the contract holds in "+format.Plural(len(files), "file"), "executions that the files do not record")
+				return inv.conclude(checkFiles(ctx, inv, f, files), "the contract holds in "+format.Plural(len(files), "file"), "why a call never returned, such as a deadlock or a panic", "executions that the files do not record")
 			}
 			if f.quick && !isSet(fs, "duration") {
 				f.duration = checkQuickDuration
@@ -201,6 +201,8 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	if broken == nil { // the table would push a failure off the screen
 		unwritten = join(unwritten, render.Check(inv.out, cfg, measured(subjects), reports, lacks))
 		fmt.Fprintln(inv.out)
+	} else {
+		fmt.Fprintf(inv.out, "%s %s repeats the check, although real threads may take another schedule\n", selfCommand(), format.Line(format.Command(inv.args)))
 	}
 	inv.labelModels(f.variant, f.mutant)
 	unwritten = join(unwritten, save.save(inv, err != nil, func(e *evidence.File) {

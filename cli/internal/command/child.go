@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -24,6 +25,9 @@ const crashSuffix = ".crash"
 // doneSuffix likewise names a file that the child writes when its command has returned.
 const doneSuffix = ".done"
 
+// logVariable tells a child that file descriptor 3 is its log. Descriptor 2 then leads to a crashFilter.
+const logVariable = "XBENCH_LOG_FILE"
+
 // raceExit is the exit code of a program in which the race detector has reported a race.
 const raceExit = 66
 
@@ -40,13 +44,21 @@ func (inv *invocation) runChild(ctx context.Context, exe string, designs []build
 	if out, ok := inv.out.(*output); ok {
 		cmd.Stdout = out.w // a file is inherited, so the child sees its write errors
 	}
+	filter := &crashFilter{to: inv.log}
+	if log, ok := inv.log.(*os.File); ok && inv.args[0] == "check" && runtime.GOOS != "windows" {
+		cmd.Stderr, cmd.ExtraFiles, cmd.Env = filter, []*os.File{log}, append(cmd.Env, logVariable+"=3")
+	}
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
 	err := cmd.Run()
 	crash, unstarted := os.ReadFile(exe + crashSuffix)
 	_, unfinished := os.Stat(exe + doneSuffix)
+	if len(crash) > 0 {
+		err := crashError(string(crash), designs)
+		filter.flush(exitCode(err) == exitFailed)
+		return err
+	}
+	filter.flush(false)
 	switch code := cmd.ProcessState.ExitCode(); {
-	case len(crash) > 0:
-		return crashError(string(crash), designs)
 	case code < 0 && ctx.Err() != nil:
 		return &codedError{exitInterrupted, errors.New("interrupted")}
 	case code < 0 && strings.Contains(err.Error(), syscall.SIGPIPE.String()):

@@ -10,8 +10,10 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
+	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
@@ -41,6 +43,11 @@ func Main(list []variants.Variant) int {
 
 // main is execute with the duties of a process: worker mode and signals.
 func (inv *invocation) main() int {
+	if isChild() && os.Getenv(logVariable) == "3" {
+		defer runtime.KeepAlive(os.Stderr) // or else its finalizer closes descriptor 2
+		os.Stderr = os.NewFile(3, "stderr")
+		inv.log = os.Stderr
+	}
 	if isChild() {
 		os.Stdout = os.Stderr // a manager's prints must not corrupt JSON on inv.out
 	}
@@ -50,7 +57,8 @@ func (inv *invocation) main() int {
 		interrupts = append(interrupts, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
-	context.AfterFunc(ctx, stop) // a second ^C ends the program at once
+	// A second ^C ends the program at once. But go tool forwards the first, which then arrives twice.
+	context.AfterFunc(ctx, func() { time.AfterFunc(200*time.Millisecond, stop) })
 	if isChild() {
 		code, err := asChild(func() int { return inv.execute(ctx) })
 		if err != nil {

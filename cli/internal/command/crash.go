@@ -28,8 +28,8 @@ func crashError(crash string, designs []build.Design) error {
 			}
 		}
 	}
-	if crashed := stack.Parse(crash); len(crashed) > 0 && !strings.Contains(crash, "xidlab/variants/") {
-		if at, own := crashed[0].Innermost(); !own && strings.HasPrefix(at.Function, "xidlab/") && !strings.HasPrefix(at.Function, "xidlab/core.") && len(crashed[0].Own()) == 0 {
+	if crashed := stack.Parse(crash); len(crashed) > 0 && len(crashed[0].Own()) == 0 {
+		if at, _ := crashed[0].Innermost(); at.In("cli", "harness", "core/coretest") {
 			return environmentError(fmt.Errorf("xbench itself crashed in %v (trace above): this is a bug in xidlab, not in the manager", at))
 		}
 	}
@@ -40,7 +40,7 @@ func crashError(crash string, designs []build.Design) error {
 type managerCrash struct{ variant, position string }
 
 func (c *managerCrash) Error() string {
-	return fmt.Sprintf("%s crashed at %s (trace above); xbench explore looks for data races", c.variant, c.position)
+	return fmt.Sprintf("%s crashed at %s (trace above); xbench explore looks for a schedule that leads there", c.variant, c.position)
 }
 
 // saveCrash stores the crash as a failed check, so that no report recommends the variant.

@@ -25,6 +25,9 @@ type findings struct {
 // conclude sets the verdict, and returns the error of the run. ended says why the run stopped early, or is nil.
 func (f *findings) conclude(inv *invocation, ended error) error {
 	cause, gaps := f.fault(), f.gaps // of the verdict
+	if ended != nil {
+		gaps = []string{"the remaining searches"}
+	}
 	err := cmp.Or(ended, cause)
 	if f.failed == nil {
 		cause = err

@@ -95,6 +95,9 @@ func parentVerdict(child error, refused []build.Refusal) string {
 	case reported || child == nil:
 		child = errors.New("the model checker cannot run every variant")
 	}
+	if _, crashed := errors.AsType[*managerCrash](child); crashed {
+		omitted = append(omitted, "everything after the crash")
+	}
 	return verdictLine(child, "", omitted...)
 }
 

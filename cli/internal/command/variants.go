@@ -15,6 +15,7 @@ import (
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/sched"
+	"xidlab/internal/stack"
 	"xidlab/variants"
 )
 
@@ -86,7 +87,11 @@ func tryNew(v variants.Variant) (err error) {
 		switch p := recover(); p.(type) {
 		case nil, sched.Undecided: // the searches report it
 		default:
-			err = fmt.Errorf("variant %q: New fails with %q; it must return a manager without any setup", v.Name, fmt.Sprint(p))
+			where := ""
+			if own := stack.Current().Own(); len(own) > 0 {
+				where = fmt.Sprint(" in ", own[0])
+			}
+			err = fmt.Errorf("variant %q: New fails with %q%s; it must return a manager without any setup", v.Name, fmt.Sprint(p), where)
 		}
 	}()
 	first, second := v.New(), v.New()

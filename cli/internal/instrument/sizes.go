@@ -8,6 +8,7 @@ import (
 	"go/types"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"golang.org/x/tools/go/ast/astutil"
 )
@@ -37,6 +38,10 @@ func (r *rewriter) holder(e ast.Expr) string {
 	switch parent := path[1].(type) {
 	case *ast.KeyValueExpr:
 		targets, values = []ast.Expr{parent.Key}, []ast.Expr{parent.Value}
+	case *ast.CompositeLit:
+		if fields, ok := r.info.TypeOf(parent).Underlying().(*types.Struct); ok {
+			return fields.Field(slices.Index(parent.Elts, e)).Name()
+		}
 	case *ast.AssignStmt:
 		targets, values = parent.Lhs, parent.Rhs
 	case *ast.ValueSpec:

@@ -19,13 +19,14 @@ const mostSizes = 4
 // Gaps says what the jobs have not covered. e is their [Evidence].
 func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) {
 	var late, unstarted int
+	hung := map[string]bool{}
 	sizes, leftOut, failed := map[string]map[string]bool{}, map[string]string{}, map[string]bool{}
 	for i, o := range outcomes {
 		if o == nil {
 			continue
 		}
 		s := jobs[i].subject()
-		if sizes[s] == nil {
+		if hung[s] = hung[s] || o.NoVerdict == hangs; sizes[s] == nil {
 			sizes[s] = map[string]bool{}
 		}
 		for size, full := range o.Sizes {
@@ -35,7 +36,7 @@ func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) 
 	}
 	for i, o := range outcomes {
 		switch {
-		case failed[jobs[i].subject()]: // its searches were shortened
+		case failed[jobs[i].subject()], hung[jobs[i].subject()]: // more time would not help
 		case o == nil:
 			unstarted++
 		case o.Late:

@@ -87,7 +87,8 @@ func (j *Job) subject() string { return cmp.Or(j.Variant, j.Mutant) }
 
 // isUsers reports whether the job is about a variant that is not built in.
 func (j *Job) isUsers() bool {
-	return j.Variant != "" && !slices.ContainsFunc(slices.Concat(variants.All, variants.SessionsOnly), func(v variants.Variant) bool { return v.Name == j.Variant })
+	named := func(v variants.Variant) bool { return v.Name == j.Variant }
+	return j.Variant != "" && !slices.ContainsFunc(variants.All, named) && !slices.ContainsFunc(variants.SessionsOnly, named)
 }
 
 // String names the job in progress lines and errors.

@@ -6,7 +6,6 @@ import (
 	"context"
 	"log"
 	"os"
-	"runtime/debug"
 	"strings"
 	"testing"
 	"time"
@@ -19,7 +18,6 @@ import (
 
 func TestMain(m *testing.M) {
 	if IsWorker() {
-		debug.SetMaxStack(1 << 20)
 		w := Worker{Variants: append(variants.All,
 			variants.Variant{Name: "hanging", New: func() core.Manager { select {} }},
 			variants.Variant{Name: "recursing", New: recurse},

@@ -11,14 +11,14 @@ import (
 	"xidlab/harness/evidence"
 )
 
-// Print writes the table of e without the programs that no subject can run, and then one
+// Print writes the table of e without the programs that no subject has run, and then one
 // line for each subject that skips programs.
 func Print(w io.Writer, e *evidence.Explore) error {
 	var subjects []string
 	runs, skipped, lacks := map[string]bool{}, map[string]int{}, map[string][]string{}
 	for _, s := range e.Searches {
 		if s.State != evidence.Lacks {
-			runs[s.Program] = true
+			runs[s.Program] = runs[s.Program] || s.State != evidence.NotSearched
 			continue
 		}
 		if skipped[s.Subject]++; skipped[s.Subject] == 1 {

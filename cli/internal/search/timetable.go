@@ -24,10 +24,11 @@ const (
 )
 
 // A timetable shares the budget of a Pool among its jobs, which start in their order.
+// Those of a user's variants go first, so that a short budget does not leave them out.
 type timetable struct {
 	Pool
 	jobs    []Job
-	next    int
+	queue   []int     // the jobs that have not started
 	weights []float64 // of each job
 	waiting float64   // the sum for the jobs that have not started
 	unit    float64   // the time for each weight that the whole budget has
@@ -37,7 +38,7 @@ type timetable struct {
 
 func newTimetable(p Pool, jobs []Job) *timetable {
 	t := &timetable{Pool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
-	var families []int
+	var families, builtIn []int
 	for i := range jobs {
 		switch {
 		case jobs[i].isFamily():
@@ -47,8 +48,13 @@ func newTimetable(p Pool, jobs []Job) *timetable {
 		default:
 			t.weights[i] = 1
 		}
-		t.waiting += t.weights[i]
+		if t.waiting += t.weights[i]; jobs[i].isUsers() {
+			t.queue = append(t.queue, i)
+		} else {
+			builtIn = append(builtIn, i)
+		}
 	}
+	t.queue = append(t.queue, builtIn...)
 	weight := max(t.waiting/(familyShare-1)/float64(len(families)), generous)
 	for _, i := range families {
 		t.weights[i], t.waiting = weight, t.waiting+weight
@@ -59,8 +65,10 @@ func newTimetable(p Pool, jobs []Job) *timetable {
 
 // take gives the next job its limits, when so much of the budget is left. It returns its index, or -1 if no more may start.
 func (t *timetable) take(left time.Duration) int {
-	for ; t.next < len(t.jobs) && (left > 0 || t.Least > 0); t.next++ {
-		j, weight := &t.jobs[t.next], t.weights[t.next]
+	for len(t.queue) > 0 && (left > 0 || t.Least > 0) {
+		i := t.queue[0]
+		j, weight := &t.jobs[i], t.weights[i]
+		t.queue = t.queue[1:]
 		share := float64(left) * float64(t.Processes) * weight / t.waiting
 		t.waiting -= weight
 		failed := t.failed[j.subject()] && !j.Any
@@ -77,8 +85,7 @@ func (t *timetable) take(left time.Duration) int {
 			j.Limit, spare = min(j.Limit, afterFailure), append(spare, afterFailure)
 		}
 		j.Spare = max(slices.Min(spare), 0)
-		t.next++
-		return t.next - 1
+		return i
 	}
 	return -1
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"runtime/debug"
 	"time"
 
 	"xidlab/core"
@@ -28,6 +29,9 @@ type Worker struct {
 // isWorker says that this process is to do jobs.
 const isWorker = "XBENCH_WORKER"
 
+// maxStack ends an endless recursion sooner than the default of a gigabyte.
+const maxStack = 16 << 20
+
 // IsWorker reports whether a [Pool] has started this process.
 func IsWorker() bool { return os.Getenv(isWorker) != "" }
 
@@ -42,6 +46,7 @@ func (w *Worker) Serve(in io.Reader, out io.Writer) error {
 	}
 	os.Stdout, os.Stderr = discard, discard
 	log.SetOutput(discard)
+	debug.SetMaxStack(maxStack)
 	failed := make(chan error)
 	go func() {
 		for in := json.NewDecoder(in); ; {
