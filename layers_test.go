@@ -81,7 +81,8 @@ sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/gotool            :
 internal/textfile          :
-internal/logwrap           :
+internal/spill             :
+internal/logwrap           : internal/spill
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
 variants/epoch/internal/sizes      :
@@ -111,7 +112,7 @@ harness/gate/internal/profdiff : harness/gate/internal/benchsource
 harness/gate/internal/repotest : harness/gate/internal/host internal/testfile
 harness/gate/internal/*        :
 harness/gate               : harness/* internal/format
-harness/trace/pglog        : harness/trace internal/format internal/logwrap internal/textfile
+harness/trace/pglog        : harness/trace internal/format internal/logwrap internal/spill internal/textfile
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
@@ -123,7 +124,7 @@ cli/internal/render        : core/coretest harness harness/* internal/format int
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/progen internal/sched internal/stack internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/textfile internal/cpuload internal/endure internal/lifecycle internal/oltp internal/scorecard internal/stack
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/spill internal/textfile internal/cpuload internal/endure internal/lifecycle internal/oltp internal/scorecard internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 `
