@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"math/bits"
 	"os"
 	"time"
 
@@ -68,7 +69,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Encode returns t as the contents of a trace file. t must be valid.
 func (t *Trace) Encode() []byte {
-	b := append(make([]byte, 0, headerSize+64+8*len(t.Ops)), magic...)
+	b := append(make([]byte, 0, t.encodedSize()), magic...)
 	b = append(b, version)
 	b = binary.LittleEndian.AppendUint64(b, 0) // the length, below
 	b = wire.AppendText(b, t.Source)
@@ -97,6 +98,27 @@ func (t *Trace) Encode() []byte {
 	}
 	binary.LittleEndian.PutUint64(b[headerSize-8:], uint64(len(b)-headerSize))
 	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
+}
+
+// encodedSize is at least the size of the file. With it, the buffer for a large trace is allocated once.
+func (t *Trace) encodedSize() int {
+	number := func(n uint64) int { return (bits.Len64(n|1) + 6) / 7 }
+	text := func(s string) int { return number(uint64(len(s))) + len(s) }
+	size := headerSize + text(t.Source) + 4*binary.MaxVarintLen64 + footerSize
+	for _, s := range t.Sessions {
+		size += text(s)
+	}
+	for _, o := range t.Objects {
+		size += text(o.Table) + text(o.Key)
+	}
+	now := time.Duration(0)
+	for _, op := range t.Ops {
+		size += 1 + number(uint64(op.At-now)) + number(uint64(op.Session))
+		if now = op.At; op.Kind.hasObject() || op.Kind.hasLevel() {
+			size += number(uint64(op.Object) | uint64(op.Level))
+		}
+	}
+	return size
 }
 
 // Decode parses the contents of a trace file and returns a valid trace. Every error is a [FormatError]

@@ -20,32 +20,29 @@ func fromOperator(line string) bool {
 	return strings.HasPrefix(line, "{") && (strings.Contains(line, `"logging_pod":`) || strings.Contains(line, `"log_time":`) && strings.Contains(line, `"record":`))
 }
 
-// convertOperatorRecords turns the records of CloudNativePG into lines of a jsonlog. They
+// convertOperatorRecord turns a record of CloudNativePG into a line of a jsonlog. It
 // may have been inside another wrapper.
-func (l *Log) convertOperatorRecords() error {
-	for i := range l.events {
-		e := &l.events[i]
-		if !fromOperator(e.text) {
-			continue
-		}
-		var line struct {
-			Pod    string `json:"logging_pod"`
-			Record map[string]json.RawMessage
-		}
-		if err := json.Unmarshal([]byte(e.text), &line); err != nil {
-			return located(e.Line, err)
-		}
-		if line.Record["log_time"] == nil {
-			continue
-		}
-		var fields []string
-		for _, key := range jsonlogKeys {
-			if value := string(line.Record[key.column]); value != "" && value != `""` {
-				fields = append(fields, `"`+key.name+`":`+value)
-			}
-		}
-		e.text, e.Source = "{"+strings.Join(fields, ",")+"}", cmp.Or(line.Pod, e.Source)
-		e.Time = parseTime(strings.Trim(string(line.Record["log_time"]), `"`))
+func (e *Event) convertOperatorRecord() error {
+	if !fromOperator(e.text) {
+		return nil
 	}
+	var line struct {
+		Pod    string `json:"logging_pod"`
+		Record map[string]json.RawMessage
+	}
+	if err := json.Unmarshal([]byte(e.text), &line); err != nil {
+		return located(e.Line, err)
+	}
+	if line.Record["log_time"] == nil {
+		return nil
+	}
+	var fields []string
+	for _, key := range jsonlogKeys {
+		if value := string(line.Record[key.column]); value != "" && value != `""` {
+			fields = append(fields, `"`+key.name+`":`+value)
+		}
+	}
+	e.text, e.Source = "{"+strings.Join(fields, ",")+"}", cmp.Or(line.Pod, e.Source)
+	e.Time = parseTime(strings.Trim(string(line.Record["log_time"]), `"`))
 	return nil
 }

@@ -18,18 +18,18 @@ var (
 
 	jsonList   = regexp.MustCompile(`^\s*(\[\s*\{|\{[^{}]*"(` + strings.Join(lists, "|") + `)"\s*:\s*\[)`)
 	jsonObject = regexp.MustCompile(`^\s*\{`)
-	exportKey  = regexp.MustCompile(`"(textPayload|insertId|@message|ingestionTime|logStreamName|log)"\s*:`)
-	csvHeader  = regexp.MustCompile(`^([\w@."]+,)*"?(@?message|textPayload)"?(,[\w@."]+)*\r?\n`)
+	exportKey  = regexp.MustCompile(`"(textPayload|jsonPayload|insertId|@message|ingestionTime|logStreamName|log)"\s*:`)
+	csvHeader  = regexp.MustCompile(`^([\w@."]+,)*"?(@?message|textPayload|jsonPayload\.(message|MESSAGE|log|msg))"?(,[\w@."]+)*\r?\n`)
 )
 
 func detectExport(head []byte) *Wrapper {
 	switch {
 	case jsonList.Match(head):
-		return &Wrapper{read: readJSONLists, byTime: true}
+		return &Wrapper{read: readJSONLists, IsExport: true}
 	case jsonObject.Match(head) && exportKey.Match(head):
-		return &Wrapper{read: readJSONObjects, byTime: true}
+		return &Wrapper{read: readJSONObjects, IsExport: true}
 	case csvHeader.Match(head):
-		return &Wrapper{read: readCSV, byTime: true}
+		return &Wrapper{read: readCSV, IsExport: true}
 	}
 	return nil
 }
@@ -38,6 +38,7 @@ func detectExport(head []byte) *Wrapper {
 // of Docker's json-file driver.
 type exportRecord struct {
 	TextPayload string
+	JSONPayload json.RawMessage
 	Resource    struct {
 		Labels struct {
 			Database string `json:"database_id"`
@@ -56,24 +57,39 @@ type exportRecord struct {
 	InsertID, EventID string // services deliver a record at least once
 }
 
-func (l *Log) addExported(line int, text, time, source string) {
-	if text == "" {
-		l.Skipped.add(1, line)
-		return
+// payloadText returns the server's text in a jsonPayload. An agent either puts a line into one field,
+// or parses a line that is JSON itself.
+func payloadText(payload json.RawMessage) string {
+	var p struct {
+		Message, Log, Msg string
+		Severity          string `json:"error_severity"`
+		Pod               string `json:"logging_pod"`
+		Record            json.RawMessage
 	}
-	l.events = append(l.events, Event{Line: line, Time: parseTime(time), Source: instanceOf(source), text: strings.TrimRight(text, "\r\n")})
+	if len(payload) == 0 {
+		return ""
+	}
+	_ = json.Unmarshal(payload, &p) // other programs use these names for other types, which stay empty
+	if p.Severity == "" && p.Pod == "" && p.Record == nil {
+		return cmp.Or(p.Message, p.Log, p.Msg)
+	}
+	var line bytes.Buffer
+	_ = json.Compact(&line, payload) // it was decoded, so it is valid
+	return line.String()
+}
+
+func (c *collector) addExported(line int, text, time, source string) error {
+	return c.add(Event{Line: line, Time: parseTime(time), Source: instanceOf(source), text: strings.TrimRight(text, "\r\n"), blank: text == ""})
 }
 
 // A jsonReader decodes records, and knows their lines.
 type jsonReader struct {
 	*json.Decoder
-	log     *Log
-	in      Input
+	in      *collector
 	read    bytes.Buffer // what the Decoder has read from offset on
 	offset  int64
 	line    int
 	partial strings.Builder
-	seen    map[string]bool
 }
 
 // cutByDocker reports whether a line goes on in the next record. Docker cuts lines at 16 KiB,
@@ -83,8 +99,8 @@ func cutByDocker(text string) bool {
 	return len(text) >= size && len(text) <= size+replaced && !strings.HasSuffix(text, "\n")
 }
 
-func newJSONReader(l *Log, in Input) *jsonReader {
-	r := &jsonReader{log: l, in: in, line: 1, seen: map[string]bool{}}
+func newJSONReader(in *collector) *jsonReader {
+	r := &jsonReader{in: in, line: 1}
 	r.Decoder = json.NewDecoder(io.TeeReader(in, &r.read))
 	return r
 }
@@ -107,20 +123,17 @@ func (r *jsonReader) record() error {
 	if err := r.Decode(&e); err != nil {
 		return located(line, err)
 	}
-	if id := e.InsertID + e.EventID; id != "" {
-		if id += string(e.Timestamp) + e.TextPayload; r.seen[id] {
-			return nil
-		}
-		r.seen[id] = true
-	}
 	if r.partial.WriteString(e.Log); cutByDocker(e.Log) && r.More() {
 		return nil
 	}
-	r.log.addExported(line, cmp.Or(e.TextPayload, e.Message, e.InsightsMessage, r.partial.String()),
+	defer r.partial.Reset()
+	payload := cmp.Or(e.TextPayload, payloadText(e.JSONPayload))
+	if id := e.InsertID + e.EventID; id != "" {
+		r.in.identify(id + string(e.Timestamp) + payload)
+	}
+	return r.in.addExported(line, cmp.Or(e.TextPayload, e.Message, e.InsightsMessage, r.partial.String(), payload),
 		cmp.Or(strings.Trim(string(e.Timestamp), `"`), e.InsightsTime, e.Time),
 		cmp.Or(e.Resource.Labels.Database, e.Resource.Labels.Pod, e.LogStreamName, e.InsightsStream))
-	r.partial.Reset()
-	return nil
 }
 
 // located adds the line to an error of JSON or CSV syntax.
@@ -136,8 +149,8 @@ func located(line int, err error) error {
 	return err
 }
 
-func readJSONObjects(l *Log, in Input) error {
-	for r := newJSONReader(l, in); ; {
+func readJSONObjects(in *collector) error {
+	for r := newJSONReader(in); ; {
 		if err := r.record(); err == io.EOF {
 			return nil
 		} else if err != nil {
@@ -147,8 +160,8 @@ func readJSONObjects(l *Log, in Input) error {
 }
 
 // readJSONLists reads arrays of records, at the top level or under one of the keys in lists.
-func readJSONLists(l *Log, in Input) error {
-	r, depth, key := newJSONReader(l, in), 0, ""
+func readJSONLists(in *collector) error {
+	r, depth, key := newJSONReader(in), 0, ""
 	for {
 		token, err := r.Token()
 		switch token {
@@ -174,7 +187,7 @@ func readJSONLists(l *Log, in Input) error {
 }
 
 // readCSV reads a download from the console of CloudWatch or Cloud Logging.
-func readCSV(l *Log, in Input) error {
+func readCSV(in *collector) error {
 	r := csv.NewReader(in)
 	header, err := r.Read()
 	for line := 1; err == nil; {
@@ -184,13 +197,16 @@ func readCSV(l *Log, in Input) error {
 			break
 		}
 		field := func(names ...string) string {
-			if i := slices.IndexFunc(header, func(h string) bool { return slices.Contains(names, h) }); i >= 0 {
-				return fields[i]
+			for i, name := range header {
+				if fields[i] != "" && slices.Contains(names, name) {
+					return fields[i]
+				}
 			}
 			return ""
 		}
 		line, _ = r.FieldPos(0)
-		l.addExported(line, field("message", "@message", "textPayload"), field("timestamp", "@timestamp"),
+		text := field("message", "@message", "textPayload", "jsonPayload.message", "jsonPayload.MESSAGE", "jsonPayload.log", "jsonPayload.msg")
+		err = in.addExported(line, text, field("timestamp", "@timestamp"),
 			field("logStreamName", "@logStream", "resource.labels.database_id"))
 	}
 	if err == io.EOF {

@@ -2,6 +2,7 @@ package logwrap
 
 import (
 	"bufio"
+	"cmp"
 	"io"
 	"regexp"
 	"strings"
@@ -26,60 +27,67 @@ var (
 
 func detectLine(line []byte) *Wrapper {
 	switch {
-	case syslogHeader.Match(line):
+	case syslogHeader.Match(line), withoutPid(string(line)) != nil:
 		return &Wrapper{read: readSyslog}
 	case composeHeader.Match(line):
 		return &Wrapper{read: behind(composeHeader)}
 	case kubectlHeader.Match(line):
 		return &Wrapper{read: behind(kubectlHeader)}
 	case streamLine.Match(line):
-		return &Wrapper{read: behind(streamHeader), byTime: true}
+		return &Wrapper{read: behind(streamHeader), IsExport: true}
 	case timeHeader.Match(line):
-		return &Wrapper{read: behind(timeHeader), byTime: true}
+		return &Wrapper{read: behind(timeHeader), IsExport: true}
 	case fromOperator(string(line)):
-		return &Wrapper{read: behind(noHeader), byTime: true}
+		return &Wrapper{read: behind(noHeader), IsExport: true}
 	}
 	return nil
 }
 
 // behind reads the text behind a header. Lines without one belong to the event before them.
-func behind(header *regexp.Regexp) func(*Log, Input) error {
-	return func(l *Log, in Input) error {
-		var lines []string // of the last event
-		finish := func() {
-			if len(lines) > 0 {
-				l.events[len(l.events)-1].text, lines = strings.Join(lines, "\n"), lines[:0]
+func behind(header *regexp.Regexp) func(*collector) error {
+	return func(c *collector) error {
+		var last Event
+		var text []byte // of last
+		finish := func() error {
+			if last.Line == 0 {
+				return nil
 			}
+			last.text = string(text)
+			return c.add(last)
 		}
-		defer finish()
-		return l.eachLine(in, func(number int, line string) {
+		err := c.eachLine(func(number int, line string) (err error) {
 			switch m := header.FindStringSubmatch(line); {
 			case m != nil:
-				finish()
-				l.events = append(l.events, Event{Line: number, Time: parseTime(m[2]), Source: m[1] + instanceOf(m[3])})
-				lines = append(lines, line[len(m[0]):])
-			case len(lines) > 0:
-				lines = append(lines, line)
+				err = finish()
+				last, text = Event{Line: number, Time: parseTime(m[2]), Source: m[1] + instanceOf(m[3])}, append(text[:0], line[len(m[0]):]...)
+			case last.Line == 0:
+				c.log.Skipped.add(1, number)
+			case int64(len(text)+len(line)) > c.MaxEvent:
+				return &LongEventError{last.Line}
 			default:
-				l.Skipped.add(1, number)
+				text = append(append(text, '\n'), line...)
 			}
+			return err
 		})
+		return cmp.Or(err, finish())
 	}
 }
 
 // eachLine calls use for the lines that are not empty, without their ends.
-func (l *Log) eachLine(in Input, use func(number int, line string)) error {
-	buffered := bufio.NewReader(in)
+func (c *collector) eachLine(use func(number int, line string) error) error {
+	buffered := bufio.NewReader(c.Reader)
 	for number := 1; ; number++ {
-		in.BeginRecord(number)
+		c.BeginRecord(number)
 		line, err := buffered.ReadString('\n')
 		if err != nil && err != io.EOF {
 			return err
 		}
 		if line = strings.TrimRight(line, "\r\n"); line != "" {
-			use(number, line)
+			if err := use(number, line); err != nil {
+				return err
+			}
 			if err == io.EOF {
-				l.Unended.add(1, number)
+				c.log.Unended.add(1, number)
 			}
 		}
 		if err == io.EOF {

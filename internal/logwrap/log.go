@@ -2,10 +2,10 @@ package logwrap
 
 import (
 	"io"
-	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"xidlab/internal/spill"
 )
 
 // A Log is the text of the servers in a wrapped file, one server after the other.
@@ -17,9 +17,22 @@ type Log struct {
 	HasTimes, HasPids bool // of every event
 	WholeSeconds      bool // no time has a fraction
 
-	events []Event
-	ends   []int  // the last line of each event that Read has begun
-	unread string // of the latest of them
+	Size int64 // of the text, in bytes
+
+	// Guessed counts the events whose order follows from a direction that the file does not clearly
+	// show. It is complete when all text has been read.
+	Guessed Count
+
+	events *spill.Sorter[Event]
+	unsure func(source string) bool // whether the direction of a source is a guess
+	begun  []origin                 // the events that Read has begun, and that are not forgotten
+	unread string                   // of the latest of them
+}
+
+// An origin is an event without its text.
+type origin struct {
+	Event
+	end int // its last line in the text
 }
 
 // A Count is a number of lines or records, and the line of the first.
@@ -33,89 +46,46 @@ func (c *Count) add(n, line int) {
 }
 
 // Empty reports whether the log has no text.
-func (l *Log) Empty() bool { return len(l.events) == 0 }
+func (l *Log) Empty() bool { return l.Size == 0 }
 
 // Read returns the unwrapped text.
 func (l *Log) Read(p []byte) (int, error) {
-	if i := len(l.ends); l.unread == "" {
-		if i == len(l.events) {
+	if l.unread == "" {
+		e, ok := l.events.Next()
+		if !ok {
 			return 0, io.EOF
 		}
-		l.unread, l.events[i].text = l.events[i].text+"\n", ""
-		if l.ends = append(l.ends, strings.Count(l.unread, "\n")); i > 0 {
-			l.ends[i] += l.ends[i-1]
+		l.unread, e.text = e.text+"\n", ""
+		end := strings.Count(l.unread, "\n")
+		if len(l.begun) > 0 {
+			before := l.begun[len(l.begun)-1]
+			if end += before.end; e.Source == before.Source && e.Time.Equal(before.Time) && l.unsure(e.Source) {
+				l.Guessed.add(1, e.Line)
+			}
 		}
+		l.begun = append(l.begun, origin{e, end})
 	}
 	n := copy(p, l.unread)
 	l.unread = l.unread[n:]
 	return n, nil
 }
 
-// Origin returns the event of a line that Read has returned, or returns next.
+// Origin returns the event of a line that Read has returned, or of the latest such line.
 func (l *Log) Origin(line int) Event {
-	if l.Empty() {
+	if len(l.begun) == 0 {
 		return Event{Line: 1}
 	}
-	i, _ := slices.BinarySearch(l.ends, line)
-	return l.events[min(i, len(l.events)-1)]
+	return l.begun[l.find(line)].Event
 }
 
-var statement = regexp.MustCompile(`(LOG: +(\w{5}: )?|,LOG,00000,"|"message": ?")(statement: |duration: |execute )`)
-
-func (e Event) start() string     { return e.text[:min(len(e.text), 2<<10)] }
-func (e Event) isStatement() bool { return e.isMessage() && statement.MatchString(e.start()) }
-func (e Event) isMessage() bool   { return serverMessage.MatchString(e.start()) }
-func (e Event) isJSON() bool {
-	return strings.HasPrefix(e.text, "{") && strings.Contains(e.text, `"error_severity"`)
-}
-
-// keepServers keeps the sources that log statements. If there are none, it keeps those with
-// other messages, or else all, so that the reader of the text can name the cause.
-func (l *Log) keepServers(byTime bool) {
-	sources := map[string][]Event{}
-	for _, e := range l.events {
-		sources[e.Source] = append(sources[e.Source], e)
-	}
-	names := slices.Sorted(maps.Keys(sources))
-	evidence := func(Event) bool { return true }
-	for _, stronger := range []func(Event) bool{Event.isMessage, Event.isStatement} {
-		if slices.ContainsFunc(l.events, stronger) {
-			evidence = stronger
-		}
-	}
-	l.events, l.HasTimes, l.HasPids, l.WholeSeconds = l.events[:0], true, true, true
-	for _, name := range names {
-		events := sources[name]
-		i := slices.IndexFunc(events, evidence)
-		if i < 0 {
-			l.Skipped.add(len(events), events[0].Line)
-			continue
-		}
-		start, logsJSON := len(l.events), events[i].isJSON()
-		for _, e := range events {
-			if logsJSON && !e.isJSON() { // a server starts with lines on stderr
-				l.Skipped.add(1, e.Line)
-				continue
-			}
-			l.events = append(l.events, e)
-			l.HasTimes, l.HasPids = l.HasTimes && !e.Time.IsZero(), l.HasPids && e.Pid != ""
-			l.WholeSeconds = l.WholeSeconds && e.Time.Nanosecond() == 0
-		}
-		if byTime && l.HasTimes {
-			oldestFirst(l.events[start:])
-		}
+// Forget says that Origin will not be asked for the lines before line.
+func (l *Log) Forget(line int) {
+	if len(l.begun) > 0 {
+		l.begun = l.begun[l.find(line):]
 	}
 }
 
-// oldestFirst sorts events. In an export with the newest first, those with equal times are
-// reversed too. Other unsorted exports consist of batches that are each in order.
-func oldestFirst(events []Event) {
-	rising := 0
-	for i := 1; i < len(events); i++ {
-		rising += events[i].Time.Compare(events[i-1].Time)
-	}
-	if rising < 0 {
-		slices.Reverse(events)
-	}
-	slices.SortStableFunc(events, func(a, b Event) int { return a.Time.Compare(b.Time) })
+func (l *Log) find(line int) int {
+	i, _ := slices.BinarySearchFunc(l.begun, line, func(o origin, line int) int { return o.end - line })
+	return min(i, len(l.begun)-1)
 }

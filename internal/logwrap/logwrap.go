@@ -2,8 +2,9 @@
 // headers, container names, timestamps, and the JSON or CSV of log services. The result is
 // the text that the server would have written to a file.
 //
-// A wrapped log is read whole, because exports come in any order, and because only the
-// whole log shows which of its sources are servers.
+// A wrapped log is read to its end before any text is returned, because exports come in any order,
+// and because only the whole log shows which of its sources are servers. Meanwhile its events
+// wait in a [spill.Store].
 package logwrap
 
 import (
@@ -13,6 +14,8 @@ import (
 	"regexp"
 	"strconv"
 	"time"
+
+	"xidlab/internal/spill"
 )
 
 // An Event is some text of one source, with what its wrapper says about it. Fields that the
@@ -23,13 +26,28 @@ type Event struct {
 	Pid    string
 	Source string // a container, a log stream, or a host's program
 
-	text string // one line or more, without the last newline
+	text  string // one line or more, without the last newline
+	blank bool   // a record of an export that has no text
+}
+
+func eventFields(c *spill.Coder, e *Event) {
+	seconds, nanoseconds := e.Time.Unix(), e.Time.Nanosecond()
+	spill.Number(c, &e.Line)
+	spill.Number(c, &seconds)
+	spill.Number(c, &nanoseconds)
+	c.Text(&e.Pid)
+	c.Text(&e.Source)
+	c.Text(&e.text)
+	c.Flags(&e.blank)
+	e.Time = time.Unix(seconds, int64(nanoseconds))
 }
 
 // A Wrapper is the format of one kind of host.
 type Wrapper struct {
-	read   func(*Log, Input) error
-	byTime bool // the events are to be sorted
+	// IsExport says that the events may come in any order, and are sorted by time.
+	IsExport bool
+
+	read func(*collector) error
 }
 
 // Input is a wrapped file.
@@ -39,7 +57,25 @@ type Input struct {
 	BeginRecord func(line int)
 	// Now gives a year to syslog times that have none.
 	Now time.Time
+	// Store holds the events until the Log has been read.
+	Store *spill.Store
+	// MaxEvent limits the bytes of an event that consists of several lines.
+	MaxEvent int64
+	// Direction is that of an export, if the user knows it.
+	Direction Direction
+	// Place reads what the server's own text says about the order of an event.
+	Place func(text string) (Place, bool)
+	// Sorting is called for each of the steps that follow the end of the Reader.
+	Sorting func(steps int64)
 }
+
+// A LongEventError is an event above [Input].MaxEvent.
+type LongEventError struct{ Line int }
+
+func (e *LongEventError) Error() string { return fmt.Sprintf("line %d: the event is too long", e.Line) }
+
+// SourcePosition matches the place in the server's source code that AlloyDB puts before a message.
+const SourcePosition = `\[[\w./-]+\.(?:c|cc|cpp|h|y|l):\d+\] +`
 
 // A SyntaxError is a record that is not in the format of its wrapper.
 type SyntaxError struct {
@@ -70,17 +106,19 @@ func Detect(head []byte) *Wrapper {
 	return first
 }
 
-// Remove reads all of in. It returns a [SyntaxError] or the error of the Reader.
+// Remove reads all of in. It returns a [SyntaxError], a [LongEventError], or the error of the
+// Reader or the Store.
 func (w *Wrapper) Remove(in Input) (*Log, error) {
-	l := &Log{}
-	if err := w.read(l, in); err != nil {
+	c := newCollector(in)
+	if err := w.read(c); err != nil {
 		return nil, err
 	}
-	if err := l.convertOperatorRecords(); err != nil {
+	events, s, err := c.survey(w.IsExport)
+	if err != nil {
 		return nil, err
 	}
-	l.keepServers(w.byTime)
-	return l, nil
+	c.keepServers(events, s, w.IsExport)
+	return c.log, in.Store.Err()
 }
 
 var timeLayouts = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04:05", time.DateTime, time.DateTime + " UTC"}

@@ -3,19 +3,27 @@ package logwrap
 import (
 	"cmp"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"xidlab/internal/spill"
+)
+
+const (
+	syslogStart    = `^(?:(?:\d+ )?<\d+>(?:1 )?)?(` + isoTime + `|[A-Z][a-z]{2} [ \d]?\d \d\d:\d\d:\d\d(?:\.\d+)?) (?:([^\s\[]+) )?`
+	structuredData = `(?: -| (?:\[[\w@]+ \w+="[^\]]*\])+)?`
 )
 
 var (
 	// syslogHeader has the groups time, host, program and pid, the last two twice. It matches
 	// RFC 5424, and the traditional form of rsyslog, journalctl and Heroku.
-	syslogHeader = regexp.MustCompile(`^(?:(?:\d+ )?<\d+>(?:1 )?)?(` + isoTime + `|[A-Z][a-z]{2} [ \d]?\d \d\d:\d\d:\d\d(?:\.\d+)?) (?:([^\s\[]+) )?` +
-		`(?:([A-Za-z_][\w.@/-]*|[0-9a-f]{12})\[([\w.-]+)\]:?|([\w.@/-]+) ((?:\w+\.)?\d+) -(?: -| (?:\[[\w@]+ \w+="[^\]]*\])+)?)(?: |$)`)
+	syslogHeader = regexp.MustCompile(syslogStart +
+		`(?:([A-Za-z_][\w.@/-]*|[0-9a-f]{12})\[([\w.-]+)\]:?|([\w.@/-]+) ((?:\w+\.)?\d+) -` + structuredData + `)(?: |$)`)
+	// bareHeader has the same groups, for a line without a process id.
+	bareHeader = regexp.MustCompile(syslogStart + `(?:([A-Za-z_][\w.@/-]*)():|([\w.@/-]+) ()- -` + structuredData + `)(?: |$)`)
 	// chunkHeader has the groups Heroku database, sequence number and chunk number. With one
 	// number alone, the server has omitted the other.
 	chunkHeader = regexp.MustCompile(`^ ?(?:\[([A-Z]\w*)\] )?\[(\d{1,18})(?:-(\d{1,9}))?\](?: |$)`)
@@ -27,47 +35,90 @@ var (
 // A syslogReader collects the chunks of each message. The server sends every line of a
 // message as a chunk, and splits long lines further. Chunks of different processes interleave.
 type syslogReader struct {
-	log       *Log
-	chunks    [][]chunk // of each event
-	processes map[processID]*process
+	*collector
+	chunks    *spill.Sorter[chunk] // by event and number
+	starts    *spill.Queue[Event]  // the events, without their text
+	last      chunk                // the latest of the latest event
+	processes map[processID]process
 	latest    time.Time // no time without a year is later
 }
 
 type chunk struct {
+	event  int // counted from 1
 	number int // 0: unknown
 	text   string
 	direct bool // the server sent it to syslog, and not to stderr
 }
 
+func chunkFields(c *spill.Coder, ch *chunk) {
+	spill.Number(c, &ch.event)
+	spill.Number(c, &ch.number)
+	c.Text(&ch.text)
+	c.Flags(&ch.direct)
+}
+
 type processID struct{ source, pid string }
 
+// A process describes its latest message.
 type process struct {
-	sequence int // of its latest message; 0: unknown
+	sequence int // 0: unknown
 	event    int
+	first    int // the number of the chunk that came first
 }
 
-func readSyslog(l *Log, in Input) error {
-	r := syslogReader{log: l, processes: map[processID]*process{}, latest: in.Now.AddDate(0, 0, 2)}
-	err := l.eachLine(in, r.line)
-	for i, chunks := range r.chunks {
-		slices.SortStableFunc(chunks, func(a, b chunk) int { return a.number - b.number })
-		if missing := chunks[len(chunks)-1].number - len(chunks); missing > 0 {
-			l.Missing.add(missing, l.events[i].Line)
-		}
-		l.events[i].text, r.chunks[i] = join(chunks), nil
+// withoutPid matches a header without a process id. Much other text has that form, so the line must
+// have the server's name or its chunk numbers.
+func withoutPid(line string) []string {
+	m := bareHeader.FindStringSubmatch(line)
+	if m == nil || !strings.HasPrefix(m[3]+m[5], "postgres") && !chunkHeader.MatchString(line[len(m[0]):]) {
+		return nil
 	}
-	return err
+	return m
 }
 
-func (r *syslogReader) line(number int, line string) {
+func readSyslog(c *collector) error {
+	r := syslogReader{
+		collector: c, chunks: spill.NewSorter(c.Store, chunkFields), starts: spill.NewQueue(c.Store, eventFields),
+		processes: map[processID]process{}, latest: c.Now.AddDate(0, 0, 2),
+	}
+	if err := c.eachLine(r.line); err != nil {
+		return err
+	}
+	var chunks []chunk
+	next, more := r.chunks.Next()
+	for e := range r.starts.Drain() {
+		size := int64(0)
+		for chunks = chunks[:0]; more && next.event == c.n+1; next, more = r.chunks.Next() {
+			if chunks, size = append(chunks, next), size+int64(len(next.text))+1; size > c.MaxEvent {
+				return &LongEventError{e.Line}
+			}
+		}
+		if err := c.Store.Err(); err != nil {
+			return err
+		}
+		if missing := chunks[len(chunks)-1].number - len(chunks); missing > 0 {
+			c.log.Missing.add(missing, e.Line)
+		}
+		e.text = join(chunks)
+		if err := c.add(e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *syslogReader) line(number int, line string) error {
 	m := syslogHeader.FindStringSubmatch(line)
 	if m == nil {
-		if last := len(r.chunks) - 1; last >= 0 && line[0] == ' ' { // journalctl indents the further lines of an entry
-			r.chunks[last] = append(r.chunks[last], chunk{number: r.chunks[last][len(r.chunks[last])-1].number, text: line})
+		m = withoutPid(line)
+	}
+	if m == nil {
+		if r.last.event > 0 && line[0] == ' ' { // journalctl indents the further lines of an entry
+			r.keep(chunk{event: r.last.event, number: r.last.number, text: line})
 		} else {
 			r.log.Skipped.add(1, number)
 		}
-		return
+		return r.Store.Err()
 	}
 	id := processID{strings.TrimSpace(m[2] + " " + m[3] + m[5]), m[4] + m[6]}
 	if program, pid, ok := strings.Cut(id.pid, "."); ok { // Heroku's app[postgres.7]
@@ -79,11 +130,12 @@ func (r *syslogReader) line(number int, line string) {
 		times, _ = strconv.Atoi(again[1])
 	}
 	for range times {
-		r.add(number, m[1], id, text)
+		r.addChunk(number, m[1], id, text)
 	}
+	return r.Store.Err()
 }
 
-func (r *syslogReader) add(number int, time string, id processID, text string) {
+func (r *syslogReader) addChunk(number int, time string, id processID, text string) {
 	c, sequence := chunk{text: text}, 0
 	if h := chunkHeader.FindStringSubmatch(c.text); h != nil {
 		id.source, c.text, c.direct = cmp.Or(h[1], id.source), c.text[len(h[0]):], true
@@ -91,24 +143,30 @@ func (r *syslogReader) add(number int, time string, id processID, text string) {
 			sequence, _ = strconv.Atoi(h[2])
 		}
 	}
-	p := r.processes[id]
-	if p == nil || !r.continues(p, sequence, c) {
+	p, known := r.processes[id]
+	if !known || !p.continues(sequence, c) {
 		// A new process with an old id inherits the postmaster's sequence number.
-		if p != nil && p.sequence > 0 && sequence > p.sequence+1 && !strings.Contains(c.text, "connection received: ") {
+		if id.pid != "" && p.sequence > 0 && sequence > p.sequence+1 && !strings.Contains(c.text, "connection received: ") {
 			r.log.Missing.add(sequence-p.sequence-1, number)
 		}
-		p = &process{sequence, len(r.chunks)}
-		r.processes[id], r.chunks = p, append(r.chunks, nil)
-		r.log.events = append(r.log.events, Event{Line: number, Time: r.time(time), Pid: id.pid, Source: id.source})
+		p = process{sequence, r.last.event + 1, c.number}
+		r.processes[processID{strings.Clone(id.source), strings.Clone(id.pid)}] = p // without the rest of the line
+		r.starts.Add(Event{Line: number, Time: r.time(time), Pid: id.pid, Source: id.source})
 	}
-	r.chunks[p.event] = append(r.chunks[p.event], c)
+	c.event = p.event
+	r.keep(c)
+}
+
+func (r *syslogReader) keep(c chunk) {
+	if r.chunks.Add(spill.Key{int64(c.event), int64(c.number)}, c); c.event >= r.last.event {
+		r.last = c
+	}
 }
 
 // continues reports whether c belongs to the latest message of p.
-func (r *syslogReader) continues(p *process, sequence int, c chunk) bool {
-	chunks := r.chunks[p.event]
+func (p process) continues(sequence int, c chunk) bool {
 	if sequence > 0 || p.sequence > 0 {
-		return sequence == p.sequence && c.number != chunks[0].number
+		return sequence == p.sequence && c.number != p.first
 	}
 	if m := severity.FindStringSubmatch(c.text); m != nil && !indented(c.text) {
 		return m[1] != ""

@@ -5,14 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"slices"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
+	"xidlab/cli/internal/render"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/pglog"
 	"xidlab/harness/workload"
+	"xidlab/internal/spill"
 )
 
 // formatPgCSVLog may come before the files. It has no effect, since formats are recognised.
@@ -24,6 +29,7 @@ func importCommand(inv *invocation) *ffcli.Command {
 	dump := fs.Bool("dump", false, "print the trace as text, one operation per line")
 	prefix := fs.String("prefix", "", "the log_line_prefix of stderr logs, as `TEXT` (default: recognise the usual ones)")
 	maxRecord := fs.Int("max-record", pglog.DefaultMaxRecord>>20, "refuse a log message above this many `MiB`")
+	order := fs.String("order", "", "the `DIRECTION` of a log service's export, oldest-first or newest-first\n\t(default: decide by its times and line numbers)")
 	c := &ffcli.Command{
 		Name: "import", ShortUsage: "xbench import FILE... -o T.trace", ShortHelp: "Convert a PostgreSQL log to a workload trace.",
 		LongHelp: `Reads stderr logs, csvlog and jsonlog, plain or compressed with gzip, bzip2, zstd
@@ -32,7 +38,8 @@ deliver them. The file - is standard input. Several files are read as one log.
 The server must log every statement, in English: log_statement = all, or
 log_min_duration_statement = 0. Entries that cannot be interpreted are counted by
 kind. A warning says what the log cannot show, and does not change the exit code.
-See docs/traces.md.
+Only the trace is held in memory; a long log passes through a temporary file in
+TMPDIR. A trace that does not fit into memory is refused. See docs/traces.md.
 
 EXAMPLES
   xbench import /var/log/postgresql/postgresql-15-main.log -o shop.trace
@@ -62,8 +69,15 @@ EXAMPLES
 		}):
 			return usageError(fmt.Errorf("-o %s would replace an input log: give the trace another name", *output))
 		}
-		t, report, err := importLogs(ctx, pglog.Options{Prefix: *prefix, MaxRecord: int64(*maxRecord) << 20, Stdin: os.Stdin}, files)
-		if err != nil {
+		defer debug.SetGCPercent(debug.SetGCPercent(importGCPercent))
+		ticker := time.NewTicker(importTick)
+		defer ticker.Stop()
+		t, report, err := importLogs(ctx, pglog.Options{
+			Prefix: *prefix, MaxRecord: int64(*maxRecord) << 20, Stdin: os.Stdin, Order: pglog.Order(*order), MaxMemory: importMemory(),
+		}, files, render.NewProgress(inv.log), ticker.C)
+		if errors.Is(err, spill.ErrFile) {
+			return environmentError(err)
+		} else if err != nil {
 			return usageError(err)
 		}
 		words := inv.out
@@ -98,8 +112,33 @@ func withoutFormat(args []string) (files []string, err error) {
 	return args, nil
 }
 
-// importLogs returns at an interrupt, even while a read of standard input blocks.
-func importLogs(ctx context.Context, options pglog.Options, files []string) (*trace.Trace, *pglog.Report, error) {
+// importTick is the time between two looks at the progress. A shorter import shows none.
+const importTick = time.Second
+
+// An importState is the latest progress of an import.
+type importState struct {
+	mu          sync.Mutex
+	stage       string
+	done, total int64
+}
+
+func (s *importState) Advance(stage string, done, total int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stage, s.done, s.total = stage, done, total
+}
+
+func (s *importState) latest() (stage string, done, total int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.stage, s.done, s.total
+}
+
+// importLogs shows the progress at each tick. It returns at an interrupt, even while a read of
+// standard input blocks.
+func importLogs(ctx context.Context, options pglog.Options, files []string, show *render.Progress, ticks <-chan time.Time) (*trace.Trace, *pglog.Report, error) {
+	state := &importState{}
+	options.Progress = state
 	var (
 		t      *trace.Trace
 		report *pglog.Report
@@ -110,11 +149,17 @@ func importLogs(ctx context.Context, options pglog.Options, files []string) (*tr
 		t, report, err = options.Import(files...)
 		done <- err
 	}()
-	select {
-	case err := <-done:
-		return t, report, err
-	case <-ctx.Done():
-		return nil, nil, fmt.Errorf("interrupted; no trace was written: %w", ctx.Err())
+	defer show.Clear()
+	for {
+		select {
+		case now := <-ticks:
+			stage, done, total := state.latest()
+			show.Import(now, stage, done, total)
+		case err := <-done:
+			return t, report, err
+		case <-ctx.Done():
+			return nil, nil, fmt.Errorf("interrupted; no trace was written: %w", ctx.Err())
+		}
 	}
 }
 

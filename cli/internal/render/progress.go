@@ -10,6 +10,7 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/gate"
+	"xidlab/internal/format"
 )
 
 // A Progress shows how far a run has advanced. On a terminal it keeps one line up to date; on any
@@ -80,7 +81,7 @@ func (p *Progress) Part(i, n int, budget time.Duration) func(done float64, what 
 
 // Clear erases the progress line from a terminal.
 func (p *Progress) Clear() {
-	if p.columns > 0 {
+	if p.width > 0 {
 		fmt.Fprintf(p.w, "\r%s\r", strings.Repeat(" ", p.width))
 		p.width = 0
 	}
@@ -119,6 +120,23 @@ func (p *Progress) Gate(at gate.Progress) {
 		return
 	}
 	p.Say(line)
+}
+
+// Import shows a stage of xbench import. If total is 0, done counts bytes. An import that waits for
+// its first input has no stage, and shows nothing.
+func (p *Progress) Import(now time.Time, stage string, done, total int64) {
+	amount := fmt.Sprintf("%d MB", done/1e6)
+	if total > 0 {
+		amount = fmt.Sprintf("%3d%%", min(100*done/total, 100))
+	}
+	switch line := fmt.Sprintf("%s  %s  %s", now.Sub(p.began).Round(time.Second), amount, format.Line(stage)); {
+	case stage == "":
+	case p.columns > 0:
+		p.Say(line)
+	case now.Sub(cmp.Or(p.shown, p.began)) >= plainEvery:
+		p.shown = now
+		fmt.Fprintln(p.w, line)
+	}
 }
 
 // Count shows that another job has ended; total is the number of all jobs.

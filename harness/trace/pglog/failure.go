@@ -47,7 +47,7 @@ var causes = []struct {
 }
 
 // failure reads an error or the end of a session. If the log has not shown the failed
-// statement, r.stmts stands for it.
+// statement, the statements of r stand for it.
 func (im *importer) failure(r *record, e *entry, p *process) error {
 	message := e.message[:min(len(e.message), 256)]
 	tag, _, _ := strings.Cut(e.tag, " ")

@@ -2,6 +2,7 @@ package pglog
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,15 +13,15 @@ import (
 
 // A logFile is what the order of files and the check for duplicates need.
 type logFile struct {
-	name     string
-	format   logFormat
-	from, to int              // the range of its records' seq
-	coarse   bool             // its times have whole seconds
-	span                      // of its statements, if it has any
-	pids     map[string]*span // of each process with statements
+	name          string
+	format        logFormat
+	from, to      int              // the range of its records' seq
+	coarse        bool             // its times have whole seconds
+	span                           // of its statements, if it has any
+	pids          map[string]*span // of each process with statements, until the files are ordered
+	hasStatements bool
 
-	hashes []uint64 // of its records
-	shared int      // how many of the first records also end the file before it
+	shared int // how many of the first records also end the file before it
 }
 
 type span struct{ first, last mark }
@@ -37,8 +38,8 @@ func (r *record) mark() mark { return mark{r.at, r.zone, r.text, r.pos.Line} }
 
 func (f *logFile) addStatement(r record, pid string, coarse bool) {
 	m := r.mark()
-	if len(f.pids) == 0 {
-		f.first = m
+	if !f.hasStatements {
+		f.first, f.hasStatements = m, true
 	}
 	if f.pids[pid] == nil {
 		f.pids[strings.Clone(pid)] = &span{first: m}
@@ -61,12 +62,15 @@ func (im *importer) orderFiles() (shift func(seq int) int, err error) {
 			if im.utc(later.first) > im.utc(f.last)+time.Second {
 				break
 			}
-			if n := sharedRecords(f, later); n > 0 {
+			if n := im.sharedRecords(f, later); n > 0 {
 				later.shared = max(later.shared, n)
 			} else if im.overlap(f, later) {
 				return nil, &Error{Position{later.name, later.first.line, 1}, fmt.Errorf("%w log: %s has the same sessions at the same time; was a file given twice, or one log in two formats? Import one of them, or delete the lines that both have", ErrDamaged, f.name)}
 			}
 		}
+	}
+	for _, f := range im.files {
+		f.pids = nil
 	}
 	return func(seq int) int { return shifts[im.fileOf(seq)] }, nil
 }
@@ -77,25 +81,40 @@ func (im *importer) fileOf(seq int) *logFile {
 	return im.files[i]
 }
 
-func (e *entry) hash() (sum uint64) {
+const hashSize = 8
+
+func (e *entry) hash() (hash [hashSize]byte) {
+	var sum uint64
 	for _, field := range []string{e.time, e.pid, e.line, e.message, e.detail} {
 		sum = 31*sum + xxhash.Sum64String(field)
 	}
-	return sum
+	binary.LittleEndian.PutUint64(hash[:], sum)
+	return hash
 }
 
 // sharedRecords returns how many records end a and also start b, unless that is all of either.
-func sharedRecords(a, b *logFile) int {
-	most := min(len(a.hashes), len(b.hashes))
-	for n := most; n > 0; n-- {
-		if slices.Equal(a.hashes[len(a.hashes)-n:], b.hashes[:n]) {
-			if n == most {
-				return 0
+// It compares a polynomial hash of each end of a with that of the start of b.
+func (im *importer) sharedRecords(a, b *logFile) (shared int) {
+	const base, batch = 0x9e3779b97f4a7c15, 512
+	var ofA, ofB [batch * hashSize]byte
+	most := min(a.to-a.from, b.to-b.from)
+	end, start, power := uint64(0), uint64(0), uint64(1)
+	for done := 0; done < most; done += batch {
+		n := min(batch, most-done)
+		im.hashes.CopyAt(ofA[:n*hashSize], int64(a.to-done-n)*hashSize)
+		im.hashes.CopyAt(ofB[:n*hashSize], int64(b.from+done)*hashSize)
+		for i := range n {
+			end += power * binary.LittleEndian.Uint64(ofA[(n-1-i)*hashSize:])
+			start = base*start + binary.LittleEndian.Uint64(ofB[i*hashSize:])
+			if power *= base; end == start {
+				shared = done + i + 1
 			}
-			return n
 		}
 	}
-	return 0
+	if shared == most {
+		return 0
+	}
+	return shared
 }
 
 // overlap reports whether b, which starts no earlier than a, repeats statements of a.

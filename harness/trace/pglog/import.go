@@ -9,11 +9,14 @@ import (
 	"math"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"xidlab/harness/trace"
 	"xidlab/internal/format"
+	"xidlab/internal/logwrap"
+	"xidlab/internal/spill"
 	"xidlab/internal/textfile"
 )
 
@@ -34,20 +37,48 @@ type Options struct {
 	MaxRecord int64
 	// Stdin, if not nil, is read for the file name "-".
 	Stdin io.Reader
+	// Order is the direction of the exports of log services. If it is empty, the importer
+	// decides it for each file.
+	Order Order
+	// MaxMemory limits the bytes that are needed to build the trace and to encode it; 0 means no limit.
+	// Buffers of constant size do not count.
+	MaxMemory int64
+	// Progress may be nil.
+	Progress Progress
 }
+
+// An Order says which entry of an export comes first.
+type Order string
+
+// The values of [Options].Order.
+const (
+	OldestFirst Order = "oldest-first"
+	NewestFirst Order = "newest-first"
+)
 
 // Import is [Options.Import] with the default options.
 func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.Import(files...) }
 
 // Import reads log files and converts them to one trace. It recognises the format and the
 // compression of each. Files of one server may come in any order; a session may continue from one
-// file to the next. An error in a file's content is returned as an [Error]. The log is held in
-// memory, without the texts of the statements; a file in a host's wrapper is first read whole.
+// file to the next. An error in a file's content is returned as an [Error]. Only the trace is
+// held in memory. A long log passes through a temporary file in [os.TempDir].
 func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
-	im := newImporter()
-	im.maxRecord = cmp.Or(o.MaxRecord, im.maxRecord)
+	return newImporter(storeMemory).importFiles(o, files)
+}
+
+func (im *importer) importFiles(o Options, files []string) (t *trace.Trace, report *Report, err error) {
+	defer func() {
+		if im.store.Close(); im.store.Err() != nil { // any other result comes from incomplete data
+			t, report, err = nil, nil, im.store.Err()
+		}
+	}()
+	im.maxRecord, im.maxMemory, im.progress = cmp.Or(o.MaxRecord, im.maxRecord), o.MaxMemory, o.Progress
+	var known bool
+	if im.direction, known = directions[o.Order]; !known {
+		return nil, nil, fmt.Errorf("unknown order %q: give %s or %s", o.Order, OldestFirst, NewestFirst)
+	}
 	if o.Prefix != "" {
-		var err error
 		if im.prefixes, err = givenPrefixes(o.Prefix); err != nil {
 			return nil, nil, err
 		}
@@ -61,37 +92,52 @@ func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 }
 
 type importer struct {
-	prefixes  []*prefix // of Options.Prefix, or nil
-	maxRecord int64
+	prefixes             []*prefix // of Options.Prefix, or nil
+	maxRecord, maxMemory int64
+	direction            logwrap.Direction
+	progress             Progress
+
+	store  *spill.Store
+	words  nameTable // of files and kinds, in the store
+	packer packer
 
 	report    Report
 	notes     notes
 	audit     audit
-	files     []*logFile // with records, as they were given
-	processes []*process // in order of appearance
-	process   map[string]*process
+	files     []*logFile           // with records, as they were given
+	hashes    *spill.Tape          // of all messages, by seq
+	records   *spill.Queue[record] // of the processes that may serve clients
+	nRecords  int
+	processes nameTable
+	prepared  map[uint32]map[string]preparedStatement // by process
 	restarts  []record
 	zones     zones
 	databases []string // by number; 0 is unknown
 	database  map[string]uint32
-	shapes    map[shape]*stmt
 	labelled  Position // of the first message that may be a translated statement
+	audited   Position // of the first message of pgaudit
 	seq       int
 
 	firstServer string
 	servers     map[string]bool // with statements, by their names in wrappers
 
-	objects   []trace.Object
-	objectID  map[trace.Object]uint32
-	decisions []phase
+	sessions         []string
+	lists            []*opList // of the sessions with operations
+	ops, packedBytes int64     // in all lists
+	objects          nameTable
+	phases           *spill.Sorter[phase]
 }
 
-func newImporter() *importer {
-	return &importer{
-		maxRecord: DefaultMaxRecord, notes: notes{}, process: map[string]*process{}, zones: zones{index: map[string]uint32{}},
-		databases: []string{""}, database: map[string]uint32{"": 0}, shapes: map[shape]*stmt{}, objectID: map[trace.Object]uint32{},
+// newImporter returns an importer whose store has that much memory.
+func newImporter(memory int) *importer {
+	im := &importer{
+		maxRecord: DefaultMaxRecord, store: spill.NewStore(memory), notes: notes{}, zones: zones{index: map[string]uint32{}},
+		prepared: map[uint32]map[string]preparedStatement{}, databases: []string{""}, database: map[string]uint32{"": 0},
 		servers: map[string]bool{},
 	}
+	im.packer = packer{fields: im.stmtFields, recent: map[string]*stmt{}}
+	im.hashes, im.records, im.phases = spill.NewTape(im.store), spill.NewQueue(im.store, im.recordFields), spill.NewSorter(im.store, im.phaseFields)
+	return im
 }
 
 func (im *importer) readFile(name string, stdin io.Reader) error {
@@ -110,7 +156,7 @@ func (im *importer) readFile(name string, stdin io.Reader) error {
 }
 
 func (im *importer) read(name string, r io.Reader) error {
-	text, err := textfile.NewReader(r)
+	text, err := textfile.NewReader(meteredReader{r, &meter{progress: im.progress, stage: "reading " + name, total: sizeOf(r)}})
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		codec, _, _ := strings.Cut(err.Error(), ":")
 		err = fmt.Errorf("%s: %w; copy the log again", codec, ErrTruncated)
@@ -120,7 +166,11 @@ func (im *importer) read(name string, r io.Reader) error {
 	}
 	defer text.Close()
 	im.report.Files++
-	src, logFormat, err := im.open(name, text)
+	in, err := im.unwrap(newInput(name, text, im.maxRecord))
+	if err != nil {
+		return err
+	}
+	src, logFormat, err := im.open(in)
 	if err != nil {
 		return err
 	}
@@ -131,12 +181,13 @@ func (im *importer) read(name string, r io.Reader) error {
 			break
 		}
 		if err == nil {
-			err = im.add(&e, file)
+			err = cmp.Or(im.add(&e, file), im.checkLimits())
 		}
 		if err != nil {
 			return err
 		}
 	}
+	im.warnOfOrder(in)
 	if file.to = im.seq; file.to > file.from {
 		im.files = append(im.files, file)
 	}
@@ -145,6 +196,7 @@ func (im *importer) read(name string, r io.Reader) error {
 
 // add makes a record of an entry.
 func (im *importer) add(e *entry, file *logFile) error {
+	e.message, e.detail = withoutSource(e.message), withoutSource(e.detail)
 	r, clock, err := newRecord(e, file.format)
 	if err != nil {
 		return err
@@ -153,7 +205,8 @@ func (im *importer) add(e *entry, file *logFile) error {
 		return &Error{e.pos, fmt.Errorf("%s: %w", excerpt(e.severity+": "+e.message[:min(len(e.message), 40)]), ErrTranslated)}
 	}
 	im.report.Records++
-	file.hashes = append(file.hashes, e.hash())
+	hash := e.hash()
+	im.hashes.Append(hash[:])
 	r.seq, r.zone = im.seq, im.zones.number(clock.zone, e.pos)
 	im.zones.learn(r.zone, e.session, e.started)
 	if im.seq++; r.seq == file.from {
@@ -169,10 +222,14 @@ func (im *importer) add(e *entry, file *logFile) error {
 		im.notes.add(OtherBackend, 1, r.pos)
 		return nil
 	}
-	p := im.processOf(e)
-	note, err := im.interpret(&r, e, p)
+	r.process = im.processes.number(cmp.Or(e.session, e.pid) + im.serverSuffix(e.server))
+	p := process{prepared: im.prepared[r.process]}
+	note, err := im.interpret(&r, e, &p)
 	if err != nil {
 		return err
+	}
+	if delete(im.prepared, r.process); p.prepared != nil {
+		im.prepared[r.process] = p.prepared
 	}
 	im.notes.add(note, 1, r.pos)
 	r.database = im.databaseNumber(databaseOf(e))
@@ -184,7 +241,8 @@ func (im *importer) add(e *entry, file *logFile) error {
 		file.addStatement(r, e.pid+im.serverSuffix(e.server), clock.coarse)
 		im.servers[e.server] = true
 	}
-	p.records = append(p.records, r)
+	im.records.Add(r)
+	im.nRecords++
 	return nil
 }
 
@@ -202,16 +260,6 @@ func (im *importer) timeStatement(r *record, coarse bool) {
 	r.took = min(r.took.Truncate(tick), r.at)
 }
 
-func (im *importer) processOf(e *entry) *process {
-	name := cmp.Or(e.session, e.pid) + im.serverSuffix(e.server)
-	p := im.process[name]
-	if p == nil {
-		p = &process{name: strings.Clone(name), byPid: e.session == ""}
-		im.process[p.name], im.processes = p, append(im.processes, p)
-	}
-	return p
-}
-
 func (im *importer) databaseNumber(name string) uint32 {
 	n, ok := im.database[name]
 	if !ok {
@@ -221,23 +269,31 @@ func (im *importer) databaseNumber(name string) uint32 {
 	return n
 }
 
-// object returns the number of o in the trace.
+// object returns the number of o in the trace. Its name is the length of its table, the table and the key.
 func (im *importer) object(o trace.Object) uint32 {
-	id, ok := im.objectID[o]
-	if !ok {
-		id = uint32(len(im.objects))
-		im.objectID[o] = id
-		im.objects = append(im.objects, o)
+	return im.objects.number(strconv.Itoa(len(o.Table)) + " " + o.Table + o.Key)
+}
+
+// takeObjects returns the objects of the trace, and frees their table.
+func (im *importer) takeObjects() []trace.Object {
+	objects := slices.Grow([]trace.Object(nil), im.objects.len())
+	for n := range uint32(im.objects.len()) {
+		length, text, _ := strings.Cut(im.objects.name(n), " ")
+		i, _ := strconv.Atoi(length)
+		objects = append(objects, trace.Object{Table: text[:i], Key: text[i:]})
 	}
-	return id
+	im.objects = nameTable{}
+	return objects
 }
 
 // trace makes the trace of everything that was read.
 func (im *importer) trace() (*trace.Trace, *Report, error) {
 	switch {
-	case slices.ContainsFunc(im.files, func(f *logFile) bool { return len(f.pids) > 0 }):
+	case slices.ContainsFunc(im.files, func(f *logFile) bool { return f.hasStatements }):
 	case im.labelled.File != "":
 		return nil, nil, &Error{im.labelled, fmt.Errorf("no statements in English: %w", ErrTranslated)}
+	case im.audited.File != "":
+		return nil, nil, &Error{im.audited, fmt.Errorf("the messages of pgaudit are not read, so there are %w", ErrNoStatements)}
 	default:
 		return nil, nil, fmt.Errorf("%d records: %w", im.report.Records, ErrNoStatements)
 	}
@@ -245,19 +301,20 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	im.report.Sessions = len(connections)
-	sessions, end := im.runSessions(connections)
-	sessions = im.decidePrepared(sessions)
-
-	t := &trace.Trace{Source: im.source(), Objects: im.objects}
-	start := end // if there are no operations
-	for _, s := range sessions {
-		if t.Sessions = append(t.Sessions, s.name); len(s.ops) > 0 {
-			start = min(start, s.ops[0].op.At)
-		}
+	im.report.Sessions, im.processes.slots, im.prepared = connections.n, nil, nil
+	end, err := im.runSessions(connections)
+	if err != nil {
+		return nil, nil, err
 	}
+	im.endPrepared()
+	if err := im.checkLimits(); err != nil {
+		return nil, nil, err
+	}
+
+	t := &trace.Trace{Source: im.source(), Sessions: im.sessions, Objects: im.takeObjects()}
 	var xids xidAudit
-	t.Start, t.Ops = time.Unix(0, int64(start)).UTC(), merge(sessions, start, &xids)
+	ops, start := merge(im.lists, len(t.Sessions), end, &xids)
+	t.Start, t.Ops = time.Unix(0, int64(start)).UTC(), ops
 	if err := t.Validate(); err != nil {
 		return nil, nil, fmt.Errorf("produced an invalid trace, please report this: %w", err)
 	}
@@ -266,62 +323,73 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	im.warnOfServers()
 	xids.warn(im.notes, mostConcurrent(t.Ops, len(t.Sessions)))
 	im.report.Statements, im.report.Notes = im.audit.statements, im.notes.sorted()
-	return t, &im.report, nil
+	report := im.report // a pointer into the importer would keep its memory
+	return t, &report, nil
 }
 
-// runSessions interprets every connection, and returns the time of the last event too.
-func (im *importer) runSessions(connections []connection) (sessions []*session, end time.Duration) {
-	several := im.severalDatabases(connections)
-	end = math.MinInt64
-	for i, c := range connections {
-		s := &session{im: im, name: c.name, now: math.MinInt64}
-		if several && c.database != "" {
-			s.qualifier = c.database + "/"
+// runSessions interprets every connection, and returns the time of the last event.
+func (im *importer) runSessions(all *connections) (end time.Duration, err error) {
+	several := im.severalDatabases(all)
+	m := &meter{progress: im.progress, stage: "building the trace", total: int64(all.nRecords)}
+	end, im.sessions = math.MinInt64, slices.Grow(im.sessions, all.n)
+	var open []*session
+	for c := range all.list.Drain() {
+		s := &session{im: im, ops: im.addSession(c.name), now: math.MinInt64}
+		if several && c.database != 0 {
+			s.qualifier = im.databases[c.database] + "/"
 		}
-		s.run(c.records)
-		connections[i].records = nil
+		err := s.run(func(yield func(record) bool) {
+			for range c.records {
+				m.add(1)
+				if r, ok := all.records.Next(); !ok || !yield(r) {
+					return
+				}
+			}
+		})
+		if err != nil {
+			return 0, err
+		}
 		if restart := im.restartAfter(s.seq); restart != nil && s.open {
 			s.now, s.seq, s.pos = max(s.now, restart.at), restart.seq, restart.pos
 			s.disconnect()
 		}
-		sessions, end = append(sessions, s), max(end, s.now)
-	}
-	for _, s := range sessions {
+		if end = max(end, s.now); s.ops.n > 0 {
+			im.lists = append(im.lists, s.ops)
+		}
 		if s.open {
-			s.now, s.seq, s.pos = end, im.seq, Position{}
-			s.note(OpenAtEnd)
-			s.end(trace.Rollback)
+			open = append(open, s)
 		}
 	}
-	return sessions, end
+	for _, s := range open {
+		s.now, s.seq, s.pos = end, im.seq, Position{}
+		s.note(OpenAtEnd)
+		s.end(trace.Rollback)
+	}
+	return end, nil
+}
+
+// addSession adds a session to the trace, and returns a list for its operations.
+func (im *importer) addSession(name string) *opList {
+	im.sessions = append(im.sessions, name)
+	return &opList{session: uint32(len(im.sessions) - 1)}
 }
 
 // severalDatabases reports whether the statements name tables of more than one database.
-func (im *importer) severalDatabases(connections []connection) bool {
-	used := map[string]bool{}
-	for _, c := range connections {
-		i := slices.IndexFunc(c.records, func(r record) bool {
-			return slices.ContainsFunc(r.stmts, func(st *stmt) bool { return len(st.reads)+len(st.writes) > 0 })
-		})
-		switch {
-		case i < 0:
-		case c.database != "":
-			used[c.database] = true
-		case len(connections) > 1:
-			im.notes.add(NoDatabase, 1, c.records[i].pos)
-		}
+func (im *importer) severalDatabases(all *connections) bool {
+	if all.n > 1 {
+		im.notes.add(NoDatabase, all.noDatabase.Count, all.noDatabase.First)
 	}
-	if len(used) > 1 {
-		im.notes.explain(Databases, len(used), format.First(slices.Sorted(maps.Keys(used)), 5))
+	if len(all.databases) > 1 {
+		im.notes.explain(Databases, len(all.databases), format.First(slices.Sorted(maps.Keys(all.databases)), 5))
 	}
-	return len(used) > 1
+	return len(all.databases) > 1
 }
 
 // source names the formats of the files with statements.
 func (im *importer) source() string {
 	var formats []string
 	for _, f := range im.files {
-		if len(f.pids) > 0 && !slices.Contains(formats, string(f.format)) {
+		if f.hasStatements && !slices.Contains(formats, string(f.format)) {
 			formats = append(formats, string(f.format))
 		}
 	}

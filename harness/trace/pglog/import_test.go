@@ -98,7 +98,7 @@ func TestBuiltin(t *testing.T) {
 
 // importText is Import of one file with that text; name is for errors.
 func importText(name, text string) (*trace.Trace, *Report, error) {
-	im := newImporter()
+	im := newImporter(storeMemory)
 	if err := im.read(name, strings.NewReader(text)); err != nil {
 		return nil, nil, err
 	}

@@ -56,7 +56,7 @@ func (s *jsonSource) next() (entry, error) {
 	case err != nil && s.in.last != '\n' && s.in.exhausted():
 		return entry{}, s.in.torn("the last line is not complete")
 	case !complete && s.entries == 1:
-		return entry{}, &Error{pos, fmt.Errorf("%w: the first line is not a JSON object with session_id and error_severity; %s", ErrForeign, otherServices)}
+		return entry{}, &Error{pos, fmt.Errorf("%w: the first line is not a JSON object with session_id and error_severity; %s", ErrForeign, otherService(s.line))}
 	case err != nil:
 		return entry{}, damaged(pos, jsonlog, err.Error())
 	case !complete:

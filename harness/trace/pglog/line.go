@@ -1,7 +1,9 @@
 package pglog
 
 import (
+	"iter"
 	"math"
+	"slices"
 	"time"
 
 	"xidlab/harness/trace"
@@ -22,34 +24,77 @@ type line struct {
 	shown       bool // start is from the log, not counted on from the line before
 }
 
-// run interprets the records of a session, in order.
-func (s *session) run(recs []record) {
-	var latest time.Duration
-	var dealtWith *record // the error of the latest statement
-	ended := false
-	for i := range recs {
+// run interprets the records of a session, in order. It holds only those that an event looks
+// ahead to: up to the next event, and one more.
+func (s *session) run(recs iter.Seq[record]) error {
+	var window []record
+	var seen between
+	for r := range recs {
+		if !seen.matters(&r) {
+			continue
+		}
+		s.im.packer.unpack(&r)
+		window = append(window, r)
+		if n := len(window) - 2; n > 0 && window[n].isEvent() {
+			s.runFirst(n, window)
+			window = slices.Delete(window, 0, n)
+			if err := s.im.checkLimits(); err != nil {
+				return err
+			}
+		}
+	}
+	s.runFirst(len(window), window)
+	return s.im.checkLimits()
+}
+
+// between describes the records since the latest event. A function may log any number of them.
+type between struct {
+	some, duration, gap bool
+	xid                 bool   // one of them shows an xid
+	local               uint32 // of the latest that does
+}
+
+// matters takes the next record, and reports whether it tells more than those before it.
+func (b *between) matters(r *record) bool {
+	if r.isEvent() {
+		*b = between{}
+		return true
+	}
+	before := *b
+	b.some, b.duration, b.gap = true, b.duration || r.kind == rDuration, b.gap || r.afterGap
+	if r.xid != 0 && !r.atEnd {
+		b.xid, b.local = true, r.local
+	}
+	return *b != before
+}
+
+// runFirst interprets the first n of recs.
+func (s *session) runFirst(n int, recs []record) {
+	for i := range n {
 		r := &recs[i]
 		s.afterGap = s.afterGap || r.afterGap
-		if r.kind != rStatement && r.kind != rError && r.kind != rEnd {
+		if !r.isEvent() {
 			continue
 		}
 		s.seq, s.pos = r.seq, r.pos
-		if r.at < latest {
+		if r.at < s.latest {
 			s.note(ClockBack)
 		}
-		latest = max(latest, r.at)
+		s.latest = max(s.latest, r.at)
 		s.now = max(s.now, r.at-r.took)
 		switch {
-		case r == dealtWith, ended && r.kind != rStatement:
+		case r.dealtWith, s.ended && r.kind != rStatement:
 		case len(r.stmts) > 0:
 			l := s.lineAt(recs[i:])
 			s.reconcile(&l)
 			s.interpret(&l)
-			dealtWith = l.failed
+			if l.failed != nil {
+				l.failed.dealtWith = true
+			}
 		case r.kind == rError:
 			s.strayError(r)
 		}
-		if ended = r.kind == rEnd || ended && r.kind == rError; r.kind == rEnd {
+		if s.ended = r.kind == rEnd || s.ended && r.kind == rError; r.kind == rEnd {
 			s.disconnect()
 		}
 	}
@@ -114,7 +159,7 @@ func (s *session) lineAt(recs []record) line {
 		switch r := &recs[i]; {
 		case r.kind == rDuration && l.done == nil:
 			l.done = r
-		case r.kind == rStatement || r.kind == rError || r.kind == rEnd:
+		case r.isEvent():
 			l.next = r
 		}
 	}
@@ -279,7 +324,7 @@ func (s *session) interpret(l *line) {
 			s.execute(st, len(run) == 1)
 		case st.singleRow && len(l.stmts) == 1 && !s.open && !s.continues && !(evident && xid == 0):
 			s.emit(trace.Op{Kind: trace.AllocateCommitted, Object: s.object(st.writes[0])})
-			s.ops[len(s.ops)-1].xid = uint32(xid)
+			s.ops.setXid(len(s.ops.data), xid)
 		default:
 			empty := evident && xid == 0
 			if empty && len(st.writes) > 0 {

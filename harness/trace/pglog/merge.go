@@ -1,7 +1,6 @@
 package pglog
 
 import (
-	"cmp"
 	"container/heap"
 	"time"
 
@@ -10,56 +9,51 @@ import (
 
 // merge puts the operations of all sessions into one order, by time and then by
 // place in the log, without changing the order in a session. It numbers
-// sessions and transactions.
-func merge(sessions []*session, start time.Duration, xids *xidAudit) []trace.Op {
-	var q queue
-	total := 0
-	for i, s := range sessions {
-		total += len(s.ops)
-		if len(s.ops) > 0 {
-			q = append(q, run{uint32(i), s.ops})
+// sessions and transactions, and consumes the lists. start is the time of the first
+// operation, or end if there is none.
+func merge(lists []*opList, sessions int, end time.Duration, xids *xidAudit) (ops []trace.Op, start time.Duration) {
+	q, total := queue(lists[:0]), 0
+	start = end
+	for _, l := range lists {
+		if total += l.n; l.n > 0 {
+			l.rewind()
+			q, start = append(q, l), min(start, l.next().op.At)
 		}
 	}
 	heap.Init(&q)
-	ops := make([]trace.Op, 0, total)
-	current := make([]uint32, len(sessions)) // the open transaction
+	ops = make([]trace.Op, 0, total)
+	current := make([]uint32, sessions) // the open transaction
 	next := uint32(0)
 	for len(q) > 0 {
-		r := &q[0]
-		op := r.ops[0].op
-		xids.count(r.ops[0])
+		l := q[0]
+		op := l.last.op
+		xids.count(l.last)
 		op.At -= start
-		op.Session = r.session
+		op.Session = l.session
 		if op.Kind.Opens() {
-			current[r.session] = next
+			current[l.session] = next
 			next++
 		}
-		op.Tx = current[r.session]
+		op.Tx = current[l.session]
 		ops = append(ops, op)
-		if r.ops = r.ops[1:]; len(r.ops) > 0 {
+		if l.n > 0 {
+			l.next()
 			heap.Fix(&q, 0)
 		} else {
+			l.data = nil
 			heap.Pop(&q)
 		}
 	}
-	return ops
+	return ops, start
 }
 
-func (a sessionOp) compare(b sessionOp) int {
-	return cmp.Or(cmp.Compare(a.op.At, b.op.At), cmp.Compare(a.seq, b.seq))
-}
-
-type run struct {
-	session uint32
-	ops     []sessionOp
-}
-
-type queue []run
+// A queue orders lists by the operation that was read last.
+type queue []*opList
 
 func (q queue) Len() int           { return len(q) }
-func (q queue) Less(i, j int) bool { return q[i].ops[0].compare(q[j].ops[0]) < 0 }
+func (q queue) Less(i, j int) bool { return q[i].last.compare(q[j].last) < 0 }
 func (q queue) Swap(i, j int)      { q[i], q[j] = q[j], q[i] }
-func (q *queue) Push(x any)        { *q = append(*q, x.(run)) }
+func (q *queue) Push(x any)        { *q = append(*q, x.(*opList)) }
 func (q *queue) Pop() any {
 	last := (*q)[len(*q)-1]
 	*q = (*q)[:len(*q)-1]

@@ -20,20 +20,21 @@ func (im *importer) parse(r *record, sql, detail string, p *process) (note Kind,
 	for text := sp.statement(); text != ""; text = sp.statement() {
 		lx := lexer{s: text}
 		if name, body := preparation(text); body != "" {
-			im.prepare(p, name, body)
+			p.prepare(name, body)
 			source = "" // it may show an earlier statement of this name
 		} else if lx.accept("execute") {
-			r.stmts = append(r.stmts, im.execute(p, lx, source))
+			im.packer.add(r, p.execute(lx, source))
 			source = "" // it is of the first EXECUTE
 			continue
 		}
-		r.stmts = append(r.stmts, im.keep(understand(text, params)))
+		im.packer.add(r, understand(text, params))
 	}
+	im.packer.finish(r)
 	if sp.tooDeep {
 		return "", &Error{r.pos, fmt.Errorf("the nesting of parentheses %w of %d; delete this statement, which the server cannot have run", ErrLimit, MaxNesting)}
 	}
-	if len(r.stmts) == 0 {
-		r.stmts = []*stmt{im.keep(stmt{action: action{verb: vNothing, note: EmptyStatement}})}
+	if r.packed == "" {
+		im.packer.packAction(r, action{verb: vNothing, note: EmptyStatement})
 	}
 	if sp.unterminated {
 		return Unlexable, nil
@@ -43,7 +44,7 @@ func (im *importer) parse(r *record, sql, detail string, p *process) (note Kind,
 
 // A preparedStatement is what SQL's PREPARE has defined.
 type preparedStatement struct {
-	generic *stmt  // without the values of its parameters
+	generic stmt   // without the values of its parameters
 	body    string // if it is short enough to be read again for each EXECUTE
 }
 
@@ -60,14 +61,14 @@ func preparation(sql string) (name, body string) {
 	return t.text, lx.rest()
 }
 
-func (im *importer) prepare(p *process, name, body string) {
+func (p *process) prepare(name, body string) {
 	const short = 1 << 10
 	st := understand(body, nil)
 	if st.verb != vQuery || p.readOnly {
 		return
 	}
 	st.tag = "EXECUTE"
-	prepared := preparedStatement{generic: im.keep(st)}
+	prepared := preparedStatement{generic: st.clone()}
 	if len(body) <= short {
 		prepared.body = strings.Clone(body)
 	}
@@ -79,27 +80,27 @@ func (im *importer) prepare(p *process, name, body string) {
 
 // execute understands what follows EXECUTE. source is the line that prepared the
 // statement, if the log shows it.
-func (im *importer) execute(p *process, lx lexer, source string) *stmt {
+func (p *process) execute(lx lexer, source string) stmt {
 	name, _ := lx.next()
 	sp := splitter{lexer: lexer{s: source}}
 	for i, text := 0, sp.statement(); text != ""; i, text = i+1, sp.statement() {
 		switch prepared, body := preparation(text); {
 		case body != "" && prepared == name.text:
-			im.prepare(p, name.text, body)
+			p.prepare(name.text, body)
 		case body == "" && i == 0 && sp.peek().is(""): // prepared by the extended protocol
-			im.prepare(p, name.text, text)
+			p.prepare(name.text, text)
 		}
 	}
 	prepared, ok := p.prepared[name.text]
 	switch {
 	case !ok:
-		return im.keep(stmt{action: action{tag: "EXECUTE", note: OpaqueBody}})
+		return stmt{action: action{tag: "EXECUTE", note: OpaqueBody}}
 	case prepared.body == "":
 		return prepared.generic
 	}
 	st := understand(prepared.body, arguments(lx))
 	st.tag = "EXECUTE"
-	return im.keep(st)
+	return st
 }
 
 // mostParameters limits how many values of a statement can become its key.
@@ -157,40 +158,13 @@ func parameters(detail string) map[string]string {
 	}
 }
 
-// A shape identifies a statement that names at most one object.
-type shape struct {
-	action
-	object trace.Object
-	writes bool
-}
-
-// keep returns a copy of st that does not hold the text of its line in memory. Equal
-// statements share one copy if they name at most one object.
-func (im *importer) keep(st stmt) *stmt {
-	shapeOf := func(st *stmt) shape {
-		sh := shape{action: st.action, writes: len(st.writes) > 0}
-		for _, o := range append(st.reads, st.writes...) {
-			sh.object = o
-		}
-		return sh
-	}
-	shared := len(st.reads)+len(st.writes) <= 1
-	if kept := im.shapes[shapeOf(&st)]; shared && kept != nil {
-		return kept
-	}
-	kept := st
-	kept.name, kept.tag = strings.Clone(st.name), strings.Clone(st.tag)
-	for _, set := range [][]trace.Object{kept.reads, kept.writes} {
+// clone returns a copy of st that does not hold the text of its line in memory.
+func (st stmt) clone() stmt {
+	st.name, st.tag = strings.Clone(st.name), strings.Clone(st.tag)
+	for _, set := range [][]trace.Object{st.reads, st.writes} {
 		for i, o := range set {
 			set[i] = trace.Object{Table: strings.Clone(o.Table), Key: strings.Clone(o.Key)}
 		}
 	}
-	if shared {
-		const most = 1 << 16 // most keys occur once
-		if len(im.shapes) == most {
-			clear(im.shapes)
-		}
-		im.shapes[shapeOf(&kept)] = &kept
-	}
-	return &kept
+	return st
 }

@@ -132,8 +132,11 @@ func (p *prefix) check(wrapped *logwrap.Log) error {
 	switch {
 	case !bytes.ContainsAny(p.escapes, "mtn") && (wrapped == nil || !wrapped.HasTimes):
 		return fmt.Errorf("%w %q shows no time; record the log with %%m in it", ErrPrefix, p.setting)
-	case !bytes.ContainsAny(p.escapes, "pc") && (wrapped == nil || !wrapped.HasPids):
+	case bytes.ContainsAny(p.escapes, "pc"):
+	case wrapped == nil:
 		return fmt.Errorf("%w %q shows no session; record the log with %%p or %%c in it", ErrPrefix, p.setting)
+	case !wrapped.HasPids:
+		return fmt.Errorf("%w %q shows no session, and the host adds no process id; record the log with %%p or %%c in the prefix", ErrPrefix, p.setting)
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/cespare/xxhash/v2"
+
+	"xidlab/internal/logwrap"
 )
 
 // A record is what is kept of a message of the log.
@@ -19,13 +21,14 @@ type record struct {
 	line uint64        // session_line_num, or 0
 	pos  Position
 
-	stmts   []*stmt  // of a statement, or of the one that an error shows
+	packed  string   // the statements of the message, or the one that an error shows
+	stmts   []*stmt  // the same, once its session runs
 	text    uint64   // a hash of their text, or 0
 	failure *failure // of an error or FATAL
 
-	xid            uint64 // 0: none yet
-	local          uint32 // the session's part of virtual_transaction_id; 0 outside a transaction
-	zone, database uint32 // numbers in the importer's lists
+	xid                     uint64 // 0: none yet
+	local                   uint32 // the session's part of virtual_transaction_id; 0 outside a transaction
+	zone, database, process uint32 // numbers in the importer's lists
 
 	kind                recordKind
 	state               state
@@ -35,7 +38,13 @@ type record struct {
 	extended            bool // the extended protocol
 	client              bool // it shows that its process serves a client
 	afterGap            bool // lines of the session before it may be missing
+	byPid               bool // the log shows no session id, so its process may hold several sessions
+	namesTables         bool // one of its statements does
+	dealtWith           bool // an error that was interpreted with its statement
 }
+
+// isEvent reports whether r changes the state of its session.
+func (r *record) isEvent() bool { return r.kind == rStatement || r.kind == rError || r.kind == rEnd }
 
 type recordKind uint8
 
@@ -71,7 +80,7 @@ func sessionID(s string) bool {
 
 // newRecord reads the fields of an entry that every message has.
 func newRecord(e *entry, f logFormat) (r record, clock reading, err error) {
-	r = record{pos: e.pos, state: states[e.tag], extra: e.extra, showsVxid: e.showsVxid, showsXid: e.showsXid}
+	r = record{pos: e.pos, state: states[e.tag], extra: e.extra, showsVxid: e.showsVxid, showsXid: e.showsXid, byPid: e.session == ""}
 	clock, ok := parseTime(e.time)
 	if !ok {
 		return r, clock, damaged(e.pos, f, excerpt(e.time)+" is not a time")
@@ -118,6 +127,16 @@ var (
 
 func hasAnyPrefix(s string, prefixes []string) bool {
 	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(s, p) })
+}
+
+var sourcePosition = regexp.MustCompile(`^` + logwrap.SourcePosition)
+
+// withoutSource removes the position in the server's source code from the start of a text.
+func withoutSource(text string) string {
+	if !strings.HasPrefix(text, "[") {
+		return text
+	}
+	return text[len(sourcePosition.FindString(text)):]
 }
 
 // textHash identifies the text of a statement. It is never 0.
@@ -177,14 +196,19 @@ func (im *importer) statement(r *record, message string, e *entry, p *process) (
 		}
 		r.kind, r.extended = rStatement, true
 		if strings.HasPrefix(name, "fetch from ") { // the portal goes on
-			r.text, r.stmts = textHash(sql), []*stmt{im.keep(stmt{action: action{verb: vNothing, note: Cursor}})}
+			r.text = textHash(sql)
+			im.packer.packAction(r, action{verb: vNothing, note: Cursor})
 			return "", nil
 		}
 		return im.parse(r, sql, e.detail, p)
 	}
 	if strings.HasPrefix(message, "fastpath function call: ") {
-		r.kind, r.stmts = rStatement, []*stmt{im.keep(stmt{action: action{tag: "<FASTPATH>", note: OpaqueBody}})}
+		r.kind = rStatement
+		im.packer.packAction(r, action{tag: "<FASTPATH>", note: OpaqueBody})
 		return "", nil
+	}
+	if im.audited.File == "" && strings.HasPrefix(message, "AUDIT: ") {
+		im.audited = r.pos
 	}
 	if im.labelled.File == "" && !r.atEnd && labelledStatement.MatchString(message[:min(len(message), 100)]) {
 		im.labelled = r.pos

@@ -71,12 +71,13 @@ const (
 	RepeatedLines        Kind = "lines have the line number of a different line of their session; the log was edited, and such sessions are read in the order of the file"
 	SharedLines          Kind = "messages end one file and also start the next, and are read once"
 	StrayPart            Kind = "DETAIL or STATEMENT lines do not follow their message, left out; if a file was cut there, join the parts with cat"
+	UnknownOrder         Kind = "entries have the same time as the one before them, and the export does not show whether its oldest or its newest entry is first; give -order oldest-first or -order newest-first"
 )
 
 var warnings = []Kind{
 	UnloggedControl, UnloggedTransactions, OnlyWrites, OnlySlow, UnseenXids, SurplusXids, FunctionCall, RoutineCommit,
 	UnseenIsolation, NoXids, NoDatabase, CoarseTimes, Crash, Disorder, OtherOutput, UnendedLine, PartlyUnderstood,
-	SeveralServers, RepeatedLines, SharedLines, StrayPart,
+	SeveralServers, RepeatedLines, SharedLines, StrayPart, UnknownOrder,
 	NotUnderstood, OpaqueBody, TwoPhase, AmbiguousError, ZoneChange, MissingLines, MissingError,
 }
 
@@ -106,7 +107,7 @@ var plainTexts = map[Kind]string{
 	RoutineCommit:        "transactions ended inside CALL or DO and are replayed as commits with an xid; the log shows only how many there were",
 	NoXids:               "statements were logged without %v or %x in log_line_prefix; the log cannot show functions that write, writes that match no row, pipelines or missing transactions",
 	NoDatabase:           "sessions were logged without %d in log_line_prefix, and are assumed to use the same database",
-	Disorder:             "lines have an earlier time than the previous line of their process; unless the server's clock was changed, log files were concatenated in the wrong order: pass them as separate arguments instead",
+	Disorder:             "lines are older than the previous line of their process; unless the server's clock was changed, the lines are in the wrong order: pass concatenated files as separate arguments, and reverse a log that has its newest line first",
 	OtherOutput:          "lines are not server messages, left out",
 	UnendedLine:          "files end in the middle of a line; that line may be truncated, and is read as it is",
 }
@@ -131,6 +132,13 @@ type Note struct {
 	// Detail gives the numbers from which Count was derived, if the note concerns the log as a whole
 	// and not single entries. Otherwise it is empty.
 	Detail string
+}
+
+// count counts one more entry.
+func (n *Note) count(at Position) {
+	if n.Count++; n.Count == 1 {
+		n.First = at
+	}
 }
 
 // A Position is a place in a log file. Line and Column count from 1; Column

@@ -11,12 +11,13 @@ import (
 // A session is the state of a server process: it turns statements into operations.
 type session struct {
 	im        *importer
-	name      string
 	qualifier string // of its tables, if the log has several databases
-	ops       []sessionOp
+	ops       *opList
 	now       time.Duration
 	seq       int // of the record that is being read
 	pos       Position
+	latest    time.Duration // the latest time of a record so far
+	ended     bool          // the session has ended, and no statement has followed
 
 	block    bool // in a transaction block: the client has to end it
 	failed   bool // … which has failed: the client has to roll back
@@ -25,7 +26,8 @@ type session struct {
 	iso      trace.Isolation
 	initial  trace.Isolation // before BEGIN or SET TRANSACTION changed iso
 	began    int             // the index of its Begin in ops
-	drew     int             // and of its Draw, if levels[0].drawn
+	beginAt  int             // the offset in ops at which its Begin starts
+	drawAt   int             // the offset at which its Draw ends, if levels[0].drawn
 	levels   []savepoint     // of the open transaction; the first is the transaction
 	names    map[string]int  // how many levels have each name
 	lastUsed int             // the level of its latest query
@@ -37,7 +39,6 @@ type session struct {
 	local     uint32 // of the latest transaction's virtual id; 0: unknown
 	continues bool   // an implicit transaction goes on with the next record
 	afterGap  bool   // lines since the latest statement may be missing
-	prepared  []preparedTransaction
 }
 
 type savepoint struct {
@@ -47,16 +48,11 @@ type savepoint struct {
 	setting  trace.Isolation // when it was opened
 }
 
-// A sessionOp is an operation before transactions are numbered.
-type sessionOp struct {
-	op  trace.Op
-	seq int
-	xid uint32 // of a Draw: the server's, if the log shows it
-}
-
 func (s *session) emit(op trace.Op) {
 	op.At = s.now
-	s.ops = append(s.ops, sessionOp{op: op, seq: s.seq})
+	before := len(s.ops.data)
+	s.ops.add(sessionOp{op: op, seq: s.seq})
+	s.im.ops, s.im.packedBytes = s.im.ops+1, s.im.packedBytes+int64(len(s.ops.data)-before)
 }
 
 func (s *session) note(k Kind) { s.im.notes.add(k, 1, s.pos) }
@@ -75,7 +71,7 @@ func (s *session) believeXid(xid uint64) {
 		s.note(UnseenWrite)
 		s.draw(min(s.lastUsed, len(s.levels)-1))
 	}
-	s.ops[s.drew].xid = uint32(xid)
+	s.ops.setXid(s.drawAt, xid)
 }
 
 // execute executes a statement that does not fail and is no query.
@@ -125,7 +121,8 @@ func (s *session) execute(st *stmt, alone bool) {
 
 func (s *session) isolate(iso isolation) {
 	if iso.set && !s.snapshot {
-		s.iso, s.ops[s.began].op.Isolation = iso.level, iso.level
+		s.iso = iso.level
+		s.ops.setIsolation(s.beginAt, iso.level)
 	}
 }
 
@@ -136,7 +133,8 @@ func (s *session) ensureOpen() {
 }
 
 func (s *session) begin(iso trace.Isolation) {
-	s.open, s.snapshot, s.iso, s.initial, s.began = true, false, iso, iso, len(s.ops)
+	s.open, s.snapshot, s.iso, s.initial = true, false, iso, iso
+	s.began, s.beginAt = s.ops.n, len(s.ops.data)
 	s.levels, s.names, s.lastUsed = append(s.levels[:0], savepoint{}), nil, 0
 	s.emit(trace.Op{Kind: trace.Begin, Isolation: iso})
 }
@@ -173,7 +171,8 @@ func (s *session) finish(st *stmt) {
 	}
 	if st.verb == vPrepare && s.open && !s.failed {
 		s.draw(0) // also for a transaction that only read
-		s.prepared = append(s.prepared, preparedTransaction{st.name, s.began, len(s.ops), s.pos})
+		end := sessionOp{op: trace.Op{At: s.now, Kind: k}, seq: s.seq}
+		s.im.addPhase(phase{sessionOp: end, gid: st.name, pos: s.pos, session: s.ops.session, begin: s.began, end: s.ops.n})
 	}
 	s.closeBlock(k)
 	switch {
@@ -267,10 +266,10 @@ func (s *session) draw(level int) {
 		l--
 	}
 	for ; l <= level; l++ {
-		if l == 0 {
-			s.drew = len(s.ops)
-		}
 		s.levels[l].drawn = true
 		s.emit(trace.Op{Kind: trace.Draw, Level: uint16(l)})
+		if l == 0 {
+			s.drawAt = len(s.ops.data)
+		}
 	}
 }

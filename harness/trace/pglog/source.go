@@ -56,11 +56,7 @@ var errBareCR = fmt.Errorf("%w log: its lines end in CR alone; convert them with
 var csvStart = regexp.MustCompile(`^("?\d{4}-\d\d-\d\d[ T][\d:.]+ ?[\w+:-]*"?,|"?log_time"?,)`)
 
 // open recognises the format of a file by its first line.
-func (im *importer) open(name string, text io.Reader) (source, logFormat, error) {
-	in, err := im.unwrap(newInput(name, text, im.maxRecord))
-	if err != nil {
-		return nil, "", err
-	}
+func (im *importer) open(in *input) (source, logFormat, error) {
 	head, _ := in.buffered.Peek(longestPrefix) // a later read returns the error
 	first := bytes.TrimLeft(head, " \r\n")
 	switch {
@@ -87,7 +83,7 @@ type input struct {
 	r        io.Reader
 	buffered *bufio.Reader // reads from this input
 	err      error
-	wrapped  *logwrap.Log // r, if the file has a wrapper
+	wrapped  *logwrap.Log // the source of r, if the file has a wrapper
 
 	line, column int // of the next byte from r
 	n            int64
@@ -131,7 +127,11 @@ func (in *input) Read(p []byte) (n int, err error) {
 func (in *input) offset() int64 { return in.n - int64(in.buffered.Buffered()) }
 
 // beginRecord starts the count of a record's size, and endRecord checks it.
-func (in *input) beginRecord() { in.recordStart = in.offset() }
+func (in *input) beginRecord() {
+	if in.recordStart = in.offset(); in.wrapped != nil {
+		in.wrapped.Forget(in.lines)
+	}
+}
 
 func (in *input) endRecord(start Position) error {
 	if in.offset()-in.recordStart > in.limit {

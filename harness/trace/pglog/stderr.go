@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"xidlab/internal/logwrap"
 )
 
 // A stderrSource reads a stderr log. A message is a line with a prefix, its continuation
@@ -28,10 +30,33 @@ type stderrSource struct {
 
 func newStderrSource(in *input, given []*prefix, ns notes) (*stderrSource, error) {
 	if given != nil {
-		return &stderrSource{in: in, prefixes: given, given: true, notes: ns}, given[0].check(in.wrapped)
+		s := &stderrSource{in: in, prefixes: given, given: true, notes: ns}
+		return s, s.checkGiven()
 	}
 	usable := slices.DeleteFunc(slices.Clone(knownPrefixes()), func(p *prefix) bool { return p.check(in.wrapped) != nil })
 	return &stderrSource{in: in, prefixes: usable, notes: ns}, nil
+}
+
+// checkGiven returns an error unless the lines show a time and a session. If the prefix does not
+// match the first message, the cause may be a wrapper that is not recognised.
+func (s *stderrSource) checkGiven() error {
+	err := s.prefixes[0].check(s.in.wrapped)
+	if err == nil {
+		return nil
+	}
+	head, _ := s.in.buffered.Peek(readAhead) // the error of the prefix comes first
+	n := 0
+	for line := range bytes.Lines(head) {
+		if n++; !someMessage.Match(line) {
+			continue
+		}
+		if slices.ContainsFunc(s.prefixes, func(p *prefix) bool { return p.pattern.Match(line) }) {
+			break
+		}
+		const remedy = "if a host adds text to each line, describe that in -prefix too, with %m for its time and %p for its process id"
+		return &Error{s.in.position(n, 1), fmt.Errorf("%w; it also does not match %s: %s", err, excerpt(string(bytes.TrimRight(line, "\r\n"))), remedy)}
+	}
+	return err
 }
 
 // longestPreamble is how much other output may come before the first message.
@@ -40,7 +65,7 @@ const longestPreamble = 1 << 20
 var (
 	parts         = []string{"DETAIL", "HINT", "QUERY", "CONTEXT", "LOCATION", "STATEMENT", "BACKTRACE"}
 	someMessage   = regexp.MustCompile(`[A-Z]{3}:  `)
-	neededMessage = regexp.MustCompile(`LOG: +(\w{5}: )?(statement:|duration:|execute )|STATEMENT:  `)
+	neededMessage = regexp.MustCompile(`LOG: +(\w{5}: )?(` + logwrap.SourcePosition + `)?(statement:|duration:|execute )|STATEMENT:  `)
 	verboseCode   = regexp.MustCompile(`^[0-9A-Z]{2}[0-9P][0-9A-Z][0-9]: `)
 	pgBouncerLine = regexp.MustCompile(`^\d{4}-.{18,32}\d\]? (LOG|WARNING) [^ :]`)
 )
@@ -55,7 +80,7 @@ func (s *stderrSource) next() (entry, error) {
 	if e.message, err = s.body(); err != nil {
 		return e, s.in.failed(e.pos, err)
 	}
-	if verboseCode.MatchString(e.message[:min(7, len(e.message))]) { // log_error_verbosity = verbose
+	if e.message = withoutSource(e.message); verboseCode.MatchString(e.message[:min(7, len(e.message))]) { // log_error_verbosity = verbose
 		e.code, e.message = e.message[:5], e.message[7:]
 	}
 	if i := strings.LastIndex(e.message, " at character "); i >= 0 && e.severity != "LOG" {
@@ -67,6 +92,7 @@ func (s *stderrSource) next() (entry, error) {
 		if err != nil {
 			return e, s.in.failed(e.pos, err)
 		}
+		text = withoutSource(text)
 		e.extra = min(e.extra, math.MaxUint8-1) + 1
 		switch part {
 		case "DETAIL":
@@ -184,6 +210,11 @@ func (s *stderrSource) unknownPrefix(at Position, line string) error {
 	}
 	if severity, _, _ := strings.Cut(line, ":"); slices.Contains(severities, severity) {
 		return &Error{at, fmt.Errorf("the %w is empty, so the line shows no time and no session; record the log with '%%m [%%p] '", ErrPrefix)}
+	}
+	if i := slices.IndexFunc(knownPrefixes(), func(p *prefix) bool { return p.pattern.MatchString(line) }); i >= 0 && !s.given {
+		if err := knownPrefixes()[i].check(s.in.wrapped); err != nil {
+			return &Error{at, err}
+		}
 	}
 	if s.given {
 		return &Error{at, fmt.Errorf("%w %q does not match %s; give -prefix the setting that the server had when it wrote this line", ErrPrefix, s.prefixes[0].setting, excerpt(line))}

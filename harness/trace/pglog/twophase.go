@@ -2,25 +2,32 @@ package pglog
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"xidlab/harness/trace"
+	"xidlab/internal/spill"
 )
 
-// A preparedTransaction has ended in its session by PREPARE TRANSACTION. It stays open
-// until any session commits it or rolls it back.
-type preparedTransaction struct {
-	gid        string
-	begin, end int // indexes in the session's ops; the end is a Commit until it is known
-	pos        Position
+// A phase is a PREPARE TRANSACTION, or the statement that decides its outcome. A prepared
+// transaction has ended in its session, but stays open until any session commits it or rolls it back.
+type phase struct {
+	sessionOp // the end of the transaction, which is a Commit until it is known
+	gid       string
+	pos       Position
+	decides   bool
+
+	// These locate a prepared transaction.
+	session    uint32
+	begin, end int // indexes in the session's operations
 }
 
-// A phase is a PREPARE TRANSACTION, or the statement that decides its outcome.
-type phase struct {
-	sessionOp
-	gid      string
-	pos      Position
-	prepared *sessionOp // the end of the transaction; nil for a decision
+func (im *importer) addPhase(p phase) {
+	key := spill.Key{int64(p.op.At), int64(p.seq)}
+	if p.decides {
+		key[2] = 1
+	}
+	im.phases.Add(key, p)
 }
 
 // finishPrepared is COMMIT PREPARED or ROLLBACK PREPARED.
@@ -29,64 +36,93 @@ func (s *session) finishPrepared(st *stmt) {
 	if st.verb == vRollbackPrepared {
 		op.Kind = trace.Rollback
 	}
-	s.im.decisions = append(s.im.decisions, phase{sessionOp: sessionOp{op: op, seq: s.seq}, gid: st.name, pos: s.pos})
+	s.im.addPhase(phase{sessionOp: sessionOp{op: op, seq: s.seq}, gid: st.name, pos: s.pos, decides: true})
 }
 
-// decidePrepared gives prepared transactions their outcomes. It returns the sessions,
-// with new ones for the transactions that outlast the next of their own session.
-func (im *importer) decidePrepared(sessions []*session) []*session {
-	var phases []phase
-	for _, s := range sessions {
-		for _, p := range s.prepared {
-			phases = append(phases, phase{s.ops[p.end], p.gid, p.pos, &s.ops[p.end]})
+// decidePrepared returns the prepared transactions with their outcomes, by session and in its order.
+func (im *importer) decidePrepared() *spill.Sorter[phase] {
+	type numbered struct {
+		phase
+		n int
+	}
+	decided := spill.NewSorter(im.store, im.phaseFields)
+	keep := func(p phase) { decided.Add(spill.Key{int64(p.session), int64(p.end)}, p) }
+	first, unpaired := numbered{n: math.MaxInt}, 0
+	lacksOther := func(p numbered) { // the other phase is not in the log
+		if unpaired++; p.n < first.n {
+			first = p
+		}
+		if !p.decides {
+			keep(p.phase)
 		}
 	}
-	phases = append(phases, im.decisions...)
-	slices.SortStableFunc(phases, func(a, b phase) int { return a.compare(b.sessionOp) })
-	waiting := map[string]*phase{}
-	for i := range phases {
-		switch p, first := &phases[i], waiting[phases[i].gid]; {
-		case p.prepared != nil:
-			waiting[p.gid] = p
-		case first != nil:
-			*first.prepared = p.sessionOp
-			first.pos, p.pos = Position{}, Position{}
+	waiting, n := map[string]numbered{}, 0
+	for p := range im.phases.Drain() {
+		n++
+		switch prepared, ok := waiting[p.gid]; {
+		case !p.decides:
+			if waiting[p.gid] = (numbered{p, n}); ok {
+				lacksOther(prepared)
+			}
+		case ok:
+			prepared.sessionOp = p.sessionOp
+			keep(prepared.phase)
 			delete(waiting, p.gid)
+		default:
+			lacksOther(numbered{p, n})
 		}
 	}
-	for _, p := range phases {
-		if p.pos != (Position{}) { // the other phase is not in the log
-			im.notes.add(TwoPhase, 1, p.pos)
-		}
+	for _, p := range waiting {
+		lacksOther(p)
 	}
-	for _, s := range sessions {
-		sessions = append(sessions, s.detachPrepared()...)
-	}
-	return sessions
+	im.notes.add(TwoPhase, unpaired, first.pos)
+	return decided
 }
 
-// detachPrepared moves overlapping transactions to further sessions, because a session of
-// a trace has one transaction at a time.
-func (s *session) detachPrepared() (more []*session) {
-	if len(s.prepared) == 0 {
-		return nil
-	}
-	const searched = 64 // of the newest sessions, for one that is free
-	var kept []sessionOp
-	from := 0
-	for _, p := range s.prepared {
-		if p.end+1 == len(s.ops) || s.ops[p.end].compare(s.ops[p.end+1]) <= 0 {
+// endPrepared gives prepared transactions their outcomes. A transaction that outlasts the start of
+// the next one moves to a further session, because a session of a trace has one transaction at a time.
+func (im *importer) endPrepared() {
+	decided := im.decidePrepared()
+	p, ok := decided.Next()
+	for _, kept := range im.lists {
+		if !ok || p.session != kept.session {
 			continue
 		}
-		recent := more[max(len(more)-searched, 0):]
-		i := slices.IndexFunc(recent, func(o *session) bool { return o.ops[len(o.ops)-1].compare(s.ops[p.begin]) <= 0 })
-		if i < 0 {
-			more = append(more, &session{name: fmt.Sprintf("%s/prepared%d", s.name, len(more)+1)})
-			recent, i = more, len(more)-1
+		rest, total, firstNew := *kept, kept.n, len(im.lists)
+		rest.rewind()
+		*kept = opList{session: kept.session}
+		for ; ok && p.session == kept.session; p, ok = decided.Next() {
+			move(kept, &rest, p.begin-(total-rest.n))
+			to, ahead := kept, rest
+			begin := ahead.next()
+			for total-ahead.n <= p.end+1 && ahead.n > 0 {
+				ahead.next()
+			}
+			if p.end+1 < total && p.compare(ahead.last) > 0 {
+				to = im.freeSession(kept.session, im.lists[firstNew:], begin)
+			}
+			move(to, &rest, p.end-p.begin)
+			rest.next()
+			to.add(p.sessionOp)
 		}
-		recent[i].ops = append(recent[i].ops, s.ops[p.begin:p.end+1]...)
-		kept, from = append(kept, s.ops[from:p.begin]...), p.end+1
+		move(kept, &rest, rest.n)
 	}
-	s.ops = append(kept, s.ops[from:]...)
-	return more
+}
+
+func move(to, from *opList, n int) {
+	for range n {
+		to.add(from.next())
+	}
+}
+
+// freeSession returns one of the further sessions of a session that is idle at begin, or adds one.
+func (im *importer) freeSession(session uint32, further []*opList, begin sessionOp) *opList {
+	const searched = 64 // of the newest sessions
+	recent := further[max(len(further)-searched, 0):]
+	if i := slices.IndexFunc(recent, func(l *opList) bool { return l.last.compare(begin) <= 0 }); i >= 0 {
+		return recent[i]
+	}
+	l := im.addSession(fmt.Sprintf("%s/prepared%d", im.sessions[session], len(further)+1))
+	im.lists = append(im.lists, l)
+	return l
 }

@@ -3,17 +3,32 @@ package pglog
 import (
 	"bytes"
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"xidlab/internal/format"
 	"xidlab/internal/logwrap"
 )
 
-const otherServices = "for a log service that docs/traces.md does not list, extract the server's lines with jq -r"
+var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, OldestFirst: logwrap.OldestFirst, NewestFirst: logwrap.NewestFirst}
+
+// otherService is the remedy for JSON of an unknown form that starts with head.
+func otherService(head []byte) string {
+	const remedy = "for a log service that docs/traces.md does not list, extract the server's lines, oldest first, with jq -r"
+	switch path := logwrap.MessagePath(head); {
+	case bytes.Contains(head, []byte("PgAuditEntry")):
+		return "the entries of pgaudit are not read; set log_statement = all, and export postgres.log"
+	case path != "":
+		return remedy + " " + format.Command([]string{path})
+	}
+	return remedy
+}
 
 // unwrap returns the text of in without a host's wrapper, or in itself if it has none.
 func (im *importer) unwrap(in *input) (*input, error) {
@@ -22,7 +37,13 @@ func (im *importer) unwrap(in *input) (*input, error) {
 	// A given prefix may describe the wrapper too.
 	given := slices.ContainsFunc(im.prefixes, func(p *prefix) bool { return p.check(nil) == nil && p.pattern.Match(first) })
 	wrapper := logwrap.Detect(head)
-	if wrapper == nil || given || csvStart.Match(first) {
+	if given || csvStart.Match(first) {
+		wrapper = nil
+	}
+	if im.direction == logwrap.NewestFirst && len(head) > 0 && (wrapper == nil || !wrapper.IsExport) {
+		return nil, fmt.Errorf("%s is not the export of a log service, so -order %s does not apply; leave it out, and reverse the file if its newest line is first", in.name, NewestFirst)
+	}
+	if wrapper == nil {
 		return in, nil
 	}
 	at := func(line int) Position { return Position{in.name, line, 1} }
@@ -30,24 +51,84 @@ func (im *importer) unwrap(in *input) (*input, error) {
 	if bytes.Count(head, []byte("\r")) > 1 && !bytes.Contains(head, []byte("\n")) {
 		return nil, &Error{record, errBareCR}
 	}
-	log, err := wrapper.Remove(logwrap.Input{Reader: in.buffered, Now: time.Now(), BeginRecord: func(line int) {
-		record = at(line)
-		in.beginRecord()
-	}})
+	sorting := meter{progress: im.progress, stage: "sorting " + in.name}
+	log, err := wrapper.Remove(logwrap.Input{
+		Reader: in.buffered, Now: time.Now(), Store: im.store, MaxEvent: in.limit, Direction: im.direction, Place: im.placer(),
+		BeginRecord: func(line int) {
+			record = at(line)
+			in.beginRecord()
+		},
+		Sorting: func(steps int64) {
+			sorting.total = steps
+			sorting.add(1)
+		},
+	})
+	if long, ok := errors.AsType[*logwrap.LongEventError](err); ok {
+		return nil, in.failed(at(long.Line), ErrLimit)
+	}
 	if syntax, ok := errors.AsType[*logwrap.SyntaxError](err); ok {
 		return nil, damaged(at(syntax.Line), "export", syntax.Err.Error())
 	} else if err != nil {
 		return nil, in.failed(record, err)
 	}
 	if log.Empty() && log.Skipped.N > 0 {
-		return nil, &Error{at(1), fmt.Errorf("%w: no record has a message; %s", ErrForeign, otherServices)}
+		return nil, &Error{at(1), fmt.Errorf("%w: no record has a message in a known field; %s", ErrForeign, otherService(head))}
 	}
 	for kind, count := range map[Kind]logwrap.Count{OtherOutput: log.Skipped, MissingLines: log.Missing, UnendedLine: log.Unended} {
 		im.notes.add(kind, count.N, at(count.FirstLine))
 	}
-	unwrapped := newInput(in.name, log, in.limit)
+	unwrapped := newInput(in.name, meteredReader{log, &meter{progress: im.progress, stage: "reading the messages of " + in.name, total: log.Size}}, in.limit)
 	unwrapped.wrapped = log
 	return unwrapped, nil
+}
+
+// warnOfOrder notes the entries of a file that were ordered by a guess. The file has been read.
+func (im *importer) warnOfOrder(in *input) {
+	if in.wrapped != nil {
+		im.notes.add(UnknownOrder, in.wrapped.Guessed.N, Position{in.name, in.wrapped.Guessed.FirstLine, 1})
+	}
+}
+
+// placer returns a function that reads the place of a message in any format.
+func (im *importer) placer() func(text string) (logwrap.Place, bool) {
+	prefixes := slices.Clone(im.prefixes)
+	if prefixes == nil {
+		prefixes = slices.Clone(knownPrefixes())
+	}
+	return func(text string) (logwrap.Place, bool) {
+		e, ok := header(text, prefixes)
+		place := logwrap.Place{Process: cmp.Or(e.session, e.pid)}
+		place.Line, _ = strconv.ParseUint(e.line, 10, 64) // 0 means unknown
+		if clock, ok := parseTime(e.time); ok {
+			place.Time = time.Unix(0, int64(clock.at))
+		}
+		return place, ok
+	}
+}
+
+// header reads the time, the process and the line number of a message. It moves the prefix that
+// matches to the front.
+func header(text string, prefixes []*prefix) (e entry, ok bool) {
+	start := []byte(text[:min(len(text), longestPrefix)])
+	switch {
+	case strings.HasPrefix(text, "\t"):
+		return e, false
+	case strings.HasPrefix(text, "{"):
+		var r jsonRecord
+		err := json.Unmarshal([]byte(text), &r)
+		return entry{time: r.Time, session: r.Session, line: string(r.Line)}, err == nil
+	case csvStart.Match(start):
+		if f := strings.Split(string(start), ","); len(f) > colLine && sessionID(f[colSession]) {
+			return entry{time: f[colTime], session: f[colSession], line: f[colLine]}, true
+		}
+	}
+	for i, p := range prefixes {
+		if e, n := p.parse(start); n > 0 {
+			prefixes[0], prefixes[i] = p, prefixes[0]
+			return e, true
+		}
+	}
+	return e, false
 }
 
 // position returns the place in the user's file of a place in the text.
