@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -30,7 +29,7 @@ func Load(path string) (*File, error) {
 // JSON file may be compressed.
 func Open(path string) (*result.Run, *File, error) {
 	file := path
-	if _, err := os.Stat(path); err != nil || filepath.Ext(textfile.TrimExtension(path)) == ".bench" {
+	if _, err := os.Stat(path); err != nil || textfile.Ext(path) == ".bench" {
 		file = result.Locate(path)
 	}
 	if info, err := os.Stat(file); err != nil || info.IsDir() {

@@ -470,3 +470,9 @@ func TestResponse(t *testing.T) {
 		}
 	}
 }
+
+func TestExtensionsInUpperCase(t *testing.T) {
+	if !IsFile("a.SVG") || IsFile("a.TXT") {
+		t.Error("a.SVG is a plot file, and a.TXT is none")
+	}
+}

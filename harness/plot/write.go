@@ -37,7 +37,7 @@ func Write(charts []*Chart, base string) (paths []string, err error) {
 // WriteFile draws the chart into a file, which it replaces atomically. The file's extension selects
 // the format.
 func (c *Chart) WriteFile(path string) error {
-	data, err := c.Encode(strings.TrimPrefix(filepath.Ext(path), "."))
+	data, err := c.Encode(formatOf(path))
 	if err != nil {
 		return err
 	}
@@ -46,5 +46,9 @@ func (c *Chart) WriteFile(path string) error {
 
 // IsFile reports whether the path has the extension of a plot file.
 func IsFile(path string) bool {
-	return slices.Contains(formats, strings.TrimPrefix(filepath.Ext(path), "."))
+	return slices.Contains(formats, formatOf(path))
+}
+
+func formatOf(path string) string {
+	return strings.ToLower(strings.TrimPrefix(filepath.Ext(path), "."))
 }

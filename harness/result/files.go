@@ -33,7 +33,7 @@ func NameOf(started time.Time, kind string) Name {
 	return Name{started.UTC().Format("20060102T150405Z"), kind, 1}
 }
 
-var fileName = regexp.MustCompile(`^(\d{8}T\d{6}Z)(?:-([a-z]+))?(?:-(\d{1,9}))?\.json$`)
+var fileName = regexp.MustCompile(`^(\d{8}T\d{6}Z)(?:-([a-z]+))?(?:-(\d{1,9}))?\.(?i:json)$`)
 
 // ParseName parses the name of a JSON result file. It returns false for any other name.
 func ParseName(file string) (n Name, ok bool) {

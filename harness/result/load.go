@@ -51,21 +51,31 @@ func ReadFile(path string) ([]byte, error) {
 	return text, nil
 }
 
-func isBench(path string) bool { return filepath.Ext(textfile.TrimExtension(path)) == benchExt }
+func isBench(path string) bool { return textfile.Ext(path) == benchExt }
 
 // Locate returns the path of the JSON file of a result. Given NAME, NAME.bench or NAME.json, it
-// returns NAME.json, or a compressed copy of that file if only the copy exists.
+// returns NAME.json, or a compressed copy of that file if only the copy exists. Extensions may be in
+// upper case. If there is no such file, it returns the named file, provided that it exists.
 func Locate(path string) string {
-	if textfile.TrimExtension(path) != path && !isBench(path) {
+	exists := func(file string) bool {
+		_, err := os.Stat(file)
+		return !errors.Is(err, fs.ErrNotExist)
+	}
+	if textfile.TrimExtension(path) != path && !isBench(path) || textfile.Ext(path) == jsonExt && exists(path) {
 		return path
 	}
-	plain := trimExt(textfile.TrimExtension(path)) + jsonExt
-	for _, ext := range slices.Concat([]string{""}, textfile.Extensions) {
-		if _, err := os.Stat(plain + ext); !errors.Is(err, fs.ErrNotExist) {
-			return plain + ext
+	base := trimExt(textfile.TrimExtension(path))
+	for _, packed := range slices.Concat([]string{""}, textfile.Extensions) {
+		for _, ext := range []string{jsonExt + packed, strings.ToUpper(jsonExt) + packed, strings.ToUpper(jsonExt + packed), jsonExt + strings.ToUpper(packed)} {
+			if exists(base + ext) {
+				return base + ext
+			}
 		}
 	}
-	return plain
+	if textfile.Ext(path) == jsonExt || !isBench(path) && exists(path) {
+		return path
+	}
+	return base + jsonExt
 }
 
 // Decode parses a run from the content of a JSON file. It uses path only in error messages.

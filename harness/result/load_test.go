@@ -2,6 +2,7 @@ package result
 
 import (
 	"encoding/json"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -139,5 +140,34 @@ func TestListPrefersPlainFiles(t *testing.T) {
 		if f.Path != filepath.Join(dir, want[i]) || Locate(filepath.Join(dir, f.Name.String())) != f.Path {
 			t.Errorf("file %d is %s, want %s", i, f.Path, want[i])
 		}
+	}
+}
+
+func TestLoadIgnoresTheCaseOfExtensions(t *testing.T) {
+	r, err := Create(t.TempDir(), Run{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := testfile.Read(t, r.JSONPath())
+	for stored, names := range map[string][]string{
+		"X.JSON": {"X.JSON", "X", "X.BENCH"}, "X.Json": {"X.Json"}, "X.JSON.GZ": {"X.JSON.GZ", "X", "X.JSON"}, "X.txt": {"X.txt"},
+	} {
+		dir := t.TempDir()
+		testfile.Write(t, filepath.Join(dir, stored), text)
+		for _, name := range names {
+			if _, err := Load(filepath.Join(dir, name)); err != nil {
+				t.Errorf("%s for %s: %v", name, stored, err)
+			}
+		}
+	}
+	upper := strings.TrimSuffix(r.JSONPath(), jsonExt) + ".JSON"
+	if err := os.Rename(r.JSONPath(), upper); err != nil {
+		t.Fatal(err)
+	}
+	if files, err := List(filepath.Dir(upper)); len(files) != 1 {
+		t.Error(files, err)
+	}
+	if _, err := Resume(upper); err == nil || !strings.Contains(err.Error(), "rename it") {
+		t.Error(err)
 	}
 }

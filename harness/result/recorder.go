@@ -70,8 +70,10 @@ func Resume(path string) (*Recorder, error) {
 	if !run.Partial {
 		return nil, fmt.Errorf("resume: %s is already complete", path)
 	}
-	if file := Locate(path); filepath.Ext(file) != jsonExt { // it would stay partial beside the new file
+	if file := Locate(path); textfile.TrimExtension(file) != file { // it would stay partial beside the new file
 		return nil, fmt.Errorf("resume: %s is compressed: decompress it first", file)
+	} else if filepath.Ext(file) != jsonExt {
+		return nil, fmt.Errorf("resume: %s would not be the file that is written: rename it to %s first", file, trimExt(file)+jsonExt)
 	}
 	return &Recorder{run: *run, base: trimExt(textfile.TrimExtension(path)), written: written}, nil
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"xidlab/harness/atomicfile"
+	"xidlab/internal/textfile"
 )
 
 const (
@@ -15,7 +16,7 @@ const (
 
 // trimExt returns the path that the two files of a run have in common.
 func trimExt(path string) string {
-	return strings.TrimSuffix(strings.TrimSuffix(path, jsonExt), benchExt)
+	return textfile.TrimSuffix(textfile.TrimSuffix(path, jsonExt), benchExt)
 }
 
 // write replaces both files of the run. The JSON file, from which the other one

@@ -200,3 +200,11 @@ func FuzzDecode(f *testing.F) {
 		}
 	})
 }
+
+func TestEncodeAllocatesOnce(t *testing.T) {
+	tr := small()
+	tr.Objects[0].Key = strings.Repeat("k", 1000)
+	if n := testing.AllocsPerRun(1, func() { tr.Encode() }); n != 1 {
+		t.Errorf("%v allocations", n)
+	}
+}

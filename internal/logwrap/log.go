@@ -25,8 +25,8 @@ type Log struct {
 
 	events *spill.Sorter[Event]
 	unsure func(source string) bool // whether the direction of a source is a guess
-	begun  []origin                 // the events that Read has begun, and that are not forgotten
-	unread string                   // of the latest of them
+	begun  []origin                 // the events that are not forgotten, up to the one that Read returns next
+	unread string                   // of that event
 }
 
 // An origin is an event without its text.
@@ -51,26 +51,33 @@ func (l *Log) Empty() bool { return l.Size == 0 }
 // Read returns the unwrapped text.
 func (l *Log) Read(p []byte) (int, error) {
 	if l.unread == "" {
-		e, ok := l.events.Next()
-		if !ok {
-			return 0, io.EOF
-		}
-		l.unread, e.text = e.text+"\n", ""
-		end := strings.Count(l.unread, "\n")
-		if len(l.begun) > 0 {
-			before := l.begun[len(l.begun)-1]
-			if end += before.end; e.Source == before.Source && e.Time.Equal(before.Time) && l.unsure(e.Source) {
-				l.Guessed.add(1, e.Line)
-			}
-		}
-		l.begun = append(l.begun, origin{e, end})
+		return 0, io.EOF
 	}
 	n := copy(p, l.unread)
-	l.unread = l.unread[n:]
+	if l.unread = l.unread[n:]; l.unread == "" {
+		l.begin()
+	}
 	return n, nil
 }
 
-// Origin returns the event of a line that Read has returned, or of the latest such line.
+// begin makes the next event, if there is one, the unread text.
+func (l *Log) begin() {
+	e, ok := l.events.Next()
+	if !ok {
+		return
+	}
+	l.unread, e.text = e.text+"\n", ""
+	end := strings.Count(l.unread, "\n")
+	if len(l.begun) > 0 {
+		before := l.begun[len(l.begun)-1]
+		if end += before.end; e.Source == before.Source && e.Time.Equal(before.Time) && l.unsure(e.Source) {
+			l.Guessed.add(1, e.Line)
+		}
+	}
+	l.begun = append(l.begun, origin{e, end})
+}
+
+// Origin returns the event of a line that Read has returned, or returns next.
 func (l *Log) Origin(line int) Event {
 	if len(l.begun) == 0 {
 		return Event{Line: 1}

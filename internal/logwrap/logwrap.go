@@ -118,6 +118,7 @@ func (w *Wrapper) Remove(in Input) (*Log, error) {
 		return nil, err
 	}
 	c.keepServers(events, s, w.IsExport)
+	c.log.begin()
 	return c.log, in.Store.Err()
 }
 

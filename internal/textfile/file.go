@@ -13,10 +13,21 @@ import (
 // Extensions are those of the compressed formats that [NewReader] reads.
 var Extensions = []string{".gz", ".bz2", ".zst", ".xz"}
 
-// TrimExtension returns name without the extension of a compressed format.
+// TrimExtension returns name without the extension of a compressed format, in upper or lower case.
 func TrimExtension(name string) string {
-	if ext := filepath.Ext(name); slices.Contains(Extensions, ext) {
+	if ext := filepath.Ext(name); slices.Contains(Extensions, strings.ToLower(ext)) {
 		return strings.TrimSuffix(name, ext)
+	}
+	return name
+}
+
+// Ext returns the extension that name has without that of a compressed format, in lower case.
+func Ext(name string) string { return strings.ToLower(filepath.Ext(TrimExtension(name))) }
+
+// TrimSuffix returns name without the extension ext, in upper or lower case.
+func TrimSuffix(name, ext string) string {
+	if has := filepath.Ext(name); strings.EqualFold(has, ext) {
+		return strings.TrimSuffix(name, has)
 	}
 	return name
 }

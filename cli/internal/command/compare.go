@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -140,7 +139,7 @@ func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, e
 // which may have the name of a variant; or it is named as results are.
 func isFile(side string) bool {
 	info, err := os.Stat(side)
-	return err == nil && !info.IsDir() || slices.Contains([]string{".json", ".bench"}, filepath.Ext(textfile.TrimExtension(side)))
+	return err == nil && !info.IsDir() || slices.Contains([]string{".json", ".bench"}, textfile.Ext(side))
 }
 
 // verdict chooses the exit code.

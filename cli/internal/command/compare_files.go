@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"path/filepath"
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
@@ -49,7 +48,7 @@ func compareFiles(a, b string, o compare.Options) (*compare.Comparison, error) {
 // It reads the file once, so that it may be a pipe.
 func readMeasurements(path string) (*result.Run, *compare.Output, error) {
 	var besideErr error
-	ext := filepath.Ext(textfile.TrimExtension(path))
+	ext := textfile.Ext(path)
 	if ext == ".bench" { // stands for the run in the .json file beside it, if there is one
 		run, err := result.Load(path)
 		if err == nil {
@@ -76,7 +75,7 @@ func readMeasurements(path string) (*result.Run, *compare.Output, error) {
 	default:
 		err = fmt.Errorf("%s: %s; name the output of go test -bench, or an intact result of xbench run", path, format.Line(err.Error()))
 	}
-	if ext != ".json" { // NAME also stands for NAME.json
+	if result.Locate(path) != path { // NAME also stands for NAME.json
 		if run, err := result.Load(path); err == nil {
 			return run, nil, nil
 		}

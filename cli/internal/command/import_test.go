@@ -2,11 +2,16 @@ package command
 
 import (
 	"context"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"xidlab/cli/internal/render"
+	"xidlab/harness/trace/pglog"
 	"xidlab/internal/testfile"
 )
 
@@ -72,5 +77,37 @@ func TestFailedImportKeepsTheOutput(t *testing.T) {
 	}
 	if got := testfile.Read(t, output); got != "old" {
 		t.Errorf("the output was replaced by %q", got)
+	}
+}
+
+func TestImportOrder(t *testing.T) {
+	const entry = `{"timestamp":"2026-03-01T10:00:00Z","textPayload":"2026-03-01 10:00:00 UTC [1] LOG:  statement: %s"}` + "\n"
+	log := filepath.Join(t.TempDir(), "a.json")
+	testfile.Write(t, log, fmt.Sprintf(entry+entry, "commit", "begin"))
+	if _, said := succeed(t, "import", log, "-dump"); !strings.Contains(said, "warning: 1 entries") || !strings.Contains(said, "-order newest-first") {
+		t.Error(said)
+	}
+	if out, said := succeed(t, "import", log, "-dump", "-order", "newest-first"); !strings.Contains(out, "tx0 commit") || strings.Contains(said, "-order") {
+		t.Error(out, said)
+	}
+}
+
+// A tickingReader makes the import show its progress before the end of the input.
+type tickingReader struct{ ticks chan<- time.Time }
+
+func (r tickingReader) Read([]byte) (int, error) {
+	later := time.Now().Add(time.Hour)
+	r.ticks <- later
+	r.ticks <- later // it is taken once the first has been shown, and comes too soon for another line
+	return 0, io.EOF
+}
+
+func TestImportShowsProgress(t *testing.T) {
+	var shown strings.Builder
+	ticks := make(chan time.Time)
+	stdin := io.MultiReader(strings.NewReader(testfile.Read(t, logs+"reference.csv")), tickingReader{ticks})
+	_, _, err := importLogs(t.Context(), pglog.Options{Stdin: stdin}, []string{"-"}, render.NewProgress(&shown), ticks)
+	if _, line, _ := strings.Cut(shown.String(), "  "); err != nil || line != "0 MB  reading standard input\n" {
+		t.Errorf("%q, %v", &shown, err)
 	}
 }

@@ -169,5 +169,5 @@ func baseIn(dir, file string) (string, error) {
 
 // plotBase is what the pictures of a result file are named after.
 func plotBase(file string) string {
-	return strings.TrimSuffix(strings.TrimSuffix(textfile.TrimExtension(file), ".json"), ".bench")
+	return textfile.TrimSuffix(textfile.TrimSuffix(textfile.TrimExtension(file), ".json"), ".bench")
 }

@@ -126,6 +126,10 @@ var hosts = map[string]host{
 	"kubectl --prefix":    {stock, byLine, "[pod/db-0/postgres] TEXT", "", false},
 	"Cloud SQL":           {cloudSQL, byLine, `{"textPayload":JSON,"timestamp":"ISO"}`, "", false},
 	"gcloud logging read": {cloudSQL, byLine, "{\n\"textPayload\": JSON,\n\"timestamp\": \"ISO\"\n}", "[\n%s\n]", true},
+	"jsonPayload":         {cloudSQL, byLine, `{"jsonPayload":{"log":7,"message":JSON},"timestamp":"ISO"}`, "", true},
+	"jsonPayload.log":     {stock, byLine, `{"jsonPayload":{"log":JSON}}`, "", false},
+	"jsonPayload in CSV":  {rds, whole, `,"TEXT",ISO`, "textPayload,jsonPayload.message,timestamp\n%s", false},
+	"syslog without pids": {stock, syslogChunks, "ISO db pg: [SEQ-CHUNK] OCTAL", "", false},
 	"CloudWatch to S3":    {rds, whole, "ISO TEXT", "", true},
 	"aws logs tail":       {rds, whole, "ISO db.SEQ TEXT", "", false},
 	"filter-log-events":   {rds, whole, `{"logStreamName":"db.SEQ","timestamp":MILLIS,"message":JSON}`, `{"events": [%s], "searchedLogStreams": [{}]}`, false},
@@ -231,9 +235,35 @@ func TestWrapperRefusals(t *testing.T) {
 		{strings.ReplaceAll(hosts["docker logs -t"].log(), "\n", "\r"), ErrDamaged, "CR alone"},
 		{"web-1  | hello\n", ErrForeign, "hello"},
 		{`[{"a":1}]`, ErrForeign, "jq"},
+		{`[{"a":[1,{}],"b":{"c d":"LOG:  statement: begin"}}]`, ErrForeign, `jq -r '.[].b."c d"'`},
+		{`{"properties":{"text":"LOG:  statement: begin"}}` + "\n", ErrForeign, "jq -r .properties.text"},
+		{`{"insertId":"a","protoPayload":{"request":{"@type":"PgAuditEntry"}}}`, ErrForeign, "pgaudit"},
+		{stderrOf("1 LOG: AUDIT: SESSION,1,1,READ,SELECT,,,select 1,<not logged>"), ErrNoStatements, "pgaudit"},
+		{"Mar  4 10:00:01 db postgres: u@d LOG:  statement: begin\n", ErrPrefix, "no process id"},
+		{"<134>1 2026-03-01T10:00:00Z db postgres - - - [1-1] u@d LOG:  statement: begin\n", ErrPrefix, "no process id"},
 	} {
 		if _, _, err := importText("f", c.text); !errors.Is(err, c.kind) || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%q: got %v, want %q", c.text, err, c.want)
+		}
+	}
+}
+
+func TestUnknownWrapperBeforeGivenPrefix(t *testing.T) {
+	const line = "u@d LOG:  statement: begin\n"
+	for text, want := range map[string]bool{line: false, "01/03/2026 10:00 (7) " + line: true} {
+		if _, err := importWith(Options{Prefix: "u@%d "}, text); !errors.Is(err, ErrPrefix) || strings.Contains(err.Error(), "if a host adds text") != want {
+			t.Errorf("%q: %v", text, err)
+		}
+	}
+}
+
+func TestSourcePositionsChangeNothing(t *testing.T) {
+	positioned := strings.NewReplacer("LOG:  ", "LOG:  [postgres.c:1100]  ", "DETAIL:  ", "DETAIL:  [postgres.c:7]  ", "STATEMENT:  ", "STATEMENT:  [elog.c:3]  ",
+		`"statement: `, `"[postgres.c:1100]  statement: `)
+	for _, log := range []string{hosts["compose"].log() + "other-1  | LOG:  hello\n", starts[csvlog] + "table a" + ends[csvlog]} {
+		want, _ := importWith(Options{}, log)
+		if got, err := importWith(Options{}, positioned.Replace(log)); err != nil || got != want {
+			t.Errorf("%v\n%.600s", err, got)
 		}
 	}
 }
