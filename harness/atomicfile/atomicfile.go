@@ -4,6 +4,7 @@ package atomicfile
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,7 +12,15 @@ import (
 
 // Write replaces the file atomically: it writes, syncs and renames a temporary file in the same
 // folder. After an error the file is unchanged.
-func Write(path string, data []byte) (err error) {
+func Write(path string, data []byte) error {
+	return WriteFunc(path, func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	})
+}
+
+// WriteFunc is [Write] for content that is too large to be held in memory. w is not buffered.
+func WriteFunc(path string, write func(w io.Writer) error) (err error) {
 	defer func() {
 		if err != nil {
 			if at := new(fs.PathError); errors.As(err, &at) {
@@ -30,7 +39,7 @@ func Write(path string, data []byte) (err error) {
 			os.Remove(f.Name())
 		}
 	}()
-	_, err = f.Write(data)
+	err = write(f)
 	if err == nil {
 		err = f.Chmod(0o644) // CreateTemp keeps others out
 	}

@@ -1,11 +1,13 @@
 package trace
 
 import (
+	"bufio"
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
 	"hash/crc32"
-	"math/bits"
+	"io"
 	"os"
 	"time"
 
@@ -69,23 +71,51 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 // Encode returns t as the contents of a trace file. t must be valid.
 func (t *Trace) Encode() []byte {
-	b := append(make([]byte, 0, t.encodedSize()), magic...)
-	b = append(b, version)
-	b = binary.LittleEndian.AppendUint64(b, 0) // the length, below
-	b = wire.AppendText(b, t.Source)
+	var b bytes.Buffer
+	_ = t.encode(&b) // a Buffer does not fail
+	return b.Bytes()
+}
+
+// encode writes the file in parts, because it may be large. The header has the length of the body,
+// so the body is produced twice.
+func (t *Trace) encode(w io.Writer) error {
+	length := uint64(0)
+	t.body(func(part []byte) { length += uint64(len(part)) })
+	buffered, sum := bufio.NewWriter(w), uint32(0)
+	write := func(part []byte) {
+		sum = crc32.Update(sum, castagnoli, part)
+		buffered.Write(part) // Flush returns any error
+	}
+	write(binary.LittleEndian.AppendUint64(append([]byte(magic), version), length))
+	t.body(write)
+	write(binary.LittleEndian.AppendUint32(nil, sum))
+	return buffered.Flush()
+}
+
+// body calls write for consecutive parts of the body.
+func (t *Trace) body(write func(part []byte)) {
+	const partSize = 64 << 10
+	flush := func(b []byte) []byte {
+		if len(b) < partSize {
+			return b
+		}
+		write(b)
+		return b[:0]
+	}
+	b := wire.AppendText(nil, t.Source)
 	b = binary.AppendVarint(b, t.Start.UnixNano())
 	b = binary.AppendUvarint(b, uint64(len(t.Sessions)))
 	for _, s := range t.Sessions {
-		b = wire.AppendText(b, s)
+		b = wire.AppendText(flush(b), s)
 	}
 	b = binary.AppendUvarint(b, uint64(len(t.Objects)))
 	for _, o := range t.Objects {
-		b = wire.AppendText(wire.AppendText(b, o.Table), o.Key)
+		b = wire.AppendText(wire.AppendText(flush(b), o.Table), o.Key)
 	}
 	b = binary.AppendUvarint(b, uint64(len(t.Ops)))
 	now := time.Duration(0)
 	for _, op := range t.Ops {
-		b = append(b, byte(op.Kind)|byte(op.Isolation)<<4)
+		b = append(flush(b), byte(op.Kind)|byte(op.Isolation)<<4)
 		b = binary.AppendUvarint(b, uint64(op.At-now))
 		b = binary.AppendUvarint(b, uint64(op.Session))
 		switch {
@@ -96,29 +126,7 @@ func (t *Trace) Encode() []byte {
 		}
 		now = op.At
 	}
-	binary.LittleEndian.PutUint64(b[headerSize-8:], uint64(len(b)-headerSize))
-	return binary.LittleEndian.AppendUint32(b, crc32.Checksum(b, castagnoli))
-}
-
-// encodedSize is at least the size of the file. With it, the buffer for a large trace is allocated once.
-func (t *Trace) encodedSize() int {
-	number := func(n uint64) int { return (bits.Len64(n|1) + 6) / 7 }
-	text := func(s string) int { return number(uint64(len(s))) + len(s) }
-	size := headerSize + text(t.Source) + 4*binary.MaxVarintLen64 + footerSize
-	for _, s := range t.Sessions {
-		size += text(s)
-	}
-	for _, o := range t.Objects {
-		size += text(o.Table) + text(o.Key)
-	}
-	now := time.Duration(0)
-	for _, op := range t.Ops {
-		size += 1 + number(uint64(op.At-now)) + number(uint64(op.Session))
-		if now = op.At; op.Kind.hasObject() || op.Kind.hasLevel() {
-			size += number(uint64(op.Object) | uint64(op.Level))
-		}
-	}
-	return size
+	write(b)
 }
 
 // Decode parses the contents of a trace file and returns a valid trace. Every error is a [FormatError]
@@ -225,7 +233,7 @@ func WriteFile(name string, t *Trace) error {
 	if err := t.Validate(); err != nil {
 		return fmt.Errorf("trace: not written: %w", err)
 	}
-	if err := atomicfile.Write(name, t.Encode()); err != nil {
+	if err := atomicfile.WriteFunc(name, t.encode); err != nil {
 		return fmt.Errorf("trace: %w", err)
 	}
 	return nil

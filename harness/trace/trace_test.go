@@ -5,6 +5,8 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -201,10 +203,18 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-func TestEncodeAllocatesOnce(t *testing.T) {
-	tr := small()
-	tr.Objects[0].Key = strings.Repeat("k", 1000)
-	if n := testing.AllocsPerRun(1, func() { tr.Encode() }); n != 1 {
-		t.Errorf("%v allocations", n)
+func TestWriteFileDoesNotHoldTheFile(t *testing.T) {
+	const size = 4 << 20
+	tr, name := small(), filepath.Join(t.TempDir(), "a.trace")
+	tr.Objects = append(tr.Objects, slices.Repeat([]trace.Object{{Key: strings.Repeat("k", 1<<10)}}, size>>10)...)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	err := trace.WriteFile(name, tr)
+	runtime.ReadMemStats(&after)
+	if used := after.TotalAlloc - before.TotalAlloc; err != nil || used > size/2 {
+		t.Fatalf("%d bytes were allocated, %v", used, err)
+	}
+	if got, err := trace.ReadFile(name); err != nil || !reflect.DeepEqual(got, tr) {
+		t.Errorf("the file has another trace, %v", err)
 	}
 }

@@ -18,11 +18,11 @@ func NewQueue[T any](s *Store, fields func(*Coder, *T)) *Queue[T] {
 // Add adds v at the end.
 func (q *Queue[T]) Add(v T) {
 	q.item = q.codec.encode(q.item[:0], v)
-	q.tape.appendItem(q.item)
+	q.tape.AppendItem(q.item)
 }
 
 // Next takes the first value, if there is one.
-func (q *Queue[T]) Next() (T, bool) { return q.codec.decode(q.tape.takeItem()) }
+func (q *Queue[T]) Next() (T, bool) { return q.codec.decode(q.tape.TakeItem()) }
 
 // Drain takes all values.
 func (q *Queue[T]) Drain() iter.Seq[T] { return drain(q.Next) }

@@ -10,7 +10,14 @@ import (
 // A Key orders values by its first number, then by the second, and so on.
 type Key [4]int64
 
-func (a *Key) compare(b *Key) int { return slices.Compare(a[:], b[:]) }
+func (a *Key) compare(b *Key) int {
+	for i := range a {
+		if a[i] != b[i] {
+			return cmp.Compare(a[i], b[i])
+		}
+	}
+	return 0
+}
 
 // A Sorter returns values in the order of their keys. Values with equal keys keep their order. All
 // of them must be added before the first is taken.
@@ -69,14 +76,14 @@ func (s *Sorter[T]) flush() {
 	slices.SortFunc(s.batch, func(a, b batched) int { return cmp.Or(a.key.compare(&b.key), a.start-b.start) })
 	r := &run{Tape: Tape{store: s.store}}
 	for _, b := range s.batch {
-		r.appendItem(s.items[b.start:b.end])
+		r.AppendItem(s.items[b.start:b.end])
 	}
 	s.batch, s.items, s.runs = s.batch[:0], s.items[:0], append(s.runs, r)
 	for from := len(s.runs) - fanIn; from >= 0 && s.runs[from].level == r.level; from = len(s.runs) - fanIn {
 		r = &run{Tape: Tape{store: s.store}, level: r.level + 1}
 		m := newMerger(s.runs[from:])
 		for first := m.next(); first != nil; first = m.next() {
-			r.appendItem(first.item)
+			r.AppendItem(first.item)
 		}
 		s.runs = slices.Replace(s.runs, from, len(s.runs), r)
 	}
@@ -135,7 +142,7 @@ func (r *run) compare(other *run) int { return cmp.Or(r.key.compare(&other.key),
 
 // advance makes the next item the current one, and reports whether there is one.
 func (r *run) advance() (ok bool) {
-	if r.item, ok = r.takeItem(); !ok {
+	if r.item, ok = r.TakeItem(); !ok {
 		return false
 	}
 	r.value = r.item

@@ -66,18 +66,21 @@ func (t *Tape) take(n int) (p []byte, ok bool) {
 		part := min(n-len(p), len(t.unread))
 		p, t.unread = append(p, t.unread[:part]...), t.unread[part:]
 	}
-	return p, len(p) == n
+	if len(p) < n {
+		return nil, false
+	}
+	return p, true
 }
 
-// appendItem adds the length of item, and item.
-func (t *Tape) appendItem(item []byte) {
+// AppendItem adds the length of item, and item.
+func (t *Tape) AppendItem(item []byte) {
 	var length [binary.MaxVarintLen64]byte
 	t.Append(binary.AppendUvarint(length[:0], uint64(len(item))))
 	t.Append(item)
 }
 
-// takeItem consumes the next item. It is valid until the next read.
-func (t *Tape) takeItem() (item []byte, ok bool) {
+// TakeItem consumes the next item. It is valid until the next read.
+func (t *Tape) TakeItem() (item []byte, ok bool) {
 	for n, shift := 0, 0; t.fill(); shift += 7 {
 		b := t.unread[0]
 		if n, t.unread = n|int(b&0x7f)<<shift, t.unread[1:]; b < 0x80 {

@@ -40,7 +40,7 @@ type Options struct {
 	// Order is the direction of the exports of log services. If it is empty, the importer
 	// decides it for each file.
 	Order Order
-	// MaxMemory limits the bytes that are needed to build the trace and to encode it; 0 means no limit.
+	// MaxMemory limits the bytes that are needed to build the trace; 0 means no limit.
 	// Buffers of constant size do not count.
 	MaxMemory int64
 	// Progress may be nil.
@@ -110,6 +110,7 @@ type importer struct {
 	nRecords  int
 	processes nameTable
 	prepared  map[uint32]map[string]preparedStatement // by process
+	nPrepared int
 	restarts  []record
 	zones     zones
 	databases []string // by number; 0 is unknown
@@ -121,11 +122,11 @@ type importer struct {
 	firstServer string
 	servers     map[string]bool // with statements, by their names in wrappers
 
-	sessions         []string
-	lists            []*opList // of the sessions with operations
-	ops, packedBytes int64     // in all lists
-	objects          nameTable
-	phases           *spill.Sorter[phase]
+	sessions        []string
+	lists           []*opList // of the sessions with operations
+	ops, listMemory int64     // in all lists
+	objects         nameTable
+	phases          *spill.Sorter[phase]
 }
 
 // newImporter returns an importer whose store has that much memory.
@@ -224,7 +225,9 @@ func (im *importer) add(e *entry, file *logFile) error {
 	}
 	r.process = im.processes.number(cmp.Or(e.session, e.pid) + im.serverSuffix(e.server))
 	p := process{prepared: im.prepared[r.process]}
+	im.nPrepared -= len(p.prepared)
 	note, err := im.interpret(&r, e, &p)
+	im.nPrepared += len(p.prepared)
 	if err != nil {
 		return err
 	}
@@ -301,7 +304,7 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	im.report.Sessions, im.processes.slots, im.prepared = connections.n, nil, nil
+	im.report.Sessions, im.processes, im.prepared, im.nPrepared = connections.n, nameTable{}, nil, 0
 	end, err := im.runSessions(connections)
 	if err != nil {
 		return nil, nil, err
@@ -311,10 +314,13 @@ func (im *importer) trace() (*trace.Trace, *Report, error) {
 		return nil, nil, err
 	}
 
-	t := &trace.Trace{Source: im.source(), Sessions: im.sessions, Objects: im.takeObjects()}
 	var xids xidAudit
-	ops, start := merge(im.lists, len(t.Sessions), end, &xids)
-	t.Start, t.Ops = time.Unix(0, int64(start)).UTC(), ops
+	im.objects.slots = nil
+	im.collect()
+	ops, start := merge(im.lists, len(im.sessions), end, &xids)
+	im.lists = nil
+	im.collect()
+	t := &trace.Trace{Source: im.source(), Start: time.Unix(0, int64(start)).UTC(), Sessions: im.sessions, Objects: im.takeObjects(), Ops: ops}
 	if err := t.Validate(); err != nil {
 		return nil, nil, fmt.Errorf("produced an invalid trace, please report this: %w", err)
 	}

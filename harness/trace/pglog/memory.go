@@ -2,6 +2,7 @@ package pglog
 
 import (
 	"fmt"
+	"runtime"
 	"unsafe"
 
 	"xidlab/harness/trace"
@@ -19,14 +20,23 @@ func (im *importer) checkLimits() error {
 	return im.store.Err()
 }
 
-// memoryNeeded estimates the memory to build the trace and to encode it. The packed operations and
-// the names count once as they are, and once more for the file and for what the Go GC has yet to free.
+// memoryNeeded estimates the memory to build the trace. The lists and the texts count half as much
+// again, for what the Go GC has yet to free.
 func (im *importer) memoryNeeded() int64 {
 	const (
-		op      = int64(unsafe.Sizeof(trace.Op{}))
-		object  = int64(unsafe.Sizeof(trace.Object{})) + 24 // with its place in the name table
-		process = 200                                       // its name, its span in a file, and later its list
+		op       = int64(unsafe.Sizeof(trace.Op{}))
+		object   = int64(unsafe.Sizeof(trace.Object{})) + 24 // with its place in the name table
+		process  = 250                                       // its name, its span in a file, and later its list
+		prepared = 2 << 10                                   // its text, and a map for its process
 	)
 	return op*im.ops + object*int64(im.objects.len()) + process*int64(max(im.processes.len(), len(im.sessions))) +
-		2*(im.packedBytes+im.objects.bytes)
+		prepared*int64(im.nPrepared) + (im.listMemory+im.objects.bytes)*3/2
+}
+
+// collect runs the Go GC before a large part of the trace is allocated, so that the part can take the
+// place of garbage. The Go heap never returns address space, which ulimit -v limits.
+func (im *importer) collect() {
+	if im.memoryNeeded() > 8*storeMemory {
+		runtime.GC()
+	}
 }

@@ -9,7 +9,9 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
 
+	"xidlab/harness/trace"
 	"xidlab/internal/spill"
 	"xidlab/internal/testsize"
 )
@@ -31,6 +33,7 @@ type heapWatch struct {
 
 func liveHeap() int64 {
 	var m runtime.MemStats
+	runtime.GC() // the first collection keeps the contents of pools
 	runtime.GC()
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc)
@@ -62,7 +65,6 @@ func TestMemoryDoesNotFollowTheLog(t *testing.T) {
 			return c.message
 		})
 		knownPrefixes()
-		liveHeap() // the first collection keeps the pools
 		before, watch := liveHeap(), &heapWatch{}
 		_, report, err := newImporter(32<<10).importFiles(Options{Stdin: log, Progress: watch}, []string{"-"})
 		if err != nil || report.Records != n || watch.stage != "building the trace" {
@@ -107,7 +109,8 @@ func TestUnusableTemporaryFolder(t *testing.T) {
 func TestMaxMemory(t *testing.T) {
 	const n, limit = 100, 20 << 10
 	for sql, want := range map[string]error{
-		"select 1": nil,
+		"prepare p# as select 1": ErrLimit,
+		"select 1":               nil,
 		"select 1; select 2; select 3; select 4; select 5; select 6; select 7": ErrLimit,
 		"select * from t where id = '#" + strings.Repeat("k", limit/n) + "'":   ErrLimit,
 	} {
@@ -131,6 +134,31 @@ func TestEventsOfSeveralLinesAreLimited(t *testing.T) {
 		if _, err := importWith(Options{MaxRecord: 1000}, log); !errors.Is(err, ErrLimit) {
 			t.Errorf("%.40s: %v", log, err)
 		}
+	}
+}
+
+// TestLongSessionsAreStored has a session whose operations go to the store, with corrections of
+// isolation levels and prepared transactions that end late.
+func TestLongSessionsAreStored(t *testing.T) {
+	const n = 300
+	log := generated("#.5 1 LOG:  statement: SQL", n, func(int) string {
+		return "begin isolation level serializable; delete from t where id = #; prepare transaction 'g'; table u\n#.7 2 LOG:  statement: commit prepared 'g'"
+	})
+	im := newImporter(storeMemory)
+	tr, _, err := im.importFiles(Options{Stdin: log, Prefix: "%n %p "}, []string{"-"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if st := tr.Stats(); st.Commits != 2*n || st.ByIsolation[trace.Serializable] != n || st.Sessions != 3 || st.Longest != 200*time.Millisecond || len(tr.Objects) != n+1 {
+		t.Errorf("%+v, %d objects", st, len(tr.Objects))
+	}
+	s := &session{im: newImporter(storeMemory), ops: &opList{}}
+	for range 100_000 {
+		s.ensureOpen()
+		s.end(trace.Commit)
+	}
+	if len(s.ops.data) > 5<<10 || s.im.listMemory > 70<<10 {
+		t.Errorf("%d bytes are held, and %d are counted", len(s.ops.data), s.im.listMemory)
 	}
 }
 

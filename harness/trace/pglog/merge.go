@@ -40,7 +40,7 @@ func merge(lists []*opList, sessions int, end time.Duration, xids *xidAudit) (op
 			l.next()
 			heap.Fix(&q, 0)
 		} else {
-			l.data = nil
+			l.data, l.stored = nil, nil
 			heap.Pop(&q)
 		}
 	}

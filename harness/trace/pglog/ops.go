@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/internal/spill"
 )
 
 // A sessionOp is an operation before transactions are numbered.
@@ -25,10 +26,12 @@ func (a sessionOp) compare(b sessionOp) int {
 // time and seq follow, then the object and the level, unless the flags say that they are zero. An xid
 // comes last. The isolation level and the xid have a fixed size, because later lines correct them.
 type opList struct {
-	session uint32
-	n       int
-	data    []byte
-	last    sessionOp // the operation that was added or read last
+	session          uint32
+	n                int
+	stored           *spill.Tape // the operations before data, or nil
+	data             []byte
+	flushed, longest int       // the bytes of all items in stored, and of the longest
+	last             sessionOp // the operation that was added or read last
 }
 
 const (
@@ -69,11 +72,53 @@ func (l *opList) setXid(end int, xid uint64) {
 	binary.LittleEndian.PutUint32(l.data[end-xidSize:], uint32(xid))
 }
 
+// flush moves data to the store, unless it is short. The offsets of operations become invalid.
+func (l *opList) flush(store *spill.Store) {
+	const short = 4 << 10
+	if len(l.data) < short {
+		return
+	}
+	if l.stored == nil {
+		l.stored = spill.NewTape(store)
+	}
+	l.stored.AppendItem(l.data)
+	l.data, l.longest, l.flushed = nil, max(l.longest, len(l.data)), l.flushed+len(l.data)
+}
+
+// memory estimates the bytes that the list holds while it is written or read.
+func (l *opList) memory() int64 {
+	const tapeBuffers = 64 << 10
+	return int64(max(len(l.data), l.longest) + min(l.flushed, tapeBuffers))
+}
+
 // rewind prepares the list for next. Nothing can be added afterwards.
-func (l *opList) rewind() { l.last = sessionOp{} }
+func (l *opList) rewind() {
+	if l.last = (sessionOp{}); l.stored != nil {
+		l.stored.AppendItem(l.data)
+		l.data = nil
+	}
+}
+
+// fill reports whether data has an operation. It has none after the last, or if the store has failed.
+func (l *opList) fill() bool {
+	if len(l.data) == 0 && l.stored != nil {
+		l.data, _ = l.stored.TakeItem()
+	}
+	return len(l.data) > 0
+}
+
+// peek returns the first operation.
+func (l *opList) peek() sessionOp {
+	l.fill()
+	ahead := *l
+	return ahead.next()
+}
 
 // next removes the first operation and returns it.
 func (l *opList) next() sessionOp {
+	if l.n--; !l.fill() {
+		return l.last
+	}
 	head, data := l.data[0], l.data[1:]
 	o := sessionOp{seq: l.last.seq, op: trace.Op{
 		At: l.last.op.At, Kind: trace.Kind(head & kindBits), Isolation: trace.Isolation(head & isolationBits >> isolationShift),
@@ -94,6 +139,6 @@ func (l *opList) next() sessionOp {
 	if hasXid(o.op.Kind) {
 		o.xid, data = binary.LittleEndian.Uint32(data), data[xidSize:]
 	}
-	l.n, l.data, l.last = l.n-1, data, o
+	l.data, l.last = data, o
 	return o
 }

@@ -50,9 +50,13 @@ type savepoint struct {
 
 func (s *session) emit(op trace.Op) {
 	op.At = s.now
-	before := len(s.ops.data)
+	before := s.ops.memory()
+	if op.Kind.Opens() { // no earlier operation will be corrected
+		s.ops.flush(s.im.store)
+		s.began, s.beginAt = s.ops.n, len(s.ops.data)
+	}
 	s.ops.add(sessionOp{op: op, seq: s.seq})
-	s.im.ops, s.im.packedBytes = s.im.ops+1, s.im.packedBytes+int64(len(s.ops.data)-before)
+	s.im.ops, s.im.listMemory = s.im.ops+1, s.im.listMemory+s.ops.memory()-before
 }
 
 func (s *session) note(k Kind) { s.im.notes.add(k, 1, s.pos) }
@@ -134,7 +138,6 @@ func (s *session) ensureOpen() {
 
 func (s *session) begin(iso trace.Isolation) {
 	s.open, s.snapshot, s.iso, s.initial = true, false, iso, iso
-	s.began, s.beginAt = s.ops.n, len(s.ops.data)
 	s.levels, s.names, s.lastUsed = append(s.levels[:0], savepoint{}), nil, 0
 	s.emit(trace.Op{Kind: trace.Begin, Isolation: iso})
 }

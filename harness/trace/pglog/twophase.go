@@ -92,25 +92,25 @@ func (im *importer) endPrepared() {
 		rest.rewind()
 		*kept = opList{session: kept.session}
 		for ; ok && p.session == kept.session; p, ok = decided.Next() {
-			move(kept, &rest, p.begin-(total-rest.n))
-			to, ahead := kept, rest
-			begin := ahead.next()
-			for total-ahead.n <= p.end+1 && ahead.n > 0 {
-				ahead.next()
-			}
-			if p.end+1 < total && p.compare(ahead.last) > 0 {
-				to = im.freeSession(kept.session, im.lists[firstNew:], begin)
-			}
-			move(to, &rest, p.end-p.begin)
+			im.move(kept, &rest, p.begin-(total-rest.n))
+			var tx opList
+			im.move(&tx, &rest, p.end-p.begin)
+			tx.add(p.sessionOp) // in place of the next operation
 			rest.next()
-			to.add(p.sessionOp)
+			tx.rewind()
+			to := kept
+			if rest.n > 0 && p.compare(rest.peek()) > 0 {
+				to = im.freeSession(kept.session, im.lists[firstNew:], tx.peek())
+			}
+			im.move(to, &tx, tx.n)
 		}
-		move(kept, &rest, rest.n)
+		im.move(kept, &rest, rest.n)
 	}
 }
 
-func move(to, from *opList, n int) {
+func (im *importer) move(to, from *opList, n int) {
 	for range n {
+		to.flush(im.store)
 		to.add(from.next())
 	}
 }
