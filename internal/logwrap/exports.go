@@ -19,7 +19,7 @@ var (
 	jsonList   = regexp.MustCompile(`^\s*(\[\s*\{|\{[^{}]*"(` + strings.Join(lists, "|") + `)"\s*:\s*\[)`)
 	jsonObject = regexp.MustCompile(`^\s*\{`)
 	exportKey  = regexp.MustCompile(`"(textPayload|jsonPayload|insertId|@message|ingestionTime|logStreamName|log)"\s*:`)
-	csvHeader  = regexp.MustCompile(`^([\w@."]+,)*"?(@?message|textPayload|jsonPayload\.(message|MESSAGE|log|msg))"?(,[\w@."]+)*\r?\n`)
+	csvHeader  = regexp.MustCompile(`(?i)^([\w@."]*,)*"?(@?message|textPayload|jsonPayload\.(message|log|msg))"?(,[\w@."]*)*\r?\n`)
 )
 
 func detectExport(head []byte) *Wrapper {
@@ -198,14 +198,14 @@ func readCSV(in *collector) error {
 		}
 		field := func(names ...string) string {
 			for i, name := range header {
-				if fields[i] != "" && slices.Contains(names, name) {
+				if fields[i] != "" && slices.ContainsFunc(names, func(n string) bool { return strings.EqualFold(n, name) }) {
 					return fields[i]
 				}
 			}
 			return ""
 		}
 		line, _ = r.FieldPos(0)
-		text := field("message", "@message", "textPayload", "jsonPayload.message", "jsonPayload.MESSAGE", "jsonPayload.log", "jsonPayload.msg")
+		text := field("message", "@message", "textPayload", "jsonPayload.message", "jsonPayload.log", "jsonPayload.msg")
 		err = in.addExported(line, text, field("timestamp", "@timestamp"),
 			field("logStreamName", "@logStream", "resource.labels.database_id"))
 	}

@@ -111,3 +111,14 @@ func TestImportShowsProgress(t *testing.T) {
 		t.Errorf("%q, %v", &shown, err)
 	}
 }
+
+func TestImportWithoutTemporaryFolder(t *testing.T) {
+	dir := t.TempDir()
+	log := filepath.Join(dir, "a.csv")
+	testfile.Write(t, log, "message\n"+strings.Repeat("x", 9<<20)+"\n")
+	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
+	t.Setenv("TMP", filepath.Join(dir, "missing"))
+	if code, _, said := command(t, "import", log, "-dump"); code != exitEnvironment || !strings.Contains(said, "set TMPDIR") {
+		t.Errorf("exit code %d: %s", code, said)
+	}
+}

@@ -6,6 +6,10 @@
 // without the statement's text. One interpreter then turns the records of each session
 // into operations, and the sessions are merged.
 //
+// The records wait in a temporary file, because files and lines may come in any order. They are sorted
+// by process there, so the interpreter holds only a few records of one session at a time. Its
+// operations return to that file until the merge. Only the trace and the names of processes grow in memory.
+//
 // # How the log is interpreted
 //
 // Under log_statement = all, a line is written when a statement starts. Nothing is written when it

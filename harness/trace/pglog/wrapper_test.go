@@ -128,7 +128,7 @@ var hosts = map[string]host{
 	"gcloud logging read": {cloudSQL, byLine, "{\n\"textPayload\": JSON,\n\"timestamp\": \"ISO\"\n}", "[\n%s\n]", true},
 	"jsonPayload":         {cloudSQL, byLine, `{"jsonPayload":{"log":7,"message":JSON},"timestamp":"ISO"}`, "", true},
 	"jsonPayload.log":     {stock, byLine, `{"jsonPayload":{"log":JSON}}`, "", false},
-	"jsonPayload in CSV":  {rds, whole, `,"TEXT",ISO`, "textPayload,jsonPayload.message,timestamp\n%s", false},
+	"jsonPayload in CSV":  {rds, whole, `,"TEXT",ISO,`, "textPayload,jsonPayload.MESSAGE,Timestamp,\n%s", false},
 	"syslog without pids": {stock, syslogChunks, "ISO db pg: [SEQ-CHUNK] OCTAL", "", false},
 	"CloudWatch to S3":    {rds, whole, "ISO TEXT", "", true},
 	"aws logs tail":       {rds, whole, "ISO db.SEQ TEXT", "", false},
