@@ -150,7 +150,7 @@ func TestLoadIgnoresTheCaseOfExtensions(t *testing.T) {
 	}
 	text := testfile.Read(t, r.JSONPath())
 	for stored, names := range map[string][]string{
-		"X.JSON": {"X.JSON", "X", "X.BENCH"}, "X.Json": {"X.Json"}, "X.JSON.GZ": {"X.JSON.GZ", "X", "X.JSON"}, "X.txt": {"X.txt"},
+		"X.JSON": {"X.JSON", "X", "X.BENCH"}, "X.Json": {"X.Json"}, "X.JSON.GZ": {"X.JSON.GZ", "X", "X.JSON", "X.BENCH.GZ"}, "X.txt": {"X.txt"},
 	} {
 		dir := t.TempDir()
 		testfile.Write(t, filepath.Join(dir, stored), text)

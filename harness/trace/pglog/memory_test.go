@@ -55,8 +55,8 @@ func TestMemoryDoesNotFollowTheLog(t *testing.T) {
 	}{
 		{plain, "statement: set a = #", 128},
 		{plain, "notice #", 128},
-		{`{"insertId":"#","timestamp":"2026-03-01T10:00:00Z","textPayload":"[1]: [#-1] LOG:  SQL"}`, "statement: set a = #", 384},
-		{"Mar  1 10:00:00 db postgres[1]: [#-1] LOG:  SQL", "statement: set a = #", 384},
+		{`{"insertId":"#","timestamp":"2026-03-01T10:00:00Z","textPayload":"[1]: [#-1] LOG:  SQL"}`, "statement: set a = #", 352},
+		{"Mar  1 10:00:00 db postgres[1]: [#-1] LOG:  SQL", "statement: set a = #", 352},
 	} {
 		log := generated(c.template, n, func(i int) string {
 			if i == 1 {
@@ -99,9 +99,20 @@ func TestUnusableTemporaryFolder(t *testing.T) {
 	if _, err := importWith(Options{}, log); err != nil {
 		t.Errorf("a short log needs no file: %v", err)
 	}
-	for _, log := range []string{log, strings.Repeat(stderrOf("1 LOG: statement: select 1"), 20)} {
-		if _, _, err := newImporter(1).importFiles(Options{Stdin: strings.NewReader(log)}, []string{"-"}); !errors.Is(err, spill.ErrFile) {
-			t.Error(err)
+	// The file is first needed at a different stage for each size of the store.
+	log = strings.Repeat(stderrOf("1 LOG: statement: table a"), 20)
+	for _, log := range []string{log, strings.ReplaceAll(log, "2026", "db | 2026")} {
+		refused := 0
+		for memory := 256; memory <= 4096; memory += 256 {
+			tr, _, err := newImporter(memory).importFiles(Options{Stdin: strings.NewReader(log)}, []string{"-"})
+			if errors.Is(err, spill.ErrFile) && !strings.Contains(err.Error(), "copy the log") {
+				refused++
+			} else if err != nil || totals(tr) != "20/0/0" {
+				t.Errorf("%d bytes: a wrong cause, or a part of the log was lost: %v", memory, err)
+			}
+		}
+		if refused == 0 {
+			t.Error("no store needed the file")
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -260,10 +261,10 @@ func TestUnknownWrapperBeforeGivenPrefix(t *testing.T) {
 func TestSourcePositionsChangeNothing(t *testing.T) {
 	positioned := strings.NewReplacer("LOG:  ", "LOG:  [postgres.c:1100]  ", "DETAIL:  ", "DETAIL:  [postgres.c:7]  ", "STATEMENT:  ", "STATEMENT:  [elog.c:3]  ",
 		`"statement: `, `"[postgres.c:1100]  statement: `)
-	for _, log := range []string{hosts["compose"].log() + "other-1  | LOG:  hello\n", starts[csvlog] + "table a" + ends[csvlog]} {
-		want, _ := importWith(Options{}, log)
-		if got, err := importWith(Options{}, positioned.Replace(log)); err != nil || got != want {
-			t.Errorf("%v\n%.600s", err, got)
+	for _, log := range []string{hosts["compose"].log() + "other-1  | " + stderrOf("1 LOG: hello"), starts[csvlog] + "table a" + ends[csvlog]} {
+		want, wantReport, _ := importText("f", log)
+		if got, report, err := importText("f", positioned.Replace(log)); !reflect.DeepEqual(got, want) || !reflect.DeepEqual(report, wantReport) {
+			t.Errorf("%.40s: %v, %+v", log, err, report)
 		}
 	}
 }
