@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
@@ -69,7 +68,7 @@ EXAMPLES
 		}):
 			return usageError(fmt.Errorf("-o %s would replace an input log: give the trace another name", *output))
 		}
-		defer debug.SetGCPercent(debug.SetGCPercent(importGCPercent))
+		defer saveMemory()()
 		ticker := time.NewTicker(importTick)
 		defer ticker.Stop()
 		t, report, err := importLogs(ctx, pglog.Options{

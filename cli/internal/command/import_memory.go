@@ -2,13 +2,34 @@ package command
 
 import (
 	"math"
+	"runtime"
+	"runtime/debug"
 
 	"github.com/KimMachineGun/automemlimit/memlimit"
 	"github.com/prometheus/procfs"
 )
 
-// importGCPercent makes the Go GC run early. The heap of an import has few pointers, so that costs little.
-const importGCPercent = 25
+// saveMemory sets up the Go runtime for an import, and returns the function that undoes this.
+func saveMemory() (restore func()) {
+	percent := debug.SetGCPercent(25) // the heap has few pointers, so frequent collections cost little
+	procs := 0                        // changes nothing
+	if addressSpaceIsLimited() {      // glibc reserves 72 MiB for each thread that the Go GC starts
+		procs = runtime.GOMAXPROCS(min(runtime.GOMAXPROCS(0), 2))
+	}
+	return func() {
+		debug.SetGCPercent(percent)
+		runtime.GOMAXPROCS(procs)
+	}
+}
+
+func addressSpaceIsLimited() bool {
+	self, err := procfs.Self()
+	if err != nil {
+		return false
+	}
+	limits, err := self.Limits()
+	return err == nil && limits.AddressSpace < math.MaxInt64
+}
 
 // importMemory returns the memory that a trace may take, or 0 if the system does not tell.
 func importMemory() int64 {
@@ -24,7 +45,7 @@ func importMemory() int64 {
 	}
 	// The reserve is for buffers, for threads, and for the Go heap, which grows by 64 MiB at a time.
 	const reserve = 256 << 20
-	return int64(max(left-min(reserve, left/2), 1))
+	return int64(max(left-min(reserve, left/4*3), 1))
 }
 
 // memoryLeft returns the least of the free memory and of what ulimit -v and ulimit -d leave.
