@@ -109,7 +109,7 @@ func Table() map[string]func() core.Manager {
 		"empty loop": with(emptyLoop),                                                     // no verdict: .*emptyLoop.*still runs
 		"long scan":  with(longScan),                                                      // no verdict: .*longScan.*limit of 10000 steps
 
-		"field":           with(func(m *manager, i int) { m.n++ }),                                                                  // data race: A writes m.n \(@\), B writes m.n \(@\)
+		"field":           with(func(m *manager, i int) { m.n++ }),                                                                  // data race: A writes m.n \(@\) via managers.go:\d+, B writes m.n \(@\) via managers.go:\d+
 		"read lock":       with(func(m *manager, i int) { m.rw.RLock(); m.n++; m.rw.RUnlock() }),                                    // data race(?s).*RLock\(\), RUnlock\(\) m.rw #0 +@.*<html.*m.rw #0.*@
 		"global":          with(func(*manager, int) { global++ }),                                                                   // data race: A writes global \(@\)
 		"dependency":      with(func(m *manager, i int) { lib.Put(m.set, i, i) }),                                                   // data race: A writes m\[k\] \(lib.go:21\) via @
