@@ -44,19 +44,22 @@ func (s steps) majority() (d Direction, clear bool) {
 type votes struct {
 	times steps // between neighbours
 	ties  steps // between messages of one process to which the wrapper gives the same time
+	mute  int   // such pairs that show no direction
 }
 
 func (v *votes) add(w votes) {
 	v.times = steps{v.times.forward + w.times.forward, v.times.backward + w.times.backward}
 	v.ties = steps{v.ties.forward + w.ties.forward, v.ties.backward + w.ties.backward}
+	v.mute += w.mute
 }
 
 // decide returns the likeliest direction, and whether the evidence leaves no doubt. Ties weigh more
-// than times, because they show the very order that the direction decides.
+// than times, because they show the very order that the direction decides. That needs a quarter of
+// the ties to show one, or else one swapped pair would reverse all others.
 func (v votes) decide() (d Direction, sure bool) {
 	byTimes, timesClear := v.times.majority()
 	byTies, tiesClear := v.ties.majority()
-	if tiesClear {
+	if tiesClear && (byTimes == byTies || 3*(v.ties.forward+v.ties.backward) >= v.mute) {
 		return byTies, !timesClear || byTimes == byTies
 	}
 	return cmp.Or(byTimes, byTies, OldestFirst), timesClear && v.ties == steps{}
@@ -99,7 +102,9 @@ func (b *ballot) addTie(p Place, ok bool) {
 		if sign == 0 && p.Line != 0 && before.Line != 0 {
 			sign = cmp.Compare(p.Line, before.Line)
 		}
-		b.ties.count(sign)
+		if b.ties.count(sign); sign == 0 {
+			b.mute++
+		}
 	}
 	const most = 1 << 12 // an export without times is one long tie
 	if len(b.processes) == most {

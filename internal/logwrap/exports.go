@@ -41,8 +41,9 @@ type exportRecord struct {
 	JSONPayload json.RawMessage
 	Resource    struct {
 		Labels struct {
-			Database string `json:"database_id"`
-			Pod      string `json:"pod_name"`
+			Database  string `json:"database_id"`
+			Pod       string `json:"pod_name"`
+			Container string `json:"container_name"`
 		}
 	}
 	Timestamp json.RawMessage // a string or a number
@@ -131,9 +132,17 @@ func (r *jsonReader) record() error {
 	if id := e.InsertID + e.EventID; id != "" {
 		r.in.identify(id + string(e.Timestamp) + payload)
 	}
-	return r.in.addExported(line, cmp.Or(e.TextPayload, e.Message, e.InsightsMessage, r.partial.String(), payload),
-		cmp.Or(strings.Trim(string(e.Timestamp), `"`), e.InsightsTime, e.Time),
-		cmp.Or(e.Resource.Labels.Database, e.Resource.Labels.Pod, e.LogStreamName, e.InsightsStream))
+	text := cmp.Or(e.TextPayload, e.Message, e.InsightsMessage, r.partial.String())
+	source := cmp.Or(e.Resource.Labels.Database, e.Resource.Labels.Pod, e.LogStreamName, e.InsightsStream)
+	if text == "" && payload != "" {
+		text, source = payload, payloadSource(source, e.Resource.Labels.Container)
+	}
+	return r.in.addExported(line, text, cmp.Or(strings.Trim(string(e.Timestamp), `"`), e.InsightsTime, e.Time), source)
+}
+
+// payloadSource keeps the text of a jsonPayload apart. It is often a sidecar's, and must not cut a server's message.
+func payloadSource(source, container string) string {
+	return source + "/" + cmp.Or(container, "jsonPayload")
 }
 
 // located adds the line to an error of JSON or CSV syntax.
@@ -205,9 +214,11 @@ func readCSV(in *collector) error {
 			return ""
 		}
 		line, _ = r.FieldPos(0)
-		text := field("message", "@message", "textPayload", "jsonPayload.message", "jsonPayload.log", "jsonPayload.msg")
-		err = in.addExported(line, text, field("timestamp", "@timestamp"),
-			field("logStreamName", "@logStream", "resource.labels.database_id"))
+		text, source := field("message", "@message", "textPayload"), field("logStreamName", "@logStream", "resource.labels.database_id")
+		if payload := field("jsonPayload.message", "jsonPayload.log", "jsonPayload.msg"); text == "" && payload != "" {
+			text, source = payload, payloadSource(source, field("resource.labels.container_name"))
+		}
+		err = in.addExported(line, text, field("timestamp", "@timestamp"), source)
 	}
 	if err == io.EOF {
 		return nil

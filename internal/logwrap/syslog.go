@@ -143,6 +143,9 @@ func (r *syslogReader) addChunk(number int, time string, id processID, text stri
 			sequence, _ = strconv.Atoi(h[2])
 		}
 	}
+	if id.pid == "" { // perhaps from logger, beside a server whose lines have one
+		id.source += " without a process id"
+	}
 	p, known := r.processes[id]
 	if !known || !p.continues(sequence, c) {
 		// A new process with an old id inherits the postmaster's sequence number.

@@ -27,10 +27,11 @@ func (im *importer) memoryNeeded() int64 {
 		op       = int64(unsafe.Sizeof(trace.Op{}))
 		object   = int64(unsafe.Sizeof(trace.Object{})) + 24 // with its place in the name table
 		process  = 250                                       // its name, its span in a file, and later its list
-		prepared = 2 << 10                                   // its text, and a map for its process
+		prepared = 400                                       // with a text of the usual length
+		preparer = 2 << 10                                   // the map of a process that has some
 	)
 	return op*im.ops + object*int64(im.objects.len()) + process*int64(max(im.processes.len(), len(im.sessions))) +
-		prepared*int64(im.nPrepared) + (im.listMemory+im.objects.bytes)*3/2
+		prepared*int64(im.nPrepared) + preparer*int64(len(im.prepared)) + (im.listMemory+im.objects.bytes)*3/2
 }
 
 // collect runs the Go GC before a large part of the trace is allocated, so that the part can take the

@@ -104,3 +104,11 @@ func TestOrderOfPlainLogs(t *testing.T) {
 		}
 	}
 }
+
+func TestOneSwappedPairReversesNothing(t *testing.T) {
+	lines := slices.Concat(exported(cloudEntry("0", "db", unnumberedLine)), exported(cloudEntry("1", "db", "2026-03-01 10:00:00 UTC [2] LOG:  checkpoint")),
+		reversed(exported(cloudEntry("2", "db", "2026-03-01 10:00:00.00# UTC [3] LOG:  checkpoint"))[:2]))
+	if right, guessed := importOrdered(t, "", lines); !right || guessed == 0 {
+		t.Errorf("right %v, %d guessed", right, guessed)
+	}
+}

@@ -275,3 +275,28 @@ func FuzzWrappers(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) { importsOrRefuses(t, "", text) })
 }
+
+func TestOtherProgramsBetweenAServersLines(t *testing.T) {
+	for _, c := range []struct{ first, other, rest string }{
+		{
+			cloudEntry("1", "db", "2026-03-01 10:00:00 UTC [1] LOG:  statement: update a set n = 1"),
+			`{"timestamp":"2026-03-01T10:00:02Z","resource":{"labels":{"pod_name":"db"}},"jsonPayload":{"msg":"scraped"}}`,
+			cloudEntry("3", "db", `\twhere id = 7`),
+		},
+		{
+			"textPayload,jsonPayload.msg,timestamp\n2026-03-01 10:00:00 UTC [1] LOG:  statement: update a set n = 1,,2026-03-01T10:00:01Z",
+			",scraped,2026-03-01T10:00:02Z",
+			"\"\twhere id = 7\",,2026-03-01T10:00:03Z",
+		},
+		{
+			"2026-03-01T10:00:00Z db postgres[1]: [1-1] LOG:  statement: begin",
+			"2026-03-01T10:00:01Z db postgres: archived",
+			"2026-03-01T10:00:02Z db postgres[1]: [2-1] LOG:  statement: commit",
+		},
+	} {
+		want, _, wantErr := importText("f", c.first+"\n"+c.rest+"\n")
+		if got, _, err := importText("f", c.first+"\n"+c.other+"\n"+c.rest+"\n"); err != nil || wantErr != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: %v, %v: %+v", c.other, err, wantErr, got)
+		}
+	}
+}
