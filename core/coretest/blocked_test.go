@@ -61,15 +61,24 @@ func TestWaitsThatEndAreNoDeadlock(t *testing.T) {
 	}); text != "" || took < 20*time.Second {
 		t.Errorf("timers, after %v: %s", took, text)
 	}
-	if text, _ := awaitCommits(t, 1, func(context.Context) core.Manager {
-		ready := make(chan struct{})
-		go func() {
-			time.Sleep(20 * time.Second)
-			close(ready)
-		}()
-		return hooked{rwmutex.New(), func() { <-ready }}
-	}); text != "" {
-		t.Errorf("a slow goroutine: %s", text)
+	for name, work := range map[string]func(){
+		"sleeps": func() { time.Sleep(20 * time.Second) },
+		"ticks": func() {
+			for range 30 {
+				<-time.After(710 * time.Millisecond)
+			}
+		},
+	} {
+		if text, _ := awaitCommits(t, 1, func(context.Context) core.Manager {
+			ready := make(chan struct{})
+			go func() {
+				work()
+				close(ready)
+			}()
+			return hooked{rwmutex.New(), func() { <-ready }}
+		}); text != "" {
+			t.Errorf("a goroutine that %s: %s", name, text)
+		}
 	}
 }
 

@@ -364,3 +364,20 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+// panicsAtOnce fails before it takes a step.
+type panicsAtOnce struct{ core.Manager }
+
+func (panicsAtOnce) Rollback(core.Xid) error { panic("no luck") }
+
+func TestFailureWithoutStepsIsMinimised(t *testing.T) {
+	open := func() core.Manager { return panicsAtOnce{newToy(0)()} }
+	for text, want := range map[string]string{
+		"x=Begin s=Snapshot; Commit(x) || Rollback(x); Includes(s, x)": "x=Begin; Rollback(x)",
+		"x=Begin Snapshot Rollback(x); Begin || Begin":                 "x=Begin Rollback(x)",
+	} {
+		if r, err := Run(t.Context(), open, Program{Text: text}, Config{}); err != nil || r.Violation == nil || r.Violation.Program.Text != want {
+			t.Errorf("%s: %v, %+v", text, err, r.Violation)
+		}
+	}
+}

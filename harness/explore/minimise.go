@@ -78,7 +78,7 @@ func (m *minimiser) search(s *script, cfg sched.Config, literal bool) sched.Sche
 	e := newExplorer(s, m.open)
 	e.literal = literal
 	if found := e.search(m.ctx, cfg); found != nil && found.kind == m.kind && e.confirm(found) == nil {
-		return found.schedule
+		return append(sched.Schedule{}, found.schedule...) // not nil, even for a failure before the first step
 	}
 	return nil
 }

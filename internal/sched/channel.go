@@ -308,9 +308,12 @@ func Select(cases ...reflect.SelectCase) (chosen int, value reflect.Value, ok bo
 
 // Close closes the channel v.
 func Close(v reflect.Value) {
-	if !Controlled() || v.IsNil() {
+	if !Controlled() {
 		v.Close()
 		return
+	}
+	if v.IsNil() {
+		panic(misuseError("close of nil channel"))
 	}
 	c := channelOf(v)
 	by := transact("close", c.whole)

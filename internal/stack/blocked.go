@@ -90,7 +90,7 @@ func (s Stack) isCall() bool {
 
 // A watcher decides from a series of views whether calls are blocked.
 //
-// A view alone cannot tell: a call that waits for a short timer looks the same in each. So the watcher
+// A view alone cannot tell: a goroutine that waits for a short timer looks the same in each. So the watcher
 // turns the runtime's block profile on, which counts each wait when it ends.
 type watcher struct {
 	profiling bool
@@ -122,39 +122,39 @@ func (w *watcher) profile(on bool) {
 func (w *watcher) stop() { w.profile(false) }
 
 func (w *watcher) blocked(v view) bool {
-	runs := func(g Goroutine) bool { return !g.waits() }
-	if len(v.calls) == 0 || slices.ContainsFunc(v.calls, runs) {
+	if len(v.calls) == 0 || slices.ContainsFunc(slices.Concat(v.calls, v.background), func(g Goroutine) bool { return !g.waits() }) {
 		w.still = 0
 		return false
 	}
 	first := !w.profiling
 	w.profile(true)
-	switch n := wakeups(v.calls); {
-	case first || n != w.wakeups:
+	if n := wakeups(slices.Concat(v.calls, v.background)); first || n != w.wakeups {
 		w.wakeups, w.still = n, 0
-	case !slices.ContainsFunc(v.background, runs): // a look may meet the tick of a periodic goroutine
+	} else {
 		w.still++
 	}
 	return w.still >= stillLooks
 }
 
-// wakeups returns how many waits have ended at the lines where the calls wait now.
-func wakeups(calls []Goroutine) (sum int64) {
+// wakeups returns how many waits have ended at the lines where the goroutines wait now.
+func wakeups(waiting []Goroutine) (sum int64) {
+	lines := map[Frame]bool{}
+	for _, g := range waiting {
+		f := g.Own()[0]
+		lines[Frame{File: f.File, Line: f.Line}] = true
+	}
 	var records []runtime.BlockProfileRecord
 	n, ok := runtime.BlockProfile(nil)
 	for ; !ok; n, ok = runtime.BlockProfile(records) {
 		records = make([]runtime.BlockProfileRecord, 2*n)
 	}
 	for _, r := range records[:n] {
-		s := stackOf(r.Stack())
-		if own := s.Own(); len(own) > 0 && slices.ContainsFunc(calls, func(g Goroutine) bool { return g.Own()[0].sameLine(own[0]) }) {
+		if own := stackOf(r.Stack()).Own(); len(own) > 0 && lines[Frame{File: own[0].File, Line: own[0].Line}] {
 			sum += r.Count
 		}
 	}
 	return sum
 }
-
-func (f Frame) sameLine(g Frame) bool { return f.File == g.File && f.Line == g.Line }
 
 // mostGroups is how many different stacks a report has of the calls, and how many of the other goroutines.
 const mostGroups = 3

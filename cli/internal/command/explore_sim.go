@@ -271,7 +271,9 @@ func chosenSearch(f *exploreFlags, large bool) (cfg sched.Config, err error) {
 // replayFile shows a violation again.
 func replayFile(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	r, err := search.Replay(ctx, f.replay, f.command(), inv.variants)
-	if err != nil {
+	if errors.Is(err, explore.ErrNoVerdict) {
+		return inv.noVerdict(err)
+	} else if err != nil {
 		return usageError(err)
 	}
 	if err := r.WriteText(inv.out); err != nil {
@@ -297,6 +299,8 @@ func showMistakes(ctx context.Context, inv *invocation, f *exploreFlags) error {
 	switch {
 	case errors.Is(err, context.Canceled):
 		err = &codedError{exitInterrupted, errors.New("interrupted: the results cover only the searches so far")}
+	case err == nil && missed != nil && e.Totals("", "").States[evidence.Complete] < len(missed):
+		err = inv.noVerdict(errors.New("no verdict: the searches did not end: raise -budget"))
 	case err == nil && missed != nil:
 		err = &codedError{exitFailed, fmt.Errorf("not found: %s", strings.Join(missed, ", "))}
 	}

@@ -70,8 +70,9 @@ func (f *findings) fault() error {
 	case f.undecided != nil:
 	case ran == 0 && len(f.Searches) > 0:
 		return usageError(errors.New("no verdict: every chosen program needs a capability that the manager lacks: choose others with -program"))
-	case len(f.Searches) > 0 && t.Searched() == 0, len(f.Searches)+len(f.waits.Subjects) == 0 && f.WallSeconds >= f.BudgetSeconds:
-		return usageError(errors.New("no verdict: the time was over before the first search: raise -budget"))
+	case t.States[evidence.NotSearched] > len(f.Searches)/2 || len(f.Searches) > 0 && t.Searched() == 0,
+		len(f.Searches)+len(f.waits.Subjects) == 0 && f.WallSeconds >= f.BudgetSeconds:
+		return usageError(errors.New("no verdict: the time was over before most searches had started: raise -budget"))
 	case len(f.Searches) == 0 && len(f.waits.Subjects) > 0 && len(f.Waits) == 0:
 		return usageError(errors.New("no verdict: no program of the progress check ran, because they make plain calls: leave out -program none"))
 	}

@@ -144,3 +144,11 @@ func TestSearchUsage(t *testing.T) {
 		refuses(t, exitUsage, c.want, append([]string{"mutants"}, strings.Fields(c.line)...)...)
 	}
 }
+
+func TestNoTimeIsNoVerdict(t *testing.T) {
+	for _, args := range []string{"explore -budget 1ns", "explore -budget 1ns -program none", "explore -budget 1ns -mistakes"} {
+		if code, out, log := command(t, strings.Fields(args)...); code != exitUsage || !strings.Contains(out, "NO VERDICT: ") || !strings.Contains(log, "raise -budget") {
+			t.Errorf("%s: exit code %d\n%s%s", args, code, out, log)
+		}
+	}
+}
