@@ -113,6 +113,9 @@ func writeWaits(w io.Writer, waits search.Waits) {
 	if len(ran) > 0 {
 		explore.WriteProgress(w, ran, waits.Ops)
 	}
+	if len(ran) > 0 && len(waits.Late) > 0 {
+		fmt.Fprintf(w, "\nthe progress table may be too favourable for %s, because some of its programs did not end: raise -budget\n", format.List(waits.Late, "and"))
+	}
 	if len(skipped) > 0 {
 		fmt.Fprintf(w, "progress was not checked for %s: no program of that check ran\n", format.List(skipped, "and"))
 	}

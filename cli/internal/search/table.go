@@ -98,16 +98,20 @@ func gather(jobs []Job, outcomes []*Outcome) *searchTable {
 type Waits struct {
 	Subjects []string                        // in job order
 	Ops      map[string][]explore.OpProgress // by subject
+	Late     []string                        // the subjects with a job that ran out of time or did not start
 }
 
 // GatherWaits collects the progress jobs that have ended.
 func GatherWaits(jobs []Job, outcomes []*Outcome) Waits {
 	w := Waits{Ops: map[string][]explore.OpProgress{}}
 	for i, o := range outcomes {
+		s := jobs[i].subject()
+		if jobs[i].Layer == layerProgress && (o == nil || o.Late) && !slices.Contains(w.Late, s) {
+			w.Late = append(w.Late, s)
+		}
 		if jobs[i].Layer != layerProgress || o == nil {
 			continue
 		}
-		s := jobs[i].subject()
 		if !slices.Contains(w.Subjects, s) {
 			w.Subjects = append(w.Subjects, s)
 		}

@@ -77,7 +77,11 @@ func (t *timetable) take(left time.Duration) int {
 		}
 		limit := share
 		if weight == 1 {
-			limit = max(share, min(generous*share, float64(left)-t.waiting*t.unit/reserve))
+			times := float64(generous)
+			if j.Layer == layerProgress && !j.Any {
+				times *= generous // its executions are limited, and one that is cut short can miss a wait
+			}
+			limit = max(share, min(times*share, float64(left)-t.waiting*t.unit/reserve))
 		}
 		j.Limit = max(time.Duration(min(max(limit, float64(shortest)), float64(left))), t.Least)
 		spare := []time.Duration{minimiseLimit, t.Budget / minimiseShare, left + t.Budget/overrun - j.Limit}
