@@ -8,9 +8,12 @@ import (
 )
 
 const (
-	generous    = 8 // how many times its share a job may take, since most need next to nothing
+	generous = 8 // how many times its share a job may take, since most need next to nothing
+	// A progress job has a limit of executions, and one that is cut short can miss a wait.
+	progressGenerous = 32
+
 	familyShare = 4 // the part of the budget, as a divisor, that the generated families may take
-	reserve     = 4 // the part of its first share, as a divisor, that is kept for each job
+	reserve     = 4 // the part of its first share, as a divisor, that is kept for a small job
 
 	// With less, a search may end before its first execution. So a very short budget leaves out the last jobs instead.
 	shortest = 10 * time.Millisecond
@@ -31,6 +34,7 @@ type timetable struct {
 	queue   []int     // the jobs that have not started
 	weights []float64 // of each job
 	waiting float64   // the sum for the jobs that have not started
+	large   float64   // the part of that sum for large programs, whose whole share is kept
 	unit    float64   // the time for each weight that the whole budget has
 
 	failed, hung map[string]bool // by subject; each further job of one that hangs could take the whole grace again
@@ -44,7 +48,7 @@ func newTimetable(p Pool, jobs []Job) *timetable {
 		case jobs[i].isFamily():
 			families = append(families, i)
 		case jobs[i].Deepen: // it can use any amount
-			t.weights[i] = generous
+			t.weights[i], t.large = generous, t.large+generous
 		default:
 			t.weights[i] = 1
 		}
@@ -70,7 +74,9 @@ func (t *timetable) take(left time.Duration) int {
 		j, weight := &t.jobs[i], t.weights[i]
 		t.queue = t.queue[1:]
 		share := float64(left) * float64(t.Processes) * weight / t.waiting
-		t.waiting -= weight
+		if t.waiting -= weight; j.Deepen {
+			t.large -= weight
+		}
 		failed := t.failed[j.subject()] && !j.Any
 		if t.hung[j.subject()] || failed && j.Layer == layerProgress {
 			continue
@@ -79,9 +85,10 @@ func (t *timetable) take(left time.Duration) int {
 		if weight == 1 {
 			times := float64(generous)
 			if j.Layer == layerProgress && !j.Any {
-				times *= generous // its executions are limited, and one that is cut short can miss a wait
+				times = progressGenerous
 			}
-			limit = max(share, min(times*share, float64(left)-t.waiting*t.unit/reserve))
+			free := float64(left) - (t.large+(t.waiting-t.large)/reserve)*t.unit
+			limit = max(min(times*share, free), min(share, t.unit*float64(t.Processes)/reserve))
 		}
 		j.Limit = max(time.Duration(min(max(limit, float64(shortest)), float64(left))), t.Least)
 		spare := []time.Duration{minimiseLimit, t.Budget / minimiseShare, left + t.Budget/overrun - j.Limit}
