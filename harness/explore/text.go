@@ -12,12 +12,12 @@ import (
 // The report fits on one screen. Its HTML form has what the text leaves out.
 const (
 	textWidth  = 100
-	textHeight = 46
+	textHeight = 44
 
 	failureLines, witnessLines, programLines, sequenceLines = 3, 12, 2, 3
 )
 
-// WriteText writes the report for a terminal of 100 columns, in at most 46 lines: what failed, why,
+// WriteText writes the report for a terminal of 100 columns, in at most 44 lines: what failed, why,
 // the steps of the threads in their order, and how to replay them. It says where it leaves steps out.
 func (r *Report) WriteText(w io.Writer) error {
 	head := paragraph("FAIL ", r.title()+": "+r.Failure, failureLines)

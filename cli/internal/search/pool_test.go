@@ -72,7 +72,12 @@ func TestHangEndsTheVariant(t *testing.T) {
 	}
 }
 
-func recurse() core.Manager { return struct{ core.Manager }{recurse()} }
+func recurse() core.Manager {
+	if !IsWorker() {
+		return nil
+	}
+	return struct{ core.Manager }{recurse()}
+}
 
 func TestWhoseCrash(t *testing.T) {
 	var jobs []Job
