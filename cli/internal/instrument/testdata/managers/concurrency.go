@@ -184,7 +184,7 @@ func Concurrent() map[string]func() core.Manager {
 		"timer":          once(timers),                                                                    // incomplete
 		"ticker":         served(everyMinute(raise), raise),                                               // incomplete
 		"busy goroutine": served(func(m *manager) { poll(m, func(time.Duration) {}) }, func(*manager) {}), // no verdict: .*managers.go.*Gosched
-		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:27\).*@(?s).*C \(goroutine\).*send via[^|]*@
+		"server's field": served(counter, func(m *manager) { ask(m); _ = m.n }),                           // data race: C writes m.n \(concurrency.go:27\).*@(?s).*C is the goroutine.*send to channel requests +concurrency.go:34 via .*C \(goroutine\).*concurrency.go:34 via @
 		"ticker's field": served(everyMinute(func(m *manager) { m.n++ }), raise),                          // data race: .*@
 		"lost reply":     served(func(m *manager) { <-m.requests }, ask),                                  // deadlock: A waits to receive from the channel made at concurrency.go:33, .*concurrency.go:35
 		"second close":   served(func(*manager) {}, func(m *manager) { close(m.requests) }),               // panic.*close of closed channel(?s).*@
