@@ -99,7 +99,7 @@ func TestExample(t *testing.T) {
 	s.expect(regexp.MustCompile(`go tool xbench .*-replay .*`).FindString(out), 1, `data race`, place)
 
 	s.manager("fatal", "m.mu.Lock()\n", "")
-	s.expect("go tool xbench check -with ./fatal -variant fatal -save results", 1, `(^|\n)fatal error: sync: .*\n  in fatal.*Begin \(mine\.go:\d+\)\nxbench check: fatal crashed at .*mine\.go:\d+ .*\nFAIL: fatal crashed .*\n$`)
+	s.expect("go tool xbench check -with ./fatal -variant fatal -save results", 1, `(^|\n)fatal error: sync: .*\n  in fatal.*Begin \(mine\.go:\d+\)\n\nsaved .*\nxbench check: fatal crashed at .*mine\.go:\d+ .*\nFAIL: fatal crashed .*\n$`)
 	s.expect("go tool xbench report", 0, `Excluded .*: fatal`)
 
 	const sessionsOnly = "package only\nimport \"xidlab/variants/hekaton\"\nfunc New() *hekaton.Manager { return hekaton.New() }\n"
