@@ -65,7 +65,7 @@ func newView() (v view) {
 	}
 	for _, g := range all[1:] {
 		_, reported := abandoned.Load(g.id)
-		closing := slices.ContainsFunc(g.Stack, func(f Frame) bool { return f.In("internal/lifecycle") }) // Close may block
+		closing := slices.ContainsFunc(g.Stack, func(f Frame) bool { return f.In("internal/lifecycle") }) // Close may block or poll for ever
 		if reported || closing || len(g.Own()) == 0 {
 			continue
 		}
