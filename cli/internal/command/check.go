@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/peterbourgon/ff/v3/ffcli"
-
 	"xidlab/core"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/render"
 	"xidlab/core/coretest"
@@ -114,7 +114,8 @@ EXAMPLES
 				if f.isolation {
 					return inv.conclude(isolationFiles(ctx, inv, f, files), "the isolation level holds in "+format.Plural(len(files), "file"), "executions that the files do not record")
 				}
-				return inv.conclude(checkFiles(ctx, inv, f, files), "the contract holds in "+format.Plural(len(files), "file"), "why a call never returned, such as a deadlock or a panic", "executions that the files do not record")
+				return inv.conclude(checkFiles(ctx, inv, f, files), "nothing in "+format.Plural(len(files), "file")+" contradicts the contract",
+					"any answers that are counted as undecided", "why a call never returned, such as a deadlock or a panic", "executions that the files do not record")
 			}
 			if f.quick && !isSet(fs, "duration") {
 				f.duration = checkQuickDuration

@@ -10,6 +10,7 @@ import (
 	"io"
 	"os"
 	"os/signal"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -167,7 +168,9 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 		return nil, err
 	}
 	programs := search.Programs()
-	if f.program == "none" {
+	if f.program == "none" && !f.progress {
+		return nil, errors.New("-program none with -progress=false checks nothing: leave one of them out")
+	} else if f.program == "none" {
 		programs = nil
 	} else if f.program != "" {
 		programs = nil
@@ -203,7 +206,8 @@ func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(
 	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
 	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
-	return findings{Explore: e, waits: search.GatherWaits(jobs, outcomes), gaps: search.Gaps(e, jobs, outcomes)}, err
+	ran := slices.DeleteFunc(slices.Clone(outcomes), func(o *search.Outcome) bool { return o == nil })
+	return findings{Explore: e, waits: search.GatherWaits(jobs, outcomes), gaps: search.Gaps(e, jobs, outcomes), mostRan: 2*len(ran) >= len(jobs)}, err
 }
 
 // command is the start of a shell command that explores the same variants.

@@ -18,6 +18,7 @@ type findings struct {
 	*evidence.Explore
 	waits     search.Waits
 	gaps      []string // what was not checked
+	mostRan   bool     // of the jobs
 	failed    []string // managers
 	undecided []string // why searches have no verdict, each reason of a variant once
 }
@@ -71,7 +72,7 @@ func (f *findings) fault() error {
 	case ran == 0 && len(f.Searches) > 0:
 		return usageError(errors.New("no verdict: every chosen program needs a capability that the manager lacks: choose others with -program"))
 	case t.States[evidence.NotSearched] > len(f.Searches)/2 || len(f.Searches) > 0 && t.Searched() == 0,
-		len(f.Searches)+len(f.waits.Subjects) == 0 && f.WallSeconds >= f.BudgetSeconds:
+		len(f.Searches) == 0 && !f.mostRan:
 		return usageError(errors.New("no verdict: the time was over before most searches had started: raise -budget"))
 	case len(f.Searches) == 0 && len(f.waits.Subjects) > 0 && len(f.Waits) == 0:
 		return usageError(errors.New("no verdict: no program of the progress check ran, because they make plain calls: leave out -program none"))

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"xidlab/cli/internal/search"
+	"xidlab/harness/evidence"
 	"xidlab/internal/testfile"
 	"xidlab/internal/testsize"
 	"xidlab/variants"
@@ -133,6 +134,7 @@ func TestSearchUsage(t *testing.T) {
 		{[]string{"-strategy", "dfs", "-bound", "-2"}, "preemptions"},
 		{[]string{"-budget", "0s"}, "give a positive duration"},
 		{[]string{"-processes", "0"}, "positive"},
+		{[]string{"-program", "none", "-progress=false"}, "checks nothing"},
 		{[]string{"-replay", garbage + "x"}, "no such file"},
 		{[]string{"-replay", garbage}, "not a saved violation"},
 	} {
@@ -149,6 +151,15 @@ func TestNoTimeIsNoVerdict(t *testing.T) {
 	for _, args := range []string{"explore -budget 1ns", "explore -budget 1ns -program none", "explore -budget 1ns -mistakes"} {
 		if code, out, log := command(t, strings.Fields(args)...); code != exitUsage || !strings.Contains(out, "NO VERDICT: ") || !strings.Contains(log, "raise -budget") {
 			t.Errorf("%s: exit code %d\n%s%s", args, code, out, log)
+		}
+	}
+}
+
+func TestFewProgressChecksAreNoPass(t *testing.T) {
+	f := findings{Explore: &evidence.Explore{Waits: make([]evidence.Wait, 1)}, waits: search.Waits{Subjects: []string{"mine"}}}
+	for _, f.mostRan = range []bool{false, true} {
+		if err := f.fault(); (err == nil) != f.mostRan {
+			t.Errorf("most jobs ran: %v; %v", f.mostRan, err)
 		}
 	}
 }
