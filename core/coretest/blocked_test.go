@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"xidlab/core"
+	"xidlab/internal/lifecycle"
 	"xidlab/variants/rwmutex"
 )
 
@@ -21,6 +22,21 @@ type hooked struct {
 func (m hooked) Commit(x core.Xid) error {
 	m.commit()
 	return m.Manager.Commit(x)
+}
+
+type pollsInClose struct {
+	core.Manager
+	stop <-chan struct{}
+}
+
+func (m pollsInClose) Close() {
+	for ticks := time.Tick(710 * time.Millisecond); ; {
+		select {
+		case <-ticks:
+		case <-m.stop:
+			return
+		}
+	}
 }
 
 // awaitCommits runs a check of a few commits on a fake clock. It returns the failure, and the time that it took.
@@ -46,6 +62,7 @@ func awaitCommits(t *testing.T, commits int, open func(context.Context) core.Man
 func TestBlockedCallIsNamed(t *testing.T) {
 	text, took := awaitCommits(t, 1, func(ctx context.Context) core.Manager {
 		go func() { <-ctx.Done() }()
+		go lifecycle.Close(pollsInClose{rwmutex.New(), ctx.Done()}) // an earlier manager, which must not hide the deadlock
 		return hooked{rwmutex.New(), func() { <-ctx.Done() }}
 	})
 	want := regexp.MustCompile(`^deadlock: .*\n1 call of Commit \[chan receive.*\n  in .*blocked_test.go:\d+\)\n  called by coretest.hooked.Commit (?s:.*)\n1 goroutine started by .*\n  in .*blocked_test.go`)

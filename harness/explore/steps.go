@@ -40,7 +40,7 @@ func (r *Report) stepTable(height int) []string {
 	for kept := height / 2; len(table) > height && kept > 0; kept-- {
 		table = r.layOut(thin(all, kept))
 	}
-	return shorten(table, height, strings.Repeat(" ", threadWidth))
+	return format.Shorten(table, height, strings.Repeat(" ", threadWidth))
 }
 
 func (r *Report) stepLines() (lines []stepLine) {

@@ -30,7 +30,7 @@ func (r *Report) WriteText(w io.Writer) error {
 		lines[0] = lines[0][2:]
 		witness = append(witness, lines...)
 	}
-	head = slices.Concat(head, shorten(witness, witnessLines, "  "), []string{""},
+	head = slices.Concat(head, format.Shorten(witness, witnessLines, "  "), []string{""},
 		paragraph("program   ", r.Text, programLines), listOps("setup     ", r.Before))
 
 	tail := slices.Concat(listOps("end       ", r.After), r.pauses())
@@ -73,16 +73,6 @@ func paragraph(label, s string, most int) []string {
 	return lines
 }
 
-// shorten replaces lines in the middle by one that counts them.
-func shorten(lines []string, most int, indent string) []string {
-	if len(lines) <= most {
-		return lines
-	}
-	first := (most - 1) / 3
-	last := len(lines) - (most - 1 - first)
-	return slices.Concat(lines[:first], []string{fmt.Sprintf("%s(%d lines left out)", indent, last-first)}, lines[last:])
-}
-
 // listOps lists sequential operations with their results.
 func listOps(label string, ops []ReportOp) []string {
 	if len(ops) == 0 {
@@ -97,7 +87,7 @@ func listOps(label string, ops []ReportOp) []string {
 		}
 	}
 	text := strings.Join(texts, ";  ")
-	return shorten(paragraph(label, text, len(text)), sequenceLines, strings.Repeat(" ", len(label)))
+	return format.Shorten(paragraph(label, text, len(text)), sequenceLines, strings.Repeat(" ", len(label)))
 }
 
 // pauses says where a call was when other threads ran. In a minimal schedule the bug needs each of these.

@@ -102,3 +102,13 @@ func Design(variant string) string {
 	}
 	return variant
 }
+
+// Shorten replaces lines in the middle by one that counts them, so that most remain. It keeps more of the end.
+func Shorten(lines []string, most int, indent string) []string {
+	if len(lines) <= most {
+		return lines
+	}
+	first := (most - 1) / 3
+	last := len(lines) - (most - 1 - first)
+	return slices.Concat(lines[:first], []string{fmt.Sprintf("%s(%d lines left out)", indent, last-first)}, lines[last:])
+}

@@ -106,7 +106,7 @@ func (l *ShadowLock) Do(op LockOp, rw bool) bool {
 		preempt()
 	}
 	for !op.Release && !op.Try && l.excludes(op) && tick() == nil && pacing.Load() == nil {
-		block(" waits for a lock that is never unlocked")
+		block(func() string { return "for a lock that is never unlocked" })
 	}
 	switch x, p := tick(), pacing.Load(); {
 	case x == nil && op.Release && *holders == 0 && (p == nil || !p.aborted):

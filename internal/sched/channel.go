@@ -247,7 +247,7 @@ func (w *waiter) wait() {
 			g.park()
 			g.waiter = nil
 		default:
-			block(" waits for " + w.names() + ", which no goroutine serves")
+			block(func() string { return "for " + w.names() + ", which no goroutine serves" })
 		}
 	}
 }

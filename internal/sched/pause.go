@@ -8,7 +8,7 @@ func Wait() {
 	case x != nil && len(x.cur.seen) == 0: // the round has written
 		Pause()
 	case x == nil && explorations.Load() > 0:
-		block(" waits while no other thread runs")
+		block(func() string { return "while no other thread runs" })
 	default:
 		Yield()
 	}

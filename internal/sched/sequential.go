@@ -58,12 +58,12 @@ func (s *sequential) pass() bool {
 	return s.rounds <= maxRounds
 }
 
-// block is one round of a wait outside the threads.
-func block(complaint string) {
+// block is one round of a wait outside the threads. waitsFor is called only if the wait cannot end.
+func block(waitsFor func() string) {
 	if p := pacing.Load(); p != nil {
 		p.wait()
 	} else if !controlled.pass() {
-		panic(Stuck(Where() + complaint))
+		panic(Stuck(Where() + " waits " + waitsFor()))
 	}
 }
 

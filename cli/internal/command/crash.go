@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"xidlab/cli/internal/build"
@@ -12,23 +11,23 @@ import (
 	"xidlab/internal/stack"
 )
 
-// stackFrame matches a function and its position in a stack trace.
-var stackFrame = regexp.MustCompile(`(?m)^(\S+)\(.*\n\t(.+:\d+)`)
-
 // crashError explains a fatal error of the Go runtime, such as a concurrent map write. Its
 // own exit code, 2, would mean a bad command line.
 func crashError(crash string, designs []build.Design) error {
 	if strings.Contains(crash, "runtime.(*mheap).alloc") || strings.Contains(crash, "runtime.(*mcache).allocLarge") {
 		return environmentError(errors.New("out of memory: allow more, or check that the manager's memory is bounded"))
 	}
-	for _, frame := range stackFrame.FindAllStringSubmatch(crash, -1) {
-		for _, d := range designs {
-			if strings.HasPrefix(strings.ReplaceAll(frame[1], "%2e", "."), d.ImportPath+".") {
-				return &codedError{exitFailed, &managerCrash{d.Variant, frame[2]}}
+	crashed := stack.Parse(crash)
+	for _, g := range crashed {
+		for _, f := range g.Stack {
+			for _, d := range designs {
+				if strings.HasPrefix(strings.ReplaceAll(f.Function, "%2e", "."), d.ImportPath+".") {
+					return &codedError{exitFailed, &managerCrash{d.Variant, fmt.Sprint(f.File, ":", f.Line)}}
+				}
 			}
 		}
 	}
-	if crashed := stack.Parse(crash); len(crashed) > 0 && len(crashed[0].Own()) == 0 {
+	if len(crashed) > 0 && len(crashed[0].Own()) == 0 {
 		if at, _ := crashed[0].Innermost(); at.In("cli", "harness", "core/coretest") {
 			return environmentError(fmt.Errorf("xbench itself crashed in %v (trace above): this is a bug in xidlab, not in the manager", at))
 		}

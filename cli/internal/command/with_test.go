@@ -61,12 +61,12 @@ func TestUnusableNew(t *testing.T) {
 }
 
 func TestOnlyAManagersCrashIsAViolation(t *testing.T) {
-	const frame = "m/mine.New()\n\t/m/mine/mine.go:7 +0x1\n"
+	const header, frame = "panic: x\n\ngoroutine 1 [running]:\n", "m/mine.New()\n\t/m/mine/mine.go:7 +0x1\n"
 	designs := []build.Design{{Variant: "mine", ImportPath: "m/mine"}}
 	_, file, _, _ := runtime.Caller(0)
-	own := "panic: x\n\ngoroutine 1 [running]:\nxidlab/cli/internal/command.check()\n\t" + path.Dir(file) + "/check.go:7 +0x1\n"
-	for crash, want := range map[string]int{frame: exitFailed, "runtime.(*mcache).allocLarge(0x1)\n\tmcache.go:1\n" + frame: exitEnvironment, own: exitEnvironment} {
-		if err := crashError(crash, designs); exitCode(err) != want {
+	own := header + "xidlab/cli/internal/command.check()\n\t" + path.Dir(file) + "/check.go:7 +0x1\n"
+	for crash, want := range map[string]int{header + frame: exitFailed, header + "runtime.(*mcache).allocLarge(0x1)\n\tmcache.go:1\n" + frame: exitEnvironment, own: exitEnvironment} {
+		if err := crashError(crash, designs); exitCode(err) != want || want == exitFailed && !strings.Contains(err.Error(), "mine crashed at /m/mine/mine.go:7 ") {
 			t.Errorf("%v: exit code %d, want %d", err, exitCode(err), want)
 		}
 	}

@@ -85,7 +85,7 @@ func Proof(out io.Writer, v *check.Violation) {
 	for _, o := range v.Ops {
 		fmt.Fprintf(&b, "    worker %d, %s  %s\n", o.Worker, span(&o, v.Clock), o.Text)
 	}
-	fmt.Fprint(out, atMost(b.String(), failureLines))
+	fmt.Fprint(out, fitFailure(b.String()))
 }
 
 // span is when an operation ran.

@@ -58,19 +58,14 @@ func suiteFailure(w io.Writer, r *coretest.Report) {
 		}
 		b.WriteString(format.Paragraph(indent, len(indent)+2, format.Line(line)))
 	}
-	fmt.Fprintf(w, "  FAIL %s\n%s", f.Check, atMost(b.String(), failureLines))
+	fmt.Fprintf(w, "  FAIL %s\n%s", f.Check, fitFailure(b.String()))
 	if more := len(r.Failures) - 1; more > 0 {
 		fmt.Fprintf(w, "  and %s\n", format.Plural(more, "more failed check"))
 	}
 	fmt.Fprint(w, "  coretest.TestManager repeats the suite in a Go test\n\n")
 }
 
-// atMost leaves out lines in the middle of a text.
-func atMost(text string, most int) string {
-	lines := slices.Collect(strings.Lines(text))
-	if len(lines) <= most {
-		return text
-	}
-	first, last := most/2, len(lines)-(most-1-most/2)
-	return strings.Join(lines[:first], "") + fmt.Sprintf("    (%d lines left out)\n", last-first) + strings.Join(lines[last:], "")
+// fitFailure shortens a text that ends in a line break to failureLines.
+func fitFailure(text string) string {
+	return strings.Join(format.Shorten(strings.Split(strings.TrimSuffix(text, "\n"), "\n"), failureLines, "    "), "\n") + "\n"
 }

@@ -85,7 +85,7 @@ func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 
 // ended reports whether more time would not change o.
 func (o *Outcome) ended() bool {
-	return o.Violation != nil || o.Error != "" || o.NoVerdict != "" || len(o.Lacks) > 0
+	return o.failed() || o.NoVerdict != "" || len(o.Lacks) > 0
 }
 
 // searchEach searches the programs that p stands for, up to the first violation. It leaves out

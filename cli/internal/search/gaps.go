@@ -32,7 +32,7 @@ func Gaps(e *evidence.Explore, jobs []Job, outcomes []*Outcome) (gaps []string) 
 		for size, full := range o.Sizes {
 			sizes[s][size] = sizes[s][size] || full
 		}
-		leftOut[s], failed[s] = cmp.Or(leftOut[s], o.LeftOut), failed[s] || o.Violation != nil || o.Error != ""
+		leftOut[s], failed[s] = cmp.Or(leftOut[s], o.LeftOut), failed[s] || o.failed()
 	}
 	for i, o := range outcomes {
 		switch {

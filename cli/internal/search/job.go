@@ -58,6 +58,9 @@ type Outcome struct {
 	Sizes   map[string]bool // see [sched.Sizes]
 }
 
+// failed reports whether a search or a progress check has shown the manager wrong.
+func (o *Outcome) failed() bool { return o.Violation != nil || o.Error != "" }
+
 // open returns the managers that the job is about, and how to end its fault.
 func (j *Job) open(list []variants.Variant) (open opener, off func(), err error) {
 	if j.Mutant != "" {

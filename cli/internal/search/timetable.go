@@ -103,6 +103,6 @@ func (t *timetable) take(left time.Duration) int {
 
 // ended takes note of an outcome.
 func (t *timetable) ended(j *Job, o *Outcome) {
-	t.failed[j.subject()] = t.failed[j.subject()] || o.Violation != nil || o.Error != ""
+	t.failed[j.subject()] = t.failed[j.subject()] || o.failed()
 	t.hung[j.subject()] = t.hung[j.subject()] || o.NoVerdict == hangs
 }
