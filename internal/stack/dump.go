@@ -23,7 +23,7 @@ var (
 // Parse returns the goroutines of a dump or of a crash report, in its order.
 func Parse(dump string) (all []Goroutine) {
 	for entry := range strings.SplitSeq(dump, "\n\n") {
-		header := dumpHeader.FindStringSubmatch(entry)
+		header := dumpHeader.FindStringSubmatch(strings.TrimSpace(entry))
 		if header == nil {
 			continue
 		}
