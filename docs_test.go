@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // TestQuickStart checks that the README's two commands are those that CI runs.

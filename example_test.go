@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // A shell runs a user's commands in a folder outside the clone.

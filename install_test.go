@@ -11,7 +11,7 @@ import (
 	"golang.org/x/mod/module"
 	"golang.org/x/mod/zip"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 var install = flag.Bool("install", false, "test the installation: needs git and the module proxy, and compiles xidlab again")

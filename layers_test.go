@@ -1,15 +1,19 @@
 package xidlab
 
 import (
+	"go/build"
 	"go/parser"
 	"go/token"
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
+
+	"xidlab/internal/test/testfile"
 )
 
 // layers is the architecture: a package on the left may import, from this
@@ -23,17 +27,17 @@ import (
 // harness/mvcc: its latches are those that the explorer schedules, and it has
 // invariants of its own: it is what is tested there, as variants are.
 //
-// harness/record: its stamps need the same fences as the hardware clock. Other packages of
-// harness cannot share them: the gate copies those into commits that lack internal/tsc.
+// harness: the gate copies harness and the folders in gateSame (cli/internal/command/gate.go) into the
+// base commit, and builds harness/gate/workloads there. That package and its imports may therefore use
+// only those folders and the packages of the first release. TestGateBuildsInOldCommits enforces this.
+//
+// harness/record: its stamps need the same fences as the hardware clock.
+//
+// internal: a package with one user lies below that user, and test helpers lie in internal/test.
 //
 // internal/catalog: the starvation check and the stall check call the same operations.
 //
-// internal/predict: only the command uses it, so no prediction reaches compare or the gate.
-//
-// internal/endure, internal/oltp, internal/scorecard: the stages of xbench run. Of harness, only
-// plot and report import one: the gate copies harness into commits that lack them, but builds neither.
-//
-// internal/horizon, internal/lifecycle, internal/onerow, internal/stack: for the same reason, not for the packages that the gate builds.
+// cli/internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
 // variants/epoch/internal: each mechanism imports only those listed above it, and none
 // imports the protocol in variants/epoch.
@@ -44,45 +48,33 @@ import (
 // locks write down under them is the same; it stays free of locks itself.
 const layers = `
 .                          :
-internal/testfile          :
 core                       :
 core/spec                  : core
-internal/spectest          : core core/spec
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
 internal/horizon           : core
 internal/lifecycle         : core
 internal/stack             : internal/format
 internal/onerow            : core internal/horizon internal/sched
-internal/progen            :
 core/coretest              : core core/spec internal/horizon internal/lifecycle internal/onerow internal/sched internal/stack
 core/coretest/starvation   : core internal/catalog internal/sched
 internal/catalog           : core
-internal/stall             : core internal/catalog internal/sched
-internal/testsize          :
-internal/integration/*     :
 internal/sched             : internal/stack
 internal/invariants        :
-internal/fault             :
+internal/mutation/fault    :
 internal/mutation          :
-internal/mutation/*        : internal/mutation internal/fault
 internal/sync              : internal/sched
 internal/sync/atomic       : internal/sched
 internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
-internal/predict           : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
-internal/cpuload           : harness/pin
-internal/endure            : core harness/pin harness/result internal/lifecycle
 internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format
 internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp
-internal/scorecard/*       : harness/report/sample harness/result
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
 internal/gotool            :
 internal/textfile          :
 internal/spill             :
-internal/logwrap           : internal/spill
 internal/ledger            : core internal/sync/atomic internal/invariants
 internal/ledger/contract   : core core/ssi internal/ledger internal/sync internal/sync/atomic
 variants/epoch/internal/sizes      :
@@ -96,7 +88,7 @@ variants/epoch/internal/prunes     : core variants/epoch/internal/clock variants
 variants/epoch/internal/commitlog  : core internal/sync internal/sync/atomic internal/invariants variants/epoch/internal/*
 variants/epoch                     : core core/ssi internal/sync internal/sync/atomic internal/invariants internal/tsc variants/epoch/internal/*
 variants/internal/slots    : core internal/sync internal/sync/atomic
-variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/fault internal/mutation variants/internal/*
+variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/slots
 variants                   : core core/ssi variants/*
 harness/explore            : core core/spec internal/sched internal/format internal/horizon internal/lifecycle internal/onerow
@@ -109,10 +101,11 @@ harness/record             : core core/spec harness harness/* internal/tsc
 harness/gate/internal/checkout : harness/gate/internal/host internal/gotool
 harness/gate/internal/build    : harness/gate/internal/benchsource harness/gate/internal/checkout harness/gate/internal/host internal/gotool
 harness/gate/internal/profdiff : harness/gate/internal/benchsource
-harness/gate/internal/repotest : harness/gate/internal/host internal/testfile
+harness/gate/internal/repotest : harness/gate/internal/host internal/test/testfile
 harness/gate/internal/*        :
 harness/gate               : harness/* internal/format
-harness/trace/pglog        : harness/trace internal/format internal/logwrap internal/spill internal/textfile
+harness/trace/pglog/internal/logwrap : internal/spill
+harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
@@ -120,13 +113,24 @@ harness                    : core core/spec harness/* internal/lifecycle
 example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/scorecard
+cli/internal/progen        :
+cli/internal/stall         : core internal/catalog internal/sched
+cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
+cli/internal/cpuload       : harness/pin
+cli/internal/endure        : core harness/pin harness/result internal/lifecycle
 cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp
-cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/progen internal/sched internal/stack internal/stall variants harness/*
+cli/internal/search        : core core/coretest core/coretest/starvation internal/format cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/predict internal/machine/job internal/spill internal/textfile internal/cpuload internal/endure internal/lifecycle internal/oltp internal/scorecard internal/stack
+cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
+internal/test/testfile     :
+internal/test/spectest     : core core/spec
+internal/test/testsize     :
+internal/test/integration/* :
+internal/test/mutationtest : internal/mutation internal/mutation/fault
+internal/test/scorecardtest : harness/report/sample harness/result
 `
 
 // TestLayers reads the sources itself, whatever their build tags. (A test that
@@ -160,6 +164,37 @@ func TestLayers(t *testing.T) {
 	}
 	if files < 10 {
 		t.Errorf("read only %d source files; the walk is broken", files)
+	}
+}
+
+// TestGateBuildsInOldCommits follows the imports of the benchmarks that the gate builds in its base commit.
+func TestGateBuildsInOldCommits(t *testing.T) {
+	same := regexp.MustCompile(`var gateSame = .*`).FindString(testfile.Read(t, "cli/internal/command/gate.go"))
+	// Every release has these. The base uses its own copies, and they import what the base has.
+	released := []string{"core", "core/spec", "core/ssi", "variants", "variants/rwmutex", "internal/sync", "internal/sync/atomic", "internal/invariants"}
+	reached := []string{"harness/gate/workloads"}
+	for i := 0; i < len(reached); i++ {
+		pkg, err := build.ImportDir(reached[i], 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if i == 0 {
+			pkg.Imports = slices.Concat(pkg.Imports, pkg.TestImports, pkg.XTestImports)
+		}
+		for _, imp := range pkg.Imports {
+			local, isLocal := strings.CutPrefix(imp, "xidlab/")
+			top, _, _ := strings.Cut(local, "/")
+			switch {
+			case !isLocal || slices.Contains(released, local) || slices.Contains(reached, local):
+			case strings.Contains(same, strconv.Quote(local)) || strings.Contains(same, strconv.Quote(top)):
+				reached = append(reached, local)
+			default:
+				t.Errorf("%s imports %s, which an old commit may lack: move it below harness, or add it to gateSame", reached[i], local)
+			}
+		}
+	}
+	if !slices.Contains(reached, "harness/workload") {
+		t.Errorf("the imports reach only %v", reached)
 	}
 }
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 var fencedBlock = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")

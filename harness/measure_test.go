@@ -17,7 +17,7 @@ import (
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants/rwmutex"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // TestLintTexts: no number in the texts was typed by hand.

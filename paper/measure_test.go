@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // fakeXbench is a command that takes its results from the folder made, and is

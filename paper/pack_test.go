@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // TestPack: a packed file opens as the original does, and one that is cut off is refused.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"encoding/json"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -11,8 +12,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
-	"xidlab/internal/predict"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // sampleRun is a run with made-up figures: epoch takes a third of the time of rwmutex
@@ -92,8 +92,8 @@ func sampleResults(t testing.TB, dir string) {
 		Moves: []evidence.Move{{Thread: 0, Call: 0, Kind: evidence.MoveCall}, {Thread: 0, Call: 0, Kind: evidence.MoveAccess}, {Thread: 1, Call: 1, Kind: evidence.MoveCall},
 			{Thread: 1, Call: 1, Kind: evidence.MoveReturn}, {Thread: 0, Call: 0, Kind: evidence.MoveReturn}},
 	}
-	profile, err := predict.LoadProfile(predict.DefaultProfile)
-	if err != nil {
+	var profile evidence.Profile
+	if err := json.Unmarshal([]byte(testfile.Read(t, "../cli/internal/predict/profiles/lab.json")), &profile); err != nil {
 		t.Fatal(err)
 	}
 	curve := func(variant string, one, many float64) evidence.Curve {

@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func TestScorecardKeys(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"xidlab/harness/costs"
 	"xidlab/harness/workload"
 	"xidlab/internal/invariants"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // thrift is what a manager promises about the memory that it asks for once it is

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestMachineCode: what makes the variants explorable costs a normal build

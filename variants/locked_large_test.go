@@ -7,7 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/invariants"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestLockedReturnMemory: a burst of any structure leaves only fixed-size buffers behind.

@@ -8,7 +8,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/internal/ledger/contract"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestCapabilities holds the released variants to their capabilities and Price. The other

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/test/mutationtest"
 )
 
 var serverSoak = flag.Duration("server-soak", 0, "length of each case of TestServerSoak; 0 skips the test")

@@ -11,7 +11,7 @@ import (
 	"xidlab/harness/stress"
 	"xidlab/harness/workload"
 	"xidlab/internal/oltp"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func TestSessionsOnlyConform(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"xidlab/core/spec"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func TestManagers(t *testing.T) {

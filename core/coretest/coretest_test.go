@@ -6,7 +6,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 )
 
 func newLockedSpec() core.Manager { return spectest.New() }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xidlab/core"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 	"xidlab/variants/rwmutex"
 )
 

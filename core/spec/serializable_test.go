@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // A trial is a random history of a few transactions that read and write a few

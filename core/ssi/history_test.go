@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // A lazyClock is a host whose commits share a number until a snapshot tells them

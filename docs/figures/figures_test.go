@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // TestCurrent: what is in docs is what the command draws, is XML, and is shown.

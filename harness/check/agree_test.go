@@ -9,7 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 var long = flag.Bool("long", false, "compare with porcupine on 4 million histories")

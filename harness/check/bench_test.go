@@ -13,7 +13,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // simulate returns what so many workers would record of a correct manager: each

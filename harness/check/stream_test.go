@@ -9,7 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/history"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func stream(h *history.History, limit int) *Verdict {

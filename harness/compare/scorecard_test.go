@@ -3,7 +3,7 @@ package compare
 import (
 	"testing"
 
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func TestScorecardRowsAreNotMissingFromOlderRuns(t *testing.T) {

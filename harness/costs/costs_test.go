@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // made is a run with made-up figures.

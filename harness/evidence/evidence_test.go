@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"xidlab/harness/result"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // sampleEnv is a machine that is made up.

@@ -7,7 +7,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 )
 
 // unguarded lets the horizon ignore guards.

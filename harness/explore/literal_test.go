@@ -12,7 +12,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/sched"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
 

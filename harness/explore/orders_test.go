@@ -9,7 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func newSpec() core.Manager { return spec.New() }

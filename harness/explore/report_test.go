@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"xidlab/internal/sched"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // lateDraw is a report of two threads, one of them interrupted twice.

@@ -13,8 +13,8 @@ import (
 
 	"xidlab/harness/gate/internal/repotest"
 	"xidlab/harness/pin"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // casesOptions compares the two sides of testdata/cases. Time passes only when that

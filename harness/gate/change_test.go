@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"xidlab/harness/gate/internal/repotest"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // change commits a module and then edits it. In its files, «a|b» is a on the base and b afterwards.

@@ -12,7 +12,7 @@ import (
 
 	"xidlab/harness/gate/internal/benchout"
 	"xidlab/harness/gate/internal/repotest"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestAgreesWithGoTest checks the gate's rule: each side behaves as under go test in its own clone.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // steady is a run on a quiet machine: cost says what a slice of that benchmark,

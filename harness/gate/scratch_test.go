@@ -16,8 +16,8 @@ import (
 
 	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/gate/internal/repotest"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // scratch is a repository with the module of testdata/scratch, in one commit.

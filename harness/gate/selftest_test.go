@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // records are so many runs of a kind with a verdict; one of two benchmarks is

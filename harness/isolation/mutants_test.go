@@ -4,7 +4,7 @@ import (
 	"flag"
 	"testing"
 
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/test/mutationtest"
 )
 
 var runMutants = flag.Bool("mutants", false, "run the tests against each mutant of the checker")

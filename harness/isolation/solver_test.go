@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // forget removes what a store knows and a client does not: each replaced version and each

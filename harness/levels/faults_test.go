@@ -9,8 +9,8 @@ import (
 
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
-	"xidlab/internal/fault"
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/mutation/fault"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/variants"
 )
 

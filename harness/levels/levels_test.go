@@ -16,7 +16,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/invariants"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

@@ -9,7 +9,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/invariants"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func read(key uint32, version int64) isolation.Op {

@@ -11,9 +11,9 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/mvcc"
-	"xidlab/internal/fault"
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/variants"
 )
 

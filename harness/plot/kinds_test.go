@@ -9,7 +9,7 @@ import (
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 // TestKindsStructure is TestStructure for the kinds that sampleRun has no figures for.

@@ -8,7 +8,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func TestOverviewShowsTheSummary(t *testing.T) {

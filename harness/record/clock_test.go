@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xidlab/harness/pin"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // twoCPUs returns two CPUs with trusted counters, or skips the test and says why.

@@ -3,7 +3,7 @@ package report
 import (
 	"testing"
 
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func TestMain(m *testing.M) { testsize.Main(m) }

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func TestOpensWithScorecard(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 
 	"golang.org/x/perf/benchfmt"
 )

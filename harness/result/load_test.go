@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func TestLoadErrors(t *testing.T) {

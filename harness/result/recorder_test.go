@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // record makes the files of the sample run, less its rows, in a new folder.

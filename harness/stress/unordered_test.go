@@ -6,8 +6,8 @@ import (
 
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/internal/spectest"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/spectest"
+	"xidlab/internal/test/testsize"
 )
 
 // A blocks manager hands out xids from blocks that it sets aside, in turn, and

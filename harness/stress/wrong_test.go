@@ -9,7 +9,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants/rwmutex"
 )
 

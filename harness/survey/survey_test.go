@@ -15,7 +15,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 	"xidlab/variants/rwmutex"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/spectest"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/spectest"
+	"xidlab/internal/test/testsize"
 )
 
 // drive runs l on m with two workers at once, and returns what Finish says.

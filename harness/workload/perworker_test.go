@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 )
 
 // counted counts the begins of each worker.

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/mutation/mutationtest"
 	"xidlab/internal/sched"
 	"xidlab/internal/sync"
+	"xidlab/internal/test/mutationtest"
 )
 
 // TestIndexBesideWriter explores a reader of the index beside a writer that fills a free slot,

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestSortedMap compares with a map over bursts in each order. It counts an update's work as

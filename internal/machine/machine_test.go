@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/test/mutationtest"
 )
 
 // testProfile has two sockets of four cores.

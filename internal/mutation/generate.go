@@ -123,7 +123,7 @@ func Generate(p *Package, mutants []Mutant) ([]byte, error) {
 	}
 	imports := maps.Clone(p.imports)
 	if len(mutants) > 0 {
-		imports[`"xidlab/internal/fault"`] = true
+		imports[`"xidlab/internal/mutation/fault"`] = true
 	}
 	text := fmt.Appendf(nil, "package %s\n\nimport (\n%s\n)\n", p.name, strings.Join(slices.Sorted(maps.Keys(imports)), "\n"))
 	for i, d := range p.decls {

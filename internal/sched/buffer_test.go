@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"xidlab/internal/mutation/mutationtest"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/mutationtest"
+	"xidlab/internal/test/testsize"
 )
 
 // The steps of a litmus test.

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func outline(sweeps []Sweep, variant string) string {

@@ -9,7 +9,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 func TestText(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	realatomic "sync/atomic"
 	"testing"
 
-	"xidlab/internal/mutation/mutationtest"
 	"xidlab/internal/sched"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/sim/hook"
 	"xidlab/sim/sync"
 	"xidlab/sim/sync/atomic"

@@ -8,7 +8,7 @@ import (
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/core/ssi"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants/epoch/internal/status"
 )
 

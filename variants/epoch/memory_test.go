@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 var xids = flag.Int("xids", 1e7, "transactions of each benchmark of memory")

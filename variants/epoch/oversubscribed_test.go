@@ -11,7 +11,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/internal/invariants"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestOversubscribed: ten thousand goroutines on a few processors do the same work as 2,

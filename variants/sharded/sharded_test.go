@@ -12,7 +12,7 @@ import (
 	"xidlab/core/coretest"
 	"xidlab/core/ssi"
 	"xidlab/internal/sched"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 func must(err error) {

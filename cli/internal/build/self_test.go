@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func TestRecordedVersion(t *testing.T) {

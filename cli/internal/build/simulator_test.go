@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // An overlay may not replace files under GOMODCACHE, however the module got there.

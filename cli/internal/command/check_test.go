@@ -11,8 +11,8 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
 

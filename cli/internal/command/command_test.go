@@ -21,7 +21,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
 	"xidlab/harness/workload"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
 

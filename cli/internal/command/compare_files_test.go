@@ -11,7 +11,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"xidlab/harness/compare"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func goTestLines(name string, count, ns int) string {

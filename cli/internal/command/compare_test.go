@@ -10,7 +10,7 @@ import (
 
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // recorded writes a result file: variants old and new with one row, of so many

@@ -12,7 +12,7 @@ import (
 
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // briefCosts are flags for all lines, with too few slices for a verdict.

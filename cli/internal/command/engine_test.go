@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

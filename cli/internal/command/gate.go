@@ -42,7 +42,7 @@ const (
 
 // gateSame are the folders that are the working tree's on both sides: the harness, which does
 // the measuring, and the helpers that gatePackage imports and an older base may lack.
-var gateSame = []string{"harness", "internal/format", "internal/testfile", "internal/testsize"}
+var gateSame = []string{"harness", "internal/format", "internal/test/testfile", "internal/test/testsize"}
 
 // The workloads that are judged by default: with one thread, and, since threads
 // in each other's way are noisy, a few with two.

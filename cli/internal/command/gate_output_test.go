@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"xidlab/harness/gate"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func writeGateReports(t *testing.T, r *gate.Result) {

@@ -12,8 +12,8 @@ import (
 
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // TestGateKilled kills a real gate in the middle, first so that it notices and then

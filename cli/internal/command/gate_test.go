@@ -18,8 +18,8 @@ import (
 
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"xidlab/harness/gate"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 var slowVariant = flag.Bool("slow-variant", false, "in a copy of the repository, make a variant slower and let the gate find it: a minute or two of a quiet machine")

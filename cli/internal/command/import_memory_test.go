@@ -8,7 +8,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func TestMemoryLeft(t *testing.T) {

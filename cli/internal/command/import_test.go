@@ -12,7 +12,7 @@ import (
 
 	"xidlab/cli/internal/render"
 	"xidlab/harness/trace/pglog"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 const logs = "../../../harness/trace/pglog/testdata/"

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
 

@@ -15,13 +15,13 @@ import (
 	"github.com/peterbourgon/ff/v3/ffcli"
 
 	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/machine/job"
-	"xidlab/internal/predict"
 )
 
 // predictFlags are the flags of xbench predict, as typed.

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
 	"xidlab/internal/machine/job"
-	"xidlab/internal/predict"
 	"xidlab/variants"
 )
 

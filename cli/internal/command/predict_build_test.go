@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/predict"
 	"xidlab/harness/evidence"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
-	"xidlab/internal/predict"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // TestSimulator builds the simulator once, with managers of a user. The simulator is a

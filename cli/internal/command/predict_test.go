@@ -7,12 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/predict"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
-	"xidlab/internal/predict"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
-	"xidlab/internal/predict"
 )
 
 // validate judges the model on the published measurements, and on the file if there is one.

@@ -8,7 +8,7 @@ import (
 
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func TestRunResume(t *testing.T) {

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/cli/internal/endure"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
-	"xidlab/internal/endure"
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
 	"xidlab/variants"

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/endure"
 	"xidlab/core"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
-	"xidlab/internal/endure"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

@@ -15,12 +15,12 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/endure"
 	"xidlab/harness"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
-	"xidlab/internal/endure"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func TestRunEndsInAnAnswer(t *testing.T) {
@@ -189,7 +189,7 @@ func TestResumeKeepsEarlierDefaults(t *testing.T) {
 }
 
 func TestReleasedResult(t *testing.T) {
-	archive, err := zip.OpenReader("../../../internal/compat/testdata/8fed4c3.zip")
+	archive, err := zip.OpenReader("../compat/testdata/8fed4c3.zip")
 	if err != nil {
 		t.Fatal(err)
 	}

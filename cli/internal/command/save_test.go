@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xidlab/harness/evidence"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // savedFile returns the one file of evidence under dir.

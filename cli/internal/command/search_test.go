@@ -11,8 +11,8 @@ import (
 
 	"xidlab/cli/internal/search"
 	"xidlab/harness/evidence"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
 

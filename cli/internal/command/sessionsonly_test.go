@@ -8,7 +8,7 @@ import (
 
 	"xidlab/cli/internal/build"
 	"xidlab/core"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/hekaton"
 )

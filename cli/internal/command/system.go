@@ -5,6 +5,9 @@ import (
 	"runtime"
 	"time"
 
+	"xidlab/cli/internal/cpuload"
+	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/predict"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
@@ -12,9 +15,6 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
-	"xidlab/internal/cpuload"
-	"xidlab/internal/endure"
-	"xidlab/internal/predict"
 	"xidlab/variants"
 )
 

@@ -6,14 +6,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"xidlab/cli/internal/endure"
 	"xidlab/harness"
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
-	"xidlab/internal/endure"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // A stepClock advances by 250 µs on every read, so a slice is a fixed number of steps.

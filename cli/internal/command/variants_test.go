@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
 

@@ -12,7 +12,7 @@ import (
 	"xidlab/core"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
 )

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // TestManagers builds the table in testdata/managers into one program, and compares each

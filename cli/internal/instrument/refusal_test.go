@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // userModule writes a module that requires this one, and returns its directory. The module

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"xidlab/harness/result"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // explained is a run with made-up counters: two variants that mean the same by a

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/cli/internal/progen"
 	"xidlab/harness/explore"
-	"xidlab/internal/progen"
 	"xidlab/internal/sched"
 )
 

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/cli/internal/progen"
 	"xidlab/harness/explore"
-	"xidlab/internal/progen"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )

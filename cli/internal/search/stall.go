@@ -6,7 +6,7 @@ import (
 	"context"
 	"fmt"
 
-	"xidlab/internal/stall"
+	"xidlab/cli/internal/stall"
 	"xidlab/variants"
 )
 

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // The gate copies harness into the base, which keeps its own core.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // importsOrRefuses: whatever the input, there is one line of error, or a valid trace.

@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
+	"xidlab/harness/trace/pglog/internal/logwrap"
 	"xidlab/internal/format"
-	"xidlab/internal/logwrap"
 	"xidlab/internal/spill"
 	"xidlab/internal/textfile"
 )

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 
 	"xidlab/harness/trace"
 	"xidlab/internal/spill"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // generated returns n lines. The template has the line's number at #, and its statement at SQL.

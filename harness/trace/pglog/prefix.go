@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"xidlab/internal/logwrap"
+	"xidlab/harness/trace/pglog/internal/logwrap"
 )
 
 // FullPrefix is a log_line_prefix that gives a stderr log all the information that the importer

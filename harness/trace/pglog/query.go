@@ -14,7 +14,7 @@ import (
 //
 // The server's own parser is not used: libpg_query needs cgo, and its tree of a long INSERT
 // is far larger than the memory that docs/traces.md allows. Instead, the tests in
-// internal/integration/postgres compare this parser with the server's locks.
+// internal/test/integration/postgres compare this parser with the server's locks.
 //
 // The meaning of a name depends on later text: FOR UPDATE follows FROM, and WITH RECURSIVE
 // may use a name before it defines it. So the parser lists the FROM items first, and

@@ -10,7 +10,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"xidlab/internal/logwrap"
+	"xidlab/harness/trace/pglog/internal/logwrap"
 )
 
 // A record is what is kept of a message of the log.

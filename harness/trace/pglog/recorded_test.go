@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"xidlab/harness/trace"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 // totals returns commits/rollbacks/xids.

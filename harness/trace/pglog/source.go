@@ -9,7 +9,7 @@ import (
 	"regexp"
 	"slices"
 
-	"xidlab/internal/logwrap"
+	"xidlab/harness/trace/pglog/internal/logwrap"
 )
 
 // An entry is one message of the server, in any format. Fields that the format or

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/internal/logwrap"
+	"xidlab/harness/trace/pglog/internal/logwrap"
 )
 
 // A stderrSource reads a stderr log. A message is a line with a prefix, its continuation

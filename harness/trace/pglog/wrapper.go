@@ -12,8 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"xidlab/harness/trace/pglog/internal/logwrap"
 	"xidlab/internal/format"
-	"xidlab/internal/logwrap"
 )
 
 var directions = map[Order]logwrap.Direction{"": logwrap.Undecided, OldestFirst: logwrap.OldestFirst, NewestFirst: logwrap.NewestFirst}

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // A message is what the server logs at once. PREFIX stands for its log_line_prefix.

@@ -13,7 +13,7 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 )
 
 // drive runs a load until its workers have done so many units together.

@@ -3,7 +3,7 @@ package replay_test
 import (
 	"xidlab/core"
 	"xidlab/core/spec"
-	"xidlab/internal/spectest"
+	"xidlab/internal/test/spectest"
 )
 
 // A faulty is the specification, but its fields break one promise each.

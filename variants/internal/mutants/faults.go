@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/mutation"
+	"xidlab/internal/mutation/fault"
 	"xidlab/variants/internal/mutants/generated/commitcache"
 	"xidlab/variants/internal/mutants/generated/contract"
 	"xidlab/variants/internal/mutants/generated/epoch"

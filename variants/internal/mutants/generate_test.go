@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"xidlab/internal/mutation"
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/test/mutationtest"
 )
 
 //go:generate go test -run TestGenerated -update

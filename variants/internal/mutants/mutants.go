@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"xidlab/core"
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/fault"
 )
 
 // A Mutant is a manager with one mistake: either the small manager of this

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"xidlab/core/coretest"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 )
 
 // The manager that the mutants are made of is right, or their deaths say

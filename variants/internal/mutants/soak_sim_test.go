@@ -5,7 +5,7 @@ package mutants
 import (
 	"testing"
 
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/test/mutationtest"
 )
 
 // TestSoakNotices: epoch's soak finds what is wrong often. (What is wrong in few

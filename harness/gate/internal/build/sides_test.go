@@ -15,8 +15,8 @@ import (
 	"xidlab/harness/gate/internal/checkout"
 	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/gate/internal/repotest"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 func goModOf(name string) string { return "module x.test/" + name + "\ngo 1.20\n" }

@@ -11,8 +11,8 @@ import (
 
 	"xidlab/harness/gate/internal/host"
 	"xidlab/harness/gate/internal/repotest"
-	"xidlab/internal/testfile"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 func scratch(t *testing.T) (dir string) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"xidlab/harness/gate/internal/host"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // Files maps names to contents. $ROOT stands for the folder that they are written to. A content

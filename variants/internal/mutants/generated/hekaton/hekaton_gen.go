@@ -8,7 +8,7 @@ package hekaton
 
 import (
 	"xidlab/core"
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/internal/slots"

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"sort"
 	"xidlab/core"
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/internal/slots"

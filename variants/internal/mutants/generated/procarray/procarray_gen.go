@@ -9,8 +9,8 @@ package procarray
 import (
 	"cmp"
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/ledger"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/internal/mutants/generated/contract"

@@ -17,8 +17,8 @@ import (
 	"sort"
 	"strings"
 	"xidlab/core"
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 )

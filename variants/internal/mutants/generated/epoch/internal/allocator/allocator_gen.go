@@ -9,7 +9,7 @@ package allocator
 import (
 	"math/bits"
 	"xidlab/core"
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync"
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/counter"

@@ -7,8 +7,8 @@
 package clock
 
 import (
-	"xidlab/internal/fault"
 	"xidlab/internal/invariants"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync/atomic"
 	"xidlab/internal/tsc"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/sizes"

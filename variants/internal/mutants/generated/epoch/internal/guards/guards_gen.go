@@ -10,7 +10,7 @@ import (
 	"cmp"
 	"slices"
 	"xidlab/core"
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/fault"
 	"xidlab/internal/sync/atomic"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/clock"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/counter"

@@ -11,7 +11,7 @@ import (
 	"slices"
 	"sort"
 	"xidlab/core"
-	"xidlab/internal/fault"
+	"xidlab/internal/mutation/fault"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/clock"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/guards"
 	"xidlab/variants/internal/mutants/generated/epoch/internal/status"

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"xidlab/core"
-	"xidlab/internal/testsize"
+	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 )
 

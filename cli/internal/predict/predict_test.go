@@ -15,7 +15,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 func profile(t *testing.T, name string) machine.Profile {

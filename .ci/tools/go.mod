@@ -1,5 +1,5 @@
 // The tools that CI runs. They are required here, so that importers of xidlab do not get them.
-module xidlab/internal/tools
+module xidlab/ci/tools
 
 go 1.26.0
 

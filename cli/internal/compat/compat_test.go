@@ -12,13 +12,13 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/predict"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/history"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
-	"xidlab/internal/predict"
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 // unpack makes the files of a release the content of the working directory.

@@ -1,6 +1,6 @@
 // The tests that need a browser or a PostgreSQL server. Their clients are required here, so that
 // importers of xidlab do not get them.
-module xidlab/internal/integration
+module xidlab/internal/test/integration
 
 go 1.26.0
 
@@ -43,4 +43,4 @@ require (
 	gonum.org/v1/plot v0.17.0 // indirect
 )
 
-replace xidlab => ../..
+replace xidlab => ../../..

@@ -17,7 +17,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"xidlab/internal/testfile"
+	"xidlab/internal/test/testfile"
 )
 
 var binaries = flag.String("postgres", "", "the `DIR` with initdb and pg_ctl of PostgreSQL 15 or later; without it the tests are skipped")

@@ -19,7 +19,7 @@ import (
 	"xidlab/harness/report"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
-	"xidlab/internal/scorecard/scorecardtest"
+	"xidlab/internal/test/scorecardtest"
 )
 
 // TestFirstScreen: the recommendation, the whole overview and the caveats are legible

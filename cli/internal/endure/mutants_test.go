@@ -9,7 +9,7 @@ import (
 
 	"xidlab/core"
 	"xidlab/harness/pin"
-	"xidlab/internal/mutation/mutationtest"
+	"xidlab/internal/test/mutationtest"
 	"xidlab/variants/epoch"
 )
 
@@ -39,7 +39,7 @@ func TestEpochIsSteady(t *testing.T) {
 // Both mutants are linearizable. They fail only when a goroutine is preempted inside the manager.
 func TestEpochMutantsAreCaught(t *testing.T) {
 	inRealTime(t)
-	binary := mutationtest.Mutate(t, "../../variants/epoch", "../../variants/internal/mutants/edits/epoch-starvation.mutants").Build(t, ".")
+	binary := mutationtest.Mutate(t, "../../../variants/epoch", "../../../variants/internal/mutants/edits/epoch-starvation.mutants").Build(t, ".")
 	for mutant, want := range map[string]string{"epoch/collect-tries-turn": "Grows:true", "epoch/claim-protects-all": "Stalls:true"} {
 		out := binary.Run(t, mutant, "^TestEpochIsSteady$", "-length", length.String())
 		if t.Log(mutant, out); !strings.Contains(out, want) {

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"testing"
 
-	"xidlab/internal/fault"
 	"xidlab/internal/mutation"
+	"xidlab/internal/mutation/fault"
 )
 
 // A Package is a package and its internal packages, with their mutants applied.
