@@ -68,7 +68,8 @@ internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format
-internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp
+internal/rank              : harness/pin harness/result harness/stats internal/format
+internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp internal/rank
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
@@ -106,6 +107,7 @@ harness/gate/internal/*        :
 harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
+harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile

@@ -1,9 +1,8 @@
 package summary
 
 import (
-	"slices"
-
 	"xidlab/harness/stats"
+	"xidlab/internal/rank"
 )
 
 // A Comparison compares a variant with a rival variant on one workload at one thread count.
@@ -21,33 +20,25 @@ type Comparison struct {
 // headline mode in ascending order. It omits a workload if the variant or the rival skipped all or
 // part of it.
 func (s *Summary) Against(rival string) (list []Comparison) {
-	b := slices.Index(s.Variants, rival)
-	if b < 0 {
+	m := rank.New(s.Run)
+	if m == nil {
 		return nil
 	}
-	rows := s.Run.Headline()
-	var threads []int
-	for _, row := range rows {
-		threads = append(threads, row.Threads)
-	}
-	slices.Sort(threads)
-	var samples [][]float64
-	for _, n := range slices.Compact(threads) {
-		for _, c := range s.panel(n, rows).Cases {
-			for a, name := range s.Variants {
-				if pairs := ratios(c.Cells[a], c.Cells[b]); a != b && len(pairs) > 0 {
-					samples = append(samples, pairs)
-					list = append(list, Comparison{
-						Variant: name, Workload: c.Workload, Threads: n, Ratio: stats.Summarize(pairs),
-						Unreliable: c.Cells[a].Unreliable || c.Cells[b].Unreliable,
-					})
-				}
+	var cases []rank.Case // of each comparison
+	for _, c := range m.Cases(m.Threads...) {
+		for _, name := range s.Variants {
+			if ratio := c.Rates(name).Over(c.Rates(rival)); name != rival && ratio.N > 0 {
+				cases = append(cases, c)
+				list = append(list, Comparison{
+					Variant: name, Workload: c.Row.FullName(), Threads: c.Row.Threads, Ratio: ratio,
+					Unreliable: c.Entries[name].Unreliable || c.Entries[rival].Unreliable,
+				})
 			}
 		}
 	}
 	confidence := 1 - (1-stats.DefaultConfidence)/float64(len(list))
-	for i := range list {
-		list[i].Faster = !s.Run.Partial && !s.paced() && exceedsOne(samples[i], confidence)
+	for i, c := range cases {
+		list[i].Faster = !s.Run.Partial && !s.paced() && c.Rates(list[i].Variant).Beats(c.Rates(rival), confidence)
 	}
 	return list
 }

@@ -8,6 +8,7 @@ import (
 
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
+	"xidlab/internal/rank"
 )
 
 // Recommendation returns one to three sentences of plain text. They name the fastest variant or
@@ -25,7 +26,7 @@ func (s *Summary) Recommendation() []string {
 		return []string{fmt.Sprintf("No comparison: only %s was measured.", s.Baseline)}
 	case s.paced():
 		return []string{"No recommendation: the trace's pace sets the throughput, so compare the latencies."}
-	case len(s.Variants)-len(s.meanless(most)) == 1:
+	case len(s.Variants)-len(most.meanless) == 1:
 		return []string{fmt.Sprintf("No comparison: only %s ran every workload; choose workloads without plain calls, such as session-guarded.", s.Baseline)}
 	case most.Common == 0:
 		return []string{"No recommendation: no workload ran in full on every variant; -details shows what ran."}
@@ -57,7 +58,7 @@ func (s *Summary) close(c Case) bool {
 	}
 	for _, a := range contenders {
 		for _, b := range contenders {
-			if r := stats.Summarize(ratios(a, b)); r.Short() || r.Hi > 1+2*Margin {
+			if r := a.rates.Over(b.rates); r.Short() || r.Hi > 1+2*Margin {
 				return false
 			}
 		}
@@ -87,16 +88,12 @@ func (s *Summary) lead(most Panel) string {
 		}
 	}
 	cells := most.Overall.Cells
-	rival, overRival := s.Baseline, cells[best].Speedup.Median
-	for v, other := range s.Variants {
-		if most.meanless[v] {
-			continue
-		}
-		if r := stats.Summarize(ratios(cells[best], cells[v])).Median; r < overRival && format.Design(other) != format.Design(s.Variants[best]) {
-			rival, overRival = other, r
-		}
+	rates := func(variant string) rank.Series { return cells[slices.Index(s.Variants, variant)].rates }
+	rival := rank.BestRival(s.Variants[best], s.Variants, rates)
+	if rival == "" || cells[best].rates.Over(rates(rival)).Median >= cells[best].Speedup.Median {
+		rival = s.Baseline
 	}
-	text := fmt.Sprintf("%s has %s× the throughput of %s", s.Variants[best], Factor(overRival), rival)
+	text := fmt.Sprintf("%s has %s× the throughput of %s", s.Variants[best], Factor(cells[best].rates.Over(rates(rival)).Median), rival)
 	if rival != s.Baseline {
 		text += fmt.Sprintf(", the best other design, and %s× that of %s", Factor(cells[best].Speedup.Median), s.Baseline)
 	}
@@ -104,7 +101,7 @@ func (s *Summary) lead(most Panel) string {
 		text += fmt.Sprintf(" (%s× with %s)", Factor(few.Overall.Cells[best].Speedup.Median), format.Plural(few.Threads, "thread"))
 	}
 	if most.Common == 1 {
-		return fmt.Sprintf("On %s, %s.", most.common()[0].Workload, text)
+		return fmt.Sprintf("On %s, %s.", most.common[0].Row.FullName(), text)
 	}
 	return fmt.Sprintf("Over %d workloads (geometric mean), %s.", most.Common, text)
 }
@@ -123,7 +120,7 @@ func (s *Summary) exception(winners []string) []string {
 						continue
 					}
 					found = true
-					if gap := stats.Summarize(ratios(c.Cells[a], c.Cells[b])).Median; gap > largest {
+					if gap := c.Cells[a].rates.Over(c.Cells[b].rates).Median; gap > largest {
 						largest = gap
 						example = fmt.Sprintf("on %s with %s, %s is %s× as fast as %s", c.Workload, format.Plural(p.Threads, "thread"), name, Factor(gap), loser)
 					}
@@ -218,14 +215,14 @@ func (s *Summary) Caveats() (caveats []string) {
 	if missing := len(most.Cases) - most.Common; missing > 0 {
 		var lacking []string
 		for v, name := range s.Variants {
-			if !most.meanless[v] && slices.ContainsFunc(most.Cases, func(c Case) bool { return c.Cells[v].Row == nil }) {
+			if !slices.Contains(most.meanless, name) && slices.ContainsFunc(most.Cases, func(c Case) bool { return c.Cells[v].Row == nil }) {
 				lacking = append(lacking, name)
 			}
 		}
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that %s did not run in full.", format.Plural(missing, "workload"), format.First(lacking, 3)))
 	}
-	if names := s.meanless(most); len(names) > 0 {
-		caveats = append(caveats, "The mean leaves out "+format.List(names, "and")+".")
+	if len(most.meanless) > 0 {
+		caveats = append(caveats, "The mean leaves out "+format.List(most.meanless, "and")+".")
 	}
 	if most.Common > 1 && len(s.Variants) > 1 {
 		caveats = append(caveats, "The mean weighs all families of workloads equally; check those that resemble yours.")
@@ -235,20 +232,10 @@ func (s *Summary) Caveats() (caveats []string) {
 	} else {
 		caveats = append(caveats, "The Go GC was on, but medians omit rare collections.")
 	}
-	if s.oversubscribed(most.Threads) {
+	if rank.Oversubscribed(s.Run, most.Threads) {
 		return append(caveats, fmt.Sprintf("%d threads shared %s, so those figures include scheduling delays.", most.Threads, format.Plural(s.Run.Env.CPUs(), "CPU")))
 	}
 	return append(caveats, fmt.Sprintf("Nothing was measured beyond %s.", format.Plural(most.Threads, "thread")))
-}
-
-// meanless returns the variants that are left out of the mean of p.
-func (s *Summary) meanless(p Panel) (names []string) {
-	for v, name := range s.Variants {
-		if p.meanless[v] {
-			names = append(names, name)
-		}
-	}
-	return names
 }
 
 // skipped lists the workloads that variants could not run in full, and what each needs.

@@ -4,10 +4,11 @@ import (
 	"slices"
 
 	"xidlab/harness/stats"
+	"xidlab/internal/rank"
 )
 
 // Margin is the difference in throughput up to which two variants tie.
-const Margin = 0.05
+const Margin = rank.Margin
 
 const clearGap = 0.25
 
@@ -30,36 +31,30 @@ func (s *Summary) rank() {
 		for _, c := range p.Cases {
 			c.markFastest(func(a, b int) bool { return c.faster(a, b, single) })
 		}
-		p.Overall.markFastest(func(a, b int) bool { return p.faster(a, b, overall) })
+		p.Overall.markFastest(func(a, b int) bool { return s.fasterOverall(p, a, b, overall) })
 	}
 }
 
 // faster reports whether variant a is shown to be faster than b in c.
 func (c Case) faster(a, b int, confidence float64) bool {
-	return exceedsOne(ratios(c.Cells[a], c.Cells[b]), confidence)
+	return c.Cells[a].rates.Beats(c.Cells[b].rates, confidence)
 }
 
-// faster reports whether variant a is shown to be faster than b overall. With too
+// fasterOverall reports whether variant a is shown to be faster than b overall. With too
 // few rounds for an interval, a must lead in every round and win a sign test on
 // the pairs of all workloads together.
-func (p Panel) faster(a, b int, confidence float64) bool {
-	rounds := ratios(p.Overall.Cells[a], p.Overall.Cells[b])
+func (s *Summary) fasterOverall(p Panel, a, b int, confidence float64) bool {
+	rounds := p.Overall.Cells[a].rates.Ratios(p.Overall.Cells[b].rates)
 	if len(rounds) == 0 || len(rounds) >= stats.Need(confidence) {
-		return exceedsOne(rounds, confidence)
+		return p.Overall.faster(a, b, confidence)
 	}
-	var pooled []float64
-	for _, c := range p.common() {
-		pooled = append(pooled, ratios(c.Cells[a], c.Cells[b])...)
+	var pooledA, pooledB rank.Series
+	for _, c := range p.common {
+		x, y := c.Rates(s.Variants[a]), c.Rates(s.Variants[b])
+		n := min(len(x), len(y))
+		pooledA, pooledB = append(pooledA, x[:n]...), append(pooledB, y[:n]...)
 	}
-	return exceedsOne(pooled, confidence) && slices.Min(rounds) > 1+Margin
-}
-
-func exceedsOne(ratios []float64, confidence float64) bool {
-	if len(ratios) < stats.Need(confidence) {
-		return false
-	}
-	r := stats.SummarizeAt(ratios, confidence)
-	return r.Lo > 1 && r.Median > 1+Margin
+	return pooledA.Beats(pooledB, confidence) && slices.Min(rounds) > 1+Margin
 }
 
 // markFastest marks the unbeaten variants, if any variant is beaten. With few samples
@@ -77,11 +72,10 @@ func (c Case) markFastest(faster func(a, b int) bool) {
 	}
 	for a := range c.Cells {
 		for b := range c.Cells {
-			pairs := ratios(c.Cells[a], c.Cells[b])
-			if beaten[b] || len(pairs) == 0 {
+			if beaten[b] {
 				continue
 			}
-			gap := stats.Summarize(pairs)
+			gap := c.Cells[a].rates.Over(c.Cells[b].rates)
 			beaten[b] = gap.Lo > 1+clearGap
 			if beaten[b] && gap.Short() {
 				return

@@ -10,11 +10,10 @@ package summary
 import (
 	"math"
 	"slices"
-	"strings"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/rank"
 )
 
 // A Summary covers the headline mode of one run.
@@ -37,7 +36,8 @@ type Panel struct {
 	Common  int
 
 	simplified []result.Skip
-	meanless   []bool // by variant: it is left out of Overall
+	common     []rank.Case // the cases of Overall
+	meanless   []string    // the variants that are left out of Overall
 }
 
 // A Case compares the variants on one workload.
@@ -60,25 +60,18 @@ type Cell struct {
 	// load interfered or the threads may not have overlapped.
 	Unreliable bool
 
-	rates []float64 // by round
+	rates rank.Series
 }
 
 // New summarizes r. It returns nil if r has no samples of any variant.
 func New(r *result.Run) *Summary {
-	rows := r.Headline()
-	if len(rows) == 0 {
+	m := rank.New(r)
+	if m == nil {
 		return nil
 	}
-	s := &Summary{Run: r, Mode: rows[0].Mode(), Baseline: rows[0].Variant, Variants: r.Variants()}
-	var threads []int
-	for _, row := range rows {
-		threads = append(threads, row.Threads)
-		if row.Variant == result.Baseline {
-			s.Baseline = result.Baseline
-		}
-	}
-	for _, n := range slices.Compact([]int{slices.Min(threads), slices.Max(threads)}) {
-		s.Panels = append(s.Panels, s.panel(n, rows))
+	s := &Summary{Run: r, Mode: r.Headline()[0].Mode(), Baseline: m.Baseline, Variants: r.Variants()}
+	for _, n := range m.Ends() {
+		s.Panels = append(s.Panels, s.panel(n, m.Cases(n)))
 	}
 	if !r.Partial && !s.paced() {
 		s.rank()
@@ -86,143 +79,43 @@ func New(r *result.Run) *Summary {
 	return s
 }
 
-func (s *Summary) panel(threads int, rows []*result.Row) Panel {
+func (s *Summary) panel(threads int, cases []rank.Case) Panel {
 	p := Panel{Threads: threads}
-	for _, row := range rows {
-		if row.Threads != threads {
-			continue
-		}
-		name := row.FullName()
-		i := slices.IndexFunc(p.Cases, func(c Case) bool { return c.Workload == name })
-		if i < 0 {
-			i = len(p.Cases)
-			p.Cases = append(p.Cases, Case{name, make([]Cell, len(s.Variants))})
-		}
-		cell := Cell{Row: row, Unreliable: s.unreliable(row)}
-		for _, sample := range row.Slices {
-			cell.rates = append(cell.rates, sample.Rate())
-		}
-		p.Cases[i].Cells[slices.Index(s.Variants, row.Variant)] = cell
+	for _, c := range cases {
+		p.Cases = append(p.Cases, s.relate(c.Row.FullName(), c.Entries))
+		p.simplified = append(p.simplified, c.Simplified...)
 	}
-	for _, c := range p.Cases {
-		p.simplified = append(p.simplified, c.dropSimplified(rows)...)
-		s.relate(c)
+	common, means := slices.Clone(cases), map[string]rank.Entry{}
+	for _, name := range s.Variants {
+		skipped := func(c rank.Case) bool { return c.Entries[name].Row == nil }
+		if s.Run.Designs.SessionsOnly(name) && !s.Run.Designs.SessionsOnly(s.Baseline) && slices.ContainsFunc(cases, skipped) {
+			p.meanless = append(p.meanless, name)
+		} else {
+			common = slices.DeleteFunc(common, skipped)
+		}
 	}
-	p.meanless = make([]bool, len(s.Variants))
-	for v, name := range s.Variants {
-		p.meanless[v] = s.Run.Designs.SessionsOnly(name) && !s.Run.Designs.SessionsOnly(s.Baseline) &&
-			slices.ContainsFunc(p.Cases, func(c Case) bool { return c.Cells[v].Row == nil })
+	for _, name := range s.Variants {
+		rounds := math.MaxInt
+		for _, c := range common {
+			rounds = min(rounds, len(c.Rates(name)))
+		}
+		if !slices.Contains(p.meanless, name) {
+			means[name] = rank.Overall(common, name, rounds)
+		}
 	}
-	common := p.common()
-	p.Overall, p.Common = geometricMean(common, p.meanless), len(common)
-	s.relate(p.Overall)
+	p.Overall, p.Common, p.common = s.relate("geometric mean", means), len(common), common
 	return p
 }
 
-func (s *Summary) unreliable(row *result.Row) bool {
-	threads := row.Threads
-	if _, ok := row.Metric("vacuumed-versions/op"); ok {
-		threads++ // a store's vacuum
+// relate returns a case with the speed-ups of the entries.
+func (s *Summary) relate(workload string, entries map[string]rank.Entry) Case {
+	c, base := Case{Workload: workload}, entries[s.Baseline]
+	for _, name := range s.Variants {
+		e := entries[name]
+		speedup := e.Rates.Over(base.Rates)
+		c.Cells = append(c.Cells, Cell{Row: e.Row, Speedup: speedup, Unreliable: e.Unreliable || speedup.N > 0 && base.Unreliable, rates: e.Rates})
 	}
-	if !s.oversubscribed(threads) {
-		f := s.Run.Figures(row)
-		return f.Doubtful() || f.NeverTogether()
-	}
-	// These threads wait for a CPU by design, so only steal shows external load.
-	stolen := 0
-	for _, sample := range row.Slices {
-		sample.Contamination.RunDelay, sample.WorkerOps = pin.Unknown, make([]int64, s.Run.Env.CPUs())
-		if sample.Contaminated() != "" {
-			stolen++
-		}
-	}
-	return 2*stolen >= len(row.Slices)
-}
-
-// dropSimplified empties the cells of variants that skipped work which one of rows did.
-func (c Case) dropSimplified(rows []*result.Row) (dropped []result.Skip) {
-	for v, cell := range c.Cells {
-		if cell.Row == nil {
-			continue
-		}
-		if lacks := cell.Row.Lacks(rows...); len(lacks) > 0 {
-			dropped = append(dropped, result.Skip{Variant: cell.Row.Variant, Workload: c.Workload, Lacks: strings.Join(lacks, ", ")})
-			c.Cells[v] = Cell{}
-		}
-	}
-	return dropped
-}
-
-func (s *Summary) oversubscribed(threads int) bool {
-	cpus := s.Run.Env.CPUs()
-	return cpus > 0 && threads > cpus
-}
-
-// relate sets the speed-ups of c.
-func (s *Summary) relate(c Case) {
-	base := c.Cells[slices.Index(s.Variants, s.Baseline)]
-	for i := range c.Cells {
-		cell := &c.Cells[i]
-		if pairs := ratios(*cell, base); len(pairs) > 0 {
-			cell.Speedup = stats.Summarize(pairs)
-			cell.Unreliable = cell.Unreliable || base.Unreliable
-		}
-	}
-}
-
-// common returns the cases that every variant with a mean ran.
-func (p Panel) common() []Case {
-	return slices.DeleteFunc(slices.Clone(p.Cases), func(c Case) bool {
-		for v, cell := range c.Cells {
-			if cell.Row == nil && !p.meanless[v] {
-				return true
-			}
-		}
-		return false
-	})
-}
-
-// geometricMean combines cases round by round, so its samples are still paired.
-func geometricMean(cases []Case, meanless []bool) Case {
-	mean := Case{"geometric mean", make([]Cell, len(meanless))}
-	if len(cases) == 0 {
-		return mean
-	}
-	family := map[string]float64{}
-	for _, c := range cases {
-		family[c.Cells[slices.Index(meanless, false)].Row.Workload]++
-	}
-	for v := range mean.Cells {
-		if meanless[v] {
-			continue
-		}
-		rounds, unreliable := math.MaxInt, 0
-		for _, c := range cases {
-			rounds = min(rounds, len(c.Cells[v].rates))
-			if c.Cells[v].Unreliable {
-				unreliable++
-			}
-		}
-		rates := make([]float64, rounds)
-		for i := range rates {
-			sum := 0.0
-			for _, c := range cases {
-				sum += math.Log(c.Cells[v].rates[i]) / family[c.Cells[v].Row.Workload]
-			}
-			rates[i] = math.Exp(sum / float64(len(family)))
-		}
-		mean.Cells[v] = Cell{rates: rates, Unreliable: 2*unreliable >= len(cases)}
-	}
-	return mean
-}
-
-// ratios returns a's throughput over b's for each round that both have.
-func ratios(a, b Cell) []float64 {
-	pairs := make([]float64, min(len(a.rates), len(b.rates)))
-	for i := range pairs {
-		pairs[i] = a.rates[i] / b.rates[i]
-	}
-	return pairs
+	return c
 }
 
 // compared returns the cells that have a speed-up, without the baseline's own.

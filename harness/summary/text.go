@@ -2,7 +2,6 @@ package summary
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 
@@ -128,12 +127,11 @@ func throughput(c Cell) string {
 	return format.Digits(rate) + "G/s"
 }
 
-// interval gives the farther end, rounded up, so it contains the exact interval.
 func interval(x stats.Summary) string {
 	if x.Short() {
 		return ""
 	}
-	return fmt.Sprintf(" %4s", fmt.Sprintf("±%.0f%%", math.Ceil(100*x.Spread())))
+	return fmt.Sprintf(" %4s", format.PlusMinus(x.Spread()))
 }
 
 // align pads the first column on the right and the others on the left.

@@ -87,3 +87,8 @@ func Duration(ns float64) (x float64, unit string) {
 	}
 	return ns, units[0]
 }
+
+// PlusMinus writes the half-width of an interval in percent. It rounds up, so the text contains the interval.
+func PlusMinus(share float64) string {
+	return "±" + strconv.Itoa(int(math.Ceil(100*share-1e-9))) + "%"
+}

@@ -4,10 +4,8 @@ import (
 	"slices"
 
 	"xidlab/harness/result"
-	"xidlab/harness/stats"
-	"xidlab/harness/summary"
-	"xidlab/internal/format"
 	"xidlab/internal/oltp"
+	"xidlab/internal/rank"
 )
 
 // A Sweep is one store workload, measured with several transaction lengths and otherwise equal conditions.
@@ -42,31 +40,32 @@ func Sweeps(r *result.Run) []Sweep {
 		failed = append(failed, v.Variant)
 	}
 	r = r.Without(failed)
-	if selected := sweeps(summary.New(r)); len(selected) > 0 {
+	if selected := sweeps(r); len(selected) > 0 {
 		return selected
 	}
-	return sweeps(summary.New(StoreCases(r)))
+	return sweeps(StoreCases(r))
 }
 
-func sweeps(s *summary.Summary) (list []Sweep) {
-	if s == nil {
+func sweeps(r *result.Run) (list []Sweep) {
+	m := rank.New(r)
+	if m == nil {
 		return nil
 	}
-	for _, b := range benchmarks(s.Panels...) {
-		load, _ := oltp.Find(b.row.FullName())
+	for _, b := range measured(m.Cases(m.Ends()...)) {
+		load, _ := oltp.Find(b.Row.FullName())
 		if load == nil {
 			continue
 		}
-		i := slices.IndexFunc(list, func(w Sweep) bool { return sameSweep(w.Row, b.row) })
+		i := slices.IndexFunc(list, func(w Sweep) bool { return sameSweep(w.Row, b.Row) })
 		if i < 0 {
-			i, list = len(list), append(list, Sweep{Row: b.row, Baseline: s.Baseline})
+			i, list = len(list), append(list, Sweep{Row: b.Row, Baseline: m.Baseline})
 		}
-		for _, cell := range b.cells {
+		for _, cell := range b.Entries {
 			percent, _ := cell.Row.Metric("write-conflicts-percent")
 			list[i].Conflicts = max(list[i].Conflicts, percent)
 		}
 		if !slices.ContainsFunc(list[i].Points, func(p Point) bool { return p.Length == load.Length() }) { // ycsb-a and ycsb-a/ops=4
-			list[i].Points = append(list[i].Points, b.points(s, load.Length())...)
+			list[i].Points = append(list[i].Points, points(b, r.Variants(), m.Baseline, load.Length())...)
 		}
 	}
 	return slices.DeleteFunc(list, func(w Sweep) bool {
@@ -81,25 +80,18 @@ func sameSweep(a, b *result.Row) bool {
 	return a.Workload == b.Workload && a.Threads == b.Threads && rowsA == rowsB
 }
 
-func (b benchmark) points(s *summary.Summary, length int) (points []Point) {
-	for _, variant := range s.Variants {
-		if b.cells[variant].Row == nil {
-			continue
+func points(b rank.Case, variants []string, baseline string, length int) (list []Point) {
+	for _, variant := range variants {
+		over := func(other string) Speedup {
+			return Speedup{b.Rates(variant).Over(b.Rates(other)), b.Entries[variant].Unreliable || b.Entries[other].Unreliable}
 		}
-		p := Point{Variant: variant, Length: length, OverBaseline: b.over(variant, s.Baseline)}
-		for _, other := range s.Variants {
-			r := b.over(variant, other)
-			if r.N > 0 && format.Design(other) != format.Design(variant) && (p.Rival == "" || r.Median < p.OverRival.Median) {
-				p.Rival, p.OverRival = other, r
-			}
+		p := Point{Variant: variant, Length: length, OverBaseline: over(baseline), Rival: rank.BestRival(variant, variants, b.Rates)}
+		if p.Rival != "" {
+			p.OverRival = over(p.Rival)
 		}
-		points = append(points, p)
+		if b.Entries[variant].Row != nil {
+			list = append(list, p)
+		}
 	}
-	return points
-}
-
-// over returns the speed-up of one variant over another in this case.
-func (b benchmark) over(variant, other string) Speedup {
-	x, y := b.cells[variant], b.cells[other]
-	return Speedup{seriesOf(x.Row).over(seriesOf(y.Row), stats.DefaultConfidence), x.Unreliable || y.Unreliable}
+	return list
 }

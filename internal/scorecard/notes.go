@@ -15,12 +15,12 @@ func (c *Card) Method() string {
 	for s, cases := range c.cases {
 		var families, workers []string
 		for _, b := range cases {
-			families, workers = addOnce(families, b.row.Workload), addOnce(workers, strconv.Itoa(b.row.Threads))
+			families, workers = addOnce(families, b.Row.Workload), addOnce(workers, strconv.Itoa(b.Row.Threads))
 		}
 		if len(cases) == 0 {
 			continue
 		}
-		what, row := format.First(families, 3), cases[0].row
+		what, row := format.First(families, 3), cases[0].Row
 		if len(families) > 3 {
 			what = fmt.Sprintf("geometric mean of %d workload families", len(families))
 		}
@@ -51,10 +51,9 @@ func addOnce(list []string, s string) []string {
 
 // Caveats returns the limits of the card, the most important first.
 func (c *Card) Caveats() (caveats []string) {
-	var names, incomplete []string
+	var incomplete []string
 	undecided, unreliable := false, false
 	for _, l := range c.Lines {
-		names = append(names, l.Variant)
 		undecided = undecided || l.Verdict() == Undecided
 		unreliable = unreliable || slices.ContainsFunc(l.Speedups[:], func(s Speedup) bool { return s.Unreliable })
 		if lacks := c.lacks(l); len(lacks) > 0 {
@@ -66,12 +65,12 @@ func (c *Card) Caveats() (caveats []string) {
 			caveats = append(caveats, sentence)
 		}
 	}
-	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(names))
+	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(c.names()))
 	add(len(c.run.Checks) == 0, "This run did not check correctness.")
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
 	add(undecided, "For undecided, try a longer -endure, such as 1m.")
 	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
-	add(len(c.cases[Alone]) > 0 && c.cases[Alone][0].row.GC == "off", "gc off favours variants that allocate.")
+	add(len(c.cases[Alone]) > 0 && c.cases[Alone][0].Row.GC == "off", "gc off favours variants that allocate.")
 	add(unreliable, "? marks threads that often waited for a CPU.")
 	caveats = append(caveats, c.run.Caveats...)
 	if _, leader := c.choose(c.Lines); c.objections() != "" {

@@ -10,6 +10,7 @@ import (
 	"xidlab/harness/stats"
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
+	"xidlab/internal/rank"
 )
 
 // Objection says why the variant is not recommended, such as "grows by 16 bytes per
@@ -36,13 +37,8 @@ func (c *Card) Recommendation() []string {
 }
 
 // sessionsOnly returns the variants that have no plain calls.
-func (c *Card) sessionsOnly() (names []string) {
-	for _, l := range c.Lines {
-		if c.run.Designs.SessionsOnly(l.Variant) {
-			names = append(names, l.Variant)
-		}
-	}
-	return names
+func (c *Card) sessionsOnly() []string {
+	return slices.DeleteFunc(c.names(), func(name string) bool { return !c.run.Designs.SessionsOnly(name) })
 }
 
 // withPlainCalls says what the variants with only sessions cannot do, and ranks the others without them.
@@ -74,7 +70,7 @@ func present(sentences ...string) []string {
 // choose ranks the candidates among lines by the geometric mean of the settings that all of them have.
 func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	candidates := slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return l.Objection() != "" })
-	parts, score := map[*Line][]series{}, map[*Line]float64{}
+	parts, score := map[*Line][]rank.Series{}, map[*Line]float64{}
 	var basis []string
 	for s := range Settings {
 		if !slices.ContainsFunc(candidates, func(l *Line) bool { return l.rates[s] == nil }) {
@@ -101,12 +97,11 @@ func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	// The truly fastest variant is dropped only if one of the others beats it by chance. These
 	// one-sided tests share an error rate of 5 %.
 	confidence := 1 - 2*(1-stats.DefaultConfidence)/float64(max(len(candidates)-1, 2))
-	over := func(a, b *Line) stats.Summary { return mean(parts[a]).over(mean(parts[b]), confidence) }
 	slices.SortStableFunc(candidates, func(a, b *Line) int { return cmp.Compare(score[b], score[a]) })
 	leader = candidates[0]
 	var unbeaten []string
 	for _, l := range candidates {
-		if r := over(leader, l); r.Lo <= 1 || r.Median <= 1+summary.Margin {
+		if !rank.Mean(parts[leader]).Beats(rank.Mean(parts[l]), confidence) {
 			unbeaten = append(unbeaten, l.Variant)
 		}
 	}
@@ -116,7 +111,7 @@ func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	} else if len(basis) < len(c.Columns()) {
 		by = "when measured " + format.List(basis, "and")
 	}
-	switch have, need := len(mean(parts[leader])), stats.Need(confidence); {
+	switch have, need := len(rank.Mean(parts[leader])), stats.Need(confidence); {
 	case have < need:
 		sentence = fmt.Sprintf("%s leads %s"+needsSamples+" %d samples, not %d: leave out -quick, or give -slices %[3]d", leader.Variant, by, need, have)
 	case len(unbeaten) == 1:
@@ -137,19 +132,19 @@ func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	return sentence + ".", leader
 }
 
-// rivals are the variants of other designs, recommended or not.
-func (c *Card) rivals(of *Line) []*Line {
-	return slices.DeleteFunc(slices.Clone(c.Lines), func(l *Line) bool { return of == nil || format.Design(l.Variant) == format.Design(of.Variant) })
+// BestRival returns the fastest variant of another design in a setting, recommended or not, or nil.
+func (c *Card) BestRival(of *Line, s Setting) *Line {
+	if of == nil {
+		return nil
+	}
+	return c.Line(rank.BestRival(of.Variant, c.names(), func(variant string) rank.Series { return c.Line(variant).rates[s] }))
 }
 
-// BestRival returns the fastest variant of another design in a setting, or nil.
-func (c *Card) BestRival(of *Line, s Setting) (best *Line) {
-	for _, l := range c.rivals(of) {
-		if r := of.Over(l, s); r.N > 0 && (best == nil || r.Median < of.Over(best, s).Median) {
-			best = l
-		}
+func (c *Card) names() (names []string) {
+	for _, l := range c.Lines {
+		names = append(names, l.Variant)
 	}
-	return best
+	return names
 }
 
 // Headline gives the leader's speed-up over the best other design in each setting. It is "" if
@@ -196,14 +191,17 @@ func (c *Card) objections() string {
 func (c *Card) worstCase(leader *Line) (sentence string) {
 	lowest := math.Inf(1)
 	for _, b := range slices.Concat(c.cases[:]...) {
-		for _, l := range c.rivals(leader) {
-			r := b.over(leader.Variant, l.Variant)
+		for _, l := range c.Lines {
+			if leader == nil || format.Design(l.Variant) == format.Design(leader.Variant) {
+				continue
+			}
+			r := b.Rates(leader.Variant).Over(b.Rates(l.Variant))
 			if r.N > 0 && r.Short() {
 				return ""
 			}
 			if r.N > 0 && r.Median < lowest {
 				lowest = r.Median
-				sentence = fmt.Sprintf("The worst case of %s is %s, with %s× the throughput of %s.", leader.Variant, b.row.FullName(), summary.Factor(lowest), l.Variant)
+				sentence = fmt.Sprintf("The worst case of %s is %s, with %s× the throughput of %s.", leader.Variant, b.Row.FullName(), summary.Factor(lowest), l.Variant)
 			}
 		}
 	}

@@ -3,12 +3,13 @@
 package scorecard
 
 import (
+	"math"
 	"slices"
 	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/harness/summary"
+	"xidlab/internal/rank"
 )
 
 // A Setting is a column of speed-ups.
@@ -36,7 +37,7 @@ type Card struct {
 	Lines    []*Line
 
 	run   *result.Run // without the variants that failed
-	cases [Settings][]benchmark
+	cases [Settings][]rank.Case
 }
 
 // A Line is the result of one variant.
@@ -47,19 +48,13 @@ type Line struct {
 	Endurance *result.Endurance // likewise
 	Speedups  [Settings]Speedup
 
-	rates [Settings]series
+	rates [Settings]rank.Series
 }
 
 // A Speedup is a ratio of throughputs. N is 0 if it was not measured.
 type Speedup struct {
 	stats.Summary
 	Unreliable bool // threads waited for a CPU in most samples of most cases
-}
-
-// A benchmark has the cells of the variants that ran one case in full.
-type benchmark struct {
-	row   *result.Row // of any of them
-	cells map[string]summary.Cell
 }
 
 // New returns the scorecard of r, or nil if r has none. failed names variants that violated the
@@ -112,26 +107,25 @@ func (c *Card) Line(variant string) *Line {
 // collect sorts the cases into the settings. The means of a setting must be comparable, so
 // Alone and Sessions have only the cases that all of their variants ran.
 func (c *Card) collect() {
-	if s := summary.New(c.run); s != nil {
-		most := s.Panels[len(s.Panels)-1]
-		c.Baseline, c.Threads = s.Baseline, most.Threads
-		for _, b := range benchmarks(most) {
-			if _, replayed := b.row.Metric("horizon-samples"); replayed {
+	if m := rank.New(c.run); m != nil {
+		c.Baseline, c.Threads = m.Baseline, slices.Max(m.Threads)
+		for _, b := range measured(m.Cases(c.Threads)) {
+			if _, replayed := b.Row.Metric("horizon-samples"); replayed {
 				c.cases[Trace] = append(c.cases[Trace], b)
-			} else if _, stored := b.row.Metric("write-conflicts-percent"); stored {
+			} else if _, stored := b.Row.Metric("write-conflicts-percent"); stored {
 				c.cases[Store] = append(c.cases[Store], b) // selected with -workload
-			} else if strings.HasPrefix(b.row.Workload, "session-") {
+			} else if strings.HasPrefix(b.Row.Workload, "session-") {
 				c.cases[Sessions] = append(c.cases[Sessions], b)
 			} else {
 				c.cases[Alone] = append(c.cases[Alone], b)
 			}
 		}
-		plain := slices.DeleteFunc(slices.Clone(s.Variants), c.run.Designs.SessionsOnly)
-		c.cases[Alone] = slices.DeleteFunc(c.cases[Alone], func(b benchmark) bool { return len(b.cells) < len(plain) })
-		c.cases[Sessions] = slices.DeleteFunc(c.cases[Sessions], func(b benchmark) bool { return len(b.cells) < len(s.Variants) })
+		plain := slices.DeleteFunc(c.run.Variants(), c.run.Designs.SessionsOnly)
+		c.cases[Alone] = slices.DeleteFunc(c.cases[Alone], func(b rank.Case) bool { return len(b.Entries) < len(plain) })
+		c.cases[Sessions] = slices.DeleteFunc(c.cases[Sessions], func(b rank.Case) bool { return len(b.Entries) < len(c.run.Variants()) })
 	}
-	if s := summary.New(c.run.StoreRun()); s != nil {
-		c.cases[Store] = benchmarks(s.Panels...)
+	if m := rank.New(c.run.StoreRun()); m != nil {
+		c.cases[Store] = measured(m.Cases(m.Ends()...))
 	}
 }
 
@@ -143,44 +137,21 @@ func (c *Card) Columns() []Setting {
 	return []Setting{Alone, Trace, Sessions, Store}
 }
 
-func benchmarks(panels ...summary.Panel) (list []benchmark) {
-	for _, p := range panels {
-		for _, of := range p.Cases {
-			b := benchmark{cells: map[string]summary.Cell{}}
-			for _, cell := range of.Cells {
-				if cell.Row != nil {
-					b.row, b.cells[cell.Row.Variant] = cell.Row, cell
-				}
-			}
-			if b.row != nil {
-				list = append(list, b)
-			}
-		}
-	}
-	return list
+// measured drops the cases that no variant ran in full.
+func measured(cases []rank.Case) []rank.Case {
+	return slices.DeleteFunc(cases, func(b rank.Case) bool { return len(b.Entries) == 0 })
 }
 
 // relate sets the speed-ups in one setting.
 func (c *Card) relate(s Setting) {
+	base := rank.Overall(c.cases[s], c.Baseline, math.MaxInt)
 	for _, l := range c.Lines {
-		l.rates[s] = meanOfFamilies(c.cases[s], l.Variant)
-	}
-	base := c.Line(c.Baseline)
-	for _, l := range c.Lines {
-		if base == nil || l.rates[s] == nil || base.rates[s] == nil {
-			continue
+		mean := rank.Overall(c.cases[s], l.Variant, math.MaxInt)
+		if l.rates[s] = mean.Rates; mean.Rates != nil && base.Rates != nil {
+			l.Speedups[s] = Speedup{mean.Rates.Over(base.Rates), mean.Unreliable}
 		}
-		unreliable := 0
-		for _, b := range c.cases[s] {
-			if b.cells[l.Variant].Unreliable {
-				unreliable++
-			}
-		}
-		l.Speedups[s] = Speedup{l.Over(base, s), 2*unreliable >= len(c.cases[s])}
 	}
 }
 
 // Over returns the throughput of l over that of other. N is 0 if either lacks the setting.
-func (l *Line) Over(other *Line, s Setting) stats.Summary {
-	return l.rates[s].over(other.rates[s], stats.DefaultConfidence)
-}
+func (l *Line) Over(other *Line, s Setting) stats.Summary { return l.rates[s].Over(other.rates[s]) }

@@ -3,7 +3,6 @@ package scorecard
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"strings"
 	"time"
 
@@ -63,7 +62,7 @@ func (c *Card) Cells(l *Line) []string {
 		if s.N == 0 {
 			text = Missing
 		} else if !s.Short() && l.Variant != c.Baseline {
-			text += fmt.Sprintf("±%d%%", int(math.Ceil(100*s.Spread()-1e-9)))
+			text += format.PlusMinus(s.Spread())
 		}
 		cells = append(cells, text)
 	}

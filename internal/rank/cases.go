@@ -1,0 +1,107 @@
+package rank
+
+import (
+	"slices"
+	"strings"
+
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+)
+
+// A Matrix holds the cases of a run's headline mode.
+type Matrix struct {
+	Baseline string // [result.Baseline] if it was measured, else the first variant
+	Threads  []int  // the thread counts, ascending
+	cases    []Case
+}
+
+// A Case is one workload at one thread count.
+type Case struct {
+	Row        *result.Row      // that of any variant
+	Entries    map[string]Entry // by variant; only those that ran the whole workload
+	Simplified []result.Skip    // the variants that left out work which another did
+}
+
+// An Entry has the samples of one variant.
+type Entry struct {
+	Row   *result.Row
+	Rates Series
+	// Unreliable is set if external load or a lack of overlap affected at least half of this
+	// variant's or the baseline's samples.
+	Unreliable bool
+}
+
+// New returns the matrix of r, or nil if r has no samples of any variant.
+func New(r *result.Run) *Matrix {
+	rows := r.Headline()
+	if len(rows) == 0 {
+		return nil
+	}
+	m := &Matrix{Baseline: rows[0].Variant}
+	for _, row := range rows {
+		if row.Variant == result.Baseline {
+			m.Baseline = row.Variant
+		}
+		i := slices.IndexFunc(m.cases, func(c Case) bool { return c.Row.Threads == row.Threads && c.Row.FullName() == row.FullName() })
+		if i < 0 {
+			i, m.cases = len(m.cases), append(m.cases, Case{Row: row, Entries: map[string]Entry{}})
+			m.Threads = append(m.Threads, row.Threads)
+		}
+		c, e := &m.cases[i], Entry{Row: row, Unreliable: unreliable(r, row)}
+		if lacks := row.Lacks(rows...); len(lacks) > 0 {
+			c.Simplified = append(c.Simplified, result.Skip{Variant: row.Variant, Workload: row.FullName(), Lacks: strings.Join(lacks, ", ")})
+			continue
+		}
+		for _, sample := range row.Slices {
+			e.Rates = append(e.Rates, sample.Rate())
+		}
+		c.Row, c.Entries[row.Variant] = row, e
+	}
+	m.Threads = slices.Compact(slices.Sorted(slices.Values(m.Threads)))
+	for _, c := range m.cases {
+		for variant, e := range c.Entries {
+			e.Unreliable = e.Unreliable || c.Entries[m.Baseline].Unreliable
+			c.Entries[variant] = e
+		}
+	}
+	return m
+}
+
+// Ends returns the lowest and the highest thread count, or one if these are equal.
+func (m *Matrix) Ends() []int { return slices.Compact([]int{m.Threads[0], slices.Max(m.Threads)}) }
+
+// Cases returns the cases of these thread counts, each in the order of the run.
+func (m *Matrix) Cases(threads ...int) (cases []Case) {
+	for _, n := range threads {
+		cases = append(cases, slices.DeleteFunc(slices.Clone(m.cases), func(c Case) bool { return c.Row.Threads != n })...)
+	}
+	return cases
+}
+
+// Rates returns the samples of a variant, or nil.
+func (c Case) Rates(variant string) Series { return c.Entries[variant].Rates }
+
+// Oversubscribed reports whether so many threads shared CPUs in r.
+func Oversubscribed(r *result.Run, threads int) bool {
+	return r.Env.CPUs() > 0 && threads > r.Env.CPUs()
+}
+
+func unreliable(r *result.Run, row *result.Row) bool {
+	threads := row.Threads
+	if _, ok := row.Metric("vacuumed-versions/op"); ok {
+		threads++ // a store's vacuum
+	}
+	if !Oversubscribed(r, threads) {
+		f := r.Figures(row)
+		return f.Doubtful() || f.NeverTogether()
+	}
+	// These threads wait for a CPU by design, so only steal shows external load.
+	stolen := 0
+	for _, sample := range row.Slices {
+		sample.Contamination.RunDelay, sample.WorkerOps = pin.Unknown, make([]int64, r.Env.CPUs())
+		if sample.Contaminated() != "" {
+			stolen++
+		}
+	}
+	return 2*stolen >= len(row.Slices)
+}
