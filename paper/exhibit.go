@@ -11,6 +11,7 @@ import (
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
+	"xidlab/internal/format"
 )
 
 // An exhibit is a figure or a table of a text, which others refer to by number.
@@ -176,23 +177,12 @@ type grid struct {
 
 // markdown writes the grid in Markdown.
 func (g grid) markdown() string {
-	var b strings.Builder
-	line := func(cells []string) {
-		b.WriteString("|")
-		for _, c := range cells {
-			b.WriteString(" " + strings.ReplaceAll(c, "|", "\\|") + " |")
-		}
-		b.WriteString("\n")
-	}
-	line(g.head)
-	b.WriteString("|" + strings.Repeat("---|", g.left) + strings.Repeat("--:|", len(g.head)-g.left) + "\n")
+	t := format.Table{Align: strings.Repeat("l", g.left) + strings.Repeat("r", len(g.head)-g.left)}
+	t.Row(g.head...)
 	for _, r := range g.rows {
-		line(r)
+		t.Row(r...)
 	}
-	if g.note != "" {
-		b.WriteString("\n" + g.note + "\n")
-	}
-	return strings.TrimRight(b.String(), "\n")
+	return strings.TrimRight(t.Markdown()+"\n"+g.note, "\n")
 }
 
 func (e *engine) table(c *call, s style) (value, error) {

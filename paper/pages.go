@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"xidlab/internal/format"
 )
 
 const generated = "<!-- Written by go run ./paper. Do not edit. -->\n\n"
@@ -16,12 +18,8 @@ func claimsPage(claims []claim, s *store) []byte {
 	var b strings.Builder
 	b.WriteString(generated + "# Claims\n\nEach generated value and checked claim in the documents, with its marker key and source. " +
 		"A source is a result file, whose command is listed at the end, or a folder of code.\n")
-	last := ""
-	for _, c := range claims {
-		if c.text != last {
-			fmt.Fprintf(&b, "\n## %s\n\n| text | key | source |\n|---|---|---|\n", c.text)
-			last = c.text
-		}
+	var rows [][]string
+	for i, c := range claims {
 		says := strings.Join(strings.Fields(marker.ReplaceAllString(c.said, "")), " ")
 		if c.part.block {
 			says, _, _ = strings.Cut(c.part.key, ` "`)
@@ -40,16 +38,22 @@ func claimsPage(claims []claim, s *store) []byte {
 				from[i] = f
 			}
 		}
-		fmt.Fprintf(&b, "| %s | `%s` | %s |\n", cell(says), cell(c.part.key), cell(strings.Join(slices.Compact(from), ", ")))
+		rows = append(rows, []string{says, format.Code(c.part.key), strings.Join(slices.Compact(from), ", ")})
+		if i+1 == len(claims) || claims[i+1].text != c.text {
+			b.WriteString(section(c.text, rows, "text", "key", "source"))
+			rows = nil
+		}
 	}
-	b.WriteString("\n## Files\n\n| file | command |\n|---|---|\n")
 	for _, f := range s.files {
-		fmt.Fprintf(&b, "| [%s](../%s) | `%s` |\n", path.Base(f.path), f.path, cell(shown(f.Command)))
+		rows = append(rows, []string{fmt.Sprintf("[%s](../%s)", path.Base(f.path), f.path), format.Code(shown(f.Command))})
 	}
-	return []byte(b.String())
+	return []byte(b.String() + section("Files", rows, "file", "command"))
 }
 
-func cell(s string) string { return strings.ReplaceAll(s, "|", "\\|") }
+// section is a heading and a table of words.
+func section(title string, rows [][]string, head ...string) string {
+	return "\n## " + title + "\n\n" + grid{head: head, left: len(head), rows: rows}.markdown() + "\n"
+}
 
 // resultsPage says what each file of the results is.
 func resultsPage(s *store, dir string) []byte {
@@ -63,11 +67,10 @@ func resultsPage(s *store, dir string) []byte {
 		return []byte(b.String())
 	}
 	env := s.files[0].Env
-	fmt.Fprintf(&b, "\n## The machine\n\n| | |\n|---|---|\n")
+	var machine, files [][]string
 	for _, a := range aboutMachine(env) {
-		fmt.Fprintf(&b, "| %s | %s |\n", a[0], cell(a[1]))
+		machine = append(machine, a[:])
 	}
-	b.WriteString("\n## The files\n\n| file | contents | started | duration | command |\n|---|---|---|---|---|\n")
 	for _, f := range s.files {
 		rel := strings.TrimPrefix(f.path, path.Dir(dir)+"/")
 		what := f.step.about
@@ -77,10 +80,10 @@ func resultsPage(s *store, dir string) []byte {
 		if f.Partial {
 			what += "; **partial**"
 		}
-		fmt.Fprintf(&b, "| [%s](%s) | %s | %s | %s | `%s` |\n", path.Base(f.path), rel, what,
-			f.Started.UTC().Format("2006-01-02 15:04 UTC"), took(f.Finished.Sub(f.Started)), cell(shown(f.Command)))
+		files = append(files, []string{fmt.Sprintf("[%s](%s)", path.Base(f.path), rel), what,
+			f.Started.UTC().Format("2006-01-02 15:04 UTC"), took(f.Finished.Sub(f.Started)), format.Code(shown(f.Command))})
 	}
-	return []byte(b.String())
+	return []byte(b.String() + section("The machine", machine, "", "") + section("The files", files, "file", "contents", "started", "duration", "command"))
 }
 
 // rootOf returns the folder of the module, from where the command is run.

@@ -98,27 +98,14 @@ func (x *Interleaving) Markdown() string {
 	if len(x.Before) > 0 {
 		fmt.Fprintf(&b, "Before: %s.\n\n", codeList(x.Before))
 	}
-	b.WriteString("| |")
-	for t := range x.Threads() {
-		fmt.Fprintf(&b, " %s |", ThreadName(t))
-	}
-	b.WriteString("\n|--:|" + strings.Repeat("---|", x.Threads()) + "\n")
-	for i, row := range x.Rows() {
-		cells := make([]string, x.Threads())
-		cells[row.Thread] = code(row.Text) + " " + escape(row.Note)
+	table := x.table("", func(row Row) string {
+		text := code(row.Text) + " " + escape(row.Note)
 		if row.Failing {
-			cells[row.Thread] = "**" + code(row.Text) + " " + escape(row.Note) + "**"
+			return "**" + text + "**"
 		}
-		fmt.Fprintf(&b, "| %d |", i+1)
-		for _, c := range cells {
-			if c == "" {
-				b.WriteString(" |")
-			} else {
-				b.WriteString(" " + c + " |")
-			}
-		}
-		b.WriteString("\n")
-	}
+		return text
+	})
+	b.WriteString(strings.ReplaceAll(table.Markdown(), "|  ", "| ")) // an empty cell is one space
 	if len(x.After) > 0 {
 		fmt.Fprintf(&b, "\nAfterwards: %s.\n", codeList(x.After))
 	}
@@ -126,9 +113,24 @@ func (x *Interleaving) Markdown() string {
 		b.WriteString("\n")
 	}
 	for _, w := range x.Why {
-		fmt.Fprintf(&b, "- %s\n", escape(w))
+		fmt.Fprintf(&b, "- %s\n", bars(escape(w)))
 	}
 	return b.String()
+}
+
+// table has a numbered line for each row, with its text in the column of its thread.
+func (x *Interleaving) table(corner string, text func(Row) string) *format.Table {
+	t, head := &format.Table{Align: "r" + strings.Repeat("l", x.Threads())}, []string{corner}
+	for thread := range x.Threads() {
+		head = append(head, ThreadName(thread))
+	}
+	t.Row(head...)
+	for i, row := range x.Rows() {
+		cells := make([]string, len(head))
+		cells[0], cells[1+row.Thread] = fmt.Sprint(i+1), text(row)
+		t.Row(cells...)
+	}
+	return t
 }
 
 func codeList(calls []Call) string {
@@ -136,7 +138,7 @@ func codeList(calls []Call) string {
 	for _, c := range calls {
 		list = append(list, code(c.Text)+" "+escape(arrow(c)))
 	}
-	return strings.Join(list, ", ")
+	return bars(strings.Join(list, ", "))
 }
 
 // code returns text as code in a cell of a table, with the mark of a part outside.
@@ -145,12 +147,14 @@ func code(text string) string {
 	if rest, ok := strings.CutPrefix(text, "… "); ok {
 		mark, text = "… ", rest
 	}
-	return mark + "`" + strings.ReplaceAll(strings.ReplaceAll(text, "`", "'"), "|", `\|`) + "`"
+	return mark + format.Code(text)
 }
 
-var escaper = strings.NewReplacer("|", `\|`, "*", `\*`, "_", `\_`, "`", "\\`", "<", "&lt;", "[", `\[`, "]", `\]`)
+var escaper = strings.NewReplacer("*", `\*`, "_", `\_`, "`", "\\`", "<", "&lt;", "[", `\[`, "]", `\]`)
 
 func escape(text string) string { return escaper.Replace(text) }
+
+func bars(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
 
 // String returns the interleaving as plain text, with a column for each thread.
 func (x *Interleaving) String() string {
@@ -158,18 +162,8 @@ func (x *Interleaving) String() string {
 	for _, c := range x.Before {
 		fmt.Fprintf(&b, "before  %s %s\n", c.Text, arrow(c))
 	}
-	table := format.Table{Align: "r" + strings.Repeat("l", x.Threads())}
-	head := []string{"      "} // as wide as "before"
-	for t := range x.Threads() {
-		head = append(head, ThreadName(t))
-	}
-	table.Row(head...)
-	for i, row := range x.Rows() {
-		cells := make([]string, len(head))
-		cells[0], cells[1+row.Thread] = fmt.Sprint(i+1), row.Text+" "+row.Note
-		table.Row(cells...)
-	}
-	b.WriteString(table.String())
+	const corner = "      " // as wide as "before"
+	b.WriteString(x.table(corner, func(row Row) string { return row.Text + " " + row.Note }).String())
 	for _, c := range x.After {
 		fmt.Fprintf(&b, "after   %s %s\n", c.Text, arrow(c))
 	}

@@ -84,8 +84,8 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 		return d, nil
 	}
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"blocks": blocks, "svg": draw, "kind": kindOf, "repeats": repeats, "short": short, "columns": columns,
-		"class": class, "colour": func(name string, of map[string]string) template.CSS { return template.CSS(of[name]) }, "wide": wide,
+		"blocks": blocks, "svg": draw, "kind": kindOf, "cells": htmlCells, "short": short, "columns": columns,
+		"colour": func(name string, of map[string]string) template.CSS { return template.CSS(of[name]) }, "wide": wide,
 	}).Parse(page)
 	if err != nil {
 		return nil, err
@@ -188,19 +188,33 @@ func kindOf(b any) string {
 	panic(fmt.Sprintf("report: no template for %T", b))
 }
 
-// repeats says of the leading cells of each row whether they only repeat those above.
-func repeats(t *Table) [][]bool {
-	list := make([][]bool, len(t.Rows))
-	for i, row := range t.Rows {
-		list[i] = make([]bool, len(row.Cells))
-		for k, c := range row.Cells {
-			if i == 0 || k > 1 || t.Columns[k].Number || k >= len(t.Rows[i-1].Cells)-1 || t.Rows[i-1].Cells[k].Text != c.Text {
-				break
-			}
-			list[i][k] = true
+// htmlCells returns the head and the body of t.
+func htmlCells(t *Table) template.HTML {
+	attributes := func(class, variant string) (text string) {
+		if class != "" {
+			text = ` class="` + template.HTMLEscapeString(class) + `"`
 		}
+		if variant != "" {
+			text += ` data-variant="` + short(variant) + `"`
+		}
+		return text
 	}
-	return list
+	when := func(applies bool, class string) string { return map[bool]string{true: class}[applies] }
+	return template.HTML(t.grid(func(c Cell, _ bool) string { return string(c.Text.HTML()) }).HTML(func(n, k int) string {
+		if n == 0 {
+			return attributes(when(t.Columns[k].Number, "n"), t.Columns[k].Variant)
+		}
+		switch row := t.Rows[n-1]; {
+		case k < 0:
+			return attributes(when(row.Group, "group"), row.Variant)
+		case k >= len(row.Cells):
+			return ""
+		case k == 0:
+			return attributes(when(t.repeats(n-1, k), "again"), "")
+		default:
+			return attributes(class(t, t.Columns[k], row.Cells[k], t.repeats(n-1, k)), "")
+		}
+	}))
 }
 
 // class is the class of a cell.

@@ -138,32 +138,7 @@ func writeTable(b *strings.Builder, t *Table) {
 	if t.Caption != "" {
 		b.WriteString(escaped(t.Caption) + "\n\n")
 	}
-	for _, c := range t.Columns {
-		b.WriteString("| " + cellText(c.Head) + " ")
-	}
-	b.WriteString("|\n")
-	for _, c := range t.Columns {
-		if c.Number {
-			b.WriteString("|--:")
-		} else {
-			b.WriteString("|---")
-		}
-	}
-	b.WriteString("|\n")
-	again := repeats(t)
-	for i, row := range t.Rows {
-		for k, c := range row.Cells {
-			text := cellText(c.Text)
-			if again[i][k] {
-				text = ""
-			}
-			if text != "" && (c.Mark == Best || c.Mark == Bad) && !strings.Contains(text, "**") {
-				text = "**" + text + "**"
-			}
-			b.WriteString("| " + text + " ")
-		}
-		b.WriteString("|\n")
-	}
+	b.WriteString(t.grid(markdownCell).Markdown())
 	for _, n := range t.Notes {
 		b.WriteString("\n" + escaped(n) + "\n")
 	}
@@ -186,32 +161,35 @@ func writeFigure(b *strings.Builder, f *Figure) {
 	b.WriteString("\n</details>\n")
 }
 
-// markup escapes everything but the bold mark. A backslash does not stop GitHub's math and
+// markup escapes everything but the bold mark and bars. A backslash does not stop GitHub's math and
 // mentions; an element around the sign does.
 var markup = strings.NewReplacer(
-	"**", "**", "*", `\*`, `\`, `\\`, "<", "&lt;", "&", "&amp;", "|", `\|`, "_", `\_`, "~", `\~`, "[", `\[`, "]", `\]`,
+	"**", "**", "*", `\*`, `\`, `\\`, "<", "&lt;", "&", "&amp;", "_", `\_`, "~", `\~`, "[", `\[`, "]", `\]`,
 	"$", "<span>$</span>", "@", "<span>@</span>",
 )
 
 // escaped keeps code and what matters, and makes harmless what else Markdown would take
 // for its own.
 func escaped(t Text) string {
+	return outsideCode(t, func(s string) string { return strings.ReplaceAll(markup.Replace(s), "|", `\|`) })
+}
+
+func outsideCode(t Text, escape func(string) string) string {
 	parts := strings.Split(string(t), "`")
-	for i := range parts {
-		if i%2 == 0 {
-			parts[i] = markup.Replace(parts[i])
-		}
+	for i := 0; i < len(parts); i += 2 {
+		parts[i] = escape(parts[i])
 	}
 	return strings.Join(parts, "`")
 }
 
-// cellText is a text in a table, where a bar ends the cell even in code.
-func cellText(t Text) string {
-	parts := strings.Split(escaped(t), "`")
-	for i := range parts {
-		if i%2 == 1 {
-			parts[i] = strings.ReplaceAll(parts[i], "|", `\|`)
-		}
+// markdownCell leaves the bars to [format.Table.Markdown].
+func markdownCell(c Cell, again bool) string {
+	text := strings.ReplaceAll(outsideCode(c.Text, markup.Replace), "\n", " ")
+	if again {
+		return ""
 	}
-	return strings.ReplaceAll(strings.Join(parts, "`"), "\n", " ")
+	if text != "" && (c.Mark == Best || c.Mark == Bad) && !strings.Contains(text, "**") {
+		return "**" + text + "**"
+	}
+	return text
 }

@@ -156,6 +156,30 @@ func (t *Table) put(labels []Cell, variant string, cell Cell) {
 	t.Rows[at].Cells[column] = cell
 }
 
+// grid returns the table with its cells in one markup. again says that a cell only repeats the one above.
+func (t *Table) grid(markup func(c Cell, again bool) string) *format.Table {
+	g, heads := &format.Table{}, []string{}
+	for _, c := range t.Columns {
+		heads = append(heads, markup(Cell{Text: c.Head}, false))
+		g.Align += map[bool]string{false: "l", true: "r"}[c.Number]
+	}
+	g.Row(heads...)
+	for i, row := range t.Rows {
+		var cells []string
+		for k, c := range row.Cells {
+			cells = append(cells, markup(c, t.repeats(i, k)))
+		}
+		g.Row(cells...)
+	}
+	return g
+}
+
+// repeats reports whether a cell is one of the leading cells that only repeat the row above.
+func (t *Table) repeats(row, column int) bool {
+	return row > 0 && column <= 1 && !t.Columns[column].Number && column < len(t.Rows[row-1].Cells)-1 &&
+		t.Rows[row-1].Cells[column].Text == t.Rows[row].Cells[column].Text && (column == 0 || t.repeats(row, 0))
+}
+
 // plain returns unmarked cells.
 func plain(texts ...Text) (cells []Cell) {
 	for _, t := range texts {

@@ -32,7 +32,7 @@ func (s *Summary) Text(recommendation []string) string {
 
 func (s *Summary) text(shown int, recommendation []string) string {
 	table := s.table(shown, false)
-	if slices.ContainsFunc(table, func(line string) bool { return format.Width(line) > maxWidth }) {
+	if slices.ContainsFunc(strings.Split(table, "\n"), func(line string) bool { return format.Width(line) > maxWidth }) {
 		table = s.table(shown, true)
 	}
 	title := fmt.Sprintf("Speed-up over %s (%s): median of paired ratios ± 95 %% interval", s.Baseline, s.Mode)
@@ -43,7 +43,7 @@ func (s *Summary) text(shown int, recommendation []string) string {
 	if len(s.Variants) == 1 {
 		title, legend = fmt.Sprintf("Throughput (%s): median ± 95 %% interval", s.Mode), "? unreliable"
 	}
-	text := format.Line(title) + "\n\n" + strings.Join(table, "\n") + "\n" + legend + "\n\n"
+	text := format.Line(title) + "\n\n" + table + legend + "\n\n"
 	for _, sentence := range recommendation {
 		text += format.Paragraph("", 2, format.Line(sentence))
 	}
@@ -51,8 +51,8 @@ func (s *Summary) text(shown int, recommendation []string) string {
 }
 
 // table lists at most shown workloads of each panel.
-func (s *Summary) table(shown int, compact bool) []string {
-	var rows [][]string
+func (s *Summary) table(shown int, compact bool) string {
+	t := format.Table{Align: "l" + strings.Repeat("r", len(s.Variants))}
 	for _, p := range s.Panels {
 		upper, lower := []string{""}, []string{strings.ToUpper(format.Plural(p.Threads, "thread"))}
 		for _, v := range s.Variants {
@@ -63,25 +63,22 @@ func (s *Summary) table(shown int, compact bool) []string {
 			upper, lower = append(upper, name[:at]+" "), append(lower, name[at:]+" ")
 		}
 		if compact {
-			rows = append(rows, upper)
+			t.Gap = 1
+			t.Row(upper...)
 		}
-		rows = append(rows, lower)
+		t.Row(lower...)
 		for _, c := range p.Cases[:min(shown, len(p.Cases))] {
-			rows = append(rows, s.row(c, compact))
+			t.Row(s.row(c, compact)...)
 		}
 		if more := len(p.Cases) - shown; more > 0 {
-			rows = append(rows, []string{fmt.Sprintf("(%d more in the report)", more)})
+			t.Row(fmt.Sprintf("(%d more in the report)", more))
 		}
 		if p.Common > 1 && len(s.Variants) > 1 {
-			rows = append(rows, s.row(p.Overall, compact))
+			t.Row(s.row(p.Overall, compact)...)
 		}
-		rows = append(rows, nil)
+		t.Row()
 	}
-	gap := 2
-	if compact {
-		gap = 1
-	}
-	return align(rows, gap)
+	return t.String()
 }
 
 // row shows the baseline's own throughput, and the speed-up of the other variants.
@@ -132,26 +129,4 @@ func interval(x stats.Summary) string {
 		return ""
 	}
 	return fmt.Sprintf(" %4s", format.PlusMinus(x.Spread()))
-}
-
-// align pads the first column on the right and the others on the left.
-func align(rows [][]string, gap int) (lines []string) {
-	widths := map[int]int{}
-	for _, row := range rows {
-		for i, cell := range row {
-			widths[i] = max(widths[i], format.Width(cell))
-		}
-	}
-	for _, row := range rows {
-		line := ""
-		for i, cell := range row {
-			width := widths[i] + gap
-			if i == 0 {
-				width = -widths[i]
-			}
-			line += fmt.Sprintf("%*s", width, cell)
-		}
-		lines = append(lines, strings.TrimRight(line, " "))
-	}
-	return lines
 }

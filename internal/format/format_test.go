@@ -25,7 +25,10 @@ func TestFormat(t *testing.T) {
 		{Command([]string{"run", "-o", "dir", "-save=dir", "it's"}), `run 'it'\''s'`},
 		{Paragraph("1. ", 4, strings.Repeat(word+" ", 4)), "1. " + word + " " + word + "\n    " + word + "\n    " + word + "\n"},
 		{table.String(), "µs    n\n─────────\na|b  10\n"},
-		{table.Markdown(), "| µs | n |\n| --- | ---:|\n| a\\|b | 10 |\n"},
+		{table.Markdown(), "| µs | n |\n|---|--:|\n| a\\|b | 10 |\n"},
+		{table.HTML(func(row, column int) string { return fmt.Sprintf(" id=%d,%d", row, column) }),
+			"<thead><tr><th scope=\"col\" id=0,0>µs</th><th scope=\"col\" id=0,2>n</th></tr></thead>\n<tbody>\n<tr id=1,-1><th scope=\"row\" id=1,0>a|b</th><td id=1,2>10</tr>\n</tbody>"},
+		{PlusMinus(0.07), "±7%"}, {PlusMinus(0.071), "±8%"}, {PlusMinus(0), "±0%"},
 	} {
 		if c[0] != c[1] {
 			t.Errorf("got %q, want %q", c[0], c[1])

@@ -3,6 +3,7 @@ package scorecard
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -139,39 +140,30 @@ func (c *Card) Text(whole bool) string {
 // table aligns the lines. If the cells leave less room than usual, the gaps shrink first and
 // then the names.
 func (c *Card) table() string {
-	rows := [][]string{c.Heads()}
-	for _, l := range c.Lines {
-		rows = append(rows, c.Cells(l))
-	}
-	widths := make([]int, len(rows[0]))
-	for _, cells := range rows {
-		for i, cell := range cells {
-			widths[i] = max(widths[i], format.Width(cell))
+	lay := func(name func(string) string) *format.Table {
+		t, heads := &format.Table{Align: "l" + strings.Repeat("r", len(c.Heads())-1)}, c.Heads()
+		t.Row(slices.Replace(heads, 0, 1, name(heads[0]))...)
+		for _, l := range c.Lines {
+			cells := c.Cells(l)
+			t.Row(slices.Replace(cells, 0, 1, name(cells[0]))...)
 		}
+		return t
 	}
-	sum := func(widths []int) (n int) {
-		for _, w := range widths {
-			n += w
+	widths := lay(strings.Clone).Widths()
+	span := func(from, to, gap int) (n int) {
+		for _, w := range widths[from:to] {
+			n += w + gap
 		}
 		return n
 	}
-	names, gaps := min(widths[0], nameWidth), len(widths)-1
-	gap := min(max((textWidth-names-sum(widths[1:]))/gaps, 1), 4)
-	widths[0] = max(min(names, textWidth-sum(widths[1:])-gap*gaps), 3)
-	for i := range gaps {
-		widths[i+1] += gap
-	}
+	names, all := min(widths[0], nameWidth), len(widths)
+	gap := min(max((textWidth-names-span(1, all, 0))/(all-1), 1), 4)
+	names = max(min(names, textWidth-span(1, all, gap)), 3)
+	t := lay(func(name string) string { return fmt.Sprintf("%-*s", names, shorten(name, names)) })
+	t.Gap = gap
 	speedups := "SPEED-UP over " + shorten(cmp.Or(format.Line(c.Baseline), "the baseline"), nameWidth)
 	last := 2 + len(c.Columns()) // the columns up to the last speed-up
-	text := fmt.Sprintf("%*s  %*s\n", sum(widths[:last]), speedups, sum(widths[last:])-2, c.load())
-	for _, cells := range rows {
-		text += fmt.Sprintf("%-*s", widths[0], shorten(cells[0], widths[0]))
-		for i, cell := range cells[1:] {
-			text += fmt.Sprintf("%*s", widths[i+1], cell)
-		}
-		text += "\n"
-	}
-	return text
+	return fmt.Sprintf("%*s  %*s\n%s", names+span(1, last, gap), speedups, span(last, all, gap)-2, c.load(), t)
 }
 
 // shorten keeps both ends of a long name, because related designs tend to differ in the suffix.
