@@ -9,6 +9,16 @@ import (
 
 func near(got, want, share float64) bool { return math.Abs(got-want) <= share*math.Abs(want) }
 
+// project returns the best lambda for the other two parameters, and the sum of the squared errors.
+func project(threads, throughput []float64, sigma, kappa float64) (lambda, sse float64) {
+	xx, xg, gg := 0.0, 0.0, 0.0
+	for i, n := range threads {
+		x, g := throughput[i], n/denominator(n, sigma, kappa)
+		xx, xg, gg = xx+x*x, xg+x*g, gg+g*g
+	}
+	return xg / gg, xx - xg*xg/gg
+}
+
 // Two data sets of Gunther's, and their fits: that of specsdm91 as the R package usl
 // publishes it; that of raytracer with kappa >= 0, where it is 0 (without, it is
 // negative), by a search of a grid.

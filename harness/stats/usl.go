@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-
-	"gonum.org/v1/gonum/optimize"
 )
 
 // A USL is a fit of the Universal Scalability Law (Gunther, Guerrilla Capacity
@@ -63,10 +61,8 @@ func denominator(n, sigma, kappa float64) float64 { return 1 + sigma*(n-1) + kap
 // one thread; it occurs when throughput drops sharply from one thread to two, as with a contended
 // cache line.
 //
-// Lambda is linear and is computed from Sigma and Kappa (variable projection, Golub and Pereyra 1973).
-// These two are parameterized as squares and found by the Nelder-Mead method (1965) from several
-// starting points. Each boundary is also searched, so that a parameter whose optimum is 0 is exactly
-// 0.
+// The time per operation n/X(n) is linear in 1/Lambda, Sigma/Lambda and Kappa/Lambda. FitUSL solves a
+// linear problem for each subset of these, so that a parameter whose optimum is 0 is exactly 0.
 func FitUSL(threads, throughput []float64) (USL, error) {
 	different := map[float64]bool{}
 	for i, n := range threads {
@@ -86,19 +82,13 @@ func FitUSL(threads, throughput []float64) (USL, error) {
 	}
 	best := USL{}
 	least := math.Inf(1)
-	// From the corner to the plane: of equal fits the simpler one stays.
-	for _, edge := range [][2]float64{{0, 0}, {1, 0}, {0, 1}, {1, 1}} {
-		sigma, kappa := search(edge, func(sigma, kappa float64) float64 {
-			_, sse := project(threads, throughput, sigma, kappa)
-			return sse / scale
-		})
-		if lambda, sse := project(threads, throughput, sigma, kappa); sse < least-1e-12*scale {
-			least = sse
-			best = USL{Lambda: lambda, Sigma: sigma, Kappa: kappa, Points: len(threads)}
+	for subset := 1; subset < 1<<3; subset++ { // of equal fits the simpler one stays
+		if c, sse := fitTimes(threads, throughput, subset); min(c[0], c[1], c[2]) >= 0 && sse < least-1e-12*scale {
+			least, best = sse, USL{Lambda: 1 / c[0], Sigma: c[1] / c[0], Kappa: c[2] / c[0], Points: len(threads)}
 		}
 	}
 	best.Residual = math.Sqrt(least / float64(len(threads)-3))
-	if best.Sigma >= 1 {
+	if !(best.Sigma < 1) {
 		return USL{}, fmt.Errorf("%w: sigma is %.2f, not below 1", ErrNoScaling, best.Sigma)
 	}
 	if off := best.Residual * float64(len(throughput)) / sum; !(off <= mostOff) {
@@ -107,54 +97,51 @@ func FitUSL(threads, throughput []float64) (USL, error) {
 	return best, nil
 }
 
-// project returns the best lambda for the other two, and the sum of the squared
-// errors.
-func project(threads, throughput []float64, sigma, kappa float64) (lambda, sse float64) {
-	xg, gg := 0.0, 0.0
+// fitTimes fits n/X(n) = c[0] + c[1] (n-1) + c[2] n (n-1) with the coefficients whose bits are in subset. It
+// returns the sum of the squared errors of X(n). The first round fits the measured times, weighted so that
+// their errors count as errors of throughput. The others repeat that around the last fit (Gauss-Newton).
+func fitTimes(threads, throughput []float64, subset int) (c [3]float64, sse float64) {
+	times := make([]float64, len(threads))
 	for i, n := range threads {
-		g := n / denominator(n, sigma, kappa)
-		xg += throughput[i] * g
-		gg += g * g
+		times[i] = n / throughput[i]
 	}
-	lambda = xg / gg
-	for i, n := range threads {
-		d := throughput[i] - lambda*n/denominator(n, sigma, kappa)
-		sse += d * d
+	for range 100 {
+		var normal [3][4]float64 // the normal equations, each with its right side
+		for i, n := range threads {
+			slope := n / (times[i] * times[i])
+			row := [4]float64{slope, slope * (n - 1), slope * n * (n - 1), 2*n/times[i] - throughput[i]}
+			for j := range 3 {
+				for k := range row {
+					normal[j][k] += row[j] * row[k]
+				}
+			}
+		}
+		c, sse = solve(normal, subset), 0
+		for i, n := range threads {
+			times[i] = c[0] + c[1]*(n-1) + c[2]*n*(n-1)
+			sse += math.Pow(throughput[i]-n/times[i], 2)
+		}
 	}
-	return lambda, sse
+	return c, sse
 }
 
-// search minimises f over sigma and kappa, each free and at least 0 if it is 1 in
-// free, otherwise 0.
-func search(free [2]float64, f func(sigma, kappa float64) float64) (sigma, kappa float64) {
-	var of []int // which of the two each coordinate is
-	for i, is := range free {
-		if is == 1 {
-			of = append(of, i)
+// solve returns the unknowns in subset by Gauss-Jordan elimination. The others are 0.
+func solve(equations [3][4]float64, subset int) (x [3]float64) {
+	for j := range 3 {
+		if subset>>j&1 == 0 {
+			equations[j] = [4]float64{}
+			equations[j][j] = 1
+		}
+		for i, row := range equations {
+			for k := range row {
+				if i != j {
+					equations[i][k] -= row[j] / equations[j][j] * equations[j][k]
+				}
+			}
 		}
 	}
-	at := func(x []float64) (p [2]float64) {
-		for i, k := range of {
-			p[k] = x[i] * x[i]
-		}
-		return p
+	for j, row := range equations {
+		x[j] = row[3] / row[j]
 	}
-	if len(of) == 0 {
-		return 0, 0
-	}
-	problem := optimize.Problem{Func: func(x []float64) float64 { p := at(x); return f(p[0], p[1]) }}
-	settings := &optimize.Settings{Converger: &optimize.FunctionConverge{Relative: 1e-13, Iterations: 200}, FuncEvaluations: 10_000}
-	least := math.Inf(1)
-	for _, start := range [][2]float64{{0.3, 0.03}, {0.05, 0.003}, {0.9, 0.2}} { // roots of sigma and kappa
-		x := make([]float64, len(of))
-		for i, k := range of {
-			x[i] = start[k]
-		}
-		// Whatever ended the search, it has a best point; the others compete.
-		if found, err := optimize.Minimize(problem, x, settings, &optimize.NelderMead{SimplexSize: 0.05}); err == nil && found.F < least {
-			p := at(found.X)
-			least, sigma, kappa = found.F, p[0], p[1]
-		}
-	}
-	return sigma, kappa
+	return x
 }
