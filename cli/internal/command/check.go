@@ -404,7 +404,7 @@ func checkLoads(f *checkFlags) (loads []workload.Load, err error) {
 		}
 	}
 	if others != nil || f.workload == "" && f.trace == "" {
-		more, err := chosenLoads(&runFlags{workload: strings.Join(others, ","), pace: paceMax})
+		more, err := chosenLoads(strings.Join(others, ","), "", paceMax)
 		if err != nil {
 			return nil, err
 		}

@@ -17,8 +17,9 @@ import (
 	"xidlab/internal/oltp"
 )
 
-func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
-	pace, err := parsePace(f.pace)
+// chosenLoads returns the workloads of the flags -workload, -trace and -pace.
+func chosenLoads(names, file, paceText string) (loads []workload.Load, err error) {
+	pace, err := parsePace(paceText)
 	if err != nil {
 		return nil, err
 	}
@@ -36,7 +37,7 @@ func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
 			loads = append(loads, l)
 		}
 	}
-	for _, name := range split(f.workload) {
+	for _, name := range split(names) {
 		if name == builtinTrace {
 			if err := builtin(); err != nil {
 				return nil, err
@@ -63,7 +64,7 @@ func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
 			add(l)
 		}
 	}
-	if f.workload == "" && f.trace == "" {
+	if names == "" && file == "" {
 		for _, l := range workload.All() {
 			add(l)
 		}
@@ -71,19 +72,19 @@ func chosenLoads(f *runFlags) (loads []workload.Load, err error) {
 			return nil, err
 		}
 	}
-	if f.trace != "" {
-		t, err := trace.ReadFile(f.trace)
+	if file != "" {
+		t, err := trace.ReadFile(file)
 		if err != nil {
 			return nil, err
 		}
-		l, err := replay.NewLoad(traceName(f.trace), t, pace)
+		l, err := replay.NewLoad(traceName(file), t, pace)
 		if err != nil {
-			return nil, fmt.Errorf("%s: %w", f.trace, err)
+			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 		add(l)
 	}
 	if pace > 0 && !slices.ContainsFunc(loads, func(l workload.Load) bool { _, replays := l.(*replay.Load); return replays }) {
-		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", f.pace, builtinTrace)
+		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", paceText, builtinTrace)
 	}
 	return loads, nil
 }

@@ -339,11 +339,11 @@ func TestConfigure(t *testing.T) {
 	}
 	inv := testInvocation(nil, nil)
 	configured := func(f *runFlags, top pin.Topology) (*harness.Config, []string, error) {
-		plan, notes, err := configure(inv, f, top)
+		plan, err := configure(inv, f, top, new(result.Run))
 		if err != nil {
 			return nil, nil, err
 		}
-		return plan.workloads, notes, nil
+		return plan.workloads, plan.notes, nil
 	}
 	cfg, _, err := configured(f(func(*runFlags) {}), top)
 	if err != nil || len(cfg.Variants) != len(variants.All) {
@@ -398,7 +398,7 @@ func TestConfigure(t *testing.T) {
 	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "everything is measured unpinned") {
 		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
 	}
-	if _, _, err = configure(inv, f(func(f *runFlags) { f.pinned = pinnedTrue }), far); exitCode(err) != exitEnvironment {
+	if _, err = configure(inv, f(func(f *runFlags) { f.pinned = pinnedTrue }), far, new(result.Run)); exitCode(err) != exitEnvironment {
 		t.Errorf("a pin that was asked for is refused with %v", err)
 	}
 }

@@ -9,8 +9,6 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/costs"
-	"xidlab/harness/result"
-	"xidlab/harness/workload"
 )
 
 // What xbench run -costs takes. A verdict takes five undisturbed slices of each
@@ -47,8 +45,6 @@ func costVariants(inv *invocation, f *runFlags) string {
 
 func (inv *invocation) has(variant string) bool { return hasVariant(inv.known(), variant) }
 
-func costLoads(*runFlags) ([]workload.Load, error) { return costs.Loads(), nil }
-
 // measureCosts is what -costs decides itself.
 func measureCosts(f *runFlags, cfg *harness.Config) {
 	cfg.Threads = costs.Threads(len(cfg.CPUs))
@@ -62,9 +58,9 @@ func measureCosts(f *runFlags, cfg *harness.Config) {
 	}
 }
 
-// judgeCosts judges the variants that were named, or all that there are aims for,
-// in the build or not. If the build has none of those, it shows what was measured.
-func judgeCosts(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config) []costs.Line {
+// judgedVariants returns the variants that were named, or all that there are aims for,
+// in the build or not. If the build has none of those, it returns what is measured.
+func judgedVariants(inv *invocation, f *runFlags, cfg *harness.Config) []string {
 	names := costs.Variants()
 	if f.variant != "" || !slices.ContainsFunc(names, inv.has) {
 		names = nil
@@ -72,5 +68,5 @@ func judgeCosts(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config
 			names = append(names, v.Name)
 		}
 	}
-	return costs.Judge(r, names, inv.has, len(cfg.CPUs))
+	return names
 }

@@ -149,7 +149,7 @@ func (f *predictFlags) chosenCores(p *evidence.Profile) ([]int, error) {
 
 // chosenWorkloads returns the workloads of a list of names and of -trace.
 func (f *predictFlags) chosenWorkloads(list string) (chosen []predict.Workload, err error) {
-	loads, err := chosenLoads(&runFlags{workload: list, trace: f.trace, pace: paceMax})
+	loads, err := chosenLoads(list, f.trace, paceMax)
 	for _, l := range loads {
 		if onStore(l) {
 			return nil, fmt.Errorf("workload %s starts goroutines, which predict cannot simulate: measure it with xbench run", l.Name())

@@ -23,11 +23,7 @@ func (s *stagedRun) check(ctx context.Context) error {
 	if len(pending) == 0 {
 		return nil
 	}
-	f := &checkFlags{duration: s.plan.check, seed: s.flags.seed, cpus: s.flags.cpus, clock: "both", pressure: "both"}
-	if s.flags.pinned == pinnedFalse {
-		f.pinned = pinnedFalse
-	}
-	cfg, _, err := s.configureCheck(f, s.top) // its notes name fallbacks that leave the check sound
+	cfg, err := s.plan.recording()
 	if err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"xidlab/cli/internal/render"
-	"xidlab/harness"
 	"xidlab/harness/costs"
 	"xidlab/harness/plot"
 	"xidlab/harness/report"
@@ -20,12 +19,12 @@ import (
 
 // present writes the report and the plots if draw is set, and then prints the run.
 // Files come first, so a slow or closed standard output loses none of them.
-func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Config, draw bool) error {
+func present(inv *invocation, plan *runPlan, rec *result.Recorder, draw bool) error {
 	r, base := rec.Run(), plotBase(rec.JSONPath())
 	paths := pathLine("results  "+rec.BenchPath(), "  ", "(for benchstat -col /variant)") + "         " + rec.JSONPath() + "\n"
 	var answer, excluded []string
 	var fileErr error
-	if !f.costs && len(r.Measured()) > 0 {
+	if plan.output.costs == nil && len(r.Measured()) > 0 {
 		files := append(savedEvidence(inv, filepath.Dir(base)), report.File{Path: rec.JSONPath(), Run: r})
 		own := r.Variants()
 		for _, v := range scorecard.Violations(r) {
@@ -47,10 +46,10 @@ func present(inv *invocation, f *runFlags, rec *result.Recorder, cfg *harness.Co
 	if fileErr != nil {
 		fileErr = environmentError(fileErr)
 	}
-	err := printRun(inv, f, r, cfg, answer, excluded)
+	err := printRun(inv, plan, r, answer, excluded)
 	if err == nil {
 		w := inv.out
-		if f.json {
+		if plan.output.json {
 			w = inv.log
 		}
 		_, err = io.WriteString(w, "\n"+paths)
@@ -100,14 +99,15 @@ func writeDrawings(page *report.Report, r *result.Run, base string) (paths strin
 	return paths, cmp.Or(err, plotErr)
 }
 
-// printRun prints what the flags ask for. The summary comes last, so it stays on the screen.
-func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, answer, excluded []string) (err error) {
+// printRun prints what the plan asks for. The summary comes last, so it stays on the screen.
+func printRun(inv *invocation, plan *runPlan, r *result.Run, answer, excluded []string) (err error) {
+	out := plan.output
 	var lines []costs.Line
-	if f.costs {
-		lines = judgeCosts(inv, f, r, cfg)
+	if out.costs != nil {
+		lines = costs.Judge(r, out.costs, inv.has, len(plan.workloads.CPUs))
 	}
 	switch {
-	case f.json:
+	case out.json:
 		return inv.jsonEncoder().Encode(struct {
 			*result.Run
 			Costs          []costs.Line     `json:"costs,omitempty"`
@@ -115,35 +115,35 @@ func printRun(inv *invocation, f *runFlags, r *result.Run, cfg *harness.Config, 
 			Warnings       []string         `json:"warnings,omitempty"`
 			Recommendation []string         `json:"recommendation,omitempty"`
 		}{r, lines, r.Scalings(), result.Warnings(r), answer})
-	case f.costs:
+	case out.costs != nil:
 		err = costs.Write(inv.out, r, lines)
-		inv.labelModels(costVariants(inv, f), "")
+		inv.labelModels(out.models, "")
 	case len(r.Rows) == 0:
-	case f.details || cfg.Paced:
+	case out.details || plan.workloads.Paced:
 		err = render.Run(inv.out, r)
 	default:
 		err = render.Responses(inv.out, r)
 	}
-	if err == nil && f.explain {
+	if err == nil && out.explain {
 		err = render.Explanation(inv.out, r)
 	}
 	if err == nil {
-		_, err = io.WriteString(inv.out, conclusion(f, r, answer, excluded))
+		_, err = io.WriteString(inv.out, conclusion(out, r, answer, excluded))
 	}
 	return err
 }
 
 // conclusion is the scorecard, or the matrix of speed-ups if the run has none.
-func conclusion(f *runFlags, r *result.Run, answer, excluded []string) (text string) {
+func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text string) {
 	if card := scorecard.New(r, excluded); card != nil {
 		for _, part := range []*result.Run{r, scorecard.StoreCases(r)} {
-			if s := summary.New(part); s != nil && f.details {
+			if s := summary.New(part); s != nil && out.details {
 				text += "\n" + s.Text(nil)
 			}
 		}
-		return text + "\n" + card.Text(f.details)
+		return text + "\n" + card.Text(out.details)
 	}
-	if s := summary.New(r); s != nil && !f.costs {
+	if s := summary.New(r); s != nil && out.costs == nil {
 		text = "\n" + s.Text(answer)
 	}
 	for _, note := range scorecard.CheckNotes(r.Checks) {

@@ -26,7 +26,6 @@ import (
 // what the run had before an interruption.
 type stagedRun struct {
 	*invocation
-	flags *runFlags
 	plan  *runPlan
 	top   pin.Topology
 	rec   *result.Recorder

@@ -53,7 +53,7 @@ func TestStagesByFlags(t *testing.T) {
 			t.Fatal(err)
 		}
 		inv := testInvocation(io.Discard, io.Discard)
-		p, _, err := configure(inv, f, inv.topology())
+		p, err := configure(inv, f, inv.topology(), new(result.Run))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -54,9 +54,14 @@ func machineOf(cpus, siblings int) (top pin.Topology) {
 
 func planOn(t *testing.T, top pin.Topology, f *runFlags) *runPlan {
 	t.Helper()
+	return planAfter(t, top, f, new(result.Run))
+}
+
+func planAfter(t *testing.T, top pin.Topology, f *runFlags, begun *result.Run) *runPlan {
+	t.Helper()
 	inv := testInvocation(io.Discard, io.Discard)
 	inv.variants = ownVariants
-	plan, _, err := configure(inv, f, top)
+	plan, err := configure(inv, f, top, begun)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,10 +185,10 @@ func TestResumeKeepsEarlierDefaults(t *testing.T) {
 	}
 	f, _ := newRunFlags(io.Discard)
 	f.resume = rec.JSONPath()
-	if _, f, err = resumed(f); err != nil {
+	if rec, f, err = resumed(f); err != nil {
 		t.Fatal(err)
 	}
-	if p := planOn(t, machineOf(16, 1), f); !slices.Equal(p.workloads.Threads, []int{1, 2, 4, 16}) || p.endurance.Goroutines != 64 {
+	if p := planAfter(t, machineOf(16, 1), f, rec.Run()); !slices.Equal(p.workloads.Threads, []int{1, 2, 4, 16}) || p.endurance.Goroutines != 64 {
 		t.Errorf("threads %v and %d goroutines", p.workloads.Threads, p.endurance.Goroutines)
 	}
 }

@@ -1,0 +1,257 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"xidlab/cli/internal/endure"
+	"xidlab/harness"
+	"xidlab/harness/costs"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/internal/oltp"
+	"xidlab/variants"
+)
+
+const (
+	// What the samples may take. The check, the endurance runs and the plots come on top.
+	usualDuration       = 150 * time.Second
+	threadCountDuration = 70 * time.Second // for each beyond two
+	pacedDuration       = 100 * time.Second
+	quickDuration       = 8 * time.Second
+	quickFullDuration   = 18 * time.Second
+
+	// For each variant.
+	runCheck, quickRunCheck   = time.Second, 250 * time.Millisecond
+	outsideRunCheck           = 3 * time.Second // go test does not cover a user's variant
+	endurance, quickEndurance = 5 * time.Second, 750 * time.Millisecond
+
+	leastEndurance, mostEndurance = 100 * time.Millisecond, 1000 * time.Hour
+	mostGoroutines                = 1024 * goroutinesPerCPU
+	mostMemoryCap                 = 1 << 20 // MiB
+
+	// With equally many goroutines for each CPU, a preempted one waits equally long on every machine.
+	// The stall limit then stays below the length of the run, and the heap cap grows with the CPUs.
+	goroutinesPerCPU, leastGoroutines = 32, 64
+
+	// Starting and stopping more threads than this takes so long that a third thread count would
+	// not fit in five minutes.
+	mostForThreeCounts = 128
+
+	quickRows   = 25_000 // filling the store takes longer than a short sample
+	manyWorkers = 256
+	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
+	traceWeight = 4
+)
+
+// configure resolves the flags into a plan. begun is the interrupted run to continue, or an empty one.
+func configure(inv *invocation, f *runFlags, top pin.Topology, begun *result.Run) (plan *runPlan, err error) {
+	var notes []string
+	if f.duration <= 0 {
+		return nil, usageError(fmt.Errorf("-duration %v measures nothing: give a positive one, such as -duration 30s", f.duration))
+	}
+	if f.slices < 0 {
+		return nil, usageError(fmt.Errorf("-slices %d: give a positive number", f.slices))
+	}
+	cfg := &harness.Config{Budget: f.duration, Slices: f.slices, Seed: f.seed, Paced: f.pace != paceMax, Explained: f.explain}
+	if cfg.Rates, err = parseRates(f.rate); err != nil {
+		return nil, usageError(err)
+	}
+	if cfg.Rates != nil && cfg.Paced {
+		return nil, usageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
+	}
+	variant := f.variant
+	if f.costs {
+		if err := costsAlone(f); err != nil {
+			return nil, usageError(err)
+		}
+		variant = costVariants(inv, f)
+	}
+	chosen, err := inv.chosenVariants(variant)
+	if err != nil {
+		return nil, usageError(err)
+	}
+	chosen = inv.resolved(chosen)
+	cfg.Variants = measured(chosen)
+	if f.costs {
+		cfg.Loads = costs.Loads()
+	} else if cfg.Loads, err = chosenLoads(f.workload, f.trace, f.pace); err != nil {
+		return nil, usageError(err)
+	}
+	if cfg.CPUs, err = chosenCPUs(f.cpus, top); err != nil {
+		return nil, usageError(err)
+	}
+	if cfg.Threads, err = chosenThreads(f.threads, len(cfg.CPUs)); err != nil {
+		return nil, usageError(err)
+	}
+	if f.costs {
+		measureCosts(f, cfg)
+	}
+	pinned := f.pinned
+	if pinned == pinnedAuto {
+		pinned = pinnedBoth
+		if f.quick || f.costs {
+			pinned = pinnedTrue
+		}
+	}
+	if most := slices.Max(cfg.Threads); most > len(cfg.CPUs) {
+		note := fmt.Sprintf("%d threads share %d CPUs, so the figures include scheduling delays", most, len(cfg.CPUs))
+		if f.pinned == pinnedAuto {
+			// Pinned to one CPU, threads wait for a turn of the kernel's, of which a
+			// program that serves many clients as goroutines knows nothing.
+			pinned = pinnedFalse
+			note += "; everything is measured unpinned unless you give -pinned=true"
+		}
+		notes = append(notes, note)
+	}
+	if f.pinned == pinnedAuto && pinned != pinnedFalse && slices.ContainsFunc(cfg.Loads, onStore) {
+		pinned = pinnedFalse
+		notes = append(notes, "the store's workers yield, which is slow on pinned threads; everything is measured unpinned unless you give -pinned=true")
+	}
+	if pinned != pinnedFalse {
+		if err := inv.tryPins(cfg.CPUs); err != nil {
+			if f.pinned != pinnedAuto {
+				return nil, environmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
+			}
+			notes = append(notes, fmt.Sprintf("%v: everything is measured unpinned, and marked as such", err))
+			pinned = pinnedFalse
+		}
+	}
+	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
+		return nil, usageError(err)
+	}
+	if plan, err = planStages(f, cfg, chosen, len(top.Order()), begun); err != nil {
+		return nil, usageError(err)
+	}
+	if cfg.Paced {
+		notes = append(notes, "in a paced replay, ns/op is mostly waiting: read the latencies instead; -duration determines how much of the trace a sample covers")
+	}
+	check := &checkFlags{duration: plan.check, seed: f.seed, cpus: f.cpus, clock: "both", pressure: "both"}
+	if f.pinned == pinnedFalse {
+		check.pinned = pinnedFalse
+	}
+	plan.recording = func() (*stress.Config, error) {
+		cfg, _, err := inv.configureCheck(check, top) // its notes name fallbacks that leave the check sound
+		return cfg, err
+	}
+	plan.notes, plan.output = notes, runOutput{dir: f.out, json: f.json, details: f.details, explain: f.explain, plots: f.plots}
+	if f.costs {
+		plan.output.costs, plan.output.models = judgedVariants(inv, f, cfg), variant
+	}
+	return plan, nil
+}
+
+// chosenModes returns each mode once. By default the first has the Go GC off, because
+// result files have their reference rows in that mode; the headline mode comes last.
+func chosenModes(f *runFlags, pinned pinnedFlag) (modes []harness.Mode, err error) {
+	add := func(pinned bool, gc harness.GC) {
+		if m := (harness.Mode{Pinned: pinned, GC: gc}); !slices.Contains(modes, m) {
+			modes = append(modes, m)
+		}
+	}
+	list := split(f.gc)
+	if f.gc == "" {
+		list = []string{string(harness.GCOff)}
+	}
+	for _, s := range list {
+		gc, err := harness.ParseGC(s)
+		if err != nil {
+			return nil, fmt.Errorf("-gc: %w", err)
+		}
+		if pinned != pinnedFalse {
+			add(true, gc)
+		}
+		if pinned != pinnedTrue {
+			add(false, gc)
+		}
+	}
+	if f.gc == "" && !f.quick && !f.costs && f.pinned != pinnedFalse {
+		add(pinned != pinnedFalse, harness.GCBallast)
+	}
+	return modes, nil
+}
+
+// defaultDuration is the budget of a run without -duration. It grows with the
+// number of thread counts, and shrinks when few rows are chosen.
+func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
+	switch {
+	case f.quick && f.costs:
+		return quickCostsDuration
+	case f.costs:
+		return costsDuration
+	case f.quick && cfg.Weight != nil:
+		return quickFullDuration
+	case f.quick:
+		return quickDuration
+	case cfg.Paced:
+		return pacedDuration
+	}
+	return min(usualDuration+time.Duration(max(len(cfg.Threads)-2, 0))*threadCountDuration, harness.FullBudget(*cfg)*5/4)
+}
+
+// planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
+// asks for more. The endurance run uses all cpus of the process, whichever -cpus selects.
+func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpus int, begun *result.Run) (*runPlan, error) {
+	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
+	goroutines := f.goroutines
+	if len(begun.Endurance) > 0 { // the release that began the run may have had another default
+		goroutines = begun.Endurance[0].Goroutines
+	}
+	if goroutines == 0 && !isSet(f.set, "goroutines") {
+		goroutines = min(max(cpus*goroutinesPerCPU, leastGoroutines), mostGoroutines)
+	}
+	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck}
+	p.endurance = endure.Config{Length: endurance, Goroutines: goroutines, Cap: endure.DefaultCap(goroutines)}
+	if f.quick {
+		p.check, p.endurance.Length = quickRunCheck, quickEndurance
+	}
+	if !f.check {
+		p.check = 0
+	}
+	if isSet(f.set, "endure") || !full {
+		p.endurance.Length = f.endure
+	}
+	if f.memoryCap > 0 {
+		p.endurance.Cap = int64(f.memoryCap) << 20
+	}
+	store := f.store && (full || isSet(f.set, "store"))
+	p.scorecard = full || store || p.endurance.Length > 0
+	switch {
+	case goroutines < 1 || goroutines > mostGoroutines:
+		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)
+	case f.memoryCap < 0 || f.memoryCap > mostMemoryCap:
+		return nil, fmt.Errorf("-memory-cap %d: give a number of MiB from 1 to %d", f.memoryCap, mostMemoryCap)
+	case f.rows < oltp.MinRows || f.rows > oltp.MaxRows:
+		return nil, fmt.Errorf("-rows %d: give a number from %d to %d", f.rows, oltp.MinRows, oltp.MaxRows)
+	case p.scorecard && (f.costs || cfg.Paced):
+		return nil, errors.New("-costs and -pace have no scorecard: leave out -endure and -store")
+	case !p.scorecard && !slices.ContainsFunc(cfg.Loads, needsOnlySessions) && !slices.ContainsFunc(chosen, func(v variants.Variant) bool { return !sessionsOnly(v) }):
+		return nil, fmt.Errorf("%s offers only sessions, but every chosen workload makes plain calls: choose session-guarded or ycsb-a with -workload", chosen[0].Name)
+	case p.endurance.Length == 0 && (isSet(f.set, "goroutines") || isSet(f.set, "memory-cap")):
+		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: give -endure 5s")
+	case !store && isSet(f.set, "rows"):
+		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
+	}
+	if full && f.threads == "" {
+		cfg.Threads = fewThreads(cfg.Threads, begun.Rows)
+	}
+	var only []variants.Variant
+	if full {
+		only = slices.DeleteFunc(slices.Clone(chosen), func(v variants.Variant) bool { return !sessionsOnly(v) })
+		favourScorecard(cfg, only, f.quick)
+	}
+	if !isSet(f.set, "duration") {
+		cfg.Budget = defaultDuration(f, cfg)
+		if !f.quick && len(chosen) > len(variants.All) { // the run stays within four minutes on two CPUs
+			cfg.Budget -= time.Duration(min(len(only), len(variants.SessionsOnly))) * (runCheck + endurance)
+		}
+	}
+	if store {
+		p.store = storeConfig(f, cfg)
+		cfg.Budget = max(cfg.Budget-p.store.Budget, 1)
+	}
+	return p, nil
+}

@@ -1,0 +1,123 @@
+package command
+
+import (
+	"slices"
+
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/oltp"
+	"xidlab/variants"
+)
+
+// fewThreads keeps the first, the middle and the last of the ascending thread counts, so that a run
+// with every workload takes less than five minutes. It also keeps those that the run has begun.
+func fewThreads(threads []int, begun []result.Row) []int {
+	most := threads[len(threads)-1]
+	keep := []int{threads[0], most}
+	for _, row := range begun {
+		keep = append(keep, row.Threads)
+	}
+	if most <= mostForThreeCounts {
+		keep = append(keep, threads[(len(threads)-1)/2])
+	}
+	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
+}
+
+const oldRows = "old-rows" // its setup is a million transactions
+
+// scorecardLoads are the workloads that a run has only for its scorecard.
+var scorecardLoads = append([]string{oldRows, "txn-horizon/oldest=required", "txn-horizon/oldest=active"}, sessionLoads...)
+
+// sessionLoads are the workloads without a store that also run on a variant with only sessions.
+var sessionLoads = []string{"session-txn", "session-guarded", "session-horizon"}
+
+func needsOnlySessions(l workload.Load) bool {
+	return onStore(l) || slices.Contains(sessionLoads, l.Name())
+}
+
+// sharedSetup marks a workload whose samples can share one manager; see harness.Config.
+type sharedSetup struct{ *workload.Mix }
+
+func (sharedSetup) Reusable() {}
+
+// favourScorecard adds the scorecard's further workloads, and gives its cases most of the samples.
+// It plans no time for the plain calls of the variants with only sessions.
+func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick bool) {
+	for _, mix := range workload.Operations() {
+		if mix.Name() == oldRows {
+			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{mix})
+		} else if slices.Contains(scorecardLoads, mix.Name()) {
+			cfg.HeadlineLoads = append(cfg.HeadlineLoads, mix)
+		}
+	}
+	most := slices.Max(cfg.Threads)
+	cfg.Weight = func(load string, threads int) int {
+		switch {
+		case threads < most:
+			return 0
+		case load == builtinTrace && !quick:
+			return traceWeight
+		}
+		return 1
+	}
+	cfg.Wanted = func(variant, load string, threads int) bool {
+		if hasVariant(sessionsOnly, variant) && !slices.Contains(sessionLoads, load) {
+			return false
+		}
+		return load != oldRows || threads == most || !quick && threads == cfg.Threads[0]
+	}
+	if quick {
+		cfg.MinRounds = 2
+	}
+}
+
+// storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.
+func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
+	cfg := &harness.Config{
+		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
+		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
+		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed,
+		MinRounds: 3, // with the weights of addLengths, enough to rank 13 variants
+	}
+	if f.quick {
+		cfg.MinRounds = 1
+	}
+	rows := f.rows
+	if f.quick && !isSet(f.set, "rows") {
+		rows = quickRows
+	}
+	loads := oltp.All(rows)
+	for _, l := range loads {
+		cfg.Loads = append(cfg.Loads, l)
+	}
+	addLengths(cfg, loads[0], slices.Max(main.Threads), main.Variants) // ycsb-a; more would not fit in the budget
+	if f.quick {
+		cfg.Weight = nil
+	}
+	return cfg
+}
+
+// addLengths adds the further transaction lengths of l, for one number of workers. With many more
+// workers than CPUs, nearly every long transaction would end in a write conflict. These cases only
+// make a plot, so they get fewer samples, and epoch stands for its other variants.
+func addLengths(cfg *harness.Config, l *oltp.Load, workers int, all []harness.Variant) {
+	var added []string
+	for _, n := range []int{1, 4, 16, 64} {
+		if n != l.Length() {
+			other := l.WithLength(n)
+			cfg.Loads, added = append(cfg.Loads, other), append(added, other.Name())
+		}
+	}
+	cfg.Wanted = func(variant, load string, threads int) bool {
+		represented := slices.ContainsFunc(all, func(v harness.Variant) bool { return v.Name != variant && v.Name == format.Design(variant) })
+		return threads == workers && !represented || !slices.Contains(added, load)
+	}
+	cfg.Weight = func(load string, _ int) int {
+		if slices.Contains(added, load) {
+			return 2
+		}
+		return 3
+	}
+}
