@@ -23,39 +23,13 @@
 //     that guard is released. One that was pruned after the capture also stays, marked with the
 //     instant of the prune.
 //
-// # Measurements
+// # Trade-offs
 //
-// Times are wall-clock nanoseconds per operation over all threads, with Go 1.26 on two shared
-// virtual CPUs of an AMD EPYC (family 25). Each is the median of 11 runs of
+// Begin takes no lock. A snapshot must fetch each shard's cache lines from the CPU that last wrote
+// them, so more shards make commits cheaper and snapshots more expensive. The default is as many
+// shards as processors, or the next power of two. BenchmarkShards measures other counts.
 //
-//	go test -run xxx -bench NAME -cpu 1,2 -benchtime 40ms -count 11 ./variants ./variants/sharded
-//
-// with no other transaction active:
-//
-//   - BenchmarkBeginCommit: 18 at one thread and 23 at two; rwmutex takes 27 and 41. Most of
-//     the gain is that Begin takes no lock.
-//   - BenchmarkBeginSnapshotCommit at two threads: 200, rwmutex 134. A snapshot must fetch each
-//     shard's cache lines from the CPU that last wrote them, so cheaper commits mean more
-//     expensive snapshots.
-//   - BenchmarkShards, begin+commit at two threads (not through an interface, as above): 13
-//     with 1 shard, 14 with 2, 43 with 4, 48 with 8 and more. With few shards, one thread runs
-//     many operations while the other waits, and cache lines stay on one CPU; with more, they
-//     move between CPUs. With a snapshot in each transaction, the cost grows with the number of
-//     locks: 45, 60, 94, 167, 591 at one thread with 2, 4, 8, 16, 64 shards. So the default is
-//     as many shards as processors, or the next power of two.
-//
-// (These are from before atomic operations and locks were inlined, see docs/verification.md;
-// BenchmarkBeginCommit now takes up to a third less time.)
-//
-// # Rejected alternatives
-//
-// These prototypes implemented only begin+commit. With 2 shards, the chosen design then took 9
-// at one thread and 20 at two.
-//
-//   - Listing an active Xid at once, by locking the shard of next and advancing next with a
-//     compare-and-swap: 15 and 28, and Begin waits.
-//   - A shard per processor (procPin), with the Xid allocated and listed under its lock: 22 and
-//     24, for any number of shards. It would scale best, because a commit touches only local
-//     cache lines. But a lookup of another thread's Xid would have to search every shard, or
-//     use an index that adds a shared write to each Begin.
+// Two alternatives were slower. Listing an active Xid at once makes Begin wait for a shard's lock.
+// A shard per processor keeps a commit in local cache lines, but a lookup of another thread's Xid
+// must then search every shard, or use an index that adds a shared write to each Begin.
 package sharded

@@ -83,7 +83,6 @@ With -isolation, runs transactions on an MVCC store and looks for isolation
 anomalies; see the manual. FILEs are then transaction histories, as text
 (go doc xidlab/harness/isolation) or in Jepsen's EDN or JSON, compressed or not;
 - is standard input. -level then also takes strong-session-LEVEL and strict-LEVEL.
-If the check cannot decide whether the level holds, the exit code is 3.
 
 EXAMPLES
   xbench check                            all variants, in 90 s
@@ -97,7 +96,14 @@ EXAMPLES
   xbench check -isolation                 anomalies by isolation level and variant
   xbench check -isolation history.edn     a Jepsen history
 
-` + checkExitHelp,
+EXIT CODES
+  0    no violation was found
+  1    a contract violation, or an anomaly that the isolation level forbids
+  2    invalid arguments or input file
+  3    -isolation cannot decide whether the level holds in a FILE
+  4    the check was vacuous: too few operations overlapped, or an expected anomaly
+       did not occur; or a write or the requested CPU pinning failed
+  130  interrupted; the results cover the histories checked so far`,
 		FlagSet: fs,
 		Exec: func(ctx context.Context, args []string) error {
 			files, err := interleaved(fs, args)
@@ -133,11 +139,6 @@ EXAMPLES
 		},
 	}
 }
-
-const checkExitHelp = exitHelp + `
-
-The exit code is also 4 if the check proves nothing: too few operations overlapped, or an expected
-anomaly did not occur.`
 
 // checkVariants stresses the variants, one after the other, and reports.
 func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {

@@ -84,13 +84,21 @@ func (inv *invocation) execute(ctx context.Context) int {
 		ShortUsage: "xbench <command> [flags]",
 		ShortHelp:  "Measure and compare MVCC snapshot managers.",
 		LongHelp: `EXAMPLES
-  xbench run                      all variants, with a summary and a report, in about three minutes
+  xbench run                      all variants, with a scorecard and a report, in under five minutes
   xbench run -quick               a short, less precise run
   xbench run -variant epoch -workload txn,mixed
   xbench run -with ./mine         also measure the manager that New in ./mine returns
   xbench COMMAND -h               help for a command
 
-` + exitHelp,
+EXIT CODES
+  0    success
+  1    a finding, such as a contract violation or a slowdown
+  2    invalid arguments or input file
+  3    inconclusive
+  4    a problem with this machine, such as an unwritable folder
+  130  interrupted
+
+The help of each command says what its codes mean.`,
 		FlagSet: newFlagSet("xbench", &inv.help),
 	}
 	root.Subcommands = []*ffcli.Command{

@@ -327,6 +327,23 @@ func TestHelp(t *testing.T) {
 	}
 }
 
+func TestHelpListsOwnExitCodes(t *testing.T) {
+	for name, want := range map[string]string{
+		"run": "0 1 2 4 130", "explore": "0 1 2 4 130", "mutants": "0 1 2 4 130", "predict": "0 1 2 4 130", "import": "0 2 4 130",
+		"check": "0 1 2 3 4 130", "gate": "0 1 2 3 4 130", "compare": "0 1 2 3", "plot": "0 2 4", "report": "0 2 4", "env": "0 2 4",
+	} {
+		_, help, _ := command(t, "help", name)
+		_, section, _ := strings.Cut(help, "EXIT CODES")
+		var codes []string
+		for _, match := range regexp.MustCompile(`(?m)^  (\d+) `).FindAllStringSubmatch(section, -1) {
+			codes = append(codes, match[1])
+		}
+		if got := strings.Join(codes, " "); got != want {
+			t.Errorf("the help of %s lists the exit codes %q, want %q", name, got, want)
+		}
+	}
+}
+
 func TestConfigure(t *testing.T) {
 	top := pin.Topology{CPUs: []pin.CPU{
 		{ID: 0, Core: 0}, {ID: 1, Core: 0}, {ID: 2, Core: 1}, {ID: 3, Core: 1}, {ID: 4, Core: 2}, {ID: 5, Core: 3},

@@ -19,16 +19,6 @@ const (
 	exitInterrupted  = 130
 )
 
-const exitHelp = `EXIT CODES
-  0    success
-  1    a contract violation, an undetected bug (mutants), a slowdown (compare, gate),
-       or a missed accuracy target (predict -validate); output files are still written
-  2    invalid arguments or input file
-  3    inconclusive (compare, gate, and check -isolation with FILEs)
-  4    environment error, such as an unwritable folder, a failure to pin threads
-       to CPUs, or a problem found by env -check
-  130  interrupted; results so far are saved and marked as partial`
-
 // A codedError chooses the exit code.
 type codedError struct {
 	code int

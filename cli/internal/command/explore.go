@@ -57,7 +57,7 @@ xbench first compiles itself with -tags sim, so it needs the go command. The man
 page on verification has the method and its limits.
 
 EXAMPLES
-  xbench explore                                         all programs, in three minutes
+  xbench explore                                         all programs, until -budget is spent
   xbench explore -with ./mine -variant mine              your own manager
   xbench explore -list                                   list the programs
   xbench explore -variant epoch -program long-fork       one program
@@ -69,7 +69,12 @@ EXAMPLES
   xbench explore -starvation -variant epoch              the longest call of each operation
   xbench explore -save results                           for xbench report
 
-` + exitHelp,
+EXIT CODES
+  0    no search found a violation
+  1    a violation, a crash of the manager, or an operation that starves
+  2    invalid arguments, code that cannot be model checked, or no verdict
+  4    the go command is missing, or a file could not be written
+  130  interrupted; the results cover the searches so far`,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {
 			if err := checkSave(fs, "list", "replay", "starvation"); err != nil {
@@ -110,7 +115,7 @@ func mutantsCommand(inv *invocation) *ffcli.Command {
 	return &ffcli.Command{
 		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Inject bugs into the variants and show which tests detect them.",
 		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
-must kill it. The exit code is 1 if it survives any of them.
+must kill it.
 
 EXAMPLES
   xbench mutants                                        only the required layers
@@ -119,7 +124,12 @@ EXAMPLES
   xbench explore -mutant epoch/retry-keeps-number       show a counterexample
   xbench mutants -save results                          for xbench report
 
-` + exitHelp,
+EXIT CODES
+  0    every mutant was killed
+  1    a mutant survived a layer that must kill it
+  2    invalid arguments, or generated mutants that are out of date
+  4    the go command is missing, or a file could not be written
+  130  interrupted`,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {
 			if err := checkSave(fs, "list"); err != nil {

@@ -36,7 +36,7 @@ or xz, also as syslog, Docker, Heroku, Cloud SQL, CloudNativePG and CloudWatch
 deliver them. The file - is standard input. Several files are read as one log.
 The server must log every statement, in English: log_statement = all, or
 log_min_duration_statement = 0. Entries that cannot be interpreted are counted by
-kind. A warning says what the log cannot show, and does not change the exit code.
+kind. A warning says what the log cannot show.
 Only the trace is held in memory; a long log passes through a temporary file in
 TMPDIR. A trace that does not fit into memory is refused. See docs/traces.md.
 
@@ -45,7 +45,11 @@ EXAMPLES
   xbench run -trace shop.trace
   xbench import -prefix '%m %p %d ' shop.log.gz -dump | less    inspect the trace
 
-` + exitHelp,
+EXIT CODES
+  0    the log was imported, perhaps with warnings
+  2    invalid arguments, or a log that cannot be imported
+  4    the trace or the temporary file could not be written
+  130  interrupted; no trace was written`,
 		FlagSet: fs,
 	}
 	c.Exec = func(ctx context.Context, args []string) error {

@@ -35,7 +35,10 @@ EXAMPLES
   xbench plot -kind horizon,memory -o plots
   xbench plot -kind throughput-txn -o txn.svg
 
-` + exitHelp,
+EXIT CODES
+  0    the plots were written
+  2    invalid arguments or result file
+  4    a plot could not be written`,
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {

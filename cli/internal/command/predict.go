@@ -83,7 +83,12 @@ EXAMPLES
   xbench predict -validate RUN.json -fit my.json     also on a run's result; save the fitted profile
   xbench predict -machine my.json                    predict with that profile
 
-` + exitHelp,
+EXIT CODES
+  0    the prediction or the validation is complete
+  1    a manager failed in the simulation, or -validate missed an accuracy target
+  2    invalid arguments or input file, or code that cannot be simulated
+  4    the go command is missing, or a file could not be written
+  130  interrupted; nothing was saved`,
 		FlagSet: fs,
 		Exec: func(ctx context.Context, args []string) error {
 			files, err := interleaved(fs, args)

@@ -35,7 +35,10 @@ EXAMPLES
   xbench report -o report.md results/*/20260102T030405Z.json
   xbench report results/amd-epyc-2cpu-0123456789
 
-` + exitHelp,
+EXIT CODES
+  0    the report was written
+  2    invalid arguments or result file, or runs from different machines
+  4    the report could not be written`,
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {

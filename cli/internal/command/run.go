@@ -49,7 +49,12 @@ EXAMPLES
   xbench run -costs                                the cost of each operation
   xbench run -quick -json | jq '.rows[].variant'   machine-readable output
 
-` + exitHelp,
+EXIT CODES
+  0    the run is complete, and no variant violated the contract
+  1    a variant violated the contract; the result files are still written
+  2    invalid arguments or input file
+  4    a file could not be written, or the requested CPU pinning failed
+  130  interrupted; the results so far are saved, and -resume continues`,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {
 			var rec *result.Recorder
