@@ -59,6 +59,7 @@ type Opener interface {
 // A type that embeds an Opener inherits its Open, whose sessions would bypass the methods that the type
 // overrides. To prevent that, a session may name its manager with a method Manager() Manager, as
 // those of the built-in variants do. If that has another type than m, Open returns a session that makes plain calls.
+// To keep the inner sessions, give the outer type an Open that wraps them, with a Manager method that returns the outer value.
 func Open(m Manager) Session {
 	if o, ok := m.(Opener); ok {
 		s := o.Open()

@@ -22,4 +22,15 @@
 // the margin (5 %) around 1, [Slower] or [Faster] if the interval excludes 1, and otherwise
 // [Undecided]; more samples may decide it. A sample affected by external load is dropped together
 // with the other sample of its pair, by a rule that does not use the measured times.
+//
+// # Outputs of go test
+//
+// B/A is the Hodges-Lehmann estimate, with the interval of the Mann-Whitney U test. That assumes independent
+// samples whose distributions differ by a factor. Samples with the same package, name and configuration are pooled.
+//
+//   - A configuration line such as "store: disk" makes a case for each value. Remove those lines to pool the values.
+//     A key that changes with every sample is ignored, with a note. A key set within a package ends at its "ok" line.
+//   - Only time is judged, unless a line such as "Unit MB/s better=higher" adds a unit. With assume=exact in that line, one sample suffices.
+//   - -row matches Sum-8, example.com/p.Sum-8 or "Sum-8 store=disk".
+//   - The file x.bench stands for the run x.json if that lies beside it.
 package compare

@@ -47,4 +47,23 @@
 // first. Long blocks follow the short ones, FAILs first; a run's first FAIL is checked at once if
 // that takes at most a tenth of the budget. One long block upholds or refutes a FAIL of
 // allocations, even under external load; growth that only long samples show needs seven.
+//
+// # Differences from go test
+//
+// The base is a clone in GOTMPDIR, TMPDIR, /tmp, /var/tmp or beside the working tree, whichever is the first
+// outside the repository. Each side has its own GOBIN, first on its PATH. docs/gate.md has the main differences.
+//
+//   - Both sides share HOME, TMPDIR, GOPATH, Go's caches and replaced modules outside the repository. An absolute
+//     path in the source or in -test-flags leads both to the same file. A go.work outside needs GOWORK=off.
+//   - A relative path that leaves the repository finds nothing on the base.
+//   - A variable that names git-ignored files keeps its path on the base, and a note names it.
+//   - A benchmark must run a tool from -setup by its name. If the tool includes C or assembly of the repository, use an empty GOCACHE.
+//   - Packages are built with -trimpath unless they ask for source paths, and go vet does not run.
+//   - A benchmark's name must not depend on its folder or on chance. Benchmarks are listed with testing.Verbose set.
+//   - A sub-benchmark that exists only because of a git-ignored file counts as new, unless it is named after the file.
+//   - Goroutines that start before the benchmark function are not detected, so give -cpu 1,2 for them.
+//   - A benchmark counts as hung after a tenth of the budget, and at least 5 s. TestMain gets three times that.
+//
+// A failure on the base counts as repaired, with -allow-new, unless the base lacks a file that the benchmark may
+// need or the new code fails in the base's folder too. A run without a verdict removes its JUnit file and earlier summaries.
 package gate

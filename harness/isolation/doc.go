@@ -49,4 +49,13 @@
 // A version is a number; "initial" is version 0. A key is NAME or SCOPE/NAME, split at the
 // last "/". A name with characters other than letters, digits and _.-:$@+*!? is quoted as in
 // Go, and so is a transaction named level or title.
+//
+// # Jepsen's histories
+//
+// Invocations and completions are paired by :process, and must list the same operations. They are ordered by :time,
+// then by :index, then by their position; a field counts only if every transaction has it. A time is a number
+// or an RFC 3339 string. A read of 0 that nobody wrote is the register's initial version. Other fields are ignored.
+//
+// A strict level is undecided if the order of operations cannot be real time, for example because an :index repeats.
+// Any level is undecided if a client's operation is no transaction, or after 100 million steps plus 2,000 for each operation.
 package isolation

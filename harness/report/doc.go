@@ -1,6 +1,10 @@
 // Package report turns the results of one machine into a page for a design review.
 //
 // [New] builds a [Report] of sections, tables and plots from result files. [WriteHTML] and
-// [WriteMarkdown] write it. The recommendation comes from package summary; this package only
-// removes the variants that failed a correctness check from consideration.
+// [WriteMarkdown] write it. The recommendation is that of the main run, without the variants that failed a check.
+//
+// The main run is preferably complete, then of the newest code, then a comparison of variants without more threads
+// than CPUs, and then the largest. Runs with -costs or -rate do not replace other runs, and neither does a subset.
+// A violation counts until a newer check of the same kind passes that variant on the same program or workload.
+// The short check of xbench run resolves only a violation that it found itself, and only if the code has changed.
 package report

@@ -40,8 +40,7 @@
 // These count against it:
 //
 //   - Every scan writes the floor, which every Begin and Retain reads. This matters if two threads compute the horizon
-//     after every transaction. Begin, Commit and Horizon then take 245 ns, and 140 ns if Horizon writes neither the floor nor
-//     the watermark. Both were measured on two virtual CPUs of an AMD EPYC.
+//     after every transaction. Without the writes of the floor and the watermark, that loop would take about 40 % less time.
 //   - Begin and Retain retry if a commit and a scan overtake them, without a bound. LeanStore's start never retries.
 //   - A rollback increments the clock, which LeanStore's does not.
 //   - Commit increments the clock and logs even if the transaction has no writes. The store calls Begin only

@@ -20,17 +20,6 @@
 //   - I6: an Xid that was pruned after a live guard was captured is still in aborts, marked
 //     with the instant of the prune.
 //
-// # Rejected alternative
-//
-// Times are wall-clock nanoseconds per operation over all threads, with Go 1.26 on two shared
-// virtual CPUs of an AMD EPYC (family 25). Each is the median of 11 runs of
-//
-//	go test -run xxx -bench NAME -cpu 1,2 -benchtime 40ms -count 11 ./variants ./variants/rwmutex
-//
-// AllocateCommitted could take xids from a pool with its own lock, refilled under the manager's
-// lock (BenchmarkPool). At one and two threads, a pool of 64 takes 8.0 and 11.7, a pool of 2
-// takes 11.6 and 16.1, and a plain increment under the lock takes 10.1 and 15.8. But a snapshot
-// then needs both locks, so an allocation plus a snapshot takes 48 to 56 instead of 36 and 41.
-// The unused xids in the pool must also stay invisible, which keeps every snapshot's bound low.
-// The manager therefore uses the increment.
+// AllocateCommitted uses no pool of xids. A pool makes it a little faster (BenchmarkPool), but a snapshot
+// would then need the pool's lock too, and the unused xids would keep every snapshot's bound low.
 package rwmutex

@@ -10,6 +10,8 @@
 //
 // docs/verification.md has the main ones. The others are:
 //
+//   - A batch is recognized by a comparison of its length with a constant, a capacity or a name such as maxBatch.
+//     So the verdict does not name an unfilled batch behind a test such as n%64 == 0.
 //   - Functions of slices and sort count as reading the whole slice.
 //   - An execution that the search breaks off ends its goroutines without Close.
 //   - A library older than Go 1.22 gets a new loop variable in each iteration, which hides bugs in

@@ -61,4 +61,11 @@
 // how many rows it found.
 //
 // The [Report] counts, by kind, the entries that were not understood or were approximated.
+//
+// # Memory
+//
+// A trace takes 24 bytes for each operation, 32 and its text for each object, and 16 and its name for each
+// session. Beyond the bound in docs/traces.md, an import needs up to seven times its largest message, and its zstd
+// window or xz dictionary of at most 128 MiB. Each log stream, open transaction and SQL PREPARE adds up to
+// 400 bytes, and a session's first PREPARE adds 2 KiB. The import leaves 256 MiB of the available memory unused.
 package pglog
