@@ -101,3 +101,6 @@ func TestPagesOf(t *testing.T) {
 		t.Errorf("%d pages", n)
 	}
 }
+
+// pagesOf counts the pages of a PDF that the browser printed.
+func pagesOf(pdf []byte) int { return len(regexp.MustCompile(`/Type\s*/Page\b[^s]`).FindAll(pdf, -1)) }

@@ -225,6 +225,3 @@ func headless(ctx context.Context, chromium, profile string, args ...string) ([]
 	}
 	return out, nil
 }
-
-// pagesOf counts the pages of a PDF that the browser printed.
-func pagesOf(pdf []byte) int { return len(regexp.MustCompile(`/Type\s*/Page\b[^s]`).FindAll(pdf, -1)) }

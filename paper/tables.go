@@ -26,8 +26,6 @@ func tables() map[string]table {
 		"active":    {"main", activeTable},
 		"workloads": {"main", workloadTable},
 		"models":    {"main", workloadTable}, // a text has each name once
-		"latency":   {"main", latencyTable},
-		"reclaim":   {"main", reclaimTable},
 		"ssi":       {"ssi", ssiTable},
 		"endurance": {"endurance", enduranceTable},
 		"costs":     {"costs", costsTable},
@@ -137,87 +135,6 @@ func (c *cells) ratio(f *file, workload, variant, baseline string, threads int) 
 		return "**" + text + "**"
 	}
 	return text
-}
-
-// latencyTable is the distribution of single calls.
-func latencyTable(out *cells, f *file, c *call, _ style) grid {
-	workload, threads := cmp.Or(c.opt("workload"), "txn-snapshot/active=256"), cmp.Or(c.opt("threads"), "2")
-	shown := splitComma(cmp.Or(c.opt("variants"), "rwmutex,sharded,epoch"))
-	quantiles := []string{"0.5", "0.99", "0.999", "max"}
-	g := grid{head: []string{"call", "variant", "p50", "p99", "p99.9", "max"}, left: 2}
-	for _, v := range variantsOf(f.run) {
-		if !slices.Contains(shown, v) {
-			continue
-		}
-		row, err := (filter{workload: workload, variant: v, threads: threads}).pick(f.run)
-		if err != nil {
-			out.err = err
-			return g
-		}
-		for _, l := range row.Latencies {
-			cells := []string{l.Op, "`" + v + "`"}
-			for _, q := range quantiles {
-				if q == "max" || hasQuantile(l, q) {
-					cells = append(cells, out.at("latency %s %s %q %s threads=%s", workload, v, l.Op, q, threads))
-				} else {
-					cells = append(cells, "–")
-				}
-			}
-			g.rows = append(g.rows, cells)
-		}
-	}
-	slices.SortStableFunc(g.rows, func(a, b []string) int { return strings.Compare(a[0], b[0]) })
-	g.note = out.note()
-	if slices.ContainsFunc(g.rows, func(row []string) bool { return slices.Contains(row, "–") }) {
-		g.note = strings.TrimSpace(g.note + " –: too few calls were timed.")
-	}
-	return g
-}
-
-func hasQuantile(l result.Latency, q string) bool {
-	x, err := strconv.ParseFloat(q, 64)
-	if err != nil {
-		return false
-	}
-	_, ok := l.At(x)
-	return ok
-}
-
-// reclaimTable compares a log that the collector frees with one that is used again.
-func reclaimTable(out *cells, f *file, c *call, _ style) grid {
-	const collected, reused = "epoch", "epoch-recycle"
-	threads := cmp.Or(c.opt("threads"), "2")
-	g := grid{head: []string{"workload", "`" + collected + "`", "`" + reused + "`", "ratio", "allocated: `" + collected + "`", "`" + reused + "`", "retained, B: `" + collected + "`", "`" + reused + "`"}, left: 1}
-	chosen := splitComma(cmp.Or(c.opt("workloads"), "autocommit,txn,txn-snapshot/active=256,rollback,mixed"))
-	for _, w := range workloadsOf(f.run) {
-		if !slices.Contains(chosen, w) {
-			continue
-		}
-		row := []string{"`" + w + "`"}
-		for _, v := range []string{collected, reused} {
-			row = append(row, out.at("ns %s %s threads=%s", w, v, threads))
-		}
-		row = append(row, out.at("interval %s %s/%s threads=%s", w, reused, collected, threads))
-		for _, v := range []string{collected, reused} {
-			row = append(row, out.at("bytes %s %s threads=%s", w, v, threads))
-		}
-		for _, v := range []string{collected, reused} {
-			row = append(row, out.kept(f, w, v, threads))
-		}
-		g.rows = append(g.rows, row)
-	}
-	g.note = strings.TrimSpace("Ratio: confidence interval of the second time over the first. Retained: live heap added per operation. " + out.note())
-	return g
-}
-
-// kept is the memory that a manager keeps of a transaction when all have ended.
-func (c *cells) kept(f *file, workload, variant, threads string) string {
-	const metric = "retained-B/op"
-	row, err := (filter{workload: workload, variant: variant, threads: threads}).pick(f.run)
-	if err != nil || !slices.ContainsFunc(row.Metrics, func(m result.Metric) bool { return m.Name == metric }) {
-		return "–"
-	}
-	return c.at("metric %s %s %s threads=%s digits=2", workload, variant, metric, threads)
 }
 
 // ssiTable is what serializable transactions on a store were refused, played in turns
