@@ -23,6 +23,29 @@ const (
 //	go test -run '^$' -bench 'Growth|Burst' -benchtime 1x ./variants
 //
 // The growth files use only exported interfaces, so they can be copied to an older commit.
+//
+// The known limits of the epoch variants:
+//
+//   - The first horizon or prune after many Retain or Release calls pays for all of them. So does the last Release that a prune waits for.
+//   - Beyond about 10,000 guards, renewing a random one misses the processor's cache.
+//   - A prune rereads the log from the oldest active xid below its bound, and one block for each cursor. So
+//     prune-beside-pinned-aborts can miss its target. It costs more in a compacted segment.
+//   - A lookup of an abort reads one more pending rule for each time that the abort was pinned or unpinned between prunes.
+//   - A transaction between two large gaps takes a whole segment.
+//   - OldestActive and OldestRequired seal the unused xids of every cursor. Frequent calls make Begin allocate single xids
+//     instead. At rates in between, a transaction can cost several xids.
+//   - The table of group commits keeps 128 bytes for each call that has ever run at the same time.
+//   - The cursors are sized when the manager is created. If GOMAXPROCS rises much later, set Options.Cursors.
+//
+// Those of the other variants:
+//
+//   - In rwmutex and sharded, the first finish in the middle of a large active set costs about one snapshot. RetainSnapshot with
+//     no older guard reads the consecutive aborts that are invisible to the snapshot, 64 at a time.
+//   - A snapshot of sharded locks one shard for each CPU.
+//   - In procarray and readview, a finish out of order is linear in the active xids, as in their designs. A connection
+//     that is busy when a burst ends keeps its copies for about a dozen more snapshots.
+//   - A horizon of procarray may read the oldest guard's whole list, which is unsorted.
+//   - In commitcache, a search over a long range of xids reads the whole cache and the map of old commits.
 func BenchmarkGrowth(b *testing.B) {
 	for _, c := range growthCases {
 		onVariants(b, c.name, func(b *testing.B, open func() fullManager) {
