@@ -10,7 +10,7 @@ import (
 	"xidlab/internal/machine"
 )
 
-// A Profile describes a simulated machine; docs/predicting.md explains its fields.
+// A Profile describes a simulated machine; go doc xidlab/internal/machine Profile explains its fields.
 type Profile = machine.Profile
 
 // A Prediction is the throughput of variants on a simulated machine. Nothing in it was measured.

@@ -96,6 +96,7 @@ func TestFitUSLRefuses(t *testing.T) {
 		// A contended fetch-add: Graviton 1 of travisdowns/concurrency-hierarchy-bench,
 		// with a point between. Two threads are slower than one.
 		{"a jump", []float64{1, 2, 4, 8, 16}, []float64{114, 65.1, 38.0, 21, 11.7}, ErrNoScaling, "the curve does not describe these points: sigma is "},
+		{"only falling", []float64{2, 4, 8, 16, 32}, []float64{300, 100, 43, 20, 9.7}, ErrNoScaling, "the curve does not describe these points: the throughput falls"},
 		{"faster than the threads", []float64{1, 2, 3, 4, 5, 6}, []float64{1, 3, 9, 27, 81, 243}, ErrNoScaling, "the curve does not describe these points: it is off by "},
 		{"a cliff", []float64{1, 2, 3, 4, 5, 6}, []float64{100, 200, 300, 1, 1, 1}, ErrNoScaling, "the curve does not describe these points: it is off by "},
 		{"beyond all units", []float64{1, 2, 3, 4, 5}, []float64{1e200, 2e200, 3e200, 4e200, 5e200}, ErrNoScaling, ""},

@@ -88,7 +88,10 @@ func FitUSL(threads, throughput []float64) (USL, error) {
 		}
 	}
 	best.Residual = math.Sqrt(least / float64(len(threads)-3))
-	if !(best.Sigma < 1) {
+	if math.IsInf(best.Lambda, 1) { // possible without a point at one thread
+		return USL{}, fmt.Errorf("%w: the throughput falls too steeply", ErrNoScaling)
+	}
+	if best.Sigma >= 1 {
 		return USL{}, fmt.Errorf("%w: sigma is %.2f, not below 1", ErrNoScaling, best.Sigma)
 	}
 	if off := best.Residual * float64(len(throughput)) / sum; !(off <= mostOff) {

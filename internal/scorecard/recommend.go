@@ -100,7 +100,9 @@ func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	slices.SortStableFunc(candidates, func(a, b *Line) int { return cmp.Compare(score[b], score[a]) })
 	leader = candidates[0]
 	var unbeaten []string
+	have := math.MaxInt
 	for _, l := range candidates {
+		have = min(have, len(rank.Mean(parts[l])))
 		if !rank.Mean(parts[leader]).Beats(rank.Mean(parts[l]), confidence) {
 			unbeaten = append(unbeaten, l.Variant)
 		}
@@ -111,7 +113,7 @@ func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	} else if len(basis) < len(c.Columns()) {
 		by = "when measured " + format.List(basis, "and")
 	}
-	switch have, need := len(rank.Mean(parts[leader])), stats.Need(confidence); {
+	switch need := stats.Need(confidence); {
 	case have < need:
 		sentence = fmt.Sprintf("%s leads %s"+needsSamples+" %d samples, not %d: leave out -quick, or give -slices %[3]d", leader.Variant, by, need, have)
 	case len(unbeaten) == 1:

@@ -29,7 +29,7 @@
 // them, so more shards make commits cheaper and snapshots more expensive. The default is as many
 // shards as processors, or the next power of two. BenchmarkShards measures other counts.
 //
-// Two alternatives were slower. Listing an active Xid at once makes Begin wait for a shard's lock.
+// Two alternatives were slower on two CPUs. Listing an active Xid at once makes Begin wait for a shard's lock.
 // A shard per processor keeps a commit in local cache lines, but a lookup of another thread's Xid
 // must then search every shard, or use an index that adds a shared write to each Begin.
 package sharded

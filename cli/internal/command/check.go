@@ -98,11 +98,11 @@ EXAMPLES
 
 EXIT CODES
   0    no violation was found
-  1    a contract violation, or an anomaly that the isolation level forbids
+  1    a contract violation, a crash of the manager, or an anomaly that the isolation level forbids
   2    invalid arguments or input file
   3    -isolation cannot decide whether the level holds in a FILE
   4    the check was vacuous: too few operations overlapped, or an expected anomaly
-       did not occur; or a write or the requested CPU pinning failed
+       did not occur; or a problem with this machine, such as an unwritable folder
   130  interrupted; the results cover the histories checked so far`,
 		FlagSet: fs,
 		Exec: func(ctx context.Context, args []string) error {

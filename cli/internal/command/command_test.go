@@ -330,7 +330,7 @@ func TestHelp(t *testing.T) {
 func TestHelpListsOwnExitCodes(t *testing.T) {
 	for name, want := range map[string]string{
 		"run": "0 1 2 4 130", "explore": "0 1 2 4 130", "mutants": "0 1 2 4 130", "predict": "0 1 2 4 130", "import": "0 2 4 130",
-		"check": "0 1 2 3 4 130", "gate": "0 1 2 3 4 130", "compare": "0 1 2 3", "plot": "0 2 4", "report": "0 2 4", "env": "0 2 4",
+		"check": "0 1 2 3 4 130", "gate": "0 1 2 3 4 130", "compare": "0 1 2 3 4", "plot": "0 2 4", "report": "0 2 4", "env": "0 2 4",
 	} {
 		_, help, _ := command(t, "help", name)
 		_, section, _ := strings.Cut(help, "EXIT CODES")

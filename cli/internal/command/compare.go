@@ -54,7 +54,8 @@ EXIT CODES
   1    B is slower in some case
   2    invalid arguments or input file, or two machines without -across
   3    inconclusive: B is slower in no case, but some are undecided or only on one side,
-       or the output of go test shows a failure or is truncated`,
+       or the output of go test shows a failure or is truncated
+  4    the output could not be written`,
 		FlagSet: fs,
 	}
 	c.Exec = func(_ context.Context, args []string) error {

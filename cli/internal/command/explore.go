@@ -70,7 +70,7 @@ EXAMPLES
   xbench explore -save results                           for xbench report
 
 EXIT CODES
-  0    no search found a violation
+  0    no search found a violation; with -mistakes, all five bugs were found
   1    a violation, a crash of the manager, or an operation that starves
   2    invalid arguments, code that cannot be model checked, or no verdict
   4    the go command is missing, or a file could not be written

@@ -51,9 +51,9 @@ EXAMPLES
 
 EXIT CODES
   0    the run is complete, and no variant violated the contract
-  1    a variant violated the contract; the result files are still written
+  1    a variant violated the contract or crashed; the results so far are saved
   2    invalid arguments or input file
-  4    a file could not be written, or the requested CPU pinning failed
+  4    a problem with this machine, such as an unwritable folder or failed CPU pinning
   130  interrupted; the results so far are saved, and -resume continues`,
 		FlagSet: fs,
 		Exec: noArguments(func(ctx context.Context) error {
