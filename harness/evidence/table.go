@@ -113,7 +113,7 @@ func (x *Interleaving) Markdown() string {
 		b.WriteString("\n")
 	}
 	for _, w := range x.Why {
-		fmt.Fprintf(&b, "- %s\n", bars(escape(w)))
+		fmt.Fprintf(&b, "- %s\n", escapeBars(escape(w)))
 	}
 	return b.String()
 }
@@ -138,7 +138,7 @@ func codeList(calls []Call) string {
 	for _, c := range calls {
 		list = append(list, code(c.Text)+" "+escape(arrow(c)))
 	}
-	return bars(strings.Join(list, ", "))
+	return escapeBars(strings.Join(list, ", "))
 }
 
 // code returns text as code in a cell of a table, with the mark of a part outside.
@@ -154,7 +154,7 @@ var escaper = strings.NewReplacer("*", `\*`, "_", `\_`, "`", "\\`", "<", "&lt;",
 
 func escape(text string) string { return escaper.Replace(text) }
 
-func bars(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
+func escapeBars(text string) string { return strings.ReplaceAll(text, "|", `\|`) }
 
 // String returns the interleaving as plain text, with a column for each thread.
 func (x *Interleaving) String() string {

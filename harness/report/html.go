@@ -199,7 +199,6 @@ func htmlCells(t *Table) template.HTML {
 		}
 		return text
 	}
-	when := func(applies bool, class string) string { return map[bool]string{true: class}[applies] }
 	return template.HTML(t.grid(func(c Cell, _ bool) string { return string(c.Text.HTML()) }).HTML(func(n, k int) string {
 		if n == 0 {
 			return attributes(when(t.Columns[k].Number, "n"), t.Columns[k].Variant)

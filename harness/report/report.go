@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"slices"
 
 	"xidlab/harness/plot"
@@ -161,7 +162,7 @@ func (t *Table) grid(markup func(c Cell, again bool) string) *format.Table {
 	g, heads := &format.Table{}, []string{}
 	for _, c := range t.Columns {
 		heads = append(heads, markup(Cell{Text: c.Head}, false))
-		g.Align += map[bool]string{false: "l", true: "r"}[c.Number]
+		g.Align += cmp.Or(when(c.Number, "r"), "l")
 	}
 	g.Row(heads...)
 	for i, row := range t.Rows {
@@ -172,6 +173,14 @@ func (t *Table) grid(markup func(c Cell, again bool) string) *format.Table {
 		g.Row(cells...)
 	}
 	return g
+}
+
+// when returns text if it applies, and otherwise "".
+func when(applies bool, text string) string {
+	if applies {
+		return text
+	}
+	return ""
 }
 
 // repeats reports whether a cell is one of the leading cells that only repeat the row above.

@@ -1,8 +1,6 @@
 package report
 
 import (
-	"fmt"
-	"math"
 	"slices"
 
 	"xidlab/harness/summary"
@@ -87,7 +85,7 @@ func ratioTable(run *summary.Summary, all []summary.Comparison) *Table {
 		}
 		text := summary.Factor(c.Ratio.Median) + "×"
 		if !c.Ratio.Short() {
-			text += fmt.Sprintf(" ±%.0f%%", math.Ceil(100*c.Ratio.Spread()))
+			text += " " + format.PlusMinus(c.Ratio.Spread())
 		}
 		cell := flagged(text, c.Unreliable)
 		if c.Faster && !c.Unreliable {

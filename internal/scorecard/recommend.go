@@ -191,10 +191,13 @@ func (c *Card) objections() string {
 
 // worstCase needs an interval for every case, because the smallest of many single ratios is mostly noise.
 func (c *Card) worstCase(leader *Line) (sentence string) {
+	if leader == nil {
+		return ""
+	}
 	lowest := math.Inf(1)
 	for _, b := range slices.Concat(c.cases[:]...) {
 		for _, l := range c.Lines {
-			if leader == nil || format.Design(l.Variant) == format.Design(leader.Variant) {
+			if format.Design(l.Variant) == format.Design(leader.Variant) {
 				continue
 			}
 			r := b.Rates(leader.Variant).Over(b.Rates(l.Variant))
