@@ -35,9 +35,19 @@ type SessionManager interface {
 }
 
 // SessionsOnly passes a [SessionManager] to code that takes a [Manager], such as the harness and the
-// store. Such code must test for this type, and then use only Design. The plain calls panic with
+// store. Such code must call [AsSessionsOnly], and then use only Design. The plain calls panic with
 // an error that wraps [errors.ErrUnsupported].
 type SessionsOnly struct{ Design SessionManager }
+
+// AsSessionsOnly returns the [SessionsOnly] that m is, points to or embeds. It reports false if there is none.
+func AsSessionsOnly(m Manager) (SessionsOnly, bool) {
+	if only, ok := m.(interface{ sessionsOnly() SessionsOnly }); ok {
+		return only.sessionsOnly(), true
+	}
+	return SessionsOnly{}, false
+}
+
+func (m SessionsOnly) sessionsOnly() SessionsOnly { return m }
 
 // Open returns a session for a caller that keeps no marks, and so ignores write-back.
 func (m SessionsOnly) Open() Session { return m.Design.Open(func(_, _ Xid) {}) }

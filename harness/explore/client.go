@@ -51,7 +51,7 @@ func newClient(s *script, open func() core.Manager) *client {
 	sched.Reset()
 	m := open()
 	defer closeManager(m)
-	if _, only := m.(core.SessionsOnly); only {
+	if _, only := core.AsSessionsOnly(m); only {
 		s, open = forSessions(s, open)
 	}
 	c := &client{
@@ -213,7 +213,7 @@ func (c *client) do(st *step, a *answer) {
 	case opRelease:
 		a.yes = c.guards[st.args[0].v].Release()
 	case opOldestRequired:
-		if only, ok := c.m.(core.SessionsOnly); ok {
+		if only, ok := core.AsSessionsOnly(c.m); ok {
 			a.x, a.yes = only.Design.Horizon(), true
 		} else {
 			a.x, a.yes = c.m.(core.Retainer).OldestRequired()

@@ -159,7 +159,7 @@ func (t traits) had(set core.XidSet, known []core.Xid) core.XidSet {
 }
 
 func traitsOf(m core.Manager) traits {
-	_, only := m.(core.SessionsOnly)
+	_, only := core.AsSessionsOnly(m)
 	return traits{m.Ordered(), core.Collapses(m), core.HorizonLags(m), capabilitiesOf(m), only}
 }
 

@@ -41,7 +41,7 @@ func backport(top, work string) error {
 	if !has("func Visible(s Snapshot, xmin, xmax Xid) bool") {
 		return nil
 	}
-	for file, declaration := range map[string]string{"session.go": "func Open(", "sessionsonly.go": "type SessionsOnly "} {
+	for file, declaration := range map[string]string{"session.go": "func Open(", "sessionsonly.go": "func AsSessionsOnly("} {
 		if has(declaration) {
 			continue
 		}

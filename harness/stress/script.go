@@ -167,7 +167,7 @@ func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, 
 			return nil, fmt.Errorf("workload %s: %w", s.name, errNotRecorded)
 		}
 		a := &actor{w: w, board: r.board, rng: rand.New(rand.NewPCG(seed, uint64(i)))}
-		if only, ok := w.Recorded().(core.SessionsOnly); ok {
+		if only, ok := core.AsSessionsOnly(w.Recorded()); ok {
 			a.only = only.Design
 		}
 		if a.role = s.roles[i%len(s.roles)].of(w.Recorded()); len(a.role) == 0 {

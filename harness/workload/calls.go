@@ -26,7 +26,7 @@ type calls struct {
 func newCalls(m core.Manager) calls {
 	c := calls{m: m}
 	c.r, _ = Capability[core.Retainer](m)
-	if only, ok := unwrapped(m).(core.SessionsOnly); ok {
+	if only, ok := core.AsSessionsOnly(unwrapped(m)); ok {
 		c.r = horizonOnly{design: only.Design}
 	}
 	c.p, _ = Capability[core.Pruner](m)

@@ -11,7 +11,7 @@ const sessionBatch = 32
 
 // openSession gives w its own session, which Finish closes.
 func openSession(_ *mixRun, w *mixWorker, _ *rand.Rand) {
-	if only, ok := w.plain.m.(core.SessionsOnly); ok {
+	if only, ok := core.AsSessionsOnly(w.plain.m); ok {
 		w.plain.session = only.Design.Open(func(_, stamp core.Xid) { w.stamp = stamp })
 	} else {
 		w.plain.session = core.Open(w.plain.m)

@@ -8,7 +8,7 @@ import (
 
 // NeedPlainCalls returns an error that wraps [ErrUnsupported] if m, or the manager behind it, is a [core.SessionsOnly].
 func NeedPlainCalls(m core.Manager) error {
-	if _, only := unwrapped(m).(core.SessionsOnly); only {
+	if _, only := core.AsSessionsOnly(unwrapped(m)); only {
 		return fmt.Errorf("core.Manager: %w", ErrUnsupported)
 	}
 	return nil

@@ -33,7 +33,7 @@ type row struct {
 
 // Wrap returns m itself, unless it is a [core.SessionsOnly]. It then returns one whose design is a *Manager.
 func Wrap(m core.Manager) core.Manager {
-	if only, ok := m.(core.SessionsOnly); ok {
+	if only, ok := core.AsSessionsOnly(m); ok {
 		return core.SessionsOnly{Design: &Manager{inner: only}}
 	}
 	return m
@@ -65,7 +65,7 @@ func (m *Manager) HighestMark() (highest core.Xid) {
 // CheckIdle returns an error if m is a result of Wrap whose horizon should be above every mark, and
 // is not. No session of m may have a transaction or a guard.
 func CheckIdle(m core.Manager) error {
-	only, ok := m.(core.SessionsOnly)
+	only, ok := core.AsSessionsOnly(m)
 	if !ok || only.HorizonLags() {
 		return nil
 	}

@@ -16,7 +16,7 @@ import (
 
 // unchecked returns what no check covers on managers like m.
 func unchecked(m core.Manager) (gaps []string) {
-	if _, only := m.(core.SessionsOnly); only {
+	if _, only := core.AsSessionsOnly(m); only {
 		gaps = append(gaps, "plain calls (it offers only sessions)")
 	} else if lacks := coretest.Lacks(m); len(lacks) > 0 {
 		gaps = append(gaps, "missing "+strings.ReplaceAll(strings.Join(lacks, "/"), "core.", ""))

@@ -116,7 +116,7 @@ func tryNew(v variants.Variant) (err error) {
 
 // designOf returns the value that a user's New has returned.
 func designOf(m core.Manager) reflect.Value {
-	if only, ok := m.(core.SessionsOnly); ok {
+	if only, ok := core.AsSessionsOnly(m); ok {
 		return reflect.ValueOf(only.Design)
 	}
 	return reflect.ValueOf(m)

@@ -144,7 +144,7 @@ func (r *run) await(ctx context.Context, done <-chan result.Endurance) (none res
 func (r *run) measure(e *result.Endurance) {
 	r.m = r.New()
 	defer lifecycle.Close(r.m)
-	if only, ok := r.m.(core.SessionsOnly); ok {
+	if only, ok := core.AsSessionsOnly(r.m); ok {
 		r.sessions = only.Design // it has guards, and no aborts to prune
 	} else if r.retainer, _ = r.m.(core.Retainer); r.retainer == nil {
 		e.Lacks = append(e.Lacks, "core.Retainer")
