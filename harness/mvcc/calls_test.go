@@ -139,10 +139,10 @@ func TestCallsOfATransaction(t *testing.T) {
 				s.must(txn.Rollback())
 			}
 		}
-		s.expect("a conflict with an active writer", "Begin Rollback Release", conflict(early))
+		s.expect("a conflict with an active writer", "Begin Status Rollback Release", conflict(early))
 		s.expect("the same at read committed", "Begin Status Rollback", conflict(s.writing(ReadCommitted, 0)))
 		s.must(other.Commit())
-		s.expect("a conflict with a committed writer", "Begin Rollback Release", conflict(late))
+		s.expect("a conflict with a committed writer", "Begin Status Rollback Release", conflict(late))
 
 		s.expect("a writer at read committed", "Begin Status Rollback", func() { s.must(s.writing(ReadCommitted, 1).Rollback()) })
 		s.expect("the next, which finds hints", "Begin Commit", func() { s.must(s.writing(ReadCommitted, 1).Commit()) })
@@ -203,7 +203,7 @@ func TestCallsOfAConnection(t *testing.T) {
 	refuses(Snapshot, core.ErrBusy)
 	s.expect("closing twice", "s.Rollback s.Release s.Close", func() { s.must(errors.Join(c.Close(), c.Close())) })
 	refuses(Snapshot, core.ErrClosed)
-	s.must(s.writing(Snapshot, 1).Commit()) // a conflict, unless Close has set the hints
+	s.expect("a writer that finds the hints of Close", "Retain Begin Commit Release", func() { s.must(s.writing(Snapshot, 1).Commit()) })
 }
 
 func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {
@@ -223,10 +223,11 @@ func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {
 func TestCallsOfAVacuum(t *testing.T) {
 	for _, n := range []int{1, 50} {
 		s := newSpied(t)
+		calls := "OldestRequired Retain Status Release PruneAborted" // one Status for the open writer
 		vacuum := func(when string, removed, unsettled int) {
 			t.Helper()
 			got, dirty := 0, 0
-			s.expect("a vacuum after "+when, "OldestRequired Retain Release PruneAborted", func() { got = s.store.Vacuum() })
+			s.expect("a vacuum after "+when, calls, func() { got = s.store.Vacuum() })
 			for i, stripes := 0, s.store.scope(rowKey(0)).rows.stripes; i < len(stripes); i++ {
 				dirty += len(stripes[i].data.Read().dirty)
 			}
@@ -236,6 +237,7 @@ func TestCallsOfAVacuum(t *testing.T) {
 		}
 		txn := s.writing(Snapshot, n)
 		vacuum("an active creator", 0, n)
+		calls = "OldestRequired Retain Release PruneAborted"
 		reader := s.m.Retain(core.None)
 		s.must(s.m.Commit(s.m.Begin()))
 		s.must(txn.Rollback())

@@ -5,15 +5,17 @@ import "xidlab/core"
 // A Conn is a connection to a store. It runs one transaction at a time, through its own
 // [core.Session]. One goroutine at a time may use it.
 type Conn[V any] struct {
-	session core.Session // nil after Close
+	session core.Session // nil after Close, or if there was no room for it
+	closed  error        // what Begin returns if there is no session
 	txn     Txn[V]
 	_       [128]byte // keeps the connections of different threads on separate cache lines
 }
 
-// Connect returns a new connection. Close it after use.
+// Connect returns a new connection. Close it after use. If a sessions-only manager has no room for
+// another session, the connection's Begin returns that error.
 func (s *Store[V]) Connect() *Conn[V] {
 	c := &Conn[V]{txn: Txn[V]{s: s, failed: errEnded}}
-	c.session = c.txn.open()
+	c.session, c.closed = c.txn.open()
 	return c
 }
 
@@ -30,7 +32,7 @@ func (s *Store[V]) beginAlone(level Level) (*Txn[V], error) {
 func (c *Conn[V]) Begin(level Level) (*Txn[V], error) {
 	switch {
 	case c.session == nil:
-		return nil, core.ErrClosed
+		return nil, c.closed
 	case c.txn.failed != errEnded:
 		return nil, core.ErrBusy
 	}
@@ -50,7 +52,7 @@ func (c *Conn[V]) Close() error {
 	}
 	err := c.txn.Rollback() // not left to the session, which would set no hint bits
 	c.session.Close()
-	c.session = nil
+	c.session, c.closed = nil, core.ErrClosed
 	return err
 }
 

@@ -17,9 +17,12 @@
 //
 // # Hint bits
 //
-// A version records the known outcomes of its creator and deleter. A rollback sets
-// these hints in its own versions, so only a writer at read committed ever calls
-// Status. Readers ignore the hints and ask their snapshot, so that a recorded history
+// A version records the known outcomes of its creator and deleter. The manager decides
+// an outcome, also if a caller finishes a transaction's xid there directly. A rollback
+// sets the hints in its own versions once the manager has accepted it. A writer calls
+// Status only if it would otherwise report a conflict.
+//
+// Readers ignore the hints and ask their snapshot, so that a recorded history
 // tests the manager's answers about aborted transactions too.
 //
 // # Sessions-only managers

@@ -26,7 +26,10 @@ type program struct {
 
 // A failure is the first thing that a thread of an execution found wrong. What one
 // thread does is not seen by others: it is read at the end.
-type failure struct{ text string }
+type failure struct {
+	text    string
+	manager core.Manager // of the execution's store
+}
 
 func (f *failure) note(format string, args ...any) {
 	if f.text == "" {
@@ -272,7 +275,67 @@ var programs = []program{
 				f.check(x.Rollback())
 			},
 		}
-	}, faults: []fault.Fault{"store/hints-rows-first"}},
+	}, faults: []fault.Fault{"store/frees-the-newest-claim"}},
+
+	{name: "a commit in the manager, a rollback", threads: func(s *store, f *failure) []func() {
+		x := f.update(s, 2)
+		xid, _ := f.manager.OldestActive()
+		return []func(){
+			func() { _ = x.Rollback() }, // fails if the commit comes first
+			func() {
+				want := 1
+				if f.manager.Commit(xid) == nil {
+					want = 2
+				}
+				s.Vacuum()
+				f.read(f.begin(s, mvcc.Snapshot), want)
+			},
+		}
+	}, faults: []fault.Fault{"store/hints-before-rollback"}},
+
+	{name: "a rollback in the manager, its victim writes on, the vacuum prunes", threads: func(s *store, f *failure) []func() {
+		victim := f.update(s, 2)
+		xid, _ := f.manager.OldestActive()
+		keys := []mvcc.Key{mvcc.Row(core.RowKey{Collection: "new"}), row(2)}
+		return []func(){
+			func() {
+				for _, k := range keys {
+					if _, err := victim.Put(k, 3); !errors.Is(err, core.ErrNotActive) {
+						f.check(err)
+					}
+				}
+			},
+			func() {
+				f.check(f.manager.Rollback(xid))
+				s.Vacuum()
+				x := f.begin(s, mvcc.Snapshot)
+				for _, k := range keys {
+					if found, err := x.Get(k); err != nil || found.OK {
+						f.note("a read of an aborted insert returns %+v, %v", found, err)
+					}
+				}
+			},
+		}
+	}, faults: []fault.Fault{"store/writes-behind-vacuum", "store/new-scope-unswept"}},
+
+	{name: "a rollback in the manager, its victim and a writer free a unique key", threads: func(s *store, f *failure) []func() {
+		x := f.begin(s, mvcc.Snapshot)
+		_, err := x.PutUnique(row(2), 1, "a")
+		f.check(errors.Join(err, x.Commit()))
+		victim := f.update(s, 2)
+		xid, _ := f.manager.OldestActive()
+		return []func(){
+			func() { _, _ = victim.Delete(row(2)) }, // may conflict
+			func() {
+				f.check(f.manager.Rollback(xid))
+				x := f.begin(s, mvcc.Snapshot)
+				_, err := x.Delete(row(2))
+				f.check(errors.Join(err, x.Commit()))
+				_, err = f.begin(s, mvcc.Snapshot).PutUnique(row(3), 1, "a")
+				f.check(err)
+			},
+		}
+	}, faults: []fault.Fault{"store/frees-the-newest-claim", "store/conflict-unasked"}},
 
 	{name: "write skew", threads: func(s *store, f *failure) []func() {
 		committed := 0
@@ -337,8 +400,8 @@ var programs = []program{
 func explore(p program, open func() core.Manager, cfg sched.Config) (found string, stats sched.Stats) {
 	var f failure
 	stats = sched.Explore(context.Background(), cfg, func() []func() {
-		f = failure{}
-		s := mvcc.Open[int](open(), mvcc.Options{Stripes: 1})
+		f = failure{manager: open()}
+		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1})
 		f.check(f.update(s, 1).Commit())
 		return p.threads(s, &f)
 	}, func(x *sched.Execution) bool {
@@ -380,6 +443,18 @@ func TestExploreFaults(t *testing.T) {
 				t.Errorf("%s: %s survives %d interleavings", p.name, name, stats.Executions)
 			}
 			t.Logf("%s: %s, after %d: %.200s", p.name, name, stats.Executions, found)
+		}
+	}
+}
+
+// TestModelFaults: the model-based test finds the mutants that need no concurrency.
+func TestModelFaults(t *testing.T) {
+	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
+	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback", "store/hints-before-rollback-to",
+		"store/conflict-unasked", "store/vacuum-never-asks", "store/parks-without-writers", "store/horizon-wakes-one",
+		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled"} {
+		if out := tests.Run(t, name, "^TestAgainstModel$"); (out == "") != (name == "") {
+			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}
 	}
 }

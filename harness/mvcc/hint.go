@@ -9,11 +9,12 @@ import (
 // A hint is the outcome of a version's creator or deleter, as far as the store knows it. Writers
 // and the vacuum read hints instead of asking the manager.
 //
-// A transaction hints its own writes as aborted before it calls the manager's Rollback. So if
-// a write has no hint and a snapshot does not include it, its transaction is active or committed
-// after that snapshot. Both are write conflicts, and the writer need not know which applies.
+// The manager decides an outcome, and a hint only repeats it. A transaction hints its writes as
+// aborted after the manager has accepted its rollback. Any hint may be missing, because anyone can
+// finish an xid through the manager. So a writer asks the manager before it reports a conflict.
 //
-// The vacuum hints commits from its snapshot, and so does a writer at ReadCommitted from Status.
+// A sessions-only manager keeps no outcomes, and only the transaction itself can finish its xid.
+// There the hints of a rollback come first, and are never missing.
 type hint uint8
 
 const (
@@ -21,6 +22,18 @@ const (
 	committed
 	aborted
 )
+
+// ask returns the outcome of x. It needs no latch, because a finished xid keeps its outcome while
+// any version refers to it.
+func ask(m core.Manager, x core.Xid) hint {
+	switch m.Status(x) {
+	case core.Committed:
+		return committed
+	case core.Aborted:
+		return aborted
+	}
+	return unknown
+}
 
 // A write is a chain in which xid has created or ended a version.
 type write[V any] struct {
@@ -30,7 +43,7 @@ type write[V any] struct {
 }
 
 // abort hints the write as aborted. Later writes of the same transaction must have their hints
-// already. No other transaction can write over it until then, so only aborted versions follow it.
+// already. It stops at a version of a later writer, which has set the hints itself.
 // With undo, it also removes the marks.
 func (w write[V]) abort(undo bool) {
 	mark := w.xid
@@ -39,7 +52,7 @@ func (w write[V]) abort(undo bool) {
 	}
 	w.stripe.latch.Lock()
 	defer w.stripe.latch.Unlock()
-	w.stripe.data.Write()
+	d := w.stripe.data.Write()
 	for i := len(w.chain.versions) - 1; i >= 0; i-- {
 		v := &w.chain.versions[i]
 		if v.xmax == w.xid {
@@ -48,6 +61,7 @@ func (w write[V]) abort(undo bool) {
 		if v.xmin == w.xid {
 			v.xmin, v.xminHint = mark, aborted
 		}
+		d.revisit(w.chain, i)
 		if v.xminHint != aborted {
 			return
 		}
@@ -82,8 +96,7 @@ func (s *writeSet[V]) abortFrom(n int, undo bool) {
 	}
 }
 
-// abortFrom hints the writes since the savepoint p as aborted. The claims come first, so a writer
-// that gets one of the rows finds the claims of that row hinted too (see [Txn.free]).
+// abortFrom hints the writes since the savepoint p as aborted.
 func (t *Txn[V]) abortFrom(p Savepoint) {
 	for _, w := range slices.Backward(t.claimed[p.claimed:]) {
 		w.abort(false) // a manager with unique keys records its aborts

@@ -1,6 +1,12 @@
 package mvcc
 
-import "xidlab/core"
+import (
+	"fmt"
+	"math"
+	"runtime"
+
+	"xidlab/core"
+)
 
 // This file has the store's duties towards a [core.SessionManager]. Every lookup of a mark is under the
 // latch of its version, and so is every change of a mark.
@@ -8,12 +14,24 @@ import "xidlab/core"
 // undone replaces the mark of a transaction that rolls back. No snapshot includes it.
 const undone = core.MaxXid + 1
 
-// open returns a session whose write-back goes to the versions of t.
-func (t *Txn[V]) open() core.Session {
+// open returns a session whose write-back goes to the versions of t. A manager with a limit reports
+// that it is full by a panic, which open returns as an error.
+func (t *Txn[V]) open() (_ core.Session, err error) {
 	if t.s.sessions == nil {
-		return core.Open(t.s.m)
+		return core.Open(t.s.m), nil
 	}
-	return t.s.sessions.Open(t.writeBack)
+	if core.MaxOpen(t.s.m) < math.MaxInt {
+		defer func() {
+			switch p := recover().(type) {
+			case nil:
+			case runtime.Error:
+				panic(p)
+			default:
+				err = fmt.Errorf("mvcc: each Conn and each unfinished Txn keeps a session, and no more can be opened: %v", p)
+			}
+		}()
+	}
+	return t.s.sessions.Open(t.writeBack), nil
 }
 
 // writeBack replaces the xid by its stamp in all versions that t has written.
@@ -29,7 +47,7 @@ func (t *Txn[V]) writeBack(_, stamp core.Xid) {
 // its write-back. It stops at the version that the transaction replaced, or at the one before its insert.
 func (w write[V]) stamp(stamp core.Xid) {
 	w.stripe.latch.Lock()
-	w.stripe.data.Write()
+	d := w.stripe.data.Write()
 	for i, found := len(w.chain.versions)-1, false; i >= 0; i-- {
 		v := &w.chain.versions[i]
 		if v.xmin == w.xid {
@@ -38,6 +56,7 @@ func (w write[V]) stamp(stamp core.Xid) {
 		if v.xmax == w.xid {
 			v.xmax = stamp
 		}
+		d.revisit(w.chain, i)
 		found = found || v.xmin == stamp || v.xmax == stamp // also if an earlier write had the same chain
 		if found && v.xmin != stamp && v.xmin != undone {
 			break

@@ -38,7 +38,7 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	defer st.latch.Unlock()
 	f.Key = k
 	f.read(st.data.Read().chains.get(p), t)
-	return f, nil
+	return f, t.failed
 }
 
 // record notes, at Serializable, that t reads a key or a scope: before it does or
@@ -107,11 +107,20 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 		st.latch.Unlock()
 	}
 	slices.SortFunc(all, func(a, b Found[V]) int { return a.Key.place().compare(b.Key.place()) })
-	return all, nil
+	return all, t.failed
 }
 
 // sees reports whether what x did is visible to the current statement of t. The
 // snapshot has t.xid as its owner, so that only savepoints are t's own affair.
+// If the snapshot cannot answer at Serializable, sees sets t.failed.
 func (t *Txn[V]) sees(x core.Xid) bool {
-	return t.snap.Includes(x) || slices.Contains(t.subs, x)
+	if t.level != Serializable {
+		return t.snap.Includes(x) || slices.Contains(t.subs, x)
+	}
+	// This snapshot loses its protection as soon as anyone finishes t.xid through the manager.
+	included, err := t.snap.Lookup(x)
+	if err != nil {
+		t.failed = fmt.Errorf("mvcc: the manager no longer protects xid %d: %w; call Rollback", uint64(t.xid), err)
+	}
+	return included || slices.Contains(t.subs, x)
 }

@@ -57,12 +57,12 @@ func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	if err != nil {
 		return err
 	}
-	t.abortFrom(p)
 	for _, x := range slices.Backward(t.subs[p.subs:]) {
 		if err := t.s.m.Rollback(x); err != nil {
 			return err
 		}
 	}
+	t.abortFrom(p) // only now, because the manager may have committed these writes
 	t.subs = t.subs[:p.subs]
 	t.writes.Rows, t.writes.Vault = t.writes.Rows[:p.rows], t.writes.Vault[:p.vault]
 	t.points = t.points[:i]

@@ -26,6 +26,8 @@ type Store[V any] struct {
 	growth sync.Mutex                // held to add a table
 	scopes atomic.Pointer[scopes[V]] // what it points to is never changed
 	live   liveSnapshots             // for invariants
+
+	swept core.Xid // the highest horizon of any vacuum; guarded by growth
 }
 
 // Options configure a store.
@@ -53,7 +55,7 @@ func Open[V any](m core.Manager, opt Options) *Store[V] {
 	s.reserver, _ = m.(core.KeyReserver)
 	s.groups, _ = m.(core.GroupCommitter)
 	s.serial, _ = m.(core.Serializer)
-	if only, ok := m.(core.SessionsOnly); ok {
+	if only, ok := core.AsSessionsOnly(m); ok {
 		s.sessions = only.Design
 	}
 	s.scopes.Store(&scopes[V]{})
@@ -96,7 +98,7 @@ func (s *Store[V]) scope(k Key) *scope[V] {
 	if sc := old.named[k]; sc != nil {
 		return sc
 	}
-	sc := &scope[V]{k, newTable[V](s.opt.Stripes), newTable[struct{}](s.opt.Stripes)}
+	sc := &scope[V]{k, newTable[V](s.opt.Stripes, s.swept), newTable[struct{}](s.opt.Stripes, s.swept)}
 	next := &scopes[V]{maps.Clone(old.named), append(slices.Clone(old.all), sc)}
 	if next.named == nil {
 		next.named = map[Key]*scope[V]{}

@@ -31,7 +31,11 @@ type version[V any] struct {
 type chain[V any] struct {
 	versions []version[V]
 	buried   Version // the last deletion that the vacuum removed; every snapshot sees it
-	dirty    bool    // the chain is in its stripe's dirty list
+
+	// The chain's state in its stripe's backlog.
+	visits   int32 // of vacuums, until it is parked; 0 unless it is dirty
+	position int32 // among the parked chains, from 1; 0 unless it is parked
+	settled  int32 // so many of the oldest versions only wait for the horizon
 
 	// inline backs versions until a third one exists. A row and one update of it then need no
 	// further allocation or cache miss.
@@ -49,30 +53,22 @@ type stripe[V any] struct {
 }
 
 type striped[V any] struct {
-	chains index[V]
-	// dirty lists the chains that the vacuum must visit. In all others, every version has a
-	// committed creator and no deleter.
-	dirty   []place
-	written Version // drawn so far, for every key of the stripe
+	chains  index[V]
+	written Version  // drawn so far, for every key of the stripe
+	swept   core.Xid // the highest horizon of a vacuum of this stripe
+	backlog[V]
 }
 
-func newTable[V any](stripes int) table[V] {
+func newTable[V any](stripes int, swept core.Xid) table[V] {
 	t := table[V]{make([]stripe[V], stripes)}
 	for i := range t.stripes {
-		t.stripes[i].data.Write().chains = index[V]{stripe: uint64(i), stripes: uint64(stripes)}
+		*t.stripes[i].data.Write() = striped[V]{chains: index[V]{stripe: uint64(i), stripes: uint64(stripes)}, swept: swept}
 	}
 	return t
 }
 
 func (t *table[V]) stripe(p place) *stripe[V] {
 	return &t.stripes[p.hash()%uint64(len(t.stripes))]
-}
-
-// markDirty must follow every write to the chain c at p.
-func (d *striped[V]) markDirty(p place, c *chain[V]) {
-	if !c.dirty {
-		c.dirty, d.dirty = true, append(d.dirty, p)
-	}
 }
 
 // number draws the number of a new version.

@@ -153,19 +153,26 @@ func (t *Txn[V]) Commit() error {
 	return nil
 }
 
-// Rollback aborts t and discards its writes.
-func (t *Txn[V]) Rollback() error {
+// Rollback aborts t and discards its writes. If t was already finished through the manager, that
+// outcome stands, and Rollback returns the manager's error.
+func (t *Txn[V]) Rollback() (err error) {
 	t.unwatch()
-	var errs []error
-	if t.xid != core.None {
-		t.abortFrom(Savepoint{})
+	switch {
+	case t.xid == core.None:
+	case t.s.sessions != nil:
+		t.abortFrom(Savepoint{}) // first, as core.SessionManager requires
+		err = errors.Join(t.rollbackXid())
+	default:
+		var errs []error
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))
 		}
-		errs = append(errs, t.rollbackXid())
+		if err = errors.Join(append(errs, t.rollbackXid())...); err == nil {
+			t.abortFrom(Savepoint{})
+		}
 	}
 	t.end()
-	return errors.Join(errs...)
+	return err
 }
 
 // errEnded is the answer of a transaction that has ended.

@@ -1,6 +1,7 @@
 package mvcc
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -16,8 +17,27 @@ import (
 // the snapshot is refused as well, by first-committer-wins: the transaction may
 // have read that it was held.
 
-// claim takes a unique key for the row k, or says who holds it.
-func (t *Txn[V]) claim(k Key, name string) error {
+// moveClaim ends the claim of the row k on the unique key from, and takes the key to. Either may be "".
+func (t *Txn[V]) moveClaim(k Key, from, to string) error {
+	if from != "" {
+		if err := t.retry(k, func(known outcome) core.Xid { return t.free(k, from, known) }); err != nil {
+			return err
+		}
+	}
+	if to == "" {
+		return nil
+	}
+	var duplicate error
+	err := t.retry(k, func(known outcome) (other core.Xid) {
+		other, duplicate = t.claim(k, to, known)
+		return other
+	})
+	return cmp.Or(err, duplicate)
+}
+
+// claim takes a unique key for the row k. It returns an error if another row holds the key, and
+// an xid if [head] refuses the write.
+func (t *Txn[V]) claim(k Key, name string, known outcome) (core.Xid, error) {
 	p := place{name: name}
 	st := t.s.scope(k).claims.stripe(p)
 	own := core.NewXidSet(append(slices.Clone(t.subs), t.xid)...)
@@ -33,33 +53,33 @@ func (t *Txn[V]) claim(k Key, name string) error {
 			// The latch keeps others from claiming the key between this check and our claim.
 			held := t.s.reserver.ReservesUniqueKey(v.xmin, v.xmax, own)
 			if held {
-				return &KeyError{k, v.xmin, fmt.Errorf("%w %q", ErrDuplicate, name)}
+				return core.None, &KeyError{k, v.xmin, fmt.Errorf("%w %q", ErrDuplicate, name)}
 			}
 		}
 	}
-	if _, _, other := head(c, t, outcome{}); other != core.None && t.level != ReadCommitted {
-		return &KeyError{k, other, ErrConflict}
+	if _, _, other := head(d, c, t, known); other == t.writer() || other != core.None && t.level != ReadCommitted {
+		return other, nil
 	}
 	c, _ = d.add(p, version[struct{}]{xmin: t.writer()})
 	t.claimed = append(t.claimed, write[struct{}]{st, c, t.writer()})
-	return nil
+	return core.None, nil
 }
 
-// free ends the claim of a row that t has just ended. Nobody else can have done
-// that, nor made another claim: he would have had to write the row first. So the
-// row's claim is the newest one that is not hinted as aborted.
-func (t *Txn[V]) free(k Key, name string) {
+// free ends the claim of a row that t has just ended, or returns the xid for which [head] refuses that.
+// Whoever has changed the claim since has written the row first, so it has aborted or is rolling back.
+func (t *Txn[V]) free(k Key, name string, known outcome) core.Xid {
 	p := place{name: name}
 	st := t.s.scope(k).claims.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	d := st.data.Write()
 	c := d.chains.get(p)
-	i := len(c.versions) - 1
-	for c.versions[i].xminHint == aborted {
-		i--
+	v, _, other := head(d, c, t, known)
+	if v == nil { // without an xid in the way, t was rolled back through the manager and has lost the row
+		return other
 	}
-	c.versions[i].xmax, c.versions[i].xmaxHint = t.writer(), unknown
+	v.xmax, v.xmaxHint = t.writer(), unknown
 	d.markDirty(p, c)
 	t.claimed = append(t.claimed, write[struct{}]{st, c, t.writer()})
+	return core.None
 }

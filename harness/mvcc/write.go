@@ -61,24 +61,13 @@ func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
 		}
 		defer t.endStatement()
 	}
-	w, freed, other := t.install(k, f, name, outcome{})
-	// A steady writer of the row can prolong this loop. It ends as soon as Status finds that writer active.
-	for other != core.None && t.asksStatus() {
-		o := t.ask(other)
-		if o.hint == unknown {
-			break
-		}
-		w, freed, other = t.install(k, f, name, o)
-	}
-	if other != core.None {
-		err = &KeyError{k, other, ErrConflict}
-	} else if freed != name {
-		if freed != "" {
-			t.free(k, freed)
-		}
-		if name != "" {
-			err = t.claim(k, name)
-		}
+	var freed string
+	err = t.retry(k, func(known outcome) (other core.Xid) {
+		w, freed, other = t.install(k, f, name, known)
+		return other
+	})
+	if err == nil && freed != name {
+		err = t.moveClaim(k, freed, name)
 	}
 	if err != nil {
 		t.failed = err
@@ -103,19 +92,32 @@ type outcome struct {
 	hint hint
 }
 
-// ask needs no latch, because a finished xid keeps its outcome while any version refers to it.
-func (t *Txn[V]) ask(x core.Xid) outcome {
-	switch t.s.m.Status(x) {
-	case core.Committed:
-		return outcome{x, committed}
-	case core.Aborted:
-		return outcome{x, aborted}
+// retry runs one step of a write of k. The step takes a latch, and returns the xid that is in its way, or None.
+// retry asks the manager about that xid, outside the latch, and repeats the step if the answer allows it.
+//
+// A steady writer of the row can prolong this loop. It ends as soon as Status finds that writer active.
+func (t *Txn[V]) retry(k Key, step func(known outcome) core.Xid) error {
+	for known := (outcome{}); ; {
+		other := step(known)
+		switch {
+		case other == core.None:
+			return nil
+		case t.failed != nil:
+			return t.failed
+		case other == t.writer():
+			return fmt.Errorf("mvcc: write of %v: xid %d is %w according to the manager's horizon; call Rollback",
+				k, uint64(other), core.ErrNotActive)
+		case t.s.sessions == nil:
+			known = outcome{other, ask(t.s.m, other)}
+		}
+		if known.hint == unknown || known.hint == committed && !t.asksStatus() {
+			return &KeyError{k, other, ErrConflict}
+		}
 	}
-	return outcome{x, unknown}
 }
 
-// install is write without the unique keys: it returns the one that the row held so far. If the
-// write of another transaction is in the way, it writes nothing and returns that xid.
+// install is write without the unique keys: it returns the one that the row held so far. If [head]
+// refuses the write, it writes nothing and returns that xid.
 func (t *Txn[V]) install(k Key, f func(*V) V, name string, known outcome) (w Wrote, freed string, other core.Xid) {
 	p := k.place()
 	st := t.s.scope(k).rows.stripe(p)
@@ -123,7 +125,7 @@ func (t *Txn[V]) install(k Key, f func(*V) V, name string, known outcome) (w Wro
 	defer st.latch.Unlock()
 	d := st.data.Write()
 	c := d.chains.get(p)
-	last, over, other := head(c, t, known)
+	last, over, other := head(d, c, t, known)
 	if w.Over = over; other != core.None || f == nil && last == nil {
 		return w, "", other
 	}
@@ -168,7 +170,7 @@ func (t *Txn[V]) meets(x core.Xid, h *hint, known outcome) meeting {
 	switch {
 	case *h == aborted:
 		return void
-	case t.mine(x), t.asksStatus() && *h == committed, !t.asksStatus() && t.snap.Includes(x):
+	case t.mine(x), t.asksStatus() && *h == committed, !t.asksStatus() && t.sees(x):
 		return stands
 	}
 	return refuses
@@ -176,7 +178,13 @@ func (t *Txn[V]) meets(x core.Xid, h *hint, known outcome) meeting {
 
 // head returns the version that t replaces as a writer, nil if there is none, and the
 // number of what is replaced; or the xid that refuses it.
-func head[V, W any](c *chain[V], t *Txn[W], known outcome) (*version[V], Version, core.Xid) {
+//
+// That xid is t's own if a vacuum of the stripe has passed it, because it was finished through the manager.
+// After the vacuum's prune, a new version with an aborted xid would count as committed.
+func head[V, W any](d *striped[V], c *chain[V], t *Txn[W], known outcome) (*version[V], Version, core.Xid) {
+	if t.writer() < d.swept && t.s.sessions == nil {
+		return nil, 0, t.writer()
+	}
 	if c == nil {
 		return nil, 0, core.None
 	}

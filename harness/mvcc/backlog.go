@@ -1,0 +1,119 @@
+package mvcc
+
+import (
+	"container/heap"
+	"maps"
+	"slices"
+
+	"xidlab/core"
+)
+
+// A backlog lists the chains of a stripe that a vacuum may still change. In all other chains, every
+// version has a committed creator and no deleter. The stripe's latch protects it.
+//
+// For example, a row is updated beside a long reader. The write makes its chain dirty, so the next
+// vacuums visit it. They cannot remove the old version, and after visitsPerWrite attempts they park
+// the chain. No vacuum visits a parked chain until one of three events makes it dirty again:
+//   - A transaction changes the chain.
+//   - The horizon passes the chain's oldest mark, which is a deleter or a creator without a hint.
+//   - A transaction that has written in the chain finishes.
+type backlog[V any] struct {
+	dirty   []entry[V]
+	parked  parkedChains[V]
+	writers map[core.Xid][]*chain[V] // the parked chains of each unfinished writer; some may have left since
+}
+
+// Most chains are clean after so many visits, which cost less than parking.
+const visitsPerWrite = 3
+
+// noMark is at or above every horizon.
+const noMark = core.MaxXid + 1
+
+// An entry is a chain in a backlog.
+type entry[V any] struct {
+	*chain[V]
+	place  place
+	oldest core.Xid // at most the oldest mark that the last visit left
+}
+
+// markDirty must follow every write to the chain c at p.
+func (b *backlog[V]) markDirty(p place, c *chain[V]) {
+	if c.position != 0 {
+		b.unpark(c)
+	} else if c.visits == 0 {
+		b.dirty = append(b.dirty, entry[V]{c, p, noMark})
+	}
+	c.visits = visitsPerWrite
+}
+
+// revisit makes the next vacuum look at c from the version i on, if c is in the backlog.
+func (b *backlog[V]) revisit(c *chain[V], i int) {
+	c.settled = min(c.settled, int32(i))
+	if c.position != 0 {
+		b.unpark(c)
+	}
+}
+
+func (b *backlog[V]) unpark(c *chain[V]) {
+	b.dirty = append(b.dirty, heap.Remove(&b.parked, int(c.position-1)).(entry[V]))
+	c.visits = 1
+}
+
+// park adds an entry that leaves the dirty list. writers are the unfinished ones of its chain.
+func (b *backlog[V]) park(e entry[V], writers []core.Xid) {
+	heap.Push(&b.parked, e)
+	for _, x := range writers {
+		if b.writers == nil {
+			b.writers = map[core.Xid][]*chain[V]{}
+		}
+		b.writers[x] = append(b.writers[x], e.chain)
+	}
+}
+
+// wake makes the parked chains dirty in which the vacuum p has work.
+func (b *backlog[V]) wake(p *pass) {
+	for len(b.parked) > 0 && b.parked[0].oldest < p.bound {
+		b.unpark(b.parked[0].chain)
+	}
+	if b.writers == nil {
+		return
+	}
+	for _, x := range slices.Sorted(maps.Keys(b.writers)) { // in an order that repeats
+		if p.outcome(x) == unknown {
+			continue
+		}
+		for _, c := range b.writers[x] {
+			b.revisit(c, len(c.versions))
+		}
+		delete(b.writers, x)
+	}
+	if len(b.writers) == 0 {
+		b.writers = nil // a Go map never shrinks
+	}
+}
+
+// parkedChains is a heap, with the oldest mark first. It implements [heap.Interface].
+type parkedChains[V any] []entry[V]
+
+func (h parkedChains[V]) Len() int           { return len(h) }
+func (h parkedChains[V]) Less(i, j int) bool { return h[i].oldest < h[j].oldest }
+
+func (h parkedChains[V]) Swap(i, j int) {
+	h[i], h[j] = h[j], h[i]
+	h[i].position, h[j].position = int32(i+1), int32(j+1)
+}
+
+func (h *parkedChains[V]) Push(e any) {
+	*h = append(*h, e.(entry[V]))
+	e.(entry[V]).position = int32(len(*h))
+}
+
+func (h *parkedChains[V]) Pop() any {
+	last := len(*h) - 1
+	e := (*h)[last]
+	if *h = slices.Delete(*h, last, last+1); last == 0 {
+		*h = nil // frees the array after a long reader
+	}
+	e.position = 0
+	return e
+}

@@ -1,0 +1,83 @@
+package mvcc
+
+import (
+	"errors"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/variants/epoch"
+	"xidlab/variants/hekaton"
+	"xidlab/variants/osic"
+	"xidlab/variants/rwmutex"
+)
+
+// A backlogSize counts the backlog of the rows. due is the number of versions that the next vacuum
+// reads if nothing happens until then.
+type backlogSize struct{ due, parked, writers int }
+
+func backlogOf(s *Store[int]) (n backlogSize) {
+	stripes := s.scope(rowKey(0)).rows.stripes
+	for i := range stripes {
+		d := stripes[i].data.Read()
+		n.parked, n.writers = n.parked+len(d.parked), n.writers+len(d.writers)
+		for _, e := range d.dirty {
+			n.due += len(e.versions) - int(e.settled)
+		}
+	}
+	return n
+}
+
+func putAlone(s *Store[int], id int) error {
+	txn, err := s.Begin(Snapshot)
+	if err != nil {
+		return err
+	}
+	_, err = txn.Put(rowKey(id), id)
+	return errors.Join(err, txn.Commit())
+}
+
+// besideLong has the kinds of work whose versions pile up while the transaction long is open.
+var besideLong = map[string]func(s *Store[int], long *Txn[int], i int) error{
+	"inserts":    func(s *Store[int], _ *Txn[int], i int) error { return putAlone(s, i) },
+	"updates":    func(s *Store[int], _ *Txn[int], i int) error { return putAlone(s, i/2) },
+	"one-row":    func(s *Store[int], _ *Txn[int], _ int) error { return putAlone(s, 0) },
+	"own-writes": func(_ *Store[int], long *Txn[int], i int) error { _, err := long.Put(rowKey(i), i); return err },
+}
+
+func TestVacuumFollowsChanges(t *testing.T) {
+	for name, work := range besideLong {
+		for i, m := range []core.Manager{epoch.New(), struct{ core.Manager }{rwmutex.New()},
+			core.SessionsOnly{Design: hekaton.New()}, core.SessionsOnly{Design: osic.New()}} {
+			s := Open[int](m, Options{Stripes: 2})
+			long, err := s.Begin(Snapshot)
+			for n := 0; n < 100 && err == nil; n++ {
+				err = work(s, long, n)
+				if due := backlogOf(s).due; due > 2*visitsPerWrite {
+					t.Fatalf("%s, manager %d: after write %d, the vacuum reads %d versions", name, i, n, due)
+				}
+				s.Vacuum()
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+}
+
+// BenchmarkVacuumBesideLong vacuums after every 1000 writes. The time per write should not depend on -benchtime.
+func BenchmarkVacuumBesideLong(b *testing.B) {
+	for name, work := range besideLong {
+		b.Run(name, func(b *testing.B) {
+			s := Open[int](epoch.New(), Options{})
+			long, err := s.Begin(Snapshot)
+			for i := 0; err == nil && b.Loop(); i++ {
+				if err = work(s, long, i); i%1000 == 0 {
+					s.Vacuum()
+				}
+			}
+			if err != nil {
+				b.Fatal(err)
+			}
+		})
+	}
+}

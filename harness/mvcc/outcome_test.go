@@ -1,0 +1,130 @@
+package mvcc_test
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/core/spec"
+	"xidlab/harness/mvcc"
+	"xidlab/variants/hekaton"
+)
+
+// writer returns an open transaction that has set row 1 to 7, and its xid as a conflict names it.
+func writer(t *testing.T, s *store, level mvcc.Level) (*txn, core.Xid) {
+	t.Helper()
+	x, rival := begin(t, s, level), begin(t, s, mvcc.Snapshot)
+	put(t, x, row(1), 7)
+	_, _ = rival.Put(row(1), 8) // Commit returns the error
+	conflict, ok := errors.AsType[*mvcc.KeyError](rival.Commit())
+	if !ok {
+		t.Fatal("two writers of a row do not conflict")
+	}
+	return x, conflict.Xid
+}
+
+func TestCommitInManagerOutlastsRollback(t *testing.T) {
+	onEach(t, func(t *testing.T, m core.Manager) {
+		s := mvcc.Open[int](m, mvcc.Options{})
+		x, xid := writer(t, s, mvcc.Snapshot)
+		refused(t, m.Commit(xid), nil)
+		refused(t, x.Rollback(), core.ErrNotActive)
+		s.Vacuum()
+		expect(t, begin(t, s, mvcc.Snapshot), row(1), 7)
+	})
+}
+
+func TestRollbackInManagerFreesRows(t *testing.T) {
+	onEach(t, func(t *testing.T, m core.Manager) {
+		s := mvcc.Open[int](m, mvcc.Options{})
+		_, xid := writer(t, s, mvcc.Snapshot)
+		refused(t, m.Rollback(xid), nil)
+		put(t, begin(t, s, mvcc.Snapshot), row(1), 8)
+	})
+}
+
+func TestVacuumWithoutGuardsFindsRollbackInManager(t *testing.T) {
+	m := struct{ core.Manager }{spec.New()}
+	s := mvcc.Open[int](m, mvcc.Options{})
+	_, xid := writer(t, s, mvcc.Snapshot)
+	refused(t, m.Rollback(xid), nil)
+	if n := s.Vacuum(); n != 1 {
+		t.Errorf("%d versions removed, want 1", n)
+	}
+}
+
+// The vacuum's prune makes the xid count as committed.
+func TestNoWriteAfterRollbackInManagerAndVacuum(t *testing.T) {
+	onEach(t, func(t *testing.T, m core.Manager) {
+		s := mvcc.Open[int](m, mvcc.Options{})
+		x, xid := writer(t, s, mvcc.ReadCommitted)
+		refused(t, m.Rollback(xid), nil)
+		s.Vacuum()
+		_, err := x.Put(row(2), 7)
+		refused(t, err, core.ErrNotActive)
+		expect(t, begin(t, s, mvcc.Snapshot), row(2), 0)
+	})
+}
+
+// A forgetful manager answers no lookup of a serializable transaction, as after its rollback and a compaction.
+type forgetful struct {
+	full
+	core.View
+}
+
+func (m forgetful) BeginSerializable(x core.Xid) (core.Snapshot, error) {
+	snap, err := m.full.BeginSerializable(x)
+	return core.NewSnapshot(m, x, 0, snap.Bound(), 0), err
+}
+
+func (forgetful) Lookup(core.Xid, uint64) (bool, error) { return false, core.ErrTooOld }
+
+func TestLostSerializableSnapshotIsAnError(t *testing.T) {
+	s := mvcc.Open[int](forgetful{full: spec.New()}, mvcc.Options{})
+	write(t, s, row(1), 7)
+	_, err := begin(t, s, mvcc.Serializable).Get(row(1))
+	refused(t, err, core.ErrTooOld)
+	_, err = begin(t, s, mvcc.Serializable).Scan(mvcc.Collection("c"))
+	refused(t, err, core.ErrTooOld)
+	_, err = begin(t, s, mvcc.Serializable).Put(row(1), 8)
+	refused(t, err, core.ErrTooOld)
+}
+
+func TestWrappedSessionsOnly(t *testing.T) {
+	for _, m := range []core.Manager{
+		&core.SessionsOnly{Design: hekaton.New()},
+		struct{ core.SessionsOnly }{core.SessionsOnly{Design: hekaton.New()}},
+	} {
+		s := mvcc.Open[int](m, mvcc.Options{})
+		write(t, s, row(1), 7)
+		expect(t, begin(t, s, mvcc.Snapshot), row(1), 7)
+	}
+}
+
+// A crowded manager has no room for a session while full is set.
+type crowded struct {
+	*hekaton.Manager
+	full bool
+}
+
+func (m *crowded) Open(writeBack func(x, stamp core.Xid)) core.Session {
+	if m.full {
+		panic("no slot is free")
+	}
+	return m.Manager.Open(writeBack)
+}
+
+func TestBeginAtSessionLimit(t *testing.T) {
+	m := &crowded{hekaton.New(), true}
+	s := mvcc.Open[int](core.SessionsOnly{Design: m}, mvcc.Options{})
+	conn := s.Connect()
+	for _, begin := range []func(mvcc.Level) (*txn, error){s.Begin, conn.Begin} {
+		if _, err := begin(mvcc.ReadCommitted); err == nil || !strings.Contains(err.Error(), "no slot is free") {
+			t.Errorf("Begin without room for a session: %v", err)
+		}
+	}
+	refused(t, conn.Close(), nil)
+	m.full = false
+	write(t, s, row(1), 7)
+}
