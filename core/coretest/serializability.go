@@ -224,6 +224,25 @@ var serializability = []check{
 		t.refusesSome(c, item{row: &core.RowKey{Collection: "d", ID: 1}})
 		t.rollback(c)
 	}},
+	{"a conflict is found among the commits of many collections", serializes, func(t *trial) {
+		others := func(n int) {
+			for i := range n {
+				t.quietCommits(t.serial(), item{row: &core.RowKey{Collection: fmt.Sprint("other", i)}})
+			}
+			t.say("each of the last %d commits a write in a collection of its own", n)
+		}
+		for before := 0; before <= 24; before += 2 {
+			t.m, t.has, t.diary = t.open(), map[core.Xid]bool{}, nil
+			a, b := t.serial(), t.serial()
+			others(before)
+			t.read(a, aRow(2))
+			t.commits(a, aRow(1))
+			others(30)
+			t.read(b, aRow(1))
+			t.refusesSome(b, aRow(2))
+			t.rollback(b)
+		}
+	}},
 	{"a pivot is tracked while a concurrent transaction is active", serializes, func(t *trial) {
 		for _, wrote := range [][]item{nil, {aRow(3)}} {
 			pivot, out := t.serial(), t.serial()

@@ -38,6 +38,7 @@
 // An open transaction needs the records of all later commits. A lock partition keeps at most
 // [Options.Most] of them, and merges older ones into summaries that assume the worst.
 // A transaction that outlives its records may therefore fail without a real conflict.
+// The summaries keep collections and tenants apart, up to a limit, so work in others causes no such failure.
 //
 // # Equal CSNs
 //

@@ -35,7 +35,8 @@ type Options struct {
 	// Most is the maximum capacity of a partition. It is rounded up to a power of two, and is
 	// at least 8 and at least Least. A full partition summarizes its oldest records, which can
 	// cause more serialization failures. The default is 1024, or with fewer than 256 Parts
-	// as much more as keeps their total capacity.
+	// as much more as keeps their total capacity. Values above 2^30 count as 2^30, so
+	// math.MaxInt in effect turns the summaries off.
 	Most int
 
 	// Unlocked disables locking. The caller must serialize all calls.
@@ -90,5 +91,5 @@ func (o Options) sizes() sizes {
 	return s
 }
 
-// powerOfTwo rounds n up to a power of two.
-func powerOfTwo(n int) int { return 1 << bits.Len(uint(max(n, 1)-1)) }
+// powerOfTwo rounds n up to a power of two, but at most to 2^30, which fits an int and a ring's places.
+func powerOfTwo(n int) int { return 1 << min(bits.Len(uint(max(n, 1)-1)), 30) }

@@ -28,9 +28,9 @@ type mark struct {
 	kind       kind
 	role       role
 
-	hash         uint64
+	hash, whole  uint64
 	tenant, name string // of what is no row
-	_            [24]byte
+	_            [16]byte
 }
 
 // never is a number above all that there are.
@@ -55,7 +55,7 @@ func (m *mark) key(x hasher) key {
 	if m.kind == row {
 		return x.row(core.RowKey{Collection: m.collection, ID: m.id})
 	}
-	return key{hash: m.hash, collection: m.collection, tenant: m.tenant, name: m.name, kind: m.kind}
+	return key{hash: m.hash, whole: m.whole, collection: m.collection, tenant: m.tenant, name: m.name, kind: m.kind}
 }
 
 // A shelf keeps the marks at some keys, in a ring, in the order of their numbers:
@@ -93,7 +93,7 @@ type ring struct {
 	mask  uint32            // of a place
 	heads []uint32          // places of the heads of chains, if there are more than sizes.fewMarks
 
-	summaries []summary // nil until a mark is evicted
+	summaries *summaries // nil until a mark is evicted
 }
 
 const (
@@ -164,7 +164,7 @@ func (s *shelf) head(hash uint64, r role) *uint32 {
 func (s *shelf) put(k *key, m *mark) {
 	to, head := s.in(s.next), s.head(k.hash, m.role)
 	if to.kind|k.kind != row {
-		to.hash, to.tenant, to.name = k.hash, k.tenant, k.name
+		to.hash, to.whole, to.tenant, to.name = k.hash, k.whole, k.tenant, k.name
 	}
 	if s.next-1-*head > s.mask { // the chain is empty; its old head could later become the place of a newer mark, and close a cycle
 		*head = s.next - 1 - s.mask

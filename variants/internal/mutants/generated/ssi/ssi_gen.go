@@ -407,7 +407,7 @@ func (o Options) sizes() sizes {
 }
 
 func powerOfTwo(n int) int {
-	return 1 << bits.Len(uint(max(n, 1)-1))
+	return 1 << min(bits.Len(uint(max(n, 1)-1)), 30)
 }
 
 type reads struct {
@@ -1099,9 +1099,9 @@ type mark struct {
 	older        uint32
 	kind         kind
 	role         role
-	hash         uint64
+	hash, whole  uint64
 	tenant, name string
-	_            [24]byte
+	_            [16]byte
 }
 
 const never = math.MaxUint64
@@ -1122,7 +1122,7 @@ func (m *mark) key(x hasher) key {
 	if m.kind == row {
 		return x.row(core.RowKey{Collection: m.collection, ID: m.id})
 	}
-	return key{hash: m.hash, collection: m.collection, tenant: m.tenant, name: m.name, kind: m.kind}
+	return key{hash: m.hash, whole: m.whole, collection: m.collection, tenant: m.tenant, name: m.name, kind: m.kind}
 }
 
 type shelf struct {
@@ -1136,7 +1136,7 @@ type ring struct {
 	marks     []*[perChunk]mark
 	mask      uint32
 	heads     []uint32
-	summaries []summary
+	summaries *summaries
 }
 
 const (
@@ -1200,7 +1200,7 @@ func (s *shelf) head(hash uint64, r role) *uint32 {
 func (s *shelf) put(k *key, m *mark) {
 	to, head := s.in(s.next), s.head(k.hash, m.role)
 	if to.kind|k.kind != row {
-		to.hash, to.tenant, to.name = k.hash, k.tenant, k.name
+		to.hash, to.whole, to.tenant, to.name = k.hash, k.whole, k.tenant, k.name
 	}
 	if s.next-1-*head > s.mask {
 		*head = s.next - 1 - s.mask
@@ -1282,23 +1282,9 @@ type summary struct {
 	lastIn     uint64
 }
 
-const marksPerSummary = 4
-
-func (s *shelf) summaryAt(hash uint64) *summary {
-	if s.summaries == nil {
-		return nil
-	}
-	return &s.summaries[hash>>32&uint64(len(s.summaries)-1)]
-}
-
-func (s *shelf) summarize(k *Tracker, h uint64) {
+func (sum *summary) add(m *mark, h uint64) {
 	switch fault.On {
 	case "ssi/summary-forgets-writer":
-		if s.summaries == nil {
-			s.summaries = make([]summary, s.size()/marksPerSummary)
-		}
-		m := s.in(s.next)
-		sum := s.summaryAt(m.key(k.hash).hash)
 		if m.role == reader {
 			sum.lastIn = max(sum.lastIn, m.limit)
 			return
@@ -1311,11 +1297,6 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 		}
 		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
 	case "ssi/summary-forgets-reader":
-		if s.summaries == nil {
-			s.summaries = make([]summary, s.size()/marksPerSummary)
-		}
-		m := s.in(s.next)
-		sum := s.summaryAt(m.key(k.hash).hash)
 		if m.role == reader {
 			return
 		}
@@ -1328,11 +1309,6 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 		}
 		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
 	case "ssi/summary-keeps-last-out":
-		if s.summaries == nil {
-			s.summaries = make([]summary, s.size()/marksPerSummary)
-		}
-		m := s.in(s.next)
-		sum := s.summaryAt(m.key(k.hash).hash)
 		if m.role == reader {
 			sum.lastIn = max(sum.lastIn, m.limit)
 			return
@@ -1347,11 +1323,6 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 		sum.firstOut = never
 		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
 	default:
-		if s.summaries == nil {
-			s.summaries = make([]summary, s.size()/marksPerSummary)
-		}
-		m := s.in(s.next)
-		sum := s.summaryAt(m.key(k.hash).hash)
 		if m.role == reader {
 			sum.lastIn = max(sum.lastIn, m.limit)
 			return
@@ -1367,21 +1338,99 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 	}
 }
 
+func (sum summary) outAfter(at uint64) uint64 {
+	if sum.lastPivot <= at {
+		return never
+	}
+	return sum.firstOut
+}
+
+type summaries struct {
+	byKey   []summary
+	byName  map[uint64]summary
+	rest    summary
+	evicted int
+}
+
+const marksPerSummary = 4
+
+func allTenants(k *key) uint64 {
+	return xxhash.Sum64String(k.collection)
+}
+
+func (s *summaries) ofKey(k *key) *summary {
+	return &s.byKey[k.hash>>32&uint64(len(s.byKey)-1)]
+}
+
+func (s *summaries) ofName(k *key) [3]summary {
+	switch fault.On {
+	case "ssi/summary-ignores-merged-tenants":
+		return [...]summary{s.byName[k.whole], {}, s.rest}
+	default:
+		return [...]summary{s.byName[k.whole], s.byName[allTenants(k)], s.rest}
+	}
+}
+
+func (s *summaries) addNamed(name uint64, room int, m *mark, h uint64) bool {
+	sum, ok := s.byName[name]
+	if !ok && len(s.byName) >= room {
+		return false
+	}
+	sum.add(m, h)
+	s.byName[name] = sum
+	return true
+}
+
+func (s *shelf) summarize(k *Tracker, h uint64) {
+	switch fault.On {
+	case "ssi/summary-forgets-rest":
+		n := s.size() / marksPerSummary
+		if s.summaries == nil {
+			s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
+		}
+		all, m := s.summaries, s.in(s.next)
+		if all.evicted++; all.evicted%n == 0 {
+			maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
+		}
+		of := m.key(k.hash)
+		all.ofKey(&of).add(m, h)
+		if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
+		}
+	default:
+		n := s.size() / marksPerSummary
+		if s.summaries == nil {
+			s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
+		}
+		all, m := s.summaries, s.in(s.next)
+		if all.evicted++; all.evicted%n == 0 {
+			maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
+		}
+		of := m.key(k.hash)
+		all.ofKey(&of).add(m, h)
+		if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
+			all.rest.add(m, h)
+		}
+	}
+}
+
 func (s *shelf) evictedWriter(k *key, at uint64) (m mark, ok bool) {
-	sum := s.summaryAt(k.hash)
-	if sum == nil || sum.lastWriter <= at {
+	if s.summaries == nil || s.summaries.ofKey(k).lastWriter <= at {
 		return m, false
 	}
-	m.csn, m.limit = at+1, never
-	if sum.lastPivot > at {
-		m.limit = sum.firstOut
+	out := uint64(never)
+	for _, sum := range s.summaries.ofName(k) {
+		ok, out = ok || sum.lastWriter > at, min(out, sum.outAfter(at))
 	}
-	return m, true
+	m.csn, m.limit = at+1, max(out, s.summaries.ofKey(k).outAfter(at))
+	return m, ok
 }
 
 func (s *shelf) evictedReader(k *key, out uint64) bool {
-	sum := s.summaryAt(k.hash)
-	return sum != nil && out <= sum.lastIn
+	if s.summaries == nil || out > s.summaries.ofKey(k).lastIn {
+		return false
+	}
+	named := s.summaries.ofName(k)
+	return out <= max(named[0].lastIn, named[1].lastIn, named[2].lastIn)
 }
 
 type Host interface {
@@ -1936,4 +1985,4 @@ func (k *Tracker) mutex(i int) *sync.Mutex {
 	return &k.parts[i-len(k.stripes)].mu
 }
 
-const Edits = 0x67c55be36b9bfd6c
+const Edits = 0x6b096114d8f4f633
