@@ -21,6 +21,19 @@ func TestSessionsOnlyConform(t *testing.T) {
 	}
 }
 
+func TestPointerToSessionsOnly(t *testing.T) {
+	open := func() core.Manager { return new(SessionsOnly[1].New().(core.SessionsOnly)) }
+	if lacks := coretest.Lacks(open()); !slices.Equal(lacks, []string{"core.Manager"}) {
+		t.Errorf("it lacks %v", lacks)
+	}
+	r, err := stress.Run(t.Context(), stress.Config{
+		Manager: open, Loads: sessionLoads(), Modes: []stress.Mode{{Workers: 2}}, Rounds: 1, Steps: 2, Interleave: true,
+	})
+	if err != nil || r.Violation != nil || r.Ops == 0 {
+		t.Errorf("%+v, %v", r, err)
+	}
+}
+
 func sessionLoads() (loads []workload.Load) {
 	for _, s := range stress.Scripts() {
 		loads = append(loads, s)

@@ -14,7 +14,8 @@
 // threads, records when each operation was called and returned, and checks that history.
 //
 // For a [core.Opener], the last two run again with a random part of the calls made through sessions.
-// A [core.Lagger] also gets the layer "Lag". A [core.Limiter] skips the checks that exceed its
+// A [core.Lagger] also gets the layer "Lag". Three of its checks may end in a warning, which a test
+// reports as the reason of a skip. A [core.Limiter] skips the checks that exceed its
 // limit. Each manager that has a method Close is closed. A [core.SessionsOnly] gets only the layer
 // "SessionsOnly", which is sequential; xbench check and xbench explore test its concurrency.
 //

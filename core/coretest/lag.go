@@ -3,8 +3,10 @@ package coretest
 import (
 	"errors"
 	"math/rand/v2"
+	"reflect"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"xidlab/core"
@@ -176,11 +178,23 @@ func (l *lagTrial) transact() {
 
 func (l *lagTrial) pass(period lag) { l.run(period, func(core.Xid) bool { return false }) }
 
-// await claims that the horizon passes x, if the exact one does.
+// builtIn reports whether m is one of xidlab's own variants, or a mutant of one.
+func builtIn(m core.Manager) bool {
+	return strings.HasPrefix(reflect.Indirect(reflect.ValueOf(m)).Type().PkgPath()+"/", "xidlab/variants/")
+}
+
+// await claims that the horizon passes x, if the exact one does. See [core.MaxHorizonLag] for the mixes that only warn.
 func (l *lagTrial) await(x core.Xid) lag {
 	took, ok := l.run(lag{core.MaxHorizonLag, lagGrace}, func(h core.Xid) bool { return h > x || l.exact() <= x })
+	if !ok && l.mix != guardedCommits && !builtIn(l.m) {
+		stalled := l.mix
+		l.mix = guardedCommits
+		l.await(x) // fails if the horizon does not move at all
+		l.warn("the horizon stalls while transactions call only " + string(stalled) +
+			", so a vacuum would remove nothing; count these calls towards the next advance, or use a timer")
+	}
 	if !ok {
-		l.fail("OldestRequired() is still %s, want more than %s; too low: safe, but it must advance within core.MaxHorizonLag transactions and %v, also if each calls only %s", name(l.floor), name(x), lagGrace, l.mix)
+		l.fail("OldestRequired() is still %s, want more than %s; too low: safe, but it must advance within core.MaxHorizonLag transactions and %v if each calls only %s", name(l.floor), name(x), lagGrace, l.mix)
 	}
 	return took
 }

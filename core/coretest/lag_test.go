@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"math"
+	"reflect"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -134,11 +135,15 @@ func TestLagInEachMix(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			got := ""
 			for _, c := range lagging[:4] {
-				if found := record("", c, func() core.Manager {
+				found := record("", c, func() core.Manager {
 					m := rwmutex.New()
 					return &stalling{Manager: m, Retainer: m, moves: moves}
-				}).failures; len(found) > 0 {
-					_, got, _ = strings.Cut(found[0].Text, "calls only ")
+				})
+				if len(found.failures) > 0 {
+					t.Errorf("a horizon that moves in %s keeps the contract, but: %v", moves, found.failures)
+				}
+				if calls, warned := strings.CutPrefix(found.lacks, warningPrefix+"the horizon stalls while transactions call only "); warned {
+					got, _, _ = strings.Cut(calls, ",")
 					break
 				}
 			}
@@ -146,5 +151,28 @@ func TestLagInEachMix(t *testing.T) {
 				t.Errorf("a horizon that moves in %s stalls beside %q, want %q", moves, got, want)
 			}
 		})
+	}
+}
+
+func TestHorizonThatNeverMovesIsNoWarning(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		found := record("", check{run: func(t *trial) { advancesBeside(t, readersOnly) }}, func() core.Manager {
+			m := rwmutex.New()
+			return &stalling{Manager: m, Retainer: m}
+		})
+		if len(found.failures) != 1 || !strings.Contains(found.failures[0].Text, "it must advance") {
+			t.Errorf("%+v", found)
+		}
+	})
+}
+
+func TestWarningIsNeitherPassNorFailure(t *testing.T) {
+	var r Report
+	r.await(t.Context(), "Lag/x", time.Hour, func() outcome {
+		return record("", check{run: func(t *trial) { t.warn("stalls") }}, func() core.Manager { return rwmutex.New() })
+	})
+	if want := (Report{Warnings: []Failure{{Check: "Lag/x", Text: "stalls"}}}); !reflect.DeepEqual(r, want) {
+		t.Errorf("got %+v, want %+v", r, want)
 	}
 }

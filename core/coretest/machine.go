@@ -40,6 +40,8 @@ type machine struct {
 	other     core.Manager // of foreign
 
 	log []string
+
+	liveGuards int
 }
 
 // A kept is a snapshot of the manager and its counterpart.
@@ -93,7 +95,8 @@ func runProgram(open func() core.Manager, prog []op) (found *mismatch) {
 	k.sync()
 	for _, o := range prog {
 		k.steps++
-		full := (o.code == opBegin || o.code == opAllocate) && len(k.active) >= core.MaxOpen(k.m)
+		full := (o.code == opBegin || o.code == opAllocate) && len(k.active) >= core.MaxOpen(k.m) ||
+			(o.code == opRetain || o.code == opRetainSnapshot) && k.liveGuards >= guardRoom(k.m)
 		if i := instructions[o.code]; k.have.all(i.needs) && !full {
 			i.do(k, o)
 		}
@@ -407,6 +410,7 @@ func (k *machine) retain(o op) {
 func (k *machine) hold(got, want core.Guard, how string) *kept {
 	s := k.keep(got.Snapshot, want.Snapshot, "%s", how)
 	k.guards = append(k.guards, &held{got, want, s.name, false})
+	k.liveGuards++
 	return s
 }
 
@@ -442,6 +446,9 @@ func (k *machine) release(o op) {
 	k.say("%s.Release() = %v", h.name, got)
 	if got != want {
 		k.fail("want %v", want)
+	}
+	if got {
+		k.liveGuards--
 	}
 	h.released = true
 }

@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"xidlab/core"
@@ -48,6 +49,16 @@ func (t *trial) needOneMore() {
 	t.needOpen(open + 1)
 }
 
+// guardRoom returns how many guards the suite may hold at once. A manager may have a fixed table of readers, and
+// cannot declare its size. Released managers rely on these numbers, so no new check may exceed them.
+func guardRoom(m core.Manager) int {
+	const least, most = 100, 150
+	if limit := core.MaxOpen(m); limit < math.MaxInt || capabilitiesOf(m).all(allocates) {
+		return min(max(least, limit), most)
+	}
+	return least
+}
+
 // suggestLimit is deferred around a Begin.
 func (t *trial) suggestLimit() {
 	if p := recover(); p != nil {
@@ -59,7 +70,7 @@ func (t *trial) suggestLimit() {
 func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
 	m := newManager()
 	defer lifecycle.Close(m)
-	if _, only := m.(core.SessionsOnly); only {
+	if _, only := core.AsSessionsOnly(m); only {
 		return 0, sessionsOnlyLayers
 	}
 	suite := layers

@@ -255,7 +255,7 @@ var promises = []check{
 
 	// CommittedAllocator
 	{"an xid from AllocateCommitted is visible to later snapshots only", allocates, func(t *trial) {
-		for range 150 {
+		for range guardRoom(t.m) {
 			before := t.snapshot(core.None)
 			guarded := before
 			if t.have.all(retains) {

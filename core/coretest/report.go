@@ -2,6 +2,7 @@ package coretest
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"xidlab/core"
@@ -9,13 +10,15 @@ import (
 )
 
 // A Report is the result of [Run]. Each check is counted once: as passed, failed,
-// skipped or not run.
+// skipped, not run or a warning.
 type Report struct {
 	Passed   int
 	Failures []Failure // the first failure of each failed check
 	Skipped  []Skip
 	NotRun   int  // checks not run because of an interruption or a blocked check
 	Blocked  bool // the last failure is a blocked call or a timeout, and that check's goroutines are still running
+
+	Warnings []Failure // weaknesses that the contract allows; see [core.MaxHorizonLag]
 }
 
 // A Skip is a check that needs capabilities which the manager lacks.
@@ -27,7 +30,7 @@ type Skip struct {
 // Lacks returns the optional interfaces that m does not implement, such as "core.Pinner".
 // A [core.SessionsOnly] lacks "core.Manager".
 func Lacks(m core.Manager) (names []string) {
-	if _, only := m.(core.SessionsOnly); only {
+	if _, only := core.AsSessionsOnly(m); only {
 		return []string{"core.Manager"}
 	}
 	have := capabilitiesOf(m)
@@ -76,6 +79,8 @@ func (r *Report) await(ctx context.Context, name string, timeout time.Duration, 
 		r.NotRun++
 	case len(found.failures) > 0:
 		r.Failures = append(r.Failures, found.failures[0])
+	case strings.HasPrefix(found.lacks, warningPrefix):
+		r.Warnings = append(r.Warnings, Failure{Check: name, Text: found.lacks[len(warningPrefix):]})
 	case found.lacks != "":
 		r.Skipped = append(r.Skipped, Skip{name, found.lacks})
 	default:

@@ -321,7 +321,7 @@ func finishedBy(outcome core.Status, finish func(*trial, core.Xid)) func(*trial)
 // manySessions twice makes a table of guards grow and shrink. In between, all sessions but one are
 // idle while the log is compacted, and every third is replaced.
 func manySessions(t *trial) {
-	all := make([]connection, 150)
+	all := make([]connection, guardRoom(t.m))
 	for i := range all {
 		all[i] = t.connect()
 	}

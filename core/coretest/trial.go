@@ -62,6 +62,15 @@ func (t *trial) fail(format string, args ...any) {
 	t.Fatalf("%s: %s", strings.Join(t.excerpt(), "; "), fmt.Sprintf(format, args...))
 }
 
+// warn ends the check, which has then neither passed nor failed.
+func (t *trial) warn(text string) {
+	t.Helper()
+	t.Skipf("%s%s", warningPrefix, text)
+}
+
+// warningPrefix starts the reason of a skipped check that is a warning.
+const warningPrefix = "warning: "
+
 // excerpt returns the end of the diary. If a horizon was too high, it also has the commit that the
 // horizon passed, and the last guards before it.
 func (t *trial) excerpt() []string {

@@ -59,6 +59,8 @@ type Conformance struct {
 	Passed  int      `json:"passed"`
 	Failed  int      `json:"failed"`
 	Skipped []string `json:"skipped,omitempty"` // the skipped checks, each with the capabilities that it needs
+
+	Warnings []string `json:"warnings,omitempty"` // the checks that found a weakness which the contract allows
 }
 
 // Rate returns the number of operations checked per second of checking time.

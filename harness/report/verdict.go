@@ -80,6 +80,9 @@ func verdicts(f *evidence.File) map[string]Cell {
 			extent := string(whole(x.Operations)) + " operations"
 			if c := x.Conformance; c != nil {
 				extent += fmt.Sprintf(" and %d conformance checks (%d skipped)", c.Passed, len(c.Skipped))
+				if n := len(c.Warnings); n > 0 {
+					extent += ", with " + format.Plural(n, "warning")
+				}
 			}
 			set(x.Subject, x.Violation, x.Idle || x.Operations == 0, extent)
 		}

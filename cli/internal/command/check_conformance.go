@@ -52,6 +52,9 @@ func (c conformance) addTo(e *evidence.Check) *evidence.Check {
 		for _, skip := range r.Skipped {
 			s.Conformance.Skipped = append(s.Conformance.Skipped, fmt.Sprintf("%s (needs %s)", skip.Check, skip.Lacks))
 		}
+		for _, warning := range r.Warnings {
+			s.Conformance.Warnings = append(s.Conformance.Warnings, warning.Check+": "+warning.Text)
+		}
 		if len(r.Failures) > 0 {
 			s.Violation, s.In = r.Failures[0].Check, "the conformance suite"
 		}

@@ -17,6 +17,9 @@ const failureLines = 24
 // Conformance writes the result of the conformance suite for one variant.
 func Conformance(w io.Writer, variant string, r *coretest.Report) {
 	fmt.Fprintf(w, "%s: conformance suite: %d passed, %d failed, %d skipped", variant, r.Passed, len(r.Failures), len(r.Skipped))
+	if n := len(r.Warnings); n > 0 {
+		fmt.Fprintf(w, ", %s", format.Plural(n, "warning"))
+	}
 	if r.NotRun > 0 {
 		fmt.Fprintf(w, ", %d not run", r.NotRun)
 	}
@@ -24,6 +27,9 @@ func Conformance(w io.Writer, variant string, r *coretest.Report) {
 	if len(r.Failures) > 0 {
 		suiteFailure(w, r)
 		return
+	}
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(w, "  WARNING %s\n%s", warning.Check, format.Paragraph("    ", 4, warning.Text))
 	}
 	counts := map[string]int{}
 	for _, s := range r.Skipped {
