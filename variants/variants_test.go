@@ -1,6 +1,7 @@
 package variants
 
 import (
+	"errors"
 	"testing"
 
 	"xidlab/core"
@@ -15,6 +16,29 @@ func TestManagers(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, v := range All {
 		t.Run(v.Name, func(t *testing.T) { coretest.RunSuite(t, v.New, !testsize.Long()) })
+	}
+}
+
+// No lookup shows a finished owner, so the conformance suite cannot require this of other managers.
+func TestFinishedTransactionIsNoOwner(t *testing.T) {
+	for _, v := range All {
+		m := v.New()
+		for _, finish := range []func(core.Xid) error{m.Commit, m.Rollback} {
+			s := core.Open(m)
+			x, err := s.Begin()
+			err = errors.Join(err, finish(x))
+			guard, failed := s.Retain()
+			if err := errors.Join(err, failed); err != nil {
+				t.Fatal(err)
+			}
+			for call, snap := range map[string]core.Snapshot{
+				"a session's Retain": guard, "Snapshot": m.Snapshot(x), "Retain": m.(core.Retainer).Retain(x).Snapshot,
+			} {
+				if _, owner, _, _, _ := snap.Parts(); owner != core.None {
+					t.Errorf("%s: %s gives the owner %d, which is %v", v.Name, call, owner, m.Status(owner))
+				}
+			}
+		}
 	}
 }
 

@@ -56,6 +56,11 @@ func (o Options) layout(cpus int, hardware bool) layout {
 	l.block = given(o.Block, max(2, min(block, fitting, room/2)))
 	if o.Cursors == 0 {
 		inUse = min(inUse, max(room/l.block, 2))
+	} else if o.Segment == 0 && o.Block > 1 {
+		// Both together get no larger a segment than one of them alone. Cursors that do not fit are given up.
+		room = min(room, max(defaultSegment, inUse*defaultBlock, 4*cpus*l.block))
+		inUse = min(inUse, max(room/l.block, 2))
+		o.Cursors = inUse
 	}
 	if l.block > 1 { // blocks of one xid need no cursors
 		segment = max(segment, inUse*l.block)

@@ -7,8 +7,8 @@ import "xidlab/core/ssi"
 type Options struct {
 	// Segment is the number of xids in a segment of the commit log, and at least twice Block. Larger
 	// segments are allocated less often, but one active transaction keeps a whole segment. The default
-	// is 4096 (32 KiB), or 16384 with the Hardware clock and no Block. It grows to hold Cursors blocks: to 2 MiB
-	// for 1024 CPUs, and further only if both are set. A Segment of at most 4 is meant for tests, and makes every internal threshold small too.
+	// is 4096 (32 KiB), or 16384 with the Hardware clock and no Block. It grows to hold Cursors blocks, up to 2 MiB.
+	// A Segment of at most 4 is meant for tests, and makes every internal threshold small too.
 	Segment int
 
 	// Block is the number of xids that are reserved at a time. With 1, all goroutines share one
@@ -17,7 +17,8 @@ type Options struct {
 	Block int
 
 	// Cursors is the number of blocks that are in use at a time. The default is four times GOMAXPROCS,
-	// or as many as fit in a Segment. Set it if GOMAXPROCS will rise much later on.
+	// or as many as fit in a Segment. Set it if GOMAXPROCS will rise much later on. If Block is set too and
+	// Segment is not, Cursors is an upper limit: the segment is no larger than with only one of the two.
 	Cursors int
 
 	// Fan is the fan-out of the tree that holds the older segments, and at least 2. Up to twice as

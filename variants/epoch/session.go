@@ -103,12 +103,12 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 	for m := s.m; ; {
 		claim := s.lease.Claim() // I7: claim before the capture
 		report := m.guards.ReportCapture()
-		d, _, low, xmax, csn := m.snapshotParts(core.None) // s.xid has begun, so it needs no check to be the owner
+		d, owner, low, xmax, csn := m.snapshotParts(s.xid) // a plain call may have finished s.xid
 		if s.lease.Announce(claim, csn) {
 			if report {
 				m.guards.ReportAnnouncement()
 			}
-			core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+			core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 			return snap, nil
 		}
 	}

@@ -14,7 +14,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 	fast := self == core.None
 	if !fast {
 		s := m.log.Cached(self)
-		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 	}
 	d, next := m.log.Current(), m.xids.Load()
 	if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -36,7 +36,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 	fast := self == core.None
 	if !fast {
 		s := m.log.Cached(self)
-		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+		fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 	}
 	d, next := m.log.Current(), m.xids.Load()
 	if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -56,11 +56,17 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 	}
 	low = m.log.Low.Load() // I16: load the low mark before reading the clock
 	for {
-		// self becomes the owner only if it has begun. It need not be active: lookups handle a finished owner.
-		handedOut := self == core.None || m.handedOut(self)
+		// self becomes the owner only if it is active now. It may finish before the capture: lookups handle that.
+		handedOut := self == core.None
+		if !handedOut {
+			var finished bool
+			if handedOut, finished = m.handedOut(self); finished {
+				self = core.None
+			}
+		}
 		d, xmax, csn := m.capture()
 		if !handedOut {
-			if m.handedOut(self) {
+			if begun, _ := m.handedOut(self); begun {
 				continue // self began during this attempt, possibly after the capture
 			}
 			self = core.None
@@ -69,10 +75,11 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 	}
 }
 
-// handedOut reports whether x is allocated and no longer reserved. A block's first xid is never reserved (I11).
-func (m *Manager) handedOut(x core.Xid) bool {
+// handedOut reports whether x is allocated and no longer reserved, and whether it has also finished. A block's
+// first xid is never reserved (I11).
+func (m *Manager) handedOut(x core.Xid) (handedOut, finished bool) {
 	_, _, w := m.log.Load(x)
-	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext()
+	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext(), !w.Unfinished()
 }
 
 // capture returns the directory, the xmax and the CSN of a snapshot.

@@ -59,6 +59,9 @@ func (w Word) CSN() uint64  { return uint64(w >> stateBits) }
 // two link states around to 0 and 1, so one comparison suffices.
 func (w Word) Unfinished() bool { return (w+2)&StateMask <= Word(Registered)+2 }
 
+// Running reports whether w is InProgress or Registered.
+func (w Word) Running() bool { return w.State()-InProgress <= Registered-InProgress }
+
 // CommittedBy reports whether w is Committed at csn or earlier. It needs one comparison: after the
 // rotation, any other state leaves a high bit set.
 func (w Word) CommittedBy(csn uint64) bool {

@@ -1618,6 +1618,10 @@ func (o Options) layout(cpus int, hardware bool) layout {
 	l.block = given(o.Block, max(2, min(block, fitting, room/2)))
 	if o.Cursors == 0 {
 		inUse = min(inUse, max(room/l.block, 2))
+	} else if o.Segment == 0 && o.Block > 1 {
+		room = min(room, max(defaultSegment, inUse*defaultBlock, 4*cpus*l.block))
+		inUse = min(inUse, max(room/l.block, 2))
+		o.Cursors = inUse
 	}
 	if l.block > 1 {
 		segment = max(segment, inUse*l.block)
@@ -2832,13 +2836,13 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 		}
 		for m := s.m; ; {
 			report := m.guards.ReportCapture()
-			d, _, low, xmax, csn := m.snapshotParts(core.None)
+			d, owner, low, xmax, csn := m.snapshotParts(s.xid)
 			claim := s.lease.Claim()
 			if s.lease.Announce(claim, csn) {
 				if report {
 					m.guards.ReportAnnouncement()
 				}
-				core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 				return snap, nil
 			}
 		}
@@ -2852,12 +2856,12 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 		for m := s.m; ; {
 			claim := s.lease.Claim()
 			report := false
-			d, _, low, xmax, csn := m.snapshotParts(core.None)
+			d, owner, low, xmax, csn := m.snapshotParts(s.xid)
 			if s.lease.Announce(claim, csn) {
 				if report {
 					m.guards.ReportAnnouncement()
 				}
-				core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 				return snap, nil
 			}
 		}
@@ -2871,12 +2875,12 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 		for m := s.m; ; {
 			claim := s.lease.Claim()
 			report := m.guards.ReportCapture()
-			d, _, low, xmax, csn := m.snapshotParts(core.None)
+			d, owner, low, xmax, csn := m.snapshotParts(s.xid)
 			if s.lease.Announce(claim, csn) {
 				if report {
 					m.guards.ReportAnnouncement()
 				}
-				core.SetSnapshot(&snap, d, s.xid, low, xmax, csn)
+				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 				return snap, nil
 			}
 		}
@@ -2925,7 +2929,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -2944,7 +2948,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -2963,7 +2967,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		m.maintenance.Lock()
 		defer m.maintenance.Unlock()
@@ -2984,7 +2988,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3003,7 +3007,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3022,7 +3026,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() {
@@ -3041,7 +3045,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3061,7 +3065,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		csn := m.clock.Capture()
 		d, next := m.log.Current(), m.xids.Load()
@@ -3080,7 +3084,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3099,7 +3103,7 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3139,7 +3143,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3155,7 +3159,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3171,7 +3175,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() {
@@ -3187,7 +3191,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3204,7 +3208,7 @@ func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, l
 		fast := self == core.None
 		if !fast {
 			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).State() != status.Reserved
+			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3227,7 +3231,13 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 		}
 		low = m.log.Low.Load()
 		for {
-			handedOut := self == core.None || m.handedOut(self)
+			handedOut := self == core.None
+			if !handedOut {
+				var finished bool
+				if handedOut, finished = m.handedOut(self); finished {
+					self = core.None
+				}
+			}
 			d, xmax, csn := m.capture()
 			if !handedOut {
 				if false {
@@ -3243,11 +3253,17 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 		}
 		low = m.log.Low.Load()
 		for {
-			handedOut := self == core.None || m.handedOut(self)
+			handedOut := self == core.None
+			if !handedOut {
+				var finished bool
+				if handedOut, finished = m.handedOut(self); finished {
+					self = core.None
+				}
+			}
 			d, xmax, csn := m.capture()
 			low = m.log.Low.Load()
 			if !handedOut {
-				if m.handedOut(self) {
+				if begun, _ := m.handedOut(self); begun {
 					continue
 				}
 				self = core.None
@@ -3260,10 +3276,16 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 		}
 		low = m.log.Low.Load()
 		for {
-			handedOut := self == core.None || m.handedOut(self)
+			handedOut := self == core.None
+			if !handedOut {
+				var finished bool
+				if handedOut, finished = m.handedOut(self); finished {
+					self = core.None
+				}
+			}
 			d, xmax, csn := m.capture()
 			if !handedOut {
-				if m.handedOut(self) {
+				if begun, _ := m.handedOut(self); begun {
 					continue
 				}
 				self = core.None
@@ -3273,9 +3295,9 @@ func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, lo
 	}
 }
 
-func (m *Manager) handedOut(x core.Xid) bool {
+func (m *Manager) handedOut(x core.Xid) (handedOut, finished bool) {
 	_, _, w := m.log.Load(x)
-	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext()
+	return w.State() != status.Reserved || m.xids.IsFirst(x) && x < m.PeekNext(), !w.Unfinished()
 }
 
 func (m *Manager) capture() (d *commitlog.Directory, xmax core.Xid, csn uint64) {
@@ -3524,4 +3546,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xf712725dfb696e7d
+const Edits = 0xa6ea2492603c2420

@@ -460,6 +460,10 @@ func (w Word) Unfinished() bool {
 	return (w+2)&StateMask <= Word(Registered)+2
 }
 
+func (w Word) Running() bool {
+	return w.State()-InProgress <= Registered-InProgress
+}
+
 func (w Word) CommittedBy(csn uint64) bool {
 	return bits.RotateLeft64(uint64(w)^uint64(Committed), -stateBits) <= csn
 }
