@@ -15,11 +15,15 @@ import (
 
 // newLog returns a log with segments of 8 xids, over an allocator with blocks of one.
 func newLog(recycle bool) *Log {
+	return newLogWith(1, Config{Segment: 8, Fan: 2, Recycle: recycle, Thresholds: sizes.For(8)})
+}
+
+func newLogWith(block int, c Config) *Log {
 	l, clk, xids, words, tally := new(Log), new(clock.Clock), new(allocator.Allocator), new(status.Words), new(sync.Tally)
 	clk.Init()
-	xids.Init(1, 0, placement.ByStack, tally)
+	xids.Init(block, 1, placement.ByStack, tally)
 	words.Init(clk, tally, 1)
-	l.Init(Config{Segment: 8, Fan: 2, Recycle: recycle, Thresholds: sizes.For(8)}, clk, xids, words, tally)
+	l.Init(c, clk, xids, words, tally)
 	return l
 }
 

@@ -138,3 +138,28 @@ func TestSnapshotKeepsNoFrames(t *testing.T) {
 		t.Error("the snapshot's answers have changed")
 	}
 }
+
+// TestSweptFrameStays checks that a snapshot from before a sweep can tell a pruned abort from a later one in the same
+// segment, even after the log has dropped that segment's frame. TestModel reaches this case only at its long size.
+func TestSweptFrameStays(t *testing.T) {
+	m := small()
+	delaysPrune, pruned, later := m.Retain(core.None), m.Begin(), m.Begin()
+	must(t, m.Rollback(pruned))
+	m.PruneAborted(m.PeekNext())
+	delaysSweep := m.Retain(core.None)
+	delaysPrune.Release()
+	keepsFrame := m.Retain(core.None)
+	must(t, m.Rollback(later))
+	commit(t, m, 40)
+	s := m.Snapshot(core.None)
+	for _, g := range []core.Guard{delaysSweep, keepsFrame} {
+		g.Release()
+		commit(t, m, 40)
+	}
+	if current(m).HasFrame(later) {
+		t.Fatal("the log keeps a frame that no guard needs")
+	}
+	if !s.Includes(pruned) || s.Includes(later) {
+		t.Error("the snapshot's answers have changed")
+	}
+}

@@ -58,6 +58,13 @@ func TestTrie(t *testing.T) {
 				if got := v.trie.get(i); got != v.want[i] {
 					t.Fatalf("seed %d, version %d: get(%d) = %p, want %p", seed, n, i, got, v.want[i])
 				}
+				// Only the arrays have CSNs here, so a search for a CSN stops at the first array.
+				d := Directory{older: v.trie, base: 1 << 60}
+				if want, s := firstFrom(v.want, keys, i, true); s != nil {
+					if got, _ := d.firstAbove(i, 0); got != want {
+						t.Fatalf("seed %d, version %d: firstAbove(%d) = %d, want %d", seed, n, i, got, want)
+					}
+				}
 				for _, live := range []bool{false, true} {
 					at, got := v.trie.next(i, live)
 					wantAt, want := firstFrom(v.want, keys, i, live)
