@@ -54,9 +54,11 @@ func TestSearchesAgreeWithAScan(t *testing.T) {
 func TestSearchesSkipRuns(t *testing.T) {
 	const n, low, pinned = 10_000, 5, 2
 	l, words := NewList(1), newWords()
-	l.AddPins(pinned, 1)
+	pins := l
+	pins.AddPins(pinned, 1)
 	for csn := uint64(1); csn <= n; csn++ {
-		l.AddPins(3, 1)
+		pins.AddPins(3, 1)
+		l.CopyPins(&pins)
 		l.Finish(l.NewPending(words, 0, low, csn).rule, false)
 		l.Defer(low, csn)
 	}
