@@ -1,0 +1,28 @@
+package epoch
+
+import (
+	"path"
+	"testing"
+
+	"xidlab/internal/test/mutationtest"
+	"xidlab/internal/test/testsize"
+)
+
+// TestStructureMutants checks that the property tests of each internal package kill that package's mutants.
+func TestStructureMutants(t *testing.T) {
+	testsize.Compiles(t)
+	const tests = "^Test(.*Model|Trie|SweptFrameStays|SearchesSkipRuns)$"
+	mutated, binaries := mutationtest.Mutate(t, ".", "structures.mutants"), map[string]mutationtest.Binary{}
+	for _, m := range mutated.Mutants {
+		name := path.Dir(m.Name)
+		if binaries[name] == "" {
+			binaries[name] = mutated.Build(t, "./internal/"+name)
+			if out := binaries[name].Run(t, "", tests); out != "" {
+				t.Fatalf("the tests of %s fail without a mutant:\n%s", name, out)
+			}
+		}
+		if binaries[name].Run(t, m.Name, tests, "-test.timeout=2m") == "" {
+			t.Errorf("%s survives: %s", m.Name, m.About)
+		}
+	}
+}
