@@ -40,6 +40,7 @@ const (
 	// Starting and stopping more threads than this takes so long that a third thread count would
 	// not fit in five minutes.
 	mostForThreeCounts = 128
+	mostForScalingFit  = 64 // likewise for a fifth
 
 	quickRows   = 25_000 // filling the store takes longer than a short sample
 	manyWorkers = 256
@@ -189,7 +190,11 @@ func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
 	case cfg.Paced:
 		return pacedDuration
 	}
-	return min(usualDuration+time.Duration(max(len(cfg.Threads)-2, 0))*threadCountDuration, harness.FullBudget(*cfg)*5/4)
+	further := max(len(cfg.Threads)-2, 0)
+	if cfg.Weight != nil && f.threads == "" { // the counts of fewThreads share the time of three
+		further = min(further, 1)
+	}
+	return min(usualDuration+time.Duration(further)*threadCountDuration, harness.FullBudget(*cfg)*5/4)
 }
 
 // planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
@@ -236,7 +241,7 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
 	}
 	if full && f.threads == "" {
-		cfg.Threads = fewThreads(cfg.Threads, begun.Rows)
+		cfg.Threads = fewThreads(cfg.Threads, begun.Rows, f.quick)
 	}
 	var only []variants.Variant
 	if full {

@@ -5,6 +5,7 @@ import (
 
 	"xidlab/harness"
 	"xidlab/harness/result"
+	"xidlab/harness/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
@@ -13,11 +14,15 @@ import (
 
 // fewThreads keeps the first, the middle and the last of the ascending thread counts, so that a run
 // with every workload takes less than five minutes. It also keeps those that the run has begun.
-func fewThreads(threads []int, begun []result.Row) []int {
+// Where the time allows it, it keeps the smallest counts too, so that there are enough for a scaling fit.
+func fewThreads(threads []int, begun []result.Row, quick bool) []int {
 	most := threads[len(threads)-1]
 	keep := []int{threads[0], most}
 	for _, row := range begun {
 		keep = append(keep, row.Threads)
+	}
+	if most <= mostForScalingFit && !quick {
+		keep = append(keep, threads[:min(len(threads), stats.MinPoints-1)]...)
 	}
 	if most <= mostForThreeCounts {
 		keep = append(keep, threads[(len(threads)-1)/2])

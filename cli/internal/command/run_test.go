@@ -99,12 +99,12 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 	}{
 		{1, 1, 64, []int{1}, 138 * time.Second},
 		{2, 1, 64, []int{1, 2}, 138 * time.Second},
-		{4, 2, 128, []int{1, 2, 4}, 208 * time.Second},
-		{8, 1, 256, []int{1, 2, 8}, 208 * time.Second},
-		{16, 1, 512, []int{1, 4, 16}, 208 * time.Second},
-		{16, 2, 512, []int{1, 4, 16}, 208 * time.Second},
-		{64, 1, 2048, []int{1, 8, 64}, 208 * time.Second},
-		{64, 2, 2048, []int{1, 8, 64}, 208 * time.Second},
+		{4, 2, 128, []int{1, 2, 3, 4}, 208 * time.Second},
+		{8, 1, 256, []int{1, 2, 4, 8}, 208 * time.Second},
+		{16, 1, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
+		{16, 2, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
+		{64, 1, 2048, []int{1, 2, 4, 8, 64}, 208 * time.Second},
+		{64, 2, 2048, []int{1, 2, 4, 8, 64}, 208 * time.Second},
 		{128, 2, 4096, []int{1, 8, 128}, 208 * time.Second},
 		{192, 1, 6144, []int{1, 192}, 138 * time.Second},
 		{256, 1, 8192, []int{1, 256}, 138 * time.Second},
@@ -156,7 +156,7 @@ func TestFlagsOnABigMachine(t *testing.T) {
 	}{
 		"-threads 1,2,3,64 -goroutines 5": {[]int{1, 2, 3, 64}, 5},
 		"-workload txn":                   {[]int{1, 2, 4, 8, 16, 32, 64}, 2048},
-		"-cpus 0-15":                      {[]int{1, 4, 16}, 2048},
+		"-cpus 0-15":                      {[]int{1, 2, 4, 8, 16}, 2048},
 		"-quick":                          {[]int{1, 8, 64}, 2048},
 	} {
 		f, fs := newRunFlags(io.Discard)
@@ -174,7 +174,7 @@ func TestResumeKeepsEarlierDefaults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := rec.Put(result.Row{Workload: "txn", Variant: "epoch", Threads: 2}); err != nil {
+	if err := rec.Put(result.Row{Workload: "txn", Variant: "epoch", Threads: 16}); err != nil {
 		t.Fatal(err)
 	}
 	rec.Update(func(st *result.Stages) {
@@ -188,7 +188,8 @@ func TestResumeKeepsEarlierDefaults(t *testing.T) {
 	if rec, f, err = resumed(f); err != nil {
 		t.Fatal(err)
 	}
-	if p := planAfter(t, machineOf(16, 1), f, rec.Run()); !slices.Equal(p.workloads.Threads, []int{1, 2, 4, 16}) || p.endurance.Goroutines != 64 {
+	p := planAfter(t, machineOf(64, 1), f, rec.Run())
+	if !slices.Equal(p.workloads.Threads, []int{1, 2, 4, 8, 16, 64}) || p.endurance.Goroutines != 64 {
 		t.Errorf("threads %v and %d goroutines", p.workloads.Threads, p.endurance.Goroutines)
 	}
 }
