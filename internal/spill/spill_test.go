@@ -102,3 +102,25 @@ func TestFailedStoreReturnsNothing(t *testing.T) {
 		t.Error(ok, store.Err())
 	}
 }
+
+// A file that refuses writes stands for a disk that fills up.
+func TestFullDiskLosesNothing(t *testing.T) {
+	name := filepath.Join(t.TempDir(), "blocks")
+	store := NewStore(1 << 10)
+	store.Fits = func(int64) bool { return true }
+	q, want := NewQueue(store, valueFields), values(200)
+	for half, mode := range []int{os.O_RDWR | os.O_CREATE, os.O_RDONLY} {
+		file, err := os.OpenFile(name, mode, 0o666)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer file.Close()
+		store.file = file
+		for _, v := range want[100*half:][:100] {
+			q.Add(v)
+		}
+	}
+	if got := slices.Collect(q.Drain()); !slices.Equal(got, want) || store.Err() != nil || store.writeErr == nil {
+		t.Errorf("%d values, %v, after %v", len(got), store.Err(), store.writeErr)
+	}
+}

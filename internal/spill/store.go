@@ -16,10 +16,14 @@ import (
 var ErrFile = errors.New("cannot use a temporary file")
 
 // A Store keeps its first blocks in memory, and the others in a temporary file. The system deletes
-// that file when it is closed, even if the process is killed.
+// that file when it is closed, even if the process is killed. If the file cannot be created or
+// written, further blocks stay in memory too.
 //
 // After an error, writes do nothing and reads find no data. Check [Store.Err] before using a result.
 type Store struct {
+	// Fits reports whether so many bytes may stay in memory in place of the file. If it is nil, none may.
+	Fits func(bytes int64) bool
+
 	memory    int
 	blockSize int
 	resident  [][]byte // the blocks in memory
@@ -27,6 +31,9 @@ type Store struct {
 	blocks    int   // how many were ever used
 	free      []int // the numbers of the blocks that can be used again
 	err       error
+
+	unwritten map[int][]byte // the blocks that the file could not take
+	writeErr  error          // why it could not
 }
 
 // residentBlocks is how many blocks stay in memory.
@@ -35,15 +42,15 @@ const residentBlocks = 256
 // NewStore returns a store that keeps about memory bytes in memory. Each [Sorter] uses up to twice
 // as much again.
 func NewStore(memory int) *Store {
-	return &Store{memory: memory, blockSize: max(memory/residentBlocks, 1)}
+	return &Store{memory: memory, blockSize: max(memory/residentBlocks, 1), unwritten: map[int][]byte{}}
 }
 
-// Err returns the first error of the temporary file.
+// Err returns the first error of the temporary file that has lost data.
 func (s *Store) Err() error { return s.err }
 
 // Close deletes the data.
 func (s *Store) Close() {
-	if s.resident = nil; s.file != nil {
+	if s.resident, s.unwritten = nil, nil; s.file != nil {
 		s.file.Close() // its content is no longer needed
 	}
 }
@@ -72,14 +79,17 @@ func (s *Store) put(data []byte) (block int) {
 		copy(s.resident[block], data)
 		return block
 	}
-	var err error
-	if s.file == nil && s.err == nil {
-		s.file, err = createTemporary()
-		s.fail(err)
+	if s.file == nil && s.writeErr == nil {
+		s.file, s.writeErr = createTemporary()
 	}
-	if s.err == nil {
-		_, err = s.file.WriteAt(data, s.offset(block))
-		s.fail(err)
+	if s.writeErr == nil && s.err == nil {
+		_, s.writeErr = s.file.WriteAt(data, s.offset(block))
+	}
+	if s.writeErr != nil && s.err == nil {
+		s.unwritten[block] = append(s.unwritten[block][:0], data...)
+		if s.Fits == nil || !s.Fits(int64(len(s.unwritten))*int64(s.blockSize)) {
+			s.fail(s.writeErr)
+		}
 	}
 	return block
 }
@@ -88,6 +98,8 @@ func (s *Store) put(data []byte) (block int) {
 func (s *Store) get(p []byte, block, from int) {
 	if block < residentBlocks {
 		copy(p, s.resident[block][from:])
+	} else if data, ok := s.unwritten[block]; ok {
+		copy(p, data[from:])
 	} else if s.err == nil {
 		_, err := s.file.ReadAt(p, s.offset(block)+int64(from))
 		s.fail(err)

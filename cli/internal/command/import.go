@@ -38,7 +38,8 @@ The server must log every statement, in English: log_statement = all, or
 log_min_duration_statement = 0. Entries that cannot be interpreted are counted by
 kind. A warning says what the log cannot show.
 Only the trace is held in memory; a long log passes through a temporary file in
-TMPDIR. A trace that does not fit into memory is refused. See docs/traces.md.
+TMPDIR, or through memory if that file cannot be written. A trace that does not
+fit into memory is refused. See docs/traces.md.
 
 EXAMPLES
   xbench import /var/log/postgresql/postgresql-15-main.log -o shop.trace
@@ -48,7 +49,7 @@ EXAMPLES
 EXIT CODES
   0    the log was imported, perhaps with warnings
   2    invalid arguments, or a log that cannot be imported
-  4    the trace or the temporary file could not be written
+  4    the trace could not be written, or the log fits neither TMPDIR nor memory
   130  interrupted; no trace was written`,
 		FlagSet: fs,
 	}

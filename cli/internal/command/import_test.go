@@ -113,12 +113,13 @@ func TestImportShowsProgress(t *testing.T) {
 }
 
 func TestImportWithoutTemporaryFolder(t *testing.T) {
+	const statement = "2026-03-01 10:00:00.000 UTC [1] LOG:  statement: select 1 -- "
 	dir := t.TempDir()
 	log := filepath.Join(dir, "a.csv")
-	testfile.Write(t, log, "message\n"+strings.Repeat("x", 9<<20)+"\n")
+	testfile.Write(t, log, "message\n"+statement+strings.Repeat("x", 9<<20)+"\n")
 	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
 	t.Setenv("TMP", filepath.Join(dir, "missing"))
-	if code, _, said := command(t, "import", log, "-dump"); code != exitEnvironment || !strings.Contains(said, "set TMPDIR") {
+	if code, _, said := command(t, "import", log, "-dump"); code != exitOK {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 }

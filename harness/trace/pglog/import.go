@@ -62,7 +62,8 @@ func Import(files ...string) (*trace.Trace, *Report, error) { return Options{}.I
 // Import reads log files and converts them to one trace. It recognises the format and the
 // compression of each. Files of one server may come in any order; a session may continue from one
 // file to the next. An error in a file's content is returned as an [Error]. Only the trace is
-// held in memory. A long log passes through a temporary file in [os.TempDir].
+// held in memory. A long log passes through a temporary file in [os.TempDir], or through memory if
+// that file cannot be written.
 func (o Options) Import(files ...string) (*trace.Trace, *Report, error) {
 	return newImporter(storeMemory).importFiles(o, files)
 }
@@ -74,6 +75,7 @@ func (im *importer) importFiles(o Options, files []string) (t *trace.Trace, repo
 		}
 	}()
 	im.maxRecord, im.maxMemory, im.progress = cmp.Or(o.MaxRecord, im.maxRecord), o.MaxMemory, o.Progress
+	im.store.Fits = im.fitsUnwritten
 	var known bool
 	if im.direction, known = directions[o.Order]; !known {
 		return nil, nil, fmt.Errorf("unknown order %q: give %s or %s", o.Order, OldestFirst, NewestFirst)
@@ -94,6 +96,7 @@ func (im *importer) importFiles(o Options, files []string) (t *trace.Trace, repo
 type importer struct {
 	prefixes             []*prefix // of Options.Prefix, or nil
 	maxRecord, maxMemory int64
+	unwritten            int64 // the bytes that stay in memory because the temporary file failed
 	direction            logwrap.Direction
 	progress             Progress
 

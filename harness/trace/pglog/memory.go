@@ -20,6 +20,12 @@ func (im *importer) checkLimits() error {
 	return im.store.Err()
 }
 
+// fitsUnwritten counts the bytes that the store keeps in place of its file, and reports whether they fit.
+func (im *importer) fitsUnwritten(bytes int64) bool {
+	im.unwritten = bytes
+	return im.maxMemory <= 0 || im.memoryNeeded() <= im.maxMemory
+}
+
 // memoryNeeded estimates the memory to build the trace. The lists and the texts count half as much
 // again, for what the Go GC has yet to free.
 func (im *importer) memoryNeeded() int64 {
@@ -31,7 +37,8 @@ func (im *importer) memoryNeeded() int64 {
 		preparer = 2 << 10                                   // the map of a process that has some
 	)
 	return op*im.ops + object*int64(im.objects.len()) + process*int64(max(im.processes.len(), len(im.sessions))) +
-		prepared*int64(im.nPrepared) + preparer*int64(len(im.prepared)) + (im.listMemory+im.objects.bytes)*3/2
+		prepared*int64(im.nPrepared) + preparer*int64(len(im.prepared)) +
+		(im.listMemory+im.objects.bytes+im.unwritten)*3/2
 }
 
 // collect runs the Go GC before a large part of the trace is allocated, so that the part can take the

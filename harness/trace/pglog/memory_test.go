@@ -105,10 +105,15 @@ func TestUnusableTemporaryFolder(t *testing.T) {
 		refused := 0
 		for memory := 256; memory <= 4096; memory += 256 {
 			tr, _, err := newImporter(memory).importFiles(Options{Stdin: strings.NewReader(log)}, []string{"-"})
+			if err != nil || totals(tr) != "20/0/0" {
+				t.Errorf("%d bytes: a part of the log was lost: %v", memory, err)
+			}
+			limited := Options{Stdin: strings.NewReader(log), MaxMemory: 500}
+			_, _, err = newImporter(memory).importFiles(limited, []string{"-"})
 			if errors.Is(err, spill.ErrFile) && !strings.Contains(err.Error(), "copy the log") {
 				refused++
-			} else if err != nil || totals(tr) != "20/0/0" {
-				t.Errorf("%d bytes: a wrong cause, or a part of the log was lost: %v", memory, err)
+			} else if !errors.Is(err, ErrLimit) {
+				t.Errorf("%d bytes: a wrong cause: %v", memory, err)
 			}
 		}
 		if refused == 0 {
