@@ -36,7 +36,8 @@ func exploreCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tthe name \"none\" runs only the progress check")
 	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
 	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
-	fs.DurationVar(&f.budget, "budget", exploreBudget, "total search time, without the build")
+	fs.DurationVar(&f.budget, "budget", exploreBudget,
+		"total search time, without the build; exceeded if it is too short\n\tto start most searches")
 	fs.Uint64Var(&f.seed, "seed", 1, "seed for generated-sequences, and for the pct and random strategies")
 	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
 	fs.BoolVar(&f.list, "list", false, "list the programs and exit")

@@ -70,7 +70,7 @@ func explorePrograms(ctx context.Context, inv *invocation, f *exploreFlags) erro
 	var undecided []string // each reason of a variant once
 	reasons := map[[2]string]bool{}
 	p, began := render.NewProgress(inv.log), time.Now()
-	p.Stage(fmt.Sprintf("searching for at most %v", f.budget))
+	p.Stage(fmt.Sprintf("searching with a budget of %v", f.budget))
 	found, err := f.search(ctx, jobs, func(j *search.Job, o *search.Outcome) {
 		p.Bar(min(time.Since(began).Seconds()/f.budget.Seconds(), 1), j.String())
 		if key := [2]string{j.Variant, o.NoVerdict}; o.NoVerdict != "" && !reasons[key] {
@@ -199,15 +199,43 @@ func plannedJobs(inv *invocation, f *exploreFlags) (jobs []search.Job, err error
 	return plan.Jobs(), err
 }
 
-// search runs the jobs within the budget and returns what they found.
+// leastExtended is the shortest budget that may be overrun. A shorter one leaves no time to start a worker.
+const leastExtended = time.Millisecond
+
+// search runs the jobs within the budget and returns what they found. If the budget is too short for
+// a verdict, it runs them again with a minimum time for each.
 func (f *exploreFlags) search(ctx context.Context, jobs []search.Job, done func(*search.Job, *search.Outcome)) (findings, error) {
 	started := time.Now()
-	outcomes, err := search.Pool{Processes: f.processes, Budget: f.budget}.Run(ctx, jobs, done)
+	pool := search.Pool{Processes: f.processes, Budget: f.budget}
+	outcomes, err := pool.Run(ctx, jobs, done)
+	if err == nil && f.budget >= leastExtended && f.needsTime(jobs, outcomes) {
+		pool.Least = min(max(f.budget/300, 200*time.Millisecond), time.Second)
+		outcomes, err = pool.Run(ctx, jobs, done)
+	}
 	e := search.Evidence(jobs, outcomes, f.command())
 	e.Seed, e.Processes, e.ProgramsChosen = f.seed, f.processes, f.program != ""
 	e.BudgetSeconds, e.WallSeconds = f.budget.Seconds(), time.Since(started).Seconds()
+	waits, gaps := search.GatherWaits(jobs, outcomes), search.Gaps(e, jobs, outcomes)
+	return findings{Explore: e, waits: waits, gaps: gaps, mostRan: mostRan(outcomes)}, err
+}
+
+func mostRan(outcomes []*search.Outcome) bool {
 	ran := slices.DeleteFunc(slices.Clone(outcomes), func(o *search.Outcome) bool { return o == nil })
-	return findings{Explore: e, waits: search.GatherWaits(jobs, outcomes), gaps: search.Gaps(e, jobs, outcomes), mostRan: 2*len(ran) >= len(jobs)}, err
+	return 2*len(ran) >= len(outcomes)
+}
+
+// needsTime reports whether only the budget has kept the jobs from a verdict.
+func (f *exploreFlags) needsTime(jobs []search.Job, outcomes []*search.Outcome) bool {
+	if f.mistakes {
+		return slices.ContainsFunc(outcomes, func(o *search.Outcome) bool {
+			return o == nil || o.Late && o.Violation == nil
+		})
+	}
+	settled := slices.ContainsFunc(outcomes, func(o *search.Outcome) bool {
+		return o != nil && (o.Violation != nil || o.Error != "" || o.NoVerdict != "")
+	})
+	found := findings{Explore: search.Evidence(jobs, outcomes, f.command()), mostRan: mostRan(outcomes)}
+	return !settled && errors.Is(found.fault(), errNoTime)
 }
 
 // command is the start of a shell command that explores the same variants.

@@ -59,6 +59,8 @@ func (f *findings) conclude(inv *invocation, ended error) error {
 	return err
 }
 
+var errNoTime = errors.New("no verdict: the time was over before most searches had started: raise -budget")
+
 // fault returns an error if some managers have failed, or if nothing ran although no job lacks a verdict.
 // A search is one program on one subject, however many jobs it takes.
 func (f *findings) fault() error {
@@ -73,7 +75,7 @@ func (f *findings) fault() error {
 		return usageError(errors.New("no verdict: every chosen program needs a capability that the manager lacks: choose others with -program"))
 	case t.States[evidence.NotSearched] > len(f.Searches)/2 || len(f.Searches) > 0 && t.Searched() == 0,
 		len(f.Searches) == 0 && !f.mostRan:
-		return usageError(errors.New("no verdict: the time was over before most searches had started: raise -budget"))
+		return usageError(errNoTime)
 	case len(f.Searches) == 0 && len(f.waits.Subjects) > 0 && len(f.Waits) == 0:
 		return usageError(errors.New("no verdict: no program of the progress check ran, because they make plain calls: leave out -program none"))
 	}

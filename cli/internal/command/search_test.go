@@ -155,6 +155,22 @@ func TestNoTimeIsNoVerdict(t *testing.T) {
 	}
 }
 
+// However slow the machine is, most searches start.
+func TestShortBudgetIsExtended(t *testing.T) {
+	for _, mistakes := range []bool{false, true} {
+		f := &exploreFlags{budget: leastExtended, processes: 1, mistakes: mistakes}
+		jobs := search.Mistakes()
+		if !mistakes {
+			plan := search.Plan{Subjects: []search.Job{{Variant: "rwmutex"}}, Programs: search.Programs()[:5]}
+			jobs = plan.Jobs()
+		}
+		found, err := f.search(t.Context(), jobs, func(*search.Job, *search.Outcome) {})
+		if err != nil || !found.mostRan {
+			t.Errorf("mistakes %v: %v, and not checked: %q", mistakes, err, found.gaps)
+		}
+	}
+}
+
 func TestFewProgressChecksAreNoPass(t *testing.T) {
 	f := findings{Explore: &evidence.Explore{Waits: make([]evidence.Wait, 1)}, waits: search.Waits{Subjects: []string{"mine"}}}
 	for _, f.mostRan = range []bool{false, true} {
