@@ -65,6 +65,11 @@ func (s *Sides) setUpBase(ctx context.Context) (bool, error) {
 		if err := s.runSetup(ctx, Base); err != nil {
 			return false, err
 		}
+		if links, err := a.checkout.MendLinks(ctx); err != nil {
+			return false, &host.Error{Err: err}
+		} else if len(links) > 0 {
+			s.Note("the base's " + links[0] + " links to the working tree's files, so changes there are not measured")
+		}
 		if err := a.follow(b); err != nil {
 			return false, err
 		}
@@ -155,6 +160,9 @@ func (t *Tree) follow(work *Tree) (err error) {
 	return nil
 }
 
+// setupTries is how often a set-up command may run on one side.
+const setupTries = 5
+
 // runSetup runs Config.Setup on one side.
 func (s *Sides) runSetup(ctx context.Context, side int) error {
 	t, top := s.Trees[side], s.Trees[Work].dir
@@ -163,19 +171,43 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		top = repo.Top
 	}
 	var out, log bytes.Buffer
-	cmd := exec.CommandContext(ctx, "sh", "-c", s.Setup)
-	cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &log, host.PipeDelay
-	env := os.Environ()
-	if t.checkout != nil {
-		env = t.checkout.SetupEnviron()
+	var cmd *exec.Cmd
+	installed := tools(t.usersGoBin())
+	sharesGoBin := s.sharesGoBin || t.namesUsersGoBin(ctx, s.Setup, repo)
+	// A failed command runs again if it has missed the user's GOBIN or git-ignored files.
+	for try := range setupTries {
+		out.Reset()
+		log.Reset()
+		cmd = exec.CommandContext(ctx, "sh", "-c", s.Setup)
+		cmd.Dir, cmd.Stdout, cmd.Stderr, cmd.WaitDelay = t.dir, &out, &log, host.PipeDelay
+		env := os.Environ()
+		if t.checkout != nil {
+			env = t.checkout.SetupEnviron()
+		}
+		if !sharesGoBin {
+			env = append(env, "GOBIN="+t.goBin())
+		}
+		cmd.Env = append(t.buildEnviron(env), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
+		host.Detach(cmd)
+		err = cmd.Run()
+		if _, failed := errors.AsType[*exec.ExitError](err); !failed || ctx.Err() != nil || try == setupTries-1 {
+			break
+		}
+		said := log.String() + "\n" + out.String()
+		if !sharesGoBin && (strings.Contains(said, t.goBin()) || strings.Contains(said, t.usersGoBin())) {
+			sharesGoBin, s.sharesGoBin = true, true
+			continue
+		}
+		if t.checkout == nil {
+			break
+		}
+		if copied, err := t.checkout.CopyMissed(ctx, said); err != nil {
+			return err
+		} else if !copied {
+			break
+		}
+		s.Note("-setup needs git-ignored files, so the base has copies of them, and changes there are not measured")
 	}
-	installed, sharesGoBin := tools(t.usersGoBin()), t.namesUsersGoBin(ctx, s.Setup, repo)
-	if !sharesGoBin {
-		env = append(env, "GOBIN="+t.goBin())
-	}
-	cmd.Env = append(t.buildEnviron(env), "XBENCH_SIDE="+sideNames[side], "XBENCH_WORKTREE="+top)
-	host.Detach(cmd)
-	err = cmd.Run()
 	own := slices.Sorted(maps.Keys(tools(t.goBin())))
 	switch {
 	case ctx.Err() != nil:
@@ -184,9 +216,7 @@ func (s *Sides) runSetup(ctx context.Context, side int) error {
 		return &host.Error{Err: fmt.Errorf("cannot run -setup in %s: %w", t.Name, err)}
 	case err != nil && !errors.Is(err, exec.ErrWaitDelay):
 		why := cmp.Or(gotool.FailureLine(log.String()), gotool.FailureLine(out.String()), "it printed no reason")
-		if strings.Contains(why, t.usersGoBin()) && len(own) > 0 {
-			why += "; " + goBinRemedy
-		} else if t.checkout != nil && strings.Contains(why, t.top) {
+		if t.checkout != nil && strings.Contains(why, t.top) {
 			why += "; the base lacks git-ignored files, which $XBENCH_WORKTREE has"
 		}
 		return fmt.Errorf("-setup failed in %s (%w): %s", t.Name, err, why)

@@ -43,6 +43,8 @@ type Sides struct {
 	Args  []string // the test flags of GOFLAGS, and TestArgs
 
 	built map[string]bool // by path of the binary
+
+	sharesGoBin bool // the set-up command has failed without the user's GOBIN
 }
 
 // A Pair is a package on both sides.

@@ -313,9 +313,8 @@ func TestInstalledTools(t *testing.T) {
 		o.Setup = install + command
 		return pairSides(t, o)
 	}
-	_, err := run("cmp wrap $GOPATH'/b'in/wrap") // a name that the gate cannot see
-	repotest.WantErrorLine(t, err, "each side has its own GOBIN")
-	for i, command := range []string{"cmp wrap $GOBIN/wrap", "cmp wrap $(go env GOPATH)/bin/wrap", "true"} {
+	const unseen = "cmp wrap $GOPATH'/b'in/wrap" // a name that the gate cannot see
+	for i, command := range []string{"cmp wrap $GOBIN/wrap", unseen, "cmp wrap $(go env GOPATH)/bin/wrap", "true"} {
 		e, err := run(command)
 		if err != nil {
 			t.Fatal(err)
@@ -325,7 +324,7 @@ func TestInstalledTools(t *testing.T) {
 				t.Errorf("%s: %s runs %s", command, e.Trees[side].Name, got)
 			}
 		}
-		if noted := strings.Contains(fmt.Sprint(e.notes), "has an older one"); noted != (i == 2) {
+		if noted := strings.Contains(fmt.Sprint(e.notes), "has an older one"); noted != (i == 3) {
 			t.Errorf("%s: notes %q", command, e.notes)
 		}
 	}
@@ -333,6 +332,27 @@ func TestInstalledTools(t *testing.T) {
 	repotest.Git(t, dir, "add", "script")
 	if _, err := run(`sh "$XBENCH_WORKTREE/script"`); err != nil {
 		t.Errorf("a script that names the folder: %v", err)
+	}
+}
+
+func TestSetupFindsWhatVariablesName(t *testing.T) {
+	testsize.Compiles(t)
+	root, dir := repotest.Files{
+		"repo/go.mod": goModOf("m"), "repo/p_test.go": "package p\n", "repo/.gitignore": "data\ngot\n",
+		"repo/data/x": "input", "bin/x": "input",
+	}.Committed(t)
+	t.Setenv("TOP", dir)
+	t.Setenv("DATA", filepath.Join(dir, "data"))
+	t.Setenv("GOBIN", filepath.Join(root, "bin"))
+	for _, command := range []string{`cp "$GOBIN/x"`, `cp "$DATA/x"`, `cp "$TOP/data/x"`, `ln -sf "$DATA/x"`} {
+		t.Run(command[:2], func(t *testing.T) {
+			o := options(t, dir)
+			o.Setup = command + " got"
+			e, err := pairSides(t, o)
+			if err != nil || testfile.Read(t, filepath.Join(e.Trees[Base].dir, "got")) != "input" {
+				t.Errorf("%s: %v", command, err)
+			}
+		})
 	}
 }
 
