@@ -94,7 +94,7 @@ func TestResult(t *testing.T) {
 		run := load(t, "result.json", result.Load)
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
-	}, "8fed4c3", "90c6cc2")
+	}, "8fed4c3", "90c6cc2", "59fa929")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -106,6 +106,7 @@ func TestEvidence(t *testing.T) {
 	for release, kinds := range map[string][]string{
 		"8fed4c3": {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
 		"90c6cc2": {"explore", "check", "selftest"},
+		"59fa929": {"explore", "check", "prediction"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
@@ -131,7 +132,7 @@ func TestHistory(t *testing.T) {
 	writes(t, load(t, "every.txt", history.ReadFile).WriteBinary, "every.history")
 }
 
-func TestGate(t *testing.T) { eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2") }
+func TestGate(t *testing.T) { eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929") }
 
 func opensGateFiles(t *testing.T) {
 	holds(t, load(t, "gate-state.json", gate.LoadState), testfile.Read(t, "gate-state.json"))
@@ -142,7 +143,11 @@ func opensGateFiles(t *testing.T) {
 		t.Errorf("result %+v, %v", r, err)
 	}
 	holds(t, r, stored)
+}
 
+func TestSelfTest(t *testing.T) { eachRelease(t, opensSelfTest, "8fed4c3", "90c6cc2") }
+
+func opensSelfTest(t *testing.T) {
 	header, records, err := gate.ReadSelfTest("gate-selftest.jsonl")
 	if err != nil {
 		t.Fatal(err)

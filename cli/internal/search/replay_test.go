@@ -32,6 +32,22 @@ func TestReleasedReplays(t *testing.T) {
 	}
 }
 
+// The same command wrote these files at commit 59fa929. The violation must be found even if its schedule is outdated.
+func TestReplaysOf59fa929(t *testing.T) {
+	for mutant, program := range map[string]string{
+		"rwmutex/group-one-by-one": "group", "epoch/session-commits-by-store": "session-commit",
+	} {
+		file := "testdata/59fa929/" + strings.ReplaceAll(mutant, "/", "-") + "-" + program + ".json"
+		r, err := Replay(t.Context(), file, "xbench", variants.All)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Failure != explore.NotLinearizable || r.Variant != mutant || r.Program != program || r.Seed != 1 {
+			t.Errorf("%s: %s on %s: %q, seed %d", file, r.Program, r.Variant, r.Failure, r.Seed)
+		}
+	}
+}
+
 // A correct manager is not blamed for a schedule that was recorded on other code.
 func TestReplayOnOtherCode(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "v.json")
