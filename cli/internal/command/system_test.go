@@ -7,12 +7,16 @@ import (
 	"time"
 
 	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/predict"
 	"xidlab/harness"
+	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/harness/survey"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
 	"xidlab/internal/test/testsize"
 )
 
@@ -96,4 +100,39 @@ func testSystem(midway func(context.Context)) system {
 			return host.gate(ctx, cfg, s)
 		},
 	}
+}
+
+// formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the
+// workload rollback, no unit of the trace ends, readview has a busy lock above two cores,
+// and the others scale from half the speed of rwmutex.
+func formulaSimulator(midway func(context.Context)) func(context.Context, *invocation, *predictFlags) (*simulator, error) {
+	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
+		midway(ctx)
+		for _, j := range jobs {
+			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Late: 1, Work: machine.Work{Op: 1000}}}
+			switch {
+			case j.Variant == "epoch-tsc":
+				o.Units, o.Readings = 2*o.Units, 2
+			case j.Variant == "rwmutex":
+				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}
+			case j.Variant == "readview" && j.Cores > 2:
+				o.Units, o.Blocked, o.Exclusive = 77.7, 0.9, 1e7
+			case j.Workload == builtinTrace:
+				o.Units = 0
+			case j.Variant == "sharded" && j.Workload == "rollback":
+				o.Failure = "lost a commit"
+			}
+			outcomes = append(outcomes, o)
+		}
+		return outcomes, ctx.Err()
+	}
+	return func(_ context.Context, _ *invocation, f *predictFlags) (*simulator, error) {
+		return &simulator{run: run, variants: split(f.variant), close: func() {}}, nil
+	}
+}
+
+// publishedTrials meets the targets with seed 1 only.
+func publishedTrials(_ context.Context, seed uint64) ([]evidence.Trial, error) {
+	p, err := predict.LoadProfile(evidence.TargetChip)
+	return []evidence.Trial{{Machine: p, Cases: []evidence.Case{{Workload: "w", Threads: 8, Measured: 1e6, Predicted: 1.1e6 * float64(seed)}}}}, err
 }
