@@ -2,7 +2,6 @@ package mvcc
 
 import (
 	"fmt"
-	"math"
 	"runtime"
 
 	"xidlab/core"
@@ -20,7 +19,7 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 	if t.s.sessions == nil {
 		return core.Open(t.s.m), nil
 	}
-	if core.MaxOpen(t.s.m) < math.MaxInt {
+	if (core.SessionsOnly{Design: t.s.sessions}).MaxOpen() > 0 { // the gate builds this on releases without core.MaxOpen
 		defer func() {
 			switch p := recover().(type) {
 			case nil:
