@@ -55,13 +55,16 @@ func (b *backlog[V]) revisit(c *chain[V], i int) {
 }
 
 func (b *backlog[V]) unpark(c *chain[V]) {
-	b.dirty = append(b.dirty, heap.Remove(&b.parked, int(c.position-1)).(entry[V]))
-	c.visits = 1
+	b.dirty = append(b.dirty, b.parked[c.position-1])
+	heap.Remove(&b.parked, int(c.position-1))
+	c.position, c.visits = 0, 1
 }
 
 // park adds an entry that leaves the dirty list. writers are the unfinished ones of its chain.
 func (b *backlog[V]) park(e entry[V], writers []core.Xid) {
-	heap.Push(&b.parked, e)
+	b.parked = append(b.parked, e) // heap.Push would allocate
+	e.position = int32(len(b.parked))
+	heap.Fix(&b.parked, len(b.parked)-1)
 	for _, x := range writers {
 		if b.writers == nil {
 			b.writers = map[core.Xid][]*chain[V]{}
@@ -92,6 +95,17 @@ func (b *backlog[V]) wake(p *pass) {
 	}
 }
 
+// prefetch loads the versions of the dirty chains in a short loop, so that their cache misses overlap.
+// The result only keeps the compiler from removing the loads.
+func (b *backlog[V]) prefetch() (sum core.Xid) {
+	for i := range b.dirty {
+		if v := b.dirty[i].versions; len(v) > 0 {
+			sum += v[0].xmax + v[len(v)-1].xmax
+		}
+	}
+	return sum
+}
+
 // parkedChains is a heap, with the oldest mark first. It implements [heap.Interface].
 type parkedChains[V any] []entry[V]
 
@@ -103,17 +117,14 @@ func (h parkedChains[V]) Swap(i, j int) {
 	h[i].position, h[j].position = int32(i+1), int32(j+1)
 }
 
-func (h *parkedChains[V]) Push(e any) {
-	*h = append(*h, e.(entry[V]))
-	e.(entry[V]).position = int32(len(*h))
-}
+func (h *parkedChains[V]) Push(e any) { *h = append(*h, e.(entry[V])) }
 
+// Pop returns nil, because an entry in an interface would allocate.
 func (h *parkedChains[V]) Pop() any {
+	const keptCapacity = 64
 	last := len(*h) - 1
-	e := (*h)[last]
-	if *h = slices.Delete(*h, last, last+1); last == 0 {
+	if *h = slices.Delete(*h, last, last+1); last == 0 && cap(*h) > keptCapacity {
 		*h = nil // frees the array after a long reader
 	}
-	e.position = 0
-	return e
+	return nil
 }
