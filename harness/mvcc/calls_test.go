@@ -139,10 +139,10 @@ func TestCallsOfATransaction(t *testing.T) {
 				s.must(txn.Rollback())
 			}
 		}
-		s.expect("a conflict with an active writer", "Begin Status Rollback Release", conflict(early))
+		s.expect("a conflict with an active writer", "Begin Rollback Release", conflict(early))
 		s.expect("the same at read committed", "Begin Status Rollback", conflict(s.writing(ReadCommitted, 0)))
 		s.must(other.Commit())
-		s.expect("a conflict with a committed writer", "Begin Status Rollback Release", conflict(late))
+		s.expect("a conflict with a committed writer", "Begin Rollback Release", conflict(late))
 
 		s.expect("a writer at read committed", "Begin Status Rollback", func() { s.must(s.writing(ReadCommitted, 1).Rollback()) })
 		s.expect("the next, which finds hints", "Begin Commit", func() { s.must(s.writing(ReadCommitted, 1).Commit()) })
@@ -223,11 +223,10 @@ func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {
 func TestCallsOfAVacuum(t *testing.T) {
 	for _, n := range []int{1, 50} {
 		s := newSpied(t)
-		calls := "OldestRequired Retain Status Release PruneAborted" // one Status for the open writer
 		vacuum := func(when string, removed, unsettled int) {
 			t.Helper()
 			got, dirty := 0, 0
-			s.expect("a vacuum after "+when, calls, func() { got = s.store.Vacuum() })
+			s.expect("a vacuum after "+when, "OldestRequired Retain Release PruneAborted", func() { got = s.store.Vacuum() })
 			for i, stripes := 0, s.store.scope(rowKey(0)).rows.stripes; i < len(stripes); i++ {
 				dirty += len(stripes[i].data.Read().dirty)
 			}
@@ -237,7 +236,6 @@ func TestCallsOfAVacuum(t *testing.T) {
 		}
 		txn := s.writing(Snapshot, n)
 		vacuum("an active creator", 0, n)
-		calls = "OldestRequired Retain Release PruneAborted"
 		reader := s.m.Retain(core.None)
 		s.must(s.m.Commit(s.m.Begin()))
 		s.must(txn.Rollback())

@@ -19,8 +19,8 @@
 //
 // A version records the known outcomes of its creator and deleter. The manager decides
 // an outcome, also if a caller finishes a transaction's xid there directly. A rollback
-// sets the hints in its own versions once the manager has accepted it. A writer calls
-// Status only if it would otherwise report a conflict.
+// sets the hints in its own versions once the manager has accepted it. Before a writer
+// reports a conflict, it asks the manager whether the other writer has rolled back.
 //
 // Readers ignore the hints and ask their snapshot, so that a recorded history
 // tests the manager's answers about aborted transactions too.

@@ -37,10 +37,27 @@ func TestCommitInManagerOutlastsRollback(t *testing.T) {
 
 func TestRollbackInManagerFreesRows(t *testing.T) {
 	onEach(t, func(t *testing.T, m core.Manager) {
+		for rival := range 3 { // it begins before the victim, beside it, or after its rollback
+			s := mvcc.Open[int](m, mvcc.Options{})
+			before := begin(t, s, mvcc.Snapshot)
+			_, xid := writer(t, s, mvcc.Snapshot)
+			beside := begin(t, s, mvcc.Snapshot)
+			refused(t, m.Rollback(xid), nil)
+			put(t, []*txn{before, beside, begin(t, s, mvcc.Snapshot)}[rival], row(1), 8)
+		}
+	})
+}
+
+// The writer passes the aborted version, and then meets a commit that its snapshot does not include.
+func TestConflictBehindRollbackInManager(t *testing.T) {
+	onEach(t, func(t *testing.T, m core.Manager) {
 		s := mvcc.Open[int](m, mvcc.Options{})
+		early := begin(t, s, mvcc.Snapshot)
+		write(t, s, row(1), 6)
 		_, xid := writer(t, s, mvcc.Snapshot)
 		refused(t, m.Rollback(xid), nil)
-		put(t, begin(t, s, mvcc.Snapshot), row(1), 8)
+		_, err := early.Put(row(1), 8)
+		refused(t, err, mvcc.ErrConflict)
 	})
 }
 

@@ -95,7 +95,7 @@ type outcome struct {
 // retry runs one step of a write of k. The step takes a latch, and returns the xid that is in its way, or None.
 // retry asks the manager about that xid, outside the latch, and repeats the step if the answer allows it.
 //
-// A steady writer of the row can prolong this loop. It ends as soon as Status finds that writer active.
+// A steady writer of the row can prolong this loop. It ends as soon as it finds that writer active.
 func (t *Txn[V]) retry(k Key, step func(known outcome) core.Xid) error {
 	for known := (outcome{}); ; {
 		other := step(known)
@@ -107,13 +107,19 @@ func (t *Txn[V]) retry(k Key, step func(known outcome) core.Xid) error {
 		case other == t.writer():
 			return fmt.Errorf("mvcc: write of %v: xid %d is %w according to the manager's horizon; call Rollback",
 				k, uint64(other), core.ErrNotActive)
-		case t.s.sessions == nil:
+		case t.asksStatus(), t.s.sessions == nil && t.mayHaveAborted(other):
 			known = outcome{other, ask(t.s.m, other)}
 		}
-		if known.hint == unknown || known.hint == committed && !t.asksStatus() {
+		if known.xid != other || known.hint == unknown || known.hint == committed && !t.asksStatus() {
 			return &KeyError{k, other, ErrConflict}
 		}
 	}
+}
+
+// mayHaveAborted reports false if x, which t's snapshot does not include, is active or has committed.
+func (t *Txn[V]) mayHaveAborted(x core.Xid) bool {
+	gone, err := rolledBack(&t.snap, x)
+	return gone || err != nil
 }
 
 // install is write without the unique keys: it returns the one that the row held so far. If [head]
