@@ -16,7 +16,7 @@ import (
 type backlogSize struct{ due, parked, writers int }
 
 func backlogOf(s *Store[int]) (n backlogSize) {
-	stripes := s.scope(rowKey(0)).rows.stripes
+	stripes := s.scope(new(rowKey(0))).rows.stripes
 	for i := range stripes {
 		d := stripes[i].data.Read()
 		n.parked, n.writers = n.parked+len(d.parked), n.writers+len(d.writers)

@@ -227,7 +227,7 @@ func TestCallsOfAVacuum(t *testing.T) {
 			t.Helper()
 			got, dirty := 0, 0
 			s.expect("a vacuum after "+when, "OldestRequired Retain Release PruneAborted", func() { got = s.store.Vacuum() })
-			for i, stripes := 0, s.store.scope(rowKey(0)).rows.stripes; i < len(stripes); i++ {
+			for i, stripes := 0, s.store.scope(new(rowKey(0))).rows.stripes; i < len(stripes); i++ {
 				dirty += len(stripes[i].data.Read().dirty)
 			}
 			if got != removed || dirty != unsettled {

@@ -73,7 +73,7 @@ type place struct {
 	name string
 }
 
-func (k Key) place() place { return place{k.row.ID, k.vault.Key} }
+func (k *Key) place() place { return place{k.row.ID, k.vault.Key} }
 
 func (p place) compare(q place) int {
 	return cmp.Or(cmp.Compare(p.id, q.id), cmp.Compare(p.name, q.name))

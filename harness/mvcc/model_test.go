@@ -395,7 +395,7 @@ func (m *model) vacuum(_ *client, arg int) {
 
 // noMark checks that no creator or deleter of a row or a claim is wrong.
 func (m *model) noMark(fault string, wrong func(x core.Xid, h hint, deleter bool) bool) {
-	sc := m.store.scope(rowKey(0))
+	sc := m.store.scope(new(rowKey(0)))
 	if x := max(findMark(&sc.rows, wrong), findMark(&sc.claims, wrong)); x != core.None {
 		panic(fmt.Sprintf("a mark of xid %d %s", x, fault))
 	}

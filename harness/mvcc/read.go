@@ -33,7 +33,7 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	}
 	defer t.endStatement()
 	p := k.place()
-	st := t.s.scope(k).rows.stripe(p)
+	st := t.s.scope(&k).rows.stripe(p)
 	st.latch.Lock()
 	defer st.latch.Unlock()
 	f.Key = k
@@ -94,7 +94,7 @@ func (t *Txn[V]) Scan(scope Key) (all []Found[V], err error) {
 		return nil, err
 	}
 	defer t.endStatement()
-	rows := &t.s.scope(scope).rows
+	rows := &t.s.scope(&scope).rows
 	for i := range rows.stripes {
 		st := &rows.stripes[i]
 		st.latch.Lock()

@@ -80,7 +80,7 @@ type scope[V any] struct {
 const fewScopes = 8
 
 // scope returns the scope that k is in, made if need be.
-func (s *Store[V]) scope(k Key) *scope[V] {
+func (s *Store[V]) scope(k *Key) *scope[V] {
 	if all := s.scopes.Load().all; k.kind != vault && len(all) <= fewScopes {
 		for _, sc := range all {
 			if sc.key.kind == collection && sc.key.row.Collection == k.row.Collection {
@@ -88,7 +88,11 @@ func (s *Store[V]) scope(k Key) *scope[V] {
 			}
 		}
 	}
-	k = k.Scope()
+	return s.namedScope(k.Scope())
+}
+
+// namedScope is the slow path of scope.
+func (s *Store[V]) namedScope(k Key) *scope[V] {
 	if sc := s.scopes.Load().named[k]; sc != nil {
 		return sc
 	}

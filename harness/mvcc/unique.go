@@ -18,7 +18,7 @@ import (
 // have read that it was held.
 
 // moveClaim ends the claim of the row k on the unique key from, and takes the key to. Either may be "".
-func (t *Txn[V]) moveClaim(k Key, from, to string) error {
+func (t *Txn[V]) moveClaim(k *Key, from, to string) error {
 	if from != "" {
 		if err := t.retry(k, func(known outcome) core.Xid { return t.free(k, from, known) }); err != nil {
 			return err
@@ -37,7 +37,7 @@ func (t *Txn[V]) moveClaim(k Key, from, to string) error {
 
 // claim takes a unique key for the row k. It returns an error if another row holds the key, and
 // an xid if [head] refuses the write.
-func (t *Txn[V]) claim(k Key, name string, known outcome) (core.Xid, error) {
+func (t *Txn[V]) claim(k *Key, name string, known outcome) (core.Xid, error) {
 	p := place{name: name}
 	st := t.s.scope(k).claims.stripe(p)
 	own := core.NewXidSet(append(slices.Clone(t.subs), t.xid)...)
@@ -53,7 +53,7 @@ func (t *Txn[V]) claim(k Key, name string, known outcome) (core.Xid, error) {
 			// The latch keeps others from claiming the key between this check and our claim.
 			held := t.s.reserver.ReservesUniqueKey(v.xmin, v.xmax, own)
 			if held {
-				return core.None, &KeyError{k, v.xmin, fmt.Errorf("%w %q", ErrDuplicate, name)}
+				return core.None, &KeyError{*k, v.xmin, fmt.Errorf("%w %q", ErrDuplicate, name)}
 			}
 		}
 	}
@@ -67,7 +67,7 @@ func (t *Txn[V]) claim(k Key, name string, known outcome) (core.Xid, error) {
 
 // free ends the claim of a row that t has just ended, or returns the xid for which [head] refuses that.
 // Whoever has changed the claim since has written the row first, so it has aborted or is rolling back.
-func (t *Txn[V]) free(k Key, name string, known outcome) core.Xid {
+func (t *Txn[V]) free(k *Key, name string, known outcome) core.Xid {
 	p := place{name: name}
 	st := t.s.scope(k).claims.stripe(p)
 	st.latch.Lock()

@@ -14,7 +14,7 @@ type Wrote struct{ Version, Over Version }
 // Put writes a key, whether it has a value or not. Errors: ErrConflict, as a
 // [KeyError].
 func (t *Txn[V]) Put(k Key, value V) (Wrote, error) {
-	return t.write(k, func(*V) V { return value }, "")
+	return t.write(&k, func(*V) V { return value }, "")
 }
 
 // Update calls f with the key's current value, or with nil if there is none, and
@@ -22,7 +22,7 @@ func (t *Txn[V]) Put(k Key, value V) (Wrote, error) {
 // transaction's own, even at ReadCommitted. Update does not count as a read, so call
 // Get as well if the write depends on one. f runs under a latch and must not use the
 // store.
-func (t *Txn[V]) Update(k Key, f func(*V) V) (Wrote, error) { return t.write(k, f, "") }
+func (t *Txn[V]) Update(k Key, f func(*V) V) (Wrote, error) { return t.write(&k, f, "") }
 
 // PutUnique writes k like Put, and also reserves name for k, as a unique index would:
 // no other entry in k's scope can take that name until k is deleted or overwritten.
@@ -31,7 +31,7 @@ func (t *Txn[V]) PutUnique(k Key, value V, name string) (Wrote, error) {
 	if t.s.reserver == nil {
 		return Wrote{}, unsupported("KeyReserver")
 	}
-	return t.write(k, func(*V) V { return value }, name)
+	return t.write(&k, func(*V) V { return value }, name)
 }
 
 // Delete removes a key's value. If there is none, it does nothing and Version is
@@ -41,13 +41,13 @@ func (t *Txn[V]) Delete(k Key) (Wrote, error) {
 	if err := t.record(k); err != nil {
 		return Wrote{}, err
 	}
-	return t.write(k, nil, "")
+	return t.write(&k, nil, "")
 }
 
 // write replaces the value of k by that of f, or if f is nil deletes it.
-func (t *Txn[V]) write(k Key, f func(*V) V, name string) (w Wrote, err error) {
+func (t *Txn[V]) write(k *Key, f func(*V) V, name string) (w Wrote, err error) {
 	if k.IsScope() {
-		return w, fmt.Errorf("mvcc: %v is a scope, not a key to write", k)
+		return w, fmt.Errorf("mvcc: %v is a scope, not a key to write", *k)
 	}
 	if t.failed != nil {
 		return w, t.failed
@@ -96,7 +96,7 @@ type outcome struct {
 // retry asks the manager about that xid, outside the latch, and repeats the step if the answer allows it.
 //
 // A steady writer of the row can prolong this loop. It ends as soon as it finds that writer active.
-func (t *Txn[V]) retry(k Key, step func(known outcome) core.Xid) error {
+func (t *Txn[V]) retry(k *Key, step func(known outcome) core.Xid) error {
 	for known := (outcome{}); ; {
 		other := step(known)
 		switch {
@@ -106,12 +106,12 @@ func (t *Txn[V]) retry(k Key, step func(known outcome) core.Xid) error {
 			return t.failed
 		case other == t.writer():
 			return fmt.Errorf("mvcc: write of %v: xid %d is %w according to the manager's horizon; call Rollback",
-				k, uint64(other), core.ErrNotActive)
+				*k, uint64(other), core.ErrNotActive)
 		case t.asksStatus(), t.s.sessions == nil && t.mayHaveAborted(other):
 			known = outcome{other, ask(t.s.m, other)}
 		}
 		if known.xid != other || known.hint == unknown || known.hint == committed && !t.asksStatus() {
-			return &KeyError{k, other, ErrConflict}
+			return &KeyError{*k, other, ErrConflict}
 		}
 	}
 }
@@ -124,7 +124,7 @@ func (t *Txn[V]) mayHaveAborted(x core.Xid) bool {
 
 // install is write without the unique keys: it returns the one that the row held so far. If [head]
 // refuses the write, it writes nothing and returns that xid.
-func (t *Txn[V]) install(k Key, f func(*V) V, name string, known outcome) (w Wrote, freed string, other core.Xid) {
+func (t *Txn[V]) install(k *Key, f func(*V) V, name string, known outcome) (w Wrote, freed string, other core.Xid) {
 	p := k.place()
 	st := t.s.scope(k).rows.stripe(p)
 	st.latch.Lock()
