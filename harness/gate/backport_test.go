@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -23,10 +24,14 @@ func TestBackport(t *testing.T) {
 		}
 		top, fset := t.TempDir(), token.NewFileSet()
 		must(os.CopyFS(top, fstest.MapFS{"core/core.go": {Data: []byte(source)}}))
+		if strings.Contains(source, "func Open") { // as in 59fa929
+			released := []byte("package core\ntype SessionsOnly int\n")
+			must(os.CopyFS(top, fstest.MapFS{"core/sessionsonly.go": {Data: released}}))
+		}
 		work := t.TempDir()
 		must(os.CopyFS(work, fstest.MapFS{
 			"core/session.go":      {Data: []byte("package core\nfunc Open() {}\n")},
-			"core/sessionsonly.go": {Data: []byte("package core\ntype SessionsOnly struct{}\n")},
+			"core/sessionsonly.go": {Data: []byte("package core\ntype SessionsOnly int\nfunc AsSessionsOnly() {}\n")},
 		}))
 		must(backport(top, work))
 		names, err := filepath.Glob(filepath.Join(top, "core", "*.go"))
@@ -38,7 +43,7 @@ func TestBackport(t *testing.T) {
 		}
 		core, err := new(types.Config).Check("core", fset, files, nil)
 		must(err)
-		for _, name := range []string{"VisibleBatch", "Open", "SessionsOnly"} {
+		for _, name := range []string{"VisibleBatch", "Open", "SessionsOnly", "AsSessionsOnly"} {
 			if got := core.Scope().Lookup(name) != nil; got != want {
 				t.Errorf("%s exists: %v, want %v in\n%s", name, got, want, source)
 			}
