@@ -19,14 +19,16 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 	if t.s.sessions == nil {
 		return core.Open(t.s.m), nil
 	}
-	if (core.SessionsOnly{Design: t.s.sessions}).MaxOpen() > 0 { // the gate builds this on releases without core.MaxOpen
+	// The gate builds this file on releases without core.MaxOpen.
+	if limit := (core.SessionsOnly{Design: t.s.sessions}).MaxOpen(); limit > 0 {
 		defer func() {
 			switch p := recover().(type) {
 			case nil:
 			case runtime.Error:
 				panic(p)
 			default:
-				err = fmt.Errorf("mvcc: each Conn and each unfinished Txn keeps a session, and no more can be opened: %v", p)
+				err = fmt.Errorf("mvcc: the manager's Open panicked: %v; if all its %d sessions are in use, "+
+					"close a Conn or end a Txn", p, limit)
 			}
 		}()
 	}
