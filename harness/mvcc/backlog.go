@@ -117,6 +117,7 @@ func (h parkedChains[V]) Swap(i, j int) {
 	h[i].position, h[j].position = int32(i+1), int32(j+1)
 }
 
+// Push only completes the interface; see [backlog.park].
 func (h *parkedChains[V]) Push(e any) { *h = append(*h, e.(entry[V])) }
 
 // Pop returns nil, because an entry in an interface would allocate.

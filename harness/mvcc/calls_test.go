@@ -203,7 +203,9 @@ func TestCallsOfAConnection(t *testing.T) {
 	refuses(Snapshot, core.ErrBusy)
 	s.expect("closing twice", "s.Rollback s.Release s.Close", func() { s.must(errors.Join(c.Close(), c.Close())) })
 	refuses(Snapshot, core.ErrClosed)
-	s.expect("a writer that finds the hints of Close", "Retain Begin Commit Release", func() { s.must(s.writing(Snapshot, 1).Commit()) })
+	s.expect("a writer that finds the hints of Close", "Retain Begin Commit Release", func() {
+		s.must(s.writing(Snapshot, 1).Commit())
+	})
 }
 
 func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {

@@ -450,8 +450,9 @@ func TestExploreFaults(t *testing.T) {
 // TestModelFaults: the model-based test finds the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
-	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback", "store/hints-before-rollback-to",
-		"store/conflict-unasked", "store/vacuum-never-asks", "store/parks-without-writers", "store/horizon-wakes-one",
+	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
+		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
+		"store/parks-without-writers", "store/horizon-wakes-one",
 		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled"} {
 		if out := tests.Run(t, name, "^TestAgainstModel$"); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
