@@ -63,7 +63,8 @@ type summaries struct {
 	byName map[uint64]summary // by key.whole or allTenants; names with equal hashes share a summary
 	rest   summary
 
-	evicted int // the number of records so far
+	evicted int    // the number of records so far
+	scanned uint64 // the horizon at the last scan of byName
 }
 
 // marksPerSummary is the capacity of a full ring, divided by the length of byKey. byName takes a
@@ -97,7 +98,8 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 		s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
 	}
 	all, m := s.summaries, s.in(s.next)
-	if all.evicted++; all.evicted%n == 0 { // so many evictions pay for the scan
+	if all.evicted++; all.evicted%n == 0 && h != all.scanned { // so many evictions pay for the scan
+		all.scanned = h
 		maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
 	}
 	of := m.key(k.hash)

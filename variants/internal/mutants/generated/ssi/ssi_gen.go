@@ -1350,6 +1350,7 @@ type summaries struct {
 	byName  map[uint64]summary
 	rest    summary
 	evicted int
+	scanned uint64
 }
 
 const marksPerSummary = 4
@@ -1389,7 +1390,8 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 			s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
 		}
 		all, m := s.summaries, s.in(s.next)
-		if all.evicted++; all.evicted%n == 0 {
+		if all.evicted++; all.evicted%n == 0 && h != all.scanned {
+			all.scanned = h
 			maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
 		}
 		of := m.key(k.hash)
@@ -1402,7 +1404,8 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 			s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
 		}
 		all, m := s.summaries, s.in(s.next)
-		if all.evicted++; all.evicted%n == 0 {
+		if all.evicted++; all.evicted%n == 0 && h != all.scanned {
+			all.scanned = h
 			maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
 		}
 		of := m.key(k.hash)
