@@ -130,6 +130,7 @@ func TestCallsOfATransaction(t *testing.T) {
 		s.expect("a writer that rolls back", "Retain Begin Rollback Release", func() { s.must(s.writing(Snapshot, n).Rollback()) })
 		s.expect("the next writer", "Retain Begin Commit Release", func() { s.must(s.writing(Snapshot, n).Commit()) })
 
+		s.store.Vacuum() // gives the abort filter its snapshot
 		early, late, other := s.writing(Snapshot, 0), s.writing(Snapshot, 0), s.writing(Snapshot, n)
 		conflict := func(txn *Txn[int]) func() {
 			return func() {
@@ -236,6 +237,7 @@ func TestCallsOfAVacuum(t *testing.T) {
 				t.Errorf("%s: %d versions removed and %d rows left to revisit, want %d and %d", when, got, dirty, removed, unsettled)
 			}
 		}
+		vacuum("nothing", 0, 0) // gives the abort filter its snapshot
 		txn := s.writing(Snapshot, n)
 		vacuum("an active creator", 0, n)
 		reader := s.m.Retain(core.None)
@@ -253,5 +255,7 @@ func TestCallsOfAVacuum(t *testing.T) {
 		vacuum("an update beside a reader", 0, n)
 		reader.Release()
 		vacuum("the reader", n, 0)
+		s.writing(Snapshot, n)
+		vacuum("an active updater", 0, n)
 	}
 }

@@ -452,7 +452,7 @@ func TestModelFaults(t *testing.T) {
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
-		"store/parks-without-writers", "store/horizon-wakes-one",
+		"store/filter-hides-aborts", "store/parks-without-writers", "store/horizon-wakes-one",
 		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled"} {
 		if out := tests.Run(t, name, "^TestAgainstModel$"); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)

@@ -35,14 +35,6 @@ func ask(m core.Manager, x core.Xid) hint {
 	return unknown
 }
 
-// rolledBack reports whether x, which snap does not include, has rolled back by now. A snapshot must answer
-// that for its owner at each read of the owner's rows, so most managers take no lock for it. Status often
-// does, and a read lock sleeps behind the commits of a busy store.
-func rolledBack(snap *core.Snapshot, x core.Xid) (bool, error) {
-	visible, err := snap.WithOwner(x).Lookup(x)
-	return err == nil && !visible, err
-}
-
 // A write is a chain in which xid has created or ended a version.
 type write[V any] struct {
 	stripe *stripe[V]

@@ -39,11 +39,15 @@ func TestRollbackInManagerFreesRows(t *testing.T) {
 	onEach(t, func(t *testing.T, m core.Manager) {
 		for rival := range 3 { // it begins before the victim, beside it, or after its rollback
 			s := mvcc.Open[int](m, mvcc.Options{})
+			s.Vacuum()
 			before := begin(t, s, mvcc.Snapshot)
-			_, xid := writer(t, s, mvcc.Snapshot)
+			victim, xid := writer(t, s, mvcc.Snapshot)
 			beside := begin(t, s, mvcc.Snapshot)
 			refused(t, m.Rollback(xid), nil)
-			put(t, []*txn{before, beside, begin(t, s, mvcc.Snapshot)}[rival], row(1), 8)
+			rivals := []*txn{before, beside, begin(t, s, mvcc.Snapshot)}
+			put(t, rivals[rival], row(1), 8)
+			refused(t, errors.Join(rivals[0].Commit(), rivals[1].Commit(), rivals[2].Commit()), nil)
+			refused(t, victim.Rollback(), core.ErrNotActive)
 		}
 	})
 }
@@ -52,6 +56,7 @@ func TestRollbackInManagerFreesRows(t *testing.T) {
 func TestConflictBehindRollbackInManager(t *testing.T) {
 	onEach(t, func(t *testing.T, m core.Manager) {
 		s := mvcc.Open[int](m, mvcc.Options{})
+		s.Vacuum()
 		early := begin(t, s, mvcc.Snapshot)
 		write(t, s, row(1), 6)
 		_, xid := writer(t, s, mvcc.Snapshot)
@@ -59,6 +64,42 @@ func TestConflictBehindRollbackInManager(t *testing.T) {
 		_, err := early.Put(row(1), 8)
 		refused(t, err, mvcc.ErrConflict)
 	})
+}
+
+// The guards of a strictOwners manager know only of the rollbacks after their instant, as the contract allows.
+type strictOwners struct{ full }
+
+type strictView struct {
+	core.View
+	bound core.Xid
+}
+
+func (m strictOwners) Retain(x core.Xid) core.Guard {
+	g := m.full.Retain(x)
+	view, owner, low, high, at := g.Parts()
+	g.Snapshot = core.NewSnapshot(strictView{view, high}, owner, low, high, at)
+	return g
+}
+
+func (v strictView) RolledBack(x core.Xid, at uint64) (bool, error) {
+	if active, err := v.InProgress(x, x+1, at); x < v.bound && len(active) == 0 {
+		return false, err
+	}
+	return v.View.RolledBack(x, at)
+}
+
+func TestRollbackInManagerBeforeTheSnapshot(t *testing.T) {
+	m := strictOwners{spec.New()}
+	s := mvcc.Open[int](m, mvcc.Options{})
+	s.Vacuum()
+	m.Begin()     // holds the horizon
+	for range 2 { // the second writer meets the version of the first
+		_, xid := writer(t, s, mvcc.Snapshot)
+		refused(t, m.Rollback(xid), nil)
+	}
+	if n := s.Vacuum(); n != 2 {
+		t.Errorf("%d versions removed, want 2", n)
+	}
 }
 
 func TestVacuumWithoutGuardsFindsRollbackInManager(t *testing.T) {

@@ -27,7 +27,8 @@ type Store[V any] struct {
 	scopes atomic.Pointer[scopes[V]] // what it points to is never changed
 	live   liveSnapshots             // for invariants
 
-	swept core.Xid // the highest horizon of any vacuum; guarded by growth
+	swept  core.Xid // the highest horizon of any vacuum; guarded by growth
+	aborts abortFilter
 }
 
 // Options configure a store.

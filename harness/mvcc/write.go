@@ -107,19 +107,13 @@ func (t *Txn[V]) retry(k *Key, step func(known outcome) core.Xid) error {
 		case other == t.writer():
 			return fmt.Errorf("mvcc: write of %v: xid %d is %w according to the manager's horizon; call Rollback",
 				*k, uint64(other), core.ErrNotActive)
-		case t.asksStatus(), t.s.sessions == nil && t.mayHaveAborted(other):
+		case t.asksStatus(), t.s.sessions == nil && t.s.aborts.mayHaveAborted(other):
 			known = outcome{other, ask(t.s.m, other)}
 		}
 		if known.xid != other || known.hint == unknown || known.hint == committed && !t.asksStatus() {
 			return &KeyError{*k, other, ErrConflict}
 		}
 	}
-}
-
-// mayHaveAborted reports false if x, which t's snapshot does not include, is active or has committed.
-func (t *Txn[V]) mayHaveAborted(x core.Xid) bool {
-	gone, err := rolledBack(&t.snap, x)
-	return gone || err != nil
 }
 
 // install is write without the unique keys: it returns the one that the row held so far. If [head]
