@@ -59,10 +59,14 @@ func TestConflictBehindRollbackInManager(t *testing.T) {
 		s.Vacuum()
 		early := begin(t, s, mvcc.Snapshot)
 		write(t, s, row(1), 6)
-		_, xid := writer(t, s, mvcc.Snapshot)
+		victim, xid := writer(t, s, mvcc.Snapshot)
 		refused(t, m.Rollback(xid), nil)
 		_, err := early.Put(row(1), 8)
 		refused(t, err, mvcc.ErrConflict)
+		exists := false
+		if _, err = victim.Update(row(1), func(v *int) int { exists = v != nil; return 9 }); !exists {
+			t.Errorf("the victim's Update finds no row, and returns %v", err)
+		}
 	})
 }
 

@@ -190,6 +190,10 @@ func head[V, W any](d *striped[V], c *chain[V], t *Txn[W], known outcome) (*vers
 	}
 	for i := len(c.versions) - 1; i >= 0; i-- {
 		v := &c.versions[i]
+		if v.xmax != core.None && v.xmax == known.xid {
+			// The next version has its hint. Without this one, a writer with that xid would find the row deleted.
+			v.xmaxHint = known.hint
+		}
 		switch t.meets(v.xmin, &v.xminHint, known) {
 		case void:
 			continue
