@@ -49,7 +49,7 @@ func TestFaults(t *testing.T) {
 	}{
 		{"store/keeps-aborted-marks", osic},
 		{"store/deleter-unstamped", hekaton},
-		{"store/stamps-stop-at-an-abort", hekaton},
+		{"store/stamps-only-two-versions", hekaton},
 		{"store/stamps-only-the-newest-writes", hekaton},
 		{"store/vacuum-passes-the-horizon", osic},
 		{"store/vacuum-passes-the-horizon", hekaton},

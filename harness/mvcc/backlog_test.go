@@ -81,3 +81,20 @@ func BenchmarkVacuumBesideLong(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkEndAfterRewrites ends a transaction that has written one row many times. The time per write should
+// hardly depend on -benchtime.
+func BenchmarkEndAfterRewrites(b *testing.B) {
+	ends := map[string]func(*Txn[int]) error{"commit": (*Txn[int]).Commit, "rollback": (*Txn[int]).Rollback}
+	for name, end := range ends {
+		b.Run(name, func(b *testing.B) {
+			txn, err := Open[int](core.SessionsOnly{Design: hekaton.New()}, Options{}).Begin(Snapshot)
+			for i := 0; err == nil && i < b.N; i++ {
+				_, err = txn.Put(rowKey(0), i)
+			}
+			if err = errors.Join(err, end(txn)); err != nil {
+				b.Fatal(err)
+			}
+		})
+	}
+}

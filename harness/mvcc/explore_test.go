@@ -241,7 +241,7 @@ var programs = []program{
 				f.check(x.Rollback())
 			},
 		}
-	}},
+	}, faults: []fault.Fault{"store/aborts-a-later-deleter"}},
 
 	{name: "a rollback, then a deletion, a writer", threads: func(s *store, f *failure) []func() {
 		f.check(f.update(s, 2).Rollback())

@@ -35,37 +35,37 @@ func ask(m core.Manager, x core.Xid) hint {
 	return unknown
 }
 
-// A write is a chain in which xid has created or ended a version.
+// A write is a chain in which xid has created a version, ended one, or both.
 type write[V any] struct {
-	stripe *stripe[V]
-	chain  *chain[V]
-	xid    core.Xid
+	stripe         *stripe[V]
+	chain          *chain[V]
+	xid            core.Xid
+	created, ended Version // the numbers of those versions, or 0
 }
 
-// abort hints the write as aborted. Later writes of the same transaction must have their hints
-// already. It stops at a version of a later writer, which has set the hints itself.
-// With undo, it also removes the marks.
-func (w write[V]) abort(undo bool) {
-	mark := w.xid
+// abort hints the write as aborted. With undo, it also removes the marks.
+func (w *write[V]) abort(undo bool) {
 	if undo {
-		mark = undone
+		w.replaceMarks(undone, aborted)
+	} else {
+		w.replaceMarks(w.xid, aborted)
 	}
+}
+
+// replaceMarks sets the marks of the write and their hints. By now, a vacuum may have removed its versions, and
+// a later writer may have replaced an aborted deleter.
+func (w *write[V]) replaceMarks(mark core.Xid, h hint) {
 	w.stripe.latch.Lock()
-	defer w.stripe.latch.Unlock()
-	d := w.stripe.data.Write()
-	for i := len(w.chain.versions) - 1; i >= 0; i-- {
-		v := &w.chain.versions[i]
-		if v.xmax == w.xid {
-			v.xmax, v.xmaxHint = mark, aborted
-		}
-		if v.xmin == w.xid {
-			v.xmin, v.xminHint = mark, aborted
-		}
-		d.revisit(w.chain, i)
-		if v.xminHint != aborted {
-			return
-		}
+	d, c := w.stripe.data.Write(), w.chain
+	if i, ok := c.search(w.created); ok {
+		c.versions[i].xmin, c.versions[i].xminHint = mark, h
+		d.revisit(c, i)
 	}
+	if i, ok := c.search(w.ended); ok && c.versions[i].xmax == w.xid {
+		c.versions[i].xmax, c.versions[i].xmaxHint = mark, h
+		d.revisit(c, i)
+	}
+	w.stripe.latch.Unlock()
 }
 
 // A writeSet is a stack of the writes of a transaction. A short one does not allocate.

@@ -39,29 +39,7 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 func (t *Txn[V]) writeBack(_, stamp core.Xid) {
 	for set := &t.written; set != nil; set = set.older {
 		for _, w := range set.newest[:(set.len-1)%writesPerBlock+1] {
-			w.stamp(stamp)
+			w.replaceMarks(stamp, unknown)
 		}
 	}
-}
-
-// stamp searches from the newest version, because other transactions may write over a committed one before
-// its write-back. It stops at the version that the transaction replaced, or at the one before its insert.
-func (w write[V]) stamp(stamp core.Xid) {
-	w.stripe.latch.Lock()
-	d := w.stripe.data.Write()
-	for i, found := len(w.chain.versions)-1, false; i >= 0; i-- {
-		v := &w.chain.versions[i]
-		if v.xmin == w.xid {
-			v.xmin = stamp
-		}
-		if v.xmax == w.xid {
-			v.xmax = stamp
-		}
-		d.revisit(w.chain, i)
-		found = found || v.xmin == stamp || v.xmax == stamp // also if an earlier write had the same chain
-		if found && v.xmin != stamp && v.xmin != undone {
-			break
-		}
-	}
-	w.stripe.latch.Unlock()
 }

@@ -1,6 +1,8 @@
 package mvcc
 
 import (
+	"sort"
+
 	"xidlab/core"
 	"xidlab/internal/sync"
 )
@@ -91,6 +93,17 @@ func (d *striped[V]) add(p place, v version[V]) (*chain[V], Version) {
 	}
 	d.markDirty(p, c)
 	return c, v.number
+}
+
+// search returns the index of the version with the number n, which is usually one of the last two.
+func (c *chain[V]) search(n Version) (int, bool) {
+	for i := len(c.versions) - 1; i >= max(len(c.versions)-2, 0); i-- {
+		if c.versions[i].number == n {
+			return i, true
+		}
+	}
+	i := sort.Search(len(c.versions), func(i int) bool { return c.versions[i].number >= n })
+	return i, i < len(c.versions) && c.versions[i].number == n
 }
 
 // find returns the version that somebody sees who sees the transactions of sees;

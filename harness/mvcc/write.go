@@ -137,8 +137,9 @@ func (t *Txn[V]) install(k *Key, f func(*V) V, name string, known outcome) (w Wr
 	default:
 		value = f(&last.value) // before any change, which the write set would miss if f panics
 	}
+	var created, ended Version
 	if last != nil {
-		freed = last.name
+		freed, ended = last.name, last.number
 		last.xmax, last.xmaxHint, last.deletion = t.writer(), unknown, 0
 		d.markDirty(p, c)
 	}
@@ -147,8 +148,9 @@ func (t *Txn[V]) install(k *Key, f func(*V) V, name string, known outcome) (w Wr
 		w.Version = last.deletion
 	} else {
 		c, w.Version = d.add(p, version[V]{value: value, name: name, xmin: t.writer()})
+		created = w.Version
 	}
-	t.written.add(write[V]{st, c, t.writer()})
+	t.written.add(write[V]{st, c, t.writer(), created, ended})
 	return w, freed, core.None
 }
 
