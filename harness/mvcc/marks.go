@@ -20,15 +20,14 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 		return core.Open(t.s.m), nil
 	}
 	// The gate builds this file on releases without core.MaxOpen.
-	if limit := (core.SessionsOnly{Design: t.s.sessions}).MaxOpen(); limit > 0 {
+	if (core.SessionsOnly{Design: t.s.sessions}).MaxOpen() > 0 {
 		defer func() {
 			switch p := recover().(type) {
 			case nil:
 			case runtime.Error:
 				panic(p)
 			default:
-				err = fmt.Errorf("mvcc: the manager's Open panicked: %v; if all its %d sessions are in use, "+
-					"close a Conn or end a Txn", p, limit)
+				err = fmt.Errorf("mvcc: cannot open a session (each Conn and each unfinished Txn keeps one): %v", p)
 			}
 		}()
 	}
