@@ -259,3 +259,14 @@ func TestCallsOfAVacuum(t *testing.T) {
 		vacuum("an active updater", 0, n)
 	}
 }
+
+func TestCallsBeforeTheAbortFilterHasASnapshot(t *testing.T) {
+	s := newSpied(t)
+	s.writing(Snapshot, 50)
+	s.expect("a conflict", "Retain Begin Status", func() {
+		if _, err := s.writing(Snapshot, 0).Put(rowKey(0), 0); !errors.Is(err, ErrConflict) {
+			t.Errorf("got %v, want a conflict", err)
+		}
+	})
+	s.expect("a vacuum", "OldestRequired Retain Status Release PruneAborted", func() { s.store.Vacuum() })
+}
