@@ -126,5 +126,6 @@ func (e *Experiment) Config() *Config {
 		Now: e.Now,
 
 		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,
+		relink: e.Base != "" && e.Layouts > 1 && e.sides.Trees[B].LayoutMatters(),
 	}
 }

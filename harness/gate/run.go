@@ -34,6 +34,7 @@ type Config struct {
 	longSlice     func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
 	calibrateLong func(ctx context.Context, b *Subject) error
 	tolerance     float64  // [Options.AllocTolerance]
+	relink        bool     // see [Config.layout]
 	accepted      []string // see [Options.Accept]
 }
 
@@ -218,7 +219,7 @@ func (cfg *Config) block(ctx context.Context, b *Subject, phase phase) error {
 		blocks, sample = &b.Long.Blocks, cfg.longSlice
 	}
 	i := len(*blocks)
-	block := Block{Swapped: coin(cfg.Seed, b.ID(), phase, i), Layout: layouts[i%len(layouts)]}
+	block := Block{Swapped: coin(cfg.Seed, b.ID(), phase, i), Layout: cfg.layout(layouts, *blocks)}
 	for k := range sliceCount {
 		slice, err := sample(ctx, b, block.Side(k), block.Layout)
 		if err != nil {
@@ -231,4 +232,19 @@ func (cfg *Config) block(ctx context.Context, b *Subject, phase phase) error {
 	}
 	*blocks = append(*blocks, block)
 	return nil
+}
+
+// layout returns the link order of the next block of a phase. Linking is slow, so the given orders
+// take turns. But blocks that share an order are not independent if it decides the alignment of
+// functions. With relink, a benchmark that has looked slower therefore gets a new order for each
+// further block.
+func (cfg *Config) layout(given []uint64, blocks []Block) uint64 {
+	i := len(blocks)
+	if cfg.relink && i >= len(given) {
+		t := cfg.Rule.Tally(new(Report).clean(blocks))
+		if t.Slowdown >= cfg.Rule.Threshold || !slices.Contains(given, blocks[i-1].Layout) {
+			return given[0] + 1 + uint64(t.N) // the order of a dropped block is used again
+		}
+	}
+	return given[i%len(given)]
 }

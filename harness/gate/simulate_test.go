@@ -170,3 +170,27 @@ func TestPower(t *testing.T) {
 		}
 	}
 }
+
+// In half of all link orders, a function is 30 % slower. The sides differ only in which orders those are.
+func TestLayoutIsNoRegression(t *testing.T) {
+	for _, relink := range []bool{true, false} {
+		cfg, s := steady(numbered(100), func(b *Subject, side Side, layout uint64) float64 {
+			if coin(layout, b.Bench+sideNames[side], first, 0) {
+				return 1.3
+			}
+			return 1
+		})
+		cfg.Layouts, cfg.Confirm, cfg.relink = []uint64{1000, 2000}, []uint64{3000, 4000}, relink
+		cfg.Rule.Blocks = 60
+		if got := Overall(finish(t, cfg, s)); (got == Fail) == relink {
+			t.Errorf("with relink %v, the run is a %s", relink, got)
+		}
+	}
+}
+
+func numbered(n int) (names []string) {
+	for i := range n {
+		names = append(names, fmt.Sprint(i))
+	}
+	return names
+}

@@ -13,6 +13,7 @@ import (
 	"runtime"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cespare/xxhash/v2"
 	"golang.org/x/sync/errgroup"
@@ -100,6 +101,9 @@ func (t *Tree) build(ctx context.Context, pkg Package, layout uint64, to string)
 	link := "-s -w"
 	if !t.fixedLayout {
 		link += " -randlayout=" + strconv.FormatUint(layout, 10)
+	}
+	if t.aligned && !strings.Contains(t.flags.String(), "-funcalign") {
+		link += " " + alignFunctions
 	}
 	args = append(args, "-ldflags="+link)
 	// Only the last -ldflags whose pattern matches applies, so each one carries ours.

@@ -146,7 +146,7 @@ func (s *Sides) compareToolchains() {
 // and workspace.
 func (t *Tree) follow(work *Tree) (err error) {
 	c := t.checkout
-	t.goEnv, t.fixedLayout = work.goEnv, work.fixedLayout
+	t.goEnv, t.fixedLayout, t.aligned = work.goEnv, work.fixedLayout, work.aligned
 	t.goEnv.GOMOD = host.FindUp("go.mod", t.dir, c.Top)
 	if t.goEnv.GOWORK, err = baseWorkspace(work.goEnv.GOWORK, c.Work, work.dir, c.Top, t.dir); err != nil {
 		return err

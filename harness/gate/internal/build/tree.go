@@ -38,6 +38,7 @@ type Tree struct {
 	overlay      map[string]string // the replacements of -overlay, by absolute path
 	overlayFlags gotool.Flags      // override the -overlay in flags, after addFiles
 	fixedLayout  bool              // the linker has no -randlayout
+	aligned      bool              // the linker has -funcalign
 	folders      map[string]string // of the linked packages outside the standard library, by import path
 }
 
@@ -70,15 +71,23 @@ func (t *Tree) readGoEnv(ctx context.Context) error {
 	return nil
 }
 
-// probeLinker sets fixedLayout.
+// probeLinker sets aligned and fixedLayout. The linker names the first flag that it lacks, and
+// -funcalign is the newer one.
 func (t *Tree) probeLinker(ctx context.Context) error {
-	_, err := t.goTool(ctx, "tool", "link", "-randlayout=1", "-V")
-	if err != nil && strings.Contains(err.Error(), "not defined: -randlayout") {
-		t.fixedLayout = true
-		return nil
+	_, err := t.goTool(ctx, "tool", "link", "-randlayout=1", alignFunctions, "-V")
+	if t.aligned = err == nil; t.aligned || !strings.Contains(err.Error(), "not defined: -") {
+		return err
 	}
-	return err
+	t.fixedLayout = strings.Contains(err.Error(), "not defined: -randlayout")
+	return nil
 }
+
+// alignFunctions starts every function on a cache line. The position of a loop within its cache
+// lines then does not depend on the other functions.
+const alignFunctions = "-funcalign=64"
+
+// LayoutMatters reports whether the link order changes the alignment of functions.
+func (t *Tree) LayoutMatters() bool { return !t.aligned && !t.fixedLayout }
 
 // baseWorkspace returns GOWORK of the base, if that of the working tree is
 // workspace. Go would look for one in all parents of the base, which has those that
