@@ -19,25 +19,23 @@ const (
 // period is the length of a periodic cost's cycle, in short samples.
 const period = 2
 
-// An injection says how [Experiment.Slow] applies to samples of any length.
+// An injection multiplies the measured times of side B by a known ratio. Real extra work would not
+// do, because its cost can only be estimated.
 type injection struct {
-	cost  Cost
-	share float64 // the slowdown in the steady state; 0: that of a short sample
+	cost   Cost
+	shares map[Benchmark]float64 // the slowdown: of a short sample for OneTime, and else in the steady state
 }
 
-// iterations returns how many to add to n. The slowdown of a short sample takes more of them.
-func (in injection) iterations(more, short, n int) int {
-	switch {
-	case more == 0:
-		return 0
-	case in.cost == Periodic:
-		return int(in.share * float64(n-n%(period*short)))
-	case in.cost == OneTime || n == short:
-		return more
-	case in.share > 0:
-		return int(in.share * float64(n))
+// ratio returns the factor for a sample of n iterations.
+func (in injection) ratio(b *Subject, n int) float64 {
+	share := in.shares[b.Benchmark]
+	switch in.cost {
+	case Periodic:
+		share *= float64(n-n%(period*b.Iterations)) / float64(n)
+	case OneTime:
+		share *= float64(b.Iterations) / float64(n)
 	}
-	return int(float64(more) / float64(short) * float64(n))
+	return 1 + share
 }
 
 // longBudget is the least budget of a run with a periodic or one-time cost, in long samples.
@@ -45,7 +43,7 @@ const longBudget = 200
 
 // withCost runs the gate on one benchmark with a periodic or one-time cost. It returns nil if no
 // benchmark is suitable.
-func (t *SelfTest) withCost(ctx context.Context, e *Experiment, start *State, more map[string]int, i int, cost Cost) (*Record, error) {
+func (t *SelfTest) withCost(ctx context.Context, e *Experiment, start *State, i int, cost Cost) (*Record, error) {
 	// Short and long samples must differ enough for the right verdict to be known.
 	fit := slices.DeleteFunc(slices.Clone(start.Subjects), func(b *Subject) bool { return b.Iterations < 10 || b.Cost > sliceCount*e.Long/5 })
 	if len(fit) == 0 {
@@ -53,13 +51,12 @@ func (t *SelfTest) withCost(ctx context.Context, e *Experiment, start *State, mo
 		return nil, nil
 	}
 	b := fit[rand.New(rand.NewPCG(e.Seed, uint64(i))).IntN(len(fit))]
-	amount := more[b.ID()]
-	if cost == OneTime { // four times the threshold of a short sample, whatever the slowdown
-		amount = max(int(4*e.Rule.Threshold*float64(b.Iterations)), 1)
-	}
 	alone := *t
+	if cost == OneTime {
+		alone.Slowdown = 4 * e.Rule.Threshold
+	}
 	alone.Budget = max(t.Budget, longBudget*e.Long)
-	return alone.one(ctx, e, &State{Subjects: []*Subject{b}}, map[string]int{b.ID(): amount}, i, true, cost)
+	return alone.one(ctx, e, &State{Subjects: []*Subject{b}}, i, true, cost)
 }
 
 // next returns the kind of the next run, or false after the last. Unchanged and slowed runs come

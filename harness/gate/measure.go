@@ -83,16 +83,16 @@ func (b *Subject) count(n int) int {
 	return n
 }
 
-// injected takes a sample of n iterations, to which side B adds those of an injected slowdown. It
+// injected takes a sample of n iterations, to which side B adds an injected slowdown. It
 // omits the allocation counts if the sides' iteration counts may differ.
 func (e *Experiment) injected(b *Subject, side Side, n int, run sampler) (measurement, error) {
 	more := 0
-	if side == B && n != byTime {
-		more = e.injection.iterations(e.Slow[b.ID()], b.Iterations, n)
+	if side == B {
+		more = int(int64(e.Slow[b.ID()]) * int64(n) / int64(max(b.Iterations, 1)))
 	}
 	s, err := run(n + more)
-	if more > 0 {
-		s.Nanoseconds *= float64(n+more) / float64(n)
+	if side == B && n != byTime {
+		s.Nanoseconds *= e.injection.ratio(b, n) * (float64(n+more) / float64(n))
 	}
 	if e.Slow[b.ID()] > 0 || b.ByTime {
 		s.Allocs, s.Bytes = Unknown, Unknown

@@ -5,6 +5,8 @@ import (
 	"io"
 	"time"
 
+	"github.com/aclements/go-moremath/stats"
+
 	"xidlab/internal/format"
 )
 
@@ -52,15 +54,23 @@ const (
 	MostLost  = 0.05 // fraction of slowed runs, and of slowed benchmarks, that PASS
 )
 
-// Verdict returns FAIL if an error rate exceeds its limit, and INCONCLUSIVE if most runs are
-// inconclusive.
+// tooManyLost is a one-sided binomial test at the 5 % level: a gate that passes the share MostLost
+// of all slowdowns would rarely pass so many of these.
+func tooManyLost(slowed map[Verdict]int) bool {
+	const level = 0.05 + 1e-9 // one of one is exactly at the level
+	lost := stats.BinomialDist{N: slowed[Pass] + slowed[Fail] + slowed[Inconclusive], P: MostLost}
+	return 1-lost.CDF(float64(slowed[Pass]-1)) <= level
+}
+
+// Verdict returns FAIL if the rate of false FAILs exceeds its limit, or if a binomial test shows that
+// the rate of false PASSes does. It returns INCONCLUSIVE if most runs are inconclusive.
 func (r Rates) Verdict() Verdict {
 	same, slowed := r.Runs[false], r.Runs[true]
 	periodic, once := r.Costs[Periodic], r.Costs[OneTime]
 	switch {
-	case share(same[Fail], same) > MostFalse, share(slowed[Pass], slowed) > MostLost, share(r.Slowed[Pass], r.Slowed) > MostLost:
+	case share(same[Fail], same) > MostFalse, tooManyLost(slowed), tooManyLost(r.Slowed):
 		return Fail
-	case share(periodic[Pass], periodic) > MostLost, share(once[Fail], once) > MostFalse:
+	case tooManyLost(periodic), share(once[Fail], once) > MostFalse:
 		return Fail
 	case share(periodic[Inconclusive], periodic)+share(once[Inconclusive], once) > 1:
 		return Inconclusive

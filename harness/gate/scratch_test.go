@@ -166,19 +166,18 @@ func BenchmarkPriced(b *testing.B) { b.ReportMetric(1000+1e6/float64(b.N), "ns/o
 	o.Base, o.Targets[0].Bench = "", "Priced"
 	e := mustOpen(t, o)
 	b := &Subject{Benchmark: e.Benchmarks[0], Iterations: 4000}
-	for _, share := range []float64{0.12, 1} {
-		more, err := e.more(t.Context(), b, share)
-		if err != nil {
-			t.Fatal(err)
+	for share, more := range map[float64]int{0.12: 0, 1: 5000} { // by a ratio, and by Slow
+		e.Slow, e.injection = map[string]int{b.ID(): more}, injection{}
+		if more == 0 {
+			e.injection.shares = map[Benchmark]float64{b.Benchmark: share}
 		}
-		e.Slow = map[string]int{b.ID(): more}
 		x := Block{}
 		for k := range sliceCount {
 			slice, err := e.measure(t.Context(), b, x.Side(k), e.First[0])
 			if err != nil {
 				t.Fatal(err)
 			}
-			if x.Side(k) == B && slice.Allocs != Unknown {
+			if more > 0 && slice.Allocs != Unknown {
 				t.Error("allocations of what was slowed are compared")
 			}
 			x.Slices = append(x.Slices, slice)

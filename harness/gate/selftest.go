@@ -15,7 +15,7 @@ import (
 
 // A SelfTest measures the gate's error rates by running it many times on two builds of the same
 // sources. In unchanged runs no benchmark should FAIL; in the other runs some benchmarks of B are
-// slowed by extra work, and those should FAIL.
+// slowed by a known ratio, and those should FAIL.
 type SelfTest struct {
 	Same, Slowed int     // number of runs without a slowdown, and with one
 	Slowdown     float64 // the injected slowdown, as a fraction
@@ -119,22 +119,13 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 	if err != nil {
 		return records, err
 	}
-	more := map[string]int{}
-	for _, b := range start.Subjects {
-		if b.Iterations == 0 {
-			continue
-		}
-		if more[b.ID()], err = e.more(ctx, b, t.Slowdown); err != nil {
-			return records, err
-		}
-	}
 	total := t.Same + t.Slowed + 2*t.Costs
 	for i := len(records); ; i++ {
 		var r *Record
 		if slowed, cost, ok := t.next(records); ok && cost == "" {
-			r, err = t.one(ctx, e, start, more, i, slowed, cost)
+			r, err = t.one(ctx, e, start, i, slowed, cost)
 		} else if ok {
-			r, err = t.withCost(ctx, e, start, more, i, cost)
+			r, err = t.withCost(ctx, e, start, i, cost)
 		}
 		if r == nil {
 			return records, err
@@ -149,42 +140,18 @@ func (t *SelfTest) Run(ctx context.Context, e *Experiment) (records []Record, er
 	}
 }
 
-// more returns how many more iterations of b take that share of its time more. That
-// is more than the share of its iterations: a part of what a process does, such as
-// growing its heap, it does once. So the time of half as many again is measured
-// beside the time of a slice, several times.
-func (e *Experiment) more(ctx context.Context, b *Subject, share float64) (int, error) {
-	const times = 7
-	n := [2]int{b.Iterations, b.Iterations + max(b.Iterations/2, 1)}
-	var took [2][]float64
-	for range times {
-		for k := range n {
-			s, err := e.sample(ctx, b, A, e.First[0], n[k])
-			if err != nil {
-				return 0, fmt.Errorf("%v: %w", b.Benchmark, err)
-			}
-			took[k] = append(took[k], s.Nanoseconds*float64(n[k]))
-		}
-	}
-	// On a very busy machine the difference may be anything.
-	slice, longer := median(took[0]), median(took[1])
-	mean := slice / float64(n[0])
-	each := min(max((longer-slice)/float64(n[1]-n[0]), mean/2), mean)
-	return max(int(share*slice/each+0.5), 1), nil
-}
-
 // one is a whole run.
-func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more map[string]int, i int, slowed bool, cost Cost) (*Record, error) {
+func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, i int, slowed bool, cost Cost) (*Record, error) {
 	s := &State{Schema: StateSchema, Seed: e.Seed + uint64(i)}
 	for _, b := range start.Subjects {
 		s.Subjects = append(s.Subjects, new(*b))
 	}
-	e.Slow, e.injection = map[string]int{}, injection{cost, t.Slowdown}
+	e.Slow, e.injection = map[string]int{}, injection{cost, map[Benchmark]float64{}}
+	defer func() { e.injection = injection{} }()
 	if slowed { // a third of them, drawn
 		rng := rand.New(rand.NewPCG(s.Seed, 0x736c6f77)) // "slow"
 		for _, at := range rng.Perm(len(s.Subjects))[:max(len(s.Subjects)/3, 1)] {
-			id := s.Subjects[at].ID()
-			e.Slow[id] = more[id]
+			e.injection.shares[s.Subjects[at].Benchmark] = t.Slowdown
 		}
 	}
 	cfg := e.Config()
@@ -199,7 +166,7 @@ func (t *SelfTest) one(ctx context.Context, e *Experiment, start *State, more ma
 		reports = append(reports, f)
 		name := b.Benchmark.String()
 		r.Benchmarks = append(r.Benchmarks, RecordedBench{
-			Name: name, Slowed: r.Slowed && e.Slow[b.ID()] > 0, Verdict: f.Verdict, Blocks: f.First.N + f.Confirmed.N,
+			Name: name, Slowed: r.Slowed && b.Iterations > 0 && e.injection.shares[b.Benchmark] > 0, Verdict: f.Verdict, Blocks: f.First.N + f.Confirmed.N,
 			Dropped: f.Dropped, Slowdown: f.First.Slowdown, Reason: f.Reason, Long: f.Long.Status,
 		})
 	}
