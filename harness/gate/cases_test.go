@@ -238,3 +238,10 @@ func TestBinaryMethods(t *testing.T) {
 		t.Errorf("%+v, %v", s, err)
 	}
 }
+
+func TestAllBenchmarksRenamed(t *testing.T) {
+	testsize.Compiles(t)
+	o := casesOptions(t, "Renamed")
+	o.AllowNew, o.AllowRemoved = true, true
+	wantOutcomes(t, judge(t, o), Inconclusive, map[string]string{"Renamed/false": "removed", "Renamed/true": "new"})
+}

@@ -34,11 +34,15 @@ func (e *Experiment) Result(s *State) *Result {
 	}
 	e.accept(r.Benchmarks)
 	e.noteUnjudged(r.Benchmarks)
-	r.Notes = slices.Clone(e.Notes)
-	r.Verdict = Overall(r.Benchmarks)
-	if len(r.Benchmarks) == 0 && e.allSkip() {
+	switch r.Verdict = Overall(r.Benchmarks); {
+	case len(r.Benchmarks) > 0:
+	case e.allSkip():
 		r.Verdict = Error
+	case slices.ContainsFunc(e.Removed, func(b Benchmark) bool { return e.candidate(b).has(works) }):
+		r.Verdict = Inconclusive
+		e.note("benchmarks were removed and none was compared, so no slowdown is ruled out; move or rename benchmarks in a change of its own")
 	}
+	r.Notes = slices.Clone(e.Notes)
 	return r
 }
 
