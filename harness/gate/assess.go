@@ -97,7 +97,7 @@ func (a assessment) allocations(out *Report) (findings []finding) {
 		return nil
 	}
 	for _, c := range counts {
-		e, known := c.compare(bySide(short), a.tolerance)
+		e, known := a.count(c, short)
 		if !known {
 			continue
 		}
@@ -105,7 +105,7 @@ func (a assessment) allocations(out *Report) (findings []finding) {
 		if e.fails() {
 			f = finding{verdict: Fail, reason: e.String()}
 		}
-		if steady, _ := c.compare(bySide(long), a.tolerance); b.Long.enabled() && (e.fails() || steady.fails()) {
+		if steady, _ := a.count(c, long); b.Long.enabled() && (e.fails() || steady.fails()) {
 			if f = countVote(e, steady, len(long)).settle(f, a.moreLong); f.status == LongDecided {
 				e = steady
 			}
@@ -116,6 +116,12 @@ func (a assessment) allocations(out *Report) (findings []finding) {
 		}
 	}
 	return findings
+}
+
+func (a assessment) count(c count, blocks []Block) (e Exact, known bool) {
+	e, known = c.compare(bySide(blocks), a.tolerance)
+	e.Tolerated = e.Tolerated || e.Grew && a.subject.Rounded && e.B-e.A <= 1
+	return e, known
 }
 
 // combine gives the report the worst verdict of the findings, or Undecided if one needs a block.

@@ -171,3 +171,21 @@ func TestInjectedCosts(t *testing.T) {
 		}
 	}
 }
+
+// Each of these goes from 9 to 10 allocs/op, with B/op within the tolerance.
+func TestRoundedAllocations(t *testing.T) {
+	testsize.Compiles(t)
+	o := change(t, map[string]string{"p_test.go": testFile(`var sink []byte
+func allocate(b *testing.B, last func(i int) int) {
+	for i := range b.N {
+		for range 9 { sink = make([]byte, 256) }
+		sink = make([]byte, last(i))
+	}
+	b.ReportMetric(200, "ns/op")
+}
+func BenchmarkRounded(b *testing.B) { allocate(b, func(i int) int { return 1024 * «min(i%200, 1)|1» }) }
+func BenchmarkSmall(b *testing.B) { allocate(b, func(int) int { return «0|16» }) }
+func BenchmarkTiny(b *testing.B) { allocate(b, func(int) int { return «0|2» }) }`)})
+	o.AllocTolerance = 0.01
+	wantOutcomes(t, runGate(t, o), Fail, map[string]string{"Rounded": "PASS", "Small": "FAIL: 9 → 10 allocs/op$", "Tiny": "FAIL: 9 → 10 allocs/op$"})
+}

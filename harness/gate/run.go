@@ -70,6 +70,9 @@ type Subject struct {
 	// Gross is set if the working tree took at least three times as long as the base during
 	// calibration. No block is dropped then, because external load cannot hide so large a difference.
 	Gross bool `json:"gross,omitempty"`
+	// Rounded is set if a profile has shown that allocation counts rise by one only because package
+	// testing rounds them down.
+	Rounded bool `json:"rounded,omitempty"`
 
 	Long      LongSamples     `json:"long,omitzero"`
 	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged

@@ -58,14 +58,22 @@ func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
 }
 
 func (e *Experiment) calibrate(ctx context.Context, b *Subject, reserve time.Duration) error {
-	// A self-test injects iterations, so it needs a fixed count.
+	// The costs that a self-test injects need a fixed count.
 	parallel := e.Base != "" && b.CPUs > 1 && e.candidate(b.Benchmark).runParallel
-	base := func(n int) (measurement, error) {
-		s, err := e.sampler(ctx, b, A, reserve)(n)
-		b.Units = e.judgedUnits(b.Benchmark, s.Slice)
-		return s, err
+	var run [2]sampler
+	var last [2][]Slice
+	for side := range run {
+		run[side] = func(n int) (measurement, error) {
+			s, err := e.sampler(ctx, b, Side(side), reserve)(n)
+			last[side] = []Slice{s.Slice}
+			return s, err
+		}
 	}
-	err := b.calibrate([2]sampler{base, e.sampler(ctx, b, B, reserve)}, e.Slice, parallel)
+	err := b.calibrate(run, e.Slice, parallel)
+	if err == nil {
+		b.Units = e.judgedUnits(b.Benchmark, last[A][0])
+		b.Rounded = mayBeRounding(last, e.AllocTolerance) && e.onlyRounding(ctx, b, last[B][0])
+	}
 	if b.Uncalibrated = errors.Is(err, errTimeUp); b.Uncalibrated {
 		return nil
 	}
