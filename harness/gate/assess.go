@@ -93,12 +93,13 @@ func (a assessment) check(short Report, xs []float64, figures string) finding {
 func (a assessment) allocations(out *Report) (findings []finding) {
 	b := a.subject
 	short, long := complete(slices.Concat(b.First, b.Confirming)), complete(b.Long.Blocks)
-	if len(short) < exactBlocks || !a.final && !b.Long.enabled() {
+	few := len(short) < exactBlocks
+	if len(short) < constantBlocks || !a.final && (few || !b.Long.enabled()) {
 		return nil
 	}
 	for _, c := range counts {
 		e, known := a.count(c, short)
-		if !known {
+		if !known || few && !e.Exact {
 			continue
 		}
 		f := finding{verdict: Pass}

@@ -21,7 +21,9 @@ func change(t *testing.T, files map[string]string) Options {
 	testfile.Write(t, filepath.Join(dir, "go.mod"), "module m\ngo 1.24\n")
 	for _, side := range []string{"$1", "$2"} {
 		for name, text := range files {
-			repotest.Files{name: alternatives.ReplaceAllString(text, side)}.Write(t, dir)
+			if side == "$1" || alternatives.MatchString(text) {
+				repotest.Files{name: alternatives.ReplaceAllString(text, side)}.Write(t, dir)
+			}
 		}
 		if side == "$1" {
 			repotest.Commit(t, dir)
@@ -61,19 +63,23 @@ func TestIdentity(t *testing.T) {
 		"same/p_test.go":   fixed,
 		"paths/p_test.go":  fixed,
 		"paths/p.go":       `package p; import "runtime"; var _, File, _, _ = runtime.Caller(0)`,
-		"unread/p_test.go": fixed, "unread/testdata/deep/x": "«a|b»",
-		"embed/x":         "«a|b»",
-		"embed/p.go":      "package p\nimport _ \"embed\"\n//go:embed x\nvar x string",
-		"embed/p_test.go": testFile("func BenchmarkX(b *testing.B) { takes(b, 1000*len(x)) }"),
-		"init/p_test.go":  testFile(`var text, _ = os.ReadFile("../README.md"); func BenchmarkX(b *testing.B) { takes(b, 1000*len(text)) }`),
-		"size":            "«a|bb»",
-		"stat/p_test.go":  testFile(`var info, _ = os.Stat("../size"); func BenchmarkX(b *testing.B) { takes(b, 1000*int(info.Size())) }`),
+		"init/p_test.go":   testFile(`var text, _ = os.ReadFile("../README.md"); func BenchmarkX(b *testing.B) { takes(b, 1000*len(text)) }`),
+		"embed/x.md":       "«a|b»",
+		"embed/p.go":       "package p\nimport _ \"embed\"\n//go:embed x.md\nvar x string",
+		"embed/p_test.go":  testFile("func BenchmarkX(b *testing.B) { takes(b, 1000*len(x)) }"),
+		"linked/p_test.go": fixed, "linked/testdata": "-> ../pages", "pages/x.md": "«a|b»",
+		"size": "a",
 	})
 	matches(t, printed(t, judge(t, o)),
 		`same.X +PASS +1000 +1000 +identical`, `paths.X +PASS +1000 +1000 +identical`,
-		`unread.X +PASS .* 7 `, `embed.X +PASS .* 7 `, `init.X +FAIL`, `stat.X +FAIL`,
-		`init.X .*measured in full: its binaries are equal, but its first samples did not agree`,
+		`linked.X +PASS .* 7 `, `embed.X +PASS .* 7 `,
+		`init.X +FAIL .*measured in full: its binaries are equal, but its first samples did not agree`,
 		`the toolchain line changed from go1.24.0 to go1.24.1`)
+	o.Targets[0].Packages, o.Setup = []string{"./same"}, "true"
+	matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `measured in full, because -setup`)
+	o.Setup = ""
+	testfile.Write(t, filepath.Join(o.Dir, "size"), "bb")
+	matches(t, printed(t, judge(t, o)), `X +PASS .* 7 `, `they may read a changed file: size`)
 }
 
 func TestSteadyStateOfProcesses(t *testing.T) {

@@ -34,6 +34,7 @@ func (e *Experiment) Result(s *State) *Result {
 	}
 	e.accept(r.Benchmarks)
 	e.noteUnjudged(r.Benchmarks)
+	e.noteRuledOut(s, r.Benchmarks)
 	switch r.Verdict = Overall(r.Benchmarks); {
 	case len(r.Benchmarks) > 0:
 	case e.allSkip():
@@ -49,6 +50,10 @@ func (e *Experiment) Result(s *State) *Result {
 // report returns the final report on b, which says if contention was not measured.
 func (e *Experiment) report(b *Subject) Report {
 	r := e.Rule.final(b, e.AllocTolerance)
+	if xs, _ := e.looked(b.Benchmark); r.Verdict == Pass && e.candidate(b.Benchmark).look.dependent {
+		r.Verdict, r.Reason = Inconclusive, fmt.Sprintf("it passes alone, but is worse after the earlier benchmarks (time %s): let it prepare its own data",
+			percentOrFactor(e.Rule.Tally(xs).Slowdown))
+	}
 	if b.equal && r.Verdict != Pass && len(b.First) > 0 {
 		r.Notes = append(r.Notes, contradictsIdentity)
 	}

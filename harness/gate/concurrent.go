@@ -28,17 +28,7 @@ func (e *Experiment) addConcurrent(ctx context.Context, g *group) error {
 	if len(usable) == 0 {
 		return nil
 	}
-	var unusable []string // only saves time, so the list may be cut to fit a command line
-	for _, c := range g.candidates {
-		name, siblings := c.Bench, usable[function(c.Bench)]
-		if siblings == nil {
-			name = function(name)
-		}
-		needed := func(s *candidate) bool { return within(s.Bench, name) }
-		if unfit(c) && len(unusable) < mostRestarts && !slices.Contains(unusable, name) && !slices.ContainsFunc(siblings, needed) {
-			unusable = append(unusable, name)
-		}
-	}
+	unusable := g.without(slices.Concat(slices.Collect(maps.Values(usable))...))
 	e.markConcurrent(ctx, g, usable, unusable)
 	if g.target.CPUs >= e.ContentionCPUs {
 		return ctx.Err()

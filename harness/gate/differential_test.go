@@ -86,7 +86,7 @@ func BenchmarkFAILStack(b *testing.B) {
 			repotest.Commit(t, o.Dir)
 			r := runGate(t, o)
 			for _, b := range r.Benchmarks {
-				if !strings.HasPrefix(b.Bench, "Benchmark"+string(b.Verdict)) || b.Identical != (b.Verdict == Pass) {
+				if !strings.HasPrefix(b.Bench, "Benchmark"+string(b.Verdict)) || b.Identical { // each case changes data
 					t.Errorf("%s: %s, identical %v: %s", b.ID(), b.Verdict, b.Identical, b.Reason)
 				}
 			}

@@ -13,8 +13,9 @@
 // which of them are called A, and the opposite toss would turn x into -x. The signs are therefore
 // independent fair coin flips, and the e-value is a martingale. By Ville's inequality it reaches
 // m/alpha with probability at most alpha/m, so any of m benchmarks does so with probability at
-// most alpha, whenever the run stops. A FAIL needs no other assumption. The rate at which real
-// slowdowns are detected depends on the noise; [SelfTest] measures it.
+// most alpha, whenever the run stops. This test needs no other assumption. The rate at which real
+// slowdowns are detected depends on the noise; [SelfTest] measures it. A threefold slowdown and a rise
+// in allocations fail by quicker rules, which assume independent samples. docs/gate.md has their rates.
 //
 // Samples are short, so that a verdict is cheap. [LongSamples] check it in the steady state. They and
 // each custom metric add tests of the same kind, among which a benchmark's alpha/m is divided.
@@ -27,8 +28,7 @@
 // Both sides are calibrated, and both run the iteration count that suits the slower one; a much
 // faster side therefore shows its ns/op with cold caches. Set-up inside the timer lengthens a
 // sample, up to a second. A RunParallel case on several CPUs that takes less than 1 µs and
-// allocates nothing runs for a fixed time instead, so that it can size its batches. Undecided
-// benchmarks share the time; those that look much slower get more.
+// allocates nothing runs for a fixed time instead, so that it can size its batches.
 //
 // The rule for external load reads the first thread's wait for a CPU, steal time, idle time, and
 // the metric co-run (a worker's smallest CPU share) if the benchmark reports it. It sees neither

@@ -22,6 +22,10 @@ type Exact struct {
 // 1/C(28, 14), one in 40 million, if it is chance.
 const exactBlocks = 7
 
+// constantBlocks are enough for a count that is constant on each side, if no more blocks follow. A count
+// that varies at random looks like that with a probability of at most 2^-12.
+const constantBlocks = 3
+
 // Exacts compares the allocation counts of the two sides. External load does not change a count, so it
 // uses all complete blocks. It omits a metric that some sample lacks or that is always zero, and
 // returns nothing for fewer than seven blocks.
@@ -67,6 +71,14 @@ func (c count) compare(samples [2][]Slice, tolerance float64) (e Exact, known bo
 	}
 	e.Tolerated = e.Grew && e.B-e.A <= tolerance*e.A
 	return e, true
+}
+
+// allocatesMore reports whether either count grew beyond the tolerance.
+func allocatesMore(samples [2][]Slice, tolerance float64) bool {
+	return slices.ContainsFunc(counts, func(c count) bool {
+		e, _ := c.compare(samples, tolerance)
+		return e.fails()
+	})
 }
 
 func (e Exact) fails() bool      { return e.Grew && !e.Tolerated }

@@ -9,7 +9,8 @@ import (
 // packageFacts is what the binaries and the listing showed about a package.
 type packageFacts struct {
 	units      benchout.Units
-	identical  bool            // its binaries and data are equal
+	identical  bool            // its binaries and testdata are equal
+	excused    bool            // and no other data may differ
 	goroutines map[string]bool // the benchmark functions that start some; nil before a trace
 }
 

@@ -1,54 +1,33 @@
 package gate
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"slices"
-	"time"
+
+	"xidlab/internal/format"
 )
 
-// markIdentical finds the packages whose binaries and data are equal.
-func (e *Experiment) markIdentical(ctx context.Context) (err error) {
+// markIdentical finds the packages whose binaries are equal. That excuses them from a full
+// measurement, unless their data may differ.
+func (e *Experiment) markIdentical(ctx context.Context) error {
 	if !e.Identity || e.Base == "" {
 		return nil
 	}
+	data, err := e.base.ChangedData(ctx)
+	if err != nil {
+		return err
+	}
 	for _, p := range e.sides.Pairs {
-		if e.facts(p.Path).identical, err = e.sides.Equal(ctx, p, e.First[0]); err != nil {
+		f := e.facts(p.Path)
+		switch f.identical, err = e.sides.Equal(ctx, p, e.First[0]); {
+		case err != nil:
 			return err
-		}
-	}
-	return nil
-}
-
-// screenIdentical screens each benchmark of those packages. One that does not pass its screen is
-// measured in full, and half of the budget is reserved for that.
-func (e *Experiment) screenIdentical(ctx context.Context, s *State) error {
-	var due []*Subject
-	reserve := e.Left() / 2
-	limit := time.Duration(0) // the first pairs may use the reserve, unless changed packages need it
-	for _, b := range s.Subjects {
-		b.Identical = nil // the data may have changed since an interruption
-		if b.equal = e.facts(b.Package).identical; !b.equal {
-			limit = reserve
-		} else if b.Uncalibrated {
-			due = append(due, b)
-		}
-	}
-	for i, b := range due {
-		// Most screens end early, so one may take several times its part of the time.
-		share := (e.Left() - reserve) / time.Duration(max((len(due)-i)/4, 1))
-		sc := screen{
-			rule: e.Rule, tolerance: e.AllocTolerance, slice: e.Slice, share: share,
-			units: func(base Slice) map[string]Unit { return e.judgedUnits(b.Benchmark, base) },
-		}
-		agree, err := sc.run([2]sampler{e.sampler(ctx, b, A, limit), e.sampler(ctx, b, B, limit)})
-		_, failed := errors.AsType[*failedError](err)
-		switch {
-		case agree:
-			b.Identical = &[2]Slice{medianSlice(sc.samples[A]), medianSlice(sc.samples[B])}
-		case err != nil && !failed && err != errTimeUp: // calibration reports those
-			return err
+		case !f.identical:
+		case e.Setup != "":
+			e.note("equal binaries are measured in full, because -setup may give the sides different data")
+		case len(data) > 0:
+			e.note("equal binaries are measured in full, because they may read a changed file: " + format.First(data, 3))
+		default:
+			f.excused = true
 		}
 	}
 	return nil
@@ -56,7 +35,15 @@ func (e *Experiment) screenIdentical(ctx context.Context, s *State) error {
 
 const contradictsIdentity = "measured in full: its binaries are equal, but its first samples did not agree"
 
-// medianSlice returns the sample whose time is in the middle.
-func medianSlice(samples []Slice) Slice {
-	return slices.SortedFunc(slices.Values(samples), func(x, y Slice) int { return cmp.Compare(x.Nanoseconds, y.Nanoseconds) })[len(samples)/2]
+// identicalPair returns the figures of an excused benchmark, or nil if its look contradicts the equal
+// binaries. It may read a file that does not count as data.
+func (e *Experiment) identicalPair(c *candidate) *[2]Slice {
+	xs, worse := e.looked(c.Benchmark)
+	if c.look.failed || worse && (len(xs) >= leastPairs || e.Rule.Tally(xs).Slowdown > beyondNoise) {
+		return nil
+	}
+	if n := len(c.look.pairs); n > 0 {
+		return &c.look.pairs[n-1]
+	}
+	return new(c.listed())
 }

@@ -25,6 +25,7 @@ type entry struct {
 	name   string
 	status status
 	reason string
+	hung   bool          // it failed by a timeout
 	cost   time.Duration // of a process that runs one iteration of it
 	sample Slice         // of that iteration
 }
@@ -45,6 +46,9 @@ func function(name string) string {
 	return top
 }
 
+// parent returns the name without its last part.
+func parent(name string) string { return name[:max(strings.LastIndex(name, "/"), 0)] }
+
 // An index is a listing by name.
 type index map[string]entry
 
@@ -60,7 +64,7 @@ func (l listing) index() index {
 func (byName index) find(name string) entry {
 	x := byName[name]
 	for x.status == absent && name != "" {
-		name = name[:max(strings.LastIndex(name, "/"), 0)]
+		name = parent(name)
 		if parent := byName[name]; parent.status != works {
 			x = parent
 		}
@@ -120,9 +124,9 @@ func (r runner) list(ctx context.Context, q query, limit *budget) (all listing, 
 		if len(completed) > 0 && failure.hung == 0 || len(p.open) == 0 {
 			continue // a goroutine of an earlier function may have crashed: try without those
 		}
-		culprit := entry{name: p.open[len(p.open)-1].name, status: fails, reason: failure.why}
+		culprit := entry{name: p.open[len(p.open)-1].name, status: fails, reason: failure.why, hung: failure.hung > 0}
 		if p.running && len(p.entries) > 0 && failure.hung == 0 { // or one of an earlier sibling
-			s, err := r.sample(ctx, Benchmark{Bench: culprit.name}, iterations(1))
+			s, err := r.sample(ctx, Benchmark{Bench: culprit.name}, q.benchtime())
 			if err == nil {
 				culprit = entry{name: culprit.name, status: works, cost: s.wall, sample: s.Slice}
 			} else if err != errNoResult {

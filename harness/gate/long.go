@@ -88,10 +88,10 @@ func (v vote) urgency(short Verdict) urgency {
 	switch {
 	case v.lead > 0:
 		return weakAgreement
+	case short == Fail && v.blocks < clearLead: // one noisy block must not have the last word
+		return uncheckedFail
 	case v.blocks > 0:
 		return disagreement
-	case short == Fail:
-		return uncheckedFail
 	}
 	return uncheckedPass
 }

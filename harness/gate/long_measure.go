@@ -37,7 +37,7 @@ func (e *Experiment) calibrateLong(ctx context.Context, b *Subject) error {
 }
 
 func (e *Experiment) measureLong(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error) {
-	if err := e.link(ctx, b, layout); err != nil {
+	if err := e.link(ctx, b.Package, layout); err != nil {
 		return Slice{}, err
 	}
 	s, err := e.longSampler(ctx, b, side, layout)(b.count(b.Long.Iterations))

@@ -19,6 +19,7 @@ type candidate struct {
 	sides       [2]entry
 	concurrent  bool // it runs goroutines in parallel
 	runParallel bool // by testing.B.RunParallel
+	look        look
 	waits       waitLog
 	repaired    bool // it fails on the base alone, and counts as new
 }
@@ -31,6 +32,27 @@ type group struct {
 	target     Target
 	pkg        build.Pair
 	candidates []*candidate
+}
+
+// without returns names for -test.skip that leave the wanted candidates. They only save time, so the
+// list may be cut to fit a command line.
+func (g *group) without(wanted []*candidate) (names []string) {
+	keep := map[string]bool{}
+	for _, c := range wanted {
+		for name := c.Bench; name != ""; name = parent(name) {
+			keep[name] = true
+		}
+	}
+	for _, c := range g.candidates {
+		name := function(c.Bench)
+		if keep[name] {
+			name = c.Bench
+		}
+		if !keep[name] && len(names) < mostRestarts && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // list gives every benchmark of either side its place in the experiment.
@@ -48,7 +70,7 @@ func (e *Experiment) list(ctx context.Context) error {
 	var round time.Duration
 	for _, g := range groups {
 		for _, c := range g.candidates {
-			if c.is(works, works) && !e.facts(c.Package).identical || c.has(unlisted) {
+			if c.is(works, works) && !e.facts(c.Package).excused || c.has(unlisted) {
 				round += e.blockCost(c)
 			}
 		}
@@ -118,7 +140,7 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, with
 			sides[A] = sides[B]
 		case len(functions) > 0:
 			r := e.runner(side, Benchmark{Package: p.Path, CPUs: t.CPUs}, e.First[0])
-			q := query{t.Bench, e.Skip, functions, without, e.facts(p.Path).units}
+			q := query{bench: t.Bench, skip: e.Skip, functions: functions, without: without, units: e.facts(p.Path).units}
 			sides[side], err = r.list(ctx, q, e.budget)
 			for i, x := range sides[side] {
 				if x.status == fails {
@@ -131,6 +153,7 @@ func (e *Experiment) listGroup(ctx context.Context, t Target, p build.Pair, with
 		}
 	}
 	g := &group{t, p, match(Benchmark{Package: p.Path, CPUs: t.CPUs}, sides)}
+	e.groups = append(e.groups, g)
 	return g, cmp.Or(e.markMissingData(ctx, g), e.markRepairs(ctx, g))
 }
 

@@ -54,7 +54,7 @@ func (e *Experiment) blame(b *Subject, err error) error {
 
 // measure does a slice; it is a [Config.Slice].
 func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error) {
-	if err := e.link(ctx, b, layout); err != nil {
+	if err := e.link(ctx, b.Package, layout); err != nil {
 		return Slice{}, err
 	}
 	s, err := e.injected(b, side, b.count(b.Iterations), func(n int) (measurement, error) { return e.sample(ctx, b, side, layout, n) })
@@ -65,9 +65,9 @@ func (e *Experiment) measure(ctx context.Context, b *Subject, side Side, layout 
 	return s.Slice, nil
 }
 
-// link builds b's package in a link order, if Config.Prepare has not.
-func (e *Experiment) link(ctx context.Context, b *Subject, layout uint64) error {
-	return exported(e.sides.Build(ctx, []uint64{layout}, false, func(pkg string) bool { return pkg == b.Package }))
+// link builds a package in a link order, if Config.Prepare has not.
+func (e *Experiment) link(ctx context.Context, path string, layout uint64) error {
+	return exported(e.sides.Build(ctx, []uint64{layout}, false, func(pkg string) bool { return pkg == path }))
 }
 
 // buildConfirming builds every package in the link orders of the second phase.
@@ -126,6 +126,7 @@ func (e *Experiment) Config() *Config {
 		Now: e.Now,
 
 		longSlice: e.measureLong, calibrateLong: e.calibrateLong, tolerance: e.AllocTolerance, accepted: e.Accept,
+		calibrate: func(ctx context.Context, b *Subject) error { return e.calibrate(ctx, b, 0) }, looked: e.looked,
 		relink: e.Base != "" && e.Layouts > 1 && e.sides.Trees[B].LayoutMatters(),
 	}
 }

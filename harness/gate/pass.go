@@ -12,7 +12,7 @@ import (
 	"xidlab/harness/gate/internal/benchout"
 )
 
-// A pass is one process that runs each selected benchmark for one iteration.
+// A pass is one process that runs each selected benchmark once.
 type pass struct {
 	runner
 	out benchout.Transcript
@@ -111,6 +111,14 @@ type query struct {
 	functions   []string       // that the patterns select, according to the sources
 	without     []string       // names to leave out too
 	units       benchout.Units // if set, receives the Unit lines
+	length      time.Duration  // of each sample; 0: one iteration
+}
+
+func (q query) benchtime() string {
+	if q.length == 0 {
+		return iterations(1)
+	}
+	return q.length.String()
 }
 
 func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string) (*pass, error) {
@@ -136,7 +144,7 @@ func (r runner) pass(ctx context.Context, q query, limit *budget, args ...string
 		}
 		return err
 	}
-	_, err := r.run(ctx, &p.out, watch, append(args, "-test.v=test2json", "-test.benchtime=1x", "-test.bench="+q.bench, "-test.skip="+strings.Join(skip, "|"))...)
+	_, err := r.run(ctx, &p.out, watch, append(args, "-test.v=test2json", "-test.benchtime="+q.benchtime(), "-test.bench="+q.bench, "-test.skip="+strings.Join(skip, "|"))...)
 	limit.excuse(err)
 	if failure, ok := errors.AsType[*failedError](err); ok && failure.hung > 0 && p.running {
 		err = timedOut("it", r.timeout) // watch may have been ahead of the output

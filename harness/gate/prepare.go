@@ -69,9 +69,8 @@ type Options struct {
 
 	// Long is the duration of the samples that check each verdict, see [LongSamples]; 0: none.
 	Long time.Duration
-	// Identity shortens the measurement of a package whose binaries and data are equal,
-	// as long as the samples of both sides agree.
-	// It has no effect without Base.
+	// Identity passes a package whose binaries are equal after a brief look. It has no effect without
+	// Base, with Setup, or if a file has changed that may be data.
 	Identity bool
 	// Better gives custom metrics a direction, by unit. It overrides the benchmarks' Unit lines.
 	Better map[string]Direction
@@ -104,6 +103,7 @@ type Experiment struct {
 	sides  *build.Sides
 	unlock func()
 
+	groups     []*group
 	candidates map[Benchmark]*candidate
 	unjudged   []Report // outcomes that need no blocks
 	newNanos   map[string]float64
@@ -152,7 +152,7 @@ func Open(ctx context.Context, o Options) (e *Experiment, err error) {
 	}
 	listed := e.budget.spent()
 	err = e.sides.Build(ctx, e.First[1:], false, func(pkg string) bool {
-		return !e.facts(pkg).identical && slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == pkg && e.affordable(e.blockCost(e.candidate(b))) })
+		return !e.facts(pkg).excused && slices.ContainsFunc(e.Benchmarks, func(b Benchmark) bool { return b.Package == pkg && e.affordable(e.blockCost(e.candidate(b))) })
 	})
 	e.budget.building.Add(int64(e.budget.spent() - listed))
 	return e, err

@@ -3,7 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
 	"slices"
 	"time"
 )
@@ -33,6 +32,8 @@ type Config struct {
 	// [Experiment.Config] sets these.
 	longSlice     func(ctx context.Context, b *Subject, side Side, layout uint64) (Slice, error)
 	calibrateLong func(ctx context.Context, b *Subject) error
+	calibrate     func(ctx context.Context, b *Subject) error
+	looked        func(Benchmark) (xs []float64, alwaysWorse bool)
 	tolerance     float64  // [Options.AllocTolerance]
 	relink        bool     // see [Config.layout]
 	accepted      []string // see [Options.Accept]
@@ -76,7 +77,7 @@ type Subject struct {
 
 	Long      LongSamples     `json:"long,omitzero"`
 	Units     map[string]Unit `json:"units,omitempty"`     // the custom metrics that are judged
-	Identical *[2]Slice       `json:"identical,omitempty"` // the median sample of each side, if the benchmark passes by identity
+	Identical *[2]Slice       `json:"identical,omitempty"` // a sample of each side, if the benchmark passes by identity
 
 	equal bool // its binaries are equal, so a PASS needs no long samples
 }
@@ -97,9 +98,9 @@ const mostDropped = 2
 // saveEvery is how much work an interruption that gives no warning may cost.
 const saveEvery = 2 * time.Second
 
-// Run measures until every benchmark in the state has a verdict or the budget is spent. The undecided
-// benchmarks take turns to run a block. After an error, the state is as it was after the last complete
-// block.
+// Run measures until every benchmark in the state has a verdict or the budget is spent. Benchmarks that
+// look slower go first, and then the others are finished one by one. After an error, the state is as it
+// was after the last complete block.
 func Run(ctx context.Context, cfg *Config, s *State) error {
 	began, before := cfg.Now(), s.Spent
 	saved := began
@@ -127,71 +128,39 @@ func Run(ctx context.Context, cfg *Config, s *State) error {
 
 // rounds calls check before each block.
 func (cfg *Config) rounds(ctx context.Context, s *State, check func() (time.Duration, error)) error {
-	prepared := false
-	decided := 0
-	reports := make([]Report, len(s.Subjects))
-	for i, b := range s.Subjects {
-		reports[i] = cfg.Rule.assess(b, cfg.tolerance, false)
-		if reports[i].Verdict != Undecided {
-			decided++
-		}
-	}
-	update := func(at int, left time.Duration) {
-		reports[at] = cfg.Rule.assess(s.Subjects[at], cfg.tolerance, false)
-		if reports[at].Verdict != Undecided {
-			decided++
-		}
-		if cfg.Progress != nil {
-			cfg.Progress(Progress{Subject: s.Subjects[at], Report: reports[at], Decided: decided, Total: len(s.Subjects), Left: left})
-		}
-	}
-	for decided < len(s.Subjects) {
+	prepare, q := cfg.Prepare, newQueue(cfg, s.Subjects)
+	for {
 		left, err := check()
-		due := cfg.due(s.Subjects, reports, left)
-		if at := cfg.dueLong(s.Subjects, reports, left, slices.Contains(due, true)); at >= 0 && err == nil {
-			if err := cfg.longBlock(ctx, s.Subjects[at], left); err != nil {
-				return err
-			}
-			update(at, left)
-			continue
-		}
-		if err != nil || !slices.Contains(due, true) {
+		if err != nil || left <= 0 {
 			return err
 		}
-		blocks := 0
-		for _, b := range s.Subjects {
-			blocks += len(b.First) + len(b.Confirming)
+		at := q.next(left)
+		switch long := cfg.dueLong(s.Subjects, q.reports, left, at >= 0); {
+		case long >= 0:
+			at, err = long, cfg.longBlock(ctx, s.Subjects[long], left)
+		case at < 0:
+			return nil
+		case s.Subjects[at].Uncalibrated:
+			if err = cfg.calibrate(ctx, s.Subjects[at]); s.Subjects[at].Uncalibrated {
+				return err // the budget has ended
+			}
+		case !q.reports[at].needs.confirmation:
+			err = cfg.block(ctx, s.Subjects[at], first)
+		default:
+			if prepare != nil {
+				err, prepare = prepare(ctx), nil
+			}
+			if err == nil {
+				err = cfg.block(ctx, s.Subjects[at], confirmation)
+			}
 		}
-		rng := rand.New(rand.NewPCG(cfg.Seed, uint64(blocks)))
-		for _, at := range rng.Perm(len(s.Subjects)) {
-			b, r := s.Subjects[at], &reports[at]
-			if !due[at] {
-				continue
-			}
-			left, err := check()
-			if err != nil || left <= 0 {
-				return err
-			}
-			if b.Cost > left {
-				continue
-			}
-			phase := first
-			if r.needs.confirmation {
-				phase = confirmation
-			}
-			if phase == confirmation && !prepared && cfg.Prepare != nil {
-				if err := cfg.Prepare(ctx); err != nil {
-					return err
-				}
-			}
-			prepared = prepared || phase == confirmation
-			if err := cfg.block(ctx, b, phase); err != nil {
-				return err
-			}
-			update(at, left)
+		if err != nil {
+			return err
+		}
+		if q.update(at); cfg.Progress != nil {
+			cfg.Progress(Progress{Subject: s.Subjects[at], Report: q.reports[at], Decided: q.decided(), Total: len(s.Subjects), Left: left})
 		}
 	}
-	return nil
 }
 
 // longBlock adds a long block to b, unless calibration shows that it is needless or too long.

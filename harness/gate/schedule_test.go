@@ -3,19 +3,20 @@ package gate
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 )
 
 // With too little time for all, a run still finds the regression, decides the cheap
-// benchmarks, survives a late crash and starts no block that would overrun.
+// benchmarks, finishes one of the others, survives a late crash and starts no block that would overrun.
 func TestScarceBudget(t *testing.T) {
 	cfg, s := steady(strings.Fields("Cheap Crashes Regressed A B C D E F G H"), nil)
 	for _, b := range s.Subjects {
 		b.Cost = 4 * time.Second
 	}
-	s.Subjects[0].Cost = 200 * time.Millisecond
+	s.Subjects[0].Cost, s.Subjects[1].Cost = 200*time.Millisecond, 3*time.Second
 	var now time.Time
 	cfg.Budget, cfg.Now = 150*time.Second, func() time.Time { return now }
 	cfg.Slice = func(_ context.Context, b *Subject, side Side, _ uint64) (Slice, error) {
@@ -33,9 +34,36 @@ func TestScarceBudget(t *testing.T) {
 		t.Fatalf("%v after %v", err, s.Spent)
 	}
 	got := reports(cfg, s)
-	for name, want := range map[string]Verdict{"Cheap": Pass, "Crashes": Error, "Regressed": Fail, "A": Inconclusive} {
+	for name, want := range map[string]Verdict{"Cheap": Pass, "Crashes": Error, "Regressed": Fail} {
 		if got[name].Verdict != want {
 			t.Errorf("%v; want %s", got[name], want)
+		}
+	}
+	var blocks []int
+	for _, b := range s.Subjects[3:] {
+		blocks = append(blocks, len(b.First))
+	}
+	if slices.Sort(blocks); !slices.Equal(blocks, []int{1, 1, 1, 1, 1, 1, 3, leastBlocks}) {
+		t.Errorf("the others have %v blocks; want one each, and the rest given to one after the other", blocks)
+	}
+}
+
+// The look leads to a regression among many benchmarks, and only those that get blocks are calibrated.
+func TestLargeSuite(t *testing.T) {
+	for name, regressed := range map[string]model{"time": slower, "bytes": extraBytes(func(n float64) float64 { return 8 * n })} {
+		cfg, s := modelled(1, 0.02, time.Minute, append(slices.Repeat([]model{unchanged}, 300), regressed)...)
+		for _, b := range s.Subjects {
+			b.Uncalibrated = true
+		}
+		calibrated := 0
+		cfg.calibrate = func(_ context.Context, b *Subject) error { b.Uncalibrated = false; calibrated++; return nil }
+		cfg.looked = func(b Benchmark) ([]float64, bool) { return []float64{0}, b == s.Subjects[300].Benchmark }
+		got, n := finish(t, cfg, s), map[Verdict]int{}
+		for _, r := range got {
+			n[r.Verdict]++
+		}
+		if got[300].Verdict != Fail || got[300].Long.Status != LongAgreed || n[Fail] != 1 || n[Pass] < 50 || calibrated > n[Pass]+2 {
+			t.Errorf("%s: %v; verdicts %v, %d calibrated", name, got[300], n, calibrated)
 		}
 	}
 }

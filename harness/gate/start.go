@@ -1,7 +1,6 @@
 package gate
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -10,7 +9,7 @@ import (
 	"xidlab/harness/gate/internal/benchout"
 )
 
-// Start calibrates the benchmarks and returns a state in which no blocks have been measured yet. A
+// Start calls [Experiment.Calibrate] and returns a state in which no blocks have been measured yet. A
 // benchmark is inconclusive if it prints no time on the base, or if the budget is too small for
 // it.
 func (e *Experiment) Start(ctx context.Context) (*State, error) {
@@ -24,37 +23,54 @@ func (e *Experiment) Start(ctx context.Context) (*State, error) {
 	return s, nil
 }
 
-// Calibrate calibrates the benchmarks that still need it, cheapest first, and times the benchmarks
-// that only the working tree has. It leaves a third of the remaining budget for measuring blocks.
-// Start calls it; call it directly for a resumed state.
+// Calibrate looks briefly at all benchmarks, calibrates those that still need it, and times those that
+// only the working tree has. If the budget is too small to decide all, it leaves the calibration of
+// each to [Run]. Start calls it; call it directly for a resumed state.
 func (e *Experiment) Calibrate(ctx context.Context, s *State) error {
-	if err := e.screenIdentical(ctx, s); err != nil {
-		return err
-	}
-	reserve := e.Left() / 3
-	estimate := func(b *Subject) time.Duration { return cmp.Or(b.Cost, e.blockCost(e.candidate(b.Benchmark))) }
-	var round time.Duration
-	for _, b := range slices.SortedStableFunc(slices.Values(s.Subjects), func(x, y *Subject) int { return cmp.Compare(estimate(x), estimate(y)) }) {
+	for _, b := range s.Subjects {
 		if b.Error != "" { // its cause may be gone, or the timeout longer
 			b.Error, b.Uncalibrated = "", b.Iterations == 0
 		}
-		if b.Identical != nil {
-			continue
+		if b.Uncalibrated {
+			b.Cost = e.blockCost(e.candidate(b.Benchmark))
 		}
 		if b.Long.Length != e.Long {
 			b.Long = LongSamples{Length: e.Long}
 		}
-		if b.Uncalibrated && e.affordable(estimate(b)) {
+		b.Identical, b.equal = nil, e.facts(b.Package).excused
+	}
+	scarce := !e.affordable(2 * s.round())
+	if e.Base != "" && (len(s.Subjects) != 1 || s.Subjects[0].equal) {
+		if err := e.lookAtAll(ctx, scarce); err != nil {
+			return err
+		}
+	}
+	reserve := e.Left() / 3
+	for _, b := range s.Subjects {
+		c := e.candidate(b.Benchmark)
+		if b.equal && b.Uncalibrated {
+			b.Identical = e.identicalPair(c)
+		}
+		if !b.Uncalibrated {
+			e.markDependent(ctx, c)
+		} else if b.Identical == nil && !scarce && e.affordable(b.Cost) {
 			if err := e.calibrate(ctx, b, reserve); err != nil {
 				return err
 			}
 		}
-		if b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
-			round += estimate(b)
+	}
+	e.advise(s.round())
+	return e.timeNew(ctx, max(reserve, leastBlocks*s.round()))
+}
+
+// round estimates the duration of one block of each changed benchmark that has none yet.
+func (s *State) round() (sum time.Duration) {
+	for _, b := range s.Subjects {
+		if !b.equal && b.Error == "" && b.Untimed == "" && len(b.First) == 0 {
+			sum += b.Cost
 		}
 	}
-	e.advise(round)
-	return e.timeNew(ctx, max(reserve, leastBlocks*round))
+	return sum
 }
 
 func (e *Experiment) calibrate(ctx context.Context, b *Subject, reserve time.Duration) error {
@@ -73,15 +89,17 @@ func (e *Experiment) calibrate(ctx context.Context, b *Subject, reserve time.Dur
 	if err == nil {
 		b.Units = e.judgedUnits(b.Benchmark, last[A][0])
 		b.Rounded = mayBeRounding(last, e.AllocTolerance) && e.onlyRounding(ctx, b, last[B][0])
+		e.markDependent(ctx, e.candidate(b.Benchmark))
 	}
-	if b.Uncalibrated = errors.Is(err, errTimeUp); b.Uncalibrated {
-		return nil
+	if b.Uncalibrated = errors.Is(err, errTimeUp) || ctx.Err() != nil; b.Uncalibrated {
+		return ctx.Err()
 	}
 	if err == (sideError{A, errNoTime}) {
 		b.Untimed = noTime
 		return nil
 	}
 	if err := e.blame(b, err); b.Error == "" {
+		b.Uncalibrated = err != nil
 		return err
 	}
 	if at, _ := errors.AsType[sideError](err); at.side == A {

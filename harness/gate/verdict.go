@@ -1,7 +1,9 @@
 package gate
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 
 	"xidlab/internal/format"
@@ -23,7 +25,7 @@ type Report struct {
 
 	Long      LongReport `json:"long,omitzero"`
 	Metrics   []Metric   `json:"metrics,omitempty"`
-	Identical bool       `json:"identical,omitempty"` // it passes because the binaries are equal and a few samples agree; its figures are of the median sample
+	Identical bool       `json:"identical,omitempty"` // it passes because the binaries are equal and a few samples agree; its figures are of one sample
 	Accepted  bool       `json:"accepted,omitempty"`  // its FAIL or INCONCLUSIVE does not count; see [Options.Accept]
 	Notes     []string   `json:"notes,omitempty"`     // limitations of this comparison
 	File      string     `json:"file,omitempty"`      // where the benchmark is declared, from the top of the repository
@@ -41,6 +43,10 @@ func (r Rule) Report(b *Subject) Report { return r.assess(b, 0, false) }
 func (r Rule) short(b *Subject) Report {
 	out := Report{Benchmark: b.Benchmark}
 	out.First = r.Tally(out.clean(b.First))
+	// Independent samples of equal builds show a wide gap with a probability of about 16^-blocks at most.
+	if out.failGross(b, int(math.Ceil(math.Log2(10*r.FailAt())/sliceCount))) {
+		return out
+	}
 	out.Verdict = r.Judge(out.First)
 	if len(b.First) >= r.Blocks*(1+mostDropped) && out.Verdict == Undecided {
 		out.Verdict = Inconclusive
@@ -66,6 +72,25 @@ func (r Rule) short(b *Subject) Report {
 	return out
 }
 
+// grossBlocks are enough for a gross slowdown, if no more blocks follow.
+const grossBlocks = 2
+
+// failGross makes the report a FAIL if the slowdown is too large to need the sign test. Calibration must
+// have shown it, and in at least that many blocks, the fastest sample of B must take twice as long as
+// the slowest of A.
+func (r *Report) failGross(b *Subject, blocks int) bool {
+	if !b.Gross || r.First.N < max(blocks, grossBlocks) {
+		return false
+	}
+	byTime := func(x, y Slice) int { return cmp.Compare(x.Nanoseconds, y.Nanoseconds) }
+	samples := bySide(b.First)
+	if slices.MinFunc(samples[B], byTime).Nanoseconds < 2*slices.MaxFunc(samples[A], byTime).Nanoseconds {
+		return false
+	}
+	r.Verdict, r.Reason = Fail, fmt.Sprintf("%s slower, confirmed by all %d samples", format.Percent(r.First.Slowdown), sliceCount*r.First.N)
+	return true
+}
+
 // Final is like Report, for when no more blocks will be run. Undecided becomes Inconclusive. A
 // FAIL remains a FAIL if time ran out before it was confirmed, because the first phase alone is
 // sufficient evidence. A benchmark that allocates more fails, regardless of its time.
@@ -78,7 +103,7 @@ func (r Rule) final(b *Subject, tolerance float64) Report { return r.assess(b, t
 func (r Rule) shortFinal(b *Subject) Report {
 	out := r.short(b)
 	switch {
-	case out.Verdict != Undecided:
+	case out.Verdict != Undecided, out.failGross(b, grossBlocks):
 	case out.Confirming:
 		out.Verdict, out.Reason = Fail, fmt.Sprintf("%s slower; no time was left to confirm it", format.Percent(out.First.Slowdown))
 	default:

@@ -30,6 +30,8 @@ const (
 	gateSlice, quickGateSlice   = 30 * time.Millisecond, 20 * time.Millisecond
 	gateLayouts, quickLayouts   = 4, 2
 
+	leastGateSlice = 10 * time.Millisecond // shorter samples are much noisier, and save little
+
 	leastTimeout = 5 * time.Second
 
 	// leastSlices are those of the seven blocks that a PASS takes.
@@ -109,7 +111,7 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 	if !isSet(fs, "cost-runs") && !isSet(fs, "runs") && !isSet(fs, "slowed") {
 		f.costs = 1
 	}
-	f.seeded = isSet(fs, "seed")
+	f.seeded, f.sliceSet = isSet(fs, "seed"), isSet(fs, "slice")
 	if f.selfTest && f.out != "" && !f.seeded { // it goes on where the file ends
 		if f.seed, f.seeded, err = gate.SelfTestSeed(f.out); err != nil {
 			return nil, nil, gateError(err)

@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path"
 	"path/filepath"
 	"regexp"
 	"runtime"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -114,14 +112,11 @@ func (t *Tree) build(ctx context.Context, pkg Package, layout uint64, to string)
 	return err
 }
 
-// Equal reports whether both sides of a pair have the same folder, test binary and data. Build
+// Equal reports whether both sides of a pair have the same folder, test binary and testdata. Build
 // must have built the pair in that link order. What cannot be read counts as different.
 func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) {
 	a, b := p.Sides[Base], p.Sides[Work]
 	if !a.builds() || !b.builds() || p.sources[Base] != p.sources[Work] || s.Trees[Base].InRepository(a.Dir) != s.Trees[Work].InRepository(b.Dir) {
-		return false, nil
-	}
-	if s.dataChanged(b.Dir) {
 		return false, nil
 	}
 	var sums [2]uint64
@@ -140,25 +135,6 @@ func (s *Sides) Equal(ctx context.Context, p Pair, layout uint64) (bool, error) 
 		sums[side] = h.Sum64()
 	}
 	return sums[Base] == sums[Work], nil
-}
-
-// dataChanged reports whether a tracked file has changed that is probably data of the package in dir:
-// one below that folder, or one that a link in its testdata leads to.
-func (s *Sides) dataChanged(dir string) bool {
-	work := s.Trees[Work]
-	changedBelow := func(path string, counts func(name string) bool) bool {
-		path = host.Resolved(path)
-		return slices.ContainsFunc(s.Checkout.Changed, func(file string) bool {
-			name, below := host.Below(path, filepath.Join(work.top, file))
-			return below && counts(filepath.ToSlash(name))
-		})
-	}
-	changed := changedBelow(dir, checkout.MayBeData)
-	_ = filepath.WalkDir(filepath.Join(dir, "testdata"), func(path string, entry fs.DirEntry, err error) error {
-		changed = changed || err == nil && entry.Type() == fs.ModeSymlink && changedBelow(path, func(string) bool { return true })
-		return nil
-	})
-	return changed
 }
 
 // Hash writes the binaries of a link order, the testdata folders, the changed data files and the
@@ -185,5 +161,5 @@ func (s *Sides) Hash(h io.Writer, layout uint64) error {
 }
 
 func hashInputs(h io.Writer, binary string, pkg Package) error {
-	return errors.Join(host.HashFile(h, binary), host.HashFolder(h, filepath.Join(pkg.Dir, "testdata")))
+	return errors.Join(host.HashFile(h, binary), host.HashFolder(h, host.Resolved(filepath.Join(pkg.Dir, "testdata"))))
 }

@@ -378,16 +378,17 @@ func TestStoredCgoFlags(t *testing.T) {
 	}
 }
 
-func TestDataChanged(t *testing.T) {
-	root, dir := repotest.Files{
-		"repo/beside/x.conf": "1", "repo/linked/testdata": "-> ../common", "repo/common/x.md": "1", "repo/text/README.md": "1", "repo/text/.ci/x": "1",
-	}.Committed(t)
-	repotest.Files{"repo/beside/x.conf": "2", "repo/common/x.md": "2", "repo/text/README.md": "2", "repo/text/.ci/x": "2"}.Write(t, root)
-	s := &Sides{Config: options(t, dir), Trees: [2]*Tree{Work: {top: dir}}}
-	for folder, want := range map[string]bool{"beside": true, "linked": true, "text": false} {
-		if got := s.dataChanged(filepath.Join(dir, folder)); got != want {
-			t.Errorf("%s: %v, want %v", folder, got, want)
-		}
+func TestChangedData(t *testing.T) {
+	tracked := repotest.Files{"repo/x.conf": "1", "repo/testdata/x.go": "1", "repo/p.go": "1", "repo/README.md": "1", "repo/.ci/x": "1"}
+	root, dir := tracked.Committed(t)
+	for name := range tracked {
+		tracked[name] = "2"
+	}
+	tracked.Write(t, root)
+	repotest.Files{"repo/data/new.txt": "1", "repo/gate.log": "1", "repo/profiles/x.pprof": "1"}.Write(t, root)
+	got, err := options(t, dir).Checkout.ChangedData(t.Context())
+	if want := "testdata/x.go x.conf data/new.txt"; err != nil || strings.Join(got, " ") != want {
+		t.Errorf("%q, %v; want %s", got, err, want)
 	}
 }
 

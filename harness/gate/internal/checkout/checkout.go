@@ -108,8 +108,20 @@ func (c *Base) completeRepository(ctx context.Context, folder string, gitDirs []
 var notData = regexp.MustCompile(`(^|/)(\.|go\.(mod|sum|work)$|node_modules/)|\.(go|md)$`)
 
 // MayBeData reports whether a benchmark is likely to read a file of that slash-separated name. It is
-// false for Go sources, documents, hidden files and the dependencies of other tools.
-func MayBeData(name string) bool { return !notData.MatchString(name) }
+// false for Go sources, documents, hidden files and the dependencies of other tools, except in testdata.
+func MayBeData(name string) bool {
+	return !notData.MatchString(name) || strings.Contains("/"+name, "/testdata/") && !strings.HasPrefix(name, ".")
+}
+
+// ChangedData returns the changed and untracked files that may be data. It leaves out what a CI job
+// adds: nested repositories, profiles, and untracked files in the gate's own folder, such as its log.
+func (c *Base) ChangedData(ctx context.Context) ([]string, error) {
+	untracked, err := c.Repo.files(ctx, "ls-files", "-z", "--others", "--exclude-standard")
+	untracked = slices.DeleteFunc(untracked, func(name string) bool {
+		return strings.HasSuffix(name, "/") || filepath.Ext(name) == ".pprof" || filepath.Dir(name) == filepath.Clean(c.Repo.at)
+	})
+	return slices.DeleteFunc(slices.Concat(c.Changed, untracked), func(name string) bool { return !MayBeData(name) }), err
+}
 
 // LacksModule reports whether dir is a folder of the base with no module above or below it.
 func (c *Base) LacksModule(dir string) bool {

@@ -1,0 +1,146 @@
+package gate
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+)
+
+// A look is the first, brief measurement of a benchmark. In each round, one process of each side runs
+// all benchmarks of a package in the order of go test, so a sample costs no process and no
+// calibration. A look never causes a FAIL. It orders the measurements, limits the slowdown of an
+// undecided benchmark, checks equal binaries, and finds benchmarks that depend on earlier ones.
+type look struct {
+	pairs     [][2]Slice
+	leftOut   bool // it takes part in no further round
+	failed    bool // on either side, and not by a timeout
+	dependent bool // it is worse only after the earlier benchmarks
+}
+
+const (
+	looksPerSlice = 10  // the samples of a look are that much shorter than those of a block
+	leastPairs    = 3   // fewer are often all worse by chance
+	beyondNoise   = 0.5 // a slowdown that a single pair rarely shows by chance
+)
+
+// pairs returns the samples of c's look. Without any, those of the listing serve if they are long enough.
+func (e *Experiment) pairs(c *candidate) [][2]Slice {
+	if len(c.look.pairs) == 0 && c.sides[B].sample.Nanoseconds >= float64(e.Slice) {
+		return [][2]Slice{c.listed()}
+	}
+	return c.look.pairs
+}
+
+func (c *candidate) listed() [2]Slice { return [2]Slice{c.sides[A].sample, c.sides[B].sample} }
+
+// timeRatio takes two samples without a time as equal.
+func timeRatio(p [2]Slice) float64 {
+	return max(p[B].Nanoseconds, leastNanos) / max(p[A].Nanoseconds, leastNanos)
+}
+
+// worse reports whether the second sample allocates more than the first, or exceeds a limit in the
+// time or in a judged metric.
+func (e *Experiment) worse(b Benchmark, p [2]Slice, limit float64) bool {
+	for name, unit := range e.judgedUnits(b, p[A]) {
+		if value, reported := p[B].custom()[name]; !reported || unit.worsening(p[A].custom()[name], value) > 1+limit {
+			return true
+		}
+	}
+	return timeRatio(p) > 1+limit || allocatesMore([2][]Slice{{p[A]}, {p[B]}}, e.AllocTolerance)
+}
+
+// looked returns the x of each pair of b's look, and whether the working tree was worse in all of them.
+func (e *Experiment) looked(b Benchmark) (xs []float64, alwaysWorse bool) {
+	pairs := e.pairs(e.candidate(b))
+	alwaysWorse = len(pairs) > 0
+	for _, p := range pairs {
+		xs, alwaysWorse = append(xs, math.Log(timeRatio(p))), alwaysWorse && e.worse(b, p, 2*e.Rule.Threshold)
+	}
+	return xs, alwaysWorse
+}
+
+// lookAtAll takes up to leastBlocks rounds in at most a third of the remaining budget. A package needs
+// no more when each benchmark has agreed once, unless the budget is scarce and the package has changed.
+func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
+	limit := &budget{total: max(e.Left()/3, 1), began: e.Now(), now: e.Now}
+	for round := 0; round < leastBlocks; round++ {
+		late := limit.spent() > limit.total/2
+		for _, excused := range []bool{false, true} {
+			for _, g := range e.groups {
+				if e.facts(g.pkg.Path).excused != excused || late && !excused || limit.left() <= 0 {
+					continue
+				}
+				if err := e.lookAt(ctx, g, round, scarce, limit); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// lookAt adds one pair of samples to the benchmarks of a group, if any of them needs one.
+func (e *Experiment) lookAt(ctx context.Context, g *group, round int, scarce bool, limit *budget) error {
+	excused := e.facts(g.pkg.Path).excused
+	members := slices.DeleteFunc(slices.Clone(g.candidates), func(c *candidate) bool {
+		return e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.is(works, works) || c.look.leftOut || e.blockCost(c) > limit.total/4
+	})
+	agreed := func(c *candidate) bool {
+		xs, worse := e.looked(c.Benchmark)
+		return len(xs) > 0 && !worse
+	}
+	open, layout := slices.DeleteFunc(slices.Clone(members), agreed), e.First[round%len(e.First)]
+	if excused {
+		members, layout = open, e.First[0]
+	}
+	if len(members) == 0 || len(open) == 0 && !scarce {
+		return nil
+	}
+	if err := e.link(ctx, g.pkg.Path, layout); err != nil {
+		return err
+	}
+	var found [2]index
+	for i := range found {
+		side := Side((i + round) % 2)
+		q := query{bench: g.target.Bench, skip: e.Skip, without: g.without(members), length: e.lookLength()}
+		entries, err := e.lookRunner(side, members, layout).list(ctx, q, limit)
+		if err != nil {
+			return err
+		}
+		found[side] = entries.index()
+	}
+	for _, c := range members {
+		a, b := found[A].find(c.Bench), found[B].find(c.Bench)
+		c.look.failed = a.status == fails && !a.hung || b.status == fails && !b.hung
+		if c.look.leftOut = a.status != works || b.status != works; !c.look.leftOut {
+			c.look.pairs = append(c.look.pairs, [2]Slice{a.sample, b.sample})
+		}
+	}
+	return nil
+}
+
+func (e *Experiment) lookLength() time.Duration { return max(e.Slice/looksPerSlice, 1) }
+
+// lookRunner has a short timeout, because a benchmark that stops its timer may run for any length of time.
+func (e *Experiment) lookRunner(side Side, members []*candidate, layout uint64) runner {
+	r, slowest := e.runner(side, members[0].Benchmark, layout), time.Duration(0)
+	for _, c := range members {
+		slowest = max(slowest, e.blockCost(c))
+	}
+	r.timeout = min(r.timeout, watchEvery+2*slowest)
+	return r
+}
+
+// markDependent runs a benchmark alone whose look was always worse. If it is much better then, earlier
+// benchmarks prepare its data, and its blocks miss the slowdown.
+func (e *Experiment) markDependent(ctx context.Context, c *candidate) {
+	_, worse := e.looked(c.Benchmark)
+	c.look.dependent = worse && len(c.look.pairs) >= leastPairs
+	for i := 0; i < leastPairs && c.look.dependent; i++ {
+		alone, err := e.lookRunner(B, []*candidate{c}, e.First[0]).sample(ctx, c.Benchmark, e.lookLength().String())
+		c.look.dependent = err == nil && !slices.ContainsFunc(c.look.pairs, func(p [2]Slice) bool {
+			return !e.worse(c.Benchmark, [2]Slice{alone.Slice, p[B]}, beyondNoise)
+		})
+	}
+}

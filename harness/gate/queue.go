@@ -1,0 +1,124 @@
+package gate
+
+import (
+	"cmp"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"time"
+)
+
+// A queue chooses the benchmark for each short block. It stays with a benchmark for a turn of
+// ampleBlocks, so that a small budget decides some benchmarks instead of starting all. The choice
+// depends only on completed samples, so the error bounds hold.
+type queue struct {
+	cfg      *Config
+	subjects []*Subject
+	reports  []Report
+	ranks    []rank
+	order    []int // breaks ties
+	current  int   // the subject whose turn it is, or -1
+	scarce   bool  // the budget is too small for all, so most verdicts will get no long samples
+}
+
+// A rank is a benchmark's place in a queue. The lowest class goes first, and within it the lowest price.
+type rank struct {
+	class class
+	price float64
+	room  time.Duration // the least time that must be left
+}
+
+type class int
+
+const (
+	suspect class = iota
+	unseen
+	ordinary
+)
+
+func newQueue(cfg *Config, subjects []*Subject) *queue {
+	n := len(subjects)
+	q := &queue{
+		cfg: cfg, subjects: subjects, reports: make([]Report, n), ranks: make([]rank, n),
+		order: rand.New(rand.NewPCG(cfg.Seed, 0)).Perm(n), current: -1,
+	}
+	for i := range subjects {
+		q.update(i)
+	}
+	return q
+}
+
+// update assesses a subject again.
+func (q *queue) update(i int) {
+	b, r := q.subjects[i], &q.reports[i]
+	*r = q.cfg.Rule.assess(b, q.cfg.tolerance, false)
+	if b.Uncalibrated && r.Verdict == Inconclusive && q.cfg.calibrate != nil {
+		*r = Report{Benchmark: b.Benchmark, needs: needs{first: true}}
+		q.scarce = true
+	}
+	q.ranks[i] = q.cfg.rank(b, r)
+	if n := len(b.First) + len(b.Confirming); n > 0 && n%ampleBlocks == 0 {
+		q.current = -1
+	}
+}
+
+// decided counts the subjects that are likely to get no further block.
+func (q *queue) decided() (n int) {
+	for i := range q.reports {
+		if r := &q.reports[i]; r.Verdict != Undecided || q.scarce && !r.needs.short() {
+			n++
+		}
+	}
+	return n
+}
+
+// rank prefers benchmarks that are cheap, have had few turns, and may be much slower.
+func (cfg *Config) rank(b *Subject, r *Report) rank {
+	const suspectTurns, triesToSee = 4, 3
+	var xs []float64
+	var worse bool
+	if cfg.looked != nil {
+		xs, worse = cfg.looked(b.Benchmark)
+	}
+	xs = append(xs, new(Report).clean(b.First)...)
+	turn := 1 + (len(b.First)+len(b.Confirming))/ampleBlocks
+	out := rank{class: ordinary, price: float64(max(b.Cost, 1)) * float64(turn*turn), room: b.Cost}
+	slowdown, limit := cfg.Rule.Tally(xs).Slowdown, cfg.Rule.Threshold
+	if len(xs) < leastBlocks {
+		limit *= 2
+	}
+	worse = worse && r.First.N == 0 || allocatesMore(bySide(complete(b.First)), cfg.tolerance)
+	switch {
+	case turn <= suspectTurns && (slowdown >= limit || worse || r.needs.confirmation):
+		if worse {
+			slowdown = max(slowdown, 1)
+		}
+		out.class, out.price = suspect, out.price/math.Pow(1+slowdown, 4)
+	case len(xs) > 0:
+		out.price /= math.Exp(2 * slices.Max(xs))
+	case len(b.First) < triesToSee:
+		out.class = unseen
+	}
+	switch {
+	case b.Uncalibrated && out.class == suspect:
+		out.room *= calibrations + grossBlocks
+	case b.Uncalibrated:
+		out.room *= leastBlocks
+	}
+	return out
+}
+
+// next returns the subject that gets a short block next, or -1.
+func (q *queue) next(left time.Duration) int {
+	fits := func(i int) bool { return i >= 0 && q.reports[i].needs.short() && q.ranks[i].room <= left }
+	best := -1
+	for _, i := range q.order {
+		if r := q.ranks; fits(i) && (best < 0 || cmp.Or(cmp.Compare(r[i].class, r[best].class), cmp.Compare(r[i].price, r[best].price)) < 0) {
+			best = i
+		}
+	}
+	if !fits(q.current) || q.ranks[best].class < q.ranks[q.current].class {
+		q.current = best
+	}
+	return q.current
+}
