@@ -1,0 +1,29 @@
+name: xbench gate
+description: Fail if a change makes Go benchmarks slower. Check out the full history and set up your Go first.
+inputs:
+  base:
+    description: The branch or commit to compare with. The default is the target branch of the pull request.
+    default: ''
+  packages:
+    description: The package patterns, separated by commas. An empty value selects xidlab's own workloads.
+    default: './...'
+  flags:
+    description: Further flags of xbench gate, one on each line, as -name or -name=value without shell quotes.
+    default: ''
+  working-directory:
+    description: The folder of your module.
+    default: '.'
+  fail-on-inconclusive:
+    description: If true, an INCONCLUSIVE run fails. If false, it succeeds with a warning.
+    default: 'false'
+runs:
+  using: composite
+  steps:
+    - shell: bash
+      env:
+        GATE_BASE: ${{ inputs.base }}
+        GATE_PACKAGES: ${{ inputs.packages }}
+        GATE_FLAGS: ${{ inputs.flags }}
+        GATE_DIRECTORY: ${{ inputs.working-directory }}
+        GATE_FAIL_ON_INCONCLUSIVE: ${{ inputs.fail-on-inconclusive }}
+      run: bash "$GITHUB_ACTION_PATH/action.sh"

@@ -1,0 +1,113 @@
+package xidlab
+
+import (
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
+)
+
+// fakeXbench prints how it was called, and exits with $CODE.
+const fakeXbench = `package main
+
+import ("fmt"; "os"; "strconv")
+
+func main() {
+	dir, _ := os.Getwd()
+	fmt.Printf("%q in %s\n%s\n", os.Args[1:], dir, os.ExpandEnv("$GOTOOLCHAIN $GOFLAGS $GOOS"))
+	code, _ := strconv.Atoi(os.Getenv("CODE"))
+	os.Exit(code)
+}
+`
+
+// fakeGo120 cannot build. The toolchain that it downloads lacks the permission to execute, and calls the real Go.
+const fakeGo120 = `#!/bin/sh
+case "$*" in
+"env GOROOT") echo "$OLD" ;;
+"env GOVERSION") echo go1.20.14 ;;
+env*) exec "$REAL" "$@" ;;
+"mod download golang.org/toolchain@v0.0.1-go1.26.0."*)
+	mkdir -p "$GOMODCACHE/$3/bin" && echo 'exec "$REAL" "$@"' >"$GOMODCACHE/$3/bin/go" ;;
+*) exit 1 ;;
+esac
+`
+
+// TestAction runs the step of action.yml as a runner does for a pull request.
+func TestAction(t *testing.T) {
+	testsize.Compiles(t)
+	t.Parallel()
+	const plain = `\["gate" "-base=origin/main" "-pkg=./..."\] in .*\n.*\n`
+	type with = map[string]string
+	for _, c := range []struct {
+		name   string
+		inputs with
+		before string // The shell reads this before the step's command.
+		code   int
+		output string
+	}{
+		{"pass", nil, "", 0, plain},
+		{"fail", nil, "CODE=1", 1, plain},
+		{"error", nil, "CODE=2", 2, plain},
+		{"inconclusive warns", nil, "CODE=3", 0, plain + `::warning .*INCONCLUSIVE.*\n`},
+		{"inconclusive fails", with{"fail-on-inconclusive": "true"}, "CODE=3", 3, plain + `::error .*INCONCLUSIVE.*\n`},
+		{"inputs stay text", with{
+			"base": "HEAD^", "packages": "", "working-directory": "my module",
+			"flags": " -allow-new \n\n-setup=echo '$HOME' $(pwd) * \\d\n",
+		}, "", 0, `\Q["gate" "-base=HEAD^" "-allow-new" "-setup=echo '$HOME' $(pwd) * \\d"]\E in .*/my module\n.*\n`},
+		{"settings reach only the gate", nil,
+			`GOFLAGS=-modfile=no.mod GOOS=plan9 GOARCH=arm GOWORK="$PWD/go.work" GOENV="$PWD/goenv"`,
+			0, `.*\nlocal -modfile=no.mod plan9\n`},
+		{"older Go switches", nil, `go mod edit -C "$GITHUB_ACTION_PATH" -go=1.999.0;`,
+			4, `go: downloading go1.999.0(?s:.*)\n::error .*GOPROXY.*\n`},
+		{"Go 1.20 downloads", nil,
+			`chmod +x old/bin/go; REAL=$(go env GOROOT)/bin/go OLD=$PWD/old PATH=$PWD/old/bin:$PATH GOMODCACHE=$PWD/mod`,
+			0, plain},
+		{"no Go", nil, `ln -s "$(command -v bash)" .; PATH=$PWD`, 4, `::error .*setup-go.*\n`},
+		{"no base", nil, "GITHUB_BASE_REF=", 2, `::error .*input base.*\n`},
+		{"bad flag", with{"flags": "-budget 1m"}, "", 2, `::error .*'-budget 1m'.*-name=value.*\n`},
+		{"bad folder", with{"working-directory": "absent"}, "", 2, `::error .*'absent' is not a folder.*\n`},
+		{"bad boolean", with{"fail-on-inconclusive": "yes\n"}, "", 2, `::error .*true or false.*\n`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			dir := t.TempDir()
+			for name, text := range map[string]string{
+				"the action/action.sh":          testfile.Read(t, "action.sh"),
+				"the action/go.mod":             "module xidlab\n\ngo 1.26.0\n",
+				"the action/cmd/xbench/main.go": fakeXbench,
+				"old/bin/go":                    fakeGo120,
+				"my module/go.mod":              "module mine\n",
+				"go.work":                       "go 1.20\n",
+				"goenv":                         "GOFLAGS=-modfile=no.mod\n",
+			} {
+				testfile.Write(t, filepath.Join(dir, name), text)
+			}
+			command, env := actionStep(t, c.inputs)
+			s := shell{t, dir, append(env, "GITHUB_ACTION_PATH="+filepath.Join(dir, "the action"),
+				"RUNNER_TEMP="+t.TempDir(), "GITHUB_BASE_REF=main", "GOTOOLCHAIN=local", "GOPROXY=off", "CODE=0")}
+			s.expect(c.before+" "+command, c.code, "^"+c.output+"$")
+			s.expect(`ls -A "$RUNNER_TEMP"`, 0, `^$`)
+		})
+	}
+}
+
+// actionStep returns the command of action.yml, and the environment that it gets from the inputs or their defaults.
+func actionStep(t *testing.T, inputs map[string]string) (command string, env []string) {
+	action := testfile.Read(t, "action.yml")
+	find := func(pattern string) [][]string {
+		found := regexp.MustCompile(pattern).FindAllStringSubmatch(action, -1)
+		if found == nil {
+			t.Fatalf("action.yml has no %s", pattern)
+		}
+		return found
+	}
+	for _, m := range find(`(\w+): \$\{\{ inputs\.(\S+) }}`) {
+		value, given := inputs[m[2]]
+		if !given {
+			value = find(`\n  ` + m[2] + `:\n.*\n    default: '(.*)'`)[0][1]
+		}
+		env = append(env, m[1]+"="+value)
+	}
+	return find(` run: (.*)`)[0][1], env
+}
