@@ -75,6 +75,8 @@ func (r Rule) short(b *Subject) Report {
 // grossBlocks are enough for a gross slowdown, if no more blocks follow.
 const grossBlocks = 2
 
+const confirmedByAll = "confirmed by all"
+
 // failGross makes the report a FAIL if the slowdown is too large to need the sign test. Calibration must
 // have shown it, and in at least that many blocks, the fastest sample of B must take twice as long as
 // the slowest of A.
@@ -87,7 +89,7 @@ func (r *Report) failGross(b *Subject, blocks int) bool {
 	if slices.MinFunc(samples[B], byTime).Nanoseconds < 2*slices.MaxFunc(samples[A], byTime).Nanoseconds {
 		return false
 	}
-	r.Verdict, r.Reason = Fail, fmt.Sprintf("%s slower, confirmed by all %d samples", format.Percent(r.First.Slowdown), sliceCount*r.First.N)
+	r.Verdict, r.Reason = Fail, fmt.Sprintf("%s slower, %s %d samples", format.Percent(r.First.Slowdown), confirmedByAll, sliceCount*r.First.N)
 	return true
 }
 
