@@ -30,8 +30,6 @@ const (
 	gateSlice, quickGateSlice   = 30 * time.Millisecond, 20 * time.Millisecond
 	gateLayouts, quickLayouts   = 4, 2
 
-	leastGateSlice = 10 * time.Millisecond // shorter samples are much noisier, and save little
-
 	leastTimeout = 5 * time.Second
 
 	// leastSlices are those of the seven blocks that a PASS takes.
@@ -111,7 +109,7 @@ func (f *gateFlags) options(ctx context.Context, inv *invocation, fs *flag.FlagS
 	if !isSet(fs, "cost-runs") && !isSet(fs, "runs") && !isSet(fs, "slowed") {
 		f.costs = 1
 	}
-	f.seeded, f.sliceSet = isSet(fs, "seed"), isSet(fs, "slice")
+	f.seeded = isSet(fs, "seed")
 	if f.selfTest && f.out != "" && !f.seeded { // it goes on where the file ends
 		if f.seed, f.seeded, err = gate.SelfTestSeed(f.out); err != nil {
 			return nil, nil, gateError(err)

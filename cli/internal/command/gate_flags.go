@@ -40,8 +40,7 @@ type gateFlags struct {
 	with    withFlag
 	designs []build.Design // those of with that are chosen
 
-	seeded   bool // the seed is not drawn
-	sliceSet bool
+	seeded bool // the seed is not drawn
 }
 
 func (f *gateFlags) define(fs *flag.FlagSet) {
@@ -64,7 +63,7 @@ func (f *gateFlags) define(fs *flag.FlagSet) {
 	fs.Float64Var(&f.threshold, "threshold", 100*gate.DefaultThreshold, "smallest slowdown that can FAIL, in `PERCENT`; twice this\n\tslowdown passes at most one time in twenty")
 	fs.Float64Var(&f.alpha, "alpha", gate.DefaultAlpha, "maximum probability of a false FAIL per run")
 	fs.IntVar(&f.blocks, "blocks", gate.DefaultBlocks, "measure at most `N` blocks of 4 samples per benchmark,\n\tnot counting dropped blocks")
-	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of a short sample; without this flag, "+leastGateSlice.String()+"\n\tif there are too many benchmarks for -budget")
+	fs.DurationVar(&f.slice, "slice", gateSlice, "approximate duration of a short sample")
 	fs.DurationVar(&f.long, "long", time.Second, "duration of the samples that check each verdict; 0 takes none")
 	fs.BoolVar(&f.measureIdentical, "measure-identical", false, "measure packages in full even if their binaries are equal")
 	fs.Func("accept", "list a regression of the benchmark `NAME`, but do not fail;\n\trepeatable", f.addAccepted)

@@ -113,10 +113,6 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		}
 		state.Key = key
 	}
-	if !f.sliceSet && tooManyForSlice(state, e.Slice, e.Left()) {
-		e.Slice = leastGateSlice
-		note("samples take %v, so that the budget decides more benchmarks; -slice %v keeps the usual length", e.Slice, f.slice)
-	}
 	cfg := e.Config()
 	cfg.Budget, cfg.Prepare = e.Left(), nil // a confirmation links only its own package
 	if old != nil {
@@ -151,18 +147,6 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 		return usageError(fmt.Errorf("%s; %s", r.Headline(), format.Line(r.Cause())))
 	}
 	return verdictError(r.Verdict, r.Headline())
-}
-
-// tooManyForSlice reports whether the time is too short for the uncalibrated benchmarks, at twice the
-// least number of samples.
-func tooManyForSlice(s *gate.State, slice, left time.Duration) bool {
-	var need time.Duration
-	for _, b := range s.Subjects {
-		if b.Uncalibrated && b.Identical == nil {
-			need += 2 * leastSlices * slice
-		}
-	}
-	return need > max(left, 0)
 }
 
 // verdictError is the exit code of a verdict.

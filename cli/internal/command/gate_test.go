@@ -427,12 +427,3 @@ func TestGateHelp(t *testing.T) {
 		t.Errorf("want ten main flags:\n%s", help)
 	}
 }
-
-func TestTooManyForSlice(t *testing.T) {
-	for b, want := range map[*gate.Subject]bool{{Uncalibrated: true}: true, {}: false, {Uncalibrated: true, Identical: &[2]gate.Slice{}}: false} {
-		s := &gate.State{Subjects: slices.Repeat([]*gate.Subject{b}, 300)}
-		if tooManyForSlice(s, gateSlice, gateBudget) != want || tooManyForSlice(s, gateSlice, time.Hour) {
-			t.Errorf("300 times %+v: want %v, and false in an hour", b, want)
-		}
-	}
-}
