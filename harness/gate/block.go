@@ -36,7 +36,7 @@ type Slice struct {
 const Unknown = -1
 
 // A Block is four samples of one benchmark, two of each side, each from a separate process. If a
-// sample is affected by external load, the block ends early, because it will be dropped anyway.
+// sample is affected by external load, the block usually ends early, because it will be dropped anyway.
 type Block struct {
 	Swapped bool    `json:"swapped,omitempty"` // the samples ran in the order BAAB instead of ABBA
 	Layout  uint64  `json:"layout"`            // the linker's seed for shuffling functions; both sides use the same one

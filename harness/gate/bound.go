@@ -35,7 +35,7 @@ func (e *Experiment) noteRuledOut(s *State, reports []Report) {
 		look, _ := e.looked(r.Benchmark)
 		xs := new(Report).clean(blocks[r.Benchmark])
 		if len(xs) == 0 && len(look) > 0 {
-			r.Notes = append(r.Notes, "first look: "+percentOrFactor(e.Rule.Tally(look).Slowdown))
+			r.Notes = append(r.Notes, "first look, too brief for a verdict: "+percentOrFactor(e.Rule.Tally(look).Slowdown))
 		}
 		if len(xs) < leastBlocks {
 			xs = look
@@ -46,8 +46,11 @@ func (e *Experiment) noteRuledOut(s *State, reports []Report) {
 			bounds, r.Notes = append(bounds, bound), append(r.Notes, fmt.Sprintf("not over %.0f %% slower", bound))
 		}
 	}
-	if len(bounds) > 0 {
-		e.note(fmt.Sprintf("short samples limit the slowdown of %s: none is over %.0f %% slower", format.Plural(len(bounds), "inconclusive benchmark"), slices.Max(bounds)))
+	switch n := len(bounds); {
+	case n > 0 && len(unknown) == 0:
+		e.note(fmt.Sprintf("of %s, none is over %.0f %% slower in the samples so far", format.Plural(n, "inconclusive benchmark"), slices.Max(bounds)))
+	case n > 0:
+		e.note(fmt.Sprintf("the samples so far rule out a slowdown of over %.0f %% for %d of the %d inconclusive benchmarks", slices.Max(bounds), n, n+len(unknown)))
 	}
 	if len(unknown) > 0 {
 		e.note("no slowdown is ruled out for " + format.First(unknown, 3))

@@ -60,7 +60,7 @@ func (c count) compare(samples [2][]Slice, tolerance float64) (e Exact, known bo
 		}
 	}
 	a, b := values[A], values[B]
-	if len(a) == 0 || min(slices.Min(a), slices.Min(b)) == Unknown {
+	if len(a) == 0 || len(b) == 0 || min(slices.Min(a), slices.Min(b)) == Unknown {
 		return e, false
 	}
 	e = Exact{

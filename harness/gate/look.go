@@ -24,9 +24,10 @@ const (
 	beyondNoise   = 0.5 // a slowdown that a single pair rarely shows by chance
 )
 
-// pairs returns the samples of c's look. Without any, those of the listing serve if they are long enough.
+// pairs returns the samples of c's look. Without any, those of the listing serve if they are long
+// or far apart.
 func (e *Experiment) pairs(c *candidate) [][2]Slice {
-	if len(c.look.pairs) == 0 && c.sides[B].sample.Nanoseconds >= float64(e.Slice) {
+	if len(c.look.pairs) == 0 && (c.sides[B].sample.Nanoseconds >= float64(e.Slice) || timeRatio(c.listed()) >= grossSlowdown) {
 		return [][2]Slice{c.listed()}
 	}
 	return c.look.pairs
@@ -83,8 +84,12 @@ func (e *Experiment) lookAtAll(ctx context.Context, scarce bool) error {
 // lookAt adds one pair of samples to the benchmarks of a group, if any of them needs one.
 func (e *Experiment) lookAt(ctx context.Context, g *group, round int, scarce bool, limit *budget) error {
 	excused := e.facts(g.pkg.Path).excused
+	most := limit.total / 4 // a costlier benchmark has its blocks as a look
+	if excused {
+		most = limit.total
+	}
 	members := slices.DeleteFunc(slices.Clone(g.candidates), func(c *candidate) bool {
-		return e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.is(works, works) || c.look.leftOut || e.blockCost(c) > limit.total/4
+		return e.candidates[c.Benchmark] != c || c.CPUs != g.target.CPUs || !c.is(works, works) || c.look.leftOut || e.blockCost(c) > most
 	})
 	agreed := func(c *candidate) bool {
 		xs, worse := e.looked(c.Benchmark)

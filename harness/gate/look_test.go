@@ -58,10 +58,14 @@ func TestLookAtEqualBinaries(t *testing.T) {
 			t.Errorf("%s: want agreement to be %v", name, c.agree)
 		}
 	}
+	e, b := withLook(same)
+	if b.sides[A].sample, b.sides[B].sample = same, sample(700, 1024, "1 q"); e.identicalPair(b) != nil {
+		t.Error("without a look, a sevenfold time in the listing passes as identical")
+	}
 }
 
 func TestRuledOut(t *testing.T) {
-	for pairs, want := range map[int]string{leastBlocks: "of 1 inconclusive benchmark: none is over 30 % slower", leastBlocks - 1: "no slowdown is ruled out for X"} {
+	for pairs, want := range map[int]string{leastBlocks: "of 1 inconclusive benchmark, none is over 30 % slower in the samples so far", leastBlocks - 1: "no slowdown is ruled out for X"} {
 		same := Slice{Nanoseconds: 1000}
 		e, c := withLook(same, append(slices.Repeat([]Slice{same}, pairs-1), Slice{Nanoseconds: 1295})...)
 		e.noteRuledOut(&State{}, []Report{{Benchmark: c.Benchmark, Verdict: Inconclusive}})

@@ -56,8 +56,10 @@ func (q *queue) update(i int) {
 		*r = Report{Benchmark: b.Benchmark, needs: needs{first: true}}
 		q.scarce = true
 	}
+	estimate := q.ranks[i].price
 	q.ranks[i] = q.cfg.rank(b, r)
-	if n := len(b.First) + len(b.Confirming); n > 0 && n%ampleBlocks == 0 {
+	// A turn also ends if calibration finds the benchmark much costlier than its listing did.
+	if n := len(b.First) + len(b.Confirming); n%ampleBlocks == 0 && (n > 0 || q.ranks[i].price > 2*estimate) {
 		q.current = -1
 	}
 }
@@ -87,8 +89,9 @@ func (cfg *Config) rank(b *Subject, r *Report) rank {
 	if len(xs) < leastBlocks {
 		limit *= 2
 	}
-	worse = worse && r.First.N == 0 || allocatesMore(bySide(complete(b.First)), cfg.tolerance)
+	worse = worse && r.First.N == 0 || allocatesMore(bySide(b.First), cfg.tolerance)
 	switch {
+	case slices.ContainsFunc(r.Exact, Exact.fails): // it fails whatever its time is
 	case turn <= suspectTurns && (slowdown >= limit || worse || r.needs.confirmation):
 		if worse {
 			slowdown = max(slowdown, 1)

@@ -192,13 +192,15 @@ func (cfg *Config) block(ctx context.Context, b *Subject, phase phase) error {
 	}
 	i := len(*blocks)
 	block := Block{Swapped: coin(cfg.Seed, b.ID(), phase, i), Layout: cfg.layout(layouts, *blocks)}
+	// External load does not change allocation counts, so a block that they need runs to its end.
+	counting := phase == first && len(complete(*blocks)) < exactBlocks && allocatesMore(bySide(*blocks), cfg.tolerance)
 	for k := range sliceCount {
 		slice, err := sample(ctx, b, block.Side(k), block.Layout)
 		if err != nil {
 			return fatal(ctx, b, err)
 		}
 		block.Slices = append(block.Slices, slice)
-		if slice.Disturbed != "" {
+		if slice.Disturbed != "" && !counting {
 			break
 		}
 	}

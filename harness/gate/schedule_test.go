@@ -68,6 +68,33 @@ func TestLargeSuite(t *testing.T) {
 	}
 }
 
+func TestAllocationsUnderLoad(t *testing.T) {
+	cfg, s := modelled(1, 0, 3*time.Second, func(side Side, _ float64) Slice {
+		return Slice{Nanoseconds: 1000, Allocs: float64(side), Disturbed: "others"}
+	})
+	if r := finish(t, cfg, s)[0]; r.Verdict != Fail || r.Reason != "0 → 1 allocs/op" {
+		t.Errorf("%v: %s", r, r.Reason)
+	}
+}
+
+func TestQueueMovesOn(t *testing.T) {
+	for name, after := range map[string]func(b *Subject){
+		"a costly calibration": func(b *Subject) { b.Cost *= 10 },
+		"a FAIL of allocations": func(b *Subject) {
+			base, work := Slice{Nanoseconds: 1}, Slice{Nanoseconds: 2, Allocs: 1}
+			b.First = slices.Repeat([]Block{{Slices: []Slice{base, work, work, base}}}, exactBlocks)
+		},
+	} {
+		cfg, s := modelled(1, 0, ample, slower, slower)
+		q := newQueue(cfg, s.Subjects)
+		at := q.next(ample)
+		after(s.Subjects[at])
+		if q.update(at); q.next(ample) == at {
+			t.Errorf("the benchmark keeps its turn after %s", name)
+		}
+	}
+}
+
 func TestBudgetLeft(t *testing.T) {
 	for _, c := range []struct{ spent, building, hanging, left time.Duration }{
 		{80, 10, 0, 20},   // calibration counts in full
