@@ -116,8 +116,11 @@ func (f *gateFlags) gate(ctx context.Context, inv *invocation, o gate.Options, n
 	cfg := e.Config()
 	cfg.Budget, cfg.Prepare = e.Left(), nil // a confirmation links only its own package
 	if old != nil {
+		cfg.Budget = max(cfg.Budget, old.Spent+time.Second)
 		for _, b := range old.Subjects { // at least one more block
-			cfg.Budget = max(cfg.Budget, old.Spent+b.Cost+time.Second)
+			if !b.Uncalibrated {
+				cfg.Budget = max(cfg.Budget, old.Spent+b.Cost+time.Second)
+			}
 		}
 	}
 	cfg.Save = func(s *gate.State) error { return s.Save(e.StatePath()) }
