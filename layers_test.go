@@ -51,6 +51,7 @@ const layers = `
 core                       :
 core/spec                  : core
 core/ssi                   : core internal/sync internal/sync/atomic internal/invariants
+core/timestamp             : core internal/sync/atomic
 internal/horizon           : core
 internal/lifecycle         : core
 internal/stack             : internal/format
@@ -111,7 +112,7 @@ harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/scorecard
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
-harness                    : core core/spec harness/* internal/lifecycle
+harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/*                  : core
 docs/figures               :
 paper                      : variants harness harness/* internal/format internal/scorecard
@@ -124,11 +125,12 @@ cli/internal/render        : core/coretest harness harness/* internal/format int
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack
+cli/internal/command       : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :
 internal/test/spectest     : core core/spec
+internal/test/enginetest   : core core/timestamp internal/sync internal/sync/atomic
 internal/test/testsize     :
 internal/test/integration/* :
 internal/test/mutationtest : internal/mutation internal/mutation/fault
