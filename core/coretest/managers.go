@@ -16,8 +16,19 @@ const perThread = 4
 func (t *trial) perform(c check) {
 	defer lifecycle.Close(t.m)
 	defer func() { lifecycle.Close(t.other) }()
-	t.needOpen(perThread)
+	if !t.keepsLimit(c) {
+		t.needOpen(perThread)
+	}
 	c.run(t)
+}
+
+// keepsLimit reports whether c itself stays within the manager's limit of open transactions. The limit
+// of a manager with only sessions may count those, unless it is 1.
+func (t *trial) keepsLimit(c check) bool {
+	if _, only := core.AsSessionsOnly(t.m); only {
+		return t.maxOpen == 1
+	}
+	return slices.ContainsFunc(matching, func(m check) bool { return m.name == c.name })
 }
 
 // open returns another manager of the same kind, and closes the one that it returned before.

@@ -3,6 +3,7 @@ package coretest
 import (
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"xidlab/core"
@@ -112,6 +113,9 @@ func (m *markTrial) want(c *markClient, call string, err error, valid bool, refu
 }
 
 func (m *markTrial) begin(c *markClient) {
+	if m.maxOpen == 1 && slices.ContainsFunc(m.clients, func(o *markClient) bool { return o.xid != core.None }) {
+		return
+	}
 	x, err := c.Begin()
 	if m.want(c, "Begin() = "+name(x), err, c.xid == core.None, core.ErrBusy); err == nil {
 		c.xid, m.begun = x, append(m.begun, x)

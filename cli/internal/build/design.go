@@ -19,7 +19,8 @@ type Design struct {
 	Variant string
 	Source  string // a hash of its code, set by Verify
 
-	SessionsOnly bool // its New returns a core.SessionManager; set by Verify
+	SessionsOnly bool // its New returns a core.SessionManager or a timestamp.Engine; set by Verify
+	timestamps   bool // it returns the latter
 
 	// These fields are filled in from the output of go list.
 	Name, ImportPath, Dir string
@@ -27,7 +28,9 @@ type Design struct {
 	Module                struct{ Main bool }
 }
 
-const newHint = "add func New() core.Manager, or one that returns your own manager type or a core.SessionManager"
+const newHint = "add func New() core.Manager, or one that returns your own manager type, a core.SessionManager or a timestamp.Engine"
+
+const adapterPackage = "xidlab/core/timestamp"
 
 // Find locates the package that a [Request] names, without compiling it.
 func (m *Module) Find(ctx context.Context, r Request) (d Design, err error) {
@@ -71,6 +74,13 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 		return fmt.Errorf("package %s has no New: %s", d.Name, newHint)
 	}
 	manager := meantInterface(constructor.Type(), byPath["xidlab/core"].Types.Scope())
+	if d.timestamps = checkNew(constructor.Type(), manager) != nil && meansEngine(constructor.Type()); d.timestamps {
+		adapter, err := packages.Load(cfg, adapterPackage)
+		if err != nil || len(adapter[0].Errors) > 0 {
+			return cmp.Or(err, errors.New("the module's version of xidlab lacks "+adapterPackage+": require a newer one"))
+		}
+		manager = adapter[0].Types.Scope().Lookup("Engine")
+	}
 	d.SessionsOnly = manager.Name() != "Manager"
 	if err := checkNew(constructor.Type(), manager); err != nil {
 		at := own.Fset.Position(constructor.Pos())
@@ -83,16 +93,24 @@ func (m *Module) Verify(ctx context.Context, d *Design) error {
 // meantInterface returns core.SessionManager if the result of the constructor has the method Open
 // but not Begin, and otherwise core.Manager.
 func meantInterface(constructor types.Type, core *types.Scope) types.Object {
-	if f, ok := constructor.(*types.Signature); ok && f.Results().Len() > 0 {
-		has := func(name string) bool {
-			method, _, _ := types.LookupFieldOrMethod(f.Results().At(0).Type(), true, nil, name)
-			return method != nil
-		}
-		if sessions := core.Lookup("SessionManager"); sessions != nil && has("Open") && !has("Begin") {
-			return sessions
-		}
+	sessions := core.Lookup("SessionManager")
+	if sessions != nil && resultHas(constructor, "Open") && !resultHas(constructor, "Begin") {
+		return sessions
 	}
 	return core.Lookup("Manager")
+}
+
+func meansEngine(constructor types.Type) bool {
+	return resultHas(constructor, "StartRead") || resultHas(constructor, "EndRead") || resultHas(constructor, "Discardable")
+}
+
+func resultHas(constructor types.Type, method string) bool {
+	f, ok := constructor.(*types.Signature)
+	if !ok || f.Results().Len() == 0 {
+		return false
+	}
+	found, _, _ := types.LookupFieldOrMethod(f.Results().At(0).Type(), true, nil, method)
+	return found != nil
 }
 
 func returnsError(f *types.Signature) bool {
@@ -114,5 +132,5 @@ func checkNew(constructor types.Type, named types.Object) error {
 	case types.Implements(types.NewPointer(result), manager):
 		return fmt.Errorf("the methods of %s have pointer receivers: let New return *%[1]s", text(result))
 	}
-	return fmt.Errorf("%s does not implement core.%s: add the method %s%s", text(result), named.Name(), missing.Name(), text(missing.Type())[len("func"):])
+	return fmt.Errorf("%s does not implement %s: add the method %s%s", text(result), text(named.Type()), missing.Name(), text(missing.Type())[len("func"):])
 }

@@ -107,6 +107,7 @@ func mainSource(library string, hasSessionsOnly bool, designs []Design, unchecke
 		fmt.Fprintf(&list, "\t\tvariants.Variant{Name: %q, Summary: %q, Source: %q, Uninstrumented: %q, New: func() core.Manager { return %s(p%d.New()) }},\n",
 			d.Variant, d.summary(), d.Source, strings.Join(unchecked[d.ImportPath], ", "), opener, i)
 	}
+	imports.WriteString(adapterImport(designs...))
 	builtIn := "variants.All"
 	if hasSessionsOnly { // a design replaces the one that has its name
 		imports.WriteString("\t\"slices\"\n")
@@ -134,16 +135,27 @@ func main() {
 // opened returns the source of a function that takes the results of either form of New. The gate
 // compiles one file into both sides, whose forms may differ.
 func (d Design) opened(name, core string) string {
-	parameter, result := "Manager", "m"
-	if d.SessionsOnly {
-		parameter, result = "SessionManager", core+".SessionsOnly{Design: m}"
+	parameter, result := core+".Manager", "m"
+	switch {
+	case d.timestamps:
+		parameter, result = "xbenchTimestamp.Engine", core+".SessionsOnly{Design: xbenchTimestamp.Adapt(m)}"
+	case d.SessionsOnly:
+		parameter, result = core+".SessionManager", core+".SessionsOnly{Design: m}"
 	}
-	return fmt.Sprintf(`func %s(m %s.%s, failure ...error) %[2]s.Manager {
+	return fmt.Sprintf(`func %s(m %s, failure ...error) %s.Manager {
 	if len(failure) > 0 && failure[0] != nil {
 		panic(failure[0])
 	}
-	return %[4]s
-}`, name, core, parameter, result)
+	return %s
+}`, name, parameter, core, result)
+}
+
+// adapterImport returns the line that imports the adapter, if one of the designs needs it.
+func adapterImport(designs ...Design) string {
+	if !slices.ContainsFunc(designs, func(d Design) bool { return d.timestamps }) {
+		return ""
+	}
+	return fmt.Sprintf("\txbenchTimestamp %q\n", adapterPackage)
 }
 
 // summary is the import path and the first sentence of the package comment.
@@ -162,12 +174,12 @@ import (
 
 	xbenchCore "xidlab/core"
 	xbenchWorkloads "xidlab/harness/gate/workloads"
-)
+%s)
 
 func BenchmarkWorkload(b *xbenchTesting.B) {
 	xbenchWorkloads.Benchmark(b, xbenchWorkloads.Variant{Name: %q, New: func() xbenchCore.Manager { return xbenchOpened(New()) }})
 }
 
 %s
-`, d.Name, d.Variant, d.opened("xbenchOpened", "xbenchCore"))
+`, d.Name, adapterImport(d), d.Variant, d.opened("xbenchOpened", "xbenchCore"))
 }

@@ -246,7 +246,7 @@ func (p *program) use(user string, obj types.Object) (cause, remedy string) {
 			return standardUse(obj), useTag
 		}
 	case builtIn:
-		if path != "xidlab/core" && !within(path, "xidlab/core/ssi", "xidlab/variants", "xidlab/internal", "xidlab/sim") {
+		if path != "xidlab/core" && !within(path, "xidlab/core/ssi", "xidlab/core/timestamp", "xidlab/variants", "xidlab/internal", "xidlab/sim") {
 			return name + " keeps its state in an uninstrumented package", useTag
 		}
 	case foreign, downloaded:

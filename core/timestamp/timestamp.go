@@ -1,0 +1,80 @@
+// Package timestamp adapts an engine that stamps its rows with commit timestamps and has no xids.
+package timestamp
+
+import (
+	"io"
+
+	"xidlab/core"
+	"xidlab/internal/sync/atomic"
+)
+
+// An Engine hands out the timestamps of a store. Its methods must be safe for concurrent use, and may block.
+// Commit timestamps lie between 1 and 2^59 - 1.
+//
+// It may also have the methods of a [core.Lagger] or a [core.Limiter], and a method Close.
+type Engine interface {
+	// StartRead registers a reader, which sees exactly the commits with a timestamp of at most ts. These must
+	// include every Commit that has returned, and each of them must have finished its apply.
+	StartRead() (ts uint64)
+
+	// EndRead ends one reader for which StartRead has returned ts.
+	EndRead(ts uint64)
+
+	// Commit obtains a timestamp, calls apply with it, and publishes it. apply writes the timestamp into
+	// the transaction's rows. It must run once before Commit returns, and may run on another goroutine.
+	Commit(apply func(ts uint64))
+
+	// Discardable returns a timestamp that is not above that of any current or future reader. If no reader
+	// and no commit is running, it must have reached the latest commit, unless the horizon may lag.
+	Discardable() uint64
+}
+
+// Adapt returns a manager whose sessions call e. Retain calls StartRead, Release calls EndRead, Commit calls
+// Commit, and Horizon calls Discardable. Begin and Rollback do not reach e.
+func Adapt(e Engine) core.SessionManager { return &manager{engine: e} }
+
+// firstXid is above every timestamp.
+const firstXid = 1 << 59
+
+// A manager invents the xids that mark uncommitted rows. They lie above all timestamps, so no horizon passes
+// them, and only their owner's snapshot includes them. Each session reserves its xids in blocks, so the
+// adapter adds no contention to that of the engine.
+type manager struct {
+	engine       Engine
+	_            [128]byte
+	reservedXids atomic.Uint64
+}
+
+func (m *manager) Open(writeBack func(x, stamp core.Xid)) core.Session {
+	s := &session{m: m, engine: m.engine, writeBack: writeBack}
+	s.apply = s.stamp
+	return s
+}
+
+// Horizon keeps a result such as math.MaxUint64 from overflowing, so that the checks report it as too high.
+func (m *manager) Horizon() core.Xid { return core.Xid(min(m.engine.Discardable(), firstXid-1) + 1) }
+
+// Adapted lets xbench examine what a package's New has returned.
+func (m *manager) Adapted() Engine { return m.engine }
+
+func (m *manager) HorizonLags() bool {
+	l, ok := m.engine.(core.Lagger)
+	return ok && l.HorizonLags()
+}
+
+func (m *manager) MaxOpen() int {
+	if l, ok := m.engine.(core.Limiter); ok {
+		return l.MaxOpen()
+	}
+	return 0
+}
+
+func (m *manager) Close() error {
+	switch c := m.engine.(type) {
+	case io.Closer:
+		return c.Close()
+	case interface{ Close() }:
+		c.Close()
+	}
+	return nil
+}

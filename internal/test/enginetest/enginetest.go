@@ -1,0 +1,104 @@
+// Package enginetest has a timestamp engine with deliberate bugs, for the tests of the checkers.
+package enginetest
+
+import (
+	"slices"
+
+	"xidlab/core"
+	"xidlab/core/timestamp"
+	"xidlab/internal/sync"
+)
+
+// A Bug needs two threads to show. The zero Bug is none.
+type Bug string
+
+const (
+	LateRegistration Bug = "a reader registers after it has taken its timestamp"
+	LostReader       Bug = "the last reader of a timestamp deletes the count of a new one"
+	LostRelease      Bug = "two readers decrement a count only once"
+	EarlyPublication Bug = "a commit is visible before it is applied"
+	LateClock        Bug = "the horizon reads the clock after the readers"
+)
+
+// Bugs lists all of them.
+var Bugs = []Bug{LateRegistration, LostReader, LostRelease, EarlyPublication, LateClock}
+
+// Options describe an engine. The zero value is a correct one with an exact horizon and no limit.
+type Options struct {
+	Bug       Bug
+	Lags      bool // Discardable returns the result of its previous call
+	OneWriter bool // Begin panics while another transaction is open
+}
+
+// New returns the manager of a new engine.
+func (o Options) New() core.Manager {
+	m := timestamp.Adapt(&engine{Options: o, readers: []int{0}})
+	if o.OneWriter {
+		m = &oneWriter{SessionManager: m}
+	}
+	return core.SessionsOnly{Design: m}
+}
+
+type engine struct {
+	Options
+	mu       sync.Mutex
+	readers  []int // by timestamp; the last one is that of the latest commit
+	oldest   int   // no earlier timestamp has a reader
+	previous int
+}
+
+// gap lets other threads run if the engine has the bug.
+func (e *engine) gap(bug Bug) {
+	if e.Bug == bug {
+		e.mu.Unlock()
+		e.mu.Lock()
+	}
+}
+
+func (e *engine) StartRead() uint64 {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	ts := len(e.readers) - 1
+	e.gap(LateRegistration)
+	e.readers[ts]++
+	return uint64(ts)
+}
+
+func (e *engine) EndRead(ts uint64) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	n := e.readers[ts] - 1
+	if n == 0 {
+		e.gap(LostReader)
+	} else {
+		e.gap(LostRelease)
+	}
+	e.readers[ts] = n
+}
+
+func (e *engine) Commit(apply func(ts uint64)) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	ts := len(e.readers)
+	e.readers = append(e.readers, 0)
+	e.gap(EarlyPublication)
+	apply(uint64(ts))
+}
+
+func (e *engine) Discardable() uint64 {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.previous = e.oldest
+	if i := slices.IndexFunc(e.readers[e.oldest:], func(n int) bool { return n > 0 }); i >= 0 {
+		e.oldest += i
+	} else {
+		e.gap(LateClock)
+		e.oldest = len(e.readers) - 1
+	}
+	if e.Lags {
+		return uint64(e.previous)
+	}
+	return uint64(e.oldest)
+}
+
+func (e *engine) HorizonLags() bool { return e.Lags }
