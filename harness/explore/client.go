@@ -32,6 +32,7 @@ type client struct {
 
 	bodies     []func()
 	started    bool // the setup of this execution has returned
+	briefLag   bool // see lagsBriefly
 	unclosable bool // Close has blocked or panicked once
 
 	reached  *step // the last one of the setup or the end that was called
@@ -64,6 +65,7 @@ func newClient(s *script, open func() core.Manager) *client {
 		opened:    map[string]core.Session{},
 		setupNext: make([]core.Xid, len(s.setup)), endNext: make([]core.Xid, len(s.end)),
 	}
+	c.briefLag = c.sessionsOnly && c.lags && lagsBriefly(m)
 	first := 0
 	for _, steps := range s.threads {
 		from := first
@@ -102,6 +104,8 @@ func (c *client) finish() *sched.Failure {
 	return sched.Sequential(func() {
 		c.conclude()
 		c.closeSessions()
+		sched.Settle()
+		c.checkCatchUp()
 		sched.Settle()
 		c.checkLeaks()
 		c.unclosable = c.unclosable || !closeManager(c.m)
@@ -158,6 +162,10 @@ func (c *client) sequence(steps []step, answers []answer, nexts []core.Xid) {
 		c.do(&steps[i], &answers[i])
 		if c.returned = true; !c.asked {
 			nexts[i] = c.m.PeekNext()
+		}
+		if c.started && c.sessionsOnly && c.lags && steps[i].op == opOldestRequired {
+			sched.Idle() // background work may advance the horizon too far
+			c.do(&steps[i], &answers[i])
 		}
 		if (i+1)%idleEvery == 0 {
 			sched.Idle()

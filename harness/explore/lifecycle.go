@@ -56,10 +56,24 @@ func (m specimen) lacks(s *script) []string {
 
 // mostOpen bounds the transactions that are open at once.
 func (s *script) mostOpen() (most int) {
-	open := map[int]bool{} // by variable
-	for i, st := range slices.Concat(s.setup, slices.Concat(s.threads...), s.end) {
-		switch alone := i < len(s.setup); {
+	open := map[int]bool{}     // by variable
+	latest := map[string]int{} // by session, which has only one transaction at a time
+	steps := slices.Concat(s.setup, slices.Concat(s.threads...), s.end)
+	end := len(steps) - len(s.end)
+	for i, st := range steps {
+		if i == end {
+			for _, done := range steps[:end] {
+				if done.via.session != "" && (done.op == opCommit || done.op == opRollback) {
+					delete(open, done.args[0].v)
+				}
+			}
+		}
+		switch alone := i < len(s.setup) || i >= end; {
 		case st.op.allocates():
+			if previous, ok := latest[st.via.session]; ok && st.via.session != "" {
+				delete(open, previous)
+			}
+			latest[st.via.session] = st.dst
 			most = max(most, len(open)+1)
 			if st.op == opBegin || !alone {
 				open[st.dst] = true
@@ -72,11 +86,16 @@ func (s *script) mostOpen() (most int) {
 }
 
 // Operations returns the names of the operations of a [Program] that the managers support.
+// A [core.SessionsOnly] supports those of a session, lookups and OldestRequired.
 func Operations(open func() core.Manager) (names []string, err error) {
 	defer sched.Control()()
 	m, err := examineNew(open)
-	for _, o := range operations {
-		if o.needs&^m.have == 0 {
+	for op, o := range operations {
+		supported := o.needs&^m.have == 0
+		if m.sessionsOnly {
+			supported = slices.Contains(sessionsOnlyOps, opcode(op))
+		}
+		if supported {
 			names = append(names, o.name)
 		}
 	}

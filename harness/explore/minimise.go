@@ -19,6 +19,8 @@ type minimiser struct {
 	open func() core.Manager
 	cfg  sched.Config
 	kind string
+
+	maxOpen int
 }
 
 const (
@@ -73,6 +75,9 @@ func (m *minimiser) minimise(s *script, schedule sched.Schedule) (*script, sched
 
 func (m *minimiser) search(s *script, cfg sched.Config, literal bool) sched.Schedule {
 	if m.ctx.Err() != nil {
+		return nil
+	}
+	if s.mostOpen() > m.maxOpen { // the operation that was dropped has finished a transaction
 		return nil
 	}
 	e := newExplorer(s, m.open)

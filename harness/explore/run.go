@@ -106,7 +106,8 @@ func (v *Violation) Minimise(ctx context.Context, open func() core.Manager, cfg 
 		panic("explore: a program that was already searched is invalid: " + err.Error())
 	}
 	defer sched.Control()()
-	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind}
+	seen, _ := examineNew(open) // the search has reported any error
+	m := minimiser{ctx: ctx, open: open, cfg: cfg, kind: v.Kind, maxOpen: seen.maxOpen}
 	s, v.Schedule = m.minimise(s, v.Schedule)
 	v.Program.Text = s.String()
 	v.Report = replay(ctx, open, v.Program, s, v.Schedule)

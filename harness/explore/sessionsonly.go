@@ -9,7 +9,9 @@ import (
 
 // On a [core.SessionsOnly], a program runs on the versions of package onerow, which also checks the rule of
 // the horizon. OldestRequired stands for Horizon. Only the program's own operations are checked, as with
-// [Program.Asked], because the final questions are plain calls.
+// [Program.Asked], because the final questions are plain calls. In their place, the horizon must catch up.
+
+var sessionsOnlyOps = []opcode{opBegin, opCommit, opRollback, opIncludes, opScan, opRetain, opRelease, opOldestRequired}
 
 // forSessions returns the managers and the script to run if the managers offer only sessions.
 func forSessions(s *script, open func() core.Manager) (*script, func() core.Manager) {

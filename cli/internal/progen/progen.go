@@ -12,17 +12,31 @@ type Family struct {
 	Name, Purpose, Shape string
 
 	// Texts returns the programs for a manager that supports the operations for which has is true.
-	Texts func(has func(operation string) bool, seed uint64) []string
+	Texts generator
 	// Sampled says that the programs have too many schedules for a systematic search.
 	Sampled bool
 }
 
+type generator func(has func(operation string) bool, seed uint64) []string
+
+// OnlySessions reports whether a manager with these operations lacks the plain calls.
+func OnlySessions(has func(operation string) bool) bool { return !has("Snapshot") }
+
+func either(plain generator, sessions func(seed uint64) []string) generator {
+	return func(has func(string) bool, seed uint64) []string {
+		if OnlySessions(has) {
+			return sessions(seed)
+		}
+		return plain(has, seed)
+	}
+}
+
 // Families lists all of them.
 var Families = []Family{
-	{"generated-sequences", "a wrong answer after a long history of overlapping guards, pins and prunes", "(long random programs of one thread)", sequences, false},
-	{"generated-pairs", "a wrong answer to any two operations", "(each start state; operation || operation)", pairs, false},
-	{"generated-rounds", "a wrong answer to an operation that stalls during a write, a read and a vacuum", "(each start state; operation || writer reader vacuum)", rounds, false},
-	{"generated-queues", "a waiter that its leader forgets, or a request that a full channel loses", "(four or five threads with like calls; bursts of one kind of transaction)", queues, true},
+	{"generated-sequences", "a wrong answer after a long history of overlapping guards, pins and prunes", "(long random programs of one thread)", either(sequences, sessionSequences), false},
+	{"generated-pairs", "a wrong answer to any two operations", "(each start state; operation || operation)", either(pairs, sessionPairs), false},
+	{"generated-rounds", "a wrong answer to an operation that stalls during a write, a read and a vacuum", "(each start state; operation || writer reader vacuum)", either(rounds, sessionRounds), false},
+	{"generated-queues", "a waiter that its leader forgets, or a request that a full channel loses", "(four or five threads with like calls; bursts of one kind of transaction)", either(queues, sessionQueues), true},
 }
 
 // Find returns the family with a name, or nil.

@@ -9,7 +9,7 @@ import (
 )
 
 func TestProgramsAreValidAndDistinct(t *testing.T) {
-	for _, lacks := range [][]string{nil, {"Pin", "Unpin"}, {"Retain", "RetainSnapshot", "Release", "OldestRequired", "PruneAborted"}} {
+	for _, lacks := range [][]string{nil, {"Snapshot", "Begin", "Commit", "PeekNext"}, {"Pin", "Unpin"}, {"Retain", "RetainSnapshot", "Release", "OldestRequired", "PruneAborted"}} {
 		has := func(operation string) bool { return !slices.Contains(lacks, operation) }
 		for _, f := range Families {
 			seen, texts := map[string]bool{}, f.Texts(has, 1)

@@ -90,7 +90,7 @@ func (o *Outcome) ended() bool {
 
 // searchEach searches the programs that p stands for, up to the first violation. It leaves out
 // those that need more open transactions than the manager has room for, and counts them as cut.
-// So it does with the programs of a sampled family that exceed the limits of goroutines or steps.
+// So it does with sampled programs and those over sessions that exceed the limits of goroutines or steps.
 func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.Config) Outcome {
 	defer sched.Control()() // saves the package-level variables once
 	supported, err := explore.Operations(open)
@@ -101,9 +101,10 @@ func searchEach(ctx context.Context, open opener, p explore.Program, cfg sched.C
 	o := Outcome{Config: cfg, Stats: sched.Stats{Exhausted: true, Complete: true}}
 	var lacks []string
 	family := progen.Find(p.Name)
+	optional := family.Sampled || progen.OnlySessions(has)
 	for _, p.Text = range family.Texts(has, cfg.Seed) {
 		r, err := explore.Search(ctx, open, p, cfg)
-		if family.Sampled && errors.Is(err, explore.ErrNoVerdict) && strings.Contains(err.Error(), sched.OverLimit) {
+		if optional && errors.Is(err, explore.ErrNoVerdict) && strings.Contains(err.Error(), sched.OverLimit) {
 			o.LeftOut, o.Stats.Complete = "programs of "+p.Name+" with too many goroutines or steps", false
 			o.Stats.Cut++
 			continue

@@ -1,0 +1,49 @@
+//go:build sim
+
+package search
+
+import (
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/progen"
+	"xidlab/harness/explore"
+	"xidlab/internal/sched"
+	"xidlab/internal/test/enginetest"
+)
+
+var engineKinds = []enginetest.Options{{}, {Lags: true}, {OneWriter: true}}
+
+func TestSessionFamiliesPassCorrectEngines(t *testing.T) {
+	for _, kind := range engineKinds {
+		for _, f := range progen.Families {
+			cfg := sched.Config{Strategy: sched.Random, MaxExecutions: 3}
+			if o := searchEach(t.Context(), kind.New, explore.Program{Name: f.Name}, cfg); o.ended() || o.Stats.Executions == 0 {
+				t.Errorf("%s on %+v: %+v, %+v", f.Name, kind, o, o.Violation)
+			}
+		}
+	}
+}
+
+func TestSessionFamiliesFindBugs(t *testing.T) {
+	for _, kind := range engineKinds {
+		for _, kind.Bug = range enginetest.Bugs {
+			o := searchEach(t.Context(), kind.New, explore.Program{Name: "generated-pairs"}, onePreemption)
+			if o.Violation == nil {
+				o = searchEach(t.Context(), kind.New, explore.Program{Name: "generated-rounds"}, onePreemption)
+			}
+			if o.Violation == nil {
+				t.Errorf("%+v survives: %+v", kind, o)
+				continue
+			}
+			if kind.Lags { // each failure of a lagging horizon takes core.MaxHorizonLag transactions
+				continue
+			}
+			o.Violation.Minimise(t.Context(), kind.New, onePreemption)
+			failure := o.Violation.Report.Failure
+			if strings.Contains(failure, "panic") || strings.Contains(failure, "too low") != (kind.Bug == enginetest.LostRelease) {
+				t.Errorf("%+v: %s", kind, failure)
+			}
+		}
+	}
+}
