@@ -47,6 +47,16 @@ func failureOf(p any, when string) *Failure {
 	return f
 }
 
+// Fatal stands for a call that ends the process. It returns only if the process is not [Controlled].
+// Otherwise it panics, and if the manager recovers, [Settle] panics again.
+func Fatal(text string) {
+	if Controlled() {
+		text = strings.TrimSpace(text)
+		controlled.fatal = text + stack.Current().Own().Lines()
+		panic(text)
+	}
+}
+
 // mayBeProvoked reports whether a panic of this package may stand for one of the Go runtime.
 // A program provokes those with a misuse, or with a nil pointer to a lock or an atomic.
 func mayBeProvoked(p any) bool {

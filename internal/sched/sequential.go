@@ -19,6 +19,8 @@ type sequential struct {
 	lastRound int // changes when the caller last waited
 	rounds    int // of the caller's current wait
 	steps     int
+
+	fatal string // see Fatal
 }
 
 const (
@@ -85,6 +87,9 @@ func noteChange() {
 // Settle runs the goroutines until they wait. It is for a program's setup and end.
 func Settle() {
 	for i := 0; i < settleLimit && controlled.round(); i++ {
+	}
+	if controlled.fatal != "" {
+		panic(Breach(controlled.fatal))
 	}
 }
 

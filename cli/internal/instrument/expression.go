@@ -61,12 +61,14 @@ func (r *rewriter) place(e ast.Expr) string {
 	special := texts{}
 	switch e := e.(type) {
 	case *ast.Ident:
-		return r.name(e, e)
+		return r.fatal(r.name(e, e), e)
 	case *ast.SelectorExpr:
 		if s := r.info.Selections[e]; s != nil && s.Kind() != types.MethodExpr {
-			return r.receiver(e.X, s) + r.between(e.X.End(), e.End())
+			return r.fatal(r.receiver(e.X, s)+r.between(e.X.End(), e.End()), e.Sel)
+		} else if s != nil {
+			return r.name(e, e.Sel)
 		}
-		return r.name(e, e.Sel)
+		return r.fatal(r.name(e, e.Sel), e.Sel)
 	case *ast.ParenExpr:
 		special[e.X] = r.place(e.X)
 	case *ast.UnaryExpr:
@@ -115,6 +117,15 @@ func (r *rewriter) name(e ast.Expr, id *ast.Ident) string {
 	}
 	r.trailer = append(r.trailer, "_ = "+types.ExprString(e)+s.typeArgs) // the import stays in use
 	return hookName + "." + strings.Repeat("\n", strings.Count(r.source(e), "\n")) + s.hook
+}
+
+// fatal wraps the text of a function or method value, if id names one of package log that ends the process.
+func (r *rewriter) fatal(text string, id *ast.Ident) string {
+	f, ok := r.info.Uses[id].(*types.Func)
+	if !ok || r.Target != ModelChecker || !strings.HasPrefix(id.Name, "Fatal") || f.Pkg().Path() != "log" {
+		return text
+	}
+	return hookName + ".Fatal(" + text + `, "` + id.Name + `")`
 }
 
 // indexed returns the text of x in the index or slice expression whole.

@@ -58,7 +58,7 @@ func modelled(obj types.Object) substitute {
 		"context.Cause", "context.WithCancel", "context.WithCancelCause", "context.WithDeadline",
 		"context.WithDeadlineCause", "context.WithTimeout", "context.WithTimeoutCause",
 		"time.Now", "time.Since", "time.Until", "time.After", "time.AfterFunc", "time.Tick",
-		"time.NewTimer", "time.NewTicker", "time.Timer", "time.Ticker":
+		"time.NewTimer", "time.NewTicker", "time.Timer", "time.Ticker", "os.Exit":
 		return substitute{hook: obj.Name()}
 	}
 	return substitute{}
@@ -73,7 +73,7 @@ var diagnostics = strings.Fields(`runtime.NumGoroutine runtime.ReadMemStats runt
 func controllable(obj types.Object, user origin) bool {
 	path, name := obj.Pkg().Path(), obj.Pkg().Name()+"."+obj.Name()
 	return within(path, "context", "expvar", "hash/maphash", "sync", "time") || slices.Contains(diagnostics, name) ||
-		user == downloaded && path == "reflect" && !usesChannel(obj)
+		user == downloaded && (name == "os.Exit" || path == "reflect" && !usesChannel(obj))
 }
 
 func usesChannel(obj types.Object) bool {
