@@ -21,6 +21,8 @@ type logFile struct {
 	pids          map[string]*span // of each process with statements, until the files are ordered
 	hasStatements bool
 
+	forward, backward int // steps of the clock between statements that no line number puts in order
+
 	shared int // how many of the first records also end the file before it
 }
 
@@ -40,11 +42,28 @@ func (f *logFile) addStatement(r record, pid string, coarse bool) {
 	m := r.mark()
 	if !f.hasStatements {
 		f.first, f.hasStatements = m, true
+	} else if r.byPid || r.line == 0 {
+		switch {
+		case m.at > f.last.at:
+			f.forward++
+		case m.at < f.last.at:
+			f.backward++
+		}
 	}
 	if f.pids[pid] == nil {
 		f.pids[strings.Clone(pid)] = &span{first: m}
 	}
 	f.last, f.pids[pid].last, f.coarse = m, m, f.coarse || coarse
+}
+
+// checkDirection refuses a file whose clock mostly runs backwards. A single step back may be a change of the
+// server's clock, and the lines of different processes may overtake each other.
+func (f *logFile) checkDirection() error {
+	if f.backward < 2 || f.backward < 3*f.forward {
+		return nil
+	}
+	return fmt.Errorf("%s starts with its newest entry: export it oldest first, or reverse its lines with tac "+
+		"if no statement has several", f.name)
 }
 
 // orderFiles refuses files that hold the same statements. The function that it returns

@@ -195,7 +195,7 @@ func (im *importer) read(name string, r io.Reader) error {
 	if file.to = im.seq; file.to > file.from {
 		im.files = append(im.files, file)
 	}
-	return nil
+	return file.checkDirection()
 }
 
 // add makes a record of an entry.

@@ -105,6 +105,15 @@ func TestOrderOfPlainLogs(t *testing.T) {
 	}
 }
 
+func TestNewestFirstPlainLogIsRefused(t *testing.T) {
+	log := stderrOf("1 LOG: statement: begin", "1 LOG: statement: select 1", "1 LOG: statement: commit")
+	lines := slices.Collect(strings.Lines(log))
+	_, _, err := importText("f", strings.Join(reversed(lines), ""))
+	if err == nil || !strings.Contains(err.Error(), "f starts with its newest entry") {
+		t.Error(err)
+	}
+}
+
 func TestOneSwappedPairReversesNothing(t *testing.T) {
 	lines := slices.Concat(exported(cloudEntry("0", "db", unnumberedLine)), exported(cloudEntry("1", "db", "2026-03-01 10:00:00 UTC [2] LOG:  checkpoint")),
 		reversed(exported(cloudEntry("2", "db", "2026-03-01 10:00:00.00# UTC [3] LOG:  checkpoint"))[:2]))
