@@ -31,4 +31,10 @@
 // that xid back, and Commit commits the released savepoints together with the transaction. On other
 // managers, savepoints write with their transaction's xid, and RollbackTo makes no call. The outcome
 // of the transaction is the same.
+//
+// # Managers with only sessions
+//
+// On a core.SessionsOnly, every snapshot is a guard, which lasts until the session's next snapshot or the end of
+// the transaction. An autocommit write calls Begin and Commit. Lookups name marks, and the horizon's lag is a
+// difference of marks. A trace with savepoints or serializable transactions needs [Load.Reduced].
 package replay

@@ -14,6 +14,12 @@ func (l *Load) checkRoom(m core.Manager, workers int, seed uint64) error {
 		return nil
 	}
 	need := 0
+	if only, _ := designOf(m); only != nil { // each connection may take one of its slots
+		for _, tp := range l.tapes(workers, seed) {
+			need += tp.connections
+		}
+		return workload.NeedOpen(m, need)
+	}
 	for _, sessions := range l.spread(workers, seed) {
 		need += l.mostOpen(sessions)
 	}

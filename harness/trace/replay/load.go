@@ -57,6 +57,10 @@ func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 	if !(pace >= 0 && pace <= 1e6) {
 		return nil, fmt.Errorf("replay: a pace of %v: want 0 (as fast as possible) or a factor up to 1e6", pace)
 	}
+	return newLoad(name, t, pace), nil
+}
+
+func newLoad(name string, t *trace.Trace, pace float64) *Load {
 	l := &Load{name: name, trace: t, pace: pace, weight: make([]int, len(t.Sessions)), stats: t.Stats(), last: new(atomic.Pointer[compiled])}
 	for _, op := range t.Ops {
 		l.weight[op.Session]++
@@ -67,7 +71,7 @@ func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 		}
 	}
 	slices.SortStableFunc(l.busiest, func(a, b uint32) int { return cmp.Compare(l.weight[b], l.weight[a]) })
-	return l, nil
+	return l
 }
 
 // Name returns the name that NewLoad was given.
@@ -80,7 +84,10 @@ func (l *Load) Start(m core.Manager, workers int, seed uint64) (workload.Run, er
 	if workers < 1 {
 		return nil, fmt.Errorf("replay: %d workers: want at least 1", workers)
 	}
-	if err := cmp.Or(workload.NeedPlainCalls(m), l.checkRoom(m, workers, seed)); err != nil {
+	if err := workload.NeedPlainCalls(m); err != nil && l.needsPlainCalls() {
+		return nil, err
+	}
+	if err := l.checkRoom(m, workers, seed); err != nil {
 		return nil, err
 	}
 	r := &run{load: l, m: m}

@@ -18,6 +18,9 @@ type tape struct {
 	maxLive   []int     // by session, the most xids of one transaction
 	maxWrites []int     // and the most writes of one
 	span      time.Duration
+
+	connection  []int // by session; see shareConnections
+	connections int
 }
 
 type step struct {
@@ -75,6 +78,7 @@ func compile(t *trace.Trace, sessions []uint32) tape {
 		}
 	}
 	tp.objects = len(objects)
+	tp.shareConnections()
 	return tp
 }
 
@@ -82,7 +86,8 @@ func compile(t *trace.Trace, sessions []uint32) tape {
 // are the worker's own: the number of calls before.
 type writer struct {
 	xid   core.Xid
-	ended uint64 // when it committed
+	mark  core.Xid // what its versions carry: the xid, or the stamp that has replaced it
+	ended uint64   // when it committed
 	fate  fate
 }
 
