@@ -266,7 +266,7 @@ func chosenSubjects(inv *invocation, f *exploreFlags) (subjects []search.Job, er
 		if err := search.CheckExplorable(v); err != nil {
 			return nil, err
 		}
-		subjects = append(subjects, search.Job{Variant: v.Name})
+		subjects = append(subjects, search.JobOf(v))
 	}
 	return subjects, err
 }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/cli/internal/progen"
 	"xidlab/core"
 	"xidlab/core/coretest"
 	"xidlab/harness/explore"
@@ -30,6 +31,8 @@ type Job struct {
 	Config  sched.Config
 	Limit   time.Duration // is handed in when it starts
 	Spare   time.Duration // likewise: what the minimisation of a violation may take beyond Limit
+
+	SessionsOnly bool // the variant skips nearly all written programs
 }
 
 const (
@@ -122,6 +125,16 @@ func CheckExplorable(v variants.Variant) error {
 		return fmt.Errorf("variant %q gets %w; instrument its package with xbench explore -with, test it with xbench check, or choose others with -variant", v.Name, err)
 	}
 	return nil
+}
+
+// JobOf returns a job that knows its variant.
+func JobOf(v variants.Variant) Job {
+	j := Job{Variant: v.Name}
+	sched.Sequential(func() { // the searches report a panic
+		supported, err := explore.Operations(v.Small)
+		j.SessionsOnly = err == nil && progen.OnlySessions(func(op string) bool { return slices.Contains(supported, op) })
+	})
+	return j
 }
 
 // outcomeOf returns the outcome of a search that ended with err.

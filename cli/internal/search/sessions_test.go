@@ -5,11 +5,13 @@ package search
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"xidlab/cli/internal/progen"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"
+	"xidlab/variants"
 )
 
 var engineKinds = []enginetest.Options{{}, {Lags: true}, {OneWriter: true}}
@@ -45,5 +47,19 @@ func TestSessionFamiliesFindBugs(t *testing.T) {
 				t.Errorf("%+v: %s", kind, failure)
 			}
 		}
+	}
+}
+
+func TestSessionFamiliesGetTheTimeOfSkippedPrograms(t *testing.T) {
+	subject := JobOf(variants.Variant{Name: "mine", New: enginetest.Options{}.New})
+	jobs := (&Plan{Subjects: []Job{subject}, Programs: Programs(), Deepen: true, Progress: true}).Jobs()
+	times, left := newTimetable(Pool{Processes: 1, Budget: time.Minute}, jobs), time.Minute
+	for i := times.take(left); i >= 0; i = times.take(left) {
+		if jobs[i].isFamily() {
+			left -= jobs[i].Limit
+		}
+	}
+	if left > time.Second {
+		t.Errorf("%v of a minute are unused", left)
 	}
 }

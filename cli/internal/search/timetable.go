@@ -42,7 +42,7 @@ type timetable struct {
 
 func newTimetable(p Pool, jobs []Job) *timetable {
 	t := &timetable{Pool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
-	var families, builtIn []int
+	var families, late, builtIn []int
 	for i := range jobs {
 		switch {
 		case jobs[i].isFamily():
@@ -52,13 +52,16 @@ func newTimetable(p Pool, jobs []Job) *timetable {
 		default:
 			t.weights[i] = 1
 		}
-		if t.waiting += t.weights[i]; jobs[i].isUsers() {
-			t.queue = append(t.queue, i)
-		} else {
+		switch t.waiting += t.weights[i]; {
+		case !jobs[i].isUsers():
 			builtIn = append(builtIn, i)
+		case jobs[i].SessionsOnly && jobs[i].isFamily(): // it gets the time of the programs that the variant skips
+			late = append(late, i)
+		default:
+			t.queue = append(t.queue, i)
 		}
 	}
-	t.queue = append(t.queue, builtIn...)
+	t.queue = slices.Concat(t.queue, late, builtIn)
 	weight := max(t.waiting/(familyShare-1)/float64(len(families)), generous)
 	for _, i := range families {
 		t.weights[i], t.waiting = weight, t.waiting+weight
