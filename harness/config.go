@@ -43,6 +43,11 @@ type Config struct {
 	Store bool
 	// Untimed turns latency sampling off.
 	Untimed bool
+	// CheckPinning adds a caveat to the run if a pinned headline mode slows a variant that waits.
+	CheckPinning bool
+	// MayUnpin lets that check make the headline mode an unpinned one; see [result.Stages.Unpinned].
+	MayUnpin bool
+	unpinned bool
 
 	// ReadReferences adds the single-threaded reference cases that serve as the baseline for the cost
 	// of read operations.

@@ -51,6 +51,9 @@ func Measure(ctx context.Context, cfg Config, rec *result.Recorder) (notes []str
 	if err := cfg.check(); err != nil {
 		return nil, err
 	}
+	if rec.Run().Unpinned && cfg.MayUnpin {
+		cfg.unpin()
+	}
 	m := &measurement{cfg: &cfg, rec: rec, groups: plan(&cfg), limits: readMemoryLimits(), restoreGC: func() {}}
 	defer func() { m.restoreGC() }()
 	if m.limits.tight() {
@@ -103,6 +106,7 @@ func (m *measurement) earlierRows() []result.Row {
 
 func (m *measurement) all(ctx context.Context) error {
 	s, round := m.schedule, 0
+	unchecked := m.cfg.CheckPinning && m.cfg.headline().Pinned
 	for ; s.unfinished(); round++ {
 		before := s.done
 		if err := m.round(ctx, round, kind{}); err != nil {
@@ -114,6 +118,12 @@ func (m *measurement) all(ctx context.Context) error {
 		if err := m.save(); err != nil {
 			m.unsaved = true
 			return err
+		}
+		if unchecked {
+			unchecked = false
+			if err := m.checkPinning(ctx, m.trial); err != nil {
+				return err
+			}
 		}
 		if s.unfinished() {
 			s.plan(time.Now())

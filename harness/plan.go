@@ -63,7 +63,7 @@ func plan(cfg *Config) (groups []group) {
 	for i, load := range slices.Concat(cfg.Loads, cfg.HeadlineLoads) {
 		modes, headlineOnly := cfg.Modes, i >= len(cfg.Loads)
 		if headlineOnly {
-			modes = []Mode{cfg.headline()}
+			modes = slices.DeleteFunc(slices.Clone(modes), func(m Mode) bool { return !cfg.covers(cfg.headline(), m) })
 		}
 		for _, mode := range modes {
 			for _, threads := range cfg.Threads {
@@ -111,7 +111,8 @@ func splitName(name string) (string, []result.Param) {
 // sampled reports whether latencies of g are sampled: those of the first mode and
 // of the headline mode.
 func (g group) sampled(cfg *Config) bool {
-	return !cfg.Untimed && !g[0].untimed && g[0].manager != nil && (g[0].mode == cfg.Modes[0] || g[0].mode == cfg.headline())
+	return !cfg.Untimed && !g[0].untimed && g[0].manager != nil &&
+		(cfg.covers(cfg.Modes[0], g[0].mode) || cfg.covers(cfg.headline(), g[0].mode))
 }
 
 // shuffled returns a copy of list in random order.

@@ -73,7 +73,7 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 		}
 		if g.sampled(cfg) {
 			t.extras = cfg.extras()
-			if c.mode != cfg.Modes[0] {
+			if !cfg.covers(cfg.Modes[0], c.mode) {
 				t.extras = t.extras[:1] // no response times
 			}
 		}
@@ -99,7 +99,7 @@ func (c *cell) expectedOverhead() time.Duration {
 // headline returns the mode that gets most of the budget.
 func (c *Config) headline() Mode {
 	return slices.MaxFunc(c.Modes, func(a, b Mode) int {
-		return result.ModeRank(a.Pinned, string(a.GC)) - result.ModeRank(b.Pinned, string(b.GC))
+		return result.ModeRank(a.Pinned != c.unpinned, string(a.GC)) - result.ModeRank(b.Pinned != c.unpinned, string(b.GC))
 	})
 }
 

@@ -216,11 +216,11 @@ func (d *drawing) cost(workload string, rows []*result.Row) *Chart {
 // for each variant, with the point of each row.
 func (d *drawing) fill(c *Chart, rows []*result.Row, condition func(*result.Row) string, at func(*result.Row, result.Figures) point) {
 	if d.page {
-		rows, _ = inOneMode(rows)
+		rows, _ = d.inOneMode(rows)
 	}
 	rows = slices.Clone(rows)
 	slices.SortStableFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(byMode(b, a), strings.Compare(a.GC, b.GC))
+		return cmp.Or(d.byMode(b, a), strings.Compare(a.GC, b.GC))
 	})
 	least, most := 0, 0
 	for _, row := range rows {

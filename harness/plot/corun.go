@@ -12,7 +12,7 @@ import (
 // corun draws which figures can be trusted: of each row the share of a CPU that the
 // worst-off thread got.
 func (d *drawing) corun() []*Chart {
-	rows, mode := inOneMode(d.rows())
+	rows, mode := d.inOneMode(d.rows())
 	c := &Chart{
 		Name:     "corun",
 		title:    "CPU share of the benchmark threads",

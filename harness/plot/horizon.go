@@ -14,7 +14,7 @@ const (
 
 // horizon draws how far the horizon was behind, a row for each workload that asks.
 func (d *drawing) horizon() []*Chart {
-	all, mode := inOneMode(d.rows())
+	all, mode := d.inOneMode(d.rows())
 	c := &Chart{
 		Name:     "horizon",
 		title:    "Horizon lag",

@@ -21,7 +21,7 @@ func (d *drawing) latency(workload string, rows []*result.Row) *Chart {
 	}
 	// One set of conditions, the same for all variants.
 	slices.SortStableFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(cmp.Compare(a.Threads, b.Threads), byMode(a, b))
+		return cmp.Or(cmp.Compare(a.Threads, b.Threads), d.byMode(a, b))
 	})
 	best := rows[len(rows)-1]
 	rows, conditions := alike(rows, best)

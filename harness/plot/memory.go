@@ -26,7 +26,7 @@ func (d *drawing) memory() (charts []*Chart) {
 // counted draws what was counted, with the most threads: whoever disturbs the timing
 // does not disturb it.
 func (d *drawing) counted(name, title, what, unit string, floor float64, of func(*result.Row) (float64, bool)) []*Chart {
-	rows, mode := inOneMode(slices.DeleteFunc(d.rows(), func(row *result.Row) bool {
+	rows, mode := d.inOneMode(slices.DeleteFunc(d.rows(), func(row *result.Row) bool {
 		_, ok := of(row)
 		return !ok
 	}))

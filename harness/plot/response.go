@@ -15,7 +15,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 		return nil
 	}
 	best := slices.MaxFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(cmp.Compare(a.Threads, b.Threads), byMode(a, b))
+		return cmp.Or(cmp.Compare(a.Threads, b.Threads), d.byMode(a, b))
 	})
 	rows, conditions := alike(rows, best)
 	c := &Chart{

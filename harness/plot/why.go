@@ -10,7 +10,7 @@ import (
 // why draws what the variants counted by which they explain what they cost, under
 // the most threads, and of the parameters the last, in one mode; nil if nothing was.
 func (d *drawing) why(workload string, rows []*result.Row) *Chart {
-	rows, _ = inOneMode(slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Counters) == 0 }))
+	rows, _ = d.inOneMode(slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return len(row.Counters) == 0 }))
 	if len(rows) == 0 {
 		return nil
 	}

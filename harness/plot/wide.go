@@ -8,13 +8,13 @@ import (
 )
 
 // byMode orders rows by their mode, with the headline mode last.
-func byMode(a, b *result.Row) int {
-	return cmp.Compare(result.ModeRank(a.Pinned, a.GC), result.ModeRank(b.Pinned, b.GC))
+func (d *drawing) byMode(a, b *result.Row) int {
+	return cmp.Compare(d.run.ModeRank(a), d.run.ModeRank(b))
 }
 
 // inOneMode returns the rows of the mode that covers the most workloads. Among equals
 // it prefers the headline mode.
-func inOneMode(rows []*result.Row) (same []*result.Row, mode string) {
+func (d *drawing) inOneMode(rows []*result.Row) (same []*result.Row, mode string) {
 	if len(rows) == 0 {
 		return nil, ""
 	}
@@ -25,7 +25,7 @@ func inOneMode(rows []*result.Row) (same []*result.Row, mode string) {
 		}
 	}
 	mode = slices.MaxFunc(rows, func(a, b *result.Row) int {
-		return cmp.Or(len(covered[a.Mode()])-len(covered[b.Mode()]), byMode(a, b))
+		return cmp.Or(len(covered[a.Mode()])-len(covered[b.Mode()]), d.byMode(a, b))
 	}).Mode()
 	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return row.Mode() != mode }), mode
 }

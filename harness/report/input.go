@@ -113,7 +113,7 @@ func (f File) replacedBy(newer File) bool {
 	for _, old := range f.Run.Headline() {
 		covers := func(row *result.Row) bool {
 			return row.Variant == old.Variant && row.Threads == old.Threads && row.FullName() == old.FullName() &&
-				result.ModeRank(row.Pinned, row.GC) >= result.ModeRank(old.Pinned, old.GC)
+				newer.Run.ModeRank(row) >= f.Run.ModeRank(old)
 		}
 		if !slices.ContainsFunc(rows, covers) {
 			return false

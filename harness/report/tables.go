@@ -31,7 +31,7 @@ func (m *model) measures(fold string, caption Text, of func(*result.Row) []measu
 		best := map[string]*result.Row{}
 		for _, row := range rows {
 			b := best[row.FullName()]
-			if b == nil || cmp.Or(row.Threads-b.Threads, result.ModeRank(row.Pinned, row.GC)-result.ModeRank(b.Pinned, b.GC)) > 0 {
+			if b == nil || cmp.Or(row.Threads-b.Threads, r.ModeRank(row)-r.ModeRank(b)) > 0 {
 				best[row.FullName()] = row
 			}
 		}

@@ -16,12 +16,15 @@ func ModeRank(pinned bool, gc string) int {
 	return rank
 }
 
-// Headline returns the measured rows of the headline mode; see [ModeRank].
+// ModeRank is the [ModeRank] of a row, except that unpinned ranks above pinned if [Stages.Unpinned] is set.
+func (r *Run) ModeRank(row *Row) int { return ModeRank(row.Pinned != r.Unpinned, row.GC) }
+
+// Headline returns the measured rows of the headline mode; see [Run.ModeRank].
 func (r *Run) Headline() []*Row {
 	rows := r.Measured()
 	if len(rows) == 0 {
 		return nil
 	}
-	best := slices.MaxFunc(rows, func(a, b *Row) int { return ModeRank(a.Pinned, a.GC) - ModeRank(b.Pinned, b.GC) })
+	best := slices.MaxFunc(rows, func(a, b *Row) int { return r.ModeRank(a) - r.ModeRank(b) })
 	return slices.DeleteFunc(rows, func(row *Row) bool { return row.Pinned != best.Pinned || row.GC != best.GC })
 }

@@ -20,6 +20,8 @@ type Stages struct {
 	Scorecard bool `json:"scorecard,omitempty"`
 	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs in some stage.
 	Busy bool `json:"busy,omitempty"`
+	// Unpinned is set if pinning has slowed a variant that waits. The headline mode is then an unpinned one.
+	Unpinned bool `json:"unpinned,omitempty"`
 	// Concluded is set if every stage ran to its end. The run is then partial only if it has
 	// failures, and the results of the other variants are complete.
 	Concluded bool `json:"concluded,omitempty"`

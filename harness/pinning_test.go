@@ -1,0 +1,104 @@
+package harness
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"xidlab/harness/result"
+)
+
+func TestDistortedBy(t *testing.T) {
+	for _, c := range []struct {
+		unpinned []float64 // all must be asked for; the pinned rate is 1
+		want     float64
+	}{
+		{[]float64{1, 1}, 0},
+		{[]float64{7, 7, 7, 7, 7, 7}, 7},
+		{[]float64{7, 1, 7, 7, 7, 7, 7}, 7},
+		{[]float64{7, 7, 1, 7, 7, 7, 1}, 0},
+		{[]float64{7, 0}, 0},
+	} {
+		asked := 0
+		got, err := distortedBy(func(pinned bool) (float64, error) {
+			if pinned {
+				return 1, nil
+			}
+			asked++
+			return c.unpinned[asked-1], nil
+		})
+		if got != c.want || err != nil || asked != len(c.unpinned) {
+			t.Errorf("%v: %v, %v after %d pairs", c.unpinned, got, err, asked)
+		}
+	}
+}
+
+// afterFirstRound returns a measurement whose workers have slept most of the time.
+func afterFirstRound(t *testing.T, cfg *Config) *measurement {
+	m := &measurement{cfg: cfg, rec: newRecorder(t, t.TempDir(), *cfg), groups: plan(cfg), gc: GCOff}
+	m.schedule = newSchedule(cfg, m.groups, time.Time{})
+	for _, task := range m.schedule.tasks {
+		task.taken = 1
+		for _, c := range task.group {
+			sleepy := result.Contamination{Voluntary: 50_000}
+			c.row.Slices, c.units = []result.Slice{{Ops: 1, Seconds: 1, WorkerOps: []int64{1}, Contamination: sleepy}}, 1
+		}
+	}
+	return m
+}
+
+func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
+	waits := good()
+	waits.Name = "waits"
+	for _, c := range []struct {
+		ratio            float64
+		mayUnpin, unpins bool
+		want             string
+	}{
+		{7, true, true, "ranked unpinned, because pinning slows waits (7"},
+		{7, false, false, "Pinning slows waits (7"},
+		{2, true, false, "Pinning slows waits (2"},
+	} {
+		cfg := small(t, []Variant{good(), waits}, "txn")
+		cfg.Modes, cfg.CPUs, cfg.Threads, cfg.Slices = []Mode{{Pinned: true, GC: GCOff}}, []int{0}, []int{1}, 1
+		cfg.HeadlineLoads, cfg.MayUnpin, cfg.Untimed = loads(t, "session-txn"), c.mayUnpin, true
+		resumed := cfg
+		m := afterFirstRound(t, &cfg)
+		err := m.checkPinning(t.Context(), func(_ context.Context, of *cell, pinned bool) (float64, error) {
+			if pinned && of.row.Variant == "waits" {
+				return 1, nil
+			}
+			return c.ratio, nil
+		})
+		if err != nil || m.all(t.Context()) != nil || m.save() != nil { // only the unpinned cases lack a sample
+			t.Fatal(err, m.rec.Run().Failures)
+		}
+		r := m.rec.Run()
+		if text := strings.Join(r.Caveats, " "); !strings.Contains(text, c.want) {
+			t.Errorf("caveats: %s", text)
+		}
+		pinned := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return !row.Pinned })
+		if rows := r.Headline(); len(rows) != 4 || rows[0].Pinned == c.unpins || len(pinned) != 4 {
+			t.Fatalf("%d pinned rows, and the headline %v", len(pinned), rows)
+		}
+		for i := range r.Rows {
+			if !r.Rows[i].Pinned {
+				r.Rows[i].Slices = nil
+			}
+		}
+		if _, err := Measure(t.Context(), resumed, m.rec); err != nil || m.rec.Run().Headline()[0].Pinned == c.unpins {
+			t.Errorf("a resumed run has changed its headline mode: %v", err)
+		}
+	}
+}
+
+func TestTrialLeavesNoSample(t *testing.T) {
+	cfg := small(t, []Variant{good()}, "txn")
+	m := afterFirstRound(t, &cfg)
+	c := m.groups[len(m.groups)-1][0]
+	if rate, err := m.trial(t.Context(), c, false); rate <= 0 || err != nil || len(c.row.Slices) != 1 {
+		t.Errorf("rate %v, %v, %d samples", rate, err, len(c.row.Slices))
+	}
+}
