@@ -15,6 +15,8 @@ import (
 type board struct {
 	recent           [16]slot
 	creator, deleter slot // of a version
+
+	writer atomic.Pointer[actor] // who may have a transaction, if the manager allows only one
 }
 
 // A slot has a cache line, and the neighbour that is fetched with it, to itself.
@@ -39,7 +41,9 @@ type actor struct {
 	taken  int              // how many there were; the zero Snapshot is not asked
 	conn   connection
 	only   core.SessionManager // the manager, if it has no plain calls
-	_      [128]byte
+
+	oneWriter bool
+	_         [128]byte
 }
 
 // How much an actor leaves open.

@@ -154,7 +154,14 @@ func Scripts() []*Script {
 // Start implements [workload.Load]. It omits operations that need a capability
 // that the manager lacks.
 func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
-	if err := workload.NeedOpen(m, workers*(mostOpen+4)); err != nil { // with a pair, a whole transaction and the session's
+	open := workers * (mostOpen + 4) // with a pair, a whole transaction and the session's
+	oneWriter := workload.NeedOpen(m, 2) != nil
+	if s.name == sessionsOnlyScript {
+		if open = workers; oneWriter {
+			open = 1
+		}
+	}
+	if err := workload.NeedOpen(m, open); err != nil {
 		return nil, fmt.Errorf("workload %s: %w", s.name, err)
 	}
 	if err := workload.NeedPlainCalls(m); err != nil && s.name != sessionsOnlyScript {
@@ -166,7 +173,7 @@ func (s *Script) Start(m core.Manager, workers int, seed uint64) (workload.Run, 
 		if !ok {
 			return nil, fmt.Errorf("workload %s: %w", s.name, errNotRecorded)
 		}
-		a := &actor{w: w, board: r.board, rng: rand.New(rand.NewPCG(seed, uint64(i)))}
+		a := &actor{w: w, board: r.board, oneWriter: oneWriter, rng: rand.New(rand.NewPCG(seed, uint64(i)))}
 		if only, ok := core.AsSessionsOnly(w.Recorded()); ok {
 			a.only = only.Design
 		}

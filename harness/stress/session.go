@@ -17,8 +17,12 @@ func (a *actor) session() *connection {
 	return &a.conn
 }
 
-// sessionBegin is refused if the session's transaction is still active.
+// sessionBegin is refused if the session's transaction is still active. It does nothing while
+// another actor is the only writer, because that one may stay so until the next window.
 func sessionBegin(a *actor) {
+	if a.oneWriter && !a.board.writer.CompareAndSwap(nil, a) {
+		return
+	}
 	c := a.session()
 	if x, err := c.Begin(); err == nil {
 		c.xid = x
@@ -29,7 +33,7 @@ func sessionBegin(a *actor) {
 // sessionFinish finishes the session's transaction, sometimes with a plain call.
 func sessionFinish(a *actor) {
 	switch c, n := a.session(), a.rng.IntN(8); {
-	case n > 1 || a.only != nil:
+	case n > 1 || a.only != nil || a.oneWriter:
 		sessionEnd(a)
 	case n == 0:
 		_ = a.w.Commit(c.xid)
@@ -44,6 +48,13 @@ func sessionEnd(a *actor) {
 		_ = c.Rollback()
 	} else {
 		_ = c.Commit()
+	}
+	a.stopWriting()
+}
+
+func (a *actor) stopWriting() {
+	if a.oneWriter {
+		a.board.writer.CompareAndSwap(a, nil)
 	}
 }
 
@@ -118,5 +129,6 @@ func sessionClose(a *actor) {
 		sessionWrite(a)
 		c.Close()
 	}
+	a.stopWriting()
 	*c = connection{}
 }

@@ -77,7 +77,8 @@ type Violation struct {
 	Cell
 	// Proof is the violation found in the history. If the history has no violation,
 	// Proof describes another failure: a worker that blocked or panicked, a failed check
-	// in the load itself, or an error that the contract does not allow.
+	// in the load itself, or an error that the contract does not allow. The name of the
+	// history's manager then ends in ", which failed: " and the cause.
 	Proof   *check.Violation
 	History *history.History // the whole recording, starting at the manager's first operation
 }
@@ -279,20 +280,21 @@ func (s *stress) cell(ctx context.Context, p pair, clock *record.Clock, seed uin
 	s.rep.Cells++
 	s.rep.Undecided += verdict.Undecided
 	s.rep.Coverage.Add(cover.Coverage)
+	var broke *brokenError
+	proof := verdict.Violation
+	if proof == nil && errors.As(err, &broke) {
+		proof = noticed(broke, all)
+		all.Manager += format.FailedSuffix + format.Line(oneLine(broke))
+	}
 	if s.cfg.Recorded != nil {
 		if err := s.cfg.Recorded(at, all); err != nil {
 			return err
 		}
 	}
-	var broke *brokenError
-	switch {
-	case verdict.Violation != nil:
-		s.rep.Violation = &Violation{at, verdict.Violation, all}
-	case errors.As(err, &broke):
-		s.rep.Violation = &Violation{at, noticed(broke, all), all}
-	default:
+	if proof == nil {
 		return err
 	}
+	s.rep.Violation = &Violation{at, proof, all}
 	return nil
 }
 

@@ -10,11 +10,14 @@ import (
 const sessionBatch = 32
 
 // openSession gives w its own session, which Finish closes.
-func openSession(_ *mixRun, w *mixWorker, _ *rand.Rand) {
+func openSession(r *mixRun, w *mixWorker, _ *rand.Rand) {
 	if only, ok := core.AsSessionsOnly(w.plain.m); ok {
 		w.plain.session = only.Design.Open(func(_, stamp core.Xid) { w.stamp = stamp })
 	} else {
 		w.plain.session = core.Open(w.plain.m)
+	}
+	if r.turn != nil {
+		w.plain.session = &queuedSession{Session: w.plain.session, turn: r.turn}
 	}
 }
 

@@ -55,8 +55,22 @@ func (w *worker) next() operation {
 	return w.ops[w.at]
 }
 
+// willWrite reports whether the next transaction has an update.
+func (w *worker) willWrite() bool {
+	for i := range w.run.load.length {
+		if w.ops[(w.at+1+i)%len(w.ops)].delta != 0 {
+			return true
+		}
+	}
+	return false
+}
+
 func (w *worker) transact() error {
 	l := w.run.load
+	if w.run.turn != nil && w.willWrite() {
+		w.run.turn.Lock()
+		defer w.run.turn.Unlock()
+	}
 	txn, err := w.conn.Begin(mvcc.Snapshot)
 	if err != nil {
 		return err

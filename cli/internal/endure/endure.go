@@ -65,6 +65,7 @@ type run struct {
 	m           core.Manager
 	retainer    core.Retainer       // or nil
 	sessions    core.SessionManager // or nil, unless m is a core.SessionsOnly
+	turn        *sync.Mutex         // of the transactions; nil unless m allows only one
 	workers     []worker
 	baseHeap    int64 // before the manager existed
 	initialHeap int64 // of the manager after its warm-up
@@ -151,6 +152,9 @@ func (r *run) measure(e *result.Endurance) {
 	}
 	if _, ok := r.m.(core.Pruner); !ok && r.sessions == nil {
 		e.Lacks = append(e.Lacks, "core.Pruner")
+	}
+	if core.MaxOpen(r.m) == 1 {
+		r.turn = new(sync.Mutex)
 	}
 	r.initialHeap = r.settle(warmUp)
 	r.start = r.Clock.Now()

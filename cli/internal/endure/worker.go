@@ -32,6 +32,10 @@ func (r *run) open() *session {
 
 // transact runs Begin, Retain, a visibility check, Commit or Rollback, and Release.
 func (s *session) transact(r *run) {
+	if r.turn != nil {
+		r.turn.Lock()
+		defer r.turn.Unlock()
+	}
 	x, err := s.Begin()
 	r.accepted(err)
 	s.read(r)
