@@ -212,7 +212,7 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, fmt.Sprintf("Single workloads are not ranked, so exceptions are unknown: ranking them needs %d samples.", stats.Need(confidence)))
 	}
 	most := s.Panels[len(s.Panels)-1]
-	if missing := len(most.Cases) - most.Common; missing > 0 {
+	if missing := len(most.Cases) - most.fullTraces - most.Common; missing > 0 {
 		var lacking []string
 		for v, name := range s.Variants {
 			if !slices.Contains(most.meanless, name) && slices.ContainsFunc(most.Cases, func(c Case) bool { return c.Cells[v].Row == nil }) {
@@ -220,6 +220,9 @@ func (s *Summary) Caveats() (caveats []string) {
 			}
 		}
 		caveats = append(caveats, fmt.Sprintf("The mean leaves out %s that %s did not run in full.", format.Plural(missing, "workload"), format.First(lacking, 3)))
+	}
+	if most.fullTraces > 0 {
+		caveats = append(caveats, "The mean counts a trace only in its reduced form.")
 	}
 	if len(most.meanless) > 0 {
 		caveats = append(caveats, "The mean leaves out "+format.List(most.meanless, "and")+".")

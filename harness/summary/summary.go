@@ -37,6 +37,7 @@ type Panel struct {
 
 	simplified []result.Skip
 	common     []rank.Case // the cases of Overall
+	fullTraces int         // cases that the mean has in their reduced form
 	meanless   []string    // the variants that are left out of Overall
 }
 
@@ -85,10 +86,13 @@ func (s *Summary) panel(threads int, cases []rank.Case) Panel {
 		p.Cases = append(p.Cases, s.relate(c.Row.FullName(), c.Entries))
 		p.simplified = append(p.simplified, c.Simplified...)
 	}
+	cases = rank.WithoutFullTraces(cases)
+	p.fullTraces = len(p.Cases) - len(cases)
 	common, means := slices.Clone(cases), map[string]rank.Entry{}
 	for _, name := range s.Variants {
 		skipped := func(c rank.Case) bool { return c.Entries[name].Row == nil }
-		if s.Run.Designs.SessionsOnly(name) && !s.Run.Designs.SessionsOnly(s.Baseline) && slices.ContainsFunc(cases, skipped) {
+		absent := !s.Run.Partial && name != s.Baseline && !rank.Ran(cases, name)
+		if absent || s.Run.Designs.SessionsOnly(name) && !s.Run.Designs.SessionsOnly(s.Baseline) && slices.ContainsFunc(cases, skipped) {
 			p.meanless = append(p.meanless, name)
 		} else {
 			common = slices.DeleteFunc(common, skipped)

@@ -78,6 +78,22 @@ func (m *Matrix) Cases(threads ...int) (cases []Case) {
 	return cases
 }
 
+// WithoutFullTraces returns the cases less each trace whose reduced form is among them. A mean counts a trace
+// once, in the form that all variants can replay.
+func WithoutFullTraces(cases []Case) []Case {
+	return slices.DeleteFunc(slices.Clone(cases), func(full Case) bool {
+		_, replayed := full.Row.Metric("horizon-samples")
+		return replayed && slices.ContainsFunc(cases, func(c Case) bool { return c.Row.Workload == full.Row.Workload+"-reduced" })
+	})
+}
+
+// Ran reports whether a variant has run any of the cases, even in part.
+func Ran(cases []Case, variant string) bool {
+	return slices.ContainsFunc(cases, func(c Case) bool {
+		return c.Rates(variant) != nil || slices.ContainsFunc(c.Simplified, func(s result.Skip) bool { return s.Variant == variant })
+	})
+}
+
 // Rates returns the samples of a variant, or nil.
 func (c Case) Rates(variant string) Series { return c.Entries[variant].Rates }
 
@@ -93,7 +109,8 @@ func unreliable(r *result.Run, row *result.Row) bool {
 	}
 	if !Oversubscribed(r, threads) {
 		f := r.Figures(row)
-		return f.Doubtful() || f.NeverTogether()
+		// Unpinned threads that wake each other wait for a CPU on an idle machine too.
+		return f.Doubtful() && (!r.Unpinned || r.Busy) || f.NeverTogether()
 	}
 	// These threads wait for a CPU by design, so only steal shows external load.
 	stolen := 0

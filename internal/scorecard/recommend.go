@@ -67,9 +67,17 @@ func present(sentences ...string) []string {
 	return slices.DeleteFunc(sentences, func(s string) bool { return s == "" })
 }
 
+// unranked reports whether l has no setting in full.
+func (l *Line) unranked() bool {
+	return !slices.ContainsFunc(l.rates[:], func(rates rank.Series) bool { return rates != nil })
+}
+
 // choose ranks the candidates among lines by the geometric mean of the settings that all of them have.
 func (c *Card) choose(lines []*Line) (sentence string, leader *Line) {
 	candidates := slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return l.Objection() != "" })
+	if ranked := slices.DeleteFunc(slices.Clone(candidates), (*Line).unranked); len(ranked) > 1 {
+		candidates = ranked
+	}
 	parts, score := map[*Line][]rank.Series{}, map[*Line]float64{}
 	var basis []string
 	for s := range Settings {

@@ -105,11 +105,11 @@ func (c *Card) Line(variant string) *Line {
 }
 
 // collect sorts the cases into the settings. The means of a setting must be comparable, so
-// Alone and Sessions have only the cases that all of their variants ran.
+// Alone and Sessions have only the cases that all of their variants ran. A variant that ran none is not among these.
 func (c *Card) collect() {
 	if m := rank.New(c.run); m != nil {
 		c.Baseline, c.Threads = m.Baseline, slices.Max(m.Threads)
-		for _, b := range measured(m.Cases(c.Threads)) {
+		for _, b := range measured(rank.WithoutFullTraces(m.Cases(c.Threads))) {
 			if _, replayed := b.Row.Metric("horizon-samples"); replayed {
 				c.cases[Trace] = append(c.cases[Trace], b)
 			} else if _, stored := b.Row.Metric("write-conflicts-percent"); stored {
@@ -120,9 +120,10 @@ func (c *Card) collect() {
 				c.cases[Alone] = append(c.cases[Alone], b)
 			}
 		}
-		plain := slices.DeleteFunc(c.run.Variants(), c.run.Designs.SessionsOnly)
-		c.cases[Alone] = slices.DeleteFunc(c.cases[Alone], func(b rank.Case) bool { return len(b.Entries) < len(plain) })
-		c.cases[Sessions] = slices.DeleteFunc(c.cases[Sessions], func(b rank.Case) bool { return len(b.Entries) < len(c.run.Variants()) })
+		for _, s := range []Setting{Alone, Sessions} {
+			ran := slices.DeleteFunc(c.run.Variants(), func(v string) bool { return !rank.Ran(c.cases[s], v) })
+			c.cases[s] = slices.DeleteFunc(c.cases[s], func(b rank.Case) bool { return len(b.Entries) < len(ran) })
+		}
 	}
 	if m := rank.New(c.run.StoreRun()); m != nil {
 		c.cases[Store] = measured(m.Cases(m.Ends()...))
