@@ -100,7 +100,8 @@ EXIT CODES
   0    no violation was found
   1    a contract violation, a crash of the manager, or an anomaly that the isolation level forbids
   2    invalid arguments or input file
-  3    -isolation cannot decide whether the level holds in a FILE
+  3    -isolation cannot decide whether the level holds in a FILE, or a recording
+       ends with a call that never returned
   4    the check was vacuous: too few operations overlapped, or an expected anomaly
        did not occur; or a problem with this machine, such as an unwritable folder
   130  interrupted; the results cover the histories checked so far`,
@@ -118,7 +119,9 @@ EXIT CODES
 			}
 			if len(files) > 0 {
 				if f.isolation {
-					return inv.conclude(isolationFiles(ctx, inv, f, files), "the isolation level holds in "+format.Plural(len(files), "file"), "executions that the files do not record")
+					levels, err := isolationFiles(ctx, inv, f, files)
+					passed := "the isolation level holds in " + format.Plural(len(files), "file") + " (" + format.List(levels, "and") + ")"
+					return inv.conclude(err, passed, "other levels (-level)", "executions that the files do not record")
 				}
 				return inv.conclude(checkFiles(ctx, inv, f, files), "nothing in "+format.Plural(len(files), "file")+" contradicts the contract",
 					"any answers that are counted as undecided", "why a call never returned, such as a deadlock or a panic", "executions that the files do not record")
@@ -165,6 +168,9 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	gaps := map[string][]string{}
 	for _, s := range subjects {
 		lacks[s.Name], gaps[s.Name] = lifecycle.Ask(s.New, coretest.Lacks), lifecycle.Ask(s.New, unchecked)
+		if f.trace != "" && sessionsOnly(s) {
+			gaps[s.Name] = append(gaps[s.Name], "any savepoints and SSI of the trace")
+		}
 	}
 	if f.trace != "" {
 		gaps[""] = []string{"the trace as a whole (each recording replays one part of about " + format.Compact(excerptOps) + " operations)"}

@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/check"
 	"xidlab/harness/history"
 	"xidlab/harness/stress"
+	"xidlab/internal/format"
 )
 
 // historyExt is the extension of recordings.
@@ -27,6 +28,7 @@ func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []str
 		return usageError(fmt.Errorf("-%s applies only to recording, not to checking FILEs: leave it out", name))
 	}
 	var wrong []string
+	var unfinished error
 	for _, name := range files {
 		if ctx.Err() != nil {
 			return &codedError{exitInterrupted, errors.New("interrupted: the remaining files were not checked")}
@@ -36,7 +38,18 @@ func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []str
 			return usageError(err)
 		}
 		v := j.verdict
-		if v.Violation == nil {
+		switch {
+		case v.Violation != nil:
+		case j.failure != "":
+			wrong = append(wrong, name)
+			fmt.Fprintf(inv.out, "%s: %v: WRONG\n  the recording ended in a failure: %s\n", name, j, format.Line(j.failure))
+			continue
+		case j.pending != "" && filepath.Ext(name) == historyExt:
+			fmt.Fprintf(inv.out, "%s: %v: UNDECIDED\n", name, j)
+			unfinished = join(unfinished, &codedError{exitInconclusive, fmt.Errorf(
+				"in %s, %s never returned: check the manager itself for a deadlock or a panic", name, j.pending)})
+			continue
+		default:
 			fmt.Fprintf(inv.out, "%s: %v: no violation%s\n", name, j, undecided(v.Undecided))
 			continue
 		}
@@ -47,9 +60,9 @@ func checkFiles(ctx context.Context, inv *invocation, f *checkFlags, files []str
 		}
 	}
 	if len(wrong) > 0 {
-		return fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", "))
+		return join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), unfinished)
 	}
-	return nil
+	return unfinished
 }
 
 // A judgement is what came of judging a file.
@@ -59,6 +72,8 @@ type judgement struct {
 	workers map[int32]bool
 	windows int // 1: as a whole
 	took    time.Duration
+	failure string // that has ended the recording, or ""
+	pending string // the first call that never returned, or ""
 }
 
 // mostAtOnce is how many operations are judged as one history. Longer ones are
@@ -77,6 +92,7 @@ func judgeFile(name string) (*judgement, error) {
 		return nil, err
 	}
 	j := &judgement{head: r.Header(), workers: map[int32]bool{}, windows: 1}
+	j.head.Manager, j.failure, _ = strings.Cut(j.head.Manager, format.FailedSuffix)
 	h := &history.History{Header: j.head}
 	var stream *check.Stream
 	judge := func(do func()) {
@@ -92,6 +108,9 @@ func judgeFile(name string) (*judgement, error) {
 			return nil, err
 		}
 		j.workers[o.Worker] = true
+		if o.IsPending() && j.pending == "" {
+			j.pending = o.String()
+		}
 		switch {
 		case stream != nil:
 			judge(func() { stream.Add(&o) })

@@ -68,7 +68,7 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 		reports = append(reports, r)
 		if v := r.Violation; v != nil {
 			show.Clear()
-			wrong = append(wrong, s.Name)
+			wrong = append(wrong, s.Name+" ("+survey.Judged(v.Level).String()+")")
 			unwritten = join(unwritten, writeSurveyed(inv, f, v))
 		}
 		if err != nil {
@@ -89,7 +89,14 @@ func isolationVariants(ctx context.Context, inv *invocation, f *checkFlags) erro
 	if wrong != nil {
 		err = join(fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(wrong, ", ")), err)
 	}
-	inv.verdict = verdictLine(err, "no forbidden anomaly on "+format.Plural(len(subjects), "variant"), "levels and workloads that a variant skips", "the contract itself (xbench check and xbench explore)")
+	var ran []string
+	for i, level := range chosen {
+		if slices.ContainsFunc(reports, func(r *survey.Report) bool { return i < len(r.Tallies) && r.Tallies[i].Runs > 0 }) {
+			ran = append(ran, survey.Judged(level).String())
+		}
+	}
+	passed := "no forbidden anomaly on " + format.Plural(len(subjects), "variant") + " (" + format.List(ran, "and") + ")"
+	inv.verdict = verdictLine(err, passed, "levels and workloads that a variant skips", "the contract itself (xbench check and xbench explore)")
 	return join(err, unwritten)
 }
 

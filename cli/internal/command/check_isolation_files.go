@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -19,21 +20,21 @@ import (
 	"xidlab/internal/textfile"
 )
 
-// isolationFiles judges histories of transactions.
-func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) error {
+// isolationFiles judges histories of transactions, and returns the levels by which it has judged them.
+func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files []string) (levels []string, err error) {
 	if name := firstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick", "trace"); name != "" {
-		return usageError(fmt.Errorf("-%s applies only to running transactions, not to checking FILEs: leave it out", name))
+		return nil, usageError(fmt.Errorf("-%s applies only to running transactions, not to checking FILEs: leave it out", name))
 	}
 	by, err := judgeBy(f.levels)
 	if err != nil {
-		return usageError(err)
+		return nil, usageError(err)
 	}
 	var wrong []string
 	var undecided error
 	pages := map[string]int{} // files of several folders may have one name
 	for _, file := range files {
 		if ctx.Err() != nil {
-			return &codedError{exitInterrupted, errors.New("interrupted: the remaining files were not checked")}
+			return nil, &codedError{exitInterrupted, errors.New("interrupted: the remaining files were not checked")}
 		}
 		name := format.Printable(file)
 		if file == "-" {
@@ -41,31 +42,46 @@ func isolationFiles(ctx context.Context, inv *invocation, f *checkFlags, files [
 		}
 		h, err := readTransactions(file, name)
 		if err != nil {
-			return usageError(errors.New(format.Printable(err.Error())))
+			return nil, usageError(errors.New(format.Printable(err.Error())))
 		}
 		v, j, err := judgeTransactions(inv.out, name, h, by)
 		if err != nil {
-			return usageError(fmt.Errorf("%s: %w", name, err))
+			return nil, usageError(fmt.Errorf("%s: %w", name, err))
 		}
+		own := levelsOf(h, by)
+		levels = slices.Compact(slices.Sorted(slices.Values(append(levels, own...))))
 		if j.Outcome == isolation.Undecided {
 			undecided = join(undecided, &codedError{exitInconclusive, fmt.Errorf("%s is undecided: %s", name, j.Reason)})
 		}
 		if j.Outcome != isolation.Violated {
 			continue
 		}
-		wrong = append(wrong, name)
+		wrong = append(wrong, name+" ("+format.List(own, "and")+")")
 		base := pageName(name)
 		if pages[base]++; pages[base] > 1 {
 			base = fmt.Sprintf("%s-%d", base, pages[base])
 		}
 		if _, err := writeAnomalies(inv.out, f.out, base, v, j.Anomalies, false); err != nil {
-			return join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
+			return nil, join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
 		}
 	}
 	if wrong != nil {
-		return join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), undecided)
+		return nil, join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), undecided)
 	}
-	return undecided
+	return levels, undecided
+}
+
+// levelsOf names the model by, or the levels of the transactions if that is nil.
+func levelsOf(h *isolation.History, by *isolation.Model) (names []string) {
+	if by != nil {
+		return []string{by.String()}
+	}
+	for i := range h.Txns {
+		if name := h.Txns[i].Level.String(); !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
 }
 
 // judgeTransactions judges a history by a model, or by the levels in it if by is nil. It prints

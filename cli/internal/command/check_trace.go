@@ -20,7 +20,11 @@ type excerpts []workload.Load
 func (e excerpts) Name() string { return e[0].Name() }
 
 func (e excerpts) Start(m core.Manager, workers int, seed uint64) (workload.Run, error) {
-	return e[seed%uint64(len(e))].Start(m, workers, seed)
+	part := e[seed%uint64(len(e))]
+	if full, ok := part.(*replay.Load); ok && workload.NeedPlainCalls(m) != nil {
+		part = full.Reduced()
+	}
+	return part.Start(m, workers, seed)
 }
 
 func readExcerpts(file string) (e excerpts, err error) {

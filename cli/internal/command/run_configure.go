@@ -82,6 +82,10 @@ func configure(inv *invocation, f *runFlags, top pin.Topology, begun *result.Run
 	} else if cfg.Loads, err = chosenLoads(f.workload, f.trace, f.pace); err != nil {
 		return nil, usageError(err)
 	}
+	var caveats []string
+	if len(begun.Rows) == 0 || slices.ContainsFunc(begun.Caveats, isReduction) { // an older release's run gains no cases
+		cfg.Loads, caveats = withReducedTraces(cfg.Loads, chosen)
+	}
 	if cfg.CPUs, err = chosenCPUs(f.cpus, top); err != nil {
 		return nil, usageError(err)
 	}
@@ -124,6 +128,7 @@ func configure(inv *invocation, f *runFlags, top pin.Topology, begun *result.Run
 	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
 		return nil, usageError(err)
 	}
+	cfg.CheckPinning, cfg.MayUnpin = !f.costs && !cfg.Paced, f.pinned != pinnedTrue
 	if plan, err = planStages(f, cfg, chosen, len(top.Order()), begun); err != nil {
 		return nil, usageError(err)
 	}
@@ -137,6 +142,12 @@ func configure(inv *invocation, f *runFlags, top pin.Topology, begun *result.Run
 	plan.recording = func() (*stress.Config, error) {
 		cfg, _, err := inv.configureCheck(check, top) // its notes name fallbacks that leave the check sound
 		return cfg, err
+	}
+	plan.caveats = caveats
+	for _, v := range chosen {
+		if !builtIn(v) && oneWriter(v) {
+			plan.caveats = append(plan.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
+		}
 	}
 	plan.notes, plan.output = notes, runOutput{dir: f.out, json: f.json, details: f.details, explain: f.explain, plots: f.plots}
 	if f.costs {

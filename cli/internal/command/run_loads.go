@@ -2,10 +2,12 @@ package command
 
 import (
 	"slices"
+	"strings"
 
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
@@ -39,7 +41,27 @@ var scorecardLoads = append([]string{oldRows, "txn-horizon/oldest=required", "tx
 var sessionLoads = []string{"session-txn", "session-guarded", "session-horizon"}
 
 func needsOnlySessions(l workload.Load) bool {
-	return onStore(l) || slices.Contains(sessionLoads, l.Name())
+	_, replays := l.(*replay.Load) // in full or reduced
+	return replays || onStore(l) || slices.Contains(sessionLoads, l.Name())
+}
+
+const reduction = " has no savepoints or SSI, so that all variants replay the same trace."
+
+func isReduction(caveat string) bool { return strings.HasSuffix(caveat, reduction) }
+
+// withReducedTraces adds the reduced form of each trace that a chosen variant cannot replay for lack of plain calls.
+// One writer is too few for the sessions of a trace, so nothing is reduced for such a variant alone.
+func withReducedTraces(loads []workload.Load, chosen []variants.Variant) (all []workload.Load, caveats []string) {
+	needsIt := func(v variants.Variant) bool { return sessionsOnly(v) && !oneWriter(v) }
+	for _, l := range loads {
+		all = append(all, l)
+		if full, ok := l.(*replay.Load); ok && slices.ContainsFunc(chosen, needsIt) {
+			if reduced := full.Reduced(); reduced != full {
+				all, caveats = append(all, reduced), append(caveats, reduced.Name()+reduction)
+			}
+		}
+	}
+	return all, caveats
 }
 
 // sharedSetup marks a workload whose samples can share one manager; see harness.Config.
@@ -57,17 +79,27 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 			cfg.HeadlineLoads = append(cfg.HeadlineLoads, mix)
 		}
 	}
-	most := slices.Max(cfg.Threads)
+	most, last := slices.Max(cfg.Threads), len(cfg.Loads)-1
+	ranked := cfg.Loads[last].Name() // the trace, or its reduced form
+	reduced := ranked != builtinTrace
+	if reduced {
+		cfg.Loads, cfg.HeadlineLoads = cfg.Loads[:last], append(cfg.HeadlineLoads, cfg.Loads[last])
+	}
 	cfg.Weight = func(load string, threads int) int {
 		switch {
 		case threads < most:
 			return 0
-		case load == builtinTrace && !quick:
+		case load == ranked && !quick && reduced:
+			return traceWeight - 1 // the full trace has the rest
+		case load == ranked && !quick:
 			return traceWeight
 		}
 		return 1
 	}
 	cfg.Wanted = func(variant, load string, threads int) bool {
+		if reduced && load == ranked {
+			return threads == most
+		}
 		if hasVariant(sessionsOnly, variant) && !slices.Contains(sessionLoads, load) {
 			return false
 		}

@@ -15,6 +15,7 @@ import (
 type runPlan struct {
 	variants  []variants.Variant
 	notes     []string                       // what will differ from what a reader expects
+	caveats   []string                       // for the result
 	check     time.Duration                  // for each built-in variant; 0 skips the stage
 	recording func() (*stress.Config, error) // calibrates the clocks for the check
 	endurance endure.Config                  // a Length of 0 skips the stage

@@ -35,6 +35,9 @@ type stagedRun struct {
 // all returns an error that wraps harness.ErrBroken if any variant violated the contract.
 func (s *stagedRun) all(ctx context.Context) error {
 	s.rec.Update(func(st *result.Stages) { st.Scorecard, st.Concluded = s.plan.scorecard, false })
+	for _, sentence := range s.plan.caveats {
+		s.rec.Caveat(sentence)
+	}
 	fmt.Fprintf(s.log, "Expected duration: %v\n", s.plan.expected(s.rec.Run()))
 	// The endurance runs precede the samples, whose results would enlarge the heap and so slow
 	// the cycles of the Go GC down.
@@ -95,7 +98,7 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, endure.LiveHeap, conformanceTimeout
 	cfg.StallLimit = endure.StallLimit(cfg.Goroutines, len(s.top.Order()))
 	for i, v := range pending {
-		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil {
+		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !oneWriter(v) {
 			s.rec.Skip(result.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
 			show.Clear()
 			s.note(fmt.Sprintf("%s skips the endurance run, which needs %s: lower -goroutines", v.Name, workload.Lacks(err)))

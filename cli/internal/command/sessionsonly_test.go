@@ -32,9 +32,9 @@ func TestRunWithSessionsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withRivals(t)
 	const run = oneSample + "-plots=false -variant rwmutex,hekaton "
-	out := expect(run+"-endure 0 -rows 1000", exitOK, "when measured with sessions and in the store", "hekaton cannot do Status", "geometric mean of 11")
-	if !regexp.MustCompile(`hekaton +- +- +- +\??\d\S+ +\??\d`).MatchString(out) || strings.Contains(out, "does not run") {
-		t.Errorf("want dashes for the check, alone and trace, and no note for each workload:\n%s", out)
+	out := expect(run+"-endure 0 -rows 1000", exitOK, "when measured on the trace, with sessions and in the store", "hekaton cannot do Status", "geometric mean of 11")
+	if !regexp.MustCompile(`hekaton +- +- +\??\d\S+ +\??\d\S+ +\??\d`).MatchString(out) || strings.Contains(out, "does not run") {
+		t.Errorf("want dashes for the check and alone, and no note for each workload:\n%s", out)
 	}
 	expect(run+"-workload session-txn", exitOK, "hekaton cannot do Status")
 	expect(run+"-workload txn,session-txn", exitOK, "Skipped for hekaton: every workload with plain calls", "No comparison: only rwmutex ran every workload")

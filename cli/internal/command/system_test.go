@@ -42,6 +42,7 @@ func testSystem(midway func(context.Context)) system {
 		hardwareClock: func() error { return nil },
 
 		measure: func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
+			cfg.CheckPinning = false // its result depends on the kernel's scheduler
 			show := cfg.Progress
 			cfg.Progress = func(at harness.Progress) {
 				show(at)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"xidlab/core"
+	"xidlab/core/timestamp"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/workload"
@@ -65,6 +66,9 @@ func (inv *invocation) chosenVariants(list string) ([]variants.Variant, error) {
 	for _, v := range chosen {
 		if v.New != nil && !builtIn(v) {
 			if err := tryNew(v); err != nil {
+				if len(inv.args) > 0 && (inv.args[0] == "check" || inv.args[0] == "explore") {
+					inv.verdict = verdictLine(errors.New("the New of "+v.Name+" gives no usable manager"), "")
+				}
 				return nil, err
 			}
 		}
@@ -117,6 +121,9 @@ func tryNew(v variants.Variant) (err error) {
 // designOf returns the value that a user's New has returned.
 func designOf(m core.Manager) reflect.Value {
 	if only, ok := core.AsSessionsOnly(m); ok {
+		if adapter, ok := only.Design.(interface{ Adapted() timestamp.Engine }); ok {
+			return reflect.ValueOf(adapter.Adapted())
+		}
 		return reflect.ValueOf(only.Design)
 	}
 	return reflect.ValueOf(m)
@@ -125,6 +132,11 @@ func designOf(m core.Manager) reflect.Value {
 // sessionsOnly reports whether v has no plain calls. It is false for a design of -with that is not compiled in.
 func sessionsOnly(v variants.Variant) bool {
 	return v.New != nil && lifecycle.Ask(v.New, workload.NeedPlainCalls) != nil
+}
+
+// oneWriter reports whether v has room for only one open transaction.
+func oneWriter(v variants.Variant) bool {
+	return v.New != nil && lifecycle.Ask(v.New, core.MaxOpen) == 1
 }
 
 // designsOf describes variants for result files.
