@@ -61,9 +61,10 @@ func exampleModule(t *testing.T) shell {
 	s := shell{t, filepath.Join(t.TempDir(), "my module"), []string{"XIDLAB=" + clone, "GOWORK=off"}}
 	s.manager("mine")
 	for _, name := range []string{"go.mod", "go.sum"} {
-		testfile.Write(t, filepath.Join(s.dir, name), testfile.Read(t, "example/"+name))
+		testfile.Write(t, filepath.Join(s.dir, name), testfile.Read(t, name))
 	}
-	s.expect(`go mod edit -replace=xidlab="$XIDLAB"`, 0)
+	s.expect(`go mod edit -module=example.com/mvcc -droptool=golang.org/x/perf/cmd/benchstat \
+		-require=xidlab@v0.0.0 -replace=xidlab="$XIDLAB"`, 0)
 	return s
 }
 
@@ -116,7 +117,7 @@ const oldLibrary = `//go:build go1.16
 
 package old
 
-import ("os"; _ "unsafe")
+import ("log"; "os"; _ "unsafe")
 
 //go:noescape
 //go:linkname nanotime runtime.nanotime
@@ -126,6 +127,12 @@ var stamps = []int64{0}
 
 func Stamp() { for i, last := range stamps { stamps[i] = last + nanotime() } }
 func Pid() int { return os.Getpid() }
+
+type logger struct{ *log.Logger }
+
+func Fatal() { log.Fatalln("stale", "reader") }
+func Recovered() { defer func() { recover() }(); logger{log.Default()}.Fatalf("mark %d", 7) }
+func Exit() { os.Exit(3) }
 `
 
 func TestExploreLibraries(t *testing.T) {
@@ -149,6 +156,13 @@ func TestExploreLibraries(t *testing.T) {
 		`FAIL: 1 of 4 searches found a violation, in racy\.`, `\nFAIL: .* Not checked: refused\n$`, `racy: data race.*old\.go:13`, `reaches .*no verdict: old/old\.go:14: os\.Getpid`,
 		`not searched: refused\n  refused/mine\.go:\d+: os\.Getpid.*\n  refused/mine\.go:\d+: os\.Getuid`)
 	s.expect("cmp go.mod before && go tool xbench report results/*/*.json && cat report.html", 0, `data race: D reads stamps`)
+
+	for _, call := range []string{"Fatal", "Recovered", "Exit"} {
+		s.manager(call, `"sync"`, `"sync"; "old"`, "m.csn++", "m.csn++; old."+call+"()")
+	}
+	s.expect("go tool xbench explore -with ./Fatal,./Recovered,./Exit -variant Fatal,Recovered,Exit -progress=false "+
+		"-program 'x=Begin; Commit(x) || Begin'", 1, `log.Fatalln: stale reader\n.*old\.go:18.*\n.*mine\.go:\d+`,
+		`log.Fatalf: mark 7\n.*old\.go:19`, `os.Exit\(3\)\n.*old\.go:20`, `thread +call +step`)
 }
 
 func TestUnusablePackages(t *testing.T) {
@@ -162,12 +176,14 @@ func TestUnusablePackages(t *testing.T) {
 	s.manager("value", "*Manager {\n\treturn &", "Manager {\n\treturn ")
 	s.manager("command", "package mine", "package main")
 	s.manager("epoch")
+	s.manager("stamps", "Ordered()", "StartRead()")
 	s.env = append(s.env, "XBENCH="+strings.TrimSpace(s.expect("go tool -n xbench >/dev/null 2>&1; go tool -n xbench", 0)))
 	for args, want := range map[string]string{
 		"run -with ./nameless":              `package mine has no New: add func New`,
 		"check -with ./broken":              `does not compile: broken/mine.go:\d+:\d+: m.cns undefined`,
 		"gate -base HEAD -with ./partial":   `does not implement core.Manager: add the method Ordered\(\) bool`,
 		"list -with ./sized":                `mine.go:\d+: the type of New is func\(size int\)`,
+		"list -with ./stamps":               `does not implement timestamp.Engine: add the method Commit\(apply func\(ts uint64\)\)`,
 		"list -with ./value":                `let New return \*mine.Manager`,
 		"explore -with ./command":           `package main cannot be imported`,
 		"run -with ./epoch":                 `"epoch" is taken.*NAME=PACKAGE`,

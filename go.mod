@@ -38,4 +38,7 @@ require (
 	golang.org/x/tools v0.51.0
 )
 
-tool golang.org/x/perf/cmd/benchstat
+tool (
+	golang.org/x/perf/cmd/benchstat
+	xidlab/cmd/xbench
+)

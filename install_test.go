@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"flag"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -42,7 +43,7 @@ func TestInstallation(t *testing.T) {
 			"XIDLAB=" + release.String(), "GOMODCACHE=" + filepath.Join(root, "modules"), "GOFLAGS=-modcacherw", "GOSUMDB=off",
 		}, env)}
 		s.expect(`rm -rf "$ROOT/modules"; set -e; `+block(t, testfile.Read(t, "README.md"), "sh", 1), 0)
-		s.manager("mine")
+		s.expect(regexp.MustCompile(`mkdir mine .*`).FindString(testfile.Read(t, "docs/tutorial.md")), 0)
 		s.expect("go tool xbench version", 0, `^xbench v0\.2\.0,`)
 		s.expect(shortened("go tool xbench run -with ./mine -variant mine -json -plots=false"), 0, `"xbench": *"v0\.2\.0"`, `"variant": *"mine"`)
 		return s

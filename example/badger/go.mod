@@ -1,8 +1,16 @@
-module example.com/mvcc
+module example.com/badger
 
 go 1.26.0
 
-require xidlab v0.0.0
+require (
+	github.com/dgraph-io/ristretto/v2 v2.2.0
+	xidlab v0.0.0
+)
+
+require (
+	github.com/dustin/go-humanize v1.0.1 // indirect
+	google.golang.org/protobuf v1.36.7 // indirect
+)
 
 require (
 	codeberg.org/go-fonts/liberation v0.5.0 // indirect
@@ -14,6 +22,7 @@ require (
 	github.com/aclements/go-moremath v0.0.0-20210112150236-f10218a38794 // indirect
 	github.com/ajstarks/svgo v0.0.0-20211024235047-1546f124cd8b // indirect
 	github.com/cespare/xxhash/v2 v2.3.0 // indirect
+	github.com/dgraph-io/badger/v4 v4.9.6
 	github.com/golang/freetype v0.0.0-20170609003504-e2365dfdc4a0 // indirect
 	github.com/google/pprof v0.0.0-20261118010117-084b33a85f63 // indirect
 	github.com/klauspost/compress v1.20.5 // indirect
@@ -33,6 +42,6 @@ require (
 	gonum.org/v1/plot v0.17.0 // indirect
 )
 
-replace xidlab => ../
+replace xidlab => ../..
 
 tool xidlab/cmd/xbench
