@@ -53,7 +53,7 @@ func Fatal(text string) {
 	if Controlled() {
 		text = strings.TrimSpace(text)
 		controlled.fatal = text + stack.Current().Own().Lines()
-		panic(text)
+		panic(misuseError(text))
 	}
 }
 
@@ -65,7 +65,7 @@ func mayBeProvoked(p any) bool {
 	return misuse || ok && strings.Contains(err.Error(), "nil pointer")
 }
 
-// A misuseError is the runtime's panic for the misuse of a channel or a lock.
+// A misuseError is the runtime's panic for the misuse of a channel or a lock, or that of [Fatal].
 type misuseError string
 
 func (e misuseError) Error() string { return string(e) }
