@@ -122,7 +122,7 @@ cli/internal/predict       : internal/machine internal/machine/job internal/form
 cli/internal/cpuload       : harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
 cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp
-cli/internal/search        : core core/coretest core/coretest/starvation internal/format cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/*
+cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/*
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
 cli/internal/command       : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack

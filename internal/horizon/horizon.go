@@ -9,6 +9,9 @@ const (
 	TooHigh = "too high: vacuum would remove versions that are needed"
 	TooLow  = "too low: safe, but not exact; if it lags by design, add the method HorizonLags() bool; if not, look for a guard that was kept"
 
+	// Behind starts the text of a horizon that does not catch up. It is often the symptom of a worse fault.
+	Behind = "the horizon stays behind without any transaction or guard"
+
 	Backwards = "too low: safe, but below an earlier result although no older xid was pinned"
 	WrongFlag = "safe, but the boolean must say whether it is below PeekNext"
 )
