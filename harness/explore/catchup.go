@@ -2,8 +2,10 @@ package explore
 
 import (
 	"fmt"
+	"slices"
 
 	"xidlab/core"
+	"xidlab/internal/horizon"
 	"xidlab/internal/onerow"
 	"xidlab/internal/sched"
 )
@@ -13,13 +15,26 @@ const promptLag = 8
 
 // lagsBriefly reports whether the lagging horizon of a new manager passes two commits in turn, each within
 // promptLag transactions. The manager offers only sessions.
-func lagsBriefly(m core.Manager) (brief bool) {
-	sched.Sequential(func() { // the searches report a failure
+func lagsBriefly(m core.Manager) bool {
+	return sched.Sequential(func() { // the searches report any other failure
 		wrapped := onerow.Wrap(m)
-		brief = catchUp(wrapped, promptLag) == nil
-		brief = brief && catchUp(wrapped, promptLag) == nil
-	})
-	return brief
+		catchUp(wrapped, promptLag)
+		catchUp(wrapped, promptLag)
+	}) == nil
+}
+
+// idleAfterThreads reports whether the threads of a program over sessions leave no transaction and no guard.
+func (s *script) idleAfterThreads() bool {
+	open := 0
+	for _, st := range slices.Concat(s.setup, slices.Concat(s.threads...)) {
+		switch st.op {
+		case opBegin, opRetain:
+			open++
+		case opCommit, opRollback, opRelease:
+			open--
+		}
+	}
+	return open == 0
 }
 
 // checkCatchUp panics if a manager with only sessions has a horizon that stays behind. All sessions are closed.
@@ -27,26 +42,45 @@ func (c *client) checkCatchUp() {
 	if !c.sessionsOnly || c.lags && !c.briefLag {
 		return
 	}
-	err := onerow.CheckIdle(c.m)
-	if err == nil {
-		err = catchUp(c.m, core.MaxHorizonLag)
-	}
-	if err != nil {
-		panic(sched.Breach("after all sessions were closed: " + err.Error()))
+	checkIdle(c.m, "in the end")
+	if f := sched.Sequential(func() { catchUp(c.m, core.MaxHorizonLag); sched.Settle() }); f != nil {
+		if f.Kind == sched.Panic || f.Kind == sched.Deadlock {
+			f.Text += "\nThe model checker was running a further transaction, to see the horizon catch up."
+		}
+		panic(f)
 	}
 }
 
-// catchUp commits a transaction on an idle result of [onerow.Wrap], and returns an error unless the horizon
-// passes it. A leaked guard would hold back no earlier commit. A lagging horizon gets further transactions.
-func catchUp(m core.Manager, further int) error {
-	rows, s := m.(core.SessionsOnly).Design.(*onerow.Manager), core.Open(m)
+func rowsOf(m core.Manager) *onerow.Manager { return m.(core.SessionsOnly).Design.(*onerow.Manager) }
+
+// checkIdle panics if an idle result of [onerow.Wrap] has an exact horizon that is not above every mark.
+func checkIdle(m core.Manager, when string) {
+	if rows := rowsOf(m); !rows.HorizonLags() {
+		if h, mark := rows.Horizon(), rows.HighestMark(); h <= mark && mark != core.None {
+			panic(behind(h, mark, when) + "\nIf it lags by design, add the method HorizonLags() bool.")
+		}
+	}
+}
+
+func behind(h, mark core.Xid, when string) sched.Breach {
+	return sched.Breach(fmt.Sprintf("%s\nHorizon is %d %s, but must be above the mark %d.\n"+
+		"Look for a reader that is still counted, a commit that was not published, or a stale cache.",
+		horizon.Behind, h, when, mark))
+}
+
+// catchUp commits a transaction on an idle result of [onerow.Wrap], and panics unless the horizon passes it.
+// A leaked guard may hold back no earlier commit. A lagging horizon gets further transactions.
+func catchUp(m core.Manager, further int) {
+	rows, s := rowsOf(m), core.Open(m)
 	_, _ = s.Begin() // the programs check the results of these calls
 	_ = s.Commit()
-	for mark, n := rows.HighestMark(), 0; rows.HorizonLags() && rows.Horizon() <= mark; n++ {
-		if n == further {
+	for mark, n := rows.HighestMark(), 0; rows.HorizonLags(); n++ {
+		h := rows.Horizon()
+		if h > mark {
+			break
+		} else if n == further {
 			s.Close()
-			return fmt.Errorf("Horizon has not passed the mark %d within %d further transactions; "+
-				"look for a reader that is still counted", mark, n)
+			panic(behind(h, mark, fmt.Sprintf("after %d further transactions", n)))
 		}
 		_, _ = s.Begin()
 		_, _ = s.Retain()
@@ -55,5 +89,5 @@ func catchUp(m core.Manager, further int) error {
 		sched.Idle()
 	}
 	s.Close()
-	return onerow.CheckIdle(m)
+	checkIdle(m, "after one further commit")
 }

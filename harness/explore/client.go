@@ -32,7 +32,9 @@ type client struct {
 
 	bodies     []func()
 	started    bool // the setup of this execution has returned
+	concluding bool // its end has begun
 	briefLag   bool // see lagsBriefly
+	idles      bool // the manager has only sessions, and the threads leave nothing open
 	unclosable bool // Close has blocked or panicked once
 
 	reached  *step // the last one of the setup or the end that was called
@@ -66,6 +68,7 @@ func newClient(s *script, open func() core.Manager) *client {
 		setupNext: make([]core.Xid, len(s.setup)), endNext: make([]core.Xid, len(s.end)),
 	}
 	c.briefLag = c.sessionsOnly && c.lags && lagsBriefly(m)
+	c.idles = c.sessionsOnly && s.idleAfterThreads()
 	first := 0
 	for _, steps := range s.threads {
 		from := first
@@ -83,7 +86,7 @@ func newClient(s *script, open func() core.Manager) *client {
 
 // start is the sched.Program: a fresh manager, the setup, and then the threads.
 func (c *client) start() []func() {
-	c.started, c.reached = false, nil
+	c.started, c.concluding, c.reached = false, false, nil
 	c.m = c.open()
 	clear(c.xids)
 	clear(c.snaps)
@@ -106,13 +109,16 @@ func (c *client) finish() *sched.Failure {
 		c.closeSessions()
 		sched.Settle()
 		c.checkCatchUp()
-		sched.Settle()
 		c.checkLeaks()
 		c.unclosable = c.unclosable || !closeManager(c.m)
 	})
 }
 
 func (c *client) conclude() {
+	if c.idles { // a later call could repair a stale horizon
+		checkIdle(c.m, "after the threads")
+	}
+	c.concluding = true
 	c.sequence(c.script.end, c.end, c.endNext)
 	c.known, c.final = c.known[:0], c.final[:0]
 	c.eachAnswer(func(st *step, a *answer) {

@@ -252,7 +252,7 @@ func replay(ctx context.Context, open func() core.Manager, p Program, s *script,
 			Called: op.Called, Returned: op.Returned, Failing: i == failing,
 		})
 	}
-	if ended {
+	if ended && e.c.concluding {
 		r.After = e.c.sequential(s, s.end, e.c.end)
 	}
 	return r

@@ -22,6 +22,7 @@ var (
 		"cB",
 		"cB dB",
 		"eBC cR",
+		"cR eBC",
 		"eBC cR dR",
 		"cR eBC dR",
 		"cR dB",

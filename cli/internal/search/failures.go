@@ -6,10 +6,13 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
+	"strings"
 
 	"xidlab/harness/explore"
 	"xidlab/internal/format"
+	"xidlab/internal/horizon"
 )
 
 // Failures saves the violations of a run, and prints one for each manager.
@@ -68,6 +71,8 @@ func (f *failure) rank() []int {
 	switch r := f.report; {
 	case r == nil:
 		return []int{3}
+	case strings.Contains(r.Failure, horizon.Behind):
+		return []int{2, math.MaxInt, len(r.Events) + len(r.Before) + len(r.Ops) + len(r.After)}
 	case len(r.Events) == 0:
 		return []int{2, len(r.Before)}
 	case f.cut:

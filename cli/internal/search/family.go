@@ -35,6 +35,8 @@ func (j *Job) isFamily() bool { return progen.Find(j.Program.Name) != nil }
 
 const familySamples = 200 // executions of each program under a random strategy
 
+const crowdExecutions = 100_000 // of each sampled program over sessions, with two preemptions
+
 // onePreemption reaches every program of a family soon. It stalls each thread at each of its steps.
 var onePreemption = sched.Config{Strategy: sched.DFS, Bound: 1, Seed: 1}
 
@@ -79,6 +81,13 @@ func sampleFamily(ctx context.Context, open opener, j *Job) (o Outcome) {
 				return o
 			}
 		}
+	}
+	if j.SessionsOnly && j.isUsers() { // it has time to spare
+		cfg := sched.Config{Strategy: sched.DFS, Bound: 2, MaxExecutions: crowdExecutions}
+		leftOut := o.LeftOut
+		o = searchEach(ctx, open, j.Program, cfg)
+		addStats(&sum, o.Stats)
+		o.Stats, o.LeftOut = sum, cmp.Or(leftOut, o.LeftOut)
 	}
 	return o
 }

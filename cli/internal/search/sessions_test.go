@@ -30,6 +30,9 @@ func TestSessionFamiliesPassCorrectEngines(t *testing.T) {
 func TestSessionFamiliesFindBugs(t *testing.T) {
 	for _, kind := range engineKinds {
 		for _, kind.Bug = range enginetest.Bugs {
+			if kind.Lags && kind.Bug == enginetest.StaleCache { // a lagging horizon may wait for the next commit
+				continue
+			}
 			o := searchEach(t.Context(), kind.New, explore.Program{Name: "generated-pairs"}, onePreemption)
 			if o.Violation == nil {
 				o = searchEach(t.Context(), kind.New, explore.Program{Name: "generated-rounds"}, onePreemption)
@@ -43,7 +46,8 @@ func TestSessionFamiliesFindBugs(t *testing.T) {
 			}
 			o.Violation.Minimise(t.Context(), kind.New, onePreemption)
 			failure := o.Violation.Report.Failure
-			if strings.Contains(failure, "panic") || strings.Contains(failure, "too low") != (kind.Bug == enginetest.LostRelease) {
+			behind := kind.Bug == enginetest.LostRelease || kind.Bug == enginetest.StaleCache
+			if strings.Contains(failure, "panic") || strings.Contains(failure, "stays behind") != behind {
 				t.Errorf("%+v: %s", kind, failure)
 			}
 		}

@@ -42,7 +42,7 @@ type timetable struct {
 
 func newTimetable(p Pool, jobs []Job) *timetable {
 	t := &timetable{Pool: p, jobs: jobs, weights: make([]float64, len(jobs)), failed: map[string]bool{}, hung: map[string]bool{}}
-	var families, late, builtIn []int
+	var families, late, last, builtIn []int
 	for i := range jobs {
 		switch {
 		case jobs[i].isFamily():
@@ -56,12 +56,14 @@ func newTimetable(p Pool, jobs []Job) *timetable {
 		case !jobs[i].isUsers():
 			builtIn = append(builtIn, i)
 		case jobs[i].SessionsOnly && jobs[i].isFamily(): // it gets the time of the programs that the variant skips
+			last = append(last, i)
+		case jobs[i].SessionsOnly && jobs[i].Layer == layerExplore: // it gets that of the progress checks
 			late = append(late, i)
 		default:
 			t.queue = append(t.queue, i)
 		}
 	}
-	t.queue = slices.Concat(t.queue, late, builtIn)
+	t.queue = slices.Concat(t.queue, late, last, builtIn)
 	weight := max(t.waiting/(familyShare-1)/float64(len(families)), generous)
 	for _, i := range families {
 		t.weights[i], t.waiting = weight, t.waiting+weight

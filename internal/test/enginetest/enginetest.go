@@ -18,10 +18,11 @@ const (
 	LostRelease      Bug = "two readers decrement a count only once"
 	EarlyPublication Bug = "a commit is visible before it is applied"
 	LateClock        Bug = "the horizon reads the clock after the readers"
+	StaleCache       Bug = "the horizon is cached although a reader has just ended"
 )
 
 // Bugs lists all of them.
-var Bugs = []Bug{LateRegistration, LostReader, LostRelease, EarlyPublication, LateClock}
+var Bugs = []Bug{LateRegistration, LostReader, LostRelease, EarlyPublication, LateClock, StaleCache}
 
 // Options describe an engine. The zero value is a correct one with an exact horizon and no limit.
 type Options struct {
@@ -41,10 +42,10 @@ func (o Options) New() core.Manager {
 
 type engine struct {
 	Options
-	mu       sync.Mutex
-	readers  []int // by timestamp; the last one is that of the latest commit
-	oldest   int   // no earlier timestamp has a reader
-	previous int
+	mu      sync.Mutex
+	readers []int // by timestamp; the last one is that of the latest commit
+	oldest  int   // no earlier timestamp has a reader
+	cached  bool  // oldest is up to date
 }
 
 // gap lets other threads run if the engine has the bug.
@@ -73,14 +74,14 @@ func (e *engine) EndRead(ts uint64) {
 	} else {
 		e.gap(LostRelease)
 	}
-	e.readers[ts] = n
+	e.readers[ts], e.cached = n, false
 }
 
 func (e *engine) Commit(apply func(ts uint64)) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	ts := len(e.readers)
-	e.readers = append(e.readers, 0)
+	e.readers, e.cached = append(e.readers, 0), false
 	e.gap(EarlyPublication)
 	apply(uint64(ts))
 }
@@ -88,15 +89,20 @@ func (e *engine) Commit(apply func(ts uint64)) {
 func (e *engine) Discardable() uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.previous = e.oldest
+	if e.cached {
+		return uint64(e.oldest)
+	}
+	previous := e.oldest
 	if i := slices.IndexFunc(e.readers[e.oldest:], func(n int) bool { return n > 0 }); i >= 0 {
 		e.oldest += i
+		e.gap(StaleCache)
+		e.cached = true
 	} else {
 		e.gap(LateClock)
 		e.oldest = len(e.readers) - 1
 	}
 	if e.Lags {
-		return uint64(e.previous)
+		return uint64(previous)
 	}
 	return uint64(e.oldest)
 }
