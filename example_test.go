@@ -183,7 +183,7 @@ func TestUnusablePackages(t *testing.T) {
 		"check -with ./broken":              `does not compile: broken/mine.go:\d+:\d+: m.cns undefined`,
 		"gate -base HEAD -with ./partial":   `does not implement core.Manager: add the method Ordered\(\) bool`,
 		"list -with ./sized":                `mine.go:\d+: the type of New is func\(size int\)`,
-		"list -with ./stamps":               `does not implement timestamp.Engine: add the method Commit\(apply func\(ts uint64\)\)`,
+		"list -with ./stamps":               `does not implement timestamp.Engine: change the method to Commit\(apply func\(ts uint64\)\)`,
 		"list -with ./value":                `let New return \*mine.Manager`,
 		"explore -with ./command":           `package main cannot be imported`,
 		"run -with ./epoch":                 `"epoch" is taken.*NAME=PACKAGE`,

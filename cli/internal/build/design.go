@@ -125,12 +125,17 @@ func checkNew(constructor types.Type, named types.Object) error {
 		return fmt.Errorf("the type of New is %s, but xbench calls it without arguments and expects a manager, or a manager and an error: change it, or wrap it in another package", text(constructor))
 	}
 	result := f.Results().At(0).Type()
-	missing, _ := types.MissingMethod(result, manager, true)
+	missing, mistyped := types.MissingMethod(result, manager, true)
 	switch {
 	case missing == nil:
 		return nil
 	case types.Implements(types.NewPointer(result), manager):
 		return fmt.Errorf("the methods of %s have pointer receivers: let New return *%[1]s", text(result))
 	}
-	return fmt.Errorf("%s does not implement %s: add the method %s%s", text(result), text(named.Type()), missing.Name(), text(missing.Type())[len("func"):])
+	remedy := "add the method"
+	if mistyped {
+		remedy = "change the method to"
+	}
+	return fmt.Errorf("%s does not implement %s: %s %s%s",
+		text(result), text(named.Type()), remedy, missing.Name(), text(missing.Type())[len("func"):])
 }

@@ -174,6 +174,9 @@ func checkVariants(ctx context.Context, inv *invocation, f *checkFlags) error {
 	}
 	if f.trace != "" {
 		gaps[""] = []string{"the trace as a whole (each recording replays one part of about " + format.Compact(excerptOps) + " operations)"}
+		if f.workload == "" {
+			gaps[""] = append(gaps[""], "the workloads that provoke races (leave out -trace)")
+		}
 	}
 	suite := checkConformance(ctx, inv, subjects)
 	defer sched.Perturb(f.seed)() // in a sim build only it does something

@@ -45,7 +45,7 @@ func needsOnlySessions(l workload.Load) bool {
 	return replays || onStore(l) || slices.Contains(sessionLoads, l.Name())
 }
 
-const reduction = " has no savepoints or SSI, so that all variants replay the same trace."
+const reduction = " has no savepoints or SSI for any variant."
 
 func isReduction(caveat string) bool { return strings.HasSuffix(caveat, reduction) }
 
