@@ -31,6 +31,7 @@ type Load struct {
 	weight  []int    // operations, by session
 	stats   trace.Stats
 
+	reduced  bool
 	skipHeap bool
 	last     *atomic.Pointer[compiled]
 }
@@ -38,8 +39,9 @@ type Load struct {
 // compiled holds the read-only tapes of one seed. Variants are measured one after
 // another with the same seed, and compiling takes longer than a sample.
 type compiled struct {
-	seed  uint64
-	tapes []tape // by worker
+	seed    uint64
+	reduced bool
+	tapes   []tape // by worker
 }
 
 var _ workload.Load = (*Load)(nil)
@@ -57,10 +59,6 @@ func NewLoad(name string, t *trace.Trace, pace float64) (*Load, error) {
 	if !(pace >= 0 && pace <= 1e6) {
 		return nil, fmt.Errorf("replay: a pace of %v: want 0 (as fast as possible) or a factor up to 1e6", pace)
 	}
-	return newLoad(name, t, pace), nil
-}
-
-func newLoad(name string, t *trace.Trace, pace float64) *Load {
 	l := &Load{name: name, trace: t, pace: pace, weight: make([]int, len(t.Sessions)), stats: t.Stats(), last: new(atomic.Pointer[compiled])}
 	for _, op := range t.Ops {
 		l.weight[op.Session]++
@@ -71,7 +69,7 @@ func newLoad(name string, t *trace.Trace, pace float64) *Load {
 		}
 	}
 	slices.SortStableFunc(l.busiest, func(a, b uint32) int { return cmp.Compare(l.weight[b], l.weight[a]) })
-	return l
+	return l, nil
 }
 
 // Name returns the name that NewLoad was given.
@@ -109,13 +107,17 @@ func (l *Load) WithoutHeapGrowth() workload.Load {
 }
 
 func (l *Load) tapes(workers int, seed uint64) []tape {
-	if c := l.last.Load(); c != nil && c.seed == seed && len(c.tapes) == workers {
+	if c := l.last.Load(); c != nil && c.seed == seed && c.reduced == l.reduced && len(c.tapes) == workers {
 		return c.tapes
 	}
 	l.last.Store(nil) // the old tapes may be large
-	c := &compiled{seed: seed}
+	c := &compiled{seed: seed, reduced: l.reduced}
 	for _, sessions := range l.spread(workers, seed) {
-		c.tapes = append(c.tapes, compile(l.trace, sessions))
+		tp := compile(l.trace, sessions)
+		if l.reduced {
+			tp.reduce()
+		}
+		c.tapes = append(c.tapes, tp)
 	}
 	l.last.Store(c)
 	return c.tapes

@@ -19,14 +19,18 @@ func (l *Load) Reduced() *Load {
 	if !l.needsPlainCalls() {
 		return l
 	}
-	t := *l.trace
-	t.Ops = slices.DeleteFunc(slices.Clone(t.Ops), func(op trace.Op) bool { return op.Level > 0 })
-	for i := range t.Ops {
-		t.Ops[i].Isolation = min(t.Ops[i].Isolation, trace.RepeatableRead)
+	reduced := *l // a trace may fill much of the memory, so both loads share it and the cache of tapes
+	reduced.name, reduced.reduced = l.name+"-reduced", true
+	reduced.stats.Savepoints, reduced.stats.SerializableSessions = 0, 0
+	return &reduced
+}
+
+// reduce removes the savepoints and the serializable level.
+func (tp *tape) reduce() {
+	tp.steps = slices.DeleteFunc(tp.steps, func(st step) bool { return st.level > 0 })
+	for i := range tp.steps {
+		tp.steps[i].iso = min(tp.steps[i].iso, trace.RepeatableRead)
 	}
-	reduced := newLoad(l.name+"-reduced", &t, l.pace)
-	reduced.skipHeap = l.skipHeap
-	return reduced
 }
 
 // designOf returns nil unless m, or the manager behind it, is a [core.SessionsOnly].
