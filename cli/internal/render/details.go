@@ -25,6 +25,9 @@ type group struct {
 func largest(r *result.Run) (groups []group, variants []string) {
 	at := map[string]int{}
 	for _, row := range r.Measured() {
+		if row.Pinned && r.Unpinned {
+			continue
+		}
 		name := row.FullName()
 		k, ok := at[name]
 		if !ok {

@@ -102,3 +102,15 @@ func TestDoubtfulDetails(t *testing.T) {
 		}
 	}
 }
+
+func TestDetailsOfAnUnpinnedRun(t *testing.T) {
+	r := &result.Run{Rows: []result.Row{
+		{Workload: "w", Variant: "a", Threads: 1, Pinned: true, Slices: slicesOf(100, 1, 5)},
+		{Workload: "w", Variant: "a", Threads: 1, Slices: slicesOf(10, 1, 5)},
+	}}
+	for _, r.Unpinned = range []bool{false, true} {
+		if groups, _ := largest(r); groups[0].rows[0].Pinned == r.Unpinned {
+			t.Errorf("unpinned: %v, but the details show %s", r.Unpinned, groups[0].mode)
+		}
+	}
+}
