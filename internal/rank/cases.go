@@ -83,14 +83,16 @@ func (m *Matrix) Cases(threads ...int) (cases []Case) {
 func WithoutFullTraces(cases []Case) []Case {
 	return slices.DeleteFunc(slices.Clone(cases), func(full Case) bool {
 		_, replayed := full.Row.Metric("horizon-samples")
-		return replayed && slices.ContainsFunc(cases, func(c Case) bool { return c.Row.Workload == full.Row.Workload+"-reduced" })
+		return replayed &&
+			slices.ContainsFunc(cases, func(c Case) bool { return c.Row.Workload == full.Row.Workload+"-reduced" })
 	})
 }
 
 // Ran reports whether a variant has run any of the cases, even in part.
 func Ran(cases []Case, variant string) bool {
 	return slices.ContainsFunc(cases, func(c Case) bool {
-		return c.Rates(variant) != nil || slices.ContainsFunc(c.Simplified, func(s result.Skip) bool { return s.Variant == variant })
+		return c.Rates(variant) != nil ||
+			slices.ContainsFunc(c.Simplified, func(s result.Skip) bool { return s.Variant == variant })
 	})
 }
 

@@ -28,7 +28,8 @@ type Design struct {
 	Module                struct{ Main bool }
 }
 
-const newHint = "add func New() core.Manager, or one that returns your own manager type, a core.SessionManager or a timestamp.Engine"
+const newHint = "add func New() core.Manager, or one that returns your own manager type, " +
+	"a core.SessionManager or a timestamp.Engine"
 
 const adapterPackage = "xidlab/core/timestamp"
 
@@ -101,7 +102,8 @@ func meantInterface(constructor types.Type, core *types.Scope) types.Object {
 }
 
 func meansEngine(constructor types.Type) bool {
-	return resultHas(constructor, "StartRead") || resultHas(constructor, "EndRead") || resultHas(constructor, "Discardable")
+	return resultHas(constructor, "StartRead") || resultHas(constructor, "EndRead") ||
+		resultHas(constructor, "Discardable")
 }
 
 func resultHas(constructor types.Type, method string) bool {

@@ -120,7 +120,8 @@ EXIT CODES
 			if len(files) > 0 {
 				if f.isolation {
 					levels, err := isolationFiles(ctx, inv, f, files)
-					passed := "the isolation level holds in " + format.Plural(len(files), "file") + " (" + format.List(levels, "and") + ")"
+					passed := "the isolation level holds in " + format.Plural(len(files), "file") +
+						" (" + format.List(levels, "and") + ")"
 					return inv.conclude(err, passed, "other levels (-level)", "executions that the files do not record")
 				}
 				return inv.conclude(checkFiles(ctx, inv, f, files), "nothing in "+format.Plural(len(files), "file")+" contradicts the contract",

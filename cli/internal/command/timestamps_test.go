@@ -23,10 +23,12 @@ func limitedTo(name string, sessions int) variants.Variant {
 
 func TestOneWriter(t *testing.T) {
 	t.Chdir(t.TempDir())
-	expect := withRivals(t, variants.Variant{Name: "one", New: enginetest.Options{OneWriter: true}.New}, limitedTo("plain", 1))
-	expect("check -variant one,plain -duration 2s -threads 3 -gc calm -workload stress/sessions-only,session-guarded", exitOK,
-		"one: conformance suite: 4 passed", "plain: conformance suite: 2 passed", "PASS")
-	out := expect(oneSample+"-plots=false -variant rwmutex,one -threads 2 -workload session-txn -store -rows 1000 -endure 100ms",
+	one := variants.Variant{Name: "one", New: enginetest.Options{OneWriter: true}.New}
+	expect := withRivals(t, one, limitedTo("plain", 1))
+	expect("check -variant one,plain -duration 2s -threads 3 -gc calm -workload stress/sessions-only,session-guarded",
+		exitOK, "one: conformance suite: 4 passed", "plain: conformance suite: 2 passed", "PASS")
+	out := expect(oneSample+"-plots=false -variant rwmutex,one -threads 2 "+
+		"-workload session-txn -store -rows 1000 -endure 100ms",
 		exitOK, "one allows one writer")
 	if !regexp.MustCompile(`\none +- +- +- +\??\d\S+ +\??\d\S+ .* MiB`).MatchString(out) {
 		t.Errorf("want figures for sessions, store and endurance:\n%s", out)
@@ -50,7 +52,8 @@ func TestTraceOnSessionsOnly(t *testing.T) {
 	if !regexp.MustCompile(`\npgbench-mixed +\d\S+ +-\s+pgbench-mixed-reduced +\d\S+ +\??\d`).MatchString(out) {
 		t.Errorf("want the full trace for rwmutex, and the reduced one for both:\n%s", out)
 	}
-	expect("check -variant hekaton -duration 1s -threads 2 -gc calm -trace "+file, exitOK, "any savepoints and SSI of the trace")
+	expect("check -variant hekaton -duration 1s -threads 2 -gc calm -trace "+file, exitOK,
+		"any savepoints and SSI of the trace")
 }
 
 type stalledHorizon struct{ core.SessionManager }
@@ -61,7 +64,8 @@ func TestFailedRecordingDoesNotPass(t *testing.T) {
 	t.Chdir(t.TempDir())
 	stalled := func() core.Manager { return core.SessionsOnly{Design: stalledHorizon{hekaton.New()}} }
 	inv := testInvocation(nil, nil)
-	cfg, _, err := inv.configureCheck(&checkFlags{duration: 1, workload: "session-txn", clock: "counter", pressure: "calm"}, inv.topology())
+	flags := &checkFlags{duration: 1, workload: "session-txn", clock: "counter", pressure: "calm"}
+	cfg, _, err := inv.configureCheck(flags, inv.topology())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -83,10 +87,12 @@ func TestFailedRecordingDoesNotPass(t *testing.T) {
 
 func TestIsolationVerdictNamesItsLevel(t *testing.T) {
 	t.Chdir(t.TempDir())
-	testfile.Write(t, "lost.txt", "xidlab isolation 1\nA: write k 1 over initial\nB: read k 1, write k 2\nC: read k 1, write k 3\n")
+	testfile.Write(t, "lost.txt",
+		"xidlab isolation 1\nA: write k 1 over initial\nB: read k 1, write k 2\nC: read k 1, write k 3\n")
 	expect := withRivals(t)
 	expect("check -isolation lost.txt", exitOK, "PASS: the isolation level holds in 1 file (read-committed)")
-	expect("check -isolation -level serializable lost.txt", exitFailed, "FAIL: contract violation in lost.txt (serializable)")
+	expect("check -isolation -level serializable lost.txt", exitFailed,
+		"FAIL: contract violation in lost.txt (serializable)")
 }
 
 func TestPanicInNewHasAVerdict(t *testing.T) {
