@@ -23,9 +23,9 @@ const (
 	agreeingPairs  = 6    // show a distortion
 	deviatingPairs = 2    // end the comparison before that
 
-	// A contended lock is distorted by up to about 2, and a hand-off between goroutines by 5 or more.
+	// A contended lock is distorted by less than 3, and a hand-off between goroutines by 5 or more.
 	// With a limit between these, the runs of one set of variants agree on their headline mode.
-	grossDistortion = 3
+	grossDistortion = 4
 )
 
 const pinningSlows = "Pinning slows "
