@@ -48,7 +48,7 @@ func (m specimen) lacks(s *script) []string {
 			lacks = []string{format.PlainCalls}
 		}
 	}
-	if s.mostOpen() > m.maxOpen {
+	if s.mostOpen() > m.maxOpen || m.sessionsOnly && s.exceedsSlots(m.maxOpen) {
 		lacks = append(lacks, fmt.Sprintf("room for more than %d open transactions", m.maxOpen))
 	}
 	return lacks

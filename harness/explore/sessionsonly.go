@@ -50,6 +50,17 @@ func (s *script) onlySessions() bool {
 	return true
 }
 
+// exceedsSlots reports whether s has too many sessions for a manager whose limit counts those, as a limit
+// above 1 may. Every manager must have room for the three sessions of the written programs.
+func (s *script) exceedsSlots(limit int) bool {
+	sessions := map[string]bool{}
+	for _, st := range slices.Concat(s.setup, slices.Concat(s.threads...), s.end) {
+		sessions[st.via.session] = true
+	}
+	delete(sessions, "")
+	return limit > 1 && len(sessions) > max(limit, 3)
+}
+
 // sessionsOnlyPrograms run on every manager. They ask their guards in the end too, after every horizon.
 var sessionsOnlyPrograms = []Program{
 	{Name: "only-commit", Text: "x=c.Begin; c.Commit(x) || g=d.Retain Includes(g, x) Includes(g, x); Includes(g, x)",

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"xidlab/cli/internal/progen"
+	"xidlab/core"
 	"xidlab/harness/explore"
 	"xidlab/internal/sched"
 	"xidlab/internal/test/enginetest"
@@ -65,5 +66,21 @@ func TestSessionFamiliesGetTheTimeOfSkippedPrograms(t *testing.T) {
 	}
 	if left > time.Second {
 		t.Errorf("%v of a minute are unused", left)
+	}
+}
+
+type threeSlots struct{ core.SessionManager }
+
+func (threeSlots) MaxOpen() int { return 3 }
+
+func TestProgramsStayWithinTheSlots(t *testing.T) {
+	open := func() core.Manager {
+		return core.SessionsOnly{Design: threeSlots{enginetest.Options{}.New().(core.SessionsOnly).Design}}
+	}
+	for setup, skipped := range map[string]bool{"g=a.Retain": false, "g=a.Retain h=b.Retain": true} {
+		o := search(t.Context(), open, explore.Program{Text: setup + "; i=c.Retain || j=d.Retain"}, onePreemption)
+		if o.failed() || (len(o.Lacks) > 0) != skipped {
+			t.Errorf("%s: %+v", setup, o)
+		}
 	}
 }
