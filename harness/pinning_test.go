@@ -83,9 +83,13 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 		if rows := r.Headline(); len(rows) != 4 || rows[0].Pinned == c.unpins || len(pinned) != 4 {
 			t.Fatalf("%d pinned rows, and the headline %v", len(pinned), rows)
 		}
-		for i := range r.Rows {
-			if !r.Rows[i].Pinned {
-				r.Rows[i].Slices = nil
+		for _, row := range r.Rows { // as if it was interrupted before the first unpinned sample
+			if row.Pinned {
+				continue
+			}
+			row.Slices = nil
+			if err := m.rec.Put(row); err != nil {
+				t.Fatal(err)
 			}
 		}
 		if _, err := Measure(t.Context(), resumed, m.rec); err != nil || m.rec.Run().Headline()[0].Pinned == c.unpins {
