@@ -81,10 +81,14 @@ func (t *trial) suggestLimit() {
 func suiteFor(newManager func() core.Manager) (capabilities, []layer) {
 	m := newManager()
 	defer lifecycle.Close(m)
-	if _, only := core.AsSessionsOnly(m); only {
-		return 0, sessionsOnlyLayers
+	var optional []layer
+	if core.SequencerOf(m) != nil {
+		optional = []layer{{"Sequencer", sequencing, true}}
 	}
-	suite := layers
+	if _, only := core.AsSessionsOnly(m); only {
+		return 0, slices.Concat(sessionsOnlyLayers, optional)
+	}
+	suite := slices.Concat(layers, optional)
 	if core.HorizonLags(m) {
 		suite = slices.Concat([]layer{{"Lag", lagging, true}}, suite)
 	}

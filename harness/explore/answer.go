@@ -112,7 +112,7 @@ func (a *answer) text(op opcode) string {
 	switch op {
 	case opBegin, opAllocateCommitted, opPeekNext:
 		return nameXid(a.x)
-	case opPinCount, opPruneAborted:
+	case opPinCount, opPruneAborted, opCommitCSN, opOldestCSN:
 		return fmt.Sprint(uint64(a.x))
 	case opSnapshot, opWithOwner, opRetain, opRetainSnapshot, opBeginSerializable:
 		switch {

@@ -120,6 +120,7 @@ func (c *client) conclude() {
 	}
 	c.concluding = true
 	c.sequence(c.script.end, c.end, c.endNext)
+	c.checkCSNs()
 	c.known, c.final = c.known[:0], c.final[:0]
 	c.eachAnswer(func(st *step, a *answer) {
 		if st.op == opBegin || st.op == opAllocateCommitted {
@@ -232,6 +233,10 @@ func (c *client) do(st *step, a *answer) {
 		} else {
 			a.x, a.yes = c.m.(core.Retainer).OldestRequired()
 		}
+	case opCommitCSN:
+		a.x = c.commitCSN(nil, st)
+	case opOldestCSN:
+		a.x = core.Xid(core.SequencerOf(c.m).OldestCSN())
 	case opPin:
 		a.refused = refusalOf(c.m.(core.Pinner).Pin(c.xid(st, c.xids, 0)))
 	case opUnpin:

@@ -44,6 +44,8 @@ const (
 	opRecordVaultRead
 	opWouldBeDangerous
 	opCommitSerializable
+	opCommitCSN
+	opOldestCSN
 	opcodes
 )
 
@@ -92,6 +94,8 @@ var operations = [opcodes]operation{
 	opRecordVaultRead:      {"RecordVaultRead", "xv", 0, serializes},
 	opWouldBeDangerous:     {"WouldBeDangerous", "xw*", 0, serializes},
 	opCommitSerializable:   {"CommitSerializable", "xm*", 0, serializes},
+	opCommitCSN:            {"CommitCSN", "x", 0, tellsCSNs},
+	opOldestCSN:            {"OldestCSN", "", 0, tellsCSNs},
 }
 
 // isHorizon reports whether the answer depends on whether anything else runs.
@@ -124,7 +128,7 @@ const maxArgs = 8
 
 // A capability is a set of interfaces that a manager may have beyond
 // core.Manager.
-type capability uint8
+type capability uint16
 
 const (
 	retains capability = 1 << iota
@@ -135,9 +139,12 @@ const (
 	reserves
 	groups
 	serializes
+	tellsCSNs
 )
 
-var capabilityNames = []string{"Retainer", "Pinner", "Pruner", "Recoverer", "Checkpointer", "KeyReserver", "GroupCommitter", "Serializer"}
+var capabilityNames = []string{
+	"Retainer", "Pinner", "Pruner", "Recoverer", "Checkpointer", "KeyReserver", "GroupCommitter", "Serializer", "Sequencer",
+}
 
 // traits are what the managers of an exploration have in common.
 type traits struct {
@@ -185,6 +192,7 @@ func capabilitiesOf(m core.Manager) (c capability) {
 	note(ok, groups)
 	_, ok = m.(core.Serializer)
 	note(ok, serializes)
+	note(core.SequencerOf(m) != nil, tellsCSNs)
 	return c
 }
 

@@ -39,20 +39,22 @@ import (
 //	BeginSerializable(x)  RecordRead(x, a[1])  RecordCollectionRead(x, a)
 //	RecordVaultRead(x, v[t/*])  WouldBeDangerous(x, a[1], v[t/k], ...)
 //	CommitSerializable(x, a[1], v[t/k], ..., y, ...)
+//	CommitCSN(x)  OldestCSN
 //
 // Scan asks the same question as Includes, but calls core.VisibleBatch on a row that
 // x created. PruneAborted without a bound prunes all that it can. Insert and Delete
 // model a client that holds a lock on the key. Insert calls ReservesUniqueKey for
 // every version of the key, and adds a version created by x if none reserves it.
 // Delete makes x the deleter of the version that reserves it. The arguments of
-// CommitSerializable after x are its writes and its released savepoints.
+// CommitSerializable after x are its writes and its released savepoints. The results of
+// CommitCSN and OldestCSN are compared with the guards that the program does not release.
 //
 // A prefix such as c. sends an operation through the [core.Session] of that name:
 //
 //	x=c.Begin  c.Commit(x)  c.Rollback(x)  g=c.Retain  g=c.Retain(x)  c.Release(g)  c.Close(g)
 //
 // The arguments must be the session's current transaction and guard. A session is opened
-// at its first use. One thread may use it, besides the setup and the end.
+// at its first use. One thread may use it, besides the setup and the end. c.CommitCSN(x) takes any xid.
 type Program struct {
 	Name  string // one word, for the command line
 	Text  string

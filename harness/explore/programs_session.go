@@ -14,6 +14,9 @@ var sessionPrograms = []Program{
 		About: "two sessions, or a session and a plain Begin, get the same xid"},
 	{Name: "session-seal", Text: "a=c.Begin c.Commit(a) b=c.Begin c.Commit(b) e=c.Begin c.Commit(e); x=c.Begin OldestActive || OldestRequired; OldestRequired",
 		About: "the horizon passes an xid that a session has reserved, and the session then begins it"},
+	{Name: "session-single",
+		Text:  "AllocateCommitted OldestRequired a=c.Begin c.Commit(a) OldestRequired; x=c.Begin || OldestRequired; Status(x)",
+		About: "a session takes single xids beside frequent horizons, and begins one that a horizon has passed"},
 	{Name: "session-idle", Text: "a=c.Begin c.Commit(a) b=c.Begin c.Commit(b) OldestRequired ObserveCommitted(16) OldestRequired; x=c.Begin c.Commit(x) || y=Begin Commit(y) OldestRequired",
 		About: "a session that was idle begins an xid in a part of the log that is gone"},
 

@@ -17,6 +17,7 @@ import (
 // sessionOps are the operations of a session. Close is a Release that also closes the session.
 var sessionOps = map[string]opcode{
 	"Begin": opBegin, "Commit": opCommit, "Rollback": opRollback, "Retain": opRetain, "Release": opRelease, "Close": opRelease,
+	"CommitCSN": opCommitCSN,
 }
 
 var errSessionMisuse = errors.New("misuse of a session")
@@ -140,6 +141,8 @@ func (c *client) doInSession(st *step, a *answer) {
 		c.xids[st.dst] = a.x
 	case opCommit:
 		a.refused = refusalOf(s.Commit())
+	case opCommitCSN:
+		a.x = c.commitCSN(s, st)
 	case opRollback:
 		a.refused = refusalOf(s.Rollback())
 	case opRetain:

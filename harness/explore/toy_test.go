@@ -271,3 +271,11 @@ func (m *toy) CommitSerializable(x core.Xid, w core.Writes, subs ...core.Xid) er
 	}
 	return m.Manager.CommitSerializable(x, w, subs...)
 }
+
+func (m *toy) Sequences(outer core.Sequencer) bool { return outer == m }
+func (m *toy) OldestCSN() uint64                   { defer m.hold()(); return m.Manager.OldestCSN() }
+
+func (m *toy) CommitCSN(s core.Session, x core.Xid) uint64 {
+	defer m.hold()()
+	return m.Manager.CommitCSN(s, x)
+}

@@ -41,7 +41,9 @@ func backport(top, work string) error {
 	if !has("func Visible(s Snapshot, xmin, xmax Xid) bool") {
 		return nil
 	}
-	for file, declaration := range map[string]string{"session.go": "func Open(", "sessionsonly.go": "func AsSessionsOnly("} {
+	for file, declaration := range map[string]string{
+		"session.go": "func Open(", "sessionsonly.go": "func AsSessionsOnly(", "sequencer.go": "func SequencerOf(",
+	} {
 		if has(declaration) {
 			continue
 		}

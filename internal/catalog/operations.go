@@ -87,6 +87,8 @@ var Operations = []Operation{
 		return func() { oldest.Release() }
 	}},
 	{"OldestRequired", Has[core.Retainer], direct(func(f *Fixture) { f.OldestRequired() })},
+	{"OldestCSN", hasCSNs, direct(func(f *Fixture) { core.SequencerOf(f.Manager).OldestCSN() })},
+	{"CommitCSN", hasCSNs, with(some, func(f *Fixture, x core.Xid) { core.SequencerOf(f.Manager).CommitCSN(nil, x) })},
 
 	{"Pin", Has[core.Pinner], with(some, func(f *Fixture, x core.Xid) { f.Must(f.Pin(x)) })},
 	{"Unpin", Has[core.Pinner], func(f *Fixture) func() {
@@ -134,3 +136,5 @@ var Operations = []Operation{
 		return func() { f.Allow(core.ErrSerialization, f.CommitSerializable(x, Writes, subs...)) }
 	}},
 }
+
+func hasCSNs(m core.Manager) bool { return core.SequencerOf(m) != nil }

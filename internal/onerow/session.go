@@ -91,7 +91,8 @@ func (s *session) Retain() (core.Snapshot, error) {
 	if s.snap, s.owner = snap, s.xid; snap.Bound() > core.MaxXid+1 {
 		panic(sched.Breach(fmt.Sprintf("Retain returned a snapshot with the bound %d; want at most MaxXid+1", snap.Bound())))
 	}
-	return core.NewSnapshot(s, s.xid, 1, core.MaxXid+1, 0), nil
+	_, _, _, _, at := snap.Parts()
+	return core.NewSnapshot(s, s.xid, 1, core.MaxXid+1, at), nil
 }
 
 // Lookup implements [core.View]. x is not the owner, although it may have been.

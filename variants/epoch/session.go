@@ -48,6 +48,7 @@ func (s *session) Begin() (core.Xid, error) {
 		return core.None, core.ErrBusy
 	case m.xids.InsideBlock(x) && s.takeOwn(x):
 		s.xid = x
+	case !m.Ordered() && m.xids.IsClose(m.PeekNext(), m.scanned()) && s.takeSingle():
 	case s.shared > 0:
 		s.shared--
 		s.xid = m.Begin()
@@ -58,6 +59,21 @@ func (s *session) Begin() (core.Xid, error) {
 		s.xid = m.beginBlock(&s.cursor, x)
 	}
 	return s.xid, nil
+}
+
+// takeSingle is the fast path of [Manager.takeSlow] while scans stay close. It fails if one has sealed its xid.
+func (s *session) takeSingle() bool {
+	m := s.m
+	m.prepare()
+	x := m.xids.Single()
+	if m.requestFor(m.log.Current(), x+1) != noRequest {
+		m.allocated(x, x+1) // I4
+	}
+	if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x) { // I11
+		s.xid = x
+		return true
+	}
+	return false
 }
 
 // takeOwn begins the cursor's xid x. If that fails, the session gives up its block.

@@ -70,12 +70,7 @@ func (*Manager) MaxOpen() int { return slots.Max }
 // the logs of those that have committed since the oldest snapshot.
 func (m *Manager) Horizon() core.Xid {
 	now, workers := m.scan()
-	oldest := now
-	for _, w := range workers {
-		if time, state := unpack(w.snapshot.Load()); state == active {
-			oldest = min(oldest, time)
-		}
-	}
+	oldest := oldestSnapshot(now, workers)
 	horizon := slots.Xid(now, 0) // a transaction that the scan misses has a later time (I3)
 	for i, w := range workers {
 		// The word is read before the log, so a transaction that commits in between is in one of the two.
@@ -88,6 +83,17 @@ func (m *Manager) Horizon() core.Xid {
 		}
 	}
 	return core.Xid(raise(&m.watermark, uint64(horizon)))
+}
+
+// oldestSnapshot returns the earliest time of any present or future guard, from the results of scan.
+func oldestSnapshot(now uint64, workers []*worker) uint64 {
+	oldest := now
+	for _, w := range workers {
+		if time, state := unpack(w.snapshot.Load()); state == active {
+			oldest = min(oldest, time)
+		}
+	}
+	return oldest
 }
 
 // scan returns a time and the workers. A time that a worker publishes from now on is not earlier.

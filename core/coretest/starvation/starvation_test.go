@@ -24,7 +24,7 @@ import (
 func TestOperationsAreComplete(t *testing.T) {
 	listed := []string{
 		"Ordered", "Collapses", "HorizonLags", "MaxOpen", "Bound", "Parts", "WithOwner", "NewGuard", "Manager", // no shared state
-		"AsSessionsOnly", "sessionsOnly", // likewise
+		"AsSessionsOnly", "sessionsOnly", "Sequences", "SequencerOf", // likewise
 		"IsActive", "IsAborted", "IsPinned", // one call of Status or PinCount
 		"Horizon", "Close", // of a SessionManager, which has no plain calls to check
 		"RolledBack", "VisiblePrefix", // called by Visible and VisibleBatch

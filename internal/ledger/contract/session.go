@@ -14,6 +14,9 @@ type Session struct {
 	xid      core.Xid // None once the session has finished it; a plain call leaves it set
 	guarded  bool
 	closed   bool
+
+	committed   core.Xid
+	committedAt uint64
 }
 
 // NewSession returns a session that calls finish in place of [Hooks.Finish].
@@ -38,11 +41,20 @@ func (s *Session) Begin() (core.Xid, error) {
 
 // Commit implements [core.Session].
 func (s *Session) Commit() error {
-	_, err := s.finish(Finish{Kind: commit, Xid: s.xid})
+	at, err := s.finish(Finish{Kind: commit, Xid: s.xid})
 	if err == nil {
+		s.committed, s.committedAt = s.xid, at
 		s.xid = core.None
 	}
 	return err
+}
+
+// CommittedAt returns the instant of the latest Commit if that has committed x, or else 0.
+func (s *Session) CommittedAt(x core.Xid) uint64 {
+	if x != s.committed {
+		return 0
+	}
+	return s.committedAt
 }
 
 // Rollback implements [core.Session].

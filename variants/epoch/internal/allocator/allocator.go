@@ -150,6 +150,9 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 	return core.None, core.None, core.None
 }
 
+// Single allocates one xid.
+func (a *Allocator) Single() core.Xid { return Position(a.next.Add(1)).Xid() - 1 }
+
 // A Cursor points to the next xid that its goroutines try to take. It has its own cache line.
 type Cursor struct {
 	next atomic.Uint64

@@ -794,6 +794,47 @@ func (m *Manager) finishedAfter(at uint64, from, limit core.Xid) (xids []core.Xi
 	return xids
 }
 
+func (m *Manager) Sequences(outer core.Sequencer) bool {
+	return outer == m
+}
+
+func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
+	switch fault.On {
+	case "commitcache/csn-of-evictor":
+		e := m.cache.entry(x)
+		if x == core.None || e.xid.Load() != uint64(x) {
+			return 0
+		}
+		if word := e.csn.Load(); word&aborted == 0 {
+			return word
+		}
+		return 0
+	default:
+		e := m.cache.entry(x)
+		if x == core.None || e.xid.Load() != uint64(x) {
+			return 0
+		}
+		if word := e.csn.Load(); word&aborted == 0 && e.xid.Load() == uint64(x) {
+			return word
+		}
+		return 0
+	}
+}
+
+func (m *Manager) OldestCSN() uint64 {
+	switch fault.On {
+	case "commitcache/oldest-csn-clock-last":
+		m.dbMutex.Lock()
+		since := m.snapshots.Read().guards.Since()
+		m.dbMutex.Unlock()
+		return min(m.published.Load(), since)
+	default:
+		m.dbMutex.Lock()
+		defer m.dbMutex.Unlock()
+		return min(m.published.Load(), m.snapshots.Read().guards.Since())
+	}
+}
+
 type snapshotList struct {
 	guards ledger.Guards[*guard]
 	spare  []*guard
@@ -1071,4 +1112,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	}
 }
 
-const Edits = 0x162c2175d0e341fc
+const Edits = 0x7e431441b41f9f04

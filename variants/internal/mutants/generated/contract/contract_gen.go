@@ -817,11 +817,13 @@ func (f *Frontend) excluded() (core.Xid, core.XidSet) {
 }
 
 type Session struct {
-	frontend *Frontend
-	finish   func(Finish) (uint64, error)
-	xid      core.Xid
-	guarded  bool
-	closed   bool
+	frontend    *Frontend
+	finish      func(Finish) (uint64, error)
+	xid         core.Xid
+	guarded     bool
+	closed      bool
+	committed   core.Xid
+	committedAt uint64
 }
 
 func NewSession(f *Frontend, finish func(Finish) (uint64, error)) Session {
@@ -844,11 +846,19 @@ func (s *Session) Begin() (core.Xid, error) {
 }
 
 func (s *Session) Commit() error {
-	_, err := s.finish(Finish{Kind: commit, Xid: s.xid})
+	at, err := s.finish(Finish{Kind: commit, Xid: s.xid})
 	if err == nil {
+		s.committed, s.committedAt = s.xid, at
 		s.xid = core.None
 	}
 	return err
+}
+
+func (s *Session) CommittedAt(x core.Xid) uint64 {
+	if x != s.committed {
+		return 0
+	}
+	return s.committedAt
 }
 
 func (s *Session) Rollback() error {

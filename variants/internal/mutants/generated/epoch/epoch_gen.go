@@ -2633,6 +2633,58 @@ func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
 	}
 }
 
+func (m *Manager) Sequences(outer core.Sequencer) bool {
+	return outer == m
+}
+
+func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
+	switch fault.On {
+	case "epoch/csn-from-clock":
+		if s := m.log.Cached(x); s.Has(x) {
+			w := status.Word(m.log.Cell(s, x).Load())
+			if w.State() == status.Committed && !s.Reused() {
+				return m.clock.Now()
+			}
+		}
+		return 0
+	case "epoch/csn-of-unfinished":
+		if s := m.log.Cached(x); s.Has(x) {
+			w := status.Word(m.log.Cell(s, x).Load())
+			if !s.Reused() {
+				return w.CSN()
+			}
+		}
+		return 0
+	case "epoch/csn-of-reused":
+		if s := m.log.Cached(x); s.Has(x) {
+			w := status.Word(m.log.Cell(s, x).Load())
+			if w.State() == status.Committed {
+				return w.CSN()
+			}
+		}
+		return 0
+	default:
+		if s := m.log.Cached(x); s.Has(x) {
+			w := status.Word(m.log.Cell(s, x).Load())
+			if w.State() == status.Committed && !s.Reused() {
+				return w.CSN()
+			}
+		}
+		return 0
+	}
+}
+
+func (m *Manager) OldestCSN() uint64 {
+	switch fault.On {
+	case "epoch/oldest-csn-clock-last":
+		return min(m.guards.OldestLive(m.clock.Now()), m.clock.Now())
+	case "epoch/oldest-csn-no-push":
+		return min(m.clock.Now(), m.guards.OldestLive(0))
+	default:
+		return m.guards.Oldest()
+	}
+}
+
 func (m *Manager) BeginSerializable(x core.Xid) (core.Snapshot, error) {
 	return m.ssi.Begin((*host)(m), x)
 }
@@ -2757,6 +2809,7 @@ func (s *session) Begin() (core.Xid, error) {
 		return core.None, core.ErrBusy
 	case m.xids.InsideBlock(x) && s.takeOwn(x):
 		s.xid = x
+	case !m.Ordered() && m.xids.IsClose(m.PeekNext(), m.scanned()) && s.takeSingle():
 	case s.shared > 0:
 		s.shared--
 		s.xid = m.Begin()
@@ -2767,6 +2820,35 @@ func (s *session) Begin() (core.Xid, error) {
 		s.xid = m.beginBlock(&s.cursor, x)
 	}
 	return s.xid, nil
+}
+
+func (s *session) takeSingle() bool {
+	switch fault.On {
+	case "epoch/session-single-sealed":
+		m := s.m
+		m.prepare()
+		x := m.xids.Single()
+		if m.requestFor(m.log.Current(), x+1) != noRequest {
+			m.allocated(x, x+1)
+		}
+		if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || true {
+			s.xid = x
+			return true
+		}
+		return false
+	default:
+		m := s.m
+		m.prepare()
+		x := m.xids.Single()
+		if m.requestFor(m.log.Current(), x+1) != noRequest {
+			m.allocated(x, x+1)
+		}
+		if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x) {
+			s.xid = x
+			return true
+		}
+		return false
+	}
 }
 
 func (s *session) takeOwn(x core.Xid) bool {
@@ -3546,4 +3628,4 @@ func (m *Manager) deletes(xmax core.Xid, own core.XidSet) bool {
 	return s == core.Committed || s != core.Aborted && own.Has(xmax)
 }
 
-const Edits = 0xa6ea2492603c2420
+const Edits = 0xf02039c2fd69254f

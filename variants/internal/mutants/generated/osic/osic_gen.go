@@ -163,12 +163,7 @@ func (m *Manager) Horizon() core.Xid {
 	switch fault.On {
 	case "osic/log-before-word":
 		now, workers := m.scan()
-		oldest := now
-		for _, w := range workers {
-			if time, state := unpack(w.snapshot.Load()); state == active {
-				oldest = min(oldest, time)
-			}
-		}
+		oldest := oldestSnapshot(now, workers)
 		horizon := slots.Xid(now, 0)
 		for i, w := range workers {
 			horizon = min(horizon, w.firstAfter(oldest))
@@ -184,12 +179,7 @@ func (m *Manager) Horizon() core.Xid {
 		return core.Xid(raise(&m.watermark, uint64(horizon)))
 	default:
 		now, workers := m.scan()
-		oldest := now
-		for _, w := range workers {
-			if time, state := unpack(w.snapshot.Load()); state == active {
-				oldest = min(oldest, time)
-			}
-		}
+		oldest := oldestSnapshot(now, workers)
 		horizon := slots.Xid(now, 0)
 		for i, w := range workers {
 			time, state := unpack(w.transaction.Load())
@@ -202,6 +192,16 @@ func (m *Manager) Horizon() core.Xid {
 		}
 		return core.Xid(raise(&m.watermark, uint64(horizon)))
 	}
+}
+
+func oldestSnapshot(now uint64, workers []*worker) uint64 {
+	oldest := now
+	for _, w := range workers {
+		if time, state := unpack(w.snapshot.Load()); state == active {
+			oldest = min(oldest, time)
+		}
+	}
+	return oldest
 }
 
 func (m *Manager) scan() (now uint64, workers []*worker) {
@@ -244,6 +244,38 @@ func raise(a *atomic.Uint64, v uint64) uint64 {
 		if old := a.Load(); old >= v || a.CompareAndSwap(old, v) {
 			return max(old, v)
 		}
+	}
+}
+
+func (m *Manager) Sequences(outer core.Sequencer) bool {
+	return outer == m
+}
+
+func (*Manager) CommitCSN(of core.Session, x core.Xid) uint64 {
+	switch fault.On {
+	case "osic/csn-of-newest":
+		if s, ok := of.(*session); ok && s.log != nil {
+			if newest := s.log.entries[s.logged-1]; true {
+				return newest.time
+			}
+		}
+		return 0
+	default:
+		if s, ok := of.(*session); ok && s.log != nil {
+			if newest := s.log.entries[s.logged-1]; newest.last == x {
+				return newest.time
+			}
+		}
+		return 0
+	}
+}
+
+func (m *Manager) OldestCSN() uint64 {
+	switch fault.On {
+	case "osic/oldest-csn-without-floor":
+		return oldestSnapshot(m.clock.Load(), m.workers.All())
+	default:
+		return oldestSnapshot(m.scan())
 	}
 }
 
@@ -564,4 +596,4 @@ func (w *worker) firstAfter(time uint64) core.Xid {
 	return core.MaxXid + 1
 }
 
-const Edits = 0x7c6db15b89b86c95
+const Edits = 0xc97424b7435d17bd

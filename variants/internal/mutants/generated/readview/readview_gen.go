@@ -485,6 +485,39 @@ func (m *Manager) active(core.Xid) []core.Xid {
 	return slices.Clone(*m.ids.Read())
 }
 
+func (m *Manager) Sequences(outer core.Sequencer) bool {
+	return outer == m
+}
+
+func (*Manager) CommitCSN(s core.Session, x core.Xid) uint64 {
+	if c, ok := s.(*client); ok {
+		return c.CommittedAt(x)
+	}
+	return 0
+}
+
+func (m *Manager) OldestCSN() uint64 {
+	switch fault.On {
+	case "readview/oldest-csn-unclaimed":
+		m.mutex.Lock()
+		defer m.mutex.Unlock()
+		if e := m.views.Read().Oldest(); e != nil && e.State.client != nil && e.State.client.state.Load() == closed {
+			return m.book.Now()
+		}
+		if oldest := m.oldestReader(); oldest != nil {
+			return oldest.At()
+		}
+		return m.book.Now()
+	default:
+		m.mutex.Lock()
+		defer m.mutex.Unlock()
+		if oldest := m.oldestReader(); oldest != nil {
+			return oldest.At()
+		}
+		return m.book.Now()
+	}
+}
+
 func (m *Manager) enlist() uint64 {
 	m.serialisationMutex.Lock()
 	no := m.nextNo.Add(1) - 1
@@ -735,4 +768,4 @@ func (v *view) close() {
 	s.closed = append(s.closed, v)
 }
 
-const Edits = 0x4136b97d9ed872de
+const Edits = 0x9d2177c1cf10dad7

@@ -162,6 +162,10 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 	}
 }
 
+func (a *Allocator) Single() core.Xid {
+	return Position(a.next.Add(1)).Xid() - 1
+}
+
 type Cursor struct {
 	next atomic.Uint64
 	_    [120]byte

@@ -1,0 +1,23 @@
+package spec
+
+import "xidlab/core"
+
+// Sequences implements [core.Sequencer]. The CSNs are the instants.
+func (m *Manager) Sequences(outer core.Sequencer) bool { return outer == m }
+
+// CommitCSN implements [core.Sequencer]. It knows the CSN of every transaction that was handed out.
+func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
+	if t := m.txs[x]; t != nil && !t.aborted {
+		return t.committed
+	}
+	return 0
+}
+
+// OldestCSN implements [core.Sequencer].
+func (m *Manager) OldestCSN() uint64 {
+	oldest := m.now
+	for _, v := range m.guards {
+		oldest = min(oldest, v.at)
+	}
+	return oldest
+}

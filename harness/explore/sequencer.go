@@ -1,0 +1,82 @@
+package explore
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/core"
+	"xidlab/internal/sched"
+)
+
+// A manager chooses its own CSNs, so the specification cannot predict the results of a [core.Sequencer]. They are
+// instead compared with the guards that are live in the end. The usual check covers what those guards include.
+
+func (c *client) commitCSN(s core.Session, st *step) core.Xid {
+	return core.Xid(core.SequencerOf(c.m).CommitCSN(s, c.xid(st, c.xids, 0)))
+}
+
+// checkCSNs panics if a result of CommitCSN or OldestCSN contradicts a guard.
+func (c *client) checkCSNs() {
+	if c.needs&tellsCSNs == 0 {
+		return
+	}
+	c.eachAnswer(func(retain *step, a *answer) {
+		if operations[retain.op].gives == guard && a.refused.kind == noError && c.alwaysGuarded(retain) {
+			c.eachAnswer(func(st *step, a *answer) { c.checkCSN(retain, st, uint64(a.x)) })
+		}
+	})
+}
+
+func (c *client) checkCSN(retain, st *step, csn uint64) {
+	snap := c.snaps[retain.dst].WithOwner(core.None)
+	_, _, _, _, at := snap.Parts()
+	switch {
+	case st.op == opOldestCSN && csn > at:
+		panic(sched.Breach(fmt.Sprintf("OldestCSN returned %d, but the live guard of %s has the CSN %d",
+			csn, c.text(retain), at)))
+	case st.op == opCommitCSN && csn != 0 && snap.Includes(c.xid(st, c.xids, 0)) != (csn <= at):
+		panic(sched.Breach(fmt.Sprintf("%s returned %d, and the guard of %s has the CSN %d, but Includes is %v",
+			c.call(st), csn, c.text(retain), at, csn > at)))
+	}
+}
+
+// alwaysGuarded reports whether the snapshot of a Retain or RetainSnapshot has a guard from its instant to the
+// end. For RetainSnapshot, it accepts only a guard of Retain that nothing but a later step of the same thread releases.
+func (s *script) alwaysGuarded(retain *step) bool {
+	original, fromRetain := retain.dst, false
+	if retain.op == opRetainSnapshot {
+		original = retain.args[0].v
+	}
+	for _, steps := range slices.Concat([][]step{s.setup, s.end}, s.threads) {
+		copied := false
+		for i, st := range steps {
+			copied = copied || &steps[i] == retain
+			fromRetain = fromRetain || st.op == opRetain && st.dst == original
+			if st.op == opRelease && (st.args[0].v == retain.dst || st.args[0].v == original && !copied) {
+				return false
+			}
+		}
+	}
+	return fromRetain
+}
+
+var csnPrograms = []Program{
+	{Name: "csn-commit", Text: "x=c.Begin; c.Commit(x) c.CommitCSN(x) || g=d.Retain Includes(g, x); h=e.Retain",
+		About: "a commit's CSN contradicts the answer of a concurrent guard"},
+	{Name: "csn-overtaken", Text: "x=c.Begin y=d.Begin; c.Commit(x) c.CommitCSN(x) || g=d.Retain(y) d.Commit(y)",
+		About: "a commit gets the CSN of a later one"},
+	{Name: "csn-unfinished", Text: "x=Begin g=Retain Includes(g, x); CommitCSN(x) || Rollback(x); h=Retain",
+		About: "an active or aborted transaction has a CSN"},
+	{Name: "csn-reused",
+		Text:  "x=AllocateCommitted g=Retain; CommitCSN(x) ||" + strings.Repeat(" AllocateCommitted", 14),
+		About: "CommitCSN reads a record that another transaction has taken over"},
+	{Name: "csn-guard", Text: "x=c.Begin; g=d.Retain || c.Commit(x) OldestCSN",
+		About: "OldestCSN passes a guard that is captured but not yet published"},
+	{Name: "csn-reopen", Text: "w=c.Retain c.Release(w); g=c.Retain || x=d.Begin d.Commit(x) OldestCSN",
+		About: "a session reuses its last slot or snapshot after OldestCSN has passed it"},
+	{Name: "csn-scan", Text: "x=c.Begin; OldestCSN || g=d.Retain c.Commit(x)",
+		About: "OldestCSN reads the clock after it has scanned the guards"},
+	{Name: "csn-handover", Text: "g=Retain AllocateCommitted; h=RetainSnapshot(g) Release(g) || OldestCSN",
+		About: "OldestCSN misses a snapshot that moves from one guard to another"},
+}

@@ -1,0 +1,23 @@
+package epoch
+
+import (
+	"xidlab/core"
+	"xidlab/variants/epoch/internal/status"
+)
+
+// Sequences implements [core.Sequencer].
+func (m *Manager) Sequences(outer core.Sequencer) bool { return outer == m }
+
+// CommitCSN implements [core.Sequencer]. It reads the status word, which the commit has usually just written.
+func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
+	if s := m.log.Cached(x); s.Has(x) {
+		w := status.Word(m.log.Cell(s, x).Load())
+		if w.State() == status.Committed && !s.Reused() { // I13: a reused array has the CSN of another xid
+			return w.CSN()
+		}
+	}
+	return 0
+}
+
+// OldestCSN implements [core.Sequencer]. It reads the guards (I7) but not the log, so it seals no xid.
+func (m *Manager) OldestCSN() uint64 { return m.guards.Oldest() }
