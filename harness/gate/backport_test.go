@@ -31,6 +31,7 @@ func TestBackport(t *testing.T) {
 		work := t.TempDir()
 		must(os.CopyFS(work, fstest.MapFS{
 			"core/session.go":      {Data: []byte("package core\nfunc Open() {}\n")},
+			"core/sequencer.go":    {Data: []byte("package core\nfunc SequencerOf() {}\n")},
 			"core/sessionsonly.go": {Data: []byte("package core\ntype SessionsOnly int\nfunc AsSessionsOnly() {}\n")},
 		}))
 		must(backport(top, work))
@@ -43,7 +44,7 @@ func TestBackport(t *testing.T) {
 		}
 		core, err := new(types.Config).Check("core", fset, files, nil)
 		must(err)
-		for _, name := range []string{"VisibleBatch", "Open", "SessionsOnly", "AsSessionsOnly"} {
+		for _, name := range []string{"VisibleBatch", "Open", "SessionsOnly", "AsSessionsOnly", "SequencerOf"} {
 			if got := core.Scope().Lookup(name) != nil; got != want {
 				t.Errorf("%s exists: %v, want %v in\n%s", name, got, want, source)
 			}

@@ -130,3 +130,17 @@ func (a *atomicManager) WouldBeDangerous(x core.Xid, w core.Writes) bool {
 func (a *atomicManager) CommitSerializable(x core.Xid, w core.Writes, subs ...core.Xid) error {
 	return step(a, func() error { return a.m.CommitSerializable(x, w, subs...) })
 }
+
+func (a *atomicManager) Sequences(outer core.Sequencer) bool { return outer == a }
+func (a *atomicManager) OldestCSN() uint64                   { return step(a, a.m.OldestCSN) }
+
+// CommitCSN is no step, because the store asks only after the commit.
+func (a *atomicManager) CommitCSN(s core.Session, x core.Xid) uint64 { return a.m.CommitCSN(s, x) }
+
+func (a *atomicManager) Pin(x core.Xid) error { return step(a, func() error { return a.m.Pin(x) }) }
+func (a *atomicManager) Unpin(x core.Xid)     { a.steps.Add(1); a.m.Unpin(x) }
+func (a *atomicManager) PinCount(x core.Xid) int {
+	return look(a, func() int { return a.m.PinCount(x) })
+}
+
+func (a *atomicManager) OldestPinned() (core.Xid, bool) { a.steps.Load(); return a.m.OldestPinned() }

@@ -91,6 +91,7 @@ func (t *Txn[V]) retain() (err error) {
 	default:
 		t.snap = t.s.m.Snapshot(t.xid)
 	}
+	t.readBounds()
 	return err
 }
 

@@ -22,8 +22,8 @@
 // sets the hints in its own versions once the manager has accepted it. Before a writer
 // reports a conflict, it asks the manager whether the other writer has rolled back.
 //
-// Readers ignore the hints and ask their snapshot, so that a recorded history
-// tests the manager's answers about aborted transactions too.
+// By default, readers ignore the hints and ask their snapshot, so that a recorded history
+// tests the manager's answers. [Options.Hints] is the faster alternative.
 //
 // # Sessions-only managers
 //

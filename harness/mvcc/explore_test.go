@@ -22,6 +22,7 @@ type program struct {
 	name    string
 	threads func(s *store, f *failure) []func()
 	faults  []fault.Fault // that it is to find
+	hints   bool          // see mvcc.Options
 }
 
 // A failure is the first thing that a thread of an execution found wrong. What one
@@ -88,7 +89,9 @@ func (f *failure) serial(err error, committed *int) {
 	}
 }
 
-var programs = []program{
+var programs = slices.Concat(plainPrograms, hintPrograms)
+
+var plainPrograms = []program{
 	{name: "a guard, an update, the vacuum", threads: func(s *store, f *failure) []func() {
 		return []func(){
 			func() {
@@ -401,7 +404,7 @@ func explore(p program, open func() core.Manager, cfg sched.Config) (found strin
 	var f failure
 	stats = sched.Explore(context.Background(), cfg, func() []func() {
 		f = failure{manager: open()}
-		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1})
+		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1, Hints: p.hints})
 		f.check(f.update(s, 1).Commit())
 		return p.threads(s, &f)
 	}, func(x *sched.Execution) bool {
@@ -453,7 +456,8 @@ func TestModelFaults(t *testing.T) {
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
 		"store/filter-hides-aborts", "store/parks-without-writers", "store/horizon-wakes-one",
-		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled"} {
+		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled",
+		"store/csn-of-any-successor", "store/stale-statement-csn"} {
 		if out := tests.Run(t, name, "^TestAgainstModel$"); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}

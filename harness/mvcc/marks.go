@@ -37,7 +37,8 @@ func (t *Txn[V]) open() (_ core.Session, err error) {
 // writeBack replaces the xid by its stamp in all versions that t has written.
 func (t *Txn[V]) writeBack(_, stamp core.Xid) {
 	for set := &t.written; set != nil; set = set.older {
-		for _, w := range set.newest[:(set.len-1)%writesPerBlock+1] {
+		for i := range (set.len-1)%writesPerBlock + 1 {
+			w := &set.newest[i]
 			w.replaceMarks(stamp, unknown)
 		}
 	}

@@ -90,17 +90,17 @@ func modelProgram(seed uint64) (program []modelStep) {
 
 func TestAgainstModel(t *testing.T) {
 	defer testsize.RelaxGC()()
-	seeds := testsize.Pick[uint64](30, 3000)
+	seeds := testsize.Pick[uint64](45, 4500)
 	for i, v := range slices.Concat(variants.All, variants.SessionsOnly) {
 		for seed := uint64(i) * seeds; seed < uint64(i+1)*seeds; seed++ {
-			program := modelProgram(seed)
-			err := runModel(v.Small(), program)
+			program, opt := modelProgram(seed), Options{Stripes: 2, Hints: seed%3 == 0}
+			err := runModel(v.Small(), opt, program)
 			if err == nil {
 				continue
 			}
 			for at := len(program) - 1; at >= 0; at-- {
 				shorter := slices.Delete(slices.Clone(program), at, at+1)
-				if still := runModel(v.Small(), shorter); still != nil {
+				if still := runModel(v.Small(), opt, shorter); still != nil {
 					program, err = shorter, still
 				}
 			}
@@ -109,8 +109,8 @@ func TestAgainstModel(t *testing.T) {
 	}
 }
 
-func runModel(manager core.Manager, program []modelStep) (err error) {
-	m := &model{store: Open[int](manager, Options{Stripes: 2}), rows: map[int]modelRow{},
+func runModel(manager core.Manager, opt Options, program []modelStep) (err error) {
+	m := &model{store: Open[int](manager, opt), rows: map[int]modelRow{},
 		rowChanged: map[int]int{}, nameChanged: map[string]int{}, aborted: map[core.Xid]bool{}}
 	defer func() {
 		if p := recover(); p != nil {
@@ -177,6 +177,10 @@ func (m *model) read(c *client, id int) {
 	}
 	f, err := c.txn.Get(rowKey(id))
 	wantError(err, c.failed)
+	value, ok, err := c.txn.Value(new(rowKey(id)))
+	if wantError(err, c.failed); value != f.Value || ok != f.OK {
+		panic(fmt.Sprintf("Value returns %d, %v for row %d, but Get returns %+v", value, ok, id, f))
+	}
 	if want := m.visible(c, id).value; err == nil && (f.Value != want || f.OK != (want != 0)) {
 		m.say(c, fmt.Sprint("get row ", id))
 		panic(fmt.Sprintf("got %d, want %d", f.Value, want))

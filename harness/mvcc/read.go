@@ -41,6 +41,22 @@ func (t *Txn[V]) Get(k Key) (f Found[V], err error) {
 	return f, t.failed
 }
 
+// Value is Get for a caller that needs only the value. It copies neither the key nor a [Found].
+func (t *Txn[V]) Value(k *Key) (value V, ok bool, err error) {
+	if t.level != Snapshot || t.failed != nil || k.kind != row {
+		f, err := t.Get(*k)
+		return f.Value, f.OK, err
+	}
+	p := k.place()
+	st := t.s.scope(k).rows.stripe(p)
+	st.latch.Lock()
+	defer st.latch.Unlock()
+	if v, _ := st.data.Read().chains.get(p).find(t); v != nil {
+		return v.value, true, nil
+	}
+	return value, false, nil
+}
+
 // record notes, at Serializable, that t reads a key or a scope: before it does or
 // after, as long as t is active.
 func (t *Txn[V]) record(k Key) error {
@@ -71,7 +87,7 @@ func (t *Txn[V]) endStatement() {
 
 // read fills f with what t sees of c. It writes in place, because a Found is too large to copy for every row.
 func (f *Found[V]) read(c *chain[V], t *Txn[V]) {
-	v, deletion := c.find(t.sees)
+	v, deletion := c.find(t)
 	if f.Version = deletion; v != nil {
 		f.Value, f.OK, f.Version = v.value, true, v.number
 	}

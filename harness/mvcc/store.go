@@ -21,6 +21,7 @@ type Store[V any] struct {
 	groups   core.GroupCommitter //
 	serial   core.Serializer     //
 	sessions core.SessionManager // if m is a core.SessionsOnly, which has none of the above
+	order    *csnOrder           // only with Options.Hints
 
 	opt    Options
 	growth sync.Mutex                // held to add a table
@@ -40,6 +41,11 @@ type Options struct {
 	// vacuum has removed all its versions. A read of a missing key can then report
 	// which version it saw, as recorded histories require.
 	Buried bool
+
+	// Hints makes readers trust the hints in a version, so they rarely ask the manager. On a [core.Sequencer], each
+	// commit adds its CSN as a hint, and the vacuum removes a replaced version as soon as every guard sees its
+	// replacement. Only a guard or a pin then keeps a snapshot valid for [Store.BeginAt], and an active xid does not.
+	Hints bool
 }
 
 // Open returns an empty store that uses the capabilities of m. Without a Retainer,
@@ -58,6 +64,9 @@ func Open[V any](m core.Manager, opt Options) *Store[V] {
 	s.serial, _ = m.(core.Serializer)
 	if only, ok := core.AsSessionsOnly(m); ok {
 		s.sessions = only.Design
+	}
+	if opt.Hints {
+		s.order = newCSNOrder(m)
 	}
 	s.scopes.Store(&scopes[V]{})
 	return s

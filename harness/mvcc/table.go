@@ -14,13 +14,15 @@ type Version uint64
 // A version of a key is created by xmin and ended by xmax: deleted, or replaced by
 // the next. Both may be active, committed or aborted.
 type version[V any] struct {
-	value      V
-	name       string // the unique key that the row holds, or ""
-	number     Version
-	deletion   Version // of who deleted it last; 0 if that was a replacement
-	xmin, xmax core.Xid
-
+	xmin, xmax         core.Xid
+	csn                csnHint
 	xminHint, xmaxHint hint
+
+	value  V
+	number Version // a read of a clean row needs no later field, so it touches one cache line of the chain
+
+	deletion Version // of who deleted it last; 0 if that was a replacement
+	name     string  // the unique key that the row holds, or ""
 }
 
 // A chain is the versions of one key, the oldest first. Of versions whose creators
@@ -32,16 +34,19 @@ type version[V any] struct {
 // and those that are still there.
 type chain[V any] struct {
 	versions []version[V]
-	buried   Version // the last deletion that the vacuum removed; every snapshot sees it
+
+	// inline backs versions until a third one exists. A row and one update of it then need no
+	// further allocation or cache miss.
+	inline [2]version[V]
+
+	buried Version // the last deletion that the vacuum removed; every snapshot sees it
 
 	// The chain's state in its stripe's backlog.
 	visits   int32 // of vacuums, until it is parked; 0 unless it is dirty
 	position int32 // among the parked chains, from 1; 0 unless it is parked
 	settled  int32 // so many of the oldest versions only wait for the horizon
 
-	// inline backs versions until a third one exists. A row and one update of it then need no
-	// further allocation or cache miss.
-	inline [2]version[V]
+	_ [8]byte // with a value of one word, Go then allocates a chain at the start of a cache line
 }
 
 // A table is the chains of one scope.
@@ -79,14 +84,20 @@ func (d *striped[V]) number() Version {
 	return d.written
 }
 
+// newChain adds an empty chain at p, which must have none.
+func (d *striped[V]) newChain(p place) *chain[V] {
+	c := &chain[V]{}
+	c.versions = c.inline[:0]
+	d.chains.insert(p, c)
+	return c
+}
+
 // add puts a new version at the end of the chain at p.
 func (d *striped[V]) add(p place, v version[V]) (*chain[V], Version) {
 	v.number = d.number()
 	c := d.chains.get(p)
 	if c == nil {
-		c = &chain[V]{}
-		c.versions = c.inline[:0]
-		d.chains.insert(p, c)
+		c = d.newChain(p)
 	}
 	if c.versions = append(c.versions, v); len(c.versions) == len(c.inline)+1 {
 		clear(c.inline[:]) // the old copies would keep their values alive
@@ -106,17 +117,22 @@ func (c *chain[V]) search(n Version) (int, bool) {
 	return i, i < len(c.versions) && c.versions[i].number == n
 }
 
-// find returns the version that somebody sees who sees the transactions of sees;
-// or nil, and the number of the deletion that he sees, if any.
-func (c *chain[V]) find(sees func(core.Xid) bool) (*version[V], Version) {
+// replaced reports whether the creator of the next version has ended the version i.
+func (c *chain[V]) replaced(i int) bool {
+	return i+1 < len(c.versions) && c.versions[i+1].xmin == c.versions[i].xmax
+}
+
+// find returns the version that t sees. Otherwise it returns nil, and the number of the deletion that t sees, if any.
+func (c *chain[V]) find(t *Txn[V]) (*version[V], Version) {
 	if c == nil {
 		return nil, 0
 	}
 	for i := len(c.versions) - 1; i >= 0; i-- {
 		v := &c.versions[i]
-		switch {
-		case !sees(v.xmin):
-		case v.xmax == core.None || !sees(v.xmax):
+		switch csn := v.csn.get(); {
+		case csn > t.csn:
+		case csn == 0 && v.xmin >= t.low && (v.xminHint == aborted && t.s.opt.Hints || !t.sees(v.xmin)):
+		case v.xmax == core.None || c.replaced(i) || !t.sees(v.xmax): // t does not see the next version
 			return v, 0
 		default:
 			return nil, max(v.deletion, c.buried) // what is older was ended before v was created

@@ -36,10 +36,13 @@ type Txn[V any] struct {
 	subs   []core.Xid // of savepoints that did not roll back, in order of their making
 	points []Savepoint
 	snap   core.Snapshot // at ReadCommitted, of the statement
+	low    core.Xid      // of snap, which includes every xid below
+	csn    uint64        // of snap
 	guard  core.Guard    // that protects it, but at Serializable
 	writes core.Writes   // to be declared, at Serializable
 	failed error
-	live   int // of the store's liveSnapshots
+	winner core.Xid // a CSN hint has shown that it committed after snap
+	live   int      // of the store's liveSnapshots
 
 	session core.Session // of its Conn, or nil; it then holds the guard
 	closes  bool         // the session ends with the transaction
@@ -69,6 +72,7 @@ func (s *Store[V]) start(t *Txn[V], level Level) (*Txn[V], error) {
 		if t.snap, err = s.serial.BeginSerializable(t.xid); err != nil {
 			return nil, errors.Join(err, t.rollbackXid())
 		}
+		t.readBounds()
 	case level == Snapshot:
 		if err := t.retain(); err != nil {
 			return nil, err
@@ -91,7 +95,12 @@ func (s *Store[V]) BeginAt(snap core.Snapshot) (*Txn[V], error) {
 	if err != nil {
 		return nil, err
 	}
+	if s.order.hasPassed(snap) { // after the guard is registered; see csnOrder
+		g.Release()
+		return nil, core.ErrTooOld
+	}
 	t := &Txn[V]{s: s, level: Snapshot, guard: g, snap: g.Snapshot}
+	t.readBounds()
 	t.watch()
 	return t, nil
 }
@@ -99,6 +108,9 @@ func (s *Store[V]) BeginAt(snap core.Snapshot) (*Txn[V], error) {
 // Snapshot returns t's snapshot, for BeginAt. At ReadCommitted it is the last
 // statement's snapshot, which is no longer protected from vacuum.
 func (t *Txn[V]) Snapshot() core.Snapshot { return t.snap }
+
+// readBounds must follow every new snapshot of t.
+func (t *Txn[V]) readBounds() { _, _, t.low, _, t.csn = t.snap.Parts() }
 
 func (t *Txn[V]) watch() {
 	if invariants.Enabled && t.level != ReadCommitted && t.s.retainer != nil {
@@ -149,6 +161,9 @@ func (t *Txn[V]) Commit() error {
 	if err != nil {
 		return errors.Join(err, t.Rollback())
 	}
+	if t.s.order != nil && t.written.len > 0 {
+		t.hintCommit()
+	}
 	t.end()
 	return nil
 }
@@ -163,7 +178,7 @@ func (t *Txn[V]) Rollback() (err error) {
 		t.abortFrom(Savepoint{}) // first, as core.SessionManager requires
 		err = errors.Join(t.rollbackXid())
 	default:
-		var errs []error
+		errs := make([]error, 0, 1) // on the stack
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))
 		}

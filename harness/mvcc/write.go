@@ -46,7 +46,7 @@ func (t *Txn[V]) Delete(k Key) (Wrote, error) {
 
 // write replaces the value of k by that of f, or if f is nil deletes it.
 func (t *Txn[V]) write(k *Key, f func(*V) V, name string) (w Wrote, err error) {
-	if k.IsScope() {
+	if k.kind != row && k.IsScope() { // the first test saves a copy of k
 		return w, fmt.Errorf("mvcc: %v is a scope, not a key to write", *k)
 	}
 	if t.failed != nil {
@@ -107,6 +107,7 @@ func (t *Txn[V]) retry(k *Key, step func(known outcome) core.Xid) error {
 		case other == t.writer():
 			return fmt.Errorf("mvcc: write of %v: xid %d is %w according to the manager's horizon; call Rollback",
 				*k, uint64(other), core.ErrNotActive)
+		case other == t.winner:
 		case t.asksStatus(), t.s.sessions == nil && t.s.aborts.mayHaveAborted(other):
 			known = outcome{other, ask(t.s.m, other)}
 		}
@@ -196,10 +197,15 @@ func head[V, W any](d *striped[V], c *chain[V], t *Txn[W], known outcome) (*vers
 			// The next version has its hint. Without this one, a writer with that xid would find the row deleted.
 			v.xmaxHint = known.hint
 		}
-		switch t.meets(v.xmin, &v.xminHint, known) {
-		case void:
-			continue
-		case refuses:
+		if csn := v.csn.get(); csn == 0 {
+			switch t.meets(v.xmin, &v.xminHint, known) {
+			case void:
+				continue
+			case refuses:
+				return nil, 0, v.xmin
+			}
+		} else if csn > t.csn && !t.asksStatus() {
+			t.winner = v.xmin
 			return nil, 0, v.xmin
 		}
 		if v.xmax == core.None {

@@ -42,6 +42,7 @@ type Load struct {
 	length     int  // operations in a transaction
 	usual      int  // the length if the name gives none
 	named      bool // the name gives the length
+	single     bool // a step is one transaction
 	deposits   bool // an operation updates a row of every table
 	summary    func(length int) string
 	tables     func(workers int) []table
@@ -104,6 +105,13 @@ func Find(name string) (*Load, error) {
 func (l *Load) WithLength(n int) *Load {
 	other := *l
 	other.length, other.named = n, true
+	return &other
+}
+
+// OneByOne returns the workload with one transaction in each step, so that a response time is that of one commit.
+func (l *Load) OneByOne() *Load {
+	other := *l
+	other.single = true
 	return &other
 }
 

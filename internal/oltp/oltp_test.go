@@ -79,7 +79,7 @@ func (m losesCommit) Commit(x core.Xid) error {
 type panicsInPrune struct{ *rwmutex.Manager }
 
 func (m panicsInPrune) PruneAborted(below core.Xid) int {
-	if below > 2 { // after the setup
+	if below > 5 { // after the setup
 		panic("prune")
 	}
 	return 0

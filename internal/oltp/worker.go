@@ -32,8 +32,12 @@ type worker struct {
 
 // Step returns the number of commits. A transaction with a write conflict is not retried.
 func (w *worker) Step(*workload.Sampler) (commits int) {
-	w.yield = true
-	for range stepTransactions {
+	n := stepTransactions
+	if w.run.load.single {
+		n = 1
+	}
+	w.yield = (w.commits+w.conflicts)%stepTransactions == 0
+	for range n {
 		switch err := w.transact(); {
 		case err == nil:
 			commits++

@@ -1,0 +1,86 @@
+package mvcc_test
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"xidlab/core"
+	"xidlab/core/spec"
+	"xidlab/harness/mvcc"
+	"xidlab/internal/format"
+	"xidlab/variants"
+	"xidlab/variants/epoch"
+)
+
+// vacuumBesideIdleXid replaces a row while an xid without a guard is active, and returns what a vacuum removes.
+func vacuumBesideIdleXid(t *testing.T, s *store) int {
+	idle, conn := begin(t, s, mvcc.ReadCommitted), s.Connect()
+	put(t, idle, row(2), 1)
+	for value := range 2 {
+		x, err := conn.Begin(mvcc.Snapshot)
+		if err != nil {
+			t.Fatal(err)
+		}
+		put(t, x, row(1), value)
+		commit(t, x)
+	}
+	return s.Vacuum()
+}
+
+func TestVacuumByCSN(t *testing.T) {
+	for _, v := range slices.Concat(variants.All, variants.SessionsOnly) {
+		if !slices.Contains([]string{"epoch", "readview", "commitcache", "osic", "hekaton"}, format.Design(v.Name)) {
+			continue
+		}
+		if got := vacuumBesideIdleXid(t, mvcc.Open[int](v.New(), mvcc.Options{Hints: true})); got != 1 {
+			t.Errorf("%s: the vacuum removed %d versions, want 1", v.Name, got)
+		}
+	}
+}
+
+// lateClock has CSNs that do not fit in a hint.
+type lateClock struct{ *spec.Manager }
+
+func (lateClock) Sequences(core.Sequencer) bool           { return true }
+func (lateClock) CommitCSN(core.Session, core.Xid) uint64 { return 1<<48 + 1 }
+
+// Only a store that asks for hints refuses a snapshot which an active xid protects.
+func TestHintsAreOptional(t *testing.T) {
+	ordered := func() *epoch.Manager { return epoch.With(epoch.Options{Block: 1}) }
+	for name, c := range map[string]struct {
+		m       core.Manager
+		hints   bool
+		removed int
+		err     error
+	}{
+		"default":    {ordered(), false, 0, nil},
+		"hints":      {ordered(), true, 1, core.ErrTooOld},
+		"embedded":   {struct{ *epoch.Manager }{ordered()}, true, 0, nil},
+		"large CSNs": {lateClock{spec.New()}, true, 0, core.ErrTooOld},
+	} {
+		s, snap := mvcc.Open[int](c.m, mvcc.Options{Hints: c.hints}), c.m.Snapshot(core.None)
+		removed := vacuumBesideIdleXid(t, s)
+		if _, err := s.BeginAt(snap); removed != c.removed || !errors.Is(err, c.err) {
+			t.Errorf("%s: %d versions removed, and BeginAt returns %v; want %d and %v", name, removed, err, c.removed, c.err)
+		}
+		if _, err := c.m.(core.Retainer).RetainSnapshot(snap); err != nil {
+			t.Errorf("%s: the manager itself refuses the snapshot: %v", name, err)
+		}
+	}
+}
+
+func TestHintedVacuumsPrune(t *testing.T) {
+	m := spec.New()
+	s := mvcc.Open[int](m, mvcc.Options{Hints: true})
+	for range 3 {
+		x := m.Begin()
+		err := m.Rollback(x)
+		for range 8 {
+			s.Vacuum()
+		}
+		if err != nil || m.Status(x) != core.Committed {
+			t.Fatalf("xid %d is %v after eight vacuums, %v", x, m.Status(x), err)
+		}
+	}
+}

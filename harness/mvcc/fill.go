@@ -1,0 +1,42 @@
+package mvcc
+
+import (
+	"errors"
+	"fmt"
+
+	"xidlab/core"
+)
+
+// Fill creates a collection whose rows 0 to rows-1 have the value. The result is that of one transaction with a Put
+// of each row, but Fill is several times faster. Nothing else may use the store meanwhile.
+func (s *Store[V]) Fill(collection string, rows int, value V) error {
+	first := Row(core.RowKey{Collection: collection})
+	if rows < 1 || s.scopes.Load().named[first.Scope()] != nil {
+		return fmt.Errorf("mvcc: cannot fill %q with %d rows: give a new collection and at least one row", collection, rows)
+	}
+	t, err := s.Begin(Snapshot)
+	if err != nil {
+		return err
+	}
+	if _, err := t.Put(first, value); err != nil {
+		return errors.Join(err, t.Rollback())
+	}
+	if err := t.Commit(); err != nil {
+		return err
+	}
+	// The other rows are copies of the committed version. They need no vacuum, so they stay out of the backlog.
+	stripes := s.scope(&first).rows.stripes
+	v := stripes[0].data.Read().chains.get(place{}).versions[0]
+	v.xminHint = committed
+	for i := range stripes {
+		d := stripes[i].data.Write()
+		for id := i; id < rows; id += len(stripes) {
+			if id > 0 {
+				c := d.newChain(place{id: uint64(id)})
+				v.number = d.number()
+				c.versions = append(c.versions, v)
+			}
+		}
+	}
+	return nil
+}
