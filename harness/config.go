@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"xidlab/harness/pin"
+	"xidlab/harness/result"
 	"xidlab/harness/workload"
 )
 
@@ -41,6 +42,10 @@ type Config struct {
 	MinRounds int
 	// Store records the cases with [result.Recorder.PutStore], without reference cases.
 	Store bool
+	// Into, if not nil, selects another list of the stages for the cases of Store. Measure replaces that list.
+	// These cases get response times at each of Rates, but no closed loop and no latencies of calls. Each
+	// quantile of these times is the median of that quantile in the samples.
+	Into func(*result.Stages) *[]result.Row
 	// Untimed turns latency sampling off.
 	Untimed bool
 	// CheckPinning adds a caveat to the run if a pinned headline mode slows a variant that waits.

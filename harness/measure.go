@@ -98,6 +98,9 @@ func (m *measurement) closeKept() {
 }
 
 func (m *measurement) earlierRows() []result.Row {
+	if m.cfg.Into != nil {
+		return *m.cfg.Into(&m.rec.Run().Stages)
+	}
 	if m.cfg.Store {
 		return slices.Concat(m.rec.Run().Store, m.rec.Run().Lengths)
 	}
@@ -364,7 +367,10 @@ func (c *cell) finished(clock pin.Clock) result.Row {
 // save puts the rows into the recorder, in the order of the plan, and saves it.
 func (m *measurement) save() error {
 	put := m.rec.Put
-	if m.cfg.Store {
+	var list []result.Row
+	if m.cfg.Into != nil {
+		put = func(row result.Row) error { list = append(list, row); return nil }
+	} else if m.cfg.Store {
 		put = m.rec.PutStore
 	}
 	for _, g := range m.groups {
@@ -378,6 +384,9 @@ func (m *measurement) save() error {
 				}
 			}
 		}
+	}
+	if m.cfg.Into != nil {
+		m.rec.Update(func(s *result.Stages) { *m.cfg.Into(s) = list })
 	}
 	return m.rec.Save()
 }

@@ -20,6 +20,7 @@ type cell struct {
 	manager func() core.Manager // nil for a reference
 	dropped bool                // it could not be measured, or its figures are worth nothing
 	untimed bool                // it has no latency sample
+	typical bool                // see responding
 	kept    *sliceRun           // the previous sample, if the load is reusable
 	heavy   bool                // its manager is too large to keep
 
@@ -71,7 +72,7 @@ func plan(cfg *Config) (groups []group) {
 				for _, v := range cfg.Variants {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
 						c := newCell(load, v.Name, v.New, threads, mode)
-						c.untimed = headlineOnly
+						c.untimed, c.typical = headlineOnly, cfg.Into != nil
 						g = append(g, c)
 					}
 				}

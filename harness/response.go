@@ -9,6 +9,7 @@ import (
 
 	"xidlab/harness/pin"
 	"xidlab/harness/result"
+	"xidlab/harness/stats"
 )
 
 // responseRounds is how many slices of each rate there are.
@@ -105,6 +106,8 @@ func newResponses() *hdrhistogram.Histogram { return hdrhistogram.New(1, longest
 type responding struct {
 	rate   float64
 	slices []*sliceResult
+
+	typical bool // each quantile is the median of the samples, so that one stall of the machine does not decide it
 }
 
 // respond takes a slice into the row.
@@ -119,12 +122,13 @@ func (c *cell) respond(rate float64, out *sliceResult) {
 			return
 		}
 	}
-	c.responding = append(c.responding, &responding{rate, []*sliceResult{kept}})
+	c.responding = append(c.responding, &responding{rate, []*sliceResult{kept}, c.typical})
 }
 
 // finished merges the slices that nobody disturbed, or, if there are none, all. It
 // does not look at the times.
 func (r *responding) finished(clock pin.Clock) result.Response {
+	var merged []*hdrhistogram.Histogram
 	merge := func(wanted func(result.Slice) bool) (out result.Response, hist *hdrhistogram.Histogram) {
 		hist = newResponses()
 		out.Rate = r.rate
@@ -137,6 +141,7 @@ func (r *responding) finished(clock pin.Clock) result.Response {
 			out.Requests += s.requests
 			out.Unserved += s.unserved
 			hist.Merge(s.responses[0])
+			merged = append(merged, s.responses[0])
 		}
 		return out, hist
 	}
@@ -145,5 +150,13 @@ func (r *responding) finished(clock pin.Clock) result.Response {
 		out, hist = merge(func(result.Slice) bool { return true })
 	}
 	out.Latency = result.NewLatency("request", hist, clock.Nanoseconds)
+	for i := 0; r.typical && i < len(out.Latency.Quantiles); i++ {
+		q := &out.Latency.Quantiles[i]
+		var times []float64
+		for _, h := range merged {
+			times = append(times, clock.Nanoseconds(h.ValueAtQuantile(100*q.Q)))
+		}
+		q.Nanoseconds = stats.Summarize(times).Median
+	}
 	return out
 }

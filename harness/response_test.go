@@ -178,3 +178,20 @@ func TestMeasureResponses(t *testing.T) {
 		}
 	}
 }
+
+func TestTypicalResponseIgnoresOneStall(t *testing.T) {
+	for typical, want := range map[bool]float64{false: 1000e3, true: 20e3} {
+		r := responding{rate: 1, typical: typical}
+		for _, ticks := range []int64{10, 1000, 20} {
+			out := new(sliceResult)
+			out.responses = append(out.responses, newResponses())
+			if err := out.responses[0].RecordValues(ticks, 1000); err != nil {
+				t.Fatal(err)
+			}
+			r.slices = append(r.slices, out)
+		}
+		if got, _ := r.finished(new(tickClock)).Latency.At(0.99); got != want {
+			t.Errorf("typical %v: p99 is %v, want %v", typical, got, want)
+		}
+	}
+}

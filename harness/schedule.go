@@ -74,7 +74,7 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 		if g.sampled(cfg) {
 			t.extras = cfg.extras()
 			if !cfg.covers(cfg.Modes[0], c.mode) {
-				t.extras = t.extras[:1] // no response times
+				t.extras = t.extras[:min(len(t.extras), 1)] // no response times
 			}
 		}
 		t.taken = c.rounds
@@ -113,6 +113,9 @@ func (c *Config) extras() []kind {
 		for _, rate := range append([]float64{closed}, c.Rates...) {
 			kinds = append(kinds, kind{respond: true, rate: rate})
 		}
+	}
+	if c.Into != nil {
+		return slices.DeleteFunc(kinds, func(k kind) bool { return k.rate == closed })
 	}
 	return kinds
 }
@@ -184,6 +187,9 @@ func (s *schedule) plan(now time.Time) {
 		}
 	}
 	s.base, s.rounds = targetWindow, max(least, most)
+	if s.cfg.Into != nil {
+		s.base = minWindow // these samples are long already, so more of them help most
+	}
 	for s.rounds > max(least, rankingRounds) && !fits() {
 		s.rounds--
 	}

@@ -129,6 +129,7 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 		}
 		if r.respond {
 			w.responses = newResponses()
+			w.responses.Reset() // takes its page faults now
 		}
 		workers[i] = w
 		go w.live(ready, start, done, leave, left)

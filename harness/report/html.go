@@ -99,11 +99,10 @@ func render(r *Report, level detail, drawn map[*Figure]drawing) ([]byte, error) 
 	var b bytes.Buffer
 	err = t.Execute(&b, struct {
 		*Report
-		Opening    []Text
 		Style      template.CSS
 		Script     template.JS
 		ScriptHash string
-	}{r, r.opening(), template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
+	}{r, template.CSS(colours + style + hiding(r.Variants)), template.JS(source), base64.StdEncoding.EncodeToString(hash[:])})
 	return b.Bytes(), err
 }
 

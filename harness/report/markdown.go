@@ -28,7 +28,7 @@ type piece struct {
 func WriteMarkdown(w io.Writer, r *Report) error {
 	b := &strings.Builder{}
 	fmt.Fprintf(b, "# %s\n\n%s\n\n%s\n", r.Title, escaped(Text(r.Subtitle)), escaped(r.Asked))
-	for _, t := range r.opening() {
+	for _, t := range r.Answer {
 		fmt.Fprintf(b, "\n- %s", escaped(t))
 	}
 	b.WriteString("\n")

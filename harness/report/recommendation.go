@@ -26,7 +26,7 @@ func (m *model) recommend(r *Report, only []string) {
 	if len(m.runs) == 0 {
 		sentences = append(sentences, "No recommendation: these files compare no workloads; measure them with xbench run.")
 	} else if card := scorecard.New(m.runs[0], failed); card != nil {
-		sentences, caveats, r.headline = card.Recommendation(), card.Caveats(), literal(card.Headline())
+		sentences, caveats = card.Recommendation(), card.Caveats()
 		if others := slices.DeleteFunc(slices.Clone(failed), func(v string) bool { return card.Line(v) != nil }); len(others) > 0 {
 			caveats = append(caveats, exclusion(others))
 		}

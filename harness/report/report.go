@@ -24,17 +24,6 @@ type Report struct {
 	Sections  []*Section
 	Variants  []string          // in the order of the legend
 	Colours   map[string]string // the variants' colours, as CSS values
-
-	headline Text // the sentence of Answer with the speed-up over the best other design, or ""
-}
-
-// opening returns the recommendation in the order of a page, which starts with the headline.
-func (r *Report) opening() []Text {
-	i := slices.Index(r.Answer, r.headline)
-	if i < 0 {
-		return r.Answer
-	}
-	return slices.Concat(r.Answer[i:i+1], r.Answer[:i], r.Answer[i+1:])
 }
 
 // A Text is a string with Markdown markup for `code` and **emphasis**.

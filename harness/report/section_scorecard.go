@@ -35,8 +35,11 @@ func (m *model) endurance() *Section {
 }
 
 func (m *model) store() *Section {
-	s := m.measuredSection("store", "In a store", "xbench run",
-		"Whole transactions on an MVCC store, beside a vacuum. Only commits count.", m.figures("store", "length"))
+	about := Text("Whole transactions on an MVCC store, beside a vacuum. Only commits count.")
+	if len(m.runs) > 0 && len(m.runs[0].Final) > 0 {
+		about += " These plots show the samples of all variants. The scorecard is more precise for the fastest ones."
+	}
+	s := m.measuredSection("store", "In a store", "xbench run", about, m.figures("store", "length"))
 	stores := &model{variants: m.variants}
 	for _, r := range m.runs {
 		store := scorecard.StoreCases(r)

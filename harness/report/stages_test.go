@@ -23,7 +23,7 @@ func TestOpensWithScorecard(t *testing.T) {
 	if n := strings.Count(shown, "(SomeDB)"); n != 1 || strings.Contains(shown, hostile) || strings.Contains(shown, "was not checked") {
 		t.Errorf("the caveat about the model appears %d times, a name is not escaped, or the check is missing", n)
 	}
-	for _, next := range []string{"Over the best other design, epoch", "Choose epoch", "scorecard.svg", "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
+	for _, next := range []string{"Choose epoch", "1.20× the throughput of sharded in the store", "scorecard.svg", "4.00±0%", "Live heap over time", "Throughput over time", "Horizon lag over time", "store.svg", "length-rival.svg", "overview.svg", "(short check)"} {
 		var found bool
 		if _, shown, found = strings.Cut(shown, next); !found {
 			t.Fatalf("%q is missing or out of order", next)

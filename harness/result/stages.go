@@ -16,6 +16,13 @@ type Stages struct {
 	// Lengths has the further cases of that stage, whose parameter ops gives the number of operations in
 	// a transaction. They are not part of the scorecard.
 	Lengths []Row `json:"lengths,omitempty"`
+	// Final has new samples of the cases of Store, for the baseline and the variants that may be the fastest.
+	Final []Row `json:"final,omitempty"`
+	// Clients has one case on the store for each variant, with the response times of single transactions.
+	// Each quantile is the median of that quantile in the samples.
+	Clients []Row `json:"clients,omitempty"`
+	// RanksByStore is set if the scorecard ranks by the store where it can. Without it, all columns count.
+	RanksByStore bool `json:"ranks_by_store,omitempty"`
 	// Scorecard is set if the run is summarized by a scorecard, as one of all workloads is.
 	Scorecard bool `json:"scorecard,omitempty"`
 	// Busy is set if other processes or the hypervisor took over a fifth of the CPUs in some stage.
@@ -92,6 +99,8 @@ func (r *Run) Without(variants []string) *Run {
 	rest.Rows = slices.DeleteFunc(slices.Clone(r.Rows), omitted)
 	rest.Store = slices.DeleteFunc(slices.Clone(r.Store), omitted)
 	rest.Lengths = slices.DeleteFunc(slices.Clone(r.Lengths), omitted)
+	rest.Final = slices.DeleteFunc(slices.Clone(r.Final), omitted)
+	rest.Clients = slices.DeleteFunc(slices.Clone(r.Clients), omitted)
 	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s Skip) bool { return slices.Contains(variants, s.Variant) })
 	rest.Endurance = slices.DeleteFunc(slices.Clone(r.Endurance), func(e Endurance) bool { return slices.Contains(variants, e.Variant) })
 	if r.Concluded {
@@ -114,6 +123,12 @@ func (s *Stages) check() error {
 	}
 	if err := checkRows(s.Lengths); err != nil {
 		return fmt.Errorf("lengths: %w", err)
+	}
+	if err := checkRows(s.Final); err != nil {
+		return fmt.Errorf("final: %w", err)
+	}
+	if err := checkRows(s.Clients); err != nil {
+		return fmt.Errorf("clients: %w", err)
 	}
 	for i, c := range s.Checks {
 		if c.Variant == "" || c.Operations < 0 {

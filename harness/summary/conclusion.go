@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/internal/format"
 	"xidlab/internal/rank"
@@ -185,6 +186,9 @@ func (s *Summary) Caveats() (caveats []string) {
 	caveats = slices.Concat(s.Run.Designs.Notes(s.Variants), s.Run.Caveats, s.skipped(), s.conflicted())
 	if only := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool { return !s.Run.Designs.SessionsOnly(v) }); len(only) > 0 {
 		caveats = append(caveats, format.SessionsOnly(only))
+	}
+	if slices.ContainsFunc(s.Run.Headline(), func(row *result.Row) bool { return rank.Unequal(s.Run, row) }) {
+		caveats = append(caveats, "session-horizon compares unequal work: a manager with only sessions may ignore active xids.")
 	}
 	cells := s.compared()
 	confidence, _ := s.confidence()

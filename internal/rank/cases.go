@@ -88,6 +88,12 @@ func WithoutFullTraces(cases []Case) []Case {
 	})
 }
 
+// Unequal reports whether the variants of r did different work in a row. session-horizon has no guard. A manager
+// with only sessions may then have nothing to look for, whereas the others must find the oldest active xid.
+func Unequal(r *result.Run, row *result.Row) bool {
+	return row.Workload == "session-horizon" && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
+}
+
 // Ran reports whether a variant has run any of the cases, even in part.
 func Ran(cases []Case, variant string) bool {
 	return slices.ContainsFunc(cases, func(c Case) bool {
@@ -114,7 +120,10 @@ func unreliable(r *result.Run, row *result.Row) bool {
 		// Unpinned threads that wake each other wait for a CPU on an idle machine too.
 		return f.Doubtful() && (!r.Unpinned || r.Busy) || f.NeverTogether()
 	}
-	// These threads wait for a CPU by design, so only steal shows external load.
+	// These threads wait for a CPU by design. So a wait shows external load only if the machine was busy.
+	if r.Busy && r.Figures(row).Doubtful() {
+		return true
+	}
 	stolen := 0
 	for _, sample := range row.Slices {
 		sample.Contamination.RunDelay, sample.WorkerOps = pin.Unknown, make([]int64, r.Env.CPUs())

@@ -47,6 +47,13 @@ func (s Series) Beats(other Series, confidence float64) bool {
 	return r.Lo > 1 && r.Median > 1+Margin
 }
 
+// Outruns reports whether s is over [Margin] faster than other at this confidence. Unlike with Beats, the whole
+// interval must lie beyond the margin. So noise rarely breaks a tie whose true ratio is near the margin.
+func (s Series) Outruns(other Series, confidence float64) bool {
+	ratios := s.Ratios(other)
+	return len(ratios) >= stats.Need(confidence) && stats.SummarizeAt(ratios, confidence).Lo > 1+Margin
+}
+
 // Mean is the geometric mean of the parts. It has as many rounds as the shortest part. A longer
 // part contributes the means of consecutive samples, so every sample counts and pairs stay together.
 func Mean(parts []Series) Series {

@@ -27,9 +27,7 @@ type Point struct {
 
 // StoreCases returns every case of the store stage as a run of its own, with all transaction lengths.
 func StoreCases(r *result.Run) *result.Run {
-	store := r.StoreRun()
-	store.Rows = slices.Concat(r.Store, r.Lengths)
-	return store
+	return storeRun(r, slices.Concat(r.Store, r.Lengths))
 }
 
 // Sweeps returns those of the store stage and of the workloads that r selected. It leaves out the

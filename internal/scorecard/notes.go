@@ -28,8 +28,10 @@ func (c *Card) Method() string {
 		switch rows, sized := row.Param("rows"); Setting(s) {
 		case Alone:
 			what, conditions = "only the manager, "+what, conditions+", "+row.Mode()
-		case Sessions:
-			if len(c.cases[Alone]) == 0 {
+		case Trace, Sessions:
+			if len(c.cases[Alone]) > 0 {
+				conditions = "" // those of Alone
+			} else {
 				conditions += ", " + row.Mode()
 			}
 		case Store:
@@ -37,7 +39,7 @@ func (c *Card) Method() string {
 				conditions = format.Group(rows, ",") + " rows, " + conditions
 			}
 		}
-		parts = append(parts, fmt.Sprintf("%v: %s; %s.", Setting(s), what, conditions))
+		parts = append(parts, fmt.Sprintf("%v: %s.", Setting(s), strings.Join(present(what, conditions), "; ")))
 	}
 	return strings.Join(parts, " ")
 }
@@ -65,7 +67,9 @@ func (c *Card) Caveats() (caveats []string) {
 			caveats = append(caveats, sentence)
 		}
 	}
-	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(c.names()))
+	caveats = slices.Concat(CheckNotes(c.run.Checks), c.run.Designs.Notes(names(c.Lines)))
+	add(c.run.RanksByStore && len(c.choice.basis) > 0 && !c.byStore(c.choice.basis),
+		"The ranking uses microbenchmarks, because not every variant ran in the store.")
 	add(len(c.run.Checks) == 0, "This run did not check correctness.")
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
 	add(undecided, "For undecided, try a longer -endure, such as 1m.")
@@ -73,9 +77,7 @@ func (c *Card) Caveats() (caveats []string) {
 	add(len(c.cases[Alone]) > 0 && c.cases[Alone][0].Row.GC == "off", "gc off favours variants that allocate.")
 	add(unreliable, "? marks threads that often waited for a CPU.")
 	caveats = append(caveats, c.run.Caveats...)
-	if _, leader := c.choose(c.Lines); c.objections() != "" {
-		caveats = append(caveats, c.worstCase(leader))
-	}
+	add(c.objections() != "", c.worstCase())
 	add(len(c.run.Endurance) > 0, "A verdict covers only the length of its run.")
 	add(c.run.Env.CPUs() > 0, "Nothing was measured beyond "+format.Plural(c.run.Env.CPUs(), "CPU")+".")
 	return present(caveats...)

@@ -9,6 +9,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
+	"xidlab/internal/format"
 	"xidlab/internal/rank"
 )
 
@@ -36,8 +37,10 @@ type Card struct {
 	Threads  int    // of Alone, Trace and Sessions
 	Lines    []*Line
 
-	run   *result.Run // without the variants that failed
-	cases [Settings][]rank.Case
+	run    *result.Run // without the variants that failed
+	cases  [Settings][]rank.Case
+	final  []rank.Case // see final.go
+	choice choice      // among all variants
 }
 
 // A Line is the result of one variant.
@@ -46,9 +49,12 @@ type Line struct {
 	Failed    bool              // it violated the contract, and has no figures
 	Check     *result.Check     // nil if that stage did not run
 	Endurance *result.Endurance // likewise
+	Response  *result.Response  // likewise; at the first rate
 	Speedups  [Settings]Speedup
 
-	rates [Settings]rank.Series
+	rates    [Settings]rank.Series
+	final    rank.Series // in the store; nil unless the variant was in the final
+	anchored bool        // see Card.anchor
 }
 
 // A Speedup is a ratio of throughputs. N is 0 if it was not measured.
@@ -86,6 +92,11 @@ func New(r *result.Run, failed []string) *Card {
 	for i, e := range c.run.Endurance {
 		line(e.Variant).Endurance = &c.run.Endurance[i]
 	}
+	for _, row := range c.run.Clients {
+		if l := c.Line(row.Variant); l != nil && len(row.Responses) > 0 {
+			l.Response = &row.Responses[0]
+		}
+	}
 	if len(c.Lines) == 0 {
 		return nil
 	}
@@ -93,6 +104,9 @@ func New(r *result.Run, failed []string) *Card {
 	for s := range Settings {
 		c.relate(s)
 	}
+	c.readFinal()
+	c.choice = c.choose(c.Lines)
+	c.anchor()
 	return c
 }
 
@@ -114,6 +128,8 @@ func (c *Card) collect() {
 				c.cases[Trace] = append(c.cases[Trace], b)
 			} else if _, stored := b.Row.Metric("write-conflicts-percent"); stored {
 				c.cases[Store] = append(c.cases[Store], b) // selected with -workload
+			} else if c.run.RanksByStore && rank.Unequal(c.run, b.Row) {
+				continue
 			} else if strings.HasPrefix(b.Row.Workload, "session-") {
 				c.cases[Sessions] = append(c.cases[Sessions], b)
 			} else {
@@ -155,4 +171,45 @@ func (c *Card) relate(s Setting) {
 }
 
 // Over returns the throughput of l over that of other. N is 0 if either lacks the setting.
-func (l *Line) Over(other *Line, s Setting) stats.Summary { return l.rates[s].Over(other.rates[s]) }
+func (l *Line) Over(other *Line, s Setting) stats.Summary {
+	ratio := l.paired(other, s)
+	if s == Store && l.anchored && other.anchored {
+		return recentred(ratio, l.Speedups[s].Median/other.Speedups[s].Median)
+	}
+	return ratio
+}
+
+// paired is the median of the ratios within a round. It prefers the rounds of the final.
+func (l *Line) paired(other *Line, s Setting) stats.Summary {
+	if s == Store && l.final != nil && other.final != nil {
+		return l.final.Over(other.final)
+	}
+	return l.rates[s].Over(other.rates[s])
+}
+
+// BestRival returns the fastest variant of another design in a setting, recommended or not, or nil.
+func (c *Card) BestRival(of *Line, s Setting) (rival *Line) {
+	lowest := math.Inf(1)
+	for _, l := range c.Lines {
+		if r := of.Over(l, s); r.N > 0 && r.Median < lowest && !l.sameDesign(of) {
+			rival, lowest = l, r.Median
+		}
+	}
+	return rival
+}
+
+func (l *Line) sameDesign(other *Line) bool {
+	return format.Design(l.Variant) == format.Design(other.Variant)
+}
+
+func names(lines []*Line) (names []string) {
+	for _, l := range lines {
+		names = append(names, l.Variant)
+	}
+	return names
+}
+
+// only returns the lines that keep selects.
+func only(lines []*Line, keep func(*Line) bool) []*Line {
+	return slices.DeleteFunc(slices.Clone(lines), func(l *Line) bool { return !keep(l) })
+}

@@ -20,7 +20,7 @@ func TestText(t *testing.T) {
 	}{
 		"a winner": {func(*result.Run) {}, []string{
 			"epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0% 12 µs 1.3 s 5.0 MiB steady", "Choose epoch: ", "xbench explore",
-			"2.00× alone (sharded), 3.00× on the trace (rwmutex) and 1.20× in the store (sharded)", "tpc-b/rows=100000, with 1.20×",
+			"with 1.20× the throughput of sharded in the store.", "tpc-b/rows=100000, with 1.20×",
 		}, []string{"busy", "Not recommended"}},
 		"growth": {func(r *result.Run) { r.Endurance[epoch].Grows, r.Endurance[epoch].BytesPerTxn = true, 16.2 },
 			[]string{"Choose sharded", "epoch grows by 16 bytes per transaction"}, nil},
@@ -48,10 +48,10 @@ func TestText(t *testing.T) {
 		}, []string{"epoch leads", "1.50 12 µs"}, []string{"Choose", "worst case"}},
 		"a leader that is no epoch variant": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "mine", Alone: 8, Trace: 3, Store: 3})...)
-		}, []string{"Choose mine", "mine has a speed-up of 2.00× alone (epoch), 1.00× on the trace (epoch; not significant)"}, nil},
+		}, []string{"Choose mine", "2.00× the throughput of epoch in the store"}, nil},
 		"a tie": {func(r *result.Run) {
 			*r = *scorecardtest.Run(append(scorecardtest.Three(), scorecardtest.Design{Name: "epoch-tsc", Alone: 3.9, Trace: 3, Store: 1.5})...)
-		}, []string{"Choose epoch or epoch-tsc", "2.00× alone (sharded)"}, nil},
+		}, []string{"Choose epoch or epoch-tsc", "1.20× the throughput of sharded"}, nil},
 	} {
 		r := scorecardtest.Run(scorecardtest.Three()...)
 		c.edit(r)
@@ -107,8 +107,8 @@ func TestTenVariantsFit(t *testing.T) {
 	card := New(r, nil)
 	text := card.Text(false)
 	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	if len(lines) > 30 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) ||
-		!strings.Contains(text, "-details") || strings.Contains(text, "\x1b") || len(card.Recommendation()) != 3 {
+	if len(lines) > 29 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) ||
+		!strings.Contains(text, "-details") || strings.Contains(text, "\x1b") || len(card.Recommendation()) != 2 {
 		t.Errorf("%d lines:\n%s", len(lines), text)
 	}
 	if n := strings.Count(card.Text(true), "caveat"); n != 40 {
@@ -133,9 +133,9 @@ func TestSessionsOnly(t *testing.T) {
 	for speed, want := range map[float64][]string{
 		3: {"hekaton 0 in 250k - - 3.00±0% 3.00±0%", "epoch 0 in 250k 4.00±0% 3.00±0% 1.50±0%", others,
 			"Choose hekaton: it is the fastest when measured with sessions and in the store",
-			"hekaton has a speed-up of 2.00× with sessions (epoch) and 2.00× in the store (epoch).",
-			"If you need one of these, choose epoch: it is the fastest in the mean of the four speed-ups"},
-		1: {"Choose epoch: it is the fastest when measured with sessions and in the store", "2.00× alone (sharded)", others},
+			"with 2.00× the throughput of epoch in the store.",
+			"If you need one of these, choose epoch."},
+		1: {"Choose epoch: it is the fastest when measured with sessions and in the store", "1.20× the throughput of sharded", others},
 	} {
 		r := withSessions(speed)
 		r.Caveats = slices.Repeat([]string{"A caveat of some length."}, 40)
@@ -146,7 +146,7 @@ func TestSessionsOnly(t *testing.T) {
 			}
 		}
 		lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-		if len(lines) > 34 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) {
+		if len(lines) > 29 || slices.ContainsFunc(lines, func(l string) bool { return format.Width(l) > 100 }) {
 			t.Errorf("%d lines:\n%s", len(lines), text)
 		}
 	}

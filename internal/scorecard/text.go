@@ -16,15 +16,18 @@ const (
 	Steady, Grows, Stalls, Undecided = "steady", "grows", "stalls", "undecided"
 	Violated                         = "VIOLATION"
 	Missing                          = "-"
+
+	overloaded = "over" // the variant did not keep up with the offered rate
 )
 
 const (
 	textWidth = 100
 	nameWidth = 17
-	// otherLines is the most lines that the text has beside one for each variant.
-	otherLines = 20
-	// sessionsLines is the further room for what the variants with only sessions cannot do.
-	sessionsLines = 3
+	// otherLines is the most lines that the text has beside one for each variant. With eleven variants and the
+	// paths of the files, a run then prints 34 lines.
+	otherLines = 18
+	// keptCaveats are shown even if they do not fit. They are usually those about the check and the models.
+	keptCaveats = 2
 )
 
 // Verdict is the result of the variant's endurance run in one word.
@@ -48,7 +51,10 @@ func (c *Card) Heads() []string {
 	for _, s := range c.Columns() {
 		heads = append(heads, s.String())
 	}
-	return append(heads, "p99.9", "max", "peak heap", "verdict")
+	if !c.run.RanksByStore { // such a run has no response times
+		return append(heads, "p99.9", "max", "peak heap", "verdict")
+	}
+	return append(heads, "p99", "heap", "lag", "verdict")
 }
 
 // Cells returns the text of a line.
@@ -67,6 +73,9 @@ func (c *Card) Cells(l *Line) []string {
 		}
 		cells = append(cells, text)
 	}
+	if c.run.RanksByStore {
+		return slices.Concat(cells, []string{c.response(l)}, l.held(), []string{l.Verdict()})
+	}
 	tail, longest, heap := Missing, Missing, Missing
 	if e := l.Endurance; e != nil {
 		if ns, ok := e.Latency.At(0.999); ok {
@@ -75,6 +84,51 @@ func (c *Card) Cells(l *Line) []string {
 		longest, heap = duration(e.Latency.Max), format.Fixed(float64(e.PeakHeap)/(1<<20), 1)+" MiB"
 	}
 	return append(cells, tail, longest, heap, l.Verdict())
+}
+
+// response returns the 99th percentile of the response times.
+func (c *Card) response(l *Line) string {
+	if l.Response == nil {
+		return Missing
+	}
+	switch ns, ok := l.Response.Latency.At(0.99); {
+	case l.Response.Saturated():
+		return overloaded
+	case !ok:
+		return Missing
+	case c.run.Busy && l.Response.Doubtful():
+		return "?" + duration(ns)
+	default:
+		return duration(ns)
+	}
+}
+
+// held returns the peaks of the heap and of the horizon's lag in the endurance run.
+func (l *Line) held() []string {
+	e := l.Endurance
+	if e == nil {
+		return []string{Missing, Missing}
+	}
+	lag := int64(0)
+	for _, v := range e.Intervals {
+		lag = max(lag, v.HorizonLag)
+	}
+	text := format.Compact(int(lag))
+	if 1000 <= lag && lag < 100_000 {
+		text = format.Fixed(float64(lag)/1000, 0) + "k"
+	}
+	return []string{format.Fixed(float64(e.PeakHeap)/(1<<20), 0) + " MiB", text}
+}
+
+// clients describes the load of the response times, or is "".
+func (c *Card) clients() string {
+	for _, row := range c.run.Clients {
+		if len(row.Responses) > 0 {
+			return fmt.Sprintf("p99: response time of %s, %s, %s commits/s.", row.Workload,
+				format.Plural(row.Threads, "client"), format.Compact(int(row.Responses[0].Rate)))
+		}
+	}
+	return ""
 }
 
 func (l *Line) checked() string {
@@ -109,29 +163,38 @@ func (c *Card) Title() string {
 	for _, s := range c.Columns() {
 		phrases = append(phrases, s.Phrase())
 	}
-	return "Speed-up over " + cmp.Or(c.Baseline, "the baseline") + " " + format.List(phrases, "and") + ". Latency, heap and verdict: " + c.load() + "."
+	endured := "Latency, heap and verdict"
+	if c.run.RanksByStore {
+		endured = "Heap, lag and verdict"
+	}
+	return fmt.Sprintf("Speed-up over %s %s. %s: %s.",
+		cmp.Or(c.Baseline, "the baseline"), format.List(phrases, "and"), endured, c.load())
 }
 
 // Legend explains the columns.
 func (c *Card) Legend() string {
-	return strings.Join(present("check: violations in recorded operations.", c.Method(), "±: 95 % interval. p99.9, max: time per transaction."), " ")
+	rest := []string{"p99.9, max: time per transaction."}
+	if c.run.RanksByStore {
+		rest = []string{c.clients(), "lag: of the horizon, in xids."}
+	}
+	if slices.ContainsFunc(c.Lines, func(l *Line) bool { return c.response(l) == overloaded }) {
+		rest = append(rest, overloaded+": overloaded; give a lower -rate.")
+	}
+	first := []string{"check: violations in recorded operations.", c.Method(), "±: 95 % interval."}
+	return strings.Join(present(append(first, rest...)...), " ")
 }
 
 // Text returns the card for a terminal of 100 columns. Unless whole is set, it omits the caveats
-// that do not fit into 30 lines with ten variants, or into 34 with eleven of which some offer only sessions.
-func (c *Card) Text(whole bool) string {
-	most := otherLines + max(len(c.Lines), 10)
-	if len(c.sessionsOnly()) > 0 {
-		most = otherLines + sessionsLines + max(len(c.Lines), 11)
+// that do not fit; see otherLines.
+func (c *Card) Text(whole bool) (text string) {
+	most := otherLines + max(len(c.Lines), 11)
+	for _, paragraph := range c.Recommendation() {
+		text += format.Paragraph("", 2, format.Line(paragraph))
 	}
-	text := c.table() + "\n"
-	for _, sentence := range c.Recommendation() {
-		text += format.Paragraph("", 2, format.Line(sentence))
-	}
-	text += "\n" + format.Paragraph("", 2, format.Line(c.Legend()))
+	text += "\n" + c.table() + "\n" + format.Paragraph("", 2, format.Line(c.Legend()))
 	for caveats, more := c.Caveats(), ""; ; caveats, more = caveats[:len(caveats)-1], " More with -details." {
 		all := text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(caveats, " ")+more))
-		if whole || len(caveats) == 0 || strings.Count(all, "\n") <= most {
+		if whole || len(caveats) <= keptCaveats || strings.Count(all, "\n") <= most {
 			return all
 		}
 	}

@@ -29,6 +29,7 @@ func runCommand(inv *invocation) *ffcli.Command {
 		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, print a scorecard and write a report.",
 		LongHelp: `Has four stages: a short correctness check, an endurance run of many goroutines on one
 manager, interleaved samples of every workload, and YCSB and TPC-B on an MVCC store.
+The store decides the ranking, and its fastest variants get further samples.
 A variant that violates the contract, grows or stalls its horizon is not recommended.
 With -workload, -trace, -pace or -costs, only the check and those workloads run.
 ^C keeps what was measured; -resume continues.

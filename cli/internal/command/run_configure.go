@@ -45,7 +45,8 @@ const (
 	quickRows   = 25_000 // filling the store takes longer than a short sample
 	manyWorkers = 256
 	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
-	traceWeight = 4
+	traceWeight   = 4
+	sessionWeight = 3 // likewise, with two workloads
 )
 
 // configure resolves the flags into a plan. begun is the interrupted run to continue, or an empty one.
@@ -235,6 +236,7 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 	}
 	store := f.store && (full || isSet(f.set, "store"))
 	p.scorecard = full || store || p.endurance.Length > 0
+	p.ranksByStore = p.scorecard && (begun.RanksByStore || len(begun.Rows) == 0) // an older run keeps its rules
 	switch {
 	case goroutines < 1 || goroutines > mostGoroutines:
 		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)
@@ -261,13 +263,12 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 	}
 	if !isSet(f.set, "duration") {
 		cfg.Budget = defaultDuration(f, cfg)
-		if !f.quick && len(chosen) > len(variants.All) { // the run stays within four minutes on two CPUs
+		if !f.quick && len(chosen) > len(variants.All) && len(cfg.CPUs) > 2 { // the run stays within five minutes
 			cfg.Budget -= time.Duration(min(len(only), len(variants.SessionsOnly))) * (runCheck + endurance)
 		}
 	}
 	if store {
-		p.store = storeConfig(f, cfg)
-		cfg.Budget = max(cfg.Budget-p.store.Budget, 1)
+		p.planStore(f)
 	}
 	return p, nil
 }

@@ -9,8 +9,6 @@ import (
 	"xidlab/harness/stats"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/variants"
 )
 
@@ -93,6 +91,8 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 			return traceWeight - 1 // the full trace has the rest
 		case load == ranked && !quick:
 			return traceWeight
+		case (load == "session-txn" || load == "session-guarded") && !quick:
+			return sessionWeight
 		}
 		return 1
 	}
@@ -107,54 +107,5 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 	}
 	if quick {
 		cfg.MinRounds = 2
-	}
-}
-
-// storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.
-func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
-	cfg := &harness.Config{
-		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
-		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
-		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed,
-		MinRounds: 3, // with the weights of addLengths, enough to rank 13 variants
-	}
-	if f.quick {
-		cfg.MinRounds = 1
-	}
-	rows := f.rows
-	if f.quick && !isSet(f.set, "rows") {
-		rows = quickRows
-	}
-	loads := oltp.All(rows)
-	for _, l := range loads {
-		cfg.Loads = append(cfg.Loads, l)
-	}
-	addLengths(cfg, loads[0], slices.Max(main.Threads), main.Variants) // ycsb-a; more would not fit in the budget
-	if f.quick {
-		cfg.Weight = nil
-	}
-	return cfg
-}
-
-// addLengths adds the further transaction lengths of l, for one number of workers. With many more
-// workers than CPUs, nearly every long transaction would end in a write conflict. These cases only
-// make a plot, so they get fewer samples, and epoch stands for its other variants.
-func addLengths(cfg *harness.Config, l *oltp.Load, workers int, all []harness.Variant) {
-	var added []string
-	for _, n := range []int{1, 4, 16, 64} {
-		if n != l.Length() {
-			other := l.WithLength(n)
-			cfg.Loads, added = append(cfg.Loads, other), append(added, other.Name())
-		}
-	}
-	cfg.Wanted = func(variant, load string, threads int) bool {
-		represented := slices.ContainsFunc(all, func(v harness.Variant) bool { return v.Name != variant && v.Name == format.Design(variant) })
-		return threads == workers && !represented || !slices.Contains(added, load)
-	}
-	cfg.Weight = func(load string, _ int) int {
-		if slices.Contains(added, load) {
-			return 2
-		}
-		return 3
 	}
 }

@@ -124,6 +124,9 @@ func printRun(inv *invocation, plan *runPlan, r *result.Run, answer, excluded []
 	default:
 		err = render.Responses(inv.out, r)
 	}
+	if err == nil && (out.details || plan.workloads.Rates != nil) {
+		err = render.Responses(inv.out, scorecard.ClientCases(r))
+	}
 	if err == nil && out.explain {
 		err = render.Explanation(inv.out, r)
 	}
@@ -141,7 +144,11 @@ func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text s
 				text += "\n" + s.Text(nil)
 			}
 		}
-		return text + "\n" + card.Text(out.details)
+		responds := func(row result.Row) bool { return row.Responses != nil }
+		if out.details || out.explain || slices.ContainsFunc(r.Rows, responds) {
+			text += "\n" // after the tables
+		}
+		return text + card.Text(out.details)
 	}
 	if s := summary.New(r); s != nil && out.costs == nil {
 		text = "\n" + s.Text(answer)

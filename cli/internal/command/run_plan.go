@@ -20,9 +20,13 @@ type runPlan struct {
 	recording func() (*stress.Config, error) // calibrates the clocks for the check
 	endurance endure.Config                  // a Length of 0 skips the stage
 	workloads *harness.Config
-	store     *harness.Config // or nil
+	store     *harness.Config // or nil, as the next two
+	clients   *harness.Config
+	final     *harness.Config
 	scorecard bool
 	output    runOutput
+
+	ranksByStore bool // see result.Stages
 }
 
 // A runOutput says where the results of a run go, and how they are shown.
@@ -54,14 +58,21 @@ func (p *runPlan) toEndure(r *result.Run) []variants.Variant {
 	})
 }
 
+// sampling adds up the budgets of the stages that take samples.
+func (p *runPlan) sampling() (d time.Duration) {
+	for _, cfg := range []*harness.Config{p.workloads, p.store, p.clients, p.final} {
+		if cfg != nil {
+			d += cfg.Budget
+		}
+	}
+	return d
+}
+
 // expected adds up the budgets of the stages.
 func (p *runPlan) expected(r *result.Run) time.Duration {
-	d := p.workloads.Budget + time.Duration(len(p.toEndure(r)))*p.endurance.Length
+	d := p.sampling() + time.Duration(len(p.toEndure(r)))*p.endurance.Length
 	for _, v := range p.toCheck(r) {
 		d += p.checkBudget(v)
-	}
-	if p.store != nil {
-		d += p.store.Budget
 	}
 	return max(d.Round(time.Second), time.Second)
 }

@@ -34,7 +34,9 @@ type stagedRun struct {
 
 // all returns an error that wraps harness.ErrBroken if any variant violated the contract.
 func (s *stagedRun) all(ctx context.Context) error {
-	s.rec.Update(func(st *result.Stages) { st.Scorecard, st.Concluded = s.plan.scorecard, false })
+	s.rec.Update(func(st *result.Stages) {
+		st.Scorecard, st.RanksByStore, st.Concluded = s.plan.scorecard, s.plan.ranksByStore, false
+	})
 	for _, sentence := range s.plan.caveats {
 		s.rec.Caveat(sentence)
 	}
@@ -46,10 +48,7 @@ func (s *stagedRun) all(ctx context.Context) error {
 		err = s.endureAll(ctx)
 	}
 	if err == nil {
-		err = s.sample(ctx, "workloads", s.plan.workloads)
-	}
-	if err == nil && s.plan.store != nil {
-		err = s.sample(ctx, "store", s.plan.store)
+		err = s.sampleAll(ctx)
 	}
 	if err == nil {
 		s.rec.Update(func(st *result.Stages) { st.Concluded = true })
@@ -118,12 +117,26 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	return nil
 }
 
+func (s *stagedRun) sampleAll(ctx context.Context) error {
+	p, began := s.plan, s.now()
+	names := []string{"workloads", "store", "response times"}
+	for i, cfg := range []*harness.Config{p.workloads, p.store, p.clients} {
+		if cfg == nil || len(s.rec.Run().Final) > 0 { // further samples could select other finalists
+			continue
+		}
+		if err := s.sample(ctx, names[i], cfg, p.variants); err != nil {
+			return err
+		}
+	}
+	return s.final(ctx, p.sampling()-s.now().Sub(began))
+}
+
 // sample measures benchmark cases. Their violations are in the run's failures, and do not end it.
-func (s *stagedRun) sample(ctx context.Context, name string, planned *harness.Config) (err error) {
+func (s *stagedRun) sample(ctx context.Context, name string, planned *harness.Config, of []variants.Variant) (err error) {
 	cfg, show := *planned, render.NewProgress(s.log)
 	defer show.Clear()
 	cfg.Clock, cfg.Progress = s.plan.workloads.Clock, show.Run
-	if cfg.Variants = measured(slices.DeleteFunc(slices.Clone(s.plan.variants), s.unmeasurable(&cfg))); len(cfg.Variants) == 0 {
+	if cfg.Variants = measured(slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg))); len(cfg.Variants) == 0 {
 		return nil
 	}
 	show.Stage(name + ": " + format.Plural(len(cfg.Variants), "variant"))

@@ -12,6 +12,7 @@ import (
 
 	"xidlab/cli/internal/endure"
 	"xidlab/core"
+	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/variants"
@@ -121,4 +122,42 @@ func TestCheckExcludesAVariant(t *testing.T) {
 	}
 	out, _ = succeed(t, "report", "-o", filepath.Join(dir, "report.md"), dir)
 	contains(t, out, "Not recommended: wrong violates the contract")
+}
+
+func TestResumeInTheFinal(t *testing.T) {
+	dir, inv := t.TempDir(), testInvocation(nil, nil)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	whole := inv.measure
+	inv.measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
+		cfg.Threads = cfg.Threads[:1]
+		cfg.Progress = func(harness.Progress) {
+			if len(rec.Run().Final) > 0 {
+				cancel()
+			}
+		}
+		return whole(ctx, cfg, rec)
+	}
+	args := strings.Fields("-slices 0 -duration 1ms -workload txn -store -rows 1000 -variant rwmutex,epoch -rate 2k")
+	if code, out, log := inv.capture(ctx, brief(dir, args...)...); code != exitInterrupted {
+		t.Fatalf("exit code %d\n%s%s", code, out, log)
+	}
+	file := resultFile(t, dir)
+	before := loadRun(t, file)
+	code, out, log := inv.capture(t.Context(), "run", "-resume", file)
+	after := loadRun(t, file)
+	if code != exitOK || len(after.Final) != 3*2 || !reflect.DeepEqual(after.Store, before.Store) {
+		t.Fatalf("exit code %d, %d cases in the final\n%s", code, len(after.Final), log)
+	}
+	for i, row := range after.Final {
+		if len(row.Slices) != 6 || !reflect.DeepEqual(row.Slices[0], before.Final[i].Slices[0]) {
+			t.Errorf("%s has %d samples, or has lost its first", row.Name(), len(row.Slices))
+		}
+	}
+	for _, row := range after.Clients {
+		if len(row.Responses) != 1 || row.Responses[0].Ops() != 1 {
+			t.Errorf("%s: want single commits at one rate, got %+v", row.Name(), row.Responses)
+		}
+	}
+	contains(t, strings.Join(strings.Fields(out), " "), "The 95 % interval is", "64 clients, 2000 commits/s")
 }

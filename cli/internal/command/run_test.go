@@ -97,8 +97,8 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 		threads                    []int
 		budget                     time.Duration
 	}{
-		{1, 1, 64, []int{1}, 138 * time.Second},
-		{2, 1, 64, []int{1, 2}, 138 * time.Second},
+		{1, 1, 64, []int{1}, 150 * time.Second},
+		{2, 1, 64, []int{1, 2}, 150 * time.Second},
 		{4, 2, 128, []int{1, 2, 3, 4}, 208 * time.Second},
 		{8, 1, 256, []int{1, 2, 4, 8}, 208 * time.Second},
 		{16, 1, 512, []int{1, 2, 4, 8, 16}, 208 * time.Second},
@@ -114,16 +114,22 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 			top := machineOf(c.cpus, c.siblings)
 			f, _ := newRunFlags(io.Discard)
 			plan := planOn(t, top, f)
-			cfg, store := *plan.workloads, *plan.store
-			store.Variants = cfg.Variants
+			cfg, final := *plan.workloads, *plan.final
+			final.Budget = 1 // it gets what the others leave, but at least its fewest samples
+			final.Variants = cfg.Variants[:4]
+			samples := scheduled(t, final)
+			for _, stage := range []harness.Config{cfg, *plan.store, *plan.clients} {
+				stage.Variants = cfg.Variants
+				samples += max(scheduled(t, stage), stage.Budget)
+			}
 			announced := plan.expected(&result.Run{})
-			total := announced + max(scheduled(t, cfg)-cfg.Budget, 0) + max(scheduled(t, store)-store.Budget, 0)
+			total := announced + max(samples-plan.sampling(), 0)
 			t.Logf("announces %v, and schedules %v", announced, total)
 			if total >= 5*time.Minute {
 				t.Errorf("the run takes %v, want less than five minutes", total)
 			}
 
-			cfg.Budget += store.Budget
+			cfg.Budget = plan.sampling()
 			modes := []harness.Mode{{Pinned: true, GC: harness.GCOff}, {GC: harness.GCOff}, {Pinned: true, GC: harness.GCBallast}}
 			if cfg.Budget > c.budget || cfg.Budget < min(c.budget, harness.FullBudget(cfg)) || !slices.Equal(cfg.Threads, c.threads) || !slices.Equal(cfg.Modes, modes) {
 				t.Errorf("budget %v, threads %v, modes %v", cfg.Budget, cfg.Threads, cfg.Modes)

@@ -32,7 +32,7 @@ func TestRunWithSessionsOnly(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withRivals(t)
 	const run = oneSample + "-plots=false -variant rwmutex,hekaton "
-	out := expect(run+"-endure 0 -rows 1000", exitOK, "when measured on the trace, with sessions and in the store", "hekaton cannot do Status", "geometric mean of 11")
+	out := expect(run+"-endure 0 -rows 1000", exitOK, " leads in the store", "hekaton cannot do Status", "geometric mean of 11")
 	if !regexp.MustCompile(`hekaton +- +- +\??\d\S+ +\??\d\S+ +\??\d`).MatchString(out) || strings.Contains(out, "does not run") {
 		t.Errorf("want dashes for the check and alone, and no note for each workload:\n%s", out)
 	}

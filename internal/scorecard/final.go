@@ -1,0 +1,108 @@
+package scorecard
+
+import (
+	"math"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+	"xidlab/internal/rank"
+)
+
+// The store is measured twice. A few rounds of all variants select the contenders, and the final then measures
+// only those and the baseline. The samples that have selected a variant tend to flatter it. So the ranking and the
+// intervals of the finalists use only the final, whose length depends on no result of its own.
+
+// Finalists returns the variants for the final of r, or nil if the store does not decide between any.
+func Finalists(r *result.Run) []string {
+	c := New(r, nil)
+	if c == nil {
+		return nil
+	}
+	contenders := c.contenders()
+	if len(contenders) == 0 {
+		return nil
+	}
+	return names(only(c.Lines, func(l *Line) bool { return l.Variant == c.Baseline || slices.Contains(contenders, l) }))
+}
+
+// contenders returns the two fastest candidates, and those that may be the fastest with or without the variants
+// that have only sessions. A variant must beat its design's default to be among them.
+func (c *Card) contenders() []*Line {
+	all, basis := c.candidates(c.Lines)
+	if len(all) < 2 || !c.byStore(basis) {
+		return nil
+	}
+	if len(all) <= smallField {
+		return all
+	}
+	beats := func(a, b *Line) bool { return a.rates[Store].Beats(b.rates[Store], stats.DefaultConfidence) }
+	distinct := only(all, func(l *Line) bool { return l.defaultAmong(all) == nil || beats(l, l.defaultAmong(all)) })
+	ranked := c.fastestFirst(distinct, basis)
+	contenders := slices.Clone(ranked[:min(len(ranked), 2)])
+	for _, field := range [][]*Line{ranked, only(ranked, c.hasPlainCalls)} {
+		contenders = append(contenders, only(field, func(l *Line) bool {
+			lead := field[0].rates[Store].Over(l.rates[Store]).Median
+			return lead <= closeLead || lead <= clearLead && !beats(field[0], l)
+		})...)
+	}
+	return contenders
+}
+
+const (
+	smallField = 4 // so many candidates all enter the final
+
+	// A variant stays in the contest up to closeLead. Beyond clearLead, one disturbed round does not keep it there.
+	closeLead, clearLead = 1.1, 1.25
+)
+
+// storeRun returns some cases on the store as a run of their own.
+func storeRun(r *result.Run, rows []result.Row) *result.Run {
+	store := r.StoreRun()
+	store.Rows = rows
+	return store
+}
+
+// ClientCases returns the cases with response times as a run of their own.
+func ClientCases(r *result.Run) *result.Run { return storeRun(r, r.Clients) }
+
+// readFinal ignores a final that lacks a contender, as it may once a finalist has been excluded.
+func (c *Card) readFinal() {
+	m := rank.New(storeRun(c.run, c.run.Final))
+	if m == nil {
+		return
+	}
+	cases := measured(m.Cases(m.Ends()...))
+	mean := func(l *Line) rank.Entry { return rank.Overall(cases, l.Variant, math.MaxInt) }
+	missing := func(l *Line) bool { return mean(l).Rates == nil }
+	if len(cases) < len(c.cases[Store]) || slices.ContainsFunc(c.contenders(), missing) {
+		return
+	}
+	c.final = cases
+	for _, l := range c.Lines {
+		if e := mean(l); e.Rates != nil {
+			l.final, l.Speedups[Store].Unreliable = e.Rates, e.Unreliable
+		}
+	}
+}
+
+// anchor makes the column of the store agree with the recommendation. Medians of ratios are not transitive. So
+// each cell becomes the variant's ratio to the leader, times the leader's ratio to the baseline.
+func (c *Card) anchor() {
+	leader, base := c.choice.leader(), c.Line(c.Baseline)
+	if !c.byStore(c.choice.basis) {
+		return
+	}
+	for _, l := range c.Lines {
+		if l.anchored = l.Speedups[Store].N > 0; l.anchored {
+			median := leader.paired(base, Store).Median / leader.paired(l, Store).Median
+			l.Speedups[Store].Summary = recentred(l.paired(base, Store), median)
+		}
+	}
+}
+
+// recentred replaces an estimate. Its interval can only grow, so it stays valid.
+func recentred(s stats.Summary, median float64) stats.Summary {
+	s.Median, s.Lo, s.Hi = median, min(s.Lo, median), max(s.Hi, median)
+	return s
+}

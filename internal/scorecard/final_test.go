@@ -1,0 +1,173 @@
+package scorecard
+
+import (
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+	"xidlab/internal/test/scorecardtest"
+)
+
+type speeds map[string]float64
+
+// contest returns a run with a final. sharded wins outside the store. Each round in the store has the given noise.
+func contest(changed speeds, noise float64, seed uint64) *result.Run {
+	designs := []scorecardtest.Design{
+		{Name: "rwmutex", Store: 1}, {Name: "sharded", Store: 1.1, Alone: 99}, {Name: "epoch", Store: 1.94},
+		{Name: "epoch-tsc", Store: 1.9}, {Name: "osic", Store: 1.98}, {Name: "hekaton", Store: 2},
+	}
+	for i := range designs {
+		d := &designs[i]
+		if d.Alone, d.Trace = d.Alone+1, 1; changed[d.Name] > 0 {
+			d.Store = changed[d.Name]
+		}
+	}
+	r, rng := scorecardtest.Run(designs...), rand.New(rand.NewPCG(seed, 0))
+	r.Designs = result.Designs{{Variant: "osic", SessionsOnly: true}, {Variant: "hekaton", SessionsOnly: true}}
+	sample := func(variants []string, rounds int) (rows []result.Row) {
+		for _, d := range designs {
+			if row := scorecardtest.Row(d.Name, "tpc-b", 2, rounds, d.Store); slices.Contains(variants, d.Name) {
+				for i := range row.Slices {
+					row.Slices[i].Seconds *= math.Exp(noise * rng.NormFloat64())
+				}
+				rows = append(rows, row)
+			}
+		}
+		return rows
+	}
+	r.RanksByStore, r.Store = true, sample(r.Variants(), 6)
+	r.Final = sample(Finalists(r), 25)
+	return r
+}
+
+func flatText(r *result.Run, failed ...string) string {
+	return strings.Join(strings.Fields(New(r, failed).Text(true)), " ")
+}
+
+func TestStoreDecides(t *testing.T) {
+	for _, c := range []struct {
+		speeds                     speeds
+		finalists, opening, second string
+	}{
+		{nil, "[rwmutex epoch osic hekaton]",
+			"Choose epoch: it has 0.97× the throughput of hekaton in the store, and more features.",
+			"epoch, osic and hekaton tie"},
+		{speeds{"hekaton": 3.96}, "[rwmutex epoch osic hekaton]",
+			"Choose hekaton: it is the fastest in the store, with 2.00× the throughput of osic.",
+			"If you need one of these, choose epoch."},
+		{speeds{"epoch-tsc": 3}, "[rwmutex epoch-tsc hekaton]", "Choose epoch-tsc: it is the fastest", "1.50 to 1.50"},
+		{speeds{"epoch-tsc": 2}, "[rwmutex epoch osic hekaton]", "Choose epoch: ", "tpc-b on 2 workers"},
+		{speeds{"sharded": 1.96}, "[rwmutex sharded epoch osic hekaton]", "Choose sharded or epoch: they tie", "0.98×"},
+	} {
+		r := contest(c.speeds, 0, 0)
+		text, finalists := flatText(r), fmt.Sprint(Finalists(r))
+		if finalists != c.finalists || !strings.HasPrefix(text, c.opening) || !strings.Contains(text, c.second) {
+			t.Errorf("want %+v, got %s and\n%s", c, finalists, text)
+		}
+	}
+}
+
+func TestStoredRunKeepsItsVerdict(t *testing.T) {
+	r := contest(nil, 0, 0)
+	for i := range r.Store {
+		r.Store[i].Slices = slices.Repeat(r.Store[i].Slices, 2) // enough without a final
+	}
+	if r.RanksByStore, r.Final = false, nil; !strings.HasPrefix(flatText(r), "Choose sharded: ") {
+		t.Error(flatText(r))
+	}
+}
+
+func TestFinalReplacesItsSelection(t *testing.T) {
+	r := contest(nil, 0, 0)
+	r.Store = contest(speeds{"hekaton": 3}, 0, 0).Store
+	if text := flatText(r); !strings.HasPrefix(text, "Choose epoch: it has 0.97× ") || strings.Contains(text, "3.00") {
+		t.Error(text)
+	}
+	if text := flatText(contest(nil, 0, 0), "epoch"); !strings.Contains(text, "choose epoch-tsc.") {
+		t.Errorf("the final decides although it lacks a contender: %s", text)
+	}
+}
+
+// The noise is that of a shared virtual machine.
+func TestNoisyContests(t *testing.T) {
+	const runs, noise = 200, 0.06
+	chosen, covered, overtaken := 0, 0, 0
+	for seed := range uint64(runs) {
+		c := New(contest(nil, noise, seed), nil)
+		leader, rival := c.choice.leader(), c.choice.rival()
+		ratio := summary.Factor(leader.paired(rival, Store).Median) + "× the throughput of " + rival.Variant
+		if !strings.Contains(c.headline(), ratio) {
+			t.Fatalf("seed %d: the table does not give %s:\n%s", seed, ratio, c.Text(true))
+		}
+		if c.choice.alternatives() == "epoch" {
+			chosen++
+		}
+		if r := c.Line("epoch").Over(c.Line("hekaton"), Store); r.Lo <= 0.97 && 0.97 <= r.Hi {
+			covered++
+		}
+		if New(contest(speeds{"hekaton": 2.3}, noise, seed), nil).choice.leader().Variant == "hekaton" {
+			overtaken++
+		}
+	}
+	if min(chosen, covered, overtaken) < runs*93/100 {
+		t.Errorf("of %d runs, %d choose epoch, %d cover the true ratio, and %d find a clear lead",
+			runs, chosen, covered, overtaken)
+	}
+}
+
+func TestImpreciseTieKeepsTheFastest(t *testing.T) {
+	r := contest(speeds{"hekaton": 4}, 0, 0)
+	r.Final, r.Store = nil, r.Final
+	for i := range 10 {
+		r.Store[3].Slices[i].Seconds *= 2
+	}
+	text := flatText(r, "sharded", "epoch-tsc")
+	if !strings.HasPrefix(text, "Choose hekaton, ") || !strings.Contains(text, "too imprecise") {
+		t.Error(text)
+	}
+}
+
+func TestUnequalRowLeavesItsColumn(t *testing.T) {
+	r := withSessions(2)
+	for _, variant := range r.Variants() {
+		r.Rows = append(r.Rows, scorecardtest.Row(variant, "session-horizon", 2, 13, 1+speeds{"hekaton": 7}[variant]))
+	}
+	for byStore, want := range map[bool]float64{false: 4, true: 2} {
+		r.RanksByStore = byStore
+		if got := New(r, nil).Line("hekaton").Speedups[Sessions].Median; math.Abs(got-want) > 1e-9 {
+			t.Errorf("with RanksByStore %v, the column has %v, want %v", byStore, got, want)
+		}
+	}
+}
+
+func TestBusyStoreAndClients(t *testing.T) {
+	r := contest(nil, 0, 0)
+	for _, row := range slices.Concat(r.Store, r.Final) {
+		for i := range row.Slices {
+			row.Slices[i].Contamination.CoRun = 0.7
+		}
+	}
+	for i := range r.Final {
+		r.Final[i].Metrics = []result.Metric{{Name: "vacuumed-versions/op"}}
+	}
+	p99 := result.Latency{Quantiles: []result.Quantile{{Q: 0.99, Nanoseconds: 42e3}}}
+	for unserved, variant := range []string{"epoch", "hekaton"} {
+		row := scorecardtest.Row(variant, "ycsb-a", 64, 1, 1)
+		row.Responses = []result.Response{{Rate: 1e5, Latency: p99, Unserved: int64(unserved)}}
+		r.Clients = append(r.Clients, row)
+	}
+	for _, want := range []string{" 1.94±0% 42 µs 5 MiB 5.0M steady", " 2.00±0% over ", "64 clients, 100k", "lower -rate"} {
+		if !strings.Contains(flatText(r), want) {
+			t.Errorf("no %q in %s", want, flatText(r))
+		}
+	}
+	r.Busy = true
+	if text := flatText(r); !strings.Contains(text, "?1.94") || strings.Count(text, "unreliable") != 1 {
+		t.Errorf("on a busy machine: %s", text)
+	}
+}
