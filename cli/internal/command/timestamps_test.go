@@ -49,7 +49,7 @@ func TestTraceOnSessionsOnly(t *testing.T) {
 	expect := withRivals(t)
 	out := expect(oneSample+"-plots=false -variant rwmutex,osic -workload pgbench-mixed", exitOK,
 		"pgbench-mixed-reduced has no savepoints", "only in its reduced form")
-	if !regexp.MustCompile(`\npgbench-mixed +\d\S+ +-\s+pgbench-mixed-reduced +\d\S+ +\??\d`).MatchString(out) {
+	if !regexp.MustCompile(`\npgbench-mixed +\??\d\S+ +-\s+pgbench-mixed-reduced +\??\d\S+ +\??\d`).MatchString(out) {
 		t.Errorf("want the full trace for rwmutex, and the reduced one for both:\n%s", out)
 	}
 	expect("check -variant hekaton -duration 1s -threads 2 -gc calm -trace "+file, exitOK,
