@@ -46,9 +46,11 @@ var sequencing = []check{
 		o, first := newOrder(t), t.retain(core.None)
 		old := o.guard(first.snap())
 		o.committed = append(o.committed, t.allocate())
+		young := t.retain(core.None) // it is registered before second, but is newer
 		second := t.retainSnapshot(first.snap())
 		t.release(first, true)
 		o.check(nil, old)
+		t.release(young, true)
 		t.release(second, true)
 		o.check(nil)
 	}},

@@ -143,7 +143,8 @@ const (
 )
 
 var capabilityNames = []string{
-	"Retainer", "Pinner", "Pruner", "Recoverer", "Checkpointer", "KeyReserver", "GroupCommitter", "Serializer", "Sequencer",
+	"Retainer", "Pinner", "Pruner", "Recoverer", "Checkpointer", "KeyReserver", "GroupCommitter",
+	"Serializer", "Sequencer",
 }
 
 // traits are what the managers of an exploration have in common.

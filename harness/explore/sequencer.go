@@ -77,6 +77,8 @@ var csnPrograms = []Program{
 		About: "a session reuses its last slot or snapshot after OldestCSN has passed it"},
 	{Name: "csn-scan", Text: "x=c.Begin; OldestCSN || g=d.Retain c.Commit(x)",
 		About: "OldestCSN reads the clock after it has scanned the guards"},
+	{Name: "csn-late", Text: "g=Retain AllocateCommitted Retain h=RetainSnapshot(g) Release(g); OldestCSN || Retain",
+		About: "OldestCSN takes the guard that was registered first for the oldest"},
 	{Name: "csn-handover", Text: "g=Retain AllocateCommitted; h=RetainSnapshot(g) Release(g) || OldestCSN",
 		About: "OldestCSN misses a snapshot that moves from one guard to another"},
 }

@@ -242,20 +242,38 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	v, _, low, high, at := s.Parts()
-	if v != (*view)(m) {
-		return core.Guard{}, core.ErrForeign
+	switch fault.On {
+	case "commitcache/late-guard-is-new":
+		v, _, low, high, at := s.Parts()
+		if v != (*view)(m) {
+			return core.Guard{}, core.ErrForeign
+		}
+		m.lockBoth()
+		defer m.unlockBoth()
+		candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
+		if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
+			return core.Guard{}, core.ErrTooOld
+		}
+		m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
+		g := core.Guard{Snapshot: s}
+		m.register(&g, low, m.published.Load())
+		return g, nil
+	default:
+		v, _, low, high, at := s.Parts()
+		if v != (*view)(m) {
+			return core.Guard{}, core.ErrForeign
+		}
+		m.lockBoth()
+		defer m.unlockBoth()
+		candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
+		if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
+			return core.Guard{}, core.ErrTooOld
+		}
+		m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
+		g := core.Guard{Snapshot: s}
+		m.register(&g, low, at)
+		return g, nil
 	}
-	m.lockBoth()
-	defer m.unlockBoth()
-	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
-	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
-		return core.Guard{}, core.ErrTooOld
-	}
-	m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
-	g := core.Guard{Snapshot: s}
-	m.register(&g, low, at)
-	return g, nil
 }
 
 func (m *Manager) PruneAborted(below core.Xid) int {
@@ -1112,4 +1130,4 @@ func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err e
 	}
 }
 
-const Edits = 0x7e431441b41f9f04
+const Edits = 0xa5286f41a2d55e63
