@@ -12,7 +12,7 @@ import (
 func (s *Store[V]) Fill(collection string, rows int, value V) error {
 	first := Row(core.RowKey{Collection: collection})
 	if rows < 1 || s.scopes.Load().named[first.Scope()] != nil {
-		return fmt.Errorf("mvcc: cannot fill %q with %d rows: give a new collection and at least one row", collection, rows)
+		return fmt.Errorf("mvcc: cannot fill %q with %d rows: give a new collection and 1 or more", collection, rows)
 	}
 	t, err := s.Begin(Snapshot)
 	if err != nil {

@@ -44,7 +44,7 @@ type Options struct {
 
 	// Hints makes readers trust the hints in a version, so they rarely ask the manager. On a [core.Sequencer], each
 	// commit adds its CSN as a hint, and the vacuum removes a replaced version as soon as every guard sees its
-	// replacement. Only a guard or a pin then keeps a snapshot valid for [Store.BeginAt], and an active xid does not.
+	// replacement. So [Store.BeginAt] may refuse a snapshot that only an active xid protects.
 	Hints bool
 }
 

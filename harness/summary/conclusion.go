@@ -188,7 +188,8 @@ func (s *Summary) Caveats() (caveats []string) {
 		caveats = append(caveats, format.SessionsOnly(only))
 	}
 	if slices.ContainsFunc(s.Run.Headline(), func(row *result.Row) bool { return rank.Unequal(s.Run, row) }) {
-		caveats = append(caveats, "session-horizon compares unequal work: a manager with only sessions may ignore active xids.")
+		caveats = append(caveats,
+			"session-horizon compares unequal work: a manager with only sessions may ignore active xids.")
 	}
 	cells := s.compared()
 	confidence, _ := s.confidence()

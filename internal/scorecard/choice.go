@@ -162,7 +162,8 @@ func (c *Card) fastestFirst(lines []*Line, basis []Setting) []*Line {
 				score[l] += math.Log(l.paired(reference, s).Median)
 			}
 		}
-		return slices.SortedStableFunc(slices.Values(lines), func(a, b *Line) int { return cmp.Compare(score[b], score[a]) })
+		faster := func(a, b *Line) int { return cmp.Compare(score[b], score[a]) }
+		return slices.SortedStableFunc(slices.Values(lines), faster)
 	}
 	if c.byStore(basis) {
 		return sorted(sorted(lines[0])[0]) // a slow reference would add its own noise

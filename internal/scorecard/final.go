@@ -66,9 +66,12 @@ func storeRun(r *result.Run, rows []result.Row) *result.Run {
 // ClientCases returns the cases with response times as a run of their own.
 func ClientCases(r *result.Run) *result.Run { return storeRun(r, r.Clients) }
 
+// FinalCases does the same for the final.
+func FinalCases(r *result.Run) *result.Run { return storeRun(r, r.Final) }
+
 // readFinal ignores a final that lacks a contender, as it may once a finalist has been excluded.
 func (c *Card) readFinal() {
-	m := rank.New(storeRun(c.run, c.run.Final))
+	m := rank.New(FinalCases(c.run))
 	if m == nil {
 		return
 	}

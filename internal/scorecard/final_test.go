@@ -132,6 +132,16 @@ func TestImpreciseTieKeepsTheFastest(t *testing.T) {
 	}
 }
 
+func TestImpreciseInEitherDirection(t *testing.T) {
+	r := contest(nil, 0, 0)
+	for i := range 10 {
+		r.Final[1].Slices[i].Seconds /= 2 // epoch may lead by far
+	}
+	if text := flatText(r); !strings.Contains(text, "too imprecise") {
+		t.Error(text)
+	}
+}
+
 func TestUnequalRowLeavesItsColumn(t *testing.T) {
 	r := withSessions(2)
 	for _, variant := range r.Variants() {

@@ -44,6 +44,7 @@ func (c *Card) headline() string {
 		factor = leader.Speedups[s].Median / rival.Speedups[s].Median // as a reader of the table finds it
 	}
 	ratio := summary.Factor(factor) + "× the throughput of " + rival.Variant
+	tie := fmt.Sprintf("tie within this run's precision, and %s has %s %s.", leader.Variant, ratio, s.Phrase())
 	if len(ch.basis) > 1 {
 		ratio += " " + s.Phrase()
 	}
@@ -51,9 +52,9 @@ func (c *Card) headline() string {
 	case ch.outcome == fewSamples:
 		return fmt.Sprintf("%s leads %s, with %s.", leader.Variant, by, ratio)
 	case ch.outcome == allTie:
-		return fmt.Sprintf("No winner: all variants tie %s, and %s has %s.", by, leader.Variant, ratio)
+		return "No winner: all variants " + tie
 	case len(ch.chosen) > 1:
-		return fmt.Sprintf("Choose %s: they tie %s, and %s has %s.", ch.alternatives(), by, leader.Variant, ratio)
+		return "Choose " + ch.alternatives() + ": they " + tie
 	case slices.Contains(ch.tied, rival) && !c.hasPlainCalls(rival):
 		return fmt.Sprintf("Choose %s: it has %s %s, and more features.", leader.Variant, ratio, by)
 	case len(ch.tied) > 1:
@@ -83,15 +84,22 @@ func (c *Card) phrase(basis []Setting) string {
 func (c *Card) precision() string {
 	ch := c.choice
 	if ch.outcome == fewSamples {
-		return fmt.Sprintf("A ranking needs %d samples, not %d: leave out -quick, or give -slices %[1]d.", ch.needed, ch.rounds)
+		return fmt.Sprintf("A ranking needs %d samples, not %d: leave out -quick, or give -slices %[1]d.",
+			ch.needed, ch.rounds)
 	}
 	if !c.byStore(ch.basis) {
+		if len(ch.tied) > 1 && len(ch.basis) > 1 {
+			return "That tie holds " + c.phrase(ch.basis) + "."
+		}
 		return ""
 	}
 	r := ch.leader().Over(ch.rival(), Store)
 	text := fmt.Sprintf("The 95 %% interval is %s to %s.", summary.Factor(r.Lo), summary.Factor(r.Hi))
 	tied := format.List(names(only(c.Lines, func(l *Line) bool { return slices.Contains(ch.tied, l) })), "and")
-	vague := func(l *Line) bool { return ch.ranked[0].paired(l, Store).Hi > 1+3*rank.Margin }
+	vague := func(l *Line) bool {
+		lead := ch.ranked[0].paired(l, Store)
+		return max(lead.Hi, 1/lead.Lo) > 1+3*rank.Margin
+	}
 	switch {
 	case slices.ContainsFunc(ch.tied, vague):
 		return text + " This run is too imprecise to rank " + tied + "; give a longer -duration."
@@ -124,7 +132,8 @@ func (c *Card) withPlainCalls() string {
 	}
 	text, ch := format.SessionsOnly(names(limited)), c.choose(only(c.Lines, c.hasPlainCalls))
 	switch {
-	case ch.leader() == nil, slices.Equal(ch.chosen, c.choice.chosen):
+	case ch.leader() == nil, slices.Equal(ch.chosen, c.choice.chosen),
+		ch.outcome == allTie && c.choice.outcome == allTie:
 		return text
 	case c.byStore(c.choice.basis) && c.hasPlainCalls(c.choice.leader()):
 		return text

@@ -49,7 +49,7 @@ type Line struct {
 	Failed    bool              // it violated the contract, and has no figures
 	Check     *result.Check     // nil if that stage did not run
 	Endurance *result.Endurance // likewise
-	Response  *result.Response  // likewise; at the first rate
+	Response  *result.Response  // likewise; at the lowest rate
 	Speedups  [Settings]Speedup
 
 	rates    [Settings]rank.Series

@@ -115,6 +115,10 @@ func run(ctx context.Context, inv *invocation, plan *runPlan, top pin.Topology, 
 		if rec.Run().Designs.Changed(designsOf(inv.known()), v.Name) {
 			return usageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
 		}
+		if plan.store != nil && lifecycle.Ask(v.New, withholdsCSNs) {
+			inv.note(format.Line(v.Name) + " gets no CSN hints in the store, because its Sequences reports false: " +
+				"see go doc xidlab/core.Sequencer")
+		}
 		if lifecycle.Ask(v.New, bypassesSessions) {
 			fmt.Fprintf(inv.log, "note: the sessions of %s name a manager of another type, so plain calls replace them: see go doc xidlab/core.Open\n", format.Line(v.Name))
 		}

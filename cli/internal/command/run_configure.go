@@ -145,6 +145,9 @@ func configure(inv *invocation, f *runFlags, top pin.Topology, begun *result.Run
 		return cfg, err
 	}
 	plan.caveats = caveats
+	if len(begun.Store) > 0 && !begun.RanksByStore {
+		plan.caveats = append(plan.caveats, "An older release took some samples on its slower store; start a new run.")
+	}
 	for _, v := range chosen {
 		if !builtIn(v) && oneWriter(v) {
 			plan.caveats = append(plan.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")

@@ -44,7 +44,7 @@ func newRunFlags(help io.Writer) (*runFlags, *flag.FlagSet) {
 	fs.StringVar(&f.trace, "trace", "", "replay the trace in `FILE` (see xbench import) instead of the\n\tdefault workloads")
 	fs.StringVar(&f.pace, "pace", paceMax, "replay traces as fast as possible (max), or at a multiple of the\n\trecorded pace (1x), which implies -details")
 	fs.StringVar(&f.rate, "rate", "", "also measure response times in a closed loop and at these total\n\trates in ops per second, `N,...` (such as 200k,1.5M); the scorecard's\n"+
-		"\tp99 is that at the first rate, or else at 100k")
+		"\tp99 is that at the lowest rate, or else at 100k")
 	fs.StringVar(&f.threads, "threads", "", "thread counts, `N,...` (default: up to five from 1 to the number of\n"+
 		"\tCPUs, or three with -quick; for selected workloads every power of two)")
 	fs.StringVar(&f.cpus, "cpus", "", "use only these CPUs, a `LIST` such as 0-3,8 (default: all allowed)")

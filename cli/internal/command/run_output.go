@@ -144,6 +144,9 @@ func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text s
 				text += "\n" + s.Text(nil)
 			}
 		}
+		if s := summary.New(scorecard.FinalCases(r)); s != nil && out.details {
+			text += "\nTHE FINAL\n" + s.Text(nil)
+		}
 		responds := func(row result.Row) bool { return row.Responses != nil }
 		if out.details || out.explain || slices.ContainsFunc(r.Rows, responds) {
 			text += "\n" // after the tables

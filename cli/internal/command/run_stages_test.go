@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/variants"
+	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
 )
 
@@ -144,7 +145,7 @@ func TestResumeInTheFinal(t *testing.T) {
 	}
 	file := resultFile(t, dir)
 	before := loadRun(t, file)
-	code, out, log := inv.capture(t.Context(), "run", "-resume", file)
+	code, out, log := inv.capture(t.Context(), "run", "-resume", file, "-details")
 	after := loadRun(t, file)
 	if code != exitOK || len(after.Final) != 3*2 || !reflect.DeepEqual(after.Store, before.Store) {
 		t.Fatalf("exit code %d, %d cases in the final\n%s", code, len(after.Final), log)
@@ -159,5 +160,22 @@ func TestResumeInTheFinal(t *testing.T) {
 			t.Errorf("%s: want single commits at one rate, got %+v", row.Name(), row.Responses)
 		}
 	}
-	contains(t, strings.Join(strings.Fields(out), " "), "The 95 % interval is", "64 clients, 2000 commits/s")
+	contains(t, strings.Join(strings.Fields(out), " "), "THE FINAL", "The 95 % interval is", "64 clients, 2000 commits/s")
+}
+
+func TestOlderRunKeepsItsStages(t *testing.T) {
+	f, _ := newRunFlags(io.Discard)
+	rows := []result.Row{{Threads: 2}}
+	p := planAfter(t, machineOf(2, 1), f, &result.Run{Rows: rows, Stages: result.Stages{Store: rows}})
+	if p.ranksByStore || p.final != nil || p.clients != nil {
+		t.Errorf("the plan has new stages: %+v", p)
+	}
+	contains(t, strings.Join(p.caveats, " "), "slower store")
+}
+
+func TestWithholdsCSNs(t *testing.T) {
+	embeds := struct{ *epoch.Manager }{epoch.New()}
+	if !withholdsCSNs(embeds) || withholdsCSNs(embeds.Manager) || withholdsCSNs(rwmutex.New()) {
+		t.Error("only a type that embeds a Sequencer needs the note")
+	}
 }

@@ -43,6 +43,15 @@ func (p *runPlan) storeDecides() bool {
 		!slices.ContainsFunc(p.variants, func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) })
 }
 
+// withholdsCSNs reports whether m has the methods of a Sequencer, for example by embedding, but does not count as one.
+func withholdsCSNs(m core.Manager) bool {
+	_, has := m.(core.Sequencer)
+	if only, ok := core.AsSessionsOnly(m); ok {
+		_, has = only.Design.(core.Sequencer)
+	}
+	return has && core.SequencerOf(m) == nil
+}
+
 func clientsConfig(cfg harness.Config, rates []float64, budget time.Duration) *harness.Config {
 	cfg.Loads, cfg.Threads = []workload.Load{cfg.Loads[0].(*oltp.Load).OneByOne()}, []int{clients}
 	cfg.Untimed, cfg.Slices, cfg.Weight, cfg.Budget = false, 1, nil, max(budget, 1)
