@@ -124,7 +124,7 @@ func (l *Line) held() []string {
 func (c *Card) clients() string {
 	for _, row := range c.run.Clients {
 		if len(row.Responses) > 0 {
-			return fmt.Sprintf("p99: response time of %s, %s, %s commits/s.", row.Workload,
+			return fmt.Sprintf("p99: rough response time of %s, %s, %s commits/s.", row.Workload,
 				format.Plural(row.Threads, "client"), format.Compact(int(row.Responses[0].Rate)))
 		}
 	}
