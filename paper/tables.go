@@ -97,7 +97,7 @@ func workloadTable(out *cells, f *file, c *call, _ style) grid {
 	shown := splitComma(cmp.Or(c.opt("variants"), strings.Join(variantsOf(f.run), ",")))
 	g := grid{head: append([]string{"workload", "threads"}, format.Codes(shown)...), left: 1}
 	for _, w := range workloadsOf(f.run) {
-		if strings.HasPrefix(w, "txn-snapshot/") {
+		if strings.HasPrefix(w, "txn-snapshot/") || strings.HasSuffix(w, "-reduced") { // the table has the full trace
 			continue
 		}
 		for _, threads := range threadsOf(f.run) {
