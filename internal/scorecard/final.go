@@ -15,7 +15,9 @@ import (
 
 // Finalists returns the variants for the final of r, or nil if the store does not decide between any.
 func Finalists(r *result.Run) []string {
-	c := New(r, nil)
+	before := *r
+	before.Final = nil // a resumed final must not select by its own samples
+	c := New(&before, nil)
 	if c == nil {
 		return nil
 	}
@@ -40,6 +42,9 @@ func (c *Card) contenders() []*Line {
 	distinct := only(all, func(l *Line) bool { return l.defaultAmong(all) == nil || beats(l, l.defaultAmong(all)) })
 	ranked := c.fastestFirst(distinct, basis)
 	contenders := slices.Clone(ranked[:min(len(ranked), 2)])
+	if i := slices.IndexFunc(ranked, func(l *Line) bool { return !l.sameDesign(ranked[0]) }); i >= 0 {
+		contenders = append(contenders, ranked[i]) // the recommendation quotes the best other design
+	}
 	for _, field := range [][]*Line{ranked, only(ranked, c.hasPlainCalls)} {
 		contenders = append(contenders, only(field, func(l *Line) bool {
 			lead := field[0].rates[Store].Over(l.rates[Store]).Median

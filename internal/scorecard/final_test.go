@@ -61,6 +61,8 @@ func TestStoreDecides(t *testing.T) {
 			"Choose hekaton: it is the fastest in the store, with 2.00× the throughput of osic.",
 			"If you need one of these, choose epoch."},
 		{speeds{"epoch-tsc": 3}, "[rwmutex epoch-tsc hekaton]", "Choose epoch-tsc: it is the fastest", "1.50 to 1.50"},
+		{speeds{"epoch-tsc": 4, "epoch": 3}, "[rwmutex epoch epoch-tsc hekaton]",
+			"Choose epoch-tsc: ", "2.00× the throughput of hekaton"},
 		{speeds{"epoch-tsc": 2}, "[rwmutex epoch osic hekaton]", "Choose epoch: ", "tpc-b on 2 workers"},
 		{speeds{"sharded": 1.96}, "[rwmutex sharded epoch osic hekaton]", "Choose sharded or epoch: they tie", "0.98×"},
 	} {
@@ -90,6 +92,19 @@ func TestFinalReplacesItsSelection(t *testing.T) {
 	}
 	if text := flatText(contest(nil, 0, 0), "epoch"); !strings.Contains(text, "choose epoch-tsc.") {
 		t.Errorf("the final decides although it lacks a contender: %s", text)
+	}
+}
+
+func TestResumedFinalKeepsItsFinalists(t *testing.T) {
+	r := contest(speeds{"hekaton": 3, "sharded": 1.8}, 0, 0)
+	before := Finalists(r)
+	for _, row := range r.Final {
+		for i := range row.Slices {
+			row.Slices[i].Seconds *= 1 + speeds{"osic": 1}[row.Variant]
+		}
+	}
+	if after := Finalists(r); !slices.Equal(after, before) {
+		t.Errorf("the samples of the final have changed its finalists from %v to %v", before, after)
 	}
 }
 
