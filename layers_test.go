@@ -68,12 +68,13 @@ internal/sync/atomic       : internal/sched
 internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
-internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format
+internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format internal/parameter
 internal/rank              : harness/pin harness/result harness/stats internal/format
-internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp internal/rank
+internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp internal/rank internal/parameter
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
 sim/*                      : internal/sched internal/machine/live sim/*
 internal/format            :
+internal/parameter         : internal/format
 internal/gotool            :
 internal/textfile          :
 internal/spill             :
@@ -92,7 +93,7 @@ variants/epoch                     : core core/ssi internal/sync internal/sync/a
 variants/internal/slots    : core internal/sync internal/sync/atomic
 variants/internal/*        : core internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc internal/mutation/fault internal/mutation variants/internal/*
 variants/*                 : core core/ssi internal/sync internal/sync/atomic internal/ledger internal/ledger/contract internal/invariants internal/tsc variants/internal/slots
-variants                   : core core/ssi variants/*
+variants                   : core core/ssi variants/* internal/parameter
 harness/explore            : core core/spec internal/sched internal/format internal/horizon internal/lifecycle internal/onerow
 harness/check              : core harness/* internal/format internal/horizon
 harness/stress             : core harness/* internal/format internal/lifecycle internal/onerow internal/stack
@@ -109,7 +110,7 @@ harness/gate               : harness/* internal/format
 harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/summary            : harness/* internal/format internal/rank
-harness/plot               : harness/* internal/format internal/scorecard
+harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/parameter
 harness/report             : harness/* internal/format internal/oltp internal/scorecard
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
@@ -121,11 +122,12 @@ cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
 cli/internal/cpuload       : harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
-cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp
-cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/*
+cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard
+cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp internal/parameter
+cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack
+cli/internal/command       : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack internal/parameter
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :
