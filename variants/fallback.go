@@ -1,6 +1,9 @@
 package variants
 
-import "xidlab/variants/epoch"
+import (
+	"xidlab/internal/parameter"
+	"xidlab/variants/epoch"
+)
 
 // CheckHardwareClock returns an error if this process cannot use [epoch.Hardware].
 func CheckHardwareClock() error {
@@ -20,7 +23,8 @@ func (v Variant) Resolve(check func() error) Variant {
 	}
 	if err := check(); err != nil {
 		v.Summary = v.Name + " on the logical clock, because " + err.Error()
-		v.Name, v.Fallback, v.hardwareClock = v.Name+"-logical", err.Error(), false
+		base := parameter.Base(v.Name)
+		v.Name, v.Fallback, v.hardwareClock = base+"-logical"+v.Name[len(base):], err.Error(), false
 		v.Price.Snapshot, v.Price.Memory, v.Price.If = "as epoch", "as epoch", ""
 	}
 	return v

@@ -105,11 +105,9 @@ var All = []Variant{
 			Memory:   "a status word per xid, allocated in segments; old segments are compacted, then freed by the Go GC",
 			Stale:    "only RetainSnapshot fails, once the horizon, a prune or compaction has passed the snapshot",
 		},
-		New: func() core.Manager { return epoch.New() },
-		small: func() core.Manager {
-			return epoch.With(epoch.Options{Segment: 4, Block: 2, Cursors: 2, Serializable: ssi.Small()})
-		},
-		roomy: func() core.Manager { return epoch.With(epoch.Options{Segment: 64, Block: 8, Cursors: 2}) },
+		New:   func() core.Manager { return epoch.With(epochPlain.usual) },
+		small: func() core.Manager { return epoch.With(epochPlain.small) },
+		roomy: func() core.Manager { return epoch.With(epochPlain.roomy) },
 	},
 	{
 		Name:    "epoch-recycle",
@@ -122,13 +120,9 @@ var All = []Variant{
 			Stale:    "any read of an unregistered snapshot can fail; use Retain to prevent that",
 			If:       "you need less Go GC work and readers can register their snapshots",
 		},
-		New: func() core.Manager { return epoch.With(epoch.Options{Reclaim: epoch.Recycle}) },
-		small: func() core.Manager {
-			return epoch.With(epoch.Options{Segment: 4, Block: 2, Cursors: 1, Fan: 2, Reclaim: epoch.Recycle, Serializable: ssi.Small()})
-		},
-		roomy: func() core.Manager {
-			return epoch.With(epoch.Options{Segment: 64, Block: 8, Cursors: 2, Fan: 2, Reclaim: epoch.Recycle})
-		},
+		New:   func() core.Manager { return epoch.With(epochRecycle.usual) },
+		small: func() core.Manager { return epoch.With(epochRecycle.small) },
+		roomy: func() core.Manager { return epoch.With(epochRecycle.roomy) },
 	},
 	{
 		Name:    "epoch-ordered",
@@ -155,13 +149,9 @@ var All = []Variant{
 			Memory:   "a status word per xid, in segments of 128 KiB to 1 MiB; old segments are compacted, then freed by the Go GC",
 			Stale:    "as epoch",
 		},
-		New: func() core.Manager { return epoch.With(epoch.Options{Clock: epoch.Hardware}) },
-		small: func() core.Manager {
-			return epoch.With(epoch.Options{Segment: 4, Block: 2, Cursors: 2, Clock: epoch.Hardware, Serializable: ssi.Small()})
-		},
-		roomy: func() core.Manager {
-			return epoch.With(epoch.Options{Segment: 64, Block: 8, Cursors: 2, Clock: epoch.Hardware})
-		},
+		New:           func() core.Manager { return epoch.With(epochTSC.usual) },
+		small:         func() core.Manager { return epoch.With(epochTSC.small) },
+		roomy:         func() core.Manager { return epoch.With(epochTSC.roomy) },
 		hardwareClock: true,
 	},
 	{

@@ -75,6 +75,9 @@ func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manage
 	m.oldest.Store(1)
 	m.horizon.Store(1)
 	m.xids.Init(l.block, l.cursors, policy, m.tally)
+	if o.Unpadded {
+		m.xids.Unpad()
+	}
 	m.words.Init(&m.clock, m.tally, l.places/2)
 	m.guards.Init(&m.clock, l.places, l.ShrinkAfter, policy, m.runDeferred, m.awaitPrune)
 	config := commitlog.Config{Segment: l.segment, Fan: l.fan, LowStep: l.lowStep, Recycle: o.Reclaim == Recycle, Thresholds: l.Thresholds}

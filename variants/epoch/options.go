@@ -33,6 +33,10 @@ type Options struct {
 
 	// Serializable sizes the tracker of serializable transactions. Its Block defaults to the one above.
 	Serializable ssi.Options
+
+	// Unpadded lets the shared cursors lie next to each other, so that a benchmark can show the cost of false
+	// sharing. The cursor of a session keeps its padding.
+	Unpadded bool
 }
 
 // Reclaim selects how the memory of compacted segments is freed.

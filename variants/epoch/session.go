@@ -15,13 +15,14 @@ import (
 // one whose block was sealed, first takes several blocks' worth of xids from the shared cursors. That bounds the waste
 // per transaction for any number of sessions. It takes more of them if a scan is still close to the allocator.
 type session struct {
-	_      [64]byte // with the cursor's padding, keeps other sessions off these cache lines
+	_      [64]byte // with the padding at the end, keeps other sessions off these cache lines
 	m      *Manager
 	xid    core.Xid // None once the session has finished it
 	shared int      // how many more xids the session takes from the shared cursors
 	closed bool
 	lease  guards.Lease
 	cursor allocator.Cursor
+	_      [120]byte
 }
 
 // Open returns a new session. Its guard costs two atomic updates, and a guard of [Manager.Retain] costs four.

@@ -28,10 +28,12 @@ import (
 // An Allocator is a counter of xids, with cursors into the blocks that are in use.
 type Allocator struct {
 	blockMask uint64
-	cursors   []Cursor
+	cursors   []Cursor // those between the multiples of stride are padding
+	count     int      // of the cursors in use
+	stride    int
 	placement placement.Policy
 	tally     *sync.Tally
-	_         [80]byte
+	_         [64]byte
 	next      atomic.Uint64 // a Position, which every snapshot reads
 	_         [120]byte
 }
@@ -51,15 +53,19 @@ func (p Position) Xmax() core.Xid { return max(min(p.Xid(), core.MaxXid+1), 1) }
 // JumpedSince reports whether the allocator made an odd number of jumps between an earlier position and p.
 func (p Position) JumpedSince(earlier Position) bool { return (p^earlier)&parity != 0 }
 
-// Init sets the size of a block and the number of cursors, both powers of two.
+// Init sets the size of a block and the number of cursors, both powers of two. Each cursor gets 128 bytes.
 func (a *Allocator) Init(block, cursors int, p placement.Policy, tally *sync.Tally) {
 	a.blockMask, a.placement, a.tally = uint64(block-1), p, tally
 	if block == 1 {
 		a.next.Store(1)
 	} else {
-		a.cursors = make([]Cursor, cursors)
+		a.count, a.stride = cursors, 128/8
+		a.cursors = make([]Cursor, a.count*a.stride)
 	}
 }
+
+// Unpad moves the cursors next to each other. Call it before they are used.
+func (a *Allocator) Unpad() { a.stride = 1 }
 
 func (a *Allocator) Load() Position { return Position(a.next.Load()) }
 
@@ -69,7 +75,7 @@ func (a *Allocator) PeekNext() core.Xid { return a.Load().Xmax() }
 func (a *Allocator) BlockSize() core.Xid { return core.Xid(a.blockMask + 1) }
 
 // InUse returns the most xids that the cursors' blocks can hold: one block per cursor.
-func (a *Allocator) InUse() core.Xid { return core.Xid(len(a.cursors)) * a.BlockSize() }
+func (a *Allocator) InUse() core.Xid { return core.Xid(a.count) * a.BlockSize() }
 
 // InsideBlock reports whether x is not on a block boundary. A cursor on a boundary is empty.
 func (a *Allocator) InsideBlock(x core.Xid) bool { return uint64(x)&a.blockMask != 0 }
@@ -124,7 +130,7 @@ func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
 // IsClose reports whether a scan that has reached the given xid is close to the counter's next xid. A scan wastes the block
 // of every cursor. So the distance grows with the cursors beyond the first eight, which bounds the waste per transaction.
 func (a *Allocator) IsClose(next, scanned core.Xid) bool {
-	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, len(a.cursors)-7))
+	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count-7))
 }
 
 // SealedEarly is called when a cursor's xid x could not be taken. It reports whether the cursor was never filled, or
@@ -153,11 +159,8 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 // Single allocates one xid.
 func (a *Allocator) Single() core.Xid { return Position(a.next.Add(1)).Xid() - 1 }
 
-// A Cursor points to the next xid that its goroutines try to take. It has its own cache line.
-type Cursor struct {
-	next atomic.Uint64
-	_    [120]byte
-}
+// A Cursor points to the next xid that its goroutines try to take. Its owner pads it.
+type Cursor struct{ next atomic.Uint64 }
 
 // Cursor returns the caller's cursor and its xid. With blocks of one xid, it returns nil and None. It passes a function
 // to cursorBy so that it can be inlined; see clock.Clock.
@@ -167,7 +170,7 @@ func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, co
 	if a.blockMask == 0 {
 		return nil, core.None
 	}
-	c := &a.cursors[index(a.placement, len(a.cursors))]
+	c := &a.cursors[index(a.placement, a.count)*a.stride]
 	return c, core.Xid(c.next.Load())
 }
 

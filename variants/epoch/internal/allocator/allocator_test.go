@@ -2,6 +2,7 @@ package allocator
 
 import (
 	"testing"
+	"unsafe"
 
 	"xidlab/core"
 	"xidlab/internal/sync"
@@ -49,6 +50,23 @@ func TestSinglesFollowScans(t *testing.T) {
 	} {
 		if x, rest, next := a.NewSingle(c.scanned); x != c.x || rest != c.rest || next != c.next {
 			t.Errorf("%s: %d, %d, %d; want %d, %d, %d", c.name, x, rest, next, c.x, c.rest, c.next)
+		}
+	}
+}
+
+func TestCursorsAreApartOnlyIfPadded(t *testing.T) {
+	for _, padded := range []bool{true, false} {
+		a := new(Allocator)
+		if a.Init(64, 8, placement.ByStack, new(sync.Tally)); !padded {
+			a.Unpad()
+		}
+		address := func(fromEnd int) uintptr {
+			c, _ := a.cursorBy(func(_ placement.Policy, n int) int { return n - fromEnd })
+			return uintptr(unsafe.Pointer(c))
+		}
+		gap := address(1) - address(2)
+		if padded && gap < 128 || !padded && gap != unsafe.Sizeof(Cursor{}) || a.InUse() != 8*64 {
+			t.Errorf("padded %v: cursors are %d bytes apart, and hold %d xids", padded, gap, a.InUse())
 		}
 	}
 }

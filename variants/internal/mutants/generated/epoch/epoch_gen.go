@@ -1693,6 +1693,9 @@ func newManager(o Options, checkCounter func() (skew uint64, err error)) *Manage
 	m.oldest.Store(1)
 	m.horizon.Store(1)
 	m.xids.Init(l.block, l.cursors, policy, m.tally)
+	if o.Unpadded {
+		m.xids.Unpad()
+	}
 	m.words.Init(&m.clock, m.tally, l.places/2)
 	m.guards.Init(&m.clock, l.places, l.ShrinkAfter, policy, m.runDeferred, m.awaitPrune)
 	config := commitlog.Config{Segment: l.segment, Fan: l.fan, LowStep: l.lowStep, Recycle: o.Reclaim == Recycle, Thresholds: l.Thresholds}
@@ -1815,6 +1818,7 @@ type Options struct {
 	Reclaim      Reclaim
 	Clock        Clock
 	Serializable ssi.Options
+	Unpadded     bool
 }
 
 type Reclaim int
@@ -2781,6 +2785,7 @@ type session struct {
 	closed bool
 	lease  guards.Lease
 	cursor allocator.Cursor
+	_      [120]byte
 }
 
 func (m *Manager) Open() core.Session {

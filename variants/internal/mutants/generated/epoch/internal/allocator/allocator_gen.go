@@ -19,9 +19,11 @@ import (
 type Allocator struct {
 	blockMask uint64
 	cursors   []Cursor
+	count     int
+	stride    int
 	placement placement.Policy
 	tally     *sync.Tally
-	_         [80]byte
+	_         [64]byte
 	next      atomic.Uint64
 	_         [120]byte
 }
@@ -47,8 +49,13 @@ func (a *Allocator) Init(block, cursors int, p placement.Policy, tally *sync.Tal
 	if block == 1 {
 		a.next.Store(1)
 	} else {
-		a.cursors = make([]Cursor, cursors)
+		a.count, a.stride = cursors, 128/8
+		a.cursors = make([]Cursor, a.count*a.stride)
 	}
+}
+
+func (a *Allocator) Unpad() {
+	a.stride = 1
 }
 
 func (a *Allocator) Load() Position {
@@ -64,7 +71,7 @@ func (a *Allocator) BlockSize() core.Xid {
 }
 
 func (a *Allocator) InUse() core.Xid {
-	return core.Xid(len(a.cursors)) * a.BlockSize()
+	return core.Xid(a.count) * a.BlockSize()
 }
 
 func (a *Allocator) InsideBlock(x core.Xid) bool {
@@ -128,7 +135,7 @@ func (a *Allocator) near() core.Xid {
 }
 
 func (a *Allocator) IsClose(next, scanned core.Xid) bool {
-	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, len(a.cursors)-7))
+	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count-7))
 }
 
 func (a *Allocator) SealedEarly(x core.Xid) bool {
@@ -166,10 +173,7 @@ func (a *Allocator) Single() core.Xid {
 	return Position(a.next.Add(1)).Xid() - 1
 }
 
-type Cursor struct {
-	next atomic.Uint64
-	_    [120]byte
-}
+type Cursor struct{ next atomic.Uint64 }
 
 func (a *Allocator) Cursor() (*Cursor, core.Xid) {
 	return a.cursorBy(placement.Policy.Index)
@@ -179,7 +183,7 @@ func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, co
 	if a.blockMask == 0 {
 		return nil, core.None
 	}
-	c := &a.cursors[index(a.placement, len(a.cursors))]
+	c := &a.cursors[index(a.placement, a.count)*a.stride]
 	return c, core.Xid(c.next.Load())
 }
 
