@@ -14,7 +14,8 @@ import (
 // A Config specifies what to measure. [Measure] does not modify it.
 //
 // A workload with a method Reusable() is set up once for all samples of a case. One with a method
-// LongSamples() gets the longer samples of a case with more threads than CPUs.
+// LongSamples() gets the longer samples of a case with more threads than CPUs. If a method FixedWorkers() int
+// returns a positive number, that replaces Threads for its workload.
 type Config struct {
 	Variants []Variant       // the variants to measure; results are in the same order
 	Loads    []workload.Load // a variant skips the workloads that it does not support

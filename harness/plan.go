@@ -66,8 +66,12 @@ func plan(cfg *Config) (groups []group) {
 		if headlineOnly {
 			modes = slices.DeleteFunc(slices.Clone(modes), func(m Mode) bool { return !cfg.covers(cfg.headline(), m) })
 		}
+		counts := cfg.Threads
+		if n := fixedWorkers(load); n > 0 {
+			counts = []int{n}
+		}
 		for _, mode := range modes {
-			for _, threads := range cfg.Threads {
+			for _, threads := range counts {
 				var g group
 				for _, v := range cfg.Variants {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
@@ -83,6 +87,14 @@ func plan(cfg *Config) (groups []group) {
 		}
 	}
 	return groups
+}
+
+// fixedWorkers returns the number of workers that a load asks for, or 0.
+func fixedWorkers(load workload.Load) int {
+	if l, ok := load.(interface{ FixedWorkers() int }); ok {
+		return l.FixedWorkers()
+	}
+	return 0
 }
 
 func newCell(load workload.Load, variant string, manager func() core.Manager, threads int, mode Mode) *cell {

@@ -68,7 +68,7 @@ func newSchedule(cfg *Config, groups []group, now time.Time) *schedule {
 			if w := cfg.Weight(c.load.Name(), threads); w > 0 {
 				t.priority, t.weight = headline, w
 			}
-		case threads == slices.Min(cfg.Threads) || threads == slices.Max(cfg.Threads):
+		case threads == slices.Min(cfg.Threads) || threads == slices.Max(cfg.Threads) || fixedWorkers(c.load) > 0:
 			t.priority = headline
 		}
 		if g.sampled(cfg) {

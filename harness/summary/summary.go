@@ -22,7 +22,7 @@ type Summary struct {
 	Mode     string   // the headline mode, as [result.Row.Mode] describes it
 	Baseline string   // [result.Baseline] if it was measured, else the first variant
 	Variants []string // the variants in the order of the run, including the baseline
-	Panels   []Panel  // one for the lowest and one for the highest thread count; only one if these are equal
+	Panels   []Panel  // one for the lowest and one for the highest thread count, and for each value of the parameter workers
 }
 
 // A Panel holds the cases of one thread count.

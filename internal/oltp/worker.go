@@ -3,6 +3,7 @@ package oltp
 import (
 	"errors"
 	"runtime"
+	"time"
 
 	"xidlab/harness/mvcc"
 	"xidlab/harness/workload"
@@ -10,6 +11,8 @@ import (
 
 // stepTransactions is the number of transactions that a step attempts.
 const stepTransactions = 8
+
+var errGivenUp = errors.New("the client has rolled back")
 
 // A worker is a session. Once in each step it yields its CPU after a transaction's first
 // operation, as a session does while it waits for its client. All workers therefore have a
@@ -23,10 +26,13 @@ type worker struct {
 	ops   []operation
 	at    int
 	yield bool // after the next operation
+	owed  int  // grows by the per cent of aborts; the client rolls back when it reaches 100
 
 	added              int64 // to each table, by committed transactions
 	commits, conflicts int64
-	err                error // the first contract violation
+	attempts, flushes  int64
+	waited             time.Duration // for the flushes
+	err                error         // the first contract violation
 	_                  [128]byte
 }
 
@@ -36,11 +42,13 @@ func (w *worker) Step(*workload.Sampler) (commits int) {
 	if w.run.load.single {
 		n = 1
 	}
-	w.yield = (w.commits+w.conflicts)%stepTransactions == 0
+	w.yield = w.attempts%stepTransactions == 0
+	w.attempts += int64(n)
 	for range n {
 		switch err := w.transact(); {
 		case err == nil:
 			commits++
+		case err == errGivenUp:
 		case errors.Is(err, mvcc.ErrConflict):
 			w.conflicts++
 		case w.err == nil:
@@ -89,7 +97,24 @@ func (w *worker) transact() error {
 		}
 		added += op.delta
 	}
+	if err == nil {
+		if w.owed += l.aborts; w.owed >= 100 {
+			w.owed, err = w.owed-100, errGivenUp
+		} else if l.flush > 0 && added > 0 {
+			w.awaitFlush()
+		}
+	}
 	return w.end(txn, added, err)
+}
+
+// awaitFlush lets other workers run while the transaction stays open. It does not sleep, because an idle Go
+// process rounds a short sleep up to a millisecond. A faster variant is idle more often, and would wait longer.
+func (w *worker) awaitFlush() {
+	began, waited := time.Now(), time.Duration(0)
+	for ; waited < w.run.load.flush; waited = time.Since(began) {
+		runtime.Gosched()
+	}
+	w.flushes, w.waited = w.flushes+1, w.waited+waited
 }
 
 func (w *worker) deposit(txn *mvcc.Txn[int64], op operation) (err error) {

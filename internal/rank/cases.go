@@ -67,8 +67,22 @@ func New(r *result.Run) *Matrix {
 	return m
 }
 
-// Ends returns the lowest and the highest thread count, or one if these are equal.
-func (m *Matrix) Ends() []int { return slices.Compact([]int{m.Threads[0], slices.Max(m.Threads)}) }
+// Ends returns the lowest and the highest thread count, and those that the name of a workload fixes, in ascending order.
+func (m *Matrix) Ends() (ends []int) {
+	var free []int
+	for _, c := range m.cases {
+		if _, fixed := c.Row.Param("workers"); fixed {
+			ends = append(ends, c.Row.Threads)
+		} else {
+			free = append(free, c.Row.Threads)
+		}
+	}
+	if len(free) > 0 {
+		ends = append(ends, slices.Min(free), slices.Max(free))
+	}
+	slices.Sort(ends)
+	return slices.Compact(ends)
+}
 
 // Cases returns the cases of these thread counts, each in the order of the run.
 func (m *Matrix) Cases(threads ...int) (cases []Case) {

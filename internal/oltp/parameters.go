@@ -1,0 +1,73 @@
+package oltp
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"xidlab/internal/parameter"
+)
+
+// The size of a workload's main table.
+const (
+	DefaultRows = 100_000
+	MinRows     = 1_000
+	MaxRows     = 10_000_000
+)
+
+// A preset has what distinguishes a family of workloads.
+type preset struct {
+	family           string
+	ops, reads, skew float64 // the defaults
+	deposits         bool    // an operation touches a row of every table
+}
+
+var families = []preset{
+	{family: "ycsb-a", ops: 4, reads: 50, skew: 0.99},
+	{family: "ycsb-b", ops: 4, reads: 95, skew: 0.99},
+	{family: "tpc-b", ops: 1, deposits: true},
+}
+
+// Parameters returns those that the workload takes. A default of 0 workers leaves their number to the harness.
+func (f preset) Parameters() []parameter.Spec {
+	return []parameter.Spec{
+		{Key: "rows", Min: MinRows, Max: MaxRows, Default: DefaultRows, About: "rows in the table"},
+		{Key: "ops", Min: 1, Max: 1024, Default: f.ops, About: "operations per transaction"},
+		{Key: "reads", Max: 100, Default: f.reads, About: "% reads among the operations"},
+		{Key: "aborts", Max: 99, About: "% rolled back by the client"},
+		{Key: "skew", Kind: parameter.Real, Max: 2, Default: f.skew, About: "Zipf exponent; 0 is uniform"},
+		{Key: "workers", Min: 1, Max: 1024, About: "workers; each has a connection"},
+		{Key: "readers", Max: 256, About: "long readers"},
+		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond), About: "wait before a writer commits"},
+	}
+}
+
+// All returns the workloads for a table size between MinRows and MaxRows.
+func All(rows int) (loads []*Load) {
+	for _, f := range families {
+		loads = append(loads, f.with(parameter.Values{"rows": float64(rows)}))
+	}
+	return loads
+}
+
+// Families returns the names of the workloads without their parameters.
+func Families() (names []string) {
+	for _, f := range families {
+		names = append(names, f.family)
+	}
+	return names
+}
+
+// Find returns the workload with a name such as "tpc-b" or "ycsb-a/reads=80/ops=10". It returns
+// nil and no error if the name belongs to none of the families.
+func Find(name string) (*Load, error) {
+	i := slices.Index(Families(), parameter.Base(name))
+	if i < 0 {
+		return nil, nil
+	}
+	given, err := parameter.Parse(name, families[i].Parameters())
+	if err != nil {
+		return nil, fmt.Errorf("workload %w", err)
+	}
+	return families[i].with(given), nil
+}
