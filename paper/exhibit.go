@@ -132,7 +132,7 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 			continue
 		}
 		file := name
-		if in != "main" && in != "predict" && !strings.HasPrefix(name, in) {
+		if in != "main" && in != "predict" && !slices.Contains(strings.Split(name, "-"), in) {
 			file += "-" + in
 		}
 		key := in + " " + name

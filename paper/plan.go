@@ -25,6 +25,9 @@ type step struct {
 
 const lengthLoads = "ycsb-a/ops=1,ycsb-a/ops=4,ycsb-a/ops=16,ycsb-a/ops=64,ycsb-b/ops=1,ycsb-b/ops=4,ycsb-b/ops=16,ycsb-b/ops=64"
 
+const partVariants = "epoch,epoch/padding=false,epoch/block=1,epoch/block=8,epoch/block=512," +
+	"sharded,sharded/shards=1,sharded/shards=16,sharded/shards=64"
+
 // plan lists them in the order in which -measure takes them.
 var plan = []step{
 	{name: "main", usual: 4 * time.Minute, about: "every variant and workload, pinned, Go GC on, with internal counters",
@@ -35,6 +38,20 @@ var plan = []step{
 		args: append([]string{"run", "-pinned=false", "-gc=ballast", "-threads=2", "-endure=0", "-duration=5m"}, mutexFlags()...)},
 	{name: "length", usual: 4 * time.Minute, about: "the store with short and long transactions",
 		args: []string{"run", "-workload=" + lengthLoads, "-threads=2", "-gc=ballast", "-slices=25", "-duration=4m"}},
+	{name: "durable", usual: 3 * time.Minute, about: "the store with a wait for the log before each commit",
+		args: []string{"run", "-workload=ycsb-a/skew=0.5,ycsb-a/skew=0.5/flush=100us,ycsb-a/skew=0.5/flush=1ms",
+			"-variant=rwmutex,epoch,hekaton", "-threads=16,256", "-gc=ballast", "-slices=31", "-duration=3m"}},
+	{name: "parts", usual: 4 * time.Minute, about: "what padding, blocks and shards each contribute",
+		args: []string{"run", "-variant=" + partVariants, "-workload=autocommit,txn,txn-snapshot/active=16", "-store",
+			"-threads=2", "-pinned=true", "-gc=ballast", "-slices=41", "-duration=2m"}},
+	{name: "shards", usual: 30 * time.Second, about: "the manual's example for the number of shards",
+		args: []string{"run", "-variant=rwmutex,sharded/shards=1,sharded/shards=4,sharded/shards=16,sharded/shards=64",
+			"-workload=txn,txn-snapshot/active=16", "-threads=2", "-duration=25s"}},
+	{name: "padding", usual: 20 * time.Second, about: "the manual's example for the padding",
+		args: []string{"run", "-variant=epoch,epoch/padding=false", "-workload=autocommit", "-duration=15s"}},
+	{name: "reads", usual: 40 * time.Second, about: "the manual's example for the share of reads",
+		args: []string{"run", "-variant=rwmutex,sharded,epoch", "-workload=ycsb-a/reads=50,ycsb-a/reads=80,ycsb-a/reads=95",
+			"-threads=2", "-duration=35s"}},
 	{name: "endurance", usual: 5 * time.Minute, about: "long runs on one manager",
 		args: []string{"run", "-workload=txn", "-goroutines=64", "-endure=30s", "-duration=5s"}},
 	{name: "thousand", usual: 3 * time.Minute, about: "long runs with a thousand goroutines",

@@ -307,14 +307,17 @@ func short(l compare.Line) bool {
 	return l.Verdict == compare.Undecided && strings.HasPrefix(l.Why, "need at least")
 }
 
+// twoVariants matches A/B, where each may have parameters.
+var twoVariants = regexp.MustCompile(`^(.+)/([^/=]+(?:/.*)?)$`)
+
 // compare compares the time of A with that of B, by pairs.
 func (e *engine) compare(c *call) (compare.Line, string, error) {
 	f := filterOf(c)
 	if err := c.want("a workload", "two variants, A/B"); err != nil {
 		return compare.Line{}, "", err
 	}
-	a, b, ok := strings.Cut(c.args[1], "/")
-	if !ok {
+	sides := twoVariants.FindStringSubmatch(c.args[1])
+	if sides == nil {
 		return compare.Line{}, "", fmt.Errorf("%s compares two variants: A/B, not %q", c.verb, c.args[1])
 	}
 	f.workload = c.args[0]
@@ -322,7 +325,7 @@ func (e *engine) compare(c *call) (compare.Line, string, error) {
 	if err != nil {
 		return compare.Line{}, "", err
 	}
-	l, err := e.pair(file, f, a, b)
+	l, err := e.pair(file, f, sides[1], sides[2])
 	return l, file.path, err
 }
 

@@ -14,7 +14,7 @@ import (
 // scorecardVerbs are those about the scorecard and the endurance runs.
 var scorecardVerbs = map[string]verb{
 	"score":   {"score alone|trace|sessions|store VARIANT [rival] [over=VARIANT] [in=scorecard]: over the baseline, the best other design, or a variant", (*engine).score},
-	"length":  {"length WORKLOAD/ops=N VARIANT [rival]: in the store, over the baseline or the best other design", (*engine).length},
+	"swept":   {"swept WORKLOAD/KEY=VALUE VARIANT [rival|rate] [threads=2] [in=length]: speed-up or throughput in a sweep", (*engine).swept},
 	"endured": {"endured goroutines|length|rate|tail|max|heap|resting|stall|steady VARIANT [in=endurance]", (*engine).endured},
 }
 
@@ -79,12 +79,12 @@ func (e *engine) score(c *call, s style) (value, error) {
 	})
 }
 
-func (e *engine) length(c *call, s style) (value, error) {
-	rival := c.flag("rival")
-	if err := c.want("a workload with its length", "a variant"); err != nil {
+func (e *engine) swept(c *call, s style) (value, error) {
+	rival, rate, threads := c.flag("rival"), c.flag("rate"), cmp.Or(c.opt("threads"), "2")
+	if err := c.want("a workload with the parameter that varies", "a variant"); err != nil {
 		return value{}, err
 	}
-	f, err := e.store.runOf("length")
+	f, err := e.store.runOf(cmp.Or(c.opt("in"), "length"))
 	if err != nil {
 		return value{}, err
 	}
@@ -94,8 +94,12 @@ func (e *engine) length(c *call, s style) (value, error) {
 			if rival {
 				x = p.OverRival
 			}
-			if w.Row.Workload+"/ops="+strconv.Itoa(p.Length) == c.args[0] && p.Variant == c.args[1] && x.N > 0 {
+			named := w.Row.Workload+"/"+w.Key+"="+p.Value == c.args[0] && strconv.Itoa(w.Row.Threads) == threads
+			if named && p.Variant == c.args[1] && x.N > 0 {
 				v := numValue(x.Median, s.number(x.Median), f.path)
+				if rate {
+					v = numValue(p.Rate.Median, s.many(p.Rate.Median), f.path)
+				}
 				if x.Unreliable || f.run.Busy {
 					v.doubt = "the machine was busy"
 				}

@@ -2,6 +2,7 @@ package plot
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -45,6 +46,7 @@ type Chart struct {
 	predicted       bool     // the points are predictions; see plotter.predictions
 	panels          []panel
 	columns         int
+	slideDPI        int // or 0 if it is no slide
 }
 
 // A figure is what the points of a chart are the values of.
@@ -64,23 +66,26 @@ type rule struct {
 	label string
 }
 
-// formats are the formats that [Chart.Encode] knows.
+// formats are the formats that [Write] writes.
 var formats = []string{"svg", "png"}
 
-// Encode draws the chart in the format "svg" or "png". The output is deterministic.
+// Encode draws the chart in the format "svg", "png" or "pdf". The output is deterministic.
 func (c *Chart) Encode(format string) ([]byte, error) {
 	w, h := c.size()
 	var canvas vg.CanvasWriterTo
+	var out bytes.Buffer
 	switch format {
+	case "pdf":
+		err := c.writePDF(&out)
+		return out.Bytes(), err
 	case "svg":
 		canvas = vgsvg.New(w, h)
 	case "png":
-		canvas = vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(w, h), vgimg.UseDPI(150))}
+		canvas = vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(w, h), vgimg.UseDPI(cmp.Or(c.slideDPI, 150)))}
 	default:
-		return nil, fmt.Errorf("draw %s: unknown format %q; choose from %s", c.Name, format, strings.Join(formats, " and "))
+		return nil, fmt.Errorf("draw %s: unknown format %q; choose from pdf, %s", c.Name, format, strings.Join(formats, " and "))
 	}
 	c.draw(draw.New(canvas))
-	var out bytes.Buffer
 	if _, err := canvas.WriteTo(&out); err != nil {
 		return nil, fmt.Errorf("draw %s: %w", c.Name, err)
 	}
@@ -100,6 +105,9 @@ const (
 )
 
 func (c *Chart) size() (w, h vg.Length) {
+	if c.slideDPI > 0 {
+		return c.slideSize()
+	}
 	w = 460
 	if len(c.panels) > 1 {
 		w = 60 + 230*vg.Length(c.columns)

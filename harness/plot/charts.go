@@ -15,6 +15,7 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 )
 
 // Charts returns the plots of a run, for each of the [Kinds] that the run has data for. It ignores
@@ -62,8 +63,9 @@ type drawing struct {
 	run       *result.Run
 	looks     map[string]look // by variant
 	workloads []workload
-	page      bool                    // see ForPage
-	scalings  func() []result.Scaling // fitted when first asked for, as that takes its time
+	page      bool                     // see ForPage
+	scalings  func() []result.Scaling  // fitted when first asked for, as that takes its time
+	sweeps    func() []scorecard.Sweep // likewise
 }
 
 // A workload is the rows of one, without those of the reference.
@@ -74,6 +76,7 @@ type workload struct {
 
 func newDrawing(r *result.Run) *drawing {
 	d := &drawing{run: r, looks: assignLooks(variantsOf(r)), scalings: sync.OnceValue(r.Scalings)}
+	d.sweeps = sync.OnceValue(func() []scorecard.Sweep { return scorecard.Sweeps(r) })
 	for _, row := range r.Comparable() {
 		at := slices.IndexFunc(d.workloads, func(w workload) bool { return w.name == row.Workload })
 		if at < 0 {
@@ -112,6 +115,9 @@ func (d *drawing) rank(workload string) int {
 // active is the parameter of a workload that says how many transactions are
 // active but idle.
 const active = "active"
+
+// workers is the parameter that repeats the number of threads.
+const workers = "workers"
 
 // throughput draws the ops per second against threads, a panel for each mode and
 // parameters; nil for a replayed trace.
@@ -328,10 +334,7 @@ func (c *Chart) ticksAtPoints(label func(x float64) string) {
 	if c.xLog {
 		place = func(x float64) float64 { return math.Log(x/xs[0]) / math.Log(xs[len(xs)-1]/xs[0]) }
 	}
-	room := 0.08 // of the width
-	if len(c.panels) > 1 {
-		room = 0.16
-	}
+	room := tickRoom(len(c.panels))
 	free := math.Inf(-1)
 	for _, x := range xs {
 		tick := gonum.Tick{Value: x}
@@ -341,6 +344,14 @@ func (c *Chart) ticksAtPoints(label func(x float64) string) {
 		}
 		c.xTicks = append(c.xTicks, tick)
 	}
+}
+
+// tickRoom returns the share of a panel's width that the label of a tick needs.
+func tickRoom(panels int) float64 {
+	if panels > 1 {
+		return 0.16
+	}
+	return 0.08
 }
 
 // machine says where and when the run was made, and that it is partial if so.
@@ -369,11 +380,11 @@ func alike(rows []*result.Row, model *result.Row) (same []*result.Row, condition
 	return slices.DeleteFunc(slices.Clone(rows), func(row *result.Row) bool { return of(row) != of(model) }), of(model)
 }
 
-// params writes the parameters of a row, less one.
+// params writes the parameters of a row, less one and less workers.
 func params(row *result.Row, without string) string {
 	var parts []string
 	for _, p := range row.Params {
-		if p.Key != without {
+		if p.Key != without && p.Key != workers {
 			parts = append(parts, p.Key+"="+p.Value)
 		}
 	}

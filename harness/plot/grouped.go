@@ -11,7 +11,7 @@ import (
 
 // The grouped layout shows a dot plot of ratios in landscape format, as a table. It has a row for
 // each category, a column for each variant, and the panels side by side. A cell has its ratio as a
-// number, above a bar that starts at 1.
+// number, above a bar that starts at 1. The bar of an amount starts at the left of its cell.
 const (
 	groupedWidth = vg.Length(760) // unless the cells need more
 	cellWidth    = vg.Length(36)  // at least
@@ -42,11 +42,16 @@ func (c *Chart) grid() (g grid) {
 		widest = max(widest, words(labelSize, ink, false).Width(l.name))
 	}
 	columns, fixed := vg.Length(len(c.panels)*len(c.panels[0].lines)), g.labels+panelGap*vg.Length(len(c.panels))
-	g.column, g.head = (groupedWidth-fixed)/columns, 2*headLine
+	width := groupedWidth
+	if c.slideDPI > 0 {
+		width, _ = c.slideSize()
+		width -= 2*margin + 1 // rounding must not make it too wide
+	}
+	g.column, g.head = (width-fixed)/columns, 2*headLine
 	if widest+4 > g.column {
 		sin, cos := math.Sincos(headSlant)
 		g.overhang, g.head = max(widest*vg.Length(cos)-cellWidth/2, 1), g.head+widest*vg.Length(sin)
-		g.column = max((groupedWidth-fixed-g.overhang)/columns, cellWidth)
+		g.column = max((width-fixed-g.overhang)/columns, cellWidth)
 	}
 	g.width = fixed + columns*g.column + g.overhang
 	return g
@@ -117,21 +122,33 @@ func (pn plotter) column(dc draw.Canvas, l line, slanted bool) {
 	toX := func(ratio float64) vg.Length {
 		return middle + (dc.Size().X/2-2)*vg.Length(min(max(math.Log(ratio)/math.Log(limit), -1), 1))
 	}
+	start := middle
+	if len(c.figure.rules) == 0 { // amounts, not ratios
+		_, _, least, most := c.ranges()
+		start = dc.Min.X + 2
+		toX = func(y float64) vg.Length {
+			share := y / most
+			if c.figure.log {
+				share = math.Log(max(y, least)/least) / math.Log(most/least)
+			}
+			return start + (dc.Size().X-4)*vg.Length(share)
+		}
+	}
 	toY := func(pt point) vg.Length { return dc.Max.Y - height*vg.Length(pt.x+0.5) - 5 }
 	// Each kind of stroke has its own loop, because a page merges consecutive paths of one style.
 	for _, pt := range l.points {
-		dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 4}, middle, toY(pt), toX(pt.y), toY(pt))
+		dc.StrokeLine2(draw.LineStyle{Color: pens.series, Width: 4}, start, toY(pt), toX(pt.y), toY(pt))
 	}
 	for _, pt := range l.points {
 		if pt.hollow {
-			dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 2.4}, middle, toY(pt), toX(pt.y), toY(pt))
+			dc.StrokeLine2(draw.LineStyle{Color: pens.hollow, Width: 2.4}, start, toY(pt), toX(pt.y), toY(pt))
 		}
 	}
 	for _, pt := range l.points {
 		dc.StrokeLine2(draw.LineStyle{Color: pens.label, Width: 0.7}, toX(pt.lo), toY(pt), toX(pt.hi), toY(pt))
 	}
 	for _, pt := range l.points {
-		dc.StrokeLine2(draw.LineStyle{Color: pens.leader, Width: 0.6}, middle, toY(pt)-3, middle, toY(pt)+3)
+		dc.StrokeLine2(draw.LineStyle{Color: pens.leader, Width: 0.6}, start, toY(pt)-3, start, toY(pt)+3)
 	}
 	for _, pt := range l.points {
 		text := format.Fixed(pt.y, min(max(1-int(math.Floor(math.Log10(pt.y))), 0), 4))

@@ -1,9 +1,7 @@
 package plot
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"xidlab/harness/result"
 )
@@ -31,6 +29,7 @@ func Kinds() []Kind {
 		{"overview", "speed-up of every variant over the baseline on every workload", (*drawing).overview},
 		{"store", "speed-up on each workload of the store stage", (*drawing).store},
 		{"length", "speed-up in the store against the operations in a transaction", (*drawing).length},
+		{"sweep", "throughput and speed-up against a parameter, such as sweep-shards", (*drawing).sweep},
 		{"endurance", "heap, throughput, horizon lag and tail latency against time", (*drawing).endurance},
 		{"scorecard", "speed-up over the best other design in each setting; fits a slide", (*drawing).scorecard},
 	}
@@ -60,7 +59,7 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 	for _, c := range charts {
 		wanted := false
 		for _, name := range names {
-			if name == c.Kind || name == c.Name {
+			if name == c.Kind || name == c.Name || c.Kind == "cost" && name == "sweep-"+active {
 				wanted, used[name] = true, true
 			}
 		}
@@ -71,33 +70,10 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 			list, used[t.Name] = append(list, t), true
 		}
 	}
-	var kinds []string
-	for _, k := range Kinds() {
-		kinds = append(kinds, k.Name)
-	}
 	for _, name := range names {
-		switch {
-		case used[name]:
-		case slices.Contains(kinds, name):
-			return nil, fmt.Errorf("no data for a plot of %s%s", name, wanting[name])
-		default:
-			return nil, fmt.Errorf("unknown kind of plot %q; choose from %s", name, strings.Join(kinds, ", "))
+		if !used[name] {
+			return nil, missing(charts, name)
 		}
 	}
 	return list, nil
-}
-
-// wanting says how to get figures of kinds that not every run has.
-var wanting = map[string]string{
-	"overview":  ": measure two variants or more",
-	"store":     ": measure two variants or more with xbench run -store",
-	"length":    ": measure two variants or more with -workload ycsb-a/ops=1,ycsb-a/ops=16",
-	"endurance": ": measure it with xbench run -endure 5s",
-	"scorecard": ": measure two variants or more on all workloads",
-	"response":  ": measure them with xbench run -rate",
-	"why":       ": measure them with xbench run -explain",
-	"costs":     ": measure them with xbench run -costs",
-	"trace":     ": replay one with xbench run -trace",
-	"cost":      ": measure txn-snapshot with several numbers of active transactions",
-	"horizon":   ": measure a workload that queries the horizon, such as retain",
 }

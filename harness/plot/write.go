@@ -46,7 +46,7 @@ func (c *Chart) WriteFile(path string) error {
 
 // IsFile reports whether the path has the extension of a plot file.
 func IsFile(path string) bool {
-	return slices.Contains(formats, formatOf(path))
+	return slices.Contains(formats, formatOf(path)) || formatOf(path) == "pdf"
 }
 
 func formatOf(path string) string {

@@ -55,6 +55,9 @@ func New(files []File, o Options) (*Report, error) {
 	}
 	m.recommend(r, o.Only)
 	r.Sections = []*Section{m.throughput(), m.active(), m.latency(), m.memory(), m.against(), m.tradeOffs(), m.correct()}
+	if plots := m.parameters(); plots != nil {
+		r.Sections = slices.Insert(r.Sections, 0, plots)
+	}
 	stages := []*Section{m.endurance(), m.store()}
 	if r.Scorecard != nil {
 		r.Sections, stages = slices.Concat(stages, []*Section{m.everyWorkload(r.Overview)}, r.Sections), nil

@@ -105,3 +105,20 @@ func (m *model) correct() *Section {
 	s.add(t)
 	return s
 }
+
+// parameters shows the sweeps of the main run, or is nil. The section on the store has that of the transaction length.
+func (m *model) parameters() *Section {
+	if len(m.runs) == 0 {
+		return nil
+	}
+	var plots []Block
+	for _, f := range m.figuresOf(m.runs[0], "sweep") {
+		if f.Chart.Name != "sweep-ops" {
+			plots = append(plots, f)
+		}
+	}
+	if len(plots) == 0 {
+		return nil
+	}
+	return m.measuredSection("parameters", "Parameters", "", "Each plot varies one parameter of a variant or workload.", plots)
+}

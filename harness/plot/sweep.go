@@ -1,0 +1,175 @@
+package plot
+
+import (
+	"cmp"
+	"slices"
+
+	"xidlab/internal/format"
+	"xidlab/internal/parameter"
+	"xidlab/internal/scorecard"
+)
+
+// sweep draws the throughput and the speed-ups against each parameter that has several values. The kind cost
+// has the parameter active, and the kind length has the speed-ups against ops.
+func (d *drawing) sweep() (charts []*Chart) {
+	drawn := []string{active}
+	if d.run.Scorecard {
+		drawn = append(drawn, "oldest") // the user did not ask for these two workloads
+	}
+	for _, w := range d.sweeps() {
+		if slices.Contains(drawn, w.Key) {
+			continue
+		}
+		drawn = append(drawn, w.Key)
+		name := "sweep-" + fileName(w.Key)
+		charts = append(charts, d.sweepRates(w.Key, name)...)
+		if w.Key != "ops" {
+			charts = append(charts, d.sweepSpeedups(w.Key, name, w.Key, "throughput ratio")...)
+		}
+	}
+	return charts
+}
+
+func (d *drawing) length() []*Chart {
+	return d.sweepSpeedups("ops", "length", "transaction length", "throughput ratio in the store")
+}
+
+func (d *drawing) sweepsOf(key string) []scorecard.Sweep {
+	return slices.DeleteFunc(slices.Clone(d.sweeps()), func(w scorecard.Sweep) bool { return w.Key != key })
+}
+
+func (d *drawing) sweepRates(key, name string) []*Chart {
+	sweeps := d.sweepsOf(key)
+	counted := unit(sweeps[0].Row)
+	if slices.ContainsFunc(sweeps, func(w scorecard.Sweep) bool { return unit(w.Row) != counted }) {
+		counted = "op"
+	}
+	counted = "million " + counted + "s per second"
+	c := &Chart{
+		Name: name, title: "Throughput by " + key, subtitle: counted + "; higher is better",
+		yLabel: "million per second", figure: figure{text: plain, name: counted, order: 1},
+	}
+	return d.fillSweeps(c, sweeps, "samples", func(p scorecard.Point) (point, int) {
+		const mega = 1e6
+		x := p.Rate
+		return point{y: x.Median / mega, lo: x.Lo / mega, hi: x.Hi / mega, hollow: p.OverBaseline.Unreliable}, x.N
+	})
+}
+
+// sweepSpeedups compares each variant with the best other design in one chart, and with the baseline in another.
+func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
+	sweeps := d.sweepsOf(key)
+	if len(sweeps) == 0 {
+		return nil
+	}
+	chart := func(suffix, over string, speedup func(scorecard.Point) (scorecard.Speedup, string)) []*Chart {
+		c := &Chart{
+			Name: name + suffix, title: "Speed-up over " + over + " by " + by, subtitle: subtitle + "; higher is better",
+			yLabel: "speed-up", figure: speedups(over),
+		}
+		c.figure.name = c.yLabel
+		return d.fillSweeps(c, sweeps, "paired samples", func(p scorecard.Point) (point, int) {
+			x, other := speedup(p)
+			if other == p.Variant && (!sweeps[0].OfVariant || p.Value == "") { // the rule at 1 stands for it
+				x.N = 0
+			}
+			return point{y: x.Median, lo: x.Lo, hi: x.Hi, hollow: x.Unreliable, note: "over " + other}, x.N
+		})
+	}
+	baseline := sweeps[0].Baseline
+	charts := chart("-baseline", baseline, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverBaseline, baseline })
+	if sweeps[0].OfVariant { // the best rival of the other designs would not follow the axis
+		return charts
+	}
+	rivals := chart("-rival", bestOther, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverRival, p.Rival })
+	for _, c := range rivals {
+		c.caveat(oneDesign)
+	}
+	return append(rivals, charts...)
+}
+
+// fillSweeps gives c a panel for each sweep. at returns a point without its x, and the number of its samples.
+func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string, at func(scorecard.Point) (point, int)) []*Chart {
+	x, looks := newValueAxis(sweeps), d.lineLooks(sweeps)
+	var counts []int
+	level := ""
+	for _, w := range sweeps {
+		title := sweepTitle(w, sweeps)
+		for _, p := range w.Points {
+			pt, n := at(p)
+			if n == 0 {
+				continue
+			}
+			values := []string{p.Value}
+			if counts = append(counts, n); p.Value == "" {
+				values, level = w.Values(), " A variant without the parameter was measured once, and is drawn at every value."
+			}
+			l := c.line(title, p.Line, looks[p.Line])
+			for _, value := range values {
+				pt.x = x.places[slices.Index(x.values, value)]
+				l.points = append(l.points, pt)
+			}
+		}
+	}
+	if len(counts) == 0 {
+		return nil
+	}
+	c.xLabel, c.xLog, c.keyed = cmp.Or(sweeps[0].About, sweeps[0].Key), x.log, true
+	c.arrange()
+	c.ticksAtPoints(func(place float64) string { return x.values[slices.Index(x.places, place)] })
+	d.caption(c, medianOf(slices.Min(counts), slices.Max(counts), samples)+conflicts(sweeps)+level+x.note)
+	return []*Chart{c}
+}
+
+// lineLooks returns the looks of lines that may join several variants.
+func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
+	if !sweeps[0].OfVariant {
+		return d.looks
+	}
+	var lines []string
+	for _, v := range variantsOf(d.run) {
+		if line, _ := parameter.Cut(v, sweeps[0].Key); !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	of := assignLooks(lines)
+	if d.page { // a page has one legend for all charts
+		for _, v := range slices.Backward(variantsOf(d.run)) {
+			line, _ := parameter.Cut(v, sweeps[0].Key)
+			of[line] = d.looks[v]
+		}
+	}
+	return of
+}
+
+func onStore(w scorecard.Sweep) bool {
+	_, ok := w.Row.Metric("write-conflicts-percent")
+	return ok
+}
+
+// sweepTitle has each parameter that any of the sweeps names, so that a default appears beside the other values.
+func sweepTitle(w scorecard.Sweep, all []scorecard.Sweep) string {
+	parts := []string{w.Row.Workload}
+	for _, key := range parameter.Keys(w.Conditions) {
+		names := func(other scorecard.Sweep) bool { _, ok := other.Row.Param(key); return ok }
+		if _, value := parameter.Cut(w.Conditions, key); key != workers && slices.ContainsFunc(all, names) {
+			parts = append(parts, key+"="+value)
+		}
+	}
+	threads := format.Plural(w.Row.Threads, "thread")
+	if w.Key == workers {
+		threads = ""
+	} else if onStore(w) {
+		threads = format.Plural(w.Row.Threads, "worker")
+	}
+	return join(append(parts, threads, w.Row.Mode())...)
+}
+
+func conflicts(sweeps []scorecard.Sweep) string {
+	if !slices.ContainsFunc(sweeps, onStore) {
+		return ""
+	}
+	w := slices.MaxFunc(sweeps, func(a, b scorecard.Sweep) int { return cmp.Compare(a.Conflicts, b.Conflicts) })
+	return " Only commits count. Up to " + format.Significant(w.Conflicts, 2) + " % of the transactions of " +
+		w.Row.Workload + " end in a write conflict."
+}

@@ -1,0 +1,58 @@
+package plot
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"xidlab/internal/parameter"
+	"xidlab/internal/scorecard"
+)
+
+// A valueAxis has a place for each value of a parameter.
+type valueAxis struct {
+	values []string
+	places []float64
+	log    bool
+	note   string
+}
+
+// newValueAxis is logarithmic for positive numbers with a wide range, and linear for other numbers. It spaces the
+// values evenly if they are words, or if two numbers would be too close for their labels.
+func newValueAxis(sweeps []scorecard.Sweep) (a valueAxis) {
+	for _, w := range sweeps {
+		a.values = append(a.values, w.Values()...)
+	}
+	numbers := true
+	number := func(value string) float64 {
+		x, ok := parameter.Number(value)
+		numbers = numbers && ok
+		return x
+	}
+	slices.SortFunc(a.values, func(v, w string) int { return cmp.Or(cmp.Compare(number(v), number(w)), cmp.Compare(v, w)) })
+	a.values = slices.Compact(a.values)
+	for _, value := range a.values {
+		a.places = append(a.places, number(value))
+	}
+	least, most := a.places[0], slices.Max(a.places)
+	percent := strings.HasPrefix(sweeps[0].About, "%")
+	a.log = least > 0 && most >= 8*least && !percent
+	crowded := false
+	for i, x := range a.places[1:] {
+		gap := (x - a.places[i]) / (most - least)
+		if a.log {
+			gap = math.Log(x/a.places[i]) / math.Log(most/least)
+		}
+		crowded = crowded || !(gap >= tickRoom(len(sweeps)))
+	}
+	if numbers && crowded {
+		a.note = " The values are spaced evenly."
+	}
+	if !numbers || crowded {
+		for i := range a.places {
+			a.places[i], a.log = float64(i), false
+		}
+	}
+	return a
+}

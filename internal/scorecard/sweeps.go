@@ -1,0 +1,157 @@
+package scorecard
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+	"xidlab/internal/rank"
+)
+
+// A Sweep is one workload, measured with several values of one parameter and otherwise equal conditions. The
+// parameter belongs to the workload or to some variants.
+type Sweep struct {
+	Key        string
+	About      string // what the parameter means, or ""
+	OfVariant  bool
+	Row        *result.Row // any of its cases
+	Baseline   string
+	Points     []Point
+	Conflicts  float64 // the highest percentage of transactions that met a write conflict
+	Conditions string  // the name that its cases have in common, with the defaults
+}
+
+// A Point has the figures of one variant at one value.
+type Point struct {
+	Variant      string
+	Line         string // the variant's name without the parameter
+	Value        string // "" if the parameter belongs to other variants
+	Rate         stats.Summary
+	OverBaseline Speedup
+	OverRival    Speedup // over the fastest other design in this case
+	Rival        string
+}
+
+// StoreCases returns every case of the store stage as a run of its own, with all transaction lengths.
+func StoreCases(r *result.Run) *result.Run {
+	return storeRun(r, slices.Concat(r.Store, r.Lengths))
+}
+
+// Sweeps returns the sweeps in the headline mode of r. For each parameter they come from one stage: from the
+// store stage if it belongs to a variant, and otherwise from the workloads that r selected. If that stage has none, they
+// come from the other. Sweeps leaves out the variants that violated the contract.
+func Sweeps(r *result.Run) []Sweep {
+	var failed []string
+	for _, v := range Violations(r) {
+		failed = append(failed, v.Variant)
+	}
+	r = r.Without(failed)
+	var list []Sweep
+	for _, more := range [][]Sweep{
+		sweeps(r, false), sweeps(StoreCases(r), false), sweeps(r.StoreRun(), true), sweeps(r, true),
+	} {
+		list = append(list, slices.DeleteFunc(more, func(w Sweep) bool {
+			return slices.ContainsFunc(list, func(have Sweep) bool { return have.Key == w.Key })
+		})...)
+	}
+	return list
+}
+
+// Values returns the distinct values of the points.
+func (w Sweep) Values() (values []string) {
+	for _, p := range w.Points {
+		if p.Value != "" && !slices.Contains(values, p.Value) {
+			values = append(values, p.Value)
+		}
+	}
+	return values
+}
+
+// sweeps returns those of the variants' parameters, or those of the workloads'.
+func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
+	keys := namedKeys(r, ofVariant)
+	if len(keys) == 0 {
+		return nil
+	}
+	m := rank.New(r)
+	for _, b := range measured(m.Cases(m.Ends()...)) {
+		name, specs := completeCase(b.Row)
+		all := points(b, r.Variants(), m.Baseline)
+		for _, key := range keys {
+			conditions, value := parameter.Cut(name, key)
+			i := slices.IndexFunc(list, func(w Sweep) bool { return w.Key == key && w.Conditions == conditions })
+			if i < 0 {
+				w := Sweep{Key: key, OfVariant: ofVariant, Row: b.Row, Baseline: m.Baseline, Conditions: conditions}
+				i, list = len(list), append(list, w)
+			}
+			for _, p := range all {
+				if p.Line, p.Value = p.Variant, cmp.Or(value, "default"); ofVariant {
+					specs = parameter.OfVariant(parameter.Base(p.Variant), r.Env.GOMAXPROCS)
+					p.Line, _ = parameter.Cut(p.Variant, key)
+					_, p.Value = parameter.Cut(parameter.Complete(p.Variant, specs), key)
+				}
+				list[i].add(p, b.Entries[p.Variant].Row, specs)
+			}
+		}
+	}
+	return slices.DeleteFunc(list, func(w Sweep) bool { return len(w.Values()) < 2 })
+}
+
+func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
+	for _, row := range r.Measured() {
+		name := row.Variant
+		if !ofVariant {
+			name = row.FullName()
+		}
+		keys = append(keys, parameter.Keys(name)...)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// completeCase names a case with all parameters of its workload and its workers. So ycsb-a belongs to the
+// same sweep as ycsb-a/reads=80.
+func completeCase(row *result.Row) (name string, specs []parameter.Spec) {
+	if load, _ := oltp.Find(row.Workload); load != nil {
+		specs = load.Parameters()
+	}
+	name, _ = parameter.Cut(parameter.Complete(row.FullName(), specs), "workers")
+	if specs == nil {
+		return name + "/threads=" + strconv.Itoa(row.Threads), nil
+	}
+	return name + "/workers=" + strconv.Itoa(row.Threads), specs
+}
+
+// add ignores a second point in the same place, as that of ycsb-a/ops=4 after ycsb-a.
+func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
+	if !slices.ContainsFunc(w.Points, func(have Point) bool { return have.Line == p.Line && have.Value == p.Value }) {
+		w.Points = append(w.Points, p)
+	}
+	percent, _ := row.Metric("write-conflicts-percent")
+	w.Conflicts = max(w.Conflicts, percent)
+	if i := slices.IndexFunc(specs, func(s parameter.Spec) bool { return s.Key == w.Key }); i >= 0 {
+		w.About, _, _ = strings.Cut(specs[i].About, ";")
+	}
+}
+
+func points(b rank.Case, variants []string, baseline string) (list []Point) {
+	for _, variant := range variants {
+		if b.Entries[variant].Row == nil {
+			continue
+		}
+		over := func(other string) Speedup {
+			return Speedup{b.Rates(variant).Over(b.Rates(other)), b.Entries[variant].Unreliable || b.Entries[other].Unreliable}
+		}
+		p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), OverBaseline: over(baseline)}
+		if p.Rival = rank.BestRival(variant, variants, b.Rates); p.Rival != "" {
+			p.OverRival = over(p.Rival)
+		}
+		list = append(list, p)
+	}
+	return list
+}
