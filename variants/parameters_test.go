@@ -30,7 +30,7 @@ func setting(m core.Manager, key string) float64 {
 	case "block":
 		return float64(fields.FieldByName("xids").FieldByName("blockMask").Uint() + 1)
 	}
-	return float64(min(fields.FieldByName("xids").FieldByName("stride").Int()-1, 1))
+	return float64(min(fields.FieldByName("xids").FieldByName("cursors").Len(), 1))
 }
 
 func TestParametersReachTheManagers(t *testing.T) {

@@ -28,12 +28,11 @@ import (
 // An Allocator is a counter of xids, with cursors into the blocks that are in use.
 type Allocator struct {
 	blockMask uint64
-	cursors   []Cursor // those between the multiples of stride are padding
-	count     int      // of the cursors in use
-	stride    int
+	cursors   []paddedCursor
 	placement placement.Policy
 	tally     *sync.Tally
-	_         [64]byte
+	unpadded  []Cursor // in place of cursors, after Unpad
+	_         [56]byte
 	next      atomic.Uint64 // a Position, which every snapshot reads
 	_         [120]byte
 }
@@ -53,19 +52,20 @@ func (p Position) Xmax() core.Xid { return max(min(p.Xid(), core.MaxXid+1), 1) }
 // JumpedSince reports whether the allocator made an odd number of jumps between an earlier position and p.
 func (p Position) JumpedSince(earlier Position) bool { return (p^earlier)&parity != 0 }
 
-// Init sets the size of a block and the number of cursors, both powers of two. Each cursor gets 128 bytes.
+// Init sets the size of a block and the number of cursors, both powers of two.
 func (a *Allocator) Init(block, cursors int, p placement.Policy, tally *sync.Tally) {
 	a.blockMask, a.placement, a.tally = uint64(block-1), p, tally
 	if block == 1 {
 		a.next.Store(1)
 	} else {
-		a.count, a.stride = cursors, 128/8
-		a.cursors = make([]Cursor, a.count*a.stride)
+		a.cursors = make([]paddedCursor, cursors)
 	}
 }
 
 // Unpad moves the cursors next to each other. Call it before they are used.
-func (a *Allocator) Unpad() { a.stride = 1 }
+func (a *Allocator) Unpad() { a.cursors, a.unpadded = nil, make([]Cursor, len(a.cursors)) }
+
+func (a *Allocator) count() int { return len(a.cursors) + len(a.unpadded) }
 
 func (a *Allocator) Load() Position { return Position(a.next.Load()) }
 
@@ -75,7 +75,7 @@ func (a *Allocator) PeekNext() core.Xid { return a.Load().Xmax() }
 func (a *Allocator) BlockSize() core.Xid { return core.Xid(a.blockMask + 1) }
 
 // InUse returns the most xids that the cursors' blocks can hold: one block per cursor.
-func (a *Allocator) InUse() core.Xid { return core.Xid(a.count) * a.BlockSize() }
+func (a *Allocator) InUse() core.Xid { return core.Xid(a.count()) * a.BlockSize() }
 
 // InsideBlock reports whether x is not on a block boundary. A cursor on a boundary is empty.
 func (a *Allocator) InsideBlock(x core.Xid) bool { return uint64(x)&a.blockMask != 0 }
@@ -130,7 +130,7 @@ func (a *Allocator) near() core.Xid { return core.Xid(a.blockMask+3) / 4 }
 // IsClose reports whether a scan that has reached the given xid is close to the counter's next xid. A scan wastes the block
 // of every cursor. So the distance grows with the cursors beyond the first eight, which bounds the waste per transaction.
 func (a *Allocator) IsClose(next, scanned core.Xid) bool {
-	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count-7))
+	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count()-7))
 }
 
 // SealedEarly is called when a cursor's xid x could not be taken. It reports whether the cursor was never filled, or
@@ -159,18 +159,41 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 // Single allocates one xid.
 func (a *Allocator) Single() core.Xid { return Position(a.next.Add(1)).Xid() - 1 }
 
-// A Cursor points to the next xid that its goroutines try to take. Its owner pads it.
+// A Cursor points to the next xid that its goroutines try to take.
 type Cursor struct{ next atomic.Uint64 }
 
-// Cursor returns the caller's cursor and its xid. With blocks of one xid, it returns nil and None. It passes a function
-// to cursorBy so that it can be inlined; see clock.Clock.
-func (a *Allocator) Cursor() (*Cursor, core.Xid) { return a.cursorBy(placement.Policy.Index) }
+// A paddedCursor has its own cache line.
+type paddedCursor struct {
+	Cursor
+	_ [120]byte
+}
 
-func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
-	if a.blockMask == 0 {
+// Cursor returns the caller's cursor and its xid. With blocks of one xid, it returns nil and None. It passes functions
+// so that it can be inlined; see clock.Clock.
+//
+// The two layouts have separate slices, because a variable stride would put a multiplication on the fast path.
+func (a *Allocator) Cursor() (*Cursor, core.Xid) { return a.either(paddedOf, unpaddedOf) }
+
+func (a *Allocator) either(padded, other func(*Allocator) (*Cursor, core.Xid)) (*Cursor, core.Xid) {
+	if len(a.cursors) == 0 {
+		return other(a)
+	}
+	return padded(a)
+}
+
+func paddedOf(a *Allocator) (*Cursor, core.Xid)   { return a.paddedBy(placement.Policy.Index) }
+func unpaddedOf(a *Allocator) (*Cursor, core.Xid) { return a.unpaddedBy(placement.Policy.Index) }
+
+func (a *Allocator) paddedBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
+	c := &a.cursors[index(a.placement, len(a.cursors))].Cursor
+	return c, core.Xid(c.next.Load())
+}
+
+func (a *Allocator) unpaddedBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
+	if len(a.unpadded) == 0 {
 		return nil, core.None
 	}
-	c := &a.cursors[index(a.placement, a.count)*a.stride]
+	c := &a.unpadded[index(a.placement, len(a.unpadded))]
 	return c, core.Xid(c.next.Load())
 }
 

@@ -57,12 +57,17 @@ func TestSinglesFollowScans(t *testing.T) {
 func TestCursorsAreApartOnlyIfPadded(t *testing.T) {
 	for _, padded := range []bool{true, false} {
 		a := new(Allocator)
+		cursorBy := a.paddedBy
 		if a.Init(64, 8, placement.ByStack, new(sync.Tally)); !padded {
 			a.Unpad()
+			cursorBy = a.unpaddedBy
 		}
 		address := func(fromEnd int) uintptr {
-			c, _ := a.cursorBy(func(_ placement.Policy, n int) int { return n - fromEnd })
+			c, _ := cursorBy(func(_ placement.Policy, n int) int { return n - fromEnd })
 			return uintptr(unsafe.Pointer(c))
+		}
+		if c, _ := a.Cursor(); c == nil {
+			t.Errorf("padded %v: no cursor", padded)
 		}
 		gap := address(1) - address(2)
 		if padded && gap < 128 || !padded && gap != unsafe.Sizeof(Cursor{}) || a.InUse() != 8*64 {

@@ -18,12 +18,11 @@ import (
 
 type Allocator struct {
 	blockMask uint64
-	cursors   []Cursor
-	count     int
-	stride    int
+	cursors   []paddedCursor
 	placement placement.Policy
 	tally     *sync.Tally
-	_         [64]byte
+	unpadded  []Cursor
+	_         [56]byte
 	next      atomic.Uint64
 	_         [120]byte
 }
@@ -49,13 +48,16 @@ func (a *Allocator) Init(block, cursors int, p placement.Policy, tally *sync.Tal
 	if block == 1 {
 		a.next.Store(1)
 	} else {
-		a.count, a.stride = cursors, 128/8
-		a.cursors = make([]Cursor, a.count*a.stride)
+		a.cursors = make([]paddedCursor, cursors)
 	}
 }
 
 func (a *Allocator) Unpad() {
-	a.stride = 1
+	a.cursors, a.unpadded = nil, make([]Cursor, len(a.cursors))
+}
+
+func (a *Allocator) count() int {
+	return len(a.cursors) + len(a.unpadded)
 }
 
 func (a *Allocator) Load() Position {
@@ -71,7 +73,7 @@ func (a *Allocator) BlockSize() core.Xid {
 }
 
 func (a *Allocator) InUse() core.Xid {
-	return core.Xid(a.count) * a.BlockSize()
+	return core.Xid(a.count()) * a.BlockSize()
 }
 
 func (a *Allocator) InsideBlock(x core.Xid) bool {
@@ -135,7 +137,7 @@ func (a *Allocator) near() core.Xid {
 }
 
 func (a *Allocator) IsClose(next, scanned core.Xid) bool {
-	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count-7))
+	return scanned != 1 && next < scanned+a.near()*core.Xid(max(1, a.count()-7))
 }
 
 func (a *Allocator) SealedEarly(x core.Xid) bool {
@@ -175,15 +177,40 @@ func (a *Allocator) Single() core.Xid {
 
 type Cursor struct{ next atomic.Uint64 }
 
-func (a *Allocator) Cursor() (*Cursor, core.Xid) {
-	return a.cursorBy(placement.Policy.Index)
+type paddedCursor struct {
+	Cursor
+	_ [120]byte
 }
 
-func (a *Allocator) cursorBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
-	if a.blockMask == 0 {
+func (a *Allocator) Cursor() (*Cursor, core.Xid) {
+	return a.either(paddedOf, unpaddedOf)
+}
+
+func (a *Allocator) either(padded, other func(*Allocator) (*Cursor, core.Xid)) (*Cursor, core.Xid) {
+	if len(a.cursors) == 0 {
+		return other(a)
+	}
+	return padded(a)
+}
+
+func paddedOf(a *Allocator) (*Cursor, core.Xid) {
+	return a.paddedBy(placement.Policy.Index)
+}
+
+func unpaddedOf(a *Allocator) (*Cursor, core.Xid) {
+	return a.unpaddedBy(placement.Policy.Index)
+}
+
+func (a *Allocator) paddedBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
+	c := &a.cursors[index(a.placement, len(a.cursors))].Cursor
+	return c, core.Xid(c.next.Load())
+}
+
+func (a *Allocator) unpaddedBy(index func(placement.Policy, int) int) (*Cursor, core.Xid) {
+	if len(a.unpadded) == 0 {
 		return nil, core.None
 	}
-	c := &a.cursors[index(a.placement, a.count)*a.stride]
+	c := &a.unpadded[index(a.placement, len(a.unpadded))]
 	return c, core.Xid(c.next.Load())
 }
 
