@@ -1,0 +1,190 @@
+// Package sheet writes the cases of runs as a CSV table for a spreadsheet. docs/report.md describes its columns.
+package sheet
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+	"xidlab/internal/rank"
+	"xidlab/internal/scorecard"
+)
+
+// A record is one row of the table.
+type record struct {
+	stage, workload, variant string
+	params                   map[string]string
+	threads                  int
+	mode, unit               string
+	value, ratio             stats.Summary // N is 0 if there is none
+	baseline                 string
+	p99                      float64 // or 0
+	conflicts                string
+	notes                    []string
+}
+
+// single is a value without an interval.
+func single(x float64) stats.Summary { return stats.Summarize([]float64{x}) }
+
+func (c *record) noteIf(applies bool, note string) {
+	if applies {
+		c.notes = append(c.notes, note)
+	}
+}
+
+// records returns those of all stages, in the order of a run.
+func records(r *result.Run) []record {
+	list := slices.Concat(checks(r), endurance(r), throughputs("workloads", r), responses("responses", r),
+		throughputs("store", scorecard.StoreCases(r)), responses("clients", scorecard.ClientCases(r)),
+		throughputs("final", scorecard.FinalCases(r)), unmeasured(r))
+	violations := scorecard.Violations(r)
+	for i := range list {
+		c := &list[i]
+		c.params = parameters(c.variant, parameter.OfVariant(parameter.Base(c.variant), r.Env.GOMAXPROCS), c.params)
+		var specs []parameter.Spec
+		if load, _ := oltp.Find(c.workload); load != nil {
+			specs = load.Parameters()
+		}
+		c.params, c.workload = parameters(c.workload, specs, c.params), parameter.Base(c.workload)
+		delete(c.params, "workers") // the column threads has them
+		wrong := slices.ContainsFunc(violations, func(v scorecard.Violation) bool { return v.Variant == c.variant })
+		c.noteIf(wrong, "the variant violated the contract")
+		c.noteIf(r.Partial && !r.Concluded, "partial run")
+		c.noteIf(r.Busy, "the machine was busy")
+		design := r.Designs.Of(c.variant)
+		c.noteIf(design.Models != "", "model of "+design.Models)
+	}
+	return list
+}
+
+// parameters returns those of a name with their defaults, together with the others.
+func parameters(name string, specs []parameter.Spec, others map[string]string) map[string]string {
+	all := map[string]string{}
+	maps.Copy(all, others)
+	name = parameter.Complete(name, specs)
+	for _, key := range parameter.Keys(name) {
+		_, value := parameter.Cut(name, key)
+		if slices.ContainsFunc(specs, func(s parameter.Spec) bool { return s.Key == key && s.Kind == parameter.Duration }) {
+			ns, _ := parameter.Number(value)
+			key, value = key+"_us", number(ns/1000)
+		}
+		all[key] = value
+	}
+	return all
+}
+
+func checks(r *result.Run) (list []record) {
+	for _, check := range r.Checks {
+		c := record{stage: "check", variant: check.Variant, unit: "operations", value: single(float64(check.Operations))}
+		c.noteIf(check.Vacuous, "vacuous")
+		c.noteIf(check.Violation != "", check.Violation)
+		list = append(list, c)
+	}
+	return list
+}
+
+// endurance gives no interval and no ratio, because each variant has one run, at a time of its own.
+func endurance(r *result.Run) (list []record) {
+	for _, e := range r.Endurance {
+		c := record{stage: "endurance", variant: e.Variant, threads: e.Goroutines, unit: "transactions/s"}
+		var rates []float64
+		for _, interval := range e.Intervals {
+			rates = append(rates, interval.Rate)
+		}
+		if len(rates) > 0 {
+			c.value = single(stats.Summarize(rates).Median)
+		}
+		c.noteIf(e.Grows, scorecard.Grows)
+		c.noteIf(e.Stalls, scorecard.Stalls)
+		c.noteIf(e.Short, "too short for a verdict")
+		c.noteIf(e.Violation != "", e.Violation)
+		list = append(list, c)
+	}
+	return list
+}
+
+func recordOf(stage string, row *result.Row) record {
+	return record{stage: stage, workload: row.FullName(), variant: row.Variant, threads: row.Threads, mode: row.Mode()}
+}
+
+// throughputs compares each case with the baseline in the same mode.
+func throughputs(stage string, r *result.Run) (list []record) {
+	matrices := map[string]*rank.Matrix{}
+	for _, row := range r.Rows {
+		if len(row.Slices) == 0 {
+			continue // it is among the failures
+		}
+		c := recordOf(stage, &row)
+		c.unit, c.value = cmp.Or(row.Unit, "op")+"s/s", r.Figures(&row).Rate
+		if percent, ok := row.Metric("write-conflicts-percent"); ok {
+			c.conflicts = number(percent)
+		}
+		if row.Variant == result.Reference {
+			c.stage = result.Reference
+			c.noteIf(r.Figures(&row).Doubtful(), "unreliable")
+		} else {
+			if matrices[c.mode] == nil {
+				part := *r
+				part.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(other result.Row) bool { return other.Mode() != c.mode })
+				matrices[c.mode] = rank.New(&part)
+			}
+			c.relate(matrices[c.mode])
+			c.noteIf(rank.Unequal(r, &row), "the variants do unequal work")
+		}
+		list = append(list, c)
+	}
+	return list
+}
+
+func (c *record) relate(m *rank.Matrix) {
+	for _, b := range m.Cases(c.threads) {
+		if b.Row.FullName() != c.workload {
+			continue
+		}
+		if c.ratio = b.Rates(c.variant).Over(b.Rates(m.Baseline)); c.ratio.N > 0 {
+			c.baseline = m.Baseline
+		}
+		c.noteIf(b.Entries[c.variant].Unreliable, "unreliable")
+		for _, s := range b.Simplified {
+			c.noteIf(s.Variant == c.variant, "left out the work that needs "+s.Lacks)
+		}
+	}
+}
+
+func responses(stage string, r *result.Run) (list []record) {
+	for _, row := range r.Rows {
+		for _, response := range row.Responses {
+			c := recordOf(stage, &row)
+			c.unit, c.params = "ns", map[string]string{"rate": "closed loop"}
+			if response.Rate > 0 {
+				c.params["rate"] = number(response.Rate)
+			}
+			if ns, ok := response.Latency.At(0.5); ok {
+				c.value = single(ns)
+			}
+			c.p99, _ = response.Latency.At(0.99)
+			c.noteIf(response.Saturated(), "did not keep up")
+			c.noteIf(response.Doubtful() && !rank.Oversubscribed(r, row.Threads), "unreliable")
+			list = append(list, c)
+		}
+	}
+	return list
+}
+
+func unmeasured(r *result.Run) (list []record) {
+	for _, f := range r.Failures {
+		list = append(list, record{
+			stage: "failed", workload: f.Workload, variant: f.Variant, threads: f.Threads, notes: []string{f.Error},
+		})
+	}
+	for _, s := range r.Skipped {
+		list = append(list, record{
+			stage: "skipped", workload: s.Workload, variant: s.Variant, notes: []string{"needs " + s.Lacks},
+		})
+	}
+	return list
+}
