@@ -63,7 +63,11 @@ func describe(specs []Spec) string {
 	}
 	var list []string
 	for _, s := range specs {
-		list = append(list, s.Key+" ("+s.Range()+")")
+		if s.Kind == Bool {
+			list = append(list, s.Key+"="+s.Range())
+		} else {
+			list = append(list, s.Key+"=N ("+s.Range()+")")
+		}
 	}
 	return format.List(list, "and")
 }

@@ -25,8 +25,8 @@ func TestEqualValuesGiveEqualNames(t *testing.T) {
 }
 
 func TestErrorsListTheValidParameters(t *testing.T) {
-	const valid = "a takes n (from 0 to 100), size (a power of two from 1 to 64), skew (from 0 to 2), " +
-		"wait (from 0 to 10ms) and on (true or false)"
+	const valid = "a takes n=N (from 0 to 100), size=N (a power of two from 1 to 64), skew=N (from 0 to 2), " +
+		"wait=N (from 0 to 10ms) and on=true or false"
 	for _, bad := range []string{
 		"", "n", "n=", "n=-1", "n=101", "n=0.5", "n=1/n=1", "N=1", "size=0", "size=6", "skew=NaN", "wait=5", "wait=1s",
 		"on=1", "n=1\n",

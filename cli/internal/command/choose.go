@@ -13,8 +13,8 @@ import (
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/internal/format"
 	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
 )
 
 // chosenLoads returns the workloads of the flags -workload, -trace and -pace.
@@ -50,13 +50,10 @@ func chosenLoads(names, file, paceText string) (loads []workload.Load, err error
 			add(l)
 			continue
 		}
-		if _, err := strconv.Atoi(name); err == nil {
+		if _, number := parameter.Number(name); number {
 			return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, as in ycsb-a/ops=1,ycsb-a/ops=16", name)
 		}
-		if strings.Contains(name, "/ops=") {
-			return nil, fmt.Errorf("unknown workload %q: only %s take /ops=N", name, format.List(oltp.Families(), "and"))
-		}
-		found, err := workload.Find(name, append(oltp.Families(), builtinTrace)...)
+		found, err := findMixes(name, append(oltp.Families(), builtinTrace))
 		if err != nil {
 			return nil, err
 		}

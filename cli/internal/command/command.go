@@ -25,6 +25,7 @@ import (
 type invocation struct {
 	system
 	variants  []variants.Variant
+	tuned     []variants.Variant // the chosen variants with parameters
 	fallbacks []variants.Variant // those of variants that run under another name: see resolved
 	stock     bool               // this program is xbench itself, so it can be built again
 	args      []string           // without the program name

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -106,8 +107,13 @@ func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 		}
 		return compareFiles(a, b, o)
 	}
+	a, errA := storedName(a)
+	b, errB := storedName(b)
+	if err := cmp.Or(errA, errB); err != nil {
+		return nil, err
+	}
 	c, err := compareVariants(a, b, in, o)
-	if err != nil && in == "" && strings.ContainsAny(a, "./") {
+	if err != nil && in == "" && !tuned(a) && strings.ContainsAny(a, "./") {
 		return nil, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
 	}
 	return c, err

@@ -11,6 +11,8 @@ import (
 	"xidlab/cli/internal/search"
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
+	"xidlab/internal/parameter"
+	"xidlab/variants"
 )
 
 // findings is the result of a run of the model checker.
@@ -48,6 +50,7 @@ func (f *findings) conclude(inv *invocation, ended error) error {
 			gaps = append(gaps, fmt.Sprintf("%s uses %s, which is not instrumented, so a missing lock around it can pass (run xbench check with GOFLAGS=-race)", v.Name, v.Uninstrumented))
 		}
 	}
+	gaps = append(gaps, unexploredSizes(inv.tuned)...)
 	t := f.Totals("", "")
 	passed := fmt.Sprintf("no violation in %s executions; %d of %d searches were complete", format.Compact(t.Executions), t.States[evidence.Complete], t.Searched())
 	if len(f.Searches) == 0 {
@@ -57,6 +60,19 @@ func (f *findings) conclude(inv *invocation, ended error) error {
 	}
 	inv.verdict = verdictLine(cause, passed, append(gaps, "real threads and long histories (xbench check)")...)
 	return err
+}
+
+// unexploredSizes names the parameters that the searches have made smaller.
+func unexploredSizes(list []variants.Variant) (gaps []string) {
+	for _, v := range list {
+		for _, key := range parameter.Keys(v.Name) {
+			_, value := parameter.Cut(v.Name, key)
+			if n, _ := parameter.Number(value); n > parameter.MostExplored {
+				gaps = append(gaps, fmt.Sprintf("the full size of %s (searched with %s=%d)", v.Name, key, parameter.MostExplored))
+			}
+		}
+	}
+	return gaps
 }
 
 var errNoTime = errors.New("no verdict: the time was over before most searches had started: raise -budget")

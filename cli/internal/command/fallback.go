@@ -21,4 +21,6 @@ func (inv *invocation) resolved(list []variants.Variant) (all []variants.Variant
 }
 
 // known returns all variants that results of this command may name.
-func (inv *invocation) known() []variants.Variant { return slices.Concat(inv.variants, inv.fallbacks) }
+func (inv *invocation) known() []variants.Variant {
+	return slices.Concat(inv.variants, inv.tuned, inv.fallbacks)
+}

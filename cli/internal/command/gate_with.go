@@ -62,7 +62,7 @@ func (f *gateFlags) gated(inv *invocation) (names, packages []string, err error)
 			}
 			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with model=./variants/%[1]s", v.Name)
 		}
-		if !builtIn(v) {
+		if !builtIn(v) || tuned(v.Name) {
 			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
 		}
 		if !unreleased(v) || f.variant != "" || !f.quick {

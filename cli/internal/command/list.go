@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,14 +22,23 @@ func listCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("list", &inv.help)
 	n.with.define(fs)
 	return &ffcli.Command{
-		Name: "list", ShortUsage: "xbench list [-with PACKAGE]", ShortHelp: "List variants and workloads.",
+		Name: "list", ShortUsage: "xbench list [-with PACKAGE]", ShortHelp: "List variants and workloads, and their parameters.",
 		LongHelp: "EXAMPLES\n  xbench list",
 		FlagSet:  fs,
 		Exec: noArguments(func(ctx context.Context) error {
 			if inv.lacks(n) {
 				return inv.rebuild(ctx, n)
 			}
-			return render.List(inv.out, measured(inv.resolved(inv.variants)), builtinTrace)
+			var own []string
+			all := inv.resolved(inv.variants)
+			for _, v := range all {
+				if builtIn(v) {
+					own = append(own, v.Name)
+				}
+			}
+			defer setProcs(inv.topology())() // as in a run, for the default number of shards
+			return cmp.Or(render.List(inv.out, measured(all), builtinTrace),
+				render.Parameters(inv.out, own, runtime.GOMAXPROCS(0)))
 		}),
 	}
 }

@@ -6,26 +6,41 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
+	"xidlab/cli/internal/sheet"
+	"xidlab/harness/atomicfile"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
+	"xidlab/internal/format"
 	"xidlab/internal/textfile"
 )
 
 // resultsDir is where results go unless -o says otherwise.
 const resultsDir = "results"
 
+// plotFlags are the flags of xbench plot.
+type plotFlags struct{ out, kinds, variant, mode string }
+
 func plotCommand(inv *invocation) *ffcli.Command {
+	var f plotFlags
 	fs := newFlagSet("plot", &inv.help)
-	out := fs.String("o", "", "write the plots into the folder `DIR`, or a single one into a file\n\twhose name ends in .svg or .png (default: beside the results)")
-	kinds := fs.String("kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
+	fs.StringVar(&f.out, "o", "", "write the plots into the folder `DIR`, one plot into a .pdf, .svg or .png\n"+
+		"\tfile, or a table of all cases into a .csv file (default: beside the results)")
+	fs.StringVar(&f.kinds, "kind", "", "draw only these, separated by commas: `NAMES` of kinds, or of plots such as\n"+
+		"\tthroughput-txn or throughput-txn-log (default: all kinds, and print the tables)")
+	fs.StringVar(&f.variant, "variant", "", "only these variants of the run, `NAME,...`")
+	fs.StringVar(&f.mode, "mode", "", "only one `MODE` of the run, such as headline, unpinned or pinned/gc=off")
 	c := &ffcli.Command{
-		Name: "plot", ShortUsage: "xbench plot [-kind NAMES] [-o DIR|FILE] [RESULT...]", ShortHelp: "Draw the plots and print the tables of stored results.",
+		Name: "plot", ShortUsage: "xbench plot [flags] [RESULT...]", ShortHelp: "Draw the plots and print the tables of stored results.",
 		LongHelp: `RESULT is a .json or .bench file that xbench run wrote, and may be compressed;
 without one it is the newest in the folder ` + resultsDir + `.
+
+A single file is a 16:9 slide with one mode if it is a PDF, if it shows a sweep, or if you
+give -variant or -mode. Any other has the same layout as in a folder.
 
 KINDS
 ` + kindHelp() + `
@@ -33,7 +48,9 @@ EXAMPLES
   xbench plot
   xbench plot results/*/20260102T030405Z.json -o plots
   xbench plot -kind horizon,memory -o plots
-  xbench plot -kind throughput-txn -o txn.svg
+  xbench plot -kind sweep-shards -o slide.pdf
+  xbench plot -kind throughput-txn -variant rwmutex,epoch -mode unpinned -o slide.png
+  xbench plot -o table.csv
 
 EXIT CODES
   0    the plots were written
@@ -53,13 +70,22 @@ EXIT CODES
 			}
 			files = []string{newest}
 		}
-		if *kinds != "" {
-			return drawSome(inv, files, strings.Split(*kinds, ","), *out)
+		runs, err := f.load(files)
+		if err != nil {
+			return usageError(err)
 		}
-		if plot.IsFile(*out) {
-			return usageError(fmt.Errorf("-o %s is a single file: select one plot with -kind, or name a folder for all of them", *out))
+		switch ext := f.extension(); {
+		case ext == ".csv":
+			return f.writeTable(inv, runs)
+		case plot.IsFile(ext):
+			return f.drawOne(inv, files, runs)
+		case slices.Contains([]string{".jpg", ".jpeg", ".gif", ".eps", ".html", ".pptx", ".xlsx", ".tsv"}, ext):
+			inv.note(format.Line(f.out) + " becomes a folder: a single file must end in .pdf, .svg, .png or .csv")
 		}
-		return drawAll(inv, files, *out)
+		if f.kinds != "" {
+			return f.drawSome(inv, files, runs)
+		}
+		return drawAll(inv, files, runs, f.out)
 	}
 	return c
 }
@@ -74,11 +100,7 @@ func kindHelp() string {
 }
 
 // drawAll draws all pictures of the files, and prints their tables.
-func drawAll(inv *invocation, files []string, dir string) error {
-	runs, err := loadRuns(files)
-	if err != nil {
-		return err
-	}
+func drawAll(inv *invocation, files []string, runs []*result.Run, dir string) error {
 	for i, r := range runs {
 		base, err := baseIn(dir, files[i])
 		if err != nil {
@@ -101,38 +123,93 @@ func drawAll(inv *invocation, files []string, dir string) error {
 	return nil
 }
 
-// drawSome draws those pictures of the files that are named, into a folder or a file.
-// It writes nothing unless all of the files have them.
-func drawSome(inv *invocation, files, names []string, out string) error {
-	for i := range names {
-		names[i] = strings.TrimSpace(names[i])
+// extension returns that of -o in lower case. An existing folder named like a PDF or a table has none.
+func (f *plotFlags) extension() string {
+	ext := strings.ToLower(filepath.Ext(f.out))
+	if info, err := os.Stat(f.out); err == nil && info.IsDir() && (ext == ".pdf" || ext == ".csv") {
+		return ""
 	}
-	runs, err := loadRuns(files)
+	return ext
+}
+
+func (f *plotFlags) writeTable(inv *invocation, runs []*result.Run) error {
+	if f.kinds != "" {
+		return usageError(fmt.Errorf("-o %s gets every case of the run: leave out -kind", f.out))
+	}
+	table := sheet.CSV(runs)
+	if table == nil {
+		return usageError(errors.New("the run has no measurements: continue it with xbench run -resume"))
+	}
+	if err := atomicfile.Write(f.out, table); err != nil {
+		return environmentError(err)
+	}
+	fmt.Fprintln(inv.out, f.out)
+	return nil
+}
+
+// charts returns the plots of each run that -kind names. It fails unless all runs have them.
+func (f *plotFlags) charts(files []string, runs []*result.Run) (all [][]*plot.Chart, err error) {
+	for i, r := range runs {
+		charts, err := plot.Select(plot.Charts(r), split(f.kinds)...)
+		if err != nil && f.variant+f.mode != "" {
+			return nil, usageError(fmt.Errorf("%s, as far as -variant and -mode select it: %w", files[i], err))
+		} else if err != nil {
+			return nil, usageError(fmt.Errorf("%s: %w", files[i], err))
+		}
+		all = append(all, charts)
+	}
+	return all, nil
+}
+
+// drawOne writes a single plot into the file of -o.
+func (f *plotFlags) drawOne(inv *invocation, files []string, runs []*result.Run) error {
+	all, err := f.charts(files, runs)
 	if err != nil {
 		return err
 	}
-	all := make([][]*plot.Chart, len(runs))
-	var titles []string
-	for i, r := range runs {
-		if all[i], err = plot.Select(plot.Charts(r), names...); err != nil {
-			return usageError(fmt.Errorf("%s: %w", files[i], err))
-		}
-		for _, c := range all[i] {
-			titles = append(titles, c.Name)
-		}
+	var names []string
+	for _, c := range slices.Concat(all...) {
+		names = append(names, c.Name)
 	}
-	if plot.IsFile(out) {
-		if len(titles) != 1 {
-			return usageError(fmt.Errorf("-o %s is a single file, but there are %d plots: name a folder, or select one with -kind: %s", out, len(titles), strings.Join(titles, ", ")))
-		}
-		if err := all[0][0].WriteFile(out); err != nil {
-			return environmentError(err)
-		}
-		fmt.Fprintln(inv.out, out)
-		return nil
+	if list := strings.Join(names, ", "); f.kinds == "" {
+		return usageError(fmt.Errorf("-o %s is a single file: select one plot with -kind, or name a folder for all of them: %s", f.out, list))
+	} else if len(names) != 1 {
+		return usageError(fmt.Errorf("-o %s is a single file, but there are %d plots: name a folder, or select one with -kind: %s", f.out, len(names), list))
+	}
+	c, legible := all[0][0], true
+	// The command lines that a release accepts keep their layout, with all modes.
+	if f.extension() == ".pdf" || c.Kind == "sweep" || f.variant+f.mode != "" {
+		c, legible = inHeadlineMode(runs[0], c).Slide()
+	} else {
+		inv.note("for a 16:9 slide, add -mode " + headlineMode)
+	}
+	if err := c.WriteFile(f.out); err != nil {
+		return environmentError(err)
+	}
+	if !legible {
+		inv.note("the text is too small for a slide: select fewer variants with -variant, or measure fewer workloads")
+	}
+	fmt.Fprintln(inv.out, f.out)
+	return nil
+}
+
+// inHeadlineMode redraws c from the headline mode of r. A plot that needs another mode stays as it is.
+func inHeadlineMode(r *result.Run, c *plot.Chart) *plot.Chart {
+	r, _ = onlyMode(r, headlineMode) // every run has it
+	if charts, _ := plot.Select(plot.Charts(r), c.Name); len(charts) == 1 {
+		return charts[0]
+	}
+	return c
+}
+
+// drawSome draws the plots that -kind names into a folder.
+func (f *plotFlags) drawSome(inv *invocation, files []string, runs []*result.Run) error {
+	all, err := f.charts(files, runs)
+	if err != nil {
+		return err
 	}
 	for i, charts := range all {
-		base, err := baseIn(out, files[i])
+		base, err := baseIn(f.out, files[i])
 		if err != nil {
 			return err
 		}
@@ -147,11 +224,18 @@ func drawSome(inv *invocation, files, names []string, out string) error {
 	return nil
 }
 
-func loadRuns(files []string) (runs []*result.Run, err error) {
-	for _, f := range files {
-		r, err := result.Load(f)
+// load returns the part of each run that -variant and -mode select.
+func (f *plotFlags) load(files []string) (runs []*result.Run, err error) {
+	for _, file := range files {
+		r, err := result.Load(file)
 		if err != nil {
-			return nil, usageError(err)
+			return nil, err
+		}
+		if r, err = onlyVariants(r, f.variant); err == nil {
+			r, err = onlyMode(r, f.mode)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 		runs = append(runs, r)
 	}

@@ -66,6 +66,9 @@ func (s *simulator) build(ctx context.Context, inv *invocation, f *predictFlags,
 	if designs, err = inv.chosenDesigns(designs, f.variant); err != nil {
 		return "", err
 	}
+	if tuned(f.variant) {
+		return "", fmt.Errorf("-variant %s: predict takes no parameters; set them in a package for -with", f.variant)
+	}
 	chosen, err := choose("variant", f.variant, inv.variants, func(v variants.Variant) string { return v.Name })
 	if err != nil {
 		return "", err

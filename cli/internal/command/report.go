@@ -58,7 +58,12 @@ EXIT CODES
 		if err != nil {
 			return usageError(err)
 		}
-		r, err := report.New(files, report.Options{Variants: described(inv.variants)})
+		for _, f := range files {
+			if f.Run != nil {
+				_, _ = inv.withParameters(inv.variants, f.Run.Variants()) // an unknown variant only lacks its trade-offs
+			}
+		}
+		r, err := report.New(files, report.Options{Variants: described(inv.known())})
 		if err != nil {
 			return usageError(err)
 		}

@@ -161,3 +161,14 @@ func (i *interrupting) Write(p []byte) (int, error) {
 	}
 	return i.Buffer.Write(p)
 }
+
+func TestExploreTakesParameters(t *testing.T) {
+	dir := t.TempDir()
+	text, log := succeed(t, "explore", "-program", "snapshot", "-variant", "sharded/shards=1,sharded/shards=64",
+		"-progress=false", "-budget", searches, "-save", dir)
+	contains(t, text+log, "the full size of sharded/shards=64 (searched with shards=16)")
+	e := savedFile(t, dir).Explore
+	if few, many := e.Find("snapshot", "sharded/shards=1"), e.Find("snapshot", "sharded/shards=64"); few.Steps >= many.Steps {
+		t.Errorf("%d steps with one shard, and %d with many", few.Steps, many.Steps)
+	}
+}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"reflect"
@@ -15,6 +16,7 @@ import (
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/parameter"
 	"xidlab/internal/sched"
 	"xidlab/internal/stack"
 	"xidlab/variants"
@@ -52,16 +54,26 @@ var ownVariants = slices.Concat(variants.All, variants.SessionsOnly)
 
 // builtIn reports whether v is one of xidlab's own variants, not merely named like one.
 func builtIn(v variants.Variant) bool {
-	return slices.ContainsFunc(ownVariants, func(own variants.Variant) bool {
+	return tuned(v.Name) || slices.ContainsFunc(ownVariants, func(own variants.Variant) bool {
 		return own.Name == v.Name && reflect.ValueOf(own.New).Pointer() == reflect.ValueOf(v.New).Pointer()
 	})
 }
 
 // chosenVariants returns the variants that a -variant flag selects.
 func (inv *invocation) chosenVariants(list string) ([]variants.Variant, error) {
-	chosen, err := choose("variant", list, inv.variants, func(v variants.Variant) string { return v.Name })
+	var bases []string
+	for _, name := range split(list) {
+		if _, number := parameter.Number(name); (number || name == "true" || name == "false") && tuned(list) && !inv.has(name) {
+			return nil, fmt.Errorf("unknown variant %q: repeat the name for each value, as in sharded/shards=4,sharded/shards=64", name)
+		}
+		bases = append(bases, cmp.Or(parameter.Base(name), name))
+	}
+	chosen, err := choose("variant", strings.Join(bases, ","), inv.variants, func(v variants.Variant) string { return v.Name })
 	if err != nil && inv.stock && len(inv.variants) == len(ownVariants) {
 		return nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
+	}
+	if err == nil && list != "" {
+		chosen, err = inv.withParameters(chosen, split(list))
 	}
 	for _, v := range chosen {
 		if v.New != nil && !builtIn(v) {

@@ -3,11 +3,13 @@ package render
 import (
 	"fmt"
 	"io"
+	"slices"
 
 	"xidlab/harness"
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
 )
 
 // List writes the variants and workloads.
@@ -34,9 +36,35 @@ func List(out io.Writer, variants []harness.Variant, builtinTrace string) error 
 		fmt.Fprintf(w, "  %s\t%s\n", l.Name(), l.Summary())
 	}
 	fmt.Fprintf(w, "\n  txn-snapshot/active=N works with any N; txn-snapshot alone selects the four listed above.\n"+
-		"  ycsb-a, ycsb-b and tpc-b take /rows=N, and /ops=N for the operations or deposits in a transaction.\n"+
 		"  xbench run -trace FILE replays a trace of your own.\n"+
 		"  Begin, Snapshot, Includes and the like are methods of package core. Includes asks whether an xid is\n"+
 		"  visible in a snapshot. A guard is a snapshot that Retain has registered, so that vacuum respects it.\n")
+	return w.Flush()
+}
+
+// Parameters writes those of some built-in variants and of the store's workloads.
+func Parameters(out io.Writer, variants []string, procs int) error {
+	w := format.Columns(out)
+	heading := "\nPARAMETERS OF VARIANTS, as in -variant NAME/KEY=VALUE/KEY=VALUE\n"
+	for _, v := range variants {
+		for _, s := range parameter.OfVariant(v, procs) {
+			fmt.Fprintf(w, "%s  %s/%s\tdefault %s\t%s\t%s\n", heading, v, s.Key, s.Kind.Format(s.Default), s.Range(), s.About)
+			heading = ""
+		}
+	}
+	fmt.Fprintf(w, "\nPARAMETERS OF %s, as in -workload ycsb-a/reads=80/skew=0.5\n", format.List(oltp.Families(), "and"))
+	loads := oltp.All(oltp.DefaultRows)
+	for i, s := range loads[0].Parameters() {
+		var defaults []string
+		for _, l := range loads {
+			defaults = append(defaults, s.Kind.Format(l.Parameters()[i].Default))
+		}
+		if s.Key == "workers" {
+			defaults = []string{"as -threads"}
+		} else if len(slices.Compact(slices.Clone(defaults))) == 1 {
+			defaults = defaults[:1]
+		}
+		fmt.Fprintf(w, "  %s\tdefault %s\t%s\t%s\n", s.Key, format.List(defaults, "and"), s.Range(), s.About)
+	}
 	return w.Flush()
 }

@@ -15,6 +15,7 @@ import (
 	"xidlab/core/coretest"
 	"xidlab/harness/explore"
 	"xidlab/harness/workload"
+	"xidlab/internal/parameter"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -77,10 +78,15 @@ func (j *Job) open(list []variants.Variant) (open opener, off func(), err error)
 	for _, v := range list {
 		known = append(known, v.Name)
 	}
-	if err := workload.CheckName("variant", j.Variant, known); err != nil {
+	if err := workload.CheckName("variant", parameter.Base(j.Variant), known); err != nil {
 		return nil, nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
 	}
-	v := list[slices.Index(known, j.Variant)]
+	v := list[slices.Index(known, parameter.Base(j.Variant))]
+	if v.Name != j.Variant {
+		if v, err = variants.Find(j.Variant); err != nil {
+			return nil, nil, err
+		}
+	}
 	if j.Program.Measures != "" {
 		return v.Roomy, func() {}, nil
 	}
@@ -93,8 +99,8 @@ func (j *Job) subject() string { return cmp.Or(j.Variant, j.Mutant) }
 
 // isUsers reports whether the job is about a variant that is not built in.
 func (j *Job) isUsers() bool {
-	named := func(v variants.Variant) bool { return v.Name == j.Variant }
-	return j.Variant != "" && !slices.ContainsFunc(variants.All, named) && !slices.ContainsFunc(variants.SessionsOnly, named)
+	_, unknown := variants.Find(j.Variant)
+	return j.Variant != "" && unknown != nil
 }
 
 // String names the job in progress lines and errors.

@@ -1,0 +1,71 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+	"xidlab/variants"
+)
+
+// tuned reports whether the name of a variant sets parameters. Only a built-in variant can have such a name.
+func tuned(name string) bool { return len(parameter.Keys(name)) > 0 }
+
+// withParameters replaces each of the variants by those of the names that belong to it.
+func (inv *invocation) withParameters(bases []variants.Variant, names []string) (list []variants.Variant, err error) {
+	for _, base := range bases {
+		for _, name := range names {
+			v := base
+			switch {
+			case parameter.Base(name) != base.Name:
+				continue
+			case name == base.Name:
+			case !builtIn(base):
+				return nil, fmt.Errorf("variant %q: %s takes no parameters; give each setting a package of its own", name, base.Name)
+			default:
+				if v, err = variants.Find(name); err != nil {
+					return nil, err
+				}
+			}
+			if !inv.has(v.Name) {
+				inv.tuned = append(inv.tuned, v)
+			}
+			if !hasVariant(list, v.Name) {
+				list = append(list, v)
+			}
+		}
+	}
+	return list, nil
+}
+
+// storedName returns a variant's name as results have it, with its parameters in their fixed order.
+func storedName(name string) (string, error) {
+	if !hasVariant(ownVariants, parameter.Base(name)) {
+		return name, nil
+	}
+	v, err := variants.Find(name)
+	return v.Name, err
+}
+
+// findMixes is workload.Find, but its error lists the valid parameters if only those are wrong.
+func findMixes(name string, others []string) ([]*workload.Mix, error) {
+	found, err := workload.Find(name, others...)
+	base := parameter.Base(name)
+	if err == nil || base == name || slices.Equal(parameter.Keys(name), []string{"active"}) && base == "txn-snapshot" {
+		return found, err
+	}
+	family, err := workload.Find(base, others...)
+	if err != nil {
+		return nil, err
+	}
+	var valid []string
+	for _, mix := range family {
+		valid = append(valid, mix.Name())
+	}
+	return nil, fmt.Errorf("unknown workload %q: choose %s; only %s take the parameters of the store",
+		name, cmp.Or(format.List(valid, "or"), base), format.List(oltp.Families(), "and"))
+}

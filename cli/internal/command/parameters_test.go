@@ -1,0 +1,89 @@
+package command
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/internal/test/testfile"
+	"xidlab/variants"
+)
+
+func TestParametersFromRunToSlide(t *testing.T) {
+	dir := t.TempDir()
+	const typed, stored = "epoch/padding=false/block=8", "epoch/block=8/padding=false"
+	interrupted(t, brief(dir, "-slices", "4", "-gc", "off,100", "-workload", "txn",
+		"-variant", "sharded/shards=4,sharded/shards=04,sharded/shards=64,"+typed)...)
+	file := resultFile(t, dir)
+	succeed(t, "run", "-resume", file)
+	r := loadRun(t, file)
+	if !slices.Equal(r.Variants(), []string{"sharded/shards=4", "sharded/shards=64", stored}) || r.Designs.Of(stored).Summary == "" {
+		t.Fatalf("the variants are %q, described as %v", r.Variants(), r.Designs)
+	}
+	if code, out, log := command(t, "compare", "-in", file, "sharded/shards=4", typed); code != exitInconclusive {
+		t.Errorf("a comparison of four samples: exit code %d\n%s%s", code, out, log)
+	}
+	plotted := func(name string, flags ...string) string {
+		path := filepath.Join(dir, name)
+		succeed(t, append([]string{"plot", file, "-o", path}, flags...)...)
+		return testfile.Read(t, path)
+	}
+	contains(t, plotted("slide.PDF", "-kind", "sweep-shards"), "/MediaBox [0 0 576.00 324.00]")
+	for _, c := range []struct{ text, has, lacks string }{
+		{plotted("a.svg", "-kind", "throughput", "-variant", "sharded"), "gc 100|sharded/shards=64|0 0 576 324", "gc off|epoch"},
+		{plotted("a.svg", "-kind", "throughput", "-mode", "unpinned/gc=off"), "gc off|epoch", "gc 100"},
+		{plotted("a.csv", "-variant", typed), "gc off|gc 100|workloads,txn," + stored, "sharded"},
+	} {
+		contains(t, c.text, strings.Split(c.has, "|")...)
+		for word := range strings.SplitSeq(c.lacks, "|") {
+			if strings.Contains(c.text, word) {
+				t.Errorf("the file with %q also has %q", c.has, word)
+			}
+		}
+	}
+	refuses(t, exitUsage, "choose from headline, unpinned/gc=off, unpinned/gc=100", "plot", file, "-mode", "pinned")
+	refuses(t, exitUsage, "choose from "+stored, "plot", file, "-variant", "rwmutex")
+	refuses(t, exitUsage, "leave out -kind", "plot", file, "-kind", "sweep", "-o", filepath.Join(dir, "a.csv"))
+
+	folder := filepath.Join(dir, "folder.pdf")
+	if err := os.Mkdir(folder, 0o777); err != nil {
+		t.Fatal(err)
+	}
+	out, _ := succeed(t, "plot", file, "-kind", "sweep-shards", "-o", folder)
+	contains(t, out, "-sweep-shards.svg")
+}
+
+func TestWorkersReplaceThreads(t *testing.T) {
+	dir := t.TempDir()
+	out, _ := succeed(t, brief(dir, "-variant", "rwmutex", "-workload", "txn,tpc-b/rows=1000/workers=3,tpc-b/rows=1000/workers=5")...)
+	contains(t, out, "1 THREAD", "3 THREADS", "5 THREADS")
+	if rows := loadRun(t, resultFile(t, dir)).Measured(); len(rows) != 3 {
+		t.Errorf("%d cases, want one for each workload", len(rows))
+	}
+}
+
+func TestBadParameters(t *testing.T) {
+	for name, want := range map[string]string{
+		"sharded/shards=3": "sharded takes shards=N (a power of two from 1 to 1024)", "epoch/shards=4": "epoch takes block=N (",
+		"rwmutex/x=1": "rwmutex takes no parameters", "shardde/shards=4": `did you mean "sharded"`,
+		"sharded/shards=4,64": "repeat the name", "/shards=4": "unknown variant",
+	} {
+		refuses(t, exitUsage, want, brief(t.TempDir(), "-variant", name)...)
+		refuses(t, exitUsage, want, "check", "-variant", name)
+	}
+	for name, want := range map[string]string{
+		"ycsb-a/reads=101": "reads=N (from 0 to 100)", "tpc-b/flush=1ms,2ms": "repeat the name",
+		"ssi/keys=hot": "choose ssi/keys=uniform, ", "ycsb/reads=1": `did you mean "ycsb-a"`,
+	} {
+		refuses(t, exitUsage, want, brief(t.TempDir(), "-workload", name)...)
+	}
+	inv := testInvocation(nil, nil)
+	inv.variants = []variants.Variant{{Name: "sharded", New: variants.All[0].New}}
+	if _, err := inv.chosenVariants("sharded/shards=4"); err == nil {
+		t.Error("a parameter has replaced the user's variant by the built-in one of that name")
+	}
+	out, _ := succeed(t, "list")
+	contains(t, strings.Join(strings.Fields(out), " "), "epoch/block default 64 a power of two from 1 to 4096", "reads default 50, 95 and 0")
+}
