@@ -137,6 +137,9 @@ func (e *engine) figure(c *call, _ style) (value, error) {
 		}
 		key := in + " " + name
 		if e.charts[key] == nil {
+			if chart.Kind == "sweep" { // as xbench plot draws it into a single file
+				chart, _ = chart.Slide()
+			}
 			svg, err := chart.Encode("svg")
 			if err != nil {
 				return value{}, err
