@@ -28,7 +28,7 @@ type Load struct {
 	zipf             float64
 	workers, readers int
 	flush            time.Duration
-	single           bool               // a step is one transaction
+	single           bool               // a batch is one transaction
 	operations       func() []operation // drawn once; each worker starts at a random position
 }
 
@@ -82,13 +82,15 @@ func (l *Load) Name() string { return l.named.Name(l.family, l.Parameters()) }
 // Summary describes the workload in one line.
 func (l *Load) Summary() string {
 	if l.deposits {
-		return format.Plural(l.length, "deposit") + " in a store; a deposit updates an account, a teller, a branch and a history row"
+		return format.Plural(l.length, "deposit") +
+			" in a store; a deposit updates an account, a teller, a branch and a history row"
 	}
 	rows := "Zipfian"
 	if l.zipf == 0 {
 		rows = "uniform"
 	}
-	return fmt.Sprintf("%s on %s rows of a store, %d %% of them updates", format.Plural(l.length, "operation"), rows, l.updates)
+	return fmt.Sprintf("%s on %s rows of a store, %d %% of them updates",
+		format.Plural(l.length, "operation"), rows, l.updates)
 }
 
 // Unit is what the workload counts. Aborted transactions do not count.

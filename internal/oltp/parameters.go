@@ -38,7 +38,8 @@ func (f preset) Parameters() []parameter.Spec {
 		{Key: "skew", Kind: parameter.Real, Max: 2, Default: f.skew, About: "Zipf exponent; 0 is uniform"},
 		{Key: "workers", Min: 1, Max: 1024, About: "workers; each has a connection"},
 		{Key: "readers", Max: 256, About: "long readers"},
-		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond), About: "wait before a writer commits"},
+		{Key: "flush", Kind: parameter.Duration, Max: float64(10 * time.Millisecond),
+			About: "wait before a writer commits"},
 	}
 }
 

@@ -28,7 +28,7 @@ func attempt(t *testing.T, name string, n int64) (*run, *worker) {
 	}
 	r := started.(*run)
 	for r.workers[0].attempts < n {
-		r.workers[0].Step(nil)
+		r.workers[0].batch()
 		r.vacuuming.Lock()
 		err := r.vacuumErr
 		if r.vacuuming.Unlock(); err != nil {
@@ -59,8 +59,10 @@ func TestOnlyCommitsOfWritersWait(t *testing.T) {
 	for name, flushes := range map[string]int64{"tpc-b": 140, "tpc-b/reads=100": 0} {
 		r, w := attempt(t, name+"/aborts=30/flush=5us", 200)
 		_, err := r.Finish()
-		if err != nil || w.commits != 140 || w.conflicts != 0 || w.flushes != flushes || w.waited.Microseconds() < 5*flushes {
-			t.Errorf("%s: %d commits, %d conflicts, %d flushes in %v, %v", name, w.commits, w.conflicts, w.flushes, w.waited, err)
+		if err != nil || w.commits != 140 || w.conflicts != 0 || w.flushes != flushes ||
+			w.waited.Microseconds() < 5*flushes {
+			t.Errorf("%s: %d commits, %d conflicts, %d flushes in %v, %v",
+				name, w.commits, w.conflicts, w.flushes, w.waited, err)
 		}
 	}
 }
@@ -87,5 +89,13 @@ func TestMixRunsOnEveryVariant(t *testing.T) {
 				t.Errorf("%s on %s: %v", name, v.Name, err)
 			}
 		}
+	}
+}
+
+func TestStepHasTheReadsBeforeItsFlush(t *testing.T) {
+	_, w := attempt(t, "tpc-b/flush=1us", 0)
+	w.ops, w.at = []operation{{delta: 1}, {}, {}}, 0
+	if commits := w.Step(nil); commits != 3 || w.flushes != 1 {
+		t.Errorf("%d commits and %d flushes, want 3 and 1", commits, w.flushes)
 	}
 }

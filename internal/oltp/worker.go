@@ -37,7 +37,23 @@ type worker struct {
 }
 
 // Step returns the number of commits. A transaction with a write conflict is not retried.
+//
+// With a flush, a step ends with that wait, or after as long a time without one. The harness measures whole steps, and
+// its window nearly always starts during a wait. It would otherwise count that wait without the reads before it.
 func (w *worker) Step(*workload.Sampler) (commits int) {
+	flush := w.run.load.flush
+	if flush == 0 {
+		return w.batch()
+	}
+	for began, before := time.Now(), w.flushes; ; {
+		commits += w.batch()
+		if w.flushes > before || w.attempts%stepTransactions == 0 && time.Since(began) >= flush {
+			return commits
+		}
+	}
+}
+
+func (w *worker) batch() (commits int) {
 	n := stepTransactions
 	if w.run.load.single {
 		n = 1
