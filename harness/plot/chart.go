@@ -83,7 +83,8 @@ func (c *Chart) Encode(format string) ([]byte, error) {
 	case "png":
 		canvas = vgimg.PngCanvas{Canvas: vgimg.NewWith(vgimg.UseWH(w, h), vgimg.UseDPI(cmp.Or(c.slideDPI, 150)))}
 	default:
-		return nil, fmt.Errorf("draw %s: unknown format %q; choose from pdf, %s", c.Name, format, strings.Join(formats, " and "))
+		return nil, fmt.Errorf("draw %s: unknown format %q; choose from pdf, %s",
+			c.Name, format, strings.Join(formats, " and "))
 	}
 	c.draw(draw.New(canvas))
 	if _, err := canvas.WriteTo(&out); err != nil {

@@ -57,9 +57,12 @@ func Select(charts []*Chart, names ...string) (list []*Chart, err error) {
 	}
 	used := map[string]bool{}
 	for _, c := range charts {
-		wanted := false
+		wanted, scale := false, "-linear"
+		if c.figure.log {
+			scale = "-log"
+		}
 		for _, name := range names {
-			if name == c.Kind || name == c.Name || c.Kind == "cost" && name == "sweep-"+active {
+			if name == c.Kind || name == c.Name || name == c.Name+scale || c.Kind == "cost" && name == "sweep-"+active {
 				wanted, used[name] = true, true
 			}
 		}

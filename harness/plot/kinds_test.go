@@ -49,7 +49,8 @@ costs-epoch: time per operation as a multiple of the target; to pass, at most 1 
 // TestEveryKindIsDrawn: a run with figures for all has a picture of each kind, and none
 // is drawn twice.
 func TestEveryKindIsDrawn(t *testing.T) {
-	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "length", "sweep", "endurance", "scorecard")
+	staged, err := Select(Charts(scorecardtest.Run(scorecardtest.Three()...)), "store", "length", "sweep", "endurance",
+		"scorecard")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -42,7 +42,8 @@ func (d *drawing) counted(name, title, what, unit string, floor float64, of func
 		grouped:  true,
 		figure:   figure{text: plain, name: what, log: true, fixed: true, order: -1, floor: floor},
 		caption: []string{
-			fmt.Sprintf("Over all samples. Values below %s are drawn as 0, and bars have a log scale.", strings.TrimSpace(plain(floor)+" "+unit)), d.machine(),
+			fmt.Sprintf("Over all samples. Values below %s are drawn as 0, and bars have a log scale.",
+				strings.TrimSpace(plain(floor)+" "+unit)), d.machine(),
 		},
 	}
 	some := false
@@ -68,7 +69,8 @@ func (d *drawing) pauses() []*Chart {
 		yLabel:   "per mille of the time",
 		grouped:  true,
 		figure:   figure{text: plain, name: "pauses in per mille of the time", log: true, fixed: true, order: -1, floor: 0.001},
-		caption:  []string{"Over all samples. Values below 0.001 are drawn as 0, and bars have a log scale.", d.machine()},
+		caption: []string{"Over all samples. Values below 0.001 are drawn as 0, and bars have a log scale.",
+			d.machine()},
 	}
 	rows := slices.DeleteFunc(d.rows(), func(row *result.Row) bool { return row.GCCycles <= 0 })
 	for _, row := range most(rows) {

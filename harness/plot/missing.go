@@ -24,14 +24,19 @@ func missing(charts []*Chart, name string) error {
 	}
 	for _, c := range charts {
 		if name == c.Name+"-log" || name == c.Name+"-linear" {
-			return fmt.Errorf("there is no plot %s, because %s has that scale already or allows no other", name, c.Name)
+			return fmt.Errorf("there is no plot %s, because %s allows no other scale", name, c.Name)
 		} else if c.Kind == kind {
 			similar = append(similar, c.Name)
 		}
 	}
 	subject = strings.TrimSuffix(strings.TrimSuffix(subject, "-log"), "-linear")
 	remedy := strings.ReplaceAll(wanting[kind], "WORKLOAD", cmp.Or(subject, "txn"))
-	if kind == "sweep" {
+	if key, _, _ := strings.Cut(subject, "-"); slices.Contains(similar, "sweep-"+key) {
+		remedy = "a speed-up needs two variants, and -rival also a parameter of a workload"
+		if key == "ops" {
+			remedy = "the speed-ups against ops are length-baseline and length-rival"
+		}
+	} else if kind == "sweep" {
 		remedy += sweepFlags(subject)
 	}
 	if len(similar) > 0 {
@@ -55,7 +60,7 @@ var wanting = map[string]string{
 	"overview":   "measure two variants or more with xbench run -workload txn",
 	"store":      "measure two variants or more with xbench run -store",
 	"length":     "measure two variants or more with xbench run -workload ycsb-a/ops=1,ycsb-a/ops=16",
-	"sweep":      "measure several values of a parameter, as with xbench run ",
+	"sweep":      "measure several values of a parameter, as with xbench run -duration 20s ",
 	"endurance":  "measure it with xbench run -endure 5s",
 	"scorecard":  "measure two variants or more on all workloads with xbench run",
 }
@@ -72,7 +77,7 @@ func sweepFlags(subject string) string {
 	}{
 		{"-workload txn -variant", "sharded", parameter.OfVariant("sharded", 1)},
 		{"-workload autocommit -variant", "epoch", parameter.OfVariant("epoch", 1)},
-		{"-workload", "ycsb-a", oltp.All(oltp.DefaultRows)[0].Parameters()},
+		{"-variant rwmutex,epoch -workload", "ycsb-a", oltp.All(oltp.DefaultRows)[0].Parameters()},
 	} {
 		for _, s := range owner.specs {
 			if s.Key == key {

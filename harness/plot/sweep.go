@@ -2,6 +2,7 @@ package plot
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"xidlab/internal/format"
@@ -49,6 +50,12 @@ func (d *drawing) sweepRates(key, name string) []*Chart {
 		Name: name, title: "Throughput by " + key, subtitle: counted + "; higher is better",
 		yLabel: "million per second", figure: figure{text: plain, name: counted, order: 1},
 	}
+	var peaks []float64
+	for _, w := range sweeps {
+		byRate := func(a, b scorecard.Point) int { return cmp.Compare(a.Rate.Median, b.Rate.Median) }
+		peaks = append(peaks, slices.MaxFunc(w.Points, byRate).Rate.Median)
+	}
+	c.figure.log = slices.Max(peaks) > 5*slices.Min(peaks) // the panels share their axis
 	return d.fillSweeps(c, sweeps, "samples", func(p scorecard.Point) (point, int) {
 		const mega = 1e6
 		x := p.Rate
@@ -77,11 +84,21 @@ func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 		})
 	}
 	baseline := sweeps[0].Baseline
-	charts := chart("-baseline", baseline, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverBaseline, baseline })
+	label := baseline
+	for _, p := range sweeps[0].Points {
+		if sweeps[0].OfVariant && p.Variant == baseline && p.Value != "" {
+			label = p.Line + "/" + key + "=" + p.Value // with its default, to tell it from its line
+		}
+	}
+	charts := chart("-baseline", label, func(p scorecard.Point) (scorecard.Speedup, string) {
+		return p.OverBaseline, baseline
+	})
 	if sweeps[0].OfVariant { // the best rival of the other designs would not follow the axis
 		return charts
 	}
-	rivals := chart("-rival", bestOther, func(p scorecard.Point) (scorecard.Speedup, string) { return p.OverRival, p.Rival })
+	rivals := chart("-rival", bestOther, func(p scorecard.Point) (scorecard.Speedup, string) {
+		return p.OverRival, p.Rival
+	})
 	for _, c := range rivals {
 		c.caveat(oneDesign)
 	}
@@ -89,7 +106,8 @@ func (d *drawing) sweepSpeedups(key, name, by, subtitle string) []*Chart {
 }
 
 // fillSweeps gives c a panel for each sweep. at returns a point without its x, and the number of its samples.
-func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string, at func(scorecard.Point) (point, int)) []*Chart {
+func (d *drawing) fillSweeps(c *Chart, sweeps []scorecard.Sweep, samples string,
+	at func(scorecard.Point) (point, int)) []*Chart {
 	x, looks := newValueAxis(sweeps), d.lineLooks(sweeps)
 	var counts []int
 	level := ""
@@ -133,11 +151,8 @@ func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
 		}
 	}
 	of := assignLooks(lines)
-	if d.page { // a page has one legend for all charts
-		for _, v := range slices.Backward(variantsOf(d.run)) {
-			line, _ := parameter.Cut(v, sweeps[0].Key)
-			of[line] = d.looks[v]
-		}
+	if d.page {
+		maps.Copy(of, d.looks) // a page has one legend for all charts
 	}
 	return of
 }

@@ -30,7 +30,9 @@ func newValueAxis(sweeps []scorecard.Sweep) (a valueAxis) {
 		numbers = numbers && ok
 		return x
 	}
-	slices.SortFunc(a.values, func(v, w string) int { return cmp.Or(cmp.Compare(number(v), number(w)), cmp.Compare(v, w)) })
+	slices.SortFunc(a.values, func(v, w string) int {
+		return cmp.Or(cmp.Compare(number(v), number(w)), cmp.Compare(v, w))
+	})
 	a.values = slices.Compact(a.values)
 	for _, value := range a.values {
 		a.places = append(a.places, number(value))
@@ -47,7 +49,7 @@ func newValueAxis(sweeps []scorecard.Sweep) (a valueAxis) {
 		crowded = crowded || !(gap >= tickRoom(len(sweeps)))
 	}
 	if numbers && crowded {
-		a.note = " The values are spaced evenly."
+		a.note = " The x axis is not to scale."
 	}
 	if !numbers || crowded {
 		for i := range a.places {

@@ -64,10 +64,9 @@ func TestMissingPlotNamesItsCommand(t *testing.T) {
 	}
 	charts := Charts(runOf(t, "a tpc-b/reads=10/skew=1 2 1, a tpc-b/reads=20 2 1"))
 	for name, want := range map[string]string{
-		"throughput-mixed-log":    "xbench run -workload mixed; the run has throughput-tpc-b",
-		"throughput-tpc-b-linear": "has that scale already",
-		"sweep-padding-baseline":  "-variant epoch/padding=false,epoch/padding=true",
-		"sweep-reads":             "-workload ycsb-a/reads=0,ycsb-a/reads=100", // the skew differs too
+		"throughput-mixed-log":   "xbench run -workload mixed; the run has throughput-tpc-b",
+		"sweep-padding-baseline": "-variant epoch/padding=false,epoch/padding=true",
+		"sweep-reads":            "-workload ycsb-a/reads=0,ycsb-a/reads=100", // the skew differs too
 	} {
 		if _, err := Select(charts, name); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", name, err)
@@ -111,5 +110,14 @@ func TestSlide(t *testing.T) {
 	}
 	if _, legible := Charts(runOf(t, crowd))[0].Slide(); legible {
 		t.Error("a slide with 51 labels counts as legible")
+	}
+}
+
+func TestUnlikePanelsGetALogScale(t *testing.T) {
+	charts := Charts(runOf(t, "a tpc-b 1 1, a tpc-b/ops=2 1 1, a ycsb-a 1 50, a ycsb-a/ops=2 1 50"))
+	for name, log := range map[string]bool{"sweep-ops": true, "sweep-ops-log": true, "sweep-ops-linear": false} {
+		if got, err := Select(charts, name); err != nil || len(got) != 1 || got[0].figure.log != log {
+			t.Errorf("%s: %d charts, %v; want one with log %v", name, len(got), err, log)
+		}
 	}
 }

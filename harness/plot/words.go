@@ -120,6 +120,8 @@ func (c *Chart) where(x float64) string {
 	switch t := c.xText(x); {
 	case (c.xLabel == "threads" || c.xLabel == "cores") && t == "1":
 		return "1 " + strings.TrimSuffix(c.xLabel, "s")
+	case c.Kind == "sweep":
+		return c.xLabel + " = " + t
 	case c.xLabel == "percentile":
 		return t + " of calls"
 	default:

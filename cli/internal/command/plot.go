@@ -35,7 +35,8 @@ func plotCommand(inv *invocation) *ffcli.Command {
 	fs.StringVar(&f.variant, "variant", "", "only these variants of the run, `NAME,...`")
 	fs.StringVar(&f.mode, "mode", "", "only one `MODE` of the run, such as headline, unpinned or pinned/gc=off")
 	c := &ffcli.Command{
-		Name: "plot", ShortUsage: "xbench plot [flags] [RESULT...]", ShortHelp: "Draw the plots and print the tables of stored results.",
+		Name: "plot", ShortUsage: "xbench plot [flags] [RESULT...]",
+		ShortHelp: "Draw the plots and print the tables of stored results.",
 		LongHelp: `RESULT is a .json or .bench file that xbench run wrote, and may be compressed;
 without one it is the newest in the folder ` + resultsDir + `.
 
@@ -151,9 +152,12 @@ func (f *plotFlags) writeTable(inv *invocation, runs []*result.Run) error {
 func (f *plotFlags) charts(files []string, runs []*result.Run) (all [][]*plot.Chart, err error) {
 	for i, r := range runs {
 		charts, err := plot.Select(plot.Charts(r), split(f.kinds)...)
-		if err != nil && f.variant+f.mode != "" {
-			return nil, usageError(fmt.Errorf("%s, as far as -variant and -mode select it: %w", files[i], err))
-		} else if err != nil {
+		if err != nil {
+			if whole, _ := result.Load(files[i]); whole != nil && f.variant+f.mode != "" {
+				if _, err = plot.Select(plot.Charts(whole), split(f.kinds)...); err == nil {
+					err = fmt.Errorf("-variant and -mode leave too little for %s: select more variants, or another mode", f.kinds)
+				}
+			}
 			return nil, usageError(fmt.Errorf("%s: %w", files[i], err))
 		}
 		all = append(all, charts)
@@ -178,7 +182,7 @@ func (f *plotFlags) drawOne(inv *invocation, files []string, runs []*result.Run)
 	}
 	c, legible := all[0][0], true
 	// The command lines that a release accepts keep their layout, with all modes.
-	if f.extension() == ".pdf" || c.Kind == "sweep" || f.variant+f.mode != "" {
+	if f.extension() == ".pdf" || strings.HasPrefix(split(f.kinds)[0], "sweep") || f.variant+f.mode != "" {
 		c, legible = inHeadlineMode(runs[0], c).Slide()
 	} else {
 		inv.note("for a 16:9 slide, add -mode " + headlineMode)

@@ -62,7 +62,9 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 		others = slices.DeleteFunc(others, selected)
 	}
 	part := *r.Without(others)
-	part.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c result.Check) bool { return slices.Contains(others, c.Variant) })
+	part.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c result.Check) bool {
+		return slices.Contains(others, c.Variant)
+	})
 	return &part, nil
 }
 
