@@ -13,6 +13,7 @@ import (
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
+	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 )
 
@@ -275,6 +276,9 @@ func (m *measurement) slice(ctx context.Context, c *cell, seed uint64, k kind, w
 			return nil
 		case try == maxTries:
 			m.note("%s finished no %s within %v: left out", c.row.Name(), c.row.Unit, window)
+			if _, long := c.load.(interface{ LongSamples() }); long { // a user's mix can prevent every commit
+				m.rec.Skip(result.Skip{Variant: c.row.Variant, Workload: c.row.FullName(), Lacks: format.Commits})
+			}
 			c.dropped = true
 			return nil
 		default:

@@ -441,6 +441,18 @@ func TestNothingFinished(t *testing.T) {
 	}
 }
 
+type idleStore struct{ idle }
+
+func (idleStore) LongSamples() {}
+
+func TestStoreWithoutCommitsIsListed(t *testing.T) {
+	cfg := small(t, []Variant{good()})
+	cfg.Loads, cfg.Threads, cfg.Paced, cfg.Budget = []workload.Load{idleStore{}}, []int{1}, true, 1 // short windows
+	if r, _, err := measure(t, t.Context(), cfg); err != nil || len(r.Skipped) != 1 {
+		t.Errorf("skipped: %v, %v", r.Skipped, err)
+	}
+}
+
 func TestPaced(t *testing.T) {
 	cfg := small(t, []Variant{good()}, "txn")
 	cfg.Threads, cfg.Slices, cfg.Paced = []int{1}, 0, true

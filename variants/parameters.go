@@ -57,7 +57,8 @@ var (
 	}
 	epochRecycle = epochSizes{
 		usual: epoch.Options{Reclaim: epoch.Recycle},
-		small: epoch.Options{Segment: 4, Block: 2, Cursors: 1, Fan: 2, Reclaim: epoch.Recycle, Serializable: ssi.Small()},
+		small: epoch.Options{Segment: 4, Block: 2, Cursors: 1, Fan: 2, Reclaim: epoch.Recycle,
+			Serializable: ssi.Small()},
 		roomy: epoch.Options{Segment: 64, Block: 8, Cursors: 2, Fan: 2, Reclaim: epoch.Recycle},
 	}
 	epochTSC = epochSizes{

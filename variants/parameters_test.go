@@ -41,7 +41,8 @@ func TestParametersReachTheManagers(t *testing.T) {
 				t.Errorf("%s has %s=%v, but the listed default is %v", base.Name, s.Key, got, s.Default)
 			}
 			for _, want := range []float64{s.Min, s.Max} {
-				v, small := found(t, parameter.Values{s.Key: want}.Name(base.Name, specs)), min(want, parameter.MostExplored)
+				v, small := found(t, parameter.Values{s.Key: want}.Name(base.Name, specs)),
+					min(want, parameter.MostExplored)
 				got := [3]float64{setting(v.New(), s.Key), setting(v.Small(), s.Key), setting(v.Roomy(), s.Key)}
 				if got != [3]float64{want, small, small} {
 					t.Errorf("%s: New, Small and Roomy have %v", v.Name, got)

@@ -120,5 +120,6 @@ func (m *model) parameters() *Section {
 	if len(plots) == 0 {
 		return nil
 	}
-	return m.measuredSection("parameters", "Parameters", "", "Each plot varies one parameter of a variant or workload.", plots)
+	return m.measuredSection("parameters", "Parameters", "", "Each plot varies one parameter of a variant or workload.",
+		plots)
 }

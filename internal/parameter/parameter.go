@@ -25,6 +25,8 @@ const (
 	Bool     // 0 or 1
 )
 
+var kindNames = [...]string{"a whole number", "a power of two", "a number", "a duration such as 100us", "true or false"}
+
 // A Spec describes one parameter.
 type Spec struct {
 	Key               string
@@ -46,11 +48,14 @@ func Parse(name string, specs []Spec) (Values, error) {
 		if _, twice := values[key]; twice {
 			cause = key + " is given twice"
 		} else if i >= 0 {
-			if x, ok := specs[i].Kind.parse(text); ok && specs[i].Min <= x && x <= specs[i].Max {
+			x, ok := specs[i].Kind.parse(text)
+			if ok && specs[i].Min <= x && x <= specs[i].Max {
 				values[key] = math.Abs(x) // "-0" is 0
 				continue
 			}
-			cause = fmt.Sprintf("%s cannot be %q", key, text)
+			if cause = key + " is out of range"; !ok {
+				cause = key + " must be " + kindNames[specs[i].Kind]
+			}
 		}
 		return nil, fmt.Errorf("%q: %s; %s takes %s", name, cause, parts[0], describe(specs))
 	}

@@ -6,14 +6,16 @@ import (
 )
 
 var specs = []Spec{
-	{Key: "n", Max: 100}, {Key: "size", Kind: PowerOfTwo, Min: 1, Max: 64, Default: 8}, {Key: "skew", Kind: Real, Max: 2},
+	{Key: "n", Max: 100}, {Key: "size", Kind: PowerOfTwo, Min: 1, Max: 64, Default: 8},
+	{Key: "skew", Kind: Real, Max: 2},
 	{Key: "wait", Kind: Duration, Max: 1e7}, {Key: "on", Kind: Bool, Max: 1, Default: 1},
 }
 
 func TestEqualValuesGiveEqualNames(t *testing.T) {
 	for name, want := range map[string]string{
 		"a": "a", "a/on=false/n=007": "a/n=7/on=false", "a/skew=.50": "a/skew=0.5", "a/skew=-0": "a/skew=0",
-		"a/wait=0.1ms": "a/wait=100us", "a/wait=100µs": "a/wait=100us", "a/wait=0s": "a/wait=0", "a/size=64": "a/size=64",
+		"a/wait=0.1ms": "a/wait=100us", "a/wait=100µs": "a/wait=100us", "a/wait=0s": "a/wait=0",
+		"a/size=64": "a/size=64",
 	} {
 		if values, err := Parse(name, specs); err != nil || values.Name("a", specs) != want {
 			t.Errorf("%s: %v, %v; want %s", name, values, err, want)

@@ -145,7 +145,8 @@ func points(b rank.Case, variants []string, baseline string) (list []Point) {
 			continue
 		}
 		over := func(other string) Speedup {
-			return Speedup{b.Rates(variant).Over(b.Rates(other)), b.Entries[variant].Unreliable || b.Entries[other].Unreliable}
+			return Speedup{b.Rates(variant).Over(b.Rates(other)), b.Entries[variant].Unreliable ||
+				b.Entries[other].Unreliable}
 		}
 		p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), OverBaseline: over(baseline)}
 		if p.Rival = rank.BestRival(variant, variants, b.Rates); p.Rival != "" {

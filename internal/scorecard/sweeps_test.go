@@ -15,7 +15,8 @@ func outline(sweeps []Sweep, variant string) string {
 	for _, w := range sweeps {
 		for _, p := range w.Points {
 			if p.Variant == variant {
-				parts = append(parts, fmt.Sprintf("%s/%d@%s %.2f %.2f %s", w.Row.Workload, w.Row.Threads, p.Value, p.OverBaseline.Median, p.OverRival.Median, p.Rival))
+				parts = append(parts, fmt.Sprintf("%s/%d@%s %.2f %.2f %s",
+					w.Row.Workload, w.Row.Threads, p.Value, p.OverBaseline.Median, p.OverRival.Median, p.Rival))
 			}
 		}
 	}

@@ -25,6 +25,8 @@ import (
 	"xidlab/harness/workload"
 	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
 	"xidlab/internal/sched"
 	"xidlab/variants"
 )
@@ -408,8 +410,11 @@ func checkLoads(f *checkFlags) (loads []workload.Load, err error) {
 			continue
 		}
 		others = append(others, name)
+		if slices.Contains(oltp.Families(), parameter.Base(name)) {
+			return nil, fmt.Errorf("workload %q runs on the store: xbench run checks its sums, and check -isolation checks the store", name)
+		}
 		if name != builtinTrace {
-			if _, err := workload.Find(name, append(scripts, builtinTrace)...); err != nil {
+			if _, err := findMixes(name, append(scripts, builtinTrace)); err != nil {
 				return nil, err
 			}
 		}

@@ -135,7 +135,9 @@ func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, e
 		return nil, errors.New("-across applies only when comparing two result files: leave it out")
 	}
 	c, err := compare.Variants(r, a, b, o)
-	if err != nil {
+	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
+		return nil, fmt.Errorf("%s (-in selects another run): %w", in, err)
+	} else if err != nil {
 		return nil, err
 	}
 	c.A.File, c.B.File = in, in

@@ -68,7 +68,8 @@ func unexploredSizes(list []variants.Variant) (gaps []string) {
 		for _, key := range parameter.Keys(v.Name) {
 			_, value := parameter.Cut(v.Name, key)
 			if n, _ := parameter.Number(value); n > parameter.MostExplored {
-				gaps = append(gaps, fmt.Sprintf("the full size of %s (searched with %s=%d)", v.Name, key, parameter.MostExplored))
+				gaps = append(gaps, fmt.Sprintf("the full size of %s (searched with %s=%d)",
+					v.Name, key, parameter.MostExplored))
 			}
 		}
 	}

@@ -22,9 +22,10 @@ func listCommand(inv *invocation) *ffcli.Command {
 	fs := newFlagSet("list", &inv.help)
 	n.with.define(fs)
 	return &ffcli.Command{
-		Name: "list", ShortUsage: "xbench list [-with PACKAGE]", ShortHelp: "List variants and workloads, and their parameters.",
-		LongHelp: "EXAMPLES\n  xbench list",
-		FlagSet:  fs,
+		Name: "list", ShortUsage: "xbench list [-with PACKAGE]",
+		ShortHelp: "List variants and workloads, and their parameters.",
+		LongHelp:  "EXAMPLES\n  xbench list",
+		FlagSet:   fs,
 		Exec: noArguments(func(ctx context.Context) error {
 			if inv.lacks(n) {
 				return inv.rebuild(ctx, n)

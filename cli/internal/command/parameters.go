@@ -25,7 +25,8 @@ func (inv *invocation) withParameters(bases []variants.Variant, names []string) 
 				continue
 			case name == base.Name:
 			case !builtIn(base):
-				return nil, fmt.Errorf("variant %q: %s takes no parameters; give each setting a package of its own", name, base.Name)
+				return nil, fmt.Errorf("variant %q: %s takes no parameters; give each setting a package of its own",
+					name, base.Name)
 			default:
 				if v, err = variants.Find(name); err != nil {
 					return nil, err
@@ -55,7 +56,8 @@ func storedName(name string) (string, error) {
 func findMixes(name string, others []string) ([]*workload.Mix, error) {
 	found, err := workload.Find(name, others...)
 	base := parameter.Base(name)
-	if err == nil || base == name || slices.Equal(parameter.Keys(name), []string{"active"}) && base == "txn-snapshot" {
+	keys := parameter.Keys(name)
+	if err == nil || len(keys) == 0 || slices.Equal(keys, []string{"active"}) && base == "txn-snapshot" {
 		return found, err
 	}
 	family, err := workload.Find(base, others...)

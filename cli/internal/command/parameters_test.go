@@ -19,7 +19,8 @@ func TestParametersFromRunToSlide(t *testing.T) {
 	file := resultFile(t, dir)
 	succeed(t, "run", "-resume", file)
 	r := loadRun(t, file)
-	if !slices.Equal(r.Variants(), []string{"sharded/shards=4", "sharded/shards=64", stored}) || r.Designs.Of(stored).Summary == "" {
+	if !slices.Equal(r.Variants(), []string{"sharded/shards=4", "sharded/shards=64", stored}) ||
+		r.Designs.Of(stored).Summary == "" {
 		t.Fatalf("the variants are %q, described as %v", r.Variants(), r.Designs)
 	}
 	if code, out, log := command(t, "compare", "-in", file, "sharded/shards=4", typed); code != exitInconclusive {
@@ -32,7 +33,8 @@ func TestParametersFromRunToSlide(t *testing.T) {
 	}
 	contains(t, plotted("slide.PDF", "-kind", "sweep-shards"), "/MediaBox [0 0 576.00 324.00]")
 	for _, c := range []struct{ text, has, lacks string }{
-		{plotted("a.svg", "-kind", "throughput", "-variant", "sharded"), "gc 100|sharded/shards=64|0 0 576 324", "gc off|epoch"},
+		{plotted("a.svg", "-kind", "throughput", "-variant", "sharded"), "gc 100|sharded/shards=64|0 0 576 324",
+			"gc off|epoch"},
 		{plotted("a.svg", "-kind", "throughput", "-mode", "unpinned/gc=off"), "gc off|epoch", "gc 100"},
 		{plotted("a.csv", "-variant", typed), "gc off|gc 100|workloads,txn," + stored, "sharded"},
 	} {
@@ -45,6 +47,7 @@ func TestParametersFromRunToSlide(t *testing.T) {
 	}
 	refuses(t, exitUsage, "choose from headline, unpinned/gc=off, unpinned/gc=100", "plot", file, "-mode", "pinned")
 	refuses(t, exitUsage, "choose from "+stored, "plot", file, "-variant", "rwmutex")
+	refuses(t, exitUsage, "select more variants", "plot", file, "-kind", "sweep-shards", "-variant", "sharded/shards=4")
 	refuses(t, exitUsage, "leave out -kind", "plot", file, "-kind", "sweep", "-o", filepath.Join(dir, "a.csv"))
 
 	folder := filepath.Join(dir, "folder.pdf")
@@ -57,7 +60,8 @@ func TestParametersFromRunToSlide(t *testing.T) {
 
 func TestWorkersReplaceThreads(t *testing.T) {
 	dir := t.TempDir()
-	out, _ := succeed(t, brief(dir, "-variant", "rwmutex", "-workload", "txn,tpc-b/rows=1000/workers=3,tpc-b/rows=1000/workers=5")...)
+	out, _ := succeed(t, brief(dir, "-variant", "rwmutex", "-workload",
+		"txn,tpc-b/rows=1000/workers=3,tpc-b/rows=1000/workers=5")...)
 	contains(t, out, "1 THREAD", "3 THREADS", "5 THREADS")
 	if rows := loadRun(t, resultFile(t, dir)).Measured(); len(rows) != 3 {
 		t.Errorf("%d cases, want one for each workload", len(rows))
@@ -66,8 +70,9 @@ func TestWorkersReplaceThreads(t *testing.T) {
 
 func TestBadParameters(t *testing.T) {
 	for name, want := range map[string]string{
-		"sharded/shards=3": "sharded takes shards=N (a power of two from 1 to 1024)", "epoch/shards=4": "epoch takes block=N (",
-		"rwmutex/x=1": "rwmutex takes no parameters", "shardde/shards=4": `did you mean "sharded"`,
+		"sharded/shards=3": "sharded takes shards=N (a power of two from 1 to 1024)",
+		"epoch/shards=4":   "epoch takes block=N (",
+		"rwmutex/x=1":      "rwmutex takes no parameters", "shardde/shards=4": `did you mean "sharded"`,
 		"sharded/shards=4,64": "repeat the name", "/shards=4": "unknown variant",
 	} {
 		refuses(t, exitUsage, want, brief(t.TempDir(), "-variant", name)...)
@@ -79,11 +84,13 @@ func TestBadParameters(t *testing.T) {
 	} {
 		refuses(t, exitUsage, want, brief(t.TempDir(), "-workload", name)...)
 	}
+	refuses(t, exitUsage, "runs on the store", "check", "-workload", "ycsb-a/reads=70")
 	inv := testInvocation(nil, nil)
 	inv.variants = []variants.Variant{{Name: "sharded", New: variants.All[0].New}}
 	if _, err := inv.chosenVariants("sharded/shards=4"); err == nil {
 		t.Error("a parameter has replaced the user's variant by the built-in one of that name")
 	}
 	out, _ := succeed(t, "list")
-	contains(t, strings.Join(strings.Fields(out), " "), "epoch/block default 64 a power of two from 1 to 4096", "reads default 50, 95 and 0")
+	contains(t, strings.Join(strings.Fields(out), " "), "epoch/block default 64 a power of two from 1 to 4096",
+		"reads default 50, 95 and 0")
 }

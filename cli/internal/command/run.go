@@ -138,6 +138,9 @@ func run(ctx context.Context, inv *invocation, plan *runPlan, top pin.Topology, 
 		err = environmentError(err)
 	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
 		err = usageError(errors.New("every workload was skipped for a missing capability: choose others with -workload"))
+		if slices.ContainsFunc(rec.Run().Skipped, func(s result.Skip) bool { return s.Lacks == format.Commits }) {
+			err = usageError(errors.New("too few transactions committed: lower ops, skew, workers or aborts"))
+		}
 	}
 	// After an interruption somebody is waiting for the prompt, and where files
 	// cannot be written there is no place for plots.

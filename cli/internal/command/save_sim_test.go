@@ -168,7 +168,8 @@ func TestExploreTakesParameters(t *testing.T) {
 		"-progress=false", "-budget", searches, "-save", dir)
 	contains(t, text+log, "the full size of sharded/shards=64 (searched with shards=16)")
 	e := savedFile(t, dir).Explore
-	if few, many := e.Find("snapshot", "sharded/shards=1"), e.Find("snapshot", "sharded/shards=64"); few.Steps >= many.Steps {
+	if few, many := e.Find("snapshot", "sharded/shards=1"),
+		e.Find("snapshot", "sharded/shards=64"); few.Steps >= many.Steps {
 		t.Errorf("%d steps with one shard, and %d with many", few.Steps, many.Steps)
 	}
 }

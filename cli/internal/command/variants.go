@@ -63,12 +63,15 @@ func builtIn(v variants.Variant) bool {
 func (inv *invocation) chosenVariants(list string) ([]variants.Variant, error) {
 	var bases []string
 	for _, name := range split(list) {
-		if _, number := parameter.Number(name); (number || name == "true" || name == "false") && tuned(list) && !inv.has(name) {
+		if _, number := parameter.Number(name); (number || name == "true" || name == "false") && tuned(list) &&
+			!inv.has(name) {
 			return nil, fmt.Errorf("unknown variant %q: repeat the name for each value, as in sharded/shards=4,sharded/shards=64", name)
 		}
 		bases = append(bases, cmp.Or(parameter.Base(name), name))
 	}
-	chosen, err := choose("variant", strings.Join(bases, ","), inv.variants, func(v variants.Variant) string { return v.Name })
+	chosen, err := choose("variant", strings.Join(bases, ","), inv.variants, func(v variants.Variant) string {
+		return v.Name
+	})
 	if err != nil && inv.stock && len(inv.variants) == len(ownVariants) {
 		return nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
 	}

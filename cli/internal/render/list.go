@@ -48,7 +48,8 @@ func Parameters(out io.Writer, variants []string, procs int) error {
 	heading := "\nPARAMETERS OF VARIANTS, as in -variant NAME/KEY=VALUE/KEY=VALUE\n"
 	for _, v := range variants {
 		for _, s := range parameter.OfVariant(v, procs) {
-			fmt.Fprintf(w, "%s  %s/%s\tdefault %s\t%s\t%s\n", heading, v, s.Key, s.Kind.Format(s.Default), s.Range(), s.About)
+			fmt.Fprintf(w, "%s  %s/%s\tdefault %s\t%s\t%s\n",
+				heading, v, s.Key, s.Kind.Format(s.Default), s.Range(), s.About)
 			heading = ""
 		}
 	}

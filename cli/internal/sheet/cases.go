@@ -68,7 +68,10 @@ func parameters(name string, specs []parameter.Spec, others map[string]string) m
 	name = parameter.Complete(name, specs)
 	for _, key := range parameter.Keys(name) {
 		_, value := parameter.Cut(name, key)
-		if slices.ContainsFunc(specs, func(s parameter.Spec) bool { return s.Key == key && s.Kind == parameter.Duration }) {
+		if slices.ContainsFunc(specs, func(s parameter.Spec) bool {
+			return s.Key == key &&
+				s.Kind == parameter.Duration
+		}) {
 			ns, _ := parameter.Number(value)
 			key, value = key+"_us", number(ns/1000)
 		}
@@ -129,7 +132,9 @@ func throughputs(stage string, r *result.Run) (list []record) {
 		} else {
 			if matrices[c.mode] == nil {
 				part := *r
-				part.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(other result.Row) bool { return other.Mode() != c.mode })
+				part.Rows = slices.DeleteFunc(slices.Clone(r.Rows), func(other result.Row) bool {
+					return other.Mode() != c.mode
+				})
 				matrices[c.mode] = rank.New(&part)
 			}
 			c.relate(matrices[c.mode])

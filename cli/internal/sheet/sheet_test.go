@@ -32,7 +32,8 @@ func TestEveryStageHasItsRows(t *testing.T) {
 	for _, row := range rows[1:] {
 		stages[row[0]]++
 	}
-	want := map[string]int{"check": 3, "endurance": 3, "workloads": 8, "store": 9, "clients": 1, "final": 2, "failed": 1, "skipped": 1}
+	want := map[string]int{"check": 3, "endurance": 3, "workloads": 8, "store": 9, "clients": 1, "final": 2,
+		"failed": 1, "skipped": 1}
 	if !maps.Equal(stages, want) {
 		t.Errorf("rows by stage: %v", stages)
 	}
@@ -46,7 +47,9 @@ func TestEveryStageHasItsRows(t *testing.T) {
 		matching := slices.Clone(rows[1:])
 		for cell := range strings.SplitSeq(cells, "|") {
 			column, want, _ := strings.Cut(cell, ":")
-			matching = slices.DeleteFunc(matching, func(row []string) bool { return row[slices.Index(rows[0], column)] != want })
+			matching = slices.DeleteFunc(matching, func(row []string) bool {
+				return row[slices.Index(rows[0], column)] != want
+			})
 		}
 		if len(matching) != 1 {
 			t.Errorf("%d rows have %s", len(matching), cells)
