@@ -6,6 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+	"gonum.org/v1/plot/vg/recorder"
+
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/internal/test/scorecardtest"
@@ -64,5 +68,24 @@ func TestChartsCompareWithTheBestOtherDesign(t *testing.T) {
 	}
 	if c := only(Charts(scorecardtest.Run(designs[2:]...)), "scorecard")[0]; c.Title() != "Speed-up over epoch" {
 		t.Errorf("with one design the title is %q", c.Title())
+	}
+}
+
+func TestBarsGrowWithTheAmount(t *testing.T) {
+	r := runOf(t, "a none 1 1, a few 1 1, a many 1 1")
+	r.Rows[1].BytesPerOp, r.Rows[2].BytesPerOp = 10, 1000
+	var drawn recorder.Canvas
+	newDrawing(r).memory()[0].draw(draw.NewCanvas(&drawn, 800, 300))
+	var width vg.Length
+	var bars []vg.Length
+	for _, action := range drawn.Actions {
+		if set, ok := action.(*recorder.SetLineWidth); ok {
+			width = set.Width
+		} else if s, ok := action.(*recorder.Stroke); ok && width == 4 {
+			bars = append(bars, s.Path[1].Pos.X-s.Path[0].Pos.X)
+		}
+	}
+	if len(bars) != 3 || bars[0] != 0 || bars[1] <= 0 || bars[2] <= bars[1] {
+		t.Errorf("the bars of 0, 10 and 1000 bytes have the lengths %v", bars)
 	}
 }

@@ -21,6 +21,7 @@ func TestSmall(t *testing.T) {
 		{Segment: 4, Block: 2, Cursors: 1, Fan: 2, Serializable: ssi.Small()},
 		{Segment: 8, Block: 2, Cursors: 2, Fan: 2, Reclaim: Recycle}, {Segment: 16, Block: 8, Serializable: ssi.Options{Collide: true, Reads: 4}},
 		{Segment: 8, Block: 4, Cursors: 2, Fan: 2, Reclaim: Recycle, Clock: Hardware},
+		{Segment: 8, Block: 4, Cursors: 2, Unpadded: true},
 	} {
 		t.Run(fmt.Sprintf("%d words, blocks of %d, reclaim %d", o.Segment, o.Block, o.Reclaim), func(t *testing.T) {
 			coretest.RunSuite(t, func() core.Manager { return With(o) }, !testsize.Long())
