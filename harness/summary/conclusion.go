@@ -98,13 +98,23 @@ func (s *Summary) lead(most Panel) string {
 	if rival != s.Baseline {
 		text += fmt.Sprintf(", the best other design, and %s× that of %s", Factor(cells[best].Speedup.Median), s.Baseline)
 	}
-	if few := s.Panels[0]; len(s.Panels) > 1 && few.Common == most.Common {
+	if few := s.Panels[0]; len(s.Panels) > 1 && slices.Equal(few.averaged(), most.averaged()) {
 		text += fmt.Sprintf(" (%s× with %s)", Factor(few.Overall.Cells[best].Speedup.Median), format.Plural(few.Threads, "thread"))
 	}
 	if most.Common == 1 {
 		return fmt.Sprintf("On %s, %s.", most.common[0].Row.FullName(), text)
 	}
 	return fmt.Sprintf("Over %d workloads (geometric mean), %s.", most.Common, text)
+}
+
+// averaged names the workloads of the panel's mean, without their number of workers.
+func (p Panel) averaged() (names []string) {
+	for _, c := range p.common {
+		workers, _ := c.Row.Param("workers")
+		names = append(names, strings.Replace(c.Row.FullName(), "/workers="+workers, "", 1))
+	}
+	slices.Sort(names)
+	return names
 }
 
 // exception describes the cases in which a variant other than the winners beats one of them.
