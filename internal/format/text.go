@@ -97,7 +97,9 @@ func quoted(arg string) string {
 // Design returns the design that a variant belongs to. The epoch variants are one design, and
 // every other variant is a design of its own, whatever its parameters.
 func Design(variant string) string {
-	variant, _, _ = strings.Cut(variant, "/")
+	if base, parameters, _ := strings.Cut(variant, "/"); strings.Contains(parameters, "=") {
+		variant = base
+	}
 	if strings.HasPrefix(variant, "epoch-") {
 		return "epoch"
 	}

@@ -107,11 +107,6 @@ func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
 		}
 		return compareFiles(a, b, o)
 	}
-	a, errA := storedName(a)
-	b, errB := storedName(b)
-	if err := cmp.Or(errA, errB); err != nil {
-		return nil, err
-	}
 	c, err := compareVariants(a, b, in, o)
 	if err != nil && in == "" && !tuned(a) && strings.ContainsAny(a, "./") {
 		return nil, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
@@ -133,6 +128,11 @@ func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, e
 	}
 	if o.Across {
 		return nil, errors.New("-across applies only when comparing two result files: leave it out")
+	}
+	a, errA := storedName(a, r.Variants())
+	b, errB := storedName(b, r.Variants())
+	if err := cmp.Or(errA, errB); err != nil {
+		return nil, err
 	}
 	c, err := compare.Variants(r, a, b, o)
 	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {

@@ -43,9 +43,10 @@ func (inv *invocation) withParameters(bases []variants.Variant, names []string) 
 	return list, nil
 }
 
-// storedName returns a variant's name as results have it, with its parameters in their fixed order.
-func storedName(name string) (string, error) {
-	if !hasVariant(ownVariants, parameter.Base(name)) {
+// storedName returns a variant's name as a run with these variants has it, with its parameters in their fixed order.
+// A program that calls package harness can store any name.
+func storedName(name string, stored []string) (string, error) {
+	if slices.Contains(stored, name) || !hasVariant(ownVariants, parameter.Base(name)) {
 		return name, nil
 	}
 	v, err := variants.Find(name)

@@ -47,7 +47,9 @@ func TestParametersFromRunToSlide(t *testing.T) {
 	}
 	refuses(t, exitUsage, "choose from headline, unpinned/gc=off, unpinned/gc=100", "plot", file, "-mode", "pinned")
 	refuses(t, exitUsage, "choose from "+stored, "plot", file, "-variant", "rwmutex")
-	refuses(t, exitUsage, "select more variants", "plot", file, "-kind", "sweep-shards", "-variant", "sharded/shards=4")
+	refuses(t, exitUsage, "select more variants", "plot", file, "-kind", "sweep-shards", "-o", dir,
+		"-variant", "sharded/shards=4")
+	refuses(t, exitUsage, "give -o", "plot", file, "-variant", "sharded")
 	refuses(t, exitUsage, "leave out -kind", "plot", file, "-kind", "sweep", "-o", filepath.Join(dir, "a.csv"))
 
 	folder := filepath.Join(dir, "folder.pdf")
@@ -93,4 +95,10 @@ func TestBadParameters(t *testing.T) {
 	out, _ := succeed(t, "list")
 	contains(t, strings.Join(strings.Fields(out), " "), "epoch/block default 64 a power of two from 1 to 4096",
 		"reads default 50, 95 and 0")
+}
+
+func TestStoredNameNeedNotHaveValidParameters(t *testing.T) {
+	if name, err := storedName("epoch/mine", []string{"epoch/mine"}); name != "epoch/mine" || err != nil {
+		t.Errorf("%q, %v", name, err)
+	}
 }

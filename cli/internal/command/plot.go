@@ -25,6 +25,8 @@ const resultsDir = "results"
 // plotFlags are the flags of xbench plot.
 type plotFlags struct{ out, kinds, variant, mode string }
 
+func (f *plotFlags) selects() bool { return f.variant != "" || f.mode != "" }
+
 func plotCommand(inv *invocation) *ffcli.Command {
 	var f plotFlags
 	fs := newFlagSet("plot", &inv.help)
@@ -76,6 +78,8 @@ EXIT CODES
 			return usageError(err)
 		}
 		switch ext := f.extension(); {
+		case f.out == "" && f.selects():
+			return usageError(errors.New("-variant and -mode would overwrite the plots of the whole run: give -o"))
 		case ext == ".csv":
 			return f.writeTable(inv, runs)
 		case plot.IsFile(ext):
@@ -152,12 +156,14 @@ func (f *plotFlags) writeTable(inv *invocation, runs []*result.Run) error {
 func (f *plotFlags) charts(files []string, runs []*result.Run) (all [][]*plot.Chart, err error) {
 	for i, r := range runs {
 		charts, err := plot.Select(plot.Charts(r), split(f.kinds)...)
-		if err != nil {
-			if whole, _ := result.Load(files[i]); whole != nil && f.variant+f.mode != "" {
+		if err != nil && f.selects() {
+			if whole, _ := result.Load(files[i]); whole != nil {
 				if _, err = plot.Select(plot.Charts(whole), split(f.kinds)...); err == nil {
 					err = fmt.Errorf("-variant and -mode leave too little for %s: select more variants, or another mode", f.kinds)
 				}
 			}
+		}
+		if err != nil {
 			return nil, usageError(fmt.Errorf("%s: %w", files[i], err))
 		}
 		all = append(all, charts)
@@ -182,7 +188,7 @@ func (f *plotFlags) drawOne(inv *invocation, files []string, runs []*result.Run)
 	}
 	c, legible := all[0][0], true
 	// The command lines that a release accepts keep their layout, with all modes.
-	if f.extension() == ".pdf" || strings.HasPrefix(split(f.kinds)[0], "sweep") || f.variant+f.mode != "" {
+	if f.extension() == ".pdf" || strings.HasPrefix(split(f.kinds)[0], "sweep") || f.selects() {
 		c, legible = inHeadlineMode(runs[0], c).Slide()
 	} else {
 		inv.note("for a 16:9 slide, add -mode " + headlineMode)

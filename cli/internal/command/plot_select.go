@@ -50,7 +50,7 @@ func onlyVariants(r *result.Run, list string) (*result.Run, error) {
 	all := storedVariants(r)
 	others := slices.Clone(all)
 	for _, name := range split(list) {
-		name, err := storedName(name)
+		name, err := storedName(name, all)
 		if err != nil {
 			return nil, err
 		}
