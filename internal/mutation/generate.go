@@ -103,7 +103,7 @@ func nameOf(d ast.Decl) string {
 	return ""
 }
 
-// Generate returns p as one file in which each edited declaration has a version for
+// Generate returns p as one file in which each edited statement has a version for
 // each of its mutants. The error names every mutant that does not apply.
 func Generate(p *Package, mutants []Mutant) ([]byte, error) {
 	versions := make([][]version, len(p.decls))
@@ -127,7 +127,11 @@ func Generate(p *Package, mutants []Mutant) ([]byte, error) {
 	}
 	text := fmt.Appendf(nil, "package %s\n\nimport (\n%s\n)\n", p.name, strings.Join(slices.Sorted(maps.Keys(imports)), "\n"))
 	for i, d := range p.decls {
-		text = fmt.Appendf(text, "\n%s\n", d.switched(versions[i]))
+		switched, err := d.switched(versions[i])
+		if err != nil {
+			return nil, err
+		}
+		text = fmt.Appendf(text, "\n%s\n", switched)
 	}
 	return format.Source(text)
 }
@@ -172,24 +176,30 @@ type version struct {
 func (d declaration) isFunc() bool { return strings.HasPrefix(d.lines[0], "func ") }
 
 // switched returns the text of d with a choice among its versions. A function chooses
-// at each call, a variable when the process starts.
-func (d declaration) switched(versions []version) string {
+// at each edited statement, a variable when the process starts.
+func (d declaration) switched(versions []version) (string, error) {
 	text := strings.Join(d.lines, "\n")
 	if len(versions) == 0 {
-		return text
+		return text, nil
 	}
 	if d.isFunc() {
-		body := func(lines []string) string { return strings.Join(lines[1:len(lines)-1], "\n") }
-		text = d.lines[0] + "\nswitch fault.On {\n"
-		for _, v := range versions {
-			text += fmt.Sprintf("case %q:\n%s\n", v.mutant, body(v.lines))
+		original, signature, err := parseBody(d.lines)
+		if err != nil {
+			return "", err
 		}
-		return text + "default:\n" + body(d.lines) + "\n}\n}"
+		changes := make([]change, len(versions))
+		for i, v := range versions {
+			changes[i].mutant = v.mutant
+			if changes[i].block, _, err = parseBody(v.lines); err != nil {
+				return "", err
+			}
+		}
+		return d.lines[0] + "\n" + merged(original, signature, changes) + "}", nil
 	}
 	head, value, _ := strings.Cut(text, " = ")
 	for _, v := range versions {
 		_, mutated, _ := strings.Cut(strings.Join(v.lines, "\n"), " = ")
 		value = fmt.Sprintf("fault.If(%q, %s, %s)", v.mutant, mutated, value)
 	}
-	return head + " = " + value
+	return head + " = " + value, nil
 }

@@ -43,8 +43,8 @@ func generate(t *testing.T, edits string) (string, error) {
 
 func TestGenerate(t *testing.T) {
 	for edits, want := range map[string]string{
-		"mutant m\n@ one\n- return 1\n+ return 2":                   `switch fault.On { case "m": return 2 default: return 1 }`,
-		"\ufeffmutant m\r\n@ counter.Add\r\n- c.n++\r\n  c.m++\r\n": `case "m": c.m++ c.n++ default: c.n++ c.m++ c.n++`,
+		"mutant m\n@ one\n- return 1\n+ return 2":                   `if fault.On == "m" { return 2 } else { return 1 }`,
+		"\ufeffmutant m\r\n@ counter.Add\r\n- c.n++\r\n  c.m++\r\n": `if fault.On == "m" { } else { c.n++ } c.m++ c.n++`,
 		"mutant m\n@ limit\n- var limit = 3\n+ var limit = 4":       `var limit = fault.If("m", 4, 3)`,
 	} {
 		if got, err := generate(t, edits); err != nil || !strings.Contains(got, want) {

@@ -38,18 +38,13 @@ func (c cache) entry(x core.Xid) *entry {
 }
 
 func (e *entry) get(x core.Xid) (csn uint64, ok bool) {
-	switch fault.On {
-	case "commitcache/torn-entry":
-		if e.xid.Load() != uint64(x) {
-			return 0, false
-		}
-		csn = e.csn.Load() &^ aborted
+	if e.xid.Load() != uint64(x) {
+		return 0, false
+	}
+	csn = e.csn.Load() &^ aborted
+	if fault.On == "commitcache/torn-entry" {
 		return csn, true
-	default:
-		if e.xid.Load() != uint64(x) {
-			return 0, false
-		}
-		csn = e.csn.Load() &^ aborted
+	} else {
 		return csn, e.xid.Load() == uint64(x)
 	}
 }
@@ -65,99 +60,56 @@ func (e *entry) set(x core.Xid, csn uint64) {
 }
 
 func (m *Manager) addCommitted(x core.Xid, csn uint64) {
-	switch fault.On {
-	case "commitcache/overwrite-before-evict":
-		e := m.cache.entry(x)
-		if victim := core.Xid(e.xid.Load()); victim != core.None {
+	e := m.cache.entry(x)
+	if victim := core.Xid(e.xid.Load()); victim != core.None {
+		if fault.On == "commitcache/overwrite-before-evict" {
 			defer m.evict(victim, e.csn.Load()&^aborted)
-		}
-		e.set(x, csn)
-	default:
-		e := m.cache.entry(x)
-		if victim := core.Xid(e.xid.Load()); victim != core.None {
+		} else {
 			m.evict(victim, e.csn.Load()&^aborted)
 		}
-		e.set(x, csn)
 	}
+	e.set(x, csn)
 }
 
 func (m *Manager) evict(x core.Xid, csn uint64) {
-	switch fault.On {
-	case "commitcache/old-commit-dropped":
-		if uint64(x) > m.maxEvictedXid.Load() || csn > m.maxEvictedCSN.Load() {
-			m.advance(x, csn)
-		}
-		if csn == m.book.Now() {
+	if uint64(x) > m.maxEvictedXid.Load() || csn > m.maxEvictedCSN.Load() {
+		m.advance(x, csn)
+	}
+	if csn == m.book.Now() {
+		if fault.On == "commitcache/delayed-commit-dropped" {
+		} else {
 			m.prepared.commitDelayed(x, csn)
 		}
-		if csn > m.old.state.Read().floor {
+	}
+	if csn > m.old.state.Read().floor {
+		if fault.On == "commitcache/old-commit-dropped" {
 		} else {
-			m.lost.Write().add(x, csn)
-		}
-	case "commitcache/delayed-commit-dropped":
-		if uint64(x) > m.maxEvictedXid.Load() || csn > m.maxEvictedCSN.Load() {
-			m.advance(x, csn)
-		}
-		if csn == m.book.Now() {
-		}
-		if csn > m.old.state.Read().floor {
 			m.old.add(x, csn)
-		} else {
-			m.lost.Write().add(x, csn)
 		}
-	default:
-		if uint64(x) > m.maxEvictedXid.Load() || csn > m.maxEvictedCSN.Load() {
-			m.advance(x, csn)
-		}
-		if csn == m.book.Now() {
-			m.prepared.commitDelayed(x, csn)
-		}
-		if csn > m.old.state.Read().floor {
-			m.old.add(x, csn)
-		} else {
-			m.lost.Write().add(x, csn)
-		}
+	} else {
+		m.lost.Write().add(x, csn)
 	}
 }
 
 func (m *Manager) advance(x core.Xid, csn uint64) {
-	switch fault.On {
-	case "commitcache/bound-before-delay":
-		maxXid := max(m.maxEvictedXid.Load(), min(uint64(x)+m.step, m.nextXid.Load()-1))
-		maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
+	maxXid := max(m.maxEvictedXid.Load(), min(uint64(x)+m.step, m.nextXid.Load()-1))
+	maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
+	if fault.On == "commitcache/bound-before-delay" {
 		defer m.prepared.delay(core.Xid(maxXid))
-		m.dbMutex.Lock()
-		m.announced.Store(maxCSN)
-		floor := min(maxCSN, m.snapshots.Read().guards.Since())
-		m.dbMutex.Unlock()
-		m.lost.Write().firstSnapshot = m.first.Load()
-		m.old.setFloor(floor, m.lost.Write())
-		m.maxEvictedCSN.Store(maxCSN)
-		m.maxEvictedXid.Store(maxXid)
-	case "commitcache/bound-unannounced":
-		maxXid := max(m.maxEvictedXid.Load(), min(uint64(x)+m.step, m.nextXid.Load()-1))
-		maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
+	} else {
 		m.prepared.delay(core.Xid(maxXid))
-		m.dbMutex.Lock()
-		floor := min(maxCSN, m.snapshots.Read().guards.Since())
-		m.dbMutex.Unlock()
-		m.lost.Write().firstSnapshot = m.first.Load()
-		m.old.setFloor(floor, m.lost.Write())
-		m.maxEvictedCSN.Store(maxCSN)
-		m.maxEvictedXid.Store(maxXid)
-	default:
-		maxXid := max(m.maxEvictedXid.Load(), min(uint64(x)+m.step, m.nextXid.Load()-1))
-		maxCSN := max(m.maxEvictedCSN.Load(), min(csn+m.step, m.published.Load()), csn)
-		m.prepared.delay(core.Xid(maxXid))
-		m.dbMutex.Lock()
-		m.announced.Store(maxCSN)
-		floor := min(maxCSN, m.snapshots.Read().guards.Since())
-		m.dbMutex.Unlock()
-		m.lost.Write().firstSnapshot = m.first.Load()
-		m.old.setFloor(floor, m.lost.Write())
-		m.maxEvictedCSN.Store(maxCSN)
-		m.maxEvictedXid.Store(maxXid)
 	}
+	m.dbMutex.Lock()
+	if fault.On == "commitcache/bound-unannounced" {
+	} else {
+		m.announced.Store(maxCSN)
+	}
+	floor := min(maxCSN, m.snapshots.Read().guards.Since())
+	m.dbMutex.Unlock()
+	m.lost.Write().firstSnapshot = m.first.Load()
+	m.old.setFloor(floor, m.lost.Write())
+	m.maxEvictedCSN.Store(maxCSN)
+	m.maxEvictedXid.Store(maxXid)
 }
 
 func (m *Manager) lockBoth() {
@@ -192,10 +144,9 @@ func (g *guard) At() uint64 {
 }
 
 func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
-	switch fault.On {
-	case "commitcache/gap-not-hidden":
-		m := g.m
-		from = max(from, g.minUncommitted)
+	m := g.m
+	from = max(from, g.minUncommitted)
+	if fault.On == "commitcache/gap-not-hidden" {
 		allocated := limit
 		for end := min(allocated, from+m.longWalk()); from < end; from++ {
 			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
@@ -208,33 +159,24 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 			}
 		}
 		return m.book.FirstCommitted(max(from, g.bound), limit)
-	case "commitcache/walk-ends-at-gap":
-		m := g.m
-		from = max(from, g.minUncommitted)
+	} else {
 		allocated := min(limit, g.bound)
 		for end := min(allocated, from+m.longWalk()); from < end; from++ {
 			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
 				return from
 			}
 		}
-		for _, x := range m.finishedAfter(g.At(), from, from) {
-			if m.book.Outcome(x) == core.Committed {
-				return x
+		if fault.On == "commitcache/walk-ends-at-gap" {
+			for _, x := range m.finishedAfter(g.At(), from, from) {
+				if m.book.Outcome(x) == core.Committed {
+					return x
+				}
 			}
-		}
-		return m.book.FirstCommitted(max(from, g.bound), limit)
-	default:
-		m := g.m
-		from = max(from, g.minUncommitted)
-		allocated := min(limit, g.bound)
-		for end := min(allocated, from+m.longWalk()); from < end; from++ {
-			if m.finishedBy(from, g.At()) == no && m.book.Outcome(from) == core.Committed {
-				return from
-			}
-		}
-		for _, x := range m.finishedAfter(g.At(), from, allocated) {
-			if m.book.Outcome(x) == core.Committed {
-				return x
+		} else {
+			for _, x := range m.finishedAfter(g.At(), from, allocated) {
+				if m.book.Outcome(x) == core.Committed {
+					return x
+				}
 			}
 		}
 		return m.book.FirstCommitted(max(from, g.bound), limit)
@@ -242,38 +184,24 @@ func (g *guard) FirstHidden(from, limit core.Xid) core.Xid {
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	switch fault.On {
-	case "commitcache/late-guard-is-new":
-		v, _, low, high, at := s.Parts()
-		if v != (*view)(m) {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.lockBoth()
-		defer m.unlockBoth()
-		candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
-		if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
-			return core.Guard{}, core.ErrTooOld
-		}
-		m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
-		g := core.Guard{Snapshot: s}
-		m.register(&g, low, m.published.Load())
-		return g, nil
-	default:
-		v, _, low, high, at := s.Parts()
-		if v != (*view)(m) {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.lockBoth()
-		defer m.unlockBoth()
-		candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
-		if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
-			return core.Guard{}, core.ErrTooOld
-		}
-		m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
-		g := core.Guard{Snapshot: s}
-		m.register(&g, low, at)
-		return g, nil
+	v, _, low, high, at := s.Parts()
+	if v != (*view)(m) {
+		return core.Guard{}, core.ErrForeign
 	}
+	m.lockBoth()
+	defer m.unlockBoth()
+	candidate := &guard{m: m, entry: ledger.Guard[*guard]{At: at}, minUncommitted: low, bound: high}
+	if at < m.lost.Read().maxCSN || m.book.TooOld(candidate) {
+		return core.Guard{}, core.ErrTooOld
+	}
+	m.old.setFloor(min(at, m.old.state.Read().floor), m.lost.Write())
+	g := core.Guard{Snapshot: s}
+	if fault.On == "commitcache/late-guard-is-new" {
+		m.register(&g, low, m.published.Load())
+	} else {
+		m.register(&g, low, at)
+	}
+	return g, nil
 }
 
 func (m *Manager) PruneAborted(below core.Xid) int {
@@ -335,108 +263,59 @@ func With(o Options) *Manager {
 const noXid = core.MaxXid + 1
 
 func (m *Manager) Begin() core.Xid {
-	switch fault.On {
-	case "commitcache/xid-before-heap":
-		m.prepareQueue.Lock()
-		x := m.PeekNext()
-		if x > core.MaxXid {
-			m.prepareQueue.Unlock()
-			panic(core.ErrExhausted)
-		}
-		m.nextXid.Add(1)
-		m.prepared.push(x)
+	m.prepareQueue.Lock()
+	x := m.PeekNext()
+	if x > core.MaxXid {
 		m.prepareQueue.Unlock()
-		return x
-	default:
-		m.prepareQueue.Lock()
-		x := m.PeekNext()
-		if x > core.MaxXid {
-			m.prepareQueue.Unlock()
-			panic(core.ErrExhausted)
-		}
-		m.prepared.push(x)
-		m.nextXid.Add(1)
-		m.prepareQueue.Unlock()
-		return x
+		panic(core.ErrExhausted)
 	}
+	if fault.On == "commitcache/xid-before-heap" {
+		m.nextXid.Add(1)
+		m.prepared.push(x)
+	} else {
+		m.prepared.push(x)
+		m.nextXid.Add(1)
+	}
+	m.prepareQueue.Unlock()
+	return x
 }
 
 func (m *Manager) finish(f contract.Finish) (uint64, error) {
-	switch fault.On {
-	case "commitcache/publish-before-cache":
-		m.commitQueue.Lock()
-		csn, err := m.book.Decide(&f, m.status(f.Xid))
-		if err == nil {
-			word := csn
-			if f.Kind.Aborts() {
-				word |= aborted
-			}
+	m.commitQueue.Lock()
+	csn, err := m.book.Decide(&f, m.status(f.Xid))
+	if err == nil {
+		word := csn
+		if f.Kind.Aborts() {
+			word |= aborted
+		}
+		if fault.On == "commitcache/publish-before-cache" {
 			m.publish()
-			m.addCommitted(f.Xid, word)
-			for _, x := range f.Subs {
-				m.addCommitted(x, csn)
-			}
+		}
+		m.addCommitted(f.Xid, word)
+		for _, x := range f.Subs {
+			m.addCommitted(x, csn)
+		}
+		if fault.On == "commitcache/unprepare-before-publish" {
+			m.prepared.remove(f.Xid, f.Subs)
+			m.publish()
+		} else {
 			m.publish()
 			m.prepared.remove(f.Xid, f.Subs)
 		}
-		m.commitQueue.Unlock()
-		return csn, err
-	case "commitcache/unprepare-before-publish":
-		m.commitQueue.Lock()
-		csn, err := m.book.Decide(&f, m.status(f.Xid))
-		if err == nil {
-			word := csn
-			if f.Kind.Aborts() {
-				word |= aborted
-			}
-			m.addCommitted(f.Xid, word)
-			for _, x := range f.Subs {
-				m.addCommitted(x, csn)
-			}
-			m.prepared.remove(f.Xid, f.Subs)
-			m.publish()
-		}
-		m.commitQueue.Unlock()
-		return csn, err
-	default:
-		m.commitQueue.Lock()
-		csn, err := m.book.Decide(&f, m.status(f.Xid))
-		if err == nil {
-			word := csn
-			if f.Kind.Aborts() {
-				word |= aborted
-			}
-			m.addCommitted(f.Xid, word)
-			for _, x := range f.Subs {
-				m.addCommitted(x, csn)
-			}
-			m.publish()
-			m.prepared.remove(f.Xid, f.Subs)
-		}
-		m.commitQueue.Unlock()
-		return csn, err
 	}
+	m.commitQueue.Unlock()
+	return csn, err
 }
 
 func (m *Manager) publish() {
-	switch fault.On {
-	case "commitcache/prune-unannounced":
-		if x, old := uint64(m.book.OldestAborted()), m.oldestAborted.Load(); x != old {
-			if false {
-				m.announced.Store(m.book.Now())
-			}
-			m.oldestAborted.Store(x)
+	if x, old := uint64(m.book.OldestAborted()), m.oldestAborted.Load(); x != old {
+		if fault.On == "commitcache/prune-unannounced" && (false) ||
+			fault.On != "commitcache/prune-unannounced" && (x > old) {
+			m.announced.Store(m.book.Now())
 		}
-		m.published.Store(m.book.Now())
-	default:
-		if x, old := uint64(m.book.OldestAborted()), m.oldestAborted.Load(); x != old {
-			if x > old {
-				m.announced.Store(m.book.Now())
-			}
-			m.oldestAborted.Store(x)
-		}
-		m.published.Store(m.book.Now())
+		m.oldestAborted.Store(x)
 	}
+	m.published.Store(m.book.Now())
 }
 
 func (m *Manager) PeekNext() core.Xid {
@@ -489,32 +368,20 @@ type page struct {
 }
 
 func (o *oldCommits) add(x core.Xid, csn uint64) {
-	switch fault.On {
-	case "commitcache/page-csn-falls":
-		o.mutex.Lock()
-		defer o.mutex.Unlock()
-		s := o.state.Write()
-		if s.pages == nil {
-			s.pages = map[core.Xid]*page{}
-		}
-		p := s.pages[x/pageXids]
-		if p == nil {
-			p = new(page)
-			s.pages[x/pageXids] = p
-		}
+	o.mutex.Lock()
+	defer o.mutex.Unlock()
+	s := o.state.Write()
+	if s.pages == nil {
+		s.pages = map[core.Xid]*page{}
+	}
+	p := s.pages[x/pageXids]
+	if p == nil {
+		p = new(page)
+		s.pages[x/pageXids] = p
+	}
+	if fault.On == "commitcache/page-csn-falls" {
 		p.csns[x%pageXids], p.newest = csn, csn
-	default:
-		o.mutex.Lock()
-		defer o.mutex.Unlock()
-		s := o.state.Write()
-		if s.pages == nil {
-			s.pages = map[core.Xid]*page{}
-		}
-		p := s.pages[x/pageXids]
-		if p == nil {
-			p = new(page)
-			s.pages[x/pageXids] = p
-		}
+	} else {
 		p.csns[x%pageXids], p.newest = csn, max(p.newest, csn)
 	}
 }
@@ -631,38 +498,25 @@ func (p *prepared) publishTop() {
 }
 
 func (p *prepared) delay(bound core.Xid) {
-	switch fault.On {
-	case "commitcache/top-before-flag":
-		if core.Xid(p.top.Load()) > bound {
-			return
-		}
-		p.mutex.Lock()
-		p.heapMutex.Lock()
-		for heap := p.heap.Write(); heap.Len() > 0 && heap.Min() <= bound; {
-			x := heap.Min()
-			p.delayed.Write().xids.Push(x)
-			heap.Remove(x)
-		}
-		p.publishTop()
-		p.anyDelayed.Store(true)
-		p.heapMutex.Unlock()
-		p.mutex.Unlock()
-	default:
-		if core.Xid(p.top.Load()) > bound {
-			return
-		}
-		p.mutex.Lock()
-		p.heapMutex.Lock()
-		for heap := p.heap.Write(); heap.Len() > 0 && heap.Min() <= bound; {
-			x := heap.Min()
-			p.delayed.Write().xids.Push(x)
-			heap.Remove(x)
-		}
-		p.anyDelayed.Store(true)
-		p.publishTop()
-		p.heapMutex.Unlock()
-		p.mutex.Unlock()
+	if core.Xid(p.top.Load()) > bound {
+		return
 	}
+	p.mutex.Lock()
+	p.heapMutex.Lock()
+	for heap := p.heap.Write(); heap.Len() > 0 && heap.Min() <= bound; {
+		x := heap.Min()
+		p.delayed.Write().xids.Push(x)
+		heap.Remove(x)
+	}
+	if fault.On == "commitcache/top-before-flag" {
+		p.publishTop()
+		p.anyDelayed.Store(true)
+	} else {
+		p.anyDelayed.Store(true)
+		p.publishTop()
+	}
+	p.heapMutex.Unlock()
+	p.mutex.Unlock()
 }
 
 func (p *prepared) commitDelayed(x core.Xid, csn uint64) {
@@ -710,80 +564,41 @@ func (p *prepared) below(next core.Xid) []core.Xid {
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
-	switch fault.On {
-	case "commitcache/replay-beside-begin":
-		m.commitQueue.Lock()
-		defer m.commitQueue.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if !isNew {
-			return err
-		}
-		m.prepared.delay(x)
-		m.maxEvictedXid.Store(uint64(x))
-		m.announced.Store(m.book.Now())
-		m.nextXid.Store(uint64(x) + 1)
-		m.publish()
-		return nil
-	case "commitcache/replay-torn":
+	if fault.On == "commitcache/replay-beside-begin" {
+	} else {
 		m.prepareQueue.Lock()
 		defer m.prepareQueue.Unlock()
-		m.commitQueue.Lock()
-		defer m.commitQueue.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if !isNew {
-			return err
-		}
-		m.prepared.delay(x)
-		m.maxEvictedXid.Store(uint64(x))
-		m.nextXid.Store(uint64(x) + 1)
-		m.publish()
-		return nil
-	case "commitcache/replay-before-delay":
-		m.prepareQueue.Lock()
-		defer m.prepareQueue.Unlock()
-		m.commitQueue.Lock()
-		defer m.commitQueue.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if !isNew {
-			return err
-		}
-		m.maxEvictedXid.Store(uint64(x))
-		m.prepared.delay(x)
-		m.announced.Store(m.book.Now())
-		m.nextXid.Store(uint64(x) + 1)
-		m.publish()
-		return nil
-	case "commitcache/replay-bound-late":
-		m.prepareQueue.Lock()
-		defer m.prepareQueue.Unlock()
-		m.commitQueue.Lock()
-		defer m.commitQueue.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if !isNew {
-			return err
-		}
-		m.prepared.delay(x)
-		m.announced.Store(m.book.Now())
-		m.nextXid.Store(uint64(x) + 1)
-		m.publish()
-		m.maxEvictedXid.Store(uint64(x))
-		return nil
-	default:
-		m.prepareQueue.Lock()
-		defer m.prepareQueue.Unlock()
-		m.commitQueue.Lock()
-		defer m.commitQueue.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if !isNew {
-			return err
-		}
-		m.prepared.delay(x)
-		m.maxEvictedXid.Store(uint64(x))
-		m.announced.Store(m.book.Now())
-		m.nextXid.Store(uint64(x) + 1)
-		m.publish()
-		return nil
 	}
+	m.commitQueue.Lock()
+	defer m.commitQueue.Unlock()
+	isNew, err := m.book.Observe(x, m.status(x))
+	if !isNew {
+		return err
+	}
+	if fault.On == "commitcache/replay-before-delay" {
+		m.maxEvictedXid.Store(uint64(x))
+		m.prepared.delay(x)
+		m.announced.Store(m.book.Now())
+		m.nextXid.Store(uint64(x) + 1)
+		m.publish()
+	} else {
+		m.prepared.delay(x)
+		if fault.On == "commitcache/replay-bound-late" {
+			m.announced.Store(m.book.Now())
+			m.nextXid.Store(uint64(x) + 1)
+			m.publish()
+			m.maxEvictedXid.Store(uint64(x))
+		} else {
+			m.maxEvictedXid.Store(uint64(x))
+			if fault.On == "commitcache/replay-torn" {
+			} else {
+				m.announced.Store(m.book.Now())
+			}
+			m.nextXid.Store(uint64(x) + 1)
+			m.publish()
+		}
+	}
+	return nil
 }
 
 func (m *Manager) longWalk() core.Xid {
@@ -817,37 +632,24 @@ func (m *Manager) Sequences(outer core.Sequencer) bool {
 }
 
 func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
-	switch fault.On {
-	case "commitcache/csn-of-evictor":
-		e := m.cache.entry(x)
-		if x == core.None || e.xid.Load() != uint64(x) {
-			return 0
-		}
-		if word := e.csn.Load(); word&aborted == 0 {
-			return word
-		}
-		return 0
-	default:
-		e := m.cache.entry(x)
-		if x == core.None || e.xid.Load() != uint64(x) {
-			return 0
-		}
-		if word := e.csn.Load(); word&aborted == 0 && e.xid.Load() == uint64(x) {
-			return word
-		}
+	e := m.cache.entry(x)
+	if x == core.None || e.xid.Load() != uint64(x) {
 		return 0
 	}
+	if word := e.csn.Load(); fault.On == "commitcache/csn-of-evictor" && (word&aborted == 0) ||
+		fault.On != "commitcache/csn-of-evictor" && (word&aborted == 0 && e.xid.Load() == uint64(x)) {
+		return word
+	}
+	return 0
 }
 
 func (m *Manager) OldestCSN() uint64 {
-	switch fault.On {
-	case "commitcache/oldest-csn-clock-last":
-		m.dbMutex.Lock()
+	m.dbMutex.Lock()
+	if fault.On == "commitcache/oldest-csn-clock-last" {
 		since := m.snapshots.Read().guards.Since()
 		m.dbMutex.Unlock()
 		return min(m.published.Load(), since)
-	default:
-		m.dbMutex.Lock()
+	} else {
 		defer m.dbMutex.Unlock()
 		return min(m.published.Load(), m.snapshots.Read().guards.Since())
 	}
@@ -896,50 +698,21 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 }
 
 func (m *Manager) capture(s *core.Snapshot, self, minUncommitted core.Xid) (at uint64, ok bool) {
-	switch fault.On {
-	case "commitcache/torn-snapshot":
-		if m.first.Load() == contract.NoGuard {
-			m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
-		}
-		at = m.published.Load()
-		next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
-		if at < m.announced.Load() {
-			return 0, false
-		}
-		if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
-			self = core.None
-		}
-		core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
-		return at, true
-	case "commitcache/first-unrecorded":
-		if false {
-			m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
-		}
-		at = m.published.Load()
-		next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
-		if at < m.announced.Load() || at != m.published.Load() {
-			return 0, false
-		}
-		if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
-			self = core.None
-		}
-		core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
-		return at, true
-	default:
-		if m.first.Load() == contract.NoGuard {
-			m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
-		}
-		at = m.published.Load()
-		next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
-		if at < m.announced.Load() || at != m.published.Load() {
-			return 0, false
-		}
-		if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
-			self = core.None
-		}
-		core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
-		return at, true
+	if fault.On == "commitcache/first-unrecorded" && (false) ||
+		fault.On != "commitcache/first-unrecorded" && (m.first.Load() == contract.NoGuard) {
+		m.first.CompareAndSwap(contract.NoGuard, m.published.Load())
 	}
+	at = m.published.Load()
+	next, oldestAborted := m.PeekNext(), core.Xid(m.oldestAborted.Load())
+	if fault.On == "commitcache/torn-snapshot" && (at < m.announced.Load()) ||
+		fault.On != "commitcache/torn-snapshot" && (at < m.announced.Load() || at != m.published.Load()) {
+		return 0, false
+	}
+	if self < minUncommitted || self >= next || m.finishedBy(self, at) != no {
+		self = core.None
+	}
+	core.SetSnapshot(s, (*view)(m), self, min(minUncommitted, oldestAborted), next, at)
+	return at, true
 }
 
 func (m *Manager) register(result *core.Guard, minUncommitted core.Xid, at uint64) {
@@ -1000,44 +773,29 @@ func answerOf(finished bool) answer {
 }
 
 func (m *Manager) finishedBy(x core.Xid, at uint64) answer {
-	switch fault.On {
-	case "commitcache/no-second-lookup":
-		e := m.cache.entry(x)
-		if csn, cached := e.get(x); cached {
-			return answerOf(csn <= at)
-		}
-		if uint64(x) > m.maxEvictedXid.Load() {
-			return no
-		}
-		if csn, delayed := m.prepared.findDelayed(x); delayed {
-			return answerOf(csn != 0 && csn <= at)
-		}
+	e := m.cache.entry(x)
+	if csn, cached := e.get(x); cached {
+		return answerOf(csn <= at)
+	}
+	if uint64(x) > m.maxEvictedXid.Load() {
+		return no
+	}
+	if csn, delayed := m.prepared.findDelayed(x); delayed {
+		return answerOf(csn != 0 && csn <= at)
+	}
+	if fault.On == "commitcache/no-second-lookup" {
 		if csn := uint64(0); false {
 			return answerOf(csn <= at)
 		}
-		if m.maxEvictedCSN.Load() <= at {
-			return yes
-		}
-		return m.old.finishedBy(x, at)
-	default:
-		e := m.cache.entry(x)
-		if csn, cached := e.get(x); cached {
-			return answerOf(csn <= at)
-		}
-		if uint64(x) > m.maxEvictedXid.Load() {
-			return no
-		}
-		if csn, delayed := m.prepared.findDelayed(x); delayed {
-			return answerOf(csn != 0 && csn <= at)
-		}
+	} else {
 		if csn, cachedNow := e.get(x); cachedNow {
 			return answerOf(csn <= at)
 		}
-		if m.maxEvictedCSN.Load() <= at {
-			return yes
-		}
-		return m.old.finishedBy(x, at)
 	}
+	if m.maxEvictedCSN.Load() <= at {
+		return yes
+	}
+	return m.old.finishedBy(x, at)
 }
 
 type view Manager
@@ -1084,50 +842,30 @@ func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
 }
 
 func (v *view) InProgress(low, high core.Xid, at uint64) (set core.XidSet, err error) {
-	switch fault.On {
-	case "commitcache/search-beside-commit":
-		m := (*Manager)(v)
-		end := min(high, low+m.longWalk())
-		for x := low; x < end; x++ {
-			finished, err := v.finished(x, at)
-			if err != nil {
-				return nil, err
-			}
-			if !finished {
-				set = append(set, x)
-			}
+	m := (*Manager)(v)
+	end := min(high, low+m.longWalk())
+	for x := low; x < end; x++ {
+		finished, err := v.finished(x, at)
+		if err != nil {
+			return nil, err
 		}
-		if end == high {
-			return set, nil
+		if !finished {
+			set = append(set, x)
 		}
-		if lost := m.lost.Read(); at < lost.maxCSN && high > lost.minXid {
-			return nil, core.ErrTooOld
-		}
-		prepared := slices.DeleteFunc(m.prepared.below(high), func(x core.Xid) bool { return x < end })
-		return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
-	default:
-		m := (*Manager)(v)
-		end := min(high, low+m.longWalk())
-		for x := low; x < end; x++ {
-			finished, err := v.finished(x, at)
-			if err != nil {
-				return nil, err
-			}
-			if !finished {
-				set = append(set, x)
-			}
-		}
-		if end == high {
-			return set, nil
-		}
+	}
+	if end == high {
+		return set, nil
+	}
+	if fault.On == "commitcache/search-beside-commit" {
+	} else {
 		m.commitQueue.Lock()
 		defer m.commitQueue.Unlock()
-		if lost := m.lost.Read(); at < lost.maxCSN && high > lost.minXid {
-			return nil, core.ErrTooOld
-		}
-		prepared := slices.DeleteFunc(m.prepared.below(high), func(x core.Xid) bool { return x < end })
-		return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
 	}
+	if lost := m.lost.Read(); at < lost.maxCSN && high > lost.minXid {
+		return nil, core.ErrTooOld
+	}
+	prepared := slices.DeleteFunc(m.prepared.below(high), func(x core.Xid) bool { return x < end })
+	return core.NewXidSet(slices.Concat(set, prepared, m.finishedAfter(at, end, high))...), nil
 }
 
 const Edits = 0xa5286f41a2d55e63

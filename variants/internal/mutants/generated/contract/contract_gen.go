@@ -105,32 +105,20 @@ type Reader interface {
 }
 
 func (b *Book) Horizon(oldestActive core.Xid, oldest Reader) core.Xid {
-	switch fault.On {
-	case "contract/pin-behind-horizon":
-		limit := oldestActive
-		if x, pinned := b.state.Read().pins.Oldest(); pinned {
-			limit = min(limit, x)
-		}
-		h, last := limit, b.answered.Load()
-		if oldest != nil {
-			h = oldest.FirstHidden(core.Xid(last), h)
-		}
-		for last < uint64(h) && !b.answered.CompareAndSwap(last, uint64(h)) {
-			last = b.answered.Load()
-		}
+	limit := oldestActive
+	if x, pinned := b.state.Read().pins.Oldest(); pinned {
+		limit = min(limit, x)
+	}
+	h, last := limit, b.answered.Load()
+	if oldest != nil {
+		h = oldest.FirstHidden(core.Xid(last), h)
+	}
+	for last < uint64(h) && !b.answered.CompareAndSwap(last, uint64(h)) {
+		last = b.answered.Load()
+	}
+	if fault.On == "contract/pin-behind-horizon" {
 		return max(h, core.Xid(last))
-	default:
-		limit := oldestActive
-		if x, pinned := b.state.Read().pins.Oldest(); pinned {
-			limit = min(limit, x)
-		}
-		h, last := limit, b.answered.Load()
-		if oldest != nil {
-			h = oldest.FirstHidden(core.Xid(last), h)
-		}
-		for last < uint64(h) && !b.answered.CompareAndSwap(last, uint64(h)) {
-			last = b.answered.Load()
-		}
+	} else {
 		return min(max(h, core.Xid(last)), limit)
 	}
 }
@@ -154,32 +142,21 @@ func (b *Book) Awaits(at uint64) bool {
 }
 
 func (b *Book) Settle(oldest uint64) (forgotten int) {
-	switch fault.On {
-	case "contract/pinned-forgotten":
-		s := b.state.Write()
-		if ready := s.deferred.Take(oldest); len(ready) > 0 {
+	s := b.state.Write()
+	if ready := s.deferred.Take(oldest); len(ready) > 0 {
+		if fault.On == "contract/pinned-forgotten" {
 			forgotten = s.aborts.Forget(ready, s.now+1, &ledger.Pins{}, oldest != NoGuard)
-		}
-		if forgotten > 0 {
-			s.now++
-			s.forgot = s.now
-			*b.awaited.Write() = s.now
-		}
-		s.aborts.Drop(oldest)
-		return forgotten
-	default:
-		s := b.state.Write()
-		if ready := s.deferred.Take(oldest); len(ready) > 0 {
+		} else {
 			forgotten = s.aborts.Forget(ready, s.now+1, &s.pins, oldest != NoGuard)
 		}
-		if forgotten > 0 {
-			s.now++
-			s.forgot = s.now
-			*b.awaited.Write() = s.now
-		}
-		s.aborts.Drop(oldest)
-		return forgotten
 	}
+	if forgotten > 0 {
+		s.now++
+		s.forgot = s.now
+		*b.awaited.Write() = s.now
+	}
+	s.aborts.Drop(oldest)
+	return forgotten
 }
 
 const MaxConnections = 1024
@@ -333,20 +310,12 @@ func (l *list) covering(from, limit core.Xid) []core.Xid {
 }
 
 func equal(a, b []core.Xid) bool {
-	switch fault.On {
-	case "contract/block-not-compared":
-		const n = ledger.CompareBlock
-		for len(a) >= n && len(a) == len(b) {
-			a, b = a[n:], b[n:]
-		}
-		return slices.Equal(a, b)
-	default:
-		const n = ledger.CompareBlock
-		for len(a) >= n && len(a) == len(b) && *(*[n]core.Xid)(a) == *(*[n]core.Xid)(b) {
-			a, b = a[n:], b[n:]
-		}
-		return slices.Equal(a, b)
+	const n = ledger.CompareBlock
+	for fault.On == "contract/block-not-compared" && (len(a) >= n && len(a) == len(b)) ||
+		fault.On != "contract/block-not-compared" && (len(a) >= n && len(a) == len(b) && *(*[n]core.Xid)(a) == *(*[n]core.Xid)(b)) {
+		a, b = a[n:], b[n:]
 	}
+	return slices.Equal(a, b)
 }
 
 func (b *Book) CopyOf(s core.Snapshot) *Copy {
@@ -616,34 +585,21 @@ func (f *Frontend) AllocateCommitted() core.Xid {
 }
 
 func (f *Frontend) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	switch fault.On {
-	case "contract/key-in-two-holds":
-		f.book.lock.Lock()
-		creator := f.book.status(xmin)
+	f.book.lock.Lock()
+	creator := f.book.status(xmin)
+	if fault.On == "contract/key-in-two-holds" {
 		f.book.lock.Unlock()
 		f.book.lock.Lock()
-		deleter := f.book.status(xmax)
-		f.book.lock.Unlock()
-		switch {
-		case creator == core.Aborted:
-			return false
-		case xmax == core.None || deleter == core.Aborted:
-			return true
-		}
-		return deleter != core.Committed && !own.Has(xmax)
-	default:
-		f.book.lock.Lock()
-		creator := f.book.status(xmin)
-		deleter := f.book.status(xmax)
-		f.book.lock.Unlock()
-		switch {
-		case creator == core.Aborted:
-			return false
-		case xmax == core.None || deleter == core.Aborted:
-			return true
-		}
-		return deleter != core.Committed && !own.Has(xmax)
 	}
+	deleter := f.book.status(xmax)
+	f.book.lock.Unlock()
+	switch {
+	case creator == core.Aborted:
+		return false
+	case xmax == core.None || deleter == core.Aborted:
+		return true
+	}
+	return deleter != core.Committed && !own.Has(xmax)
 }
 
 func (f *Frontend) BeginSerializable(x core.Xid) (core.Snapshot, error) {
@@ -694,34 +650,22 @@ func (h *host) Status(x core.Xid) core.Status {
 }
 
 func (f *Frontend) Pin(x core.Xid) error {
-	switch fault.On {
-	case "contract/pin-unlocked":
-		return f.book.state.Write().pins.Add(x)
-	default:
+	if fault.On == "contract/pin-unlocked" {
+	} else {
 		f.book.lock.Lock()
 		defer f.book.lock.Unlock()
-		return f.book.state.Write().pins.Add(x)
 	}
+	return f.book.state.Write().pins.Add(x)
 }
 
 func (f *Frontend) Unpin(x core.Xid) {
-	switch fault.On {
-	case "contract/unpin-unnoticed":
-		f.book.lock.Lock()
-		defer f.book.lock.Unlock()
-		s := f.book.state.Write()
-		s.pins.Remove(x)
-		if false {
-			s.aborts.Unpin(x)
-		}
-	default:
-		f.book.lock.Lock()
-		defer f.book.lock.Unlock()
-		s := f.book.state.Write()
-		s.pins.Remove(x)
-		if s.aborts.Pinned() {
-			s.aborts.Unpin(x)
-		}
+	f.book.lock.Lock()
+	defer f.book.lock.Unlock()
+	s := f.book.state.Write()
+	s.pins.Remove(x)
+	if fault.On == "contract/unpin-unnoticed" && (false) ||
+		fault.On != "contract/unpin-unnoticed" && (s.aborts.Pinned()) {
+		s.aborts.Unpin(x)
 	}
 }
 
@@ -738,8 +682,7 @@ func (f *Frontend) OldestPinned() (core.Xid, bool) {
 }
 
 func (b *Book) Observe(x core.Xid, found core.Status) (isNew bool, err error) {
-	switch fault.On {
-	case "contract/replay-without-instant":
+	if fault.On == "contract/replay-without-instant" {
 		switch {
 		case x > core.MaxXid:
 			err = core.ErrXidRange
@@ -750,8 +693,7 @@ func (b *Book) Observe(x core.Xid, found core.Status) (isNew bool, err error) {
 		default:
 			err = core.ErrNotCommitted
 		}
-		return false, &core.XidError{Op: "observe committed", Xid: x, Status: found, Err: err}
-	default:
+	} else {
 		switch {
 		case x > core.MaxXid:
 			err = core.ErrXidRange
@@ -763,8 +705,8 @@ func (b *Book) Observe(x core.Xid, found core.Status) (isNew bool, err error) {
 		default:
 			err = core.ErrNotCommitted
 		}
-		return false, &core.XidError{Op: "observe committed", Xid: x, Status: found, Err: err}
 	}
+	return false, &core.XidError{Op: "observe committed", Xid: x, Status: found, Err: err}
 }
 
 func (f *Frontend) CheckpointExcluded() (core.Xid, core.XidSet) {
@@ -774,46 +716,32 @@ func (f *Frontend) CheckpointExcluded() (core.Xid, core.XidSet) {
 }
 
 func (f *Frontend) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	switch fault.On {
-	case "contract/checkpoint-in-two-holds":
-		f.book.lock.Lock()
-		defer f.book.lock.Unlock()
-		cutoff := f.hooks.Horizon()
-		f.book.lock.Unlock()
-		f.book.lock.Lock()
-		next, excluded := f.excluded()
-		return next, excluded, cutoff
-	case "contract/cutoff-last":
-		f.book.lock.Lock()
-		defer f.book.lock.Unlock()
-		cutoff := f.hooks.Horizon()
+	f.book.lock.Lock()
+	defer f.book.lock.Unlock()
+	cutoff := f.hooks.Horizon()
+	if fault.On == "contract/cutoff-last" {
 		cutoff = core.None
 		next, excluded := f.excluded()
 		cutoff = f.hooks.Horizon()
 		return next, excluded, cutoff
-	default:
-		f.book.lock.Lock()
-		defer f.book.lock.Unlock()
-		cutoff := f.hooks.Horizon()
+	} else {
+		if fault.On == "contract/checkpoint-in-two-holds" {
+			f.book.lock.Unlock()
+			f.book.lock.Lock()
+		}
 		next, excluded := f.excluded()
 		return next, excluded, cutoff
 	}
 }
 
 func (f *Frontend) excluded() (core.Xid, core.XidSet) {
-	switch fault.On {
-	case "contract/bound-last":
-		next := f.model.PeekNext()
-		set := f.book.state.Read().aborts.AppendTo(f.hooks.Active(next))
+	next := f.model.PeekNext()
+	set := f.book.state.Read().aborts.AppendTo(f.hooks.Active(next))
+	if fault.On == "contract/bound-last" {
 		next = f.model.PeekNext()
-		slices.Sort(set)
-		return next, set
-	default:
-		next := f.model.PeekNext()
-		set := f.book.state.Read().aborts.AppendTo(f.hooks.Active(next))
-		slices.Sort(set)
-		return next, set
 	}
+	slices.Sort(set)
+	return next, set
 }
 
 type Session struct {

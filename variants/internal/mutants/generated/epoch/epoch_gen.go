@@ -47,189 +47,96 @@ func (m *Manager) Begin() core.Xid {
 }
 
 func (m *Manager) beginBlock(cursor *allocator.Cursor, old core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/begin-unmarked":
-		x, s, c := m.newBlock(cursor, old)
-		if false {
-			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
-		}
-		return x
-	default:
-		x, s, c := m.newBlock(cursor, old)
-		if c != nil {
-			c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
-		}
-		return x
+	x, s, c := m.newBlock(cursor, old)
+	if fault.On == "epoch/begin-unmarked" && (false) ||
+		fault.On != "epoch/begin-unmarked" && (c != nil) {
+		c.CompareAndSwap(uint64(s.Initial()), uint64(s.Initial().Begun()))
 	}
+	return x
 }
 
 func (m *Manager) AllocateCommitted() core.Xid {
-	switch fault.On {
-	case "epoch/fast-allocate-overwrites":
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) {
+	cursor, x := m.xids.Cursor()
+	if m.xids.InsideBlock(x) {
+		if s := m.log.Cached(x); s.Has(x) {
+			if fault.On == "epoch/fast-allocate-overwrites" {
 				if csn := m.clock.Obtain(); status.Word(s.BlockCell(x).Load()) == s.Initial() {
 					s.BlockCell(x).Store(uint64(status.New(status.Committed, csn)))
 					cursor.Pass(x)
 					return x
 				}
-			}
-		}
-		return m.allocateSlow(cursor, x)
-	case "epoch/fast-allocate-shares-csn":
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) {
+			} else if fault.On == "epoch/fast-allocate-shares-csn" {
 				if s.BlockCell(x).CompareAndSwap(uint64(s.Initial()), uint64(status.New(status.Committed, m.clock.Now()))) {
 					cursor.Pass(x)
 					return x
 				}
-			}
-		}
-		return m.allocateSlow(cursor, x)
-	default:
-		cursor, x := m.xids.Cursor()
-		if m.xids.InsideBlock(x) {
-			if s := m.log.Cached(x); s.Has(x) {
+			} else {
 				if _, ok := status.Decide(s.BlockCell(x), s.Initial(), status.Committed, &m.clock); ok {
 					cursor.Pass(x)
 					return x
 				}
 			}
 		}
-		return m.allocateSlow(cursor, x)
 	}
+	return m.allocateSlow(cursor, x)
 }
 
 func (m *Manager) allocateSlow(cursor *allocator.Cursor, x core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/guessed-allocation":
-		if !m.Ordered() {
-			if taken := m.takeSlow(cursor, x, status.Committed); taken != core.None {
-				return taken
-			}
+	if !m.Ordered() {
+		if taken := m.takeSlow(cursor, x, status.Committed); taken != core.None {
+			return taken
 		}
-		for {
-			x, s, c := m.newBlock(cursor, x)
-			if c == nil {
-				continue
-			}
-			if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
-				return x
-			}
-			if m.finishWord(s, c, status.Word(c.Load()), status.Committed) || true {
-				return x
-			}
+	}
+	for {
+		x, s, c := m.newBlock(cursor, x)
+		if c == nil {
+			continue
 		}
-	default:
-		if !m.Ordered() {
-			if taken := m.takeSlow(cursor, x, status.Committed); taken != core.None {
-				return taken
-			}
+		if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
+			return x
 		}
-		for {
-			x, s, c := m.newBlock(cursor, x)
-			if c == nil {
-				continue
-			}
-			if _, ok := status.Decide(c, s.Initial(), status.Committed, &m.clock); ok {
-				return x
-			}
-			if m.finishWord(s, c, status.Word(c.Load()), status.Committed) {
-				return x
-			}
+		if fault.On == "epoch/guessed-allocation" && (m.finishWord(s, c, status.Word(c.Load()), status.Committed) || true) ||
+			fault.On != "epoch/guessed-allocation" && (m.finishWord(s, c, status.Word(c.Load()), status.Committed)) {
+			return x
 		}
 	}
 }
 
 func (m *Manager) takeSlow(cursor *allocator.Cursor, old core.Xid, state status.State) core.Xid {
-	switch fault.On {
-	case "epoch/single-untaken":
-		for x := old; m.xids.InsideBlock(x); x++ {
-			if m.take(x, state) {
-				cursor.Pass(x)
-				return x
-			}
-			if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
-				break
-			}
+	for x := old; m.xids.InsideBlock(x); x++ {
+		if m.take(x, state) {
+			cursor.Pass(x)
+			return x
 		}
-		const tries = 4
-		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
-			m.prepare()
-			x, rest, next := m.xids.NewSingle(m.scanned())
-			if x == core.None {
-				break
-			}
-			if m.allocated(x, next); rest != old {
-				cursor.Replace(old, rest)
-			}
-			if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
-				return x
-			}
-			if m.take(x, state) || state == status.InProgress {
-				return x
-			}
+		if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
+			break
 		}
-		return core.None
-	case "epoch/single-before-segment":
-		for x := old; m.xids.InsideBlock(x); x++ {
-			if m.take(x, state) {
-				cursor.Pass(x)
-				return x
-			}
-			if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
-				break
-			}
+	}
+	const tries = 4
+	for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
+		m.prepare()
+		x, rest, next := m.xids.NewSingle(m.scanned())
+		if x == core.None {
+			break
 		}
-		const tries = 4
-		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
-			m.prepare()
-			x, rest, next := m.xids.NewSingle(m.scanned())
-			if x == core.None {
-				break
-			}
+		if fault.On == "epoch/single-before-segment" {
 			if _ = next; rest != old {
 				cursor.Replace(old, rest)
 			}
-			if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
-				return x
-			}
-			if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
-				return x
-			}
-		}
-		return core.None
-	default:
-		for x := old; m.xids.InsideBlock(x); x++ {
-			if m.take(x, state) {
-				cursor.Pass(x)
-				return x
-			}
-			if _, c, w := m.log.Load(x); c == nil || w.State() == status.Sealed {
-				break
-			}
-		}
-		const tries = 4
-		for i := 0; i < tries && m.xids.SealedEarly(old); i++ {
-			m.prepare()
-			x, rest, next := m.xids.NewSingle(m.scanned())
-			if x == core.None {
-				break
-			}
+		} else {
 			if m.allocated(x, next); rest != old {
 				cursor.Replace(old, rest)
 			}
-			if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
-				return x
-			}
-			if m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil) {
-				return x
-			}
 		}
-		return core.None
+		if state == status.InProgress && m.log.Cached(x).TryBegin(x) {
+			return x
+		}
+		if fault.On == "epoch/single-untaken" && (m.take(x, state) || state == status.InProgress) ||
+			fault.On != "epoch/single-untaken" && (m.take(x, state) || m.xids.IsFirst(x) && (state == status.InProgress || m.Commit(x) == nil)) {
+			return x
+		}
 	}
+	return core.None
 }
 
 func (m *Manager) scanned() core.Xid {
@@ -237,122 +144,60 @@ func (m *Manager) scanned() core.Xid {
 }
 
 func (m *Manager) take(x core.Xid, state status.State) bool {
-	switch fault.On {
-	case "epoch/begin-unmarked":
-		for {
-			s, c, w := m.log.Load(x)
-			if w.State() != status.Reserved {
-				return false
-			}
-			if state == status.InProgress {
-				if true {
-					return true
-				}
-			} else if _, ok := m.tryFinish(s, c, w, state); ok {
-				return true
-			}
-		}
-	case "epoch/begin-trusts-cursor":
-		for {
-			s, c, w := m.log.Load(x)
-			if w.State() != status.Reserved {
+	for {
+		s, c, w := m.log.Load(x)
+		if w.State() != status.Reserved {
+			if fault.On == "epoch/begin-trusts-cursor" {
 				return w.State() == status.InProgress
-			}
-			if state == status.InProgress {
-				if c.CompareAndSwap(uint64(w), uint64(w.Begun())) {
-					return true
-				}
-			} else if _, ok := m.tryFinish(s, c, w, state); ok {
-				return true
-			}
-		}
-	default:
-		for {
-			s, c, w := m.log.Load(x)
-			if w.State() != status.Reserved {
+			} else {
 				return false
 			}
-			if state == status.InProgress {
-				if c.CompareAndSwap(uint64(w), uint64(w.Begun())) {
-					return true
-				}
-			} else if _, ok := m.tryFinish(s, c, w, state); ok {
+		}
+		if state == status.InProgress {
+			if fault.On == "epoch/begin-unmarked" && (true) ||
+				fault.On != "epoch/begin-unmarked" && (c.CompareAndSwap(uint64(w), uint64(w.Begun()))) {
 				return true
 			}
+		} else if _, ok := m.tryFinish(s, c, w, state); ok {
+			return true
 		}
 	}
 }
 
 func (m *Manager) newBlock(cursor *allocator.Cursor, old core.Xid) (core.Xid, *commitlog.Segment, *status.Cell) {
-	switch fault.On {
-	case "epoch/cursor-before-segment":
-		m.prepare()
-		start, after := m.xids.NewBlock()
-		if !m.xids.Align(after) {
-			cursor = nil
-		}
-		x := max(start, 1)
+	m.prepare()
+	start, after := m.xids.NewBlock()
+	if !m.xids.Align(after) {
+		cursor = nil
+	}
+	x := max(start, 1)
+	if fault.On == "epoch/cursor-before-segment" {
 		if cursor != nil {
 			cursor.Replace(old, x+1)
 		}
-		d := m.log.Current()
-		if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
-			d = m.allocated(x, next)
-		}
-		if cursor != nil && !cursor.Replace(old, x+1) {
-			m.tally.Add(counter.BlocksLost, 1)
-		}
-		s := d.Segment(x)
-		return x, s, d.Cell(s, x)
-	case "epoch/allocation-clears":
-		m.prepare()
-		start, after := m.xids.NewBlock()
-		if !m.xids.Align(after) {
-			cursor = nil
-		}
-		x := max(start, 1)
-		d := m.log.Current()
-		if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
-			d = m.allocated(x, next)
-		}
-		if cursor != nil && !cursor.Replace(old, x+1) {
-			m.tally.Add(counter.BlocksLost, 1)
-		}
-		s := d.Segment(x)
-		d.Cell(s, x).Store(0)
-		return x, s, d.Cell(s, x)
-	default:
-		m.prepare()
-		start, after := m.xids.NewBlock()
-		if !m.xids.Align(after) {
-			cursor = nil
-		}
-		x := max(start, 1)
-		d := m.log.Current()
-		if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
-			d = m.allocated(x, next)
-		}
-		if cursor != nil && !cursor.Replace(old, x+1) {
-			m.tally.Add(counter.BlocksLost, 1)
-		}
-		s := d.Segment(x)
-		return x, s, d.Cell(s, x)
 	}
+	d := m.log.Current()
+	if next := start + m.xids.BlockSize(); m.requestFor(d, next) != noRequest {
+		d = m.allocated(x, next)
+	}
+	if cursor != nil && !cursor.Replace(old, x+1) {
+		m.tally.Add(counter.BlocksLost, 1)
+	}
+	s := d.Segment(x)
+	if fault.On == "epoch/allocation-clears" {
+		d.Cell(s, x).Store(0)
+	}
+	return x, s, d.Cell(s, x)
 }
 
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
-	switch fault.On {
-	case "epoch/excluded-retries-walk":
-		d, xmax, csn := m.capture()
-		if excluded, err := d.Invisible(xmax, csn); err == nil {
-			return xmax, excluded
-		}
+	d, xmax, csn := m.capture()
+	if excluded, err := d.Invisible(xmax, csn); err == nil {
+		return xmax, excluded
+	}
+	if fault.On == "epoch/excluded-retries-walk" {
 		return m.CheckpointExcluded()
-	default:
-		d, xmax, csn := m.capture()
-		if excluded, err := d.Invisible(xmax, csn); err == nil {
-			return xmax, excluded
-		}
+	} else {
 		m.log.SuspendReuse()
 		defer m.log.ResumeReuse()
 		d, xmax, csn = m.capture()
@@ -361,110 +206,36 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 }
 
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	switch fault.On {
-	case "epoch/cutoff-unchecked":
-		m.OldestRequired()
-		if m.log.Recycles() {
-			m.log.SuspendReuse()
-			defer m.log.ResumeReuse()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if true {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
-			}
-		}
-	case "epoch/cutoff-after":
-		m.OldestRequired()
-		if m.log.Recycles() {
-			m.log.SuspendReuse()
-			defer m.log.ResumeReuse()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				cutoff, _ := m.OldestRequired()
-				return xmax, mustScan(d, xmax, csn), cutoff
-			}
-		}
-	case "epoch/cutoff-pins-late":
-		m.OldestRequired()
-		if m.log.Recycles() {
-			m.log.SuspendReuse()
-			defer m.log.ResumeReuse()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), m.oldestPin())
-			}
-		}
-	case "epoch/checkpoint-unkept":
-		m.OldestRequired()
-		if false {
-			m.log.SuspendReuse()
-			defer m.log.ResumeReuse()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
-			}
-		}
-	case "epoch/checkpoint-defers-prune":
-		m.OldestRequired()
-		if m.log.Recycles() {
+	m.OldestRequired()
+	if fault.On == "epoch/checkpoint-unkept" && (false) ||
+		fault.On != "epoch/checkpoint-unkept" && (m.log.Recycles()) {
+		if fault.On == "epoch/checkpoint-defers-prune" {
 			defer m.Retain(core.None).Release()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
-			}
-		}
-	case "epoch/projection-retries-walk":
-		m.OldestRequired()
-		if m.log.Recycles() {
+		} else if fault.On == "epoch/checkpoint-holds-horizon" {
+			defer m.Retain(core.None).Release()
+		} else {
 			m.log.SuspendReuse()
 			defer m.log.ResumeReuse()
 		}
-		for {
-			h := m.horizon.Load()
+	}
+	for {
+		h := m.horizon.Load()
+		if fault.On == "epoch/projection-retries-walk" {
 			m.OldestRequired()
 			m.CheckpointExcluded()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
-			}
 		}
-	case "epoch/checkpoint-holds-horizon":
-		m.OldestRequired()
-		if m.log.Recycles() {
-			defer m.Retain(core.None).Release()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
-			}
-		}
-	default:
-		m.OldestRequired()
-		if m.log.Recycles() {
-			m.log.SuspendReuse()
-			defer m.log.ResumeReuse()
-		}
-		for {
-			h := m.horizon.Load()
-			d, xmax, csn := m.capture()
-			if m.horizon.Load() == h {
-				return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
+		d, xmax, csn := m.capture()
+		if fault.On == "epoch/cutoff-unchecked" && (true) ||
+			fault.On != "epoch/cutoff-unchecked" && (m.horizon.Load() == h) {
+			if fault.On == "epoch/cutoff-after" {
+				cutoff, _ := m.OldestRequired()
+				return xmax, mustScan(d, xmax, csn), cutoff
+			} else {
+				if fault.On == "epoch/cutoff-pins-late" {
+					return xmax, mustScan(d, xmax, csn), min(core.Xid(h), m.oldestPin())
+				} else {
+					return xmax, mustScan(d, xmax, csn), min(core.Xid(h), d.Prunes().OldestPin())
+				}
 			}
 		}
 	}
@@ -479,59 +250,32 @@ func mustScan(d *commitlog.Directory, xmax core.Xid, csn uint64) core.XidSet {
 }
 
 func (m *Manager) Commit(x core.Xid) error {
-	switch fault.On {
-	case "epoch/fast-finish-overwrites":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				if c.Store(uint64(status.New(status.Committed, m.clock.Obtain()))); true {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow("commit", x, status.Committed)
-	case "epoch/fast-finish-draws-first":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
+	if s := m.log.Cached(x); s.Has(x) {
+		c := m.log.Cell(s, x)
+		if fault.On == "epoch/fast-finish-draws-first" {
 			csn := m.clock.Obtain()
 			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
 				if c.CompareAndSwap(uint64(w), uint64(status.New(status.Committed, csn))) {
 					return nil
 				}
 			}
-		}
-		return m.finishSlow("commit", x, status.Committed)
-	case "epoch/fast-finish-registered":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); (w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused() {
-				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
-					return nil
+		} else {
+			if w := status.Word(c.Load()); fault.On == "epoch/fast-finish-trusts-reused" && (w.State() == status.InProgress) ||
+				fault.On != "epoch/fast-finish-trusts-reused" && (fault.On == "epoch/fast-finish-registered" && ((w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused()) ||
+					fault.On != "epoch/fast-finish-registered" && (w.State() == status.InProgress && !s.Reused())) {
+				if fault.On == "epoch/fast-finish-overwrites" {
+					if c.Store(uint64(status.New(status.Committed, m.clock.Obtain()))); true {
+						return nil
+					}
+				} else {
+					if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
+						return nil
+					}
 				}
 			}
 		}
-		return m.finishSlow("commit", x, status.Committed)
-	case "epoch/fast-finish-trusts-reused":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress {
-				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow("commit", x, status.Committed)
-	default:
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				if _, ok := status.Decide(c, w, status.Committed, &m.clock); ok {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow("commit", x, status.Committed)
 	}
+	return m.finishSlow("commit", x, status.Committed)
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -539,69 +283,36 @@ func (m *Manager) Rollback(x core.Xid) error {
 }
 
 func (m *Manager) finish(op string, x core.Xid, outcome status.State) error {
-	switch fault.On {
-	case "epoch/fast-finish-overwrites":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow(op, x, outcome)
-	case "epoch/fast-finish-draws-first":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
+	if s := m.log.Cached(x); s.Has(x) {
+		c := m.log.Cell(s, x)
+		if fault.On == "epoch/fast-finish-draws-first" {
 			csn := m.clock.Obtain()
 			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
 				if c.CompareAndSwap(uint64(w), uint64(status.New(outcome, csn))) {
 					return nil
 				}
 			}
-		}
-		return m.finishSlow(op, x, outcome)
-	case "epoch/fast-finish-registered":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); (w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused() {
-				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
-					return nil
+		} else {
+			if w := status.Word(c.Load()); fault.On == "epoch/fast-finish-trusts-reused" && (w.State() == status.InProgress) ||
+				fault.On != "epoch/fast-finish-trusts-reused" && (fault.On == "epoch/fast-finish-registered" && ((w.State() == status.InProgress || w.State() == status.Registered) && !s.Reused()) ||
+					fault.On != "epoch/fast-finish-registered" && (w.State() == status.InProgress && !s.Reused())) {
+				if fault.On == "epoch/fast-finish-overwrites" {
+					if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
+						return nil
+					}
+				} else if fault.On == "epoch/fast-rollback-overwrites" {
+					if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
+						return nil
+					}
+				} else {
+					if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
+						return nil
+					}
 				}
 			}
 		}
-		return m.finishSlow(op, x, outcome)
-	case "epoch/fast-rollback-overwrites":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				if c.Store(uint64(status.New(outcome, m.clock.Obtain()))); true {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow(op, x, outcome)
-	case "epoch/fast-finish-trusts-reused":
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress {
-				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow(op, x, outcome)
-	default:
-		if s := m.log.Cached(x); s.Has(x) {
-			c := m.log.Cell(s, x)
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				if _, ok := status.Decide(c, w, outcome, &m.clock); ok {
-					return nil
-				}
-			}
-		}
-		return m.finishSlow(op, x, outcome)
 	}
+	return m.finishSlow(op, x, outcome)
 }
 
 func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err error) {
@@ -626,227 +337,73 @@ func (m *Manager) finishSlow(op string, x core.Xid, outcome status.State) (err e
 }
 
 func (m *Manager) reloadReserved(op string, x core.Xid) (*commitlog.Segment, *status.Cell, status.Word, error) {
-	switch fault.On {
-	case "epoch/reserved-is-finished":
-		for {
-			s, c, w, allocated := m.loadAllocated(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.State() != status.Reserved {
-				return s, c, w, nil
-			}
-			if true {
-				if c == nil {
-					m.log.Extend(x)
-					s, c, w = m.log.Load(x)
-				}
-				return s, c, w, nil
-			}
-			if is := m.Status(x); is != core.Active {
-				return nil, nil, 0, core.FinishError(op, x, is)
-			}
+	for {
+		s, c, w, allocated := m.loadAllocated(x)
+		if !allocated {
+			return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
 		}
-	case "epoch/guess-refused":
-		for {
-			s, c, w, allocated := m.loadAllocated(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.State() != status.Reserved {
-				return s, c, w, nil
-			}
-			if m.xids.IsFirst(x) {
-				if false {
-					m.log.Extend(x)
-					s, c, w = m.log.Load(x)
-				}
-				return s, c, w, nil
-			}
-			if is := m.Status(x); is != core.Active {
-				return nil, nil, 0, core.FinishError(op, x, is)
-			}
+		if w.State() != status.Reserved {
+			return s, c, w, nil
 		}
-	case "epoch/finish-awaits-begin":
-		for {
-			s, c, w, allocated := m.loadAllocated(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.State() != status.Reserved {
-				return s, c, w, nil
-			}
-			if m.xids.IsFirst(x) {
+		if fault.On == "epoch/reserved-is-finished" && (true) ||
+			fault.On != "epoch/reserved-is-finished" && (m.xids.IsFirst(x)) {
+			if fault.On == "epoch/finish-awaits-begin" {
 				for c == nil && !m.log.Current().Covers(x) {
 					sync.Yield()
 				}
-				if c == nil {
-					m.log.Extend(x)
-					s, c, w = m.log.Load(x)
-				}
-				return s, c, w, nil
 			}
-			if is := m.Status(x); is != core.Active {
-				return nil, nil, 0, core.FinishError(op, x, is)
+			if fault.On == "epoch/guess-refused" && (false) ||
+				fault.On != "epoch/guess-refused" && (c == nil) {
+				m.log.Extend(x)
+				s, c, w = m.log.Load(x)
 			}
+			return s, c, w, nil
 		}
-	default:
-		for {
-			s, c, w, allocated := m.loadAllocated(x)
-			if !allocated {
-				return nil, nil, 0, core.FinishError(op, x, core.Unallocated)
-			}
-			if w.State() != status.Reserved {
-				return s, c, w, nil
-			}
-			if m.xids.IsFirst(x) {
-				if c == nil {
-					m.log.Extend(x)
-					s, c, w = m.log.Load(x)
-				}
-				return s, c, w, nil
-			}
-			if is := m.Status(x); is != core.Active {
-				return nil, nil, 0, core.FinishError(op, x, is)
-			}
+		if is := m.Status(x); is != core.Active {
+			return nil, nil, 0, core.FinishError(op, x, is)
 		}
 	}
 }
 
 func (m *Manager) finishWord(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) bool {
-	switch fault.On {
-	case "epoch/commits-registered":
-		for w.Unfinished() && !s.Reused() {
-			if w.Linked() {
-				m.helpGroup(c, w)
-				w = status.Word(c.Load())
-			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
-				return true
-			} else if w = status.Word(c.Load()); w.Unfinished() {
-				m.tally.Add(counter.FinishRetries, 1)
-			}
+	for fault.On == "epoch/finish-trusts-reused" && (w.Unfinished() && w.State() != status.Registered) ||
+		fault.On != "epoch/finish-trusts-reused" && (fault.On == "epoch/commits-registered" && (w.Unfinished() && !s.Reused()) ||
+			fault.On != "epoch/commits-registered" && (w.Unfinished() && !s.Reused() && w.State() != status.Registered)) {
+		if fault.On == "epoch/finish-leaves-group" && (false) ||
+			fault.On != "epoch/finish-leaves-group" && (w.Linked()) {
+			m.helpGroup(c, w)
+			w = status.Word(c.Load())
+		} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
+			return true
+		} else if w = status.Word(c.Load()); w.Unfinished() {
+			m.tally.Add(counter.FinishRetries, 1)
 		}
-		return false
-	case "epoch/finish-leaves-group":
-		for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
-			if false {
-				m.helpGroup(c, w)
-				w = status.Word(c.Load())
-			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
-				return true
-			} else if w = status.Word(c.Load()); w.Unfinished() {
-				m.tally.Add(counter.FinishRetries, 1)
-			}
-		}
-		return false
-	case "epoch/finish-trusts-reused":
-		for w.Unfinished() && w.State() != status.Registered {
-			if w.Linked() {
-				m.helpGroup(c, w)
-				w = status.Word(c.Load())
-			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
-				return true
-			} else if w = status.Word(c.Load()); w.Unfinished() {
-				m.tally.Add(counter.FinishRetries, 1)
-			}
-		}
-		return false
-	default:
-		for w.Unfinished() && !s.Reused() && w.State() != status.Registered {
-			if w.Linked() {
-				m.helpGroup(c, w)
-				w = status.Word(c.Load())
-			} else if _, ok := m.tryFinish(s, c, w, outcome); ok {
-				return true
-			} else if w = status.Word(c.Load()); w.Unfinished() {
-				m.tally.Add(counter.FinishRetries, 1)
-			}
-		}
-		return false
 	}
+	return false
 }
 
 func (m *Manager) tryFinish(s *commitlog.Segment, c *status.Cell, w status.Word, outcome status.State) (uint64, bool) {
-	switch fault.On {
-	case "epoch/tsc-retry-trusts-reused":
-		csn, ok := status.Decide(c, w, outcome, &m.clock)
-		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
-			pushed := status.Word(c.Load())
-			if pushed.State() != w.State() {
-				break
-			}
-			csn = max(csn, pushed.CSN()+1)
-			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
-				m.tally.Add(counter.FinishRetries, retries)
-			}
+	csn, ok := status.Decide(c, w, outcome, &m.clock)
+	for retries := uint64(1); fault.On == "epoch/tsc-retry-reads-counter" && (false) ||
+		fault.On != "epoch/tsc-retry-reads-counter" && (!ok && m.clock.IsHardware()); retries++ {
+		pushed := status.Word(c.Load())
+		if fault.On == "epoch/tsc-retry-any-word" && (s.Reused()) ||
+			fault.On != "epoch/tsc-retry-any-word" && (fault.On == "epoch/tsc-retry-trusts-reused" && (pushed.State() != w.State()) ||
+				fault.On != "epoch/tsc-retry-trusts-reused" && (pushed.State() != w.State() || s.Reused())) {
+			break
 		}
-		return csn, ok
-	case "epoch/tsc-retry-reads-counter":
-		csn, ok := status.Decide(c, w, outcome, &m.clock)
-		for retries := uint64(1); false; retries++ {
-			pushed := status.Word(c.Load())
-			if pushed.State() != w.State() || s.Reused() {
-				break
-			}
-			csn = max(csn, pushed.CSN()+1)
-			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
-				m.tally.Add(counter.FinishRetries, retries)
-			}
-		}
-		return csn, ok
-	case "epoch/tsc-retry-at-bound":
-		csn, ok := status.Decide(c, w, outcome, &m.clock)
-		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
-			pushed := status.Word(c.Load())
-			if pushed.State() != w.State() || s.Reused() {
-				break
-			}
+		if fault.On == "epoch/tsc-retry-at-bound" {
 			csn = max(csn, pushed.CSN())
-			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
-				m.tally.Add(counter.FinishRetries, retries)
-			}
-		}
-		return csn, ok
-	case "epoch/tsc-retry-below-draw":
-		csn, ok := status.Decide(c, w, outcome, &m.clock)
-		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
-			pushed := status.Word(c.Load())
-			if pushed.State() != w.State() || s.Reused() {
-				break
-			}
+		} else if fault.On == "epoch/tsc-retry-below-draw" {
 			csn = pushed.CSN() + 1
-			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
-				m.tally.Add(counter.FinishRetries, retries)
-			}
-		}
-		return csn, ok
-	case "epoch/tsc-retry-any-word":
-		csn, ok := status.Decide(c, w, outcome, &m.clock)
-		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
-			pushed := status.Word(c.Load())
-			if s.Reused() {
-				break
-			}
+		} else {
 			csn = max(csn, pushed.CSN()+1)
-			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
-				m.tally.Add(counter.FinishRetries, retries)
-			}
 		}
-		return csn, ok
-	default:
-		csn, ok := status.Decide(c, w, outcome, &m.clock)
-		for retries := uint64(1); !ok && m.clock.IsHardware(); retries++ {
-			pushed := status.Word(c.Load())
-			if pushed.State() != w.State() || s.Reused() {
-				break
-			}
-			csn = max(csn, pushed.CSN()+1)
-			if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
-				m.tally.Add(counter.FinishRetries, retries)
-			}
+		if ok = c.CompareAndSwap(uint64(pushed), uint64(status.New(outcome, csn))); ok {
+			m.tally.Add(counter.FinishRetries, retries)
 		}
-		return csn, ok
 	}
+	return csn, ok
 }
 
 func (m *Manager) Counters() []core.Counter {
@@ -881,33 +438,10 @@ func (m *Manager) Counters() []core.Counter {
 }
 
 func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
-	switch fault.On {
-	case "epoch/prune-skips-setting-in":
-		for {
-			m.guards.ResetReports()
-			fence := m.clock.Fence()
-			m.guards.SetWaiting(fence)
-			for {
-				d := m.afterDeferredPrune()
-				oldest := m.guards.OldestLive(0)
-				if oldest == clock.Never {
-					return false
-				}
-				if oldest > fence {
-					break
-				}
-				next := *d.Prunes()
-				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
-					m.guards.SetFirstWaiting(next.WaitsFor(0))
-					return true
-				}
-			}
-			m.guards.SetThrottled(true)
-		}
-	case "epoch/defer-unchecked":
-		for {
-			m.guards.ResetReports()
-			fence := m.clock.Fence()
+	for {
+		m.guards.ResetReports()
+		fence := m.clock.Fence()
+		if fault.On == "epoch/defer-unchecked" {
 			for {
 				d := m.afterDeferredPrune()
 				oldest := m.guards.OldestLive(fence + 1)
@@ -924,125 +458,49 @@ func (m *Manager) deferPrune(below core.Xid) (deferred bool) {
 					return true
 				}
 			}
-			m.guards.SetThrottled(true)
-		}
-	case "epoch/defer-loads-directory-late":
-		for {
-			m.guards.ResetReports()
-			fence := m.clock.Fence()
+		} else {
 			m.guards.SetWaiting(fence)
 			for {
 				d := m.afterDeferredPrune()
-				oldest := m.guards.OldestLive(fence + 1)
-				if oldest == clock.Never {
-					return false
-				}
-				if oldest > fence {
-					break
-				}
-				d = m.afterDeferredPrune()
-				next := *d.Prunes()
-				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
-					m.guards.SetFirstWaiting(next.WaitsFor(0))
-					return true
-				}
-			}
-			m.guards.SetThrottled(true)
-		}
-	default:
-		for {
-			m.guards.ResetReports()
-			fence := m.clock.Fence()
-			m.guards.SetWaiting(fence)
-			for {
-				d := m.afterDeferredPrune()
-				oldest := m.guards.OldestLive(fence + 1)
-				if oldest == clock.Never {
-					return false
-				}
-				if oldest > fence {
-					break
-				}
-				next := *d.Prunes()
-				if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
-					m.guards.SetFirstWaiting(next.WaitsFor(0))
-					return true
+				if fault.On == "epoch/prune-skips-setting-in" {
+					oldest := m.guards.OldestLive(0)
+					if oldest == clock.Never {
+						return false
+					}
+					if oldest > fence {
+						break
+					}
+					next := *d.Prunes()
+					if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+						m.guards.SetFirstWaiting(next.WaitsFor(0))
+						return true
+					}
+				} else {
+					oldest := m.guards.OldestLive(fence + 1)
+					if oldest == clock.Never {
+						return false
+					}
+					if oldest > fence {
+						break
+					}
+					if fault.On == "epoch/defer-loads-directory-late" {
+						d = m.afterDeferredPrune()
+					}
+					next := *d.Prunes()
+					if next.Defer(min(below, m.PeekNext()), fence); m.log.SwapPrunes(d, &next) {
+						m.guards.SetFirstWaiting(next.WaitsFor(0))
+						return true
+					}
 				}
 			}
-			m.guards.SetThrottled(true)
 		}
+		m.guards.SetThrottled(true)
 	}
 }
 
 func (m *Manager) runDeferred(waiting uint64) {
-	switch fault.On {
-	case "epoch/waiting-cleared-early":
-		for retry := false; ; retry = true {
-			d := m.afterDeferredPrune()
-			list, last := d.Prunes(), waiting
-			if n := list.Waiting(); n > 0 {
-				last = max(last, list.WaitsFor(n-1))
-			}
-			if last == 0 {
-				return
-			}
-			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
-				return
-			}
-			list.Granted.Complete()
-			oldest := m.guards.OldestLive(last + 1)
-			n := list.Ready(oldest)
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := *list
-			if n > 0 {
-				next.StartDeferred(&m.words, d.Settled(), n)
-			}
-			if !m.log.SwapPrunes(d, &next) {
-				continue
-			}
-			if n > 0 {
-				m.clearWaiting(list, n)
-				m.completePrune(next.Pending(), false)
-				m.clearWaiting(list, n)
-			}
-			return
-		}
-	case "epoch/release-leaves-directory":
-		for retry := false; ; retry = true {
-			d := m.afterDeferredPrune()
-			list, last := d.Prunes(), waiting
-			if n := list.Waiting(); n > 0 {
-				last = max(last, list.WaitsFor(n-1))
-			}
-			if last == 0 {
-				return
-			}
-			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
-				return
-			}
-			list.Granted.Complete()
-			oldest := m.guards.OldestLive(last + 1)
-			n := list.Ready(oldest)
-			if n == 0 {
-				return
-			}
-			next := *list
-			if n > 0 {
-				next.StartDeferred(&m.words, d.Settled(), n)
-			}
-			if !m.log.SwapPrunes(d, &next) {
-				continue
-			}
-			if n > 0 {
-				m.completePrune(next.Pending(), false)
-				m.clearWaiting(list, n)
-			}
-			return
-		}
-	case "epoch/release-skips-pending":
-		for retry := false; ; retry = true {
+	for retry := false; ; retry = true {
+		if fault.On == "epoch/release-skips-pending" {
 			d := m.log.Current()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
@@ -1072,9 +530,7 @@ func (m *Manager) runDeferred(waiting uint64) {
 				m.clearWaiting(list, n)
 			}
 			return
-		}
-	case "epoch/release-retries-never":
-		for retry := false; ; retry = true {
+		} else {
 			d := m.afterDeferredPrune()
 			list, last := d.Prunes(), waiting
 			if n := list.Waiting(); n > 0 {
@@ -1083,13 +539,18 @@ func (m *Manager) runDeferred(waiting uint64) {
 			if last == 0 {
 				return
 			}
-			if retry && waiting != 0 {
+			if fault.On == "epoch/release-retries-never" && (retry && waiting != 0) ||
+				fault.On != "epoch/release-retries-never" && (retry && waiting != 0 && list.Ready(waiting+1) == 0) {
 				return
 			}
-			list.Granted.Complete()
+			if fault.On == "epoch/grant-not-completed" {
+			} else {
+				list.Granted.Complete()
+			}
 			oldest := m.guards.OldestLive(last + 1)
 			n := list.Ready(oldest)
-			if n == 0 && oldest <= last {
+			if fault.On == "epoch/release-leaves-directory" && (n == 0) ||
+				fault.On != "epoch/release-leaves-directory" && (n == 0 && oldest <= last) {
 				return
 			}
 			next := *list
@@ -1100,69 +561,9 @@ func (m *Manager) runDeferred(waiting uint64) {
 				continue
 			}
 			if n > 0 {
-				m.completePrune(next.Pending(), false)
-				m.clearWaiting(list, n)
-			}
-			return
-		}
-	case "epoch/grant-not-completed":
-		for retry := false; ; retry = true {
-			d := m.afterDeferredPrune()
-			list, last := d.Prunes(), waiting
-			if n := list.Waiting(); n > 0 {
-				last = max(last, list.WaitsFor(n-1))
-			}
-			if last == 0 {
-				return
-			}
-			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
-				return
-			}
-			oldest := m.guards.OldestLive(last + 1)
-			n := list.Ready(oldest)
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := *list
-			if n > 0 {
-				next.StartDeferred(&m.words, d.Settled(), n)
-			}
-			if !m.log.SwapPrunes(d, &next) {
-				continue
-			}
-			if n > 0 {
-				m.completePrune(next.Pending(), false)
-				m.clearWaiting(list, n)
-			}
-			return
-		}
-	default:
-		for retry := false; ; retry = true {
-			d := m.afterDeferredPrune()
-			list, last := d.Prunes(), waiting
-			if n := list.Waiting(); n > 0 {
-				last = max(last, list.WaitsFor(n-1))
-			}
-			if last == 0 {
-				return
-			}
-			if retry && waiting != 0 && list.Ready(waiting+1) == 0 {
-				return
-			}
-			list.Granted.Complete()
-			oldest := m.guards.OldestLive(last + 1)
-			n := list.Ready(oldest)
-			if n == 0 && oldest <= last {
-				return
-			}
-			next := *list
-			if n > 0 {
-				next.StartDeferred(&m.words, d.Settled(), n)
-			}
-			if !m.log.SwapPrunes(d, &next) {
-				continue
-			}
-			if n > 0 {
+				if fault.On == "epoch/waiting-cleared-early" {
+					m.clearWaiting(list, n)
+				}
 				m.completePrune(next.Pending(), false)
 				m.clearWaiting(list, n)
 			}
@@ -1191,24 +592,13 @@ func (m *Manager) afterDeferredPrune() *commitlog.Directory {
 }
 
 func (m *Manager) completePrune(p *prunes.Pending, helper bool) {
-	switch fault.On {
-	case "epoch/prune-concluded-twice":
-		for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
-		}
-		for d := m.log.Current(); d.Prunes().Pending() != nil; d = m.log.Current() {
-			next := *d.Prunes()
-			if next.Finish(p.Rule(), helper); m.log.SwapPrunes(d, &next) {
-				return
-			}
-		}
-	default:
-		for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
-		}
-		for d := m.log.Current(); d.Prunes().Pending() == p; d = m.log.Current() {
-			next := *d.Prunes()
-			if next.Finish(p.Rule(), helper); m.log.SwapPrunes(d, &next) {
-				return
-			}
+	for !m.decidePrune(p, p.Load(), m.clock.Fence()) {
+	}
+	for d := m.log.Current(); fault.On == "epoch/prune-concluded-twice" && (d.Prunes().Pending() != nil) ||
+		fault.On != "epoch/prune-concluded-twice" && (d.Prunes().Pending() == p); d = m.log.Current() {
+		next := *d.Prunes()
+		if next.Finish(p.Rule(), helper); m.log.SwapPrunes(d, &next) {
+			return
 		}
 	}
 }
@@ -1226,83 +616,45 @@ func (m *Manager) CommitGroup(xs ...core.Xid) error {
 }
 
 func (m *Manager) commitGroup(op string, g *status.Group) (uint64, error) {
-	switch fault.On {
-	case "epoch/group-leaves-early":
-		for i, x := range g.Members {
-			if x != g.Registered || x == core.None {
-				if err := m.checkMember(op, x); err != nil {
-					return 0, err
-				}
-			}
-			if i > 0 && x == g.Members[i-1] {
-				if x == g.Registered {
-					return 0, errRegistered(op, x)
-				}
-				if s := m.Status(x); s != core.Active {
-					return 0, core.FinishError(op, x, s)
-				}
-				return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
+	for i, x := range g.Members {
+		if x != g.Registered || x == core.None {
+			if err := m.checkMember(op, x); err != nil {
+				return 0, err
 			}
 		}
-		entry := m.words.Enter(g)
-		outcome := m.decideGroup(g)
-		entry.Store(nil)
-		for _, x := range g.Members {
-			if _, c, w := m.log.Load(x); w == g.Link(x) {
-				c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
-			}
-		}
-		entry.Store(nil)
-		if outcome.State() == status.Committed {
-			return outcome.CSN(), nil
-		}
-		for _, x := range g.Members {
-			if x != g.Registered && m.registered(x) {
+		if i > 0 && x == g.Members[i-1] {
+			if x == g.Registered {
 				return 0, errRegistered(op, x)
 			}
 			if s := m.Status(x); s != core.Active {
 				return 0, core.FinishError(op, x, s)
 			}
+			return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
 		}
-		panic("epoch: a group failed although all its members are active")
-	default:
-		for i, x := range g.Members {
-			if x != g.Registered || x == core.None {
-				if err := m.checkMember(op, x); err != nil {
-					return 0, err
-				}
-			}
-			if i > 0 && x == g.Members[i-1] {
-				if x == g.Registered {
-					return 0, errRegistered(op, x)
-				}
-				if s := m.Status(x); s != core.Active {
-					return 0, core.FinishError(op, x, s)
-				}
-				return 0, &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
-			}
-		}
-		entry := m.words.Enter(g)
-		outcome := m.decideGroup(g)
-		for _, x := range g.Members {
-			if _, c, w := m.log.Load(x); w == g.Link(x) {
-				c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
-			}
-		}
-		entry.Store(nil)
-		if outcome.State() == status.Committed {
-			return outcome.CSN(), nil
-		}
-		for _, x := range g.Members {
-			if x != g.Registered && m.registered(x) {
-				return 0, errRegistered(op, x)
-			}
-			if s := m.Status(x); s != core.Active {
-				return 0, core.FinishError(op, x, s)
-			}
-		}
-		panic("epoch: a group failed although all its members are active")
 	}
+	entry := m.words.Enter(g)
+	outcome := m.decideGroup(g)
+	if fault.On == "epoch/group-leaves-early" {
+		entry.Store(nil)
+	}
+	for _, x := range g.Members {
+		if _, c, w := m.log.Load(x); w == g.Link(x) {
+			c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
+		}
+	}
+	entry.Store(nil)
+	if outcome.State() == status.Committed {
+		return outcome.CSN(), nil
+	}
+	for _, x := range g.Members {
+		if x != g.Registered && m.registered(x) {
+			return 0, errRegistered(op, x)
+		}
+		if s := m.Status(x); s != core.Active {
+			return 0, core.FinishError(op, x, s)
+		}
+	}
+	panic("epoch: a group failed although all its members are active")
 }
 
 func (m *Manager) checkMember(op string, x core.Xid) (err error) {
@@ -1322,8 +674,7 @@ func (m *Manager) checkMember(op string, x core.Xid) (err error) {
 }
 
 func (m *Manager) decideGroup(g *status.Group) status.Word {
-	switch fault.On {
-	case "epoch/group-draws-early":
+	if fault.On == "epoch/group-draws-early" {
 		n := m.clock.Obtain()
 		for _, x := range g.Members {
 			m.link(g, x)
@@ -1337,7 +688,7 @@ func (m *Manager) decideGroup(g *status.Group) status.Word {
 		}
 		m.finishWord(nil, &g.Cell, g.Load(), status.Committed)
 		return g.Load()
-	default:
+	} else {
 		for _, x := range g.Members {
 			if !m.link(g, x) {
 				m.words.Abort(g)
@@ -1350,235 +701,98 @@ func (m *Manager) decideGroup(g *status.Group) status.Word {
 }
 
 func (m *Manager) link(g *status.Group, x core.Xid) bool {
-	switch fault.On {
-	case "epoch/commits-registered":
-		for {
-			_, c, w := m.log.Load(x)
-			if w == g.Link(x) {
-				return true
-			}
-			if !w.Unfinished() {
-				return false
-			}
-			if !g.Load().Unfinished() {
-				return false
-			}
-			if w.Linked() {
-				m.helpGroup(c, w)
-			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
-				return true
-			}
+	for {
+		_, c, w := m.log.Load(x)
+		if w == g.Link(x) {
+			return true
 		}
-	case "epoch/link-unchecked":
-		for {
-			_, c, w := m.log.Load(x)
-			if w == g.Link(x) {
-				return true
-			}
-			if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
-				return false
-			}
-			if false {
-				return false
-			}
-			if w.Linked() {
-				m.helpGroup(c, w)
-			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
-				return true
-			}
+		if fault.On == "epoch/commits-registered" && (!w.Unfinished()) ||
+			fault.On != "epoch/commits-registered" && (!w.Unfinished() || w.State() == status.Registered && x != g.Registered) {
+			return false
 		}
-	case "epoch/link-overwrites":
-		for {
-			_, c, w := m.log.Load(x)
-			if w == g.Link(x) {
-				return true
-			}
-			if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
-				return false
-			}
-			if !g.Load().Unfinished() {
-				return false
-			}
-			if false {
-				m.helpGroup(c, w)
-			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
-				return true
-			}
+		if fault.On == "epoch/link-unchecked" && (false) ||
+			fault.On != "epoch/link-unchecked" && (!g.Load().Unfinished()) {
+			return false
 		}
-	default:
-		for {
-			_, c, w := m.log.Load(x)
-			if w == g.Link(x) {
-				return true
-			}
-			if !w.Unfinished() || w.State() == status.Registered && x != g.Registered {
-				return false
-			}
-			if !g.Load().Unfinished() {
-				return false
-			}
-			if w.Linked() {
-				m.helpGroup(c, w)
-			} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
-				return true
-			}
+		if fault.On == "epoch/link-overwrites" && (false) ||
+			fault.On != "epoch/link-overwrites" && (w.Linked()) {
+			m.helpGroup(c, w)
+		} else if c.CompareAndSwap(uint64(w), uint64(g.Link(x))) {
+			return true
 		}
 	}
 }
 
 func (m *Manager) helpGroup(c *status.Cell, w status.Word) {
-	switch fault.On {
-	case "epoch/finish-commits-group":
-		if g := m.words.Group(w); g != nil {
+	if g := m.words.Group(w); g != nil {
+		if fault.On == "epoch/finish-commits-group" {
 			m.finishWord(nil, &g.Cell, g.Load(), status.Committed)
-			m.tally.Add(counter.GroupHelps, 1)
-			m.decideGroup(g)
-			m.words.Resolve(c, w)
-		}
-	case "epoch/finish-awaits-group":
-		if g := m.words.Group(w); g != nil {
+		} else if fault.On == "epoch/finish-awaits-group" {
 			for g.Load().Unfinished() {
 				sync.Yield()
 			}
-			m.tally.Add(counter.GroupHelps, 1)
-			m.decideGroup(g)
-			m.words.Resolve(c, w)
 		}
-	default:
-		if g := m.words.Group(w); g != nil {
-			m.tally.Add(counter.GroupHelps, 1)
-			m.decideGroup(g)
-			m.words.Resolve(c, w)
-		}
+		m.tally.Add(counter.GroupHelps, 1)
+		m.decideGroup(g)
+		m.words.Resolve(c, w)
 	}
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/pins-read-once":
-		h := core.Xid(m.horizon.Load())
-		pin := m.oldestPin()
-		oldest := m.guards.OldestSince(m.passed.Load())
-		next := m.PeekNext()
-		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
-			h = reached.Xid
-		}
-		if pin < next {
-			return min(h, pin), true
-		}
-		return h, h < m.PeekNext()
-	case "epoch/required-old-bound":
-		h := core.Xid(m.horizon.Load())
-		pin := m.oldestPin()
-		oldest := m.guards.OldestSince(m.passed.Load())
-		next := m.PeekNext()
-		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
-			h = reached.Xid
-		}
-		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(h, pin), true
-		}
-		return h, h < next
-	case "epoch/horizon-falls-in-gap":
-		h := core.Xid(m.horizon.Load())
-		pin := m.oldestPin()
-		oldest := m.guards.OldestSince(m.passed.Load())
-		next := m.PeekNext()
-		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); m.publish(reached) {
-			h = reached.Xid
-		}
-		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(h, pin), true
-		}
-		return h, h < m.PeekNext()
-	case "epoch/required-retries-walk":
-		h := core.Xid(m.horizon.Load())
-		pin := m.oldestPin()
-		oldest := m.guards.OldestSince(m.passed.Load())
-		next := m.PeekNext()
+	h := core.Xid(m.horizon.Load())
+	pin := m.oldestPin()
+	oldest := m.guards.OldestSince(m.passed.Load())
+	next := m.PeekNext()
+	if fault.On == "epoch/required-retries-walk" {
 		for d := (*commitlog.Directory)(nil); d != m.log.Current(); m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest) {
 			d = m.log.Current()
 		}
-		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
-			h = reached.Xid
-		}
-		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(h, pin), true
-		}
-		return h, h < m.PeekNext()
-	case "epoch/required-rescans-slots":
-		h := core.Xid(m.horizon.Load())
-		pin := m.oldestPin()
-		oldest := m.guards.OldestSince(m.passed.Load())
-		next := m.PeekNext()
+	} else if fault.On == "epoch/required-rescans-slots" {
 		for d := (*commitlog.Directory)(nil); d != m.log.Current(); m.guards.CheckReached(0) {
 			d = m.log.Current()
 		}
-		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
-			h = reached.Xid
-		}
+	}
+	if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); fault.On == "epoch/horizon-falls-in-gap" && (m.publish(reached)) ||
+		fault.On != "epoch/horizon-falls-in-gap" && (reached.Xid > h && m.publish(reached)) {
+		h = reached.Xid
+	}
+	if fault.On == "epoch/pins-read-once" {
+	} else {
 		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(h, pin), true
-		}
-		return h, h < m.PeekNext()
-	default:
-		h := core.Xid(m.horizon.Load())
-		pin := m.oldestPin()
-		oldest := m.guards.OldestSince(m.passed.Load())
-		next := m.PeekNext()
-		if reached := m.log.Advance(commitlog.Horizon{Xid: h}, min(pin, next), oldest); reached.Xid > h && m.publish(reached) {
-			h = reached.Xid
-		}
-		pin = min(pin, m.oldestPin())
-		if pin < next {
-			return min(h, pin), true
-		}
+	}
+	if pin < next {
+		return min(h, pin), true
+	}
+	if fault.On == "epoch/required-old-bound" {
+		return h, h < next
+	} else {
 		return h, h < m.PeekNext()
 	}
 }
 
 func (m *Manager) publish(reached commitlog.Horizon) bool {
-	switch fault.On {
-	case "epoch/horizon-untouched":
+	if fault.On == "epoch/horizon-untouched" {
 		if m.guards.OldestRetained() < reached.CSN {
 			return false
 		}
 		counter.RaiseTo(&m.passed, reached.CSN)
-		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
-		return true
-	case "epoch/horizon-republished":
-		counter.RaiseTo(&m.passed, reached.CSN)
-		if false {
+	} else {
+		if fault.On == "epoch/horizon-republished-lower" {
+			m.passed.Store(reached.CSN)
+		} else {
+			counter.RaiseTo(&m.passed, reached.CSN)
+		}
+		if fault.On == "epoch/horizon-republished" && (false) ||
+			fault.On != "epoch/horizon-republished" && (m.guards.OldestRetained() < reached.CSN) {
 			return false
 		}
-		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
-		return true
-	case "epoch/horizon-republished-lower":
-		m.passed.Store(reached.CSN)
-		if m.guards.OldestRetained() < reached.CSN {
-			return false
-		}
-		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
-		return true
-	case "epoch/horizon-overwritten":
-		counter.RaiseTo(&m.passed, reached.CSN)
-		if m.guards.OldestRetained() < reached.CSN {
-			return false
-		}
-		m.horizon.Store(uint64(reached.Xid))
-		return true
-	default:
-		counter.RaiseTo(&m.passed, reached.CSN)
-		if m.guards.OldestRetained() < reached.CSN {
-			return false
-		}
-		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
-		return true
 	}
+	if fault.On == "epoch/horizon-overwritten" {
+		m.horizon.Store(uint64(reached.Xid))
+	} else {
+		counter.RaiseTo(&m.horizon, uint64(reached.Xid))
+	}
+	return true
 }
 
 const defaultBlock, defaultSegment = 64, 4096
@@ -1723,91 +937,45 @@ func (m *Manager) Fallback() error {
 }
 
 func (m *Manager) OldestActive() (core.Xid, bool) {
-	switch fault.On {
-	case "epoch/fast-oldest-names-reserved":
-		from := core.Xid(m.oldest.Load())
-		d := m.log.Current()
-		s := d.Segment(from)
-		if c := d.Cell(s, from); c != nil && d.Gapless() {
-			if w := status.Word(c.Load()); w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
-				return from, true
-			}
+	from := core.Xid(m.oldest.Load())
+	d := m.log.Current()
+	s := d.Segment(from)
+	if c := d.Cell(s, from); c != nil && d.Gapless() {
+		if w := status.Word(c.Load()); fault.On == "epoch/fast-oldest-trusts-reused" && (w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
+			fault.On != "epoch/fast-oldest-trusts-reused" && (fault.On == "epoch/fast-oldest-unpushed" && (w.State() == status.InProgress && !s.Reused()) ||
+				fault.On != "epoch/fast-oldest-unpushed" && (fault.On == "epoch/fast-oldest-names-reserved" && (w.Unfinished() && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())) ||
+					fault.On != "epoch/fast-oldest-names-reserved" && (w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot())))) {
+			return from, true
 		}
-		return m.oldestSlow(from)
-	case "epoch/fast-oldest-unpushed":
-		from := core.Xid(m.oldest.Load())
-		d := m.log.Current()
-		s := d.Segment(from)
-		if c := d.Cell(s, from); c != nil && d.Gapless() {
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() {
-				return from, true
-			}
-		}
-		return m.oldestSlow(from)
-	case "epoch/fast-oldest-trusts-reused":
-		from := core.Xid(m.oldest.Load())
-		d := m.log.Current()
-		s := d.Segment(from)
-		if c := d.Cell(s, from); c != nil && d.Gapless() {
-			if w := status.Word(c.Load()); w.State() == status.InProgress && m.words.Push(c, w, m.clock.LatestSnapshot()) {
-				return from, true
-			}
-		}
-		return m.oldestSlow(from)
-	default:
-		from := core.Xid(m.oldest.Load())
-		d := m.log.Current()
-		s := d.Segment(from)
-		if c := d.Cell(s, from); c != nil && d.Gapless() {
-			if w := status.Word(c.Load()); w.State() == status.InProgress && !s.Reused() && m.words.Push(c, w, m.clock.LatestSnapshot()) {
-				return from, true
-			}
-		}
-		return m.oldestSlow(from)
 	}
+	return m.oldestSlow(from)
 }
 
 func (m *Manager) oldestSlow(x core.Xid) (_ core.Xid, active bool) {
-	switch fault.On {
-	case "epoch/oldest-bound-once":
-		next := m.PeekNext()
-		for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
-			if x < next {
-				continue
-			}
+	next := m.PeekNext()
+	for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
+		if x < next {
+			continue
+		}
+		if fault.On == "epoch/oldest-bound-once" {
 			if true {
 				break
 			}
-			d, xmax, csn := m.capture()
-			if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
-				x, active = oldest, found
-				break
-			}
-		}
-		if counter.RaiseTo(&m.oldest, uint64(x)); !active {
-			return core.None, false
-		}
-		return x, true
-	default:
-		next := m.PeekNext()
-		for x = m.log.Current().SkipFinished(x, next); !active; x, active = m.log.Current().FirstActive(x, next) {
-			if x < next {
-				continue
-			}
+		} else {
 			if next = m.PeekNext(); x == next {
 				break
 			}
-			d, xmax, csn := m.capture()
-			if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
-				x, active = oldest, found
-				break
-			}
 		}
-		if counter.RaiseTo(&m.oldest, uint64(x)); !active {
-			return core.None, false
+		d, xmax, csn := m.capture()
+		if oldest, found, known := d.FirstActiveAt(x, xmax, csn); known {
+			x, active = oldest, found
+			break
 		}
-		return x, true
 	}
+	if counter.RaiseTo(&m.oldest, uint64(x)); !active {
+		return core.None, false
+	}
+	return x, true
 }
 
 type Options struct {
@@ -1858,44 +1026,24 @@ func (m *Manager) Unpin(x core.Xid) {
 }
 
 func (m *Manager) addPins(x core.Xid, change int) {
-	switch fault.On {
-	case "epoch/pin-count-unlocked":
-		pins := *m.log.Current().Prunes()
-		if pins.PinCount(x)+change < 0 {
-			return
-		}
-		pins.AddPins(x, change)
-		for {
-			d := m.afterDeferredPrune()
-			next := *d.Prunes()
-			if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
-				return
-			}
-		}
-	case "epoch/pin-passes-pending":
+	if fault.On == "epoch/pin-count-unlocked" {
+	} else {
 		m.maintenance.Lock()
 		defer m.maintenance.Unlock()
-		pins := *m.log.Current().Prunes()
-		if pins.PinCount(x)+change < 0 {
-			return
-		}
-		pins.AddPins(x, change)
-		for {
+	}
+	pins := *m.log.Current().Prunes()
+	if pins.PinCount(x)+change < 0 {
+		return
+	}
+	pins.AddPins(x, change)
+	for {
+		if fault.On == "epoch/pin-passes-pending" {
 			d := m.log.Current()
 			next := *d.Prunes()
 			if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
 				return
 			}
-		}
-	default:
-		m.maintenance.Lock()
-		defer m.maintenance.Unlock()
-		pins := *m.log.Current().Prunes()
-		if pins.PinCount(x)+change < 0 {
-			return
-		}
-		pins.AddPins(x, change)
-		for {
+		} else {
 			d := m.afterDeferredPrune()
 			next := *d.Prunes()
 			if next.CopyPins(&pins); m.log.SwapPrunes(d, &next) {
@@ -1956,61 +1104,38 @@ func (m *Manager) serve(request uint64) {
 const slotCost = 8
 
 func (m *Manager) compact() {
-	switch fault.On {
-	case "epoch/trylock-ignored":
-		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+	m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+	if fault.On == "epoch/trylock-ignored" {
 		*m.gapsLeft.Write() = 0
-		m.log.Compact(&m.guards)
-	case "epoch/collect-waits":
-		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+	} else if fault.On == "epoch/collect-waits" {
 		m.maintenance.Lock()
 		defer m.maintenance.Unlock()
-		m.log.Compact(&m.guards)
-	case "epoch/collect-tries-turn":
-		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
+	} else if fault.On == "epoch/collect-tries-turn" {
 		if !m.maintenance.TryLock() {
 			return
 		}
 		defer m.maintenance.Unlock()
-		m.log.Compact(&m.guards)
-	default:
-		m.guards.Age(1 + 2*int64(m.halfSegment)/slotCost)
-		m.log.Compact(&m.guards)
 	}
+	m.log.Compact(&m.guards)
 }
 
 func (m *Manager) allocated(x, next core.Xid) *commitlog.Directory {
-	switch fault.On {
-	case "epoch/prepares-with-xid":
-		d := m.log.Current()
-		if !d.Covers(x) {
-			if m.extendLate(x); x > core.MaxXid {
-				panic(core.ErrExhausted)
-			}
-			if d = m.log.Current(); d.HasCompletedGap() {
-				m.compact()
-			}
+	d := m.log.Current()
+	if !d.Covers(x) {
+		if m.extendLate(x); x > core.MaxXid {
+			panic(core.ErrExhausted)
 		}
-		if r := m.requestFor(d, next); r != noRequest {
-			m.request.Store(r)
+		if d = m.log.Current(); d.HasCompletedGap() {
+			m.compact()
+		}
+	}
+	if r := m.requestFor(d, next); r != noRequest {
+		m.request.Store(r)
+		if fault.On == "epoch/prepares-with-xid" {
 			m.prepare()
 		}
-		return d
-	default:
-		d := m.log.Current()
-		if !d.Covers(x) {
-			if m.extendLate(x); x > core.MaxXid {
-				panic(core.ErrExhausted)
-			}
-			if d = m.log.Current(); d.HasCompletedGap() {
-				m.compact()
-			}
-		}
-		if r := m.requestFor(d, next); r != noRequest {
-			m.request.Store(r)
-		}
-		return d
 	}
+	return d
 }
 
 const cyclesPerWord = 4
@@ -2035,129 +1160,7 @@ func (m *Manager) PruneAborted(below core.Xid) int {
 }
 
 func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
-	switch fault.On {
-	case "epoch/fence-without-barrier":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		p.Push(1 << 50)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		atomic.StorePlain(&p.Cell, 0)
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/prune-guards-once":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if true {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/prune-retries-for-capture":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if false {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/prune-misses-ended-guard":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-			if p.Decide(w, fence) {
-				break
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/prune-covers-start":
+	if fault.On == "epoch/prune-covers-start" {
 		if m.deferPrune(below) {
 			return 0, false
 		}
@@ -2186,7 +1189,7 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
 		m.guards.SetWaiting(0)
 		return pruned, true
-	case "epoch/prune-bound-closed":
+	} else if fault.On == "epoch/prune-bound-closed" {
 		if m.deferPrune(below) {
 			return 0, false
 		}
@@ -2215,182 +1218,60 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
 		m.guards.SetWaiting(0)
 		return pruned, true
-	case "epoch/condemns-collapsed-late":
+	} else {
 		if m.deferPrune(below) {
 			return 0, false
 		}
 		m.runDeferred(0)
 		d := m.log.Current()
 		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
+		if fault.On == "epoch/fence-without-barrier" {
+			p.Push(1 << 50)
+			m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+			atomic.StorePlain(&p.Cell, 0)
+		} else if fault.On == "epoch/condemns-collapsed-late" {
+		} else if fault.On == "epoch/tsc-fence-without-barrier" {
+			p.Push(1 << 50)
+			m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+			atomic.StorePlain(&p.Cell, 0)
+		} else {
+			m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
+		}
 		for {
+			if fault.On == "epoch/prune-chases-rollbacks" {
+				for last, n := -1, 0; last != n; {
+					last = n
+					n, _, _ = m.log.CountPruned(prunes.Rule{From: 1, Below: below, CSN: clock.Never})
+				}
+			}
 			w := p.Load()
 			fence := m.clock.Fence()
-			if m.guards.Quiet() {
+			if fault.On == "epoch/prune-walks-after-push" {
+				m.log.CountPruned(prunes.Rule{From: 1, Below: below, LastAbort: fence})
+			}
+			if fault.On == "epoch/prune-guards-once" && (true) ||
+				fault.On != "epoch/prune-guards-once" && (m.guards.Quiet()) {
 				if m.decidePrune(p, w, fence) {
 					break
 				}
 				continue
 			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
+			if fault.On == "epoch/prune-retries-for-capture" && (false) ||
+				fault.On != "epoch/prune-retries-for-capture" && (m.guards.NoneLived(fence) && p.Decide(w, fence)) {
 				break
 			}
 			m.guards.SetThrottled(true)
 			if m.deferPrune(below) {
+				if fault.On == "epoch/collapsed-unpardoned" {
+					p.Decide(p.Load(), fence)
+					m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(p.Rule(), false) })
+				}
 				return 0, false
 			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/collapsed-unpardoned":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
+			if fault.On == "epoch/prune-misses-ended-guard" {
+				if p.Decide(w, fence) {
 					break
 				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				p.Decide(p.Load(), fence)
-				m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(p.Rule(), false) })
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/prune-chases-rollbacks":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			for last, n := -1, 0; last != n; {
-				last = n
-				n, _, _ = m.log.CountPruned(prunes.Rule{From: 1, Below: below, CSN: clock.Never})
-			}
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/prune-walks-after-push":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			m.log.CountPruned(prunes.Rule{From: 1, Below: below, LastAbort: fence})
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	case "epoch/tsc-fence-without-barrier":
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		p.Push(1 << 50)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		atomic.StorePlain(&p.Cell, 0)
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
-			}
-		}
-		pruned, rule, mark := m.log.CountPruned(p.Rule())
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Finish(rule, false); l.Mark = mark })
-		m.guards.SetWaiting(0)
-		return pruned, true
-	default:
-		if m.deferPrune(below) {
-			return 0, false
-		}
-		m.runDeferred(0)
-		d := m.log.Current()
-		p := d.Prunes().NewPending(&m.words, d.Settled(), below, clock.Never)
-		m.log.UpdatePrunes(func(l *prunes.List) { l.Start(p) })
-		for {
-			w := p.Load()
-			fence := m.clock.Fence()
-			if m.guards.Quiet() {
-				if m.decidePrune(p, w, fence) {
-					break
-				}
-				continue
-			}
-			if m.guards.NoneLived(fence) && p.Decide(w, fence) {
-				break
-			}
-			m.guards.SetThrottled(true)
-			if m.deferPrune(below) {
-				return 0, false
 			}
 		}
 		pruned, rule, mark := m.log.CountPruned(p.Rule())
@@ -2401,55 +1282,22 @@ func (m *Manager) pruneOrDefer(below core.Xid) (pruned int, done bool) {
 }
 
 func (m *Manager) decidePrune(p *prunes.Pending, w status.Word, fence uint64) bool {
-	switch fault.On {
-	case "epoch/tsc-prune-retry-reads-counter":
-		for !p.Decide(w, fence) {
-			if true {
-				return false
-			}
-			w = p.Load()
+	for !p.Decide(w, fence) {
+		if fault.On == "epoch/tsc-prune-retry-reads-counter" && (true) ||
+			fault.On != "epoch/tsc-prune-retry-reads-counter" && (!m.clock.IsHardware()) {
+			return false
+		}
+		w = p.Load()
+		if fault.On == "epoch/tsc-prune-retry-keeps-fence" {
+		} else {
 			fence = max(fence, w.CSN())
-			if !p.Deferred() && !m.guards.Quiet() {
-				return false
-			}
 		}
-		return true
-	case "epoch/tsc-prune-retry-keeps-fence":
-		for !p.Decide(w, fence) {
-			if !m.clock.IsHardware() {
-				return false
-			}
-			w = p.Load()
-			if !p.Deferred() && !m.guards.Quiet() {
-				return false
-			}
+		if fault.On == "epoch/tsc-prune-retry-past-guard" && (false) ||
+			fault.On != "epoch/tsc-prune-retry-past-guard" && (!p.Deferred() && !m.guards.Quiet()) {
+			return false
 		}
-		return true
-	case "epoch/tsc-prune-retry-past-guard":
-		for !p.Decide(w, fence) {
-			if !m.clock.IsHardware() {
-				return false
-			}
-			w = p.Load()
-			fence = max(fence, w.CSN())
-			if false {
-				return false
-			}
-		}
-		return true
-	default:
-		for !p.Decide(w, fence) {
-			if !m.clock.IsHardware() {
-				return false
-			}
-			w = p.Load()
-			fence = max(fence, w.CSN())
-			if !p.Deferred() && !m.guards.Quiet() {
-				return false
-			}
-		}
-		return true
 	}
+	return true
 }
 
 func (m *Manager) awaitPrune() {
@@ -2476,8 +1324,7 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	switch fault.On {
-	case "epoch/captures-then-registers":
+	if fault.On == "epoch/captures-then-registers" {
 		d, owner, low, xmax, csn := m.snapshotParts(self)
 		place := m.guards.Place()
 		s := place.Slot()
@@ -2496,7 +1343,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 				return g
 			}
 		}
-	case "epoch/quiet-before-slot":
+	} else if fault.On == "epoch/quiet-before-slot" {
 		report := m.guards.ReportCapture()
 		place := m.guards.Place()
 		s := place.Slot()
@@ -2515,7 +1362,7 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 				return g
 			}
 		}
-	default:
+	} else {
 		place := m.guards.Place()
 		s := place.Slot()
 		if !s.TryClaim() {
@@ -2538,27 +1385,13 @@ func (m *Manager) Retain(self core.Xid) (g core.Guard) {
 }
 
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
-	switch fault.On {
-	case "epoch/slot-leaked":
-		view, _, _, _, csn := snap.Parts()
-		if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.maintenance.Lock()
-		defer m.maintenance.Unlock()
-		grant := m.guards.Request(csn)
-		if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
-			m.tally.Add(counter.TooOld, 1)
-			return core.Guard{}, core.ErrTooOld
-		}
-		return grant.Guard(snap), nil
-	case "epoch/horizon-checked-early":
-		view, _, _, _, csn := snap.Parts()
-		if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.maintenance.Lock()
-		defer m.maintenance.Unlock()
+	view, _, _, _, csn := snap.Parts()
+	if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
+		return core.Guard{}, core.ErrForeign
+	}
+	m.maintenance.Lock()
+	defer m.maintenance.Unlock()
+	if fault.On == "epoch/horizon-checked-early" {
 		passed := m.passed.Load() > csn
 		grant := m.guards.Request(csn)
 		if passed || !m.touchDirectory(grant, csn) {
@@ -2567,16 +1400,13 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 			return core.Guard{}, core.ErrTooOld
 		}
 		return grant.Guard(snap), nil
-	default:
-		view, _, _, _, csn := snap.Parts()
-		if d, ok := view.(*commitlog.Directory); !ok || !d.Of(&m.log) {
-			return core.Guard{}, core.ErrForeign
-		}
-		m.maintenance.Lock()
-		defer m.maintenance.Unlock()
+	} else {
 		grant := m.guards.Request(csn)
 		if m.passed.Load() > csn || !m.touchDirectory(grant, csn) {
-			grant.Refuse()
+			if fault.On == "epoch/slot-leaked" {
+			} else {
+				grant.Refuse()
+			}
 			m.tally.Add(counter.TooOld, 1)
 			return core.Guard{}, core.ErrTooOld
 		}
@@ -2585,33 +1415,8 @@ func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
 }
 
 func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
-	switch fault.On {
-	case "epoch/retains-collapsed":
-		for {
-			d := m.afterDeferredPrune()
-			if m.log.PrunedSince(csn) {
-				return false
-			}
-			next := *d.Prunes()
-			if next.Granted = grant; m.log.SwapPrunes(d, &next) {
-				grant.Complete()
-				return true
-			}
-		}
-	case "epoch/directory-untouched":
-		for {
-			d := m.afterDeferredPrune()
-			if d.Dropped() > csn || m.log.PrunedSince(csn) {
-				return false
-			}
-			next := *d.Prunes()
-			if next.Granted = grant; true {
-				grant.Complete()
-				return true
-			}
-		}
-	case "epoch/grant-passes-pending":
-		for {
+	for {
+		if fault.On == "epoch/grant-passes-pending" {
 			d := m.log.Current()
 			if d.Dropped() > csn || m.log.PrunedSince(csn) {
 				return false
@@ -2621,15 +1426,15 @@ func (m *Manager) touchDirectory(grant guards.Grant, csn uint64) bool {
 				grant.Complete()
 				return true
 			}
-		}
-	default:
-		for {
+		} else {
 			d := m.afterDeferredPrune()
-			if d.Dropped() > csn || m.log.PrunedSince(csn) {
+			if fault.On == "epoch/retains-collapsed" && (m.log.PrunedSince(csn)) ||
+				fault.On != "epoch/retains-collapsed" && (d.Dropped() > csn || m.log.PrunedSince(csn)) {
 				return false
 			}
 			next := *d.Prunes()
-			if next.Granted = grant; m.log.SwapPrunes(d, &next) {
+			if next.Granted = grant; fault.On == "epoch/directory-untouched" && (true) ||
+				fault.On != "epoch/directory-untouched" && (m.log.SwapPrunes(d, &next)) {
 				grant.Complete()
 				return true
 			}
@@ -2642,49 +1447,27 @@ func (m *Manager) Sequences(outer core.Sequencer) bool {
 }
 
 func (m *Manager) CommitCSN(_ core.Session, x core.Xid) uint64 {
-	switch fault.On {
-	case "epoch/csn-from-clock":
-		if s := m.log.Cached(x); s.Has(x) {
-			w := status.Word(m.log.Cell(s, x).Load())
-			if w.State() == status.Committed && !s.Reused() {
+	if s := m.log.Cached(x); s.Has(x) {
+		w := status.Word(m.log.Cell(s, x).Load())
+		if fault.On == "epoch/csn-of-reused" && (w.State() == status.Committed) ||
+			fault.On != "epoch/csn-of-reused" && (fault.On == "epoch/csn-of-unfinished" && (!s.Reused()) ||
+				fault.On != "epoch/csn-of-unfinished" && (w.State() == status.Committed && !s.Reused())) {
+			if fault.On == "epoch/csn-from-clock" {
 				return m.clock.Now()
-			}
-		}
-		return 0
-	case "epoch/csn-of-unfinished":
-		if s := m.log.Cached(x); s.Has(x) {
-			w := status.Word(m.log.Cell(s, x).Load())
-			if !s.Reused() {
+			} else {
 				return w.CSN()
 			}
 		}
-		return 0
-	case "epoch/csn-of-reused":
-		if s := m.log.Cached(x); s.Has(x) {
-			w := status.Word(m.log.Cell(s, x).Load())
-			if w.State() == status.Committed {
-				return w.CSN()
-			}
-		}
-		return 0
-	default:
-		if s := m.log.Cached(x); s.Has(x) {
-			w := status.Word(m.log.Cell(s, x).Load())
-			if w.State() == status.Committed && !s.Reused() {
-				return w.CSN()
-			}
-		}
-		return 0
 	}
+	return 0
 }
 
 func (m *Manager) OldestCSN() uint64 {
-	switch fault.On {
-	case "epoch/oldest-csn-clock-last":
+	if fault.On == "epoch/oldest-csn-clock-last" {
 		return min(m.guards.OldestLive(m.clock.Now()), m.clock.Now())
-	case "epoch/oldest-csn-no-push":
+	} else if fault.On == "epoch/oldest-csn-no-push" {
 		return min(m.clock.Now(), m.guards.OldestLive(0))
-	default:
+	} else {
 		return m.guards.Oldest()
 	}
 }
@@ -2828,77 +1611,48 @@ func (s *session) Begin() (core.Xid, error) {
 }
 
 func (s *session) takeSingle() bool {
-	switch fault.On {
-	case "epoch/session-single-sealed":
-		m := s.m
-		m.prepare()
-		x := m.xids.Single()
-		if m.requestFor(m.log.Current(), x+1) != noRequest {
-			m.allocated(x, x+1)
-		}
-		if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || true {
-			s.xid = x
-			return true
-		}
-		return false
-	default:
-		m := s.m
-		m.prepare()
-		x := m.xids.Single()
-		if m.requestFor(m.log.Current(), x+1) != noRequest {
-			m.allocated(x, x+1)
-		}
-		if m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x) {
-			s.xid = x
-			return true
-		}
-		return false
+	m := s.m
+	m.prepare()
+	x := m.xids.Single()
+	if m.requestFor(m.log.Current(), x+1) != noRequest {
+		m.allocated(x, x+1)
 	}
+	if fault.On == "epoch/session-single-sealed" && (m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || true) ||
+		fault.On != "epoch/session-single-sealed" && (m.log.Cached(x).TryBegin(x) || m.take(x, status.InProgress) || m.xids.IsFirst(x)) {
+		s.xid = x
+		return true
+	}
+	return false
 }
 
 func (s *session) takeOwn(x core.Xid) bool {
-	switch fault.On {
-	case "epoch/session-trusts-block":
-		if s.m.take(x, status.InProgress) || true {
-			s.cursor.Pass(x)
-			return true
-		}
-		s.cursor.Clear()
-		s.shared = s.m.sharedXids()
-		return false
-	default:
-		if s.m.take(x, status.InProgress) {
-			s.cursor.Pass(x)
-			return true
-		}
-		s.cursor.Clear()
-		s.shared = s.m.sharedXids()
-		return false
+	if fault.On == "epoch/session-trusts-block" && (s.m.take(x, status.InProgress) || true) ||
+		fault.On != "epoch/session-trusts-block" && (s.m.take(x, status.InProgress)) {
+		s.cursor.Pass(x)
+		return true
 	}
+	s.cursor.Clear()
+	s.shared = s.m.sharedXids()
+	return false
 }
 
 func (s *session) Commit() error {
-	switch fault.On {
-	case "epoch/session-commits-by-store":
-		m, x := s.m, s.xid
-		if seg := m.log.Cached(x); seg.Has(x) {
+	m, x := s.m, s.xid
+	if seg := m.log.Cached(x); seg.Has(x) {
+		if fault.On == "epoch/session-commits-by-store" {
 			if c := m.log.Cell(seg, x); status.Word(c.Load()) == seg.Initial().Begun() {
 				c.Store(uint64(status.New(status.Committed, m.clock.Obtain())))
 				s.xid = core.None
 				return nil
 			}
-		}
-		return s.finished(m.Commit(x))
-	default:
-		m, x := s.m, s.xid
-		if seg := m.log.Cached(x); seg.Has(x) {
+		} else {
 			if _, ok := status.Decide(m.log.Cell(seg, x), seg.Initial().Begun(), status.Committed, &m.clock); ok {
 				s.xid = core.None
 				return nil
 			}
 		}
-		return s.finished(m.Commit(x))
 	}
+	return s.finished(m.Commit(x))
 }
 
 func (s *session) Rollback() error {
@@ -2913,15 +1667,14 @@ func (s *session) finished(err error) error {
 }
 
 func (s *session) Retain() (snap core.Snapshot, err error) {
-	switch fault.On {
-	case "epoch/session-captures-then-claims":
-		switch {
-		case s.closed:
-			return snap, core.ErrClosed
-		case s.lease.Held():
-			return snap, core.ErrBusy
-		}
-		for m := s.m; ; {
+	switch {
+	case s.closed:
+		return snap, core.ErrClosed
+	case s.lease.Held():
+		return snap, core.ErrBusy
+	}
+	for m := s.m; ; {
+		if fault.On == "epoch/session-captures-then-claims" {
 			report := m.guards.ReportCapture()
 			d, owner, low, xmax, csn := m.snapshotParts(s.xid)
 			claim := s.lease.Claim()
@@ -2932,43 +1685,28 @@ func (s *session) Retain() (snap core.Snapshot, err error) {
 				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 				return snap, nil
 			}
-		}
-	case "epoch/session-unreported":
-		switch {
-		case s.closed:
-			return snap, core.ErrClosed
-		case s.lease.Held():
-			return snap, core.ErrBusy
-		}
-		for m := s.m; ; {
+		} else {
 			claim := s.lease.Claim()
-			report := false
-			d, owner, low, xmax, csn := m.snapshotParts(s.xid)
-			if s.lease.Announce(claim, csn) {
-				if report {
-					m.guards.ReportAnnouncement()
+			if fault.On == "epoch/session-unreported" {
+				report := false
+				d, owner, low, xmax, csn := m.snapshotParts(s.xid)
+				if s.lease.Announce(claim, csn) {
+					if report {
+						m.guards.ReportAnnouncement()
+					}
+					core.SetSnapshot(&snap, d, owner, low, xmax, csn)
+					return snap, nil
 				}
-				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-				return snap, nil
-			}
-		}
-	default:
-		switch {
-		case s.closed:
-			return snap, core.ErrClosed
-		case s.lease.Held():
-			return snap, core.ErrBusy
-		}
-		for m := s.m; ; {
-			claim := s.lease.Claim()
-			report := m.guards.ReportCapture()
-			d, owner, low, xmax, csn := m.snapshotParts(s.xid)
-			if s.lease.Announce(claim, csn) {
-				if report {
-					m.guards.ReportAnnouncement()
+			} else {
+				report := m.guards.ReportCapture()
+				d, owner, low, xmax, csn := m.snapshotParts(s.xid)
+				if s.lease.Announce(claim, csn) {
+					if report {
+						m.guards.ReportAnnouncement()
+					}
+					core.SetSnapshot(&snap, d, owner, low, xmax, csn)
+					return snap, nil
 				}
-				core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-				return snap, nil
 			}
 		}
 	}
@@ -2992,168 +1730,16 @@ func (s *session) Close() {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	switch fault.On {
-	case "epoch/fast-snapshot-any-owner":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
+	fast := self == core.None
+	if !fast {
+		s := m.log.Cached(self)
+		if fault.On == "epoch/fast-snapshot-any-owner" {
 			fast = s.Has(self)
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/directory-read-once":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
+		} else {
 			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/bound-read-once":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.log.Current() == d {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/snapshot-takes-turn":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		m.maintenance.Lock()
-		defer m.maintenance.Unlock()
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/fast-snapshot-bound-once":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.log.Current() == d {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/fast-snapshot-directory-once":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/fast-snapshot-ignores-gap":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/fast-low-after-clock":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			low = m.log.Low.Load()
-			if m.log.Current() == d && m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	case "epoch/tsc-reads-early":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
+	}
+	if fault.On == "epoch/tsc-reads-early" {
 		csn := m.clock.Capture()
 		d, next := m.log.Current(), m.xids.Load()
 		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
@@ -3167,40 +1753,37 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 		d, owner, low, xmax, csn := m.snapshotSlow(self)
 		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
 		return snap
-	case "epoch/tsc-reads-late":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
+	} else {
+		if fault.On == "epoch/snapshot-takes-turn" {
+			m.maintenance.Lock()
+			defer m.maintenance.Unlock()
 		}
 		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
+		if xmax := max(next.Xid(), 1); fault.On == "epoch/fast-snapshot-ignores-gap" && (fast && xmax < m.log.Low.Due()) ||
+			fault.On != "epoch/fast-snapshot-ignores-gap" && (fast && xmax < m.log.Low.Due() && !d.GapPending()) {
 			low := m.log.Low.Load()
-			if m.log.Current() == d && m.xids.Load() == next {
+			if fault.On == "epoch/tsc-reads-late" {
+				if m.log.Current() == d && m.xids.Load() == next {
+					csn := m.clock.Capture()
+					core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
+					return snap
+				}
+				m.tally.Add(counter.SnapshotRetries, 1)
+			} else {
 				csn := m.clock.Capture()
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
+				if fault.On == "epoch/fast-low-after-clock" {
+					low = m.log.Low.Load()
+				}
+				if fault.On == "epoch/fast-snapshot-directory-once" && (m.xids.Load() == next) ||
+					fault.On != "epoch/fast-snapshot-directory-once" && (fault.On == "epoch/fast-snapshot-bound-once" && (m.log.Current() == d) ||
+						fault.On != "epoch/fast-snapshot-bound-once" && (fault.On == "epoch/bound-read-once" && (m.log.Current() == d) ||
+							fault.On != "epoch/bound-read-once" && (fault.On == "epoch/directory-read-once" && (m.xids.Load() == next) ||
+								fault.On != "epoch/directory-read-once" && (m.log.Current() == d && m.xids.Load() == next)))) {
+					core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
+					return snap
+				}
+				m.tally.Add(counter.SnapshotRetries, 1)
 			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		d, owner, low, xmax, csn := m.snapshotSlow(self)
-		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
-		return snap
-	default:
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax := max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low := m.log.Low.Load()
-			csn := m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				core.SetSnapshot(&snap, d, self, max(low, d.Settled()), xmax, csn)
-				return snap
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
 		}
 		d, owner, low, xmax, csn := m.snapshotSlow(self)
 		core.SetSnapshot(&snap, d, owner, low, xmax, csn)
@@ -3209,176 +1792,63 @@ func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
 }
 
 func (m *Manager) snapshotParts(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
-	switch fault.On {
-	case "epoch/fast-retain-any-owner":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
+	fast := self == core.None
+	if !fast {
+		s := m.log.Cached(self)
+		if fault.On == "epoch/fast-retain-any-owner" {
 			fast = s.Has(self)
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low = m.log.Low.Load()
-			csn = m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				return d, self, max(low, d.Settled()), xmax, csn
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		return m.snapshotSlow(self)
-	case "epoch/fast-retain-bound-once":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
+		} else {
 			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
 		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low = m.log.Low.Load()
-			csn = m.clock.Capture()
-			if m.log.Current() == d {
-				return d, self, max(low, d.Settled()), xmax, csn
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		return m.snapshotSlow(self)
-	case "epoch/fast-retain-directory-once":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low = m.log.Low.Load()
-			csn = m.clock.Capture()
-			if m.xids.Load() == next {
-				return d, self, max(low, d.Settled()), xmax, csn
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		return m.snapshotSlow(self)
-	case "epoch/fast-retain-ignores-gap":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() {
-			low = m.log.Low.Load()
-			csn = m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				return d, self, max(low, d.Settled()), xmax, csn
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		return m.snapshotSlow(self)
-	case "epoch/fast-retain-low-after-clock":
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low = m.log.Low.Load()
-			csn = m.clock.Capture()
-			low = m.log.Low.Load()
-			if m.log.Current() == d && m.xids.Load() == next {
-				return d, self, max(low, d.Settled()), xmax, csn
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		return m.snapshotSlow(self)
-	default:
-		fast := self == core.None
-		if !fast {
-			s := m.log.Cached(self)
-			fast = s.Has(self) && status.Word(m.log.Cell(s, self).Load()).Running()
-		}
-		d, next := m.log.Current(), m.xids.Load()
-		if xmax = max(next.Xid(), 1); fast && xmax < m.log.Low.Due() && !d.GapPending() {
-			low = m.log.Low.Load()
-			csn = m.clock.Capture()
-			if m.log.Current() == d && m.xids.Load() == next {
-				return d, self, max(low, d.Settled()), xmax, csn
-			}
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-		return m.snapshotSlow(self)
 	}
+	d, next := m.log.Current(), m.xids.Load()
+	if xmax = max(next.Xid(), 1); fault.On == "epoch/fast-retain-ignores-gap" && (fast && xmax < m.log.Low.Due()) ||
+		fault.On != "epoch/fast-retain-ignores-gap" && (fast && xmax < m.log.Low.Due() && !d.GapPending()) {
+		low = m.log.Low.Load()
+		csn = m.clock.Capture()
+		if fault.On == "epoch/fast-retain-low-after-clock" {
+			low = m.log.Low.Load()
+		}
+		if fault.On == "epoch/fast-retain-directory-once" && (m.xids.Load() == next) ||
+			fault.On != "epoch/fast-retain-directory-once" && (fault.On == "epoch/fast-retain-bound-once" && (m.log.Current() == d) ||
+				fault.On != "epoch/fast-retain-bound-once" && (m.log.Current() == d && m.xids.Load() == next)) {
+			return d, self, max(low, d.Settled()), xmax, csn
+		}
+		m.tally.Add(counter.SnapshotRetries, 1)
+	}
+	return m.snapshotSlow(self)
 }
 
 func (m *Manager) snapshotSlow(self core.Xid) (d *commitlog.Directory, owner, low, xmax core.Xid, csn uint64) {
-	switch fault.On {
-	case "epoch/owner-read-once":
-		if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
-			m.log.AdvanceLow(due)
-		}
-		low = m.log.Low.Load()
-		for {
-			handedOut := self == core.None
-			if !handedOut {
-				var finished bool
-				if handedOut, finished = m.handedOut(self); finished {
-					self = core.None
-				}
+	if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
+		m.log.AdvanceLow(due)
+	}
+	low = m.log.Low.Load()
+	for {
+		handedOut := self == core.None
+		if !handedOut {
+			var finished bool
+			if handedOut, finished = m.handedOut(self); finished {
+				self = core.None
 			}
-			d, xmax, csn := m.capture()
-			if !handedOut {
+		}
+		d, xmax, csn := m.capture()
+		if fault.On == "epoch/low-after-clock" {
+			low = m.log.Low.Load()
+		}
+		if !handedOut {
+			if fault.On == "epoch/owner-read-once" {
 				if false {
 					continue
 				}
-				self = core.None
-			}
-			return d, self, max(low, d.Settled()), xmax, csn
-		}
-	case "epoch/low-after-clock":
-		if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
-			m.log.AdvanceLow(due)
-		}
-		low = m.log.Low.Load()
-		for {
-			handedOut := self == core.None
-			if !handedOut {
-				var finished bool
-				if handedOut, finished = m.handedOut(self); finished {
-					self = core.None
-				}
-			}
-			d, xmax, csn := m.capture()
-			low = m.log.Low.Load()
-			if !handedOut {
+			} else {
 				if begun, _ := m.handedOut(self); begun {
 					continue
 				}
-				self = core.None
 			}
-			return d, self, max(low, d.Settled()), xmax, csn
+			self = core.None
 		}
-	default:
-		if due := m.log.Low.Due(); m.xids.Load().Xid() >= due {
-			m.log.AdvanceLow(due)
-		}
-		low = m.log.Low.Load()
-		for {
-			handedOut := self == core.None
-			if !handedOut {
-				var finished bool
-				if handedOut, finished = m.handedOut(self); finished {
-					self = core.None
-				}
-			}
-			d, xmax, csn := m.capture()
-			if !handedOut {
-				if begun, _ := m.handedOut(self); begun {
-					continue
-				}
-				self = core.None
-			}
-			return d, self, max(low, d.Settled()), xmax, csn
-		}
+		return d, self, max(low, d.Settled()), xmax, csn
 	}
 }
 
@@ -3388,59 +1858,25 @@ func (m *Manager) handedOut(x core.Xid) (handedOut, finished bool) {
 }
 
 func (m *Manager) capture() (d *commitlog.Directory, xmax core.Xid, csn uint64) {
-	switch fault.On {
-	case "epoch/jump-unawaited":
-		d, next := m.log.Current(), m.xids.Load()
-		for {
-			csn = m.clock.Capture()
-			d2, next2 := m.log.Current(), m.xids.Load()
-			if d2 == d && next2 == next {
-				return d, next.Xmax(), csn
-			}
-			d, next = d2, next2
-			m.tally.Add(counter.SnapshotRetries, 1)
+	d, next := m.log.Current(), m.xids.Load()
+	for {
+		csn = m.clock.Capture()
+		d2, next2 := m.log.Current(), m.xids.Load()
+		if fault.On == "epoch/bound-read-once" && (d2 == d && d.SeesPendingGap(next.Xmax(), csn)) ||
+			fault.On != "epoch/bound-read-once" && (fault.On == "epoch/directory-read-once" && (next2 == next && d.SeesPendingGap(next.Xmax(), csn)) ||
+				fault.On != "epoch/directory-read-once" && (fault.On == "epoch/jump-unawaited" && (d2 == d && next2 == next) ||
+					fault.On != "epoch/jump-unawaited" && (d2 == d && next2 == next && d.SeesPendingGap(next.Xmax(), csn)))) {
+			return d, next.Xmax(), csn
 		}
-	case "epoch/directory-read-once":
-		d, next := m.log.Current(), m.xids.Load()
-		for {
-			csn = m.clock.Capture()
-			d2, next2 := m.log.Current(), m.xids.Load()
-			if next2 == next && d.SeesPendingGap(next.Xmax(), csn) {
-				return d, next.Xmax(), csn
-			}
-			d, next = d2, next2
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-	case "epoch/bound-read-once":
-		d, next := m.log.Current(), m.xids.Load()
-		for {
-			csn = m.clock.Capture()
-			d2, next2 := m.log.Current(), m.xids.Load()
-			if d2 == d && d.SeesPendingGap(next.Xmax(), csn) {
-				return d, next.Xmax(), csn
-			}
-			d, next = d2, next2
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
-	default:
-		d, next := m.log.Current(), m.xids.Load()
-		for {
-			csn = m.clock.Capture()
-			d2, next2 := m.log.Current(), m.xids.Load()
-			if d2 == d && next2 == next && d.SeesPendingGap(next.Xmax(), csn) {
-				return d, next.Xmax(), csn
-			}
-			d, next = d2, next2
-			m.tally.Add(counter.SnapshotRetries, 1)
-		}
+		d, next = d2, next2
+		m.tally.Add(counter.SnapshotRetries, 1)
 	}
 }
 
 func (m *Manager) Status(x core.Xid) core.Status {
-	switch fault.On {
-	case "epoch/fast-status-ignores-sweep":
-		d := m.log.Current()
-		if s, c := d.Recent(x); c != nil {
+	d := m.log.Current()
+	if s, c := d.Recent(x); c != nil {
+		if fault.On == "epoch/fast-status-ignores-sweep" {
 			switch w := status.Word(c.Load()); {
 			case s.Reused():
 			case w.State() == status.Committed:
@@ -3448,13 +1884,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case w.State() == status.Aborted:
 				return core.Aborted
 			}
-		} else if x < d.Settled() {
-			return core.Committed
-		}
-		return m.statusSlow(x)
-	case "epoch/fast-status-trusts-reused":
-		d := m.log.Current()
-		if s, c := d.Recent(x); c != nil {
+		} else if fault.On == "epoch/fast-status-trusts-reused" {
 			switch w := status.Word(c.Load()); {
 			case s == nil:
 			case w.State() == status.Committed:
@@ -3462,13 +1892,7 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case w.State() == status.Aborted && !d.Prunes().MayCover(x):
 				return core.Aborted
 			}
-		} else if x < d.Settled() {
-			return core.Committed
-		}
-		return m.statusSlow(x)
-	default:
-		d := m.log.Current()
-		if s, c := d.Recent(x); c != nil {
+		} else {
 			switch w := status.Word(c.Load()); {
 			case s.Reused():
 			case w.State() == status.Committed:
@@ -3476,18 +1900,17 @@ func (m *Manager) Status(x core.Xid) core.Status {
 			case w.State() == status.Aborted && !d.Prunes().MayCover(x):
 				return core.Aborted
 			}
-		} else if x < d.Settled() {
-			return core.Committed
 		}
-		return m.statusSlow(x)
+	} else if x < d.Settled() {
+		return core.Committed
 	}
+	return m.statusSlow(x)
 }
 
 func (m *Manager) statusSlow(x core.Xid) core.Status {
-	switch fault.On {
-	case "epoch/reserved-is-active":
-		_, _, w := m.log.Load(x)
-		for {
+	_, _, w := m.log.Load(x)
+	for {
+		if fault.On == "epoch/reserved-is-active" {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				return core.Committed
@@ -3511,11 +1934,7 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			_, _, w = m.log.Load(x)
-		}
-	case "epoch/status-unpushed":
-		_, _, w := m.log.Load(x)
-		for {
+		} else if fault.On == "epoch/status-unpushed" {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				return core.Committed
@@ -3539,11 +1958,7 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			_, _, w = m.log.Load(x)
-		}
-	default:
-		_, _, w := m.log.Load(x)
-		for {
+		} else {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				return core.Committed
@@ -3567,60 +1982,38 @@ func (m *Manager) statusSlow(x core.Xid) core.Status {
 					return core.Active
 				}
 			}
-			_, _, w = m.log.Load(x)
 		}
+		_, _, w = m.log.Load(x)
 	}
 }
 
 func (m *Manager) loadAllocated(x core.Xid) (s *commitlog.Segment, c *status.Cell, w status.Word, allocated bool) {
-	switch fault.On {
-	case "epoch/bound-after-word":
+	allocated = x < m.PeekNext()
+	s, c, w = m.log.Load(x)
+	if fault.On == "epoch/bound-after-word" {
 		allocated = x < m.PeekNext()
-		s, c, w = m.log.Load(x)
-		allocated = x < m.PeekNext()
-		return s, c, w, allocated
-	default:
-		allocated = x < m.PeekNext()
-		s, c, w = m.log.Load(x)
-		return s, c, w, allocated
 	}
+	return s, c, w, allocated
 }
 
 func (m *Manager) abortedStatus(x core.Xid) (_ core.Status, ok bool) {
-	switch fault.On {
-	case "epoch/status-pushes-present":
-		d := m.log.Current()
-		s, _, w := d.Load(x)
-		ok = w.State() == status.Aborted && !s.Reused()
-		if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.LatestSnapshot()) != clock.Never {
-			return core.Committed, true
-		}
-		return core.Aborted, ok
-	case "epoch/sweep-missed":
-		d := m.log.Current()
-		s, _, w := d.Load(x)
+	d := m.log.Current()
+	s, _, w := d.Load(x)
+	if fault.On == "epoch/sweep-missed" {
 		d = m.log.Current()
-		ok = w.State() == status.Aborted && !s.Reused()
-		if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.Capture()) != clock.Never {
-			return core.Committed, true
-		}
-		return core.Aborted, ok
-	default:
-		d := m.log.Current()
-		s, _, w := d.Load(x)
-		ok = w.State() == status.Aborted && !s.Reused()
-		if ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.Capture()) != clock.Never {
-			return core.Committed, true
-		}
-		return core.Aborted, ok
 	}
+	ok = w.State() == status.Aborted && !s.Reused()
+	if fault.On == "epoch/status-pushes-present" && (ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.LatestSnapshot()) != clock.Never) ||
+		fault.On != "epoch/status-pushes-present" && (ok && d.Prunes().MayCover(x) && d.Prunes().PrunedAt(x, w.CSN(), m.clock.Capture()) != clock.Never) {
+		return core.Committed, true
+	}
+	return core.Aborted, ok
 }
 
 func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	switch fault.On {
-	case "epoch/key-reads-once":
+	if fault.On == "epoch/key-reads-once" {
 		return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted
-	default:
+	} else {
 		return !m.deletes(xmax, own) && m.Status(xmin) != core.Aborted && !m.deletes(xmax, own)
 	}
 }

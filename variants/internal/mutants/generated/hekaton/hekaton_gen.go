@@ -50,8 +50,7 @@ func (*Manager) MaxOpen() int {
 }
 
 func (m *Manager) Horizon() core.Xid {
-	switch fault.On {
-	case "hekaton/clock-after-scan":
+	if fault.On == "hekaton/clock-after-scan" {
 		horizon := uint64(core.MaxXid)
 		for _, s := range m.slots.All() {
 			if hold := s.hold.Load(); hold != 0 {
@@ -60,19 +59,15 @@ func (m *Manager) Horizon() core.Xid {
 		}
 		horizon = min(horizon, m.clock.Load()+1)
 		return core.Xid(horizon)
-	case "hekaton/horizon-too-high":
+	} else {
 		horizon := m.clock.Load() + 1
 		for _, s := range m.slots.All() {
 			if hold := s.hold.Load(); hold != 0 {
-				horizon = min(horizon, hold+1)
-			}
-		}
-		return core.Xid(horizon)
-	default:
-		horizon := m.clock.Load() + 1
-		for _, s := range m.slots.All() {
-			if hold := s.hold.Load(); hold != 0 {
-				horizon = min(horizon, hold)
+				if fault.On == "hekaton/horizon-too-high" {
+					horizon = min(horizon, hold+1)
+				} else {
+					horizon = min(horizon, hold)
+				}
 			}
 		}
 		return core.Xid(horizon)
@@ -101,21 +96,10 @@ func (s *session) Begin() (core.Xid, error) {
 }
 
 func (s *session) Commit() error {
-	switch fault.On {
-	case "hekaton/no-preparing-mark":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
-		}
-		end := s.m.clock.Add(1)
-		atomic.StorePlain(&s.own.end, end)
-		s.writeBack(s.Xid, core.Xid(end))
-		atomic.StorePlain(&s.own.end, active)
-		s.Xid = core.None
-		return nil
-	case "hekaton/preparing-after-timestamp":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
-		}
+	if s.Xid == core.None {
+		return slots.NoTransaction("commit")
+	}
+	if fault.On == "hekaton/preparing-after-timestamp" {
 		end := s.m.clock.Add(1)
 		atomic.StorePlain(&s.own.end, preparing)
 		atomic.StorePlain(&s.own.end, end)
@@ -123,47 +107,24 @@ func (s *session) Commit() error {
 		atomic.StorePlain(&s.own.end, active)
 		s.Xid = core.None
 		return nil
-	case "hekaton/active-before-write-back":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
+	} else {
+		if fault.On == "hekaton/no-preparing-mark" {
+		} else {
+			atomic.StorePlain(&s.own.end, preparing)
 		}
-		atomic.StorePlain(&s.own.end, preparing)
 		end := s.m.clock.Add(1)
 		atomic.StorePlain(&s.own.end, end)
-		atomic.StorePlain(&s.own.end, active)
-		s.writeBack(s.Xid, core.Xid(end))
-		atomic.StorePlain(&s.own.end, active)
-		s.Xid = core.None
-		return nil
-	case "hekaton/keeps-timestamp":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
+		if fault.On == "hekaton/no-write-back" {
+		} else {
+			if fault.On == "hekaton/active-before-write-back" {
+				atomic.StorePlain(&s.own.end, active)
+			}
+			s.writeBack(s.Xid, core.Xid(end))
 		}
-		atomic.StorePlain(&s.own.end, preparing)
-		end := s.m.clock.Add(1)
-		atomic.StorePlain(&s.own.end, end)
-		s.writeBack(s.Xid, core.Xid(end))
-		s.Xid = core.None
-		return nil
-	case "hekaton/no-write-back":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
+		if fault.On == "hekaton/keeps-timestamp" {
+		} else {
+			atomic.StorePlain(&s.own.end, active)
 		}
-		atomic.StorePlain(&s.own.end, preparing)
-		end := s.m.clock.Add(1)
-		atomic.StorePlain(&s.own.end, end)
-		atomic.StorePlain(&s.own.end, active)
-		s.Xid = core.None
-		return nil
-	default:
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
-		}
-		atomic.StorePlain(&s.own.end, preparing)
-		end := s.m.clock.Add(1)
-		atomic.StorePlain(&s.own.end, end)
-		s.writeBack(s.Xid, core.Xid(end))
-		atomic.StorePlain(&s.own.end, active)
 		s.Xid = core.None
 		return nil
 	}
@@ -178,42 +139,28 @@ func (s *session) Rollback() error {
 }
 
 func (s *session) Retain() (snap core.Snapshot, err error) {
-	switch fault.On {
-	case "hekaton/time-before-hold":
-		if err := s.CheckRetain(); err != nil {
-			return snap, err
-		}
+	if err := s.CheckRetain(); err != nil {
+		return snap, err
+	}
+	if fault.On == "hekaton/time-before-hold" {
 		now := s.m.clock.Load()
 		s.own.hold.Store(now + 1)
 		s.Guarded = true
 		core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
 		return snap, nil
-	case "hekaton/hold-without-barrier":
-		if err := s.CheckRetain(); err != nil {
-			return snap, err
+	} else {
+		if fault.On == "hekaton/hold-without-barrier" {
+			atomic.StorePlain(&s.own.hold, s.m.clock.Load()+1)
+		} else {
+			s.own.hold.Store(s.m.clock.Load() + 1)
 		}
-		atomic.StorePlain(&s.own.hold, s.m.clock.Load()+1)
 		now := s.m.clock.Load()
 		s.Guarded = true
-		core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
-		return snap, nil
-	case "hekaton/no-owner":
-		if err := s.CheckRetain(); err != nil {
-			return snap, err
+		if fault.On == "hekaton/no-owner" {
+			core.SetSnapshot(&snap, s, core.None, core.Xid(now+1), core.MaxXid+1, now)
+		} else {
+			core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
 		}
-		s.own.hold.Store(s.m.clock.Load() + 1)
-		now := s.m.clock.Load()
-		s.Guarded = true
-		core.SetSnapshot(&snap, s, core.None, core.Xid(now+1), core.MaxXid+1, now)
-		return snap, nil
-	default:
-		if err := s.CheckRetain(); err != nil {
-			return snap, err
-		}
-		s.own.hold.Store(s.m.clock.Load() + 1)
-		now := s.m.clock.Load()
-		s.Guarded = true
-		core.SetSnapshot(&snap, s, s.Xid, core.Xid(now+1), core.MaxXid+1, now)
 		return snap, nil
 	}
 }
@@ -228,48 +175,29 @@ func (s *session) Release() error {
 }
 
 func (s *session) Close() {
-	switch fault.On {
-	case "hekaton/close-keeps-hold":
-		if s.Closed {
-			return
-		}
-		s.Guarded = false
-		s.Xid, s.Closed = core.None, true
-		s.m.slots.Free(s.Slot)
-	default:
-		if s.Closed {
-			return
-		}
-		_ = s.Release()
-		s.Xid, s.Closed = core.None, true
-		s.m.slots.Free(s.Slot)
+	if s.Closed {
+		return
 	}
+	if fault.On == "hekaton/close-keeps-hold" {
+		s.Guarded = false
+	} else {
+		_ = s.Release()
+	}
+	s.Xid, s.Closed = core.None, true
+	s.m.slots.Free(s.Slot)
 }
 
 func (s *session) Lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "hekaton/preparing-is-invisible":
-		if x < xidFlag {
-			return false, nil
+	if x < xidFlag {
+		return false, nil
+	}
+	writer := s.m.slots.All()[slots.Of(x)]
+	for {
+		if end := writer.end.Load(); fault.On == "hekaton/preparing-is-invisible" && (true) ||
+			fault.On != "hekaton/preparing-is-invisible" && (end != preparing) {
+			return end != active && end <= at, nil
 		}
-		writer := s.m.slots.All()[slots.Of(x)]
-		for {
-			if end := writer.end.Load(); true {
-				return end != active && end <= at, nil
-			}
-			sync.Yield()
-		}
-	default:
-		if x < xidFlag {
-			return false, nil
-		}
-		writer := s.m.slots.All()[slots.Of(x)]
-		for {
-			if end := writer.end.Load(); end != preparing {
-				return end != active && end <= at, nil
-			}
-			sync.Yield()
-		}
+		sync.Yield()
 	}
 }
 

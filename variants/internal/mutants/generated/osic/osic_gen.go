@@ -67,58 +67,29 @@ func (s *session) replaceLog(log []entry, size int) {
 }
 
 func (s *session) cleaned(log []entry) []entry {
-	switch fault.On {
-	case "osic/clean-ignores-guards":
-		needed := append(s.needed[:0], len(log))
-		_, workers := s.m.scan()
-		for _, w := range workers {
-			if time, state := unpack(w.snapshot.Load()); state == active {
-				if n := upTo(log, time); n > 0 && n != needed[len(needed)-1] {
-				}
-			}
-		}
-		slices.Sort(needed)
-		merged, from := s.merged[:0], 0
-		for _, n := range slices.Compact(needed) {
-			merged, from = append(merged, entry{log[from].first, log[n-1].last, log[n-1].time}), n
-		}
-		s.needed, s.merged = needed, merged
-		return merged
-	case "osic/clean-forgets-first":
-		needed := append(s.needed[:0], len(log))
-		_, workers := s.m.scan()
-		for _, w := range workers {
-			if time, state := unpack(w.snapshot.Load()); state == active {
-				if n := upTo(log, time); n > 0 && n != needed[len(needed)-1] {
+	needed := append(s.needed[:0], len(log))
+	_, workers := s.m.scan()
+	for _, w := range workers {
+		if time, state := unpack(w.snapshot.Load()); state == active {
+			if n := upTo(log, time); n > 0 && n != needed[len(needed)-1] {
+				if fault.On == "osic/clean-ignores-guards" {
+				} else {
 					needed = append(needed, n)
 				}
 			}
 		}
-		slices.Sort(needed)
-		merged, from := s.merged[:0], 0
-		for _, n := range slices.Compact(needed) {
-			merged, _ = append(merged, log[n-1]), from
-		}
-		s.needed, s.merged = needed, merged
-		return merged
-	default:
-		needed := append(s.needed[:0], len(log))
-		_, workers := s.m.scan()
-		for _, w := range workers {
-			if time, state := unpack(w.snapshot.Load()); state == active {
-				if n := upTo(log, time); n > 0 && n != needed[len(needed)-1] {
-					needed = append(needed, n)
-				}
-			}
-		}
-		slices.Sort(needed)
-		merged, from := s.merged[:0], 0
-		for _, n := range slices.Compact(needed) {
-			merged, from = append(merged, entry{log[from].first, log[n-1].last, log[n-1].time}), n
-		}
-		s.needed, s.merged = needed, merged
-		return merged
 	}
+	slices.Sort(needed)
+	merged, from := s.merged[:0], 0
+	for _, n := range slices.Compact(needed) {
+		if fault.On == "osic/clean-forgets-first" {
+			merged, _ = append(merged, log[n-1]), from
+		} else {
+			merged, from = append(merged, entry{log[from].first, log[n-1].last, log[n-1].time}), n
+		}
+	}
+	s.needed, s.merged = needed, merged
+	return merged
 }
 
 type Manager struct {
@@ -160,12 +131,11 @@ func (*Manager) MaxOpen() int {
 }
 
 func (m *Manager) Horizon() core.Xid {
-	switch fault.On {
-	case "osic/log-before-word":
-		now, workers := m.scan()
-		oldest := oldestSnapshot(now, workers)
-		horizon := slots.Xid(now, 0)
-		for i, w := range workers {
+	now, workers := m.scan()
+	oldest := oldestSnapshot(now, workers)
+	horizon := slots.Xid(now, 0)
+	for i, w := range workers {
+		if fault.On == "osic/log-before-word" {
 			horizon = min(horizon, w.firstAfter(oldest))
 			oldest := uint64(core.MaxXid)
 			time, state := unpack(w.transaction.Load())
@@ -175,13 +145,7 @@ func (m *Manager) Horizon() core.Xid {
 			if time > oldest {
 				horizon = min(horizon, w.firstAfter(oldest))
 			}
-		}
-		return core.Xid(raise(&m.watermark, uint64(horizon)))
-	default:
-		now, workers := m.scan()
-		oldest := oldestSnapshot(now, workers)
-		horizon := slots.Xid(now, 0)
-		for i, w := range workers {
+		} else {
 			time, state := unpack(w.transaction.Load())
 			if state != idle {
 				horizon = min(horizon, slots.Xid(time, i))
@@ -190,8 +154,8 @@ func (m *Manager) Horizon() core.Xid {
 				horizon = min(horizon, w.firstAfter(oldest))
 			}
 		}
-		return core.Xid(raise(&m.watermark, uint64(horizon)))
 	}
+	return core.Xid(raise(&m.watermark, uint64(horizon)))
 }
 
 func oldestSnapshot(now uint64, workers []*worker) uint64 {
@@ -205,13 +169,12 @@ func oldestSnapshot(now uint64, workers []*worker) uint64 {
 }
 
 func (m *Manager) scan() (now uint64, workers []*worker) {
-	switch fault.On {
-	case "osic/floor-after-workers":
+	if fault.On == "osic/floor-after-workers" {
 		workers = m.workers.All()
 		now = m.clock.Load()
 		raise(&m.floor, now)
 		return now, workers
-	default:
+	} else {
 		now = m.clock.Load()
 		raise(&m.floor, now)
 		return now, m.workers.All()
@@ -219,22 +182,15 @@ func (m *Manager) scan() (now uint64, workers []*worker) {
 }
 
 func (m *Manager) publish(word *atomic.Uint64) uint64 {
-	switch fault.On {
-	case "osic/publish-without-barrier":
-		for {
-			now := m.clock.Load()
+	for {
+		now := m.clock.Load()
+		if fault.On == "osic/publish-without-barrier" {
 			atomic.StorePlain(word, pack(now, active))
-			if m.floor.Load() <= now {
-				return now
-			}
-		}
-	default:
-		for {
-			now := m.clock.Load()
+		} else {
 			word.Store(pack(now, active))
-			if m.floor.Load() <= now {
-				return now
-			}
+		}
+		if m.floor.Load() <= now {
+			return now
 		}
 	}
 }
@@ -252,29 +208,19 @@ func (m *Manager) Sequences(outer core.Sequencer) bool {
 }
 
 func (*Manager) CommitCSN(of core.Session, x core.Xid) uint64 {
-	switch fault.On {
-	case "osic/csn-of-newest":
-		if s, ok := of.(*session); ok && s.log != nil {
-			if newest := s.log.entries[s.logged-1]; true {
-				return newest.time
-			}
+	if s, ok := of.(*session); ok && s.log != nil {
+		if newest := s.log.entries[s.logged-1]; fault.On == "osic/csn-of-newest" && (true) ||
+			fault.On != "osic/csn-of-newest" && (newest.last == x) {
+			return newest.time
 		}
-		return 0
-	default:
-		if s, ok := of.(*session); ok && s.log != nil {
-			if newest := s.log.entries[s.logged-1]; newest.last == x {
-				return newest.time
-			}
-		}
-		return 0
 	}
+	return 0
 }
 
 func (m *Manager) OldestCSN() uint64 {
-	switch fault.On {
-	case "osic/oldest-csn-without-floor":
+	if fault.On == "osic/oldest-csn-without-floor" {
 		return oldestSnapshot(m.clock.Load(), m.workers.All())
-	default:
+	} else {
 		return oldestSnapshot(m.scan())
 	}
 }
@@ -298,11 +244,10 @@ type cached struct {
 }
 
 func (s *session) Begin() (core.Xid, error) {
-	switch fault.On {
-	case "osic/begin-ignores-floor":
-		if err := s.CheckBegin(); err != nil {
-			return core.None, err
-		}
+	if err := s.CheckBegin(); err != nil {
+		return core.None, err
+	}
+	if fault.On == "osic/begin-ignores-floor" {
 		now := s.m.clock.Load()
 		s.own.transaction.Store(pack(now, active))
 		x := slots.Xid(now, s.Slot)
@@ -311,10 +256,7 @@ func (s *session) Begin() (core.Xid, error) {
 		}
 		s.Xid = x
 		return x, nil
-	default:
-		if err := s.CheckBegin(); err != nil {
-			return core.None, err
-		}
+	} else {
 		x := slots.Xid(s.m.publish(&s.own.transaction), s.Slot)
 		if x > core.MaxXid {
 			panic(core.ErrExhausted)
@@ -325,89 +267,52 @@ func (s *session) Begin() (core.Xid, error) {
 }
 
 func (s *session) Commit() error {
-	switch fault.On {
-	case "osic/no-committing-flag":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
-		}
-		if s.log == nil || s.logged == len(s.log.entries) {
-			s.makeRoom()
-		}
-		now := s.m.clock.Add(1)
-		s.log.entries[s.logged] = entry{s.Xid, s.Xid, now}
-		s.logged++
-		atomic.StorePlain(&s.log.length, uint64(s.logged))
-		atomic.StorePlain(&s.own.transaction, pack(now, idle))
-		s.Xid = core.None
-		return nil
-	case "osic/idle-before-log":
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
-		}
-		if s.log == nil || s.logged == len(s.log.entries) {
-			s.makeRoom()
-		}
-		atomic.StorePlain(&s.own.transaction, pack(uint64(s.Xid>>slots.Bits), committing))
-		now := s.m.clock.Add(1)
-		atomic.StorePlain(&s.own.transaction, pack(now, idle))
-		s.log.entries[s.logged] = entry{s.Xid, s.Xid, now}
-		s.logged++
-		atomic.StorePlain(&s.log.length, uint64(s.logged))
-		atomic.StorePlain(&s.own.transaction, pack(now, idle))
-		s.Xid = core.None
-		return nil
-	default:
-		if s.Xid == core.None {
-			return slots.NoTransaction("commit")
-		}
-		if s.log == nil || s.logged == len(s.log.entries) {
-			s.makeRoom()
-		}
-		atomic.StorePlain(&s.own.transaction, pack(uint64(s.Xid>>slots.Bits), committing))
-		now := s.m.clock.Add(1)
-		s.log.entries[s.logged] = entry{s.Xid, s.Xid, now}
-		s.logged++
-		atomic.StorePlain(&s.log.length, uint64(s.logged))
-		atomic.StorePlain(&s.own.transaction, pack(now, idle))
-		s.Xid = core.None
-		return nil
+	if s.Xid == core.None {
+		return slots.NoTransaction("commit")
 	}
+	if s.log == nil || s.logged == len(s.log.entries) {
+		s.makeRoom()
+	}
+	if fault.On == "osic/no-committing-flag" {
+	} else {
+		atomic.StorePlain(&s.own.transaction, pack(uint64(s.Xid>>slots.Bits), committing))
+	}
+	now := s.m.clock.Add(1)
+	if fault.On == "osic/idle-before-log" {
+		atomic.StorePlain(&s.own.transaction, pack(now, idle))
+	}
+	s.log.entries[s.logged] = entry{s.Xid, s.Xid, now}
+	s.logged++
+	atomic.StorePlain(&s.log.length, uint64(s.logged))
+	atomic.StorePlain(&s.own.transaction, pack(now, idle))
+	s.Xid = core.None
+	return nil
 }
 
 func (s *session) Rollback() error {
-	switch fault.On {
-	case "osic/rollback-repeats-xid":
-		if s.Xid == core.None {
-			return slots.NoTransaction("rollback")
-		}
-		atomic.StorePlain(&s.own.transaction, pack(s.m.clock.Load(), idle))
-		s.Xid = core.None
-		return nil
-	default:
-		if s.Xid == core.None {
-			return slots.NoTransaction("rollback")
-		}
-		atomic.StorePlain(&s.own.transaction, pack(s.m.clock.Add(1), idle))
-		s.Xid = core.None
-		return nil
+	if s.Xid == core.None {
+		return slots.NoTransaction("rollback")
 	}
+	if fault.On == "osic/rollback-repeats-xid" {
+		atomic.StorePlain(&s.own.transaction, pack(s.m.clock.Load(), idle))
+	} else {
+		atomic.StorePlain(&s.own.transaction, pack(s.m.clock.Add(1), idle))
+	}
+	s.Xid = core.None
+	return nil
 }
 
 func (s *session) Retain() (snap core.Snapshot, err error) {
-	switch fault.On {
-	case "osic/guard-ignores-floor":
-		if err := s.CheckRetain(); err != nil {
-			return snap, err
-		}
+	if err := s.CheckRetain(); err != nil {
+		return snap, err
+	}
+	if fault.On == "osic/guard-ignores-floor" {
 		now := s.m.clock.Load()
 		s.own.snapshot.Store(pack(now, active))
 		s.Guarded, s.owner = true, s.Xid
 		core.SetSnapshot(&snap, s, s.Xid, core.Xid(s.m.watermark.Load()), slots.Xid(now, 0), now)
 		return snap, nil
-	default:
-		if err := s.CheckRetain(); err != nil {
-			return snap, err
-		}
+	} else {
 		now := s.m.publish(&s.own.snapshot)
 		s.Guarded, s.owner = true, s.Xid
 		core.SetSnapshot(&snap, s, s.Xid, core.Xid(s.m.watermark.Load()), slots.Xid(now, 0), now)
@@ -425,100 +330,43 @@ func (s *session) Release() error {
 }
 
 func (s *session) Close() {
-	switch fault.On {
-	case "osic/close-drops-log":
-		if s.Closed {
-			return
-		}
-		_, _ = s.Rollback(), s.Release()
-		if s.log != nil && len(s.log.entries) > shortLog {
-			log := s.cleaned(s.log.committed())
-			s.replaceLog(log, max(len(log), shortLog))
-		}
-		s.Closed, s.log, s.cache, s.needed, s.merged = true, nil, nil, nil, nil
-		s.own.log.Store(nil)
-		s.m.workers.Free(s.Slot)
-	default:
-		if s.Closed {
-			return
-		}
-		_, _ = s.Rollback(), s.Release()
-		if s.log != nil && len(s.log.entries) > shortLog {
-			log := s.cleaned(s.log.committed())
-			s.replaceLog(log, max(len(log), shortLog))
-		}
-		s.Closed, s.log, s.cache, s.needed, s.merged = true, nil, nil, nil, nil
-		s.m.workers.Free(s.Slot)
+	if s.Closed {
+		return
 	}
+	_, _ = s.Rollback(), s.Release()
+	if s.log != nil && len(s.log.entries) > shortLog {
+		log := s.cleaned(s.log.committed())
+		s.replaceLog(log, max(len(log), shortLog))
+	}
+	s.Closed, s.log, s.cache, s.needed, s.merged = true, nil, nil, nil, nil
+	if fault.On == "osic/close-drops-log" {
+		s.own.log.Store(nil)
+	}
+	s.m.workers.Free(s.Slot)
 }
 
 func (s *session) Lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "osic/cache-never-expires":
-		writer := slots.Of(x)
-		if writer == s.Slot {
-			return x != s.owner, nil
-		}
-		for writer >= len(s.cache) && len(s.cache) < s.m.opt.Cache {
-			s.cache = append(s.cache, make([]cached, max(len(s.cache), 1))...)
-		}
-		c := &s.cache[writer&(len(s.cache)-1)]
-		if slots.Of(c.lcb) != writer || c.time == 0 {
-			lcb, final := s.m.workers.All()[writer].lcb(x, at)
-			if *c = (cached{lcb: max(lcb, slots.Xid(0, writer))}); final {
-				c.time = at
-			}
-		}
-		return x <= c.lcb, nil
-	case "osic/cache-mixes-workers":
-		writer := slots.Of(x)
-		if writer == s.Slot {
-			return x != s.owner, nil
-		}
-		for writer >= len(s.cache) && len(s.cache) < s.m.opt.Cache {
-			s.cache = append(s.cache, make([]cached, max(len(s.cache), 1))...)
-		}
-		c := &s.cache[writer&(len(s.cache)-1)]
-		if x > c.lcb && c.time != at {
-			lcb, final := s.m.workers.All()[writer].lcb(x, at)
-			if *c = (cached{lcb: max(lcb, slots.Xid(0, writer))}); final {
-				c.time = at
-			}
-		}
-		return x <= c.lcb, nil
-	case "osic/own-marks-visible":
-		writer := slots.Of(x)
-		if writer == s.Slot {
+	writer := slots.Of(x)
+	if writer == s.Slot {
+		if fault.On == "osic/own-marks-visible" {
 			return true, nil
-		}
-		for writer >= len(s.cache) && len(s.cache) < s.m.opt.Cache {
-			s.cache = append(s.cache, make([]cached, max(len(s.cache), 1))...)
-		}
-		c := &s.cache[writer&(len(s.cache)-1)]
-		if slots.Of(c.lcb) != writer || x > c.lcb && c.time != at {
-			lcb, final := s.m.workers.All()[writer].lcb(x, at)
-			if *c = (cached{lcb: max(lcb, slots.Xid(0, writer))}); final {
-				c.time = at
-			}
-		}
-		return x <= c.lcb, nil
-	default:
-		writer := slots.Of(x)
-		if writer == s.Slot {
+		} else {
 			return x != s.owner, nil
 		}
-		for writer >= len(s.cache) && len(s.cache) < s.m.opt.Cache {
-			s.cache = append(s.cache, make([]cached, max(len(s.cache), 1))...)
-		}
-		c := &s.cache[writer&(len(s.cache)-1)]
-		if slots.Of(c.lcb) != writer || x > c.lcb && c.time != at {
-			lcb, final := s.m.workers.All()[writer].lcb(x, at)
-			if *c = (cached{lcb: max(lcb, slots.Xid(0, writer))}); final {
-				c.time = at
-			}
-		}
-		return x <= c.lcb, nil
 	}
+	for writer >= len(s.cache) && len(s.cache) < s.m.opt.Cache {
+		s.cache = append(s.cache, make([]cached, max(len(s.cache), 1))...)
+	}
+	c := &s.cache[writer&(len(s.cache)-1)]
+	if fault.On == "osic/cache-mixes-workers" && (x > c.lcb && c.time != at) ||
+		fault.On != "osic/cache-mixes-workers" && (fault.On == "osic/cache-never-expires" && (slots.Of(c.lcb) != writer || c.time == 0) ||
+			fault.On != "osic/cache-never-expires" && (slots.Of(c.lcb) != writer || x > c.lcb && c.time != at)) {
+		lcb, final := s.m.workers.All()[writer].lcb(x, at)
+		if *c = (cached{lcb: max(lcb, slots.Xid(0, writer))}); final {
+			c.time = at
+		}
+	}
+	return x <= c.lcb, nil
 }
 
 type worker struct {
@@ -545,45 +393,21 @@ func unpack(word uint64) (time uint64, s state) {
 }
 
 func (w *worker) lcb(x core.Xid, time uint64) (last core.Xid, final bool) {
-	switch fault.On {
-	case "osic/reader-does-not-wait":
-		for {
-			began, s := unpack(w.transaction.Load())
-			if final = s != committing; true || x != slots.Xid(began, slots.Of(x)) {
-				break
-			}
-			sync.Yield()
+	for {
+		began, s := unpack(w.transaction.Load())
+		if final = s != committing; fault.On == "osic/reader-does-not-wait" && (true || x != slots.Xid(began, slots.Of(x))) ||
+			fault.On != "osic/reader-does-not-wait" && (final || x != slots.Xid(began, slots.Of(x))) {
+			break
 		}
-		log := w.log.Load().committed()
-		if n := upTo(log, time); n > 0 {
-			last = log[n-1].last
-		}
-		return last, final
-	case "osic/lower-bound-is-final":
-		for {
-			began, s := unpack(w.transaction.Load())
-			if final = s != committing; final || x != slots.Xid(began, slots.Of(x)) {
-				break
-			}
-			sync.Yield()
-		}
-		log := w.log.Load().committed()
-		if n := upTo(log, time); n > 0 {
-			last = log[n-1].last
-		}
+		sync.Yield()
+	}
+	log := w.log.Load().committed()
+	if n := upTo(log, time); n > 0 {
+		last = log[n-1].last
+	}
+	if fault.On == "osic/lower-bound-is-final" {
 		return last, true
-	default:
-		for {
-			began, s := unpack(w.transaction.Load())
-			if final = s != committing; final || x != slots.Xid(began, slots.Of(x)) {
-				break
-			}
-			sync.Yield()
-		}
-		log := w.log.Load().committed()
-		if n := upTo(log, time); n > 0 {
-			last = log[n-1].last
-		}
+	} else {
 		return last, final
 	}
 }

@@ -99,60 +99,36 @@ func (m *Manager) finish(f contract.Finish) (uint64, error) {
 }
 
 func (m *Manager) clear(f *contract.Finish) (uint64, error) {
-	switch fault.On {
-	case "procarray/compact-beside-begin":
-		slot, status := m.locate(f.Xid)
-		at, err := m.book.Decide(f, status)
-		if err != nil {
-			return 0, err
-		}
-		atomic.StorePlain(slot, free)
-		xmax := max(*m.xmax.Read(), f.Xid+1)
-		for _, x := range f.Subs {
-			atomic.StorePlain(m.array.Read().find(x), free)
-			xmax = max(xmax, x+1)
-		}
-		*m.xmax.Write() = xmax
-		atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
-		if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
-			large := cap(m.array.Read().xids) > ledger.SmallBuffer
+	slot, status := m.locate(f.Xid)
+	at, err := m.book.Decide(f, status)
+	if err != nil {
+		return 0, err
+	}
+	atomic.StorePlain(slot, free)
+	xmax := max(*m.xmax.Read(), f.Xid+1)
+	for _, x := range f.Subs {
+		atomic.StorePlain(m.array.Read().find(x), free)
+		xmax = max(xmax, x+1)
+	}
+	*m.xmax.Write() = xmax
+	atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
+	if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
+		large := cap(m.array.Read().xids) > ledger.SmallBuffer
+		if fault.On == "procarray/compact-beside-begin" {
 			m.array.Write().compact(m.running())
-			if large {
-				m.connections.WhileIdle((*backend).dropSnapshot)
-				for _, s := range *m.sessions.Read() {
-					s.seat.Write().cache = cache{}
-				}
-			}
-		}
-		return at, nil
-	default:
-		slot, status := m.locate(f.Xid)
-		at, err := m.book.Decide(f, status)
-		if err != nil {
-			return 0, err
-		}
-		atomic.StorePlain(slot, free)
-		xmax := max(*m.xmax.Read(), f.Xid+1)
-		for _, x := range f.Subs {
-			atomic.StorePlain(m.array.Read().find(x), free)
-			xmax = max(xmax, x+1)
-		}
-		*m.xmax.Write() = xmax
-		atomic.StorePlain(&m.cleared, m.cleared.Load()+1+uint64(len(f.Subs)))
-		if excess := len(m.array.Read().xids) - m.idleSlots; excess > 0 && excess > m.running()*5/4 {
-			large := cap(m.array.Read().xids) > ledger.SmallBuffer
+		} else {
 			m.xidGenLock.Lock()
 			m.array.Write().compact(m.running())
 			m.xidGenLock.Unlock()
-			if large {
-				m.connections.WhileIdle((*backend).dropSnapshot)
-				for _, s := range *m.sessions.Read() {
-					s.seat.Write().cache = cache{}
-				}
+		}
+		if large {
+			m.connections.WhileIdle((*backend).dropSnapshot)
+			for _, s := range *m.sessions.Read() {
+				s.seat.Write().cache = cache{}
 			}
 		}
-		return at, nil
 	}
+	return at, nil
 }
 
 type member struct {
@@ -190,9 +166,8 @@ func (m *Manager) groupClear(me *member, f contract.Finish) (uint64, error) {
 }
 
 func (m *Manager) lead() {
-	switch fault.On {
-	case "procarray/detach-in-two-steps":
-		m.procArrayLock.Lock()
+	m.procArrayLock.Lock()
+	if fault.On == "procarray/detach-in-two-steps" {
 		group := m.clearGroup.Load()
 		m.clearGroup.Store(nil)
 		for p := group; p != nil; {
@@ -206,33 +181,32 @@ func (m *Manager) lead() {
 			group.pending.Unlock()
 			group = next
 		}
-	case "procarray/wake-before-clear":
-		m.procArrayLock.Lock()
+	} else {
 		group := m.clearGroup.Swap(nil)
-		for p := group; p != nil; {
-			p.pending.Unlock()
-			r := p.request.Write()
-			r.at, r.err = m.clear(&r.finish)
-			p = r.next
-		}
-		m.procArrayLock.Unlock()
-		for group != nil {
-			next := group.request.Read().next
-			group = next
-		}
-	default:
-		m.procArrayLock.Lock()
-		group := m.clearGroup.Swap(nil)
-		for p := group; p != nil; {
-			r := p.request.Write()
-			r.at, r.err = m.clear(&r.finish)
-			p = r.next
-		}
-		m.procArrayLock.Unlock()
-		for group != nil {
-			next := group.request.Read().next
-			group.pending.Unlock()
-			group = next
+		if fault.On == "procarray/wake-before-clear" {
+			for p := group; p != nil; {
+				p.pending.Unlock()
+				r := p.request.Write()
+				r.at, r.err = m.clear(&r.finish)
+				p = r.next
+			}
+			m.procArrayLock.Unlock()
+			for group != nil {
+				next := group.request.Read().next
+				group = next
+			}
+		} else {
+			for p := group; p != nil; {
+				r := p.request.Write()
+				r.at, r.err = m.clear(&r.finish)
+				p = r.next
+			}
+			m.procArrayLock.Unlock()
+			for group != nil {
+				next := group.request.Read().next
+				group.pending.Unlock()
+				group = next
+			}
 		}
 	}
 }
@@ -307,46 +281,30 @@ func With(o Options) *Manager {
 }
 
 func (m *Manager) Begin() core.Xid {
-	switch fault.On {
-	case "procarray/slot-after-unlock":
+	m.xidGenLock.Lock()
+	slot := m.freeSlot()
+	if slot == nil {
+		m.xidGenLock.Unlock()
+		m.procArrayLock.Lock()
 		m.xidGenLock.Lock()
-		slot := m.freeSlot()
-		if slot == nil {
-			m.xidGenLock.Unlock()
-			m.procArrayLock.Lock()
-			m.xidGenLock.Lock()
-			slot = m.array.Write().extend(m.PeekNext())
-			m.procArrayLock.Unlock()
-		}
-		x := m.PeekNext()
-		if x > core.MaxXid {
-			m.xidGenLock.Unlock()
-			panic(core.ErrExhausted)
-		}
+		slot = m.array.Write().extend(m.PeekNext())
+		m.procArrayLock.Unlock()
+	}
+	x := m.PeekNext()
+	if x > core.MaxXid {
+		m.xidGenLock.Unlock()
+		panic(core.ErrExhausted)
+	}
+	if fault.On == "procarray/slot-after-unlock" {
 		atomic.StorePlain(&m.nextXid, uint64(x)+1)
 		m.xidGenLock.Unlock()
 		slot.Store(uint64(x))
-		return x
-	default:
-		m.xidGenLock.Lock()
-		slot := m.freeSlot()
-		if slot == nil {
-			m.xidGenLock.Unlock()
-			m.procArrayLock.Lock()
-			m.xidGenLock.Lock()
-			slot = m.array.Write().extend(m.PeekNext())
-			m.procArrayLock.Unlock()
-		}
-		x := m.PeekNext()
-		if x > core.MaxXid {
-			m.xidGenLock.Unlock()
-			panic(core.ErrExhausted)
-		}
+	} else {
 		atomic.StorePlain(slot, uint64(x))
 		atomic.StorePlain(&m.nextXid, uint64(x)+1)
 		m.xidGenLock.Unlock()
-		return x
 	}
+	return x
 }
 
 func (m *Manager) freeSlot() *atomic.Uint64 {
@@ -401,30 +359,20 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
-	switch fault.On {
-	case "procarray/replay-beside-begin":
-		m.procArrayLock.Lock()
-		defer m.procArrayLock.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if isNew {
-			m.cleared.Add(uint64(x + 1 - m.PeekNext()))
-			m.nextXid.Store(uint64(x) + 1)
-			*m.xmax.Write() = x + 1
-		}
-		return err
-	default:
-		m.procArrayLock.Lock()
-		defer m.procArrayLock.Unlock()
+	m.procArrayLock.Lock()
+	defer m.procArrayLock.Unlock()
+	if fault.On == "procarray/replay-beside-begin" {
+	} else {
 		m.xidGenLock.Lock()
 		defer m.xidGenLock.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if isNew {
-			m.cleared.Add(uint64(x + 1 - m.PeekNext()))
-			m.nextXid.Store(uint64(x) + 1)
-			*m.xmax.Write() = x + 1
-		}
-		return err
 	}
+	isNew, err := m.book.Observe(x, m.status(x))
+	if isNew {
+		m.cleared.Add(uint64(x + 1 - m.PeekNext()))
+		m.nextXid.Store(uint64(x) + 1)
+		*m.xmax.Write() = x + 1
+	}
+	return err
 }
 
 func (m *Manager) active(next core.Xid) []core.Xid {
@@ -442,61 +390,41 @@ type guard struct {
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	switch fault.On {
-	case "procarray/xmin-after-unlock":
-		c := m.connections.Acquire()
-		m.procArrayLock.RLock()
-		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
+	c := m.connections.Acquire()
+	m.procArrayLock.RLock()
+	data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
+	if fault.On == "procarray/xmin-after-unlock" {
 		m.procArrayLock.RUnlock()
 		m.register(&g, c, data)
-		c.Unlock()
-		data.Fill(&g.Snapshot, self, next)
-		return g
-	default:
-		c := m.connections.Acquire()
-		m.procArrayLock.RLock()
-		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
+	} else {
 		m.register(&g, c, data)
 		m.procArrayLock.RUnlock()
-		c.Unlock()
-		data.Fill(&g.Snapshot, self, next)
-		return g
 	}
+	c.Unlock()
+	data.Fill(&g.Snapshot, self, next)
+	return g
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (g core.Guard, err error) {
-	switch fault.On {
-	case "procarray/import-beside-horizon":
-		data := m.book.CopyOf(s)
-		if data == nil {
-			return g, core.ErrForeign
-		}
-		c := m.connections.Acquire()
-		defer c.Unlock()
+	data := m.book.CopyOf(s)
+	if data == nil {
+		return g, core.ErrForeign
+	}
+	c := m.connections.Acquire()
+	defer c.Unlock()
+	if fault.On == "procarray/import-beside-horizon" {
 		m.procArrayLock.RLock()
 		defer m.procArrayLock.RUnlock()
-		if m.book.TooOld(data) {
-			return g, core.ErrTooOld
-		}
-		g.Snapshot = s
-		m.register(&g, c, data)
-		return g, nil
-	default:
-		data := m.book.CopyOf(s)
-		if data == nil {
-			return g, core.ErrForeign
-		}
-		c := m.connections.Acquire()
-		defer c.Unlock()
+	} else {
 		m.procArrayLock.Lock()
 		defer m.procArrayLock.Unlock()
-		if m.book.TooOld(data) {
-			return g, core.ErrTooOld
-		}
-		g.Snapshot = s
-		m.register(&g, c, data)
-		return g, nil
 	}
+	if m.book.TooOld(data) {
+		return g, core.ErrTooOld
+	}
+	g.Snapshot = s
+	m.register(&g, c, data)
+	return g, nil
 }
 
 func (m *Manager) register(result *core.Guard, c *connection, data *contract.Copy) {
@@ -581,32 +509,23 @@ func (m *Manager) scanXmins() (found xminScan) {
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	switch fault.On {
-	case "procarray/unlist-beside-retain":
-		m.procArrayLock.RLock()
-		found := m.scanXmins()
-		h := m.horizonOf(found.xmin)
-		held := h < m.PeekNext()
-		m.procArrayLock.RUnlock()
-		if found.crowded {
+	m.procArrayLock.RLock()
+	found := m.scanXmins()
+	h := m.horizonOf(found.xmin)
+	held := h < m.PeekNext()
+	m.procArrayLock.RUnlock()
+	if found.crowded {
+		if fault.On == "procarray/unlist-beside-retain" {
 			m.procArrayLock.RLock()
 			m.unlistIdle()
 			m.procArrayLock.RUnlock()
-		}
-		return h, held
-	default:
-		m.procArrayLock.RLock()
-		found := m.scanXmins()
-		h := m.horizonOf(found.xmin)
-		held := h < m.PeekNext()
-		m.procArrayLock.RUnlock()
-		if found.crowded {
+		} else {
 			m.procArrayLock.Lock()
 			m.unlistIdle()
 			m.procArrayLock.Unlock()
 		}
-		return h, held
 	}
+	return h, held
 }
 
 func (m *Manager) horizon() core.Xid {
@@ -661,40 +580,26 @@ func (s *session) finish(f contract.Finish) (uint64, error) {
 }
 
 func (s *session) Retain() (snapshot core.Snapshot, err error) {
-	switch fault.On {
-	case "procarray/session-xmin-after-unlock":
-		self, err := s.StartGuard()
-		if err != nil {
-			return snapshot, err
-		}
-		m := s.m
-		m.procArrayLock.RLock()
-		if s.seat.Read().position == 0 {
-			m.procArrayLock.RUnlock()
-			return s.enter(self), nil
-		}
-		next := s.register()
+	self, err := s.StartGuard()
+	if err != nil {
+		return snapshot, err
+	}
+	m := s.m
+	m.procArrayLock.RLock()
+	if s.seat.Read().position == 0 {
+		m.procArrayLock.RUnlock()
+		return s.enter(self), nil
+	}
+	next := s.register()
+	if fault.On == "procarray/session-xmin-after-unlock" {
 		s.xmin.Store(nil)
 		m.procArrayLock.RUnlock()
 		s.xmin.Store(s.held)
-		s.held.Fill(&snapshot, self, next)
-		return snapshot, nil
-	default:
-		self, err := s.StartGuard()
-		if err != nil {
-			return snapshot, err
-		}
-		m := s.m
-		m.procArrayLock.RLock()
-		if s.seat.Read().position == 0 {
-			m.procArrayLock.RUnlock()
-			return s.enter(self), nil
-		}
-		next := s.register()
+	} else {
 		m.procArrayLock.RUnlock()
-		s.held.Fill(&snapshot, self, next)
-		return snapshot, nil
 	}
+	s.held.Fill(&snapshot, self, next)
+	return snapshot, nil
 }
 
 func (s *session) enter(self core.Xid) (snapshot core.Snapshot) {
@@ -716,32 +621,18 @@ func (s *session) register() core.Xid {
 }
 
 func (s *session) Release() error {
-	switch fault.On {
-	case "procarray/release-ignores-watch":
-		if err := s.EndGuard(); err != nil {
-			return err
-		}
-		if m := s.m; s.xmin.Swap(nil) == nil {
-			m.connections.Exclusively(&m.procArrayLock, func() {
-				s.xmin.Store(nil)
-				m.settle(m.book.Settle)
-			})
-		}
-		s.held = nil
-		return nil
-	default:
-		if err := s.EndGuard(); err != nil {
-			return err
-		}
-		if m := s.m; !s.xmin.CompareAndSwap(s.held, nil) {
-			m.connections.Exclusively(&m.procArrayLock, func() {
-				s.xmin.Store(nil)
-				m.settle(m.book.Settle)
-			})
-		}
-		s.held = nil
-		return nil
+	if err := s.EndGuard(); err != nil {
+		return err
 	}
+	if m := s.m; fault.On == "procarray/release-ignores-watch" && (s.xmin.Swap(nil) == nil) ||
+		fault.On != "procarray/release-ignores-watch" && (!s.xmin.CompareAndSwap(s.held, nil)) {
+		m.connections.Exclusively(&m.procArrayLock, func() {
+			s.xmin.Store(nil)
+			m.settle(m.book.Settle)
+		})
+	}
+	s.held = nil
+	return nil
 }
 
 func (s *session) Close() {
@@ -766,61 +657,39 @@ func (s *session) unlist() {
 }
 
 func (m *Manager) unlistIdle() {
-	switch fault.On {
-	case "procarray/unlist-guarded":
-		for i := len(*m.sessions.Read()) - 1; i >= 0; i-- {
-			if s := (*m.sessions.Read())[i]; true {
-				s.unlist()
-			}
-		}
-	default:
-		for i := len(*m.sessions.Read()) - 1; i >= 0; i-- {
-			if s := (*m.sessions.Read())[i]; s.xmin.Load() == nil {
-				s.unlist()
-			}
+	for i := len(*m.sessions.Read()) - 1; i >= 0; i-- {
+		if s := (*m.sessions.Read())[i]; fault.On == "procarray/unlist-guarded" && (true) ||
+			fault.On != "procarray/unlist-guarded" && (s.xmin.Load() == nil) {
+			s.unlist()
 		}
 	}
 }
 
 func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
-	switch fault.On {
-	case "procarray/watch-once":
-		found := m.scanXmins()
-		for found.session != nil && !found.session.watch(found.xmin) {
+	found := m.scanXmins()
+	for found.session != nil && !found.session.watch(found.xmin) {
+		if fault.On == "procarray/watch-once" {
 			break
-		}
-		forgotten = run(found.at)
-		if found.session != nil && !m.book.Awaits(found.at) {
-			found.session.xmin.Store(found.xmin)
-		}
-		if found.crowded {
-			m.unlistIdle()
-		}
-		return forgotten
-	default:
-		found := m.scanXmins()
-		for found.session != nil && !found.session.watch(found.xmin) {
+		} else {
 			found = m.scanXmins()
 		}
-		forgotten = run(found.at)
-		if found.session != nil && !m.book.Awaits(found.at) {
-			found.session.xmin.Store(found.xmin)
-		}
-		if found.crowded {
-			m.unlistIdle()
-		}
-		return forgotten
 	}
+	forgotten = run(found.at)
+	if found.session != nil && !m.book.Awaits(found.at) {
+		found.session.xmin.Store(found.xmin)
+	}
+	if found.crowded {
+		m.unlistIdle()
+	}
+	return forgotten
 }
 
 func (s *session) watch(xmin *contract.Copy) bool {
-	switch fault.On {
-	case "procarray/watch-by-store":
-		clone := *xmin
+	clone := *xmin
+	if fault.On == "procarray/watch-by-store" {
 		s.xmin.Store(&clone)
 		return true
-	default:
-		clone := *xmin
+	} else {
 		return s.xmin.CompareAndSwap(xmin, &clone)
 	}
 }
@@ -846,64 +715,38 @@ type cache struct {
 }
 
 func (b *backend) dropSnapshot() {
-	switch fault.On {
-	case "procarray/shrink-drops-xmin":
+	if fault.On == "procarray/shrink-drops-xmin" {
 		b.xmin.Store(nil)
-		l := b.local.Write()
-		l.cache = cache{}
-	default:
-		l := b.local.Write()
-		l.cache = cache{}
 	}
+	l := b.local.Write()
+	l.cache = cache{}
 }
 
 func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
-	switch fault.On {
-	case "procarray/bound-after-unlock":
-		c := m.connections.Acquire()
-		m.procArrayLock.RLock()
-		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
-		m.procArrayLock.RUnlock()
+	c := m.connections.Acquire()
+	m.procArrayLock.RLock()
+	data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
+	m.procArrayLock.RUnlock()
+	if fault.On == "procarray/bound-after-unlock" {
 		next = m.PeekNext()
-		c.Unlock()
-		data.Fill(&s, self, next)
-		return s
-	default:
-		c := m.connections.Acquire()
-		m.procArrayLock.RLock()
-		data, next := m.snapshotData(&c.State.local.Write().cache), m.PeekNext()
-		m.procArrayLock.RUnlock()
-		c.Unlock()
-		data.Fill(&s, self, next)
-		return s
 	}
+	c.Unlock()
+	data.Fill(&s, self, next)
+	return s
 }
 
 func (m *Manager) snapshotData(l *cache) *contract.Copy {
-	switch fault.On {
-	case "procarray/reuse-by-xmax":
-		if l.last != nil && l.last.Xmax() == *m.xmax.Read() {
-			return l.last
-		}
-		a, xmax := m.array.Read(), *m.xmax.Read()
-		if len(l.xip) != cap(a.xids) {
-			l.xip = make([]core.Xid, cap(a.xids))
-		}
-		n := a.collect(l.xip, xmax)
-		l.last = l.copier.Copy(&m.book, l.xip[:n], xmax, contract.Unsorted)
-		return l.last
-	default:
-		if l.last != nil && l.last.At() == m.book.Now() {
-			return l.last
-		}
-		a, xmax := m.array.Read(), *m.xmax.Read()
-		if len(l.xip) != cap(a.xids) {
-			l.xip = make([]core.Xid, cap(a.xids))
-		}
-		n := a.collect(l.xip, xmax)
-		l.last = l.copier.Copy(&m.book, l.xip[:n], xmax, contract.Unsorted)
+	if fault.On == "procarray/reuse-by-xmax" && (l.last != nil && l.last.Xmax() == *m.xmax.Read()) ||
+		fault.On != "procarray/reuse-by-xmax" && (l.last != nil && l.last.At() == m.book.Now()) {
 		return l.last
 	}
+	a, xmax := m.array.Read(), *m.xmax.Read()
+	if len(l.xip) != cap(a.xids) {
+		l.xip = make([]core.Xid, cap(a.xids))
+	}
+	n := a.collect(l.xip, xmax)
+	l.last = l.copier.Copy(&m.book, l.xip[:n], xmax, contract.Unsorted)
+	return l.last
 }
 
 const Edits = 0xf5bef2b95dafffc5

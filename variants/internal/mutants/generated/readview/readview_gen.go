@@ -47,95 +47,58 @@ func (m *Manager) Open() core.Session {
 }
 
 func (c *client) Retain() (s core.Snapshot, err error) {
-	switch fault.On {
-	case "readview/reopen-claimed":
-		self, err := c.StartGuard()
-		if err != nil {
-			return s, err
-		}
-		if !c.current() || c.state.Swap(open) == watched {
-			c.prepare()
-		}
-		c.view.ids.Fill(&s, self, c.view.ids.Xmax())
-		return s, nil
-	default:
-		self, err := c.StartGuard()
-		if err != nil {
-			return s, err
-		}
-		if !c.current() || !c.state.CompareAndSwap(closed, open) {
-			c.prepare()
-		}
-		c.view.ids.Fill(&s, self, c.view.ids.Xmax())
-		return s, nil
+	self, err := c.StartGuard()
+	if err != nil {
+		return s, err
 	}
+	if fault.On == "readview/reopen-claimed" && (!c.current() || c.state.Swap(open) == watched) ||
+		fault.On != "readview/reopen-claimed" && (!c.current() || !c.state.CompareAndSwap(closed, open)) {
+		c.prepare()
+	}
+	c.view.ids.Fill(&s, self, c.view.ids.Xmax())
+	return s, nil
 }
 
 func (c *client) current() bool {
-	switch fault.On {
-	case "readview/reopen-across-prune":
-		m := c.view.m
+	m := c.view.m
+	if fault.On == "readview/reopen-across-prune" {
 		return c.emptyUntil != core.None && c.emptyUntil == m.PeekNext()
-	default:
-		m := c.view.m
+	} else {
 		return c.emptyUntil != core.None && c.emptyUntil == m.PeekNext() && m.settled.Load() <= c.at
 	}
 }
 
 func (c *client) prepare() {
-	switch fault.On {
-	case "readview/session-open-after-unlock":
-		m := c.view.m
-		m.mutex.Lock()
-		b := c.buffer.Write()
-		b.large = b.large || len(*m.ids.Read()) > ledger.SmallBuffer
-		m.prepare(&c.view, &b.copier)
+	m := c.view.m
+	m.mutex.Lock()
+	b := c.buffer.Write()
+	b.large = b.large || len(*m.ids.Read()) > ledger.SmallBuffer
+	m.prepare(&c.view, &b.copier)
+	if fault.On == "readview/session-open-after-unlock" {
 		m.mutex.Unlock()
 		c.state.Store(open)
-		ids := c.view.ids
-		if c.emptyUntil, c.at = core.None, ids.At(); ids.Empty() {
-			c.emptyUntil = ids.Xmax()
-		}
-	default:
-		m := c.view.m
-		m.mutex.Lock()
-		b := c.buffer.Write()
-		b.large = b.large || len(*m.ids.Read()) > ledger.SmallBuffer
-		m.prepare(&c.view, &b.copier)
+	} else {
 		c.state.Store(open)
 		m.mutex.Unlock()
-		ids := c.view.ids
-		if c.emptyUntil, c.at = core.None, ids.At(); ids.Empty() {
-			c.emptyUntil = ids.Xmax()
-		}
+	}
+	ids := c.view.ids
+	if c.emptyUntil, c.at = core.None, ids.At(); ids.Empty() {
+		c.emptyUntil = ids.Xmax()
 	}
 }
 
 func (c *client) Release() error {
-	switch fault.On {
-	case "readview/close-ignores-claim":
-		if err := c.EndGuard(); err != nil {
-			return err
-		}
-		if m := c.view.m; c.state.Swap(closed) == closed {
-			m.connections.Exclusively(&m.mutex, func() {
-				c.state.Store(closed)
-				m.settle(m.book.Settle)
-			})
-		}
-		return nil
-	default:
-		if err := c.EndGuard(); err != nil {
-			return err
-		}
-		if m := c.view.m; !c.state.CompareAndSwap(open, closed) {
-			m.connections.Exclusively(&m.mutex, func() {
-				c.state.Store(closed)
-				m.settle(m.book.Settle)
-			})
-		}
-		return nil
+	if err := c.EndGuard(); err != nil {
+		return err
 	}
+	if m := c.view.m; fault.On == "readview/close-ignores-claim" && (c.state.Swap(closed) == closed) ||
+		fault.On != "readview/close-ignores-claim" && (!c.state.CompareAndSwap(open, closed)) {
+		m.connections.Exclusively(&m.mutex, func() {
+			c.state.Store(closed)
+			m.settle(m.book.Settle)
+		})
+	}
+	return nil
 }
 
 func (c *client) Close() {
@@ -148,37 +111,26 @@ func (c *client) Close() {
 }
 
 func (c *client) evict() bool {
-	switch fault.On {
-	case "readview/evict-by-store":
-		if c.state.Load() != closed || c.state.Swap(unlisted) == watched {
-			return false
-		}
-		c.unlist()
-		return true
-	default:
-		if c.state.Load() != closed || !c.state.CompareAndSwap(closed, unlisted) {
-			return false
-		}
-		c.unlist()
-		return true
+	if fault.On == "readview/evict-by-store" && (c.state.Load() != closed || c.state.Swap(unlisted) == watched) ||
+		fault.On != "readview/evict-by-store" && (c.state.Load() != closed || !c.state.CompareAndSwap(closed, unlisted)) {
+		return false
 	}
+	c.unlist()
+	return true
 }
 
 func (c *client) watch() bool {
-	switch fault.On {
-	case "readview/watch-in-two-steps":
+	if fault.On == "readview/watch-in-two-steps" {
 		if state := c.state.Load() | claimed; c.state.Swap(state) <= watched && state == watched {
 			return true
 		}
-		c.unlist()
-		return false
-	default:
+	} else {
 		if c.state.Load() == watched || c.state.Add(claimed) == watched {
 			return true
 		}
-		c.unlist()
-		return false
 	}
+	c.unlist()
+	return false
 }
 
 func (c *client) unlist() {
@@ -233,34 +185,21 @@ func With(o Options) *Manager {
 }
 
 func (m *Manager) Begin() core.Xid {
-	switch fault.On {
-	case "readview/id-before-vector":
-		m.mutex.Lock()
-		if m.PeekNext() > core.MaxXid {
-			m.mutex.Unlock()
-			panic(core.ErrExhausted)
-		}
-		x := core.Xid(m.nextID.Add(1) - 1)
+	m.mutex.Lock()
+	if m.PeekNext() > core.MaxXid {
 		m.mutex.Unlock()
-		m.mutex.Lock()
-		ids := m.ids.Write()
-		*ids = append(*ids, x)
-		m.mutex.Unlock()
-		m.shard(x).toggle(x)
-		return x
-	default:
-		m.mutex.Lock()
-		if m.PeekNext() > core.MaxXid {
-			m.mutex.Unlock()
-			panic(core.ErrExhausted)
-		}
-		x := core.Xid(m.nextID.Add(1) - 1)
-		ids := m.ids.Write()
-		*ids = append(*ids, x)
-		m.mutex.Unlock()
-		m.shard(x).toggle(x)
-		return x
+		panic(core.ErrExhausted)
 	}
+	x := core.Xid(m.nextID.Add(1) - 1)
+	if fault.On == "readview/id-before-vector" {
+		m.mutex.Unlock()
+		m.mutex.Lock()
+	}
+	ids := m.ids.Write()
+	*ids = append(*ids, x)
+	m.mutex.Unlock()
+	m.shard(x).toggle(x)
+	return x
 }
 
 func (m *Manager) finish(f contract.Finish) (uint64, error) {
@@ -305,31 +244,19 @@ func (m *Manager) erase(f *contract.Finish) (uint64, error) {
 }
 
 func (m *Manager) shrink() {
-	switch fault.On {
-	case "readview/shrink-loses-ids":
-		ids := m.ids.Write()
-		*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
+	ids := m.ids.Write()
+	*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
+	if fault.On == "readview/shrink-loses-ids" {
 		*ids = (*ids)[:0]
-		m.connections.WhileIdle(func(state *sync.Cell[session]) {
-			s := state.Write()
-			for _, v := range s.closed {
-				v.unlist()
-			}
-			s.copier = contract.Copier{}
-		})
-		m.oldestReader()
-	default:
-		ids := m.ids.Write()
-		*ids = append(make([]core.Xid, 0, max(2*len(*ids), ledger.FirstRoom)), *ids...)
-		m.connections.WhileIdle(func(state *sync.Cell[session]) {
-			s := state.Write()
-			for _, v := range s.closed {
-				v.unlist()
-			}
-			s.copier = contract.Copier{}
-		})
-		m.oldestReader()
 	}
+	m.connections.WhileIdle(func(state *sync.Cell[session]) {
+		s := state.Write()
+		for _, v := range s.closed {
+			v.unlist()
+		}
+		s.copier = contract.Copier{}
+	})
+	m.oldestReader()
 }
 
 func remove[T ~uint64](s *[]T, i int) {
@@ -390,49 +317,32 @@ func (m *Manager) horizon() core.Xid {
 }
 
 func (m *Manager) oldestReader() contract.Reader {
-	switch fault.On {
-	case "readview/current-view-unlisted":
-		views := m.views.Write()
-		for e := views.Oldest(); e != nil; e = views.Oldest() {
-			if v := e.State; v.open.Load() {
-				return v.ids
-			}
-			if c := e.State.client; c == nil {
-				views.Remove(e)
-			} else if !c.evict() {
-				return c.view.ids
-			}
+	views := m.views.Write()
+	for e := views.Oldest(); e != nil; e = views.Oldest() {
+		if v := e.State; fault.On == "readview/current-view-unlisted" && (v.open.Load()) ||
+			fault.On != "readview/current-view-unlisted" && (v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext()) {
+			return v.ids
 		}
-		return nil
-	default:
-		views := m.views.Write()
-		for e := views.Oldest(); e != nil; e = views.Oldest() {
-			if v := e.State; v.open.Load() || v.ids.Empty() && v.ids.Xmax() == m.PeekNext() {
-				return v.ids
-			}
-			if c := e.State.client; c == nil {
-				views.Remove(e)
-			} else if !c.evict() {
-				return c.view.ids
-			}
+		if c := e.State.client; c == nil {
+			views.Remove(e)
+		} else if !c.evict() {
+			return c.view.ids
 		}
-		return nil
 	}
+	return nil
 }
 
 func (m *Manager) PruneAborted(below core.Xid) (forgotten int) {
-	switch fault.On {
-	case "readview/prune-beside-close":
+	if fault.On == "readview/prune-beside-close" {
 		new(contract.Connections[session]).Exclusively(&m.mutex, func() {
 			forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 		})
-		return forgotten
-	default:
+	} else {
 		m.connections.Exclusively(&m.mutex, func() {
 			forgotten = m.settle(func(oldest uint64) int { return m.book.Prune(below, oldest) })
 		})
-		return forgotten
 	}
+	return forgotten
 }
 
 func (m *Manager) settle(run func(oldest uint64) int) (forgotten int) {
@@ -459,26 +369,19 @@ func (m *Manager) oldestOpen() *view {
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
-	switch fault.On {
-	case "readview/replay-after-unlock":
-		m.mutex.Lock()
-		defer m.mutex.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if isNew {
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	isNew, err := m.book.Observe(x, m.status(x))
+	if isNew {
+		if fault.On == "readview/replay-after-unlock" {
 			m.mutex.Unlock()
 			m.nextID.Store(uint64(x) + 1)
 			m.mutex.Lock()
-		}
-		return err
-	default:
-		m.mutex.Lock()
-		defer m.mutex.Unlock()
-		isNew, err := m.book.Observe(x, m.status(x))
-		if isNew {
+		} else {
 			m.nextID.Store(uint64(x) + 1)
 		}
-		return err
 	}
+	return err
 }
 
 func (m *Manager) active(core.Xid) []core.Xid {
@@ -497,25 +400,17 @@ func (*Manager) CommitCSN(s core.Session, x core.Xid) uint64 {
 }
 
 func (m *Manager) OldestCSN() uint64 {
-	switch fault.On {
-	case "readview/oldest-csn-unclaimed":
-		m.mutex.Lock()
-		defer m.mutex.Unlock()
+	m.mutex.Lock()
+	defer m.mutex.Unlock()
+	if fault.On == "readview/oldest-csn-unclaimed" {
 		if e := m.views.Read().Oldest(); e != nil && e.State.client != nil && e.State.client.state.Load() == closed {
 			return m.book.Now()
 		}
-		if oldest := m.oldestReader(); oldest != nil {
-			return oldest.At()
-		}
-		return m.book.Now()
-	default:
-		m.mutex.Lock()
-		defer m.mutex.Unlock()
-		if oldest := m.oldestReader(); oldest != nil {
-			return oldest.At()
-		}
-		return m.book.Now()
 	}
+	if oldest := m.oldestReader(); oldest != nil {
+		return oldest.At()
+	}
+	return m.book.Now()
 }
 
 func (m *Manager) enlist() uint64 {
@@ -612,34 +507,23 @@ func (m *Manager) Snapshot(self core.Xid) (s core.Snapshot) {
 }
 
 func (m *Manager) Retain(self core.Xid) (g core.Guard) {
-	switch fault.On {
-	case "readview/open-after-unlock":
-		c := m.connections.Acquire()
-		v := m.closedView(c)
-		if !m.reusable(v, self) || !m.reopen(v) {
-			m.mutex.Lock()
-			m.prepare(v, &c.State.Write().copier)
+	c := m.connections.Acquire()
+	v := m.closedView(c)
+	if !m.reusable(v, self) || !m.reopen(v) {
+		m.mutex.Lock()
+		m.prepare(v, &c.State.Write().copier)
+		if fault.On == "readview/open-after-unlock" {
 			m.mutex.Unlock()
 			v.open.Store(true)
-		}
-		v.ids.Fill(&g.Snapshot, self, v.ids.Xmax())
-		v.lend(&g)
-		c.Unlock()
-		return g
-	default:
-		c := m.connections.Acquire()
-		v := m.closedView(c)
-		if !m.reusable(v, self) || !m.reopen(v) {
-			m.mutex.Lock()
-			m.prepare(v, &c.State.Write().copier)
+		} else {
 			v.open.Store(true)
 			m.mutex.Unlock()
 		}
-		v.ids.Fill(&g.Snapshot, self, v.ids.Xmax())
-		v.lend(&g)
-		c.Unlock()
-		return g
 	}
+	v.ids.Fill(&g.Snapshot, self, v.ids.Xmax())
+	v.lend(&g)
+	c.Unlock()
+	return g
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
@@ -676,31 +560,27 @@ func (v *view) lend(g *core.Guard) {
 }
 
 func (m *Manager) reusable(v *view, self core.Xid) bool {
-	switch fault.On {
-	case "readview/reuse-with-ids":
+	if fault.On == "readview/reuse-with-ids" {
 		return self == core.None && v.ids != nil && !m.book.Awaits(v.ids.At())
-	default:
+	} else {
 		return self == core.None && v.ids != nil && v.ids.Empty() && !m.book.Awaits(v.ids.At())
 	}
 }
 
 func (m *Manager) reopen(v *view) bool {
-	switch fault.On {
-	case "readview/check-before-reopen":
+	if fault.On == "readview/check-before-reopen" {
 		if v.ids.Xmax() == m.PeekNext() {
 			v.open.Store(true)
 			return true
 		}
-		v.open.Store(false)
-		return false
-	default:
+	} else {
 		v.open.Store(true)
 		if v.ids.Xmax() == m.PeekNext() {
 			return true
 		}
-		v.open.Store(false)
-		return false
 	}
+	v.open.Store(false)
+	return false
 }
 
 func (m *Manager) prepare(v *view, copier *contract.Copier) {
@@ -710,12 +590,10 @@ func (m *Manager) prepare(v *view, copier *contract.Copier) {
 }
 
 func (v *view) place(ids *contract.Copy) {
-	switch fault.On {
-	case "readview/old-view-in-front":
-		v.ids = ids
+	v.ids = ids
+	if fault.On == "readview/old-view-in-front" {
 		v.m.views.Write().Move(&v.entry, v.m.book.Now())
-	default:
-		v.ids = ids
+	} else {
 		v.m.views.Write().Move(&v.entry, ids.At())
 	}
 }

@@ -21,15 +21,11 @@ import (
 var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
 
 func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	switch fault.On {
-	case "rwmutex/batch-beyond-copy":
-		cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
+	cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
+	if fault.On == "rwmutex/batch-beyond-copy" {
 		cut.Listed = s.Bound()
-		return cut.VisiblePrefix(s, rows, visible)
-	default:
-		cut := ledger.Cut{Active: v.active, Listed: v.high, Indexes: v.m.index[:]}
-		return cut.VisiblePrefix(s, rows, visible)
 	}
+	return cut.VisiblePrefix(s, rows, visible)
 }
 
 func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
@@ -138,36 +134,20 @@ func (m *Manager) allocate(s *state) core.Xid {
 }
 
 func (m *Manager) Commit(x core.Xid) error {
-	switch fault.On {
-	case "rwmutex/commits-registered":
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
-		if false {
-			return registered("commit", x)
-		}
-		if !s.active.Remove(x) {
-			return core.FinishError("commit", x, s.status(x))
-		}
-		m.dropBigCopy(s)
-		s.now++
-		s.check(x)
-		return nil
-	default:
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
-		if m.ssi.Registered(x) {
-			return registered("commit", x)
-		}
-		if !s.active.Remove(x) {
-			return core.FinishError("commit", x, s.status(x))
-		}
-		m.dropBigCopy(s)
-		s.now++
-		s.check(x)
-		return nil
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s := m.state.Write()
+	if fault.On == "rwmutex/commits-registered" && (false) ||
+		fault.On != "rwmutex/commits-registered" && (m.ssi.Registered(x)) {
+		return registered("commit", x)
 	}
+	if !s.active.Remove(x) {
+		return core.FinishError("commit", x, s.status(x))
+	}
+	m.dropBigCopy(s)
+	s.now++
+	s.check(x)
+	return nil
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -180,27 +160,18 @@ func (m *Manager) Rollback(x core.Xid) error {
 }
 
 func (m *Manager) rollback(x core.Xid) error {
-	switch fault.On {
-	case "rwmutex/rollback-at-same-instant":
-		s := m.state.Write()
-		if !s.active.Remove(x) {
-			return core.FinishError("rollback", x, s.status(x))
-		}
-		m.dropBigCopy(s)
-		s.check(x)
-		s.aborts.Add(x, s.pruned)
-		return nil
-	default:
-		s := m.state.Write()
-		if !s.active.Remove(x) {
-			return core.FinishError("rollback", x, s.status(x))
-		}
-		m.dropBigCopy(s)
-		s.check(x)
-		s.now++
-		s.aborts.Add(x, s.pruned)
-		return nil
+	s := m.state.Write()
+	if !s.active.Remove(x) {
+		return core.FinishError("rollback", x, s.status(x))
 	}
+	m.dropBigCopy(s)
+	s.check(x)
+	if fault.On == "rwmutex/rollback-at-same-instant" {
+	} else {
+		s.now++
+	}
+	s.aborts.Add(x, s.pruned)
+	return nil
 }
 
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
@@ -210,14 +181,13 @@ func (m *Manager) CommitGroup(xs ...core.Xid) error {
 }
 
 func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
-	switch fault.On {
-	case "rwmutex/commits-registered":
-		s := m.state.Write()
-		if self != core.None {
-			s.active.Remove(self)
-			m.dropBigCopy(s)
-		}
-		for i, x := range xs {
+	s := m.state.Write()
+	if self != core.None {
+		s.active.Remove(self)
+		m.dropBigCopy(s)
+	}
+	for i, x := range xs {
+		if fault.On == "rwmutex/commits-registered" {
 			free := true
 			if free && s.active.Remove(x) {
 				m.dropBigCopy(s)
@@ -239,20 +209,13 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 				s.active.Insert(self)
 			}
 			return refusal
-		}
-		s.now++
-		return nil
-	case "rwmutex/group-one-by-one":
-		s := m.state.Write()
-		if self != core.None {
-			s.active.Remove(self)
-			m.dropBigCopy(s)
-		}
-		for i, x := range xs {
+		} else {
 			free := !m.ssi.Registered(x)
 			if free && s.active.Remove(x) {
-				m.mu.Unlock()
-				m.mu.Lock()
+				if fault.On == "rwmutex/group-one-by-one" {
+					m.mu.Unlock()
+					m.mu.Lock()
+				}
 				m.dropBigCopy(s)
 				continue
 			}
@@ -273,40 +236,9 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) error {
 			}
 			return refusal
 		}
-		s.now++
-		return nil
-	default:
-		s := m.state.Write()
-		if self != core.None {
-			s.active.Remove(self)
-			m.dropBigCopy(s)
-		}
-		for i, x := range xs {
-			free := !m.ssi.Registered(x)
-			if free && s.active.Remove(x) {
-				m.dropBigCopy(s)
-				continue
-			}
-			var refusal error
-			switch {
-			case slices.Contains(xs[:i], x):
-				refusal = &core.XidError{Op: op, Xid: x, Status: core.Active, Err: core.ErrDuplicate}
-			case !free:
-				refusal = registered(op, x)
-			default:
-				refusal = core.FinishError(op, x, s.status(x))
-			}
-			for _, y := range xs[:i] {
-				s.active.Insert(y)
-			}
-			if self != core.None {
-				s.active.Insert(self)
-			}
-			return refusal
-		}
-		s.now++
-		return nil
 	}
+	s.now++
+	return nil
 }
 
 func (m *Manager) Status(x core.Xid) core.Status {
@@ -338,14 +270,12 @@ func (m *Manager) OldestActive() (oldest core.Xid, ok bool) {
 }
 
 func (m *Manager) PeekNext() core.Xid {
-	switch fault.On {
-	case "rwmutex/bound-unlocked":
-		return m.state.Read().next
-	default:
+	if fault.On == "rwmutex/bound-unlocked" {
+	} else {
 		m.mu.RLock()
 		defer m.mu.RUnlock()
-		return m.state.Read().next
 	}
+	return m.state.Read().next
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
@@ -366,49 +296,26 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 }
 
 func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	switch fault.On {
-	case "rwmutex/key-in-two-holds":
-		m.mu.RLock()
-		defer m.mu.RUnlock()
-		s := m.state.Read()
-		if s.status(xmin) == core.Aborted {
-			return false
-		}
-		if xmax == core.None {
-			return true
-		}
-		m.mu.RUnlock()
-		m.mu.RLock()
-		deleter := s.status(xmax)
-		return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
-	case "rwmutex/read-lock-twice":
-		m.mu.RLock()
-		defer m.mu.RUnlock()
-		s := m.state.Read()
+	m.mu.RLock()
+	defer m.mu.RUnlock()
+	s := m.state.Read()
+	if fault.On == "rwmutex/read-lock-twice" {
 		if m.Status(xmin) == core.Aborted {
 			return false
 		}
-		if s.status(xmin) == core.Aborted {
-			return false
-		}
-		if xmax == core.None {
-			return true
-		}
-		deleter := s.status(xmax)
-		return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
-	default:
-		m.mu.RLock()
-		defer m.mu.RUnlock()
-		s := m.state.Read()
-		if s.status(xmin) == core.Aborted {
-			return false
-		}
-		if xmax == core.None {
-			return true
-		}
-		deleter := s.status(xmax)
-		return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
 	}
+	if s.status(xmin) == core.Aborted {
+		return false
+	}
+	if xmax == core.None {
+		return true
+	}
+	if fault.On == "rwmutex/key-in-two-holds" {
+		m.mu.RUnlock()
+		m.mu.RLock()
+	}
+	deleter := s.status(xmax)
+	return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
 }
 
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
@@ -419,19 +326,15 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 }
 
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	switch fault.On {
-	case "rwmutex/checkpoint-in-two-holds":
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s := m.state.Write()
+	if fault.On == "rwmutex/checkpoint-in-two-holds" {
 		next, set := s.next, s.excluded()
 		m.mu.Unlock()
 		m.mu.Lock()
 		return next, set, s.answer()
-	default:
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
+	} else {
 		return s.next, s.excluded(), s.answer()
 	}
 }
@@ -461,23 +364,13 @@ func (m *Manager) Pin(x core.Xid) error {
 }
 
 func (m *Manager) Unpin(x core.Xid) {
-	switch fault.On {
-	case "rwmutex/unpin-unnoticed":
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
-		s.pins.Remove(x)
-		if false {
-			s.aborts.Unpin(x)
-		}
-	default:
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
-		s.pins.Remove(x)
-		if s.aborts.Pinned() {
-			s.aborts.Unpin(x)
-		}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s := m.state.Write()
+	s.pins.Remove(x)
+	if fault.On == "rwmutex/unpin-unnoticed" && (false) ||
+		fault.On != "rwmutex/unpin-unnoticed" && (s.aborts.Pinned()) {
+		s.aborts.Unpin(x)
 	}
 }
 
@@ -550,66 +443,40 @@ func (m *Manager) guarding(snap core.Snapshot) *ledger.Guard[walk] {
 }
 
 func (m *Manager) Retain(self core.Xid) core.Guard {
-	switch fault.On {
-	case "rwmutex/retain-in-two-holds":
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
-		snap := m.capture(s, self)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s := m.state.Write()
+	snap := m.capture(s, self)
+	if fault.On == "rwmutex/retain-in-two-holds" {
 		m.mu.Unlock()
 		m.mu.Lock()
-		return s.register(m.guarding(snap), snap)
-	default:
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s := m.state.Write()
-		snap := m.capture(s, self)
-		return s.register(m.guarding(snap), snap)
 	}
+	return s.register(m.guarding(snap), snap)
 }
 
 func (m *Manager) RetainSnapshot(snap core.Snapshot) (core.Guard, error) {
-	switch fault.On {
-	case "rwmutex/passed-in-two-holds":
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s, g := m.state.Write(), m.guarding(snap)
-		switch {
-		case g == nil:
-			return core.Guard{}, core.ErrForeign
-		case s.forgot > g.At || s.passed(g):
-			return core.Guard{}, core.ErrTooOld
-		}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	s, g := m.state.Write(), m.guarding(snap)
+	switch {
+	case g == nil:
+		return core.Guard{}, core.ErrForeign
+	case s.forgot > g.At || s.passed(g):
+		return core.Guard{}, core.ErrTooOld
+	}
+	if fault.On == "rwmutex/passed-in-two-holds" {
 		m.mu.Unlock()
 		m.mu.Lock()
-		return s.register(g, snap), nil
-	default:
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		s, g := m.state.Write(), m.guarding(snap)
-		switch {
-		case g == nil:
-			return core.Guard{}, core.ErrForeign
-		case s.forgot > g.At || s.passed(g):
-			return core.Guard{}, core.ErrTooOld
-		}
-		return s.register(g, snap), nil
 	}
+	return s.register(g, snap), nil
 }
 
 func (s *state) passed(g *ledger.Guard[walk]) bool {
-	switch fault.On {
-	case "rwmutex/younger-guard-vouches":
-		if s.guards.Oldest() != nil {
-			return false
-		}
-		return g.State.floor(s, core.None, s.answered) < s.answered
-	default:
-		if s.guards.Since() <= g.At {
-			return false
-		}
-		return g.State.floor(s, core.None, s.answered) < s.answered
+	if fault.On == "rwmutex/younger-guard-vouches" && (s.guards.Oldest() != nil) ||
+		fault.On != "rwmutex/younger-guard-vouches" && (s.guards.Since() <= g.At) {
+		return false
 	}
+	return g.State.floor(s, core.None, s.answered) < s.answered
 }
 
 func (s *state) register(g *ledger.Guard[walk], snap core.Snapshot) core.Guard {
@@ -625,46 +492,29 @@ func (g *guard) Release(token uint64) bool {
 }
 
 func (g *guard) release(token uint64) bool {
-	switch fault.On {
-	case "rwmutex/stale-release":
-		s := g.State.m.state.Write()
-		if s.guards.Oldest() == nil {
-			return false
-		}
-		s.guards.Remove((*ledger.Guard[walk])(g))
-		g.State.view, g.State.token = nil, token+1
-		s.spares.Put((*ledger.Guard[walk])(g))
-		since := s.guards.Since()
-		if ready := s.deferred.Take(since); len(ready) > 0 {
-			s.forget(ready)
-		}
-		s.aborts.Drop(since)
-		return true
-	default:
-		s := g.State.m.state.Write()
-		if token != g.State.token {
-			return false
-		}
-		s.guards.Remove((*ledger.Guard[walk])(g))
-		g.State.view, g.State.token = nil, token+1
-		s.spares.Put((*ledger.Guard[walk])(g))
-		since := s.guards.Since()
-		if ready := s.deferred.Take(since); len(ready) > 0 {
-			s.forget(ready)
-		}
-		s.aborts.Drop(since)
-		return true
+	s := g.State.m.state.Write()
+	if fault.On == "rwmutex/stale-release" && (s.guards.Oldest() == nil) ||
+		fault.On != "rwmutex/stale-release" && (token != g.State.token) {
+		return false
 	}
+	s.guards.Remove((*ledger.Guard[walk])(g))
+	g.State.view, g.State.token = nil, token+1
+	s.spares.Put((*ledger.Guard[walk])(g))
+	since := s.guards.Since()
+	if ready := s.deferred.Take(since); len(ready) > 0 {
+		s.forget(ready)
+	}
+	s.aborts.Drop(since)
+	return true
 }
 
 func (m *Manager) OldestRequired() (core.Xid, bool) {
-	switch fault.On {
-	case "rwmutex/required-shared":
+	if fault.On == "rwmutex/required-shared" {
 		m.mu.RLock()
 		defer m.mu.RUnlock()
 		h := m.state.Write().answer()
 		return h, h < m.state.Read().next
-	default:
+	} else {
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		s := m.state.Write()
@@ -851,36 +701,25 @@ func (m *Manager) view(s *state, active int) *view {
 }
 
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "rwmutex/index-always-trusted":
-		if x >= v.high {
-			return false, nil
-		}
-		if _, ok := ledger.Find(v.active, x); ok {
-			return false, nil
-		}
-		if x < v.abortedLow || x > v.abortedHigh {
-			return true, nil
-		}
+	if x >= v.high {
+		return false, nil
+	}
+	if _, ok := ledger.Find(v.active, x); ok {
+		return false, nil
+	}
+	if x < v.abortedLow || x > v.abortedHigh {
+		return true, nil
+	}
+	if fault.On == "rwmutex/index-always-trusted" {
 		if committed, _ := v.m.index[0].Committed(x, at); true {
 			return committed, nil
 		}
-		return v.m.committed(x, at)
-	default:
-		if x >= v.high {
-			return false, nil
-		}
-		if _, ok := ledger.Find(v.active, x); ok {
-			return false, nil
-		}
-		if x < v.abortedLow || x > v.abortedHigh {
-			return true, nil
-		}
+	} else {
 		if committed, known := v.m.index[0].Committed(x, at); known {
 			return committed, nil
 		}
-		return v.m.committed(x, at)
 	}
+	return v.m.committed(x, at)
 }
 
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {
@@ -939,14 +778,12 @@ func (m *Manager) dropBigCopy(s *state) {
 }
 
 func (m *Manager) committed(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "rwmutex/lookup-unlocked":
-		return m.state.Read().aborts.Committed(x, at)
-	default:
+	if fault.On == "rwmutex/lookup-unlocked" {
+	} else {
 		m.mu.RLock()
 		defer m.mu.RUnlock()
-		return m.state.Read().aborts.Committed(x, at)
 	}
+	return m.state.Read().aborts.Committed(x, at)
 }
 
 func (m *Manager) rolledBack(x core.Xid, at uint64) (bool, error) {

@@ -22,21 +22,14 @@ import (
 var _, _, _ core.BatchView = (*view)(nil), (*solid)(nil), (*idle)(nil)
 
 func (v *view) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
-	switch fault.On {
-	case "sharded/batch-beyond-frontier":
-		cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
-		for k := range v.parts {
-			cut.Listed = min(cut.Listed, v.parts[k].frontier)
-		}
-		cut.Listed = v.high
-		return cut.VisiblePrefix(s, rows, visible)
-	default:
-		cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
-		for k := range v.parts {
-			cut.Listed = min(cut.Listed, v.parts[k].frontier)
-		}
-		return cut.VisiblePrefix(s, rows, visible)
+	cut := ledger.Cut{Active: v.listed, Listed: v.high, Indexes: v.m.indexes}
+	for k := range v.parts {
+		cut.Listed = min(cut.Listed, v.parts[k].frontier)
 	}
+	if fault.On == "sharded/batch-beyond-frontier" {
+		cut.Listed = v.high
+	}
+	return cut.VisiblePrefix(s, rows, visible)
 }
 
 func (*solid) VisiblePrefix(s core.Snapshot, rows []core.Version, visible []bool) int {
@@ -184,101 +177,46 @@ func (m *Manager) Begin() core.Xid {
 }
 
 func (m *Manager) AllocateCommitted() core.Xid {
-	switch fault.On {
-	case "sharded/guessed-allocation":
-		for {
-			x := m.Begin()
-			s := m.shard(x)
-			s.mu.Lock()
-			f := s.fates.Write()
-			ok := !f.isRegistered(x) && m.take(f, x)
-			s.touch()
-			s.mu.Unlock()
-			if ok || true {
-				return x
-			}
-		}
-	default:
-		for {
-			x := m.Begin()
-			s := m.shard(x)
-			s.mu.Lock()
-			f := s.fates.Write()
-			ok := !f.isRegistered(x) && m.take(f, x)
-			s.touch()
-			s.mu.Unlock()
-			if ok {
-				return x
-			}
+	for {
+		x := m.Begin()
+		s := m.shard(x)
+		s.mu.Lock()
+		f := s.fates.Write()
+		ok := !f.isRegistered(x) && m.take(f, x)
+		s.touch()
+		s.mu.Unlock()
+		if fault.On == "sharded/guessed-allocation" && (ok || true) ||
+			fault.On != "sharded/guessed-allocation" && (ok) {
+			return x
 		}
 	}
 }
 
 func (m *Manager) Commit(x core.Xid) error {
-	switch fault.On {
-	case "sharded/commits-registered":
-		s := m.shard(x)
-		s.mu.Lock()
-		f := s.fates.Write()
-		if false {
-			s.mu.Unlock()
-			return registered("commit", x)
-		}
-		if !m.take(f, x) {
-			defer s.mu.Unlock()
-			return m.refusal("commit", f, x)
-		}
-		s.touch()
-		m.check(f)
+	s := m.shard(x)
+	s.mu.Lock()
+	f := s.fates.Write()
+	if fault.On == "sharded/commits-registered" && (false) ||
+		fault.On != "sharded/commits-registered" && (f.registered.Len() > 0 && f.registered.Has(x)) {
 		s.mu.Unlock()
-		return nil
-	case "sharded/touched-after-unlock":
-		s := m.shard(x)
-		s.mu.Lock()
-		f := s.fates.Write()
-		if f.registered.Len() > 0 && f.registered.Has(x) {
-			s.mu.Unlock()
-			return registered("commit", x)
-		}
-		if !m.take(f, x) {
-			defer s.mu.Unlock()
-			return m.refusal("commit", f, x)
-		}
-		s.mu.Unlock()
-		s.touch()
-		return nil
-	case "sharded/lock-leaked":
-		s := m.shard(x)
-		s.mu.Lock()
-		f := s.fates.Write()
-		if f.registered.Len() > 0 && f.registered.Has(x) {
-			s.mu.Unlock()
-			return registered("commit", x)
-		}
-		if !m.take(f, x) {
-			return m.refusal("commit", f, x)
-		}
-		s.touch()
-		m.check(f)
-		s.mu.Unlock()
-		return nil
-	default:
-		s := m.shard(x)
-		s.mu.Lock()
-		f := s.fates.Write()
-		if f.registered.Len() > 0 && f.registered.Has(x) {
-			s.mu.Unlock()
-			return registered("commit", x)
-		}
-		if !m.take(f, x) {
-			defer s.mu.Unlock()
-			return m.refusal("commit", f, x)
-		}
-		s.touch()
-		m.check(f)
-		s.mu.Unlock()
-		return nil
+		return registered("commit", x)
 	}
+	if !m.take(f, x) {
+		if fault.On == "sharded/lock-leaked" {
+		} else {
+			defer s.mu.Unlock()
+		}
+		return m.refusal("commit", f, x)
+	}
+	if fault.On == "sharded/touched-after-unlock" {
+		s.mu.Unlock()
+		s.touch()
+	} else {
+		s.touch()
+		m.check(f)
+		s.mu.Unlock()
+	}
+	return nil
 }
 
 func (m *Manager) Rollback(x core.Xid) error {
@@ -298,75 +236,51 @@ func (m *Manager) Rollback(x core.Xid) error {
 }
 
 func (m *Manager) rollback(s *shard, x core.Xid) error {
-	switch fault.On {
-	case "sharded/rollback-untouched":
-		f := s.fates.Write()
-		if !m.take(f, x) {
-			return m.refusal("rollback", f, x)
-		}
-		f.aborts.Add(x, m.cuts.Read().pruned)
-		return nil
-	default:
-		f := s.fates.Write()
-		if !m.take(f, x) {
-			return m.refusal("rollback", f, x)
-		}
-		f.aborts.Add(x, m.cuts.Read().pruned)
+	f := s.fates.Write()
+	if !m.take(f, x) {
+		return m.refusal("rollback", f, x)
+	}
+	f.aborts.Add(x, m.cuts.Read().pruned)
+	if fault.On == "sharded/rollback-untouched" {
+	} else {
 		s.touch()
 		m.check(f)
-		return nil
 	}
+	return nil
 }
 
 func (m *Manager) refusal(op string, f *fates, x core.Xid) error {
-	switch fault.On {
-	case "sharded/refused-as-active":
-		found := m.status(f, x)
-		if false {
-			found = core.Unallocated
-		}
-		return core.FinishError(op, x, found)
-	default:
-		found := m.status(f, x)
-		if found == core.Active {
-			found = core.Unallocated
-		}
-		return core.FinishError(op, x, found)
+	found := m.status(f, x)
+	if fault.On == "sharded/refused-as-active" && (false) ||
+		fault.On != "sharded/refused-as-active" && (found == core.Active) {
+		found = core.Unallocated
 	}
+	return core.FinishError(op, x, found)
 }
 
 func (m *Manager) CommitGroup(xs ...core.Xid) error {
-	switch fault.On {
-	case "sharded/empty-group":
-		if false {
-			return nil
-		}
-		_, err := m.commit("group commit", core.None, xs)
-		return err
-	default:
-		if len(xs) == 0 {
-			return nil
-		}
-		_, err := m.commit("group commit", core.None, xs)
-		return err
+	if fault.On == "sharded/empty-group" && (false) ||
+		fault.On != "sharded/empty-group" && (len(xs) == 0) {
+		return nil
 	}
+	_, err := m.commit("group commit", core.None, xs)
+	return err
 }
 
 func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint64, err error) {
-	switch fault.On {
-	case "sharded/commits-registered":
-		classes := m.lockOf(self, xs)
-		defer func() {
-			for _, k := range classes {
-				m.shards[k].mu.Unlock()
-			}
-		}()
-		instant = m.cuts.Read().now + 1
-		if self != core.None {
-			m.take(m.shard(self).fates.Write(), self)
+	classes := m.lockOf(self, xs)
+	defer func() {
+		for _, k := range classes {
+			m.shards[k].mu.Unlock()
 		}
-		for i, x := range xs {
-			f := m.shard(x).fates.Write()
+	}()
+	instant = m.cuts.Read().now + 1
+	if self != core.None {
+		m.take(m.shard(self).fates.Write(), self)
+	}
+	for i, x := range xs {
+		f := m.shard(x).fates.Write()
+		if fault.On == "sharded/commits-registered" {
 			free := true
 			if free && m.take(f, x) {
 				continue
@@ -386,27 +300,7 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 				m.shard(self).fates.Write().active.Insert(self)
 			}
 			return instant, err
-		}
-		if self != core.None {
-			m.shard(self).fates.Write().registered.Remove(self)
-		}
-		for _, k := range classes {
-			m.shards[k].touch()
-		}
-		return instant, nil
-	default:
-		classes := m.lockOf(self, xs)
-		defer func() {
-			for _, k := range classes {
-				m.shards[k].mu.Unlock()
-			}
-		}()
-		instant = m.cuts.Read().now + 1
-		if self != core.None {
-			m.take(m.shard(self).fates.Write(), self)
-		}
-		for i, x := range xs {
-			f := m.shard(x).fates.Write()
+		} else {
 			free := !f.isRegistered(x)
 			if free && m.take(f, x) {
 				continue
@@ -427,48 +321,33 @@ func (m *Manager) commit(op string, self core.Xid, xs []core.Xid) (instant uint6
 			}
 			return instant, err
 		}
-		if self != core.None {
-			m.shard(self).fates.Write().registered.Remove(self)
-		}
-		for _, k := range classes {
-			m.shards[k].touch()
-		}
-		return instant, nil
 	}
+	if self != core.None {
+		m.shard(self).fates.Write().registered.Remove(self)
+	}
+	for _, k := range classes {
+		m.shards[k].touch()
+	}
+	return instant, nil
 }
 
 func (m *Manager) lockOf(self core.Xid, xs []core.Xid) []int {
-	switch fault.On {
-	case "sharded/group-descends":
-		classes := make([]int, 0, 8)
-		if self != core.None {
-			classes = append(classes, m.class(self))
-		}
-		for _, x := range xs {
-			classes = append(classes, m.class(x))
-		}
-		slices.Sort(classes)
-		classes = slices.Compact(classes)
-		slices.Reverse(classes)
-		for _, k := range classes {
-			m.shards[k].mu.Lock()
-		}
-		return classes
-	default:
-		classes := make([]int, 0, 8)
-		if self != core.None {
-			classes = append(classes, m.class(self))
-		}
-		for _, x := range xs {
-			classes = append(classes, m.class(x))
-		}
-		slices.Sort(classes)
-		classes = slices.Compact(classes)
-		for _, k := range classes {
-			m.shards[k].mu.Lock()
-		}
-		return classes
+	classes := make([]int, 0, 8)
+	if self != core.None {
+		classes = append(classes, m.class(self))
 	}
+	for _, x := range xs {
+		classes = append(classes, m.class(x))
+	}
+	slices.Sort(classes)
+	classes = slices.Compact(classes)
+	if fault.On == "sharded/group-descends" {
+		slices.Reverse(classes)
+	}
+	for _, k := range classes {
+		m.shards[k].mu.Lock()
+	}
+	return classes
 }
 
 func (m *Manager) Status(x core.Xid) core.Status {
@@ -491,22 +370,15 @@ func (m *Manager) OldestActive() (core.Xid, bool) {
 }
 
 func (m *Manager) oldestActive(bound core.Xid) core.Xid {
-	switch fault.On {
-	case "sharded/oldest-shard-by-shard":
-		oldest := bound
-		for k := range m.shards {
+	oldest := bound
+	for k := range m.shards {
+		if fault.On == "sharded/oldest-shard-by-shard" {
 			m.unlock()
 			m.lock()
-			oldest = min(oldest, m.shards[k].fates.Read().oldest(bound))
 		}
-		return oldest
-	default:
-		oldest := bound
-		for k := range m.shards {
-			oldest = min(oldest, m.shards[k].fates.Read().oldest(bound))
-		}
-		return oldest
+		oldest = min(oldest, m.shards[k].fates.Read().oldest(bound))
 	}
+	return oldest
 }
 
 func (m *Manager) PeekNext() core.Xid {
@@ -514,41 +386,16 @@ func (m *Manager) PeekNext() core.Xid {
 }
 
 func (m *Manager) ObserveCommitted(x core.Xid) error {
-	switch fault.On {
-	case "sharded/observe-overwrites":
-		refuse := func(s core.Status, err error) error {
-			return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
-		}
-		if x > core.MaxXid {
-			return refuse(core.Unallocated, core.ErrXidRange)
-		}
-		m.lock()
-		defer m.unlock()
-		bound := m.bound()
-		if x >= bound {
-			m.touch()
-			m.next.Store(uint64(bound))
-		}
-		for ; x >= bound; bound = m.bound() {
-			if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
-				m.skip(bound, x+1)
-				return nil
-			}
-		}
-		if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-			return refuse(s, core.ErrNotCommitted)
-		}
-		return nil
-	case "sharded/observe-touches-late":
-		refuse := func(s core.Status, err error) error {
-			return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
-		}
-		if x > core.MaxXid {
-			return refuse(core.Unallocated, core.ErrXidRange)
-		}
-		m.lock()
-		defer m.unlock()
-		bound := m.bound()
+	refuse := func(s core.Status, err error) error {
+		return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
+	}
+	if x > core.MaxXid {
+		return refuse(core.Unallocated, core.ErrXidRange)
+	}
+	m.lock()
+	defer m.unlock()
+	bound := m.bound()
+	if fault.On == "sharded/observe-touches-late" {
 		if x >= bound {
 		}
 		for ; x >= bound; bound = m.bound() {
@@ -558,22 +405,12 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 				return nil
 			}
 		}
-		if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-			return refuse(s, core.ErrNotCommitted)
-		}
-		return nil
-	default:
-		refuse := func(s core.Status, err error) error {
-			return &core.XidError{Op: "observe committed", Xid: x, Status: s, Err: err}
-		}
-		if x > core.MaxXid {
-			return refuse(core.Unallocated, core.ErrXidRange)
-		}
-		m.lock()
-		defer m.unlock()
-		bound := m.bound()
+	} else {
 		if x >= bound {
 			m.touch()
+			if fault.On == "sharded/observe-overwrites" {
+				m.next.Store(uint64(bound))
+			}
 		}
 		for ; x >= bound; bound = m.bound() {
 			if m.next.CompareAndSwap(uint64(bound), uint64(x+1)) {
@@ -581,11 +418,11 @@ func (m *Manager) ObserveCommitted(x core.Xid) error {
 				return nil
 			}
 		}
-		if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
-			return refuse(s, core.ErrNotCommitted)
-		}
-		return nil
 	}
+	if s := m.status(m.shard(x).fates.Read(), x); s != core.Committed {
+		return refuse(s, core.ErrNotCommitted)
+	}
+	return nil
 }
 
 func (m *Manager) skip(bound, end core.Xid) {
@@ -598,65 +435,26 @@ func (m *Manager) skip(bound, end core.Xid) {
 }
 
 func (m *Manager) ReservesUniqueKey(xmin, xmax core.Xid, own core.XidSet) bool {
-	switch fault.On {
-	case "sharded/key-locks-unordered":
-		if xmax == core.None {
-			return m.Status(xmin) != core.Aborted
-		}
-		lo, hi := m.class(xmin), m.class(xmax)
-		if false {
-			lo, hi = hi, lo
-		}
-		m.shards[lo].mu.Lock()
-		defer m.shards[lo].mu.Unlock()
-		if lo != hi {
-			m.shards[hi].mu.Lock()
-			defer m.shards[hi].mu.Unlock()
-		}
-		if m.status(m.shard(xmin).fates.Read(), xmin) == core.Aborted {
-			return false
-		}
-		deleter := m.status(m.shard(xmax).fates.Read(), xmax)
-		return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
-	case "sharded/key-locks-one":
-		if xmax == core.None {
-			return m.Status(xmin) != core.Aborted
-		}
-		lo, hi := m.class(xmin), m.class(xmax)
-		if lo > hi {
-			lo, hi = hi, lo
-		}
-		m.shards[lo].mu.Lock()
-		defer m.shards[lo].mu.Unlock()
-		if false {
-			m.shards[hi].mu.Lock()
-			defer m.shards[hi].mu.Unlock()
-		}
-		if m.status(m.shard(xmin).fates.Read(), xmin) == core.Aborted {
-			return false
-		}
-		deleter := m.status(m.shard(xmax).fates.Read(), xmax)
-		return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
-	default:
-		if xmax == core.None {
-			return m.Status(xmin) != core.Aborted
-		}
-		lo, hi := m.class(xmin), m.class(xmax)
-		if lo > hi {
-			lo, hi = hi, lo
-		}
-		m.shards[lo].mu.Lock()
-		defer m.shards[lo].mu.Unlock()
-		if lo != hi {
-			m.shards[hi].mu.Lock()
-			defer m.shards[hi].mu.Unlock()
-		}
-		if m.status(m.shard(xmin).fates.Read(), xmin) == core.Aborted {
-			return false
-		}
-		deleter := m.status(m.shard(xmax).fates.Read(), xmax)
-		return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
+	if xmax == core.None {
+		return m.Status(xmin) != core.Aborted
 	}
+	lo, hi := m.class(xmin), m.class(xmax)
+	if fault.On == "sharded/key-locks-unordered" && (false) ||
+		fault.On != "sharded/key-locks-unordered" && (lo > hi) {
+		lo, hi = hi, lo
+	}
+	m.shards[lo].mu.Lock()
+	defer m.shards[lo].mu.Unlock()
+	if fault.On == "sharded/key-locks-one" && (false) ||
+		fault.On != "sharded/key-locks-one" && (lo != hi) {
+		m.shards[hi].mu.Lock()
+		defer m.shards[hi].mu.Unlock()
+	}
+	if m.status(m.shard(xmin).fates.Read(), xmin) == core.Aborted {
+		return false
+	}
+	deleter := m.status(m.shard(xmax).fates.Read(), xmax)
+	return deleter != core.Committed && (deleter == core.Aborted || !own.Has(xmax))
 }
 
 func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
@@ -667,23 +465,17 @@ func (m *Manager) CheckpointExcluded() (core.Xid, core.XidSet) {
 }
 
 func (m *Manager) CheckpointProjection() (core.Xid, core.XidSet, core.Xid) {
-	switch fault.On {
-	case "sharded/checkpoint-in-two-holds":
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		m.lock()
-		defer m.unlock()
-		next := m.bound()
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	m.lock()
+	defer m.unlock()
+	next := m.bound()
+	if fault.On == "sharded/checkpoint-in-two-holds" {
 		set := m.excluded(next)
 		m.unlock()
 		m.lock()
 		return next, set, m.answer(next)
-	default:
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		m.lock()
-		defer m.unlock()
-		next := m.bound()
+	} else {
 		return next, m.excluded(next), m.answer(next)
 	}
 }
@@ -722,41 +514,26 @@ func (m *Manager) Pin(x core.Xid) error {
 }
 
 func (m *Manager) Unpin(x core.Xid) {
-	switch fault.On {
-	case "sharded/unpin-unnoticed":
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		c := m.claims.Write()
-		c.pins.Remove(x)
-		if false {
-			s := m.shard(x)
-			s.mu.Lock()
-			s.fates.Write().aborts.Unpin(x)
-			s.mu.Unlock()
-		}
-	default:
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		c := m.claims.Write()
-		c.pins.Remove(x)
-		if c.spared {
-			s := m.shard(x)
-			s.mu.Lock()
-			s.fates.Write().aborts.Unpin(x)
-			s.mu.Unlock()
-		}
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	c := m.claims.Write()
+	c.pins.Remove(x)
+	if fault.On == "sharded/unpin-unnoticed" && (false) ||
+		fault.On != "sharded/unpin-unnoticed" && (c.spared) {
+		s := m.shard(x)
+		s.mu.Lock()
+		s.fates.Write().aborts.Unpin(x)
+		s.mu.Unlock()
 	}
 }
 
 func (m *Manager) PinCount(x core.Xid) int {
-	switch fault.On {
-	case "sharded/pin-count-unlocked":
-		return m.claims.Read().pins.Count(x)
-	default:
+	if fault.On == "sharded/pin-count-unlocked" {
+	} else {
 		m.horizon.Lock()
 		defer m.horizon.Unlock()
-		return m.claims.Read().pins.Count(x)
 	}
+	return m.claims.Read().pins.Count(x)
 }
 
 func (m *Manager) OldestPinned() (core.Xid, bool) {
@@ -861,70 +638,42 @@ func (m *Manager) guarding(s core.Snapshot) *ledger.Guard[hidden] {
 }
 
 func (m *Manager) Retain(self core.Xid) core.Guard {
-	switch fault.On {
-	case "sharded/retain-in-two-holds":
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		s := m.Snapshot(self)
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	s := m.Snapshot(self)
+	if fault.On == "sharded/retain-in-two-holds" {
 		m.horizon.Unlock()
 		m.horizon.Lock()
-		return m.register(m.guarding(s), s)
-	default:
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		s := m.Snapshot(self)
-		return m.register(m.guarding(s), s)
 	}
+	return m.register(m.guarding(s), s)
 }
 
 func (m *Manager) RetainSnapshot(s core.Snapshot) (core.Guard, error) {
-	switch fault.On {
-	case "sharded/passed-in-two-holds":
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		g := m.guarding(s)
-		if g == nil {
-			return core.Guard{}, core.ErrForeign
-		}
-		if m.claims.Read().forgot > g.At || m.passed(g) {
-			return core.Guard{}, core.ErrTooOld
-		}
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	g := m.guarding(s)
+	if g == nil {
+		return core.Guard{}, core.ErrForeign
+	}
+	if m.claims.Read().forgot > g.At || m.passed(g) {
+		return core.Guard{}, core.ErrTooOld
+	}
+	if fault.On == "sharded/passed-in-two-holds" {
 		m.horizon.Unlock()
 		m.horizon.Lock()
-		return m.register(g, s), nil
-	default:
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		g := m.guarding(s)
-		if g == nil {
-			return core.Guard{}, core.ErrForeign
-		}
-		if m.claims.Read().forgot > g.At || m.passed(g) {
-			return core.Guard{}, core.ErrTooOld
-		}
-		return m.register(g, s), nil
 	}
+	return m.register(g, s), nil
 }
 
 func (m *Manager) passed(g *ledger.Guard[hidden]) bool {
-	switch fault.On {
-	case "sharded/younger-guard-vouches":
-		if m.claims.Read().guards.Oldest() != nil {
-			return false
-		}
-		m.lock()
-		defer m.unlock()
-		answered := m.claims.Read().answered
-		return g.State.floor(core.None, answered) < answered
-	default:
-		if m.claims.Read().guards.Since() <= g.At {
-			return false
-		}
-		m.lock()
-		defer m.unlock()
-		answered := m.claims.Read().answered
-		return g.State.floor(core.None, answered) < answered
+	if fault.On == "sharded/younger-guard-vouches" && (m.claims.Read().guards.Oldest() != nil) ||
+		fault.On != "sharded/younger-guard-vouches" && (m.claims.Read().guards.Since() <= g.At) {
+		return false
 	}
+	m.lock()
+	defer m.unlock()
+	answered := m.claims.Read().answered
+	return g.State.floor(core.None, answered) < answered
 }
 
 func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard {
@@ -933,40 +682,22 @@ func (m *Manager) register(g *ledger.Guard[hidden], s core.Snapshot) core.Guard 
 }
 
 func (g *guard) Release(token uint64) bool {
-	switch fault.On {
-	case "sharded/stale-release":
-		m := g.State.m
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		c := m.claims.Write()
-		oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
-		if c.guards.Oldest() == nil {
-			return false
-		}
-		c.guards.Remove((*ledger.Guard[hidden])(g))
-		g.State.view, g.State.walks, g.State.token = nil, nil, token+1
-		c.spares.Put((*ledger.Guard[hidden])(g))
-		if oldest && (c.stale || len(c.deferred) > 0) {
-			m.settle()
-		}
-		return true
-	default:
-		m := g.State.m
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		c := m.claims.Write()
-		oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
-		if token != g.State.token {
-			return false
-		}
-		c.guards.Remove((*ledger.Guard[hidden])(g))
-		g.State.view, g.State.walks, g.State.token = nil, nil, token+1
-		c.spares.Put((*ledger.Guard[hidden])(g))
-		if oldest && (c.stale || len(c.deferred) > 0) {
-			m.settle()
-		}
-		return true
+	m := g.State.m
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	c := m.claims.Write()
+	oldest := c.guards.Oldest() == (*ledger.Guard[hidden])(g)
+	if fault.On == "sharded/stale-release" && (c.guards.Oldest() == nil) ||
+		fault.On != "sharded/stale-release" && (token != g.State.token) {
+		return false
 	}
+	c.guards.Remove((*ledger.Guard[hidden])(g))
+	g.State.view, g.State.walks, g.State.token = nil, nil, token+1
+	c.spares.Put((*ledger.Guard[hidden])(g))
+	if oldest && (c.stale || len(c.deferred) > 0) {
+		m.settle()
+	}
+	return true
 }
 
 func (m *Manager) settle() {
@@ -1014,35 +745,22 @@ func (m *Manager) answer(next core.Xid) core.Xid {
 }
 
 func (m *Manager) PruneAborted(below core.Xid) int {
-	switch fault.On {
-	case "sharded/deferral-untouched":
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		m.lock()
-		defer m.unlock()
-		c := m.claims.Write()
-		p := ledger.Prune{Below: below, At: m.tick()}
-		m.cuts.Write().pruned = p.At
-		if c.guards.Oldest() != nil {
-			c.deferred = append(c.deferred, p)
-			return 0
-		}
-		return m.forget([]ledger.Prune{p})
-	default:
-		m.horizon.Lock()
-		defer m.horizon.Unlock()
-		m.lock()
-		defer m.unlock()
-		c := m.claims.Write()
-		p := ledger.Prune{Below: below, At: m.tick()}
-		m.cuts.Write().pruned = p.At
+	m.horizon.Lock()
+	defer m.horizon.Unlock()
+	m.lock()
+	defer m.unlock()
+	c := m.claims.Write()
+	p := ledger.Prune{Below: below, At: m.tick()}
+	m.cuts.Write().pruned = p.At
+	if fault.On == "sharded/deferral-untouched" {
+	} else {
 		m.touch()
-		if c.guards.Oldest() != nil {
-			c.deferred = append(c.deferred, p)
-			return 0
-		}
-		return m.forget([]ledger.Prune{p})
 	}
+	if c.guards.Oldest() != nil {
+		c.deferred = append(c.deferred, p)
+		return 0
+	}
+	return m.forget([]ledger.Prune{p})
 }
 
 func (m *Manager) forget(prunes []ledger.Prune) (n int) {
@@ -1117,47 +835,24 @@ func (m *Manager) enlist(x core.Xid) error {
 }
 
 func (h *host) Commit(x core.Xid, subs []core.Xid) (uint64, error) {
-	switch fault.On {
-	case "sharded/fast-serializable-untouched":
-		m := (*Manager)(h)
-		if len(subs) > 0 {
-			return m.commit("serializable commit", x, subs)
-		}
-		s := m.shard(x)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		f := s.fates.Write()
-		m.take(f, x)
-		f.registered.Remove(x)
-		m.check(f)
-		return m.cuts.Read().now + 1, nil
-	case "sharded/fast-serializable-early-csn":
-		m := (*Manager)(h)
-		if len(subs) > 0 {
-			return m.commit("serializable commit", x, subs)
-		}
-		s := m.shard(x)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		f := s.fates.Write()
-		m.take(f, x)
-		f.registered.Remove(x)
+	m := (*Manager)(h)
+	if len(subs) > 0 {
+		return m.commit("serializable commit", x, subs)
+	}
+	s := m.shard(x)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := s.fates.Write()
+	m.take(f, x)
+	f.registered.Remove(x)
+	if fault.On == "sharded/fast-serializable-untouched" {
+	} else {
 		s.touch()
-		m.check(f)
+	}
+	m.check(f)
+	if fault.On == "sharded/fast-serializable-early-csn" {
 		return m.cuts.Read().now, nil
-	default:
-		m := (*Manager)(h)
-		if len(subs) > 0 {
-			return m.commit("serializable commit", x, subs)
-		}
-		s := m.shard(x)
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		f := s.fates.Write()
-		m.take(f, x)
-		f.registered.Remove(x)
-		s.touch()
-		m.check(f)
+	} else {
 		return m.cuts.Read().now + 1, nil
 	}
 }
@@ -1244,54 +939,24 @@ func (f *fates) oldest(bound core.Xid) core.Xid {
 }
 
 func (m *Manager) Snapshot(self core.Xid) (snap core.Snapshot) {
-	switch fault.On {
-	case "sharded/bound-after-versions":
-		if v := m.recent.Load(); v != nil {
-			high := m.bound()
-			if m.versions() == v.sum {
+	if v := m.recent.Load(); v != nil {
+		high := m.bound()
+		if fault.On == "sharded/stale-cut" && (true) ||
+			fault.On != "sharded/stale-cut" && (m.versions() == v.sum) {
+			if fault.On == "sharded/bound-after-versions" {
 				high = m.bound()
-				if self >= high || !v.open(self) {
-					self = core.None
-				}
-				core.SetSnapshot(&snap, v, self, v.low, high, v.at)
-				return snap
 			}
-		}
-		m.lock()
-		m.cut(&snap, self)
-		m.unlock()
-		return snap
-	case "sharded/stale-cut":
-		if v := m.recent.Load(); v != nil {
-			high := m.bound()
-			if true {
-				if self >= high || !v.open(self) {
-					self = core.None
-				}
-				core.SetSnapshot(&snap, v, self, v.low, high, v.at)
-				return snap
+			if self >= high || !v.open(self) {
+				self = core.None
 			}
+			core.SetSnapshot(&snap, v, self, v.low, high, v.at)
+			return snap
 		}
-		m.lock()
-		m.cut(&snap, self)
-		m.unlock()
-		return snap
-	default:
-		if v := m.recent.Load(); v != nil {
-			high := m.bound()
-			if m.versions() == v.sum {
-				if self >= high || !v.open(self) {
-					self = core.None
-				}
-				core.SetSnapshot(&snap, v, self, v.low, high, v.at)
-				return snap
-			}
-		}
-		m.lock()
-		m.cut(&snap, self)
-		m.unlock()
-		return snap
 	}
+	m.lock()
+	m.cut(&snap, self)
+	m.unlock()
+	return snap
 }
 
 func (m *Manager) versions() (sum uint64) {
@@ -1302,92 +967,50 @@ func (m *Manager) versions() (sum uint64) {
 }
 
 func (m *Manager) cut(snap *core.Snapshot, self core.Xid) {
-	switch fault.On {
-	case "sharded/bound-before-locks":
-		high := m.bound()
+	high := m.bound()
+	if fault.On == "sharded/bound-before-locks" {
 		m.unlock()
 		m.lock()
-		low, listed, implied := high, 0, core.Xid(0)
-		for k := range m.shards {
-			f := m.shards[k].fates.Read()
-			aborted, _ := f.aborts.Bounds()
-			low = min(low, f.oldest(high), aborted)
-			listed += f.active.Len()
-			if f.frontier < high {
-				implied += (high-1-f.frontier)>>m.shift + 1
-			}
-		}
-		if self >= high || !m.shard(self).fates.Read().open(self) {
-			self = core.None
-		}
-		at, sum := m.tick(), m.versions()
-		c := m.cuts.Write()
-		quiet := sum == c.quiet
-		c.quiet = sum
-		c.taken++
-		if !quiet && m.recent.Load() != nil {
-			m.recent.Store(nil)
-		}
-		var v core.View
-		switch active := core.Xid(listed) + implied; {
-		case quiet:
-			copied := m.view(low, high, at, sum, listed)
-			m.recent.Store(copied)
-			v = copied
-		case active == high-low:
-			v = (*solid)(m)
-		case active == 0:
-			v = (*idle)(m)
-		default:
-			v = m.view(low, high, at, sum, listed)
-		}
-		if _, ok := v.(*view); ok {
-			c.copied++
-			c.listed += uint64(listed)
-		}
-		core.SetSnapshot(snap, v, self, low, high, at)
-	default:
-		high := m.bound()
-		low, listed, implied := high, 0, core.Xid(0)
-		for k := range m.shards {
-			f := m.shards[k].fates.Read()
-			aborted, _ := f.aborts.Bounds()
-			low = min(low, f.oldest(high), aborted)
-			listed += f.active.Len()
-			if f.frontier < high {
-				implied += (high-1-f.frontier)>>m.shift + 1
-			}
-		}
-		if self >= high || !m.shard(self).fates.Read().open(self) {
-			self = core.None
-		}
-		at, sum := m.tick(), m.versions()
-		c := m.cuts.Write()
-		quiet := sum == c.quiet
-		c.quiet = sum
-		c.taken++
-		if !quiet && m.recent.Load() != nil {
-			m.recent.Store(nil)
-		}
-		var v core.View
-		switch active := core.Xid(listed) + implied; {
-		case quiet:
-			copied := m.view(low, high, at, sum, listed)
-			m.recent.Store(copied)
-			v = copied
-		case active == high-low:
-			v = (*solid)(m)
-		case active == 0:
-			v = (*idle)(m)
-		default:
-			v = m.view(low, high, at, sum, listed)
-		}
-		if _, ok := v.(*view); ok {
-			c.copied++
-			c.listed += uint64(listed)
-		}
-		core.SetSnapshot(snap, v, self, low, high, at)
 	}
+	low, listed, implied := high, 0, core.Xid(0)
+	for k := range m.shards {
+		f := m.shards[k].fates.Read()
+		aborted, _ := f.aborts.Bounds()
+		low = min(low, f.oldest(high), aborted)
+		listed += f.active.Len()
+		if f.frontier < high {
+			implied += (high-1-f.frontier)>>m.shift + 1
+		}
+	}
+	if self >= high || !m.shard(self).fates.Read().open(self) {
+		self = core.None
+	}
+	at, sum := m.tick(), m.versions()
+	c := m.cuts.Write()
+	quiet := sum == c.quiet
+	c.quiet = sum
+	c.taken++
+	if !quiet && m.recent.Load() != nil {
+		m.recent.Store(nil)
+	}
+	var v core.View
+	switch active := core.Xid(listed) + implied; {
+	case quiet:
+		copied := m.view(low, high, at, sum, listed)
+		m.recent.Store(copied)
+		v = copied
+	case active == high-low:
+		v = (*solid)(m)
+	case active == 0:
+		v = (*idle)(m)
+	default:
+		v = m.view(low, high, at, sum, listed)
+	}
+	if _, ok := v.(*view); ok {
+		c.copied++
+		c.listed += uint64(listed)
+	}
+	core.SetSnapshot(snap, v, self, low, high, at)
 }
 
 type view struct {
@@ -1408,54 +1031,31 @@ type part struct {
 const inlineParts = 4
 
 func (m *Manager) view(low, high core.Xid, at, sum uint64, listed int) *view {
-	switch fault.On {
-	case "sharded/copied-shard-by-shard":
-		var v *view
-		if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
-			one := new(struct {
-				view
-				listed [ledger.InlineXids]core.Xid
-				parts  [inlineParts]part
-			})
-			v = &one.view
-			v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]
-		} else {
-			v = &view{listed: make([]core.Xid, 0, listed), parts: make([]part, len(m.shards))}
-		}
-		v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
-		for k := range m.shards {
+	var v *view
+	if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
+		one := new(struct {
+			view
+			listed [ledger.InlineXids]core.Xid
+			parts  [inlineParts]part
+		})
+		v = &one.view
+		v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]
+	} else {
+		v = &view{listed: make([]core.Xid, 0, listed), parts: make([]part, len(m.shards))}
+	}
+	v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
+	for k := range m.shards {
+		if fault.On == "sharded/copied-shard-by-shard" {
 			m.unlock()
 			m.lock()
-			f := m.shards[k].fates.Read()
-			v.listed = f.active.AppendTo(v.listed)
-			p := &v.parts[k]
-			p.frontier, p.end = f.frontier, len(v.listed)
-			p.aborted.low, p.aborted.high = f.aborts.Bounds()
 		}
-		return v
-	default:
-		var v *view
-		if listed <= ledger.InlineXids && len(m.shards) <= inlineParts {
-			one := new(struct {
-				view
-				listed [ledger.InlineXids]core.Xid
-				parts  [inlineParts]part
-			})
-			v = &one.view
-			v.listed, v.parts = one.listed[:0], one.parts[:len(m.shards)]
-		} else {
-			v = &view{listed: make([]core.Xid, 0, listed), parts: make([]part, len(m.shards))}
-		}
-		v.m, v.at, v.sum, v.low, v.high = m, at, sum, low, high
-		for k := range m.shards {
-			f := m.shards[k].fates.Read()
-			v.listed = f.active.AppendTo(v.listed)
-			p := &v.parts[k]
-			p.frontier, p.end = f.frontier, len(v.listed)
-			p.aborted.low, p.aborted.high = f.aborts.Bounds()
-		}
-		return v
+		f := m.shards[k].fates.Read()
+		v.listed = f.active.AppendTo(v.listed)
+		p := &v.parts[k]
+		p.frontier, p.end = f.frontier, len(v.listed)
+		p.aborted.low, p.aborted.high = f.aborts.Bounds()
 	}
+	return v
 }
 
 func (v *view) list(k int) []core.Xid {
@@ -1476,40 +1076,27 @@ func (v *view) open(x core.Xid) bool {
 }
 
 func (v *view) Lookup(x core.Xid, at uint64) (bool, error) {
-	switch fault.On {
-	case "sharded/index-always-trusted":
-		k := int(x) & (len(v.parts) - 1)
-		p := &v.parts[k]
-		if x >= p.frontier {
-			return false, nil
-		}
-		if _, listed := ledger.Find(v.list(k), x); listed {
-			return false, nil
-		}
-		if x < p.aborted.low || x > p.aborted.high {
-			return true, nil
-		}
+	k := int(x) & (len(v.parts) - 1)
+	p := &v.parts[k]
+	if x >= p.frontier {
+		return false, nil
+	}
+	if _, listed := ledger.Find(v.list(k), x); listed {
+		return false, nil
+	}
+	if x < p.aborted.low || x > p.aborted.high {
+		return true, nil
+	}
+	if fault.On == "sharded/index-always-trusted" {
 		if committed, _ := v.m.indexes[k].Committed(x, at); true {
 			return committed, nil
 		}
-		return v.m.committed(x, at)
-	default:
-		k := int(x) & (len(v.parts) - 1)
-		p := &v.parts[k]
-		if x >= p.frontier {
-			return false, nil
-		}
-		if _, listed := ledger.Find(v.list(k), x); listed {
-			return false, nil
-		}
-		if x < p.aborted.low || x > p.aborted.high {
-			return true, nil
-		}
+	} else {
 		if committed, known := v.m.indexes[k].Committed(x, at); known {
 			return committed, nil
 		}
-		return v.m.committed(x, at)
 	}
+	return v.m.committed(x, at)
 }
 
 func (v *view) RolledBack(x core.Xid, at uint64) (bool, error) {

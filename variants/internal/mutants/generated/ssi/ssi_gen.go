@@ -68,55 +68,32 @@ func (s *txs) find(x core.Xid) *tx {
 }
 
 func (k *Tracker) enter(b *bucket, x core.Xid) *tx {
-	switch fault.On {
-	case "ssi/registered-after-capture":
-		s := b.txs.Write()
-		t := s.spare
-		if s.spare = nil; t == nil && s.n > 0 {
-			t, _ = k.spares.Get().(*tx)
-		}
-		if t == nil {
-			t = new(tx)
-		}
-		t.xid, t.prev, t.reads.limit, t.reads.few = x, s.last, k.sizes.reads, k.sizes.few
-		if s.last == nil {
-			s.first = t
-		} else {
-			s.last.next = t
-		}
-		s.last = t
-		switch s.n++; {
-		case s.byXid != nil:
-			s.byXid[x], s.peak = t, max(s.peak, s.n)
-		case s.n > k.sizes.few:
-			s.byXid, s.peak = maps.Collect(s.all), s.n
-		}
-		return t
-	default:
-		s := b.txs.Write()
-		t := s.spare
-		if s.spare = nil; t == nil && s.n > 0 {
-			t, _ = k.spares.Get().(*tx)
-		}
-		if t == nil {
-			t = new(tx)
-		}
-		t.xid, t.prev, t.reads.limit, t.reads.few = x, s.last, k.sizes.reads, k.sizes.few
-		if s.last == nil {
-			s.first = t
-			b.oldest.Store(registering)
-		} else {
-			s.last.next = t
-		}
-		s.last = t
-		switch s.n++; {
-		case s.byXid != nil:
-			s.byXid[x], s.peak = t, max(s.peak, s.n)
-		case s.n > k.sizes.few:
-			s.byXid, s.peak = maps.Collect(s.all), s.n
-		}
-		return t
+	s := b.txs.Write()
+	t := s.spare
+	if s.spare = nil; t == nil && s.n > 0 {
+		t, _ = k.spares.Get().(*tx)
 	}
+	if t == nil {
+		t = new(tx)
+	}
+	t.xid, t.prev, t.reads.limit, t.reads.few = x, s.last, k.sizes.reads, k.sizes.few
+	if s.last == nil {
+		s.first = t
+		if fault.On == "ssi/registered-after-capture" {
+		} else {
+			b.oldest.Store(registering)
+		}
+	} else {
+		s.last.next = t
+	}
+	s.last = t
+	switch s.n++; {
+	case s.byXid != nil:
+		s.byXid[x], s.peak = t, max(s.peak, s.n)
+	case s.n > k.sizes.few:
+		s.byXid, s.peak = maps.Collect(s.all), s.n
+	}
+	return t
 }
 
 func (s *txs) all(yield func(core.Xid, *tx) bool) {
@@ -126,14 +103,13 @@ func (s *txs) all(yield func(core.Xid, *tx) bool) {
 }
 
 func (k *Tracker) drop(b *bucket, t *tx) {
-	switch fault.On {
-	case "ssi/bucket-skips-second":
-		s := b.txs.Write()
-		if t.next == nil {
-			s.last = t.prev
-		} else {
-			t.next.prev = t.prev
-		}
+	s := b.txs.Write()
+	if t.next == nil {
+		s.last = t.prev
+	} else {
+		t.next.prev = t.prev
+	}
+	if fault.On == "ssi/bucket-skips-second" {
 		switch {
 		case t.prev != nil:
 			t.prev.next = t.next
@@ -145,29 +121,7 @@ func (k *Tracker) drop(b *bucket, t *tx) {
 			s.first = nil
 			b.oldest.Store(empty)
 		}
-		if s.n--; s.byXid != nil {
-			delete(s.byXid, t.xid)
-			if 4*s.n <= s.peak {
-				if s.byXid = nil; s.n > k.sizes.few {
-					s.byXid, s.peak = maps.Collect(s.all), s.n
-				}
-			}
-		}
-		t.prev, t.next, t.guard = nil, nil, core.Guard{}
-		t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
-		t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
-		if s.spare == nil {
-			s.spare = t
-		} else {
-			k.spares.Put(t)
-		}
-	default:
-		s := b.txs.Write()
-		if t.next == nil {
-			s.last = t.prev
-		} else {
-			t.next.prev = t.prev
-		}
+	} else {
 		switch {
 		case t.prev != nil:
 			t.prev.next = t.next
@@ -178,22 +132,22 @@ func (k *Tracker) drop(b *bucket, t *tx) {
 			s.first = nil
 			b.oldest.Store(empty)
 		}
-		if s.n--; s.byXid != nil {
-			delete(s.byXid, t.xid)
-			if 4*s.n <= s.peak {
-				if s.byXid = nil; s.n > k.sizes.few {
-					s.byXid, s.peak = maps.Collect(s.all), s.n
-				}
+	}
+	if s.n--; s.byXid != nil {
+		delete(s.byXid, t.xid)
+		if 4*s.n <= s.peak {
+			if s.byXid = nil; s.n > k.sizes.few {
+				s.byXid, s.peak = maps.Collect(s.all), s.n
 			}
 		}
-		t.prev, t.next, t.guard = nil, nil, core.Guard{}
-		t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
-		t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
-		if s.spare == nil {
-			s.spare = t
-		} else {
-			k.spares.Put(t)
-		}
+	}
+	t.prev, t.next, t.guard = nil, nil, core.Guard{}
+	t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
+	t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
+	if s.spare == nil {
+		s.spare = t
+	} else {
+		k.spares.Put(t)
 	}
 }
 
@@ -470,57 +424,33 @@ func (r *reads) addWhole(w key) {
 }
 
 func (r *reads) shrink() (promoted int) {
-	switch fault.On {
-	case "ssi/promotion-forgets":
-		slices.SortFunc(r.singles, byWhole)
-		r.singles = slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) })
-		left := len(r.singles)
-		if left <= r.limit/2 {
-			return 0
+	slices.SortFunc(r.singles, byWhole)
+	r.singles = slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) })
+	left := len(r.singles)
+	if left <= r.limit/2 {
+		return 0
+	}
+	runs := r.runs()
+	slices.SortStableFunc(runs, func(a, b []key) int { return len(b) - len(a) })
+	for ; left > r.limit/2; promoted++ {
+		run := runs[promoted]
+		if len(run) < 2 && r.limit > 1 {
+			r.limit = 2 * max(left, r.limit)
+			break
 		}
-		runs := r.runs()
-		slices.SortStableFunc(runs, func(a, b []key) int { return len(b) - len(a) })
-		for ; left > r.limit/2; promoted++ {
-			run := runs[promoted]
-			if len(run) < 2 && r.limit > 1 {
-				r.limit = 2 * max(left, r.limit)
-				break
-			}
-			if w := run[0].in(); !r.covers(&w) {
-			}
-			for i := range run {
-				run[i].kind = collection
-			}
-			left -= len(run)
-		}
-		r.singles = slices.DeleteFunc(r.singles, func(k key) bool { return k.isWhole() })
-		return promoted
-	default:
-		slices.SortFunc(r.singles, byWhole)
-		r.singles = slices.CompactFunc(r.singles, func(a, b key) bool { return a.equal(&b) })
-		left := len(r.singles)
-		if left <= r.limit/2 {
-			return 0
-		}
-		runs := r.runs()
-		slices.SortStableFunc(runs, func(a, b []key) int { return len(b) - len(a) })
-		for ; left > r.limit/2; promoted++ {
-			run := runs[promoted]
-			if len(run) < 2 && r.limit > 1 {
-				r.limit = 2 * max(left, r.limit)
-				break
-			}
-			if w := run[0].in(); !r.covers(&w) {
+		if w := run[0].in(); !r.covers(&w) {
+			if fault.On == "ssi/promotion-forgets" {
+			} else {
 				r.addWhole(w)
 			}
-			for i := range run {
-				run[i].kind = collection
-			}
-			left -= len(run)
 		}
-		r.singles = slices.DeleteFunc(r.singles, func(k key) bool { return k.isWhole() })
-		return promoted
+		for i := range run {
+			run[i].kind = collection
+		}
+		left -= len(run)
 	}
+	r.singles = slices.DeleteFunc(r.singles, func(k key) bool { return k.isWhole() })
+	return promoted
 }
 
 func (r *reads) runs() (runs [][]key) {
@@ -567,17 +497,16 @@ func (k *Tracker) resized(s *shelf, from int) {
 }
 
 func (k *Tracker) trim(at uint64) {
-	switch fault.On {
-	case "ssi/trim-past-horizon":
-		for range 2 {
-			due := k.trimAt.Load()
-			if due == 0 || at >= due && k.horizon.Load() < due {
-				return
-			}
-			h := k.oldest(due, due)
-			if h < due || !k.trimAt.CompareAndSwap(due, 0) {
-				return
-			}
+	for range 2 {
+		due := k.trimAt.Load()
+		if due == 0 || at >= due && k.horizon.Load() < due {
+			return
+		}
+		h := k.oldest(due, due)
+		if h < due || !k.trimAt.CompareAndSwap(due, 0) {
+			return
+		}
+		if fault.On == "ssi/trim-past-horizon" {
 			k.eachShelf(func(c *shelfCell) {
 				if s := c.Write(); s.size() > k.sizes.cold {
 					due = max(due, s.last)
@@ -587,21 +516,7 @@ func (k *Tracker) trim(at uint64) {
 					}
 				}
 			})
-			if k.excess.Load() > k.sizes.slack {
-				k.trimAt.CompareAndSwap(0, due)
-				k.oldest(due, 0)
-			}
-		}
-	default:
-		for range 2 {
-			due := k.trimAt.Load()
-			if due == 0 || at >= due && k.horizon.Load() < due {
-				return
-			}
-			h := k.oldest(due, due)
-			if h < due || !k.trimAt.CompareAndSwap(due, 0) {
-				return
-			}
+		} else {
 			k.eachShelf(func(c *shelfCell) {
 				if s := c.Write(); s.size() > k.sizes.cold {
 					due = max(due, s.last)
@@ -610,10 +525,10 @@ func (k *Tracker) trim(at uint64) {
 					}
 				}
 			})
-			if k.excess.Load() > k.sizes.slack {
-				k.trimAt.CompareAndSwap(0, due)
-				k.oldest(due, 0)
-			}
+		}
+		if k.excess.Load() > k.sizes.slack {
+			k.trimAt.CompareAndSwap(0, due)
+			k.oldest(due, 0)
 		}
 	}
 }
@@ -646,228 +561,66 @@ type out struct {
 }
 
 func (k *Tracker) judge(t *tx) (out, *core.SerializationError) {
-	switch fault.On {
-	case "ssi/writer-not-concurrent":
-		at := t.at
-		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: records of transactions concurrent with an active one may have been freed")
-		}
-		first := out{csn: never}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			if s := k.parts[k.part(of)].marks.Read(); s.last > 0 {
-				if e := first.search(t, s, of); e != nil {
-					return first, e
-				}
-			}
-		}
-		for i := range t.reads.wholes {
-			of := &t.reads.wholes[i]
-			n := k.sizes.stripes
-			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				if log := k.stripes[s].writers.Read(); log.last > at {
-					if e := first.search(t, log, of); e != nil {
-						return first, e
-					}
-				}
-			}
-		}
-		if first.csn == never {
-			return first, nil
-		}
-		for i := range t.writes {
-			of := &t.writes[i]
-			if e := first.pivot(t, k.parts[k.part(of)].marks.Read(), of); e != nil {
+	at := t.at
+	if invariants.Enabled && k.horizon.Load() > at {
+		panic("ssi: records of transactions concurrent with an active one may have been freed")
+	}
+	first := out{csn: never}
+	for i := range t.reads.singles {
+		of := &t.reads.singles[i]
+		if s := k.parts[k.part(of)].marks.Read(); fault.On == "ssi/writer-not-concurrent" && (s.last > 0) ||
+			fault.On != "ssi/writer-not-concurrent" && (s.last > at) {
+			if e := first.search(t, s, of); e != nil {
 				return first, e
 			}
 		}
-		for i := range t.wholes {
-			of := &t.wholes[i]
-			if e := first.pivot(t, k.groups[k.group(of)].readers.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		return first, nil
-	case "ssi/collection-ignored":
-		at := t.at
-		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: records of transactions concurrent with an active one may have been freed")
-		}
-		first := out{csn: never}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
-				if e := first.search(t, s, of); e != nil {
-					return first, e
-				}
-			}
-		}
-		for i := range t.reads.wholes {
-			of := &t.reads.wholes[i]
+	}
+	for i := range t.reads.wholes {
+		of := &t.reads.wholes[i]
+		if fault.On == "ssi/collection-ignored" {
 			if of.kind == collection {
 				continue
 			}
-			n := k.sizes.stripes
-			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				if log := k.stripes[s].writers.Read(); log.last > at {
-					if e := first.search(t, log, of); e != nil {
-						return first, e
-					}
-				}
-			}
-		}
-		if first.csn == never {
-			return first, nil
-		}
-		for i := range t.writes {
-			of := &t.writes[i]
-			if e := first.pivot(t, k.parts[k.part(of)].marks.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		for i := range t.wholes {
-			of := &t.wholes[i]
-			if e := first.pivot(t, k.groups[k.group(of)].readers.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		return first, nil
-	case "ssi/scope-ignored":
-		at := t.at
-		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: records of transactions concurrent with an active one may have been freed")
-		}
-		first := out{csn: never}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
-				if e := first.search(t, s, of); e != nil {
-					return first, e
-				}
-			}
-		}
-		for i := range t.reads.wholes {
-			of := &t.reads.wholes[i]
+		} else if fault.On == "ssi/scope-ignored" {
 			if of.kind != collection {
 				continue
 			}
-			n := k.sizes.stripes
-			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				if log := k.stripes[s].writers.Read(); log.last > at {
-					if e := first.search(t, log, of); e != nil {
-						return first, e
-					}
-				}
-			}
 		}
-		if first.csn == never {
-			return first, nil
-		}
-		for i := range t.writes {
-			of := &t.writes[i]
-			if e := first.pivot(t, k.parts[k.part(of)].marks.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		for i := range t.wholes {
-			of := &t.wholes[i]
-			if e := first.pivot(t, k.groups[k.group(of)].readers.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		return first, nil
-	case "ssi/locks-one-stripe":
-		at := t.at
-		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: records of transactions concurrent with an active one may have been freed")
-		}
-		first := out{csn: never}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
-				if e := first.search(t, s, of); e != nil {
-					return first, e
-				}
-			}
-		}
-		for i := range t.reads.wholes {
-			of := &t.reads.wholes[i]
-			n := k.sizes.stripes
-			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
+		n := k.sizes.stripes
+		for s := n * k.group(of); s < n*k.group(of)+n; s++ {
+			if fault.On == "ssi/locks-one-stripe" {
 				if s%n != t.stripe {
 					continue
 				}
-				if log := k.stripes[s].writers.Read(); log.last > at {
-					if e := first.search(t, log, of); e != nil {
-						return first, e
-					}
-				}
 			}
-		}
-		if first.csn == never {
-			return first, nil
-		}
-		for i := range t.writes {
-			of := &t.writes[i]
-			if e := first.pivot(t, k.parts[k.part(of)].marks.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		for i := range t.wholes {
-			of := &t.wholes[i]
-			if e := first.pivot(t, k.groups[k.group(of)].readers.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		return first, nil
-	default:
-		at := t.at
-		if invariants.Enabled && k.horizon.Load() > at {
-			panic("ssi: records of transactions concurrent with an active one may have been freed")
-		}
-		first := out{csn: never}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			if s := k.parts[k.part(of)].marks.Read(); s.last > at {
-				if e := first.search(t, s, of); e != nil {
+			if log := k.stripes[s].writers.Read(); log.last > at {
+				if e := first.search(t, log, of); e != nil {
 					return first, e
 				}
 			}
 		}
-		for i := range t.reads.wholes {
-			of := &t.reads.wholes[i]
-			n := k.sizes.stripes
-			for s := n * k.group(of); s < n*k.group(of)+n; s++ {
-				if log := k.stripes[s].writers.Read(); log.last > at {
-					if e := first.search(t, log, of); e != nil {
-						return first, e
-					}
-				}
-			}
-		}
-		if first.csn == never {
-			return first, nil
-		}
-		for i := range t.writes {
-			of := &t.writes[i]
-			if e := first.pivot(t, k.parts[k.part(of)].marks.Read(), of); e != nil {
-				return first, e
-			}
-		}
-		for i := range t.wholes {
-			of := &t.wholes[i]
-			if e := first.pivot(t, k.groups[k.group(of)].readers.Read(), of); e != nil {
-				return first, e
-			}
-		}
+	}
+	if first.csn == never {
 		return first, nil
 	}
+	for i := range t.writes {
+		of := &t.writes[i]
+		if e := first.pivot(t, k.parts[k.part(of)].marks.Read(), of); e != nil {
+			return first, e
+		}
+	}
+	for i := range t.wholes {
+		of := &t.wholes[i]
+		if e := first.pivot(t, k.groups[k.group(of)].readers.Read(), of); e != nil {
+			return first, e
+		}
+	}
+	return first, nil
 }
 
 func (o *out) search(t *tx, s *shelf, of *key) *core.SerializationError {
-	switch fault.On {
-	case "ssi/writer-not-concurrent":
-		at := t.at
+	at := t.at
+	if fault.On == "ssi/writer-not-concurrent" {
 		for m := s.newest(of, writer, 0); m != nil; m = s.older(m, 0) {
 			if !m.at(of, writer) {
 				continue
@@ -876,12 +629,7 @@ func (o *out) search(t *tx, s *shelf, of *key) *core.SerializationError {
 				return e
 			}
 		}
-		if m, ok := s.evictedWriter(of, at); ok {
-			return o.add(t, &m, of, at)
-		}
-		return nil
-	default:
-		at := t.at
+	} else {
 		for m := s.newest(of, writer, at); m != nil; m = s.older(m, at) {
 			if !m.at(of, writer) {
 				continue
@@ -890,45 +638,33 @@ func (o *out) search(t *tx, s *shelf, of *key) *core.SerializationError {
 				return e
 			}
 		}
-		if m, ok := s.evictedWriter(of, at); ok {
-			return o.add(t, &m, of, at)
-		}
-		return nil
 	}
+	if m, ok := s.evictedWriter(of, at); ok {
+		return o.add(t, &m, of, at)
+	}
+	return nil
 }
 
 func (o *out) add(t *tx, p *mark, of *key, at uint64) *core.SerializationError {
-	switch fault.On {
-	case "ssi/read-only-backwards":
-		if p.csn < o.csn {
-			*o = out{p.csn, p.xid, of}
-		}
-		dangerous := p.limit != never
-		if dangerous && len(t.writes) == 0 {
+	if p.csn < o.csn {
+		*o = out{p.csn, p.xid, of}
+	}
+	dangerous := p.limit != never
+	if dangerous && len(t.writes) == 0 {
+		if fault.On == "ssi/read-only-backwards" {
 			dangerous = p.limit > at
-		}
-		if !dangerous {
-			return nil
-		}
-		return &core.SerializationError{Xid: t.xid, In: t.xid, Pivot: p.xid, Out: p.out, InKey: of.String()}
-	default:
-		if p.csn < o.csn {
-			*o = out{p.csn, p.xid, of}
-		}
-		dangerous := p.limit != never
-		if dangerous && len(t.writes) == 0 {
+		} else {
 			dangerous = p.limit <= at
 		}
-		if !dangerous {
-			return nil
-		}
-		return &core.SerializationError{Xid: t.xid, In: t.xid, Pivot: p.xid, Out: p.out, InKey: of.String()}
 	}
+	if !dangerous {
+		return nil
+	}
+	return &core.SerializationError{Xid: t.xid, In: t.xid, Pivot: p.xid, Out: p.out, InKey: of.String()}
 }
 
 func (o *out) pivot(t *tx, s *shelf, of *key) *core.SerializationError {
-	switch fault.On {
-	case "ssi/reader-not-concurrent":
+	if fault.On == "ssi/reader-not-concurrent" {
 		from := uint64(0)
 		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
 			if r.at(of, reader) {
@@ -939,32 +675,12 @@ func (o *out) pivot(t *tx, s *shelf, of *key) *core.SerializationError {
 			return o.refusal(t, core.None, of)
 		}
 		return nil
-	case "ssi/out-is-not-in":
+	} else {
 		from := o.csn - 1
 		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
-			if r.at(of, reader) && o.csn <= r.limit && r.xid != o.xid {
-				return o.refusal(t, r.xid, of)
-			}
-		}
-		if s.last > from && s.evictedReader(of, o.csn) {
-			return o.refusal(t, core.None, of)
-		}
-		return nil
-	case "ssi/pivot-strict":
-		from := o.csn - 1
-		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
-			if r.at(of, reader) && (o.csn < r.limit || o.csn == r.limit && r.xid == o.xid) {
-				return o.refusal(t, r.xid, of)
-			}
-		}
-		if s.last > from && s.evictedReader(of, o.csn) {
-			return o.refusal(t, core.None, of)
-		}
-		return nil
-	default:
-		from := o.csn - 1
-		for r := s.newest(of, reader, from); r != nil; r = s.older(r, from) {
-			if r.at(of, reader) && o.csn <= r.limit {
+			if fault.On == "ssi/pivot-strict" && (r.at(of, reader) && (o.csn < r.limit || o.csn == r.limit && r.xid == o.xid)) ||
+				fault.On != "ssi/pivot-strict" && (fault.On == "ssi/out-is-not-in" && (r.at(of, reader) && o.csn <= r.limit && r.xid != o.xid) ||
+					fault.On != "ssi/out-is-not-in" && (r.at(of, reader) && o.csn <= r.limit)) {
 				return o.refusal(t, r.xid, of)
 			}
 		}
@@ -980,112 +696,44 @@ func (o *out) refusal(t *tx, r core.Xid, of *key) *core.SerializationError {
 }
 
 func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
-	switch fault.On {
-	case "ssi/tout-strict":
-		r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
-		if len(t.writes) == 0 {
-			r.limit = t.at
-		}
-		w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
+	r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
+	if fault.On == "ssi/read-only-backwards" && (len(t.writes) != 0) ||
+		fault.On != "ssi/read-only-backwards" && (len(t.writes) == 0) {
+		r.limit = t.at
+	}
+	w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
+	if fault.On == "ssi/tout-strict" {
 		if first.csn == csn {
 			w.limit = never
 		}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Write()
-			m := s.newest(of, reader, csn-1)
-			for m != nil && m.xid == t.xid && !m.at(of, reader) {
-				m = s.older(m, csn-1)
-			}
-			if m != nil && m.xid == t.xid {
-				continue
-			}
-			s.room(k)
-			s.put(of, &r)
+	}
+	for i := range t.reads.singles {
+		of := &t.reads.singles[i]
+		s := k.parts[k.part(of)].marks.Write()
+		m := s.newest(of, reader, csn-1)
+		for m != nil && m.xid == t.xid && !m.at(of, reader) {
+			m = s.older(m, csn-1)
 		}
-		for i := range t.writes {
-			s := k.parts[k.part(&t.writes[i])].marks.Write()
-			s.room(k)
-			s.put(&t.writes[i], &w)
+		if m != nil && m.xid == t.xid {
+			continue
 		}
-		for i := range t.reads.wholes {
-			s := k.groups[k.group(&t.reads.wholes[i])].readers.Write()
-			s.room(k)
-			s.put(&t.reads.wholes[i], &r)
-		}
-		for i := range t.wholes {
-			s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
-			s.room(k)
-			s.put(&t.wholes[i], &w)
-		}
-	case "ssi/read-only-backwards":
-		r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
-		if len(t.writes) != 0 {
-			r.limit = t.at
-		}
-		w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Write()
-			m := s.newest(of, reader, csn-1)
-			for m != nil && m.xid == t.xid && !m.at(of, reader) {
-				m = s.older(m, csn-1)
-			}
-			if m != nil && m.xid == t.xid {
-				continue
-			}
-			s.room(k)
-			s.put(of, &r)
-		}
-		for i := range t.writes {
-			s := k.parts[k.part(&t.writes[i])].marks.Write()
-			s.room(k)
-			s.put(&t.writes[i], &w)
-		}
-		for i := range t.reads.wholes {
-			s := k.groups[k.group(&t.reads.wholes[i])].readers.Write()
-			s.room(k)
-			s.put(&t.reads.wholes[i], &r)
-		}
-		for i := range t.wholes {
-			s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
-			s.room(k)
-			s.put(&t.wholes[i], &w)
-		}
-	default:
-		r := mark{role: reader, xid: t.xid, csn: csn, limit: csn}
-		if len(t.writes) == 0 {
-			r.limit = t.at
-		}
-		w := mark{role: writer, xid: t.xid, csn: csn, limit: first.csn, out: first.xid}
-		for i := range t.reads.singles {
-			of := &t.reads.singles[i]
-			s := k.parts[k.part(of)].marks.Write()
-			m := s.newest(of, reader, csn-1)
-			for m != nil && m.xid == t.xid && !m.at(of, reader) {
-				m = s.older(m, csn-1)
-			}
-			if m != nil && m.xid == t.xid {
-				continue
-			}
-			s.room(k)
-			s.put(of, &r)
-		}
-		for i := range t.writes {
-			s := k.parts[k.part(&t.writes[i])].marks.Write()
-			s.room(k)
-			s.put(&t.writes[i], &w)
-		}
-		for i := range t.reads.wholes {
-			s := k.groups[k.group(&t.reads.wholes[i])].readers.Write()
-			s.room(k)
-			s.put(&t.reads.wholes[i], &r)
-		}
-		for i := range t.wholes {
-			s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
-			s.room(k)
-			s.put(&t.wholes[i], &w)
-		}
+		s.room(k)
+		s.put(of, &r)
+	}
+	for i := range t.writes {
+		s := k.parts[k.part(&t.writes[i])].marks.Write()
+		s.room(k)
+		s.put(&t.writes[i], &w)
+	}
+	for i := range t.reads.wholes {
+		s := k.groups[k.group(&t.reads.wholes[i])].readers.Write()
+		s.room(k)
+		s.put(&t.reads.wholes[i], &r)
+	}
+	for i := range t.wholes {
+		s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
+		s.room(k)
+		s.put(&t.wholes[i], &w)
 	}
 }
 
@@ -1213,50 +861,28 @@ func (s *shelf) put(k *key, m *mark) {
 }
 
 func (s *shelf) room(k *Tracker) {
-	switch fault.On {
-	case "ssi/freed-early":
-		z, n, h := &k.sizes, s.size(), k.horizon.Load()
-		if n == 0 {
-			s.resize(k, z.cold, h)
-			return
-		}
-		obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
-		if obsolete && z.least > 1 && (!wrapped || n <= z.warm) {
-			return
-		}
-		if s.summaries == nil || wrapped || obsolete {
-			h = k.oldest(s.last, h+1)
+	z, n, h := &k.sizes, s.size(), k.horizon.Load()
+	if n == 0 {
+		s.resize(k, z.cold, h)
+		return
+	}
+	obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
+	if obsolete && z.least > 1 && (!wrapped || n <= z.warm) {
+		return
+	}
+	if s.summaries == nil || wrapped || obsolete {
+		h = k.oldest(s.last, h+1)
+		if fault.On == "ssi/freed-early" {
 			h = s.last
-			need := s.live(h) + 1
-			if to := min(max(2*need, z.warm), z.most); to > n || 8*need < n && n > z.warm || z.least == 1 && need <= n {
-				s.resize(k, to, h)
-				return
-			}
 		}
-		if s.in(s.next).csn > h {
-			s.summarize(k, h)
-		}
-	default:
-		z, n, h := &k.sizes, s.size(), k.horizon.Load()
-		if n == 0 {
-			s.resize(k, z.cold, h)
+		need := s.live(h) + 1
+		if to := min(max(2*need, z.warm), z.most); to > n || 8*need < n && n > z.warm || z.least == 1 && need <= n {
+			s.resize(k, to, h)
 			return
 		}
-		obsolete, wrapped := s.in(s.next).csn <= h, s.next&s.mask == 0
-		if obsolete && z.least > 1 && (!wrapped || n <= z.warm) {
-			return
-		}
-		if s.summaries == nil || wrapped || obsolete {
-			h = k.oldest(s.last, h+1)
-			need := s.live(h) + 1
-			if to := min(max(2*need, z.warm), z.most); to > n || 8*need < n && n > z.warm || z.least == 1 && need <= n {
-				s.resize(k, to, h)
-				return
-			}
-		}
-		if s.in(s.next).csn > h {
-			s.summarize(k, h)
-		}
+	}
+	if s.in(s.next).csn > h {
+		s.summarize(k, h)
 	}
 }
 
@@ -1283,59 +909,27 @@ type summary struct {
 }
 
 func (sum *summary) add(m *mark, h uint64) {
-	switch fault.On {
-	case "ssi/summary-forgets-writer":
-		if m.role == reader {
+	if m.role == reader {
+		if fault.On == "ssi/summary-forgets-reader" {
+		} else {
 			sum.lastIn = max(sum.lastIn, m.limit)
-			return
 		}
-		if m.limit == never {
-			return
-		}
-		if sum.lastPivot <= h {
-			sum.firstOut = never
-		}
-		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
-	case "ssi/summary-forgets-reader":
-		if m.role == reader {
-			return
-		}
-		sum.lastWriter = m.csn
-		if m.limit == never {
-			return
-		}
-		if sum.lastPivot <= h {
-			sum.firstOut = never
-		}
-		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
-	case "ssi/summary-keeps-last-out":
-		if m.role == reader {
-			sum.lastIn = max(sum.lastIn, m.limit)
-			return
-		}
-		sum.lastWriter = m.csn
-		if m.limit == never {
-			return
-		}
-		if sum.lastPivot <= h {
-			sum.firstOut = never
-		}
-		sum.firstOut = never
-		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
-	default:
-		if m.role == reader {
-			sum.lastIn = max(sum.lastIn, m.limit)
-			return
-		}
-		sum.lastWriter = m.csn
-		if m.limit == never {
-			return
-		}
-		if sum.lastPivot <= h {
-			sum.firstOut = never
-		}
-		sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
+		return
 	}
+	if fault.On == "ssi/summary-forgets-writer" {
+	} else {
+		sum.lastWriter = m.csn
+	}
+	if m.limit == never {
+		return
+	}
+	if sum.lastPivot <= h {
+		sum.firstOut = never
+	}
+	if fault.On == "ssi/summary-keeps-last-out" {
+		sum.firstOut = never
+	}
+	sum.lastPivot, sum.firstOut = m.csn, min(sum.firstOut, m.limit)
 }
 
 func (sum summary) outAfter(at uint64) uint64 {
@@ -1364,10 +958,9 @@ func (s *summaries) ofKey(k *key) *summary {
 }
 
 func (s *summaries) ofName(k *key) [3]summary {
-	switch fault.On {
-	case "ssi/summary-ignores-merged-tenants":
+	if fault.On == "ssi/summary-ignores-merged-tenants" {
 		return [...]summary{s.byName[k.whole], {}, s.rest}
-	default:
+	} else {
 		return [...]summary{s.byName[k.whole], s.byName[allTenants(k)], s.rest}
 	}
 }
@@ -1383,34 +976,20 @@ func (s *summaries) addNamed(name uint64, room int, m *mark, h uint64) bool {
 }
 
 func (s *shelf) summarize(k *Tracker, h uint64) {
-	switch fault.On {
-	case "ssi/summary-forgets-rest":
-		n := s.size() / marksPerSummary
-		if s.summaries == nil {
-			s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
-		}
-		all, m := s.summaries, s.in(s.next)
-		if all.evicted++; all.evicted%n == 0 && h != all.scanned {
-			all.scanned = h
-			maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
-		}
-		of := m.key(k.hash)
-		all.ofKey(&of).add(m, h)
-		if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
-		}
-	default:
-		n := s.size() / marksPerSummary
-		if s.summaries == nil {
-			s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
-		}
-		all, m := s.summaries, s.in(s.next)
-		if all.evicted++; all.evicted%n == 0 && h != all.scanned {
-			all.scanned = h
-			maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
-		}
-		of := m.key(k.hash)
-		all.ofKey(&of).add(m, h)
-		if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
+	n := s.size() / marksPerSummary
+	if s.summaries == nil {
+		s.summaries = &summaries{byKey: make([]summary, n), byName: map[uint64]summary{}}
+	}
+	all, m := s.summaries, s.in(s.next)
+	if all.evicted++; all.evicted%n == 0 && h != all.scanned {
+		all.scanned = h
+		maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
+	}
+	of := m.key(k.hash)
+	all.ofKey(&of).add(m, h)
+	if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
+		if fault.On == "ssi/summary-forgets-rest" {
+		} else {
 			all.rest.add(m, h)
 		}
 	}
@@ -1494,24 +1073,15 @@ func (k *Tracker) hasTables() bool {
 }
 
 func (k *Tracker) allocate() {
-	switch fault.On {
-	case "ssi/tables-published-early":
+	if fault.On == "ssi/tables-published-early" {
 		k.allocated.Store(true)
-		k.allocating.Lock()
-		defer k.allocating.Unlock()
-		if s := &k.sizes; k.buckets == nil {
-			k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
-			k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
-			k.allocated.Store(true)
-		}
-	default:
-		k.allocating.Lock()
-		defer k.allocating.Unlock()
-		if s := &k.sizes; k.buckets == nil {
-			k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
-			k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
-			k.allocated.Store(true)
-		}
+	}
+	k.allocating.Lock()
+	defer k.allocating.Unlock()
+	if s := &k.sizes; k.buckets == nil {
+		k.parts, k.groups, k.stripes = make([]part, s.parts), make([]group, s.groups), make([]stripe, s.groups*s.stripes)
+		k.buckets, k.tally = make([]bucket, s.buckets), new(sync.Tally)
+		k.allocated.Store(true)
 	}
 }
 
@@ -1542,43 +1112,25 @@ func (k *Tracker) group(whole *key) int {
 }
 
 func (k *Tracker) Begin(h Host, x core.Xid) (core.Snapshot, error) {
-	switch fault.On {
-	case "ssi/bucket-announces-newest":
-		b := k.bucket(x)
-		defer k.leave(b)
-		if b.txs.Write().find(x) != nil {
-			return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
-		}
-		t := k.enter(b, x)
-		g, err := h.Register(x)
-		if err != nil {
-			k.drop(b, t)
-			return core.Snapshot{}, err
-		}
-		if _, _, _, _, t.at = g.Parts(); t.prev == nil {
-			b.oldest.Store(t.at + firstAt)
-		}
-		t.guard = g
-		b.oldest.Store(t.at + firstAt)
-		return g.Snapshot, nil
-	default:
-		b := k.bucket(x)
-		defer k.leave(b)
-		if b.txs.Write().find(x) != nil {
-			return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
-		}
-		t := k.enter(b, x)
-		g, err := h.Register(x)
-		if err != nil {
-			k.drop(b, t)
-			return core.Snapshot{}, err
-		}
-		if _, _, _, _, t.at = g.Parts(); t.prev == nil {
-			b.oldest.Store(t.at + firstAt)
-		}
-		t.guard = g
-		return g.Snapshot, nil
+	b := k.bucket(x)
+	defer k.leave(b)
+	if b.txs.Write().find(x) != nil {
+		return core.Snapshot{}, &core.XidError{Op: "begin serializable", Xid: x, Status: core.Active, Err: core.ErrRegistered}
 	}
+	t := k.enter(b, x)
+	g, err := h.Register(x)
+	if err != nil {
+		k.drop(b, t)
+		return core.Snapshot{}, err
+	}
+	if _, _, _, _, t.at = g.Parts(); t.prev == nil {
+		b.oldest.Store(t.at + firstAt)
+	}
+	t.guard = g
+	if fault.On == "ssi/bucket-announces-newest" {
+		b.oldest.Store(t.at + firstAt)
+	}
+	return g.Snapshot, nil
 }
 
 func (k *Tracker) Registered(x core.Xid) bool {
@@ -1605,14 +1157,13 @@ func (k *Tracker) RecordVaultRead(h Host, x core.Xid, v core.VaultKey) error {
 }
 
 func (k *Tracker) record(h Host, op string, x core.Xid, what key) error {
-	switch fault.On {
-	case "ssi/late-read-missed":
-		b := k.bucket(x)
-		defer k.leave(b)
-		t, err := k.find(h, op, b, x)
-		if err != nil {
-			return err
-		}
+	b := k.bucket(x)
+	defer k.leave(b)
+	t, err := k.find(h, op, b, x)
+	if err != nil {
+		return err
+	}
+	if fault.On == "ssi/late-read-missed" {
 		p := &k.parts[k.part(&what)]
 		p.mu.Lock()
 		defer p.mu.Unlock()
@@ -1626,13 +1177,7 @@ func (k *Tracker) record(h Host, op string, x core.Xid, what key) error {
 			k.tally.Add(promotions, uint64(n))
 		}
 		return nil
-	default:
-		b := k.bucket(x)
-		defer k.leave(b)
-		t, err := k.find(h, op, b, x)
-		if err != nil {
-			return err
-		}
+	} else {
 		if n := t.reads.add(what); n > 0 {
 			k.tally.Add(promotions, uint64(n))
 		}
@@ -1654,271 +1199,145 @@ func (k *Tracker) WouldBeDangerous(x core.Xid, w core.Writes) bool {
 }
 
 func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) error {
-	switch fault.On {
-	case "ssi/released-early":
-		b := k.bucket(x)
-		t, err := k.find(h, "serializable commit", b, x)
-		if err == nil {
+	b := k.bucket(x)
+	t, err := k.find(h, "serializable commit", b, x)
+	if err == nil {
+		if fault.On == "ssi/released-early" {
 			t.guard.Release()
-			err = k.commit(h, t, w, subs)
 		}
-		if err != nil {
-			k.leave(b)
-			return err
-		}
-		g, at := t.guard, t.at
-		k.drop(b, t)
-		k.leave(b)
-		g.Release()
-		k.trim(at)
-		return nil
-	default:
-		b := k.bucket(x)
-		t, err := k.find(h, "serializable commit", b, x)
-		if err == nil {
-			err = k.commit(h, t, w, subs)
-		}
-		if err != nil {
-			k.leave(b)
-			return err
-		}
-		g, at := t.guard, t.at
-		k.drop(b, t)
-		k.leave(b)
-		g.Release()
-		k.trim(at)
-		return nil
+		err = k.commit(h, t, w, subs)
 	}
+	if err != nil {
+		k.leave(b)
+		return err
+	}
+	g, at := t.guard, t.at
+	k.drop(b, t)
+	k.leave(b)
+	g.Release()
+	k.trim(at)
+	return nil
 }
 
 func (k *Tracker) commit(h Host, t *tx, w core.Writes, subs []core.Xid) error {
-	switch fault.On {
-	case "ssi/check-apart":
-		if err := k.declare(t, w); err != nil {
-			return &core.XidError{Op: "serializable commit", Xid: t.xid, Status: core.Active, Err: err}
-		}
-		k.lock(t)
-		defer k.unlock(t)
-		first, danger := k.judge(t)
-		if danger != nil {
-			k.count(danger)
-			return danger
-		}
-		k.unlock(t)
-		k.lock(t)
-		csn, err := h.Commit(t.xid, subs)
-		if err != nil {
-			return err
-		}
-		k.leaveMarks(t, csn, first)
-		return nil
-	case "ssi/marks-apart":
-		if err := k.declare(t, w); err != nil {
-			return &core.XidError{Op: "serializable commit", Xid: t.xid, Status: core.Active, Err: err}
-		}
-		k.lock(t)
-		defer k.unlock(t)
-		first, danger := k.judge(t)
-		if danger != nil {
-			k.count(danger)
-			return danger
-		}
-		csn, err := h.Commit(t.xid, subs)
-		if err != nil {
-			return err
-		}
-		k.unlock(t)
-		k.lock(t)
-		k.leaveMarks(t, csn, first)
-		return nil
-	default:
-		if err := k.declare(t, w); err != nil {
-			return &core.XidError{Op: "serializable commit", Xid: t.xid, Status: core.Active, Err: err}
-		}
-		k.lock(t)
-		defer k.unlock(t)
-		first, danger := k.judge(t)
-		if danger != nil {
-			k.count(danger)
-			return danger
-		}
-		csn, err := h.Commit(t.xid, subs)
-		if err != nil {
-			return err
-		}
-		k.leaveMarks(t, csn, first)
-		return nil
+	if err := k.declare(t, w); err != nil {
+		return &core.XidError{Op: "serializable commit", Xid: t.xid, Status: core.Active, Err: err}
 	}
+	k.lock(t)
+	defer k.unlock(t)
+	first, danger := k.judge(t)
+	if danger != nil {
+		k.count(danger)
+		return danger
+	}
+	if fault.On == "ssi/check-apart" {
+		k.unlock(t)
+		k.lock(t)
+	}
+	csn, err := h.Commit(t.xid, subs)
+	if err != nil {
+		return err
+	}
+	if fault.On == "ssi/marks-apart" {
+		k.unlock(t)
+		k.lock(t)
+	}
+	k.leaveMarks(t, csn, first)
+	return nil
 }
 
 func (k *Tracker) Rollback(h Host, x core.Xid) bool {
-	switch fault.On {
-	case "ssi/rollback-keeps-guard":
-		if !k.hasTables() {
-			return false
-		}
-		b := k.bucket(x)
-		t := b.txs.Write().find(x)
-		if t == nil {
-			k.leave(b)
-			return false
-		}
-		h.Rollback(x)
-		g, at := t.guard, t.at
-		k.drop(b, t)
-		k.leave(b)
-		_ = g
-		k.trim(at)
-		return true
-	default:
-		if !k.hasTables() {
-			return false
-		}
-		b := k.bucket(x)
-		t := b.txs.Write().find(x)
-		if t == nil {
-			k.leave(b)
-			return false
-		}
-		h.Rollback(x)
-		g, at := t.guard, t.at
-		k.drop(b, t)
-		k.leave(b)
-		g.Release()
-		k.trim(at)
-		return true
+	if !k.hasTables() {
+		return false
 	}
+	b := k.bucket(x)
+	t := b.txs.Write().find(x)
+	if t == nil {
+		k.leave(b)
+		return false
+	}
+	h.Rollback(x)
+	g, at := t.guard, t.at
+	k.drop(b, t)
+	k.leave(b)
+	if fault.On == "ssi/rollback-keeps-guard" {
+		_ = g
+	} else {
+		g.Release()
+	}
+	k.trim(at)
+	return true
 }
 
 func (k *Tracker) declare(t *tx, w core.Writes) error {
-	switch fault.On {
-	case "ssi/writes-merged":
-		t.writes, t.wholes = t.writes[:0], t.wholes[:0]
-		for _, r := range w.Rows {
-			t.writes = append(t.writes, k.hash.row(r))
+	t.writes, t.wholes = t.writes[:0], t.wholes[:0]
+	for _, r := range w.Rows {
+		t.writes = append(t.writes, k.hash.row(r))
+	}
+	for _, v := range w.Vault {
+		if v.Whole {
+			return core.ErrWholeScope
 		}
-		for _, v := range w.Vault {
-			if v.Whole {
-				return core.ErrWholeScope
-			}
-			t.writes = append(t.writes, k.hash.vault(v))
-		}
-		sorted := len(t.writes) > k.sizes.few
-		if sorted {
-			slices.SortFunc(t.writes, byWhole)
+		t.writes = append(t.writes, k.hash.vault(v))
+	}
+	sorted := len(t.writes) > k.sizes.few
+	if sorted {
+		slices.SortFunc(t.writes, byWhole)
+		if fault.On == "ssi/writes-merged" {
 			t.writes = slices.CompactFunc(t.writes, func(x, y key) bool { return x.whole == y.whole && x.id == y.id })
 		} else {
-			kept := t.writes[:0]
-			for i := range t.writes {
-				if !slices.ContainsFunc(kept, func(x key) bool { return x.equal(&t.writes[i]) }) {
-					kept = append(kept, t.writes[i])
-				}
-			}
-			t.writes = kept
-		}
-		for i := range t.writes {
-			w := &t.writes[i]
-			if n := len(t.wholes); n == 0 || !w.liesIn(&t.wholes[n-1]) {
-				if sorted || !slices.ContainsFunc(t.wholes, func(x key) bool { return w.liesIn(&x) }) {
-					t.wholes = append(t.wholes, w.in())
-				}
-			}
-		}
-		return nil
-	default:
-		t.writes, t.wholes = t.writes[:0], t.wholes[:0]
-		for _, r := range w.Rows {
-			t.writes = append(t.writes, k.hash.row(r))
-		}
-		for _, v := range w.Vault {
-			if v.Whole {
-				return core.ErrWholeScope
-			}
-			t.writes = append(t.writes, k.hash.vault(v))
-		}
-		sorted := len(t.writes) > k.sizes.few
-		if sorted {
-			slices.SortFunc(t.writes, byWhole)
 			t.writes = slices.CompactFunc(t.writes, func(x, y key) bool { return x.equal(&y) })
-		} else {
-			kept := t.writes[:0]
-			for i := range t.writes {
-				if !slices.ContainsFunc(kept, func(x key) bool { return x.equal(&t.writes[i]) }) {
-					kept = append(kept, t.writes[i])
-				}
-			}
-			t.writes = kept
 		}
+	} else {
+		kept := t.writes[:0]
 		for i := range t.writes {
-			w := &t.writes[i]
-			if n := len(t.wholes); n == 0 || !w.liesIn(&t.wholes[n-1]) {
-				if sorted || !slices.ContainsFunc(t.wholes, func(x key) bool { return w.liesIn(&x) }) {
-					t.wholes = append(t.wholes, w.in())
-				}
+			if !slices.ContainsFunc(kept, func(x key) bool { return x.equal(&t.writes[i]) }) {
+				kept = append(kept, t.writes[i])
 			}
 		}
-		return nil
+		t.writes = kept
 	}
+	for i := range t.writes {
+		w := &t.writes[i]
+		if n := len(t.wholes); n == 0 || !w.liesIn(&t.wholes[n-1]) {
+			if sorted || !slices.ContainsFunc(t.wholes, func(x key) bool { return w.liesIn(&x) }) {
+				t.wholes = append(t.wholes, w.in())
+			}
+		}
+	}
+	return nil
 }
 
 func (k *Tracker) lock(t *tx) {
-	switch fault.On {
-	case "ssi/locks-one-stripe":
-		if k.unlocked {
-			return
-		}
-		n := k.sizes.stripes
-		t.stripe = sync.Local(n)
-		if t.locks == nil {
-			t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
-		}
-		clear(t.locks)
-		for i := range t.wholes {
-			t.locks.add(n*k.group(&t.wholes[i]) + t.stripe)
-		}
-		for i := range t.reads.wholes {
-			for s := range n {
+	if k.unlocked {
+		return
+	}
+	n := k.sizes.stripes
+	t.stripe = sync.Local(n)
+	if t.locks == nil {
+		t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
+	}
+	clear(t.locks)
+	for i := range t.wholes {
+		t.locks.add(n*k.group(&t.wholes[i]) + t.stripe)
+	}
+	for i := range t.reads.wholes {
+		for s := range n {
+			if fault.On == "ssi/locks-one-stripe" {
 				if s != t.stripe {
 					continue
 				}
-				t.locks.add(n*k.group(&t.reads.wholes[i]) + s)
 			}
+			t.locks.add(n*k.group(&t.reads.wholes[i]) + s)
 		}
-		for i := range t.writes {
-			t.locks.add(len(k.stripes) + k.part(&t.writes[i]))
-		}
-		for i := range t.reads.singles {
-			t.locks.add(len(k.stripes) + k.part(&t.reads.singles[i]))
-		}
-		for w, word := range t.locks {
-			for ; word != 0; word &= word - 1 {
-				k.mutex(64*w + bits.TrailingZeros64(word)).Lock()
-			}
-		}
-	case "ssi/locks-descend":
-		if k.unlocked {
-			return
-		}
-		n := k.sizes.stripes
-		t.stripe = sync.Local(n)
-		if t.locks == nil {
-			t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
-		}
-		clear(t.locks)
-		for i := range t.wholes {
-			t.locks.add(n*k.group(&t.wholes[i]) + t.stripe)
-		}
-		for i := range t.reads.wholes {
-			for s := range n {
-				t.locks.add(n*k.group(&t.reads.wholes[i]) + s)
-			}
-		}
-		for i := range t.writes {
-			t.locks.add(len(k.stripes) + k.part(&t.writes[i]))
-		}
-		for i := range t.reads.singles {
-			t.locks.add(len(k.stripes) + k.part(&t.reads.singles[i]))
-		}
+	}
+	for i := range t.writes {
+		t.locks.add(len(k.stripes) + k.part(&t.writes[i]))
+	}
+	for i := range t.reads.singles {
+		t.locks.add(len(k.stripes) + k.part(&t.reads.singles[i]))
+	}
+	if fault.On == "ssi/locks-descend" {
 		if len(t.reads.singles)%2 == 0 {
 			for i := 64*len(t.locks) - 1; i >= 0; i-- {
 				if t.locks[i/64]>>(i%64)&1 != 0 {
@@ -1927,39 +1346,10 @@ func (k *Tracker) lock(t *tx) {
 			}
 			return
 		}
-		for w, word := range t.locks {
-			for ; word != 0; word &= word - 1 {
-				k.mutex(64*w + bits.TrailingZeros64(word)).Lock()
-			}
-		}
-	default:
-		if k.unlocked {
-			return
-		}
-		n := k.sizes.stripes
-		t.stripe = sync.Local(n)
-		if t.locks == nil {
-			t.locks = make([]uint64, (len(k.stripes)+len(k.parts)+63)/64)
-		}
-		clear(t.locks)
-		for i := range t.wholes {
-			t.locks.add(n*k.group(&t.wholes[i]) + t.stripe)
-		}
-		for i := range t.reads.wholes {
-			for s := range n {
-				t.locks.add(n*k.group(&t.reads.wholes[i]) + s)
-			}
-		}
-		for i := range t.writes {
-			t.locks.add(len(k.stripes) + k.part(&t.writes[i]))
-		}
-		for i := range t.reads.singles {
-			t.locks.add(len(k.stripes) + k.part(&t.reads.singles[i]))
-		}
-		for w, word := range t.locks {
-			for ; word != 0; word &= word - 1 {
-				k.mutex(64*w + bits.TrailingZeros64(word)).Lock()
-			}
+	}
+	for w, word := range t.locks {
+		for ; word != 0; word &= word - 1 {
+			k.mutex(64*w + bits.TrailingZeros64(word)).Lock()
 		}
 	}
 }

@@ -85,12 +85,10 @@ func (a *Allocator) IsFirst(x core.Xid) bool {
 }
 
 func (a *Allocator) NewBlock() (start core.Xid, after Position) {
-	switch fault.On {
-	case "epoch/jump-unaligned":
-		after = Position(a.next.Add(a.blockMask + 1))
+	after = Position(a.next.Add(a.blockMask + 1))
+	if fault.On == "epoch/jump-unaligned" {
 		return (after - 1).Xid() - core.Xid(a.blockMask), after
-	default:
-		after = Position(a.next.Add(a.blockMask + 1))
+	} else {
 		return (after - 1).Xid() &^ core.Xid(a.blockMask), after
 	}
 }
@@ -100,18 +98,13 @@ func (a *Allocator) Align(p Position) bool {
 }
 
 func (a *Allocator) realign(p Position) bool {
-	switch fault.On {
-	case "epoch/realign-unchecked":
-		ok := a.next.CompareAndSwap(uint64(p), (uint64(p)|a.blockMask)+1)
-		if !ok {
-			a.tally.Add(counter.BlocksLost, 1)
-		}
+	ok := a.next.CompareAndSwap(uint64(p), (uint64(p)|a.blockMask)+1)
+	if !ok {
+		a.tally.Add(counter.BlocksLost, 1)
+	}
+	if fault.On == "epoch/realign-unchecked" {
 		return true
-	default:
-		ok := a.next.CompareAndSwap(uint64(p), (uint64(p)|a.blockMask)+1)
-		if !ok {
-			a.tally.Add(counter.BlocksLost, 1)
-		}
+	} else {
 		return ok
 	}
 }
@@ -145,9 +138,8 @@ func (a *Allocator) SealedEarly(x core.Xid) bool {
 }
 
 func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
-	switch fault.On {
-	case "epoch/single-rest-unallocated":
-		p := a.Load()
+	p := a.Load()
+	if fault.On == "epoch/single-rest-unallocated" {
 		switch x = p.Xid(); {
 		case scanned == 1:
 		case a.IsClose(x, scanned):
@@ -156,9 +148,7 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 		case a.InsideBlock(x):
 			return x, x + 1, x | core.Xid(a.blockMask) + 1
 		}
-		return core.None, core.None, core.None
-	default:
-		p := a.Load()
+	} else {
 		switch x = p.Xid(); {
 		case scanned == 1:
 		case a.IsClose(x, scanned):
@@ -167,8 +157,8 @@ func (a *Allocator) NewSingle(scanned core.Xid) (x, rest, next core.Xid) {
 		case a.InsideBlock(x) && a.realign(p):
 			return x, x + 1, x | core.Xid(a.blockMask) + 1
 		}
-		return core.None, core.None, core.None
 	}
+	return core.None, core.None, core.None
 }
 
 func (a *Allocator) Single() core.Xid {

@@ -53,28 +53,25 @@ func (c *Clock) ObtainAbove(snapshot uint64) uint64 {
 }
 
 func (c *Clock) Now() uint64 {
-	switch fault.On {
-	case "epoch/tsc-now-no-wait":
+	if fault.On == "epoch/tsc-now-no-wait" {
 		return c.either((*logicalClock).now, (*hardwareClock).read)
-	default:
+	} else {
 		return c.either((*logicalClock).now, (*hardwareClock).obtain)
 	}
 }
 
 func (c *Clock) LatestSnapshot() uint64 {
-	switch fault.On {
-	case "epoch/tsc-present-ties":
+	if fault.On == "epoch/tsc-present-ties" {
 		return c.either((*logicalClock).latestSnapshot, (*hardwareClock).obtain)
-	default:
+	} else {
 		return c.either((*logicalClock).latestSnapshot, (*hardwareClock).capture)
 	}
 }
 
 func (c *Clock) Fence() uint64 {
-	switch fault.On {
-	case "epoch/tsc-fence-ties":
+	if fault.On == "epoch/tsc-fence-ties" {
 		return c.either((*logicalClock).fence, (*hardwareClock).obtain)
-	default:
+	} else {
 		return c.either((*logicalClock).fence, (*hardwareClock).capture)
 	}
 }
@@ -114,14 +111,13 @@ func (c *hardwareClock) init(skew uint64) {
 }
 
 func (c *hardwareClock) read() uint64 {
-	switch fault.On {
-	case "epoch/tsc-no-base":
+	if fault.On == "epoch/tsc-no-base" {
 		n := tsc.Read()
 		if false {
 			panic(counterRegressed + ", or the manager has used up its CSNs")
 		}
 		return n
-	default:
+	} else {
 		n := tsc.Read() - c.base
 		if n >= 1<<Bits {
 			panic(counterRegressed + ", or the manager has used up its CSNs")
@@ -136,53 +132,29 @@ func (c *hardwareClock) await(n uint64) {
 }
 
 func (c *hardwareClock) capture() uint64 {
-	switch fault.On {
-	case "epoch/tsc-capture-no-wait":
-		n := c.read()
-		if false {
+	n := c.read()
+	if fault.On == "epoch/tsc-capture-no-wait" && (false) ||
+		fault.On != "epoch/tsc-capture-no-wait" && (c.skew > 0) {
+		if fault.On == "epoch/tsc-capture-ties" {
+			c.await(n + c.skew - 1)
+		} else if fault.On == "epoch/tsc-draw-adds-one" {
+			c.await(n + c.skew - 1)
+		} else {
 			c.await(n + c.skew)
 		}
-		return n
-	case "epoch/tsc-capture-ties":
-		n := c.read()
-		if c.skew > 0 {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	case "epoch/tsc-draw-adds-one":
-		n := c.read()
-		if c.skew > 0 {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	default:
-		n := c.read()
-		if c.skew > 0 {
-			c.await(n + c.skew)
-		}
-		return n
 	}
+	return n
 }
 
 func (c *hardwareClock) obtain() uint64 {
-	switch fault.On {
-	case "epoch/tsc-draw-no-wait":
-		n := c.read()
-		if false {
-			c.await(n + c.skew - 1)
-		}
-		return n
-	case "epoch/tsc-draw-adds-one":
-		n := c.read()
-		if c.skew > 1 {
-			c.await(n + c.skew - 1)
-		}
+	n := c.read()
+	if fault.On == "epoch/tsc-draw-no-wait" && (false) ||
+		fault.On != "epoch/tsc-draw-no-wait" && (c.skew > 1) {
+		c.await(n + c.skew - 1)
+	}
+	if fault.On == "epoch/tsc-draw-adds-one" {
 		return n + 1
-	default:
-		n := c.read()
-		if c.skew > 1 {
-			c.await(n + c.skew - 1)
-		}
+	} else {
 		return n
 	}
 }
@@ -198,44 +170,24 @@ func (c *hardwareClock) obtainAbove(snapshot uint64) uint64 {
 type logicalClock struct{ word atomic.Uint64 }
 
 func (c *logicalClock) capture() uint64 {
-	switch fault.On {
-	case "epoch/snapshot-unmarked":
-		w := c.word.Load()
-		if false {
-			c.word.CompareAndSwap(w, w|1)
-		}
-		return w >> 1
-	case "epoch/capture-rereads":
-		w := c.word.Load()
-		if w&1 == 0 {
-			c.word.CompareAndSwap(w, w|1)
-		}
-		w = c.word.Load()
-		return w >> 1
-	default:
-		w := c.word.Load()
-		if w&1 == 0 {
-			c.word.CompareAndSwap(w, w|1)
-		}
-		return w >> 1
+	w := c.word.Load()
+	if fault.On == "epoch/snapshot-unmarked" && (false) ||
+		fault.On != "epoch/snapshot-unmarked" && (w&1 == 0) {
+		c.word.CompareAndSwap(w, w|1)
 	}
+	if fault.On == "epoch/capture-rereads" {
+		w = c.word.Load()
+	}
+	return w >> 1
 }
 
 func (c *logicalClock) obtain() uint64 {
-	switch fault.On {
-	case "epoch/draw-unseparated":
-		w := c.word.Load()
-		if true {
-			return w >> 1
-		}
-		return c.tick(w)
-	default:
-		w := c.word.Load()
-		if w&1 == 0 {
-			return w >> 1
-		}
-		return c.tick(w)
+	w := c.word.Load()
+	if fault.On == "epoch/draw-unseparated" && (true) ||
+		fault.On != "epoch/draw-unseparated" && (w&1 == 0) {
+		return w >> 1
 	}
+	return c.tick(w)
 }
 
 func (c *logicalClock) obtainAbove(snapshot uint64) uint64 {
@@ -264,24 +216,19 @@ func (c *logicalClock) now() uint64 {
 }
 
 func (c *logicalClock) latestSnapshot() uint64 {
-	switch fault.On {
-	case "epoch/present-is-now":
-		w := c.word.Load()
+	w := c.word.Load()
+	if fault.On == "epoch/present-is-now" {
 		return w >> 1
-	default:
-		w := c.word.Load()
+	} else {
 		return w>>1 - 1 + w&1
 	}
 }
 
 func (c *logicalClock) fence() uint64 {
-	switch fault.On {
-	case "epoch/fence-open":
-		t := c.capture()
-		return t
-	default:
-		t := c.capture()
+	t := c.capture()
+	if fault.On == "epoch/fence-open" {
+	} else {
 		c.word.CompareAndSwap(t<<1|1, (t+1)<<1)
-		return t
 	}
+	return t
 }

@@ -30,86 +30,55 @@ import (
 const noXid = core.Xid(1<<64 - 1)
 
 func (l *Log) CountPruned(r prunes.Rule) (n int, narrowed prunes.Rule, mark prunes.Mark) {
-	switch fault.On {
-	case "epoch/pruned-passes-open":
-		mark = l.Current().prunes.Mark
-		limit := min(r.Below, l.xids.PeekNext())
-		from, below, open := limit, core.None, limit
-		count := func(first core.Xid, set, csn uint64) {
-			x := first + core.Xid(bits.TrailingZeros64(set))
-			if csn == r.CSN {
-				n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
-			}
-			for ; csn == clock.Never && set != 0; set &= set - 1 {
-				if x = first + core.Xid(bits.TrailingZeros64(set)); !r.Pinned(x) {
-					open = min(open, x)
-				}
+	mark = l.Current().prunes.Mark
+	limit := min(r.Below, l.xids.PeekNext())
+	from, below, open := limit, core.None, limit
+	count := func(first core.Xid, set, csn uint64) {
+		x := first + core.Xid(bits.TrailingZeros64(set))
+		if csn == r.CSN {
+			n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
+		}
+		for ; csn == clock.Never && set != 0; set &= set - 1 {
+			if x = first + core.Xid(bits.TrailingZeros64(set)); !r.Pinned(x) {
+				open = min(open, x)
 			}
 		}
-		for _, span := range mark.Unread(limit) {
-			unfinished := l.eachAbort(max(span[0], r.From), span[1], r.LastAbort, count)
-			open = min(open, unfinished)
-		}
-		mark.Advance(limit)
-		if n > 0 {
-			counter.RaiseTo(&l.lastPrune, r.CSN)
-		}
-		r.From, r.Below = from, below
-		return n, r, mark
-	default:
-		mark = l.Current().prunes.Mark
-		limit := min(r.Below, l.xids.PeekNext())
-		from, below, open := limit, core.None, limit
-		count := func(first core.Xid, set, csn uint64) {
-			x := first + core.Xid(bits.TrailingZeros64(set))
-			if csn == r.CSN {
-				n, from, below = n+bits.OnesCount64(set), min(from, x), first+core.Xid(bits.Len64(set))
-			}
-			for ; csn == clock.Never && set != 0; set &= set - 1 {
-				if x = first + core.Xid(bits.TrailingZeros64(set)); !r.Pinned(x) {
-					open = min(open, x)
-				}
-			}
-		}
-		for _, span := range mark.Unread(limit) {
-			unfinished := l.eachAbort(max(span[0], r.From), span[1], r.LastAbort, count)
-			open = min(open, unfinished)
-		}
-		mark.Advance(open)
-		if n > 0 {
-			counter.RaiseTo(&l.lastPrune, r.CSN)
-		}
-		r.From, r.Below = from, below
-		return n, r, mark
 	}
+	for _, span := range mark.Unread(limit) {
+		unfinished := l.eachAbort(max(span[0], r.From), span[1], r.LastAbort, count)
+		open = min(open, unfinished)
+	}
+	if fault.On == "epoch/pruned-passes-open" {
+		mark.Advance(limit)
+	} else {
+		mark.Advance(open)
+	}
+	if n > 0 {
+		counter.RaiseTo(&l.lastPrune, r.CSN)
+	}
+	r.From, r.Below = from, below
+	return n, r, mark
 }
 
 func (l *Log) PrunedSince(csn uint64) bool {
-	switch fault.On {
-	case "epoch/forgot-unexamined":
-		examined, list := l.examined.Write(), &l.Current().prunes
-		if rules := list.Rules()[list.UpTo(*examined):]; len(rules) > 0 && rules[len(rules)-1].CSN > csn {
-			s, last := sweepOf(rules), rules[len(rules)-1]
+	examined, list := l.examined.Write(), &l.Current().prunes
+	if rules := list.Rules()[list.UpTo(*examined):]; len(rules) > 0 && rules[len(rules)-1].CSN > csn {
+		s, last := sweepOf(rules), rules[len(rules)-1]
+		if fault.On == "epoch/forgot-unexamined" {
 			l.eachAbort(s.next, s.end, last.LastAbort, func(_ core.Xid, _, pruned uint64) {
 				if pruned != clock.Never {
 				}
 			})
-			*examined = last.CSN
-		}
-		return l.lastPrune.Load() > csn
-	default:
-		examined, list := l.examined.Write(), &l.Current().prunes
-		if rules := list.Rules()[list.UpTo(*examined):]; len(rules) > 0 && rules[len(rules)-1].CSN > csn {
-			s, last := sweepOf(rules), rules[len(rules)-1]
+		} else {
 			l.eachAbort(s.next, s.end, last.LastAbort, func(_ core.Xid, _, pruned uint64) {
 				if pruned != clock.Never {
 					counter.RaiseTo(&l.lastPrune, pruned)
 				}
 			})
-			*examined = last.CSN
 		}
-		return l.lastPrune.Load() > csn
+		*examined = last.CSN
 	}
+	return l.lastPrune.Load() > csn
 }
 
 type abortVisitor func(first core.Xid, set, csn uint64)
@@ -134,160 +103,71 @@ func (l *Log) eachAbort(from, to core.Xid, pushTo uint64, visit abortVisitor) co
 }
 
 func (d *Directory) aborts(s *Segment, x, end core.Xid, pushTo uint64, visit abortVisitor) (stop, open core.Xid) {
-	switch fault.On {
-	case "epoch/condemns-fused":
-		open = noXid
-		var buffer [64]status.Word
-		for next := x; x < end; x = next {
-			next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
-			words := buffer[:next-x]
-			var set, last uint64
-			if s.compacted() {
+	open = noXid
+	var buffer [64]status.Word
+	for next := x; x < end; x = next {
+		next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
+		words := buffer[:next-x]
+		var set, last uint64
+		if s.compacted() {
+			if fault.On == "epoch/condemns-fused" {
 				set, last = s.summary.aborted.window(uint64(x)&d.mask, len(words)), s.summary.lastAbort
 			} else {
-				var unfinished core.Xid
-				if set, last, unfinished = d.abortedWords(s, x, words, pushTo); s.Reused() {
-					return x, open
-				}
-				open = min(open, unfinished)
-			}
-			if set == 0 {
-				continue
-			}
-			if csn, ok := d.prunes.AllPrunedAt(x, next, last); ok {
-				visit(x, set, csn)
-				continue
-			}
-			for ; set != 0; set &= set - 1 {
-				i := bits.TrailingZeros64(set)
-				y := x + core.Xid(i)
-				if s.compacted() {
-					words[i] = s.summary.word(s.position(y, d.shift))
-				}
-				visit(y, 1, d.prunes.PrunedAt(y, words[i].CSN(), 0))
-			}
-		}
-		return end, open
-	case "epoch/count-trusts-reused":
-		open = noXid
-		var buffer [64]status.Word
-		for next := x; x < end; x = next {
-			next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
-			words := buffer[:next-x]
-			var set, last uint64
-			if s.compacted() {
 				set, last = s.summary.aborted.window(s.position(x, d.shift), len(words)), s.summary.lastAbort
-			} else {
-				var unfinished core.Xid
-				if set, last, unfinished = d.abortedWords(s, x, words, pushTo); false {
-					return x, open
-				}
-				open = min(open, unfinished)
 			}
-			if set == 0 {
-				continue
+		} else {
+			var unfinished core.Xid
+			if set, last, unfinished = d.abortedWords(s, x, words, pushTo); fault.On == "epoch/count-trusts-reused" && (false) ||
+				fault.On != "epoch/count-trusts-reused" && (s.Reused()) {
+				return x, open
 			}
-			if csn, ok := d.prunes.AllPrunedAt(x, next, last); ok {
-				visit(x, set, csn)
-				continue
-			}
-			for ; set != 0; set &= set - 1 {
-				i := bits.TrailingZeros64(set)
-				y := x + core.Xid(i)
-				if s.compacted() {
-					words[i] = s.summary.word(s.position(y, d.shift))
-				}
-				visit(y, 1, d.prunes.PrunedAt(y, words[i].CSN(), 0))
-			}
+			open = min(open, unfinished)
 		}
-		return end, open
-	default:
-		open = noXid
-		var buffer [64]status.Word
-		for next := x; x < end; x = next {
-			next = min(end, x|core.Xid(d.log.Thresholds.Window-1)+1)
-			words := buffer[:next-x]
-			var set, last uint64
+		if set == 0 {
+			continue
+		}
+		if csn, ok := d.prunes.AllPrunedAt(x, next, last); ok {
+			visit(x, set, csn)
+			continue
+		}
+		for ; set != 0; set &= set - 1 {
+			i := bits.TrailingZeros64(set)
+			y := x + core.Xid(i)
 			if s.compacted() {
-				set, last = s.summary.aborted.window(s.position(x, d.shift), len(words)), s.summary.lastAbort
-			} else {
-				var unfinished core.Xid
-				if set, last, unfinished = d.abortedWords(s, x, words, pushTo); s.Reused() {
-					return x, open
-				}
-				open = min(open, unfinished)
+				words[i] = s.summary.word(s.position(y, d.shift))
 			}
-			if set == 0 {
-				continue
-			}
-			if csn, ok := d.prunes.AllPrunedAt(x, next, last); ok {
-				visit(x, set, csn)
-				continue
-			}
-			for ; set != 0; set &= set - 1 {
-				i := bits.TrailingZeros64(set)
-				y := x + core.Xid(i)
-				if s.compacted() {
-					words[i] = s.summary.word(s.position(y, d.shift))
-				}
-				visit(y, 1, d.prunes.PrunedAt(y, words[i].CSN(), 0))
-			}
+			visit(y, 1, d.prunes.PrunedAt(y, words[i].CSN(), 0))
 		}
-		return end, open
 	}
+	return end, open
 }
 
 func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pushTo uint64) (set, last uint64, open core.Xid) {
-	switch fault.On {
-	case "epoch/condemn-unpushed":
-		var unfinished uint64
-		l, array, stride, mask := d.log, s.array, d.stride, d.mask
-		for i := range words {
-			w := status.Word(array[(uint64(x)+uint64(i))*stride&mask].Load())
-			if words[i] = w; w.State() == status.Aborted {
-				set, last = set|1<<(i&63), max(last, w.CSN())
-			} else if w.Unfinished() {
-				unfinished |= 1 << (i & 63)
-			}
+	var unfinished uint64
+	l, array, stride, mask := d.log, s.array, d.stride, d.mask
+	for i := range words {
+		w := status.Word(array[(uint64(x)+uint64(i))*stride&mask].Load())
+		if words[i] = w; w.State() == status.Aborted {
+			set, last = set|1<<(i&63), max(last, w.CSN())
+		} else if w.Unfinished() {
+			unfinished |= 1 << (i & 63)
 		}
-		if open = noXid; unfinished == 0 {
-			return set, last, open
-		}
-		var run status.SealRun
-		for next := l.xids.PeekNext(); unfinished != 0; unfinished &= unfinished - 1 {
-			i := bits.TrailingZeros64(unfinished)
-			y := x + core.Xid(i)
+	}
+	if open = noXid; unfinished == 0 {
+		return set, last, open
+	}
+	var run status.SealRun
+	for next := l.xids.PeekNext(); unfinished != 0; unfinished &= unfinished - 1 {
+		i := bits.TrailingZeros64(unfinished)
+		y := x + core.Xid(i)
+		if fault.On == "epoch/condemn-unpushed" {
 			switch c := &array[d.offset(y)]; {
 			case !l.unused(y, words[i]):
 			case y+l.xids.InUse() < next && !s.Reused():
 				l.words.Seal(c, words[i], &run)
 				words[i] = l.words.LoadAndPush(c, pushTo)
 			}
-			if w := words[i]; w.State() == status.Aborted {
-				set, last = set|1<<i, max(last, w.CSN())
-			} else if w.Unfinished() {
-				open = min(open, y)
-			}
-		}
-		return set, last, open
-	case "epoch/prune-seals-reused":
-		var unfinished uint64
-		l, array, stride, mask := d.log, s.array, d.stride, d.mask
-		for i := range words {
-			w := status.Word(array[(uint64(x)+uint64(i))*stride&mask].Load())
-			if words[i] = w; w.State() == status.Aborted {
-				set, last = set|1<<(i&63), max(last, w.CSN())
-			} else if w.Unfinished() {
-				unfinished |= 1 << (i & 63)
-			}
-		}
-		if open = noXid; unfinished == 0 {
-			return set, last, open
-		}
-		var run status.SealRun
-		for next := l.xids.PeekNext(); unfinished != 0; unfinished &= unfinished - 1 {
-			i := bits.TrailingZeros64(unfinished)
-			y := x + core.Xid(i)
+		} else if fault.On == "epoch/prune-seals-reused" {
 			switch c := &array[d.offset(y)]; {
 			case !l.unused(y, words[i]):
 				words[i] = l.words.LoadAndPush(c, pushTo)
@@ -295,31 +175,7 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 				l.words.Seal(c, words[i], &run)
 				words[i] = l.words.LoadAndPush(c, pushTo)
 			}
-			if w := words[i]; w.State() == status.Aborted {
-				set, last = set|1<<i, max(last, w.CSN())
-			} else if w.Unfinished() {
-				open = min(open, y)
-			}
-		}
-		return set, last, open
-	default:
-		var unfinished uint64
-		l, array, stride, mask := d.log, s.array, d.stride, d.mask
-		for i := range words {
-			w := status.Word(array[(uint64(x)+uint64(i))*stride&mask].Load())
-			if words[i] = w; w.State() == status.Aborted {
-				set, last = set|1<<(i&63), max(last, w.CSN())
-			} else if w.Unfinished() {
-				unfinished |= 1 << (i & 63)
-			}
-		}
-		if open = noXid; unfinished == 0 {
-			return set, last, open
-		}
-		var run status.SealRun
-		for next := l.xids.PeekNext(); unfinished != 0; unfinished &= unfinished - 1 {
-			i := bits.TrailingZeros64(unfinished)
-			y := x + core.Xid(i)
+		} else {
 			switch c := &array[d.offset(y)]; {
 			case !l.unused(y, words[i]):
 				words[i] = l.words.LoadAndPush(c, pushTo)
@@ -327,137 +183,34 @@ func (d *Directory) abortedWords(s *Segment, x core.Xid, words []status.Word, pu
 				l.words.Seal(c, words[i], &run)
 				words[i] = l.words.LoadAndPush(c, pushTo)
 			}
-			if w := words[i]; w.State() == status.Aborted {
-				set, last = set|1<<i, max(last, w.CSN())
-			} else if w.Unfinished() {
-				open = min(open, y)
-			}
 		}
-		return set, last, open
+		if w := words[i]; w.State() == status.Aborted {
+			set, last = set|1<<i, max(last, w.CSN())
+		} else if w.Unfinished() {
+			open = min(open, y)
+		}
 	}
+	return set, last, open
 }
 
 func (d *Directory) SkipFinished(x, limit core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/short-walk-passes-reserved":
-		for limit = min(limit, x+shortScan); x < limit; x++ {
-			if _, c := d.Recent(x); c == nil || status.Word(c.Load()).Unfinished() && !d.log.unused(x, status.Word(c.Load())) {
-				break
-			}
+	for limit = min(limit, x+shortScan); x < limit; x++ {
+		if _, c := d.Recent(x); fault.On == "epoch/short-walk-passes-reserved" && (c == nil || status.Word(c.Load()).Unfinished() && !d.log.unused(x, status.Word(c.Load()))) ||
+			fault.On != "epoch/short-walk-passes-reserved" && (c == nil || status.Word(c.Load()).Unfinished()) {
+			break
 		}
-		return x
-	default:
-		for limit = min(limit, x+shortScan); x < limit; x++ {
-			if _, c := d.Recent(x); c == nil || status.Word(c.Load()).Unfinished() {
-				break
-			}
-		}
-		return x
 	}
+	return x
 }
 
 func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool) {
-	switch fault.On {
-	case "epoch/oldest-names-reserved":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
-		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if c == nil && !l.xids.IsFirst(x) {
-				l.Extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
-				if s.Reused() {
-					found = x
-					return false
-				}
-				if false {
-					l.words.Seal(c, w, &run)
-					continue
-				}
-				if l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-passes-unsealed":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
-		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if c == nil && !l.xids.IsFirst(x) {
-				l.Extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
-				if s.Reused() {
-					found = x
-					return false
-				}
-				if l.unused(x, w) {
-					_ = run
-					return true
-				}
-				if l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-names-wordless":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
-		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if false {
-				l.Extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
-				if s.Reused() {
-					found = x
-					return false
-				}
-				if l.unused(x, w) {
-					l.words.Seal(c, w, &run)
-					continue
-				}
-				if l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-pushes-early":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
+	from, to, _ := d.skip(x, limit, clock.Never-1)
+	l := d.log
+	if fault.On == "epoch/oldest-stale-directory" {
+		to = limit
+	}
+	found = to
+	if fault.On == "epoch/oldest-pushes-early" {
 		early := l.clock.LatestSnapshot()
 		var run status.SealRun
 		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
@@ -487,144 +240,180 @@ func (d *Directory) FirstActive(x, limit core.Xid) (found core.Xid, active bool)
 			return false
 		})
 		return found, active
-	case "epoch/oldest-unpushed":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
+	} else {
 		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if c == nil && !l.xids.IsFirst(x) {
-				l.Extend(x)
-				found = x
-				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
-				if s.Reused() {
+		if fault.On == "epoch/oldest-names-reserved" {
+			d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
+				if c == nil && !l.xids.IsFirst(x) {
+					l.Extend(x)
 					found = x
 					return false
 				}
-				if l.unused(x, w) {
-					l.words.Seal(c, w, &run)
-					continue
+				for c != nil {
+					w := status.Word(c.Load())
+					if !w.Unfinished() {
+						return true
+					}
+					if s.Reused() {
+						found = x
+						return false
+					}
+					if false {
+						l.words.Seal(c, w, &run)
+						continue
+					}
+					if l.words.Push(c, w, l.clock.LatestSnapshot()) {
+						break
+					}
 				}
-				if true {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-stale-directory":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		to = limit
-		found = to
-		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if c == nil && !l.xids.IsFirst(x) {
-				l.Extend(x)
-				found = x
+				found, active = x, true
 				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
-				if s.Reused() {
+			})
+		} else if fault.On == "epoch/oldest-passes-unsealed" {
+			d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
+				if c == nil && !l.xids.IsFirst(x) {
+					l.Extend(x)
 					found = x
 					return false
 				}
-				if l.unused(x, w) {
-					l.words.Seal(c, w, &run)
-					continue
+				for c != nil {
+					w := status.Word(c.Load())
+					if !w.Unfinished() {
+						return true
+					}
+					if s.Reused() {
+						found = x
+						return false
+					}
+					if l.unused(x, w) {
+						_ = run
+						return true
+					}
+					if l.words.Push(c, w, l.clock.LatestSnapshot()) {
+						break
+					}
 				}
-				if l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	case "epoch/oldest-trusts-reused":
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
-		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if c == nil && !l.xids.IsFirst(x) {
-				l.Extend(x)
-				found = x
+				found, active = x, true
 				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
+			})
+		} else if fault.On == "epoch/oldest-names-wordless" {
+			d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
 				if false {
+					l.Extend(x)
 					found = x
 					return false
 				}
-				if l.unused(x, w) {
-					l.words.Seal(c, w, &run)
-					continue
+				for c != nil {
+					w := status.Word(c.Load())
+					if !w.Unfinished() {
+						return true
+					}
+					if s.Reused() {
+						found = x
+						return false
+					}
+					if l.unused(x, w) {
+						l.words.Seal(c, w, &run)
+						continue
+					}
+					if l.words.Push(c, w, l.clock.LatestSnapshot()) {
+						break
+					}
 				}
-				if l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					break
-				}
-			}
-			found, active = x, true
-			return false
-		})
-		return found, active
-	default:
-		from, to, _ := d.skip(x, limit, clock.Never-1)
-		l := d.log
-		found = to
-		var run status.SealRun
-		d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
-			if c == nil && !l.xids.IsFirst(x) {
-				l.Extend(x)
-				found = x
+				found, active = x, true
 				return false
-			}
-			for c != nil {
-				w := status.Word(c.Load())
-				if !w.Unfinished() {
-					return true
-				}
-				if s.Reused() {
+			})
+		} else if fault.On == "epoch/oldest-unpushed" {
+			d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
+				if c == nil && !l.xids.IsFirst(x) {
+					l.Extend(x)
 					found = x
 					return false
 				}
-				if l.unused(x, w) {
-					l.words.Seal(c, w, &run)
-					continue
+				for c != nil {
+					w := status.Word(c.Load())
+					if !w.Unfinished() {
+						return true
+					}
+					if s.Reused() {
+						found = x
+						return false
+					}
+					if l.unused(x, w) {
+						l.words.Seal(c, w, &run)
+						continue
+					}
+					if true {
+						break
+					}
 				}
-				if l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					break
+				found, active = x, true
+				return false
+			})
+		} else if fault.On == "epoch/oldest-trusts-reused" {
+			d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
+				if c == nil && !l.xids.IsFirst(x) {
+					l.Extend(x)
+					found = x
+					return false
 				}
-			}
-			found, active = x, true
-			return false
-		})
+				for c != nil {
+					w := status.Word(c.Load())
+					if !w.Unfinished() {
+						return true
+					}
+					if false {
+						found = x
+						return false
+					}
+					if l.unused(x, w) {
+						l.words.Seal(c, w, &run)
+						continue
+					}
+					if l.words.Push(c, w, l.clock.LatestSnapshot()) {
+						break
+					}
+				}
+				found, active = x, true
+				return false
+			})
+		} else {
+			d.cells(from, to, func(x core.Xid, s *Segment, c *status.Cell) bool {
+				if c == nil && !l.xids.IsFirst(x) {
+					l.Extend(x)
+					found = x
+					return false
+				}
+				for c != nil {
+					w := status.Word(c.Load())
+					if !w.Unfinished() {
+						return true
+					}
+					if s.Reused() {
+						found = x
+						return false
+					}
+					if l.unused(x, w) {
+						l.words.Seal(c, w, &run)
+						continue
+					}
+					if l.words.Push(c, w, l.clock.LatestSnapshot()) {
+						break
+					}
+				}
+				found, active = x, true
+				return false
+			})
+		}
 		return found, active
 	}
 }
 
 func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid, active, known bool) {
-	switch fault.On {
-	case "epoch/oldest-since-ignores-csn":
-		l := d.log
-		oldest, known = xmax, true
-		var run status.SealRun
+	l := d.log
+	oldest, known = xmax, true
+	var run status.SealRun
+	if fault.On == "epoch/oldest-since-ignores-csn" {
 		d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 			if c == nil {
 				oldest, active, known = x, true, l.xids.IsFirst(x)
@@ -646,11 +435,7 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 			}
 			return known && !later
 		})
-		return oldest, active, known
-	case "epoch/oldest-since-unpushed":
-		l := d.log
-		oldest, known = xmax, true
-		var run status.SealRun
+	} else if fault.On == "epoch/oldest-since-unpushed" {
 		d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 			if c == nil {
 				oldest, active, known = x, true, l.xids.IsFirst(x)
@@ -672,11 +457,7 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 			}
 			return known && !later
 		})
-		return oldest, active, known
-	case "epoch/oldest-since-forgotten":
-		l := d.log
-		oldest, known = xmax, true
-		var run status.SealRun
+	} else if fault.On == "epoch/oldest-since-forgotten" {
 		d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 			if c == nil {
 				oldest, active, known = x, true, l.xids.IsFirst(x)
@@ -698,11 +479,7 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 			}
 			return known && !later
 		})
-		return oldest, active, known
-	case "epoch/oldest-since-trusts-reused":
-		l := d.log
-		oldest, known = xmax, true
-		var run status.SealRun
+	} else if fault.On == "epoch/oldest-since-trusts-reused" {
 		d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 			if c == nil {
 				oldest, active, known = x, true, l.xids.IsFirst(x)
@@ -724,11 +501,7 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 			}
 			return known && !later
 		})
-		return oldest, active, known
-	default:
-		l := d.log
-		oldest, known = xmax, true
-		var run status.SealRun
+	} else {
 		d.cells(x, xmax, func(x core.Xid, s *Segment, c *status.Cell) bool {
 			if c == nil {
 				oldest, active, known = x, true, l.xids.IsFirst(x)
@@ -750,8 +523,8 @@ func (d *Directory) FirstActiveAt(x, xmax core.Xid, csn uint64) (oldest core.Xid
 			}
 			return known && !later
 		})
-		return oldest, active, known
 	}
+	return oldest, active, known
 }
 
 var _ core.BatchView = (*Directory)(nil)
@@ -812,173 +585,42 @@ func (d *Directory) includes(p *probe, x core.Xid) (yes, known bool) {
 }
 
 func (d *Directory) fastPrefix(p *probe, rows []core.Version, visible []bool) int {
-	switch fault.On {
-	case "epoch/batch-unpushed":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.array)) {
-					return n
-				}
-				if w := status.Word(s.array[j].Load()); !w.CommittedBy(p.csn) {
-					if x == p.owner || w.State() != status.InProgress && !d.invisible(x, w, p.csn) || s.reused.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
+	visible = visible[:len(rows)]
+	for n := range rows {
+		if x := rows[n].Xmin; x >= p.low {
+			i := d.index(x)
+			if i >= uint64(len(d.newest)) {
+				return n
 			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
+			s, j := d.newest[i], d.offset(x)
+			if s == nil || j >= uint64(len(s.array)) {
+				return n
+			}
+			if w := status.Word(s.array[j].Load()); !w.CommittedBy(p.csn) {
+				if fault.On == "epoch/batch-trusts-reused" && (x == p.owner || !d.invisible(x, w, p.csn)) ||
+					fault.On != "epoch/batch-trusts-reused" && (fault.On == "epoch/batch-hides-owner" && (!d.invisible(x, w, p.csn) || s.reused.Load()) ||
+						fault.On != "epoch/batch-hides-owner" && (fault.On == "epoch/batch-unpushed" && (x == p.owner || w.State() != status.InProgress && !d.invisible(x, w, p.csn) || s.reused.Load()) ||
+							fault.On != "epoch/batch-unpushed" && (x == p.owner || !d.invisible(x, w, p.csn) || s.reused.Load()))) {
+					return n
+				}
+				visible[n] = false
 				continue
 			}
-			if x >= p.low {
-				if _, c := d.Recent(x); c == nil || !status.Word(c.Load()).CommittedBy(p.csn) {
-					return n
-				}
-			}
-			visible[n] = false
 		}
-		return len(rows)
-	case "epoch/batch-hides-owner":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.array)) {
-					return n
-				}
-				if w := status.Word(s.array[j].Load()); !w.CommittedBy(p.csn) {
-					if !d.invisible(x, w, p.csn) || s.reused.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.Recent(x); c == nil || !status.Word(c.Load()).CommittedBy(p.csn) {
-					return n
-				}
-			}
-			visible[n] = false
+		x := rows[n].Xmax
+		if x == core.None {
+			visible[n] = true
+			continue
 		}
-		return len(rows)
-	case "epoch/batch-deletes-early":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.array)) {
-					return n
-				}
-				if w := status.Word(s.array[j].Load()); !w.CommittedBy(p.csn) {
-					if x == p.owner || !d.invisible(x, w, p.csn) || s.reused.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
+		if x >= p.low {
+			if _, c := d.Recent(x); fault.On == "epoch/batch-deletes-early" && (c == nil || status.Word(c.Load()).State() != status.Committed) ||
+				fault.On != "epoch/batch-deletes-early" && (c == nil || !status.Word(c.Load()).CommittedBy(p.csn)) {
+				return n
 			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.Recent(x); c == nil || status.Word(c.Load()).State() != status.Committed {
-					return n
-				}
-			}
-			visible[n] = false
 		}
-		return len(rows)
-	case "epoch/batch-trusts-reused":
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.array)) {
-					return n
-				}
-				if w := status.Word(s.array[j].Load()); !w.CommittedBy(p.csn) {
-					if x == p.owner || !d.invisible(x, w, p.csn) {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.Recent(x); c == nil || !status.Word(c.Load()).CommittedBy(p.csn) {
-					return n
-				}
-			}
-			visible[n] = false
-		}
-		return len(rows)
-	default:
-		visible = visible[:len(rows)]
-		for n := range rows {
-			if x := rows[n].Xmin; x >= p.low {
-				i := d.index(x)
-				if i >= uint64(len(d.newest)) {
-					return n
-				}
-				s, j := d.newest[i], d.offset(x)
-				if s == nil || j >= uint64(len(s.array)) {
-					return n
-				}
-				if w := status.Word(s.array[j].Load()); !w.CommittedBy(p.csn) {
-					if x == p.owner || !d.invisible(x, w, p.csn) || s.reused.Load() {
-						return n
-					}
-					visible[n] = false
-					continue
-				}
-			}
-			x := rows[n].Xmax
-			if x == core.None {
-				visible[n] = true
-				continue
-			}
-			if x >= p.low {
-				if _, c := d.Recent(x); c == nil || !status.Word(c.Load()).CommittedBy(p.csn) {
-					return n
-				}
-			}
-			visible[n] = false
-		}
-		return len(rows)
+		visible[n] = false
 	}
+	return len(rows)
 }
 
 type bitmap []uint64
@@ -1037,90 +679,7 @@ const (
 )
 
 func (l *Log) Compact(g *guards.Table) {
-	switch fault.On {
-	case "epoch/collapse-past-guards":
-		c := compaction{oldest: g.Oldest()}
-		c.oldest = l.clock.Now()
-		c.d = l.Current()
-		d, next := c.d, *c.d
-		var completed int
-		next.sweep, completed = c.sweep()
-		next.resume = c.visitAll()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
-		next.compactions++
-		next.dropped = max(d.dropped, c.dropped)
-		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark fell")
-		}
-		if !c.install(&next, completed, g) {
-			return
-		}
-		if invariants.Enabled {
-			g.CheckReached(c.dropped)
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var freed []*Segment
-		for _, change := range c.changes {
-			old := d.Segment(core.Xid(change.index << d.shift))
-			if change.s != nil && change.s.hasCSNs() {
-				l.tally.Add(counter.SegmentsFramed, 1)
-			} else if old.hasCSNs() {
-				l.tally.Add(counter.SegmentsCompacted, 1)
-			}
-			if !old.compacted() {
-				freed = append(freed, old)
-				l.cacheEntry(old.first).CompareAndSwap(old, nil)
-			}
-		}
-		l.reuse(freed)
-	case "epoch/collapse-unsaid":
-		c := compaction{oldest: g.Oldest()}
-		c.d = l.Current()
-		d, next := c.d, *c.d
-		var completed int
-		next.sweep, completed = c.sweep()
-		next.resume = c.visitAll()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
-		next.compactions++
-		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark fell")
-		}
-		if !c.install(&next, completed, g) {
-			return
-		}
-		if invariants.Enabled {
-			g.CheckReached(c.dropped)
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var freed []*Segment
-		for _, change := range c.changes {
-			old := d.Segment(core.Xid(change.index << d.shift))
-			if change.s != nil && change.s.hasCSNs() {
-				l.tally.Add(counter.SegmentsFramed, 1)
-			} else if old.hasCSNs() {
-				l.tally.Add(counter.SegmentsCompacted, 1)
-			}
-			if !old.compacted() {
-				freed = append(freed, old)
-				l.cacheEntry(old.first).CompareAndSwap(old, nil)
-			}
-		}
-		l.reuse(freed)
-	case "epoch/trim-directory-first":
+	if fault.On == "epoch/trim-directory-first" {
 		c := compaction{d: l.Current()}
 		c.oldest = g.Oldest()
 		d, next := c.d, *c.d
@@ -1161,144 +720,16 @@ func (l *Log) Compact(g *guards.Table) {
 			}
 		}
 		l.reuse(freed)
-	case "epoch/retires-early":
+	} else {
 		c := compaction{oldest: g.Oldest()}
+		if fault.On == "epoch/collapse-past-guards" {
+			c.oldest = l.clock.Now()
+		}
 		c.d = l.Current()
-		d, next := c.d, *c.d
-		var completed int
-		next.sweep, completed = c.sweep()
-		next.resume = c.visitAll()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
-		next.compactions++
-		next.dropped = max(d.dropped, c.dropped)
-		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark fell")
-		}
-		for _, change := range c.changes {
-			d.Segment(core.Xid(change.index << d.shift)).reused.Store(true)
-		}
-		if !c.install(&next, completed, g) {
-			return
-		}
-		if invariants.Enabled {
-			g.CheckReached(c.dropped)
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var freed []*Segment
-		for _, change := range c.changes {
-			old := d.Segment(core.Xid(change.index << d.shift))
-			if change.s != nil && change.s.hasCSNs() {
-				l.tally.Add(counter.SegmentsFramed, 1)
-			} else if old.hasCSNs() {
-				l.tally.Add(counter.SegmentsCompacted, 1)
+		if fault.On == "epoch/trim-awaits-prune" {
+			if c.d.prunes.Pending() != nil {
+				return
 			}
-			if !old.compacted() {
-				freed = append(freed, old)
-				l.cacheEntry(old.first).CompareAndSwap(old, nil)
-			}
-		}
-		l.reuse(freed)
-	case "epoch/frame-cleared-early":
-		c := compaction{oldest: g.Oldest()}
-		c.d = l.Current()
-		d, next := c.d, *c.d
-		var completed int
-		next.sweep, completed = c.sweep()
-		next.resume = c.visitAll()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
-		next.compactions++
-		next.dropped = max(d.dropped, c.dropped)
-		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark fell")
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		if !c.install(&next, completed, g) {
-			return
-		}
-		if invariants.Enabled {
-			g.CheckReached(c.dropped)
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var freed []*Segment
-		for _, change := range c.changes {
-			old := d.Segment(core.Xid(change.index << d.shift))
-			if change.s != nil && change.s.hasCSNs() {
-				l.tally.Add(counter.SegmentsFramed, 1)
-			} else if old.hasCSNs() {
-				l.tally.Add(counter.SegmentsCompacted, 1)
-			}
-			if !old.compacted() {
-				freed = append(freed, old)
-				l.cacheEntry(old.first).CompareAndSwap(old, nil)
-			}
-		}
-		l.reuse(freed)
-	case "epoch/update-repeats-change":
-		c := compaction{oldest: g.Oldest()}
-		c.d = l.Current()
-		d, next := c.d, *c.d
-		var completed int
-		next.sweep, completed = c.sweep()
-		next.resume = c.visitAll()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
-		next.compactions++
-		next.dropped = max(d.dropped, c.dropped)
-		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark fell")
-		}
-		if l.Current() != d {
-			l.Compact(g)
-			return
-		}
-		if !c.install(&next, completed, g) {
-			return
-		}
-		if invariants.Enabled {
-			g.CheckReached(c.dropped)
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var freed []*Segment
-		for _, change := range c.changes {
-			old := d.Segment(core.Xid(change.index << d.shift))
-			if change.s != nil && change.s.hasCSNs() {
-				l.tally.Add(counter.SegmentsFramed, 1)
-			} else if old.hasCSNs() {
-				l.tally.Add(counter.SegmentsCompacted, 1)
-			}
-			if !old.compacted() {
-				freed = append(freed, old)
-				l.cacheEntry(old.first).CompareAndSwap(old, nil)
-			}
-		}
-		l.reuse(freed)
-	case "epoch/trim-awaits-prune":
-		c := compaction{oldest: g.Oldest()}
-		c.d = l.Current()
-		if c.d.prunes.Pending() != nil {
-			return
 		}
 		d, next := c.d, *c.d
 		var completed int
@@ -1308,53 +739,29 @@ func (l *Log) Compact(g *guards.Table) {
 		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
 		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
 		next.compactions++
-		next.dropped = max(d.dropped, c.dropped)
+		if fault.On == "epoch/collapse-unsaid" {
+		} else {
+			next.dropped = max(d.dropped, c.dropped)
+		}
 		next.replace(c.changes)
 		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
 		next.closeGaps(c.oldest)
 		if invariants.Enabled && next.settled < d.settled {
 			panic("epoch: the settled mark fell")
 		}
-		if !c.install(&next, completed, g) {
-			return
-		}
-		if invariants.Enabled {
-			g.CheckReached(c.dropped)
-		}
-		for _, r := range c.unused {
-			r.Store(nil)
-		}
-		var freed []*Segment
-		for _, change := range c.changes {
-			old := d.Segment(core.Xid(change.index << d.shift))
-			if change.s != nil && change.s.hasCSNs() {
-				l.tally.Add(counter.SegmentsFramed, 1)
-			} else if old.hasCSNs() {
-				l.tally.Add(counter.SegmentsCompacted, 1)
+		if fault.On == "epoch/retires-early" {
+			for _, change := range c.changes {
+				d.Segment(core.Xid(change.index << d.shift)).reused.Store(true)
 			}
-			if !old.compacted() {
-				freed = append(freed, old)
-				l.cacheEntry(old.first).CompareAndSwap(old, nil)
+		} else if fault.On == "epoch/frame-cleared-early" {
+			for _, r := range c.unused {
+				r.Store(nil)
 			}
-		}
-		l.reuse(freed)
-	default:
-		c := compaction{oldest: g.Oldest()}
-		c.d = l.Current()
-		d, next := c.d, *c.d
-		var completed int
-		next.sweep, completed = c.sweep()
-		next.resume = c.visitAll()
-		slices.SortFunc(c.changes, change.compare)
-		c.changes = d.merge(slices.CompactFunc(c.changes, func(a, b change) bool { return a.index == b.index }))
-		c.dropped = max(c.dropped, d.lastGapCSN(c.oldest))
-		next.compactions++
-		next.dropped = max(d.dropped, c.dropped)
-		next.replace(c.changes)
-		next.settled = next.firstUncommitted(next.afterScanned(max(d.settled, l.Low.Load())), l.xids.PeekNext())
-		next.closeGaps(c.oldest)
-		if invariants.Enabled && next.settled < d.settled {
-			panic("epoch: the settled mark fell")
+		} else if fault.On == "epoch/update-repeats-change" {
+			if l.Current() != d {
+				l.Compact(g)
+				return
+			}
 		}
 		if !c.install(&next, completed, g) {
 			return
@@ -1383,126 +790,37 @@ func (l *Log) Compact(g *guards.Table) {
 }
 
 func (c *compaction) install(next *Directory, completed int, g *guards.Table) bool {
-	switch fault.On {
-	case "epoch/update-drops-segments":
-		l := c.d.log
-		for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-			if g.OldestRetained() < c.dropped {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-			}
-			if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-				next.gaps, next.lastGap = d.gaps, d.lastGap
-			}
-			next.prunes = d.prunes
-			next.prunes.Drop(completed)
-			if l.dir.CompareAndSwap(d, next) {
-				return true
-			}
+	l := c.d.log
+	for d := c.d; fault.On == "epoch/trim-overwrites" && (c.d != nil) ||
+		fault.On != "epoch/trim-overwrites" && (d.compactions == c.d.compactions); d = l.Current() {
+		if fault.On == "epoch/trim-misses-retained" && (false) ||
+			fault.On != "epoch/trim-misses-retained" && (g.OldestRetained() < c.dropped) {
+			return false
 		}
-		return false
-	case "epoch/trim-overwrites":
-		l := c.d.log
-		for d := c.d; c.d != nil; d = l.Current() {
-			if g.OldestRetained() < c.dropped {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+		next.newest = slices.Clip(next.newest)
+		for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
+			if fault.On == "epoch/update-drops-segments" {
+			} else {
 				next.add(i, s)
 			}
-			if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
+		}
+		if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
+			if fault.On == "epoch/trim-drops-gaps" {
+			} else {
 				next.gaps, next.lastGap = d.gaps, d.lastGap
-			}
-			next.prunes = d.prunes
-			next.prunes.Drop(completed)
-			if l.dir.CompareAndSwap(d, next) {
-				return true
 			}
 		}
-		return false
-	case "epoch/trim-drops-rules":
-		l := c.d.log
-		for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-			if g.OldestRetained() < c.dropped {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-				next.gaps, next.lastGap = d.gaps, d.lastGap
-			}
+		if fault.On == "epoch/trim-drops-rules" {
 			next.prunes = c.d.prunes
-			next.prunes.Drop(completed)
-			if l.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
-	case "epoch/trim-drops-gaps":
-		l := c.d.log
-		for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-			if g.OldestRetained() < c.dropped {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-			}
+		} else {
 			next.prunes = d.prunes
-			next.prunes.Drop(completed)
-			if l.dir.CompareAndSwap(d, next) {
-				return true
-			}
 		}
-		return false
-	case "epoch/trim-misses-retained":
-		l := c.d.log
-		for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-			if false {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-				next.gaps, next.lastGap = d.gaps, d.lastGap
-			}
-			next.prunes = d.prunes
-			next.prunes.Drop(completed)
-			if l.dir.CompareAndSwap(d, next) {
-				return true
-			}
+		next.prunes.Drop(completed)
+		if l.dir.CompareAndSwap(d, next) {
+			return true
 		}
-		return false
-	default:
-		l := c.d.log
-		for d := c.d; d.compactions == c.d.compactions; d = l.Current() {
-			if g.OldestRetained() < c.dropped {
-				return false
-			}
-			next.newest = slices.Clip(next.newest)
-			for i, s := d.next(uint64(next.end())>>d.shift, false); s != nil; i, s = d.next(i+1, false) {
-				next.add(i, s)
-			}
-			if next.pendingGap = d.pendingGap; d.lastGap != c.d.lastGap {
-				next.gaps, next.lastGap = d.gaps, d.lastGap
-			}
-			next.prunes = d.prunes
-			next.prunes.Drop(completed)
-			if l.dir.CompareAndSwap(d, next) {
-				return true
-			}
-		}
-		return false
 	}
+	return false
 }
 
 func (c *compaction) visitAll() (resume uint64) {
@@ -1533,8 +851,7 @@ func (c *compaction) visitAll() (resume uint64) {
 }
 
 func (c *compaction) visit(s *Segment, first core.Xid) {
-	switch fault.On {
-	case "epoch/frame-dropped-early":
+	if fault.On == "epoch/frame-dropped-early" {
 		switch {
 		case !s.compacted():
 			c.compactArray(s)
@@ -1543,7 +860,7 @@ func (c *compaction) visit(s *Segment, first core.Xid) {
 		default:
 			c.oldGuard = true
 		}
-	default:
+	} else {
 		switch {
 		case !s.compacted():
 			c.compactArray(s)
@@ -1657,8 +974,7 @@ func (d *Directory) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
 }
 
 func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, *status.Cell, status.Word) {
-	switch fault.On {
-	case "epoch/unmade-is-dropped":
+	if fault.On == "epoch/unmade-is-dropped" {
 		switch g := d.gapAt(x); {
 		case g != nil:
 			return nil, nil, status.New(status.Committed, d.log.csnOf(g))
@@ -1669,8 +985,7 @@ func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, 
 		case false:
 			return nil, nil, status.New(status.Reserved, 0)
 		}
-		return nil, nil, status.New(status.Committed, 0)
-	default:
+	} else {
 		switch g := d.gapAt(x); {
 		case g != nil:
 			return nil, nil, status.New(status.Committed, d.log.csnOf(g))
@@ -1681,8 +996,8 @@ func (d *Directory) loadSlow(x core.Xid, s *Segment, c *status.Cell) (*Segment, 
 		case x >= d.end():
 			return nil, nil, status.New(status.Reserved, 0)
 		}
-		return nil, nil, status.New(status.Committed, 0)
 	}
+	return nil, nil, status.New(status.Committed, 0)
 }
 
 func (d *Directory) spans(from, to core.Xid, withCSNs bool, onGap func(*gap) bool, yield func(s *Segment, x, end core.Xid) bool) {
@@ -1894,130 +1209,66 @@ func (g *gap) start() core.Xid {
 }
 
 func (g *gap) jumped(l *Log) bool {
-	switch fault.On {
-	case "epoch/gap-by-bound":
-		if g.csn.Load() != 0 {
-			return true
-		}
+	if g.csn.Load() != 0 {
+		return true
+	}
+	if fault.On == "epoch/gap-by-bound" {
 		return l.xids.PeekNext() > g.to
-	case "epoch/gap-number-once":
-		if g.csn.Load() != 0 {
-			return true
-		}
+	} else {
 		if !l.xids.Load().JumpedSince(g.before) {
-			return false
-		}
-		return g.start() <= g.to
-	default:
-		if g.csn.Load() != 0 {
-			return true
-		}
-		if !l.xids.Load().JumpedSince(g.before) {
-			return g.csn.Load() != 0
+			if fault.On == "epoch/gap-number-once" {
+				return false
+			} else {
+				return g.csn.Load() != 0
+			}
 		}
 		return g.start() <= g.to
 	}
 }
 
 func (g *gap) holds(l *Log, x core.Xid) bool {
-	switch fault.On {
-	case "epoch/gap-from-early":
+	if fault.On == "epoch/gap-from-early" {
 		return x <= g.to && x >= g.start() && g.jumped(l)
-	default:
+	} else {
 		return x <= g.to && g.jumped(l) && x >= g.start()
 	}
 }
 
 func (l *Log) csnOf(g *gap) uint64 {
-	switch fault.On {
-	case "epoch/gap-numbered-twice":
-		if g.csn.Load() == 0 {
+	if g.csn.Load() == 0 {
+		if fault.On == "epoch/gap-numbered-twice" {
 			g.csn.Store(l.clock.Obtain())
-			g.csn.CompareAndSwap(0, l.clock.Obtain())
 		}
-		return g.csn.Load()
-	default:
-		if g.csn.Load() == 0 {
-			g.csn.CompareAndSwap(0, l.clock.Obtain())
-		}
-		return g.csn.Load()
+		g.csn.CompareAndSwap(0, l.clock.Obtain())
 	}
+	return g.csn.Load()
 }
 
 func (l *Log) JumpOver(last core.Xid) bool {
-	switch fault.On {
-	case "epoch/jump-rounded-up":
+	if fault.On == "epoch/jump-rounded-up" {
 		last |= l.xids.BlockSize() - 1
-		g := &gap{to: last, before: l.xids.Load()}
-		g.from.Store(uint64(g.before.Xid()))
-		l.update(func(d *Directory) { d.pendingGap = g })
-		for {
-			p := l.xids.Load()
-			if p.Xid() > last {
+	}
+	g := &gap{to: last, before: l.xids.Load()}
+	g.from.Store(uint64(g.before.Xid()))
+	l.update(func(d *Directory) { d.pendingGap = g })
+	for {
+		p := l.xids.Load()
+		if p.Xid() > last {
+			if fault.On == "epoch/gap-failure-unsaid" {
+			} else {
 				g.from.Store(uint64(last) + 1)
-				l.update(func(d *Directory) { d.pendingGap = nil })
-				return false
 			}
-			g.from.Store(uint64(p.Xid()))
-			if l.xids.Jump(p, last) {
-				l.csnOf(g)
-				l.update(func(d *Directory) { d.pendingGap = nil; d.addGap(g) })
-				return true
-			}
+			l.update(func(d *Directory) { d.pendingGap = nil })
+			return false
 		}
-	case "epoch/gap-failure-unsaid":
-		g := &gap{to: last, before: l.xids.Load()}
-		g.from.Store(uint64(g.before.Xid()))
-		l.update(func(d *Directory) { d.pendingGap = g })
-		for {
-			p := l.xids.Load()
-			if p.Xid() > last {
-				l.update(func(d *Directory) { d.pendingGap = nil })
-				return false
-			}
-			g.from.Store(uint64(p.Xid()))
-			if l.xids.Jump(p, last) {
-				l.csnOf(g)
-				l.update(func(d *Directory) { d.pendingGap = nil; d.addGap(g) })
-				return true
-			}
-		}
-	case "epoch/gap-numbered-early":
-		g := &gap{to: last, before: l.xids.Load()}
-		g.from.Store(uint64(g.before.Xid()))
-		l.update(func(d *Directory) { d.pendingGap = g })
-		for {
-			p := l.xids.Load()
-			if p.Xid() > last {
-				g.from.Store(uint64(last) + 1)
-				l.update(func(d *Directory) { d.pendingGap = nil })
-				return false
-			}
-			g.from.Store(uint64(p.Xid()))
+		g.from.Store(uint64(p.Xid()))
+		if fault.On == "epoch/gap-numbered-early" {
 			l.csnOf(g)
-			if l.xids.Jump(p, last) {
-				l.csnOf(g)
-				l.update(func(d *Directory) { d.pendingGap = nil; d.addGap(g) })
-				return true
-			}
 		}
-	default:
-		g := &gap{to: last, before: l.xids.Load()}
-		g.from.Store(uint64(g.before.Xid()))
-		l.update(func(d *Directory) { d.pendingGap = g })
-		for {
-			p := l.xids.Load()
-			if p.Xid() > last {
-				g.from.Store(uint64(last) + 1)
-				l.update(func(d *Directory) { d.pendingGap = nil })
-				return false
-			}
-			g.from.Store(uint64(p.Xid()))
-			if l.xids.Jump(p, last) {
-				l.csnOf(g)
-				l.update(func(d *Directory) { d.pendingGap = nil; d.addGap(g) })
-				return true
-			}
+		if l.xids.Jump(p, last) {
+			l.csnOf(g)
+			l.update(func(d *Directory) { d.pendingGap = nil; d.addGap(g) })
+			return true
 		}
 	}
 }
@@ -2035,21 +1286,15 @@ func (d *Directory) GapPending() bool {
 }
 
 func (d *Directory) SeesPendingGap(xmax core.Xid, csn uint64) bool {
-	switch fault.On {
-	case "epoch/snapshot-awaits-jump":
-		g := d.pendingGap
-		if g == nil || xmax <= g.to || !g.jumped(d.log) || g.csn.Load() != 0 && d.log.csnOf(g) <= csn {
-			return true
-		}
-		return false
-	default:
-		g := d.pendingGap
-		if g == nil || xmax <= g.to || !g.jumped(d.log) || g.csn.Load() != 0 && d.log.csnOf(g) <= csn {
-			return true
-		}
-		d.log.csnOf(g)
-		return false
+	g := d.pendingGap
+	if g == nil || xmax <= g.to || !g.jumped(d.log) || g.csn.Load() != 0 && d.log.csnOf(g) <= csn {
+		return true
 	}
+	if fault.On == "epoch/snapshot-awaits-jump" {
+	} else {
+		d.log.csnOf(g)
+	}
+	return false
 }
 
 func (d *Directory) Gaps() uint64 {
@@ -2063,32 +1308,18 @@ func (d *Directory) Gaps() uint64 {
 }
 
 func (d *Directory) addGap(g *gap) {
-	switch fault.On {
-	case "epoch/gaps-merged":
-		if last := d.lastGap; last != nil {
-			if g.run = last.run; last.to+1 != g.start() {
-				g.run++
-			}
-			if last.run == g.run {
-				g = join(last, g)
-			} else {
-				d.gaps = append(d.gaps, last)
-			}
+	if last := d.lastGap; last != nil {
+		if g.run = last.run; last.to+1 != g.start() {
+			g.run++
 		}
-		d.lastGap = g
-	default:
-		if last := d.lastGap; last != nil {
-			if g.run = last.run; last.to+1 != g.start() {
-				g.run++
-			}
-			if last.run == g.run && last.csn.Load() == g.csn.Load() {
-				g = join(last, g)
-			} else {
-				d.gaps = append(d.gaps, last)
-			}
+		if fault.On == "epoch/gaps-merged" && (last.run == g.run) ||
+			fault.On != "epoch/gaps-merged" && (last.run == g.run && last.csn.Load() == g.csn.Load()) {
+			g = join(last, g)
+		} else {
+			d.gaps = append(d.gaps, last)
 		}
-		d.lastGap = g
 	}
+	d.lastGap = g
 }
 
 func join(a, b *gap) *gap {
@@ -2154,13 +1385,12 @@ func (d *Directory) runEnd(g *gap) core.Xid {
 }
 
 func (d *Directory) closeGaps(oldest uint64) {
-	switch fault.On {
-	case "epoch/gaps-joined-unfilled":
-		if 2*d.gapsUpTo(oldest) <= len(d.gaps) {
-			return
-		}
-		var kept []*gap
-		for _, g := range append(slices.Clip(d.gaps), d.lastGap) {
+	if 2*d.gapsUpTo(oldest) <= len(d.gaps) {
+		return
+	}
+	var kept []*gap
+	for _, g := range append(slices.Clip(d.gaps), d.lastGap) {
+		if fault.On == "epoch/gaps-joined-unfilled" {
 			switch k := len(kept) - 1; {
 			case g.csn.Load() > oldest:
 				kept = append(kept, g)
@@ -2171,17 +1401,7 @@ func (d *Directory) closeGaps(oldest uint64) {
 			default:
 				kept = append(kept, g)
 			}
-		}
-		d.gaps, d.lastGap = nil, nil
-		if k := len(kept) - 1; k >= 0 {
-			d.gaps, d.lastGap = kept[:k:k], kept[k]
-		}
-	default:
-		if 2*d.gapsUpTo(oldest) <= len(d.gaps) {
-			return
-		}
-		var kept []*gap
-		for _, g := range append(slices.Clip(d.gaps), d.lastGap) {
+		} else {
 			switch k := len(kept) - 1; {
 			case g.csn.Load() > oldest:
 				kept = append(kept, g)
@@ -2194,10 +1414,10 @@ func (d *Directory) closeGaps(oldest uint64) {
 				kept = append(kept, g)
 			}
 		}
-		d.gaps, d.lastGap = nil, nil
-		if k := len(kept) - 1; k >= 0 {
-			d.gaps, d.lastGap = kept[:k:k], kept[k]
-		}
+	}
+	d.gaps, d.lastGap = nil, nil
+	if k := len(kept) - 1; k >= 0 {
+		d.gaps, d.lastGap = kept[:k:k], kept[k]
 	}
 }
 
@@ -2210,65 +1430,20 @@ func (d *Directory) fillIn(g *gap) {
 }
 
 func (d *Directory) fillGaps(s *Segment) {
-	switch fault.On {
-	case "epoch/pending-gap-sealed":
-		end := s.first + 1<<d.shift
-		for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil || g == d.pendingGap {
-				return
-			}
-			filled := status.New(status.Committed, d.log.csnOf(g))
-			for x = max(x, g.start()); x <= g.to && x < end; x++ {
-				c := d.Cell(s, x)
-				for w := status.Word(c.Load()); w.Unfinished() && !s.Reused(); w = status.Word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
+	end := s.first + 1<<d.shift
+	for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
+		g := d.gapFrom(x)
+		if fault.On == "epoch/pending-gap-filled" && (g == nil) ||
+			fault.On != "epoch/pending-gap-filled" && (fault.On == "epoch/pending-gap-sealed" && (g == nil || g == d.pendingGap) ||
+				fault.On != "epoch/pending-gap-sealed" && (g == nil || g == d.pendingGap && !g.jumped(d.log))) {
+			return
 		}
-	case "epoch/pending-gap-filled":
-		end := s.first + 1<<d.shift
-		for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil {
-				return
-			}
-			filled := status.New(status.Committed, d.log.csnOf(g))
-			for x = max(x, g.start()); x <= g.to && x < end; x++ {
-				c := d.Cell(s, x)
-				for w := status.Word(c.Load()); w.Unfinished() && !s.Reused(); w = status.Word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
-		}
-	case "epoch/fill-trusts-reused":
-		end := s.first + 1<<d.shift
-		for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil || g == d.pendingGap && !g.jumped(d.log) {
-				return
-			}
-			filled := status.New(status.Committed, d.log.csnOf(g))
-			for x = max(x, g.start()); x <= g.to && x < end; x++ {
-				c := d.Cell(s, x)
-				for w := status.Word(c.Load()); w.Unfinished(); w = status.Word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
-			}
-		}
-	default:
-		end := s.first + 1<<d.shift
-		for x := max(s.first, core.Xid(s.scan.filled.Load())); x < end; s.scan.filled.Store(uint64(x)) {
-			g := d.gapFrom(x)
-			if g == nil || g == d.pendingGap && !g.jumped(d.log) {
-				return
-			}
-			filled := status.New(status.Committed, d.log.csnOf(g))
-			for x = max(x, g.start()); x <= g.to && x < end; x++ {
-				c := d.Cell(s, x)
-				for w := status.Word(c.Load()); w.Unfinished() && !s.Reused(); w = status.Word(c.Load()) {
-					c.CompareAndSwap(uint64(w), uint64(filled))
-				}
+		filled := status.New(status.Committed, d.log.csnOf(g))
+		for x = max(x, g.start()); x <= g.to && x < end; x++ {
+			c := d.Cell(s, x)
+			for w := status.Word(c.Load()); fault.On == "epoch/fill-trusts-reused" && (w.Unfinished()) ||
+				fault.On != "epoch/fill-trusts-reused" && (w.Unfinished() && !s.Reused()); w = status.Word(c.Load()) {
+				c.CompareAndSwap(uint64(w), uint64(filled))
 			}
 		}
 	}
@@ -2282,68 +1457,11 @@ type Horizon struct {
 const shortScan = 4
 
 func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
-	switch fault.On {
-	case "epoch/short-walk-unnumbered":
-		if h.Xid >= limit {
-			return h
-		}
-		d := l.Current()
-		for range shortScan {
-			_, c := d.Recent(h.Xid)
-			if c == nil {
-				break
-			}
-			w := status.Word(c.Load())
-			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
-				return h
-			}
-			if w.State() != status.Committed {
-				break
-			}
-			if h.Xid++; h.Xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.Xid, limit, oldest)
-			h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
-			if h.Xid < to || to == limit {
-				return h
-			}
-		}
-	case "epoch/horizon-unnumbered":
-		if h.Xid >= limit {
-			return h
-		}
-		d := l.Current()
-		for range shortScan {
-			_, c := d.Recent(h.Xid)
-			if c == nil {
-				break
-			}
-			w := status.Word(c.Load())
-			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
-				return h
-			}
-			if w.State() != status.Committed {
-				break
-			}
-			if h.Xid++; h.Xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.Xid, limit, oldest)
-			h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
-			if h.Xid < to || to == limit {
-				return h
-			}
-		}
-	case "epoch/horizon-falls-in-gap":
-		if h.Xid >= limit {
-			return h
-		}
-		d := l.Current()
+	if h.Xid >= limit {
+		return h
+	}
+	d := l.Current()
+	if fault.On == "epoch/horizon-falls-in-gap" {
 		for range 0 {
 			_, c := d.Recent(h.Xid)
 			if c == nil {
@@ -2360,18 +1478,7 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 				return h
 			}
 		}
-		for {
-			from, to, passed := d.skip(h.Xid, limit, oldest)
-			h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
-			if h.Xid < to || to == limit {
-				return h
-			}
-		}
-	case "epoch/skip-unnumbered":
-		if h.Xid >= limit {
-			return h
-		}
-		d := l.Current()
+	} else {
 		for range shortScan {
 			_, c := d.Recent(h.Xid)
 			if c == nil {
@@ -2384,154 +1491,35 @@ func (l *Log) Advance(h Horizon, limit core.Xid, oldest uint64) Horizon {
 			if w.State() != status.Committed {
 				break
 			}
-			if h = (Horizon{h.Xid + 1, max(h.CSN, w.CSN())}); h.Xid == limit {
-				return h
+			if fault.On == "epoch/short-walk-unnumbered" {
+				if h.Xid++; h.Xid == limit {
+					return h
+				}
+			} else if fault.On == "epoch/horizon-unnumbered" {
+				if h.Xid++; h.Xid == limit {
+					return h
+				}
+			} else {
+				if h = (Horizon{h.Xid + 1, max(h.CSN, w.CSN())}); h.Xid == limit {
+					return h
+				}
 			}
 		}
-		for {
-			from, to, passed := d.skip(h.Xid, limit, oldest)
+	}
+	for {
+		from, to, passed := d.skip(h.Xid, limit, oldest)
+		if fault.On == "epoch/skip-unnumbered" {
 			passed = 0
-			h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
-			if h.Xid < to || to == limit {
-				return h
-			}
 		}
-	default:
-		if h.Xid >= limit {
+		h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
+		if h.Xid < to || to == limit {
 			return h
-		}
-		d := l.Current()
-		for range shortScan {
-			_, c := d.Recent(h.Xid)
-			if c == nil {
-				break
-			}
-			w := status.Word(c.Load())
-			if w.State() == status.InProgress || w.State() == status.Committed && w.CSN() > oldest {
-				return h
-			}
-			if w.State() != status.Committed {
-				break
-			}
-			if h = (Horizon{h.Xid + 1, max(h.CSN, w.CSN())}); h.Xid == limit {
-				return h
-			}
-		}
-		for {
-			from, to, passed := d.skip(h.Xid, limit, oldest)
-			h = d.advanceByWords(Horizon{from, max(h.CSN, passed)}, to, oldest)
-			if h.Xid < to || to == limit {
-				return h
-			}
 		}
 	}
 }
 
 func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Horizon {
-	switch fault.On {
-	case "epoch/horizon-stops-at-reserved":
-		pass := func(csn uint64) bool {
-			if csn <= oldest {
-				h.CSN = max(h.CSN, csn)
-			}
-			return csn <= oldest
-		}
-		l, from := d.log, h.Xid
-		h.Xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(l.csnOf(g)) {
-				h.Xid = max(from, g.start())
-				return false
-			}
-			return true
-		}, func(s *Segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.array) {
-				if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
-					return true
-				}
-			}
-			var run status.SealRun
-			for ; s != nil && x < end; x++ {
-				c := d.Cell(s, x)
-				if c == nil {
-					if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
-						break
-					}
-					continue
-				}
-				w := status.Word(c.Load())
-				if w.Linked() {
-					w = l.words.Resolve(c, w)
-				}
-				for false {
-					l.words.Seal(c, w, &run)
-					w = status.Word(c.Load())
-				}
-				if w.Unfinished() || w.State() != status.Committed && s.Reused() {
-					break
-				}
-				if w.State() == status.Committed && !pass(w.CSN()) {
-					break
-				}
-			}
-			if x < end {
-				h.Xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-passes-unsealed":
-		pass := func(csn uint64) bool {
-			if csn <= oldest {
-				h.CSN = max(h.CSN, csn)
-			}
-			return csn <= oldest
-		}
-		l, from := d.log, h.Xid
-		h.Xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(l.csnOf(g)) {
-				h.Xid = max(from, g.start())
-				return false
-			}
-			return true
-		}, func(s *Segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.array) {
-				if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
-					return true
-				}
-			}
-			var run status.SealRun
-			for ; s != nil && x < end; x++ {
-				c := d.Cell(s, x)
-				if c == nil {
-					if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
-						break
-					}
-					continue
-				}
-				w := status.Word(c.Load())
-				if w.Linked() {
-					w = l.words.Resolve(c, w)
-				}
-				for l.unused(x, w) && !s.Reused() {
-					_ = run
-					w = status.New(status.Sealed, 0)
-				}
-				if w.Unfinished() || w.State() != status.Committed && s.Reused() {
-					break
-				}
-				if w.State() == status.Committed && !pass(w.CSN()) {
-					break
-				}
-			}
-			if x < end {
-				h.Xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-unnumbered":
+	if fault.On == "epoch/horizon-unnumbered" {
 		pass := func(csn uint64) bool {
 			if false {
 				h.CSN = max(h.CSN, csn)
@@ -2582,7 +1570,7 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 			return x == end
 		})
 		return h
-	case "epoch/horizon-falls-in-gap":
+	} else {
 		pass := func(csn uint64) bool {
 			if csn <= oldest {
 				h.CSN = max(h.CSN, csn)
@@ -2591,249 +1579,288 @@ func (d *Directory) advanceByWords(h Horizon, limit core.Xid, oldest uint64) Hor
 		}
 		l, from := d.log, h.Xid
 		h.Xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(l.csnOf(g)) {
-				h.Xid = max(from, g.start())
-				h.Xid = g.start()
-				return false
-			}
-			return true
-		}, func(s *Segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.array) {
-				if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
-					return true
+		if fault.On == "epoch/horizon-stops-at-reserved" {
+			d.spans(from, limit, true, func(g *gap) bool {
+				if !pass(l.csnOf(g)) {
+					h.Xid = max(from, g.start())
+					return false
 				}
-			}
-			var run status.SealRun
-			for ; s != nil && x < end; x++ {
-				c := d.Cell(s, x)
-				if c == nil {
-					if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+				return true
+			}, func(s *Segment, x, end core.Xid) bool {
+				if s != nil && int(end-x) == len(s.array) {
+					if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+						return true
+					}
+				}
+				var run status.SealRun
+				for ; s != nil && x < end; x++ {
+					c := d.Cell(s, x)
+					if c == nil {
+						if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+							break
+						}
+						continue
+					}
+					w := status.Word(c.Load())
+					if w.Linked() {
+						w = l.words.Resolve(c, w)
+					}
+					for false {
+						l.words.Seal(c, w, &run)
+						w = status.Word(c.Load())
+					}
+					if w.Unfinished() || w.State() != status.Committed && s.Reused() {
 						break
 					}
-					continue
+					if w.State() == status.Committed && !pass(w.CSN()) {
+						break
+					}
 				}
-				w := status.Word(c.Load())
-				if w.Linked() {
-					w = l.words.Resolve(c, w)
+				if x < end {
+					h.Xid = x
 				}
-				for l.unused(x, w) && !s.Reused() {
-					l.words.Seal(c, w, &run)
-					w = status.Word(c.Load())
+				return x == end
+			})
+		} else if fault.On == "epoch/horizon-passes-unsealed" {
+			d.spans(from, limit, true, func(g *gap) bool {
+				if !pass(l.csnOf(g)) {
+					h.Xid = max(from, g.start())
+					return false
 				}
-				if w.Unfinished() || w.State() != status.Committed && s.Reused() {
-					break
+				return true
+			}, func(s *Segment, x, end core.Xid) bool {
+				if s != nil && int(end-x) == len(s.array) {
+					if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+						return true
+					}
 				}
-				if w.State() == status.Committed && !pass(w.CSN()) {
-					break
+				var run status.SealRun
+				for ; s != nil && x < end; x++ {
+					c := d.Cell(s, x)
+					if c == nil {
+						if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+							break
+						}
+						continue
+					}
+					w := status.Word(c.Load())
+					if w.Linked() {
+						w = l.words.Resolve(c, w)
+					}
+					for l.unused(x, w) && !s.Reused() {
+						_ = run
+						w = status.New(status.Sealed, 0)
+					}
+					if w.Unfinished() || w.State() != status.Committed && s.Reused() {
+						break
+					}
+					if w.State() == status.Committed && !pass(w.CSN()) {
+						break
+					}
 				}
-			}
-			if x < end {
-				h.Xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-trusts-reused":
-		pass := func(csn uint64) bool {
-			if csn <= oldest {
-				h.CSN = max(h.CSN, csn)
-			}
-			return csn <= oldest
+				if x < end {
+					h.Xid = x
+				}
+				return x == end
+			})
+		} else if fault.On == "epoch/horizon-falls-in-gap" {
+			d.spans(from, limit, true, func(g *gap) bool {
+				if !pass(l.csnOf(g)) {
+					h.Xid = max(from, g.start())
+					h.Xid = g.start()
+					return false
+				}
+				return true
+			}, func(s *Segment, x, end core.Xid) bool {
+				if s != nil && int(end-x) == len(s.array) {
+					if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+						return true
+					}
+				}
+				var run status.SealRun
+				for ; s != nil && x < end; x++ {
+					c := d.Cell(s, x)
+					if c == nil {
+						if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+							break
+						}
+						continue
+					}
+					w := status.Word(c.Load())
+					if w.Linked() {
+						w = l.words.Resolve(c, w)
+					}
+					for l.unused(x, w) && !s.Reused() {
+						l.words.Seal(c, w, &run)
+						w = status.Word(c.Load())
+					}
+					if w.Unfinished() || w.State() != status.Committed && s.Reused() {
+						break
+					}
+					if w.State() == status.Committed && !pass(w.CSN()) {
+						break
+					}
+				}
+				if x < end {
+					h.Xid = x
+				}
+				return x == end
+			})
+		} else if fault.On == "epoch/horizon-trusts-reused" {
+			d.spans(from, limit, true, func(g *gap) bool {
+				if !pass(l.csnOf(g)) {
+					h.Xid = max(from, g.start())
+					return false
+				}
+				return true
+			}, func(s *Segment, x, end core.Xid) bool {
+				if s != nil && int(end-x) == len(s.array) {
+					if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+						return true
+					}
+				}
+				var run status.SealRun
+				for ; s != nil && x < end; x++ {
+					c := d.Cell(s, x)
+					if c == nil {
+						if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+							break
+						}
+						continue
+					}
+					w := status.Word(c.Load())
+					if w.Linked() {
+						w = l.words.Resolve(c, w)
+					}
+					for l.unused(x, w) {
+						l.words.Seal(c, w, &run)
+						w = status.Word(c.Load())
+					}
+					if w.Unfinished() || w.State() != status.Committed && s.Reused() {
+						break
+					}
+					if w.State() == status.Committed && !pass(w.CSN()) {
+						break
+					}
+				}
+				if x < end {
+					h.Xid = x
+				}
+				return x == end
+			})
+		} else if fault.On == "epoch/horizon-passes-reused" {
+			d.spans(from, limit, true, func(g *gap) bool {
+				if !pass(l.csnOf(g)) {
+					h.Xid = max(from, g.start())
+					return false
+				}
+				return true
+			}, func(s *Segment, x, end core.Xid) bool {
+				if s != nil && int(end-x) == len(s.array) {
+					if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+						return true
+					}
+				}
+				var run status.SealRun
+				for ; s != nil && x < end; x++ {
+					c := d.Cell(s, x)
+					if c == nil {
+						if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+							break
+						}
+						continue
+					}
+					w := status.Word(c.Load())
+					if w.Linked() {
+						w = l.words.Resolve(c, w)
+					}
+					for l.unused(x, w) && !s.Reused() {
+						l.words.Seal(c, w, &run)
+						w = status.Word(c.Load())
+					}
+					if w.Unfinished() {
+						break
+					}
+					if w.State() == status.Committed && !pass(w.CSN()) {
+						break
+					}
+				}
+				if x < end {
+					h.Xid = x
+				}
+				return x == end
+			})
+		} else {
+			d.spans(from, limit, true, func(g *gap) bool {
+				if !pass(l.csnOf(g)) {
+					h.Xid = max(from, g.start())
+					return false
+				}
+				return true
+			}, func(s *Segment, x, end core.Xid) bool {
+				if s != nil && int(end-x) == len(s.array) {
+					if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
+						return true
+					}
+				}
+				var run status.SealRun
+				for ; s != nil && x < end; x++ {
+					c := d.Cell(s, x)
+					if c == nil {
+						if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
+							break
+						}
+						continue
+					}
+					w := status.Word(c.Load())
+					if w.Linked() {
+						w = l.words.Resolve(c, w)
+					}
+					for l.unused(x, w) && !s.Reused() {
+						l.words.Seal(c, w, &run)
+						w = status.Word(c.Load())
+					}
+					if w.Unfinished() || w.State() != status.Committed && s.Reused() {
+						break
+					}
+					if w.State() == status.Committed && !pass(w.CSN()) {
+						break
+					}
+				}
+				if x < end {
+					h.Xid = x
+				}
+				return x == end
+			})
 		}
-		l, from := d.log, h.Xid
-		h.Xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(l.csnOf(g)) {
-				h.Xid = max(from, g.start())
-				return false
-			}
-			return true
-		}, func(s *Segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.array) {
-				if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
-					return true
-				}
-			}
-			var run status.SealRun
-			for ; s != nil && x < end; x++ {
-				c := d.Cell(s, x)
-				if c == nil {
-					if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
-						break
-					}
-					continue
-				}
-				w := status.Word(c.Load())
-				if w.Linked() {
-					w = l.words.Resolve(c, w)
-				}
-				for l.unused(x, w) {
-					l.words.Seal(c, w, &run)
-					w = status.Word(c.Load())
-				}
-				if w.Unfinished() || w.State() != status.Committed && s.Reused() {
-					break
-				}
-				if w.State() == status.Committed && !pass(w.CSN()) {
-					break
-				}
-			}
-			if x < end {
-				h.Xid = x
-			}
-			return x == end
-		})
-		return h
-	case "epoch/horizon-passes-reused":
-		pass := func(csn uint64) bool {
-			if csn <= oldest {
-				h.CSN = max(h.CSN, csn)
-			}
-			return csn <= oldest
-		}
-		l, from := d.log, h.Xid
-		h.Xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(l.csnOf(g)) {
-				h.Xid = max(from, g.start())
-				return false
-			}
-			return true
-		}, func(s *Segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.array) {
-				if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
-					return true
-				}
-			}
-			var run status.SealRun
-			for ; s != nil && x < end; x++ {
-				c := d.Cell(s, x)
-				if c == nil {
-					if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
-						break
-					}
-					continue
-				}
-				w := status.Word(c.Load())
-				if w.Linked() {
-					w = l.words.Resolve(c, w)
-				}
-				for l.unused(x, w) && !s.Reused() {
-					l.words.Seal(c, w, &run)
-					w = status.Word(c.Load())
-				}
-				if w.Unfinished() {
-					break
-				}
-				if w.State() == status.Committed && !pass(w.CSN()) {
-					break
-				}
-			}
-			if x < end {
-				h.Xid = x
-			}
-			return x == end
-		})
-		return h
-	default:
-		pass := func(csn uint64) bool {
-			if csn <= oldest {
-				h.CSN = max(h.CSN, csn)
-			}
-			return csn <= oldest
-		}
-		l, from := d.log, h.Xid
-		h.Xid = limit
-		d.spans(from, limit, true, func(g *gap) bool {
-			if !pass(l.csnOf(g)) {
-				h.Xid = max(from, g.start())
-				return false
-			}
-			return true
-		}, func(s *Segment, x, end core.Xid) bool {
-			if s != nil && int(end-x) == len(s.array) {
-				if run, newest := committedRun(s.array); run == len(s.array) && pass(newest) {
-					return true
-				}
-			}
-			var run status.SealRun
-			for ; s != nil && x < end; x++ {
-				c := d.Cell(s, x)
-				if c == nil {
-					if w := s.summary.word(uint64(x) & d.mask); w.State() == status.Committed && !pass(w.CSN()) {
-						break
-					}
-					continue
-				}
-				w := status.Word(c.Load())
-				if w.Linked() {
-					w = l.words.Resolve(c, w)
-				}
-				for l.unused(x, w) && !s.Reused() {
-					l.words.Seal(c, w, &run)
-					w = status.Word(c.Load())
-				}
-				if w.Unfinished() || w.State() != status.Committed && s.Reused() {
-					break
-				}
-				if w.State() == status.Committed && !pass(w.CSN()) {
-					break
-				}
-			}
-			if x < end {
-				h.Xid = x
-			}
-			return x == end
-		})
 		return h
 	}
 }
 
 func (d *Directory) skip(x, limit core.Xid, csn uint64) (from, to core.Xid, passed uint64) {
-	switch fault.On {
-	case "epoch/skip-passes-gap":
-		index, passed := d.firstAbove(uint64(x)>>d.shift, csn)
-		from, to = max(x, core.Xid(index<<d.shift)), limit
-		if from < d.end() {
-			to = min(limit, core.Xid((index+1)<<d.shift))
+	index, passed := d.firstAbove(uint64(x)>>d.shift, csn)
+	from, to = max(x, core.Xid(index<<d.shift)), limit
+	if from < d.end() {
+		to = min(limit, core.Xid((index+1)<<d.shift))
+	}
+	if !d.Gapless() {
+		if g := d.gapAt(from); g != nil && from >= d.end() {
+			from = d.runEnd(g) + 1
 		}
-		if !d.Gapless() {
-			if g := d.gapAt(from); g != nil && from >= d.end() {
-				from = d.runEnd(g) + 1
-			}
-			for _, g := range [...]*gap{d.gap(d.gapsUpTo(csn)), d.pendingGap} {
-				if g != nil {
-				}
-			}
-			passed = max(passed, d.lastGapCSN(csn))
-		}
-		if from == x {
-			passed = 0
-		}
-		return min(from, limit), to, passed
-	default:
-		index, passed := d.firstAbove(uint64(x)>>d.shift, csn)
-		from, to = max(x, core.Xid(index<<d.shift)), limit
-		if from < d.end() {
-			to = min(limit, core.Xid((index+1)<<d.shift))
-		}
-		if !d.Gapless() {
-			if g := d.gapAt(from); g != nil && from >= d.end() {
-				from = d.runEnd(g) + 1
-			}
-			for _, g := range [...]*gap{d.gap(d.gapsUpTo(csn)), d.pendingGap} {
-				if g != nil {
+		for _, g := range [...]*gap{d.gap(d.gapsUpTo(csn)), d.pendingGap} {
+			if g != nil {
+				if fault.On == "epoch/skip-passes-gap" {
+				} else {
 					from = min(from, max(x, g.start()))
 				}
 			}
-			passed = max(passed, d.lastGapCSN(csn))
 		}
-		if from == x {
-			passed = 0
-		}
-		return min(from, limit), to, passed
+		passed = max(passed, d.lastGapCSN(csn))
 	}
+	if from == x {
+		passed = 0
+	}
+	return min(from, limit), to, passed
 }
 
 func (d *Directory) firstAbove(index, csn uint64) (found, passed uint64) {
@@ -2915,20 +1942,11 @@ func (l *Log) Current() *Directory {
 }
 
 func (l *Log) Load(x core.Xid) (*Segment, *status.Cell, status.Word) {
-	switch fault.On {
-	case "epoch/load-trusts-reused":
-		for {
-			s, c, w := l.Current().Load(x)
-			if true {
-				return s, c, w
-			}
-		}
-	default:
-		for {
-			s, c, w := l.Current().Load(x)
-			if !s.Reused() {
-				return s, c, w
-			}
+	for {
+		s, c, w := l.Current().Load(x)
+		if fault.On == "epoch/load-trusts-reused" && (true) ||
+			fault.On != "epoch/load-trusts-reused" && (!s.Reused()) {
+			return s, c, w
 		}
 	}
 }
@@ -2946,10 +1964,9 @@ func (l *Log) Cell(s *Segment, x core.Xid) *status.Cell {
 }
 
 func (l *Log) unused(x core.Xid, w status.Word) bool {
-	switch fault.On {
-	case "epoch/first-is-sealed":
+	if fault.On == "epoch/first-is-sealed" {
 		return w.State() == status.Reserved
-	default:
+	} else {
 		return w.State() == status.Reserved && !l.xids.IsFirst(x)
 	}
 }
@@ -2975,50 +1992,27 @@ func (l *Log) SwapPrunes(d *Directory, list *prunes.List) bool {
 }
 
 func (l *Log) Extend(x core.Xid) {
-	switch fault.On {
-	case "epoch/cached-uninstalled":
-		last := uint64(min(x, core.MaxXid)) >> l.shift
-		l.yieldToAllocators(x, runtime.Gosched)
-		l.allocating.Add(1)
-		defer l.allocating.Add(-1)
-		source := segmentSource{log: l}
-		for {
-			d := l.Current()
-			source.used = 0
-			end := d.base + uint64(len(d.newest))
-			if last < end {
-				break
-			}
-			if next := d.extended(last, &source); l.dir.CompareAndSwap(d, next) || l.Current().Covers(x) {
-				for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
-					l.cacheEntry(s.first).Store(s)
-				}
-				break
-			}
+	last := uint64(min(x, core.MaxXid)) >> l.shift
+	l.yieldToAllocators(x, runtime.Gosched)
+	l.allocating.Add(1)
+	defer l.allocating.Add(-1)
+	source := segmentSource{log: l}
+	for {
+		d := l.Current()
+		source.used = 0
+		end := d.base + uint64(len(d.newest))
+		if last < end {
+			break
 		}
-		source.release()
-	default:
-		last := uint64(min(x, core.MaxXid)) >> l.shift
-		l.yieldToAllocators(x, runtime.Gosched)
-		l.allocating.Add(1)
-		defer l.allocating.Add(-1)
-		source := segmentSource{log: l}
-		for {
-			d := l.Current()
-			source.used = 0
-			end := d.base + uint64(len(d.newest))
-			if last < end {
-				break
+		if next := d.extended(last, &source); fault.On == "epoch/cached-uninstalled" && (l.dir.CompareAndSwap(d, next) || l.Current().Covers(x)) ||
+			fault.On != "epoch/cached-uninstalled" && (l.dir.CompareAndSwap(d, next)) {
+			for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
+				l.cacheEntry(s.first).Store(s)
 			}
-			if next := d.extended(last, &source); l.dir.CompareAndSwap(d, next) {
-				for i, s := next.next(end, false); s != nil; i, s = next.next(i+1, false) {
-					l.cacheEntry(s.first).Store(s)
-				}
-				break
-			}
+			break
 		}
-		source.release()
 	}
+	source.release()
 }
 
 const maxAllocators, maxYields = 8, 16
@@ -3056,161 +2050,92 @@ func (l *Log) Usage() (u Usage) {
 }
 
 func (d *Directory) Lookup(x core.Xid, csn uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/fast-includes-later":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
-				w := status.Word(s.array[j].Load())
-				if w.State() == status.Committed {
-					return true, nil
-				}
-				if d.invisible(x, w, csn) && !s.reused.Load() {
-					return false, nil
-				}
+	if i := d.index(x); i < uint64(len(d.newest)) {
+		if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
+			w := status.Word(s.array[j].Load())
+			if fault.On == "epoch/fast-includes-aborted" && (!w.Unfinished() && w.CSN() <= csn) ||
+				fault.On != "epoch/fast-includes-aborted" && (fault.On == "epoch/fast-includes-later" && (w.State() == status.Committed) ||
+					fault.On != "epoch/fast-includes-later" && (w.CommittedBy(csn))) {
+				return true, nil
 			}
-			return d.lookupSlow(x, csn)
-		}
-		return d.lookupOlder(x, csn)
-	case "epoch/fast-includes-aborted":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
-				w := status.Word(s.array[j].Load())
-				if !w.Unfinished() && w.CSN() <= csn {
-					return true, nil
-				}
-				if d.invisible(x, w, csn) && !s.reused.Load() {
-					return false, nil
-				}
+			if fault.On == "epoch/fast-includes-trusts-reused" && (d.invisible(x, w, csn) && s != nil) ||
+				fault.On != "epoch/fast-includes-trusts-reused" && (d.invisible(x, w, csn) && !s.reused.Load()) {
+				return false, nil
 			}
-			return d.lookupSlow(x, csn)
 		}
-		return d.lookupOlder(x, csn)
-	case "epoch/fast-includes-trusts-reused":
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
-				w := status.Word(s.array[j].Load())
-				if w.CommittedBy(csn) {
-					return true, nil
-				}
-				if d.invisible(x, w, csn) && s != nil {
-					return false, nil
-				}
-			}
-			return d.lookupSlow(x, csn)
-		}
-		return d.lookupOlder(x, csn)
-	default:
-		if i := d.index(x); i < uint64(len(d.newest)) {
-			if s, j := d.newest[i], d.offset(x); s != nil && j < uint64(len(s.array)) {
-				w := status.Word(s.array[j].Load())
-				if w.CommittedBy(csn) {
-					return true, nil
-				}
-				if d.invisible(x, w, csn) && !s.reused.Load() {
-					return false, nil
-				}
-			}
-			return d.lookupSlow(x, csn)
-		}
-		return d.lookupOlder(x, csn)
+		return d.lookupSlow(x, csn)
 	}
+	return d.lookupOlder(x, csn)
 }
 
 func (d *Directory) lookupOlder(x core.Xid, csn uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/fast-includes-ignores-bitmap":
-		if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.summary != nil {
-			return true, nil
-		}
-		return d.lookupSlow(x, csn)
-	default:
-		if s := d.older.get(uint64(x) >> (d.shift & 63)); s != nil && s.summary != nil && !s.summary.aborted.has(s.position(x, d.shift)) {
-			return true, nil
-		}
-		return d.lookupSlow(x, csn)
+	if s := d.older.get(uint64(x) >> (d.shift & 63)); fault.On == "epoch/fast-includes-ignores-bitmap" && (s != nil && s.summary != nil) ||
+		fault.On != "epoch/fast-includes-ignores-bitmap" && (s != nil && s.summary != nil && !s.summary.aborted.has(s.position(x, d.shift))) {
+		return true, nil
 	}
+	return d.lookupSlow(x, csn)
 }
 
 func (d *Directory) invisible(x core.Xid, w status.Word, csn uint64) bool {
-	switch fault.On {
-	case "epoch/push-lowers":
+	if fault.On == "epoch/push-lowers" {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return false
 		case status.Aborted:
 			return !d.prunes.MayCover(x)
 		}
-		return w.State() == status.Committed
-	case "epoch/fast-includes-unpushed":
+	} else if fault.On == "epoch/fast-includes-unpushed" {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return true
 		case status.Aborted:
 			return !d.prunes.MayCover(x)
 		}
-		return w.State() == status.Committed
-	case "epoch/fast-includes-ignores-sweep":
+	} else if fault.On == "epoch/fast-includes-ignores-sweep" {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return w.CSN() >= csn
 		case status.Aborted:
 			return true
 		}
-		return w.State() == status.Committed
-	default:
+	} else {
 		switch w.State() {
 		case status.InProgress, status.Registered:
 			return w.CSN() >= csn
 		case status.Aborted:
 			return !d.prunes.MayCover(x)
 		}
-		return w.State() == status.Committed
 	}
+	return w.State() == status.Committed
 }
 
 func (d *Directory) lookupCompacted(x core.Xid) (visible, known bool) {
-	switch fault.On {
-	case "epoch/compacted-ignores-prune":
-		s := d.Segment(x)
-		if s == nil {
-			return true, x < d.end()
-		}
-		if sum := s.summary; sum != nil {
-			visible = !sum.aborted.has(s.position(x, d.shift))
-			return visible, true
-		}
-		return false, false
-	case "epoch/compacted-beyond-end":
-		s := d.Segment(x)
-		if s == nil {
+	s := d.Segment(x)
+	if s == nil {
+		if fault.On == "epoch/compacted-beyond-end" {
 			return true, true
-		}
-		if sum := s.summary; sum != nil {
-			visible = !sum.aborted.has(s.position(x, d.shift))
-			return visible, visible || !d.prunes.MayCover(x)
-		}
-		return false, false
-	default:
-		s := d.Segment(x)
-		if s == nil {
+		} else {
 			return true, x < d.end()
 		}
-		if sum := s.summary; sum != nil {
-			visible = !sum.aborted.has(s.position(x, d.shift))
+	}
+	if sum := s.summary; sum != nil {
+		visible = !sum.aborted.has(s.position(x, d.shift))
+		if fault.On == "epoch/compacted-ignores-prune" {
+			return visible, true
+		} else {
 			return visible, visible || !d.prunes.MayCover(x)
 		}
-		return false, false
 	}
+	return false, false
 }
 
 func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/sentence-unchecked":
-		if visible, known := d.lookupCompacted(x); known {
-			return visible, nil
-		}
-		for {
-			s, c, w := d.Load(x)
+	if visible, known := d.lookupCompacted(x); known {
+		return visible, nil
+	}
+	for {
+		s, c, w := d.Load(x)
+		if fault.On == "epoch/sentence-unchecked" {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				if w.CSN() <= csn {
@@ -3225,17 +2150,7 @@ func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
 					continue
 				}
 			}
-			if s.Reused() {
-				return d.log.lookupReused(x, csn)
-			}
-			return false, nil
-		}
-	case "epoch/sweep-unread":
-		if visible, known := d.lookupCompacted(x); known {
-			return visible, nil
-		}
-		for {
-			s, c, w := d.Load(x)
+		} else if fault.On == "epoch/sweep-unread" {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				if w.CSN() <= csn {
@@ -3250,17 +2165,7 @@ func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
 					continue
 				}
 			}
-			if s.Reused() {
-				return d.log.lookupReused(x, csn)
-			}
-			return false, nil
-		}
-	case "epoch/includes-unpushed":
-		if visible, known := d.lookupCompacted(x); known {
-			return visible, nil
-		}
-		for {
-			s, c, w := d.Load(x)
+		} else if fault.On == "epoch/includes-unpushed" {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				if w.CSN() <= csn {
@@ -3275,17 +2180,7 @@ func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
 					continue
 				}
 			}
-			if s.Reused() {
-				return d.log.lookupReused(x, csn)
-			}
-			return false, nil
-		}
-	case "epoch/includes-trusts-reused":
-		if visible, known := d.lookupCompacted(x); known {
-			return visible, nil
-		}
-		for {
-			s, c, w := d.Load(x)
+		} else {
 			switch w.State() {
 			case status.Committed, status.Pruned, status.Sealed:
 				if w.CSN() <= csn {
@@ -3300,72 +2195,31 @@ func (d *Directory) lookupSlow(x core.Xid, csn uint64) (bool, error) {
 					continue
 				}
 			}
-			if false {
-				return d.log.lookupReused(x, csn)
-			}
-			return false, nil
 		}
-	default:
-		if visible, known := d.lookupCompacted(x); known {
-			return visible, nil
+		if fault.On == "epoch/includes-trusts-reused" && (false) ||
+			fault.On != "epoch/includes-trusts-reused" && (s.Reused()) {
+			return d.log.lookupReused(x, csn)
 		}
-		for {
-			s, c, w := d.Load(x)
-			switch w.State() {
-			case status.Committed, status.Pruned, status.Sealed:
-				if w.CSN() <= csn {
-					return true, nil
-				}
-			case status.Aborted:
-				if !s.Reused() && d.prunes.PrunedAt(x, w.CSN(), csn) <= csn {
-					return true, nil
-				}
-			default:
-				if c != nil && !d.log.words.Push(c, w, csn) {
-					continue
-				}
-			}
-			if s.Reused() {
-				return d.log.lookupReused(x, csn)
-			}
-			return false, nil
-		}
+		return false, nil
 	}
 }
 
 func (l *Log) lookupReused(x core.Xid, csn uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/frame-cleared-unnoticed":
-		d := l.Current()
-		if s := d.Segment(x); s != nil {
-			position := s.position(x, d.shift)
-			if s.summary.aborted.has(position) {
-				return d.prunes.PrunedAt(x, s.summary.word(position).CSN(), csn) <= csn, nil
-			}
-			if yes, known := s.summary.visible(position, csn); known {
-				return yes, nil
-			}
+	d := l.Current()
+	if s := d.Segment(x); s != nil {
+		position := s.position(x, d.shift)
+		if s.summary.aborted.has(position) {
+			return d.prunes.PrunedAt(x, s.summary.word(position).CSN(), csn) <= csn, nil
 		}
-		if csn >= d.dropped {
-			return true, nil
+		if yes, known := s.summary.visible(position, csn); known {
+			return yes, nil
 		}
-		return false, l.tooOld()
-	default:
-		d := l.Current()
-		if s := d.Segment(x); s != nil {
-			position := s.position(x, d.shift)
-			if s.summary.aborted.has(position) {
-				return d.prunes.PrunedAt(x, s.summary.word(position).CSN(), csn) <= csn, nil
-			}
-			if yes, known := s.summary.visible(position, csn); known {
-				return yes, nil
-			}
-		}
-		if csn >= l.Current().dropped {
-			return true, nil
-		}
-		return false, l.tooOld()
 	}
+	if fault.On == "epoch/frame-cleared-unnoticed" && (csn >= d.dropped) ||
+		fault.On != "epoch/frame-cleared-unnoticed" && (csn >= l.Current().dropped) {
+		return true, nil
+	}
+	return false, l.tooOld()
 }
 
 func (l *Log) tooOld() error {
@@ -3374,25 +2228,27 @@ func (l *Log) tooOld() error {
 }
 
 func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
-	switch fault.On {
-	case "epoch/owner-unpushed":
-		l := d.log
-		for own := x < d.end() || d.gapAt(x) != nil; ; {
-			in := d
-			if !own {
-				in = l.Current()
+	l := d.log
+	for own := x < d.end() || d.gapAt(x) != nil; ; {
+		in := d
+		if !own {
+			in = l.Current()
+		}
+		s, c, w := in.Load(x)
+		if fault.On == "epoch/owner-trusts-reused" && (s != nil && false) ||
+			fault.On != "epoch/owner-trusts-reused" && (s.Reused()) {
+			own = false
+			continue
+		}
+		if fault.On == "epoch/dropped-owner-guessed" && (false) ||
+			fault.On != "epoch/dropped-owner-guessed" && (!own && c == nil && w == status.New(status.Committed, 0)) {
+			if fault.On == "epoch/guarded-owner-forgotten" && (l.lastPrune.Load() > csn) ||
+				fault.On != "epoch/guarded-owner-forgotten" && (l.lastPrune.Load() > csn && in.dropped > csn) {
+				return false, l.tooOld()
 			}
-			s, c, w := in.Load(x)
-			if s.Reused() {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == status.New(status.Committed, 0) {
-				if l.lastPrune.Load() > csn && in.dropped > csn {
-					return false, l.tooOld()
-				}
-				return false, nil
-			}
+			return false, nil
+		}
+		if fault.On == "epoch/owner-unpushed" {
 			switch w.State() {
 			case status.Committed, status.Sealed:
 				return false, nil
@@ -3405,118 +2261,7 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 					return false, nil
 				}
 			}
-		}
-	case "epoch/dropped-owner-guessed":
-		l := d.log
-		for own := x < d.end() || d.gapAt(x) != nil; ; {
-			in := d
-			if !own {
-				in = l.Current()
-			}
-			s, c, w := in.Load(x)
-			if s.Reused() {
-				own = false
-				continue
-			}
-			if false {
-				if l.lastPrune.Load() > csn && in.dropped > csn {
-					return false, l.tooOld()
-				}
-				return false, nil
-			}
-			switch w.State() {
-			case status.Committed, status.Sealed:
-				return false, nil
-			case status.Pruned:
-				return w.CSN() > csn, nil
-			case status.Aborted:
-				return in.prunes.PrunedAt(x, w.CSN(), csn) > csn, nil
-			default:
-				if c == nil || l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					return false, nil
-				}
-			}
-		}
-	case "epoch/guarded-owner-forgotten":
-		l := d.log
-		for own := x < d.end() || d.gapAt(x) != nil; ; {
-			in := d
-			if !own {
-				in = l.Current()
-			}
-			s, c, w := in.Load(x)
-			if s.Reused() {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == status.New(status.Committed, 0) {
-				if l.lastPrune.Load() > csn {
-					return false, l.tooOld()
-				}
-				return false, nil
-			}
-			switch w.State() {
-			case status.Committed, status.Sealed:
-				return false, nil
-			case status.Pruned:
-				return w.CSN() > csn, nil
-			case status.Aborted:
-				return in.prunes.PrunedAt(x, w.CSN(), csn) > csn, nil
-			default:
-				if c == nil || l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					return false, nil
-				}
-			}
-		}
-	case "epoch/owner-trusts-reused":
-		l := d.log
-		for own := x < d.end() || d.gapAt(x) != nil; ; {
-			in := d
-			if !own {
-				in = l.Current()
-			}
-			s, c, w := in.Load(x)
-			if s != nil && false {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == status.New(status.Committed, 0) {
-				if l.lastPrune.Load() > csn && in.dropped > csn {
-					return false, l.tooOld()
-				}
-				return false, nil
-			}
-			switch w.State() {
-			case status.Committed, status.Sealed:
-				return false, nil
-			case status.Pruned:
-				return w.CSN() > csn, nil
-			case status.Aborted:
-				return in.prunes.PrunedAt(x, w.CSN(), csn) > csn, nil
-			default:
-				if c == nil || l.words.Push(c, w, l.clock.LatestSnapshot()) {
-					return false, nil
-				}
-			}
-		}
-	default:
-		l := d.log
-		for own := x < d.end() || d.gapAt(x) != nil; ; {
-			in := d
-			if !own {
-				in = l.Current()
-			}
-			s, c, w := in.Load(x)
-			if s.Reused() {
-				own = false
-				continue
-			}
-			if !own && c == nil && w == status.New(status.Committed, 0) {
-				if l.lastPrune.Load() > csn && in.dropped > csn {
-					return false, l.tooOld()
-				}
-				return false, nil
-			}
+		} else {
 			switch w.State() {
 			case status.Committed, status.Sealed:
 				return false, nil
@@ -3534,10 +2279,9 @@ func (d *Directory) RolledBack(x core.Xid, csn uint64) (bool, error) {
 }
 
 func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, error) {
-	switch fault.On {
-	case "epoch/in-progress-guesses":
-		var set core.XidSet
-		tooOld := false
+	var set core.XidSet
+	tooOld := false
+	if fault.On == "epoch/in-progress-guesses" {
 		note := func(x core.Xid, w status.Word) {
 			if w.Unfinished() || w.CSN() > csn && w.State() != status.Pruned {
 				set = append(set, x)
@@ -3572,112 +2316,88 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 			return nil, d.log.tooOld()
 		}
 		return set, nil
-	case "epoch/frame-not-in-progress":
-		var set core.XidSet
-		tooOld := false
+	} else {
 		note := func(x core.Xid, w status.Word) {
 			if w.Unfinished() || w.CSN() > csn {
 				set = append(set, x)
 				tooOld = tooOld || w.State() == status.Pruned
 			}
 		}
-		d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
-			if s != nil && s.compacted() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
-			}
-			if !s.Reused() {
+		if fault.On == "epoch/frame-not-in-progress" {
+			d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
+				if s != nil && s.compacted() {
+					return true
+				}
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
+				}
+				if !s.Reused() {
+					return !tooOld
+				}
+				set, tooOld = set[:known], false
+				var f *frame
+				if s = d.log.Current().Segment(from); s != nil {
+				}
+				if f == nil {
+					tooOld = d.log.Current().dropped > csn
+				}
+				for x := from; x < end && f != nil; x++ {
+					note(x, f.word(uint64(x)&d.mask))
+				}
 				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.log.Current().Segment(from); s != nil {
-			}
-			if f == nil {
-				tooOld = d.log.Current().dropped > csn
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(uint64(x)&d.mask))
-			}
-			return !tooOld
-		})
-		if tooOld {
-			return nil, d.log.tooOld()
-		}
-		return set, nil
-	case "epoch/in-progress-trusts-reused":
-		var set core.XidSet
-		tooOld := false
-		note := func(x core.Xid, w status.Word) {
-			if w.Unfinished() || w.CSN() > csn {
-				set = append(set, x)
-				tooOld = tooOld || w.State() == status.Pruned
-			}
-		}
-		d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
-			if s != nil && s.compacted() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
-			}
-			if true {
+			})
+		} else if fault.On == "epoch/in-progress-trusts-reused" {
+			d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
+				if s != nil && s.compacted() {
+					return true
+				}
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
+				}
+				if true {
+					return !tooOld
+				}
+				set, tooOld = set[:known], false
+				var f *frame
+				if s = d.log.Current().Segment(from); s != nil {
+					f = s.summary.frame.load()
+				}
+				if f == nil {
+					tooOld = d.log.Current().dropped > csn
+				}
+				for x := from; x < end && f != nil; x++ {
+					note(x, f.word(uint64(x)&d.mask))
+				}
 				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.log.Current().Segment(from); s != nil {
-				f = s.summary.frame.load()
-			}
-			if f == nil {
-				tooOld = d.log.Current().dropped > csn
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(uint64(x)&d.mask))
-			}
-			return !tooOld
-		})
-		if tooOld {
-			return nil, d.log.tooOld()
-		}
-		return set, nil
-	default:
-		var set core.XidSet
-		tooOld := false
-		note := func(x core.Xid, w status.Word) {
-			if w.Unfinished() || w.CSN() > csn {
-				set = append(set, x)
-				tooOld = tooOld || w.State() == status.Pruned
-			}
-		}
-		d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
-			if s != nil && s.compacted() {
-				return true
-			}
-			known := len(set)
-			for x := from; x < end; x++ {
-				note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
-			}
-			if !s.Reused() {
+			})
+		} else {
+			d.spans(low, xmax, true, nil, func(s *Segment, from, end core.Xid) bool {
+				if s != nil && s.compacted() {
+					return true
+				}
+				known := len(set)
+				for x := from; x < end; x++ {
+					note(x, d.log.words.LoadAndPush(d.Cell(s, x), csn))
+				}
+				if !s.Reused() {
+					return !tooOld
+				}
+				set, tooOld = set[:known], false
+				var f *frame
+				if s = d.log.Current().Segment(from); s != nil {
+					f = s.summary.frame.load()
+				}
+				if f == nil {
+					tooOld = d.log.Current().dropped > csn
+				}
+				for x := from; x < end && f != nil; x++ {
+					note(x, f.word(uint64(x)&d.mask))
+				}
 				return !tooOld
-			}
-			set, tooOld = set[:known], false
-			var f *frame
-			if s = d.log.Current().Segment(from); s != nil {
-				f = s.summary.frame.load()
-			}
-			if f == nil {
-				tooOld = d.log.Current().dropped > csn
-			}
-			for x := from; x < end && f != nil; x++ {
-				note(x, f.word(uint64(x)&d.mask))
-			}
-			return !tooOld
-		})
+			})
+		}
 		if tooOld {
 			return nil, d.log.tooOld()
 		}
@@ -3686,8 +2406,7 @@ func (d *Directory) InProgress(low, xmax core.Xid, csn uint64) (core.XidSet, err
 }
 
 func (d *Directory) Invisible(xmax core.Xid, csn uint64) (set core.XidSet, err error) {
-	switch fault.On {
-	case "epoch/checkpoint-guesses":
+	if fault.On == "epoch/checkpoint-guesses" {
 		d.spans(d.settled, xmax, false, nil, func(s *Segment, x, end core.Xid) bool {
 			for ; x < end && err == nil; x++ {
 				if s != nil && s.compacted() {
@@ -3704,8 +2423,7 @@ func (d *Directory) Invisible(xmax core.Xid, csn uint64) (set core.XidSet, err e
 			}
 			return err == nil
 		})
-		return set, err
-	default:
+	} else {
 		d.spans(d.settled, xmax, false, nil, func(s *Segment, x, end core.Xid) bool {
 			for ; x < end && err == nil; x++ {
 				if s != nil && s.compacted() {
@@ -3721,8 +2439,8 @@ func (d *Directory) Invisible(xmax core.Xid, csn uint64) (set core.XidSet, err e
 			}
 			return err == nil
 		})
-		return set, err
 	}
+	return set, err
 }
 
 func (d *Directory) nextAbort(s *Segment, x, end core.Xid) core.Xid {
@@ -3764,9 +2482,8 @@ func (m *LowMark) catchUp(xmax core.Xid) {
 }
 
 func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
-	switch fault.On {
-	case "epoch/low-trusts-reused":
-		first := to
+	first := to
+	if fault.On == "epoch/low-trusts-reused" {
 		d.spans(from, to, false, nil, func(s *Segment, x, end core.Xid) bool {
 			switch {
 			case s == nil:
@@ -3801,9 +2518,7 @@ func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 			}
 			return x == end
 		})
-		return first
-	default:
-		first := to
+	} else {
 		d.spans(from, to, false, nil, func(s *Segment, x, end core.Xid) bool {
 			switch {
 			case s == nil:
@@ -3838,8 +2553,8 @@ func (d *Directory) firstUncommitted(from, to core.Xid) core.Xid {
 			}
 			return x == end
 		})
-		return first
 	}
+	return first
 }
 
 func committedRun(array []status.Cell) (n int, newest uint64) {
@@ -3881,248 +2596,78 @@ func (d *Directory) merge(changes []change) []change {
 }
 
 func (d *Directory) mergeLeaf(leaf uint64, changes []change) []change {
-	switch fault.On {
-	case "epoch/fused-max":
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
+	first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
+	if core.Xid((first+n)<<d.shift) > d.end() {
+		return nil
+	}
+	if fault.On == "epoch/fuses-covered" && (false) ||
+		fault.On != "epoch/fuses-covered" && (d.prunes.MayCover(core.Xid(first<<d.shift))) {
+		return nil
+	}
+	var merged []change
+	for i := first; i < first+n; i++ {
+		s := d.Segment(core.Xid(i << d.shift))
+		if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
+			s = changes[k].s
+		}
+		if s == nil {
+			continue
+		}
+		if fault.On == "epoch/fuses-unfinal" && (s.hasCSNs() && s.array != nil || s.merged != 0) ||
+			fault.On != "epoch/fuses-unfinal" && (s.hasCSNs() || s.merged != 0) {
 			return nil
 		}
-		if d.prunes.MayCover(core.Xid(first << d.shift)) {
-			return nil
-		}
-		var merged []change
-		for i := first; i < first+n; i++ {
-			s := d.Segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.hasCSNs() || s.merged != 0 {
-				return nil
-			}
-			merged = append(merged, change{i, s})
-		}
-		if uint64(len(merged)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
-		one.merged = uint8(d.older.bits)
-		sum := one.summary
-		for k, c := range merged {
-			c.s.summary.aborted.addTo(sum.aborted, (c.index-first)<<d.shift)
-			sum.min = min(sum.min, c.s.summary.min)
+		merged = append(merged, change{i, s})
+	}
+	if uint64(len(merged)) <= max(1, n-n/4-1) {
+		return nil
+	}
+	one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
+	one.merged = uint8(d.older.bits)
+	sum := one.summary
+	for k, c := range merged {
+		c.s.summary.aborted.addTo(sum.aborted, (c.index-first)<<d.shift)
+		sum.min = min(sum.min, c.s.summary.min)
+		if fault.On == "epoch/fused-max" {
 			if k == 0 {
 				sum.max = max(sum.max, c.s.summary.max)
 			}
-			sum.lastAbort = max(sum.lastAbort, c.s.summary.lastAbort)
-			merged[k].s = one
-		}
-		return merged
-	case "epoch/fuses-unfinal":
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if d.prunes.MayCover(core.Xid(first << d.shift)) {
-			return nil
-		}
-		var merged []change
-		for i := first; i < first+n; i++ {
-			s := d.Segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.hasCSNs() && s.array != nil || s.merged != 0 {
-				return nil
-			}
-			merged = append(merged, change{i, s})
-		}
-		if uint64(len(merged)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
-		one.merged = uint8(d.older.bits)
-		sum := one.summary
-		for k, c := range merged {
-			c.s.summary.aborted.addTo(sum.aborted, (c.index-first)<<d.shift)
-			sum.min = min(sum.min, c.s.summary.min)
+		} else {
 			sum.max = max(sum.max, c.s.summary.max)
-			sum.lastAbort = max(sum.lastAbort, c.s.summary.lastAbort)
-			merged[k].s = one
 		}
-		return merged
-	case "epoch/fuses-covered":
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if false {
-			return nil
-		}
-		var merged []change
-		for i := first; i < first+n; i++ {
-			s := d.Segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.hasCSNs() || s.merged != 0 {
-				return nil
-			}
-			merged = append(merged, change{i, s})
-		}
-		if uint64(len(merged)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
-		one.merged = uint8(d.older.bits)
-		sum := one.summary
-		for k, c := range merged {
-			c.s.summary.aborted.addTo(sum.aborted, (c.index-first)<<d.shift)
-			sum.min = min(sum.min, c.s.summary.min)
-			sum.max = max(sum.max, c.s.summary.max)
-			sum.lastAbort = max(sum.lastAbort, c.s.summary.lastAbort)
-			merged[k].s = one
-		}
-		return merged
-	default:
-		first, n := leaf<<d.older.bits, uint64(1)<<d.older.bits
-		if core.Xid((first+n)<<d.shift) > d.end() {
-			return nil
-		}
-		if d.prunes.MayCover(core.Xid(first << d.shift)) {
-			return nil
-		}
-		var merged []change
-		for i := first; i < first+n; i++ {
-			s := d.Segment(core.Xid(i << d.shift))
-			if k, ok := slices.BinarySearchFunc(changes, change{index: i}, change.compare); ok {
-				s = changes[k].s
-			}
-			if s == nil {
-				continue
-			}
-			if s.hasCSNs() || s.merged != 0 {
-				return nil
-			}
-			merged = append(merged, change{i, s})
-		}
-		if uint64(len(merged)) <= max(1, n-n/4-1) {
-			return nil
-		}
-		one := newCompacted(summary{aborted: newBitmap(int(n << d.shift)), min: clock.Never})
-		one.merged = uint8(d.older.bits)
-		sum := one.summary
-		for k, c := range merged {
-			c.s.summary.aborted.addTo(sum.aborted, (c.index-first)<<d.shift)
-			sum.min = min(sum.min, c.s.summary.min)
-			sum.max = max(sum.max, c.s.summary.max)
-			sum.lastAbort = max(sum.lastAbort, c.s.summary.lastAbort)
-			merged[k].s = one
-		}
-		return merged
+		sum.lastAbort = max(sum.lastAbort, c.s.summary.lastAbort)
+		merged[k].s = one
 	}
+	return merged
 }
 
 func (l *Log) reuse(freed []*Segment) {
-	switch fault.On {
-	case "epoch/reuse-unfenced":
-		if !l.recycle || l.checkpoints.Load() != 0 {
+	if !l.recycle || l.checkpoints.Load() != 0 {
+		return
+	}
+	var initial status.Word
+	for _, s := range freed {
+		if l.spares.Load().len() == l.Thresholds.Spares {
 			return
 		}
-		var initial status.Word
-		for _, s := range freed {
-			if l.spares.Load().len() == l.Thresholds.Spares {
-				return
-			}
-			if initial == 0 {
-				initial = status.New(status.Reserved, l.clock.Fence())
-			}
-			if invariants.Enabled {
-				s.checkGeneration(initial)
-			}
+		if initial == 0 {
+			initial = status.New(status.Reserved, l.clock.Fence())
+		}
+		if invariants.Enabled {
+			s.checkGeneration(initial)
+		}
+		if fault.On == "epoch/reuse-unfenced" {
 			initial = 0
-			s.reused.Store(true)
-			if s.scan.sweeps.Load() != 0 {
-				continue
-			}
+		} else if fault.On == "epoch/retires-late" {
 			fill(s.array, initial)
-			l.putSpare(newSegment(s.array, initial))
 		}
-	case "epoch/retires-late":
-		if !l.recycle || l.checkpoints.Load() != 0 {
-			return
+		s.reused.Store(true)
+		if fault.On == "epoch/reuses-swept" && (false) ||
+			fault.On != "epoch/reuses-swept" && (s.scan.sweeps.Load() != 0) {
+			continue
 		}
-		var initial status.Word
-		for _, s := range freed {
-			if l.spares.Load().len() == l.Thresholds.Spares {
-				return
-			}
-			if initial == 0 {
-				initial = status.New(status.Reserved, l.clock.Fence())
-			}
-			if invariants.Enabled {
-				s.checkGeneration(initial)
-			}
-			fill(s.array, initial)
-			s.reused.Store(true)
-			if s.scan.sweeps.Load() != 0 {
-				continue
-			}
-			fill(s.array, initial)
-			l.putSpare(newSegment(s.array, initial))
-		}
-	case "epoch/reuses-swept":
-		if !l.recycle || l.checkpoints.Load() != 0 {
-			return
-		}
-		var initial status.Word
-		for _, s := range freed {
-			if l.spares.Load().len() == l.Thresholds.Spares {
-				return
-			}
-			if initial == 0 {
-				initial = status.New(status.Reserved, l.clock.Fence())
-			}
-			if invariants.Enabled {
-				s.checkGeneration(initial)
-			}
-			s.reused.Store(true)
-			if false {
-				continue
-			}
-			fill(s.array, initial)
-			l.putSpare(newSegment(s.array, initial))
-		}
-	default:
-		if !l.recycle || l.checkpoints.Load() != 0 {
-			return
-		}
-		var initial status.Word
-		for _, s := range freed {
-			if l.spares.Load().len() == l.Thresholds.Spares {
-				return
-			}
-			if initial == 0 {
-				initial = status.New(status.Reserved, l.clock.Fence())
-			}
-			if invariants.Enabled {
-				s.checkGeneration(initial)
-			}
-			s.reused.Store(true)
-			if s.scan.sweeps.Load() != 0 {
-				continue
-			}
-			fill(s.array, initial)
-			l.putSpare(newSegment(s.array, initial))
-		}
+		fill(s.array, initial)
+		l.putSpare(newSegment(s.array, initial))
 	}
 }
 
@@ -4197,23 +2742,17 @@ type segmentSource struct {
 }
 
 func (src *segmentSource) segment(d *Directory, first core.Xid) *Segment {
-	switch fault.On {
-	case "epoch/gap-reuses":
-		if src.used == len(src.segments) {
-			src.segments = append(src.segments, src.log.takeSegment())
-		}
-		src.used++
-		return src.segments[src.used-1]
-	default:
+	if fault.On == "epoch/gap-reuses" {
+	} else {
 		if g := d.gapFrom(first); g != nil && g.start()>>d.shift <= first>>d.shift {
 			return src.log.makeSegment()
 		}
-		if src.used == len(src.segments) {
-			src.segments = append(src.segments, src.log.takeSegment())
-		}
-		src.used++
-		return src.segments[src.used-1]
 	}
+	if src.used == len(src.segments) {
+		src.segments = append(src.segments, src.log.takeSegment())
+	}
+	src.used++
+	return src.segments[src.used-1]
 }
 
 func (src *segmentSource) release() {
@@ -4259,19 +2798,20 @@ func (s *Segment) BlockCell(x core.Xid) *status.Cell {
 }
 
 func (s *Segment) TryBegin(x core.Xid) bool {
-	switch fault.On {
-	case "epoch/begin-unmarked":
-		return s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
-	case "epoch/fast-begin-unmarked":
-		return s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
-	case "epoch/fast-begin-overwrites":
+	if fault.On == "epoch/fast-begin-overwrites" {
 		ok := s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
 		if ok {
 			s.BlockCell(x).Store(uint64(s.initial.Begun()))
 		}
 		return ok
-	default:
-		return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
+	} else {
+		if fault.On == "epoch/begin-unmarked" {
+			return s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
+		} else if fault.On == "epoch/fast-begin-unmarked" {
+			return s.Has(x) && status.Word(s.BlockCell(x).Load()) == s.initial
+		} else {
+			return s.Has(x) && s.BlockCell(x).CompareAndSwap(uint64(s.initial), uint64(s.initial.Begun()))
+		}
 	}
 }
 
@@ -4292,19 +2832,17 @@ func (s *Segment) hasCSNs() bool {
 }
 
 func (s *Segment) bitmapOnly() bool {
-	switch fault.On {
-	case "epoch/frame-passed":
+	if fault.On == "epoch/frame-passed" {
 		return s != nil && s.compacted()
-	default:
+	} else {
 		return s != nil && s.compacted() && s.summary.frame == nil
 	}
 }
 
 func (s *Segment) position(x core.Xid, shift uint) uint64 {
-	switch fault.On {
-	case "epoch/fused-unplaced":
+	if fault.On == "epoch/fused-unplaced" {
 		return uint64(x) & (1<<shift - 1)
-	default:
+	} else {
 		return uint64(x) & (1<<((shift+uint(s.merged))&63) - 1)
 	}
 }
@@ -4317,50 +2855,30 @@ type summary struct {
 }
 
 func (sum *summary) word(position uint64) status.Word {
-	switch fault.On {
-	case "epoch/frame-covers-later":
-		if f := sum.frame.load(); f != nil {
-			if w := f.word(position); w.State() != status.Aborted || sum.aborted.has(position) {
+	if f := sum.frame.load(); f != nil {
+		if w := f.word(position); w.State() != status.Aborted || sum.aborted.has(position) {
+			if fault.On == "epoch/frame-covers-later" {
 				if w.State() == status.Aborted {
 					w = status.New(status.Aborted, 0)
 				}
-				return w
 			}
-		} else if sum.aborted.has(position) {
-			return status.New(status.Aborted, sum.lastAbort)
+			return w
 		}
-		return status.New(status.Committed, 0)
-	default:
-		if f := sum.frame.load(); f != nil {
-			if w := f.word(position); w.State() != status.Aborted || sum.aborted.has(position) {
-				return w
-			}
-		} else if sum.aborted.has(position) {
-			return status.New(status.Aborted, sum.lastAbort)
-		}
-		return status.New(status.Committed, 0)
+	} else if sum.aborted.has(position) {
+		return status.New(status.Aborted, sum.lastAbort)
 	}
+	return status.New(status.Committed, 0)
 }
 
 func (sum *summary) visible(position, csn uint64) (yes, known bool) {
-	switch fault.On {
-	case "epoch/frame-outlived":
-		if f := sum.frame.load(); false {
-			w := f.word(position)
-			return w.CSN() <= csn, w.State() != status.Aborted
-		}
-		return csn >= sum.max, csn >= sum.max || csn < sum.min
-	case "epoch/outlived-guesses":
-		if f := sum.frame.load(); f != nil {
-			w := f.word(position)
-			return w.CSN() <= csn, w.State() != status.Aborted
-		}
+	if f := sum.frame.load(); fault.On == "epoch/frame-outlived" && (false) ||
+		fault.On != "epoch/frame-outlived" && (f != nil) {
+		w := f.word(position)
+		return w.CSN() <= csn, w.State() != status.Aborted
+	}
+	if fault.On == "epoch/outlived-guesses" {
 		return csn >= sum.min, true
-	default:
-		if f := sum.frame.load(); f != nil {
-			w := f.word(position)
-			return w.CSN() <= csn, w.State() != status.Aborted
-		}
+	} else {
 		return csn >= sum.max, csn >= sum.max || csn < sum.min
 	}
 }
@@ -4393,15 +2911,14 @@ func (s *scan) load() (finished int, aborts bool) {
 }
 
 func (s *scan) store(finished int, aborts bool, newest uint64) {
-	switch fault.On {
-	case "epoch/scan-progress-first":
+	if fault.On == "epoch/scan-progress-first" {
 		p := uint64(finished) << 1
 		if aborts {
 			p |= 1
 		}
 		s.progress.Store(p)
 		counter.RaiseTo(&s.max, newest)
-	default:
+	} else {
 		counter.RaiseTo(&s.max, newest)
 		p := uint64(finished) << 1
 		if aborts {
@@ -4412,91 +2929,31 @@ func (s *scan) store(finished int, aborts bool, newest uint64) {
 }
 
 func (c *compaction) compactArray(s *Segment) {
-	switch fault.On {
-	case "epoch/gap-sealed":
-		if false {
+	if fault.On == "epoch/gap-sealed" && (false) ||
+		fault.On != "epoch/gap-sealed" && (!c.d.Gapless()) {
+		if fault.On == "epoch/gaps-joined-unfilled" {
+		} else {
 			c.d.fillGaps(s)
 		}
-		finished, aborts, newest := c.scanArray(s)
-		switch {
-		case finished < len(s.array) || newest > c.oldest && c.young(s):
-			return
-		case !aborts && newest <= c.oldest:
-			c.dropped = max(c.dropped, newest)
-			c.replace(s.first, summary{})
-			return
-		}
-		sum, covered := c.summarize(s, newest > c.oldest)
-		if sum.frame == nil && (sum.max > c.oldest || covered) {
-			sum, _ = c.summarize(s, true)
-		}
-		if sum.frame == nil {
-			c.dropped = max(c.dropped, sum.max)
-		}
-		c.replace(s.first, sum)
-	case "epoch/gaps-joined-unfilled":
-		if !c.d.Gapless() {
-		}
-		finished, aborts, newest := c.scanArray(s)
-		switch {
-		case finished < len(s.array) || newest > c.oldest && c.young(s):
-			return
-		case !aborts && newest <= c.oldest:
-			c.dropped = max(c.dropped, newest)
-			c.replace(s.first, summary{})
-			return
-		}
-		sum, covered := c.summarize(s, newest > c.oldest)
-		if sum.frame == nil && (sum.max > c.oldest || covered) {
-			sum, _ = c.summarize(s, true)
-		}
-		if sum.frame == nil {
-			c.dropped = max(c.dropped, sum.max)
-		}
-		c.replace(s.first, sum)
-	case "epoch/covered-array-dropped":
-		if !c.d.Gapless() {
-			c.d.fillGaps(s)
-		}
-		finished, aborts, newest := c.scanArray(s)
-		switch {
-		case finished < len(s.array) || newest > c.oldest && c.young(s):
-			return
-		case !aborts && newest <= c.oldest:
-			c.dropped = max(c.dropped, newest)
-			c.replace(s.first, summary{})
-			return
-		}
-		sum, covered := c.summarize(s, newest > c.oldest)
-		if sum.frame == nil && (sum.max > c.oldest || covered && false) {
-			sum, _ = c.summarize(s, true)
-		}
-		if sum.frame == nil {
-			c.dropped = max(c.dropped, sum.max)
-		}
-		c.replace(s.first, sum)
-	default:
-		if !c.d.Gapless() {
-			c.d.fillGaps(s)
-		}
-		finished, aborts, newest := c.scanArray(s)
-		switch {
-		case finished < len(s.array) || newest > c.oldest && c.young(s):
-			return
-		case !aborts && newest <= c.oldest:
-			c.dropped = max(c.dropped, newest)
-			c.replace(s.first, summary{})
-			return
-		}
-		sum, covered := c.summarize(s, newest > c.oldest)
-		if sum.frame == nil && (sum.max > c.oldest || covered) {
-			sum, _ = c.summarize(s, true)
-		}
-		if sum.frame == nil {
-			c.dropped = max(c.dropped, sum.max)
-		}
-		c.replace(s.first, sum)
 	}
+	finished, aborts, newest := c.scanArray(s)
+	switch {
+	case finished < len(s.array) || newest > c.oldest && c.young(s):
+		return
+	case !aborts && newest <= c.oldest:
+		c.dropped = max(c.dropped, newest)
+		c.replace(s.first, summary{})
+		return
+	}
+	sum, covered := c.summarize(s, newest > c.oldest)
+	if fault.On == "epoch/covered-array-dropped" && (sum.frame == nil && (sum.max > c.oldest || covered && false)) ||
+		fault.On != "epoch/covered-array-dropped" && (sum.frame == nil && (sum.max > c.oldest || covered)) {
+		sum, _ = c.summarize(s, true)
+	}
+	if sum.frame == nil {
+		c.dropped = max(c.dropped, sum.max)
+	}
+	c.replace(s.first, sum)
 }
 
 func (c *compaction) young(s *Segment) bool {
@@ -4508,216 +2965,84 @@ func (c *compaction) young(s *Segment) bool {
 }
 
 func (c *compaction) scanArray(s *Segment) (i int, aborts bool, newest uint64) {
-	switch fault.On {
-	case "epoch/collapse-open":
-		d := c.d
-		from, aborts := s.scan.load()
-		i, newest = from, s.scan.max.Load()
-		var run status.SealRun
-		for last := status.Word(0); i < len(s.array); i++ {
-			if i%8 == 0 {
-				n, csn := committedRun(s.array[i:])
-				if i, newest = i+n, max(newest, csn); i == len(s.array) {
-					break
-				}
-			}
-			cell := &s.array[i]
-			w := status.Word(cell.Load())
-			if w == last && w != 0 {
-				continue
-			}
-			if w.Linked() {
-				w = d.log.words.Resolve(cell, w)
-			}
-			if x := s.first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) && !s.Reused() {
-				d.log.words.Seal(cell, w, &run)
-				w = status.Word(cell.Load())
-			}
-			if w.Unfinished() && w.State() != status.InProgress {
+	d := c.d
+	from, aborts := s.scan.load()
+	i, newest = from, s.scan.max.Load()
+	var run status.SealRun
+	for last := status.Word(0); i < len(s.array); i++ {
+		if i%8 == 0 {
+			n, csn := committedRun(s.array[i:])
+			if i, newest = i+n, max(newest, csn); i == len(s.array) {
 				break
 			}
-			aborts, newest, last = aborts || w.State() == status.Aborted, max(newest, w.CSN()), w
 		}
-		if c.budget -= visitCost + i - from; i > from {
-			s.scan.store(i, aborts, newest)
+		cell := &s.array[i]
+		w := status.Word(cell.Load())
+		if w == last && w != 0 {
+			continue
 		}
-		return i, aborts, newest
-	case "epoch/look-trusts-reused":
-		d := c.d
-		from, aborts := s.scan.load()
-		i, newest = from, s.scan.max.Load()
-		var run status.SealRun
-		for last := status.Word(0); i < len(s.array); i++ {
-			if i%8 == 0 {
-				n, csn := committedRun(s.array[i:])
-				if i, newest = i+n, max(newest, csn); i == len(s.array) {
-					break
-				}
-			}
-			cell := &s.array[i]
-			w := status.Word(cell.Load())
-			if w == last && w != 0 {
-				continue
-			}
-			if w.Linked() {
-				w = d.log.words.Resolve(cell, w)
-			}
-			if x := s.first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) {
-				d.log.words.Seal(cell, w, &run)
-				w = status.Word(cell.Load())
-			}
-			if w.Unfinished() {
-				break
-			}
-			aborts, newest, last = aborts || w.State() == status.Aborted, max(newest, w.CSN()), w
+		if w.Linked() {
+			w = d.log.words.Resolve(cell, w)
 		}
-		if c.budget -= visitCost + i - from; i > from {
-			s.scan.store(i, aborts, newest)
+		if x := s.first + core.Xid(i); fault.On == "epoch/look-trusts-reused" && (d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w)) ||
+			fault.On != "epoch/look-trusts-reused" && (d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) && !s.Reused()) {
+			d.log.words.Seal(cell, w, &run)
+			w = status.Word(cell.Load())
 		}
-		return i, aborts, newest
-	default:
-		d := c.d
-		from, aborts := s.scan.load()
-		i, newest = from, s.scan.max.Load()
-		var run status.SealRun
-		for last := status.Word(0); i < len(s.array); i++ {
-			if i%8 == 0 {
-				n, csn := committedRun(s.array[i:])
-				if i, newest = i+n, max(newest, csn); i == len(s.array) {
-					break
-				}
-			}
-			cell := &s.array[i]
-			w := status.Word(cell.Load())
-			if w == last && w != 0 {
-				continue
-			}
-			if w.Linked() {
-				w = d.log.words.Resolve(cell, w)
-			}
-			if x := s.first + core.Xid(i); d.stride == 1 && x+2<<d.shift < d.end() && d.log.unused(x, w) && !s.Reused() {
-				d.log.words.Seal(cell, w, &run)
-				w = status.Word(cell.Load())
-			}
-			if w.Unfinished() {
-				break
-			}
-			aborts, newest, last = aborts || w.State() == status.Aborted, max(newest, w.CSN()), w
+		if fault.On == "epoch/collapse-open" && (w.Unfinished() && w.State() != status.InProgress) ||
+			fault.On != "epoch/collapse-open" && (w.Unfinished()) {
+			break
 		}
-		if c.budget -= visitCost + i - from; i > from {
-			s.scan.store(i, aborts, newest)
-		}
-		return i, aborts, newest
+		aborts, newest, last = aborts || w.State() == status.Aborted, max(newest, w.CSN()), w
 	}
+	if c.budget -= visitCost + i - from; i > from {
+		s.scan.store(i, aborts, newest)
+	}
+	return i, aborts, newest
 }
 
 func (c *compaction) summarize(s *Segment, withFrame bool) (sum summary, covered bool) {
-	switch fault.On {
-	case "epoch/collapse-forgets-abort":
-		d := c.d
-		c.budget -= rewriteCost * len(s.array)
-		var buffer [chunkWords]status.Word
-		words := buffer[:min(chunkWords, len(s.array))]
-		var f *frame
-		if sum.min = clock.Never; withFrame {
-			f = &frame{make([]chunk, 0, len(s.array)/len(words)), c.scratch[:0]}
-		}
-		for start := 0; start < len(s.array); start += len(words) {
-			for i := range words {
-				x := s.first + core.Xid(start+i)
-				w := status.Word(s.array[d.offset(x)].Load())
-				words[i], sum.max = w, max(sum.max, w.CSN())
-				if w.State() != status.Aborted {
-					sum.min = min(sum.min, w.CSN())
-					continue
-				}
-				if sum.aborted == nil {
-					sum.aborted = newBitmap(len(s.array))
-				}
-				sum.lastAbort = max(sum.lastAbort, w.CSN())
-				covered = covered || d.prunes.MayCover(x) && d.prunes.PrunedAt(x, w.CSN(), 0) != clock.Never
+	d := c.d
+	c.budget -= rewriteCost * len(s.array)
+	var buffer [chunkWords]status.Word
+	words := buffer[:min(chunkWords, len(s.array))]
+	var f *frame
+	if sum.min = clock.Never; withFrame {
+		f = &frame{make([]chunk, 0, len(s.array)/len(words)), c.scratch[:0]}
+	}
+	for start := 0; start < len(s.array); start += len(words) {
+		for i := range words {
+			x := s.first + core.Xid(start+i)
+			w := status.Word(s.array[d.offset(x)].Load())
+			words[i], sum.max = w, max(sum.max, w.CSN())
+			if w.State() != status.Aborted {
+				sum.min = min(sum.min, w.CSN())
+				continue
 			}
-			if withFrame {
-				f.add(words)
+			if sum.aborted == nil {
+				sum.aborted = newBitmap(len(s.array))
 			}
+			if fault.On == "epoch/collapse-forgets-abort" {
+			} else {
+				sum.aborted.add(uint64(start + i))
+			}
+			sum.lastAbort = max(sum.lastAbort, w.CSN())
+			covered = covered || d.prunes.MayCover(x) && d.prunes.PrunedAt(x, w.CSN(), 0) != clock.Never
 		}
 		if withFrame {
-			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
-			sum.frame = refTo(f)
-		}
-		return sum, covered
-	case "epoch/frame-torn":
-		d := c.d
-		c.budget -= rewriteCost * len(s.array)
-		var buffer [chunkWords]status.Word
-		words := buffer[:min(chunkWords, len(s.array))]
-		var f *frame
-		if sum.min = clock.Never; withFrame {
-			f = &frame{make([]chunk, 0, len(s.array)/len(words)), c.scratch[:0]}
-		}
-		for start := 0; start < len(s.array); start += len(words) {
-			for i := range words {
-				x := s.first + core.Xid(start+i)
-				w := status.Word(s.array[d.offset(x)].Load())
-				words[i], sum.max = w, max(sum.max, w.CSN())
-				if w.State() != status.Aborted {
-					sum.min = min(sum.min, w.CSN())
-					continue
-				}
-				if sum.aborted == nil {
-					sum.aborted = newBitmap(len(s.array))
-				}
-				sum.aborted.add(uint64(start + i))
-				sum.lastAbort = max(sum.lastAbort, w.CSN())
-				covered = covered || d.prunes.MayCover(x) && d.prunes.PrunedAt(x, w.CSN(), 0) != clock.Never
-			}
-			if withFrame {
+			if fault.On == "epoch/frame-torn" {
 				for i := range words {
 					words[i] = status.Word(s.array[d.offset(s.first+core.Xid(start+i))].Load())
 				}
-				f.add(words)
 			}
+			f.add(words)
 		}
-		if withFrame {
-			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
-			sum.frame = refTo(f)
-		}
-		return sum, covered
-	default:
-		d := c.d
-		c.budget -= rewriteCost * len(s.array)
-		var buffer [chunkWords]status.Word
-		words := buffer[:min(chunkWords, len(s.array))]
-		var f *frame
-		if sum.min = clock.Never; withFrame {
-			f = &frame{make([]chunk, 0, len(s.array)/len(words)), c.scratch[:0]}
-		}
-		for start := 0; start < len(s.array); start += len(words) {
-			for i := range words {
-				x := s.first + core.Xid(start+i)
-				w := status.Word(s.array[d.offset(x)].Load())
-				words[i], sum.max = w, max(sum.max, w.CSN())
-				if w.State() != status.Aborted {
-					sum.min = min(sum.min, w.CSN())
-					continue
-				}
-				if sum.aborted == nil {
-					sum.aborted = newBitmap(len(s.array))
-				}
-				sum.aborted.add(uint64(start + i))
-				sum.lastAbort = max(sum.lastAbort, w.CSN())
-				covered = covered || d.prunes.MayCover(x) && d.prunes.PrunedAt(x, w.CSN(), 0) != clock.Never
-			}
-			if withFrame {
-				f.add(words)
-			}
-		}
-		if withFrame {
-			c.scratch, f.bits = f.bits, slices.Clone(f.bits)
-			sum.frame = refTo(f)
-		}
-		return sum, covered
 	}
+	if withFrame {
+		c.scratch, f.bits = f.bits, slices.Clone(f.bits)
+		sum.frame = refTo(f)
+	}
+	return sum, covered
 }
 
 func (d *Directory) afterScanned(x core.Xid) core.Xid {
@@ -4743,13 +3068,23 @@ func sweepOf(rules []prunes.Rule) sweep {
 }
 
 func (c *compaction) sweep() (left *sweep, completed int) {
-	switch fault.On {
-	case "epoch/sweep-unpushed":
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
+	d := c.d
+	if p := d.prunes.Pending(); p != nil {
+		if fault.On == "epoch/trim-unpushed" {
+		} else {
 			p.Push(d.log.clock.Capture())
 		}
-		var s sweep
+	}
+	var s sweep
+	if fault.On == "epoch/forgets-past-guards" {
+		if d.sweep != nil {
+			s = *d.sweep
+		} else if n := d.prunes.UpTo(clock.Never); n > 0 {
+			s = sweepOf(d.prunes.Rules()[:n])
+		} else {
+			return nil, 0
+		}
+	} else {
 		if d.sweep != nil {
 			s = *d.sweep
 		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
@@ -4757,8 +3092,10 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 		} else {
 			return nil, 0
 		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+	}
+	last := d.prunes.Rules()[s.rules-1]
+	c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+	if fault.On == "epoch/sweep-unpushed" {
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4771,25 +3108,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			}
 			return left == nil
 		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/sweep-unwalked":
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
-			p.Push(d.log.clock.Capture())
-		}
-		var s sweep
-		if d.sweep != nil {
-			s = *d.sweep
-		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
-			s = sweepOf(d.prunes.Rules()[:n])
-		} else {
-			return nil, 0
-		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+	} else if fault.On == "epoch/sweep-unwalked" {
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4801,86 +3120,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			}
 			return left == nil
 		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/trim-unpushed":
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
-		}
-		var s sweep
-		if d.sweep != nil {
-			s = *d.sweep
-		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
-			s = sweepOf(d.prunes.Rules()[:n])
-		} else {
-			return nil, 0
-		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.compacted():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.sweepArray(in, x, end, last.LastAbort)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/sweep-ends-with-budget":
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
-			p.Push(d.log.clock.Capture())
-		}
-		var s sweep
-		if d.sweep != nil {
-			s = *d.sweep
-		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
-			s = sweepOf(d.prunes.Rules()[:n])
-		} else {
-			return nil, 0
-		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.compacted():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.sweepArray(in, x, end, last.LastAbort)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return nil, s.rules
-		}
-		return nil, s.rules
-	case "epoch/sweep-resumes-late":
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
-			p.Push(d.log.clock.Capture())
-		}
-		var s sweep
-		if d.sweep != nil {
-			s = *d.sweep
-		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
-			s = sweepOf(d.prunes.Rules()[:n])
-		} else {
-			return nil, 0
-		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+	} else if fault.On == "epoch/sweep-resumes-late" {
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4893,25 +3133,7 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			}
 			return left == nil
 		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	case "epoch/forgets-past-guards":
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
-			p.Push(d.log.clock.Capture())
-		}
-		var s sweep
-		if d.sweep != nil {
-			s = *d.sweep
-		} else if n := d.prunes.UpTo(clock.Never); n > 0 {
-			s = sweepOf(d.prunes.Rules()[:n])
-		} else {
-			return nil, 0
-		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
+	} else {
 		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
 			switch {
 			case c.budget <= 0:
@@ -4924,56 +3146,25 @@ func (c *compaction) sweep() (left *sweep, completed int) {
 			}
 			return left == nil
 		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
-	default:
-		d := c.d
-		if p := d.prunes.Pending(); p != nil {
-			p.Push(d.log.clock.Capture())
-		}
-		var s sweep
-		if d.sweep != nil {
-			s = *d.sweep
-		} else if n := d.prunes.UpTo(c.oldest); n > 0 {
-			s = sweepOf(d.prunes.Rules()[:n])
-		} else {
-			return nil, 0
-		}
-		last := d.prunes.Rules()[s.rules-1]
-		c.swept, c.budget = last.CSN, d.log.Thresholds.SweepBudget
-		d.spans(max(s.next, d.settled), s.end, false, nil, func(in *Segment, x, end core.Xid) bool {
-			switch {
-			case c.budget <= 0:
-				left = &sweep{s.rules, x, s.end}
-			case in == nil:
-			case in.compacted():
-				c.reduce(in, x&^core.Xid(d.mask))
-			default:
-				c.sweepArray(in, x, end, last.LastAbort)
-			}
-			return left == nil
-		})
-		if left != nil {
-			return left, 0
-		}
-		return nil, s.rules
 	}
+	if left != nil {
+		if fault.On == "epoch/sweep-ends-with-budget" {
+			return nil, s.rules
+		} else {
+			return left, 0
+		}
+	}
+	return nil, s.rules
 }
 
 func (c *compaction) applies(csn uint64) bool {
-	switch fault.On {
-	case "epoch/forgot-unsaid":
-		if c.budget -= visitCost / 2; csn <= c.swept {
-		}
-		return csn <= c.swept
-	default:
-		if c.budget -= visitCost / 2; csn <= c.swept {
+	if c.budget -= visitCost / 2; csn <= c.swept {
+		if fault.On == "epoch/forgot-unsaid" {
+		} else {
 			counter.RaiseTo(&c.d.log.lastPrune, csn)
 		}
-		return csn <= c.swept
 	}
+	return csn <= c.swept
 }
 
 func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
@@ -4991,13 +3182,23 @@ func (c *compaction) sweepArray(s *Segment, x, end core.Xid, pushTo uint64) {
 }
 
 func (c *compaction) reduce(s *Segment, first core.Xid) {
-	switch fault.On {
-	case "epoch/covered-frame-dropped":
-		d, sum := c.d, *s.summary
-		c.budget -= visitCost
-		covered, changed := false, false
-		if sum.aborted != nil && d.prunes.MayCover(first) {
-			sum.aborted = nil
+	d, sum := c.d, *s.summary
+	c.budget -= visitCost
+	covered, changed := false, false
+	if sum.aborted != nil && d.prunes.MayCover(first) {
+		sum.aborted = nil
+		if fault.On == "epoch/frame-spares-rest" {
+			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
+				if sum.aborted == nil && c.applies(csn) {
+					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
+					return
+				}
+				if covered = covered || csn != clock.Never; sum.aborted == nil {
+					sum.aborted = newBitmap(1 << d.shift)
+				}
+				bitmap{set}.addTo(sum.aborted, uint64(x-first))
+			})
+		} else {
 			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
 				if c.applies(csn) {
 					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
@@ -5009,6 +3210,8 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 				bitmap{set}.addTo(sum.aborted, uint64(x-first))
 			})
 		}
+	}
+	if fault.On == "epoch/covered-frame-dropped" {
 		switch {
 		case sum.frame != nil && sum.max <= c.oldest && (!covered || true):
 			if !changed {
@@ -5020,24 +3223,7 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 		case sum.frame != nil:
 			sum.frame = refTo(sum.frame.load())
 		}
-		c.replace(first, sum)
-	case "epoch/frame-dropped-early":
-		d, sum := c.d, *s.summary
-		c.budget -= visitCost
-		covered, changed := false, false
-		if sum.aborted != nil && d.prunes.MayCover(first) {
-			sum.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
-					return
-				}
-				if covered = covered || csn != clock.Never; sum.aborted == nil {
-					sum.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(sum.aborted, uint64(x-first))
-			})
-		}
+	} else if fault.On == "epoch/frame-dropped-early" {
 		switch {
 		case sum.frame != nil && !covered:
 			if !changed {
@@ -5049,53 +3235,7 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 		case sum.frame != nil:
 			sum.frame = refTo(sum.frame.load())
 		}
-		c.replace(first, sum)
-	case "epoch/frame-spares-rest":
-		d, sum := c.d, *s.summary
-		c.budget -= visitCost
-		covered, changed := false, false
-		if sum.aborted != nil && d.prunes.MayCover(first) {
-			sum.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if sum.aborted == nil && c.applies(csn) {
-					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
-					return
-				}
-				if covered = covered || csn != clock.Never; sum.aborted == nil {
-					sum.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(sum.aborted, uint64(x-first))
-			})
-		}
-		switch {
-		case sum.frame != nil && sum.max <= c.oldest && !covered:
-			if !changed {
-				c.unused = append(c.unused, sum.frame)
-			}
-			sum.frame, c.dropped = nil, max(c.dropped, sum.max)
-		case !changed:
-			return
-		case sum.frame != nil:
-			sum.frame = refTo(sum.frame.load())
-		}
-		c.replace(first, sum)
-	case "epoch/frame-cleared-swept":
-		d, sum := c.d, *s.summary
-		c.budget -= visitCost
-		covered, changed := false, false
-		if sum.aborted != nil && d.prunes.MayCover(first) {
-			sum.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
-					return
-				}
-				if covered = covered || csn != clock.Never; sum.aborted == nil {
-					sum.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(sum.aborted, uint64(x-first))
-			})
-		}
+	} else if fault.On == "epoch/frame-cleared-swept" {
 		switch {
 		case sum.frame != nil && sum.max <= c.oldest && !covered:
 			if true {
@@ -5107,24 +3247,7 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 		case sum.frame != nil:
 			sum.frame = refTo(sum.frame.load())
 		}
-		c.replace(first, sum)
-	case "epoch/frame-cleared-shared":
-		d, sum := c.d, *s.summary
-		c.budget -= visitCost
-		covered, changed := false, false
-		if sum.aborted != nil && d.prunes.MayCover(first) {
-			sum.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
-					return
-				}
-				if covered = covered || csn != clock.Never; sum.aborted == nil {
-					sum.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(sum.aborted, uint64(x-first))
-			})
-		}
+	} else if fault.On == "epoch/frame-cleared-shared" {
 		switch {
 		case sum.frame != nil && sum.max <= c.oldest && !covered:
 			if !changed {
@@ -5135,24 +3258,7 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 			return
 		case sum.frame != nil:
 		}
-		c.replace(first, sum)
-	default:
-		d, sum := c.d, *s.summary
-		c.budget -= visitCost
-		covered, changed := false, false
-		if sum.aborted != nil && d.prunes.MayCover(first) {
-			sum.aborted = nil
-			d.aborts(s, first, first+1<<d.shift, 0, func(x core.Xid, set, csn uint64) {
-				if c.applies(csn) {
-					sum.min, sum.max, c.dropped, changed = min(sum.min, csn), max(sum.max, csn), max(c.dropped, csn), true
-					return
-				}
-				if covered = covered || csn != clock.Never; sum.aborted == nil {
-					sum.aborted = newBitmap(1 << d.shift)
-				}
-				bitmap{set}.addTo(sum.aborted, uint64(x-first))
-			})
-		}
+	} else {
 		switch {
 		case sum.frame != nil && sum.max <= c.oldest && !covered:
 			if !changed {
@@ -5164,8 +3270,8 @@ func (c *compaction) reduce(s *Segment, first core.Xid) {
 		case sum.frame != nil:
 			sum.frame = refTo(sum.frame.load())
 		}
-		c.replace(first, sum)
 	}
+	c.replace(first, sum)
 }
 
 type trie struct {

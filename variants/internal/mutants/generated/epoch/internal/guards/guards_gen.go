@@ -28,27 +28,22 @@ type entry struct {
 }
 
 func (e entry) gone() bool {
-	switch fault.On {
-	case "epoch/watched-is-gone":
+	if fault.On == "epoch/watched-is-gone" {
 		return e.slot.word.Load() != e.word
-	case "epoch/index-trusts-younger":
+	} else if fault.On == "epoch/index-trusts-younger" {
 		return e.slot.word.Load()&announced == 0
-	default:
+	} else {
 		return (e.slot.word.Load()^e.word)&^unwatched != 0
 	}
 }
 
 func (e entry) protects(scope scope) uint64 {
-	switch fault.On {
-	case "epoch/index-trusts-younger":
-		if e.gone() {
-			return clock.Never
-		}
+	if e.gone() {
+		return clock.Never
+	}
+	if fault.On == "epoch/index-trusts-younger" {
 		return e.slot.protects(e.slot.word.Load(), scope)
-	default:
-		if e.gone() {
-			return clock.Never
-		}
+	} else {
 		return e.slot.protects(e.word, scope)
 	}
 }
@@ -59,100 +54,51 @@ type listing struct {
 }
 
 func (l *listing) first(scope scope) uint64 {
-	switch fault.On {
-	case "epoch/index-drops-ending":
-		if l == nil {
-			return clock.Never
-		}
-		from := l.skip.Load()
-		i := from
-		for i < uint64(len(l.entries)) && l.entries[i].protects(scope) == clock.Never {
-			i++
-		}
-		if i != from {
-			l.skip.Store(i)
-		}
-		for _, e := range l.entries[i:] {
-			if csn := e.protects(scope); csn != clock.Never {
-				return csn
-			}
-		}
-		return clock.Never
-	default:
-		if l == nil {
-			return clock.Never
-		}
-		from := l.skip.Load()
-		i := from
-		for i < uint64(len(l.entries)) && l.entries[i].gone() {
-			i++
-		}
-		if i != from {
-			l.skip.Store(i)
-		}
-		for _, e := range l.entries[i:] {
-			if csn := e.protects(scope); csn != clock.Never {
-				return csn
-			}
-		}
+	if l == nil {
 		return clock.Never
 	}
+	from := l.skip.Load()
+	i := from
+	for fault.On == "epoch/index-drops-ending" && (i < uint64(len(l.entries)) && l.entries[i].protects(scope) == clock.Never) ||
+		fault.On != "epoch/index-drops-ending" && (i < uint64(len(l.entries)) && l.entries[i].gone()) {
+		i++
+	}
+	if i != from {
+		l.skip.Store(i)
+	}
+	for _, e := range l.entries[i:] {
+		if csn := e.protects(scope); csn != clock.Never {
+			return csn
+		}
+	}
+	return clock.Never
 }
 
 func (t *Table) indexed(scope scope) uint64 {
-	switch fault.On {
-	case "epoch/index-busy-is-empty":
-		if csn := t.index.listing.Load().first(scope); csn != clock.Never {
-			return csn
-		}
+	if csn := t.index.listing.Load().first(scope); csn != clock.Never {
+		return csn
+	}
+	if fault.On == "epoch/index-busy-is-empty" {
 		return clock.Never
-	case "epoch/index-awaited":
-		if csn := t.index.listing.Load().first(scope); csn != clock.Never {
-			return csn
-		}
-		if lock := &t.throttled; scope == forHorizon {
-			for lock.Load() || !lock.CompareAndSwap(false, true) {
+	} else {
+		if fault.On == "epoch/index-awaited" {
+			if lock := &t.throttled; scope == forHorizon {
+				for lock.Load() || !lock.CompareAndSwap(false, true) {
+				}
+				defer lock.Store(false)
 			}
-			defer lock.Store(false)
-		}
-		return t.rebuild(scope)
-	default:
-		if csn := t.index.listing.Load().first(scope); csn != clock.Never {
-			return csn
 		}
 		return t.rebuild(scope)
 	}
 }
 
 func (t *Table) rebuild(scope scope) uint64 {
-	switch fault.On {
-	case "epoch/index-slots-then-clock":
-		now := t.clock.Now()
-		slots := t.all()
-		var entries []entry
-		oldest, held := uint64(clock.Never), 0
-		for _, s := range slots {
-			w := s.inspect(now)
-			if w&stateMask != 0 {
-				held++
-			}
-			if s.protects(w, forHorizon) <= t.clock.Now() {
-				entries = append(entries, entry{w, s})
-			}
-			oldest = min(oldest, s.protects(w, scope))
-		}
-		if entries != nil {
-			slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.word, b.word) })
-			t.index.listing.Store(&listing{entries: entries})
-		}
-		t.review(slots, held)
-		return oldest
-	case "epoch/index-skips-slot":
-		now := t.clock.Now()
-		slots := t.all()
-		var entries []entry
-		oldest, held := uint64(clock.Never), 0
-		for _, s := range slots {
+	now := t.clock.Now()
+	slots := t.all()
+	var entries []entry
+	oldest, held := uint64(clock.Never), 0
+	for _, s := range slots {
+		if fault.On == "epoch/index-skips-slot" {
 			w := s.inspect(0)
 			if w&stateMask != 0 {
 				held++
@@ -161,72 +107,35 @@ func (t *Table) rebuild(scope scope) uint64 {
 				entries = append(entries, entry{w, s})
 			}
 			oldest = min(oldest, s.protects(w, scope))
-		}
-		if entries != nil {
-			slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.word, b.word) })
-			t.index.listing.Store(&listing{entries: entries})
-		}
-		t.review(slots, held)
-		return oldest
-	case "epoch/claim-protects-all":
-		now := t.clock.Now()
-		slots := t.all()
-		var entries []entry
-		oldest, held := uint64(clock.Never), 0
-		for _, s := range slots {
+		} else {
 			w := s.inspect(now)
 			if w&stateMask != 0 {
 				held++
 			}
-			if s.protects(w, forHorizon) <= now {
+			if fault.On == "epoch/index-slots-then-clock" && (s.protects(w, forHorizon) <= t.clock.Now()) ||
+				fault.On != "epoch/index-slots-then-clock" && (s.protects(w, forHorizon) <= now) {
 				entries = append(entries, entry{w, s})
 			}
 			oldest = min(oldest, s.protects(w, scope))
 		}
-		if entries != nil && !slices.ContainsFunc(entries, func(e entry) bool { return e.word == announced }) {
-			slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.word, b.word) })
-			t.index.listing.Store(&listing{entries: entries})
-		}
-		t.review(slots, held)
-		return oldest
-	default:
-		now := t.clock.Now()
-		slots := t.all()
-		var entries []entry
-		oldest, held := uint64(clock.Never), 0
-		for _, s := range slots {
-			w := s.inspect(now)
-			if w&stateMask != 0 {
-				held++
-			}
-			if s.protects(w, forHorizon) <= now {
-				entries = append(entries, entry{w, s})
-			}
-			oldest = min(oldest, s.protects(w, scope))
-		}
-		if entries != nil {
-			slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.word, b.word) })
-			t.index.listing.Store(&listing{entries: entries})
-		}
-		t.review(slots, held)
-		return oldest
 	}
+	if fault.On == "epoch/claim-protects-all" && (entries != nil && !slices.ContainsFunc(entries, func(e entry) bool { return e.word == announced })) ||
+		fault.On != "epoch/claim-protects-all" && (entries != nil) {
+		slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.word, b.word) })
+		t.index.listing.Store(&listing{entries: entries})
+	}
+	t.review(slots, held)
+	return oldest
 }
 
 func (t *Table) addRetained(e entry) {
-	switch fault.On {
-	case "epoch/index-misses-retained":
-		h := t.index.retained.Load().from(forHorizon)
-		if h.len() > 2*t.Len() {
-			h = h.filtered(map[*Slot]bool{})
-		}
-		e.slot.word.Store(e.word)
-	default:
-		h := t.index.retained.Load().from(forHorizon)
-		if h.len() > 2*t.Len() {
-			h = h.filtered(map[*Slot]bool{})
-		}
-		e.slot.word.Store(e.word)
+	h := t.index.retained.Load().from(forHorizon)
+	if h.len() > 2*t.Len() {
+		h = h.filtered(map[*Slot]bool{})
+	}
+	e.slot.word.Store(e.word)
+	if fault.On == "epoch/index-misses-retained" {
+	} else {
 		t.index.retained.Store(h.merge(&heap{entry: e, size: 1}))
 	}
 }
@@ -310,10 +219,9 @@ type Lease struct {
 }
 
 func (t *Table) NewLease() Lease {
-	switch fault.On {
-	case "epoch/parked-anonymous":
+	if fault.On == "epoch/parked-anonymous" {
 		return Lease{slot: t.Place().Slot(), parked: closed + 1<<stateBits}
-	default:
+	} else {
 		return Lease{slot: t.Place().Slot(), parked: closed + t.leases.Add(1)<<stateBits}
 	}
 }
@@ -341,28 +249,23 @@ func (l *Lease) claimAgain() uint64 {
 }
 
 func (l *Lease) Announce(claim, csn uint64) bool {
-	switch fault.On {
-	case "epoch/lease-announces-by-store":
-		w := announcement(csn, l.token) | unwatched
+	w := announcement(csn, l.token) | unwatched
+	if fault.On == "epoch/lease-announces-by-store" {
 		if l.slot.word.Store(w); false {
 			return false
 		}
-		l.word, l.claimed = w, false
-		return true
-	default:
-		w := announcement(csn, l.token) | unwatched
+	} else {
 		if !l.slot.word.CompareAndSwap(claim, w) {
 			return false
 		}
-		l.word, l.claimed = w, false
-		return true
 	}
+	l.word, l.claimed = w, false
+	return true
 }
 
 func (l *Lease) Release() {
-	switch fault.On {
-	case "epoch/lease-parks-by-store":
-		s, w := l.slot, l.word
+	s, w := l.slot, l.word
+	if fault.On == "epoch/lease-parks-by-store" {
 		watched := s.word.Load() != w
 		if !watched {
 			s.word.Store(l.parked)
@@ -372,25 +275,12 @@ func (l *Lease) Release() {
 		} else if s.table.throttled.Load() {
 			s.table.awaitPrune()
 		}
-	case "epoch/prune-chases-sessions":
-		s, w := l.slot, l.word
-		if l.word = 0; !s.word.CompareAndSwap(w, l.parked) {
+	} else {
+		if l.word = 0; fault.On == "epoch/claim-protects-all" && (!s.word.CompareAndSwap(w, free)) ||
+			fault.On != "epoch/claim-protects-all" && (!s.word.CompareAndSwap(w, l.parked)) {
 			s.Release(l.token)
-		} else if false {
-			s.table.awaitPrune()
-		}
-	case "epoch/claim-protects-all":
-		s, w := l.slot, l.word
-		if l.word = 0; !s.word.CompareAndSwap(w, free) {
-			s.Release(l.token)
-		} else if s.table.throttled.Load() {
-			s.table.awaitPrune()
-		}
-	default:
-		s, w := l.slot, l.word
-		if l.word = 0; !s.word.CompareAndSwap(w, l.parked) {
-			s.Release(l.token)
-		} else if s.table.throttled.Load() {
+		} else if fault.On == "epoch/prune-chases-sessions" && (false) ||
+			fault.On != "epoch/prune-chases-sessions" && (s.table.throttled.Load()) {
 			s.table.awaitPrune()
 		}
 	}
@@ -401,18 +291,14 @@ func isParked(w uint64) bool {
 }
 
 func (s *Slot) take(next uint64) bool {
-	switch fault.On {
-	case "epoch/parked-taken-by-store":
-		w := s.word.Load()
+	w := s.word.Load()
+	if fault.On == "epoch/parked-taken-by-store" {
 		if isParked(w) {
 			s.word.Store(next)
 			return true
 		}
-		return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
-	default:
-		w := s.word.Load()
-		return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
 	}
+	return (w == free || isParked(w)) && s.word.CompareAndSwap(w, next)
 }
 
 type signals struct {
@@ -446,21 +332,19 @@ func (t *Table) ReportAnnouncement() {
 }
 
 func (t *Table) Quiet() bool {
-	switch fault.On {
-	case "epoch/quiet-after-announcement":
+	if fault.On == "epoch/quiet-after-announcement" {
 		return !t.capturing.Load()
-	default:
+	} else {
 		return !t.capturing.Load() && !t.announced.Load()
 	}
 }
 
 func (t *Table) NoneLived(fence uint64) bool {
-	switch fault.On {
-	case "epoch/prune-ignores-capture":
+	if fault.On == "epoch/prune-ignores-capture" {
 		return !t.announced.Load()
-	case "epoch/prune-ignores-announcement":
+	} else if fault.On == "epoch/prune-ignores-announcement" {
 		return t.OldestLive(fence+1) > fence
-	default:
+	} else {
 		return t.OldestLive(fence+1) > fence && !t.announced.Load()
 	}
 }
@@ -470,10 +354,9 @@ func (t *Table) SetWaiting(csn uint64) {
 }
 
 func (t *Table) ClearWaiting(csn uint64) {
-	switch fault.On {
-	case "epoch/waiting-cleared-blindly":
+	if fault.On == "epoch/waiting-cleared-blindly" {
 		t.waiting.Store(0)
-	default:
+	} else {
 		t.waiting.CompareAndSwap(csn, 0)
 	}
 }
@@ -489,16 +372,16 @@ func (t *Table) SetThrottled(on bool) {
 }
 
 func (t *Table) stillDeferred() bool {
-	switch fault.On {
-	case "epoch/release-skips-last":
+	if fault.On == "epoch/release-skips-last" {
 		first := t.waiting.Load()
 		return t.OldestLive(0) <= first
-	case "epoch/release-trusts-ended":
+	} else {
 		first := t.waitingFirst.Load()
-		return t.OldestLive(0) <= first || slices.IndexFunc(t.all(), func(s *Slot) bool { return s.word.Load() == free }) < 0
-	default:
-		first := t.waitingFirst.Load()
-		return t.OldestLive(0) <= first
+		if fault.On == "epoch/release-trusts-ended" {
+			return t.OldestLive(0) <= first || slices.IndexFunc(t.all(), func(s *Slot) bool { return s.word.Load() == free }) < 0
+		} else {
+			return t.OldestLive(0) <= first
+		}
 	}
 }
 
@@ -525,16 +408,13 @@ func announcement(csn, token uint64) uint64 {
 }
 
 func (s *Slot) TryClaim() bool {
-	switch fault.On {
-	case "epoch/slot-unclaimed":
+	if fault.On == "epoch/slot-unclaimed" {
 		if s.word.Load() == free {
 			s.word.Store(Claimed)
 			return true
 		}
-		return s.word.Load() == free && s.word.CompareAndSwap(free, Claimed)
-	default:
-		return s.word.Load() == free && s.word.CompareAndSwap(free, Claimed)
 	}
+	return s.word.Load() == free && s.word.CompareAndSwap(free, Claimed)
 }
 
 func (s *Slot) Claim() uint64 {
@@ -546,93 +426,49 @@ func (s *Slot) Token() uint64 {
 }
 
 func (s *Slot) Announce(claim, csn, token uint64) bool {
-	switch fault.On {
-	case "epoch/announce-overwrites":
+	if fault.On == "epoch/announce-overwrites" {
 		s.word.Store(announcement(csn, token))
 		return true
-	default:
+	} else {
 		return s.word.CompareAndSwap(claim, announcement(csn, token))
 	}
 }
 
 func (s *Slot) inspect(now uint64) uint64 {
-	switch fault.On {
-	case "epoch/parked-ignored":
-		for {
-			w := s.word.Load()
-			if false {
-				continue
-			}
-			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
-				return w
-			}
-		}
-	case "epoch/parked-evicted-once":
-		for {
-			w := s.word.Load()
-			if isParked(w) && !s.word.CompareAndSwap(w, free) {
-				return w
-			}
-			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
-				return w
-			}
-		}
-	case "epoch/setting-in-ignored":
-		for {
-			w := s.word.Load()
-			if isParked(w) && !s.word.CompareAndSwap(w, free) {
-				continue
-			}
-			if true {
-				return w
-			}
-		}
-	case "epoch/claim-protects-all":
-		for {
-			w := s.word.Load()
+	for {
+		w := s.word.Load()
+		if fault.On == "epoch/claim-protects-all" {
 			if w == Claimed {
 				return announced
 			}
-			if isParked(w) && !s.word.CompareAndSwap(w, free) {
-				continue
-			}
-			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
+		}
+		if fault.On == "epoch/parked-ignored" && (false) ||
+			fault.On != "epoch/parked-ignored" && (isParked(w) && !s.word.CompareAndSwap(w, free)) {
+			if fault.On == "epoch/parked-evicted-once" {
 				return w
+			} else {
+				continue
 			}
 		}
-	default:
-		for {
-			w := s.word.Load()
-			if isParked(w) && !s.word.CompareAndSwap(w, free) {
-				continue
-			}
-			if w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed) {
-				return w
-			}
+		if fault.On == "epoch/setting-in-ignored" && (true) ||
+			fault.On != "epoch/setting-in-ignored" && (w&stateMask != Claimed || w>>stateBits >= now || s.word.CompareAndSwap(w, now<<stateBits|Claimed)) {
+			return w
 		}
 	}
 }
 
 func (s *Slot) ended(w uint64) bool {
-	switch fault.On {
-	case "epoch/lease-unwatched":
-		if w&unwatched != 0 {
-		}
-		uses := s.uses.Load()
-		return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
-	case "epoch/ended-by-parity":
-		if w&unwatched != 0 {
+	if w&unwatched != 0 {
+		if fault.On == "epoch/lease-unwatched" {
+		} else {
 			s.word.CompareAndSwap(w, w&^unwatched)
 			w &^= unwatched
 		}
-		uses := s.uses.Load()
+	}
+	uses := s.uses.Load()
+	if fault.On == "epoch/ended-by-parity" {
 		return (w^uses)&1 != 0
-	default:
-		if w&unwatched != 0 {
-			s.word.CompareAndSwap(w, w&^unwatched)
-			w &^= unwatched
-		}
-		uses := s.uses.Load()
+	} else {
 		return (w^uses)&1 != 0 || s.word.Load() != w || s.uses.Load() != uses
 	}
 }
@@ -645,24 +481,16 @@ const (
 )
 
 func (s *Slot) protects(w uint64, scope scope) uint64 {
-	switch fault.On {
-	case "epoch/leaving-is-left":
-		if w&announced == 0 || s.ended(w) {
-			return clock.Never
-		}
-		return w >> stateBits
-	default:
-		if w&announced == 0 || scope == forPrune && s.ended(w) {
-			return clock.Never
-		}
-		return w >> stateBits
+	if fault.On == "epoch/leaving-is-left" && (w&announced == 0 || s.ended(w)) ||
+		fault.On != "epoch/leaving-is-left" && (w&announced == 0 || scope == forPrune && s.ended(w)) {
+		return clock.Never
 	}
+	return w >> stateBits
 }
 
 func (s *Slot) Release(token uint64) bool {
-	switch fault.On {
-	case "epoch/release-looks-early":
-		t := s.table
+	t := s.table
+	if fault.On == "epoch/release-looks-early" {
 		waiting := t.waiting.Load()
 		won := s.uses.CompareAndSwap(token, token+1)
 		if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
@@ -677,11 +505,15 @@ func (s *Slot) Release(token uint64) bool {
 			t.awaitPrune()
 		}
 		return won
-	case "epoch/release-loser-returns":
-		t := s.table
+	} else {
 		won := s.uses.CompareAndSwap(token, token+1)
 		waiting := t.waiting.Load()
-		if waiting != 0 && won && s.word.Load()>>stateBits <= waiting {
+		if fault.On == "epoch/release-skips-tie" && (waiting != 0 && (!won || s.word.Load()>>stateBits < waiting)) ||
+			fault.On != "epoch/release-skips-tie" && (fault.On == "epoch/release-loser-returns" && (waiting != 0 && won && s.word.Load()>>stateBits <= waiting) ||
+				fault.On != "epoch/release-loser-returns" && (waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred())) {
+			if fault.On == "epoch/last-release-waits" {
+				t.awaitPrune()
+			}
 			t.runDeferred(waiting)
 		}
 		if won {
@@ -689,88 +521,9 @@ func (s *Slot) Release(token uint64) bool {
 				t.offer(s)
 			}
 		}
-		if waiting != 0 && t.throttled.Load() {
-			t.awaitPrune()
-		}
-		return won
-	case "epoch/release-skips-tie":
-		t := s.table
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := t.waiting.Load()
-		if waiting != 0 && (!won || s.word.Load()>>stateBits < waiting) {
-			t.runDeferred(waiting)
-		}
-		if won {
-			if s.word.Store(free); s.added {
-				t.offer(s)
-			}
-		}
-		if waiting != 0 && t.throttled.Load() {
-			t.awaitPrune()
-		}
-		return won
-	case "epoch/prune-chases-guards":
-		t := s.table
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := t.waiting.Load()
-		if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
-			t.runDeferred(waiting)
-		}
-		if won {
-			if s.word.Store(free); s.added {
-				t.offer(s)
-			}
-		}
-		if false {
-			t.awaitPrune()
-		}
-		return won
-	case "epoch/release-always-waits":
-		t := s.table
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := t.waiting.Load()
-		if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
-			t.runDeferred(waiting)
-		}
-		if won {
-			if s.word.Store(free); s.added {
-				t.offer(s)
-			}
-		}
-		if waiting != 0 {
-			t.awaitPrune()
-		}
-		return won
-	case "epoch/last-release-waits":
-		t := s.table
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := t.waiting.Load()
-		if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
-			t.awaitPrune()
-			t.runDeferred(waiting)
-		}
-		if won {
-			if s.word.Store(free); s.added {
-				t.offer(s)
-			}
-		}
-		if waiting != 0 && t.throttled.Load() {
-			t.awaitPrune()
-		}
-		return won
-	default:
-		t := s.table
-		won := s.uses.CompareAndSwap(token, token+1)
-		waiting := t.waiting.Load()
-		if waiting != 0 && (!won || s.word.Load()>>stateBits <= waiting) && !t.stillDeferred() {
-			t.runDeferred(waiting)
-		}
-		if won {
-			if s.word.Store(free); s.added {
-				t.offer(s)
-			}
-		}
-		if waiting != 0 && t.throttled.Load() {
+		if fault.On == "epoch/release-always-waits" && (waiting != 0) ||
+			fault.On != "epoch/release-always-waits" && (fault.On == "epoch/prune-chases-guards" && (false) ||
+				fault.On != "epoch/prune-chases-guards" && (waiting != 0 && t.throttled.Load())) {
 			t.awaitPrune()
 		}
 		return won
@@ -783,22 +536,16 @@ type Grant struct {
 }
 
 func (t *Table) Request(csn uint64) Grant {
-	switch fault.On {
-	case "epoch/refused-guard-lives":
-		place := t.Place()
-		s := place.Slot()
-		if !s.TryClaim() {
-			s = t.Search(place)
-		}
+	place := t.Place()
+	s := place.Slot()
+	if !s.TryClaim() {
+		s = t.Search(place)
+	}
+	if fault.On == "epoch/refused-guard-lives" {
 		token := s.Token()
 		t.addRetained(entry{announcement(csn, token), s})
 		return Grant{s, token}
-	default:
-		place := t.Place()
-		s := place.Slot()
-		if !s.TryClaim() {
-			s = t.Search(place)
-		}
+	} else {
 		token := s.Token() + 1
 		t.addRetained(entry{announcement(csn, token), s})
 		return Grant{s, token}
@@ -886,122 +633,68 @@ func (t *Table) offer(s *Slot) {
 }
 
 func (t *Table) Search(place *Place) *Slot {
-	switch fault.On {
-	case "epoch/chunk-overwritten":
-		hint := place.position.Load()
-		i, misses := int(uint32(hint)), int(hint>>32)
-		for {
-			slots := t.slots.Load()
-			n := len(*slots)
-			for ; i >= n || misses < n-n/4; misses++ {
-				if i++; i >= n {
-					i, misses = 0, 0
-				}
-				if s := (*slots)[i]; s.take(Claimed) {
-					place.last.Store(s)
-					place.position.Store(uint64(misses)<<32 | uint64(i))
-					return s
-				}
+	hint := place.position.Load()
+	i, misses := int(uint32(hint)), int(hint>>32)
+	for {
+		slots := t.slots.Load()
+		n := len(*slots)
+		for ; i >= n || misses < n-n/4; misses++ {
+			if i++; i >= n {
+				i, misses = 0, 0
 			}
-			if t.slots.Load() == slots {
-				t.slots.Store(t.withSlots(*slots, n))
+			if s := (*slots)[i]; s.take(Claimed) {
+				place.last.Store(s)
+				place.position.Store(uint64(misses)<<32 | uint64(i))
+				return s
 			}
-			i, misses = n-1, 0
 		}
-	default:
-		hint := place.position.Load()
-		i, misses := int(uint32(hint)), int(hint>>32)
-		for {
-			slots := t.slots.Load()
-			n := len(*slots)
-			for ; i >= n || misses < n-n/4; misses++ {
-				if i++; i >= n {
-					i, misses = 0, 0
-				}
-				if s := (*slots)[i]; s.take(Claimed) {
-					place.last.Store(s)
-					place.position.Store(uint64(misses)<<32 | uint64(i))
-					return s
-				}
-			}
-			if t.slots.Load() == slots {
+		if t.slots.Load() == slots {
+			if fault.On == "epoch/chunk-overwritten" {
+				t.slots.Store(t.withSlots(*slots, n))
+			} else {
 				t.slots.CompareAndSwap(slots, t.withSlots(*slots, n))
 			}
-			i, misses = n-1, 0
 		}
+		i, misses = n-1, 0
 	}
 }
 
 func (t *Table) shrink(keep int) {
-	switch fault.On {
-	case "epoch/shrink-closes-held":
-		slots := t.slots.Load()
-		var kept []*Slot
-		for _, s := range *slots {
-			if len(kept) >= keep {
+	slots := t.slots.Load()
+	var kept []*Slot
+	for _, s := range *slots {
+		if len(kept) >= keep {
+			if fault.On == "epoch/shrink-closes-held" {
 				if s.word.Load() == free {
 					s.word.Store(closed)
 				}
-			}
-			if s.word.Load() != closed {
-				kept = append(kept, s)
-			}
-		}
-		t.slots.CompareAndSwap(slots, &kept)
-	case "epoch/shrink-overwrites":
-		slots := t.slots.Load()
-		var kept []*Slot
-		for _, s := range *slots {
-			if len(kept) >= keep {
+			} else {
 				s.take(closed)
 			}
-			if s.word.Load() != closed {
-				kept = append(kept, s)
-			}
 		}
+		if s.word.Load() != closed {
+			kept = append(kept, s)
+		}
+	}
+	if fault.On == "epoch/shrink-overwrites" {
 		t.slots.Store(&kept)
-	default:
-		slots := t.slots.Load()
-		var kept []*Slot
-		for _, s := range *slots {
-			if len(kept) >= keep {
-				s.take(closed)
-			}
-			if s.word.Load() != closed {
-				kept = append(kept, s)
-			}
-		}
+	} else {
 		t.slots.CompareAndSwap(slots, &kept)
 	}
 }
 
 func (t *Table) review(slots []*Slot, held int) {
-	switch fault.On {
-	case "epoch/prune-chases-guards":
-		t.credit.Store(int64(len(slots)))
-		if held*8 >= len(slots) {
-			t.wasted.Store(0)
-		} else if t.wasted.Add(int64(len(slots))) > t.patience {
-			t.wasted.Store(0)
-			t.index.listing.Store(nil)
-		}
-	case "epoch/prune-chases-sessions":
-		t.credit.Store(int64(len(slots)))
-		if held*8 >= len(slots) {
-			t.wasted.Store(0)
-		} else if t.wasted.Add(int64(len(slots))) > t.patience {
-			t.wasted.Store(0)
-			t.index.listing.Store(nil)
-		}
-	default:
-		t.credit.Store(int64(len(slots)))
-		if held*8 >= len(slots) {
-			t.wasted.Store(0)
-		} else if t.wasted.Add(int64(len(slots))) > t.patience {
-			t.wasted.Store(0)
+	t.credit.Store(int64(len(slots)))
+	if held*8 >= len(slots) {
+		t.wasted.Store(0)
+	} else if t.wasted.Add(int64(len(slots))) > t.patience {
+		t.wasted.Store(0)
+		if fault.On == "epoch/prune-chases-guards" {
+		} else if fault.On == "epoch/prune-chases-sessions" {
+		} else {
 			t.shrink(max(len(t.places), 2*held))
-			t.index.listing.Store(nil)
 		}
+		t.index.listing.Store(nil)
 	}
 }
 
@@ -1024,36 +717,20 @@ func (t *Table) Oldest() uint64 {
 }
 
 func (t *Table) OldestSince(known uint64) uint64 {
-	switch fault.On {
-	case "epoch/horizon-unscanned":
-		now := t.clock.Now()
-		if now >= known && !t.grown(t.all()) {
-			return min(now, t.OldestRetained())
-		}
-		return min(now, t.first(now, forHorizon))
-	case "epoch/horizon-unscanned-retained":
-		now := t.clock.Now()
-		if now == known && !t.grown(t.all()) {
+	now := t.clock.Now()
+	if fault.On == "epoch/horizon-unscanned" && (now >= known && !t.grown(t.all())) ||
+		fault.On != "epoch/horizon-unscanned" && (now == known && !t.grown(t.all())) {
+		if fault.On == "epoch/horizon-unscanned-retained" {
 			return now
-		}
-		return min(now, t.first(now, forHorizon))
-	case "epoch/slots-then-clock":
-		now := t.clock.Now()
-		if now == known && !t.grown(t.all()) {
+		} else {
 			return min(now, t.OldestRetained())
 		}
+	}
+	if fault.On == "epoch/slots-then-clock" {
 		return min(t.first(now, forHorizon), t.clock.Now())
-	case "epoch/collapse-slots-then-clock":
-		now := t.clock.Now()
-		if now == known && !t.grown(t.all()) {
-			return min(now, t.OldestRetained())
-		}
+	} else if fault.On == "epoch/collapse-slots-then-clock" {
 		return min(t.first(now, forHorizon), t.clock.Now())
-	default:
-		now := t.clock.Now()
-		if now == known && !t.grown(t.all()) {
-			return min(now, t.OldestRetained())
-		}
+	} else {
 		return min(now, t.first(now, forHorizon))
 	}
 }
@@ -1063,35 +740,22 @@ func (t *Table) OldestLive(now uint64) uint64 {
 }
 
 func (t *Table) first(now uint64, scope scope) uint64 {
-	switch fault.On {
-	case "epoch/scan-misses-handover":
-		csn := uint64(clock.Never)
-		if slots := t.all(); t.grown(slots) {
-			csn = t.indexed(scope)
-		} else {
-			for _, s := range slots {
-				if s.word.Load() != free {
-					csn = min(csn, s.protects(s.inspect(now), scope))
-				}
+	csn := uint64(clock.Never)
+	if slots := t.all(); t.grown(slots) {
+		csn = t.indexed(scope)
+	} else {
+		for _, s := range slots {
+			if s.word.Load() != free {
+				csn = min(csn, s.protects(s.inspect(now), scope))
 			}
 		}
+	}
+	if fault.On == "epoch/scan-misses-handover" {
 		if !t.grown(t.all()) {
 			return csn
 		}
-		return min(csn, t.firstRetained(scope))
-	default:
-		csn := uint64(clock.Never)
-		if slots := t.all(); t.grown(slots) {
-			csn = t.indexed(scope)
-		} else {
-			for _, s := range slots {
-				if s.word.Load() != free {
-					csn = min(csn, s.protects(s.inspect(now), scope))
-				}
-			}
-		}
-		return min(csn, t.firstRetained(scope))
 	}
+	return min(csn, t.firstRetained(scope))
 }
 
 func (t *Table) CheckReached(csn uint64) {

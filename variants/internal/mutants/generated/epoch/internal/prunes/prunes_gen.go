@@ -37,21 +37,14 @@ func (l *List) Start(p *Pending) {
 }
 
 func (l *List) Finish(r Rule, helper bool) {
-	switch fault.On {
-	case "epoch/sentences-replaced":
-		if l.pending = nil; helper {
-			l.rules = slices.Clip(l.rules)
-		}
-		if r.From < r.Below {
-			r.span = newSpan(r.Below, len(l.rules), func(i int) span { return l.rules[i].span })
+	if l.pending = nil; helper {
+		l.rules = slices.Clip(l.rules)
+	}
+	if r.From < r.Below {
+		r.span = newSpan(r.Below, len(l.rules), func(i int) span { return l.rules[i].span })
+		if fault.On == "epoch/sentences-replaced" {
 			l.rules, l.below = []Rule{r}, r.Below
-		}
-	default:
-		if l.pending = nil; helper {
-			l.rules = slices.Clip(l.rules)
-		}
-		if r.From < r.Below {
-			r.span = newSpan(r.Below, len(l.rules), func(i int) span { return l.rules[i].span })
+		} else {
 			l.rules, l.below = append(l.rules, r), max(l.below, r.Below)
 		}
 	}
@@ -66,18 +59,16 @@ func (p *Pending) Load() status.Word {
 }
 
 func (p *Pending) Decide(w status.Word, fence uint64) bool {
-	switch fault.On {
-	case "epoch/prune-draws-first":
-		w = p.Load()
-		return w.State() == status.Pruned || p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
-	case "epoch/prune-decided-twice":
+	if fault.On == "epoch/prune-decided-twice" {
 		return p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
-	case "epoch/tsc-prune-retry-unswept":
-		if w.State() != status.Pruned {
-			p.rule.LastAbort = min(p.rule.LastAbort, fence)
+	} else {
+		if fault.On == "epoch/prune-draws-first" {
+			w = p.Load()
+		} else if fault.On == "epoch/tsc-prune-retry-unswept" {
+			if w.State() != status.Pruned {
+				p.rule.LastAbort = min(p.rule.LastAbort, fence)
+			}
 		}
-		return w.State() == status.Pruned || p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
-	default:
 		return w.State() == status.Pruned || p.Cell.CompareAndSwap(uint64(w), uint64(status.New(status.Pruned, fence+1)))
 	}
 }
@@ -90,25 +81,20 @@ func (p *Pending) Rule() Rule {
 }
 
 func (p *Pending) Push(csn uint64) uint64 {
-	switch fault.On {
-	case "epoch/sentence-unpushed":
+	if fault.On == "epoch/sentence-unpushed" {
 		if w := p.Load(); w.State() == status.Pruned {
 			return w.CSN()
 		}
-		return clock.Never
-	case "epoch/includes-awaits-prune":
-		for p.Load().State() != status.Pruned {
+	} else {
+		if fault.On == "epoch/includes-awaits-prune" {
+			for p.Load().State() != status.Pruned {
+			}
 		}
 		if w := p.words.LoadAndPush(&p.Cell, csn); w.State() == status.Pruned {
 			return w.CSN()
 		}
-		return clock.Never
-	default:
-		if w := p.words.LoadAndPush(&p.Cell, csn); w.State() == status.Pruned {
-			return w.CSN()
-		}
-		return clock.Never
 	}
+	return clock.Never
 }
 
 type deferral struct {
@@ -145,15 +131,11 @@ func (ds deferrals) before(csn uint64) int {
 }
 
 func (l *List) Defer(below core.Xid, csn uint64) {
-	switch fault.On {
-	case "epoch/deferrals-merged":
+	if fault.On == "epoch/deferrals-merged" {
 		l.deferred = nil
-		s := newSpan(below, len(l.deferred), func(i int) span { return l.deferred[i].span })
-		l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, s})
-	default:
-		s := newSpan(below, len(l.deferred), func(i int) span { return l.deferred[i].span })
-		l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, s})
 	}
+	s := newSpan(below, len(l.deferred), func(i int) span { return l.deferred[i].span })
+	l.pending, l.deferred = nil, append(l.deferred, deferral{below, csn, s})
 }
 
 func (l *List) Waiting() int {
@@ -169,28 +151,22 @@ func (l *List) Ready(oldestGuard uint64) int {
 }
 
 func (l *List) StartDeferred(words *status.Words, settled core.Xid, n int) {
-	switch fault.On {
-	case "epoch/deferral-covers-later":
-		last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+	last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+	if fault.On == "epoch/deferral-covers-later" {
 		p := l.NewPending(words, settled, maxBelow, clock.Never)
 		p.deferred = true
 		if last.below < maxBelow {
 			p.rule.parts = l.deferred[:n]
 		}
 		l.pending, l.deferred = p, withoutFirst(l.deferred, n)
-	case "epoch/deferrals-share-bound":
-		last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
+	} else {
 		p := l.NewPending(words, settled, maxBelow, last.csn)
 		p.deferred = true
 		if last.below < maxBelow {
-		}
-		l.pending, l.deferred = p, withoutFirst(l.deferred, n)
-	default:
-		last, maxBelow := l.deferred[n-1], l.deferred[:n].maxBelow()
-		p := l.NewPending(words, settled, maxBelow, last.csn)
-		p.deferred = true
-		if last.below < maxBelow {
-			p.rule.parts = l.deferred[:n]
+			if fault.On == "epoch/deferrals-share-bound" {
+			} else {
+				p.rule.parts = l.deferred[:n]
+			}
 		}
 		l.pending, l.deferred = p, withoutFirst(l.deferred, n)
 	}
@@ -217,18 +193,12 @@ func (l *List) OldestPin() core.Xid {
 }
 
 func (l *List) AddPins(x core.Xid, change int) {
-	switch fault.On {
-	case "epoch/pruned-misses-unpin":
-		l.pinChanges++
-		l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
-		l.oldestPin = l.pins.first(core.None)
-		if change < 0 {
-		}
-	default:
-		l.pinChanges++
-		l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
-		l.oldestPin = l.pins.first(core.None)
-		if change < 0 {
+	l.pinChanges++
+	l.pins = l.pins.with(x, l.pins.count(x)+change, l.pinChanges)
+	l.oldestPin = l.pins.first(core.None)
+	if change < 0 {
+		if fault.On == "epoch/pruned-misses-unpin" {
+		} else {
 			l.Mark.unpin(x)
 		}
 	}
@@ -264,12 +234,10 @@ func (p *pinSet) count(x core.Xid) int {
 }
 
 func (p *pinSet) pinnedSince(x core.Xid, change uint64) bool {
-	switch fault.On {
-	case "epoch/pin-hides-earlier-rules":
-		p = p.find(x)
+	p = p.find(x)
+	if fault.On == "epoch/pin-hides-earlier-rules" {
 		return p != nil
-	default:
-		p = p.find(x)
+	} else {
 		return p != nil && p.since <= change
 	}
 }
@@ -287,16 +255,15 @@ func (p *pinSet) first(from core.Xid) core.Xid {
 }
 
 func (p *pinSet) with(x core.Xid, references int, change uint64) *pinSet {
-	switch fault.On {
-	case "epoch/rule-shares-pins":
-		switch {
-		case p == nil && references == 0:
-			return nil
-		case p == nil:
-			return &pinSet{xid: x, references: references, since: change}
-		case p.xid == x && references == 0:
-			return p.left.join(p.right)
-		}
+	switch {
+	case p == nil && references == 0:
+		return nil
+	case p == nil:
+		return &pinSet{xid: x, references: references, since: change}
+	case p.xid == x && references == 0:
+		return p.left.join(p.right)
+	}
+	if fault.On == "epoch/rule-shares-pins" {
 		switch {
 		case x < p.xid:
 			if p.left = p.left.with(x, references, change); p.left.outranks(p) {
@@ -313,16 +280,7 @@ func (p *pinSet) with(x core.Xid, references int, change uint64) *pinSet {
 		default:
 			p.references = references
 		}
-		return p
-	default:
-		switch {
-		case p == nil && references == 0:
-			return nil
-		case p == nil:
-			return &pinSet{xid: x, references: references, since: change}
-		case p.xid == x && references == 0:
-			return p.left.join(p.right)
-		}
+	} else {
 		switch p = new(*p); {
 		case x < p.xid:
 			if p.left = p.left.with(x, references, change); p.left.outranks(p) {
@@ -339,37 +297,26 @@ func (p *pinSet) with(x core.Xid, references int, change uint64) *pinSet {
 		default:
 			p.references = references
 		}
-		return p
 	}
+	return p
 }
 
 func (p *pinSet) join(larger *pinSet) *pinSet {
-	switch fault.On {
-	case "epoch/unpin-drops-larger":
-		if p == nil || larger == nil {
-			return cmp.Or(p, larger)
-		}
-		if p.outranks(larger) {
-			p = new(*p)
-			p.right = p.right.join(larger)
-			return p
-		}
-		larger = new(*larger)
-		larger = p
-		return larger
-	default:
-		if p == nil || larger == nil {
-			return cmp.Or(p, larger)
-		}
-		if p.outranks(larger) {
-			p = new(*p)
-			p.right = p.right.join(larger)
-			return p
-		}
-		larger = new(*larger)
-		larger.left = p.join(larger.left)
-		return larger
+	if p == nil || larger == nil {
+		return cmp.Or(p, larger)
 	}
+	if p.outranks(larger) {
+		p = new(*p)
+		p.right = p.right.join(larger)
+		return p
+	}
+	larger = new(*larger)
+	if fault.On == "epoch/unpin-drops-larger" {
+		larger = p
+	} else {
+		larger.left = p.join(larger.left)
+	}
+	return larger
 }
 
 func (p *pinSet) outranks(q *pinSet) bool {
@@ -401,19 +348,17 @@ func (r *Rule) spans(end core.Xid, abort uint64) bool {
 }
 
 func (r *Rule) covers(x core.Xid, abort uint64) bool {
-	switch fault.On {
-	case "epoch/sweep-covers-pinned":
+	if fault.On == "epoch/sweep-covers-pinned" {
 		return r.spans(x+1, abort)
-	default:
+	} else {
 		return r.spans(x+1, abort) && !r.Pinned(x)
 	}
 }
 
 func (r *Rule) coversAll(from, end core.Xid, abort uint64) bool {
-	switch fault.On {
-	case "epoch/collapsed-unpinned":
+	if fault.On == "epoch/collapsed-unpinned" {
 		return r.spans(end, abort)
-	default:
+	} else {
 		return r.spans(end, abort) && r.pinned.first(from) >= end
 	}
 }
@@ -454,47 +399,23 @@ func (l *List) MayCover(x core.Xid) bool {
 }
 
 func (l *List) PrunedAt(x core.Xid, abort, snapshot uint64) uint64 {
-	switch fault.On {
-	case "epoch/sentence-of-another":
-		if x < l.below {
-			later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
-			if r := firstCovering(later, x, abort); r != nil {
+	if x < l.below {
+		later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
+		if r := firstCovering(later, x, abort); r != nil {
+			if fault.On == "epoch/sentence-of-another" {
 				return l.rules[len(l.rules)-1].CSN
-			}
-		}
-		if p := l.pending; p != nil && p.rule.covers(x, abort) {
-			if csn := p.Push(snapshot); abort < csn {
-				return csn
-			}
-		}
-		return clock.Never
-	case "epoch/sweep-covers-later":
-		if x < l.below {
-			later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
-			if r := firstCovering(later, x, abort); r != nil {
+			} else {
 				return r.CSN
 			}
 		}
-		if p := l.pending; p != nil && p.rule.covers(x, abort) {
-			if csn := p.Push(snapshot); true {
-				return csn
-			}
-		}
-		return clock.Never
-	default:
-		if x < l.below {
-			later := l.rules[sort.Search(len(l.rules), func(i int) bool { return l.rules[i].LastAbort >= abort }):]
-			if r := firstCovering(later, x, abort); r != nil {
-				return r.CSN
-			}
-		}
-		if p := l.pending; p != nil && p.rule.covers(x, abort) {
-			if csn := p.Push(snapshot); abort < csn {
-				return csn
-			}
-		}
-		return clock.Never
 	}
+	if p := l.pending; p != nil && p.rule.covers(x, abort) {
+		if csn := p.Push(snapshot); fault.On == "epoch/sweep-covers-later" && (true) ||
+			fault.On != "epoch/sweep-covers-later" && (abort < csn) {
+			return csn
+		}
+	}
+	return clock.Never
 }
 
 func firstCovering(rules []Rule, x core.Xid, abort uint64) *Rule {
@@ -517,50 +438,27 @@ func firstCovering(rules []Rule, x core.Xid, abort uint64) *Rule {
 }
 
 func (l *List) AllPrunedAt(from, end core.Xid, abort uint64) (csn uint64, ok bool) {
-	switch fault.On {
-	case "epoch/sentence-of-another":
-		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), l.few)] {
-				if r.Below > from {
+	if from < l.below {
+		for _, r := range l.rules[:min(len(l.rules), l.few)] {
+			if r.Below > from {
+				if fault.On == "epoch/sentence-of-another" {
 					return l.rules[len(l.rules)-1].CSN, r.coversAll(from, end, abort)
-				}
-			}
-			return clock.Never, false
-		}
-		if l.pending == nil {
-			return clock.Never, true
-		}
-		csn = l.pending.Push(0)
-		return csn, l.pending.rule.coversAll(from, end, abort) && abort < csn
-	case "epoch/later-rules-unread":
-		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), l.few)] {
-				if r.Below > from {
+				} else {
 					return r.CSN, r.coversAll(from, end, abort)
 				}
 			}
-			return clock.Never, true
 		}
-		if l.pending == nil {
+		if fault.On == "epoch/later-rules-unread" {
 			return clock.Never, true
-		}
-		csn = l.pending.Push(0)
-		return csn, l.pending.rule.coversAll(from, end, abort) && abort < csn
-	default:
-		if from < l.below {
-			for _, r := range l.rules[:min(len(l.rules), l.few)] {
-				if r.Below > from {
-					return r.CSN, r.coversAll(from, end, abort)
-				}
-			}
+		} else {
 			return clock.Never, false
 		}
-		if l.pending == nil {
-			return clock.Never, true
-		}
-		csn = l.pending.Push(0)
-		return csn, l.pending.rule.coversAll(from, end, abort) && abort < csn
 	}
+	if l.pending == nil {
+		return clock.Never, true
+	}
+	csn = l.pending.Push(0)
+	return csn, l.pending.rule.coversAll(from, end, abort) && abort < csn
 }
 
 type Mark struct {
@@ -599,20 +497,14 @@ type span struct {
 }
 
 func newSpan(below core.Xid, n int, at func(i int) span) span {
-	switch fault.On {
-	case "epoch/span-omits-first-half":
-		if n > 0 {
-			if a := at(n - 1); n > a.length && at(n-1-a.length).length == a.length {
+	if n > 0 {
+		if a := at(n - 1); n > a.length && at(n-1-a.length).length == a.length {
+			if fault.On == "epoch/span-omits-first-half" {
 				return span{2*a.length + 1, max(below, a.maxBelow)}
-			}
-		}
-		return span{1, below}
-	default:
-		if n > 0 {
-			if a := at(n - 1); n > a.length && at(n-1-a.length).length == a.length {
+			} else {
 				return span{2*a.length + 1, max(below, a.maxBelow, at(n-1-a.length).maxBelow)}
 			}
 		}
-		return span{1, below}
 	}
+	return span{1, below}
 }

@@ -27,19 +27,14 @@ type Group struct {
 }
 
 func NewGroup(members []core.Xid) *Group {
-	switch fault.On {
-	case "epoch/group-as-given":
-		g := new(Group)
-		g.Members = append(g.inline[:0], members...)
-		g.Cell.Store(uint64(New(InProgress, 0)))
-		return g
-	default:
-		g := new(Group)
-		g.Members = append(g.inline[:0], members...)
+	g := new(Group)
+	g.Members = append(g.inline[:0], members...)
+	if fault.On == "epoch/group-as-given" {
+	} else {
 		slices.Sort(g.Members)
-		g.Cell.Store(uint64(New(InProgress, 0)))
-		return g
 	}
+	g.Cell.Store(uint64(New(InProgress, 0)))
+	return g
 }
 
 func (g *Group) Load() Word {
@@ -54,25 +49,14 @@ func (g *Group) Link(x core.Xid) Word {
 }
 
 func (w Word) Unlinked(outcome Word) Word {
-	switch fault.On {
-	case "epoch/group-unregisters":
-		if outcome.State() == Committed {
-			return outcome
-		}
-		if false {
-			return New(Registered, outcome.CSN())
-		}
-		return New(InProgress, outcome.CSN())
-	case "epoch/group-lowers":
-		if outcome.State() == Committed {
-			return outcome
-		}
+	if outcome.State() == Committed {
+		return outcome
+	}
+	if fault.On == "epoch/group-lowers" {
 		return New(InProgress, 0)
-	default:
-		if outcome.State() == Committed {
-			return outcome
-		}
-		if w.State() == RegisteredLink {
+	} else {
+		if fault.On == "epoch/group-unregisters" && (false) ||
+			fault.On != "epoch/group-unregisters" && (w.State() == RegisteredLink) {
 			return New(Registered, outcome.CSN())
 		}
 		return New(InProgress, outcome.CSN())
@@ -80,17 +64,14 @@ func (w Word) Unlinked(outcome Word) Word {
 }
 
 func (ws *Words) Abort(g *Group) {
-	switch fault.On {
-	case "epoch/group-gives-back-same":
-		for w := g.Load(); w.Unfinished(); w = g.Load() {
+	for w := g.Load(); w.Unfinished(); w = g.Load() {
+		if fault.On == "epoch/group-gives-back-same" {
 			bound := w.CSN()
 			if invariants.Enabled && bound <= w.CSN() {
 				panic("epoch: a failed group reuses a lower bound")
 			}
 			g.Cell.CompareAndSwap(uint64(w), uint64(New(Aborted, bound)))
-		}
-	default:
-		for w := g.Load(); w.Unfinished(); w = g.Load() {
+		} else {
 			ws.clock.Obtain()
 			bound := ws.clock.Capture()
 			if invariants.Enabled && bound <= w.CSN() {
@@ -102,65 +83,38 @@ func (ws *Words) Abort(g *Group) {
 }
 
 func (ws *Words) Resolve(c *Cell, w Word) Word {
-	switch fault.On {
-	case "epoch/resolve-overwrites":
-		if g := ws.Group(w); g != nil {
-			outcome := g.Load()
-			if outcome.Unfinished() {
-				return w
-			}
+	if g := ws.Group(w); g != nil {
+		outcome := g.Load()
+		if outcome.Unfinished() {
+			return w
+		}
+		if fault.On == "epoch/resolve-overwrites" {
 			c.Store(uint64(w.Unlinked(outcome)))
-			c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
 		}
-		return Word(c.Load())
-	default:
-		if g := ws.Group(w); g != nil {
-			outcome := g.Load()
-			if outcome.Unfinished() {
-				return w
-			}
-			c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
-		}
-		return Word(c.Load())
+		c.CompareAndSwap(uint64(w), uint64(w.Unlinked(outcome)))
 	}
+	return Word(c.Load())
 }
 
 func (ws *Words) pushGroup(c *Cell, w Word, csn uint64) bool {
-	switch fault.On {
-	case "epoch/link-unpushed":
-		g := ws.Group(w)
-		if g == nil {
-			return false
-		}
-		if v := g.Load(); v.Unfinished() {
-			return true
-		}
-		ws.Resolve(c, w)
+	g := ws.Group(w)
+	if g == nil {
 		return false
-	case "epoch/reader-awaits-group":
-		g := ws.Group(w)
-		if g == nil {
-			return false
-		}
+	}
+	if fault.On == "epoch/reader-awaits-group" {
 		for g.Load().Unfinished() {
 			sync.Yield()
 		}
-		if v := g.Load(); v.Unfinished() {
-			return ws.Push(&g.Cell, v, csn)
-		}
-		ws.Resolve(c, w)
-		return false
-	default:
-		g := ws.Group(w)
-		if g == nil {
-			return false
-		}
-		if v := g.Load(); v.Unfinished() {
-			return ws.Push(&g.Cell, v, csn)
-		}
-		ws.Resolve(c, w)
-		return false
 	}
+	if v := g.Load(); v.Unfinished() {
+		if fault.On == "epoch/link-unpushed" {
+			return true
+		} else {
+			return ws.Push(&g.Cell, v, csn)
+		}
+	}
+	ws.Resolve(c, w)
+	return false
 }
 
 type groupTable struct {
@@ -180,79 +134,36 @@ const (
 )
 
 func (ws *Words) Enter(g *Group) *atomic.Pointer[Group] {
-	switch fault.On {
-	case "epoch/group-place-overwritten":
-		for t, first := &ws.groups, uint64(0); ; {
-			start := sync.Local(len(t.entries))
-			for i := range t.entries {
-				index := (start + i) & (len(t.entries) - 1)
-				entry := &t.entries[index]
-				if entry.group.Load() != nil {
-					continue
-				}
-				use := entry.uses.Add(1)
-				g.id = use<<indexBits | first + uint64(index)
+	for t, first := &ws.groups, uint64(0); ; {
+		start := sync.Local(len(t.entries))
+		for i := range t.entries {
+			index := (start + i) & (len(t.entries) - 1)
+			entry := &t.entries[index]
+			if entry.group.Load() != nil {
+				continue
+			}
+			use := entry.uses.Add(1)
+			if fault.On == "epoch/group-id-again" {
+				use = 1
+			}
+			g.id = use<<indexBits | first + uint64(index)
+			if fault.On == "epoch/group-place-overwritten" {
 				entry.group.Store(g)
 				return &entry.group
-			}
-			next := t.next.Load()
-			if next == nil {
-				next = &groupTable{entries: make([]groupEntry, 2*len(t.entries))}
-				if !t.next.CompareAndSwap(nil, next) {
-					next = t.next.Load()
-				}
-			}
-			t, first = next, first+uint64(len(t.entries))
-		}
-	case "epoch/group-id-again":
-		for t, first := &ws.groups, uint64(0); ; {
-			start := sync.Local(len(t.entries))
-			for i := range t.entries {
-				index := (start + i) & (len(t.entries) - 1)
-				entry := &t.entries[index]
-				if entry.group.Load() != nil {
-					continue
-				}
-				use := entry.uses.Add(1)
-				use = 1
-				g.id = use<<indexBits | first + uint64(index)
+			} else {
 				if use <= maxUses && entry.group.CompareAndSwap(nil, g) {
 					return &entry.group
 				}
 			}
-			next := t.next.Load()
-			if next == nil {
-				next = &groupTable{entries: make([]groupEntry, 2*len(t.entries))}
-				if !t.next.CompareAndSwap(nil, next) {
-					next = t.next.Load()
-				}
-			}
-			t, first = next, first+uint64(len(t.entries))
 		}
-	default:
-		for t, first := &ws.groups, uint64(0); ; {
-			start := sync.Local(len(t.entries))
-			for i := range t.entries {
-				index := (start + i) & (len(t.entries) - 1)
-				entry := &t.entries[index]
-				if entry.group.Load() != nil {
-					continue
-				}
-				use := entry.uses.Add(1)
-				g.id = use<<indexBits | first + uint64(index)
-				if use <= maxUses && entry.group.CompareAndSwap(nil, g) {
-					return &entry.group
-				}
+		next := t.next.Load()
+		if next == nil {
+			next = &groupTable{entries: make([]groupEntry, 2*len(t.entries))}
+			if !t.next.CompareAndSwap(nil, next) {
+				next = t.next.Load()
 			}
-			next := t.next.Load()
-			if next == nil {
-				next = &groupTable{entries: make([]groupEntry, 2*len(t.entries))}
-				if !t.next.CompareAndSwap(nil, next) {
-					next = t.next.Load()
-				}
-			}
-			t, first = next, first+uint64(len(t.entries))
 		}
+		t, first = next, first+uint64(len(t.entries))
 	}
 }
 
@@ -272,38 +183,32 @@ func Decide(c *Cell, w Word, outcome State, clk *clock.Clock) (csn uint64, ok bo
 }
 
 func decide(c *Cell, w Word, outcome State, clk *clock.Clock, obtain func(*clock.Clock, uint64) uint64) (csn uint64, ok bool) {
-	switch fault.On {
-	case "epoch/draws-before-load":
-		csn = obtain(clk, w.CSN())
-		if again := Word(c.Load()); again.State() == w.State() {
-			w = again
-		}
-		return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
-	case "epoch/retry-keeps-number":
-		csn = obtain(clk, w.CSN())
-		if c.CompareAndSwap(uint64(w), uint64(New(outcome, csn))) {
-			return csn, true
-		}
-		if again := Word(c.Load()); again.State() == w.State() {
-			w = again
-		}
-		return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
-	case "epoch/publishes-then-ticks":
+	if fault.On == "epoch/publishes-then-ticks" {
 		csn = clk.LatestSnapshot() + 1
 		defer clk.Fence()
-		return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
-	case "epoch/rollback-unnumbered":
+	} else {
 		csn = obtain(clk, w.CSN())
-		if outcome == Aborted {
-			csn = 0
-		}
-		return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
-	case "epoch/finish-overwrites":
-		csn = obtain(clk, w.CSN())
+	}
+	if fault.On == "epoch/finish-overwrites" {
 		c.Store(uint64(New(outcome, csn)))
 		return csn, true
-	default:
-		csn = obtain(clk, w.CSN())
+	} else {
+		if fault.On == "epoch/draws-before-load" {
+			if again := Word(c.Load()); again.State() == w.State() {
+				w = again
+			}
+		} else if fault.On == "epoch/retry-keeps-number" {
+			if c.CompareAndSwap(uint64(w), uint64(New(outcome, csn))) {
+				return csn, true
+			}
+			if again := Word(c.Load()); again.State() == w.State() {
+				w = again
+			}
+		} else if fault.On == "epoch/rollback-unnumbered" {
+			if outcome == Aborted {
+				csn = 0
+			}
+		}
 		return csn, c.CompareAndSwap(uint64(w), uint64(New(outcome, csn)))
 	}
 }
@@ -319,31 +224,26 @@ func (ws *Words) Init(clk *clock.Clock, tally *sync.Tally, groups int) {
 }
 
 func (ws *Words) Push(c *Cell, w Word, csn uint64) bool {
-	switch fault.On {
-	case "epoch/push-lowers":
+	if fault.On == "epoch/push-lowers" {
 		return ws.pushSlow(c, w, csn)
-	default:
+	} else {
 		return w.CSN() >= csn && w&StateMask < Word(RegisteredLink) ||
 			ws.pushSlow(c, w, csn)
 	}
 }
 
 func (ws *Words) pushSlow(c *Cell, w Word, csn uint64) bool {
-	switch fault.On {
-	case "epoch/push-overwrites":
-		if w.Linked() {
-			return ws.pushGroup(c, w, csn)
-		}
+	if w.Linked() {
+		return ws.pushGroup(c, w, csn)
+	}
+	if fault.On == "epoch/push-overwrites" {
 		c.Store(uint64(New(w.State(), csn)))
 		ok := true
 		if !ok || PushIsSampled(csn) {
 			ws.countPush(ok)
 		}
 		return ok
-	default:
-		if w.Linked() {
-			return ws.pushGroup(c, w, csn)
-		}
+	} else {
 		ok := c.CompareAndSwap(uint64(w), uint64(New(w.State(), csn)))
 		if !ok || PushIsSampled(csn) {
 			ws.countPush(ok)
@@ -353,22 +253,13 @@ func (ws *Words) pushSlow(c *Cell, w Word, csn uint64) bool {
 }
 
 func (ws *Words) LoadAndPush(c *Cell, csn uint64) Word {
-	switch fault.On {
-	case "epoch/in-progress-unpushed":
-		for c != nil {
-			if w := Word(c.Load()); true {
-				return w
-			}
+	for c != nil {
+		if w := Word(c.Load()); fault.On == "epoch/in-progress-unpushed" && (true) ||
+			fault.On != "epoch/in-progress-unpushed" && (!w.Unfinished() || ws.Push(c, w, csn)) {
+			return w
 		}
-		return New(Reserved, 0)
-	default:
-		for c != nil {
-			if w := Word(c.Load()); !w.Unfinished() || ws.Push(c, w, csn) {
-				return w
-			}
-		}
-		return New(Reserved, 0)
 	}
+	return New(Reserved, 0)
 }
 
 const PushSample = 16
@@ -392,33 +283,17 @@ func (ws *Words) countPush(ok bool) {
 type SealRun struct{ csn uint64 }
 
 func (ws *Words) Seal(c *Cell, w Word, run *SealRun) {
-	switch fault.On {
-	case "epoch/seal-overwrites":
-		if !ws.clock.IsHardware() || run.csn <= w.CSN() {
-			run.csn = ws.clock.ObtainAbove(w.CSN())
-		}
+	if fault.On == "epoch/tsc-seal-ignores-push" && (run.csn == 0) ||
+		fault.On != "epoch/tsc-seal-ignores-push" && (!ws.clock.IsHardware() || run.csn <= w.CSN()) {
+		run.csn = ws.clock.ObtainAbove(w.CSN())
+	}
+	if fault.On == "epoch/seal-overwrites" {
 		if c.Store(uint64(New(Sealed, run.csn))); true {
 			ws.tally.Add(counter.Seals, 1)
 		}
-	case "epoch/seals-at-nothing":
-		if !ws.clock.IsHardware() || run.csn <= w.CSN() {
-			run.csn = ws.clock.ObtainAbove(w.CSN())
-		}
-		if c.CompareAndSwap(uint64(w), uint64(New(Sealed, 0))) {
-			ws.tally.Add(counter.Seals, 1)
-		}
-	case "epoch/tsc-seal-ignores-push":
-		if run.csn == 0 {
-			run.csn = ws.clock.ObtainAbove(w.CSN())
-		}
-		if c.CompareAndSwap(uint64(w), uint64(New(Sealed, run.csn))) {
-			ws.tally.Add(counter.Seals, 1)
-		}
-	default:
-		if !ws.clock.IsHardware() || run.csn <= w.CSN() {
-			run.csn = ws.clock.ObtainAbove(w.CSN())
-		}
-		if c.CompareAndSwap(uint64(w), uint64(New(Sealed, run.csn))) {
+	} else {
+		if fault.On == "epoch/seals-at-nothing" && (c.CompareAndSwap(uint64(w), uint64(New(Sealed, 0)))) ||
+			fault.On != "epoch/seals-at-nothing" && (c.CompareAndSwap(uint64(w), uint64(New(Sealed, run.csn)))) {
 			ws.tally.Add(counter.Seals, 1)
 		}
 	}
@@ -469,10 +344,9 @@ func (w Word) CommittedBy(csn uint64) bool {
 }
 
 func (w Word) CountsAsCommitted() bool {
-	switch fault.On {
-	case "epoch/aborts-settle":
+	if fault.On == "epoch/aborts-settle" {
 		return w.State() == Committed || w.State() == Pruned || w.State() == Sealed || w.State() == Aborted
-	default:
+	} else {
 		return w.State() == Committed || w.State() == Pruned || w.State() == Sealed
 	}
 }
