@@ -2,6 +2,7 @@ package epoch
 
 import (
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"xidlab/core"
@@ -43,7 +44,9 @@ func TestHorizonOfManyGuards(t *testing.T) {
 			}
 			held = append(held, g)
 		default:
-			pick(rng, &held).Release()
+			i := rng.IntN(len(held))
+			held[i].Release()
+			held = slices.Delete(held, i, i+1)
 		}
 		if rng.IntN(3) != 0 {
 			continue

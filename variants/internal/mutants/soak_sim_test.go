@@ -22,7 +22,8 @@ func TestSoakNotices(t *testing.T) {
 		"epoch/collapse-open", "epoch/collapse-past-guards", "epoch/collapse-unsaid", "epoch/forgets-past-guards",
 		"epoch/collapse-forgets-abort", "epoch/outlived-guesses",
 	} {
-		if tests.Run(t, f, soak, "-rounds", "2000") == "" {
+		out := tests.Run(t, f, soak, "-rounds", "20000")
+		if t.Logf("%s: %.200s", f, out); out == "" {
 			t.Errorf("%s: nothing noticed", f)
 		}
 	}
