@@ -27,7 +27,7 @@ import (
 // harness/mvcc: its latches are those that the explorer schedules, and it has
 // invariants of its own: it is what is tested there, as variants are.
 //
-// harness: the gate copies harness and the folders in gateSame (cli/internal/command/gate.go) into the
+// harness: the gate copies harness and the folders in gateSame (cli/internal/command/gatecmd/gate.go) into the
 // base commit, and builds harness/gate/workloads there. That package and its imports may therefore use
 // only those folders and the packages of the first release. TestGateBuildsInOldCommits enforces this.
 //
@@ -69,6 +69,7 @@ internal/tsc               : internal/sched
 internal/machine           :
 internal/machine/*         : internal/machine internal/machine/job
 internal/oltp              : core harness/levels harness/mvcc harness/workload internal/format internal/parameter
+internal/tabulate          : harness/evidence internal/format
 internal/rank              : harness/pin harness/result harness/stats internal/format
 internal/scorecard         : harness/result harness/stats harness/summary internal/format internal/oltp internal/rank internal/parameter
 sim/simulator              : internal/machine/* variants harness/workload harness/trace harness/trace/replay
@@ -111,12 +112,12 @@ harness/trace/pglog/internal/logwrap : internal/spill
 harness/trace/pglog        : harness/trace internal/format harness/trace/pglog/internal/logwrap internal/spill internal/textfile
 harness/summary            : harness/* internal/format internal/rank
 harness/plot               : harness/* internal/format internal/oltp internal/scorecard internal/parameter
-harness/report             : harness/* internal/format internal/oltp internal/scorecard
+harness/report             : harness/* internal/format internal/oltp internal/scorecard internal/tabulate
 harness/*                  : core core/spec harness harness/* internal/format internal/gotool internal/textfile
 harness                    : core core/spec harness/* internal/format internal/lifecycle
 example/*                  : core
 docs/figures               :
-paper                      : variants harness harness/* internal/format internal/scorecard
+paper                      : variants harness harness/* internal/format internal/scorecard internal/tabulate
 cli/internal/progen        :
 cli/internal/stall         : core internal/catalog internal/sched
 cli/internal/predict       : internal/machine internal/machine/job internal/format harness/evidence harness/result harness/stats
@@ -127,7 +128,11 @@ cli/internal/render        : core/coretest harness harness/* internal/format int
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
-cli/internal/command       : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack internal/parameter
+cli/internal/command/exit    : harness
+cli/internal/command/flagset : harness/workload cli/internal/command/exit
+cli/internal/command/commandtest : variants harness harness/* cli/internal/* internal/machine internal/machine/job internal/test/*
+cli/internal/command/*     : core core/coretest core/timestamp internal/sched variants harness harness/* cli/internal/* internal/format internal/gotool internal/machine/job internal/spill internal/textfile internal/lifecycle internal/oltp internal/scorecard internal/stack internal/parameter
+cli/internal/command       : variants harness/workload cli/internal/command/*
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :
@@ -175,7 +180,7 @@ func TestLayers(t *testing.T) {
 
 // TestGateBuildsInOldCommits follows the imports of the benchmarks that the gate builds in its base commit.
 func TestGateBuildsInOldCommits(t *testing.T) {
-	same := regexp.MustCompile(`var gateSame = .*`).FindString(testfile.Read(t, "cli/internal/command/gate.go"))
+	same := regexp.MustCompile(`var gateSame = .*`).FindString(testfile.Read(t, "cli/internal/command/gatecmd/gate.go"))
 	// Every release has these. The base uses its own copies, and they import what the base has.
 	released := []string{"core", "core/spec", "core/ssi", "variants", "variants/rwmutex", "internal/sync", "internal/sync/atomic", "internal/invariants"}
 	reached := []string{"harness/gate/workloads"}
@@ -213,7 +218,7 @@ func TestLayersComplain(t *testing.T) {
 		{"variants/epoch/x.go", `package epoch; import "sync/atomic"`, "import xidlab/internal/sync/atomic"},
 		{"harness/plot/x.go", `package plot; import "xidlab/variants"`, "harness/plot may not import variants"},
 		{"stray/x.go", `package stray`, "stray is in no layer"},
-		{"cli/internal/command/x.go", `package command; import "xidlab/harness/plot"`, ""},
+		{"cli/internal/command/plotcmd/x.go", `package plotcmd; import "xidlab/harness/plot"`, ""},
 	} {
 		got := strings.Join(checkFile(c.name, []byte(c.source)), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
