@@ -41,4 +41,4 @@ installed() {
 
 # The packages that the sim and invariants tags change.
 managers=(./core/... ./variants/... ./harness/mvcc ./harness/levels ./internal/ledger)
-explorer=(./harness/explore ./cli $(ls -d ./cli/internal/* | grep -Ev '/(compat|endure|predict)$'))
+explorer=(./harness/explore ./cli $(ls -d ./cli/internal/* | grep -Ev '/(compat|endure|predict)$') ./cli/internal/command/...)

@@ -54,7 +54,7 @@ func check(exceptionsFile, release, work string, chosen []string) error {
 		classify(files, driver)
 		due := map[string][]string{}
 		for _, f := range files {
-			if f.public() || f.dir() == "." { // the tests of the example use helpers of the documents' tests
+			if f.public() || f.dir() == "." || f.dir() == repository { // the example's tests use helpers there
 				if err := f.write(release, work); err != nil {
 					return err
 				}

@@ -13,12 +13,12 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-const commands = "cli/internal/command"
+const commands, repository = "cli/internal/command", "internal/test/repo"
 
 var (
 	internal = regexp.MustCompile(`^xidlab(/.*)?/internal/`)
 	// A black-box test may use these internal packages. They help tests, or stand in for the standard library.
-	helper = regexp.MustCompile(`/(testsize|testfile|spectest|scorecardtest|repotest|invariants|sync(/atomic)?)$`)
+	helper = regexp.MustCompile(`/(testsize|testfile|spectest|scorecardtest|repotest|commandtest|exit|invariants|sync(/atomic)?)$`)
 	// The tests in these files check the repository and its documents.
 	housekeeping = regexp.MustCompile(`^(paper/|docs/|(docs|layers|manual|tutorial|install)_test\.go)`)
 	testName     = regexp.MustCompile(`^(Test|Fuzz|Example)`)
@@ -82,7 +82,8 @@ func (f *file) dir() string { return filepath.Dir(f.name) }
 
 // public reports whether the file tests an exported package or the commands.
 func (f *file) public() bool {
-	return f.dir() == commands || !internal.MatchString(f.pkg.PkgPath) && !housekeeping.MatchString(f.name)
+	return f.dir() == commands || f.name == repository+"/example_test.go" ||
+		!internal.MatchString(f.pkg.PkgPath) && !housekeeping.MatchString(f.name)
 }
 
 // classify marks the declarations that cannot run against the working tree. driver has the names in its driver.

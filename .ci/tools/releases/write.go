@@ -55,6 +55,8 @@ func (f *file) write(release, work string) error {
 			o := info.ObjectOf(id)
 			if used[o] = true; literal(o) != "" && info.Uses[id] != nil {
 				edits[id] = literal(o)
+			} else if v, ok := o.(*types.Var); ok && v.IsField() && f.dir() == commands && id.Name == "variants" {
+				edits[id] = "Variants" // the field of base.Invocation
 			} else if taken[id.Name] && topLevel(o) && strings.HasSuffix(f.pkg.Fset.File(o.Pos()).Name(), "_test.go") {
 				edits[id] = id.Name + "Released"
 			}
@@ -69,6 +71,9 @@ func (f *file) write(release, work string) error {
 		from, to := int(n.Pos()-f.tree.FileStart), int(n.End()-f.tree.FileStart)
 		lines := strings.Repeat("\n", bytes.Count(text[from:to], []byte("\n")))
 		text = slices.Replace(text, from, to, []byte(edits[n]+lines)...)
+	}
+	if err := os.MkdirAll(filepath.Join(work, f.dir()), 0o777); err != nil {
+		return err
 	}
 	return os.WriteFile(filepath.Join(work, f.name), text, 0o666)
 }

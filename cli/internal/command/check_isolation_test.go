@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/internal/test/testfile"
 )
 
@@ -23,27 +24,27 @@ func TestCheckIsolationFiles(t *testing.T) {
 		code int
 		want []string // in the output, or, of code 2 and 4, in the one line of stderr
 	}{
-		{[]string{literature + "write-skew.txt"}, exitOK, []string{"3 transactions (3 committed)", "no forbidden anomaly", "satisfies strict-read-committed, strict-snapshot-isolation\n", "allowed: G2-item: alice read bob = 1"}},
-		{[]string{literature + "write-skew.txt", "-level", "serializable"}, exitFailed, []string{"ANOMALIES", "  G2-item\n    alice read bob = 1; bob wrote bob = 2 after that.\n", filepath.Join(out, "write-skew.html") + " shows it"}},
-		{[]string{literature + "stale-read.txt"}, exitOK, []string{"satisfies strict-read-committed, repeatable-read, snapshot-isolation, serializable"}},
-		{[]string{literature + "stale-read.txt", "-level", "strict-serializable"}, exitFailed, []string{"G-single, real time"}},
-		{[]string{literature + "elle.edn"}, exitFailed, []string{"5 transactions (4 committed)", "lost update", "T2 appended 5 to 34, and T1 appended 4 to 34 after that"}},
-		{[]string{literature + "write-skew.txt", literature + "elle.edn"}, exitFailed, []string{"write-skew.txt: ", "elle.edn: "}},
-		{[]string{literature + "long-fork.txt", literature + "long-fork.txt"}, exitFailed, []string{filepath.Join(out, "long-fork.html") + " shows it", filepath.Join(out, "long-fork-2.html") + " shows it"}},
-		{[]string{jepsen + "register-stale.edn", "-level", "strict-serializable"}, exitFailed, []string{"3 transactions", "strong-session-serializable\n", "  G-single, real time\n", "Inferred: :stock has version 10 before version 20"}},
-		{[]string{jepsen + "register-stale.edn"}, exitOK, []string{"no forbidden anomaly"}},
-		{[]string{jepsen + "other-f.edn"}, exitFailed, []string{"2 transactions (2 committed), 4 operations", "  G-single\n"}},
-		{[]string{jepsen + "equal-times.edn", "-level", "strong-serializable"}, exitFailed, []string{"3 transactions", "  G-single, real time\n"}},
-		{[]string{jepsen + "per-process-index.edn", "-level", "strict-serializable"}, exitInconclusive, []string{"UNDECIDED", "line 3 repeats :index 1 of line 1"}},
-		{[]string{jepsen + "zero.edn"}, exitOK, []string{"3 transactions (3 committed), 4 operations", "strict-serializable\n"}},
-		{[]string{jepsen + "history.json"}, exitFailed, []string{"2 transactions (2 committed), 4 operations", "  G2-item\n"}},
-		{[]string{jepsen + "session.edn", "-level", "strong-session-snapshot-isolation"}, exitFailed, []string{"3 transactions", "  G-single, process order\n    Process 0 ran T0 before T1.\n"}},
-		{[]string{literature + "phantom.txt", "-level", "strict-repeatable-read"}, exitInconclusive, []string{"UNDECIDED", "satisfies read-committed, repeatable-read\n", "undecided: strong-session-read-committed, strong-session-repeatable-read: the history does not say when"}},
-		{[]string{literature + "phantom.txt", literature + "elle.edn", "-level", "strict-repeatable-read"}, exitFailed, []string{"UNDECIDED", "ANOMALIES"}},
-		{[]string{literature + "dirty-write.txt"}, exitFailed, []string{"the history satisfies no level"}},
+		{[]string{literature + "write-skew.txt"}, exit.OK, []string{"3 transactions (3 committed)", "no forbidden anomaly", "satisfies strict-read-committed, strict-snapshot-isolation\n", "allowed: G2-item: alice read bob = 1"}},
+		{[]string{literature + "write-skew.txt", "-level", "serializable"}, exit.Failed, []string{"ANOMALIES", "  G2-item\n    alice read bob = 1; bob wrote bob = 2 after that.\n", filepath.Join(out, "write-skew.html") + " shows it"}},
+		{[]string{literature + "stale-read.txt"}, exit.OK, []string{"satisfies strict-read-committed, repeatable-read, snapshot-isolation, serializable"}},
+		{[]string{literature + "stale-read.txt", "-level", "strict-serializable"}, exit.Failed, []string{"G-single, real time"}},
+		{[]string{literature + "elle.edn"}, exit.Failed, []string{"5 transactions (4 committed)", "lost update", "T2 appended 5 to 34, and T1 appended 4 to 34 after that"}},
+		{[]string{literature + "write-skew.txt", literature + "elle.edn"}, exit.Failed, []string{"write-skew.txt: ", "elle.edn: "}},
+		{[]string{literature + "long-fork.txt", literature + "long-fork.txt"}, exit.Failed, []string{filepath.Join(out, "long-fork.html") + " shows it", filepath.Join(out, "long-fork-2.html") + " shows it"}},
+		{[]string{jepsen + "register-stale.edn", "-level", "strict-serializable"}, exit.Failed, []string{"3 transactions", "strong-session-serializable\n", "  G-single, real time\n", "Inferred: :stock has version 10 before version 20"}},
+		{[]string{jepsen + "register-stale.edn"}, exit.OK, []string{"no forbidden anomaly"}},
+		{[]string{jepsen + "other-f.edn"}, exit.Failed, []string{"2 transactions (2 committed), 4 operations", "  G-single\n"}},
+		{[]string{jepsen + "equal-times.edn", "-level", "strong-serializable"}, exit.Failed, []string{"3 transactions", "  G-single, real time\n"}},
+		{[]string{jepsen + "per-process-index.edn", "-level", "strict-serializable"}, exit.Inconclusive, []string{"UNDECIDED", "line 3 repeats :index 1 of line 1"}},
+		{[]string{jepsen + "zero.edn"}, exit.OK, []string{"3 transactions (3 committed), 4 operations", "strict-serializable\n"}},
+		{[]string{jepsen + "history.json"}, exit.Failed, []string{"2 transactions (2 committed), 4 operations", "  G2-item\n"}},
+		{[]string{jepsen + "session.edn", "-level", "strong-session-snapshot-isolation"}, exit.Failed, []string{"3 transactions", "  G-single, process order\n    Process 0 ran T0 before T1.\n"}},
+		{[]string{literature + "phantom.txt", "-level", "strict-repeatable-read"}, exit.Inconclusive, []string{"UNDECIDED", "satisfies read-committed, repeatable-read\n", "undecided: strong-session-read-committed, strong-session-repeatable-read: the history does not say when"}},
+		{[]string{literature + "phantom.txt", literature + "elle.edn", "-level", "strict-repeatable-read"}, exit.Failed, []string{"UNDECIDED", "ANOMALIES"}},
+		{[]string{literature + "dirty-write.txt"}, exit.Failed, []string{"the history satisfies no level"}},
 	} {
 		code, stdout, stderr := command(t, append([]string{"check", "-isolation", "-o", out}, c.args...)...)
-		if code != c.code || (code == exitFailed) != strings.Contains(stderr, "in "+c.args[0]) && len(c.args) == 1 {
+		if code != c.code || (code == exit.Failed) != strings.Contains(stderr, "in "+c.args[0]) && len(c.args) == 1 {
 			t.Errorf("%v: exit code %d, log %q", c.args, code, stderr)
 		}
 		contains(t, stdout, c.want...)
@@ -88,13 +89,13 @@ func TestCheckIsolationInputs(t *testing.T) {
 		code int
 		want string
 	}{
-		{"h.json.gz", exitFailed, `T0 read version 1 of \x1b[2J<b>, which no transaction wrote.`},
-		{"-", exitFailed, "stdin.html shows it"},
-		{"cut.gz", exitUsage, "cut.gz: the compressed file is truncated"},
-		{"zeros.gz", exitUsage, "or a Jepsen history in EDN or JSON"},
-		{"other.edn", exitUsage, "other.edn:4:1: these operations are not those that process 1 invoked in line 3"},
-		{"twice", exitUsage, `version 1 of \x1b is also written`},
-		{"skip.edn", exitInconclusive, "UNDECIDED\n  skipped: 1 client operation whose :value is not a transaction, the first on line 2\n  undecided: "},
+		{"h.json.gz", exit.Failed, `T0 read version 1 of \x1b[2J<b>, which no transaction wrote.`},
+		{"-", exit.Failed, "stdin.html shows it"},
+		{"cut.gz", exit.Usage, "cut.gz: the compressed file is truncated"},
+		{"zeros.gz", exit.Usage, "or a Jepsen history in EDN or JSON"},
+		{"other.edn", exit.Usage, "other.edn:4:1: these operations are not those that process 1 invoked in line 3"},
+		{"twice", exit.Usage, `version 1 of \x1b is also written`},
+		{"skip.edn", exit.Inconclusive, "UNDECIDED\n  skipped: 1 client operation whose :value is not a transaction, the first on line 2\n  undecided: "},
 	} {
 		file := c.file
 		if file != "-" {
@@ -126,25 +127,25 @@ func TestCheckIsolationBadInput(t *testing.T) {
 		code int
 		want string
 	}{
-		{[]string{"-isolation", at("mistake.txt")}, exitUsage, "mistake.txt:2:5: expected an operation: append, list"},
-		{[]string{"-isolation", at("twice.txt")}, exitUsage, "twice.txt:3:5: version 1 of x is also written by T1"},
-		{[]string{"-isolation", at("cut.edn")}, exitUsage, "cut.edn:1:37: the file ends inside a vector"},
-		{[]string{"-isolation", at("else.bin")}, exitUsage, `else.bin:1:1: expected "xidlab isolation 1" in the first line`},
-		{[]string{"-isolation", at("none.txt")}, exitUsage, "no such file"},
-		{[]string{"-isolation", at("none.edn")}, exitUsage, "none.edn: none of 0 transactions committed"},
-		{[]string{"-isolation", at("aborted.txt")}, exitUsage, "aborted.txt: none of 1 transactions committed"},
-		{[]string{"-isolation", dir}, exitUsage, "is a directory"},
-		{[]string{"-isolation", literature + "write-skew.txt", "-level", "serialisable"}, exitUsage, `did you mean "serializable"`},
-		{[]string{"-isolation", literature + "write-skew.txt", "-variant", "epoch"}, exitUsage, "-variant applies only to running transactions"},
-		{[]string{"-isolation", literature + "elle.edn", "-o", at("a-file")}, exitFailed, "could not be written"},
-		{[]string{"-level", "serializable"}, exitUsage, "-level requires -isolation"},
-		{[]string{"-isolation", "-level", "serialisable"}, exitUsage, `did you mean "serializable"`},
-		{[]string{"-isolation", "-workload", "registres"}, exitUsage, `did you mean "registers"`},
-		{[]string{"-isolation", "-variant", "epohc"}, exitUsage, `did you mean "epoch"`},
-		{[]string{"-isolation", "-duration", "0s"}, exitUsage, "checks nothing"},
-		{[]string{"-isolation", "-threads", "4"}, exitUsage, "-threads has no meaning with -isolation"},
-		{[]string{"-isolation", "-variant", "rwmutex", "-level", "serializable", "-duration", "1ns"}, exitEnvironment, "rwmutex at serializable did not run, or an expected anomaly did not occur"},
-		{[]string{"-isolation", "-variant", "rwmutex", "-level", "read-committed", "-duration", "1ns"}, exitEnvironment, "rwmutex at read-committed did not run, or an expected anomaly did not occur"},
+		{[]string{"-isolation", at("mistake.txt")}, exit.Usage, "mistake.txt:2:5: expected an operation: append, list"},
+		{[]string{"-isolation", at("twice.txt")}, exit.Usage, "twice.txt:3:5: version 1 of x is also written by T1"},
+		{[]string{"-isolation", at("cut.edn")}, exit.Usage, "cut.edn:1:37: the file ends inside a vector"},
+		{[]string{"-isolation", at("else.bin")}, exit.Usage, `else.bin:1:1: expected "xidlab isolation 1" in the first line`},
+		{[]string{"-isolation", at("none.txt")}, exit.Usage, "no such file"},
+		{[]string{"-isolation", at("none.edn")}, exit.Usage, "none.edn: none of 0 transactions committed"},
+		{[]string{"-isolation", at("aborted.txt")}, exit.Usage, "aborted.txt: none of 1 transactions committed"},
+		{[]string{"-isolation", dir}, exit.Usage, "is a directory"},
+		{[]string{"-isolation", literature + "write-skew.txt", "-level", "serialisable"}, exit.Usage, `did you mean "serializable"`},
+		{[]string{"-isolation", literature + "write-skew.txt", "-variant", "epoch"}, exit.Usage, "-variant applies only to running transactions"},
+		{[]string{"-isolation", literature + "elle.edn", "-o", at("a-file")}, exit.Failed, "could not be written"},
+		{[]string{"-level", "serializable"}, exit.Usage, "-level requires -isolation"},
+		{[]string{"-isolation", "-level", "serialisable"}, exit.Usage, `did you mean "serializable"`},
+		{[]string{"-isolation", "-workload", "registres"}, exit.Usage, `did you mean "registers"`},
+		{[]string{"-isolation", "-variant", "epohc"}, exit.Usage, `did you mean "epoch"`},
+		{[]string{"-isolation", "-duration", "0s"}, exit.Usage, "checks nothing"},
+		{[]string{"-isolation", "-threads", "4"}, exit.Usage, "-threads has no meaning with -isolation"},
+		{[]string{"-isolation", "-variant", "rwmutex", "-level", "serializable", "-duration", "1ns"}, exit.Environment, "rwmutex at serializable did not run, or an expected anomaly did not occur"},
+		{[]string{"-isolation", "-variant", "rwmutex", "-level", "read-committed", "-duration", "1ns"}, exit.Environment, "rwmutex at read-committed did not run, or an expected anomaly did not occur"},
 	} {
 		code, _, stderr := command(t, append([]string{"check"}, c.args...)...)
 		if code != c.code || !strings.Contains(stderr, c.want) || strings.Count(stderr, "\n") != 1 {
@@ -155,12 +156,12 @@ func TestCheckIsolationBadInput(t *testing.T) {
 
 func TestCheckIsolation(t *testing.T) {
 	code, stdout, stderr := command(t, "check", "-isolation", "-variant", "rwmutex", "-workload", "registers,lists", "-level", "serializable", "-duration", "600ms")
-	if code != exitOK {
+	if code != exit.OK {
 		t.Errorf("exit code %d, log %q", code, stderr)
 	}
 	contains(t, stdout, "VARIANT", "rwmutex  serializable", "none", "shows no anomaly")
 	code, stdout, _ = command(t, "check", "-isolation", "-list")
-	if code != exitOK || !strings.Contains(stdout, "savepoints") || !strings.Contains(stdout, "write skew") {
+	if code != exit.OK || !strings.Contains(stdout, "savepoints") || !strings.Contains(stdout, "write skew") {
 		t.Errorf("exit code %d:\n%s", code, stdout)
 	}
 }

@@ -4,9 +4,11 @@ package command
 
 import (
 	"testing"
+
+	"xidlab/cli/internal/command/exit"
 )
 
 // TestCheckMutantNeedsSim: how to run it is said.
 func TestCheckMutantNeedsSim(t *testing.T) {
-	refuses(t, exitUsage, "go run -tags sim xidlab/cli/internal/command check -mutant OffByOne", "check", "-mutant", "OffByOne", "-quick")
+	refuses(t, exit.Usage, "go run -tags sim xidlab/cli/internal/command check -mutant OffByOne", "check", "-mutant", "OffByOne", "-quick")
 }

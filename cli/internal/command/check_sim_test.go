@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/search"
 	"xidlab/core"
 	"xidlab/harness/check"
@@ -68,10 +69,10 @@ func TestStressKills(t *testing.T) {
 			code, stdout, stderr := xbench(t, append([]string{"check", "-mutant", name, "-seed", fmt.Sprint(run + 1), "-o", dir}, flags...)...)
 			longest = max(longest, time.Since(began))
 			switch {
-			case code == exitFailed && strings.Contains(stdout, ".html shows it"):
+			case code == exit.Failed && strings.Contains(stdout, ".html shows it"):
 				killed++
 				proves(t, name, dir)
-			case code != exitOK:
+			case code != exit.OK:
 				t.Errorf("%s: exit code %d, log %q", name, code, stderr)
 			}
 		}
@@ -106,7 +107,7 @@ func proves(t *testing.T, mutant, dir string) {
 	if strings.Contains(v.Text, "has not returned") {
 		return
 	}
-	all, err := history.ReadFile(strings.TrimSuffix(files[0], ".json") + historyExt)
+	all, err := history.ReadFile(strings.TrimSuffix(files[0], ".json") + ".history")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,6 +156,6 @@ func proves(t *testing.T, mutant, dir string) {
 
 // TestCheckUnknownMutant: its name is corrected.
 func TestCheckUnknownMutant(t *testing.T) {
-	refuses(t, exitUsage, `did you mean "epoch/finish-overwrites"`, "check", "-mutant", "epoch/finish-overwrite")
-	refuses(t, exitUsage, "cannot be combined", "check", "-mutant", "OffByOne", "-variant", "epoch")
+	refuses(t, exit.Usage, `did you mean "epoch/finish-overwrites"`, "check", "-mutant", "epoch/finish-overwrite")
+	refuses(t, exit.Usage, "cannot be combined", "check", "-mutant", "OffByOne", "-variant", "epoch")
 }

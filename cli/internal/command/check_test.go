@@ -8,9 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/check"
 	"xidlab/harness/history"
-	"xidlab/harness/stress"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
@@ -49,11 +50,11 @@ func TestCheckFiles(t *testing.T) {
 	dir := inDir(t, map[string]string{"right.txt": rightHistory, "wrong.txt": wrongHistory})
 	right, wrong, out := filepath.Join(dir, "right.txt"), filepath.Join(dir, "wrong.txt"), filepath.Join(dir, "out")
 	code, stdout, stderr := command(t, "check", right)
-	if code != exitOK || !strings.Contains(stdout, "right.txt: 3 operations of 2 workers on mine, checked in ") || !strings.Contains(stdout, ": no violation") {
+	if code != exit.OK || !strings.Contains(stdout, "right.txt: 3 operations of 2 workers on mine, checked in ") || !strings.Contains(stdout, ": no violation") {
 		t.Errorf("exit code %d, output %q, log %q", code, stdout, stderr)
 	}
 	code, stdout, stderr = command(t, "check", right, wrong, "-o", out)
-	if code != exitFailed || !strings.Contains(stderr, "wrong.txt") || strings.Contains(stderr, "right.txt") || strings.Count(stderr, "\n") != 1 {
+	if code != exit.Failed || !strings.Contains(stderr, "wrong.txt") || strings.Contains(stderr, "right.txt") || strings.Count(stderr, "\n") != 1 {
 		t.Errorf("exit code %d, log %q", code, stderr)
 	}
 	contains(t, stdout, "right.txt: 3 operations", "wrong.txt: 4 operations", "WRONG", "Commit(1)", "worker 1, 70 to 80 ns  Snapshot(0) = s2", filepath.Join(out, "wrong.html"))
@@ -98,9 +99,9 @@ func TestCheckBadInput(t *testing.T) {
 		"-cpus":                                  {"-cpus", "9999"},
 		`did you mean "variant"`:                 {"-varant", "epoch"},
 	} {
-		refuses(t, exitUsage, want, append([]string{"check"}, args...)...)
+		refuses(t, exit.Usage, want, append([]string{"check"}, args...)...)
 	}
-	if code, _, stderr := command(t, anywhere("check", "-duration", "50ms", "-recordings", filepath.Join(file("a-file"), "below"), "-variant", "rwmutex")...); code != exitEnvironment || strings.Count(stderr, "\n") != 1 {
+	if code, _, stderr := command(t, anywhere("check", "-duration", "50ms", "-recordings", filepath.Join(file("a-file"), "below"), "-variant", "rwmutex")...); code != exit.Environment || strings.Count(stderr, "\n") != 1 {
 		t.Errorf("a folder that cannot be: exit code %d, log %q", code, stderr)
 	}
 }
@@ -109,7 +110,7 @@ func TestCheckOutputFails(t *testing.T) {
 	dir := inDir(t, map[string]string{"right.txt": rightHistory})
 	for _, args := range [][]string{{filepath.Join(dir, "right.txt")}, anywhere("-duration", "20ms", "-variant", "epoch", "-workload", "txn")} {
 		var log bytes.Buffer
-		if code := testInvocation(full{}, &log, append([]string{"check"}, args...)...).execute(t.Context()); code != exitEnvironment || !strings.Contains(log.String(), "disk full") {
+		if code := testInvocation(commandtest.FullDisk{}, &log, append([]string{"check"}, args...)...).execute(t.Context()); code != exit.Environment || !strings.Contains(log.String(), "disk full") {
 			t.Errorf("check %q on a full disk: exit code %d, log %q", args, code, log.String())
 		}
 	}
@@ -124,17 +125,17 @@ func TestCheck(t *testing.T) {
 		xbench = onHost
 	}
 	code, stdout, stderr := xbench(t, "check", "-duration", "3s", "-workload", "stress/guards,stress/everything,txn,pgbench-mixed", "-recordings", saved, "-o", out)
-	if code != exitOK {
+	if code != exit.OK {
 		t.Fatalf("exit code %d, log %q, output %q", code, stderr, stdout)
 	}
 	for _, v := range variants.All {
 		contains(t, stdout, v.Name+": recorded for")
-		files, err := filepath.Glob(filepath.Join(saved, v.Name+"-*"+historyExt))
+		files, err := filepath.Glob(filepath.Join(saved, v.Name+"-*.history"))
 		if err != nil || len(files) == 0 {
 			t.Fatalf("%s: %d recordings, %v", v.Name, len(files), err)
 		}
 		code, stdout, stderr := command(t, append([]string{"check"}, files...)...)
-		if code != exitOK || strings.Count(stdout, ": no violation") != len(files) || !strings.Contains(stdout, "on "+v.Name) {
+		if code != exit.OK || strings.Count(stdout, ": no violation") != len(files) || !strings.Contains(stdout, "on "+v.Name) {
 			t.Errorf("exit code %d, log %q, output %q", code, stderr, stdout)
 		}
 	}
@@ -160,42 +161,19 @@ func TestCheckInterrupted(t *testing.T) {
 	}
 }
 
-// TestCheckVerdicts: a stress in which nothing overlapped is no pass, and a broken
-// promise counts more.
-func TestCheckVerdicts(t *testing.T) {
-	busy := &stress.Report{Coverage: stress.Coverage{Ops: 1000, Overlapped: 500}}
-	idle := &stress.Report{Coverage: stress.Coverage{Ops: 1000}}
-	wrong := &stress.Report{Violation: &stress.Violation{Proof: &check.Violation{}}}
-	for _, c := range []struct {
-		reports []*stress.Report
-		want    int
-		says    string
-	}{
-		{[]*stress.Report{busy, busy}, exitOK, ""},
-		{[]*stress.Report{busy, idle}, exitEnvironment, "vacuous check: hardly any operations overlapped on b"},
-		{[]*stress.Report{wrong, idle}, exitFailed, "contract violation by a"},
-	} {
-		subjects := []variants.Variant{{Name: "a"}, {Name: "b"}}
-		err := join(brokenBy(subjects, c.reports, nil), idleOn(subjects, c.reports, nil))
-		if exitCode(err) != c.want || err != nil && !strings.Contains(err.Error(), c.says) {
-			t.Errorf("got %v, exit code %d, want %d", err, exitCode(err), c.want)
-		}
-	}
-}
-
 // TestCheckNothingWritten: a violation that cannot be written is shown, and is still
 // one.
 func TestCheckNothingWritten(t *testing.T) {
 	dir := inDir(t, map[string]string{"wrong.txt": wrongHistory, "a-file": ""})
 	code, stdout, stderr := command(t, "check", filepath.Join(dir, "wrong.txt"), "-o", filepath.Join(dir, "a-file", "below"))
-	if code != exitFailed || !strings.Contains(stdout, "Commit(1)") || !strings.Contains(stderr, "could not be written") || strings.Count(stderr, "\n") != 1 {
+	if code != exit.Failed || !strings.Contains(stdout, "Commit(1)") || !strings.Contains(stderr, "could not be written") || strings.Count(stderr, "\n") != 1 {
 		t.Errorf("exit code %d, output %q, log %q", code, stdout, stderr)
 	}
 }
 
 func TestCheckList(t *testing.T) {
 	code, stdout, stderr := command(t, "check", "-list")
-	if code != exitOK || !strings.Contains(stdout, "stress/everything") || stderr != "" {
+	if code != exit.OK || !strings.Contains(stdout, "stress/everything") || stderr != "" {
 		t.Errorf("exit code %d, output %q, log %q", code, stdout, stderr)
 	}
 }

@@ -1,8 +1,8 @@
-// Package command parses the xbench command line and runs its subcommands.
+// Package command parses the xbench command line, and runs the command from its package below this one.
+// The tests here drive whole command lines.
 package command
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -17,42 +17,43 @@ import (
 
 	"github.com/peterbourgon/ff/v3/ffcli"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/checkcmd"
+	"xidlab/cli/internal/command/comparecmd"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/explorecmd"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/command/gatecmd"
+	"xidlab/cli/internal/command/importcmd"
+	"xidlab/cli/internal/command/listcmd"
+	"xidlab/cli/internal/command/plotcmd"
+	"xidlab/cli/internal/command/predictcmd"
+	"xidlab/cli/internal/command/reportcmd"
+	"xidlab/cli/internal/command/runcmd"
 	"xidlab/harness/workload"
 	"xidlab/variants"
 )
 
-// An invocation is one run of the command.
-type invocation struct {
-	system
-	variants  []variants.Variant
-	tuned     []variants.Variant // the chosen variants with parameters
-	fallbacks []variants.Variant // those of variants that run under another name: see resolved
-	stock     bool               // this program is xbench itself, so it can be built again
-	args      []string           // without the program name
-	out, log  io.Writer          // results go to out, everything else to log
-	help      bytes.Buffer       // what package flag would print
-
-	gateReported bool   // see withdrawGateReports
-	verdict      string // the last line of the output, which follows that of an error; or ""
-}
-
 // Main runs this process's command line on the variants and returns the exit code.
 func Main(list []variants.Variant) int {
-	inv := &invocation{system: realSystem(), variants: list, stock: mainPackage() == stockPackage, args: os.Args[1:], out: os.Stdout, log: os.Stderr}
-	return inv.main()
+	inv := &base.Invocation{
+		System: base.RealSystem(), Variants: list, Stock: base.MainPackage() == base.StockPackage,
+		Args: os.Args[1:], Out: os.Stdout, Log: os.Stderr,
+	}
+	return process(inv)
 }
 
-// main is execute with the duties of a process: worker mode and signals.
-func (inv *invocation) main() int {
-	if isChild() && os.Getenv(logVariable) == "3" {
+// process is Execute with the duties of a process: worker mode and signals.
+func process(inv *base.Invocation) int {
+	if base.IsChild() && os.Getenv(base.LogVariable) == "3" {
 		defer runtime.KeepAlive(os.Stderr) // or else its finalizer closes descriptor 2
 		os.Stderr = os.NewFile(3, "stderr")
-		inv.log = os.Stderr
+		inv.Log = os.Stderr
 	}
-	if isChild() {
-		os.Stdout = os.Stderr // a manager's prints must not corrupt JSON on inv.out
+	if base.IsChild() {
+		os.Stdout = os.Stderr // a manager's prints must not corrupt JSON on inv.Out
 	}
-	inv.serveIfWorker()
+	explorecmd.ServeIfWorker(inv)
 	interrupts := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) { // as nohup has it
 		interrupts = append(interrupts, syscall.SIGHUP)
@@ -60,26 +61,26 @@ func (inv *invocation) main() int {
 	ctx, stop := signal.NotifyContext(context.Background(), interrupts...)
 	// A second ^C ends the program at once. But go tool forwards the first, which then arrives twice.
 	context.AfterFunc(ctx, func() { time.AfterFunc(200*time.Millisecond, stop) })
-	if isChild() {
-		code, err := asChild(func() int { return inv.execute(ctx) })
+	if base.IsChild() {
+		code, err := base.AsChild(func() int { return Execute(ctx, inv) })
 		if err != nil {
-			fmt.Fprintln(inv.log, "xbench:", err)
-			return exitEnvironment
+			fmt.Fprintln(inv.Log, "xbench:", err)
+			return exit.Environment
 		}
 		return code
 	}
-	return inv.execute(ctx)
+	return Execute(ctx, inv)
 }
 
-// execute runs the command and returns its exit code. On an error it writes one
+// Execute runs the command and returns its exit code. On an error it writes one
 // line to stderr that says what is wrong, and what to do if that is not obvious.
-func (inv *invocation) execute(ctx context.Context) int {
-	if err := validateVariants(inv.variants); err != nil {
-		fmt.Fprintln(inv.log, "xbench:", err)
-		return exitUsage
+func Execute(ctx context.Context, inv *base.Invocation) int {
+	if err := base.ValidateVariants(inv.Variants); err != nil {
+		fmt.Fprintln(inv.Log, "xbench:", err)
+		return exit.Usage
 	}
-	args, out := inv.args, &output{w: inv.out}
-	inv.out = out
+	args, out := inv.Args, &base.Output{W: inv.Out}
+	inv.Out = out
 	root := &ffcli.Command{
 		Name:       "xbench",
 		ShortUsage: "xbench <command> [flags]",
@@ -100,12 +101,13 @@ EXIT CODES
   130  interrupted
 
 The help of each command says what its codes mean.`,
-		FlagSet: newFlagSet("xbench", &inv.help),
+		FlagSet: flagset.New("xbench", &inv.Help),
 	}
 	root.Subcommands = []*ffcli.Command{
-		listCommand(inv), envCommand(inv), runCommand(inv), predictCommand(inv), gateCommand(inv),
-		exploreCommand(inv), mutantsCommand(inv), checkCommand(inv),
-		importCommand(inv), plotCommand(inv), reportCommand(inv), compareCommand(inv), versionCommand(inv),
+		listcmd.Command(inv), listcmd.EnvCommand(inv), runcmd.Command(inv), predictcmd.Command(inv),
+		gatecmd.Command(inv), explorecmd.Command(inv), explorecmd.MutantsCommand(inv), checkcmd.Command(inv),
+		importcmd.Command(inv), plotcmd.Command(inv), reportcmd.Command(inv), comparecmd.Command(inv),
+		listcmd.VersionCommand(inv),
 	}
 	root.Subcommands = append(root.Subcommands, helpCommand(inv, root))
 	root.Exec = func(_ context.Context, args []string) error {
@@ -114,9 +116,9 @@ The help of each command says what its codes mean.`,
 			names = append(names, c.Name)
 		}
 		if len(args) == 0 {
-			return usageError(fmt.Errorf("no command: try run, or one of %s", strings.Join(names, ", ")))
+			return exit.UsageError(fmt.Errorf("no command: try run, or one of %s", strings.Join(names, ", ")))
 		}
-		return usageError(workload.CheckName("command", args[0], names))
+		return exit.UsageError(workload.CheckName("command", args[0], names))
 	}
 	at := "xbench"
 	if len(args) > 0 && !strings.HasPrefix(args[0], "-") {
@@ -126,36 +128,36 @@ The help of each command says what its codes mean.`,
 	switch {
 	case errors.Is(err, flag.ErrHelp):
 	case err != nil:
-		err = flagError(root, args, err)
+		err = flagset.Explain(root, args, err)
 	default:
 		err = root.Run(ctx)
 	}
 	if errors.Is(err, flag.ErrHelp) { // perhaps after a file
-		_, err = inv.help.WriteTo(inv.out)
+		_, err = inv.Help.WriteTo(inv.Out)
 	}
 	if err == nil {
-		inv.writeVerdict()
+		inv.WriteVerdict()
 	}
-	if !errors.Is(err, out.err) {
-		err = join(err, out.err)
+	if !errors.Is(err, out.Err) {
+		err = exit.Join(err, out.Err)
 	}
 	if err == nil {
-		return exitOK
+		return exit.OK
 	}
-	if at == "xbench gate" && !inv.gateReported {
-		err = join(err, withdrawGateReports(args, oneLine(err)))
+	if at == "xbench gate" && !inv.GateReported {
+		err = exit.Join(err, gatecmd.WithdrawReports(args, exit.OneLine(err)))
 	}
-	if !errors.Is(err, errReported) {
-		fmt.Fprintf(inv.log, "%s: %v\n", at, oneLine(err))
+	if !errors.Is(err, base.ErrReported) {
+		fmt.Fprintf(inv.Log, "%s: %v\n", at, exit.OneLine(err))
 	}
-	inv.writeVerdict()
-	return exitCode(err)
+	inv.WriteVerdict()
+	return exit.Code(err)
 }
 
-func helpCommand(inv *invocation, root *ffcli.Command) *ffcli.Command {
+func helpCommand(inv *base.Invocation, root *ffcli.Command) *ffcli.Command {
 	return &ffcli.Command{
 		Name: "help", ShortUsage: "xbench help [command]", ShortHelp: "Show help for a command.",
-		FlagSet: newFlagSet("help", &inv.help),
+		FlagSet: flagset.New("help", &inv.Help),
 		Exec: func(_ context.Context, args []string) error {
 			if len(args) > 0 {
 				var names []string
@@ -166,13 +168,13 @@ func helpCommand(inv *invocation, root *ffcli.Command) *ffcli.Command {
 						if usage == nil {
 							usage = ffcli.DefaultUsageFunc
 						}
-						_, err := io.WriteString(inv.out, usage(c))
+						_, err := io.WriteString(inv.Out, usage(c))
 						return err
 					}
 				}
-				return usageError(workload.CheckName("command", args[0], names))
+				return exit.UsageError(workload.CheckName("command", args[0], names))
 			}
-			_, err := io.WriteString(inv.out, ffcli.DefaultUsageFunc(root))
+			_, err := io.WriteString(inv.Out, ffcli.DefaultUsageFunc(root))
 			return err
 		},
 	}

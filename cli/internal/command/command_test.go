@@ -15,8 +15,10 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness"
-	"xidlab/harness/pin"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/harness/trace"
@@ -78,7 +80,7 @@ func TestRun(t *testing.T) {
 	}
 
 	pictures := filepath.Join(t.TempDir(), "new")
-	if code, out, log := command(t, "plot", file, "-o", pictures); code != exitOK || !strings.Contains(out, pictures) {
+	if code, out, log := command(t, "plot", file, "-o", pictures); code != exit.OK || !strings.Contains(out, pictures) {
 		t.Errorf("plot: exit code %d, output %q, log %q", code, out, log)
 	}
 	if drawn, _ := filepath.Glob(filepath.Join(pictures, "*.svg")); len(drawn) != len(want) {
@@ -86,20 +88,15 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// full is a file on a full disk.
-type full struct{}
-
-func (full) Write([]byte) (int, error) { return 0, errors.New("disk full") }
-
 // TestOutputFails: whatever becomes of the output, all files are written, and
 // the log says where.
 func TestOutputFails(t *testing.T) {
 	dir := t.TempDir()
 	var log bytes.Buffer
-	code := testInvocation(full{}, &log, brief(dir, "-workload", "autocommit", "-variant", variants.All[0].Name, "-plots")...).execute(t.Context())
+	code := testInvocation(commandtest.FullDisk{}, &log, brief(dir, "-workload", "autocommit", "-variant", variants.All[0].Name, "-plots")...).execute(t.Context())
 	file := resultFile(t, dir)
 	lines := strings.Split(strings.TrimSpace(log.String()), "\n")
-	if last := lines[len(lines)-1]; code != exitEnvironment || !strings.Contains(last, "disk full") || !strings.Contains(last, file) {
+	if last := lines[len(lines)-1]; code != exit.Environment || !strings.Contains(last, "disk full") || !strings.Contains(last, file) {
 		t.Errorf("exit code %d, the last line of the log is %q; want the error, and %s", code, last, file)
 	}
 	if r, err := result.Load(file); err != nil || r.Partial {
@@ -109,7 +106,7 @@ func TestOutputFails(t *testing.T) {
 		t.Error("the plots are missing")
 	}
 	for _, args := range []string{"list", "env", "version", "help", "run -h", "-h"} {
-		if code := testInvocation(full{}, &log, strings.Fields(args)...).execute(t.Context()); code != exitEnvironment {
+		if code := testInvocation(commandtest.FullDisk{}, &log, strings.Fields(args)...).execute(t.Context()); code != exit.Environment {
 			t.Errorf("xbench %s: exit code %d", args, code)
 		}
 	}
@@ -118,7 +115,7 @@ func TestOutputFails(t *testing.T) {
 func TestRunJSON(t *testing.T) {
 	code, out, log := command(t, brief(t.TempDir(), "-workload", "autocommit", "-variant", variants.All[0].Name, "-json")...)
 	var r result.Run
-	if err := json.Unmarshal([]byte(out), &r); code != exitOK || err != nil {
+	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {
 		t.Fatalf("exit code %d, %v; log %s", code, err, log)
 	}
 	if len(r.Rows) != 4 || r.Partial {
@@ -130,7 +127,7 @@ func TestImportAndReplay(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "shop.trace")
 	code, out, log := command(t, "import", "pg-csvlog", logFile, "-o", file)
-	if code != exitOK || !strings.Contains(out, "xbench run -trace "+file) {
+	if code != exit.OK || !strings.Contains(out, "xbench run -trace "+file) {
 		t.Fatalf("exit code %d, output %q, log %q", code, out, log)
 	}
 	tr, err := trace.ReadFile(file)
@@ -138,12 +135,12 @@ func TestImportAndReplay(t *testing.T) {
 		t.Fatal(err)
 	}
 	code, out, log = command(t, "import", "pg-csvlog", logFile, "-dump")
-	if lines := strings.Count(out, "\n"); code != exitOK || lines != 1+len(tr.Ops) || !strings.Contains(out, " begin serializable\n") || !strings.Contains(log, "1 files") {
+	if lines := strings.Count(out, "\n"); code != exit.OK || lines != 1+len(tr.Ops) || !strings.Contains(out, " begin serializable\n") || !strings.Contains(log, "1 files") {
 		t.Errorf("exit code %d, %d lines for %d operations, log %q; want the trace, and the report in the log", code, lines, len(tr.Ops), log)
 	}
 	results := filepath.Join(dir, "results")
 	code, out, log = command(t, brief(results, "-trace", file, "-details")...)
-	if code != exitOK || !strings.Contains(out, "shop (op: transaction)") || strings.Contains(out, "autocommit (op") {
+	if code != exit.OK || !strings.Contains(out, "shop (op: transaction)") || strings.Contains(out, "autocommit (op") {
 		t.Errorf("exit code %d, output %s, log %q; want the trace alone", code, out, log)
 	}
 	r := loadRun(t, resultFile(t, results))
@@ -187,49 +184,49 @@ func TestBadInput(t *testing.T) {
 		code int
 		want string // in the line, a regular expression
 	}{
-		{"run -variant rwmutx", exitUsage, `unknown variant "rwmutx": did you mean "rwmutex"\?`},
-		{"run -workload tnx", exitUsage, `unknown workload "tnx": did you mean "txn"\?`},
-		{"run -workload pgbench", exitUsage, `did you mean "pgbench-mixed"\?`},
-		{"run -workload txn-snapshot/active=many", exitUsage, `must be between 0 and`},
-		{"run -cpus 0,9999", exitUsage, `CPU 9999 does not exist or is not allowed`},
-		{"run -cpus zero", exitUsage, `write it like 0-3,8`},
-		{"run -threads 0", exitUsage, `"0" is not a number of threads`},
-		{"run -threads two", exitUsage, `"two" is not a number of threads`},
-		{"run -duration 0s", exitUsage, `-duration 0s measures nothing`},
-		{"run -duration -1s", exitUsage, `measures nothing`},
-		{"run -duration soon", exitUsage, `invalid value "soon"`},
-		{"run -slices -1", exitUsage, `give a positive number`},
-		{"run -gc sometimes", exitUsage, `want off, ballast`},
-		{"run -pinned=perhaps", exitUsage, `want true, false or both`},
-		{"run -pinned false", exitUsage, `-flag=value`},
-		{"run -pace fast", exitUsage, `such as 1x`},
-		{"run -pace 0", exitUsage, `such as 1x`},
-		{"run -duration 10", exitUsage, `give a number with a unit, such as 30s`},
-		{"run -workload txn -pace 1x", exitUsage, `no trace is replayed; add -trace FILE`},
-		{"-quick", exitUsage, `flags come after the command`},
-		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exitUsage, `would replace an input log`},
-		{"run -tread 1", exitUsage, `unknown flag "tread": did you mean "threads"\?`},
-		{"run txn", exitUsage, `unexpected "txn"`},
-		{"run -trace " + noTrace, exitUsage, `x\.trace.*not a trace file`},
-		{"run -trace " + cut, exitUsage, `cut\.trace.*(truncated|damaged)`},
-		{"run -trace " + filepath.Join(dir, "missing"), exitUsage, `no such file`},
-		{"run -workload txn -threads 1 -pinned=false -o " + inFolder, exitEnvironment, `a-file.*choose another one with -o`},
-		{"rnu", exitUsage, `unknown command "rnu": did you mean "run"\?`},
-		{"", exitUsage, `no command: try run`},
-		{"list all", exitUsage, `unexpected "all"`},
-		{"help rnu", exitUsage, `did you mean "run"\?`},
-		{"plot " + corrupt, exitUsage, `corrupt\.json is damaged`},
-		{"plot " + future, exitUsage, `future\.json has schema 1000`},
-		{"plot " + foreign, exitUsage, `not a result of xbench`},
-		{"plot " + filepath.Join(dir, "missing.json"), exitUsage, `no such file`},
-		{"import", exitUsage, `xbench import FILE`},
-		{"import pg-csvlg " + notLog, exitUsage, `did you mean "pg-csvlog"\?`},
-		{"import pg-csvlog -o t.trace", exitUsage, `no input files`},
-		{"import pg-csvlog " + notLog, exitUsage, `add -o FILE.trace, or -dump`},
-		{"import pg-csvlog " + notLog + " -o " + dir + "/t.trace", exitUsage, `x\.csv:1`},
-		{"import pg-csvlog " + truncated + " -o " + dir + "/t.trace", exitUsage, `cut\.csv\.gz:\d+`},
-		{"import pg-csvlog " + notLog + " -q", exitUsage, `-q`},
-		{"import pg-csvlog " + logFile + " -o " + filepath.Join(inFolder, "t.trace"), exitEnvironment, `a-file`},
+		{"run -variant rwmutx", exit.Usage, `unknown variant "rwmutx": did you mean "rwmutex"\?`},
+		{"run -workload tnx", exit.Usage, `unknown workload "tnx": did you mean "txn"\?`},
+		{"run -workload pgbench", exit.Usage, `did you mean "pgbench-mixed"\?`},
+		{"run -workload txn-snapshot/active=many", exit.Usage, `must be between 0 and`},
+		{"run -cpus 0,9999", exit.Usage, `CPU 9999 does not exist or is not allowed`},
+		{"run -cpus zero", exit.Usage, `write it like 0-3,8`},
+		{"run -threads 0", exit.Usage, `"0" is not a number of threads`},
+		{"run -threads two", exit.Usage, `"two" is not a number of threads`},
+		{"run -duration 0s", exit.Usage, `-duration 0s measures nothing`},
+		{"run -duration -1s", exit.Usage, `measures nothing`},
+		{"run -duration soon", exit.Usage, `invalid value "soon"`},
+		{"run -slices -1", exit.Usage, `give a positive number`},
+		{"run -gc sometimes", exit.Usage, `want off, ballast`},
+		{"run -pinned=perhaps", exit.Usage, `want true, false or both`},
+		{"run -pinned false", exit.Usage, `-flag=value`},
+		{"run -pace fast", exit.Usage, `such as 1x`},
+		{"run -pace 0", exit.Usage, `such as 1x`},
+		{"run -duration 10", exit.Usage, `give a number with a unit, such as 30s`},
+		{"run -workload txn -pace 1x", exit.Usage, `no trace is replayed; add -trace FILE`},
+		{"-quick", exit.Usage, `flags come after the command`},
+		{"import pg-csvlog " + notLog + " -o " + dir + "/./x.csv", exit.Usage, `would replace an input log`},
+		{"run -tread 1", exit.Usage, `unknown flag "tread": did you mean "threads"\?`},
+		{"run txn", exit.Usage, `unexpected "txn"`},
+		{"run -trace " + noTrace, exit.Usage, `x\.trace.*not a trace file`},
+		{"run -trace " + cut, exit.Usage, `cut\.trace.*(truncated|damaged)`},
+		{"run -trace " + filepath.Join(dir, "missing"), exit.Usage, `no such file`},
+		{"run -workload txn -threads 1 -pinned=false -o " + inFolder, exit.Environment, `a-file.*choose another one with -o`},
+		{"rnu", exit.Usage, `unknown command "rnu": did you mean "run"\?`},
+		{"", exit.Usage, `no command: try run`},
+		{"list all", exit.Usage, `unexpected "all"`},
+		{"help rnu", exit.Usage, `did you mean "run"\?`},
+		{"plot " + corrupt, exit.Usage, `corrupt\.json is damaged`},
+		{"plot " + future, exit.Usage, `future\.json has schema 1000`},
+		{"plot " + foreign, exit.Usage, `not a result of xbench`},
+		{"plot " + filepath.Join(dir, "missing.json"), exit.Usage, `no such file`},
+		{"import", exit.Usage, `xbench import FILE`},
+		{"import pg-csvlg " + notLog, exit.Usage, `did you mean "pg-csvlog"\?`},
+		{"import pg-csvlog -o t.trace", exit.Usage, `no input files`},
+		{"import pg-csvlog " + notLog, exit.Usage, `add -o FILE.trace, or -dump`},
+		{"import pg-csvlog " + notLog + " -o " + dir + "/t.trace", exit.Usage, `x\.csv:1`},
+		{"import pg-csvlog " + truncated + " -o " + dir + "/t.trace", exit.Usage, `cut\.csv\.gz:\d+`},
+		{"import pg-csvlog " + notLog + " -q", exit.Usage, `-q`},
+		{"import pg-csvlog " + logFile + " -o " + filepath.Join(inFolder, "t.trace"), exit.Environment, `a-file`},
 	} {
 		args := strings.Fields(c.args)
 		if len(args) > 0 && args[0] == "run" && !strings.Contains(c.args, "-o ") {
@@ -265,7 +262,7 @@ func TestFutureTrace(t *testing.T) {
 			t.Fatal(err)
 		}
 		code, _, log := command(t, "run", "-o", t.TempDir(), "-trace", path)
-		if code != exitUsage {
+		if code != exit.Usage {
 			t.Fatalf("byte %d changed: exit code %d, %s", i, code, log)
 		}
 		refused = strings.Contains(log, "newer version")
@@ -283,30 +280,30 @@ func TestList(t *testing.T) {
 	for _, l := range slices.Concat(workload.All(), workload.Operations(), workload.Stored()) {
 		contains(t, out, l.Name(), l.Summary())
 	}
-	contains(t, out, builtinTrace)
+	contains(t, out, base.BuiltinTrace)
 }
 
 func TestEnvAndVersion(t *testing.T) {
 	code, out, _ := onHost(t, "env")
 	contains(t, out, "fingerprint", "pinning", "governor", "benchmark clock")
-	if code != exitOK {
+	if code != exit.OK {
 		t.Errorf("env: exit code %d", code)
 	}
-	if code, out, _ := command(t, "version"); code != exitOK || !strings.Contains(out, "result schema") {
+	if code, out, _ := command(t, "version"); code != exit.OK || !strings.Contains(out, "result schema") {
 		t.Errorf("version: exit code %d, %q", code, out)
 	}
 }
 
 func TestHelp(t *testing.T) {
 	code, out, log := command(t, "help")
-	if code != exitOK || log != "" {
+	if code != exit.OK || log != "" {
 		t.Errorf("help: exit code %d, log %q", code, log)
 	}
 	for _, name := range []string{"list", "env", "run", "import", "plot", "version"} {
 		contains(t, out, name)
 		for _, args := range [][]string{{name, "-h"}, {name, "-help"}, {"help", name}} {
 			code, out, log := command(t, args...)
-			if code != exitOK || log != "" || !strings.Contains(out, "EXAMPLES") || !strings.Contains(out, "xbench "+name) {
+			if code != exit.OK || log != "" || !strings.Contains(out, "EXAMPLES") || !strings.Contains(out, "xbench "+name) {
 				t.Errorf("%q: exit code %d, log %q, output %q; want help with examples", args, code, log, out)
 			}
 		}
@@ -319,10 +316,10 @@ func TestHelp(t *testing.T) {
 			}
 		}
 	}
-	if code, out, _ := command(t, "import", "pg-csvlog", "x.csv", "-h"); code != exitOK || !strings.Contains(out, "EXAMPLES") {
+	if code, out, _ := command(t, "import", "pg-csvlog", "x.csv", "-h"); code != exit.OK || !strings.Contains(out, "EXAMPLES") {
 		t.Errorf("-h after a file: exit code %d, output %q", code, out)
 	}
-	if code, out, _ := command(t, "-h"); code != exitOK || !strings.Contains(out, "EXIT CODES") {
+	if code, out, _ := command(t, "-h"); code != exit.OK || !strings.Contains(out, "EXIT CODES") {
 		t.Errorf("-h: exit code %d, output %q", code, out)
 	}
 }
@@ -344,82 +341,6 @@ func TestHelpListsOwnExitCodes(t *testing.T) {
 	}
 }
 
-func TestConfigure(t *testing.T) {
-	top := pin.Topology{CPUs: []pin.CPU{
-		{ID: 0, Core: 0}, {ID: 1, Core: 0}, {ID: 2, Core: 1}, {ID: 3, Core: 1}, {ID: 4, Core: 2}, {ID: 5, Core: 3},
-	}}
-	f := func(change func(*runFlags)) *runFlags {
-		f, _ := newRunFlags(nil)
-		f.gc, f.pinned, f.workload = "off", pinnedFalse, "txn"
-		change(f)
-		return f
-	}
-	inv := testInvocation(nil, nil)
-	configured := func(f *runFlags, top pin.Topology) (*harness.Config, []string, error) {
-		plan, err := configure(inv, f, top, new(result.Run))
-		if err != nil {
-			return nil, nil, err
-		}
-		return plan.workloads, plan.notes, nil
-	}
-	cfg, _, err := configured(f(func(*runFlags) {}), top)
-	if err != nil || len(cfg.Variants) != len(variants.All) {
-		t.Fatalf("%v, %d variants", err, len(cfg.Variants))
-	}
-	if want := []int{1, 2, 4, 6}; !slices.Equal(cfg.Threads, want) {
-		t.Errorf("threads %v, want %v", cfg.Threads, want)
-	}
-	cfg, notes, err := configured(f(func(f *runFlags) { f.cpus, f.threads = "1-3", "5,2,2" }), top)
-	if err != nil || !slices.Equal(cfg.CPUs, []int{2, 1, 3}) || !slices.Equal(cfg.Threads, []int{2, 5}) {
-		t.Errorf("%v: CPUs %v, threads %v; want other cores first, and numbers in order, once", err, cfg.CPUs, cfg.Threads)
-	}
-	if len(notes) != 1 || !strings.Contains(notes[0], "5 threads share 3 CPUs") {
-		t.Errorf("notes %q do not say that threads share CPUs", notes)
-	}
-	// More threads than CPUs are goroutines, unless pins are asked for.
-	cfg, notes, err = configured(f(func(f *runFlags) { f.pinned, f.threads = pinnedAuto, "1,7" }), top)
-	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "7 threads share 6 CPUs") || !strings.Contains(notes[0], "measured unpinned") {
-		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
-	}
-	cfg, _, err = configured(f(func(f *runFlags) { f.workload = "txn,txn-snapshot,txn, pgbench-mixed"; f.gc = "off,ballast,off" }), top)
-	if err != nil || len(cfg.Loads) != 6 || len(cfg.Modes) != 2 {
-		t.Errorf("%v: %d workloads, %d modes", err, len(cfg.Loads), len(cfg.Modes))
-	}
-	cfg, _, err = configured(f(func(f *runFlags) { f.workload = "" }), top)
-	if err != nil || len(cfg.Loads) != len(workload.All())+1 {
-		t.Errorf("%v: %d workloads; want all, and the built-in trace", err, len(cfg.Loads))
-	}
-	off, ballast := harness.Mode{GC: harness.GCOff}, harness.Mode{GC: harness.GCBallast}
-	pinnedOff, pinnedBallast := off, ballast
-	pinnedOff.Pinned, pinnedBallast.Pinned = true, true
-	for _, c := range []struct {
-		flags  runFlags
-		pinned pinnedFlag
-		want   []harness.Mode
-	}{
-		{runFlags{}, pinnedBoth, []harness.Mode{pinnedOff, off, pinnedBallast}},
-		{runFlags{quick: true}, pinnedTrue, []harness.Mode{pinnedOff}},
-		{runFlags{pinned: pinnedFalse}, pinnedFalse, []harness.Mode{off}},
-		{runFlags{}, pinnedFalse, []harness.Mode{off, ballast}}, // pinning failed
-		{runFlags{gc: "off"}, pinnedBoth, []harness.Mode{pinnedOff, off}},
-		{runFlags{gc: "ballast, off,off"}, pinnedTrue, []harness.Mode{pinnedBallast, pinnedOff}},
-	} {
-		if got, err := chosenModes(&c.flags, c.pinned); err != nil || !slices.Equal(got, c.want) {
-			t.Errorf("-gc %q, -quick %v, pinned %s: modes %v, %v; want %v", c.flags.gc, c.flags.quick, c.pinned, got, err, c.want)
-		}
-	}
-	// A system that does not permit pinning: there are no such CPUs.
-	inv.system = realSystem()
-	far := pin.Topology{CPUs: []pin.CPU{{ID: 900}}}
-	cfg, notes, err = configured(f(func(f *runFlags) { f.pinned = pinnedAuto }), far)
-	if err != nil || len(cfg.Modes) != 1 || cfg.Modes[0].Pinned || len(notes) != 1 || !strings.Contains(notes[0], "everything is measured unpinned") {
-		t.Errorf("%v: modes %v, notes %q; want unpinned, and a note", err, cfg, notes)
-	}
-	if _, err = configure(inv, f(func(f *runFlags) { f.pinned = pinnedTrue }), far, new(result.Run)); exitCode(err) != exitEnvironment {
-		t.Errorf("a pin that was asked for is refused with %v", err)
-	}
-}
-
 func TestTraceName(t *testing.T) {
 	for file, want := range map[string]string{
 		"shop.trace":           "shop",
@@ -429,7 +350,7 @@ func TestTraceName(t *testing.T) {
 		"2026.trace":           "trace-2026",
 		"dir/" + "x.tar.trace": "x.tar",
 	} {
-		if got := traceName(file); got != want {
+		if got := base.TraceName(file); got != want {
 			t.Errorf("traceName(%q) = %q, want %q", file, got, want)
 		}
 	}
@@ -440,14 +361,14 @@ func TestExitCodes(t *testing.T) {
 		err  error
 		want int
 	}{
-		{nil, exitOK},
-		{fmt.Errorf("a row: %w", harness.ErrBroken), exitFailed},
-		{usageError(errors.New("x")), exitUsage},
-		{fmt.Errorf("more: %w", environmentError(errors.New("x"))), exitEnvironment},
-		{errors.New("something unforeseen"), exitEnvironment},
-		{errors.Join(context.Canceled, environmentError(errors.New("x"))), exitInterrupted},
+		{nil, exit.OK},
+		{fmt.Errorf("a row: %w", harness.ErrBroken), exit.Failed},
+		{exit.UsageError(errors.New("x")), exit.Usage},
+		{fmt.Errorf("more: %w", exit.EnvironmentError(errors.New("x"))), exit.Environment},
+		{errors.New("something unforeseen"), exit.Environment},
+		{errors.Join(context.Canceled, exit.EnvironmentError(errors.New("x"))), exit.Interrupted},
 	} {
-		if got := exitCode(c.err); got != c.want {
+		if got := exit.Code(c.err); got != c.want {
 			t.Errorf("exitCode(%v) = %d, want %d", c.err, got, c.want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/compare"
 	"xidlab/internal/test/testfile"
 )
@@ -141,7 +142,7 @@ func TestCompareGoTest(t *testing.T) {
 		if code != c.code || !regexp.MustCompile(c.want).MatchString(out+log) || strings.Count(log, "\n") > 1 {
 			t.Errorf("%s: exit code %d, want %d with %q:\n%s%s", c.name, code, c.code, c.want, out, log)
 		}
-		if c.code == exitUsage {
+		if c.code == exit.Usage {
 			continue
 		}
 		var found compare.Comparison
@@ -183,13 +184,13 @@ func TestCompareRecognisesContent(t *testing.T) {
 		code int
 		want string
 	}{
-		{"run.txt", pipe(string(raw)), exitOK, "3 the same"},
-		{"old.txt", pipe(text), exitOK, "1 the same"},
-		{"stem", "stem.bench", exitOK, "3 the same"},
-		{"old.txt", run, exitUsage, "two files of one kind"},
-		{"cut", run, exitUsage, "cut is damaged"},
-		{"alone.bench", run, exitUsage, ".json file beside it"},
-		{"a.txt", "b.txt", exitUsage, "a.txt and b.txt are not files"},
+		{"run.txt", pipe(string(raw)), exit.OK, "3 the same"},
+		{"old.txt", pipe(text), exit.OK, "1 the same"},
+		{"stem", "stem.bench", exit.OK, "3 the same"},
+		{"old.txt", run, exit.Usage, "two files of one kind"},
+		{"cut", run, exit.Usage, "cut is damaged"},
+		{"alone.bench", run, exit.Usage, ".json file beside it"},
+		{"a.txt", "b.txt", exit.Usage, "a.txt and b.txt are not files"},
 	} {
 		if code, out, log := command(t, "compare", c.a, c.b); code != c.code || !strings.Contains(out+log, c.want) {
 			t.Errorf("%+v: exit code %d:\n%s%s", c, code, out, log)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/compare"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
@@ -56,25 +57,25 @@ func TestCompare(t *testing.T) {
 		code      int
 		out, line string // parts of both; line is all of stderr
 	}{
-		{"slower", []string{"old", "new", "-in", slow}, exitFailed, "  slower\n", "xbench compare: 1 of 1 benchmark cases are slower in B\n"},
-		{"faster", []string{"old", "new", "-in", fast}, exitOK, "  faster\n", ""},
-		{"the same", []string{"rwmutex", "old", "-in", fast}, exitOK, "  same\n", ""},
-		{"too few slices", []string{"old", "new", "-in", few}, exitInconclusive, "need at least 6", "inconclusive: 1 of 1 benchmark cases are undecided, 0 are on one side only\n"},
-		{"two files", []string{fast, slow}, exitFailed, "1 slower, 0 faster, 2 the same", "1 of 3 benchmark cases are slower in B\n"},
-		{"two files, one row", []string{slow, fast, "-row", "variant=new"}, exitOK, "0 slower, 1 faster, 0 the same", ""},
-		{"a file by its other name", []string{strings.TrimSuffix(slow, ".json") + ".bench", fast, "-margin=50"}, exitOK, "0 slower, 1 faster, 2 the same within 50 %", ""},
-		{"two machines", []string{fast, other}, exitUsage, "", "measured on different machines: governor: performance, powersave; -across compares ratios to rwmutex only\n"},
-		{"two machines, asked for", []string{fast, other, "-across"}, exitOK, "÷rwmutex", ""},
-		{"one side", []string{"old", "-in", slow}, exitUsage, "", "got 1 arguments: name two variants, or two result files\n"},
-		{"a file and a variant", []string{"old", slow}, exitUsage, "", "name two variants, or two existing result files\n"},
-		{"an unknown variant", []string{"old", "none", "-in", slow}, exitUsage, "", "the run has no results for none; it has rwmutex, old, new\n"},
-		{"no row matches", []string{"old", "new", "-in", slow, "-row", "nothing"}, exitUsage, "", "old and new have no benchmark case in common that matches -row"},
-		{"a bad pattern", []string{"old", "new", "-in", slow, "-row", "("}, exitUsage, "", "-row: error parsing regexp: missing closing ): `(`\n"},
-		{"a bad margin", []string{"old", "new", "-in", slow, "-margin", "-1"}, exitUsage, "", "-margin -1: give a positive percentage, such as 5\n"},
-		{"no such file", []string{"none.json", slow}, exitUsage, "", "none.json"},
-		{"another schema", []string{slow, future}, exitUsage, "", "has schema 99, this xbench reads schema 1"},
-		{"files and -in", []string{slow, fast, "-in", slow}, exitUsage, "", "-in applies only when comparing two variants: leave it out\n"},
-		{"variants and -across", []string{"old", "new", "-in", slow, "-across"}, exitUsage, "", "-across applies only when comparing two result files: leave it out\n"},
+		{"slower", []string{"old", "new", "-in", slow}, exit.Failed, "  slower\n", "xbench compare: 1 of 1 benchmark cases are slower in B\n"},
+		{"faster", []string{"old", "new", "-in", fast}, exit.OK, "  faster\n", ""},
+		{"the same", []string{"rwmutex", "old", "-in", fast}, exit.OK, "  same\n", ""},
+		{"too few slices", []string{"old", "new", "-in", few}, exit.Inconclusive, "need at least 6", "inconclusive: 1 of 1 benchmark cases are undecided, 0 are on one side only\n"},
+		{"two files", []string{fast, slow}, exit.Failed, "1 slower, 0 faster, 2 the same", "1 of 3 benchmark cases are slower in B\n"},
+		{"two files, one row", []string{slow, fast, "-row", "variant=new"}, exit.OK, "0 slower, 1 faster, 0 the same", ""},
+		{"a file by its other name", []string{strings.TrimSuffix(slow, ".json") + ".bench", fast, "-margin=50"}, exit.OK, "0 slower, 1 faster, 2 the same within 50 %", ""},
+		{"two machines", []string{fast, other}, exit.Usage, "", "measured on different machines: governor: performance, powersave; -across compares ratios to rwmutex only\n"},
+		{"two machines, asked for", []string{fast, other, "-across"}, exit.OK, "÷rwmutex", ""},
+		{"one side", []string{"old", "-in", slow}, exit.Usage, "", "got 1 arguments: name two variants, or two result files\n"},
+		{"a file and a variant", []string{"old", slow}, exit.Usage, "", "name two variants, or two existing result files\n"},
+		{"an unknown variant", []string{"old", "none", "-in", slow}, exit.Usage, "", "the run has no results for none; it has rwmutex, old, new\n"},
+		{"no row matches", []string{"old", "new", "-in", slow, "-row", "nothing"}, exit.Usage, "", "old and new have no benchmark case in common that matches -row"},
+		{"a bad pattern", []string{"old", "new", "-in", slow, "-row", "("}, exit.Usage, "", "-row: error parsing regexp: missing closing ): `(`\n"},
+		{"a bad margin", []string{"old", "new", "-in", slow, "-margin", "-1"}, exit.Usage, "", "-margin -1: give a positive percentage, such as 5\n"},
+		{"no such file", []string{"none.json", slow}, exit.Usage, "", "none.json"},
+		{"another schema", []string{slow, future}, exit.Usage, "", "has schema 99, this xbench reads schema 1"},
+		{"files and -in", []string{slow, fast, "-in", slow}, exit.Usage, "", "-in applies only when comparing two variants: leave it out\n"},
+		{"variants and -across", []string{"old", "new", "-in", slow, "-across"}, exit.Usage, "", "-across applies only when comparing two result files: leave it out\n"},
 	} {
 		code, out, log := command(t, append([]string{"compare"}, c.args...)...)
 		if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(log, c.line) || (c.line == "") != (log == "") || strings.Count(log, "\n") > 1 {
@@ -83,7 +84,7 @@ func TestCompare(t *testing.T) {
 	}
 	code, out, _ := command(t, "compare", "-json", "old", "new", "-in", slow)
 	var found compare.Comparison
-	if err := json.Unmarshal([]byte(out), &found); err != nil || code != exitFailed || len(found.Lines) != 1 || found.Lines[0].Verdict != compare.Slower || found.A.File != slow {
+	if err := json.Unmarshal([]byte(out), &found); err != nil || code != exit.Failed || len(found.Lines) != 1 || found.Lines[0].Verdict != compare.Slower || found.A.File != slow {
 		t.Errorf("exit code %d, %v, %+v", code, err, found)
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/internal/test/testfile"
 )
 
@@ -28,8 +30,8 @@ func compress(t *testing.T, file string) string {
 // TestCompressedResults: a command answers for a compressed file as for the original.
 func TestCompressedResults(t *testing.T) {
 	t.Chdir(t.TempDir())
-	succeed(t, brief(resultsDir, "-workload", "txn", "-variant", "rwmutex,epoch", "-plots=false")...)
-	plain := resultFile(t, resultsDir)
+	succeed(t, brief(base.ResultsDir, "-workload", "txn", "-variant", "rwmutex,epoch", "-plots=false")...)
+	plain := resultFile(t, base.ResultsDir)
 	bench := strings.TrimSuffix(plain, ".json") + ".bench"
 	type answer struct {
 		code     int
@@ -49,7 +51,7 @@ func TestCompressedResults(t *testing.T) {
 			{"report", "-o", "report.md", filepath.Dir(file)},
 		} {
 			code, out, log := command(t, args...)
-			if code == exitUsage || code == exitEnvironment {
+			if code == exit.Usage || code == exit.Environment {
 				t.Errorf("%q: exit code %d: %s", args, code, log)
 			}
 			if args[0] == "report" {
@@ -71,7 +73,7 @@ func TestCompressedResults(t *testing.T) {
 	whole := testfile.Read(t, packed)
 	testfile.Write(t, packed, whole[:len(whole)-4])
 	for _, args := range [][]string{{"plot", packed}, {"compare", packed, packed}, {"report", packed}, {"run", "-resume", packed}} {
-		if code, _, log := command(t, args...); code != exitUsage || !strings.Contains(log, packed+" is damaged") {
+		if code, _, log := command(t, args...); code != exit.Usage || !strings.Contains(log, packed+" is damaged") {
 			t.Errorf("%q, cut off: exit code %d: %s", args, code, log)
 		}
 	}
@@ -84,7 +86,7 @@ func TestCompressedRunIsNotResumed(t *testing.T) {
 	plain := resultFile(t, dir)
 	testfile.Write(t, plain, strings.Replace(testfile.Read(t, plain), `"partial":false`, `"partial":true`, 1))
 	for _, name := range []string{compress(t, plain), plain} {
-		if code, _, log := command(t, "run", "-resume", name); code != exitUsage || !strings.Contains(log, "decompress it first") {
+		if code, _, log := command(t, "run", "-resume", name); code != exit.Usage || !strings.Contains(log, "decompress it first") {
 			t.Errorf("%s: exit code %d: %s", name, code, log)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/costs"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testsize"
@@ -62,7 +63,7 @@ func TestCostsOfAVariantWithoutAims(t *testing.T) {
 		result.Run
 		Costs []costs.Line
 	}
-	if err := json.Unmarshal([]byte(out), &r); code != exitOK || err != nil {
+	if err := json.Unmarshal([]byte(out), &r); code != exit.OK || err != nil {
 		t.Fatalf("exit code %d, %v; log %s", code, err, log)
 	}
 	if len(r.Rows) == 0 || len(r.Costs) == 0 || r.Partial {
@@ -89,7 +90,7 @@ func TestCostsChooseForThemselves(t *testing.T) {
 		"-variant epoch,x": `unknown variant "x"`,
 	} {
 		code, out, log := command(t, append([]string{"run", "-costs", "-o", dir}, strings.Fields(args)...)...)
-		if code != exitUsage || out != "" || strings.Count(log, "\n") != 1 || !regexp.MustCompile(want).MatchString(log) {
+		if code != exit.Usage || out != "" || strings.Count(log, "\n") != 1 || !regexp.MustCompile(want).MatchString(log) {
 			t.Errorf("-costs %s: exit code %d, output %q, log %q; want %s", args, code, out, log, want)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
 	"xidlab/internal/test/spectest"
 	"xidlab/variants"
@@ -15,7 +16,7 @@ func TestEngineWithLagLimitAndClose(t *testing.T) {
 	t.Chdir(t.TempDir())
 	var opened, closed atomic.Int64
 	declared, inv := true, testInvocation(nil, nil)
-	inv.variants = []variants.Variant{{Name: "engine", New: func() core.Manager {
+	inv.Variants = []variants.Variant{{Name: "engine", New: func() core.Manager {
 		opened.Add(1)
 		return &spectest.Engine{Full: rwmutex.New(), Period: 7, Sessions: 20, Declared: declared, Closed: &closed}
 	}}}
@@ -26,16 +27,12 @@ func TestEngineWithLagLimitAndClose(t *testing.T) {
 			t.Errorf("%s: exit code %d, %d of %d closed\n%s%s", line, got, closed.Load(), opened.Load(), out, log)
 		}
 	}
-	expect("check -workload stress/everything,retain,pgbench-mixed -duration 1s -pinned=false -clock counter -gc calm", exitOK,
+	expect("check -workload stress/everything,retain,pgbench-mixed -duration 1s -pinned=false -clock counter -gc calm", exit.OK,
 		"\nPASS: no violation in ", "Not checked: engine: an exact horizon, more than 20 open transactions; ")
-	expect("check -isolation -level snapshot-isolation -workload lists,savepoints -duration 500ms", exitOK, "savepoints")
+	expect("check -isolation -level snapshot-isolation -workload lists,savepoints -duration 500ms", exit.OK, "savepoints")
 	const run = oneSample + "-plots=false -workload retain,txn-horizon,txn-snapshot"
-	expect(run, exitOK, "room for more than 20 open transactions")
+	expect(run, exit.OK, "room for more than 20 open transactions")
 	declared = false
-	expect(oneSample+"-plots=false -workload txn-snapshot", exitFailed, "add the method MaxOpen")
-	expect(run, exitFailed, "too low: safe, but not exact")
-}
-
-func TestDataRaceIsNoPass(t *testing.T) {
-	contains(t, checkVerdict(nil, nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
+	expect(oneSample+"-plots=false -workload txn-snapshot", exit.Failed, "add the method MaxOpen")
+	expect(run, exit.Failed, "too low: safe, but not exact")
 }

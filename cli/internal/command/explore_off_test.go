@@ -4,11 +4,13 @@ package command
 
 import (
 	"testing"
+
+	"xidlab/cli/internal/command/exit"
 )
 
 // TestNeedsSim: a program with its own main says how to get its sim build.
 func TestNeedsSim(t *testing.T) {
 	for _, name := range []string{"explore", "mutants"} {
-		refuses(t, exitUsage, "go run -tags sim xidlab/cli/internal/command "+name, name)
+		refuses(t, exit.Usage, "go run -tags sim xidlab/cli/internal/command "+name, name)
 	}
 }

@@ -3,6 +3,8 @@ package command
 import (
 	"strings"
 	"testing"
+
+	"xidlab/cli/internal/command/exit"
 )
 
 // TestExploreUsage: what is wrong on the command line is said in one line, in
@@ -14,10 +16,10 @@ func TestExploreUsage(t *testing.T) {
 		{"explore -starvation -save x", "-starvation"},
 		{"mutants -all", "unknown flag"},
 	} {
-		refuses(t, exitUsage, c.want, strings.Fields(c.line)...)
+		refuses(t, exit.Usage, c.want, strings.Fields(c.line)...)
 	}
 	code, out, _ := command(t, "help", "explore")
-	if code != exitOK || !strings.Contains(out, "-replay FILE") || !strings.Contains(out, "-tags sim") {
+	if code != exit.OK || !strings.Contains(out, "-replay FILE") || !strings.Contains(out, "-tags sim") {
 		t.Errorf("help: exit code %d\n%s", code, out)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"xidlab/cli/internal/command/exit"
 )
 
 const fallbackNote = "epoch-tsc-logical uses the logical clock, not the hardware clock: the counters drift."
@@ -15,9 +17,9 @@ const fallbackNote = "epoch-tsc-logical uses the logical clock, not the hardware
 func withoutCounter(t *testing.T, args ...string) (stdout string) {
 	t.Helper()
 	inv := testInvocation(nil, nil)
-	inv.hardwareClock = func() error { return errors.New("the counters drift") }
+	inv.HardwareClock = func() error { return errors.New("the counters drift") }
 	code, stdout, stderr := inv.capture(t.Context(), args...)
-	if code != exitOK {
+	if code != exit.OK {
 		t.Fatalf("%q: exit code %d, log %q", args, code, stderr)
 	}
 	contains(t, stderr, fallbackNote)
@@ -73,8 +75,8 @@ func TestFallbackIsNamedEverywhere(t *testing.T) {
 
 func TestOtherVariantsNeedNoCounter(t *testing.T) {
 	inv := testInvocation(nil, nil)
-	inv.hardwareClock = func() error { t.Error("the counter was checked"); return nil }
-	if code, _, stderr := inv.capture(t.Context(), brief(t.TempDir(), "-workload", "txn", "-variant", "epoch")...); code != exitOK {
+	inv.HardwareClock = func() error { t.Error("the counter was checked"); return nil }
+	if code, _, stderr := inv.capture(t.Context(), brief(t.TempDir(), "-workload", "txn", "-variant", "epoch")...); code != exit.OK {
 		t.Errorf("exit code %d, log %q", code, stderr)
 	}
 }

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/gate"
 	"xidlab/harness/pin"
 	"xidlab/internal/test/testfile"
@@ -20,7 +22,7 @@ import (
 // so that it does not. Each time the next one goes on.
 func TestGateKilled(t *testing.T) {
 	testsize.Compiles(t)
-	dir := scratchModule(t)
+	dir := commandtest.ScratchModule(t)
 	args := gateArgs("-bench", "Sum", "-json")
 	saved := func(blocks int) {
 		t.Helper()
@@ -36,7 +38,7 @@ func TestGateKilled(t *testing.T) {
 	saved(2)
 	code, out, _ := command(t, append(args, "-budget", "1s")...)
 	var r gate.Result
-	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitInconclusive {
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Inconclusive {
 		t.Fatalf("exit code %d, %v, %s", code, err, out)
 	}
 	if !r.Resumed || r.Benchmarks[0].First.N != 3 {
@@ -50,18 +52,18 @@ func TestGateKilled(t *testing.T) {
 // TestGateOtherSources: what an interrupted run left of other sources is not used.
 func TestGateOtherSources(t *testing.T) {
 	testsize.Compiles(t)
-	scratchModule(t)
-	leaveState(t)
+	commandtest.ScratchModule(t)
+	commandtest.LeaveState(t)
 	args := gateArgs("-bench", "Sum", "-budget", "1s")
 	code, _, log := command(t, append(args, "-junit", "no such folder/x.xml")...)
 	if !strings.Contains(log, "ignoring the interrupted run") || strings.Contains(log, "resuming") {
 		t.Errorf("exit code %d, %s", code, log)
 	}
 	// Where the result could not be written, nothing is lost.
-	if code != exitEnvironment || !strings.Contains(log, "to reuse the measurements\n") {
+	if code != exit.Environment || !strings.Contains(log, "to reuse the measurements\n") {
 		t.Errorf("a report that cannot be written: exit code %d, %s", code, log)
 	}
-	if code, _, log := command(t, args...); code != exitInconclusive || !strings.Contains(log, "resuming an interrupted run") {
+	if code, _, log := command(t, args...); code != exit.Inconclusive || !strings.Contains(log, "resuming an interrupted run") {
 		t.Errorf("after that: exit code %d, %s", code, log)
 	}
 }
@@ -70,19 +72,19 @@ func TestGateOtherSources(t *testing.T) {
 func TestGateOneCPU(t *testing.T) {
 	testsize.Compiles(t)
 	if !testsize.Long() { // a small module stands in for this one
-		dir := scratchModule(t)
+		dir := commandtest.ScratchModule(t)
 		testfile.Write(t, "go.mod", "module xidlab\ngo 1.26\n")
-		testfile.Write(t, gatePackage+"/w_test.go", `package w
+		testfile.Write(t, "./harness/gate/workloads"+"/w_test.go", `package w
 import "testing"
 func BenchmarkWorkload(b *testing.B) {
 	b.Run("txn/variant=rwmutex", func(b *testing.B) { b.ReportMetric(1000, "ns/op") })
 }`)
-		commitAll(t, dir)
+		commandtest.CommitAll(t, dir)
 	}
 	inv := testInvocation(nil, nil)
-	inv.topology = func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{}}} }
+	inv.Topology = func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{}}} }
 	code, out, log := inv.capture(t.Context(), gateArgs("-pkg=", "-workload", "txn", "-variant", "rwmutex", "-budget", "1s")...)
-	if code != exitInconclusive || strings.Count(out+log, "only one CPU is available") != 1 {
+	if code != exit.Inconclusive || strings.Count(out+log, "only one CPU is available") != 1 {
 		t.Errorf("exit code %d\n%s%s", code, out, log)
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/gate"
 	"xidlab/internal/test/testfile"
 )
@@ -29,8 +31,8 @@ func TestGateNamesTheVariant(t *testing.T) {
 	const variant = "sharded"
 	dir := t.TempDir()
 	copyRepository(t, dir)
-	gitIn(t, dir, "init", "-q", "-b", "main")
-	commitAll(t, dir)
+	commandtest.GitIn(t, dir, "init", "-q", "-b", "main")
+	commandtest.CommitAll(t, dir)
 	t.Chdir(dir)
 
 	txn, snapshot := nsPerOp(t, "txn", variant), nsPerOp(t, "txn-snapshot/active=16", variant)
@@ -52,11 +54,11 @@ func TestGateNamesTheVariant(t *testing.T) {
 	}
 	insert("variants/sharded/manager.go", `func \(m \*Manager\) Begin\(\) core\.Xid \{\n`, "\tspin(beginTurns)\n")
 	insert("variants/sharded/snapshot.go", `func \(m \*Manager\) Snapshot\(self core\.Xid\) core\.Snapshot \{\n`, "\tspin(snapshotTurns)\n")
-	commitAll(t, dir)
+	commandtest.CommitAll(t, dir)
 
 	code, out, log := onHost(t, "gate", "-base", "HEAD~1", "-quick", "-budget", "5m", "-json", "-annotate=false", "-summary=")
 	var r gate.Result
-	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitFailed {
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Failed {
 		t.Fatalf("exit code %d, %v\n%s", code, err, log)
 	}
 	t.Log(log)
@@ -83,13 +85,13 @@ func TestGateFailsUnboundedMemory(t *testing.T) {
 	}
 	dir := t.TempDir()
 	copyRepository(t, dir)
-	gitIn(t, dir, "init", "-q", "-b", "main")
-	commitAll(t, dir)
+	commandtest.GitIn(t, dir, "init", "-q", "-b", "main")
+	commandtest.CommitAll(t, dir)
 	t.Chdir(dir)
 	const compact = "m.log.Compact(&m.guards)"
 	replaceIn(t, "variants/epoch/prepare.go", compact, "if m.maintenance.TryLock() { defer m.maintenance.Unlock(); "+compact+" }")
-	code, out, log := onHost(t, "gate", "-base", "HEAD", "-variant", "epoch", "-workload", stalledLoad, "-disturbed", "-summary=")
-	if t.Log(out); code != exitFailed || !regexp.MustCompile(`epoch +FAIL .* 0 → [1-9] retained-B/txn`).MatchString(out) {
+	code, out, log := onHost(t, "gate", "-base", "HEAD", "-variant", "epoch", "-workload", "stalled-vacuum", "-disturbed", "-summary=")
+	if t.Log(out); code != exit.Failed || !regexp.MustCompile(`epoch +FAIL .* 0 → [1-9] retained-B/txn`).MatchString(out) {
 		t.Errorf("exit code %d\n%s", code, log)
 	}
 }

@@ -3,15 +3,12 @@ package command
 import (
 	"context"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
-	"xidlab/cli/internal/render"
-	"xidlab/harness/trace/pglog"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/internal/test/testfile"
 )
 
@@ -61,7 +58,7 @@ func TestImportKeepsTextInert(t *testing.T) {
 func TestFailedImportKeepsTheOutput(t *testing.T) {
 	output := filepath.Join(t.TempDir(), "old.trace")
 	testfile.Write(t, output, "old")
-	if code, _, log := command(t, "import", logs+"long-statement.csv.gz", "-max-record", "1", "-o", output); code != exitUsage || !strings.Contains(log, "limit of 1 MiB; raise -max-record") {
+	if code, _, log := command(t, "import", logs+"long-statement.csv.gz", "-max-record", "1", "-o", output); code != exit.Usage || !strings.Contains(log, "limit of 1 MiB; raise -max-record") {
 		t.Errorf("exit code %d: %s", code, log)
 	}
 	r, w, err := os.Pipe()
@@ -72,7 +69,7 @@ func TestFailedImportKeepsTheOutput(t *testing.T) {
 	useAsStdin(t, r)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if code, _, log := testInvocation(nil, nil).capture(ctx, "import", "-", "-o", output); code != exitInterrupted {
+	if code, _, log := testInvocation(nil, nil).capture(ctx, "import", "-", "-o", output); code != exit.Interrupted {
 		t.Errorf("while standard input blocks: exit code %d: %s", code, log)
 	}
 	if got := testfile.Read(t, output); got != "old" {
@@ -92,26 +89,6 @@ func TestImportOrder(t *testing.T) {
 	}
 }
 
-// A tickingReader makes the import show its progress before the end of the input.
-type tickingReader struct{ ticks chan<- time.Time }
-
-func (r tickingReader) Read([]byte) (int, error) {
-	later := time.Now().Add(time.Hour)
-	r.ticks <- later
-	r.ticks <- later // it is taken once the first has been shown, and comes too soon for another line
-	return 0, io.EOF
-}
-
-func TestImportShowsProgress(t *testing.T) {
-	var shown strings.Builder
-	ticks := make(chan time.Time)
-	stdin := io.MultiReader(strings.NewReader(testfile.Read(t, logs+"reference.csv")), tickingReader{ticks})
-	_, _, err := importLogs(t.Context(), pglog.Options{Stdin: stdin}, []string{"-"}, render.NewProgress(&shown), ticks)
-	if _, line, _ := strings.Cut(shown.String(), "  "); err != nil || line != "0 MB  reading standard input\n" {
-		t.Errorf("%q, %v", &shown, err)
-	}
-}
-
 func TestImportWithoutTemporaryFolder(t *testing.T) {
 	const statement = "2026-03-01 10:00:00.000 UTC [1] LOG:  statement: select 1 -- "
 	dir := t.TempDir()
@@ -119,7 +96,7 @@ func TestImportWithoutTemporaryFolder(t *testing.T) {
 	testfile.Write(t, log, "message\n"+statement+strings.Repeat("x", 9<<20)+"\n")
 	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
 	t.Setenv("TMP", filepath.Join(dir, "missing"))
-	if code, _, said := command(t, "import", log, "-dump"); code != exitOK {
+	if code, _, said := command(t, "import", log, "-dump"); code != exit.OK {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 }

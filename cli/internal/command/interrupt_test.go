@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"xidlab/cli/internal/command/exit"
 )
 
 // TestInterrupt sends a real ^C to a real run, and the signal of a terminal that
@@ -45,7 +47,7 @@ func signalled(t *testing.T, sig syscall.Signal, args ...string) (stdout, before
 			cmd.Process.Signal(sig)
 		}
 	}
-	want := exitInterrupted
+	want := exit.Interrupted
 	if sig == syscall.SIGKILL {
 		want = -1
 	}

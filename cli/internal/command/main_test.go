@@ -8,9 +8,12 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/explorecmd"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testsize"
-	"xidlab/variants"
 )
 
 // asProgram, in the environment, makes this test binary an xbench that stops midway,
@@ -20,25 +23,32 @@ const asProgram, waiting = "XBENCH_TEST_AS_PROGRAM", "waiting for a signal\n"
 // Search workers and the processes that get signals are this test binary.
 func TestMain(m *testing.M) {
 	inv := testInvocation(os.Stdout, os.Stderr, os.Args[1:]...)
-	inv.serveIfWorker()
+	explorecmd.ServeIfWorker(inv.Invocation)
 	if os.Getenv(asProgram) != "" {
-		inv.system = testSystem(func(ctx context.Context) {
+		inv.System = commandtest.System(func(ctx context.Context) {
 			fmt.Fprint(os.Stderr, waiting)
 			<-ctx.Done()
 		})
-		os.Exit(inv.main())
+		os.Exit(process(inv.Invocation))
 	}
 	testsize.Main(m)
 }
 
+// An invocation has the methods that the tests of the releases call: see .ci/releases.
+type invocation struct{ *base.Invocation }
+
 func testInvocation(out, log io.Writer, args ...string) *invocation {
-	return &invocation{system: testSystem(func(context.Context) {}), variants: variants.All, args: args, out: out, log: log}
+	return &invocation{commandtest.Invocation(out, log, args...)}
 }
+
+func (inv *invocation) execute(ctx context.Context) int { return Execute(ctx, inv.Invocation) }
+
+var contains = commandtest.Contains
 
 // capture executes args and returns the exit code and the output.
 func (inv *invocation) capture(ctx context.Context, args ...string) (code int, stdout, stderr string) {
 	var out, log strings.Builder
-	inv.args, inv.out, inv.log = args, &out, &log
+	inv.Args, inv.Out, inv.Log = args, &out, &log
 	code = inv.execute(ctx)
 	return code, out.String(), log.String()
 }
@@ -50,8 +60,9 @@ func command(t *testing.T, args ...string) (code int, stdout, stderr string) {
 
 // onHost runs xbench on the real machine and its clock.
 func onHost(t *testing.T, args ...string) (code int, stdout, stderr string) {
-	inv := &invocation{system: realSystem(), variants: variants.All}
-	inv.hardwareClock = func() error { return nil } // names must not depend on this machine's counter
+	inv := testInvocation(nil, nil)
+	inv.System = base.RealSystem()
+	inv.HardwareClock = func() error { return nil } // names must not depend on this machine's counter
 	return inv.capture(t.Context(), args...)
 }
 
@@ -59,7 +70,7 @@ func onHost(t *testing.T, args ...string) (code int, stdout, stderr string) {
 func succeed(t *testing.T, args ...string) (stdout, stderr string) {
 	t.Helper()
 	code, stdout, stderr := command(t, args...)
-	if code != exitOK {
+	if code != exit.OK {
 		t.Fatalf("%q: exit code %d\n%s%s", args, code, stdout, stderr)
 	}
 	return stdout, stderr
@@ -70,9 +81,10 @@ func interrupted(t *testing.T, args ...string) (stdout, stderr string) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	inv := &invocation{system: testSystem(func(context.Context) { cancel() }), variants: variants.All}
+	inv := testInvocation(nil, nil)
+	inv.System = commandtest.System(func(context.Context) { cancel() })
 	code, stdout, stderr := inv.capture(ctx, args...)
-	if code != exitInterrupted || !strings.Contains(stderr, "interrupted") {
+	if code != exit.Interrupted || !strings.Contains(stderr, "interrupted") {
 		t.Fatalf("%q: exit code %d\n%s%s", args, code, stdout, stderr)
 	}
 	return stdout, stderr
@@ -85,15 +97,6 @@ func refuses(t *testing.T, code int, want string, args ...string) {
 	got, out, log := command(t, args...)
 	if got != code || out != "" || strings.Count(log, "\n") != 1 || !strings.Contains(log, want) {
 		t.Errorf("%q: exit code %d, output %q, log %q; want %d and one line with %q", args, got, out, log, code, want)
-	}
-}
-
-func contains(t *testing.T, text string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(text, want) {
-			t.Errorf("no %q in:\n%s", want, text)
-		}
 	}
 }
 

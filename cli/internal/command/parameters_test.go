@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 )
@@ -23,7 +25,7 @@ func TestParametersFromRunToSlide(t *testing.T) {
 		r.Designs.Of(stored).Summary == "" {
 		t.Fatalf("the variants are %q, described as %v", r.Variants(), r.Designs)
 	}
-	if code, out, log := command(t, "compare", "-in", file, "sharded/shards=4", typed); code != exitInconclusive {
+	if code, out, log := command(t, "compare", "-in", file, "sharded/shards=4", typed); code != exit.Inconclusive {
 		t.Errorf("a comparison of four samples: exit code %d\n%s%s", code, out, log)
 	}
 	plotted := func(name string, flags ...string) string {
@@ -45,12 +47,12 @@ func TestParametersFromRunToSlide(t *testing.T) {
 			}
 		}
 	}
-	refuses(t, exitUsage, "choose from headline, unpinned/gc=off, unpinned/gc=100", "plot", file, "-mode", "pinned")
-	refuses(t, exitUsage, "choose from "+stored, "plot", file, "-variant", "rwmutex")
-	refuses(t, exitUsage, "select more variants", "plot", file, "-kind", "sweep-shards", "-o", dir,
+	refuses(t, exit.Usage, "choose from headline, unpinned/gc=off, unpinned/gc=100", "plot", file, "-mode", "pinned")
+	refuses(t, exit.Usage, "choose from "+stored, "plot", file, "-variant", "rwmutex")
+	refuses(t, exit.Usage, "select more variants", "plot", file, "-kind", "sweep-shards", "-o", dir,
 		"-variant", "sharded/shards=4")
-	refuses(t, exitUsage, "give -o", "plot", file, "-variant", "sharded")
-	refuses(t, exitUsage, "leave out -kind", "plot", file, "-kind", "sweep", "-o", filepath.Join(dir, "a.csv"))
+	refuses(t, exit.Usage, "give -o", "plot", file, "-variant", "sharded")
+	refuses(t, exit.Usage, "leave out -kind", "plot", file, "-kind", "sweep", "-o", filepath.Join(dir, "a.csv"))
 
 	folder := filepath.Join(dir, "folder.pdf")
 	if err := os.Mkdir(folder, 0o777); err != nil {
@@ -77,19 +79,19 @@ func TestBadParameters(t *testing.T) {
 		"rwmutex/x=1":      "rwmutex takes no parameters", "shardde/shards=4": `did you mean "sharded"`,
 		"sharded/shards=4,64": "repeat the name", "/shards=4": "unknown variant",
 	} {
-		refuses(t, exitUsage, want, brief(t.TempDir(), "-variant", name)...)
-		refuses(t, exitUsage, want, "check", "-variant", name)
+		refuses(t, exit.Usage, want, brief(t.TempDir(), "-variant", name)...)
+		refuses(t, exit.Usage, want, "check", "-variant", name)
 	}
 	for name, want := range map[string]string{
 		"ycsb-a/reads=101": "reads=N (from 0 to 100)", "tpc-b/flush=1ms,2ms": "repeat the name",
 		"ssi/keys=hot": "choose ssi/keys=uniform, ", "ycsb/reads=1": `did you mean "ycsb-a"`,
 	} {
-		refuses(t, exitUsage, want, brief(t.TempDir(), "-workload", name)...)
+		refuses(t, exit.Usage, want, brief(t.TempDir(), "-workload", name)...)
 	}
-	refuses(t, exitUsage, "runs on the store", "check", "-workload", "ycsb-a/reads=70")
+	refuses(t, exit.Usage, "runs on the store", "check", "-workload", "ycsb-a/reads=70")
 	inv := testInvocation(nil, nil)
-	inv.variants = []variants.Variant{{Name: "sharded", New: variants.All[0].New}}
-	if _, err := inv.chosenVariants("sharded/shards=4"); err == nil {
+	inv.Variants = []variants.Variant{{Name: "sharded", New: variants.All[0].New}}
+	if _, err := inv.ChosenVariants("sharded/shards=4"); err == nil {
 		t.Error("a parameter has replaced the user's variant by the built-in one of that name")
 	}
 	out, _ := succeed(t, "list")
@@ -98,7 +100,7 @@ func TestBadParameters(t *testing.T) {
 }
 
 func TestStoredNameNeedNotHaveValidParameters(t *testing.T) {
-	if name, err := storedName("epoch/mine", []string{"epoch/mine"}); name != "epoch/mine" || err != nil {
+	if name, err := base.StoredName("epoch/mine", []string{"epoch/mine"}); name != "epoch/mine" || err != nil {
 		t.Errorf("%q, %v", name, err)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/plot"
 	"xidlab/variants"
 )
@@ -20,7 +21,7 @@ func TestPlotKinds(t *testing.T) {
 	r := loadRun(t, file)
 	one := filepath.Join(dir, "one.svg")
 	for _, name := range []string{"cost", "throughput-txn-snapshot", "throughput-txn-snapshot-log"} {
-		if code, out, log := command(t, "plot", "-kind", name, "-o", one, file); code != exitOK || strings.TrimSpace(out) != one {
+		if code, out, log := command(t, "plot", "-kind", name, "-o", one, file); code != exit.OK || strings.TrimSpace(out) != one {
 			t.Fatalf("%s: exit code %d, output %q, log %q", name, code, out, log)
 		}
 		charts, err := plot.Select(plot.Charts(r), name)
@@ -64,7 +65,7 @@ func TestPlotKinds(t *testing.T) {
 		{[]string{"-kind", "throughput,cost", "-o", one, file}, "there are 2 plots: name a folder"},
 		{[]string{"-o", one, file}, "select one plot with -kind"},
 	} {
-		refuses(t, exitUsage, c.want, append([]string{"plot"}, c.args...)...)
+		refuses(t, exit.Usage, c.want, append([]string{"plot"}, c.args...)...)
 	}
 	if now, err := os.ReadFile(one); err != nil || !bytes.Equal(now, kept) {
 		t.Errorf("what was refused has changed %s (%v)", one, err)

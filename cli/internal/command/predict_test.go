@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/machine"
@@ -30,7 +31,7 @@ func TestPredictionsAreLabelled(t *testing.T) {
 	contains(t, testfile.Read(t, pages[0]), "predictions, not measurements", "&lt;b&gt;.mu", "overtake", "graviton2: worst case", "Hatching")
 
 	for _, line := range []string{"compare " + saved + " " + saved, "predict -validate " + saved} {
-		refuses(t, exitUsage, `has the kind "prediction"`, strings.Fields(line)...)
+		refuses(t, exit.Usage, `has the kind "prediction"`, strings.Fields(line)...)
 	}
 }
 
@@ -100,7 +101,7 @@ func TestPredictJSON(t *testing.T) {
 func TestPredictedFailure(t *testing.T) {
 	t.Chdir(t.TempDir())
 	code, out, log := command(t, strings.Fields("predict -variant sharded,epoch -workload rollback -plots=false")...)
-	if code != exitFailed || strings.Count(log, "\n") != 1 {
+	if code != exit.Failed || strings.Count(log, "\n") != 1 {
 		t.Errorf("exit code %d\n%s", code, log)
 	}
 	contains(t, out+log, "FAILED: sharded on rollback", "rollback: predicted", "lost a commit")
@@ -133,9 +134,9 @@ func TestValidate(t *testing.T) {
 	out, _ := succeed(t, strings.Fields("predict -variant epoch -validate run.json -fit new/my.json")...)
 	contains(t, strings.Join(strings.Fields(out), " "), "result file: median error over 1 case ≤ 25.0 % 9.1 % met", "shop is unknown", "mine is unknown", "transfer varied 5.0×")
 	succeed(t, strings.Fields("predict -variant epoch -machine new/my.json -save=")...)
-	refuses(t, exitUsage, "would replace a file", strings.Fields("predict -validate run.json -fit run.json")...)
+	refuses(t, exit.Usage, "would replace a file", strings.Fields("predict -validate run.json -fit run.json")...)
 
-	if code, out, _ := command(t, "predict", "-validate", "-seed", "2"); code != exitFailed || !strings.Contains(out, "MISSED") {
+	if code, out, _ := command(t, "predict", "-validate", "-seed", "2"); code != exit.Failed || !strings.Contains(out, "MISSED") {
 		t.Errorf("exit code %d\n%s", code, out)
 	}
 }
@@ -158,7 +159,7 @@ func TestPredictRefusals(t *testing.T) {
 		"-validate missing.json":                 "missing.json",
 		"-validate a.json -cores 1,2":            "leave out -cores",
 	} {
-		refuses(t, exitUsage, want, strings.Fields("predict "+line)...)
+		refuses(t, exit.Usage, want, strings.Fields("predict "+line)...)
 	}
 	if out, _ := interrupted(t, "predict", "-variant", "epoch"); out != "" {
 		t.Errorf("an interrupted prediction prints %s", out)

@@ -2,25 +2,12 @@ package command
 
 import (
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
 )
-
-func TestParseRates(t *testing.T) {
-	for list, want := range map[string][]float64{"": nil, "50000": {50_000}, "1.5M,200k, 200k": {200_000, 1_500_000}, "1": {1}} {
-		if got, err := parseRates(list); err != nil || !slices.Equal(got, want) {
-			t.Errorf("%q: %v, %v; want %v", list, got, err, want)
-		}
-	}
-	for _, list := range []string{"x", "0", "-1k", "1G", "NaN", "Inf", "1k,,2k", "0.1", "1e11"} {
-		if got, err := parseRates(list); err == nil || !strings.Contains(err.Error(), "want ops per second, such as") {
-			t.Errorf("%q: %v, %v", list, got, err)
-		}
-	}
-}
 
 func TestRunRate(t *testing.T) {
 	dir := t.TempDir()
@@ -40,6 +27,6 @@ func TestRunRate(t *testing.T) {
 		{"-rate 1k -workload pgbench-mixed -pace 1x", "-rate and -pace both set the request rate: leave one of them out"},
 		{"-rate 1k -costs", "leave out -rate"},
 	} {
-		refuses(t, exitUsage, c.want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(c.args)...)...)
+		refuses(t, exit.Usage, c.want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(c.args)...)...)
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/report/sample"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
@@ -36,21 +38,21 @@ func TestReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	future := filepath.Join(t.TempDir(), "future.json")
 	testfile.Write(t, future, `{"schema":99}`)
-	if code, out, log := command(t, "report"); code != exitUsage || out != "" || log != "xbench report: no result files in results: create some with xbench run\n" {
+	if code, out, log := command(t, "report"); code != exit.Usage || out != "" || log != "xbench report: no result files in results: create some with xbench run\n" {
 		t.Errorf("without results: %d, %q, %q", code, out, log)
 	}
-	paper := runFile(t, paperDir, run)
-	if code, out, log := command(t, "report"); code != exitOK || !strings.Contains(out, "Choose epoch:") || log != "" {
+	paper := runFile(t, "results/paper", run)
+	if code, out, log := command(t, "report"); code != exit.OK || !strings.Contains(out, "Choose epoch:") || log != "" {
 		t.Errorf("only those of the paper: %d, %q, %q", code, out, log)
 	}
 	if err := os.RemoveAll(filepath.Dir(paper)); err != nil {
 		t.Fatal(err)
 	}
-	runFile(t, resultsDir, older)
-	file := runFile(t, resultsDir, run)
-	costs := runFile(t, resultsDir, sample.Costs())
+	runFile(t, base.ResultsDir, older)
+	file := runFile(t, base.ResultsDir, run)
+	costs := runFile(t, base.ResultsDir, sample.Costs())
 	foreign := runFile(t, t.TempDir(), elsewhere)
-	evidence, err := sample.Evidence()[0].Write(resultsDir)
+	evidence, err := sample.Evidence()[0].Write(base.ResultsDir)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,29 +65,29 @@ func TestReport(t *testing.T) {
 		files []string
 		not   string // that the page does not speak of
 	}{
-		{"the newest of each kind", nil, exitOK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
-		{"a folder", []string{filepath.Dir(file)}, exitOK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
-		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exitOK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costs)},
-		{"only costs", []string{costs}, exitOK, "No recommendation", "", []string{costs}, ""},
-		{"two machines", []string{file, foreign}, exitUsage, "", "from different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
-		{"a future file", []string{file, future}, exitUsage, "", "has schema 99", nil, ""},
-		{"no file", []string{"none.json"}, exitUsage, "", "none.json", nil, ""},
-		{"an empty folder", []string{t.TempDir()}, exitUsage, "", "create some with xbench run", nil, ""},
-		{"no form", []string{"-o", "report.pdf", file}, exitUsage, "", "-o report.pdf: want a name that ends in .html or .md", nil, ""},
-		{"nowhere", []string{"-o", "no/such/report.html", file}, exitEnvironment, "", "no/such", nil, ""},
+		{"the newest of each kind", nil, exit.OK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
+		{"a folder", []string{filepath.Dir(file)}, exit.OK, "Choose epoch:", "", []string{file, costs, evidence}, "20260101T030405Z"},
+		{"files in any mix", []string{evidence, file, strings.TrimSuffix(file, ".json") + ".bench"}, exit.OK, "Choose epoch:", "", []string{file, evidence}, filepath.Base(costs)},
+		{"only costs", []string{costs}, exit.OK, "No recommendation", "", []string{costs}, ""},
+		{"two machines", []string{file, foreign}, exit.Usage, "", "from different machines (kernel: 6.1.0, another): make a report for each", nil, ""},
+		{"a future file", []string{file, future}, exit.Usage, "", "has schema 99", nil, ""},
+		{"no file", []string{"none.json"}, exit.Usage, "", "none.json", nil, ""},
+		{"an empty folder", []string{t.TempDir()}, exit.Usage, "", "create some with xbench run", nil, ""},
+		{"no form", []string{"-o", "report.pdf", file}, exit.Usage, "", "-o report.pdf: want a name that ends in .html or .md", nil, ""},
+		{"nowhere", []string{"-o", "no/such/report.html", file}, exit.Environment, "", "no/such", nil, ""},
 	} {
 		for _, name := range []string{"report.html", "report.md"} {
 			os.Remove("report.html")
 			args := append([]string{"report"}, c.args...)
-			if c.code == exitOK {
+			if c.code == exit.OK {
 				args = append(args, "-o", name)
 			}
 			code, out, log := command(t, args...)
-			if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(log, c.line) || strings.Count(log, "\n") > 1 || (log == "") != (c.code == exitOK) {
+			if code != c.code || !strings.Contains(out, c.out) || !strings.Contains(log, c.line) || strings.Count(log, "\n") > 1 || (log == "") != (c.code == exit.OK) {
 				t.Errorf("%s: %d, %q, %q", c.name, code, out, log)
 			}
 			page, err := os.ReadFile(name)
-			if c.code != exitOK {
+			if c.code != exit.OK {
 				break
 			}
 			if err != nil {

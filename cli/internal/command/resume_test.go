@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/internal/test/testfile"
 )
 
@@ -19,7 +20,7 @@ func TestRunResume(t *testing.T) {
 		t.Fatalf("partial %v, %d rows", partial.Partial, len(partial.Rows))
 	}
 	code, text, errors := command(t, "run", "-resume", file)
-	if code != exitOK || !strings.Contains(text, file) {
+	if code != exit.OK || !strings.Contains(text, file) {
 		t.Errorf("exit code %d, %s", code, errors)
 	}
 	r := loadRun(t, file)
@@ -32,9 +33,9 @@ func TestRunResume(t *testing.T) {
 		}
 	}
 
-	refuses(t, exitUsage, "is already complete\n", "run", "-resume", file)
-	refuses(t, exitUsage, "leave out -quick -seed\n", "run", "-resume", file, "-quick", "-seed=3")
-	if code, _, log := command(t, "run", "-resume", filepath.Join(dir, "none.json")); code != exitUsage || strings.Count(log, "\n") != 1 {
+	refuses(t, exit.Usage, "is already complete\n", "run", "-resume", file)
+	refuses(t, exit.Usage, "leave out -quick -seed\n", "run", "-resume", file, "-quick", "-seed=3")
+	if code, _, log := command(t, "run", "-resume", filepath.Join(dir, "none.json")); code != exit.Usage || strings.Count(log, "\n") != 1 {
 		t.Errorf("no file: exit code %d, %q", code, log)
 	}
 	raw, err := os.ReadFile(file)
@@ -46,8 +47,8 @@ func TestRunResume(t *testing.T) {
 		from, to, want string
 		code           int
 	}{
-		"another machine": {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exitEnvironment},
-		"another command": {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exitUsage},
+		"another machine": {`"governor":"` + r.Env.Governor + `"`, `"governor":"other"`, "was started on another machine: governor: other, " + r.Env.Governor + "; start a new run here\n", exit.Environment},
+		"another command": {`"run",`, `"jump",`, "which is not an xbench run command: start a new run\n", exit.Usage},
 	} {
 		changed := filepath.Join(t.TempDir(), "run.json")
 		testfile.Write(t, changed, strings.Replace(text, c.from, c.to, 1))

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
 	"xidlab/harness/summary"
 	"xidlab/variants"
@@ -44,13 +46,13 @@ func BenchmarkAA(b *testing.B) {
 func runCopies(b *testing.B, design string) *summary.Summary {
 	dir := b.TempDir()
 	inv := testInvocation(io.Discard, io.Discard, "run", "-plots=false", "-check=false", "-endure=0", "-store=false", "-o", dir, "-seed", fmt.Sprint(rand.Uint64()))
-	inv.system, inv.variants = realSystem(), nil
+	inv.System, inv.Variants = base.RealSystem(), nil
 	v := variants.All[slices.IndexFunc(variants.All, func(v variants.Variant) bool { return v.Name == design })]
 	for i := range 5 {
 		v.Name = fmt.Sprint("copy", i)
-		inv.variants = append(inv.variants, v)
+		inv.Variants = append(inv.Variants, v)
 	}
-	if code := inv.execute(b.Context()); code != exitOK {
+	if code := inv.execute(b.Context()); code != exit.OK {
 		b.Fatalf("exit code %d", code)
 	}
 	path, err := result.Newest(dir)

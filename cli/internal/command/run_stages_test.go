@@ -3,20 +3,18 @@ package command
 import (
 	"context"
 	"encoding/json"
-	"io"
 	"path/filepath"
 	"reflect"
 	"strings"
 	"testing"
-	"time"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/endure"
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
 	"xidlab/variants"
-	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
 )
 
@@ -27,48 +25,21 @@ func staged(dir string, more ...string) []string {
 
 // withShortCheck records only a few workloads in one mode.
 func withShortCheck(inv *invocation) *invocation {
-	whole := inv.stress
-	inv.stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+	whole := inv.Stress
+	inv.Stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
 		cfg.Loads, cfg.Modes = cfg.Loads[:4], cfg.Modes[1:2]
 		return whole(ctx, cfg)
 	}
 	return inv
 }
 
-func TestStagesByFlags(t *testing.T) {
-	type stages struct {
-		check, store, scorecard bool
-		endure                  time.Duration
-	}
-	for args, want := range map[string]stages{
-		"":                         {true, true, true, endurance},
-		"-quick":                   {true, true, true, quickEndurance},
-		"-check=false -endure 2h":  {false, true, true, 2 * time.Hour},
-		"-store=false -endure 0":   {true, false, true, 0},
-		"-workload tpc-b":          {check: true},
-		"-costs":                   {check: true},
-		"-pace 1x":                 {check: true},
-		"-workload txn -endure 1m": {true, false, true, time.Minute},
-	} {
-		f, fs := newRunFlags(io.Discard)
-		if err := fs.Parse(strings.Fields(args)); err != nil {
-			t.Fatal(err)
-		}
-		inv := testInvocation(io.Discard, io.Discard)
-		p, err := configure(inv, f, inv.topology(), new(result.Run))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := (stages{p.check > 0, p.store != nil, p.scorecard, p.endurance.Length}); got != want {
-			t.Errorf("%q: %+v, want %+v", args, got, want)
-		}
-	}
+func TestBadStageFlags(t *testing.T) {
 	for args, want := range map[string]string{
 		"-endure 5": "want a duration", "-goroutines 0": "from 1 to", "-memory-cap -1": "MiB", "-rows 5": "from 1000",
 		"-costs -endure 1s": "no scorecard", "-workload txn -goroutines 9": "give -endure", "-store=false -rows 5000": "give -store",
 		"-workload tpc-b/rows=1": "rows=N",
 	} {
-		refuses(t, exitUsage, want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(args)...)...)
+		refuses(t, exit.Usage, want, append([]string{"run", "-o", t.TempDir()}, strings.Fields(args)...)...)
 	}
 }
 
@@ -76,8 +47,8 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	whole := inv.endure
-	inv.endure = func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
+	whole := inv.Endure
+	inv.Endure = func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
 		e, err := whole(ctx, cfg)
 		if e.Grows, e.BytesPerTxn = cfg.Name == "epoch", 16; e.Grows {
 			cancel()
@@ -85,14 +56,14 @@ func TestResumeKeepsFinishedStages(t *testing.T) {
 		}
 		return e, err
 	}
-	if code, out, log := inv.capture(ctx, staged(dir, "-variant", "rwmutex,epoch")...); code != exitInterrupted {
+	if code, out, log := inv.capture(ctx, staged(dir, "-variant", "rwmutex,epoch")...); code != exit.Interrupted {
 		t.Fatalf("exit code %d\n%s%s", code, out, log)
 	}
 	file := resultFile(t, dir)
 	before := loadRun(t, file)
 	code, out, log := inv.capture(t.Context(), "run", "-resume", file)
 	after := loadRun(t, file)
-	if code != exitOK || after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Lengths) != 3*2 || len(after.Measured()) != 2 || len(before.Checks) != 2 ||
+	if code != exit.OK || after.Partial || len(after.Endurance) != 2 || len(after.Store) != 3*2*2 || len(after.Lengths) != 3*2 || len(after.Measured()) != 2 || len(before.Checks) != 2 ||
 		!reflect.DeepEqual(after.Checks, before.Checks) || !reflect.DeepEqual(after.Endurance[:1], before.Endurance) {
 		t.Fatalf("exit code %d, stages %+v\n%s", code, after.Stages, log)
 	}
@@ -106,19 +77,19 @@ func (m commitsRollbacks) Rollback(x core.Xid) error { return m.Commit(x) }
 
 func TestCheckExcludesAVariant(t *testing.T) {
 	dir, inv := t.TempDir(), withShortCheck(testInvocation(nil, nil))
-	inv.variants = []variants.Variant{variants.All[0], {Name: "wrong", New: func() core.Manager { return commitsRollbacks{rwmutex.New()} }}}
+	inv.Variants = []variants.Variant{variants.All[0], {Name: "wrong", New: func() core.Manager { return commitsRollbacks{rwmutex.New()} }}}
 	code, out, log := inv.capture(t.Context(), staged(dir, "-json")...)
 	var r result.Run
-	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exitFailed || len(r.Measured()) != 2 || len(r.Endurance) != 1 {
+	if err := json.Unmarshal([]byte(out), &r); err != nil || code != exit.Failed || len(r.Measured()) != 2 || len(r.Endurance) != 1 {
 		t.Fatalf("exit code %d, %v\n%s%s", code, err, out, log)
 	}
 	contains(t, out, `"recommendation"`, "Only rwmutex is left")
 	contains(t, log, "contract violation by wrong", "wrong-conformance.txt")
-	saved, _ := filepath.Glob(filepath.Join(dir, "*", "*-violations", "*"+historyExt))
+	saved, _ := filepath.Glob(filepath.Join(dir, "*", "*-violations", "*.history"))
 	if len(saved) != 1 {
 		t.Fatalf("counterexamples: %q", saved)
 	}
-	if code, _, _ := command(t, "check", "-o", t.TempDir(), saved[0]); code != exitFailed {
+	if code, _, _ := command(t, "check", "-o", t.TempDir(), saved[0]); code != exit.Failed {
 		t.Errorf("the counterexample has exit code %d", code)
 	}
 	out, _ = succeed(t, "report", "-o", filepath.Join(dir, "report.md"), dir)
@@ -129,8 +100,8 @@ func TestResumeInTheFinal(t *testing.T) {
 	dir, inv := t.TempDir(), testInvocation(nil, nil)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	whole := inv.measure
-	inv.measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
+	whole := inv.Measure
+	inv.Measure = func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
 		cfg.Threads = cfg.Threads[:1]
 		cfg.Progress = func(harness.Progress) {
 			if len(rec.Run().Final) > 0 {
@@ -140,14 +111,14 @@ func TestResumeInTheFinal(t *testing.T) {
 		return whole(ctx, cfg, rec)
 	}
 	args := strings.Fields("-slices 0 -duration 1ms -workload txn -store -rows 1000 -variant rwmutex,epoch -rate 2k")
-	if code, out, log := inv.capture(ctx, brief(dir, args...)...); code != exitInterrupted {
+	if code, out, log := inv.capture(ctx, brief(dir, args...)...); code != exit.Interrupted {
 		t.Fatalf("exit code %d\n%s%s", code, out, log)
 	}
 	file := resultFile(t, dir)
 	before := loadRun(t, file)
 	code, out, log := inv.capture(t.Context(), "run", "-resume", file, "-details")
 	after := loadRun(t, file)
-	if code != exitOK || len(after.Final) != 3*2 || !reflect.DeepEqual(after.Store, before.Store) {
+	if code != exit.OK || len(after.Final) != 3*2 || !reflect.DeepEqual(after.Store, before.Store) {
 		t.Fatalf("exit code %d, %d cases in the final\n%s", code, len(after.Final), log)
 	}
 	for i, row := range after.Final {
@@ -161,21 +132,4 @@ func TestResumeInTheFinal(t *testing.T) {
 		}
 	}
 	contains(t, strings.Join(strings.Fields(out), " "), "THE FINAL", "The 95 % interval is", "64 clients, 2000 commits/s")
-}
-
-func TestOlderRunKeepsItsStages(t *testing.T) {
-	f, _ := newRunFlags(io.Discard)
-	rows := []result.Row{{Threads: 2}}
-	p := planAfter(t, machineOf(2, 1), f, &result.Run{Rows: rows, Stages: result.Stages{Store: rows}})
-	if p.ranksByStore || p.final != nil || p.clients != nil {
-		t.Errorf("the plan has new stages: %+v", p)
-	}
-	contains(t, strings.Join(p.caveats, " "), "slower store")
-}
-
-func TestWithholdsCSNs(t *testing.T) {
-	embeds := struct{ *epoch.Manager }{epoch.New()}
-	if !withholdsCSNs(embeds) || withholdsCSNs(embeds.Manager) || withholdsCSNs(rwmutex.New()) {
-		t.Error("only a type that embeds a Sequencer needs the note")
-	}
 }

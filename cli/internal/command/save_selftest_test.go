@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
 )
@@ -35,10 +36,10 @@ func selfTestFile(t *testing.T, machine string) string {
 // TestSaveSelfTest: a file with all the runs that are asked for is summarised, and
 // nothing is built for it.
 func TestSaveSelfTest(t *testing.T) {
-	file, dir := selfTestFile(t, testInvocation(nil, nil).thisMachine().Fingerprint()), t.TempDir()
+	file, dir := selfTestFile(t, testInvocation(nil, nil).ThisMachine().Fingerprint()), t.TempDir()
 	t.Chdir("../../..")
 	code, out, log := command(t, "gate", "-self-test", "-runs", "2", "-slowed", "1", "-o", file, "-save", dir)
-	if code != exitOK || !strings.Contains(out, "runs, A against A slowed") || strings.Contains(log, "building") {
+	if code != exit.OK || !strings.Contains(out, "runs, A against A slowed") || strings.Contains(log, "building") {
 		t.Fatalf("exit code %d\n%s\n%s", code, out, log)
 	}
 	f := savedFile(t, dir)
@@ -60,5 +61,5 @@ func TestSaveSelfTest(t *testing.T) {
 	if wanted, _ := json.Marshal(want); string(got) != string(wanted) {
 		t.Errorf("got\n%s\nwant\n%s", got, wanted)
 	}
-	refuses(t, exitUsage, "was recorded on elsewhere, but this machine is", "gate", "-self-test", "-runs", "2", "-slowed", "1", "-cpu", "1", "-o", selfTestFile(t, "elsewhere"), "-save", dir)
+	refuses(t, exit.Usage, "was recorded on elsewhere, but this machine is", "gate", "-self-test", "-runs", "2", "-slowed", "1", "-cpu", "1", "-o", selfTestFile(t, "elsewhere"), "-save", dir)
 }

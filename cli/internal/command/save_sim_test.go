@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/render"
 	"xidlab/cli/internal/search"
 	"xidlab/harness/evidence"
@@ -84,11 +85,11 @@ func TestMistakes(t *testing.T) {
 		words := strings.Fields(strings.TrimPrefix(v.Replay, "go run -tags sim xidlab/cli/internal/command "))
 		from, to := slices.Index(words, "-program")+1, slices.Index(words, "-progress=false")
 		args := slices.Concat(words[:from], []string{strings.Trim(strings.Join(words[from:to], " "), "'")}, words[to:], []string{"-o", filepath.Join(t.TempDir(), "found")})
-		if code, text, log := command(t, args...); code != exitFailed || !strings.Contains(text, v.Kind) {
+		if code, text, log := command(t, args...); code != exit.Failed || !strings.Contains(text, v.Kind) {
 			t.Errorf("%q: exit code %d\n%s\n%s", args, code, text, log)
 		}
 	}
-	refuses(t, exitUsage, "-mistakes runs a fixed set", "explore", "-mistakes", "-variant", "epoch")
+	refuses(t, exit.Usage, "-mistakes runs a fixed set", "explore", "-mistakes", "-variant", "epoch")
 	if missed, err := render.Mistakes(io.Discard, search.Evidence(search.Mistakes(), make([]*search.Outcome, 5), "")); err != nil || len(missed) != 5 {
 		t.Errorf("of nothing, %q are missing, %v", missed, err)
 	}
@@ -126,7 +127,7 @@ func TestSaveInterruptedSearch(t *testing.T) {
 		if strings.HasPrefix(args, "explore") {
 			log.word = "searching"
 		}
-		if code := testInvocation(io.Discard, &log, append(strings.Fields(args), "-save", dir)...).execute(ctx); code != exitInterrupted {
+		if code := testInvocation(io.Discard, &log, append(strings.Fields(args), "-save", dir)...).execute(ctx); code != exit.Interrupted {
 			t.Errorf("%s: exit code %d, %s", args, code, log.String())
 		}
 		f := savedFile(t, dir)
@@ -142,7 +143,7 @@ func TestSaveInterruptedSearch(t *testing.T) {
 	}
 	file := filepath.Join(inDir(t, map[string]string{"a-file": ""}), "a-file")
 	for _, args := range []string{"explore", "mutants", "explore -mistakes"} {
-		if code, out, log := command(t, append(strings.Fields(args), "-save", file)...); code != exitEnvironment || strings.Count(log, "\n") != 1 || out != "" {
+		if code, out, log := command(t, append(strings.Fields(args), "-save", file)...); code != exit.Environment || strings.Count(log, "\n") != 1 || out != "" {
 			t.Errorf("%s: exit code %d, %q, %q", args, code, out, log)
 		}
 	}

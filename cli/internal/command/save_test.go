@@ -7,6 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/evidence"
 	"xidlab/internal/test/testfile"
 )
@@ -22,7 +25,7 @@ func savedFile(t *testing.T, dir string) *evidence.File {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if folder := filepath.Base(filepath.Dir(files[0])); folder != f.Env.Fingerprint() || f.Env != testInvocation(nil, nil).thisMachine() {
+	if folder := filepath.Base(filepath.Dir(files[0])); folder != f.Env.Fingerprint() || f.Env != testInvocation(nil, nil).ThisMachine() {
 		t.Errorf("the folder is %s, of %+v", folder, f.Env)
 	}
 	return f
@@ -31,7 +34,7 @@ func savedFile(t *testing.T, dir string) *evidence.File {
 func TestSaveCheck(t *testing.T) {
 	dir := t.TempDir()
 	code, stdout, stderr := command(t, "check", "-clock", "counter", "-duration", "600ms", "-variant", "epoch,rwmutex", "-workload", "stress/everything", "-save", dir)
-	if code != exitOK || !strings.Contains(stdout, "\nsaved    "+dir) {
+	if code != exit.OK || !strings.Contains(stdout, "\nsaved    "+dir) {
 		t.Fatalf("exit code %d, log %q, output %q", code, stderr, stdout)
 	}
 	f := savedFile(t, dir)
@@ -89,16 +92,16 @@ func TestSaveRefused(t *testing.T) {
 		code int
 		want string
 	}{
-		{anywhere("check", "-duration", "1h", "-save", below), exitEnvironment, "choose another one with -save"},
-		{[]string{"check", "-isolation", "-duration", "1h", "-save", below}, exitEnvironment, "choose another one with -save"},
-		{[]string{"check", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
-		{[]string{"check", filepath.Join(dir, "right.txt"), "-save", dir}, exitUsage, "-save applies only to recording"},
-		{[]string{"check", "-isolation", literature + "elle.edn", "-save", dir}, exitUsage, "-save applies only to running transactions"},
-		{[]string{"check", "-isolation", literature + "elle.edn", "-recordings", dir}, exitUsage, "-recordings applies only to running transactions"},
-		{[]string{"gate", "-base", "main", "-save", dir}, exitUsage, "-save requires -self-test"},
-		{[]string{"explore", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
-		{[]string{"explore", "-replay", "x", "-save", dir}, exitUsage, "-save has nothing to write with -replay"},
-		{[]string{"mutants", "-list", "-save", dir}, exitUsage, "-save has nothing to write with -list"},
+		{anywhere("check", "-duration", "1h", "-save", below), exit.Environment, "choose another one with -save"},
+		{[]string{"check", "-isolation", "-duration", "1h", "-save", below}, exit.Environment, "choose another one with -save"},
+		{[]string{"check", "-list", "-save", dir}, exit.Usage, "-save has nothing to write with -list"},
+		{[]string{"check", filepath.Join(dir, "right.txt"), "-save", dir}, exit.Usage, "-save applies only to recording"},
+		{[]string{"check", "-isolation", literature + "elle.edn", "-save", dir}, exit.Usage, "-save applies only to running transactions"},
+		{[]string{"check", "-isolation", literature + "elle.edn", "-recordings", dir}, exit.Usage, "-recordings applies only to running transactions"},
+		{[]string{"gate", "-base", "main", "-save", dir}, exit.Usage, "-save requires -self-test"},
+		{[]string{"explore", "-list", "-save", dir}, exit.Usage, "-save has nothing to write with -list"},
+		{[]string{"explore", "-replay", "x", "-save", dir}, exit.Usage, "-save has nothing to write with -replay"},
+		{[]string{"mutants", "-list", "-save", dir}, exit.Usage, "-save has nothing to write with -list"},
 	} {
 		refuses(t, c.code, c.want, c.args...)
 	}
@@ -107,7 +110,7 @@ func TestSaveRefused(t *testing.T) {
 // TestSaveLost: what cannot be saved in the end is said, and costs nothing else.
 func TestSaveLost(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "gone")
-	s, err := newSaver(testInvocation(nil, nil), dir, evidence.KindMutants)
+	s, err := base.NewSaver(commandtest.Invocation(nil, nil), dir, evidence.KindMutants)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,14 +119,14 @@ func TestSaveLost(t *testing.T) {
 	}
 	testfile.Write(t, dir, "")
 	var out bytes.Buffer
-	err = s.save(testInvocation(&out, nil), false, func(f *evidence.File) {
+	err = s.Save(commandtest.Invocation(&out, nil), false, func(f *evidence.File) {
 		f.Mutants = &evidence.Mutants{Mutants: []evidence.Mutant{{Name: "x", Layers: []evidence.Layer{{Name: "explore"}, {Name: "progress"}, {Name: "kit"}, {Name: "stress"}}}}}
 	})
-	if exitCode(err) != exitEnvironment || !strings.Contains(err.Error(), "choose another one with -save") || out.Len() > 0 {
+	if exit.Code(err) != exit.Environment || !strings.Contains(err.Error(), "choose another one with -save") || out.Len() > 0 {
 		t.Errorf("%v, output %q", err, out.String())
 	}
 	// A broken promise counts more.
-	if broken := join(&codedError{exitFailed, os.ErrInvalid}, err); exitCode(broken) != exitFailed || !strings.Contains(broken.Error(), "-save") {
+	if broken := exit.Join(exit.WithCode(exit.Failed, os.ErrInvalid), err); exit.Code(broken) != exit.Failed || !strings.Contains(broken.Error(), "-save") {
 		t.Errorf("%v", broken)
 	}
 }

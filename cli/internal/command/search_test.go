@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/search"
-	"xidlab/harness/evidence"
 	"xidlab/internal/test/testfile"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
@@ -23,7 +23,7 @@ const searches = "1000h"
 func TestExplore(t *testing.T) {
 	out := filepath.Join(t.TempDir(), "found")
 	code, text, log := command(t, "explore", "-o", out, "-program", "snapshot,double-finish", "-budget", searches, "-progress=false")
-	if code != exitOK || !strings.Contains(text, "double-finish") || !strings.Contains(text, fmt.Sprintf("%d searches  complete: ", 2*len(variants.All))) {
+	if code != exit.OK || !strings.Contains(text, "double-finish") || !strings.Contains(text, fmt.Sprintf("%d searches  complete: ", 2*len(variants.All))) {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
 	}
 	if _, err := os.Stat(out); err == nil {
@@ -47,8 +47,8 @@ func TestExploreProgress(t *testing.T) {
 func TestExploreStarvation(t *testing.T) {
 	text, _ := succeed(t, "explore", "-starvation", "-variant", "rwmutex")
 	contains(t, text, "rwmutex: Begin takes ", "rwmutex: CommitSerializable takes ", "no operation starves")
-	refuses(t, exitUsage, "leave out -budget", "explore", "-starvation", "-budget", "1s")
-	refuses(t, exitUsage, "leave out -program", "explore", "-starvation", "-program", "snapshot")
+	refuses(t, exit.Usage, "leave out -budget", "explore", "-starvation", "-budget", "1s")
+	refuses(t, exit.Usage, "leave out -program", "explore", "-starvation", "-program", "snapshot")
 }
 
 // TestViolation: a mutant is found, shown and written; the file shows it again,
@@ -56,7 +56,7 @@ func TestExploreStarvation(t *testing.T) {
 func TestViolation(t *testing.T) {
 	dir := t.TempDir()
 	code, text, log := command(t, "explore", "-o", dir, "-mutant", "epoch/retry-keeps-number", "-program", "x=Begin; Commit(x) || s=Snapshot Includes(s, x)", "-processes", "2", "-progress=false", "-budget", searches)
-	if code != exitFailed || !strings.Contains(text, "FAIL") || !strings.Contains(text, "schedule") || !strings.Contains(log, "found a violation") {
+	if code != exit.Failed || !strings.Contains(text, "FAIL") || !strings.Contains(text, "schedule") || !strings.Contains(log, "found a violation") {
 		t.Fatalf("exit code %d\n%s\n%s", code, text, log)
 	}
 	file := filepath.Join(dir, "epoch-retry-keeps-number-program.json")
@@ -65,7 +65,7 @@ func TestViolation(t *testing.T) {
 		t.Errorf("the page: %v, %d bytes", err, len(page))
 	}
 	code, again, log := command(t, "explore", "-replay", file)
-	if code != exitFailed || !strings.Contains(again, "FAIL") || !strings.Contains(log, "not linearizable") {
+	if code != exit.Failed || !strings.Contains(again, "FAIL") || !strings.Contains(log, "not linearizable") {
 		t.Errorf("replayed: exit code %d\n%s\n%s", code, again, log)
 	}
 	saved, err := os.ReadFile(file)
@@ -74,7 +74,7 @@ func TestViolation(t *testing.T) {
 	}
 	mended := strings.Replace(strings.Replace(string(saved), `"Variant": ""`, `"Variant": "epoch"`, 1), "epoch/retry-keeps-number", "", 1)
 	testfile.Write(t, file, mended)
-	if code, again, log := command(t, "explore", "-replay", file); code != exitOK || !strings.Contains(again, "the violation no longer occurs") {
+	if code, again, log := command(t, "explore", "-replay", file); code != exit.OK || !strings.Contains(again, "the violation no longer occurs") {
 		t.Errorf("mended, and replayed: exit code %d\n%s\n%s", code, again, log)
 	}
 }
@@ -83,17 +83,17 @@ func TestViolationsFolder(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "a-file")
 	testfile.Write(t, file, "")
 	code, text, log := command(t, "explore", "-o", file, "-mutant", "OffByOne", "-program", "snapshot", "-processes", "1", "-progress=false", "-budget", searches)
-	if code != exitFailed || !strings.Contains(text, "schedule") || !strings.Contains(log, "could not be written") {
+	if code != exit.Failed || !strings.Contains(text, "schedule") || !strings.Contains(log, "could not be written") {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
 	}
 }
 
 func TestMutants(t *testing.T) {
 	code, text, log := command(t, "mutants", "-mutant", "OwnCeiling,sharded/stale-cut,epoch/collect-waits", "-budget", searches)
-	if code != exitOK || !strings.Contains(text, "all 3 mutants were killed") || !strings.Contains(text, "promises, ") || !strings.Contains(text, "writers, ") || !strings.Contains(text, "Begin waits: ") {
+	if code != exit.OK || !strings.Contains(text, "all 3 mutants were killed") || !strings.Contains(text, "promises, ") || !strings.Contains(text, "writers, ") || !strings.Contains(text, "Begin waits: ") {
 		t.Errorf("exit code %d\n%s\n%s", code, text, log)
 	}
-	if code, text, _ := command(t, "mutants", "-list"); code != exitOK || strings.Count(text, "\n") < 100 {
+	if code, text, _ := command(t, "mutants", "-list"); code != exit.OK || strings.Count(text, "\n") < 100 {
 		t.Errorf("list: exit code %d, %d lines", code, strings.Count(text, "\n"))
 	}
 }
@@ -138,44 +138,19 @@ func TestSearchUsage(t *testing.T) {
 		{[]string{"-replay", garbage + "x"}, "no such file"},
 		{[]string{"-replay", garbage}, "not a saved violation"},
 	} {
-		refuses(t, exitUsage, c.want, append([]string{"explore"}, c.args...)...)
+		refuses(t, exit.Usage, c.want, append([]string{"explore"}, c.args...)...)
 	}
 	for _, c := range []struct{ line, want string }{
 		{"-mutant nobody", "no mutant's name"}, {"-budget -1s", "give a positive duration"}, {"-processes -1", "positive"},
 	} {
-		refuses(t, exitUsage, c.want, append([]string{"mutants"}, strings.Fields(c.line)...)...)
+		refuses(t, exit.Usage, c.want, append([]string{"mutants"}, strings.Fields(c.line)...)...)
 	}
 }
 
 func TestNoTimeIsNoVerdict(t *testing.T) {
 	for _, args := range []string{"explore -budget 1ns", "explore -budget 1ns -program none", "explore -budget 1ns -mistakes"} {
-		if code, out, log := command(t, strings.Fields(args)...); code != exitUsage || !strings.Contains(out, "NO VERDICT: ") || !strings.Contains(log, "raise -budget") {
+		if code, out, log := command(t, strings.Fields(args)...); code != exit.Usage || !strings.Contains(out, "NO VERDICT: ") || !strings.Contains(log, "raise -budget") {
 			t.Errorf("%s: exit code %d\n%s%s", args, code, out, log)
-		}
-	}
-}
-
-// However slow the machine is, most searches start.
-func TestShortBudgetIsExtended(t *testing.T) {
-	for _, mistakes := range []bool{false, true} {
-		f := &exploreFlags{budget: leastExtended, processes: 1, mistakes: mistakes}
-		jobs := search.Mistakes()
-		if !mistakes {
-			plan := search.Plan{Subjects: []search.Job{{Variant: "rwmutex"}}, Programs: search.Programs()[:5]}
-			jobs = plan.Jobs()
-		}
-		found, err := f.search(t.Context(), jobs, func(*search.Job, *search.Outcome) {})
-		if err != nil || !found.mostRan {
-			t.Errorf("mistakes %v: %v, and not checked: %q", mistakes, err, found.gaps)
-		}
-	}
-}
-
-func TestFewProgressChecksAreNoPass(t *testing.T) {
-	f := findings{Explore: &evidence.Explore{Waits: make([]evidence.Wait, 1)}, waits: search.Waits{Subjects: []string{"mine"}}}
-	for _, f.mostRan = range []bool{false, true} {
-		if err := f.fault(); (err == nil) != f.mostRan {
-			t.Errorf("most jobs ran: %v; %v", f.mostRan, err)
 		}
 	}
 }

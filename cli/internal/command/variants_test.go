@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
@@ -22,8 +24,8 @@ func TestBadVariantList(t *testing.T) {
 	} {
 		var out strings.Builder
 		inv := testInvocation(&out, &out, "gate", "-base", "HEAD")
-		inv.variants = list
-		if code := inv.execute(t.Context()); code != exitUsage || !strings.Contains(out.String(), want) || strings.Count(out.String(), "\n") != 1 {
+		inv.Variants = list
+		if code := inv.execute(t.Context()); code != exit.Usage || !strings.Contains(out.String(), want) || strings.Count(out.String(), "\n") != 1 {
 			t.Errorf("exit code %d, %q; want one line with %q", code, out.String(), want)
 		}
 	}
@@ -32,9 +34,9 @@ func TestBadVariantList(t *testing.T) {
 func TestRunOutsideVariant(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inv := testInvocation(nil, nil)
-	inv.variants = []variants.Variant{{Name: "mine", Summary: "an outside design", New: variants.All[0].New}}
-	for _, args := range [][]string{brief(resultsDir, "-workload", "txn"), briefCosts("costs", "-cpus", "0"), {"report"}} {
-		if code, out, log := inv.capture(t.Context(), args...); code != exitOK || strings.Contains(out, "epoch") {
+	inv.Variants = []variants.Variant{{Name: "mine", Summary: "an outside design", New: variants.All[0].New}}
+	for _, args := range [][]string{brief(base.ResultsDir, "-workload", "txn"), briefCosts("costs", "-cpus", "0"), {"report"}} {
+		if code, out, log := inv.capture(t.Context(), args...); code != exit.OK || strings.Contains(out, "epoch") {
 			t.Fatalf("%q: exit code %d\n%s%s", args, code, out, log)
 		}
 	}

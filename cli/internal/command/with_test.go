@@ -1,17 +1,13 @@
 package command
 
 import (
-	"path"
 	"path/filepath"
 	"regexp"
-	"runtime"
 	"strings"
 	"testing"
 
-	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/core"
-	"xidlab/harness/check"
-	"xidlab/harness/history"
 	"xidlab/internal/test/testfile"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
@@ -30,9 +26,9 @@ func (m lenient) Rollback(x core.Xid) error {
 func TestConformanceFailureReachesTheReport(t *testing.T) {
 	t.Chdir(t.TempDir())
 	inv := testInvocation(nil, nil)
-	inv.variants = []variants.Variant{{Name: "lenient", New: func() core.Manager { return lenient{rwmutex.New()} }}}
+	inv.Variants = []variants.Variant{{Name: "lenient", New: func() core.Manager { return lenient{rwmutex.New()} }}}
 	code, out, log := inv.capture(t.Context(), strings.Fields("check -workload txn -duration 1s -pinned=false -clock counter -save results")...)
-	if code != exitFailed {
+	if code != exit.Failed {
 		t.Errorf("exit code %d", code)
 	}
 	contains(t, out+log, "  FAIL ", "contract violation by lenient", "\nFAIL: contract violation by lenient. Not checked: lenient: missing ")
@@ -53,21 +49,9 @@ func TestUnusableNew(t *testing.T) {
 		`"no config"`:  func() core.Manager { panic("no config") },
 	} {
 		inv := testInvocation(nil, nil)
-		inv.variants = []variants.Variant{{Name: "mine", New: open}}
-		if code, _, log := inv.capture(t.Context(), "check"); code != exitUsage || !strings.Contains(log, want) {
+		inv.Variants = []variants.Variant{{Name: "mine", New: open}}
+		if code, _, log := inv.capture(t.Context(), "check"); code != exit.Usage || !strings.Contains(log, want) {
 			t.Errorf("exit code %d, %q; want %q", code, log, want)
-		}
-	}
-}
-
-func TestOnlyAManagersCrashIsAViolation(t *testing.T) {
-	const header, frame = "panic: x\n\ngoroutine 1 [running]:\n", "m/mine.New()\n\t/m/mine/mine.go:7 +0x1\n"
-	designs := []build.Design{{Variant: "mine", ImportPath: "m/mine"}}
-	_, file, _, _ := runtime.Caller(0)
-	own := header + "xidlab/cli/internal/command.check()\n\t" + path.Dir(file) + "/check.go:7 +0x1\n"
-	for crash, want := range map[string]int{header + frame: exitFailed, header + "runtime.(*mcache).allocLarge(0x1)\n\tmcache.go:1\n" + frame: exitEnvironment, own: exitEnvironment} {
-		if err := crashError(crash, designs); exitCode(err) != want || want == exitFailed && !strings.Contains(err.Error(), "mine crashed at /m/mine/mine.go:7 ") {
-			t.Errorf("%v: exit code %d, want %d", err, exitCode(err), want)
 		}
 	}
 }
@@ -97,7 +81,7 @@ func TestOutputsLabelModels(t *testing.T) {
 
 func TestCheckUsesAnySetOfCapabilities(t *testing.T) {
 	inv := testInvocation(nil, nil)
-	inv.variants = []variants.Variant{{Name: "guards", New: func() core.Manager {
+	inv.Variants = []variants.Variant{{Name: "guards", New: func() core.Manager {
 		m := rwmutex.New()
 		return struct {
 			core.Manager
@@ -105,7 +89,7 @@ func TestCheckUsesAnySetOfCapabilities(t *testing.T) {
 		}{m, m}
 	}}}
 	code, out, log := inv.capture(t.Context(), strings.Fields("check -workload retain,rollback,pgbench-mixed -duration 1s -pinned=false -clock counter")...)
-	if code != exitOK || strings.Count(out, "does not run") != 1 || !strings.Contains(out, "does not run rollback") {
+	if code != exit.OK || strings.Count(out, "does not run") != 1 || !strings.Contains(out, "does not run rollback") {
 		t.Errorf("exit code %d\n%s%s", code, out, log)
 	}
 }
@@ -114,7 +98,7 @@ func TestCheckUsesAnySetOfCapabilities(t *testing.T) {
 // checks the exit code and the output.
 func withBare(t *testing.T, source string) func(line string, code int, want string) {
 	inv := testInvocation(nil, nil)
-	inv.variants = []variants.Variant{
+	inv.Variants = []variants.Variant{
 		variants.All[0], {Name: "bare", Source: source, New: func() core.Manager { return struct{ core.Manager }{rwmutex.New()} }},
 	}
 	return func(line string, code int, want string) {
@@ -130,42 +114,34 @@ const oneSample = "run -threads 1 -slices 1 -duration 1ms -pinned=false -check=f
 func TestSkippedWorkNeverPasses(t *testing.T) {
 	t.Chdir(t.TempDir())
 	expect := withBare(t, "")
-	expect(oneSample+"-workload pgbench-mixed -details", exitOK, "bare skips part of pgbench-mixed")
+	expect(oneSample+"-workload pgbench-mixed -details", exit.OK, "bare skips part of pgbench-mixed")
 	benches, _ := filepath.Glob("results/*/*.bench")
 	contains(t, testfile.Read(t, benches[0]), "# bare skips part of pgbench-mixed")
-	expect("compare rwmutex bare", exitInconclusive, "one side skips part of the work")
+	expect("compare rwmutex bare", exit.Inconclusive, "one side skips part of the work")
 	plots, _ := filepath.Glob("results/*/*-trace-*.svg")
 	if len(plots) == 0 || strings.Contains(testfile.Read(t, plots[0]), "bare") {
 		t.Errorf("want a plot without bare: %q", plots)
 	}
-	expect(oneSample+"-variant bare -workload retain", exitUsage, "every workload was skipped")
-	expect("check -variant bare -workload retain -duration 1s -pinned=false -clock counter", exitUsage, "was skipped for lack of a capability")
-	expect("check -variant bare -workload stress/pins,txn -duration 1s -pinned=false -clock counter", exitOK, "bare: skipped the operations of core.CommittedAllocator, core.Retainer, core.Pinner")
-	expect("check -isolation -variant bare -workload names -duration 1h", exitUsage, "was skipped for lack of a capability")
-	expect("check -isolation -variant bare -level snapshot-isolation -duration 500ms", exitOK, "G2-item")
+	expect(oneSample+"-variant bare -workload retain", exit.Usage, "every workload was skipped")
+	expect("check -variant bare -workload retain -duration 1s -pinned=false -clock counter", exit.Usage, "was skipped for lack of a capability")
+	expect("check -variant bare -workload stress/pins,txn -duration 1s -pinned=false -clock counter", exit.OK, "bare: skipped the operations of core.CommittedAllocator, core.Retainer, core.Pinner")
+	expect("check -isolation -variant bare -workload names -duration 1h", exit.Usage, "was skipped for lack of a capability")
+	expect("check -isolation -variant bare -level snapshot-isolation -duration 500ms", exit.OK, "G2-item")
 }
 
 // A default variant may lack capabilities, so a skip by one variant must not change the
 // exit code of a released command line.
 func TestOneVariantMaySkipEverything(t *testing.T) {
 	expect := withBare(t, "")
-	expect("check -workload stress/keys -duration 2s -pinned=false -clock counter", exitOK, "bare does not run stress/keys")
-	expect("check -isolation -level serializable -workload names -duration 2s", exitOK, "not supported")
+	expect("check -workload stress/keys -duration 2s -pinned=false -clock counter", exit.OK, "bare does not run stress/keys")
+	expect("check -isolation -level serializable -workload names -duration 2s", exit.OK, "not supported")
 }
 
 func TestResumeRefusesChangedCode(t *testing.T) {
 	dir := t.TempDir()
-	withBare(t, "old")(oneSample+"-workload txn -plots=false -o "+dir, exitOK, "bare")
+	withBare(t, "old")(oneSample+"-workload txn -plots=false -o "+dir, exit.OK, "bare")
 	file := resultFile(t, dir)
 	testfile.Write(t, file, regexp.MustCompile(`"partial": *false`).ReplaceAllString(testfile.Read(t, file), `"partial":true`))
-	withBare(t, "new")("run -resume "+file, exitUsage, "the code of bare has changed")
-	withBare(t, "old")("run -resume "+file, exitOK, "bare")
-}
-
-func TestPanicIsNotOfferedAsAReplay(t *testing.T) {
-	var out strings.Builder
-	err := writeProof(testInvocation(&out, nil), t.TempDir(), "x", &check.Violation{Text: "worker 0 panicked"}, new(history.History))
-	if err != nil || !strings.Contains(out.String(), "x.history has the history") {
-		t.Errorf("%v: %s", err, &out)
-	}
+	withBare(t, "new")("run -resume "+file, exit.Usage, "the code of bare has changed")
+	withBare(t, "old")("run -resume "+file, exit.OK, "bare")
 }

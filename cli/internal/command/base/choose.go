@@ -1,0 +1,193 @@
+package base
+
+import (
+	"fmt"
+	"math"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/pin"
+	"xidlab/harness/trace"
+	"xidlab/harness/trace/replay"
+	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+)
+
+// ChosenLoads returns the workloads of the flags -workload, -trace and -pace.
+func ChosenLoads(names, file, paceText string) (loads []workload.Load, err error) {
+	pace, err := parsePace(paceText)
+	if err != nil {
+		return nil, err
+	}
+	builtin := func() error {
+		t, err := trace.Pgbench()
+		if err != nil {
+			return err
+		}
+		l, err := replay.NewLoad(BuiltinTrace, t, pace)
+		loads = append(loads, l)
+		return err
+	}
+	add := func(l workload.Load) {
+		if !slices.ContainsFunc(loads, func(have workload.Load) bool { return have.Name() == l.Name() }) {
+			loads = append(loads, l)
+		}
+	}
+	for _, name := range flagset.Split(names) {
+		if name == BuiltinTrace {
+			if err := builtin(); err != nil {
+				return nil, err
+			}
+			continue
+		}
+		if l, err := oltp.Find(name); err != nil {
+			return nil, err
+		} else if l != nil {
+			add(l)
+			continue
+		}
+		if _, number := parameter.Number(name); number {
+			return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, as in ycsb-a/ops=1,ycsb-a/ops=16", name)
+		}
+		found, err := FindMixes(name, append(oltp.Families(), BuiltinTrace))
+		if err != nil {
+			return nil, err
+		}
+		for _, l := range found {
+			add(l)
+		}
+	}
+	if names == "" && file == "" {
+		for _, l := range workload.All() {
+			add(l)
+		}
+		if err := builtin(); err != nil {
+			return nil, err
+		}
+	}
+	if file != "" {
+		t, err := trace.ReadFile(file)
+		if err != nil {
+			return nil, err
+		}
+		l, err := replay.NewLoad(TraceName(file), t, pace)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+		add(l)
+	}
+	if pace > 0 && !slices.ContainsFunc(loads, func(l workload.Load) bool { _, replays := l.(*replay.Load); return replays }) {
+		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", paceText, BuiltinTrace)
+	}
+	return loads, nil
+}
+
+func OnStore(l workload.Load) bool {
+	_, ok := l.(*oltp.Load)
+	return ok
+}
+
+// TraceName names a workload after the file of its trace, as the name of a
+// benchmark may be, and so that it hides no other.
+func TraceName(file string) string {
+	base := filepath.Base(file)
+	name := strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) || r == '-' || r == '_' || r == '.' {
+			return r
+		}
+		return '-'
+	}, strings.TrimSuffix(base, filepath.Ext(base)))
+	if known, _ := workload.Find(name); known != nil || name == BuiltinTrace || !strings.ContainsFunc(name, unicode.IsLetter) {
+		name = "trace-" + name
+	}
+	return name
+}
+
+// PaceMax is the pace of as fast as possible.
+const PaceMax = "max"
+
+// parsePace reads "max" as 0, "1x" and "1" as 1.
+func parsePace(s string) (float64, error) {
+	if s == PaceMax {
+		return 0, nil
+	}
+	pace, err := strconv.ParseFloat(strings.TrimSuffix(s, "x"), 64)
+	if err != nil || !(pace > 0) || math.IsInf(pace, 0) {
+		return 0, fmt.Errorf("-pace %q: want max, or a multiple of the recorded pace such as 1x", s)
+	}
+	return pace, nil
+}
+
+// ChosenCPUs returns the CPUs of the list, or all, best first.
+func ChosenCPUs(list string, top pin.Topology) ([]int, error) {
+	order := top.Order()
+	if list == "" {
+		return order, nil
+	}
+	ids, err := pin.ParseCPUList(list)
+	if err != nil {
+		return nil, fmt.Errorf("-cpus: %w", err)
+	}
+	for _, id := range ids {
+		if !slices.Contains(order, id) {
+			return nil, fmt.Errorf("-cpus %s: CPU %d does not exist or is not allowed to this process, which may use %s", list, id, pin.FormatCPUList(slices.Sorted(slices.Values(order))))
+		}
+	}
+	return slices.DeleteFunc(order, func(id int) bool { return !slices.Contains(ids, id) }), nil
+}
+
+// ChosenThreads returns the numbers of the list, ascending; by default 1 to n,
+// only the powers of two of which, and n, if n is large.
+func ChosenThreads(list string, n int) (threads []int, err error) {
+	for _, s := range flagset.Split(list) {
+		t, err := strconv.Atoi(s)
+		if err != nil || t < 1 || t > 1024 {
+			return nil, fmt.Errorf("-threads %s: %q is not a number of threads from 1 to 1024", list, s)
+		}
+		threads = append(threads, t)
+	}
+	if list == "" {
+		for t := 1; t < n; t++ {
+			if n <= 4 || t&(t-1) == 0 {
+				threads = append(threads, t)
+			}
+		}
+		threads = append(threads, n)
+	}
+	slices.Sort(threads)
+	return slices.Compact(threads), nil
+}
+
+// Choose returns the elements named in a comma-separated list, in the order of all.
+// An empty list selects everything.
+func Choose[T any](kind, list string, all []T, name func(T) string) (chosen []T, err error) {
+	var known []string
+	for _, x := range all {
+		known = append(known, name(x))
+		if list == "" || slices.Contains(flagset.Split(list), name(x)) {
+			chosen = append(chosen, x)
+		}
+	}
+	for _, n := range flagset.Split(list) {
+		if err := workload.CheckName(kind, n, known); err != nil {
+			return nil, err
+		}
+	}
+	return chosen, nil
+}
+
+const OldRows = "old-rows" // its setup is a million transactions
+
+// ScorecardLoads are the workloads that a run has only for its scorecard.
+var ScorecardLoads = append([]string{OldRows, "txn-horizon/oldest=required", "txn-horizon/oldest=active"}, SessionLoads...)
+
+// SessionLoads are the workloads without a store that also run on a variant with only sessions.
+var SessionLoads = []string{"session-txn", "session-guarded", "session-horizon"}
+
+// BuiltinTrace is the name of the workload that replays trace.Pgbench.
+const BuiltinTrace = "pgbench-mixed"

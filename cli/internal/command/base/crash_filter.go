@@ -1,0 +1,45 @@
+package base
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"strings"
+
+	"xidlab/internal/format"
+	"xidlab/internal/stack"
+)
+
+// A crashFilter passes on what a child's runtime prints, but holds a crash report back.
+type crashFilter struct {
+	to      io.Writer
+	held    []byte // an incomplete line, or the report so far
+	crashed bool
+}
+
+func (f *crashFilter) Write(p []byte) (int, error) {
+	for f.held = append(f.held, p...); !f.crashed; {
+		line, rest, complete := bytes.Cut(f.held, []byte("\n"))
+		if !complete {
+			break
+		}
+		for _, start := range []string{"panic: ", "fatal error: ", "runtime: goroutine stack"} {
+			f.crashed = f.crashed || bytes.HasPrefix(line, []byte(start))
+		}
+		if !f.crashed {
+			fmt.Fprintf(f.to, "%s\n", line)
+			f.held = rest
+		}
+	}
+	return len(p), nil
+}
+
+// flush writes what was held back. Of a manager's crash it writes only the cause and the manager's frames.
+func (f *crashFilter) flush(managers bool) {
+	text := string(f.held)
+	if crashed := stack.Parse(text); managers && len(crashed) > 0 && len(crashed[0].Own()) > 0 {
+		cause, _, _ := strings.Cut(text, "\n")
+		text = format.Line(cause) + crashed[0].Own().Lines() + "\n"
+	}
+	fmt.Fprint(f.to, text)
+}

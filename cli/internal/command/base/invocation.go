@@ -1,0 +1,25 @@
+// Package base has what several commands of xbench share: the invocation, the choice of variants and
+// workloads, the rebuild for -with, and the saving of evidence.
+package base
+
+import (
+	"bytes"
+	"io"
+
+	"xidlab/variants"
+)
+
+// An Invocation is one run of the command.
+type Invocation struct {
+	System
+	Variants  []variants.Variant
+	Tuned     []variants.Variant // the chosen variants with parameters
+	Fallbacks []variants.Variant // those of variants that run under another name: see Resolved
+	Stock     bool               // this program is xbench itself, so it can be built again
+	Args      []string           // without the program name
+	Out, Log  io.Writer          // results go to Out, everything else to Log
+	Help      bytes.Buffer       // what package flag would print
+
+	GateReported bool   // see gatecmd.WithdrawReports
+	Verdict      string // the last line of the output, which follows that of an error; or ""
+}

@@ -1,0 +1,57 @@
+package base
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"xidlab/harness/atomicfile"
+)
+
+// An Output remembers its first write error, which command.Execute reports at the end.
+// Commands can therefore finish their files whatever happens to standard output.
+type Output struct {
+	W   io.Writer
+	Err error
+}
+
+func (o *Output) Write(p []byte) (n int, err error) {
+	if o.Err == nil {
+		n, o.Err = o.W.Write(p)
+	}
+	return n, o.Err
+}
+
+// Note writes each note to the log.
+func (inv *Invocation) Note(notes ...string) {
+	for _, n := range notes {
+		fmt.Fprintln(inv.Log, "note:", n)
+	}
+}
+
+// JsonEncoder returns the encoder for -json output.
+func (inv *Invocation) JsonEncoder() *json.Encoder {
+	e := json.NewEncoder(inv.Out)
+	e.SetIndent("", " ")
+	return e
+}
+
+// WriteFile atomically replaces a file with what write produces.
+func WriteFile(name string, write func(io.Writer) error) error {
+	var b bytes.Buffer
+	if err := write(&b); err != nil {
+		return err
+	}
+	return atomicfile.Write(name, b.Bytes())
+}
+
+// WriteFileAll is WriteFile that creates missing directories.
+func WriteFileAll(name string, write func(io.Writer) error) error {
+	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+		return err
+	}
+	return WriteFile(name, write)
+}

@@ -1,0 +1,5 @@
+//go:build sim
+
+package base
+
+const simBuild = true

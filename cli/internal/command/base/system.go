@@ -1,0 +1,75 @@
+package base
+
+import (
+	"context"
+	"runtime"
+	"time"
+
+	"xidlab/cli/internal/cpuload"
+	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/predict"
+	"xidlab/harness"
+	"xidlab/harness/evidence"
+	"xidlab/harness/gate"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/harness/survey"
+	"xidlab/variants"
+)
+
+// A System is what commands need from the machine, and the runs that end by its
+// clock. Tests substitute a fixed machine and runs that end by count.
+type System struct {
+	Topology func() pin.Topology
+	TryPins  func(cpus []int) error
+	Clock    func() pin.Clock
+	Now      func() time.Time
+	Sleep    func(time.Duration)
+	Measure  func(context.Context, harness.Config, *result.Recorder) (notes []string, err error)
+	Stress   func(context.Context, stress.Config) (*stress.Report, error)
+	Endure   func(context.Context, endure.Config) (result.Endurance, error)
+	Survey   func(context.Context, survey.Config) (*survey.Report, error)
+	Gate     func(context.Context, *gate.Config, *gate.State) error
+
+	WatchLoad     func() (busy func() bool)
+	HardwareClock func() error // why it is unavailable
+	Simulator     func(context.Context, *Invocation, *SimulatorFlags) (*Simulator, error)
+	Published     func(ctx context.Context, seed uint64) ([]evidence.Trial, error)
+}
+
+func RealSystem() System {
+	return System{
+		Topology: pin.ReadTopology, TryPins: tryPins, Clock: pin.NewClock, Now: time.Now, Sleep: time.Sleep,
+		Measure: harness.Measure, Stress: stress.Run, Survey: survey.Run, Gate: gate.Run, HardwareClock: checkHardwareClock,
+		Simulator: BuildSimulator, Published: predict.Published, Endure: endure.Run, WatchLoad: cpuload.Watch,
+	}
+}
+
+// checkHardwareClock runs the check with the GOMAXPROCS that measurements have.
+func checkHardwareClock() error {
+	defer SetProcs(pin.ReadTopology())()
+	return variants.CheckHardwareClock()
+}
+
+// TryPins reports whether a thread can be pinned to each of the CPUs.
+func tryPins(cpus []int) error {
+	for _, cpu := range cpus {
+		failed := make(chan error)
+		go func() { // it stays locked, and its thread ends with it
+			_, err := pin.Thread(cpu)
+			failed <- err
+		}()
+		if err := <-failed; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// SetProcs makes GOMAXPROCS the number of CPUs, whatever quotas and variables
+// say: it is the same for all rows, and a part of the machine's fingerprint.
+func SetProcs(top pin.Topology) (undo func()) {
+	was := runtime.GOMAXPROCS(len(top.Order()))
+	return func() { runtime.GOMAXPROCS(was) }
+}

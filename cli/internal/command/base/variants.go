@@ -1,0 +1,203 @@
+package base
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/core"
+	"xidlab/core/timestamp"
+	"xidlab/harness"
+	"xidlab/harness/report"
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/parameter"
+	"xidlab/internal/sched"
+	"xidlab/internal/stack"
+	"xidlab/variants"
+)
+
+// variantName matches names that are safe in flags, file names and benchmark names.
+var variantName = regexp.MustCompile(`^[\pL\d][\pL\d._-]*$`)
+
+// ValidateVariants checks the list that the program passed in.
+func ValidateVariants(list []variants.Variant) error {
+	if len(list) == 0 {
+		return errors.New("the list of variants is empty: pass at least one to cli.Main")
+	}
+	for i, v := range list {
+		switch {
+		case !variantName.MatchString(v.Name):
+			return fmt.Errorf("variant name %q: want a letter or digit, then letters, digits, '-', '_' or '.'", v.Name)
+		case v.Name == result.Reference:
+			return fmt.Errorf("variant name %q is reserved for the reference measurements", v.Name)
+		case HasVariant(list[:i], v.Name):
+			return fmt.Errorf("variant %q is listed twice", v.Name)
+		case v.New == nil:
+			return fmt.Errorf("variant %q has no New function", v.Name)
+		}
+	}
+	return nil
+}
+
+func HasVariant(list []variants.Variant, name string) bool {
+	return slices.ContainsFunc(list, func(v variants.Variant) bool { return v.Name == name })
+}
+
+// OwnVariants are those of xbench itself.
+var OwnVariants = slices.Concat(variants.All, variants.SessionsOnly)
+
+// BuiltIn reports whether v is one of xidlab's own variants, not merely named like one.
+func BuiltIn(v variants.Variant) bool {
+	return Tuned(v.Name) || slices.ContainsFunc(OwnVariants, func(own variants.Variant) bool {
+		return own.Name == v.Name && reflect.ValueOf(own.New).Pointer() == reflect.ValueOf(v.New).Pointer()
+	})
+}
+
+// ChosenVariants returns the variants that a -variant flag selects.
+func (inv *Invocation) ChosenVariants(list string) ([]variants.Variant, error) {
+	var bases []string
+	for _, name := range flagset.Split(list) {
+		if _, number := parameter.Number(name); (number || name == "true" || name == "false") && Tuned(list) &&
+			!inv.Has(name) {
+			return nil, fmt.Errorf("unknown variant %q: repeat the name for each value, as in sharded/shards=4,sharded/shards=64", name)
+		}
+		bases = append(bases, cmp.Or(parameter.Base(name), name))
+	}
+	chosen, err := Choose("variant", strings.Join(bases, ","), inv.Variants, func(v variants.Variant) string {
+		return v.Name
+	})
+	if err != nil && inv.Stock && len(inv.Variants) == len(OwnVariants) {
+		return nil, fmt.Errorf("%w (-with PACKAGE adds your own)", err)
+	}
+	if err == nil && list != "" {
+		chosen, err = inv.WithParameters(chosen, flagset.Split(list))
+	}
+	for _, v := range chosen {
+		if v.New != nil && !BuiltIn(v) {
+			if err := tryNew(v); err != nil {
+				if len(inv.Args) > 0 && (inv.Args[0] == "check" || inv.Args[0] == "explore") {
+					inv.Verdict = VerdictLine(errors.New("the New of "+v.Name+" gives no usable manager"), "")
+				}
+				return nil, err
+			}
+		}
+	}
+	return chosen, err
+}
+
+// tryNew refuses a New that panics, or does not return a new manager each time.
+func tryNew(v variants.Variant) (err error) {
+	closeManager := lifecycle.Close
+	if sched.Instrumented() { // real goroutines would run into the searches
+		defer sched.Control()()
+		closeManager = func(m core.Manager) {
+			if closer := lifecycle.Closer(m); closer != nil {
+				sched.Sequential(closer)
+			}
+		}
+	}
+	defer func() {
+		switch p := recover(); p.(type) {
+		case nil, sched.Undecided: // the searches report it
+		default:
+			where := ""
+			if own := stack.Current().Own(); len(own) > 0 {
+				where = fmt.Sprint(" in ", own[0])
+			}
+			err = fmt.Errorf("variant %q: New fails with %q%s; it must return a manager without any setup", v.Name, fmt.Sprint(p), where)
+		}
+	}()
+	first, second := v.New(), v.New()
+	defer closeManager(first)
+	defer closeManager(second)
+	a, b := designOf(first), designOf(second)
+	switch pointer := a.Kind() == reflect.Pointer; {
+	case !a.IsValid() || pointer && a.IsNil():
+		return fmt.Errorf("variant %q: New returns nil; it must return a manager", v.Name)
+	case pointer && a.Type().Elem().Size() > 0 && a.Equal(b):
+		return fmt.Errorf("variant %q: New returns the same manager twice; it must return an empty one each time", v.Name)
+	}
+	if o, ok := first.(core.Opener); ok && !sched.Instrumented() { // the searches open their own sessions
+		s := o.Open()
+		if s == nil {
+			return fmt.Errorf("variant %q: Open returns nil; it must return a session", v.Name)
+		}
+		s.Close()
+	}
+	return nil
+}
+
+// designOf returns the value that a user's New has returned.
+func designOf(m core.Manager) reflect.Value {
+	if only, ok := core.AsSessionsOnly(m); ok {
+		if adapter, ok := only.Design.(interface{ Adapted() timestamp.Engine }); ok {
+			return reflect.ValueOf(adapter.Adapted())
+		}
+		return reflect.ValueOf(only.Design)
+	}
+	return reflect.ValueOf(m)
+}
+
+// SessionsOnly reports whether v has no plain calls. It is false for a design of -with that is not compiled in.
+func SessionsOnly(v variants.Variant) bool {
+	return v.New != nil && lifecycle.Ask(v.New, workload.NeedPlainCalls) != nil
+}
+
+// OneWriter reports whether v has room for only one open transaction.
+func OneWriter(v variants.Variant) bool {
+	return v.New != nil && lifecycle.Ask(v.New, core.MaxOpen) == 1
+}
+
+// DesignsOf describes variants for result files.
+func DesignsOf(list []variants.Variant) (designs result.Designs) {
+	for _, v := range list {
+		designs = append(designs, result.Design{Variant: v.Name, Summary: v.Summary, Models: v.Models, Source: v.Source, Uninstrumented: v.Uninstrumented, Fallback: v.Fallback})
+	}
+	return designs
+}
+
+// LabelModels prints which subjects of -variant or -mutant are models of databases,
+// and which ran on the logical clock instead of the hardware clock.
+func (inv *Invocation) LabelModels(variant, mutant string) {
+	var names []string
+	for _, v := range inv.Variants {
+		if variant+mutant == "" || slices.Contains(flagset.Split(variant), v.Name) || strings.Contains(mutant, v.Name) {
+			names = append(names, v.Name)
+		}
+	}
+	for _, v := range inv.Fallbacks {
+		names = append(names, v.Name)
+	}
+	for _, sentence := range DesignsOf(inv.Known()).Notes(names) {
+		fmt.Fprint(inv.Out, format.Paragraph("", 2, sentence))
+	}
+}
+
+// Measured converts variants for package harness.
+func Measured(list []variants.Variant) (converted []harness.Variant) {
+	for _, v := range list {
+		converted = append(converted, harness.Variant{Name: v.Name, Summary: v.Summary, New: v.New})
+	}
+	return converted
+}
+
+func (inv *Invocation) Has(variant string) bool { return HasVariant(inv.Known(), variant) }
+
+// Described are the variants, with what they cost beside time.
+func Described(all []variants.Variant) (list []report.Variant) {
+	for _, v := range all {
+		list = append(list, report.Variant{
+			Name: v.Name, Summary: v.Summary,
+			Snapshot: v.Price.Snapshot, Blocks: v.Price.Blocks, Order: v.Price.Order, Memory: v.Price.Memory, Stale: v.Price.Stale, If: v.Price.If,
+		})
+	}
+	return list
+}

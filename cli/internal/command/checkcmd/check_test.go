@@ -1,0 +1,151 @@
+package checkcmd
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/core"
+	"xidlab/harness/check"
+	"xidlab/harness/history"
+	"xidlab/harness/stress"
+	"xidlab/harness/trace"
+	"xidlab/internal/test/testfile"
+	"xidlab/variants"
+	"xidlab/variants/epoch"
+	"xidlab/variants/hekaton"
+	"xidlab/variants/rwmutex"
+)
+
+func TestSplitTraceLosesNothing(t *testing.T) {
+	whole, err := trace.Pgbench()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const size = 2000
+	left := map[string][]trace.Op{} // by session
+	for _, op := range whole.Ops {
+		left[whole.Sessions[op.Session]] = append(left[whole.Sessions[op.Session]], op)
+	}
+	ops := 0
+	for i, part := range splitTrace(whole, size) {
+		if err := part.Validate(); err != nil || len(part.Ops) > 3*size {
+			t.Fatalf("part %d has %d operations; error %v", i, len(part.Ops), err)
+		}
+		for _, op := range part.Ops {
+			name := part.Sessions[op.Session]
+			want := left[name][0]
+			if want.Session, want.Tx = op.Session, op.Tx; op != want {
+				t.Fatalf("part %d has %+v, want %+v", i, op, want)
+			}
+			left[name], ops = left[name][1:], ops+1
+		}
+	}
+	if ops != len(whole.Ops) {
+		t.Errorf("the parts have %d operations of %d", ops, len(whole.Ops))
+	}
+}
+
+func TestVerdictOfATraceNamesItsParts(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "a.trace")
+	whole, err := trace.Pgbench()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := trace.WriteFile(file, splitTrace(whole, 500)[0]); err != nil {
+		t.Fatal(err)
+	}
+	_, out := checked(t, "-variant", "rwmutex", "-trace", file, "-duration", "50ms", "-pinned=false", "-clock", "counter")
+	commandtest.Contains(t, out, "Not checked: the trace as a whole (each recording replays one part")
+}
+
+// checked runs the command, and returns its exit code and its output with the verdict.
+func checked(t *testing.T, args ...string) (code int, output string) {
+	var out strings.Builder
+	inv := commandtest.Invocation(&out, &out)
+	err := Command(inv).ParseAndRun(t.Context(), args)
+	inv.WriteVerdict()
+	return exit.Code(err), out.String()
+}
+
+type stalledHorizon struct{ core.SessionManager }
+
+func (stalledHorizon) Horizon() core.Xid { return 1 }
+
+func TestFailedRecordingDoesNotPass(t *testing.T) {
+	t.Chdir(t.TempDir())
+	stalled := func() core.Manager { return core.SessionsOnly{Design: stalledHorizon{hekaton.New()}} }
+	inv := commandtest.Invocation(nil, nil)
+	flags := &Settings{Duration: 1, Workload: "session-txn", Clock: "counter", Pressure: "calm"}
+	cfg, _, err := Configure(inv, flags, inv.Topology())
+	if err != nil {
+		t.Fatal(err)
+	}
+	cfg.Name, cfg.Manager, cfg.Recorded = "stalled", stalled, saveInto(".")
+	if r, err := inv.Stress(t.Context(), *cfg); err != nil || r.Violation == nil {
+		t.Fatal(r, err)
+	}
+	expect := func(file string, want int, texts ...string) {
+		t.Helper()
+		code, out := checked(t, file)
+		if commandtest.Contains(t, out, texts...); code != want {
+			t.Errorf("%s: exit code %d, want %d", file, code, want)
+		}
+	}
+	expect("stalled-session-txn-0001.history", exit.Failed, "on stalled, checked", "too low", "FAIL")
+
+	testfile.Write(t, "hung.txt", "xidlab history 1\nxids ordered\n0 1 2 Begin() = 1\n0 3 - Commit(1)\n")
+	expect("hung.txt", exit.OK, "PASS")
+	h, err := history.ReadFile("hung.txt")
+	if err != nil || base.WriteFile("hung.history", h.WriteBinary) != nil {
+		t.Fatal("cannot write the recording: ", err)
+	}
+	expect("hung.history", exit.Inconclusive, "NO VERDICT: in hung.history, Commit(1) never returned")
+}
+
+// TestCheckVerdicts: a stress in which nothing overlapped is no pass, and a broken
+// promise counts more.
+func TestCheckVerdicts(t *testing.T) {
+	busy := &stress.Report{Coverage: stress.Coverage{Ops: 1000, Overlapped: 500}}
+	idle := &stress.Report{Coverage: stress.Coverage{Ops: 1000}}
+	wrong := &stress.Report{Violation: &stress.Violation{Proof: &check.Violation{}}}
+	for _, c := range []struct {
+		reports []*stress.Report
+		want    int
+		says    string
+	}{
+		{[]*stress.Report{busy, busy}, exit.OK, ""},
+		{[]*stress.Report{busy, idle}, exit.Environment, "vacuous check: hardly any operations overlapped on b"},
+		{[]*stress.Report{wrong, idle}, exit.Failed, "contract violation by a"},
+	} {
+		subjects := []variants.Variant{{Name: "a"}, {Name: "b"}}
+		err := exit.Join(brokenBy(subjects, c.reports, nil), idleOn(subjects, c.reports, nil))
+		if exit.Code(err) != c.want || err != nil && !strings.Contains(err.Error(), c.says) {
+			t.Errorf("got %v, exit code %d, want %d", err, exit.Code(err), c.want)
+		}
+	}
+}
+
+func TestVerdictNamesBypassedSessions(t *testing.T) {
+	type embedder struct{ *epoch.Manager }
+	for m, want := range map[core.Manager]bool{embedder{epoch.New()}: true, epoch.New(): false, rwmutex.New(): false} {
+		if gaps := strings.Join(unchecked(m), ", "); strings.Contains(gaps, "sessions") != want {
+			t.Errorf("%T: not checked: %q", m, gaps)
+		}
+	}
+}
+
+func TestDataRaceIsNoPass(t *testing.T) {
+	commandtest.Contains(t, checkVerdict(nil, nil, nil, 2, nil), "FAIL: the race detector found 2 data races")
+}
+
+func TestPanicIsNotOfferedAsAReplay(t *testing.T) {
+	var out strings.Builder
+	err := writeProof(commandtest.Invocation(&out, nil), t.TempDir(), "x", &check.Violation{Text: "worker 0 panicked"}, new(history.History))
+	if err != nil || !strings.Contains(out.String(), "x.history has the history") {
+		t.Errorf("%v: %s", err, &out)
+	}
+}

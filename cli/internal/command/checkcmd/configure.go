@@ -1,0 +1,163 @@
+package checkcmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/pin"
+	"xidlab/harness/record"
+	"xidlab/harness/stress"
+	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+)
+
+// Settings are the flags that say what to record. The commands run and mutants fill them in themselves.
+type Settings struct {
+	Workload, Trace, Threads string
+	CPUs, Clock, Pressure    string
+	Duration                 time.Duration
+	Seed                     uint64
+	Pinned                   flagset.Pinned
+}
+
+// Configure turns flags into what to stress and how.
+func Configure(inv *base.Invocation, f *Settings, top pin.Topology) (cfg *stress.Config, notes []string, err error) {
+	if f.Duration <= 0 {
+		return nil, nil, exit.UsageError(fmt.Errorf("-duration %v checks nothing: give a positive one, such as -duration 30s", f.Duration))
+	}
+	cfg = &stress.Config{Seed: f.Seed}
+	if cfg.Loads, err = checkLoads(f); err != nil {
+		return nil, nil, exit.UsageError(err)
+	}
+	cpus, err := base.ChosenCPUs(f.CPUs, top)
+	if err != nil {
+		return nil, nil, exit.UsageError(err)
+	}
+	workers, err := checkWorkers(f.Threads, len(cpus))
+	if err != nil {
+		return nil, nil, exit.UsageError(err)
+	}
+	pressures := map[string][]bool{"calm": {false}, "pressure": {true}, "both": {false, true}}[f.Pressure]
+	if pressures == nil {
+		return nil, nil, exit.UsageError(fmt.Errorf("-gc %q: want calm, pressure or both", f.Pressure))
+	}
+	pinned := []bool{true, false}
+	switch f.Pinned {
+	case flagset.PinnedTrue:
+		pinned = []bool{true}
+	case flagset.PinnedFalse:
+		pinned = []bool{false}
+	}
+	if pinned[0] {
+		if err := inv.TryPins(cpus); err != nil {
+			if f.Pinned != flagset.PinnedAuto {
+				return nil, nil, exit.EnvironmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
+			}
+			notes = append(notes, fmt.Sprintf("%v: all workloads are recorded without CPU pinning", err))
+			pinned = []bool{false}
+		}
+	}
+	var note string
+	if cfg.Clocks, note, err = checkClocks(f.Clock, top); err != nil {
+		return nil, nil, err
+	}
+	if note != "" {
+		notes = append(notes, note)
+	}
+	for _, n := range workers {
+		for _, p := range pinned {
+			if p && n > len(cpus) && len(pinned) > 1 {
+				continue // they would take turns as unpinned ones do
+			}
+			for _, pressure := range pressures {
+				m := stress.Mode{Workers: n, Pressure: pressure}
+				if p {
+					m.CPUs = cpus
+				}
+				cfg.Modes = append(cfg.Modes, m)
+			}
+		}
+	}
+	return cfg, notes, nil
+}
+
+// checkWorkers returns the numbers of the list; by default one that has a CPU
+// each, two at least, and four times as many.
+func checkWorkers(list string, cpus int) ([]int, error) {
+	n := min(max(cpus, 2), 16)
+	if list == "" {
+		return []int{n, 4 * n}, nil
+	}
+	workers, err := base.ChosenThreads(list, cpus)
+	if err == nil && workers[0] < 2 {
+		err = fmt.Errorf("-threads %s: operations cannot overlap with one worker; give 2 or more", list)
+	}
+	return workers, err
+}
+
+// checkClocks returns the clocks of that name. They are of all CPUs on which this
+// process may run.
+func checkClocks(name string, top pin.Topology) (clocks []*record.Clock, note string, err error) {
+	if err := workload.CheckName("clock", name, []string{"tsc", "counter", "both"}); err != nil {
+		return nil, "", exit.UsageError(err)
+	}
+	if name != "counter" {
+		tsc, err := record.NewTSC(top.Order())
+		switch {
+		case err == nil:
+			clocks = append(clocks, tsc)
+		case name == "tsc":
+			return nil, "", exit.EnvironmentError(fmt.Errorf("%w; use -clock counter instead", err))
+		default:
+			note = fmt.Sprintf("%v: all timestamps come from the atomic counter", err)
+		}
+	}
+	if name != "tsc" {
+		clocks = append(clocks, record.NewCounter())
+	}
+	return clocks, note, nil
+}
+
+// checkLoads returns the workloads that f asks for: scripts, and those that run
+// has too.
+func checkLoads(f *Settings) (loads []workload.Load, err error) {
+	var scripts, others []string
+	for _, s := range stress.Scripts() {
+		scripts = append(scripts, s.Name())
+		if f.Workload == "" && f.Trace == "" || slices.Contains(flagset.Split(f.Workload), s.Name()) {
+			loads = append(loads, s)
+		}
+	}
+	for _, name := range flagset.Split(f.Workload) {
+		if slices.Contains(scripts, name) {
+			continue
+		}
+		others = append(others, name)
+		if slices.Contains(oltp.Families(), parameter.Base(name)) {
+			return nil, fmt.Errorf("workload %q runs on the store: xbench run checks its sums, and check -isolation checks the store", name)
+		}
+		if name != base.BuiltinTrace {
+			if _, err := base.FindMixes(name, append(scripts, base.BuiltinTrace)); err != nil {
+				return nil, err
+			}
+		}
+	}
+	if others != nil || f.Workload == "" && f.Trace == "" {
+		more, err := base.ChosenLoads(strings.Join(others, ","), "", base.PaceMax)
+		if err != nil {
+			return nil, err
+		}
+		loads = append(loads, more...)
+	}
+	if f.Trace == "" {
+		return loads, nil
+	}
+	replayed, err := readExcerpts(f.Trace)
+	return append(loads, replayed), err
+}

@@ -1,0 +1,203 @@
+package checkcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/render"
+	"xidlab/harness"
+	"xidlab/harness/check"
+	"xidlab/harness/history"
+	"xidlab/harness/stress"
+	"xidlab/internal/format"
+)
+
+// historyExt is the extension of recordings.
+const historyExt = ".history"
+
+// checkFiles judges histories that have been recorded, or written by hand.
+func checkFiles(ctx context.Context, inv *base.Invocation, f *checkFlags, files []string) error {
+	if name := flagset.FirstChanged(f.set, "variant", "mutant", "workload", "recordings", "save", "quick"); name != "" {
+		return exit.UsageError(fmt.Errorf("-%s applies only to recording, not to checking FILEs: leave it out", name))
+	}
+	var wrong []string
+	var unfinished error
+	for _, name := range files {
+		if ctx.Err() != nil {
+			return exit.WithCode(exit.Interrupted, errors.New("interrupted: the remaining files were not checked"))
+		}
+		j, err := judgeFile(name)
+		if err != nil {
+			return exit.UsageError(err)
+		}
+		v := j.verdict
+		switch {
+		case v.Violation != nil:
+		case j.failure != "":
+			wrong = append(wrong, name)
+			fmt.Fprintf(inv.Out, "%s: %v: WRONG\n  the recording ended in a failure: %s\n", name, j, format.Line(j.failure))
+			continue
+		case j.pending != "" && filepath.Ext(name) == historyExt:
+			fmt.Fprintf(inv.Out, "%s: %v: UNDECIDED\n", name, j)
+			unfinished = exit.Join(unfinished, exit.WithCode(exit.Inconclusive, fmt.Errorf(
+				"in %s, %s never returned: check the manager itself for a deadlock or a panic", name, j.pending)))
+			continue
+		default:
+			fmt.Fprintf(inv.Out, "%s: %v: no violation%s\n", name, j, undecided(v.Undecided))
+			continue
+		}
+		wrong = append(wrong, name)
+		fmt.Fprintf(inv.Out, "%s: %v: WRONG\n", name, j)
+		if err := writeProof(inv, f.out, strings.TrimSuffix(filepath.Base(name), filepath.Ext(name)), v.Violation, nil); err != nil {
+			return exit.Join(fmt.Errorf("%w in %s", harness.ErrBroken, name), err)
+		}
+	}
+	if len(wrong) > 0 {
+		return exit.Join(fmt.Errorf("%w in %s", harness.ErrBroken, strings.Join(wrong, ", ")), unfinished)
+	}
+	return unfinished
+}
+
+// A judgement is what came of judging a file.
+type judgement struct {
+	verdict *check.Verdict
+	head    history.Header
+	workers map[int32]bool
+	windows int // 1: as a whole
+	took    time.Duration
+	failure string // that has ended the recording, or ""
+	pending string // the first call that never returned, or ""
+}
+
+// mostAtOnce is how many operations are judged as one history. Longer ones are
+// judged window by window, which needs less memory and notices a little less.
+const mostAtOnce = 2_000_000
+
+// judgeFile reads and judges a history of either form.
+func judgeFile(name string) (*judgement, error) {
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	r, err := history.NewReader(name, f)
+	if err != nil {
+		return nil, err
+	}
+	j := &judgement{head: r.Header(), workers: map[int32]bool{}, windows: 1}
+	j.head.Manager, j.failure, _ = strings.Cut(j.head.Manager, format.FailedSuffix)
+	h := &history.History{Header: j.head}
+	var stream *check.Stream
+	judge := func(do func()) {
+		began := time.Now()
+		do()
+		j.took += time.Since(began)
+	}
+	for {
+		var o history.Op
+		if err := r.Next(&o); err == io.EOF {
+			break
+		} else if err != nil {
+			return nil, err
+		}
+		j.workers[o.Worker] = true
+		if o.IsPending() && j.pending == "" {
+			j.pending = o.String()
+		}
+		switch {
+		case stream != nil:
+			judge(func() { stream.Add(&o) })
+		case len(h.Ops) < mostAtOnce:
+			h.Ops = append(h.Ops, o)
+		default:
+			judge(func() {
+				stream = check.NewStream(j.head)
+				for i := range h.Ops {
+					stream.Add(&h.Ops[i])
+				}
+				stream.Add(&o)
+				h.Ops = nil
+			})
+		}
+	}
+	judge(func() {
+		if stream == nil {
+			j.verdict = check.Check(h)
+			return
+		}
+		j.verdict = stream.Verdict()
+		j.windows = stream.Windows()
+	})
+	return j, nil
+}
+
+func (j *judgement) String() string {
+	of, in := "", ""
+	if j.head.Manager != "" {
+		of = " on " + j.head.Manager
+	}
+	if j.windows > 1 {
+		in = fmt.Sprintf(" in %d windows", j.windows)
+	}
+	return fmt.Sprintf("%d operations of %d workers%s, checked%s in %v", j.verdict.Ops, len(j.workers), of, in, j.took.Round(100*time.Microsecond))
+}
+
+func undecided(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d answers undecided)", n)
+}
+
+// saveInto returns what keeps recordings in a folder.
+func saveInto(dir string) func(stress.Cell, *history.History) error {
+	n := 0
+	return func(c stress.Cell, h *history.History) error {
+		n++
+		return base.WriteFileAll(filepath.Join(dir, fmt.Sprintf("%s-%04d%s", baseName(c), n, historyExt)), h.WriteBinary)
+	}
+}
+
+// WriteViolation shows a violation and writes it, with its recording.
+func WriteViolation(inv *base.Invocation, dir string, v *stress.Violation) error {
+	fmt.Fprintf(inv.Out, "%v:\n", v.Cell)
+	return writeProof(inv, dir, baseName(v.Cell), v.Proof, v.History)
+}
+
+// writeProof shows a proof and writes it as JSON and as a page, and the history
+// that it is about, if that is no file yet. What is shown is shown even if nothing
+// can be written.
+func writeProof(inv *base.Invocation, dir, stem string, v *check.Violation, h *history.History) error {
+	render.Proof(inv.Out, v)
+	file := filepath.Join(dir, stem)
+	err := cmp.Or(base.WriteFileAll(file+".json", v.WriteJSON), base.WriteFile(file+".html", v.WriteHTML))
+	written := file + ".html shows it"
+	if err == nil && h != nil {
+		err = base.WriteFileAll(file+historyExt, h.WriteBinary)
+		if check.Check(h).Violation == nil { // a panic or a blocked call
+			written += fmt.Sprintf("; %s has the history up to the violation", file+historyExt)
+		} else {
+			written += fmt.Sprintf("; %s check %s reproduces it", base.SelfCommand(), file+historyExt)
+		}
+	}
+	if err != nil {
+		return exit.EnvironmentError(fmt.Errorf("the violation above could not be written: %w", err))
+	}
+	_, err = fmt.Fprintf(inv.Out, "  %s\n\n", written)
+	return err
+}
+
+// baseName is a cell as the beginning of a file's name.
+func baseName(c stress.Cell) string {
+	return strings.NewReplacer("/", "-", " ", "-", "=", "-").Replace(c.Manager + "-" + c.Load)
+}

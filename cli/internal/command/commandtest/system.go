@@ -1,0 +1,144 @@
+package commandtest
+
+import (
+	"context"
+	"runtime"
+	"sync/atomic"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/predict"
+	"xidlab/harness"
+	"xidlab/harness/evidence"
+	"xidlab/harness/gate"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/harness/survey"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+	"xidlab/internal/test/testsize"
+)
+
+// A StepClock advances by 250 µs on every read, so a slice is a fixed number of steps.
+type StepClock struct{ ns atomic.Int64 }
+
+func (*StepClock) Name() string { return "monotonic" }
+
+func (c *StepClock) Now() int64 { return c.ns.Add(250_000) }
+
+func (*StepClock) Nanoseconds(ticks int64) float64 { return float64(ticks) }
+
+func (*StepClock) Overhead() int64 { return 0 }
+
+// System is a machine with two CPUs on which the real runs end by count. They
+// call midway once they have done some work; a test can interrupt them there.
+func System(midway func(context.Context)) base.System {
+	host := base.RealSystem()
+	return base.System{
+		Topology: func() pin.Topology { return pin.Topology{CPUs: []pin.CPU{{ID: 0}, {ID: 1, Core: 1}}} },
+		TryPins:  func([]int) error { return nil },
+		Clock:    func() pin.Clock { return new(StepClock) },
+		Now:      func() time.Time { return time.Time{} },
+		Sleep:    func(time.Duration) {},
+
+		HardwareClock: func() error { return nil },
+
+		Measure: func(ctx context.Context, cfg harness.Config, rec *result.Recorder) ([]string, error) {
+			cfg.CheckPinning = false // its result depends on the kernel's scheduler
+			show := cfg.Progress
+			cfg.Progress = func(at harness.Progress) {
+				show(at)
+				if at.Done == at.Total/2 {
+					midway(ctx)
+				}
+			}
+			// Quick runs use one P. Each sample forces collections, and with two Ps runtime.GC
+			// spins whenever the kernel has descheduled the sweeper.
+			defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(testsize.Pick(1, 2)))
+			return host.Measure(ctx, cfg, rec)
+		},
+		WatchLoad: func() func() bool { return func() bool { return false } },
+		Endure: func(ctx context.Context, cfg endure.Config) (result.Endurance, error) {
+			midway(ctx)
+			return host.Endure(ctx, cfg)
+		},
+		Simulator: formulaSimulator(midway),
+		Published: publishedTrials,
+		// One round for each second of the budget.
+		Stress: func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+			cfg.Rounds, cfg.Steps, cfg.Interleave = max(int(cfg.Budget/time.Second), 1), 2, true
+			recordings := 0
+			cfg.Progress = func(float64, string) {
+				if recordings++; recordings == 2 {
+					midway(ctx)
+				}
+			}
+			return host.Stress(ctx, cfg)
+		},
+		// One run for each 100 ms of the budget.
+		Survey: func(ctx context.Context, cfg survey.Config) (*survey.Report, error) {
+			counted, stop := context.WithCancel(ctx)
+			defer stop()
+			runs := cfg.Budget / (100 * time.Millisecond)
+			cfg.Budget = runs * time.Hour
+			cfg.Progress = func(float64, string) {
+				midway(ctx)
+				if runs--; runs == 0 {
+					stop()
+				}
+			}
+			r, _ := host.Survey(counted, cfg) // its only error is the context's
+			return r, ctx.Err()
+		},
+		// A slice takes a minute, and so the state is saved before every block.
+		Gate: func(ctx context.Context, cfg *gate.Config, s *gate.State) error {
+			slice, done := cfg.Slice, int64(0)
+			cfg.Now = func() time.Time { return time.Unix(60*done, 0) }
+			cfg.Slice = func(ctx context.Context, b *gate.Subject, side gate.Side, layout uint64) (gate.Slice, error) {
+				if done++; done == 5 { // in the second block
+					midway(ctx)
+				}
+				return slice(ctx, b, side, layout)
+			}
+			return host.Gate(ctx, cfg, s)
+		},
+	}
+}
+
+// formulaSimulator builds nothing. rwmutex is limited by its lock, sharded loses a commit on the
+// workload rollback, no unit of the trace ends, readview has a busy lock above two cores,
+// and the others scale from half the speed of rwmutex.
+func formulaSimulator(midway func(context.Context)) func(context.Context, *base.Invocation, *base.SimulatorFlags) (*base.Simulator, error) {
+	run := func(ctx context.Context, jobs []job.Job) (outcomes []job.Outcome, _ error) {
+		midway(ctx)
+		for _, j := range jobs {
+			o := job.Outcome{Result: machine.Result{Units: float64(j.Cores), Time: 100, Late: 1, Work: machine.Work{Op: 1000}}}
+			switch {
+			case j.Variant == "epoch-tsc":
+				o.Units, o.Readings = 2*o.Units, 2
+			case j.Variant == "rwmutex":
+				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}
+			case j.Variant == "readview" && j.Cores > 2:
+				o.Units, o.Blocked, o.Exclusive = 77.7, 0.9, 1e7
+			case j.Workload == base.BuiltinTrace:
+				o.Units = 0
+			case j.Variant == "sharded" && j.Workload == "rollback":
+				o.Failure = "lost a commit"
+			}
+			outcomes = append(outcomes, o)
+		}
+		return outcomes, ctx.Err()
+	}
+	return func(_ context.Context, _ *base.Invocation, f *base.SimulatorFlags) (*base.Simulator, error) {
+		return &base.Simulator{Run: run, Variants: flagset.Split(f.Variant), Close: func() {}}, nil
+	}
+}
+
+// publishedTrials meets the targets with seed 1 only.
+func publishedTrials(_ context.Context, seed uint64) ([]evidence.Trial, error) {
+	p, err := predict.LoadProfile(evidence.TargetChip)
+	return []evidence.Trial{{Machine: p, Cases: []evidence.Case{{Workload: "w", Threads: 8, Measured: 1e6, Predicted: 1.1e6 * float64(seed)}}}}, err
+}

@@ -1,0 +1,84 @@
+package comparecmd
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+
+	"xidlab/harness/compare"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/textfile"
+)
+
+// compareFiles compares two results of xbench run, or two outputs of go test.
+func compareFiles(a, b string, o compare.Options) (*compare.Comparison, error) {
+	runA, outA, err := readMeasurements(a)
+	if err != nil {
+		return nil, err
+	}
+	runB, outB, err := readMeasurements(b)
+	if err != nil {
+		return nil, err
+	}
+	var c *compare.Comparison
+	remedy := "measure both on one machine"
+	switch {
+	case runA != nil && runB != nil:
+		c, err = compare.Runs(runA, runB, o)
+		remedy = "-across compares ratios to " + result.Baseline + " only"
+	case runA != nil || runB != nil:
+		err = fmt.Errorf("%s and %s: one is from xbench run, the other from go test; name two files of one kind", a, b)
+	case o.Across || o.Disturbed:
+		err = errors.New("-across and -disturbed do not apply to the output of go test: leave them out")
+	default:
+		c, err = compare.Outputs(outA, outB, o)
+	}
+	switch {
+	case errors.Is(err, compare.ErrMachines):
+		return nil, fmt.Errorf("%w; %s", err, remedy)
+	case err != nil:
+		return nil, err
+	}
+	c.A.File, c.B.File = a, b
+	return c, nil
+}
+
+// readMeasurements returns a run or the output of go test, according to the file's content.
+// It reads the file once, so that it may be a pipe.
+func readMeasurements(path string) (*result.Run, *compare.Output, error) {
+	var besideErr error
+	ext := textfile.Ext(path)
+	if ext == ".bench" { // stands for the run in the .json file beside it, if there is one
+		run, err := result.Load(path)
+		if err == nil {
+			return run, nil, nil
+		}
+		besideErr = err
+	}
+	text, err := result.ReadFile(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	if _, err := result.ReadHeader(path, text); err == nil || bytes.HasPrefix(text, []byte(`{"schema"`)) {
+		run, err := result.Decode(path, text)
+		return run, nil, err
+	}
+	out, err := compare.ParseOutput(string(text))
+	switch {
+	case bytes.HasPrefix(text, []byte("# xbench ")):
+		if err = besideErr; err == nil {
+			err = fmt.Errorf("%s is the text form of a run, which does not record external load: name the run's .json file", path)
+		}
+	case err == nil:
+		return nil, out, nil
+	default:
+		err = fmt.Errorf("%s: %s; name the output of go test -bench, or an intact result of xbench run", path, format.Line(err.Error()))
+	}
+	if result.Locate(path) != path { // NAME also stands for NAME.json
+		if run, err := result.Load(path); err == nil {
+			return run, nil, nil
+		}
+	}
+	return nil, nil, err
+}

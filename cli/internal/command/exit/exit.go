@@ -1,0 +1,66 @@
+// Package exit has the exit codes of xbench, and the errors that carry them.
+package exit
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"strings"
+
+	"xidlab/harness"
+)
+
+// Exit codes. They are part of the interface; the help lists them.
+const (
+	OK           = 0
+	Failed       = 1 // a variant broke a promise
+	Usage        = 2 // the command line, or a file that it names, is wrong
+	Inconclusive = 3 // a comparison or an isolation level that could not be decided
+	Environment  = 4 // this machine does not let xbench do what it was asked to
+	Interrupted  = 130
+)
+
+// A codedError chooses the exit code.
+type codedError struct {
+	code int
+	err  error
+}
+
+func (e *codedError) Error() string { return e.err.Error() }
+
+func (e *codedError) Unwrap() error { return e.err }
+
+// WithCode gives err an exit code.
+func WithCode(code int, err error) error { return &codedError{code, err} }
+
+func UsageError(err error) error { return WithCode(Usage, err) }
+
+func EnvironmentError(err error) error { return WithCode(Environment, err) }
+
+func Code(err error) int {
+	var coded *codedError
+	switch {
+	case err == nil:
+		return OK
+	case errors.Is(err, context.Canceled):
+		return Interrupted
+	case errors.Is(err, harness.ErrBroken):
+		return Failed
+	case errors.As(err, &coded):
+		return coded.code
+	}
+	return Environment // what nobody foresaw is a file or a system call that failed
+}
+
+// Join joins what went wrong, the worse first, whose exit code counts.
+func Join(err, less error) error {
+	if err == nil || less == nil {
+		return cmp.Or(err, less)
+	}
+	return WithCode(Code(err), errors.Join(err, less))
+}
+
+// OneLine folds joined errors.
+func OneLine(err error) string {
+	return strings.Join(strings.FieldsFunc(err.Error(), func(r rune) bool { return r == '\n' }), "; ")
+}

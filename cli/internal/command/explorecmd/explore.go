@@ -1,0 +1,149 @@
+// Package explorecmd implements xbench explore and mutants.
+package explorecmd
+
+import (
+	"context"
+	"fmt"
+	"runtime"
+	"strings"
+	"time"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/internal/sched"
+)
+
+// exploreFlags are the flags of xbench explore, as typed.
+type exploreFlags struct {
+	variant, mutant, program, strategy string
+	bound                              string
+	budget                             time.Duration
+	seed                               uint64
+	processes                          int
+	list, progress, asked, mistakes    bool
+	starvation                         bool
+	with                               base.WithFlag
+	replay, out, save                  string
+}
+
+const exploreBudget = 3 * time.Minute
+
+func Command(inv *base.Invocation) *ffcli.Command {
+	f := &exploreFlags{}
+	fs := flagset.New("explore", &inv.Help)
+	f.with.Define(fs)
+	fs.StringVar(&f.variant, "variant", "", "only these variants, `NAME,...` (see xbench list)")
+	fs.StringVar(&f.mutant, "mutant", "", "check the mutant `NAME` (see xbench mutants -list)")
+	fs.StringVar(&f.program, "program", "", "programs to run, `NAME,...` (see -list), or the text of one;\n\tthe name \"none\" runs only the progress check")
+	fs.StringVar(&f.strategy, "strategy", "", "search strategy: "+strings.Join(sched.Strategies(), ", ")+" (default: dpor;\n\tfor large programs dfs, with a bound that grows from 2)")
+	fs.StringVar(&f.bound, "bound", "", "dfs: at most `N` preemptions, -1 for no limit (default 2);\n\tpct: bug depth (default 3)")
+	fs.DurationVar(&f.budget, "budget", exploreBudget,
+		"total search time, without the build; exceeded if it is too short\n\tto start most searches")
+	fs.Uint64Var(&f.seed, "seed", 1, "seed for generated-sequences, and for the pct and random strategies")
+	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "search in `N` processes")
+	fs.BoolVar(&f.list, "list", false, "list the programs and exit")
+	fs.BoolVar(&f.asked, "asked", false, "check only the program's own calls, without the added checks of\n\tsnapshot bounds and of the final state")
+	fs.BoolVar(&f.mistakes, "mistakes", false, "show minimal counterexamples for five bugs of a published design")
+	fs.BoolVar(&f.progress, "progress", true, "check whether a stalled thread blocks the other threads, and count\n\tthe steps that their operations take")
+	fs.BoolVar(&f.starvation, "starvation", false, "instead of searching, check that every operation completes while\n\twriters, readers and vacuums run without pause")
+	fs.StringVar(&f.replay, "replay", "", "replay the violation saved in `FILE`")
+	fs.StringVar(&f.out, "o", "violations", "write violations to `DIR`")
+	base.SaveFlag(fs, &f.save)
+	return &ffcli.Command{
+		Name: "explore", ShortUsage: "xbench explore [flags]", ShortHelp: "Model check the variants on small programs.",
+		LongHelp: `A stateless model checker runs small programs on each variant, and checks their
+interleavings against the sequential specification until the budget is spent.
+Each violation is minimized, and saved as HTML and as a file for -replay. The shortest is printed.
+The last line says PASS, FAIL or NO VERDICT, and what was not checked.
+xbench first compiles itself with -tags sim, so it needs the go command. The manual's
+page on verification has the method and its limits.
+
+EXAMPLES
+  xbench explore                                         all programs, until -budget is spent
+  xbench explore -with ./mine -variant mine              your own manager
+  xbench explore -list                                   list the programs
+  xbench explore -variant epoch -program long-fork       one program
+  xbench explore -program 'x=Begin; Commit(x) || s=Snapshot Includes(s, x)'
+  xbench explore -budget 8h                              a longer search
+  xbench explore -strategy pct -bound 4 -budget 8h       a randomized search
+  xbench explore -replay violations/epoch-snapshot.json
+  xbench explore -mistakes                               five example bugs
+  xbench explore -starvation -variant epoch              the longest call of each operation
+  xbench explore -save results                           for xbench report
+
+EXIT CODES
+  0    no search found a violation; with -mistakes, all five bugs were found
+  1    a violation, a crash of the manager, or an operation that starves
+  2    invalid arguments, code that cannot be model checked, or no verdict
+  4    the go command is missing, or a file could not be written
+  130  interrupted; the results cover the searches so far`,
+		FlagSet: fs,
+		Exec: flagset.NoArguments(func(ctx context.Context) error {
+			if err := base.CheckSave(fs, "list", "replay", "starvation"); err != nil {
+				return err
+			}
+			if other := flagset.FirstChanged(fs, "program", "strategy", "bound", "asked", "mistakes", "budget", "seed", "list", "replay"); f.starvation && other != "" {
+				return exit.UsageError(fmt.Errorf("-starvation runs a fixed set of scenarios: leave out -%s", other))
+			}
+			if other := flagset.FirstChanged(fs, "mutant", "mistakes"); len(f.with) > 0 && other != "" {
+				return exit.UsageError(fmt.Errorf("-%s runs built-in mutants: leave out -with", other))
+			}
+			if n := (base.Needs{With: f.with, Variant: f.variant, Sim: true, Verdict: true}); inv.Lacks(n) {
+				return inv.Rebuild(ctx, n)
+			}
+			return explorePrograms(ctx, inv, f)
+		}),
+	}
+}
+
+// mutantsFlags are the flags of xbench mutants, as typed.
+type mutantsFlags struct {
+	mutant     string
+	list, full bool
+	budget     time.Duration
+	processes  int
+	save       string
+}
+
+func MutantsCommand(inv *base.Invocation) *ffcli.Command {
+	f := &mutantsFlags{}
+	fs := flagset.New("mutants", &inv.Help)
+	fs.StringVar(&f.mutant, "mutant", "", "only mutants whose names contain one of `TEXT,...`")
+	fs.BoolVar(&f.list, "list", false, "list the mutants and exit")
+	fs.BoolVar(&f.full, "full", false, "run every test layer on every mutant, not only the layers required to kill it")
+	fs.DurationVar(&f.budget, "budget", 20*time.Minute, "approximate total time limit")
+	fs.IntVar(&f.processes, "processes", runtime.NumCPU(), "run in `N` processes")
+	base.SaveFlag(fs, &f.save)
+	return &ffcli.Command{
+		Name: "mutants", ShortUsage: "xbench mutants [flags]", ShortHelp: "Inject bugs into the variants and show which tests detect them.",
+		LongHelp: `Each mutant is a manager with one deliberate bug, and names the test layers that
+must kill it.
+
+EXAMPLES
+  xbench mutants                                        only the required layers
+  xbench mutants -full                                  the whole matrix
+  xbench mutants -mutant epoch/                         one variant's mutants
+  xbench explore -mutant epoch/retry-keeps-number       show a counterexample
+  xbench mutants -save results                          for xbench report
+
+EXIT CODES
+  0    every mutant was killed
+  1    a mutant survived a layer that must kill it
+  2    invalid arguments, or generated mutants that are out of date
+  4    the go command is missing, or a file could not be written
+  130  interrupted`,
+		FlagSet: fs,
+		Exec: flagset.NoArguments(func(ctx context.Context) error {
+			if err := base.CheckSave(fs, "list"); err != nil {
+				return err
+			}
+			if n := (base.Needs{Sim: true}); inv.Lacks(n) {
+				return inv.Rebuild(ctx, n)
+			}
+			return killMutants(ctx, inv, f)
+		}),
+	}
+}

@@ -1,0 +1,136 @@
+// Package flagset adds to package flag what the commands of xbench need.
+package flagset
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/cli/internal/command/exit"
+	"xidlab/harness/workload"
+)
+
+// A Pinned is true, false, both, or what fits. Without a value it is true,
+// as a boolean flag is.
+type Pinned string
+
+const (
+	PinnedAuto  Pinned = ""
+	PinnedTrue  Pinned = "true"
+	PinnedFalse Pinned = "false"
+	PinnedBoth  Pinned = "both"
+)
+
+func (p *Pinned) String() string { return string(*p) }
+
+func (p *Pinned) IsBoolFlag() bool { return true }
+
+func (p *Pinned) Set(s string) error {
+	switch v := Pinned(s); v {
+	case PinnedTrue, PinnedFalse, PinnedBoth:
+		*p = v
+		return nil
+	}
+	return fmt.Errorf("want true, false or both")
+}
+
+// IsSet reports whether the flag was on the command line.
+func IsSet(fs *flag.FlagSet, name string) (set bool) {
+	fs.Visit(func(f *flag.Flag) { set = set || f.Name == name })
+	return set
+}
+
+// New returns a flag set that reports to us, and writes to help what it
+// would say itself.
+func New(name string, help io.Writer) *flag.FlagSet {
+	fs := flag.NewFlagSet(name, flag.ContinueOnError)
+	fs.SetOutput(help)
+	return fs
+}
+
+// Explain adds a suggestion to package flag's complaint about an unknown flag.
+func Explain(root *ffcli.Command, args []string, err error) error {
+	command := root
+	for _, c := range root.Subcommands {
+		if len(args) > 0 && c.Name == args[0] {
+			command = c
+		}
+	}
+	if name, ok := strings.CutPrefix(err.Error(), "error parsing commandline arguments: flag provided but not defined: -"); ok {
+		if command == root {
+			return exit.UsageError(fmt.Errorf("%s: flags come after the command, as in xbench run -quick", args[0]))
+		}
+		var known []string
+		command.FlagSet.VisitAll(func(f *flag.Flag) { known = append(known, f.Name) })
+		if suggestion := workload.CheckName("flag", name, known); suggestion != nil {
+			return exit.UsageError(suggestion)
+		}
+	}
+	complaint := strings.TrimPrefix(err.Error(), "error parsing commandline arguments: ")
+	if strings.HasSuffix(complaint, "for flag -duration: parse error") {
+		complaint += ": give a number with a unit, such as 30s"
+	}
+	return exit.UsageError(errors.New(complaint))
+}
+
+// Interleaved returns args without the flags among them, which fs parses: flags
+// may follow files.
+func Interleaved(fs *flag.FlagSet, args []string) (files []string, err error) {
+	for len(args) > 0 {
+		if len(args[0]) < 2 || args[0][0] != '-' {
+			files, args = append(files, args[0]), args[1:]
+			continue
+		}
+		if err := fs.Parse(args); err != nil {
+			if errors.Is(err, flag.ErrHelp) {
+				return nil, err
+			}
+			return nil, exit.UsageError(err)
+		}
+		if args = fs.Args(); len(args) > 0 && len(args[0]) > 1 && args[0][0] == '-' {
+			return append(files, args...), nil // they follow "--"
+		}
+	}
+	return files, nil
+}
+
+// An execFunc runs a subcommand on the arguments that follow its flags.
+type execFunc = func(ctx context.Context, args []string) error
+
+// NoArguments wraps a subcommand that takes only flags.
+func NoArguments(exec func(context.Context) error) execFunc {
+	return func(ctx context.Context, args []string) error {
+		if len(args) > 0 {
+			return exit.UsageError(fmt.Errorf("unexpected %q: flags begin with - and take their value as -flag=value", args[0]))
+		}
+		return exec(ctx)
+	}
+}
+
+// FirstChanged returns the first of the named flags that does not have its
+// default value, or "".
+func FirstChanged(fs *flag.FlagSet, names ...string) string {
+	for _, name := range names {
+		if f := fs.Lookup(name); f.Value.String() != f.DefValue {
+			return name
+		}
+	}
+	return ""
+}
+
+// Split splits a list at commas; the empty list has no elements.
+func Split(list string) []string {
+	if list == "" {
+		return nil
+	}
+	parts := strings.Split(list, ",")
+	for i := range parts {
+		parts[i] = strings.TrimSpace(parts[i])
+	}
+	return parts
+}

@@ -1,0 +1,102 @@
+package gatecmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/gate"
+	"xidlab/variants"
+)
+
+// findDesigns resolves -with, and returns the folder in which the gate runs.
+func (f *gateFlags) findDesigns(ctx context.Context, inv *base.Invocation) (dir string, err error) {
+	if f.pkg != "" {
+		return "", errors.New("-with runs the workloads of xbench, while -pkg runs your own benchmarks: use one at a time")
+	}
+	m, requests, err := f.with.Open(ctx, f.tags)
+	if err != nil {
+		return "", err
+	}
+	defer m.Close()
+	ready := f.setup == "" // otherwise the sources may be incomplete
+	if ready {
+		if err := m.Provides(ctx, "xidlab/harness/gate/workloads"); err != nil {
+			return "", err
+		}
+	}
+	designs, err := inv.AddDesigns(ctx, m, requests, ready)
+	if err != nil {
+		return "", err
+	}
+	for _, name := range flagset.Split(f.variant) {
+		if base.HasVariant(inv.Variants[:len(inv.Variants)-len(designs)], name) {
+			return "", fmt.Errorf("-variant %s: with -with, the gate compares only your packages with their base; leave out -variant", name)
+		}
+	}
+	for i, d := range designs {
+		if slices.ContainsFunc(designs[:i], func(other build.Design) bool { return other.Dir == d.Dir }) {
+			return "", fmt.Errorf("-with names %s twice: leave one out", d.ImportPath)
+		}
+	}
+	f.designs, err = inv.ChosenDesigns(designs, f.variant)
+	return m.Dir, err
+}
+
+// gated returns the variants to compare, and the packages that have their benchmarks.
+func (f *gateFlags) gated(inv *base.Invocation) (names, packages []string, err error) {
+	for _, d := range f.designs {
+		names, packages = append(names, d.Variant), append(packages, d.Dir)
+	}
+	if len(names) > 0 {
+		return names, packages, nil
+	}
+	chosen, err := inv.ChosenVariants(f.variant)
+	for _, v := range chosen {
+		if base.BuiltIn(v) && base.SessionsOnly(v) { // the built-in benchmarks must also compile in releases without them
+			if f.variant == "" {
+				continue
+			}
+			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with model=./variants/%[1]s", v.Name)
+		}
+		if !base.BuiltIn(v) || base.Tuned(v.Name) {
+			return nil, nil, fmt.Errorf("variant %q is not in xidlab's built-in benchmarks: gate it with -with or -pkg, or choose others with -variant", v.Name)
+		}
+		if !unreleased(v) || f.variant != "" || !f.quick {
+			names = append(names, v.Name)
+		}
+	}
+	return names, []string{gatePackage}, err
+}
+
+// modelNotes says that the models of databases are left out, or labels those that are not.
+func (f *gateFlags) modelNotes(inv *base.Invocation) []string {
+	if f.pkg != "" || len(f.with) > 0 {
+		return nil
+	}
+	if f.variant == "" && f.quick {
+		return []string{"-quick leaves out the models of database designs and epoch-tsc, unless -variant names them"}
+	}
+	names, _, _ := f.gated(inv) // options has reported any error
+	notes := base.DesignsOf(inv.Variants).ModelNote(names)
+	if f.variant == "" && slices.ContainsFunc(inv.Variants, base.SessionsOnly) {
+		notes = append(notes, "the variants that offer only sessions are not compared; -with model=./variants/osic compares one")
+	}
+	return notes
+}
+
+// unreleased reports whether the released xidlab lacks v, a built-in variant. The release must
+// remain usable as a base without -allow-new, and -quick must still fit its budget.
+func unreleased(v variants.Variant) bool { return v.Models != "" || v.NeedsHardwareClock() }
+
+// ofUnreleased reports whether a built-in benchmark runs such a variant.
+func ofUnreleased(b gate.Benchmark) bool {
+	return slices.ContainsFunc(variants.All, func(v variants.Variant) bool {
+		return unreleased(v) && strings.HasSuffix(b.Bench, "/variant="+v.Name)
+	})
+}

@@ -1,0 +1,113 @@
+// Package listcmd implements xbench list, env and version.
+package listcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"runtime"
+	"time"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/render"
+	"xidlab/harness/fitness"
+	"xidlab/harness/result"
+)
+
+func Command(inv *base.Invocation) *ffcli.Command {
+	var n base.Needs
+	fs := flagset.New("list", &inv.Help)
+	n.With.Define(fs)
+	return &ffcli.Command{
+		Name: "list", ShortUsage: "xbench list [-with PACKAGE]",
+		ShortHelp: "List variants and workloads, and their parameters.",
+		LongHelp:  "EXAMPLES\n  xbench list",
+		FlagSet:   fs,
+		Exec: flagset.NoArguments(func(ctx context.Context) error {
+			if inv.Lacks(n) {
+				return inv.Rebuild(ctx, n)
+			}
+			var own []string
+			all := inv.Resolved(inv.Variants)
+			for _, v := range all {
+				if base.BuiltIn(v) {
+					own = append(own, v.Name)
+				}
+			}
+			defer base.SetProcs(inv.Topology())() // as in a run, for the default number of shards
+			return cmp.Or(render.List(inv.Out, base.Measured(all), base.BuiltinTrace),
+				render.Parameters(inv.Out, own, runtime.GOMAXPROCS(0)))
+		}),
+	}
+}
+
+func EnvCommand(inv *base.Invocation) *ffcli.Command {
+	fs := flagset.New("env", &inv.Help)
+	check := fs.Bool("check", false, "report problems for benchmarking, unknown settings and remedies")
+	asJSON := fs.Bool("json", false, "with -check: write JSON")
+	return &ffcli.Command{
+		Name: "env", ShortUsage: "xbench env [-check [-json]]", ShortHelp: "Describe this machine and check it for benchmarking.",
+		LongHelp: `EXAMPLES
+  xbench env           hardware, settings and pinning support
+  xbench env -check    problems and remedies
+
+EXIT CODES
+  0    no problem found
+  2    invalid arguments
+  4    -check found a problem that makes measurements unreliable`,
+		FlagSet: fs,
+		Exec: flagset.NoArguments(func(context.Context) error {
+			top := inv.Topology()
+			pinErr := inv.TryPins(top.Order())
+			defer base.SetProcs(top)()
+			clock := inv.Clock()
+			e := result.ReadEnv(top, clock)
+			if *check {
+				return checkFitness(inv, fitness.Machine{
+					Root: os.DirFS("/"), Env: e, Topology: top, PinErr: pinErr, Pause: func() { inv.Sleep(time.Second) },
+				}, *asJSON)
+			}
+			if *asJSON {
+				return exit.UsageError(errors.New("-json requires -check"))
+			}
+			return render.Env(inv.Out, e, top.Order(), pinErr, clock)
+		}),
+	}
+}
+
+// checkFitness writes how fit the machine is. Its error says that it is not.
+func checkFitness(inv *base.Invocation, m fitness.Machine, asJSON bool) error {
+	list := fitness.Check(m)
+	var err error
+	if asJSON {
+		err = inv.JsonEncoder().Encode(list)
+	} else {
+		err = fitness.Write(inv.Out, list)
+	}
+	if n := fitness.Count(list, fitness.Wrong); err == nil && n > 0 {
+		err = fmt.Errorf("%d of %d checks found a problem that makes measurements unreliable", n, len(list))
+	}
+	if err != nil {
+		return exit.EnvironmentError(err)
+	}
+	return nil
+}
+
+func VersionCommand(inv *base.Invocation) *ffcli.Command {
+	return &ffcli.Command{
+		Name: "version", ShortUsage: "xbench version", ShortHelp: "Show the version of xbench and of its file formats.",
+		LongHelp: "EXAMPLES\n  xbench version",
+		FlagSet:  flagset.New("version", &inv.Help),
+		Exec: flagset.NoArguments(func(context.Context) error {
+			_, err := fmt.Fprintf(inv.Out, "xbench %s, %s, result schema %d\n", build.Version(), runtime.Version(), result.Schema)
+			return err
+		}),
+	}
+}

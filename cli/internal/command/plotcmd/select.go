@@ -1,0 +1,103 @@
+package plotcmd
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/parameter"
+)
+
+// headlineMode is the value of -mode that matches every mode, so that the one with the highest rank is taken.
+const headlineMode = "headline"
+
+// stagesOf returns the lists of cases in r.
+func stagesOf(r *result.Run) []*[]result.Row {
+	return []*[]result.Row{&r.Rows, &r.Store, &r.Lengths, &r.Final, &r.Clients}
+}
+
+// storedVariants returns every variant that a stage of r names.
+func storedVariants(r *result.Run) (names []string) {
+	for _, rows := range stagesOf(r) {
+		for _, row := range *rows {
+			names = append(names, row.Variant)
+		}
+	}
+	for _, c := range r.Checks {
+		names = append(names, c.Variant)
+	}
+	for _, e := range r.Endurance {
+		names = append(names, e.Variant)
+	}
+	for _, s := range r.Skipped {
+		names = append(names, s.Variant)
+	}
+	for _, f := range r.Failures {
+		names = append(names, f.Variant)
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool { return name == result.Reference })
+}
+
+// onlyVariants returns the part of r that a -variant flag selects. A name that r has only with parameters
+// selects all of those.
+func onlyVariants(r *result.Run, list string) (*result.Run, error) {
+	if list == "" {
+		return r, nil
+	}
+	all := storedVariants(r)
+	others := slices.Clone(all)
+	for _, name := range flagset.Split(list) {
+		name, err := base.StoredName(name, all)
+		if err != nil {
+			return nil, err
+		}
+		selected := func(v string) bool { return v == name || !slices.Contains(all, name) && parameter.Base(v) == name }
+		if !slices.ContainsFunc(all, selected) {
+			return nil, fmt.Errorf("the run has no variant %q: choose from %s, or measure it with xbench run -variant",
+				name, format.Line(strings.Join(all, ", ")))
+		}
+		others = slices.DeleteFunc(others, selected)
+	}
+	part := *r.Without(others)
+	part.Checks = slices.DeleteFunc(slices.Clone(r.Checks), func(c result.Check) bool {
+		return slices.Contains(others, c.Variant)
+	})
+	return &part, nil
+}
+
+// onlyMode keeps one mode in each stage of r. It is the one with the highest rank among those that have all words
+// of the -mode flag, such as "pinned/gc=off".
+func onlyMode(r *result.Run, mode string) (*result.Run, error) {
+	if mode == "" {
+		return r, nil
+	}
+	words := func(s string) []string {
+		return strings.FieldsFunc(s, func(c rune) bool { return strings.ContainsRune("/=, ", c) })
+	}
+	part, found, known := *r, mode == headlineMode, []string{headlineMode}
+	for _, rows := range stagesOf(&part) {
+		var best *result.Row
+		for _, row := range (&result.Run{Rows: *rows}).Measured() {
+			if name := strings.Replace(row.Mode(), ", gc ", "/gc=", 1); !slices.Contains(known, name) {
+				known = append(known, name)
+			}
+			lacks := func(word string) bool { return word != headlineMode && !slices.Contains(words(row.Mode()), word) }
+			if !slices.ContainsFunc(words(mode), lacks) && (best == nil || r.ModeRank(row) > r.ModeRank(best)) {
+				best, found = row, true
+			}
+		}
+		*rows = slices.DeleteFunc(slices.Clone(*rows), func(row result.Row) bool {
+			return row.Variant != result.Reference && (best == nil || row.Mode() != best.Mode())
+		})
+	}
+	if !found {
+		return nil, fmt.Errorf("the run has no mode %q: choose from %s, or measure it with -pinned and -gc of xbench run",
+			mode, strings.Join(known, ", "))
+	}
+	return &part, nil
+}

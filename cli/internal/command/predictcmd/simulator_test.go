@@ -1,0 +1,147 @@
+//go:build !sim && !race
+
+package predictcmd
+
+import (
+	"encoding/json"
+	"reflect"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/predict"
+	"xidlab/harness/evidence"
+	"xidlab/internal/machine"
+	"xidlab/internal/machine/job"
+	"xidlab/internal/test/testsize"
+)
+
+// TestSimulator builds the simulator once, with managers of a user. The simulator is a
+// program of its own, so other build tags would test the same.
+func TestSimulator(t *testing.T) {
+	testsize.Compiles(t)
+	inv := commandtest.Invocation(nil, nil)
+	inv.Log, inv.Variants = new(strings.Builder), base.OwnVariants
+	f := &predictFlags{SimulatorFlags: base.SimulatorFlags{Processes: 2}}
+	for _, name := range []string{"packed", "padded", "faulty", "library"} {
+		f.With = append(f.With, "./testdata/simulated/"+name)
+	}
+	sim, err := base.BuildSimulator(t.Context(), inv, &f.SimulatorFlags)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer sim.Close()
+	profile, err := predict.LoadProfile(predict.DefaultProfile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	profile.Validated = machine.Validity{Cores: profile.Cores(), BusyLocks: profile.Cores()} // every simulation is looked at
+	sweep := func(variants, workloads string, cores ...int) *evidence.Prediction {
+		chosen, err := f.chosenWorkloads(workloads)
+		if err != nil {
+			t.Fatal(err)
+		}
+		p, err := predict.Sweep(t.Context(), sim.Run, predict.Settings{Machine: profile, Seed: 1, Seeds: 1, Length: 0.2}, flagset.Split(variants), chosen, cores)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return p
+	}
+
+	t.Run("every variant has a limiting line", func(t *testing.T) {
+		p := sweep(strings.Join(sim.Variants, ","), "txn-snapshot/active=0", 1, 8)
+		limits := map[string]string{}
+		for _, c := range p.Curves {
+			limits[c.Variant], _, _ = c.Last().LimitCells()
+		}
+		for variant, want := range map[string]string{"rwmutex": "rwmutex.Manager.mu", "epoch": "epoch.Manager.clock.logical.word", "sharded": "sharded.shard.mu"} {
+			if limits[variant] != want {
+				t.Errorf("%s is limited by %q, want %s", variant, limits[variant], want)
+			}
+		}
+		if len(p.Curves)+len(p.Skipped) != len(sim.Variants) || len(p.Skipped) != 2 {
+			t.Errorf("%+v", p.Failures)
+		}
+	})
+	t.Run("the clock limits the variants with only sessions", func(t *testing.T) {
+		p := sweep("osic,hekaton", predictedSessions, 1, 8)
+		for i, want := range []string{"osic.Manager.clock", "hekaton.Manager.clock"} {
+			if limit, _, _ := p.Curves[i].Last().LimitCells(); limit != want {
+				t.Errorf("the limit is %q, want %s", limit, want)
+			}
+		}
+	})
+	t.Run("the hardware clock scales", func(t *testing.T) {
+		p := sweep("epoch,epoch-tsc", "txn-snapshot/active=0", 1, 64)
+		logical, hardware := p.Curves[0], p.Curves[1]
+		if rate := hardware.Last().Rate; rate < 32*hardware.Points[0].Rate || rate < 10*logical.Last().Rate {
+			t.Errorf("epoch %+v, epoch-tsc %+v", logical.Points, hardware.Points)
+		}
+	})
+	t.Run("false sharing", func(t *testing.T) {
+		const cores = 8
+		perWrite := func(variant string) float64 {
+			limits := machine.Limits{Time: 1e6, Events: 1e6, Memory: 1 << 30}
+			outcomes, err := sim.Run(t.Context(), []job.Job{{Variant: variant, Workload: "read-mostly", Cores: cores, Machine: profile, Limits: limits}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, s := range outcomes[0].Stalls {
+				if s.Field == variant+".Manager.begun" {
+					return s.Transfers / (outcomes[0].Units / 16)
+				}
+			}
+			return 0
+		}
+		// After each write, every other core reads the line again.
+		if packed, padded := perWrite("packed"), perWrite("padded"); packed < cores/2 || padded < 0.5 || padded > 1.1 {
+			t.Errorf("transfers per write: packed %.2f, padded %.2f", packed, padded)
+		}
+	})
+	t.Run("copying costs", func(t *testing.T) {
+		p := sweep("rwmutex,epoch", "txn-snapshot/active=0,txn-snapshot/active=4096", 1)
+		slowdown := func(i int) float64 { return p.Curves[i].Last().Rate / p.Curves[i+2].Last().Rate }
+		if slowdown(0) < 20 || slowdown(1) > 1.2 {
+			t.Errorf("4096 open transactions slow rwmutex %.1f× and epoch %.1f×", slowdown(0), slowdown(1))
+		}
+	})
+	t.Run("the standard library costs", func(t *testing.T) {
+		p := sweep("library", "txn,txn-snapshot/active=0", 1, 8)
+		writes, copies := p.Curves[0], p.Curves[1]
+		if alone := writes.Points[0].Rate; writes.Last().Rate > 1.2*alone || copies.Points[0].Rate > alone/10 {
+			t.Errorf("%+v", p.Curves)
+		}
+	})
+	t.Run("mutexes settle", func(t *testing.T) {
+		rate := func(length float64) float64 {
+			s := predict.Settings{Machine: profile, Seed: 1, Seeds: 3, Length: length}
+			p, err := predict.Sweep(t.Context(), sim.Run, s, []string{"rwmutex"}, []predict.Workload{{Name: "txn-snapshot/active=0"}}, []int{128})
+			if err != nil {
+				t.Fatal(err)
+			}
+			return p.Curves[0].Last().Rate
+		}
+		if usual, long := rate(1), rate(4); usual > 2*long {
+			t.Errorf("%.0f per second, but %.0f in a longer simulation", usual, long)
+		}
+	})
+	t.Run("repeats after other simulations", func(t *testing.T) {
+		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+base.BuiltinTrace, 3, 16)
+		f.Processes = 1
+		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+base.BuiltinTrace, 3, 16)
+		if !reflect.DeepEqual(first, again) || len(first.Curves) != 7 {
+			a, _ := json.Marshal(first)
+			b, _ := json.Marshal(again)
+			t.Errorf("%s\n%s", a, b)
+		}
+	})
+	t.Run("failures", func(t *testing.T) {
+		p := sweep("faulty", "autocommit,read-mostly,retain,txn", 2)
+		if len(p.Failures) != 2 || len(p.Skipped) != 1 || len(p.Curves) != 1 {
+			t.Fatalf("%+v", p)
+		}
+		commandtest.Contains(t, p.Failures[0].Error+p.Failures[1].Error+p.Skipped[0].Lacks, "deadlock: every thread waits for a lock (faulty.go:", "rollback (faulty.go:", "core.Retainer")
+	})
+}

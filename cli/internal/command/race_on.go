@@ -1,7 +1,0 @@
-//go:build race
-
-package command
-
-import "runtime"
-
-func racesFound() int { return runtime.RaceErrors() }

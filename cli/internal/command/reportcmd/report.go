@@ -1,0 +1,111 @@
+// Package reportcmd implements xbench report.
+package reportcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness/report"
+)
+
+// paperDir is where the results behind the paper lie.
+const paperDir = base.ResultsDir + "/paper"
+
+func Command(inv *base.Invocation) *ffcli.Command {
+	fs := flagset.New("report", &inv.Help)
+	out := fs.String("o", "report.html", "write the report to `FILE`, ending in .html or .md")
+	c := &ffcli.Command{
+		Name: "report", ShortUsage: "xbench report [-o FILE] [RESULTS...]", ShortHelp: "Write a report with a recommendation, plots and trade-offs.",
+		LongHelp: `RESULTS are files written by xbench run or by another command with -save, or folders
+of them. From a folder, the newest file of each kind and variant is used. All runs must
+come from one machine. The default is the folder of the newest run under ` + base.ResultsDir + `, or else
+under ` + paperDir + `.
+
+The HTML report is one file that works offline; each plot can be saved as SVG or PNG.
+The Markdown report fits a pull request.
+
+EXAMPLES
+  xbench run && xbench report
+  xbench report -o report.md results/*/20260102T030405Z.json
+  xbench report results/amd-epyc-2cpu-0123456789
+
+EXIT CODES
+  0    the report was written
+  2    invalid arguments or result file, or runs from different machines
+  4    the report could not be written`,
+		FlagSet: fs,
+	}
+	c.Exec = func(_ context.Context, args []string) error {
+		paths, err := flagset.Interleaved(fs, args)
+		if err != nil {
+			return err
+		}
+		write := report.WriteHTML
+		switch strings.ToLower(filepath.Ext(*out)) {
+		case ".html", ".htm":
+		case ".md", ".markdown":
+			write = report.WriteMarkdown
+		default:
+			return exit.UsageError(fmt.Errorf("-o %s: want a name that ends in .html or .md", *out))
+		}
+		files, err := reportFiles(paths)
+		if err != nil {
+			return exit.UsageError(err)
+		}
+		for _, f := range files {
+			if f.Run != nil {
+				_, _ = inv.WithParameters(inv.Variants, f.Run.Variants()) // an unknown variant only lacks its trade-offs
+			}
+		}
+		r, err := report.New(files, report.Options{Variants: base.Described(inv.Known())})
+		if err != nil {
+			return exit.UsageError(err)
+		}
+		if err := base.WriteFile(*out, func(w io.Writer) error { return write(w, r) }); err != nil {
+			return exit.EnvironmentError(err)
+		}
+		for _, a := range slices.Concat(r.Answer, r.Caveats) {
+			fmt.Fprintln(inv.Out, a.Plain())
+		}
+		_, err = fmt.Fprintln(inv.Out, "\nreport   "+*out)
+		return err
+	}
+	return c
+}
+
+// reportFiles loads the files of the paths, and the newest of each kind in folders.
+func reportFiles(paths []string) (files []report.File, err error) {
+	if len(paths) == 0 {
+		return report.Find(base.ResultsDir, paperDir)
+	}
+	seen := map[string]bool{}
+	for _, path := range paths {
+		var found []report.File
+		if report.IsFolder(path) {
+			found, err = report.Folder(path)
+		} else {
+			var f report.File
+			f, err = report.Load(path)
+			found = []report.File{f}
+		}
+		if err != nil {
+			return nil, err
+		}
+		for _, f := range found { // a shell may name both files of a run
+			if stem := base.PlotBase(f.Path); !seen[stem] {
+				seen[stem] = true
+				files = append(files, f)
+			}
+		}
+	}
+	return files, nil
+}

@@ -1,0 +1,281 @@
+package runcmd
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/checkcmd"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/endure"
+	"xidlab/harness"
+	"xidlab/harness/costs"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/internal/oltp"
+	"xidlab/variants"
+)
+
+const (
+	// What the samples may take. The check, the endurance runs and the plots come on top.
+	usualDuration       = 150 * time.Second
+	threadCountDuration = 70 * time.Second // for each beyond two
+	pacedDuration       = 100 * time.Second
+	quickDuration       = 8 * time.Second
+	quickFullDuration   = 18 * time.Second
+
+	// For each variant.
+	runCheck, quickRunCheck   = time.Second, 250 * time.Millisecond
+	outsideRunCheck           = 3 * time.Second // go test does not cover a user's variant
+	endurance, quickEndurance = 5 * time.Second, 750 * time.Millisecond
+
+	leastEndurance, mostEndurance = 100 * time.Millisecond, 1000 * time.Hour
+	mostGoroutines                = 1024 * goroutinesPerCPU
+	mostMemoryCap                 = 1 << 20 // MiB
+
+	// With equally many goroutines for each CPU, a preempted one waits equally long on every machine.
+	// The stall limit then stays below the length of the run, and the heap cap grows with the CPUs.
+	goroutinesPerCPU, leastGoroutines = 32, 64
+
+	// Starting and stopping more threads than this takes so long that a third thread count would
+	// not fit in five minutes.
+	mostForThreeCounts = 128
+	mostForScalingFit  = 64 // likewise for a fifth
+
+	quickRows   = 25_000 // filling the store takes longer than a short sample
+	manyWorkers = 256
+	// traceWeight: the trace fills a column of the scorecard alone, so no mean reduces its noise.
+	traceWeight   = 4
+	sessionWeight = 3 // likewise, with two workloads
+)
+
+// configure resolves the flags into a plan. begun is the interrupted run to continue, or an empty one.
+func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *result.Run) (plan *runPlan, err error) {
+	var notes []string
+	if f.duration <= 0 {
+		return nil, exit.UsageError(fmt.Errorf("-duration %v measures nothing: give a positive one, such as -duration 30s", f.duration))
+	}
+	if f.slices < 0 {
+		return nil, exit.UsageError(fmt.Errorf("-slices %d: give a positive number", f.slices))
+	}
+	cfg := &harness.Config{Budget: f.duration, Slices: f.slices, Seed: f.seed, Paced: f.pace != base.PaceMax, Explained: f.explain}
+	if cfg.Rates, err = parseRates(f.rate); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	if cfg.Rates != nil && cfg.Paced {
+		return nil, exit.UsageError(errors.New("-rate and -pace both set the request rate: leave one of them out"))
+	}
+	variant := f.variant
+	if f.costs {
+		if err := costsAlone(f); err != nil {
+			return nil, exit.UsageError(err)
+		}
+		variant = costVariants(inv, f)
+	}
+	chosen, err := inv.ChosenVariants(variant)
+	if err != nil {
+		return nil, exit.UsageError(err)
+	}
+	chosen = inv.Resolved(chosen)
+	cfg.Variants = base.Measured(chosen)
+	if f.costs {
+		cfg.Loads = costs.Loads()
+	} else if cfg.Loads, err = base.ChosenLoads(f.workload, f.trace, f.pace); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	var caveats []string
+	if len(begun.Rows) == 0 || slices.ContainsFunc(begun.Caveats, isReduction) { // an older release's run gains no cases
+		cfg.Loads, caveats = withReducedTraces(cfg.Loads, chosen)
+	}
+	if cfg.CPUs, err = base.ChosenCPUs(f.cpus, top); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	if cfg.Threads, err = base.ChosenThreads(f.threads, len(cfg.CPUs)); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	if f.costs {
+		measureCosts(f, cfg)
+	}
+	pinned := f.pinned
+	if pinned == flagset.PinnedAuto {
+		pinned = flagset.PinnedBoth
+		if f.quick || f.costs {
+			pinned = flagset.PinnedTrue
+		}
+	}
+	if most := slices.Max(cfg.Threads); most > len(cfg.CPUs) {
+		note := fmt.Sprintf("%d threads share %d CPUs, so the figures include scheduling delays", most, len(cfg.CPUs))
+		if f.pinned == flagset.PinnedAuto {
+			// Pinned to one CPU, threads wait for a turn of the kernel's, of which a
+			// program that serves many clients as goroutines knows nothing.
+			pinned = flagset.PinnedFalse
+			note += "; everything is measured unpinned unless you give -pinned=true"
+		}
+		notes = append(notes, note)
+	}
+	if f.pinned == flagset.PinnedAuto && pinned != flagset.PinnedFalse && slices.ContainsFunc(cfg.Loads, base.OnStore) {
+		pinned = flagset.PinnedFalse
+		notes = append(notes, "the store's workers yield, which is slow on pinned threads; everything is measured unpinned unless you give -pinned=true")
+	}
+	if pinned != flagset.PinnedFalse {
+		if err := inv.TryPins(cfg.CPUs); err != nil {
+			if f.pinned != flagset.PinnedAuto {
+				return nil, exit.EnvironmentError(fmt.Errorf("%w; use -pinned=false to run unpinned", err))
+			}
+			notes = append(notes, fmt.Sprintf("%v: everything is measured unpinned, and marked as such", err))
+			pinned = flagset.PinnedFalse
+		}
+	}
+	if cfg.Modes, err = chosenModes(f, pinned); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	cfg.CheckPinning, cfg.MayUnpin = !f.costs && !cfg.Paced, f.pinned != flagset.PinnedTrue
+	if plan, err = planStages(f, cfg, chosen, len(top.Order()), begun); err != nil {
+		return nil, exit.UsageError(err)
+	}
+	if cfg.Paced {
+		notes = append(notes, "in a paced replay, ns/op is mostly waiting: read the latencies instead; -duration determines how much of the trace a sample covers")
+	}
+	check := &checkcmd.Settings{Duration: plan.check, Seed: f.seed, CPUs: f.cpus, Clock: "both", Pressure: "both"}
+	if f.pinned == flagset.PinnedFalse {
+		check.Pinned = flagset.PinnedFalse
+	}
+	plan.recording = func() (*stress.Config, error) {
+		cfg, _, err := checkcmd.Configure(inv, check, top) // its notes name fallbacks that leave the check sound
+		return cfg, err
+	}
+	plan.caveats = caveats
+	if len(begun.Store) > 0 && !begun.RanksByStore {
+		plan.caveats = append(plan.caveats, "An older release took some samples on its slower store; start a new run.")
+	}
+	for _, v := range chosen {
+		if !base.BuiltIn(v) && base.OneWriter(v) {
+			plan.caveats = append(plan.caveats, v.Name+" allows one writer, so its writers queue at a mutex.")
+		}
+	}
+	plan.notes, plan.output = notes, runOutput{dir: f.out, json: f.json, details: f.details, explain: f.explain, plots: f.plots}
+	if f.costs {
+		plan.output.costs, plan.output.models = judgedVariants(inv, f, cfg), variant
+	}
+	return plan, nil
+}
+
+// chosenModes returns each mode once. By default the first has the Go GC off, because
+// result files have their reference rows in that mode; the headline mode comes last.
+func chosenModes(f *runFlags, pinned flagset.Pinned) (modes []harness.Mode, err error) {
+	add := func(pinned bool, gc harness.GC) {
+		if m := (harness.Mode{Pinned: pinned, GC: gc}); !slices.Contains(modes, m) {
+			modes = append(modes, m)
+		}
+	}
+	list := flagset.Split(f.gc)
+	if f.gc == "" {
+		list = []string{string(harness.GCOff)}
+	}
+	for _, s := range list {
+		gc, err := harness.ParseGC(s)
+		if err != nil {
+			return nil, fmt.Errorf("-gc: %w", err)
+		}
+		if pinned != flagset.PinnedFalse {
+			add(true, gc)
+		}
+		if pinned != flagset.PinnedTrue {
+			add(false, gc)
+		}
+	}
+	if f.gc == "" && !f.quick && !f.costs && f.pinned != flagset.PinnedFalse {
+		add(pinned != flagset.PinnedFalse, harness.GCBallast)
+	}
+	return modes, nil
+}
+
+// defaultDuration is the budget of a run without -duration. It grows with the
+// number of thread counts, and shrinks when few rows are chosen.
+func defaultDuration(f *runFlags, cfg *harness.Config) time.Duration {
+	switch {
+	case f.quick && f.costs:
+		return quickCostsDuration
+	case f.costs:
+		return costsDuration
+	case f.quick && cfg.Weight != nil:
+		return quickFullDuration
+	case f.quick:
+		return quickDuration
+	case cfg.Paced:
+		return pacedDuration
+	}
+	further := max(len(cfg.Threads)-2, 0)
+	if cfg.Weight != nil && f.threads == "" { // the counts of fewThreads share the time of three
+		further = min(further, 1)
+	}
+	return min(usualDuration+time.Duration(further)*threadCountDuration, harness.FullBudget(*cfg)*5/4)
+}
+
+// planStages completes cfg. A run that selects its workloads gets only the check, unless a flag
+// asks for more. The endurance run uses all cpus of the process, whichever -cpus selects.
+func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpus int, begun *result.Run) (*runPlan, error) {
+	full := f.workload == "" && f.trace == "" && !f.costs && !cfg.Paced
+	goroutines := f.goroutines
+	if len(begun.Endurance) > 0 { // the release that began the run may have had another default
+		goroutines = begun.Endurance[0].Goroutines
+	}
+	if goroutines == 0 && !flagset.IsSet(f.set, "goroutines") {
+		goroutines = min(max(cpus*goroutinesPerCPU, leastGoroutines), mostGoroutines)
+	}
+	p := &runPlan{variants: chosen, workloads: cfg, check: runCheck}
+	p.endurance = endure.Config{Length: endurance, Goroutines: goroutines, Cap: endure.DefaultCap(goroutines)}
+	if f.quick {
+		p.check, p.endurance.Length = quickRunCheck, quickEndurance
+	}
+	if !f.check {
+		p.check = 0
+	}
+	if flagset.IsSet(f.set, "endure") || !full {
+		p.endurance.Length = f.endure
+	}
+	if f.memoryCap > 0 {
+		p.endurance.Cap = int64(f.memoryCap) << 20
+	}
+	store := f.store && (full || flagset.IsSet(f.set, "store"))
+	p.scorecard = full || store || p.endurance.Length > 0
+	p.ranksByStore = p.scorecard && (begun.RanksByStore || len(begun.Rows) == 0) // an older run keeps its rules
+	switch {
+	case goroutines < 1 || goroutines > mostGoroutines:
+		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)
+	case f.memoryCap < 0 || f.memoryCap > mostMemoryCap:
+		return nil, fmt.Errorf("-memory-cap %d: give a number of MiB from 1 to %d", f.memoryCap, mostMemoryCap)
+	case f.rows < oltp.MinRows || f.rows > oltp.MaxRows:
+		return nil, fmt.Errorf("-rows %d: give a number from %d to %d", f.rows, oltp.MinRows, oltp.MaxRows)
+	case p.scorecard && (f.costs || cfg.Paced):
+		return nil, errors.New("-costs and -pace have no scorecard: leave out -endure and -store")
+	case !p.scorecard && !slices.ContainsFunc(cfg.Loads, needsOnlySessions) && !slices.ContainsFunc(chosen, func(v variants.Variant) bool { return !base.SessionsOnly(v) }):
+		return nil, fmt.Errorf("%s offers only sessions, but every chosen workload makes plain calls: choose session-guarded or ycsb-a with -workload", chosen[0].Name)
+	case p.endurance.Length == 0 && (flagset.IsSet(f.set, "goroutines") || flagset.IsSet(f.set, "memory-cap")):
+		return nil, errors.New("-goroutines and -memory-cap apply to the endurance run, which this run skips: give -endure 5s")
+	case !store && flagset.IsSet(f.set, "rows"):
+		return nil, errors.New("-rows applies to the store stage, which this run skips: give -store, or a workload such as tpc-b/rows=5000")
+	}
+	if full && f.threads == "" {
+		cfg.Threads = fewThreads(cfg.Threads, begun.Rows, f.quick)
+	}
+	var only []variants.Variant
+	if full {
+		only = slices.DeleteFunc(slices.Clone(chosen), func(v variants.Variant) bool { return !base.SessionsOnly(v) })
+		favourScorecard(cfg, only, f.quick)
+	}
+	if !flagset.IsSet(f.set, "duration") {
+		cfg.Budget = defaultDuration(f, cfg)
+		if !f.quick && len(chosen) > len(variants.All) && len(cfg.CPUs) > 2 { // the run stays within five minutes
+			cfg.Budget -= time.Duration(min(len(only), len(variants.SessionsOnly))) * (runCheck + endurance)
+		}
+	}
+	if store {
+		p.planStore(f)
+	}
+	return p, nil
+}

@@ -1,0 +1,165 @@
+package runcmd
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/render"
+	"xidlab/harness/costs"
+	"xidlab/harness/plot"
+	"xidlab/harness/report"
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
+)
+
+// present writes the report and the plots if draw is set, and then prints the run.
+// Files come first, so a slow or closed standard output loses none of them.
+func present(inv *base.Invocation, plan *runPlan, rec *result.Recorder, draw bool) error {
+	r, stem := rec.Run(), base.PlotBase(rec.JSONPath())
+	paths := pathLine("results  "+rec.BenchPath(), "  ", "(for benchstat -col /variant)") + "         " + rec.JSONPath() + "\n"
+	var answer, excluded []string
+	var fileErr error
+	if plan.output.costs == nil && len(r.Measured()) > 0 {
+		files := append(savedEvidence(inv, filepath.Dir(stem)), report.File{Path: rec.JSONPath(), Run: r})
+		own := r.Variants()
+		for _, v := range scorecard.Violations(r) {
+			own = append(own, v.Variant)
+		}
+		page, err := report.New(files, report.Options{Variants: base.Described(inv.Known()), Only: own})
+		if fileErr = err; err == nil {
+			excluded = page.Excluded
+			for _, sentence := range page.Answer {
+				answer = append(answer, sentence.Plain())
+			}
+		}
+		if err == nil && draw {
+			var written string
+			written, fileErr = writeDrawings(page, r, stem)
+			paths += written
+		}
+	}
+	if fileErr != nil {
+		fileErr = exit.EnvironmentError(fileErr)
+	}
+	err := printRun(inv, plan, r, answer, excluded)
+	if err == nil {
+		w := inv.Out
+		if plan.output.json {
+			w = inv.Log
+		}
+		_, err = io.WriteString(w, "\n"+paths)
+	}
+	if err != nil {
+		err = exit.EnvironmentError(fmt.Errorf("%w; the results are in %s", err, rec.JSONPath()))
+	}
+	return exit.Join(fileErr, err)
+}
+
+// pathLine appends a remark to a line that ends in a path. The name of the machine's folder can be
+// long, so the remark gets its own line if both do not fit in 100 columns.
+func pathLine(line, gap, remark string) string {
+	if format.Width(line+gap+remark) > 100 {
+		gap = "\n         "
+	}
+	return line + gap + remark + "\n"
+}
+
+// savedEvidence loads the current ones of the files that -save wrote into dir.
+// A file that cannot be read gets a note, and must not cost the run its report.
+func savedEvidence(inv *base.Invocation, dir string) (files []report.File) {
+	stored, _ := result.List(dir) // saving the run has reported any error
+	for _, s := range slices.Backward(stored) {
+		if s.Kind == "" {
+			continue
+		}
+		if file, err := report.Load(s.Path); err != nil {
+			inv.Note("left out of the report: " + err.Error())
+		} else if file.Evidence != nil {
+			files = append(files, file)
+		}
+	}
+	return report.Current(files)
+}
+
+// writeDrawings writes the plots and the report, and returns the lines that name them.
+func writeDrawings(page *report.Report, r *result.Run, stem string) (paths string, err error) {
+	plots, plotErr := plot.Write(plot.Charts(r), stem)
+	if len(plots) > 0 {
+		paths = pathLine("plots    "+stem+"-*.svg", " ", fmt.Sprintf("and .png, %d files", len(plots)))
+	}
+	err = base.WriteFile(stem+".html", func(w io.Writer) error { return report.WriteHTML(w, page) })
+	if err == nil {
+		paths += "report   " + stem + ".html\n"
+	}
+	return paths, cmp.Or(err, plotErr)
+}
+
+// printRun prints what the plan asks for. The summary comes last, so it stays on the screen.
+func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, excluded []string) (err error) {
+	out := plan.output
+	var lines []costs.Line
+	if out.costs != nil {
+		lines = costs.Judge(r, out.costs, inv.Has, len(plan.workloads.CPUs))
+	}
+	switch {
+	case out.json:
+		return inv.JsonEncoder().Encode(struct {
+			*result.Run
+			Costs          []costs.Line     `json:"costs,omitempty"`
+			Scaling        []result.Scaling `json:"scaling,omitempty"`
+			Warnings       []string         `json:"warnings,omitempty"`
+			Recommendation []string         `json:"recommendation,omitempty"`
+		}{r, lines, r.Scalings(), result.Warnings(r), answer})
+	case out.costs != nil:
+		err = costs.Write(inv.Out, r, lines)
+		inv.LabelModels(out.models, "")
+	case len(r.Rows) == 0:
+	case out.details || plan.workloads.Paced:
+		err = render.Run(inv.Out, r)
+	default:
+		err = render.Responses(inv.Out, r)
+	}
+	if err == nil && (out.details || plan.workloads.Rates != nil) {
+		err = render.Responses(inv.Out, scorecard.ClientCases(r))
+	}
+	if err == nil && out.explain {
+		err = render.Explanation(inv.Out, r)
+	}
+	if err == nil {
+		_, err = io.WriteString(inv.Out, conclusion(out, r, answer, excluded))
+	}
+	return err
+}
+
+// conclusion is the scorecard, or the matrix of speed-ups if the run has none.
+func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text string) {
+	if card := scorecard.New(r, excluded); card != nil {
+		for _, part := range []*result.Run{r, scorecard.StoreCases(r)} {
+			if s := summary.New(part); s != nil && out.details {
+				text += "\n" + s.Text(nil)
+			}
+		}
+		if s := summary.New(scorecard.FinalCases(r)); s != nil && out.details {
+			text += "\nTHE FINAL\n" + s.Text(nil)
+		}
+		responds := func(row result.Row) bool { return row.Responses != nil }
+		if out.details || out.explain || slices.ContainsFunc(r.Rows, responds) {
+			text += "\n" // after the tables
+		}
+		return text + card.Text(out.details)
+	}
+	if s := summary.New(r); s != nil && out.costs == nil {
+		text = "\n" + s.Text(answer)
+	}
+	for _, note := range scorecard.CheckNotes(r.Checks) {
+		text += format.Paragraph("", 2, note)
+	}
+	return text
+}

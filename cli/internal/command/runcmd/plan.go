@@ -1,0 +1,79 @@
+package runcmd
+
+import (
+	"slices"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/endure"
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/variants"
+)
+
+// A runPlan is what a run does. [configure] makes it from the flags, which nothing reads after that.
+type runPlan struct {
+	variants  []variants.Variant
+	notes     []string                       // what will differ from what a reader expects
+	caveats   []string                       // for the result
+	check     time.Duration                  // for each built-in variant; 0 skips the stage
+	recording func() (*stress.Config, error) // calibrates the clocks for the check
+	endurance endure.Config                  // a Length of 0 skips the stage
+	workloads *harness.Config
+	store     *harness.Config // or nil, as the next two
+	clients   *harness.Config
+	final     *harness.Config
+	scorecard bool
+	output    runOutput
+
+	ranksByStore bool // see result.Stages
+}
+
+// A runOutput says where the results of a run go, and how they are shown.
+type runOutput struct {
+	dir                           string
+	json, details, explain, plots bool
+	costs                         []string // with -costs, the variants to judge
+	models                        string   // with -costs, the measured variants, whose models need a label
+}
+
+func (p *runPlan) checkBudget(v variants.Variant) time.Duration {
+	if base.BuiltIn(v) || v.Fallback != "" {
+		return p.check
+	}
+	return outsideRunCheck
+}
+
+// toCheck returns the variants whose check r still lacks.
+func (p *runPlan) toCheck(r *result.Run) []variants.Variant {
+	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
+		return p.check == 0 || slices.ContainsFunc(r.Checks, func(c result.Check) bool { return c.Variant == v.Name })
+	})
+}
+
+// toEndure returns the variants without a violation whose endurance run r still lacks.
+func (p *runPlan) toEndure(r *result.Run) []variants.Variant {
+	return slices.DeleteFunc(slices.Clone(p.variants), func(v variants.Variant) bool {
+		return p.endurance.Length == 0 || violates(r, v.Name) || slices.ContainsFunc(r.Endurance, func(e result.Endurance) bool { return e.Variant == v.Name })
+	})
+}
+
+// sampling adds up the budgets of the stages that take samples.
+func (p *runPlan) sampling() (d time.Duration) {
+	for _, cfg := range []*harness.Config{p.workloads, p.store, p.clients, p.final} {
+		if cfg != nil {
+			d += cfg.Budget
+		}
+	}
+	return d
+}
+
+// expected adds up the budgets of the stages.
+func (p *runPlan) expected(r *result.Run) time.Duration {
+	d := p.sampling() + time.Duration(len(p.toEndure(r)))*p.endurance.Length
+	for _, v := range p.toCheck(r) {
+		d += p.checkBudget(v)
+	}
+	return max(d.Round(time.Second), time.Second)
+}

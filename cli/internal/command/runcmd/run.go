@@ -1,0 +1,151 @@
+// Package runcmd implements xbench run.
+package runcmd
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/peterbourgon/ff/v3/ffcli"
+
+	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/checkcmd"
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/harness"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
+	"xidlab/variants"
+)
+
+func Command(inv *base.Invocation) *ffcli.Command {
+	f, fs := newRunFlags(&inv.Help)
+	return &ffcli.Command{
+		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, print a scorecard and write a report.",
+		LongHelp: `Has four stages: a short correctness check, an endurance run of many goroutines on one
+manager, interleaved samples of every workload, and YCSB and TPC-B on an MVCC store.
+The store decides the ranking, and its fastest variants get further samples.
+A variant that violates the contract, grows or stalls its horizon is not recommended.
+With -workload, -trace, -pace or -costs, only the check and those workloads run.
+^C keeps what was measured; -resume continues.
+
+EXAMPLES
+  xbench run                                       everything: under five minutes
+  xbench run -quick                                a first look
+  xbench run -with ./mine                          with your own manager
+  xbench run -details                              with the tables of every mode
+  xbench run -variant epoch -endure 1h             an hour on one manager
+  xbench run -variant rwmutex,epoch -workload txn  two variants, one workload
+  xbench run -workload txn-snapshot/active=1000    1000 idle open transactions
+  xbench run -workload ycsb-a/ops=10/reads=80      your mix in the store (see xbench list)
+  xbench run -variant epoch,epoch/block=512        a variant with a parameter
+  xbench run -trace shop.trace -pace 1x            a trace at its recorded pace
+  xbench run -threads 2 -cpus 0,2 -duration 10m    longer, on chosen CPUs
+  xbench run -rate 200k,2M -workload txn           response times at these rates
+  xbench run -explain -workload txn-snapshot       with internal counters
+  xbench run -costs                                the cost of each operation
+  xbench run -quick -json | jq '.rows[].variant'   machine-readable output
+
+EXIT CODES
+  0    the run is complete, and no variant violated the contract
+  1    a variant violated the contract or crashed; the results so far are saved
+  2    invalid arguments or input file
+  4    a problem with this machine, such as an unwritable folder or failed CPU pinning
+  130  interrupted; the results so far are saved, and -resume continues`,
+		FlagSet: fs,
+		Exec: flagset.NoArguments(func(ctx context.Context) error {
+			var rec *result.Recorder
+			begun := new(result.Run)
+			if f.resume != "" {
+				var err error
+				if rec, f, err = resumed(f); err != nil {
+					return exit.UsageError(err)
+				}
+				begun = rec.Run()
+			}
+			if n := (base.Needs{With: f.with, Variant: f.variant, Save: f.out}); inv.Lacks(n) {
+				return inv.Rebuild(ctx, n)
+			}
+			if rec != nil { // a run of an older release does not gain the variants with only sessions
+				inv.Variants = slices.DeleteFunc(slices.Clone(inv.Variants), func(v variants.Variant) bool {
+					return base.HasVariant(variants.SessionsOnly, v.Name) && base.BuiltIn(v) && begun.Designs.Of(v.Name).Variant == ""
+				})
+			}
+			top := inv.Topology()
+			plan, err := configure(inv, f, top, begun)
+			if err != nil {
+				return err
+			}
+			return run(ctx, inv, plan, top, rec)
+		}),
+	}
+}
+
+// run carries the plan out, and reports. It goes on with rec, if that is not nil.
+func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topology, rec *result.Recorder) (err error) {
+	started, cfg, out := time.Now(), plan.workloads, plan.output
+	inv.Note(plan.notes...)
+	defer base.SetProcs(top)()
+	cfg.Clock = inv.Clock()
+	env := result.ReadEnv(top, cfg.Clock)
+	most := slices.Max(cfg.Threads)
+	if quota, err := strconv.ParseFloat(env.Quota, 64); err == nil && quota < float64(most) {
+		fmt.Fprintf(inv.Log, "note: a cgroup limits this process to %v CPUs: with %d threads it will be throttled\n", quota, most)
+	}
+	if rec == nil {
+		designs := base.DesignsOf(inv.Known())
+		for i, d := range designs {
+			designs[i].SessionsOnly = slices.ContainsFunc(plan.variants, func(v variants.Variant) bool { return v.Name == d.Variant && base.SessionsOnly(v) })
+		}
+		rec, err = result.Create(out.dir, result.Run{
+			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Seed: cfg.Seed,
+			Started: started, Env: env, Designs: designs,
+		})
+		if err != nil {
+			return exit.EnvironmentError(err)
+		}
+	} else if d := rec.Run().Env.Differences(env); d != nil {
+		return exit.EnvironmentError(fmt.Errorf("resume: %s was started on another machine: %s; start a new run here", rec.JSONPath(), strings.Join(d, ", ")))
+	}
+	for _, v := range cfg.Variants {
+		if rec.Run().Designs.Changed(base.DesignsOf(inv.Known()), v.Name) {
+			return exit.UsageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
+		}
+		if plan.store != nil && lifecycle.Ask(v.New, withholdsCSNs) {
+			inv.Note(format.Line(v.Name) + " gets no CSN hints in the store, because its Sequences reports false: " +
+				"see go doc xidlab/core.Sequencer")
+		}
+		if lifecycle.Ask(v.New, checkcmd.BypassesSessions) {
+			fmt.Fprintf(inv.Log, "note: the sessions of %s name a manager of another type, so plain calls replace them: see go doc xidlab/core.Open\n", format.Line(v.Name))
+		}
+	}
+	stages := &stagedRun{Invocation: inv, plan: plan, top: top, rec: rec}
+	err = stages.all(ctx)
+	notes := stages.notes
+	if len(notes) > 2 && !out.details && !out.json && out.costs == nil { // the summary marks the missing rows
+		notes = []string{fmt.Sprintf("%s (and %d more notes with -details)", notes[0], len(notes)-1)}
+	}
+	inv.Note(notes...)
+	switch {
+	case errors.Is(err, context.Canceled):
+		err = exit.WithCode(exit.Interrupted, fmt.Errorf("interrupted: the results so far are saved; resume with %s run -resume %s", base.SelfCommand(), format.Command([]string{rec.JSONPath()})))
+	case err != nil && !errors.Is(err, harness.ErrBroken):
+		err = exit.EnvironmentError(err)
+	case err == nil && len(rec.Run().Measured()) == 0 && len(rec.Run().Skipped) > 0:
+		err = exit.UsageError(errors.New("every workload was skipped for a missing capability: choose others with -workload"))
+		if slices.ContainsFunc(rec.Run().Skipped, func(s result.Skip) bool { return s.Lacks == format.Commits }) {
+			err = exit.UsageError(errors.New("too few transactions committed: lower ops, skew, workers or aborts"))
+		}
+	}
+	// After an interruption somebody is waiting for the prompt, and where files
+	// cannot be written there is no place for plots.
+	draw := (err == nil || errors.Is(err, harness.ErrBroken)) && out.costs == nil && out.plots
+	return exit.Join(err, present(inv, plan, rec, draw))
+}

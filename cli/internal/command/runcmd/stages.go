@@ -1,0 +1,167 @@
+package runcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/command/checkcmd"
+	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/render"
+	"xidlab/core"
+	"xidlab/harness"
+	"xidlab/harness/pin"
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/scorecard"
+	"xidlab/variants"
+)
+
+// A stagedRun carries out the stages of xbench run. Each saves its results as it goes, and skips
+// what the run had before an interruption.
+type stagedRun struct {
+	*base.Invocation
+	plan  *runPlan
+	top   pin.Topology
+	rec   *result.Recorder
+	notes []string
+}
+
+// all returns an error that wraps harness.ErrBroken if any variant violated the contract.
+func (s *stagedRun) all(ctx context.Context) error {
+	s.rec.Update(func(st *result.Stages) {
+		st.Scorecard, st.RanksByStore, st.Concluded = s.plan.scorecard, s.plan.ranksByStore, false
+	})
+	for _, sentence := range s.plan.caveats {
+		s.rec.Caveat(sentence)
+	}
+	fmt.Fprintf(s.Log, "Expected duration: %v\n", s.plan.expected(s.rec.Run()))
+	// The endurance runs precede the samples, whose results would enlarge the heap and so slow
+	// the cycles of the Go GC down.
+	err := s.check(ctx)
+	if err == nil {
+		err = s.endureAll(ctx)
+	}
+	if err == nil {
+		err = s.sampleAll(ctx)
+	}
+	if err == nil {
+		s.rec.Update(func(st *result.Stages) { st.Concluded = true })
+		if len(s.rec.Run().Failures) > 0 {
+			err = s.rec.Save()
+		} else {
+			err = s.rec.Finish(time.Now())
+		}
+	}
+	if errors.Is(err, harness.ErrBroken) {
+		return err
+	}
+	return errors.Join(violationsOf(s.rec.Run()), err)
+}
+
+// violationsOf names the first violation of each variant.
+func violationsOf(r *result.Run) error {
+	var seen, texts []string
+	for _, v := range scorecard.Violations(r) {
+		if !slices.Contains(seen, v.Variant) {
+			first, _, _ := strings.Cut(v.Text, "\n")
+			seen, texts = append(seen, v.Variant), append(texts, format.Line(v.Variant+": "+first))
+		}
+	}
+	if len(texts) == 0 {
+		return nil
+	}
+	return fmt.Errorf("%w by %s", harness.ErrBroken, strings.Join(texts, "; by "))
+}
+
+// watched runs a measurement, and records whether the machine was busy meanwhile.
+func (s *stagedRun) watched(measure func()) {
+	busy := s.WatchLoad()
+	measure()
+	s.rec.Update(func(st *result.Stages) { st.Busy = st.Busy || busy() })
+}
+
+func (s *stagedRun) endureAll(ctx context.Context) error {
+	pending := s.plan.toEndure(s.rec.Run())
+	if len(pending) == 0 {
+		return nil
+	}
+	cfg, show := s.plan.endurance, render.NewProgress(s.Log)
+	defer show.Clear()
+	show.Stage(fmt.Sprintf("endurance: %s, %v each", format.Plural(len(pending), "variant"), cfg.Length))
+	cfg.Clock, cfg.Heap, cfg.Patience = s.plan.workloads.Clock, endure.LiveHeap, checkcmd.ConformanceTimeout
+	cfg.StallLimit = endure.StallLimit(cfg.Goroutines, len(s.top.Order()))
+	for i, v := range pending {
+		if err := lifecycle.Ask(v.New, func(m core.Manager) error { return workload.NeedOpen(m, cfg.Goroutines) }); err != nil && !base.OneWriter(v) {
+			s.rec.Skip(result.Skip{Variant: v.Name, Workload: "endurance", Lacks: workload.Lacks(err)})
+			show.Clear()
+			s.Note(fmt.Sprintf("%s skips the endurance run, which needs %s: lower -goroutines", v.Name, workload.Lacks(err)))
+			continue
+		}
+		part := show.Part(i, len(pending), cfg.Length)
+		cfg.Name, cfg.New, cfg.Progress = v.Name, v.New, func(done float64) { part(done, v.Name) }
+		var e result.Endurance
+		var err error
+		if s.watched(func() { e, err = s.Endure(ctx, cfg) }); err == nil || e.Violation != "" {
+			s.rec.Update(func(st *result.Stages) { st.Endurance = append(st.Endurance, e) })
+		}
+		if err := cmp.Or(s.rec.Save(), err); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *stagedRun) sampleAll(ctx context.Context) error {
+	p, began := s.plan, s.Now()
+	names := []string{"workloads", "store", "response times"}
+	for i, cfg := range []*harness.Config{p.workloads, p.store, p.clients} {
+		if cfg == nil || len(s.rec.Run().Final) > 0 { // further samples could select other finalists
+			continue
+		}
+		if err := s.sample(ctx, names[i], cfg, p.variants); err != nil {
+			return err
+		}
+	}
+	return s.final(ctx, p.sampling()-s.Now().Sub(began))
+}
+
+// sample measures benchmark cases. Their violations are in the run's failures, and do not end it.
+func (s *stagedRun) sample(ctx context.Context, name string, planned *harness.Config, of []variants.Variant) (err error) {
+	cfg, show := *planned, render.NewProgress(s.Log)
+	defer show.Clear()
+	cfg.Clock, cfg.Progress = s.plan.workloads.Clock, show.Run
+	if cfg.Variants = base.Measured(slices.DeleteFunc(slices.Clone(of), s.unmeasurable(&cfg))); len(cfg.Variants) == 0 {
+		return nil
+	}
+	show.Stage(name + ": " + format.Plural(len(cfg.Variants), "variant"))
+	var notes []string
+	s.watched(func() { notes, err = s.Measure(ctx, cfg, s.rec) })
+	s.notes = append(s.notes, notes...)
+	if errors.Is(err, harness.ErrBroken) && !errors.Is(err, harness.ErrStuck) {
+		return nil
+	}
+	return err
+}
+
+// unmeasurable selects the variants that would probably block, which would end the run for all.
+// Other violations cost a variant only the store, so that it has its rows as without the check.
+func (s *stagedRun) unmeasurable(cfg *harness.Config) func(variants.Variant) bool {
+	r := s.rec.Run()
+	return func(v variants.Variant) bool {
+		return cfg.Store && violates(r, v.Name) ||
+			slices.ContainsFunc(r.Checks, func(c result.Check) bool { return c.Variant == v.Name && c.Blocked }) ||
+			slices.ContainsFunc(r.Endurance, func(e result.Endurance) bool { return e.Variant == v.Name && e.Violation != "" })
+	}
+}
+
+func violates(r *result.Run, variant string) bool {
+	return slices.ContainsFunc(scorecard.Violations(r), func(v scorecard.Violation) bool { return v.Variant == variant })
+}

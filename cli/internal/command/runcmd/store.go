@@ -1,0 +1,126 @@
+package runcmd
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"xidlab/cli/internal/command/flagset"
+	"xidlab/core"
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/stats"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/oltp"
+	"xidlab/internal/scorecard"
+	"xidlab/variants"
+)
+
+// The load of the response times. It is the same on every machine, and every built-in variant keeps up with it.
+const clients, clientRate = 64, 100_000
+
+// planStore adds the stages on the store, and takes their time from the workloads.
+func (p *runPlan) planStore(f *runFlags) {
+	main, total := p.workloads, p.workloads.Budget
+	p.store = storeConfig(f, main)
+	if p.ranksByStore {
+		p.clients = clientsConfig(*p.store, main.Rates, total/25)
+	}
+	if p.ranksByStore && !f.quick && main.Slices == 0 && p.storeDecides() {
+		p.store.Budget, p.store.Weight, p.store.MinRounds = max(total/4, 1), nil, 0
+		p.final = new(*p.store)
+		p.final.Loads, p.final.Budget = p.store.Loads[:len(oltp.Families())], max(total/3, 1)
+		p.final.Into = func(s *result.Stages) *[]result.Row { return &s.Final }
+	}
+	main.Budget = max(total-(p.sampling()-main.Budget), 1)
+}
+
+// storeDecides reports whether there are several variants, and all can run on the store.
+func (p *runPlan) storeDecides() bool {
+	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.store.Threads)) != nil }
+	return len(p.variants) > 1 &&
+		!slices.ContainsFunc(p.variants, func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) })
+}
+
+// withholdsCSNs reports whether m has the methods of a Sequencer, for example by embedding, but does not count as one.
+func withholdsCSNs(m core.Manager) bool {
+	_, has := m.(core.Sequencer)
+	if only, ok := core.AsSessionsOnly(m); ok {
+		_, has = only.Design.(core.Sequencer)
+	}
+	return has && core.SequencerOf(m) == nil
+}
+
+func clientsConfig(cfg harness.Config, rates []float64, budget time.Duration) *harness.Config {
+	cfg.Loads, cfg.Threads = []workload.Load{cfg.Loads[0].(*oltp.Load).OneByOne()}, []int{clients}
+	cfg.Untimed, cfg.Slices, cfg.Weight, cfg.Budget = false, 1, nil, max(budget, 1)
+	if cfg.Rates = rates; rates == nil {
+		cfg.Rates = []float64{clientRate}
+	}
+	cfg.Into = func(s *result.Stages) *[]result.Row { return &s.Clients }
+	return &cfg
+}
+
+// final measures the finalists again, in the time that the other samples have left.
+func (s *stagedRun) final(ctx context.Context, left time.Duration) error {
+	finalists := scorecard.Finalists(s.rec.Run())
+	if s.plan.final == nil || finalists == nil {
+		return nil
+	}
+	cfg := *s.plan.final
+	cfg.Budget = min(max(left, 1), cfg.Budget*3/2)
+	cfg.MinRounds = stats.Need(scorecard.Confidence(len(finalists)))
+	out := func(v variants.Variant) bool { return !slices.Contains(finalists, v.Name) }
+	return s.sample(ctx, "final", &cfg, slices.DeleteFunc(slices.Clone(s.plan.variants), out))
+}
+
+// storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.
+func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
+	cfg := &harness.Config{
+		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
+		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
+		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed,
+		MinRounds: 3, // with the weights of addLengths, enough to rank 13 variants
+	}
+	if f.quick {
+		cfg.MinRounds = 1
+	}
+	rows := f.rows
+	if f.quick && !flagset.IsSet(f.set, "rows") {
+		rows = quickRows
+	}
+	loads := oltp.All(rows)
+	for _, l := range loads {
+		cfg.Loads = append(cfg.Loads, l)
+	}
+	addLengths(cfg, loads[0], slices.Max(main.Threads), main.Variants) // ycsb-a; more would not fit in the budget
+	if f.quick {
+		cfg.Weight = nil
+	}
+	return cfg
+}
+
+// addLengths adds the further transaction lengths of l, for one number of workers. With many more
+// workers than CPUs, nearly every long transaction would end in a write conflict. These cases only
+// make a plot, so they get fewer samples, and epoch stands for its other variants.
+func addLengths(cfg *harness.Config, l *oltp.Load, workers int, all []harness.Variant) {
+	var added []string
+	for _, n := range []int{1, 4, 16, 64} {
+		if n != l.Length() {
+			other := l.WithLength(n)
+			cfg.Loads, added = append(cfg.Loads, other), append(added, other.Name())
+		}
+	}
+	cfg.Wanted = func(variant, load string, threads int) bool {
+		represented := slices.ContainsFunc(all, func(v harness.Variant) bool { return v.Name != variant && v.Name == format.Design(variant) })
+		return threads == workers && !represented || !slices.Contains(added, load)
+	}
+	cfg.Weight = func(load string, _ int) int {
+		if slices.Contains(added, load) {
+			return 2
+		}
+		return 3
+	}
+}
