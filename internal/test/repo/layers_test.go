@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"go/build"
@@ -149,6 +149,7 @@ internal/test/scorecardtest : harness/report/sample harness/result
 // Tests may import what they like. As for the go command, what is in testdata or
 // below a name that begins with a dot is no package of ours.
 func TestLayers(t *testing.T) {
+	atRoot(t)
 	files := 0
 	err := fs.WalkDir(os.DirFS("."), ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil {
@@ -180,6 +181,7 @@ func TestLayers(t *testing.T) {
 
 // TestGateBuildsInOldCommits follows the imports of the benchmarks that the gate builds in its base commit.
 func TestGateBuildsInOldCommits(t *testing.T) {
+	atRoot(t)
 	same := regexp.MustCompile(`var gateSame = .*`).FindString(testfile.Read(t, "cli/internal/command/gatecmd/gate.go"))
 	// Every release has these. The base uses its own copies, and they import what the base has.
 	released := []string{"core", "core/spec", "core/ssi", "variants", "variants/rwmutex", "internal/sync", "internal/sync/atomic", "internal/invariants"}

@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"errors"
@@ -16,6 +16,7 @@ import (
 
 // TestQuickStart checks that the README's two commands are those that CI runs.
 func TestQuickStart(t *testing.T) {
+	atRoot(t)
 	if two := block(t, testfile.Read(t, "README.md"), "sh", 0); two != "go run ./cmd/xbench run\ngo test ./...\n" {
 		t.Errorf("the two commands are:\n%s", two)
 	}
@@ -23,6 +24,7 @@ func TestQuickStart(t *testing.T) {
 
 // TestLibraryExample checks that the README's Go code is an Example that go test runs.
 func TestLibraryExample(t *testing.T) {
+	atRoot(t)
 	example := strings.ReplaceAll(testfile.Read(t, "variants/epoch/example_test.go"), "\n\t", "\n")
 	if code := block(t, testfile.Read(t, "README.md"), "go", 0); !strings.Contains(example, "{\n"+code+"\n// Output:") {
 		t.Errorf("the README's code differs from variants/epoch/example_test.go:\n%s", code)
@@ -32,6 +34,7 @@ func TestLibraryExample(t *testing.T) {
 // TestReadme runs what README.md says under "More commands".
 func TestReadme(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	page := testfile.Read(t, "README.md")
 	dir := workDir(t)

@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"path/filepath"
@@ -37,6 +37,7 @@ esac
 // TestAction runs the step of action.yml as a runner does for a pull request.
 func TestAction(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	const plain = `\["gate" "-base=origin/main" "-pkg=./..."\] in .*\n.*\n`
 	type with = map[string]string

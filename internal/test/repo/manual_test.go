@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"os"
@@ -14,6 +14,7 @@ import (
 // TestManualCommands runs the examples of xbench check.
 func TestManualCommands(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	dir := workDir(t)
 	for _, page := range []string{"docs/verification.md", "docs/isolation.md"} {
@@ -33,6 +34,7 @@ var (
 
 // TestLinks checks that the documents link to existing files and headings.
 func TestLinks(t *testing.T) {
+	atRoot(t)
 	for _, pattern := range []string{"README.md", "CONTRIBUTING.md", "CHANGELOG.md", "docs/*.md", "docs/listings/*.md", "paper/*.md", "results/README.md"} {
 		pages, err := filepath.Glob(pattern)
 		if err != nil || len(pages) == 0 {

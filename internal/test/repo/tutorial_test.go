@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"os"
@@ -17,6 +17,7 @@ var fencedBlock = regexp.MustCompile("(?s)```(\\w+)\n(.*?)```")
 // the language "output" with what the command before it has printed.
 func TestTutorial(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	clone, err := os.Getwd()
 	if err != nil {

@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"fmt"
@@ -70,6 +70,7 @@ func exampleModule(t *testing.T) shell {
 
 func TestExample(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	s := exampleModule(t)
 	want := [][]string{
@@ -137,6 +138,7 @@ func Exit() { os.Exit(3) }
 
 func TestExploreLibraries(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	s := exampleModule(t)
 	testfile.Write(t, filepath.Join(s.dir, "old/go.mod"), "module old\ngo 1.16\n")
@@ -167,6 +169,7 @@ func TestExploreLibraries(t *testing.T) {
 
 func TestUnusablePackages(t *testing.T) {
 	testsize.Compiles(t)
+	atRoot(t)
 	t.Parallel()
 	s := exampleModule(t)
 	s.manager("nameless", "func New(", "func Open(")

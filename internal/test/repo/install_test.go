@@ -1,4 +1,4 @@
-package xidlab
+package repo
 
 import (
 	"bytes"
@@ -19,6 +19,7 @@ var install = flag.Bool("install", false, "test the installation: needs git and 
 
 // TestInstallation follows the README in empty folders.
 func TestInstallation(t *testing.T) {
+	atRoot(t)
 	if !*install {
 		t.Skip("needs git and the module proxy: run with -install")
 	}
