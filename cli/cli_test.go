@@ -1,5 +1,7 @@
 package cli_test
 
+//ci:skip-package race
+
 import (
 	"os"
 	"os/exec"

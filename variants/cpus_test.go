@@ -35,6 +35,8 @@ func updateRow(m core.Manager, id uint64) {
 
 // TestXidsAndBytesOnAnyMachine: many goroutines take turns, and so use all of a manager's
 // cursors or shards. Coroutines make the order of the turns fixed.
+//
+//ci:skip sim,race -- It only counts xids and bytes.
 func TestXidsAndBytesOnAnyMachine(t *testing.T) {
 	const goroutines, turns = 500, 128
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))

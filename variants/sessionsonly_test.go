@@ -14,6 +14,7 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
+//ci:skip race -- It runs one goroutine at a time.
 func TestSessionsOnlyConform(t *testing.T) {
 	for _, v := range SessionsOnly {
 		t.Run(v.Name, func(t *testing.T) { coretest.RunSuite(t, v.New, !testsize.Long()) })

@@ -12,6 +12,9 @@ import (
 	"xidlab/internal/test/testsize"
 )
 
+// Other tests run the suite on small sizes of these variants, which reach more code.
+//
+//ci:skip sim,race ^TestManagers$/^(sharded|epoch(-recycle|-ordered|-tsc)?|procarray|readview|commitcache)$
 func TestManagers(t *testing.T) {
 	defer testsize.RelaxGC()()
 	for _, v := range All {

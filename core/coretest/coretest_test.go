@@ -9,6 +9,13 @@ import (
 	"xidlab/internal/test/spectest"
 )
 
+// These checks of the suite have one goroutine. The suite is one or two levels below the test that runs it.
+//
+//ci:skip sim,race ./^(Promises|Cases|Misuse|Specification)$
+//ci:skip sim,race ././^(Promises|Cases|Misuse|Specification)$
+//ci:skip sim,race ./^Serializability$/(^a_committed_transaction_is_tracked|^each_|on_one_thread$)
+//ci:skip sim,race ././^Serializability$/(^a_committed_transaction_is_tracked|^each_|on_one_thread$)
+
 func newLockedSpec() core.Manager { return spectest.New() }
 
 // The specification is slow: it does the work of -short.
@@ -22,6 +29,7 @@ func TestBareManager(t *testing.T) {
 // FuzzSpec fuzzes the interpreter, on the specification against itself.
 func FuzzSpec(f *testing.F) { FuzzManager(f, func() core.Manager { return spec.New() }) }
 
+//ci:skip race -- It runs one goroutine at a time.
 func TestCheckFindsNothingWrongWithTheSpecification(t *testing.T) {
 	for f := range Check(newLockedSpec) {
 		t.Error(f)

@@ -1,5 +1,7 @@
 package spec
 
+//ci:skip-package race
+
 import (
 	"testing"
 

@@ -1,5 +1,7 @@
 package main
 
+//ci:skip-package race
+
 import (
 	"encoding/xml"
 	"os"

@@ -1,5 +1,7 @@
 package compare
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"errors"

@@ -1,5 +1,7 @@
 package costs
 
+//ci:skip-package race
+
 import (
 	"fmt"
 	"slices"

@@ -1,5 +1,7 @@
 package evidence
 
+//ci:skip-package race
+
 import (
 	"encoding/json"
 	"path/filepath"

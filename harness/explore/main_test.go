@@ -1,5 +1,7 @@
 package explore
 
+//ci:skip-package race
+
 import (
 	"testing"
 

@@ -51,6 +51,8 @@ func numbered(n int, format string) (calls string) {
 
 // TestFewPreemptions runs programs that are too long for every order of accesses, and
 // of which a few preemptions, at the right accesses, are enough to see a mistake.
+//
+//ci:skip sim -- The step coverage runs it.
 func TestFewPreemptions(t *testing.T) {
 	for _, c := range []struct {
 		preemptions int

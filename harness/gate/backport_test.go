@@ -1,5 +1,7 @@
 package gate
 
+//ci:skip-package race
+
 import (
 	"go/ast"
 	"go/parser"

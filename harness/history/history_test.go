@@ -1,5 +1,7 @@
 package history
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"errors"

@@ -1,5 +1,7 @@
 package isolation
 
+//ci:skip-package race
+
 import (
 	"testing"
 

@@ -88,6 +88,7 @@ func modelProgram(seed uint64) (program []modelStep) {
 	return program
 }
 
+//ci:skip race -- It runs one goroutine at a time.
 func TestAgainstModel(t *testing.T) {
 	defer testsize.RelaxGC()()
 	seeds := testsize.Pick[uint64](45, 4500)

@@ -1,5 +1,7 @@
 package plot
 
+//ci:skip-package race
+
 import (
 	"testing"
 

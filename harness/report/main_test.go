@@ -1,5 +1,7 @@
 package report
 
+//ci:skip-package race
+
 import (
 	"testing"
 

@@ -1,5 +1,7 @@
 package result
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"maps"

@@ -1,5 +1,7 @@
 package stats
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"math"

@@ -8,6 +8,8 @@ import (
 )
 
 // TestSmallEpoch checks histories of the epoch variants at sizes that cross every threshold.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestSmallEpoch(t *testing.T) {
 	for _, v := range variants.All {
 		if strings.HasPrefix(v.Name, "epoch") {

@@ -1,5 +1,7 @@
 package summary
 
+//ci:skip-package race
+
 import (
 	"fmt"
 	"math"

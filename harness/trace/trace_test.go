@@ -1,5 +1,7 @@
 package trace_test
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"os"

@@ -189,6 +189,7 @@ func TestOneWorkerNoticesAStalledHorizon(t *testing.T) {
 	}
 }
 
+//ci:skip race -- It runs one goroutine at a time.
 func TestOldRowsSpanTheHistory(t *testing.T) {
 	t.Parallel()
 	m := spectest.New()
@@ -312,6 +313,7 @@ func TestRefusedReadIsNotCounted(t *testing.T) {
 // poor has no capabilities.
 type poor struct{ core.Manager }
 
+//ci:skip race -- It runs one goroutine at a time.
 func TestMixesSayWhatTheyNeed(t *testing.T) {
 	for _, l := range slices.Concat(All(), Operations()) {
 		_, err := quick(l).Start(poor{spectest.New()}, 1, 1)
@@ -440,6 +442,8 @@ func (m *counting) take() (n [10]int64) {
 
 // TestOperationsDoWhatTheySay: a unit of work is the calls that the summary
 // names, and no others.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestOperationsDoWhatTheySay(t *testing.T) {
 	tested := map[string]bool{}
 	for _, c := range []struct {

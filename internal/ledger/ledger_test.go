@@ -1,5 +1,7 @@
 package ledger
 
+//ci:skip-package race
+
 import (
 	"cmp"
 	"errors"

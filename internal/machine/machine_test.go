@@ -1,5 +1,7 @@
 package machine
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"flag"

@@ -1,5 +1,7 @@
 package mutation
 
+//ci:skip-package race
+
 import (
 	"os"
 	"path/filepath"

@@ -1,5 +1,7 @@
 package sched
 
+//ci:skip-package race
+
 import (
 	"testing"
 

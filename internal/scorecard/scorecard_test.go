@@ -1,5 +1,7 @@
 package scorecard
 
+//ci:skip-package race
+
 import (
 	"math"
 	"slices"

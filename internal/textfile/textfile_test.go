@@ -1,5 +1,7 @@
 package textfile
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"fmt"

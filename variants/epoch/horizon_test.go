@@ -63,6 +63,8 @@ func TestHorizonOfManyGuards(t *testing.T) {
 
 // TestSlotsShrink: the table shrinks after a burst, also behind a guard that stays, and
 // when transactions are all that runs.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestSlotsShrink(t *testing.T) {
 	m := small()
 	before := uint64(m.guards.Len())

@@ -9,6 +9,8 @@ import (
 
 // TestLongSweep: a deferred prune of a long history takes effect at its Release, and gives the same
 // answers while several compactions apply it. Afterwards only the pinned and later aborts are kept.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestLongSweep(t *testing.T) {
 	for _, reclaim := range []Reclaim{Collect, Recycle} {
 		m, rng := With(Options{Segment: 256, Block: 1, Fan: 4, Reclaim: reclaim}), rand.New(rand.NewPCG(1, 9))

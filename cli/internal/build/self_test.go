@@ -1,5 +1,7 @@
 package build
 
+//ci:skip-package race
+
 import (
 	"os/exec"
 	"path/filepath"

@@ -1,5 +1,7 @@
 package command
 
+//ci:skip-package race
+
 import (
 	"context"
 	"fmt"

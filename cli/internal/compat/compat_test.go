@@ -2,6 +2,8 @@
 // The script .ci/apidiff checks the exported API.
 package compat
 
+//ci:skip-package race
+
 import (
 	"archive/zip"
 	"encoding/json"

@@ -2,6 +2,8 @@
 
 package instrument
 
+//ci:skip-package race
+
 import (
 	"encoding/json"
 	"fmt"

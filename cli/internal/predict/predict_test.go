@@ -1,5 +1,7 @@
 package predict
 
+//ci:skip-package race
+
 import (
 	"context"
 	"errors"
@@ -16,6 +18,7 @@ import (
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
 	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
 )
 
 func profile(t *testing.T, name string) machine.Profile {
@@ -51,6 +54,7 @@ func TestProfiles(t *testing.T) {
 }
 
 func TestPublishedMeasurements(t *testing.T) {
+	testsize.Slow(t)
 	trials, err := Published(t.Context(), 1)
 	if err != nil {
 		t.Fatal(err)

@@ -1,5 +1,7 @@
 package render
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"regexp"

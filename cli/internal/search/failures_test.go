@@ -2,6 +2,8 @@
 
 package search
 
+//ci:skip-package race
+
 import (
 	"fmt"
 	"regexp"

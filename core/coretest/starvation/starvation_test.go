@@ -1,5 +1,7 @@
 package starvation
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"go/ast"

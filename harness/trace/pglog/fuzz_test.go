@@ -1,5 +1,7 @@
 package pglog
 
+//ci:skip-package race
+
 import (
 	"strings"
 	"testing"

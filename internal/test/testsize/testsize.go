@@ -19,6 +19,13 @@ func Compiles(t *testing.T) {
 	}
 }
 
+// Slow is [Compiles] for a test that computes for many seconds, and has no quick size.
+func Slow(t *testing.T) {
+	if os.Getenv("XIDLAB_COMPILE") != "1" {
+		t.Skip("is slow: run with XIDLAB_COMPILE=1, or .ci/run compile")
+	}
+}
+
 // Pick returns long if [Long] is true, and quick otherwise.
 func Pick[T ~int | ~int64 | ~uint64](quick, long T) T {
 	if Long() {

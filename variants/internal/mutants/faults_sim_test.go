@@ -35,6 +35,8 @@ func TestCheckNoticesNewEdits(t *testing.T) {
 }
 
 // Every fault that claims to be killed by the conformance kit is.
+//
+//ci:skip sim -- The step mutants requires these kills.
 func TestFaultsKilled(t *testing.T) {
 	for _, m := range Faults {
 		if *only == "" && !m.Claims.Has(Kit) || *only != "" && *only != m.Name {

@@ -1,5 +1,7 @@
 package mutants
 
+//ci:skip-package race
+
 import (
 	"testing"
 

@@ -1,5 +1,7 @@
 package base
 
+//ci:skip-package race
+
 import (
 	"path"
 	"runtime"

@@ -1,5 +1,7 @@
 package checkcmd
 
+//ci:skip-package race
+
 import (
 	"path/filepath"
 	"strings"

@@ -2,6 +2,8 @@
 
 package explorecmd
 
+//ci:skip-package race
+
 import (
 	"os"
 	"testing"

@@ -1,5 +1,7 @@
 package gatecmd
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"encoding/json"

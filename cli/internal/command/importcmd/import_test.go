@@ -1,5 +1,7 @@
 package importcmd
 
+//ci:skip-package race
+
 import (
 	"fmt"
 	"io"

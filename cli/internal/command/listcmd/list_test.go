@@ -1,5 +1,7 @@
 package listcmd
 
+//ci:skip-package race
+
 import (
 	"bytes"
 	"encoding/json"

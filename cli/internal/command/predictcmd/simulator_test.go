@@ -2,6 +2,8 @@
 
 package predictcmd
 
+//ci:skip-package race
+
 import (
 	"encoding/json"
 	"reflect"

@@ -1,5 +1,7 @@
 package runcmd
 
+//ci:skip-package race
+
 import (
 	"fmt"
 	"io"

@@ -1,5 +1,7 @@
 package benchout
 
+//ci:skip-package race
+
 import (
 	"io"
 	"maps"

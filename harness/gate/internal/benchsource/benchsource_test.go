@@ -1,5 +1,7 @@
 package benchsource
 
+//ci:skip-package race
+
 import (
 	"path/filepath"
 	"strings"

@@ -1,5 +1,7 @@
 package build
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"fmt"

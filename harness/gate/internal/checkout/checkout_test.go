@@ -1,5 +1,7 @@
 package checkout
 
+//ci:skip-package race
+
 import (
 	"errors"
 	"os"

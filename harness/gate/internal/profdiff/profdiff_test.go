@@ -1,5 +1,7 @@
 package profdiff
 
+//ci:skip-package race
+
 import (
 	"io/fs"
 	"slices"

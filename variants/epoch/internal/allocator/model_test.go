@@ -10,6 +10,8 @@ import (
 
 // TestModel records which xids have an owner, while other calls run between the two steps of a new block or a jump.
 // No xid may get two owners, and the first xid of each allocated block must have one (I11).
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestModel(t *testing.T) {
 	for seed := range testsize.Pick[uint64](100, 10_000) {
 		rng, block := rand.New(rand.NewPCG(seed, 0)), core.Xid(1)<<(seed%4)

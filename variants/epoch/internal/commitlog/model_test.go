@@ -18,6 +18,8 @@ import (
 
 // TestModel compares a log with a slice that keeps every outcome forever. The budgets are so small that a sweep takes
 // many compactions. Other operations run between these, and between the steps of a prune.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestModel(t *testing.T) {
 	for seed := range testsize.Pick[uint64](150, 1500) {
 		if !t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { newModel(t, seed).run() }) {

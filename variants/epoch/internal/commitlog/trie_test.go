@@ -10,6 +10,8 @@ import (
 )
 
 // TestTrie compares the map with Go's, in every version, after random changes.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestTrie(t *testing.T) {
 	type version struct {
 		trie trie

@@ -102,6 +102,8 @@ func TestEndedGuards(t *testing.T) {
 
 // TestFreeSlots: slots are found again, however many there are, and there are not
 // many more than are held at a time.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestFreeSlots(t *testing.T) {
 	g := newTable()
 	rng := rand.New(rand.NewPCG(1, 3))

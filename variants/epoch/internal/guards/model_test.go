@@ -12,6 +12,8 @@ import (
 
 // TestModel compares a table with a list of readers, each of which takes one step at a time. Their number rises and
 // falls, so the table grows and shrinks while some of them are inside Retain or Release.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestModel(t *testing.T) {
 	for seed := range testsize.Pick[uint64](60, 1000) {
 		m := &model{rng: rand.New(rand.NewPCG(seed, 0))}

@@ -31,6 +31,8 @@ type version struct {
 
 // TestModel takes prunes through their steps, while pins change and sweeps drop rules. The versions of a list share
 // their arrays, so the test also checks earlier versions.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestModel(t *testing.T) {
 	for seed := range testsize.Pick[uint64](50, 1000) {
 		rng := rand.New(rand.NewPCG(seed, 0))

@@ -19,6 +19,8 @@ type member struct {
 
 // TestModel lets readers push between the steps of many group commits, so that the table of groups grows and reuses its
 // entries. A map says which links still lead to a group.
+//
+//ci:skip race -- It runs one goroutine at a time.
 func TestModel(t *testing.T) {
 	for seed := range testsize.Pick[uint64](30, 3000) {
 		rng, ws, groups := rand.New(rand.NewPCG(seed, 0)), newWords(), map[Word]*Group{}
