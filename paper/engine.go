@@ -29,7 +29,7 @@ type verb struct {
 	eval  func(*engine, *call, style) (value, error)
 }
 
-// verbs lists those of values; predicates are in predicate.go.
+// verbs lists the verbs that give a value.
 func verbs() map[string]verb {
 	all := map[string]verb{}
 	for _, some := range []map[string]verb{rowVerbs, costVerbs, machineVerbs, codeVerbs, evidenceVerbs, outputVerbs, scorecardVerbs, predictionVerbs(), exhibitVerbs()} {

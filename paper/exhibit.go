@@ -172,15 +172,15 @@ func relative(from, to string) string {
 
 // A grid is a table's cells.
 type grid struct {
-	head []string
-	left int // columns of words, the first ones; the others are of numbers
-	rows [][]string
-	note string // below it
+	head  []string
+	align string // of the first columns, as in format.Table; the others are of numbers
+	rows  [][]string
+	note  string // below it
 }
 
 // markdown writes the grid in Markdown.
 func (g grid) markdown() string {
-	t := format.Table{Align: strings.Repeat("l", g.left) + strings.Repeat("r", len(g.head)-g.left)}
+	t := format.Table{Align: g.align + strings.Repeat("r", len(g.head)-len(g.align))}
 	t.Row(g.head...)
 	for _, r := range g.rows {
 		t.Row(r...)

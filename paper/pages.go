@@ -52,7 +52,7 @@ func claimsPage(claims []claim, s *store) []byte {
 
 // section is a heading and a table of words.
 func section(title string, rows [][]string, head ...string) string {
-	return "\n## " + title + "\n\n" + grid{head: head, left: len(head), rows: rows}.markdown() + "\n"
+	return "\n## " + title + "\n\n" + grid{head: head, align: strings.Repeat("l", len(head)), rows: rows}.markdown() + "\n"
 }
 
 // resultsPage says what each file of the results is.

@@ -3,11 +3,13 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"xidlab/harness/evidence"
 	"xidlab/internal/format"
+	"xidlab/internal/tabulate"
 )
 
 func predictionVerbs() map[string]verb {
@@ -99,36 +101,20 @@ func bestRate(curves []evidence.Curve, spec string) (best float64, err error) {
 
 // limitsTable has the limiting line of each variant on the first workload.
 func limitsTable(_ *cells, f *file, _ *call, _ style) grid {
-	var curves []evidence.Curve
-	if all := f.evidence.Prediction.Workloads(); len(all) > 0 {
-		curves = all[0]
+	all := f.evidence.Prediction.Workloads()
+	if len(all) == 0 {
+		return grid{}
 	}
-	g := grid{head: []string{"variant", "limiting cache line", "cores", "transfers per op", "waiting", "million per second", "with one core"}, left: 2}
-	for _, curve := range curves {
-		if len(curve.Points) < len(evidence.Longest(curves).Points) {
-			continue
-		}
-		field, transfers, waiting := curve.Last().LimitCells()
-		if curve.Last().Limit() != nil {
-			field = format.Code(field)
-		}
-		g.rows = append(g.rows, []string{format.Code(curve.Variant) + f.evidence.Prediction.Remark(curve), field, strconv.Itoa(curve.Last().Cores), transfers, waiting, evidence.Millions(curve.Last().Rate) + curve.Last().Mark(), evidence.Millions(curve.Points[0].Rate)})
-		g.note = "Predicted for " + format.Code(curve.Workload) + ", not measured. Curves that end early are left out."
-	}
-	return g
-}
-
-func targetsTable(_ *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"target", "verdict", "wanted", "found"}, left: 2}
-	for _, t := range f.evidence.Validation.Targets() {
-		g.rows = append(g.rows, []string{t.Name, t.Verdict(), t.Wanted, t.Found})
-	}
+	longest := evidence.Longest(all[0])
+	endsEarly := func(c evidence.Curve) bool { return len(c.Points) < len(longest.Points) }
+	g := gridOf(tabulate.Limits(f.evidence.Prediction, slices.DeleteFunc(slices.Clone(all[0]), endsEarly)), "")
+	g.note = "Predicted for " + format.Code(longest.Workload) + ", not measured. Curves that end early are left out."
 	return g
 }
 
 // errorsTable has the errors by published benchmark, and those of the run.
 func errorsTable(_ *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"machine", "benchmark", "worst case", "cases", "median error", "worst case: predicted / measured"}, left: 3}
+	g := grid{head: []string{"machine", "benchmark", "worst case", "cases", "median error", "worst case: predicted / measured"}, align: "lll"}
 	add := func(machine string, groups []evidence.Cases, name func(evidence.Case) string) {
 		for _, cases := range groups {
 			worst := cases.ByFactor()[0]

@@ -133,7 +133,7 @@ func (e *engine) endured(c *call, s style) (value, error) {
 }
 
 func enduranceTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"variant", "per second", "p99.9", "max", "peak heap", "heap at rest", "longest stall", "verdict"}, left: 1}
+	g := grid{head: []string{"variant", "per second", "p99.9", "max", "peak heap", "heap at rest", "longest stall", "verdict"}, align: "l"}
 	for _, x := range f.run.Endurance {
 		row := []string{format.Code(x.Variant)}
 		for _, figure := range []string{"rate", "tail", "max", "heap", "resting", "stall", "steady"} {

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/tabulate"
 	"xidlab/variants"
 )
 
@@ -26,16 +28,17 @@ func tables() map[string]table {
 		"active":    {"main", activeTable},
 		"workloads": {"main", workloadTable},
 		"models":    {"main", workloadTable}, // a text has each name once
+		"sessions":  {"main", workloadTable},
 		"ssi":       {"ssi", ssiTable},
 		"endurance": {"endurance", enduranceTable},
 		"costs":     {"costs", costsTable},
-		"explore":   {"explore", exploreTable},
-		"mutants":   {"mutants", mutantsTable},
-		"check":     {"check", checkTable},
-		"isolation": {"isolation", isolationTable},
-		"selftest":  {"selftest", selfTestTable},
+		"explore":   {"explore", evidenceTable},
+		"mutants":   {"mutants", evidenceTable},
+		"check":     {"check", evidenceTable},
+		"isolation": {"isolation", evidenceTable},
+		"selftest":  {"selftest", evidenceTable},
 		"limits":    {"predict", limitsTable},
-		"targets":   {"validation", targetsTable},
+		"targets":   {"validation", evidenceTable},
 		"errors":    {"validation", errorsTable},
 	}
 }
@@ -95,8 +98,8 @@ func activeTable(out *cells, f *file, _ *call, _ style) grid {
 // workloadTable is every workload but those, with ratios to the first variant.
 func workloadTable(out *cells, f *file, c *call, _ style) grid {
 	shown := splitComma(cmp.Or(c.opt("variants"), strings.Join(variantsOf(f.run), ",")))
-	g := grid{head: append([]string{"workload", "threads"}, format.Codes(shown)...), left: 1}
-	for _, w := range workloadsOf(f.run) {
+	g := grid{head: append([]string{"workload", "threads"}, format.Codes(shown)...), align: "l"}
+	for _, w := range splitComma(cmp.Or(c.opt("workloads"), strings.Join(workloadsOf(f.run), ","))) {
 		if strings.HasPrefix(w, "txn-snapshot/") || strings.HasSuffix(w, "-reduced") { // the table has the full trace
 			continue
 		}
@@ -153,7 +156,7 @@ func ssiTable(out *cells, f *file, _ *call, _ style) grid {
 		return nil
 	}
 	const every = "pivot-rule-"
-	g := grid{head: []string{"rule or variant"}, left: 1}
+	g := grid{head: []string{"rule or variant"}, align: "l"}
 	rows := [][]string{{"abort every pivot"}}
 	variants := variantsOf(f.run)
 	for _, v := range variants {
@@ -196,7 +199,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 	})
 	threads := distinct(lines, func(l costs.Line) int { return l.Threads })
 	slices.Sort(threads)
-	g := grid{head: []string{"operation"}, left: 1}
+	g := grid{head: []string{"operation"}, align: "l"}
 	for _, n := range threads {
 		g.head = append(g.head, fmt.Sprintf("%d: time", n), "× F1", "target", "time / target")
 	}
@@ -219,7 +222,7 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 			cells[0] = s.bytes(l.Bytes)
 		}
 		if l.OfAim > 0 {
-			cells[3] = style{digits: 2}.number(l.OfAim)
+			cells[3] = format.Fixed(math.Ceil(100*l.OfAim)/100, 2) // so that no miss reads 1.00
 		}
 		switch l.Verdict {
 		case costs.Miss:
@@ -231,91 +234,52 @@ func costsTable(out *cells, f *file, c *call, s style) grid {
 			}
 		}
 	}
-	g.note = "Targets are upper limits. Missed targets are bold."
+	g.note = "Targets are upper limits. Ratios to them are rounded up, and misses are bold."
 	if len(reasons) > 0 {
 		g.note += " ?: unknown, because " + strings.Join(reasons, "; ") + "."
 	}
 	return g
 }
 
-// exploreTable sums up the searches of each variant.
-func exploreTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"variant", "programs", "complete", "bounded", "incomplete", "violations", "executions", "redundant", "most steps"}, left: 1}
-	for _, v := range f.evidence.Explore.Subjects() {
-		row := []string{"`" + v + "`"}
-		for _, what := range []string{"searches", "complete", "bounded", "cut", "wrong", "executions", "redundant", "longest"} {
-			row = append(row, out.at("explore %s variant=%s", what, v))
-		}
-		g.rows = append(g.rows, row)
+// evidenceTable is the table that the report has for the same evidence. The option variant selects rows.
+func evidenceTable(_ *cells, f *file, c *call, s style) grid {
+	var t *tabulate.Table
+	switch e := f.evidence; e.Kind {
+	case evidence.KindExplore:
+		t = tabulate.Explore(e.Explore)
+	case evidence.KindMutants:
+		t = tabulate.Mutants(e.Mutants)
+	case evidence.KindCheck:
+		t = tabulate.Check(e.Check, s.percent)
+	case evidence.KindIsolation:
+		t = tabulate.Isolation(e.Isolation)
+	case evidence.KindSelfTest:
+		t = tabulate.SelfTest(e.SelfTest)
+	case evidence.KindValidation:
+		t = tabulate.Targets(e.Validation)
+	default:
+		return grid{}
 	}
-	return g
+	return gridOf(t, c.opt("variant"))
 }
 
-// mutantsTable sums up what each layer of the tests kills.
-func mutantsTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"layer", "must kill", "killed", "by this layer only"}, left: 1}
-	for _, l := range evidence.Layers {
-		g.rows = append(g.rows, []string{strings.Replace(l, evidence.LayerKit, "suite", 1), out.at("mutants claimed layer=%s", l), out.at("mutants killed layer=%s", l), out.at("mutants only layer=%s", l)})
+// gridOf returns the rows of one variant, or all rows for "".
+func gridOf(t *tabulate.Table, variant string) grid {
+	g := grid{align: t.Align}
+	for _, head := range t.Heads {
+		g.head = append(g.head, strings.ToLower(head))
 	}
-	return g
-}
-
-// checkTable sums up what was recorded of real threads and judged.
-func checkTable(out *cells, f *file, _ *call, _ style) grid {
-	g := grid{head: []string{"variant", "recordings", "operations", "overlapped", "visibility checks", "commit or abort races", "violations"}, left: 1}
-	for _, v := range distinct(f.evidence.Check.Subjects, func(s evidence.Checked) string { return s.Subject }) {
-		row := []string{"`" + v + "`"}
-		for _, what := range []string{"recordings", "operations", "overlapped", "answers", "raced", "violations"} {
-			row = append(row, out.at("check %s variant=%s", what, v))
-		}
-		g.rows = append(g.rows, row)
-	}
-	return g
-}
-
-// isolationTable says which anomalies each level showed, over all variants.
-func isolationTable(out *cells, f *file, _ *call, _ style) grid {
-	var levels []string
-	seen := map[string][]string{}
-	for _, s := range f.evidence.Isolation.Subjects {
-		for _, l := range s.Levels {
-			if l.Unsupported() {
-				continue
+	for _, r := range t.Rows {
+		var row []string
+		for _, c := range r.Cells {
+			if c.Code != "" {
+				c.Text = format.Code(c.Code) + c.Text
 			}
-			if !slices.Contains(levels, l.Name) {
-				levels = append(levels, l.Name)
-			}
-			for _, a := range l.Anomalies {
-				if name := a.Name; !slices.Contains(seen[l.Name], name) {
-					seen[l.Name] = append(seen[l.Name], name)
-				}
-			}
+			row = append(row, c.Text)
 		}
-	}
-	g := grid{head: []string{"level", "observed anomalies", "transactions", "forbidden"}, left: 2}
-	for _, l := range levels {
-		slices.Sort(seen[l])
-		g.rows = append(g.rows, []string{strings.ReplaceAll(l, "-", " "), cmp.Or(strings.Join(seen[l], "; "), "none"), out.at("isolation transactions level=%s", l), out.at("isolation forbidden level=%s", l)})
-	}
-	return g
-}
-
-// selfTestTable says how often the gate was right.
-func selfTestTable(out *cells, f *file, _ *call, _ style) grid {
-	x := f.evidence.SelfTest
-	g := grid{head: []string{"", "all", "PASS", "FAIL", "INCONCLUSIVE"}, left: 1}
-	for _, r := range []struct {
-		name string
-		t    evidence.Tally
-	}{
-		{"unchanged runs", x.SameRuns}, {"runs with a slowdown", x.SlowedRuns},
-		{"slowed benchmarks", x.SlowedBench}, {"other benchmarks", x.OtherBench},
-		{"runs with a periodic cost", x.Periodic}, {"runs with a one-time cost", x.OneTime},
-	} {
-		if r.t.All() == 0 {
-			continue
+		if variant == "" || r.Variant == variant {
+			g.rows = append(g.rows, row)
 		}
-		g.rows = append(g.rows, []string{r.name, strconv.Itoa(r.t.All()), strconv.Itoa(r.t.Pass), strconv.Itoa(r.t.Fail), strconv.Itoa(r.t.Inconclusive)})
 	}
 	return g
 }

@@ -2,13 +2,13 @@ package report
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/tabulate"
 )
 
 // predicted shows the newest prediction. It has no part in the recommendation.
@@ -79,30 +79,14 @@ func (m *model) curves(s *Section, f *evidence.File) {
 }
 
 func limitTable(p *evidence.Prediction, curves []evidence.Curve) *Table {
-	t := &Table{Caption: "Predicted at the end of each curve: the cache line for which cores wait longest, and the share of their time."}
-	t.column("Variant", "Limiting cache line")
-	t.figures("Cores", "Transfers per op", "Waiting", "Predicted ops per second")
-	for _, c := range curves {
-		field, transfers, waiting := c.Last().LimitCells()
-		name, unit := literal(field), math.Pow10(int(math.Log10(c.Last().Rate))-2) // for three digits
-		if c.Last().Limit() != nil {
-			name = code(field)
-		}
-		t.Rows = append(t.Rows, Row{Variant: c.Variant, Cells: plain(code(c.Variant)+Text(p.Remark(c)), name, Text(fmt.Sprint(c.Last().Cores)), Text(transfers), Text(waiting), Text(thousands(math.Round(c.Last().Rate/unit)*unit)+c.Last().Mark()))})
-	}
-	return t
+	return tableOf(tabulate.Limits(p, curves),
+		"Predicted at the end of each curve: the cache line for which cores wait longest, and the share of their time.")
 }
 
 func validationTable(f *evidence.File) *Table {
-	t := &Table{Caption: "Predictions against measurements that were not used to fit the simulated machine.", Command: again(f)}
-	t.column("Target", "Wanted", "Found", "Verdict")
-	for _, x := range f.Validation.Targets() {
-		verdict := Cell{Text(x.Verdict()), Bad}
-		if x.Met {
-			verdict.Mark = Good
-		}
-		t.Rows = append(t.Rows, Row{Cells: append(plain(literal(x.Name), Text(x.Wanted), Text(x.Found)), verdict)})
-	}
+	t := tableOf(tabulate.Targets(f.Validation),
+		"Predictions against measurements that were not used to fit the simulated machine.")
+	t.Command = again(f)
 	return t
 }
 
