@@ -1,7 +1,7 @@
 // Command xbench measures and compares the snapshot managers of the laboratory.
 //
-//	xbench run            every variant, every workload, the built-in trace: two minutes
-//	xbench run -quick     a first look: a quarter of a minute
+//	xbench run            every variant and workload, in a few minutes
+//	xbench run -quick     a short, less precise run
 //	xbench help           everything else
 package main
 

@@ -97,7 +97,7 @@ func (g *graph) edge(from, to int32, why reason, txn int32) {
 	}
 }
 
-// either returns a node that comes after one of the given ones, at least.
+// either returns a new node that must come after at least one of nodes.
 func (g *graph) either(why reason, txn int32, nodes ...int32) int32 {
 	v := g.join()
 	g.any = append(g.any, v)

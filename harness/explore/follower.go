@@ -550,7 +550,7 @@ func (f *follower) state(buf []byte) []byte {
 	return buf
 }
 
-// ends compares the answers to the final questions.
+// ends reports whether the specification gives the results got to the queries that follow the threads.
 func (f *follower) ends(got []uint64) bool {
 	if f.asked {
 		return true

@@ -24,7 +24,7 @@ const (
 	ticksFields
 )
 
-// load also finds out what steal reports.
+// load reports the CPU use of other processes. It also stores the hypervisor's share for the method steal.
 func (k *checker) load() {
 	before := k.ticks()
 	k.Pause()

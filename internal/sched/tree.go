@@ -4,7 +4,7 @@ package sched
 // execution; the next one follows that path to the last node where something is
 // left to try.
 //
-// With reduce it is source-DPOR (Abdulla, Aronsson, Jonsson, Sagonas, POPL 2014,
+// With reduce it is source-DPOR (Abdulla, Aronis, Jonsson, Sagonas, POPL 2014,
 // J. ACM 2017): of all schedules with the same order of dependent accesses it
 // completes one. A node starts with one thread. Whenever two accesses turn out
 // to be in a race, that is dependent, unordered otherwise and the later one

@@ -11,9 +11,8 @@ import (
 // lines, since some processors fetch them in pairs.
 const line = 128
 
-// A shard knows the Xids of its class. Nothing on its lines is anybody else's,
-// wherever the allocator puts the first (it aligns a large object that has
-// pointers to 8 bytes only).
+// A shard holds the status of the xids that map to it. A whole cache line of padding keeps two shards apart
+// at any address, because Go aligns a large object with pointers to only 8 bytes.
 type shard struct {
 	mu      sync.Mutex
 	version atomic.Uint64    // I5: written under mu
