@@ -16,7 +16,7 @@ const generated = "<!-- Written by go run ./paper. Do not edit. -->\n\n"
 // claimsPage says of each claim what it is from, and which command that is.
 func claimsPage(claims []claim, s *store) []byte {
 	var b strings.Builder
-	b.WriteString(generated + "# Claims\n\nEach generated value and checked claim in the documents, with its marker key and source. " +
+	b.WriteString(generated + "# Claims\n\nEach generated value and checked claim in the documents, with its marker key and source.\n" +
 		"A source is a result file, whose command is listed at the end, or a folder of code.\n")
 	var rows [][]string
 	for i, c := range claims {
@@ -58,10 +58,12 @@ func section(title string, rows [][]string, head ...string) string {
 // resultsPage says what each file of the results is.
 func resultsPage(s *store, dir string) []byte {
 	var b strings.Builder
-	b.WriteString(generated + "# Results\n\n`xbench` writes its results here, in one folder per machine. " +
-		"Git tracks only the files that the paper, the README and the manual use, under `" + path.Base(dir) + "/`. " +
-		"`go run ./paper -measure -anew` measures them again (add `-long` for the gate's self-test), and `go run ./paper` updates the documents. " +
-		"The files are compressed, and `xbench` reads them as they are. `go run ./paper -bench DIR` writes the runs as `.bench` files for benchstat.\n")
+	b.WriteString(generated + "# Results\n\n`xbench` writes its results here, in one folder per machine.\n" +
+		"Git tracks only the files that the paper, the README and the manual use, under `" + path.Base(dir) + "/`.\n" +
+		"`go run ./paper -measure -anew` measures them again (add `-long` for the gate's self-test),\n" +
+		"and `go run ./paper` updates the documents. " +
+		"The files are compressed, and `xbench` reads them as they are.\n" +
+		"`go run ./paper -bench DIR` writes the runs as `.bench` files for benchstat.\n")
 	if len(s.files) == 0 {
 		b.WriteString("\nThere are none yet.\n")
 		return []byte(b.String())

@@ -115,9 +115,10 @@ func workloadTable(out *cells, f *file, c *call, _ style) grid {
 			g.rows = append(g.rows, row)
 		}
 	}
-	g.note = "In brackets: the median ratio of paired samples to `" + shown[0] + "`, bold if its interval is below one. It can differ from the ratio of the medians."
+	g.note = "In brackets: the median ratio of paired samples to `" + shown[0] + "`, bold if its interval is below one.\n" +
+		"It can differ from the ratio of the medians."
 	if note := out.note(); note != "" {
-		g.note += " " + note
+		g.note += "\n" + note
 	}
 	return g
 }
