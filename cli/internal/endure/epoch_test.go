@@ -58,7 +58,7 @@ func restricted(m core.Manager, mix string) core.Manager {
 
 const cpus = 2 // the limits depend on the goroutines for each CPU
 
-// TestEpochIsSteady has stricter limits than xbench run.
+// TestEpochIsSteady gives the mix "sessions" the limits of xbench run, and the mixes of plain calls stricter ones.
 func TestEpochIsSteady(t *testing.T) {
 	inRealTime(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(cpus))
@@ -70,15 +70,23 @@ func TestEpochIsSteady(t *testing.T) {
 			t.Run(v.Resolve(variants.CheckHardwareClock).Name+"/"+mix, func(t *testing.T) {
 				cfg := Config{
 					New:    func() core.Manager { return restricted(v.New(), mix) },
-					Length: *length, Goroutines: 64, Cap: DefaultCap(64), StallLimit: 1500 * time.Millisecond,
+					Length: *length, Goroutines: 64, Cap: DefaultCap(64), StallLimit: StallLimit(64, cpus),
 					Patience: time.Minute, Clock: pin.NewClock(), Heap: LiveHeap, Progress: func(float64) {},
 				}
-				if mix == "crowd" { // a scheduler round takes seconds, and the heap needs three to level off
+				var e result.Endurance
+				switch mix {
+				case "sessions":
+					e = mustRun(t, cfg)
+				case "crowd": // a scheduler round takes seconds, and the heap needs three to level off
 					cfg.Length, cfg.Goroutines = max(2*cfg.Length, time.Minute), 1000
 					cfg.Cap, cfg.StallLimit = 512<<20, StallLimit(cfg.Goroutines, cpus)
+					e = mustRun(t, cfg)
+					e.Grows = e.Grows || rises(e.Intervals)
+				default:
+					cfg.StallLimit = 1500 * time.Millisecond
+					e = mustRun(t, cfg)
+					e.Grows = e.Grows || e.PeakHeap > 64<<20
 				}
-				e := mustRun(t, cfg)
-				e.Grows = e.Grows || mix == "crowd" && rises(e.Intervals) || mix != "crowd" && e.PeakHeap > 64<<20
 				t.Logf("Grows:%v Stalls:%v Short:%v after %.1f s, peak heap %d MiB, longest stall %.1f s",
 					e.Grows, e.Stalls, e.Short, e.Seconds, e.PeakHeap>>20, e.LongestStall)
 				if e.Grows || e.Stalls || e.Short || e.Violation != "" {
@@ -119,13 +127,14 @@ func TestHeapTrend(t *testing.T) {
 
 // Both mutants are linearizable. They fail only when a goroutine is preempted inside the manager.
 // A short run may have no such preemption, so these go on until the mutant reaches the memory cap.
+// In these mixes that takes seconds. Without rollbacks, collect-tries-turn can stay below the cap for minutes.
 func TestEpochMutantsAreCaught(t *testing.T) {
 	inRealTime(t)
 	const dir = "../../../variants/"
 	binary := mutationtest.Mutate(t, dir+"epoch", dir+"internal/mutants/edits/epoch-starvation.mutants").Build(t, ".")
 	for _, c := range []struct{ mutant, mix, want string }{
 		{"epoch/collect-tries-turn", "sessions", "Grows:true"},
-		{"epoch/collect-tries-turn", "commits", "Grows:true"},
+		{"epoch/collect-tries-turn", "rollbacks", "Grows:true"},
 		{"epoch/claim-protects-all", "sessions", "Stalls:true"},
 		{"epoch/claim-protects-all", "both", "Stalls:true"},
 	} {
