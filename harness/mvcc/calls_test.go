@@ -145,7 +145,9 @@ func TestCallsOfATransaction(t *testing.T) {
 		s.must(other.Commit())
 		s.expect("a conflict with a committed writer", "Begin Rollback Release", conflict(late))
 
-		s.expect("a writer at read committed", "Begin Status Rollback", func() { s.must(s.writing(ReadCommitted, 1).Rollback()) })
+		s.expect("a writer at read committed", "Begin Status Retain Rollback Release", func() {
+			s.must(s.writing(ReadCommitted, 1).Rollback())
+		})
 		s.expect("the next, which finds hints", "Begin Commit", func() { s.must(s.writing(ReadCommitted, 1).Commit()) })
 	}
 }
@@ -192,7 +194,9 @@ func TestCallsOfAConnection(t *testing.T) {
 			t.Errorf("Begin: %v, want %v", err, want)
 		}
 	}
-	s.expect("a writer at read committed", "s.Begin s.Retain s.Release s.Rollback", func() { s.must(writing(ReadCommitted).Rollback()) })
+	s.expect("a writer at read committed", "s.Begin s.Retain s.Release s.Retain s.Rollback s.Release", func() {
+		s.must(writing(ReadCommitted).Rollback())
+	})
 	refuses(Serializable, errors.ErrUnsupported)
 	s.expect("a writer", "s.Retain s.Begin s.Commit s.Release", func() { s.must(writing(Snapshot).Commit()) })
 	s.expect("a savepoint", "s.Retain s.Begin Begin CommitGroup s.Release", func() {

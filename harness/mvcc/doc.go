@@ -19,16 +19,17 @@
 //
 // A version records the known outcomes of its creator and deleter. The manager decides
 // an outcome, also if a caller finishes a transaction's xid there directly. A rollback
-// sets the hints in its own versions once the manager has accepted it. Before a writer
-// reports a conflict, it asks the manager whether the other writer has rolled back.
+// removes its xid from its versions once the manager has accepted it, so stores can share
+// a manager. Before a writer reports a conflict, it asks the manager whether the other
+// writer has rolled back.
 //
 // By default, readers ignore the hints and ask their snapshot, so that a recorded history
-// tests the manager's answers. [Options.Hints] is the faster alternative.
+// tests the manager's answers; see also [Options.KeepAborted]. [Options.Hints] is the faster alternative.
 //
 // # Sessions-only managers
 //
 // A [core.SessionManager] keeps no outcomes. So on a [core.SessionsOnly], a rollback removes its xid
-// from its versions, and a commit may replace the xid by a stamp. A writer at read committed takes a
+// before it calls the manager, and a commit may replace the xid by a stamp. A writer at read committed takes a
 // snapshot instead of calling Status. The Xid of a [KeyError] may then be a stamp.
 //
 // # Write conflicts

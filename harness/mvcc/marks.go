@@ -10,9 +10,6 @@ import (
 // This file has the store's duties towards a [core.SessionManager]. Every lookup of a mark is under the
 // latch of its version, and so is every change of a mark.
 
-// undone replaces the mark of a transaction that rolls back. No snapshot includes it.
-const undone = core.MaxXid + 1
-
 // open returns a session whose write-back goes to the versions of t. A manager with a limit reports
 // that it is full by a panic, which open returns as an error.
 func (t *Txn[V]) open() (_ core.Session, err error) {

@@ -49,27 +49,6 @@ func (t *Txn[V]) Release(p Savepoint) error {
 	return nil
 }
 
-// RollbackTo removes the savepoint and undoes all writes since it was set,
-// including those of released nested savepoints. Reads made since the savepoint still
-// count for serializability.
-func (t *Txn[V]) RollbackTo(p Savepoint) error {
-	i, err := t.point(p)
-	if err != nil {
-		return err
-	}
-	for _, x := range slices.Backward(t.subs[p.subs:]) {
-		if err := t.s.m.Rollback(x); err != nil {
-			return err
-		}
-	}
-	t.abortFrom(p) // only now, because the manager may have committed these writes
-	t.subs = t.subs[:p.subs]
-	t.writes.Rows, t.writes.Vault = t.writes.Rows[:p.rows], t.writes.Vault[:p.vault]
-	t.points = t.points[:i]
-	t.failed = nil
-	return nil
-}
-
 func (t *Txn[V]) point(p Savepoint) (int, error) {
 	if i := slices.Index(t.points, p); i >= 0 {
 		return i, nil
