@@ -2,6 +2,8 @@ package mvcc
 
 import (
 	"errors"
+	"maps"
+	"strconv"
 	"testing"
 
 	"xidlab/core"
@@ -15,8 +17,9 @@ import (
 // reads if nothing happens until then.
 type backlogSize struct{ due, parked, writers int }
 
-func backlogOf(s *Store[int]) (n backlogSize) {
-	stripes := s.scope(new(rowKey(0))).rows.stripes
+func backlogOf(s *Store[int]) backlogSize { return backlogIn(s.scope(new(rowKey(0))).rows.stripes) }
+
+func backlogIn[V int | struct{}](stripes []stripe[V]) (n backlogSize) {
 	for i := range stripes {
 		d := stripes[i].data.Read()
 		n.parked, n.writers = n.parked+len(d.parked), n.writers+len(d.writers)
@@ -34,6 +37,38 @@ func putAlone(s *Store[int], id int) error {
 	}
 	_, err = txn.Put(rowKey(id), id)
 	return errors.Join(err, txn.Commit())
+}
+
+func putInSavepoint(long *Txn[int], id int, name string) error {
+	p, err := long.Savepoint()
+	if err == nil {
+		_, err = long.PutUnique(rowKey(id), id, name)
+	}
+	return errors.Join(err, long.Release(p))
+}
+
+func TestVacuumWatchesFewSavepoints(t *testing.T) {
+	const savepoints, watched = 100, 32
+	s := newSpied(t)
+	long := s.writing(ReadCommitted, 0)
+	for id := range savepoints {
+		s.must(putInSavepoint(long, id, strconv.Itoa(id)))
+	}
+	for range visitsPerWrite {
+		s.store.Vacuum()
+	}
+	sc, want := s.store.scope(new(rowKey(0))), backlogSize{parked: savepoints, writers: watched + s.store.opt.Stripes}
+	if rows, claims := backlogIn(sc.rows.stripes), backlogIn(sc.claims.stripes); rows != want || claims != want {
+		t.Errorf("the backlog has the rows %+v and the claims %+v, want %+v of each", rows, claims, want)
+	}
+	for _, xids := range [][]core.Xid{{long.subs[watched-1]}, {long.subs[watched], long.xid}, {long.subs[watched+1]}} {
+		for _, x := range xids {
+			s.must(s.m.Rollback(x))
+		}
+		if n := s.store.Vacuum(); n != 1 {
+			t.Errorf("after the abort of %v, the vacuum removes %d versions, want 1", xids, n)
+		}
+	}
 }
 
 // besideLong has the kinds of work whose versions pile up while the transaction long is open.
@@ -66,7 +101,9 @@ func TestVacuumFollowsChanges(t *testing.T) {
 
 // BenchmarkVacuumBesideLong vacuums after every 1000 writes. The time per write should not depend on -benchtime.
 func BenchmarkVacuumBesideLong(b *testing.B) {
-	for name, work := range besideLong {
+	kinds := maps.Clone(besideLong)
+	kinds["savepoints"] = func(_ *Store[int], long *Txn[int], i int) error { return putInSavepoint(long, i, "") }
+	for name, work := range kinds {
 		b.Run(name, func(b *testing.B) {
 			s := Open[int](epoch.New(), Options{})
 			long, err := s.Begin(Snapshot)

@@ -84,3 +84,36 @@ func TestHintedVacuumsPrune(t *testing.T) {
 		}
 	}
 }
+
+// Only the last write of a transaction in a row gets a hint.
+func TestVacuumPassesVersionsWithoutHint(t *testing.T) {
+	m := spec.New()
+	s := mvcc.Open[int](m, mvcc.Options{Hints: true})
+	m.Begin() // holds the horizon
+	for i := range 5 {
+		reader, x := begin(t, s, mvcc.Snapshot), begin(t, s, mvcc.Snapshot)
+		put(t, x, row(1), -1)
+		put(t, x, row(1), i+1)
+		commit(t, x)
+		if s.Vacuum(); s.Versions() > 3 {
+			t.Fatalf("%d versions are left beside reader %d, want at most 3", s.Versions(), i)
+		}
+		expect(t, reader, row(1), i)
+		commit(t, reader)
+	}
+	if s.Vacuum(); s.Versions() != 1 {
+		t.Errorf("%d versions are left, want 1", s.Versions())
+	}
+}
+
+// A guard of the old snapshot lowers OldestCSN again, but the removed versions do not come back.
+func TestPassedSnapshotStaysRefused(t *testing.T) {
+	m := spec.New()
+	s, snap := mvcc.Open[int](m, mvcc.Options{Hints: true}), m.Snapshot(core.None)
+	vacuumBesideIdleXid(t, s)
+	_, err := m.RetainSnapshot(snap)
+	refused(t, err, nil)
+	s.Vacuum()
+	_, err = s.BeginAt(snap)
+	refused(t, err, core.ErrTooOld)
+}

@@ -15,6 +15,7 @@ type index[V any] struct {
 	stripe, stripes uint64
 	dense           []*chain[V] // slot i is for the id i*stripes + stripe; nil if that has no chain
 	sparse          map[place]*chain[V]
+	peak            int // the most entries that sparse had before a removal
 }
 
 // slot returns the element of dense that is for p, or nil.
@@ -51,6 +52,7 @@ func (x *index[V]) remove(p place) {
 	if s := x.slot(p); s != nil {
 		*s = nil
 	}
+	x.peak = max(x.peak, len(x.sparse))
 	delete(x.sparse, p)
 }
 
