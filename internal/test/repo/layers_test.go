@@ -136,6 +136,7 @@ cli/internal/command       : variants harness/workload cli/internal/command/*
 cli                        : variants cli/internal/command
 cmd/*                      : variants cli
 internal/test/testfile     :
+internal/test/idletest     : core
 internal/test/spectest     : core core/spec
 internal/test/enginetest   : core core/timestamp internal/sync internal/sync/atomic
 internal/test/testsize     :
