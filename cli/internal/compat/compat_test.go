@@ -14,6 +14,9 @@ import (
 	"strings"
 	"testing"
 
+	"xidlab/cli/internal/command"
+	"xidlab/cli/internal/command/commandtest"
+	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/predict"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
@@ -96,7 +99,7 @@ func TestResult(t *testing.T) {
 		run := load(t, "result.json", result.Load)
 		holds(t, run, testfile.Read(t, "result.json"))
 		writes(t, func(w io.Writer) error { return result.WriteBench(w, run) }, "result.bench")
-	}, "8fed4c3", "90c6cc2", "59fa929")
+	}, "8fed4c3", "90c6cc2", "59fa929", "9177428")
 }
 
 func TestCompressedResult(t *testing.T) {
@@ -109,6 +112,7 @@ func TestEvidence(t *testing.T) {
 		"8fed4c3": {"explore", "mistakes", "mutants", "check", "isolation", "selftest"},
 		"90c6cc2": {"explore", "check", "selftest"},
 		"59fa929": {"explore", "check", "prediction"},
+		"9177428": {"check"},
 	} {
 		eachRelease(t, func(t *testing.T) {
 			for _, kind := range kinds {
@@ -134,7 +138,21 @@ func TestHistory(t *testing.T) {
 	writes(t, load(t, "every.txt", history.ReadFile).WriteBinary, "every.history")
 }
 
-func TestGate(t *testing.T) { eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929") }
+// The calls in this recording are correct. Only its header says that the manager has failed.
+func TestFailedRecording(t *testing.T) {
+	unpack(t, "9177428")
+	writes(t, load(t, "failed.history", history.ReadFile).WriteBinary, "failed.history")
+	var out strings.Builder
+	inv := commandtest.Invocation(&out, &out, "check", "failed.history")
+	if code := command.Execute(t.Context(), inv); code != exit.Failed {
+		t.Errorf("exit code %d, want %d\n%s", code, exit.Failed, &out)
+	}
+	commandtest.Contains(t, out.String(), "Horizon is 1")
+}
+
+func TestGate(t *testing.T) {
+	eachRelease(t, opensGateFiles, "8fed4c3", "90c6cc2", "59fa929", "9177428")
+}
 
 func opensGateFiles(t *testing.T) {
 	holds(t, load(t, "gate-state.json", gate.LoadState), testfile.Read(t, "gate-state.json"))

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"xidlab/harness/explore"
+	"xidlab/internal/sched"
 	"xidlab/variants"
 )
 
@@ -32,17 +33,25 @@ func TestReleasedReplays(t *testing.T) {
 	}
 }
 
-// The same command wrote these files at commit 59fa929. The violation must be found even if its schedule is outdated.
-func TestReplaysOf59fa929(t *testing.T) {
-	for mutant, program := range map[string]string{
-		"rwmutex/group-one-by-one": "group", "epoch/session-commits-by-store": "session-commit",
+// The same command wrote these files at later releases. The violation must be found even if its schedule is outdated.
+func TestReplaysOfLaterReleases(t *testing.T) {
+	breach := sched.Breached.String()
+	for _, c := range []struct{ release, mutant, program, failure string }{
+		{"59fa929", "rwmutex/group-one-by-one", "group", explore.NotLinearizable},
+		{"59fa929", "epoch/session-commits-by-store", "session-commit", explore.NotLinearizable},
+		{"9177428", "epoch/csn-from-clock", "csn-overtaken", breach},
+		{"9177428", "epoch/oldest-csn-no-push", "csn-guard", breach},
 	} {
-		file := "testdata/59fa929/" + strings.ReplaceAll(mutant, "/", "-") + "-" + program + ".json"
+		file := "testdata/" + c.release + "/" + strings.ReplaceAll(c.mutant, "/", "-") + "-" + c.program + ".json"
 		r, err := Replay(t.Context(), file, "xbench", variants.All)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r.Failure != explore.NotLinearizable || r.Variant != mutant || r.Program != program || r.Seed != 1 {
+		failure := r.Failure
+		if strings.HasPrefix(failure, breach+": ") { // The rest of the text depends on the schedule.
+			failure = breach
+		}
+		if failure != c.failure || r.Variant != c.mutant || r.Program != c.program || r.Seed != 1 {
 			t.Errorf("%s: %s on %s: %q, seed %d", file, r.Program, r.Variant, r.Failure, r.Seed)
 		}
 	}
