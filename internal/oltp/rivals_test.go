@@ -14,7 +14,7 @@ import (
 	"xidlab/internal/rank"
 )
 
-var rivals = flag.String("rivals", "epoch,hekaton,epoch@59fa929",
+var rivals = flag.String("rivals", "epoch,hekaton,epoch@9177428",
 	"BenchmarkRivals compares the first of these with the others, `VARIANT[@COMMIT],...`")
 
 // BenchmarkRivals reports throughput ratios in the scorecard's six cases of the store. An iteration takes one
