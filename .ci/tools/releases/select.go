@@ -15,10 +15,14 @@ import (
 
 const commands, repository = "cli/internal/command", "internal/test/repo"
 
+// commandBase is the package that the commands share.
+const commandBase = "xidlab/" + commands + "/base"
+
 var (
 	internal = regexp.MustCompile(`^xidlab(/.*)?/internal/`)
 	// A black-box test may use these internal packages. They help tests, or stand in for the standard library.
-	helper = regexp.MustCompile(`/(testsize|testfile|spectest|scorecardtest|repotest|commandtest|exit|invariants|sync(/atomic)?)$`)
+	helper = regexp.MustCompile(`/(testsize|testfile|spectest|enginetest|scorecardtest|repotest|commandtest|` +
+		`exit|invariants|sync(/atomic)?)$`)
 	// The tests in these files check the repository and its documents.
 	housekeeping = regexp.MustCompile(`^(paper/|docs/|(docs|layers|manual|tutorial|install)_test\.go)`)
 	testName     = regexp.MustCompile(`^(Test|Fuzz|Example)`)
@@ -147,6 +151,9 @@ func hidden(o types.Object) bool {
 	if path == "xidlab/"+commands && (o.Name() == "variants" || o.Name() == "execute") { // they stand for cli.Main
 		return false
 	}
+	if path == commandBase && o.Name() == "OwnVariants" { // it only joins two exported lists
+		return false
+	}
 	return !o.Exported() || topLevel(o) && internal.MatchString(path) && !helper.MatchString(path)
 }
 
@@ -155,10 +162,10 @@ func topLevel(o types.Object) bool {
 }
 
 // literal returns the value of o if it is an unexported constant that users see: an exit code, or a text
-// such as the header of a file. Otherwise it returns "".
+// such as the header of a file. Otherwise it returns "". The constants of [commandBase] count as unexported.
 func literal(o types.Object) string {
 	c, ok := o.(*types.Const)
-	if !ok || c.Exported() || !topLevel(c) {
+	if !ok || !topLevel(c) || c.Exported() && c.Pkg().Path() != commandBase {
 		return ""
 	}
 	exitCode := strings.HasPrefix(c.Name(), "exit") && c.Pkg().Path() == "xidlab/"+commands

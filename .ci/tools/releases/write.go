@@ -51,7 +51,15 @@ func (f *file) write(release, work string) error {
 			edits[d.Decl] = ""
 			continue
 		}
-		for _, id := range identifiers(d.Decl) {
+		ast.Inspect(d.Decl, func(n ast.Node) bool {
+			if s, ok := n.(*ast.SelectorExpr); ok && literal(info.Uses[s.Sel]) != "" {
+				edits[s] = literal(info.Uses[s.Sel]) // the value replaces the package's name too
+				return false
+			}
+			id, ok := n.(*ast.Ident)
+			if !ok {
+				return true
+			}
 			o := info.ObjectOf(id)
 			if used[o] = true; literal(o) != "" && info.Uses[id] != nil {
 				edits[id] = literal(o)
@@ -60,7 +68,8 @@ func (f *file) write(release, work string) error {
 			} else if taken[id.Name] && topLevel(o) && strings.HasSuffix(f.pkg.Fset.File(o.Pos()).Name(), "_test.go") {
 				edits[id] = id.Name + "Released"
 			}
-		}
+			return true
+		})
 	}
 	for _, spec := range f.tree.Imports {
 		if name := info.PkgNameOf(spec); !used[name] && name.Name() != "_" && name.Name() != "." {
