@@ -61,9 +61,6 @@ func TestSoak(t *testing.T) {
 		for x, ok := m.OldestActive(); ok && err == nil; x, ok = m.OldestActive() {
 			err = m.Rollback(x) // a refused group leaves its members active
 		}
-		for range m.PeekNext() { // each Begin compacts only a part of what a guard has held back
-			err = errors.Join(err, m.Commit(m.Begin()))
-		}
 		if err = errors.Join(err, soakEnds(m, workers*guardsEach)); err != nil {
 			t.Fatalf("%+v, round %d: %v", o, rounds, err)
 		}
@@ -72,11 +69,27 @@ func TestSoak(t *testing.T) {
 	t.Logf("%d operations in %d rounds", ops, rounds)
 }
 
+// One prune covers more segments than a compaction sweeps.
+func TestLogEndsCompactAfterManyAborts(t *testing.T) {
+	for _, o := range soaked {
+		m := With(o)
+		var err error
+		for range 500 {
+			err = errors.Join(err, m.Rollback(m.Begin()))
+		}
+		if err = errors.Join(err, soakEnds(m, 0)); err != nil {
+			t.Errorf("%+v: %v", o, err)
+		}
+	}
+}
+
 // soakEnds checks what is left of a manager when nobody wants anything of it, and
 // at most so many guards were held at a time.
 func soakEnds(m *Manager, guards uint64) error {
 	m.PruneAborted(m.PeekNext())
-	for range 8*uint64(m.halfSegment) + 2*slotCost*uint64(m.guards.Len()) { // so that segments are made, and others collected
+	// Each new segment pays for a bounded part of the compaction, including the sweep of this prune. So the log
+	// needs up to as many new xids as it has had.
+	for range uint64(m.PeekNext()) + 8*uint64(m.halfSegment) + 2*slotCost*uint64(m.guards.Len()) {
 		if err := m.Commit(m.Begin()); err != nil {
 			return err
 		}
@@ -92,7 +105,7 @@ func soakEnds(m *Manager, guards uint64) error {
 	}
 	for _, c := range m.Counters() {
 		most, bounded := map[string]uint64{
-			"segments-held": 4, "frames-held": 0, "outcomes-held": 4, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*uint64(placesFor(runtime.GOMAXPROCS(0))),
+			"segments-held": 4, "frames-held": 0, "outcomes-held": 0, "gaps": 20, "prunes-waiting": 0, "guard-slots": 4*guards + 2*uint64(placesFor(runtime.GOMAXPROCS(0))),
 		}[c.Name]
 		if bounded && c.Value > most {
 			return fmt.Errorf("at the end %s is %d, want %d at most", c.Name, c.Value, most)
