@@ -243,6 +243,36 @@ var serializability = []check{
 			t.rollback(b)
 		}
 	}},
+	{"a scan of a tenant conflicts with one commit among those of many tenants", serializes, func(t *trial) {
+		others := func() {
+			for i := range 40 {
+				t.quietCommits(t.serial(), anEntry(fmt.Sprint("other", i), "a"))
+			}
+			t.say("each of the last 40 commits a write in a tenant of its own")
+		}
+		for round := range 6 {
+			t.m, t.has, t.diary = t.open(), map[core.Xid]bool{}, nil
+			a, b := t.serial(), t.serial()
+			if round%2 == 0 {
+				t.read(b, aScope("t"))
+			}
+			others()
+			t.read(a, aRow(2))
+			t.commits(a, anEntry("t", "a"))
+			others()
+			t.read(b, aScope("t"))
+			c, d := t.serial(), t.serial() // they read more scopes than a small manager keeps apart
+			for i := range 8 {
+				t.read(c, aScope(fmt.Sprint(i)))
+				t.read(d, aScope(fmt.Sprint(i)))
+			}
+			others()
+			t.refusesSome(b, aRow(2))
+			t.rollback(b)
+			t.rollback(c)
+			t.rollback(d)
+		}
+	}},
 	{"a pivot is tracked while a concurrent transaction is active", serializes, func(t *trial) {
 		for _, wrote := range [][]item{nil, {aRow(3)}} {
 			pivot, out := t.serial(), t.serial()

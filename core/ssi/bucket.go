@@ -47,7 +47,8 @@ type tx struct {
 	writes []key // single keys, each once
 	wholes []key // the collections and scopes of the writes
 	locks  lockSet
-	stripe int // in each group
+	stripe int    // in each group
+	renew  uint64 // the CSN for renewWatchList, or 0 if no ring has asked for that
 }
 
 // find returns the transaction x, or nil.
@@ -121,7 +122,7 @@ func (k *Tracker) drop(b *bucket, t *tx) {
 			}
 		}
 	}
-	t.prev, t.next, t.guard = nil, nil, core.Guard{}
+	t.prev, t.next, t.guard, t.renew = nil, nil, core.Guard{}, 0
 	t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
 	t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
 	if s.spare == nil {

@@ -115,7 +115,7 @@ func TestChainsAfterManyRecords(t *testing.T) {
 		k, h := New(Options{Parts: 1, Least: 64, Collide: true}), &clock{}
 		begin(t, k, h, 1, 100)
 		s := k.parts[0].marks.Write()
-		s.room(k)
+		s.room(k, new(tx))
 		s.next = uint32(uint64(1)<<bit - 3)
 		updateRows(t, k, h, 5)
 		if err := k.Commit(h, 1, rowsOf(101), nil); !errors.Is(err, core.ErrSerialization) {

@@ -39,6 +39,7 @@
 // [Options.Most] of them, and merges older ones into summaries that assume the worst.
 // A transaction that outlives its records may therefore fail without a real conflict.
 // The summaries keep collections and tenants apart, up to a limit, so work in others causes no such failure.
+// Beyond that limit, they still keep apart those that the oldest open transactions have read.
 //
 // # Equal CSNs
 //

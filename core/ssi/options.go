@@ -66,6 +66,7 @@ type sizes struct {
 	few       int   // up to so many transactions, writes or predicates are searched one by one
 	fewMarks  int   // a ring of up to this capacity uses the chain heads in its shelf
 	spareKeys int   // the largest slice of keys that is kept for the next transaction
+	watched   int   // the most scopes in a watchList
 }
 
 func (o Options) sizes() sizes {
@@ -88,6 +89,7 @@ func (o Options) sizes() sizes {
 	s.warm = min(max(s.cold, s.buckets/8), s.most)
 	s.slack = int64(min(4, s.most/32)*(s.parts+s.groups*s.stripes) + s.stripes*(s.warm-s.cold)) // one group may be busy
 	s.few, s.fewMarks, s.spareKeys = min(16, s.most/8), min(32, s.most/2), min(128, s.most/2)
+	s.watched = s.most / 2
 	return s
 }
 

@@ -135,22 +135,22 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 		if m != nil && m.xid == t.xid {
 			continue // t read it twice
 		}
-		s.room(k)
+		s.room(k, t)
 		s.put(of, &r)
 	}
 	for i := range t.writes {
 		s := k.parts[k.part(&t.writes[i])].marks.Write()
-		s.room(k)
+		s.room(k, t)
 		s.put(&t.writes[i], &w)
 	}
 	for i := range t.reads.wholes {
 		s := k.groups[k.group(&t.reads.wholes[i])].readers.Write()
-		s.room(k)
+		s.room(k, t)
 		s.put(&t.reads.wholes[i], &r)
 	}
 	for i := range t.wholes {
 		s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
-		s.room(k)
+		s.room(k, t)
 		s.put(&t.wholes[i], &w)
 	}
 }

@@ -178,7 +178,7 @@ func (s *shelf) put(k *key, m *mark) {
 
 // room makes room for another mark. With the least size of 1, what nobody needs is
 // given up each time, so that a test sees whether it was needed.
-func (s *shelf) room(k *Tracker) {
+func (s *shelf) room(k *Tracker, t *tx) {
 	z, n, h := &k.sizes, s.size(), k.horizon.Load()
 	if n == 0 {
 		s.resize(k, z.cold, h)
@@ -198,6 +198,9 @@ func (s *shelf) room(k *Tracker) {
 	}
 	if s.in(s.next).csn > h {
 		s.summarize(k, h)
+		if s.needsWatchList(k) {
+			t.renew = max(t.renew, s.last)
+		}
 	}
 }
 

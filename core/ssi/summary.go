@@ -57,11 +57,15 @@ func (sum summary) outAfter(at uint64) uint64 {
 //
 // The memory is bounded. If byName has no room for another tenant, the record goes to a summary of all
 // tenants of its collection. If there is no room for that either, it goes to rest. Room can become free
-// later, so a search reads all three.
+// later, so a search reads all three. A scope of the [watchList] has one more summary, which a search
+// reads instead.
 type summaries struct {
 	byKey  []summary
 	byName map[uint64]summary // by key.whole or allTenants; names with equal hashes share a summary
 	rest   summary
+
+	watched   map[scopeName]summary
+	watchedAt uint64 // the CSN of the list from which watched has its names
 
 	evicted int    // the number of records so far
 	scanned uint64 // the horizon at the last scan of byName
@@ -71,12 +75,18 @@ type summaries struct {
 // tenant up to twice that length, and a collection up to three times.
 const marksPerSummary = 4
 
-func allTenants(k *key) uint64 { return xxhash.Sum64String(k.collection) }
+// A scopeName has the two names of a key in byName.
+type scopeName struct{ whole, allTenants uint64 }
+
+func nameOf(k *key) scopeName { return scopeName{k.whole, xxhash.Sum64String(k.collection)} }
 
 func (s *summaries) ofKey(k *key) *summary { return &s.byKey[k.hash>>32&uint64(len(s.byKey)-1)] }
 
-func (s *summaries) ofName(k *key) [3]summary {
-	return [...]summary{s.byName[k.whole], s.byName[allTenants(k)], s.rest}
+func (s *summaries) ofName(n scopeName) [3]summary {
+	if sum, ok := s.watched[n]; ok {
+		return [3]summary{sum}
+	}
+	return [...]summary{s.byName[n.whole], s.byName[n.allTenants], s.rest}
 }
 
 // addNamed adds m to the summary of name. It reports false if that needs more than room entries.
@@ -102,9 +112,19 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 		all.scanned = h
 		maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
 	}
+	if all.watchedAt < m.csn {
+		if list := k.watchList.Load(); !list.olderThan(all.watchedAt + 1) {
+			all.watch(list, h)
+		}
+	}
 	of := m.key(k.hash)
 	all.ofKey(&of).add(m, h)
-	if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
+	name := nameOf(&of)
+	if sum, ok := all.watched[name]; ok {
+		sum.add(m, h)
+		all.watched[name] = sum
+	}
+	if !all.addNamed(name.whole, 2*n, m, h) && !all.addNamed(name.allTenants, 3*n, m, h) {
 		all.rest.add(m, h)
 	}
 }
@@ -116,7 +136,7 @@ func (s *shelf) evictedWriter(k *key, at uint64) (m mark, ok bool) {
 		return m, false
 	}
 	out := uint64(never)
-	for _, sum := range s.summaries.ofName(k) {
+	for _, sum := range s.summaries.ofName(nameOf(k)) {
 		ok, out = ok || sum.lastWriter > at, min(out, sum.outAfter(at))
 	}
 	m.csn, m.limit = at+1, max(out, s.summaries.ofKey(k).outAfter(at)) // both are lower bounds
@@ -128,6 +148,6 @@ func (s *shelf) evictedReader(k *key, out uint64) bool {
 	if s.summaries == nil || out > s.summaries.ofKey(k).lastIn {
 		return false
 	}
-	named := s.summaries.ofName(k)
+	named := s.summaries.ofName(nameOf(k))
 	return out <= max(named[0].lastIn, named[1].lastIn, named[2].lastIn)
 }

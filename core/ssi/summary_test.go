@@ -79,7 +79,7 @@ func TestLargestMostSummarizesNothing(t *testing.T) {
 
 // The summaries must be at least as dangerous as each evicted record that a transaction may need.
 func TestSummariesCoverEveryRecord(t *testing.T) {
-	for seed := range uint64(100) {
+	for seed := range uint64(200) {
 		rng, k := rand.New(rand.NewPCG(seed, 0)), New(Options{})
 		s := &shelf{ring: newRing(8, 8)}
 		var evicted []mark
@@ -93,6 +93,14 @@ func TestSummariesCoverEveryRecord(t *testing.T) {
 				m.limit = never
 			}
 			s.put(new(k.hash.vault(entryIn(rng.IntN(4), rng.IntN(3), rng.IntN(3)))), &m)
+			if seed%2 == 1 && rng.IntN(6) == 0 { // any list must be safe
+				list := &watchList{csn: csn}
+				for range rng.IntN(12) {
+					of := k.hash.vault(entryIn(rng.IntN(4), rng.IntN(3), 0))
+					list.scopes = append(list.scopes, watchedScope{name: nameOf(&of)})
+				}
+				k.watchList.Store(list)
+			}
 			if rng.IntN(10) == 0 {
 				h += rng.Uint64N(csn - h)
 			}

@@ -229,7 +229,7 @@ func TestTrespassers(t *testing.T) {
 	k, h := New(Options{Parts: 1, Least: 4}), &clock{}
 	k.allocate()
 	s := k.parts[0].marks.Write()
-	s.room(k)
+	s.room(k, new(tx))
 	s.next = 1<<32 - 6
 	for x := core.Xid(1); x < 40; x++ { // the places wrap around
 		k.Begin(h, x)

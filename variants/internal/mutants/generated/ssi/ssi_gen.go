@@ -54,6 +54,7 @@ type tx struct {
 	wholes     []key
 	locks      lockSet
 	stripe     int
+	renew      uint64
 }
 
 func (s *txs) find(x core.Xid) *tx {
@@ -141,7 +142,7 @@ func (k *Tracker) drop(b *bucket, t *tx) {
 			}
 		}
 	}
-	t.prev, t.next, t.guard = nil, nil, core.Guard{}
+	t.prev, t.next, t.guard, t.renew = nil, nil, core.Guard{}, 0
 	t.reads = reads{singles: k.emptied(t.reads.singles), wholes: k.emptied(t.reads.wholes)}
 	t.writes, t.wholes = k.emptied(t.writes), k.emptied(t.wholes)
 	if s.spare == nil {
@@ -335,6 +336,7 @@ type sizes struct {
 	few                             int
 	fewMarks                        int
 	spareKeys                       int
+	watched                         int
 }
 
 func (o Options) sizes() sizes {
@@ -357,6 +359,7 @@ func (o Options) sizes() sizes {
 	s.warm = min(max(s.cold, s.buckets/8), s.most)
 	s.slack = int64(min(4, s.most/32)*(s.parts+s.groups*s.stripes) + s.stripes*(s.warm-s.cold))
 	s.few, s.fewMarks, s.spareKeys = min(16, s.most/8), min(32, s.most/2), min(128, s.most/2)
+	s.watched = s.most / 2
 	return s
 }
 
@@ -717,22 +720,22 @@ func (k *Tracker) leaveMarks(t *tx, csn uint64, first out) {
 		if m != nil && m.xid == t.xid {
 			continue
 		}
-		s.room(k)
+		s.room(k, t)
 		s.put(of, &r)
 	}
 	for i := range t.writes {
 		s := k.parts[k.part(&t.writes[i])].marks.Write()
-		s.room(k)
+		s.room(k, t)
 		s.put(&t.writes[i], &w)
 	}
 	for i := range t.reads.wholes {
 		s := k.groups[k.group(&t.reads.wholes[i])].readers.Write()
-		s.room(k)
+		s.room(k, t)
 		s.put(&t.reads.wholes[i], &r)
 	}
 	for i := range t.wholes {
 		s := k.stripes[k.group(&t.wholes[i])*k.sizes.stripes+t.stripe].writers.Write()
-		s.room(k)
+		s.room(k, t)
 		s.put(&t.wholes[i], &w)
 	}
 }
@@ -860,7 +863,7 @@ func (s *shelf) put(k *key, m *mark) {
 	s.last = m.csn
 }
 
-func (s *shelf) room(k *Tracker) {
+func (s *shelf) room(k *Tracker, t *tx) {
 	z, n, h := &k.sizes, s.size(), k.horizon.Load()
 	if n == 0 {
 		s.resize(k, z.cold, h)
@@ -883,6 +886,9 @@ func (s *shelf) room(k *Tracker) {
 	}
 	if s.in(s.next).csn > h {
 		s.summarize(k, h)
+		if s.needsWatchList(k) {
+			t.renew = max(t.renew, s.last)
+		}
 	}
 }
 
@@ -940,28 +946,35 @@ func (sum summary) outAfter(at uint64) uint64 {
 }
 
 type summaries struct {
-	byKey   []summary
-	byName  map[uint64]summary
-	rest    summary
-	evicted int
-	scanned uint64
+	byKey     []summary
+	byName    map[uint64]summary
+	rest      summary
+	watched   map[scopeName]summary
+	watchedAt uint64
+	evicted   int
+	scanned   uint64
 }
 
 const marksPerSummary = 4
 
-func allTenants(k *key) uint64 {
-	return xxhash.Sum64String(k.collection)
+type scopeName struct{ whole, allTenants uint64 }
+
+func nameOf(k *key) scopeName {
+	return scopeName{k.whole, xxhash.Sum64String(k.collection)}
 }
 
 func (s *summaries) ofKey(k *key) *summary {
 	return &s.byKey[k.hash>>32&uint64(len(s.byKey)-1)]
 }
 
-func (s *summaries) ofName(k *key) [3]summary {
+func (s *summaries) ofName(n scopeName) [3]summary {
+	if sum, ok := s.watched[n]; ok {
+		return [3]summary{sum}
+	}
 	if fault.On == "ssi/summary-ignores-merged-tenants" {
-		return [...]summary{s.byName[k.whole], {}, s.rest}
+		return [...]summary{s.byName[n.whole], {}, s.rest}
 	} else {
-		return [...]summary{s.byName[k.whole], s.byName[allTenants(k)], s.rest}
+		return [...]summary{s.byName[n.whole], s.byName[n.allTenants], s.rest}
 	}
 }
 
@@ -985,9 +998,22 @@ func (s *shelf) summarize(k *Tracker, h uint64) {
 		all.scanned = h
 		maps.DeleteFunc(all.byName, func(_ uint64, sum summary) bool { return max(sum.lastWriter, sum.lastIn) <= h })
 	}
+	if all.watchedAt < m.csn {
+		if list := k.watchList.Load(); !list.olderThan(all.watchedAt + 1) {
+			all.watch(list, h)
+		}
+	}
 	of := m.key(k.hash)
 	all.ofKey(&of).add(m, h)
-	if !all.addNamed(of.whole, 2*n, m, h) && !all.addNamed(allTenants(&of), 3*n, m, h) {
+	name := nameOf(&of)
+	if sum, ok := all.watched[name]; ok {
+		sum.add(m, h)
+		if fault.On == "ssi/watched-misses-records" {
+		} else {
+			all.watched[name] = sum
+		}
+	}
+	if !all.addNamed(name.whole, 2*n, m, h) && !all.addNamed(name.allTenants, 3*n, m, h) {
 		if fault.On == "ssi/summary-forgets-rest" {
 		} else {
 			all.rest.add(m, h)
@@ -1000,7 +1026,7 @@ func (s *shelf) evictedWriter(k *key, at uint64) (m mark, ok bool) {
 		return m, false
 	}
 	out := uint64(never)
-	for _, sum := range s.summaries.ofName(k) {
+	for _, sum := range s.summaries.ofName(nameOf(k)) {
 		ok, out = ok || sum.lastWriter > at, min(out, sum.outAfter(at))
 	}
 	m.csn, m.limit = at+1, max(out, s.summaries.ofKey(k).outAfter(at))
@@ -1011,7 +1037,7 @@ func (s *shelf) evictedReader(k *key, out uint64) bool {
 	if s.summaries == nil || out > s.summaries.ofKey(k).lastIn {
 		return false
 	}
-	named := s.summaries.ofName(k)
+	named := s.summaries.ofName(nameOf(k))
 	return out <= max(named[0].lastIn, named[1].lastIn, named[2].lastIn)
 }
 
@@ -1033,6 +1059,8 @@ type Tracker struct {
 	stripes    []stripe
 	groups     []group
 	buckets    []bucket
+	renewing   sync.Mutex
+	watchList  atomic.Pointer[watchList]
 	spares     sync.Pool
 	trimAt     atomic.Uint64
 	_          [line]byte
@@ -1211,11 +1239,15 @@ func (k *Tracker) Commit(h Host, x core.Xid, w core.Writes, subs []core.Xid) err
 		k.leave(b)
 		return err
 	}
+	renew := t.renew
 	g, at := t.guard, t.at
 	k.drop(b, t)
 	k.leave(b)
 	g.Release()
 	k.trim(at)
+	if renew != 0 {
+		k.renewWatchList(renew)
+	}
 	return nil
 }
 
@@ -1378,4 +1410,84 @@ func (k *Tracker) mutex(i int) *sync.Mutex {
 	return &k.parts[i-len(k.stripes)].mu
 }
 
-const Edits = 0x6b096114d8f4f633
+type watchList struct {
+	csn    uint64
+	scopes []watchedScope
+}
+
+type watchedScope struct {
+	at   uint64
+	name scopeName
+}
+
+func (l *watchList) olderThan(csn uint64) bool {
+	return l == nil || l.csn < csn
+}
+
+func (s *shelf) needsWatchList(k *Tracker) bool {
+	crowded := len(s.summaries.byName) >= len(s.summaries.byKey)
+	return crowded && k.watchList.Load().olderThan(s.in(s.next+s.mask/2).csn)
+}
+
+func (k *Tracker) renewWatchList(csn uint64) {
+	old := k.watchList.Load()
+	k.renewing.Lock()
+	defer k.renewing.Unlock()
+	if k.watchList.Load() == old && old.olderThan(csn) {
+		k.watchList.Store(&watchList{csn, k.oldestScopes()})
+	}
+}
+
+func (k *Tracker) oldestScopes() (scopes []watchedScope) {
+	most, cutoff, seen := k.sizes.watched, uint64(never), map[uint64]bool{}
+	keepOldest := func() {
+		if len(scopes) > most {
+			slices.SortStableFunc(scopes, func(a, b watchedScope) int { return cmp.Compare(a.at, b.at) })
+			scopes, cutoff = scopes[:most], scopes[most-1].at
+		}
+	}
+	for i := range k.buckets {
+		b := &k.buckets[i]
+		if !k.unlocked {
+			b.mu.Lock()
+		}
+		for t := b.txs.Read().first; t != nil && t.at < cutoff; t = t.next {
+			clear(seen)
+			for _, keys := range [...][]key{t.reads.wholes, t.reads.singles} {
+				for j := 0; j < len(keys) && len(seen) < most; j++ {
+					if of := &keys[j]; !seen[of.whole] {
+						seen[of.whole], scopes = true, append(scopes, watchedScope{t.at, nameOf(of)})
+					}
+				}
+			}
+			if len(scopes) >= 2*most {
+				keepOldest()
+			}
+		}
+		k.leave(b)
+	}
+	keepOldest()
+	return scopes
+}
+
+func (s *summaries) watch(list *watchList, h uint64) {
+	watched := map[scopeName]summary{}
+	for _, scope := range list.scopes {
+		var worst summary
+		for _, sum := range s.ofName(scope.name) {
+			worst = summary{
+				lastWriter: max(worst.lastWriter, sum.lastWriter), lastIn: max(worst.lastIn, sum.lastIn),
+				lastPivot: max(worst.lastPivot, sum.lastPivot), firstOut: min(worst.outAfter(h), sum.outAfter(h)),
+			}
+		}
+		if fault.On == "ssi/watched-starts-empty" {
+			if _, ok := s.watched[scope.name]; !ok {
+				worst = summary{}
+			}
+		}
+		watched[scope.name] = worst
+	}
+	s.watched, s.watchedAt = watched, list.csn
+}
+
+const Edits = 0xa4e7c6ccb3791ce0
