@@ -69,6 +69,9 @@ func TestVacuumWatchesFewSavepoints(t *testing.T) {
 			t.Errorf("after the abort of %v, the vacuum removes %d versions, want 1", xids, n)
 		}
 	}
+	if left := backlogOf(s.store); left.writers != left.parked { // or each vacuum would visit all their rows
+		t.Errorf("the backlog %+v does not watch the savepoints of a finished parent", left)
+	}
 }
 
 // besideLong has the kinds of work whose versions pile up while the transaction long is open.

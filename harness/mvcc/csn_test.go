@@ -117,3 +117,49 @@ func TestPassedSnapshotStaysRefused(t *testing.T) {
 	_, err = s.BeginAt(snap)
 	refused(t, err, core.ErrTooOld)
 }
+
+// A slowHints manager lets other work run between a commit and its hints.
+type slowHints struct {
+	*spec.Manager
+	meanwhile func()
+}
+
+func (*slowHints) Sequences(core.Sequencer) bool { return true }
+
+func (m *slowHints) CommitCSN(s core.Session, x core.Xid) uint64 {
+	m.meanwhile()
+	return m.Manager.CommitCSN(s, x)
+}
+
+func TestVacuumFindsLateHint(t *testing.T) {
+	m := &slowHints{Manager: spec.New()}
+	s := mvcc.Open[int](m, mvcc.Options{Hints: true})
+	m.meanwhile = func() { s.Vacuum() }
+	m.Begin() // holds the horizon
+	write(t, s, row(1), 1)
+	x := begin(t, s, mvcc.Snapshot)
+	put(t, x, row(1), 2)
+	_, err := x.Delete(row(1))
+	refused(t, errors.Join(err, x.Commit()), nil)
+	if n := s.Vacuum(); n != 1 {
+		t.Errorf("%d versions removed, want 1", n)
+	}
+}
+
+func TestVacuumFollowsStaggeredReaders(t *testing.T) {
+	m := spec.New()
+	s := mvcc.Open[int](m, mvcc.Options{Hints: true})
+	m.Begin() // holds the horizon
+	var readers []*txn
+	for i := range 10 {
+		write(t, s, row(1), i+1)
+		if readers = append(readers, begin(t, s, mvcc.Snapshot)); len(readers) > 4 {
+			expect(t, readers[0], row(1), i-3)
+			commit(t, readers[0])
+			readers = readers[1:]
+		}
+		if s.Vacuum(); s.Versions() != len(readers) {
+			t.Fatalf("after write %d, %d readers keep %d versions", i, len(readers), s.Versions())
+		}
+	}
+}

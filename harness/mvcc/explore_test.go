@@ -23,6 +23,7 @@ type program struct {
 	threads func(s *store, f *failure) []func()
 	faults  []fault.Fault // that it is to find
 	hints   bool          // see mvcc.Options
+	keeps   bool          // Options.KeepAborted
 }
 
 // A failure is the first thing that a thread of an execution found wrong. What one
@@ -89,7 +90,7 @@ func (f *failure) serial(err error, committed *int) {
 	}
 }
 
-var programs = slices.Concat(plainPrograms, hintPrograms)
+var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms)
 
 var plainPrograms = []program{
 	{name: "a guard, an update, the vacuum", threads: func(s *store, f *failure) []func() {
@@ -173,7 +174,7 @@ var plainPrograms = []program{
 		}
 	}, faults: []fault.Fault{"store/vacuum-by-peek-next"}},
 
-	{name: "a guard, an update that rolls back, the vacuum prunes", threads: func(s *store, f *failure) []func() {
+	{name: "a guard, an update that rolls back, the vacuum prunes", keeps: true, threads: func(s *store, f *failure) []func() {
 		return []func(){
 			func() {
 				x := f.begin(s, mvcc.Snapshot)
@@ -188,7 +189,7 @@ var plainPrograms = []program{
 		}
 	}, faults: []fault.Fault{"store/keeps-aborted-deleters", "store/prunes-unswept"}},
 
-	{name: "an update that rolls back, two vacuums that prune", threads: func(s *store, f *failure) []func() {
+	{name: "an update that rolls back, two vacuums that prune", keeps: true, threads: func(s *store, f *failure) []func() {
 		return []func(){
 			func() {
 				f.check(f.update(s, 2).Rollback())
@@ -226,7 +227,7 @@ var plainPrograms = []program{
 		return []func(){add(1), add(2)}
 	}, faults: []fault.Fault{"store/last-committer-wins"}},
 
-	{name: "a rollback, an update of the same row", threads: func(s *store, f *failure) []func() {
+	{name: "a rollback, an update of the same row", keeps: true, threads: func(s *store, f *failure) []func() {
 		first := f.update(s, 2)
 		return []func(){
 			func() { f.check(first.Rollback()) },
@@ -374,7 +375,7 @@ var plainPrograms = []program{
 		return []func(){skew(2), skew(3)}
 	}, faults: []fault.Fault{"store/scan-unrecorded", "store/write-undeclared"}},
 
-	{name: "a savepoint, a reader, the vacuum", threads: func(s *store, f *failure) []func() {
+	{name: "a savepoint, a reader, the vacuum", keeps: true, threads: func(s *store, f *failure) []func() {
 		return []func(){
 			func() {
 				x := f.begin(s, mvcc.Snapshot)
@@ -404,12 +405,12 @@ func explore(p program, open func() core.Manager, cfg sched.Config) (found strin
 	var f failure
 	stats = sched.Explore(context.Background(), cfg, func() []func() {
 		f = failure{manager: open()}
-		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1, Hints: p.hints})
+		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1, Hints: p.hints, KeepAborted: p.keeps})
 		f.check(f.update(s, 1).Commit())
 		return p.threads(s, &f)
 	}, func(x *sched.Execution) bool {
 		if failed := x.Failure(); failed != nil {
-			found = failed.Text
+			found = failed.Kind.String() + ": " + failed.Text // a deadlock has no text
 		} else {
 			found = f.text
 		}
@@ -450,15 +451,18 @@ func TestExploreFaults(t *testing.T) {
 	}
 }
 
-// TestModelFaults: the model-based test finds the mutants that need no concurrency.
+// TestModelFaults: the model-based test and the backlog's tests find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
 		"store/filter-hides-aborts", "store/parks-without-writers", "store/horizon-wakes-one",
 		"store/settles-open-writes", "store/stamp-leaves-parked", "store/undo-leaves-settled",
-		"store/csn-of-any-successor", "store/stale-statement-csn"} {
-		if out := tests.Run(t, name, "^TestAgainstModel$"); (out == "") != (name == "") {
+		"store/csn-of-any-successor", "store/stale-statement-csn", "store/hint-high-bits", "store/passed-falls",
+		"store/rollback-unguarded", "store/rollback-keeps-guard", "store/refused-rollback-keeps-marks",
+		"store/refused-begin-keeps-guard", "store/settled-hints-forgotten", "store/watches-finished-parent",
+		"store/trim-miscounts", "store/aborts-a-later-deleter"} {
+		if out := tests.Run(t, name, "^Test(AgainstModel|Vacuum(Watches|Follows).*)$"); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}
 	}

@@ -21,7 +21,7 @@ const commandBase = "xidlab/" + commands + "/base"
 var (
 	internal = regexp.MustCompile(`^xidlab(/.*)?/internal/`)
 	// A black-box test may use these internal packages. They help tests, or stand in for the standard library.
-	helper = regexp.MustCompile(`/(testsize|testfile|spectest|enginetest|scorecardtest|repotest|commandtest|` +
+	helper = regexp.MustCompile(`/(testsize|testfile|spectest|idletest|enginetest|scorecardtest|repotest|commandtest|` +
 		`exit|invariants|sync(/atomic)?)$`)
 	// The tests in these files check the repository and its documents.
 	housekeeping = regexp.MustCompile(`^(paper/|docs/|(docs|layers|manual|tutorial|install)_test\.go)`)
