@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
 	"xidlab/internal/invariants"
+	"xidlab/internal/test/idletest"
 	"xidlab/internal/test/testsize"
 	"xidlab/variants"
 	"xidlab/variants/rwmutex"
@@ -25,6 +26,8 @@ var long = flag.Bool("long", false, "commit a million serializable transactions 
 
 // pivots is a manager with the rule to compare others with.
 var pivots = variants.Variant{Name: "pivot rule", New: func() core.Manager { return levels.PivotRule(rwmutex.New()) }}
+
+var modes = []struct{ parallel, hints bool }{{false, false}, {true, false}, {false, true}, {true, true}}
 
 // serializers are the variants that have all that the workloads ask for.
 func serializers(t *testing.T) (all []variants.Variant) {
@@ -77,8 +80,13 @@ func TestLevels(t *testing.T) {
 			shown := map[string]bool{}
 			var sum levels.Result
 			for _, w := range levels.Workloads {
-				for _, parallel := range []bool{false, true} {
-					r, err := levels.Run(v.Small(), levels.Config{Workload: w, Level: c.level, Txns: txns, Seed: 1, Parallel: parallel, Handover: true})
+				for _, mode := range modes {
+					m, parallel := v.Small(), mode.parallel
+					r, err := levels.Run(m, levels.Config{Workload: w, Level: c.level, Txns: txns, Seed: 1,
+						Parallel: parallel, Handover: true, Hints: mode.hints})
+					if err == nil {
+						err = idletest.Check(m)
+					}
 					if err != nil {
 						t.Fatalf("%s: %v", v.Name, err)
 					}
@@ -155,7 +163,8 @@ func TestLong(t *testing.T) {
 				if seed%100 == 0 { // its memory is not what is tested
 					m = v.New()
 				}
-				r, err := levels.Run(m, levels.Config{Workload: w, Level: mvcc.Serializable, Txns: chunk, Seed: seed, Parallel: seed%2 == 0})
+				r, err := levels.Run(m, levels.Config{Workload: w, Level: mvcc.Serializable, Txns: chunk, Seed: seed,
+					Parallel: seed%2 == 0, Hints: seed/uint64(len(levels.Workloads))%2 == 1})
 				if err == nil {
 					_, err = judge(r)
 				}

@@ -6,6 +6,7 @@ import (
 
 	"xidlab/harness/levels"
 	"xidlab/harness/mvcc"
+	"xidlab/internal/test/idletest"
 	"xidlab/variants"
 )
 
@@ -14,8 +15,10 @@ func TestSessionsOnly(t *testing.T) {
 	for _, v := range variants.SessionsOnly {
 		for _, w := range levels.Workloads {
 			for _, level := range []mvcc.Level{mvcc.ReadCommitted, mvcc.Snapshot, mvcc.Serializable} {
-				for _, parallel := range []bool{false, true} {
-					r, err := levels.Run(v.Small(), levels.Config{Workload: w, Level: level, Txns: 200, Vacuum: 4, Parallel: parallel})
+				for _, mode := range modes {
+					m := v.Small()
+					r, err := levels.Run(m, levels.Config{Workload: w, Level: level, Txns: 200, Vacuum: 4,
+						Parallel: mode.parallel, Hints: mode.hints})
 					if level == mvcc.Serializable || w.Name == "names" || w.Name == "savepoints" {
 						if !errors.Is(err, errors.ErrUnsupported) {
 							t.Errorf("%s, %s at %v: got %v, want ErrUnsupported", v.Name, w.Name, level, err)
@@ -24,6 +27,7 @@ func TestSessionsOnly(t *testing.T) {
 					}
 					if err == nil {
 						_, err = judge(r)
+						err = errors.Join(err, idletest.Check(m))
 					}
 					if err != nil || r.Committed == 0 {
 						t.Errorf("%s, %s at %v: %v", v.Name, w.Name, level, err)

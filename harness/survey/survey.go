@@ -102,6 +102,7 @@ type Violation struct {
 	Seed     uint64
 	Small    bool // the run used a manager other than the first of Config.Managers
 	Parallel bool // workers ran as goroutines, so the seed may not reproduce the violation
+	Hints    bool // the store used the manager's CSNs; see [mvcc.Options]
 
 	Verdict   *isolation.Verdict  // nil if the violation is an error rather than an anomaly
 	Forbidden []isolation.Anomaly // the forbidden anomalies in Verdict
@@ -135,7 +136,8 @@ func (r *Report) Unsupported() bool {
 }
 
 // Run repeats rounds until the budget is spent or a violation is found. A round runs every combination
-// of level, workload and mode. If the context ends, Run returns its error and the report so far.
+// of level, workload and mode. On a [core.Sequencer], it repeats one of the two modes with hints.
+// If the context ends, Run returns its error and the report so far.
 func Run(ctx context.Context, cfg Config) (*Report, error) {
 	r := &Report{Name: cfg.Name}
 	for _, l := range cfg.Levels {
@@ -167,7 +169,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 					if cfg.Progress != nil {
 						cfg.Progress(spent, fmt.Sprintf("%s, %s at %v", cfg.Name, w.Name, v.Level))
 					}
-					if v.run(cfg.Managers[size](), w, &r.Tallies[i]); v.Err != nil || v.Forbidden != nil {
+					if v.fails(cfg.Managers[size], w, &r.Tallies[i]) {
 						r.Violation = v
 						return r, nil
 					}
@@ -187,6 +189,18 @@ func sizeOf(seed uint64, n int) int { return int((seed + 1) % uint64(n)) }
 // patience is how long one run may take.
 const patience = 10 * time.Minute
 
+// fails runs one combination without hints, and then perhaps with them. Two seeds in a row give hints to the same
+// mode, so that each mode gets them on both sizes of a variant.
+func (v *Violation) fails(open func() core.Manager, w levels.Workload, t *Tally) bool {
+	m := open()
+	again := core.SequencerOf(m) != nil && v.Parallel == (v.Seed/2%2 == 1)
+	if v.run(m, w, t); again && v.Err == nil && v.Forbidden == nil {
+		v.Hints, v.Verdict = true, nil
+		v.run(open(), w, t)
+	}
+	return v.Err != nil || v.Forbidden != nil
+}
+
 // run makes one run, judges it, and counts what it showed.
 func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
 	defer lifecycle.Close(m)
@@ -196,7 +210,8 @@ func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		res, err = levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel, Handover: retains})
+		res, err = levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel,
+			Handover: retains, Hints: v.Hints})
 	}()
 	if blocked := stack.Await(context.Background(), done, patience, nil); blocked != "" {
 		v.Err = errors.New(blocked)

@@ -16,6 +16,7 @@ import (
 	"xidlab/harness/mvcc"
 	"xidlab/harness/survey"
 	"xidlab/internal/test/spectest"
+	"xidlab/variants/commitcache"
 	"xidlab/variants/rwmutex"
 )
 
@@ -211,5 +212,30 @@ func surveyGoesOn(t *testing.T) {
 	})
 	if err != nil || r.Blind() != nil || runs < 3 {
 		t.Errorf("%v: after %d runs %v are blind", err, runs, r.Blind())
+	}
+}
+
+// An early manager reports each commit at the first CSN.
+type early struct{ *commitcache.Manager }
+
+func (early) Sequences(core.Sequencer) bool           { return true }
+func (early) CommitCSN(core.Session, core.Xid) uint64 { return 1 }
+func (early) OldestCSN() uint64                       { return 0 } // keeps the vacuum within the store's invariants
+
+// A revealing manager commits what it should roll back.
+type revealing struct{ *commitcache.Manager }
+
+func (revealing) Sequences(core.Sequencer) bool { return true }
+func (m revealing) Rollback(x core.Xid) error   { return m.Commit(x) }
+
+func TestSurveyWithAndWithoutHints(t *testing.T) {
+	for hints, open := range map[bool]func() core.Manager{
+		true:  func() core.Manager { return early{commitcache.New()} },
+		false: func() core.Manager { return revealing{commitcache.New()} },
+	} {
+		r, _ := run(1, []mvcc.Level{mvcc.Snapshot}, open)
+		if v := r.Violation; v == nil || v.Hints != hints {
+			t.Errorf("%T: got %+v, want a violation with Hints %v", open(), v, hints)
+		}
 	}
 }
