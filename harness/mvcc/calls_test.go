@@ -213,6 +213,28 @@ func TestCallsOfAConnection(t *testing.T) {
 	})
 }
 
+// A pinningSpy is a spy with pins.
+type pinningSpy struct {
+	*spy
+	core.Pinner
+	collapses bool
+}
+
+func (s pinningSpy) Collapses() bool      { return s.collapses }
+func (s pinningSpy) Pin(x core.Xid) error { return s.note("Pin").Pin(x) }
+func (s pinningSpy) Unpin(x core.Xid)     { s.note("Unpin").Unpin(x) }
+
+func TestCallsOfARollback(t *testing.T) {
+	for collapses, want := range map[bool]string{false: "Pin Rollback Unpin", true: "Retain Rollback Release"} {
+		s := newSpied(t)
+		s.store = Open[int](pinningSpy{s.spy, s.m, collapses}, Options{Stripes: 2})
+		txn := s.writing(ReadCommitted, 3)
+		s.expect("a rollback at read committed", want, func() { s.must(txn.Rollback()) })
+		txn = s.writing(Snapshot, 3)
+		s.expect("one with a guard", "Rollback Release", func() { s.must(txn.Rollback()) })
+	}
+}
+
 func TestOnlyUniqueKeysCallUnderALatch(t *testing.T) {
 	s := newSpied(t)
 	put := func(name string) func() {

@@ -24,6 +24,7 @@ type program struct {
 	faults  []fault.Fault // that it is to find
 	hints   bool          // see mvcc.Options
 	keeps   bool          // Options.KeepAborted
+	noPins  bool          // the manager is no core.Pinner
 }
 
 // A failure is the first thing that a thread of an execution found wrong. What one
@@ -90,7 +91,7 @@ func (f *failure) serial(err error, committed *int) {
 	}
 }
 
-var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms)
+var programs = slices.Concat(plainPrograms, hintPrograms, prunePrograms())
 
 var plainPrograms = []program{
 	{name: "a guard, an update, the vacuum", threads: func(s *store, f *failure) []func() {
@@ -405,6 +406,9 @@ func explore(p program, open func() core.Manager, cfg sched.Config) (found strin
 	var f failure
 	stats = sched.Explore(context.Background(), cfg, func() []func() {
 		f = failure{manager: open()}
+		if p.noPins {
+			f.manager = struct{ full }{f.manager.(full)}
+		}
 		s := mvcc.Open[int](f.manager, mvcc.Options{Stripes: 1, Hints: p.hints, KeepAborted: p.keeps})
 		f.check(f.update(s, 1).Commit())
 		return p.threads(s, &f)

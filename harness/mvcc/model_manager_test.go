@@ -89,6 +89,9 @@ type relayedManager struct {
 	capable
 }
 
+func (m relayedManager) Collapses() bool               { return core.Collapses(m.capable) }
+func (m relayedManager) Pin(x core.Xid) error          { defer m.call()(); return m.capable.Pin(x) }
+func (m relayedManager) Unpin(x core.Xid)              { defer m.call()(); m.capable.Unpin(x) }
 func (m relayedManager) Open() core.Session            { return m.session(core.Open(m.capable)) }
 func (m relayedManager) Begin() core.Xid               { defer m.call()(); return m.capable.Begin() }
 func (m relayedManager) Commit(x core.Xid) error       { defer m.call()(); return m.capable.Commit(x) }

@@ -10,22 +10,46 @@ import (
 // undone replaces the mark of a transaction that rolls back. No snapshot includes it.
 const undone = core.MaxXid + 1
 
-// A pruneDelay is a guard that makes a rollback safe against the prunes of other stores and of the caller.
+// A pruneDelay makes a rollback safe against the prunes of other stores and of the caller.
 //
 // For example, xid 7 replaces a row and rolls back. A prune makes 7 count as committed. If the row still had that
 // mark, readers would see the aborted version, and a vacuum would remove the committed one. So the rollback removes
 // its marks. It must wait for the manager's answer first, because a caller may have committed 7 there.
 //
-// The guard lasts from before the manager's Rollback until the marks are gone. An earlier prune does not cover the
-// abort, and the manager defers a later one. So whoever finds the mark under its latch knows that 7 is not pruned.
+// A guard or a pin of 7 lasts from before the manager's Rollback until the marks are gone. An earlier prune does not
+// cover the abort. A later one waits for the guard, or skips the pinned xid. So whoever finds the mark under its latch
+// knows that 7 is not pruned.
 type pruneDelay struct {
 	session core.Session // holds the guard, or is nil
 	guard   core.Guard
+
+	pinner core.Pinner // has pinned xid and subs, or is nil
+	xid    core.Xid
+	subs   []core.Xid
 }
 
-// delayPrunes takes a guard if a rollback to p needs one. At the level Snapshot, t has a guard already.
-func (t *Txn[V]) delayPrunes(p Savepoint) pruneDelay {
-	if t.level == Snapshot || t.written.len == p.written || t.s.retainer == nil || t.s.opt.KeepAborted {
+// pinnerOfRollbacks returns m if its pins are likely to cost less than a guard, and otherwise nil. A manager that
+// compacts a log has snapshots of constant size. Others usually copy their active set for each guard.
+func pinnerOfRollbacks(m core.Manager) core.Pinner {
+	if p, ok := m.(core.Pinner); ok && !core.Collapses(m) {
+		return p
+	}
+	return nil
+}
+
+// delayPrunes precedes the rollback of x, which may be None, and of the savepoints from p on.
+func (t *Txn[V]) delayPrunes(x core.Xid, p Savepoint) pruneDelay {
+	switch guarded := t.level == Snapshot && t.s.retainer != nil; {
+	case guarded, t.written.len == p.written, t.s.opt.KeepAborted:
+		return pruneDelay{}
+	case t.s.pinner != nil:
+		d := pruneDelay{pinner: t.s.pinner, xid: x, subs: t.subs[p.subs:]}
+		_ = d.pinner.Pin(x) // fails only for a value that is no xid
+		for _, sub := range d.subs {
+			_ = d.pinner.Pin(sub)
+		}
+		return d
+	case t.s.retainer == nil:
 		return pruneDelay{}
 	}
 	if t.session != nil {
@@ -41,6 +65,12 @@ func (d *pruneDelay) end() {
 		_ = d.session.Release() // cannot fail after a Retain
 	}
 	d.guard.Release()
+	if d.pinner != nil {
+		for _, sub := range slices.Backward(d.subs) {
+			d.pinner.Unpin(sub)
+		}
+		d.pinner.Unpin(d.xid)
+	}
 }
 
 // Rollback aborts t and discards its writes. It removes the xids of t from the store before any prune can forget
@@ -53,7 +83,7 @@ func (t *Txn[V]) Rollback() (err error) {
 		t.abortFrom(Savepoint{}) // first, as core.SessionManager requires
 		err = errors.Join(t.rollbackXid())
 	default:
-		delay := t.delayPrunes(Savepoint{})
+		delay := t.delayPrunes(t.xid, Savepoint{})
 		errs := make([]error, 0, 1) // on the stack
 		for _, x := range slices.Backward(t.subs) {
 			errs = append(errs, t.s.m.Rollback(x))
@@ -77,7 +107,7 @@ func (t *Txn[V]) RollbackTo(p Savepoint) error {
 	if err != nil {
 		return err
 	}
-	delay := t.delayPrunes(p)
+	delay := t.delayPrunes(core.None, p)
 	defer delay.end()
 	for _, x := range slices.Backward(t.subs[p.subs:]) {
 		if err := t.s.m.Rollback(x); err != nil {

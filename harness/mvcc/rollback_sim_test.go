@@ -4,6 +4,7 @@ package mvcc_test
 
 import (
 	"errors"
+	"slices"
 
 	"xidlab/core"
 	"xidlab/harness/mvcc"
@@ -12,8 +13,17 @@ import (
 
 func (f *failure) prune() { f.manager.(core.Pruner).PruneAborted(core.MaxXid) }
 
-// In prunePrograms, somebody other than the store prunes its manager.
-var prunePrograms = []program{
+// In prunePrograms, somebody other than the store prunes its manager. Each runs with pins, and again with guards.
+func prunePrograms() []program {
+	guarded := slices.Clone(pinningPrograms)
+	for i, p := range guarded {
+		guarded[i] = program{name: p.name + ", without pins", threads: p.threads, noPins: true,
+			faults: []fault.Fault{"store/rollback-unguarded"}}
+	}
+	return slices.Concat(pinningPrograms, guarded)
+}
+
+var pinningPrograms = []program{
 	{name: "a rollback, the vacuums of two stores", threads: func(s *store, f *failure) []func() {
 		x, other := f.update(s, 2), mvcc.Open[string](f.manager, mvcc.Options{})
 		return []func(){
@@ -26,7 +36,7 @@ var prunePrograms = []program{
 				f.read(reader, 1)
 			},
 		}
-	}, faults: []fault.Fault{"store/rollback-unguarded", "store/keeps-aborted-marks"}},
+	}, faults: []fault.Fault{"store/rollback-unpinned", "store/keeps-aborted-marks"}},
 
 	{name: "a serializable rollback, a prune, a writer", threads: func(s *store, f *failure) []func() {
 		x := f.begin(s, mvcc.Serializable)
@@ -42,7 +52,7 @@ var prunePrograms = []program{
 				}
 			},
 		}
-	}, faults: []fault.Fault{"store/rollback-unguarded", "store/rollback-releases-early"}},
+	}, faults: []fault.Fault{"store/rollback-unpinned", "store/rollback-releases-early"}},
 
 	{name: "a rollback to a savepoint, a prune, a reader", threads: func(s *store, f *failure) []func() {
 		x := f.begin(s, mvcc.ReadCommitted)
@@ -54,5 +64,5 @@ var prunePrograms = []program{
 			f.prune,
 			func() { f.read(f.begin(s, mvcc.Snapshot), 1) },
 		}
-	}, faults: []fault.Fault{"store/rollback-unguarded", "store/rollback-to-releases-early"}},
+	}, faults: []fault.Fault{"store/savepoint-unpinned", "store/rollback-to-releases-early"}},
 }
