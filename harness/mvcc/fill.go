@@ -11,7 +11,7 @@ import (
 // of each row, but Fill is several times faster. Nothing else may use the store meanwhile.
 func (s *Store[V]) Fill(collection string, rows int, value V) error {
 	first := Row(core.RowKey{Collection: collection})
-	if rows < 1 || s.scopes.Load().named[first.Scope()] != nil {
+	if rows < 1 || s.scopes.Load().find(first.Scope()) != nil {
 		return fmt.Errorf("mvcc: cannot fill %q with %d rows: give a new collection and 1 or more", collection, rows)
 	}
 	t, err := s.Begin(Snapshot)
