@@ -16,9 +16,10 @@ func TestWatchedJobBesideManyScopes(t *testing.T) {
 		other func(job, i int) core.VaultKey
 		want  error
 	}{
-		"tenants":         {func(_, i int) core.VaultKey { return entryIn(0, 100+i, 0) }, nil},
-		"collections":     {func(_, i int) core.VaultKey { return entryIn(1+i, 0, 0) }, nil},
-		"a real conflict": {func(job, i int) core.VaultKey { return entryIn(0, job+100*(i-200), 0) }, core.ErrSerialization},
+		"tenants":     {func(_, i int) core.VaultKey { return entryIn(0, 100+i, 0) }, nil},
+		"collections": {func(_, i int) core.VaultKey { return entryIn(1+i, 0, 0) }, nil},
+		"a real conflict": {func(job, i int) core.VaultKey { return entryIn(0, job+100*(i-200), 0) },
+			core.ErrSerialization},
 	} {
 		for _, unlocked := range []bool{false, true} {
 			k, h := New(Options{Parts: 2, Groups: 1, Stripes: 1, Most: most, Unlocked: unlocked}), &clock{}
@@ -55,7 +56,8 @@ func TestWatchListHasTheOldestScopes(t *testing.T) {
 			}
 		}
 		got, want := k.oldestScopes(), want[:min(len(want), 8)]
-		if len(got) != len(want) || slices.ContainsFunc(want, func(s watchedScope) bool { return !slices.Contains(got, s) }) {
+		missing := func(s watchedScope) bool { return !slices.Contains(got, s) }
+		if len(got) != len(want) || slices.ContainsFunc(want, missing) {
 			t.Errorf("seed %d: got %v, want %v", seed, got, want)
 		}
 	}

@@ -23,7 +23,8 @@ func (m *model) vacuum(_ *client, arg int) {
 		total := m.store.Versions() + m.removed
 		removed := m.store.Vacuum()
 		if m.removed += removed; m.store.Versions()+m.removed != total {
-			panic(fmt.Sprintf("%d versions are reported as removed, but %d of %d are left", m.removed, m.store.Versions(), total))
+			panic(fmt.Sprintf("%d versions are reported as removed, but %d of %d are left",
+				m.removed, m.store.Versions(), total))
 		}
 		m.noMark("is left after the vacuum", func(x core.Xid, _ hint, deleter bool) bool {
 			return m.aborted[x] || x == undone || deleter && x < p.bound
@@ -31,7 +32,19 @@ func (m *model) vacuum(_ *client, arg int) {
 		sc := m.store.scope(new(m.key(0)))
 		checkChains(&sc.rows, &p)
 		checkChains(&sc.claims, &p)
+		if spare := spareIn(&sc.rows) + spareIn(&sc.claims); m.store.limits.surplus < 0 && spare > 0 {
+			panic(fmt.Sprintf("a trim leaves %d spare bytes", spare))
+		}
 	}
+}
+
+func spareIn[V int | struct{}](t *table[V]) (spare int64) {
+	for i := range t.stripes {
+		u := usage{measured: true}
+		t.stripes[i].data.Read().measure(&u)
+		spare += u.spare
+	}
+	return spare
 }
 
 func (r *modelRun) pinned() (pinned bool) {

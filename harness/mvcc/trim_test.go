@@ -2,7 +2,10 @@ package mvcc
 
 import (
 	"runtime"
+	"strconv"
 	"testing"
+
+	"xidlab/core"
 )
 
 func liveBytes() int64 {
@@ -17,7 +20,7 @@ func TestHeapReturnsAfterBurst(t *testing.T) {
 	const kept = 256 << 10 // for the noise of the runtime; each burst leaves megabytes without a trim
 	for name, c := range map[string]struct {
 		rows, writes, vacuums int
-		inserts               bool // of rows with sparse ids, which are then deleted
+		inserts               bool // of rows with sparse ids and unique keys, which are then deleted
 	}{
 		"one row":       {rows: 1, writes: 100_000},
 		"short chains":  {rows: 20_000, writes: 60_000},
@@ -29,12 +32,12 @@ func TestHeapReturnsAfterBurst(t *testing.T) {
 		s.must(s.store.Fill("rows", c.rows, 0))
 		before, reader, writer := liveBytes(), s.writing(Snapshot, 0), s.writing(Snapshot, 0)
 		for i := range c.writes {
-			k := rowKey(i % c.rows)
+			k, name := rowKey(i%c.rows), ""
 			if c.inserts {
-				k = rowKey(1000 + i)
+				k, name = Row(core.RowKey{Collection: "other", ID: uint64(1000 + i)}), strconv.Itoa(i)
 			}
-			_, err := writer.Put(k, i)
-			if c.inserts {
+			_, err := writer.PutUnique(k, i, name)
+			if c.inserts && err == nil {
 				_, err = writer.Delete(k)
 			}
 			if err != nil {

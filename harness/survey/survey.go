@@ -210,8 +210,8 @@ func (v *Violation) run(m core.Manager, w levels.Workload, t *Tally) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		res, err = levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed, Parallel: v.Parallel,
-			Handover: retains, Hints: v.Hints})
+		res, err = levels.Run(m, levels.Config{Workload: w, Level: v.Level, Txns: txns, Seed: v.Seed,
+			Parallel: v.Parallel, Handover: retains, Hints: v.Hints})
 	}()
 	if blocked := stack.Await(context.Background(), done, patience, nil); blocked != "" {
 		v.Err = errors.New(blocked)
