@@ -455,8 +455,9 @@ func TestExploreFaults(t *testing.T) {
 	}
 }
 
-// TestModelFaults: the model-based test and the backlog's tests find the mutants that need no concurrency.
+// TestModelFaults: the model-based test and a few fixed cases find the mutants that need no concurrency.
 func TestModelFaults(t *testing.T) {
+	const sequential = "^Test(AgainstModel|Vacuum(Watches|Follows).*|PassedSnapshotStaysRefused)$"
 	tests := mutationtest.Mutate(t, ".", "mvcc.mutants", "sim").Build(t, ".")
 	for _, name := range []string{"", "store/savepoint-at-block", "store/hints-before-rollback",
 		"store/hints-before-rollback-to", "store/conflict-unasked", "store/vacuum-never-asks",
@@ -466,7 +467,7 @@ func TestModelFaults(t *testing.T) {
 		"store/rollback-unguarded", "store/rollback-keeps-guard", "store/refused-rollback-keeps-marks",
 		"store/refused-begin-keeps-guard", "store/settled-hints-forgotten", "store/watches-finished-parent",
 		"store/trim-miscounts", "store/aborts-a-later-deleter"} {
-		if out := tests.Run(t, name, "^Test(AgainstModel|Vacuum(Watches|Follows).*)$"); (out == "") != (name == "") {
+		if out := tests.Run(t, name, sequential); (out == "") != (name == "") {
 			t.Errorf("the test must fail exactly with a mutant; with %q it prints %q", name, out)
 		}
 	}
