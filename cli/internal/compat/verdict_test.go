@@ -1,0 +1,85 @@
+package compat
+
+import (
+	"fmt"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"xidlab/harness/report"
+	"xidlab/harness/result"
+	"xidlab/harness/summary"
+	"xidlab/internal/scorecard"
+	"xidlab/internal/test/testfile"
+	"xidlab/internal/test/testsize"
+)
+
+var releases = []string{"8fed4c3", "c417ce7", "90c6cc2", "59fa929", "9177428"}
+
+// verdict returns the recommendation of a run, its scorecard, and the winners of its workloads.
+func verdict(t *testing.T, title, file string) string {
+	t.Helper()
+	run := load(t, file, result.Load)
+	page, err := report.New([]report.File{{Path: file, Run: run}}, report.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	text := "== " + title + "\n"
+	for _, sentence := range page.Answer {
+		text += sentence.Plain() + "\n"
+	}
+	if card := scorecard.New(run, nil); card != nil {
+		for _, l := range card.Lines {
+			text += strings.Join(card.Cells(l), " | ") + "\n"
+		}
+	}
+	s, unreliable := summary.New(run), 0
+	for _, p := range s.Panels {
+		for _, c := range p.Cases {
+			for _, cell := range c.Cells {
+				if cell.Unreliable {
+					unreliable++
+				}
+			}
+		}
+	}
+	return text + fmt.Sprintf("winners of the workloads: %v; unreliable cells: %d\n\n", s.Winners(), unreliable)
+}
+
+func TestVerdictsOfTheArchives(t *testing.T) {
+	text := ""
+	eachRelease(t, func(t *testing.T) {
+		files, _ := filepath.Glob("*result.json")
+		for _, file := range files {
+			if file != "gate-result.json" {
+				text += verdict(t, path.Base(t.Name())+" "+file, file)
+			}
+		}
+	}, releases...)
+	testfile.Golden(t, "verdicts/archives.txt", text)
+}
+
+// Each release has published its runs under results. They are too large for the archives, so git provides them.
+func TestVerdictsOfThePublishedRuns(t *testing.T) {
+	testsize.Slow(t)
+	git := func(args ...string) string {
+		out, err := exec.CommandContext(t.Context(), "git", append([]string{"-C", "../../.."}, args...)...).Output()
+		if err != nil {
+			t.Fatalf("git %v: %v; if the clone is shallow, run git fetch --unshallow", args, err)
+		}
+		return string(out)
+	}
+	for _, release := range releases {
+		text := ""
+		for _, name := range strings.Fields(git("ls-tree", "-r", "--name-only", release, "results")) {
+			if strings.Contains(name, "Z.json") { // the names of evidence have a kind after the time
+				file := filepath.Join(t.TempDir(), path.Base(name))
+				testfile.Write(t, file, git("show", release+":"+name))
+				text += verdict(t, path.Base(name), file)
+			}
+		}
+		testfile.Golden(t, "verdicts/"+release+".txt", text)
+	}
+}
