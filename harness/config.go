@@ -47,6 +47,8 @@ type Config struct {
 	// These cases get response times at each of Rates, but no closed loop and no latencies of calls. Each
 	// quantile of these times is the median of that quantile in the samples.
 	Into func(*result.Stages) *[]result.Row
+	// Facts, if not nil, describes a workload for its rows.
+	Facts func(workload.Load) result.RowFacts
 	// Untimed turns latency sampling off.
 	Untimed bool
 	// CheckPinning adds a caveat to the run if a pinned headline mode slows a variant that waits.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -28,15 +27,14 @@ const (
 	grossDistortion = 4
 )
 
-const pinningSlows = "Pinning slows "
-
 // A trialFunc returns the throughput of one sample that c does not keep, or 0 if the sample has failed.
 type trialFunc func(ctx context.Context, c *cell, pinned bool) (rate float64, err error)
 
 // checkPinning adds a caveat if pinning distorts a variant. A gross distortion may change the headline mode.
 func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
-	if slices.ContainsFunc(m.rec.Run().Caveats, func(s string) bool { return strings.HasPrefix(s, pinningSlows) }) {
-		return nil // it was checked before an interruption
+	facts := m.rec.Run().About()
+	if facts.PinningChecked {
+		return nil // before an interruption
 	}
 	m.setGC(m.cfg.headline().GC)
 	var gross, slight []string
@@ -57,12 +55,18 @@ func (m *measurement) checkPinning(ctx context.Context, trial trialFunc) error {
 			slight = append(slight, text)
 		}
 	}
+	facts.PinningChecked = true
+	m.rec.Update(func(s *result.Stages) { s.Facts = &facts })
+	advice := "; compare with -pinned=false -gc=ballast." // without -gc, that flag turns the Go GC off
+	if m.cfg.headline().GC != GCBallast {
+		advice = "; compare with -pinned=false."
+	}
 	switch all := slices.Concat(gross, slight); {
 	case len(gross) > 0 && m.cfg.MayUnpin:
 		m.replanUnpinned()
 		m.rec.Caveat("All variants are ranked unpinned, because pinning slows " + format.First(gross, 3) + ".")
 	case len(all) > 0:
-		m.rec.Caveat(pinningSlows + format.First(all, 3) + "; compare with -pinned=false.")
+		m.rec.Caveat("Pinning slows " + format.First(all, 3) + advice)
 	}
 	return nil
 }

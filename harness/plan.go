@@ -77,6 +77,9 @@ func plan(cfg *Config) (groups []group) {
 					if cfg.Wanted == nil || cfg.Wanted(v.Name, load.Name(), threads) {
 						c := newCell(load, v.Name, v.New, threads, mode)
 						c.untimed, c.typical = headlineOnly, cfg.Into != nil
+						if cfg.Facts != nil {
+							c.row.Facts = cfg.Facts(load)
+						}
 						g = append(g, c)
 					}
 				}

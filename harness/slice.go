@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -233,6 +234,9 @@ func (r *sliceRun) do(ctx context.Context) (*sliceResult, error) {
 	}
 	out.slice.Contamination = result.NewContamination(wall, r.threads, usages, process, machine)
 	out.slice.Contamination.Moved = moved
+	if r.crowded() {
+		out.slice.CPUs = cmp.Or(len(r.cpus), runtime.GOMAXPROCS(0))
+	}
 	out.counters = grown(counted, r.counters())
 	if broken == nil { // a run that panicked need not be in a state to finish
 		retained := (r.liveHeap() - live) / float64(max(out.units, 1))

@@ -1,6 +1,7 @@
 package variants
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"runtime"
@@ -29,7 +30,7 @@ func Find(name string) (Variant, error) {
 	}
 	v := all[i]
 	if len(values) > 0 {
-		v.Name = values.Name(base, specs)
+		v.Name, v.Family = values.Name(base, specs), cmp.Or(v.Family, base)
 		v.Summary = strings.Replace(v.Name, "/", " with ", 1)
 		tuners[base](&v, values)
 	}

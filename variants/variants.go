@@ -18,6 +18,8 @@ type Variant struct {
 	Summary string // one line, for xbench list
 	New     func() core.Manager
 	Price   Price
+	// Family names the variant whose design this one shares, or is "". A ranking counts a family as one design.
+	Family string
 	// Models names the database whose design the variant models, or is "". Its
 	// results are labelled as those of a model, not of that database.
 	Models string
@@ -111,6 +113,7 @@ var All = []Variant{
 	},
 	{
 		Name:    "epoch-recycle",
+		Family:  "epoch",
 		Summary: "epoch that reuses the memory of its commit log",
 		Price: Price{
 			Snapshot: "reads the CSN; copies no active set",
@@ -126,6 +129,7 @@ var All = []Variant{
 	},
 	{
 		Name:    "epoch-ordered",
+		Family:  "epoch",
 		Summary: "epoch with xids from one counter, ordered in real time",
 		Price: Price{
 			Snapshot: "reads the CSN; copies no active set",
@@ -141,6 +145,7 @@ var All = []Variant{
 	},
 	{
 		Name:    "epoch-tsc",
+		Family:  "epoch",
 		Summary: "epoch with CSNs from the processor's time stamp counter",
 		Price: Price{
 			Snapshot: "reads the time stamp counter; copies no active set",

@@ -127,7 +127,7 @@ func Variants(r *result.Run, a, b string, o Options) (*Comparison, error) {
 	for _, m := range rows {
 		l := newLine(m.a, m.b)
 		l.Row, l.Variant = without(m.a), ""
-		l.judgePairs(c, pairUp(m.a, m.b, o))
+		l.judgePairs(c, pairUp(r, m.a, m.b, o))
 		l.requireEqualWork(m)
 		c.Lines = append(c.Lines, l)
 	}

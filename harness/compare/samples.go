@@ -19,10 +19,10 @@ type pairs struct {
 
 // pairUp pairs the slices of rows that differ in the variant only: slice i of each
 // is of round i. An interrupted run may lack the last of one.
-func pairUp(a, b *result.Row, o Options) (p pairs) {
+func pairUp(r *result.Run, a, b *result.Row, o Options) (p pairs) {
 	for i := range min(len(a.Slices), len(b.Slices)) {
 		x, y := a.Slices[i], b.Slices[i]
-		if !o.Disturbed && (disturbed(x) || disturbed(y)) {
+		if !o.Disturbed && (r.Disturbed(a, x) || r.Disturbed(b, y)) {
 			p.dropped++
 			continue
 		}
@@ -43,20 +43,17 @@ func (l *Line) judgePairs(c *Comparison, p pairs) {
 	l.judge(c, "pairs")
 }
 
-// disturbed does not look at how much was done, so it favours nobody.
-func disturbed(s result.Slice) bool { return s.Contaminated() != "" || s.Apart() }
-
 // samples returns the times per op of a row's undisturbed slices, or, between
 // machines, their ratios to those of the baseline.
 func (c *Comparison) samples(r *result.Run, row *result.Row, o Options) (values []float64) {
 	if c.Relative {
 		if base := r.BaselineOf(row); base != nil {
-			return pairUp(base, row, o).ratios
+			return pairUp(r, base, row, o).ratios
 		}
 		return nil
 	}
 	for _, s := range row.Slices {
-		if o.Disturbed || !disturbed(s) {
+		if o.Disturbed || !r.Disturbed(row, s) {
 			values = append(values, s.NsPerOp())
 		}
 	}

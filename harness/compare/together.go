@@ -25,7 +25,7 @@ func Together(r *result.Run, a, b string, chosen func(*result.Row) bool, o Optio
 	}, a, b)
 	var all pairs
 	for _, m := range matching {
-		p := pairUp(m.a, m.b, o)
+		p := pairUp(r, m.a, m.b, o)
 		all.a, all.b = append(all.a, p.a...), append(all.b, p.b...)
 		all.ratios = append(all.ratios, p.ratios...)
 		all.dropped += p.dropped

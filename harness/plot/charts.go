@@ -137,10 +137,7 @@ func (d *drawing) trace(workload string, rows []*result.Row) *Chart {
 }
 
 // replayed reports whether the rows are of a trace.
-func replayed(rows []*result.Row) bool {
-	_, ok := rows[0].Metric("horizon-samples")
-	return ok
-}
+func replayed(rows []*result.Row) bool { return rows[0].About().Kind == result.KindTrace }
 
 func (d *drawing) rates(name, title string, rows []*result.Row) *Chart {
 	c := &Chart{

@@ -26,24 +26,18 @@ func (d *drawing) corun() []*Chart {
 	}
 	for _, row := range fewAndMany(rows) {
 		var shares []float64
-		disturbed, apart := 0, 0
 		for _, s := range row.Slices {
 			if s.Contamination.CoRun != pin.Unknown {
 				shares = append(shares, 100*min(s.Contamination.CoRun, 1))
-			}
-			if s.Contaminated() != "" {
-				disturbed++
-			}
-			if s.Apart() {
-				apart++
 			}
 		}
 		if len(shares) == 0 {
 			continue
 		}
-		note := fmt.Sprintf("%d of %d samples under external load", disturbed, len(row.Slices))
-		if apart > 0 {
-			note += fmt.Sprintf(", in %d the threads may not have overlapped", apart)
+		f := d.run.Figures(row)
+		note := fmt.Sprintf("%d of %d samples under external load", f.Contaminated, len(row.Slices))
+		if f.Apart > 0 {
+			note += fmt.Sprintf(", in %d the threads may not have overlapped", f.Apart)
 		}
 		pt := single(stats.Summarize(shares).Median, d.doubtful(row), note)
 		for _, s := range shares {

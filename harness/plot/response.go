@@ -32,7 +32,7 @@ func (d *drawing) response(workload string, rows []*result.Row) *Chart {
 	for _, row := range rows {
 		for _, r := range row.Responses {
 			saturated = saturated || r.Saturated()
-			all = append(all, distribution{r.Loop(), row.Variant, r.Latency, r.Doubtful()})
+			all = append(all, distribution{r.Loop(), row.Variant, r.Latency, d.run.Disturbed(row, r.Slices...)})
 		}
 	}
 	told := d.distributions(c, all)

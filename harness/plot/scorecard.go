@@ -7,7 +7,6 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"xidlab/harness/summary"
-	"xidlab/internal/format"
 	"xidlab/internal/scorecard"
 )
 
@@ -30,7 +29,7 @@ func (d *drawing) scorecard() []*Chart {
 	}
 	over, rival := bestOther, card.BestRival
 	if !slices.ContainsFunc(card.Lines, func(l *scorecard.Line) bool {
-		return !l.Failed && format.Design(l.Variant) != format.Design(card.Baseline)
+		return !l.Failed && l.Family != d.run.AboutVariant(card.Baseline).Family
 	}) {
 		over, rival = card.Baseline, func(*scorecard.Line, scorecard.Setting) *scorecard.Line { return card.Line(card.Baseline) }
 	}

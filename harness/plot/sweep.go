@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 	"xidlab/internal/scorecard"
@@ -157,10 +158,7 @@ func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
 	return of
 }
 
-func onStore(w scorecard.Sweep) bool {
-	_, ok := w.Row.Metric("write-conflicts-percent")
-	return ok
-}
+func onStore(w scorecard.Sweep) bool { return w.Row.About().Kind == result.KindStore }
 
 // sweepTitle has each parameter that any of the sweeps names, so that a default appears beside the other values.
 func sweepTitle(w scorecard.Sweep, all []scorecard.Sweep) string {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"xidlab/internal/parameter"
 	"xidlab/internal/scorecard"
@@ -38,8 +37,7 @@ func newValueAxis(sweeps []scorecard.Sweep) (a valueAxis) {
 		a.places = append(a.places, number(value))
 	}
 	least, most := a.places[0], slices.Max(a.places)
-	percent := strings.HasPrefix(sweeps[0].About, "%")
-	a.log = least > 0 && most >= 8*least && !percent
+	a.log = least > 0 && most >= 8*least && !sweeps[0].Percent
 	crowded := false
 	for i, x := range a.places[1:] {
 		gap := (x - a.places[i]) / (most - least)

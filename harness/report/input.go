@@ -133,7 +133,7 @@ func (f File) kind() string {
 	if f.Evidence != nil {
 		return f.Evidence.Kind
 	}
-	if judged(f.Run) {
+	if f.Run.About().Costs {
 		return "costs"
 	}
 	var loads []string
@@ -155,14 +155,6 @@ func (f File) kind() string {
 	}
 	slices.Sort(loads)
 	return "run " + rates + strings.Join(loads, " ")
-}
-
-// judged reports whether a run is one of -costs.
-func judged(r *result.Run) bool {
-	return slices.ContainsFunc(r.Command, func(arg string) bool {
-		name, value, _ := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-		return strings.HasPrefix(arg, "-") && name == "costs" && (value == "" || value == "true" || value == "1" || value == "t")
-	})
 }
 
 // oneMachine refuses runs of several. Evidence may be of another machine: what is right

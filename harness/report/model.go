@@ -40,7 +40,7 @@ func New(files []File, o Options) (*Report, error) {
 	for _, f := range m.files {
 		switch {
 		case f.Run == nil || len(f.Run.Measured())+len(f.Run.Endurance) == 0:
-		case judged(f.Run):
+		case f.Run.About().Costs:
 			m.judged = append(m.judged, f.Run)
 		default:
 			m.runs = append(m.runs, f.Run)

@@ -2,15 +2,14 @@ package report
 
 import (
 	"slices"
-	"strings"
 
 	"xidlab/internal/scorecard"
 )
 
 // openWith puts the scorecard of the main run and its plot at the top of r.
 func (m *model) openWith(card *scorecard.Card, r *Report) {
-	ratios, rest, _ := strings.Cut(card.Title(), " alone,") // the plot above has another base
-	t := &Table{Caption: "**" + literal(ratios) + "** alone," + literal(rest), Notes: []Text{literal(card.Legend())}}
+	ratios, rest := card.Title() // the plot above has another base
+	t := &Table{Caption: "**" + literal(ratios) + "** " + literal(rest), Notes: []Text{literal(card.Legend())}}
 	t.column(card.Heads()[0])
 	t.figures(card.Heads()[1:]...)
 	marks := map[string]Mark{scorecard.Steady: Good, scorecard.Undecided: Doubtful, scorecard.Grows: Bad, scorecard.Stalls: Bad, scorecard.Violated: Bad}

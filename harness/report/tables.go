@@ -35,17 +35,17 @@ type measure struct {
 // measures returns a table with a row for each workload and measure and a column for
 // each variant that has such a measure, or nothing without data. Each workload comes from the first run that
 // has data for it, with the most threads and in the mode closest to the headline.
-func (m *model) measures(fold string, caption Text, of func(*result.Row) []measure) []Block {
+func (m *model) measures(fold string, caption Text, of func(*result.Run, *result.Row) []measure) []Block {
 	t := &Table{Fold: fold, Caption: caption}
 	t.column("Workload", "Conditions", "Measure")
 	t.variant(slices.DeleteFunc(m.variantNames(), func(variant string) bool {
 		return !slices.ContainsFunc(m.runs, func(r *result.Run) bool {
-			return slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant && len(of(&row)) > 0 })
+			return slices.ContainsFunc(r.Rows, func(row result.Row) bool { return row.Variant == variant && len(of(r, &row)) > 0 })
 		})
 	})...)
 	seen := map[string]bool{}
 	for _, r := range m.runs {
-		rows := slices.DeleteFunc(r.Comparable(), func(row *result.Row) bool { return seen[row.FullName()] || len(of(row)) == 0 })
+		rows := slices.DeleteFunc(r.Comparable(), func(row *result.Row) bool { return seen[row.FullName()] || len(of(r, row)) == 0 })
 		best := map[string]*result.Row{}
 		for _, row := range rows {
 			b := best[row.FullName()]
@@ -58,7 +58,7 @@ func (m *model) measures(fold string, caption Text, of func(*result.Row) []measu
 				continue
 			}
 			seen[row.FullName()] = true
-			for _, x := range of(row) {
+			for _, x := range of(r, row) {
 				t.put(plain(code(row.FullName()), conditions(row), literal(x.name)), row.Variant, x.cell)
 			}
 		}
@@ -77,8 +77,8 @@ func conditions(row *result.Row) Text {
 }
 
 // metrics selects metrics of a row. Its arguments are pairs of name and label.
-func metrics(pairs ...string) func(*result.Row) []measure {
-	return func(row *result.Row) (list []measure) {
+func metrics(pairs ...string) func(*result.Run, *result.Row) []measure {
+	return func(_ *result.Run, row *result.Row) (list []measure) {
 		for pair := range slices.Chunk(pairs, 2) {
 			if x, ok := row.Metric(pair[0]); ok {
 				list = append(list, measure{pair[1], Cell{Text: counted(x)}})

@@ -14,8 +14,6 @@ import (
 
 const historyCheck = "xbench check -save results"
 
-const incomplete = "incomplete: "
-
 // A verdictKind is a kind of evidence that gives a verdict on a variant.
 type verdictKind struct{ kind, title, command string }
 
@@ -40,7 +38,7 @@ func verdicts(f *evidence.File) map[string]Cell {
 		case vacuous:
 			of[subject] = Cell{"inconclusive: too little was exercised", Doubtful}
 		case f.Partial || narrow(f):
-			of[subject] = Cell{Text(incomplete + "no violation in " + extent), Doubtful}
+			of[subject] = Cell{Text("incomplete: no violation in " + extent), Doubtful}
 		default:
 			of[subject] = Cell{Text("no violation in " + extent), Good}
 		}
@@ -114,6 +112,15 @@ func verdicts(f *evidence.File) map[string]Cell {
 
 // narrow reports whether f searched only chosen programs.
 func narrow(f *evidence.File) bool { return f != nil && f.Explore != nil && f.Explore.ProgramsChosen }
+
+// passedSome reports whether the model checker has searched a subject, and decided each search without a violation.
+func passedSome(f *evidence.File, subject string) bool {
+	some := func(is func(evidence.Search) bool) bool {
+		return slices.ContainsFunc(f.Explore.Searches, func(x evidence.Search) bool { return x.Subject == subject && is(x) })
+	}
+	return some(func(x evidence.Search) bool { return x.Executions > 0 }) &&
+		!some(func(x evidence.Search) bool { return x.State == evidence.Wrong || x.NoVerdict != "" })
+}
 
 // adds reports whether f passes or leaves open a subject that none of the newer files has
 // checked as broadly. A file with a violation is for [unresolved] to keep.
@@ -201,7 +208,8 @@ func collectVerdicts(files []File, designs result.Designs) map[string]map[string
 			if f.kind() == evidence.KindExplore {
 				switch newer, known := all[subject][f.kind()]; {
 				case !known:
-					provisional[subject] = narrow(f.Evidence) && strings.HasPrefix(string(c.Text), incomplete)
+					provisional[subject] = narrow(f.Evidence) && !f.Evidence.Designs.Changed(designs, subject) &&
+						passedSome(f.Evidence, subject)
 				case provisional[subject] && newer.Mark != Bad && c.Mark == Good:
 					all[subject][f.kind()], provisional[subject] = c, false
 				}

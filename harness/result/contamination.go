@@ -1,6 +1,7 @@
 package result
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -69,28 +70,71 @@ const (
 
 // Contaminated describes in a few words the external load that makes the sample unreliable, or
 // returns "" if none was detected. The decision does not depend on the sample's number of ops, so
-// omitting such samples introduces no bias.
+// omitting such samples introduces no bias. [Run.Disturbed] also knows which waits are by design.
 func (s Slice) Contaminated() string {
 	c := s.Contamination
 	switch {
 	case c.Moved:
 		return "a worker was moved off its CPU"
-	case c.RunDelay != pin.Unknown && c.CoRun != pin.Unknown && c.CoRun < 1-Tolerated && (c.Own == 0 || (c.RunDelay-c.Own).Seconds() > Tolerated*s.Seconds):
+	case c.RunDelay != pin.Unknown && s.lost(Tolerated, c.Own) && c.CoRun < 1-Tolerated:
 		// Without the run delay, a low share may be due to blocking on locks. What
 		// the program's own threads account for is a part of what the variant
 		// costs: a lock that parks its waiters needs the scheduler, garbage needs
 		// the collector. If that were left out, those variants would be judged by
 		// the slices in which it did not happen.
 		return fmt.Sprintf("a worker waited %.0f %% of its time for a CPU", 100*(1-c.CoRun))
-	case c.Steal != pin.Unknown && (c.Steal-stealTick).Seconds() > Tolerated*s.Seconds*float64(len(s.WorkerOps)):
+	case c.Steal != pin.Unknown && (c.Steal-stealTick).Seconds() > Tolerated*s.Seconds*s.cpus():
 		return fmt.Sprintf("the hypervisor took %v", c.Steal)
 	}
 	return ""
+}
+
+func (s Slice) cpus() float64 { return float64(cmp.Or(s.CPUs, len(s.WorkerOps))) }
+
+// lost reports whether the workers together waited for a CPU longer than if every second one had lost this
+// share of its time. The time own does not count. So one short wait among many workers is no disturbance.
+func (s Slice) lost(share float64, own time.Duration) bool {
+	c := s.Contamination
+	if c.CoRun == pin.Unknown || own == 0 && (s.cpus() <= 2 || c.RunDelay <= 0) {
+		return c.CoRun != pin.Unknown // the callers have judged the worst worker, and the total adds nothing
+	}
+	return (c.RunDelay - own).Seconds() > share*s.Seconds*max(s.cpus()/2, 1)
 }
 
 // Apart reports whether the sample's workers may never have run at the same time. For example, two
 // threads that each got half a CPU may have taken turns. Such a sample does not measure
 // contention.
 func (s Slice) Apart() bool {
-	return len(s.WorkerOps) > 1 && s.Contamination.CoRun != pin.Unknown && s.Contamination.CoRun <= 0.5
+	return len(s.WorkerOps) > 1 && s.Contamination.CoRun <= 0.5 && s.lost(0.5, 0)
+}
+
+// Disturbed reports whether any of these samples of a row is [Slice.Contaminated] or [Slice.Apart], not counting
+// the waits that occur on an idle machine too. All outputs judge throughputs and response times by this rule.
+func (r *Run) Disturbed(row *Row, samples ...Slice) bool {
+	contaminated, apart := r.judge(row, samples)
+	return contaminated+apart > 0
+}
+
+// judge counts the samples for [Run.Disturbed]. Threads wait by design if they outnumber the CPUs, or if they are
+// unpinned and wake each other. Their waits show external load only if the machine was busy.
+func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
+	runnable, cpus := row.Threads, r.Env.CPUs()
+	if row.About().Kind == KindStore {
+		runnable++ // the vacuum
+	}
+	for _, s := range samples {
+		if s.CPUs == 0 && runnable > cpus {
+			s.CPUs = cpus // it stays 0 if the machine is unknown
+		}
+		if s.CPUs == 0 && s.Apart() {
+			apart++
+		}
+		if !r.Busy && (s.CPUs > 0 || r.Unpinned && !row.Pinned) {
+			s.Contamination.RunDelay = pin.Unknown
+		}
+		if s.Contaminated() != "" {
+			contaminated++
+		}
+	}
+	return contaminated, apart
 }

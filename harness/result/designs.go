@@ -17,6 +17,8 @@ type Design struct {
 	Fallback       string `json:"fallback,omitempty"`       // why the variant ran on the logical clock instead of the hardware clock
 
 	SessionsOnly bool `json:"sessions_only,omitempty"` // it is a core.SessionManager; set only in a run, for the variants of that run
+
+	Facts DesignFacts `json:"facts,omitzero"` // set only in a run
 }
 
 // Designs describes the variants of a result. A result file may omit it.

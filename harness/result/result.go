@@ -91,6 +91,8 @@ type Row struct {
 	GC       string  `json:"gc"`   // Go GC setting: "off", "ballast" or a GOGC percentage
 	Unit     string  `json:"unit"` // what one op is: "transaction", "snapshot", "increment"
 
+	Facts RowFacts `json:"facts,omitzero"`
+
 	// Slices are the samples, in the order of measurement. Rows that differ only in the variant are
 	// paired: their samples with the same index were measured back to back.
 	Slices []Slice `json:"slices"`
@@ -147,6 +149,7 @@ type Slice struct {
 	Seconds       float64       `json:"seconds"`    // wall time of the window
 	WorkerOps     []int64       `json:"worker_ops"` // ops of each worker; they add up to Ops
 	Contamination Contamination `json:"contamination"`
+	CPUs          int           `json:"cpus,omitempty"` // that the workers shared, if they had less than one each
 }
 
 // Rate returns the ops per second of all workers together.

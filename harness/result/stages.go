@@ -21,7 +21,8 @@ type Stages struct {
 	// Clients has one case on the store for each variant, with the response times of single transactions.
 	// Each quantile is the median of that quantile in the samples.
 	Clients []Row `json:"clients,omitempty"`
-	// RanksByStore is set if the scorecard ranks by the store where it can. Without it, all columns count.
+	// RanksByStore is set if the recommendation ranks by the store where it can, with or without a scorecard.
+	// Without it, all columns of the scorecard count.
 	RanksByStore bool `json:"ranks_by_store,omitempty"`
 	// Scorecard is set if the run is summarized by a scorecard, as one of all workloads is.
 	Scorecard bool `json:"scorecard,omitempty"`
@@ -32,6 +33,8 @@ type Stages struct {
 	// Concluded is set if every stage ran to its end. The run is then partial only if it has
 	// failures, and the results of the other variants are complete.
 	Concluded bool `json:"concluded,omitempty"`
+
+	Facts *RunFacts `json:"facts,omitempty"`
 }
 
 // A Check is the result of the short correctness check that precedes the measurements.
@@ -85,7 +88,7 @@ type Interval struct {
 // StoreRun returns the cases of [Stages.Store] as a run of their own.
 func (r *Run) StoreRun() *Run {
 	store := *r
-	store.Rows, store.Stages, store.Skipped = r.Store, Stages{Busy: r.Busy}, nil
+	store.Rows, store.Stages, store.Skipped = r.Store, Stages{Busy: r.Busy, Facts: r.Facts}, nil
 	return &store
 }
 

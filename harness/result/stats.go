@@ -25,7 +25,7 @@ type Figures struct {
 	// ratios. Both are NaN if there are too few samples. See [stats.Lag1].
 	Lag, RatioLag float64
 
-	Contaminated int // number of samples affected by external load; see [Slice.Contaminated]
+	Contaminated int // number of samples affected by external load; see [Run.Disturbed]
 	Apart        int // number of samples whose workers may not have overlapped; see [Slice.Apart]
 }
 
@@ -33,14 +33,7 @@ type Figures struct {
 func (r *Run) Figures(row *Row) Figures {
 	f := Figures{NsPerOp: stats.Summarize(row.nsPerOp()), Rate: stats.Summarize(row.rates()), RatioLag: math.NaN()}
 	f.Lag = stats.Lag1(stats.Logs(row.nsPerOp()))
-	for _, s := range row.Slices {
-		if s.Contaminated() != "" {
-			f.Contaminated++
-		}
-		if s.Apart() {
-			f.Apart++
-		}
-	}
+	f.Contaminated, f.Apart = r.judge(row, row.Slices)
 	if ref := r.yardstick(row); ref != nil {
 		f.Multiple = f.NsPerOp.Median / stats.Summarize(ref.nsPerOp()).Median
 	}

@@ -25,7 +25,7 @@ func (s *Summary) Recommendation() []string {
 		return []string{"No recommendation: the run was interrupted or is incomplete; continue it with xbench run -resume."}
 	case len(s.Variants) == 1:
 		return []string{fmt.Sprintf("No comparison: only %s was measured.", s.Baseline)}
-	case s.paced():
+	case s.Run.About().Paced:
 		return []string{"No recommendation: the trace's pace sets the throughput, so compare the latencies."}
 	case len(s.Variants)-len(most.meanless) == 1:
 		return []string{fmt.Sprintf("No comparison: only %s ran every workload; choose workloads without plain calls, such as session-guarded.", s.Baseline)}
@@ -90,7 +90,7 @@ func (s *Summary) lead(most Panel) string {
 	}
 	cells := most.Overall.Cells
 	rates := func(variant string) rank.Series { return cells[slices.Index(s.Variants, variant)].rates }
-	rival := rank.BestRival(s.Variants[best], s.Variants, rates)
+	rival := rank.BestRival(s.Run, s.Variants[best], rates)
 	if rival == "" || cells[best].rates.Over(rates(rival)).Median >= cells[best].Speedup.Median {
 		rival = s.Baseline
 	}
@@ -153,22 +153,6 @@ func (s *Summary) exception(winners []string) []string {
 	return []string{fmt.Sprintf("The largest of %d significant exceptions: %s.", lost, example)}
 }
 
-// paced reports whether the run replayed a trace at a set pace. Only its command
-// line records that.
-func (s *Summary) paced() bool {
-	pace := "max"
-	for i, arg := range s.Run.Command {
-		name, value, inline := strings.Cut(arg, "=")
-		if name != "-pace" && name != "--pace" {
-			continue
-		}
-		if pace = value; !inline && i+1 < len(s.Run.Command) {
-			pace = s.Run.Command[i+1]
-		}
-	}
-	return pace != "max"
-}
-
 // conflicted names the cases of a store in which most transactions abort.
 func (s *Summary) conflicted() []string {
 	var cases []string
@@ -194,12 +178,11 @@ func (s *Summary) conflicted() []string {
 // Caveats returns the limitations of the figures, one short sentence of plain text each.
 func (s *Summary) Caveats() (caveats []string) {
 	caveats = slices.Concat(s.Run.Designs.Notes(s.Variants), s.Run.Caveats, s.skipped(), s.conflicted())
-	if only := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool { return !s.Run.Designs.SessionsOnly(v) }); len(only) > 0 {
-		caveats = append(caveats, format.SessionsOnly(only))
+	if missing := rank.MissingFeatures(s.Run, s.Variants); missing != "" {
+		caveats = append(caveats, missing)
 	}
 	if slices.ContainsFunc(s.Run.Headline(), func(row *result.Row) bool { return rank.Unequal(s.Run, row) }) {
-		caveats = append(caveats,
-			"session-horizon compares unequal work: a manager with only sessions may ignore active xids.")
+		caveats = append(caveats, rank.UnequalWork)
 	}
 	cells := s.compared()
 	confidence, _ := s.confidence()

@@ -74,7 +74,7 @@ func New(r *result.Run) *Summary {
 	for _, n := range m.Ends() {
 		s.Panels = append(s.Panels, s.panel(n, m.Cases(n)))
 	}
-	if !r.Partial && !s.paced() {
+	if !r.Partial && !r.About().Paced {
 		s.rank()
 	}
 	return s

@@ -6,7 +6,9 @@ const PlainCalls = "core.Manager"
 // Commits is what a case lacks in the same lists if none of its transactions has succeeded.
 const Commits = "a commit in each sample"
 
-// SessionsOnly returns the sentence that says what variants with only sessions cannot do.
-func SessionsOnly(variants []string) string {
-	return Line(List(variants, "and")) + " cannot do Status, savepoints, unique keys, shared snapshots, pins, recovery or serializable transactions."
+// Features lists the interfaces of package core whose lack a recommendation names, and what each offers.
+var Features = []struct{ Interface, Offers string }{
+	{PlainCalls, "Status"}, {"core.GroupCommitter", "savepoints"}, {"core.KeyReserver", "unique keys"},
+	{"core.Retainer", "shared snapshots"}, {"core.Pinner", "pins"}, {"core.Recoverer", "recovery"},
+	{"core.Serializer", "serializable transactions"},
 }

@@ -94,18 +94,6 @@ func quoted(arg string) string {
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 }
 
-// Design returns the design that a variant belongs to. The epoch variants are one design, and
-// every other variant is a design of its own, whatever its parameters.
-func Design(variant string) string {
-	if base, parameters, _ := strings.Cut(variant, "/"); strings.Contains(parameters, "=") {
-		variant = base
-	}
-	if strings.HasPrefix(variant, "epoch-") {
-		return "epoch"
-	}
-	return variant
-}
-
 // Shorten replaces lines in the middle by one that counts them, so that most remain. It keeps more of the end.
 func Shorten(lines []string, most int, indent string) []string {
 	if len(lines) <= most {

@@ -33,6 +33,8 @@ type Spec struct {
 	Kind              Kind
 	Min, Max, Default float64
 	About             string
+	Note              string // a remark for xbench list, which starts with "; "
+	Percent           bool
 }
 
 // Values holds parameters by their keys.
@@ -110,6 +112,21 @@ func (v Values) WithDefaults(specs []Spec) Values {
 		all[s.Key] = x
 	}
 	return all
+}
+
+// Defaults writes the defaults of specs for a result file, as in "/block=64/padding=true".
+func Defaults(specs []Spec) string { return Values{}.WithDefaults(specs).Name("", specs) }
+
+// Recorded returns specs with the defaults that [Defaults] wrote for an earlier run.
+func Recorded(specs []Spec, defaults string) []Spec {
+	specs = slices.Clone(specs)
+	for i, s := range specs {
+		_, text := Cut(defaults, s.Key)
+		if x, ok := s.Kind.parse(text); ok {
+			specs[i].Default = x
+		}
+	}
+	return specs
 }
 
 // Complete adds the defaults to a name. It returns a name that does not fit specs as it is.

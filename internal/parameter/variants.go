@@ -7,15 +7,17 @@ import "math/bits"
 const MostExplored = 16
 
 // OfVariant returns the parameters of a built-in variant, with their defaults for a value of GOMAXPROCS.
-// They stand here because plots need them too, and import no manager. Stored results name only the parameters
-// that were set, so a change of a default would also move the points of old results.
+// They stand here because plots need them too, and import no manager.
 func OfVariant(base string, procs int) []Spec {
-	block := Spec{"block", PowerOfTwo, 1, 4096, 64, "xids in a block; they are reserved at once"}
-	padding := Spec{"padding", Bool, 0, 1, 1, "padded autocommit pool; a cache line per cursor"}
+	block := Spec{Key: "block", Kind: PowerOfTwo, Min: 1, Max: 4096, Default: 64,
+		About: "xids in a block", Note: "; they are reserved at once"}
+	padding := Spec{Key: "padding", Kind: Bool, Max: 1, Default: 1,
+		About: "padded autocommit pool", Note: "; a cache line per cursor"}
 	switch base {
 	case "sharded":
 		usual := 1 << bits.Len(uint(max(procs, 1)-1))
-		return []Spec{{"shards", PowerOfTwo, 1, 1024, float64(usual), "shards; the default follows the number of CPUs"}}
+		return []Spec{{Key: "shards", Kind: PowerOfTwo, Min: 1, Max: 1024, Default: float64(usual),
+			About: "shards", Note: "; the default follows the number of CPUs"}}
 	case "epoch", "epoch-recycle":
 		return []Spec{block, padding}
 	case "epoch-tsc", "epoch-tsc-logical": // a fixed block would also change its other sizes

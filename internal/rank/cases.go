@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"xidlab/harness/pin"
 	"xidlab/harness/result"
 )
 
@@ -96,16 +95,14 @@ func (m *Matrix) Cases(threads ...int) (cases []Case) {
 // once, in the form that all variants can replay.
 func WithoutFullTraces(cases []Case) []Case {
 	return slices.DeleteFunc(slices.Clone(cases), func(full Case) bool {
-		_, replayed := full.Row.Metric("horizon-samples")
-		return replayed &&
-			slices.ContainsFunc(cases, func(c Case) bool { return c.Row.Workload == full.Row.Workload+"-reduced" })
+		return slices.ContainsFunc(cases, func(c Case) bool { return c.Row.About().Reduces == full.Row.Workload })
 	})
 }
 
 // Unequal reports whether the variants of r did different work in a row. session-horizon has no guard. A manager
 // with only sessions may then have nothing to look for, whereas the others must find the oldest active xid.
 func Unequal(r *result.Run, row *result.Row) bool {
-	return row.Workload == "session-horizon" && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
+	return row.About().Kind == result.KindHorizon && slices.ContainsFunc(r.Variants(), r.Designs.SessionsOnly)
 }
 
 // Ran reports whether a variant has run any of the cases, even in part.
@@ -125,25 +122,6 @@ func Oversubscribed(r *result.Run, threads int) bool {
 }
 
 func unreliable(r *result.Run, row *result.Row) bool {
-	threads := row.Threads
-	if _, ok := row.Metric("vacuumed-versions/op"); ok {
-		threads++ // a store's vacuum
-	}
-	if !Oversubscribed(r, threads) {
-		f := r.Figures(row)
-		// Unpinned threads that wake each other wait for a CPU on an idle machine too.
-		return f.Doubtful() && (!r.Unpinned || r.Busy) || f.NeverTogether()
-	}
-	// These threads wait for a CPU by design. So a wait shows external load only if the machine was busy.
-	if r.Busy && r.Figures(row).Doubtful() {
-		return true
-	}
-	stolen := 0
-	for _, sample := range row.Slices {
-		sample.Contamination.RunDelay, sample.WorkerOps = pin.Unknown, make([]int64, r.Env.CPUs())
-		if sample.Contaminated() != "" {
-			stolen++
-		}
-	}
-	return 2*stolen >= len(row.Slices)
+	f := r.Figures(row)
+	return f.Doubtful() || f.NeverTogether()
 }

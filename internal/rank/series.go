@@ -10,8 +10,8 @@ import (
 	"math"
 	"slices"
 
+	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/format"
 )
 
 // Margin is the difference in throughput up to which two variants tie.
@@ -96,11 +96,11 @@ func Overall(cases []Case, variant string, rounds int) Entry {
 	return Entry{Rates: Mean(means), Unreliable: unreliable > 0 && 2*unreliable >= len(cases)}
 }
 
-// BestRival returns the fastest of the variants whose design differs from that of variant, or "".
-func BestRival(variant string, variants []string, rates func(variant string) Series) (rival string) {
-	lowest := math.Inf(1)
-	for _, other := range variants {
-		if r := rates(variant).Over(rates(other)); r.N > 0 && r.Median < lowest && format.Design(other) != format.Design(variant) {
+// BestRival returns the fastest variant of a run whose design differs from that of variant, or "".
+func BestRival(run *result.Run, variant string, rates func(variant string) Series) (rival string) {
+	lowest, family := math.Inf(1), run.AboutVariant(variant).Family
+	for _, other := range run.Variants() {
+		if r := rates(variant).Over(rates(other)); r.N > 0 && r.Median < lowest && run.AboutVariant(other).Family != family {
 			rival, lowest = other, r.Median
 		}
 	}

@@ -183,7 +183,7 @@ func (c *Card) preferred(tied []*Line) []*Line {
 // defaultAmong returns the default variant of l's design, if that is another one of the lines.
 func (l *Line) defaultAmong(lines []*Line) *Line {
 	for _, other := range lines {
-		if other != l && other.Variant == format.Design(l.Variant) {
+		if other != l && other.Variant == l.Family {
 			return other
 		}
 	}

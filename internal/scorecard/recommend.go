@@ -130,7 +130,7 @@ func (c *Card) withPlainCalls() string {
 	if len(limited) == 0 {
 		return ""
 	}
-	text, ch := format.SessionsOnly(names(limited)), c.choose(only(c.Lines, c.hasPlainCalls))
+	text, ch := rank.MissingFeatures(c.run, names(limited)), c.choose(only(c.Lines, c.hasPlainCalls))
 	switch {
 	case ch.leader() == nil, slices.Equal(ch.chosen, c.choice.chosen),
 		ch.outcome == allTie && c.choice.outcome == allTie:

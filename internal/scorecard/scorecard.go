@@ -5,11 +5,9 @@ package scorecard
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/format"
 	"xidlab/internal/rank"
 )
 
@@ -45,16 +43,18 @@ type Card struct {
 
 // A Line is the result of one variant.
 type Line struct {
-	Variant   string
+	Variant string
+	result.DesignFacts
 	Failed    bool              // it violated the contract, and has no figures
 	Check     *result.Check     // nil if that stage did not run
 	Endurance *result.Endurance // likewise
 	Response  *result.Response  // likewise; at the lowest rate
 	Speedups  [Settings]Speedup
 
-	rates    [Settings]rank.Series
-	final    rank.Series // in the store; nil unless the variant was in the final
-	anchored bool        // see Card.anchor
+	rates     [Settings]rank.Series
+	final     rank.Series // in the store; nil unless the variant was in the final
+	anchored  bool        // see Card.anchor
+	disturbed bool        // some sample of Response was
 }
 
 // A Speedup is a ratio of throughputs. N is 0 if it was not measured.
@@ -76,7 +76,8 @@ func New(r *result.Run, failed []string) *Card {
 	c := &Card{run: r.Without(failed)}
 	line := func(variant string) *Line {
 		if c.Line(variant) == nil {
-			c.Lines = append(c.Lines, &Line{Variant: variant, Failed: slices.Contains(failed, variant)})
+			c.Lines = append(c.Lines, &Line{Variant: variant, DesignFacts: r.AboutVariant(variant),
+				Failed: slices.Contains(failed, variant)})
 		}
 		return c.Line(variant)
 	}
@@ -94,7 +95,7 @@ func New(r *result.Run, failed []string) *Card {
 	}
 	for _, row := range c.run.Clients {
 		if l := c.Line(row.Variant); l != nil && len(row.Responses) > 0 {
-			l.Response = &row.Responses[0]
+			l.Response, l.disturbed = &row.Responses[0], r.Disturbed(&row, row.Responses[0].Slices...)
 		}
 	}
 	if len(c.Lines) == 0 {
@@ -124,13 +125,13 @@ func (c *Card) collect() {
 	if m := rank.New(c.run); m != nil {
 		c.Baseline, c.Threads = m.Baseline, slices.Max(m.Threads)
 		for _, b := range measured(rank.WithoutFullTraces(m.Cases(c.Threads))) {
-			if _, replayed := b.Row.Metric("horizon-samples"); replayed {
+			if kind := b.Row.About().Kind; kind == result.KindTrace {
 				c.cases[Trace] = append(c.cases[Trace], b)
-			} else if _, stored := b.Row.Metric("write-conflicts-percent"); stored {
+			} else if kind == result.KindStore {
 				c.cases[Store] = append(c.cases[Store], b) // selected with -workload
 			} else if c.run.RanksByStore && rank.Unequal(c.run, b.Row) {
 				continue
-			} else if strings.HasPrefix(b.Row.Workload, "session-") {
+			} else if kind != result.KindCalls {
 				c.cases[Sessions] = append(c.cases[Sessions], b)
 			} else {
 				c.cases[Alone] = append(c.cases[Alone], b)
@@ -198,9 +199,7 @@ func (c *Card) BestRival(of *Line, s Setting) (rival *Line) {
 	return rival
 }
 
-func (l *Line) sameDesign(other *Line) bool {
-	return format.Design(l.Variant) == format.Design(other.Variant)
-}
+func (l *Line) sameDesign(other *Line) bool { return l.Family == other.Family }
 
 func names(lines []*Line) (names []string) {
 	for _, l := range lines {

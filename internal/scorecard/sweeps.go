@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -18,6 +17,7 @@ import (
 type Sweep struct {
 	Key        string
 	About      string // what the parameter means, or ""
+	Percent    bool
 	OfVariant  bool
 	Row        *result.Row // any of its cases
 	Baseline   string
@@ -81,7 +81,7 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 	m := rank.New(r)
 	for _, b := range measured(m.Cases(m.Ends()...)) {
 		name, specs := completeCase(b.Row)
-		all := points(b, r.Variants(), m.Baseline)
+		all := points(r, b, m.Baseline)
 		for _, key := range keys {
 			conditions, value := parameter.Cut(name, key)
 			i := slices.IndexFunc(list, func(w Sweep) bool { return w.Key == key && w.Conditions == conditions })
@@ -91,7 +91,7 @@ func sweeps(r *result.Run, ofVariant bool) (list []Sweep) {
 			}
 			for _, p := range all {
 				if p.Line, p.Value = p.Variant, cmp.Or(value, "default"); ofVariant {
-					specs = parameter.OfVariant(parameter.Base(p.Variant), r.Env.GOMAXPROCS)
+					specs = VariantSpecs(r, p.Variant)
 					p.Line, _ = parameter.Cut(p.Variant, key)
 					_, p.Value = parameter.Cut(parameter.Complete(p.Variant, specs), key)
 				}
@@ -114,12 +114,25 @@ func namedKeys(r *result.Run, ofVariant bool) (keys []string) {
 	return slices.Compact(keys)
 }
 
+// VariantSpecs returns the parameters of a variant, with the defaults that they had in r.
+func VariantSpecs(r *result.Run, variant string) []parameter.Spec {
+	specs := parameter.OfVariant(parameter.Base(variant), r.Env.GOMAXPROCS)
+	return parameter.Recorded(specs, r.AboutVariant(variant).Defaults)
+}
+
+// WorkloadSpecs does the same for the workload of a row.
+func WorkloadSpecs(row *result.Row) []parameter.Spec {
+	load, _ := oltp.Find(row.Workload)
+	if facts := row.About(); load != nil && facts.Kind == result.KindStore {
+		return parameter.Recorded(load.Parameters(), facts.Defaults)
+	}
+	return nil
+}
+
 // completeCase names a case with all parameters of its workload and its workers. So ycsb-a belongs to the
 // same sweep as ycsb-a/reads=80.
 func completeCase(row *result.Row) (name string, specs []parameter.Spec) {
-	if load, _ := oltp.Find(row.Workload); load != nil {
-		specs = load.Parameters()
-	}
+	specs = WorkloadSpecs(row)
 	name, _ = parameter.Cut(parameter.Complete(row.FullName(), specs), "workers")
 	if specs == nil {
 		return name + "/threads=" + strconv.Itoa(row.Threads), nil
@@ -135,12 +148,12 @@ func (w *Sweep) add(p Point, row *result.Row, specs []parameter.Spec) {
 	percent, _ := row.Metric("write-conflicts-percent")
 	w.Conflicts = max(w.Conflicts, percent)
 	if i := slices.IndexFunc(specs, func(s parameter.Spec) bool { return s.Key == w.Key }); i >= 0 {
-		w.About, _, _ = strings.Cut(specs[i].About, ";")
+		w.About, w.Percent = specs[i].About, specs[i].Percent
 	}
 }
 
-func points(b rank.Case, variants []string, baseline string) (list []Point) {
-	for _, variant := range variants {
+func points(r *result.Run, b rank.Case, baseline string) (list []Point) {
+	for _, variant := range r.Variants() {
 		if b.Entries[variant].Row == nil {
 			continue
 		}
@@ -149,7 +162,7 @@ func points(b rank.Case, variants []string, baseline string) (list []Point) {
 				b.Entries[other].Unreliable}
 		}
 		p := Point{Variant: variant, Rate: stats.Summarize(b.Rates(variant)), OverBaseline: over(baseline)}
-		if p.Rival = rank.BestRival(variant, variants, b.Rates); p.Rival != "" {
+		if p.Rival = rank.BestRival(r, variant, b.Rates); p.Rival != "" {
 			p.OverRival = over(p.Rival)
 		}
 		list = append(list, p)

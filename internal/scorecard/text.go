@@ -96,7 +96,7 @@ func (c *Card) response(l *Line) string {
 		return overloaded
 	case !ok:
 		return Missing
-	case c.run.Busy && l.Response.Doubtful():
+	case l.disturbed:
 		return "?" + duration(ns)
 	default:
 		return duration(ns)
@@ -157,8 +157,8 @@ func (c *Card) load() string {
 	return fmt.Sprintf("%s for %v", format.Plural(e.Goroutines, "goroutine"), time.Duration(e.Planned*float64(time.Second)).Round(time.Millisecond))
 }
 
-// Title is the caption of the card as a table.
-func (c *Card) Title() string {
+// Title is the caption of the card as a table, in two parts. The first names the baseline.
+func (c *Card) Title() (ratios, rest string) {
 	var phrases []string
 	for _, s := range c.Columns() {
 		phrases = append(phrases, s.Phrase())
@@ -167,8 +167,8 @@ func (c *Card) Title() string {
 	if c.run.RanksByStore {
 		endured = "Heap, lag and verdict"
 	}
-	return fmt.Sprintf("Speed-up over %s %s. %s: %s.",
-		cmp.Or(c.Baseline, "the baseline"), format.List(phrases, "and"), endured, c.load())
+	return "Speed-up over " + cmp.Or(c.Baseline, "the baseline"),
+		fmt.Sprintf("%s. %s: %s.", format.List(phrases, "and"), endured, c.load())
 }
 
 // Legend explains the columns.

@@ -49,7 +49,7 @@ func Parameters(out io.Writer, variants []string, procs int) error {
 	for _, v := range variants {
 		for _, s := range parameter.OfVariant(v, procs) {
 			fmt.Fprintf(w, "%s  %s/%s\tdefault %s\t%s\t%s\n",
-				heading, v, s.Key, s.Kind.Format(s.Default), s.Range(), s.About)
+				heading, v, s.Key, s.Kind.Format(s.Default), s.Range(), s.About+s.Note)
 			heading = ""
 		}
 	}
@@ -65,7 +65,7 @@ func Parameters(out io.Writer, variants []string, procs int) error {
 		} else if len(slices.Compact(slices.Clone(defaults))) == 1 {
 			defaults = defaults[:1]
 		}
-		fmt.Fprintf(w, "  %s\tdefault %s\t%s\t%s\n", s.Key, format.List(defaults, "and"), s.Range(), s.About)
+		fmt.Fprintf(w, "  %s\tdefault %s\t%s\t%s\n", s.Key, format.List(defaults, "and"), s.Range(), s.About+s.Note)
 	}
 	return w.Flush()
 }

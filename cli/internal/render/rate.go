@@ -23,7 +23,7 @@ func Responses(out io.Writer, r *result.Run) error {
 				if response.Saturated() {
 					mark, saturated = mark+" !", true
 				}
-				if response.Doubtful() {
+				if r.Disturbed(row, response.Slices...) {
 					mark, doubtful = mark+" *", true
 				}
 				s.put(response.Loop(), row.Variant, responseTimes(response.Latency)+mark)

@@ -8,7 +8,6 @@ import (
 
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/internal/rank"
 	"xidlab/internal/scorecard"
@@ -17,6 +16,7 @@ import (
 // A record is one row of the table.
 type record struct {
 	stage, workload, variant string
+	row                      *result.Row // or nil
 	params                   map[string]string
 	threads                  int
 	mode, unit               string
@@ -44,12 +44,9 @@ func records(r *result.Run) []record {
 	violations := scorecard.Violations(r)
 	for i := range list {
 		c := &list[i]
-		c.params = parameters(c.variant, parameter.OfVariant(parameter.Base(c.variant), r.Env.GOMAXPROCS), c.params)
-		var specs []parameter.Spec
-		if load, _ := oltp.Find(c.workload); load != nil {
-			specs = load.Parameters()
-		}
-		c.params, c.workload = parameters(c.workload, specs, c.params), parameter.Base(c.workload)
+		c.params = parameters(c.variant, scorecard.VariantSpecs(r, c.variant), c.params)
+		row := cmp.Or(c.row, &result.Row{Workload: parameter.Base(c.workload)})
+		c.params, c.workload = parameters(c.workload, scorecard.WorkloadSpecs(row), c.params), row.Workload
 		delete(c.params, "workers") // the column threads has them
 		wrong := slices.ContainsFunc(violations, func(v scorecard.Violation) bool { return v.Variant == c.variant })
 		c.noteIf(wrong, "the variant violated the contract")
@@ -111,7 +108,8 @@ func endurance(r *result.Run) (list []record) {
 }
 
 func recordOf(stage string, row *result.Row) record {
-	return record{stage: stage, workload: row.FullName(), variant: row.Variant, threads: row.Threads, mode: row.Mode()}
+	return record{stage: stage, workload: row.FullName(), variant: row.Variant, threads: row.Threads, mode: row.Mode(),
+		row: row}
 }
 
 // throughputs compares each case with the baseline in the same mode.
@@ -173,7 +171,7 @@ func responses(stage string, r *result.Run) (list []record) {
 			}
 			c.p99, _ = response.Latency.At(0.99)
 			c.noteIf(response.Saturated(), "did not keep up")
-			c.noteIf(response.Doubtful() && !rank.Oversubscribed(r, row.Threads), "unreliable")
+			c.noteIf(r.Disturbed(&row, response.Slices...), "unreliable")
 			list = append(list, c)
 		}
 	}

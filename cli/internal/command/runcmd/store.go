@@ -5,13 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/core"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
-	"xidlab/internal/format"
 	"xidlab/internal/lifecycle"
 	"xidlab/internal/oltp"
 	"xidlab/internal/scorecard"
@@ -24,7 +24,7 @@ const clients, clientRate = 64, 100_000
 // planStore adds the stages on the store, and takes their time from the workloads.
 func (p *runPlan) planStore(f *runFlags) {
 	main, total := p.workloads, p.workloads.Budget
-	p.store = storeConfig(f, main)
+	p.store = storeConfig(f, main, p.variants)
 	if p.ranksByStore {
 		p.clients = clientsConfig(*p.store, main.Rates, total/25)
 	}
@@ -77,7 +77,7 @@ func (s *stagedRun) final(ctx context.Context, left time.Duration) error {
 }
 
 // storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.
-func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
+func storeConfig(f *runFlags, main *harness.Config, chosen []variants.Variant) *harness.Config {
 	cfg := &harness.Config{
 		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
 		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
@@ -95,7 +95,7 @@ func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
 	for _, l := range loads {
 		cfg.Loads = append(cfg.Loads, l)
 	}
-	addLengths(cfg, loads[0], slices.Max(main.Threads), main.Variants) // ycsb-a; more would not fit in the budget
+	addLengths(cfg, loads[0], slices.Max(main.Threads), chosen) // ycsb-a; more would not fit in the budget
 	if f.quick {
 		cfg.Weight = nil
 	}
@@ -105,7 +105,7 @@ func storeConfig(f *runFlags, main *harness.Config) *harness.Config {
 // addLengths adds the further transaction lengths of l, for one number of workers. With many more
 // workers than CPUs, nearly every long transaction would end in a write conflict. These cases only
 // make a plot, so they get fewer samples, and epoch stands for its other variants.
-func addLengths(cfg *harness.Config, l *oltp.Load, workers int, all []harness.Variant) {
+func addLengths(cfg *harness.Config, l *oltp.Load, workers int, all []variants.Variant) {
 	var added []string
 	for _, n := range []int{1, 4, 16, 64} {
 		if n != l.Length() {
@@ -114,7 +114,9 @@ func addLengths(cfg *harness.Config, l *oltp.Load, workers int, all []harness.Va
 		}
 	}
 	cfg.Wanted = func(variant, load string, threads int) bool {
-		represented := slices.ContainsFunc(all, func(v harness.Variant) bool { return v.Name != variant && v.Name == format.Design(variant) })
+		represented := slices.ContainsFunc(all, func(v variants.Variant) bool {
+			return v.Name == variant && base.HasVariant(all, v.Family)
+		})
 		return threads == workers && !represented || !slices.Contains(added, load)
 	}
 	cfg.Weight = func(load string, _ int) int {

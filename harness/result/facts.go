@@ -1,0 +1,129 @@
+package result
+
+import (
+	"math/bits"
+	"slices"
+	"strconv"
+	"strings"
+
+	"xidlab/internal/format"
+)
+
+// A Kind says how a workload uses a manager.
+type Kind string
+
+// The kinds of workloads.
+const (
+	KindCalls    Kind = "calls"    // a microbenchmark with plain calls
+	KindSessions Kind = "sessions" // a microbenchmark through sessions
+	KindHorizon  Kind = "horizon"  // likewise, but it asks for the horizon although there is no guard
+	KindTrace    Kind = "trace"    // the replay of a trace
+	KindStore    Kind = "store"    // transactions on the store, beside a vacuum
+)
+
+// RowFacts describe the workload of a row. Read them with [Row.About].
+type RowFacts struct {
+	Kind     Kind   `json:"kind"`
+	Defaults string `json:"defaults,omitempty"` // of its parameters, such as "/ops=4/reads=50"
+	Reduces  string `json:"reduces,omitempty"`  // the trace of which it is the reduced form
+}
+
+// DesignFacts describe a variant of a run. Read them with [Run.AboutVariant].
+type DesignFacts struct {
+	Family   string `json:"family"`             // the variant that stands for its design, which may be itself
+	Defaults string `json:"defaults,omitempty"` // of its parameters, such as "/block=64"
+	Lacks    string `json:"lacks,omitempty"`    // interfaces with features, such as "core.Pinner,core.Recoverer"
+	// Adapted is set for a user's engine with only sessions. It may have features that its adapter lacks.
+	Adapted bool `json:"adapted,omitempty"`
+}
+
+// RunFacts say what a run measures, and how far it has come. Read them with [Run.About].
+type RunFacts struct {
+	Builds []string `json:"builds,omitempty"` // of xbench, that have measured for it; a resume may add one
+	Named  bool     `json:"named,omitempty"`  // the user has named the workloads of Rows
+	Paced  bool     `json:"paced,omitempty"`  // traces are replayed at a set pace
+	Costs  bool     `json:"costs,omitempty"`  // it is a run of -costs
+	// OneRule is set if the rule for ties in the store holds for all workloads.
+	OneRule        bool `json:"one_rule,omitempty"`
+	Reduces        bool `json:"reduces,omitempty"`         // a trace also runs in its reduced form, if a variant needs that
+	PinningChecked bool `json:"pinning_checked,omitempty"` // the harness has looked for variants that pinning slows
+}
+
+// Releases up to 0.5.0 recorded no facts, and a run that is built in Go may have none. The three methods below
+// derive them. No other code may guess a fact from a name or a message. The names and defaults here are those of
+// these releases, and must not follow later changes.
+
+var releasedMixes = map[string]string{
+	"ycsb-a": "/ops=4/reads=50/skew=0.99", "ycsb-b": "/ops=4/reads=95/skew=0.99", "tpc-b": "/ops=1/reads=0/skew=0",
+}
+
+// About returns the recorded facts of the row, or else derives them.
+func (r *Row) About() RowFacts {
+	if r.Facts.Kind != "" {
+		return r.Facts
+	}
+	has := func(metric string) bool { _, ok := r.Metric(metric); return ok }
+	mix := releasedMixes[r.Workload]
+	switch full, reduced := strings.CutSuffix(r.Workload, "-reduced"); {
+	case has("horizon-samples") && reduced:
+		return RowFacts{Kind: KindTrace, Reduces: full}
+	case has("horizon-samples"):
+		return RowFacts{Kind: KindTrace}
+	case mix != "" || has("write-conflicts-percent"):
+		return RowFacts{Kind: KindStore, Defaults: mix + "/rows=100000/aborts=0/readers=0/flush=0"}
+	case r.Workload == "session-horizon":
+		return RowFacts{Kind: KindHorizon}
+	case strings.HasPrefix(r.Workload, "session-"):
+		return RowFacts{Kind: KindSessions}
+	}
+	return RowFacts{Kind: KindCalls}
+}
+
+// AboutVariant returns the recorded facts of a variant, or else derives them.
+func (r *Run) AboutVariant(variant string) DesignFacts {
+	d := r.Designs.Of(variant)
+	if d.Facts.Family != "" {
+		return d.Facts
+	}
+	f, lacks := DesignFacts{Family: variant, Adapted: d.SessionsOnly && d.Source != ""}, []string(nil)
+	if d.Source == "" {
+		if base, parameters, _ := strings.Cut(variant, "/"); strings.Contains(parameters, "=") {
+			f.Family = base
+		}
+		if strings.HasPrefix(f.Family, "epoch-") {
+			f.Family = "epoch"
+		}
+		f.Defaults = "/block=64/padding=true/shards=" + strconv.Itoa(1<<bits.Len(uint(max(r.Env.GOMAXPROCS, 1)-1)))
+	}
+	for _, feature := range format.Features {
+		if d.SessionsOnly || d.Source != "" && r.skippedFor(variant, feature.Interface) {
+			lacks = append(lacks, feature.Interface)
+		}
+	}
+	f.Lacks = strings.Join(lacks, ",")
+	return f
+}
+
+// About returns the recorded facts of the run, or else derives them.
+func (r *Run) About() RunFacts {
+	if r.Facts != nil {
+		return *r.Facts
+	}
+	f := RunFacts{Builds: []string{r.Xbench}, Reduces: len(r.Rows) == 0}
+	for i, arg := range r.Command {
+		switch name, value, inline := strings.Cut(arg, "="); name {
+		case "-pace", "--pace":
+			if !inline && i+1 < len(r.Command) {
+				value = r.Command[i+1]
+			}
+			f.Paced = value != "max"
+		case "-costs", "--costs":
+			on, _ := strconv.ParseBool(value)
+			f.Costs = on || !inline
+		}
+	}
+	f.PinningChecked = slices.ContainsFunc(r.Caveats, func(s string) bool { return strings.HasPrefix(s, "Pinning slows ") })
+	f.Reduces = f.Reduces ||
+		slices.ContainsFunc(r.Caveats, func(s string) bool { return strings.HasSuffix(s, " or SSI for any variant.") })
+	return f
+}
