@@ -37,6 +37,8 @@ import (
 //
 // internal/catalog: the starvation check and the stall check call the same operations.
 //
+// cli/internal/workloads: every command takes its workloads from this catalogue, and render lists it.
+//
 // cli/internal/predict: only the command uses it, so no prediction reaches compare or the gate.
 //
 // variants/epoch/internal: each mechanism imports only those listed above it, and none
@@ -124,7 +126,8 @@ cli/internal/predict       : internal/machine internal/machine/job internal/form
 cli/internal/cpuload       : harness/pin
 cli/internal/endure        : core harness/pin harness/result internal/lifecycle
 cli/internal/sheet         : harness/result harness/stats internal/format internal/oltp internal/parameter internal/rank internal/scorecard
-cli/internal/render        : core/coretest harness harness/* internal/format internal/oltp internal/parameter
+cli/internal/workloads     : harness/* internal/format internal/oltp internal/parameter
+cli/internal/render        : cli/internal/workloads core/coretest harness harness/* internal/format internal/oltp internal/parameter
 cli/internal/search        : core core/coretest core/coretest/starvation internal/format internal/horizon cli/internal/progen internal/sched internal/stack cli/internal/stall variants harness/* internal/parameter
 cli/internal/instrument    : sim/*
 cli/internal/build         : cli/internal/instrument internal/gotool harness/gate/workloads sim/*
