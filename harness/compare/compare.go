@@ -7,7 +7,6 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"xidlab/harness/result"
@@ -204,8 +203,9 @@ func Runs(a, b *result.Run, o Options) (*Comparison, error) {
 func addedByScorecard(r, other *result.Run) []string {
 	return slices.DeleteFunc([]string{"old-rows", "txn-horizon", "session-txn", "session-guarded"}, func(workload string) bool {
 		is := func(row result.Row) bool { return row.Workload == workload }
-		expected := other.Scorecard && !strings.HasPrefix(workload, "session-")
-		return !r.Scorecard || expected || !slices.ContainsFunc(r.Rows, is) || slices.ContainsFunc(other.Rows, is)
+		i := slices.IndexFunc(r.Rows, is)
+		return !r.Scorecard || i < 0 || other.Scorecard && r.Rows[i].About().Kind == result.KindCalls ||
+			slices.ContainsFunc(other.Rows, is)
 	})
 }
 

@@ -10,65 +10,36 @@ import (
 	"unicode"
 
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/pin"
 	"xidlab/harness/trace"
 	"xidlab/harness/trace/replay"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
-	"xidlab/internal/parameter"
 )
 
-// ChosenLoads returns the workloads of the flags -workload, -trace and -pace.
-func ChosenLoads(names, file, paceText string) (loads []workload.Load, err error) {
+// ChosenLoads returns the workloads of a command's flags -workload, -trace and -pace.
+func ChosenLoads(by workloads.Command, names, file, paceText string) (loads []workload.Load, err error) {
 	pace, err := parsePace(paceText)
 	if err != nil {
 		return nil, err
 	}
-	builtin := func() error {
-		t, err := trace.Pgbench()
-		if err != nil {
-			return err
-		}
-		l, err := replay.NewLoad(BuiltinTrace, t, pace)
-		loads = append(loads, l)
-		return err
-	}
-	add := func(l workload.Load) {
-		if !slices.ContainsFunc(loads, func(have workload.Load) bool { return have.Name() == l.Name() }) {
-			loads = append(loads, l)
+	var entries []workloads.Entry
+	if names != "" || file == "" {
+		if entries, err = workloads.Choose(by, flagset.Split(names)); err != nil {
+			return nil, err
 		}
 	}
-	for _, name := range flagset.Split(names) {
-		if name == BuiltinTrace {
-			if err := builtin(); err != nil {
+	for _, e := range entries {
+		if e.Name == workloads.BuiltinTrace {
+			t, err := trace.Pgbench()
+			if err == nil {
+				e.Load, err = replay.NewLoad(e.Name, t, pace)
+			}
+			if err != nil {
 				return nil, err
 			}
-			continue
 		}
-		if l, err := oltp.Find(name); err != nil {
-			return nil, err
-		} else if l != nil {
-			add(l)
-			continue
-		}
-		if _, number := parameter.Number(name); number {
-			return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, as in ycsb-a/ops=1,ycsb-a/ops=16", name)
-		}
-		found, err := FindMixes(name, append(oltp.Families(), BuiltinTrace))
-		if err != nil {
-			return nil, err
-		}
-		for _, l := range found {
-			add(l)
-		}
-	}
-	if names == "" && file == "" {
-		for _, l := range workload.All() {
-			add(l)
-		}
-		if err := builtin(); err != nil {
-			return nil, err
-		}
+		loads = append(loads, e.Load)
 	}
 	if file != "" {
 		t, err := trace.ReadFile(file)
@@ -79,17 +50,12 @@ func ChosenLoads(names, file, paceText string) (loads []workload.Load, err error
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
-		add(l)
+		loads = append(loads, l)
 	}
 	if pace > 0 && !slices.ContainsFunc(loads, func(l workload.Load) bool { _, replays := l.(*replay.Load); return replays }) {
-		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", paceText, BuiltinTrace)
+		return nil, fmt.Errorf("-pace %s: no trace is replayed; add -trace FILE, or -workload %s", paceText, workloads.BuiltinTrace)
 	}
 	return loads, nil
-}
-
-func OnStore(l workload.Load) bool {
-	_, ok := l.(*oltp.Load)
-	return ok
 }
 
 // TraceName names a workload after the file of its trace, as the name of a
@@ -102,7 +68,7 @@ func TraceName(file string) string {
 		}
 		return '-'
 	}, strings.TrimSuffix(base, filepath.Ext(base)))
-	if known, _ := workload.Find(name); known != nil || name == BuiltinTrace || !strings.ContainsFunc(name, unicode.IsLetter) {
+	if known, _ := workload.Find(name); known != nil || name == workloads.BuiltinTrace || !strings.ContainsFunc(name, unicode.IsLetter) {
 		name = "trace-" + name
 	}
 	return name
@@ -180,14 +146,3 @@ func Choose[T any](kind, list string, all []T, name func(T) string) (chosen []T,
 	}
 	return chosen, nil
 }
-
-const OldRows = "old-rows" // its setup is a million transactions
-
-// ScorecardLoads are the workloads that a run has only for its scorecard.
-var ScorecardLoads = append([]string{OldRows, "txn-horizon/oldest=required", "txn-horizon/oldest=active"}, SessionLoads...)
-
-// SessionLoads are the workloads without a store that also run on a variant with only sessions.
-var SessionLoads = []string{"session-txn", "session-guarded", "session-horizon"}
-
-// BuiltinTrace is the name of the workload that replays trace.Pgbench.
-const BuiltinTrace = "pgbench-mixed"

@@ -1,13 +1,9 @@
 package base
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
-	"xidlab/harness/workload"
-	"xidlab/internal/format"
-	"xidlab/internal/oltp"
 	"xidlab/internal/parameter"
 	"xidlab/variants"
 )
@@ -51,24 +47,4 @@ func StoredName(name string, stored []string) (string, error) {
 	}
 	v, err := variants.Find(name)
 	return v.Name, err
-}
-
-// FindMixes is workload.Find, but its error lists the valid parameters if only those are wrong.
-func FindMixes(name string, others []string) ([]*workload.Mix, error) {
-	found, err := workload.Find(name, others...)
-	base := parameter.Base(name)
-	keys := parameter.Keys(name)
-	if err == nil || len(keys) == 0 || slices.Equal(keys, []string{"active"}) && base == "txn-snapshot" {
-		return found, err
-	}
-	family, err := workload.Find(base, others...)
-	if err != nil {
-		return nil, err
-	}
-	var valid []string
-	for _, mix := range family {
-		valid = append(valid, mix.Name())
-	}
-	return nil, fmt.Errorf("unknown workload %q: choose %s; only %s take the parameters of the store",
-		name, cmp.Or(format.List(valid, "or"), base), format.List(oltp.Families(), "and"))
 }

@@ -3,18 +3,16 @@ package checkcmd
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/pin"
 	"xidlab/harness/record"
 	"xidlab/harness/stress"
 	"xidlab/harness/workload"
-	"xidlab/internal/oltp"
-	"xidlab/internal/parameter"
 )
 
 // Settings are the flags that say what to record. The commands run and mutants fill them in themselves.
@@ -127,34 +125,14 @@ func checkClocks(name string, top pin.Topology) (clocks []*record.Clock, note st
 // checkLoads returns the workloads that f asks for: scripts, and those that run
 // has too.
 func checkLoads(f *Settings) (loads []workload.Load, err error) {
-	var scripts, others []string
-	for _, s := range stress.Scripts() {
-		scripts = append(scripts, s.Name())
-		if f.Workload == "" && f.Trace == "" || slices.Contains(flagset.Split(f.Workload), s.Name()) {
-			loads = append(loads, s)
-		}
-	}
-	for _, name := range flagset.Split(f.Workload) {
-		if slices.Contains(scripts, name) {
-			continue
-		}
-		others = append(others, name)
-		if slices.Contains(oltp.Families(), parameter.Base(name)) {
-			return nil, fmt.Errorf("workload %q runs on the store: xbench run checks its sums, and check -isolation checks the store", name)
-		}
-		if name != base.BuiltinTrace {
-			if _, err := base.FindMixes(name, append(scripts, base.BuiltinTrace)); err != nil {
-				return nil, err
-			}
-		}
-	}
-	if others != nil || f.Workload == "" && f.Trace == "" {
-		more, err := base.ChosenLoads(strings.Join(others, ","), "", base.PaceMax)
-		if err != nil {
+	if f.Workload != "" || f.Trace == "" {
+		if loads, err = base.ChosenLoads(workloads.Check, f.Workload, "", base.PaceMax); err != nil {
 			return nil, err
 		}
-		loads = append(loads, more...)
 	}
+	isScript := func(l workload.Load) bool { _, is := l.(*stress.Script); return is }
+	others := slices.DeleteFunc(slices.Clone(loads), isScript)
+	loads = append(slices.DeleteFunc(loads, func(l workload.Load) bool { return !isScript(l) }), others...)
 	if f.Trace == "" {
 		return loads, nil
 	}

@@ -10,6 +10,7 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/endure"
 	"xidlab/cli/internal/predict"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/evidence"
 	"xidlab/harness/gate"
@@ -123,7 +124,7 @@ func formulaSimulator(midway func(context.Context)) func(context.Context, *base.
 				o.Units, o.Stalls = 1.9, []job.Stall{{Field: "<b>.mu", Transfers: 3.8, Time: 90 * float64(j.Cores)}}
 			case j.Variant == "readview" && j.Cores > 2:
 				o.Units, o.Blocked, o.Exclusive = 77.7, 0.9, 1e7
-			case j.Workload == base.BuiltinTrace:
+			case j.Workload == workloads.BuiltinTrace:
 				o.Units = 0
 			case j.Variant == "sharded" && j.Workload == "rollback":
 				o.Failure = "lost a commit"

@@ -24,8 +24,9 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/gate"
-	"xidlab/harness/workload"
+	"xidlab/variants"
 )
 
 // What a gate may take, and how much of it goes into a slice and a link order.
@@ -40,8 +41,6 @@ const (
 	leastSlices = 7 * 4
 
 	gatePackage = "./harness/gate/workloads" // the workloads of xbench as benchmarks
-
-	stalledLoad = "stalled-vacuum" // a workload that only the gate has
 )
 
 // gateSame are the folders that are the working tree's on both sides: the harness, which does
@@ -289,10 +288,11 @@ func (f *gateFlags) targets(inv *base.Invocation, cpus int) (targets []gate.Targ
 	// A variant with locks waits for a stalled vacuum, so it could not fail there. The epoch
 	// variants share their reclamation.
 	names = slices.DeleteFunc(names, func(name string) bool {
-		return !strings.HasPrefix(name, "epoch") || f.variant == "" && (f.quick || name != "epoch")
+		v, _ := variants.Find(name)
+		return cmp.Or(v.Family, v.Name) != "epoch" || f.variant == "" && (f.quick || name != "epoch")
 	})
 	if f.workload == "" && len(f.with) == 0 && len(names) > 0 && slices.Contains(counts, 1) {
-		add([]string{stalledLoad}, 1)
+		add([]string{workloads.StalledVacuum}, 1)
 	}
 	return targets, nil
 }
@@ -304,24 +304,13 @@ func (f *gateFlags) loads() (names []string, err error) {
 			names = quickGateLoads
 		}
 		if slices.ContainsFunc(f.designs, func(d build.Design) bool { return d.SessionsOnly }) {
-			names = slices.Concat(names, base.SessionLoads)
+			names = slices.Concat(names, workloads.Names(workloads.Entry.ThroughSessions))
 		}
 		return names, nil
 	}
-	all := []string{base.BuiltinTrace, stalledLoad}
-	for _, l := range append(workload.All(), workload.Operations()...) {
-		all = append(all, l.Name())
+	chosen, err := workloads.Choose(workloads.Gate, flagset.Split(f.workload))
+	for _, e := range chosen {
+		names = append(names, e.Name)
 	}
-	for _, name := range flagset.Split(f.workload) {
-		n := len(names)
-		for _, l := range all {
-			if family, _, _ := strings.Cut(l, "/"); l == name || family == name {
-				names = append(names, l)
-			}
-		}
-		if len(names) == n {
-			return nil, workload.CheckName("workload", name, all)
-		}
-	}
-	return names, nil
+	return names, err
 }

@@ -42,7 +42,7 @@ func Command(inv *base.Invocation) *ffcli.Command {
 				}
 			}
 			defer base.SetProcs(inv.Topology())() // as in a run, for the default number of shards
-			return cmp.Or(render.List(inv.Out, base.Measured(all), base.BuiltinTrace),
+			return cmp.Or(render.List(inv.Out, base.Measured(all)),
 				render.Parameters(inv.Out, own, runtime.GOMAXPROCS(0)))
 		}),
 	}

@@ -21,6 +21,7 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
 	"xidlab/harness/plot"
 	"xidlab/harness/workload"
@@ -158,15 +159,12 @@ func (f *predictFlags) chosenCores(p *evidence.Profile) ([]int, error) {
 
 // chosenWorkloads returns the workloads of a list of names and of -trace.
 func (f *predictFlags) chosenWorkloads(list string) (chosen []predict.Workload, err error) {
-	loads, err := base.ChosenLoads(list, f.trace, base.PaceMax)
+	loads, err := base.ChosenLoads(workloads.Predict, list, f.trace, base.PaceMax)
 	for _, l := range loads {
-		if base.OnStore(l) {
-			return nil, fmt.Errorf("workload %s starts goroutines, which predict cannot simulate: measure it with xbench run", l.Name())
-		}
 		w := predict.Workload{Name: l.Name(), Unit: "transaction", Trace: f.trace}
 		if mix, ok := l.(*workload.Mix); ok {
 			w.Unit, w.Trace = mix.Unit(), ""
-		} else if w.Name == base.BuiltinTrace {
+		} else if w.Name == workloads.BuiltinTrace {
 			w.Trace = job.BuiltInTrace
 		}
 		chosen = append(chosen, w)

@@ -15,6 +15,7 @@ import (
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/predict"
 	"xidlab/cli/internal/render"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
 	"xidlab/harness/result"
 	"xidlab/internal/format"
@@ -85,7 +86,7 @@ func validateRun(ctx context.Context, inv *base.Invocation, f *predictFlags, s p
 			return nil, exit.UsageError(err)
 		}
 	}
-	known, err := f.chosenWorkloads(base.BuiltinTrace) // and that of -trace
+	known, err := f.chosenWorkloads(workloads.BuiltinTrace) // and that of -trace
 	if err != nil {
 		return nil, exit.UsageError(err)
 	}
@@ -97,6 +98,7 @@ func validateRun(ctx context.Context, inv *base.Invocation, f *predictFlags, s p
 	named := func(name string) func(predict.Workload) bool {
 		return func(w predict.Workload) bool { return w.Name == name }
 	}
+	added := workloads.Names(func(e workloads.Entry) bool { return e.Scorecard })
 	m, err := predict.NewMeasurement(run, func(variant, name string) (w predict.Workload, omitted string) {
 		if !slices.ContainsFunc(known, named(name)) {
 			found, _ := (&predictFlags{}).chosenWorkloads(name) // if there is none, the row is left out
@@ -108,7 +110,7 @@ func validateRun(ctx context.Context, inv *base.Invocation, f *predictFlags, s p
 			return w, "the variant " + variant + " is unknown; add it with -with"
 		case !slices.Contains(sim.Variants, variant), chosen != nil && !slices.ContainsFunc(chosen, named(name)):
 			return w, "not chosen"
-		case chosen == nil && run.Scorecard && slices.Contains(base.ScorecardLoads, name):
+		case chosen == nil && run.Scorecard && slices.Contains(added, name):
 			return w, "measured only for the scorecard; add it with -workload"
 		case run.Designs.Changed(base.DesignsOf(inv.Variants), variant):
 			return w, "the code of " + variant + " has changed since the run"

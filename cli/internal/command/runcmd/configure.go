@@ -11,6 +11,7 @@ import (
 	"xidlab/cli/internal/command/exit"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/endure"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/costs"
 	"xidlab/harness/pin"
@@ -84,12 +85,12 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 	cfg.Variants = base.Measured(chosen)
 	if f.costs {
 		cfg.Loads = costs.Loads()
-	} else if cfg.Loads, err = base.ChosenLoads(f.workload, f.trace, f.pace); err != nil {
+	} else if cfg.Loads, err = base.ChosenLoads(workloads.Run, f.workload, f.trace, f.pace); err != nil {
 		return nil, exit.UsageError(err)
 	}
 	var caveats []string
-	if len(begun.Rows) == 0 || slices.ContainsFunc(begun.Caveats, isReduction) { // an older release's run gains no cases
-		cfg.Loads, caveats = withReducedTraces(cfg.Loads, chosen)
+	if cfg.Facts = workloads.Facts; begun.About().Reduces { // an older release's run gains no cases
+		caveats = addReducedTraces(cfg, chosen)
 	}
 	if cfg.CPUs, err = base.ChosenCPUs(f.cpus, top); err != nil {
 		return nil, exit.UsageError(err)
@@ -117,7 +118,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		}
 		notes = append(notes, note)
 	}
-	if f.pinned == flagset.PinnedAuto && pinned != flagset.PinnedFalse && slices.ContainsFunc(cfg.Loads, base.OnStore) {
+	if f.pinned == flagset.PinnedAuto && pinned != flagset.PinnedFalse && slices.ContainsFunc(cfg.Loads, onStore) {
 		pinned = flagset.PinnedFalse
 		notes = append(notes, "the store's workers yield, which is slow on pinned threads; everything is measured unpinned unless you give -pinned=true")
 	}

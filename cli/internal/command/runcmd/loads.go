@@ -2,9 +2,9 @@ package runcmd
 
 import (
 	"slices"
-	"strings"
 
 	"xidlab/cli/internal/command/base"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/result"
 	"xidlab/harness/stats"
@@ -31,28 +31,30 @@ func fewThreads(threads []int, begun []result.Row, quick bool) []int {
 	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
 }
 
-func needsOnlySessions(l workload.Load) bool {
-	_, replays := l.(*replay.Load) // in full or reduced
-	return replays || base.OnStore(l) || slices.Contains(base.SessionLoads, l.Name())
-}
+func needsOnlySessions(l workload.Load) bool { return workloads.Facts(l).Kind != result.KindCalls }
 
-const reduction = " has no savepoints or SSI for any variant."
+func onStore(l workload.Load) bool { return workloads.Facts(l).Kind == result.KindStore }
 
-func isReduction(caveat string) bool { return strings.HasSuffix(caveat, reduction) }
-
-// withReducedTraces adds the reduced form of each trace that a chosen variant cannot replay for lack of plain calls.
+// addReducedTraces adds the reduced form of each trace that a chosen variant cannot replay for lack of plain calls.
 // One writer is too few for the sessions of a trace, so nothing is reduced for such a variant alone.
-func withReducedTraces(loads []workload.Load, chosen []variants.Variant) (all []workload.Load, caveats []string) {
+func addReducedTraces(cfg *harness.Config, chosen []variants.Variant) (caveats []string) {
 	needsIt := func(v variants.Variant) bool { return base.SessionsOnly(v) && !base.OneWriter(v) }
+	loads, reduces := cfg.Loads, map[string]string{}
+	cfg.Loads = nil
 	for _, l := range loads {
-		all = append(all, l)
-		if full, ok := l.(*replay.Load); ok && slices.ContainsFunc(chosen, needsIt) {
-			if reduced := full.Reduced(); reduced != full {
-				all, caveats = append(all, reduced), append(caveats, reduced.Name()+reduction)
-			}
+		cfg.Loads = append(cfg.Loads, l)
+		if full, ok := l.(*replay.Load); ok && slices.ContainsFunc(chosen, needsIt) && full.Reduced() != full {
+			reduced := full.Reduced()
+			cfg.Loads, reduces[reduced.Name()] = append(cfg.Loads, reduced), full.Name()
+			caveats = append(caveats, reduced.Name()+" has no savepoints or SSI for any variant.")
 		}
 	}
-	return all, caveats
+	cfg.Facts = func(l workload.Load) result.RowFacts {
+		facts := workloads.Facts(l)
+		facts.Reduces = reduces[l.Name()]
+		return facts
+	}
+	return caveats
 }
 
 // sharedSetup marks a workload whose samples can share one manager; see harness.Config.
@@ -63,16 +65,18 @@ func (sharedSetup) Reusable() {}
 // favourScorecard adds the scorecard's further workloads, and gives its cases most of the samples.
 // It plans no time for the plain calls of the variants with only sessions.
 func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick bool) {
-	for _, mix := range workload.Operations() {
-		if mix.Name() == base.OldRows {
-			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{mix})
-		} else if slices.Contains(base.ScorecardLoads, mix.Name()) {
-			cfg.HeadlineLoads = append(cfg.HeadlineLoads, mix)
+	kinds := map[string]result.Kind{}
+	for _, e := range workloads.All() {
+		if kinds[e.Name] = e.Kind; e.Name == workloads.OldRows {
+			cfg.HeadlineLoads = append(cfg.HeadlineLoads, sharedSetup{e.Load.(*workload.Mix)})
+		} else if e.Scorecard {
+			cfg.HeadlineLoads = append(cfg.HeadlineLoads, e.Load)
 		}
 	}
+	sessions := workloads.Names(workloads.Entry.ThroughSessions)
 	most, last := slices.Max(cfg.Threads), len(cfg.Loads)-1
 	ranked := cfg.Loads[last].Name() // the trace, or its reduced form
-	reduced := ranked != base.BuiltinTrace
+	reduced := ranked != workloads.BuiltinTrace
 	if reduced {
 		cfg.Loads, cfg.HeadlineLoads = cfg.Loads[:last], append(cfg.HeadlineLoads, cfg.Loads[last])
 	}
@@ -84,7 +88,7 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 			return traceWeight - 1 // the full trace has the rest
 		case load == ranked && !quick:
 			return traceWeight
-		case (load == "session-txn" || load == "session-guarded") && !quick:
+		case kinds[load] == result.KindSessions && !quick:
 			return sessionWeight
 		}
 		return 1
@@ -93,10 +97,10 @@ func favourScorecard(cfg *harness.Config, sessionsOnly []variants.Variant, quick
 		if reduced && load == ranked {
 			return threads == most
 		}
-		if base.HasVariant(sessionsOnly, variant) && !slices.Contains(base.SessionLoads, load) {
+		if base.HasVariant(sessionsOnly, variant) && !slices.Contains(sessions, load) {
 			return false
 		}
-		return load != base.OldRows || threads == most || !quick && threads == cfg.Threads[0]
+		return load != workloads.OldRows || threads == most || !quick && threads == cfg.Threads[0]
 	}
 	if quick {
 		cfg.MinRounds = 2

@@ -79,7 +79,7 @@ func (s *stagedRun) final(ctx context.Context, left time.Duration) error {
 // storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.
 func storeConfig(f *runFlags, main *harness.Config, chosen []variants.Variant) *harness.Config {
 	cfg := &harness.Config{
-		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs,
+		Store: true, Untimed: true, Modes: []harness.Mode{{GC: harness.GCBallast}}, CPUs: main.CPUs, Facts: main.Facts,
 		Threads: slices.Compact(slices.Sorted(slices.Values([]int{slices.Max(main.Threads), manyWorkers}))),
 		Budget:  max(main.Budget/5*2, 1), Slices: main.Slices, Seed: main.Seed,
 		MinRounds: 3, // with the weights of addLengths, enough to rank 13 variants

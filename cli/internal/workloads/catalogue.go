@@ -1,0 +1,134 @@
+// Package workloads is the catalogue of the workloads that the commands of xbench take by name.
+package workloads
+
+import (
+	"cmp"
+
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+	"xidlab/harness/trace/replay"
+	"xidlab/harness/workload"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+)
+
+// The workloads that commands treat specially.
+const (
+	BuiltinTrace  = "pgbench-mixed"  // the replay of trace.Pgbench
+	OldRows       = "old-rows"       // its setup is a million transactions
+	StalledVacuum = "stalled-vacuum" // a benchmark of package gate/workloads
+)
+
+// A Command takes workloads by name.
+type Command string
+
+const (
+	Run     Command = "run"
+	Check   Command = "check"
+	Gate    Command = "gate"
+	Predict Command = "predict"
+)
+
+// An Entry is one workload.
+type Entry struct {
+	Name, Summary string
+	Load          workload.Load // nil for BuiltinTrace, which depends on -pace, and for StalledVacuum
+	Kind          result.Kind
+	Scorecard     bool // it is no default workload, but the default run adds it for the scorecard
+	*Group
+}
+
+// A Group has what some entries share.
+type Group struct {
+	Heading string // in xbench list
+	Default bool   // run and check use it unless the user names workloads
+	Only    Command
+	// Refusals has the cause and the remedy for each command that cannot use the workloads. If Only is set, its
+	// text is that for all other commands.
+	Refusals map[Command]string
+}
+
+const notGated = "runs on the store, which the gate does not build in its base: " +
+	"measure it with xbench run at both commits, and use xbench compare"
+
+var (
+	defaults = &Group{Heading: "WORKLOADS", Default: true}
+	store    = &Group{Heading: defaults.Heading, Refusals: map[Command]string{
+		Check:   "runs on the store: xbench run checks its sums, and check -isolation checks the store",
+		Gate:    notGated,
+		Predict: "starts goroutines, which predict cannot simulate: measure it with xbench run",
+	}}
+	operations = &Group{
+		Heading: "SINGLE OPERATIONS, measured by xbench run -costs or when named; old-rows and those below it also by default"}
+	levels = &Group{Refusals: map[Command]string{Gate: notGated},
+		Heading: "ON AN MVCC STORE, run only when named; -workload ssi (serializable snapshot isolation) selects all"}
+	scripts = &Group{Heading: "ONLY FOR xbench check", Default: true, Only: Check,
+		Refusals: map[Command]string{Check: "makes random calls for the history checker: give it to xbench check"}}
+	stalls = &Group{Heading: "ONLY FOR xbench gate", Only: Gate,
+		Refusals: map[Command]string{Gate: "is a Go benchmark that blocks a vacuum: give it to xbench gate"}}
+)
+
+// scorecard has the single operations that the scorecard uses, and their kinds.
+var scorecard = map[string]result.Kind{
+	OldRows: result.KindCalls, "txn-horizon/oldest=required": result.KindCalls, "txn-horizon/oldest=active": result.KindCalls,
+	"session-txn": result.KindSessions, "session-guarded": result.KindSessions, "session-horizon": result.KindHorizon,
+}
+
+// All returns the catalogue, in the order of xbench list.
+func All() (all []Entry) {
+	all = add(all, defaults, workload.All()...)
+	all = append(all, Entry{Name: BuiltinTrace, Kind: result.KindTrace, Group: defaults,
+		Summary: "replay of a PostgreSQL log: pgbench at several isolation levels, with savepoints and a long-running reader"})
+	all = add(all, store, oltp.All(oltp.DefaultRows)...)
+	all = add(all, operations, workload.Operations()...)
+	all = add(all, levels, workload.Stored()...)
+	all = add(all, scripts, stress.Scripts()...)
+	return append(all, Entry{Name: StalledVacuum, Kind: result.KindCalls, Group: stalls,
+		Summary: "memory that a transaction leaves behind while the vacuum is stalled"})
+}
+
+type summarized interface {
+	workload.Load
+	Summary() string
+}
+
+func add[L summarized](all []Entry, g *Group, loads ...L) []Entry {
+	for _, l := range loads {
+		all = append(all, Entry{l.Name(), l.Summary(), l, Facts(l).Kind, scorecard[l.Name()] != "", g})
+	}
+	return all
+}
+
+// Facts describes a workload for the rows of a result.
+func Facts(l workload.Load) result.RowFacts {
+	switch l := l.(type) {
+	case *oltp.Load:
+		return result.RowFacts{Kind: result.KindStore, Defaults: parameter.Defaults(l.Parameters())}
+	case *replay.Load:
+		return result.RowFacts{Kind: result.KindTrace}
+	}
+	return result.RowFacts{Kind: cmp.Or(scorecard[l.Name()], result.KindCalls)}
+}
+
+// Refusal says why a command cannot use the workloads, and what to do instead. It is "" if the command can.
+func (g *Group) Refusal(by Command) string {
+	if g.Only == by {
+		return ""
+	}
+	return g.Refusals[cmp.Or(g.Only, by)]
+}
+
+// Names returns those of the entries that keep selects.
+func Names(keep func(Entry) bool) (names []string) {
+	for _, e := range All() {
+		if keep(e) {
+			names = append(names, e.Name)
+		}
+	}
+	return names
+}
+
+// ThroughSessions reports whether e is a microbenchmark that also runs on a variant with only sessions.
+func (e Entry) ThroughSessions() bool {
+	return e.Kind == result.KindSessions || e.Kind == result.KindHorizon
+}

@@ -1,0 +1,68 @@
+package workloads
+
+import (
+	"fmt"
+	"slices"
+
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/oltp"
+	"xidlab/internal/parameter"
+)
+
+// Choose returns the entries that the names select, each once. Without names, it returns the command's defaults.
+// A name selects one workload, a workload with parameters, or a family such as "txn-snapshot".
+func Choose(by Command, names []string) (chosen []Entry, err error) {
+	if len(names) == 0 {
+		return slices.DeleteFunc(All(), func(e Entry) bool { return !e.Default || e.Refusal(by) != "" }), nil
+	}
+	for _, name := range names {
+		found, err := find(by, name)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range found {
+			if why := e.Refusal(by); why != "" {
+				return nil, fmt.Errorf("workload %q %s", name, why)
+			}
+			if !slices.ContainsFunc(chosen, func(have Entry) bool { return have.Name == e.Name }) {
+				chosen = append(chosen, e)
+			}
+		}
+	}
+	return chosen, nil
+}
+
+func find(by Command, name string) ([]Entry, error) {
+	if l, err := oltp.Find(name); err != nil {
+		return nil, err
+	} else if l != nil {
+		return add(nil, store, l), nil
+	}
+	base := parameter.Base(name)
+	if found := slices.DeleteFunc(All(), func(e Entry) bool { return e.Name != name && parameter.Base(e.Name) != name }); len(found) > 0 {
+		return found, nil
+	}
+	if _, number := parameter.Number(name); number {
+		return nil, fmt.Errorf("unknown workload %q: repeat the name for each value, as in ycsb-a/ops=1,ycsb-a/ops=16", name)
+	}
+	family, keys := Names(func(e Entry) bool { return parameter.Base(e.Name) == base }), parameter.Keys(name)
+	switch idle := base == "txn-snapshot" && slices.Equal(keys, []string{"active"}); {
+	case idle && by == Gate:
+		return nil, fmt.Errorf("workload %q is not among the gate's benchmarks: choose %s", name, format.List(family, "or"))
+	case idle:
+		mixes, err := workload.Find(name)
+		return add(nil, defaults, mixes...), err
+	case len(keys) > 0 && len(family) > 0:
+		return nil, fmt.Errorf("unknown workload %q: choose %s; only %s take the parameters of the store",
+			name, format.List(family, "or"), format.List(oltp.Families(), "and"))
+	case len(keys) > 0:
+		name = base
+	}
+	known := Names(func(e Entry) bool { return e.Kind != result.KindStore && e.Refusal(by) == "" })
+	if store.Refusal(by) == "" {
+		known = append(known, oltp.Families()...)
+	}
+	return nil, workload.CheckName("workload", name, known)
+}
