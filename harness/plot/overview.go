@@ -2,24 +2,73 @@ package plot
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"xidlab/harness/summary"
 	"xidlab/internal/format"
+	"xidlab/internal/scorecard"
 )
 
-// store is the overview of the store stage.
+// store is the overview of the store stage. As in the scorecard, a finalist has the figures of the final.
 func (d *drawing) store() []*Chart {
-	charts := (&drawing{run: d.run.StoreRun(), looks: d.looks}).overview()
+	s, card, note := summary.New(d.run.StoreRun()), scorecard.New(d.run, nil), ""
+	if s == nil {
+		return nil
+	}
+	if final := summary.New(scorecard.FinalCases(d.run)); final != nil && card != nil && final.Baseline == s.Baseline {
+		finalists := slices.DeleteFunc(slices.Clone(s.Variants), func(v string) bool {
+			return v == s.Baseline || card.Line(v) == nil || !card.Line(v).InFinal()
+		})
+		for _, v := range finalists {
+			replaceCells(s, final, v)
+			note = " The figures of " + format.List(finalists, "and") + " are from the final."
+		}
+	}
+	for _, p := range s.Panels {
+		centreMeans(p)
+	}
+	charts := d.speedupsOf(s, note)
 	for _, c := range charts {
 		c.Name, c.title = "store", c.title+" in the store"
 	}
 	return charts
 }
 
+// replaceCells gives a variant the cells that it has in the final.
+func replaceCells(s, final *summary.Summary, variant string) {
+	to, from := slices.Index(s.Variants, variant), slices.Index(final.Variants, variant)
+	for _, p := range s.Panels {
+		for _, q := range final.Panels {
+			for _, c := range append(slices.Clip(p.Cases), p.Overall) {
+				for _, other := range append(slices.Clip(q.Cases), q.Overall) {
+					if p.Threads == q.Threads && c.Workload == other.Workload {
+						c.Cells[to] = other.Cells[from]
+					}
+				}
+			}
+		}
+	}
+}
+
+// centreMeans makes each mean that of the figures above it. The median of few rounds' means can lie outside them.
+func centreMeans(p summary.Panel) {
+	for v := range p.Overall.Cells {
+		product := 1.0
+		for _, c := range p.Cases {
+			product *= c.Cells[v].Speedup.Median
+		}
+		if x := &p.Overall.Cells[v].Speedup; product > 0 && p.Common == len(p.Cases) {
+			x.Median = math.Pow(product, 1/float64(len(p.Cases)))
+			x.Lo, x.Hi = min(x.Lo, x.Median), max(x.Hi, x.Median)
+		}
+	}
+}
+
 // overview draws the speed-ups of package summary. It needs two variants.
-func (d *drawing) overview() []*Chart {
-	s := summary.New(d.run)
+func (d *drawing) overview() []*Chart { return d.speedupsOf(summary.New(d.run), "") }
+
+func (d *drawing) speedupsOf(s *summary.Summary, note string) []*Chart {
 	if s == nil {
 		return nil
 	}
@@ -61,6 +110,6 @@ func (d *drawing) overview() []*Chart {
 			omitted += fmt.Sprintf(" With %s, the mean covers the %d workloads that every variant ran.", format.Plural(p.Threads, "thread"), p.Common)
 		}
 	}
-	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Bars start at 1×, and are cut off at "+plain(c.barLimit())+"× faster or slower."+omitted)
+	d.caption(c, medianOf(slices.Min(samples), slices.Max(samples), "paired samples")+" Bars start at 1×, and are cut off at "+plain(c.barLimit())+"× faster or slower."+omitted+note)
 	return c.dotted("workload")
 }

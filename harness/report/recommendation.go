@@ -35,7 +35,12 @@ func (m *model) recommend(r *Report, only []string) {
 	} else if s := summary.New(m.runs[0].Without(failed)); s == nil {
 		sentences = append(sentences, "No recommendation: no variant is left.")
 	} else {
-		sentences, caveats = append(sentences, s.Recommendation()...), append(s.Caveats(), scorecard.CheckNotes(s.Run.Checks)...)
+		answer := s.Recommendation()
+		if card := scorecard.Ranking(m.runs[0], failed); card != nil && len(s.Variants) > 1 {
+			answer = card.Recommendation()
+		}
+		sentences = append(sentences, answer...)
+		caveats = append(format.Unsaid(s.Caveats(), answer), scorecard.CheckNotes(s.Run.Checks)...)
 		if len(s.Variants) == 1 && len(m.runs[0].Variants()) > 1 {
 			sentences = []string{sentences[0], "No comparison: only " + s.Baseline + " is left."}
 		}

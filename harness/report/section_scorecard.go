@@ -36,7 +36,7 @@ func (m *model) endurance() *Section {
 func (m *model) store() *Section {
 	about := Text("Whole transactions on an MVCC store, beside a vacuum. Only commits count.")
 	if len(m.runs) > 0 && len(m.runs[0].Final) > 0 {
-		about += " These plots show the samples of all variants. The scorecard is more precise for the fastest ones."
+		about += " The finalists have more samples than the other variants."
 	}
 	s := m.measuredSection("store", "In a store", "xbench run", about, m.figures("store", "length"))
 	stores := &model{variants: m.variants}

@@ -115,21 +115,20 @@ func (r *Run) Disturbed(row *Row, samples ...Slice) bool {
 	return contaminated+apart > 0
 }
 
-// judge counts the samples for [Run.Disturbed]. Threads wait by design if they outnumber the CPUs, or if they are
-// unpinned and wake each other. Their waits show external load only if the machine was busy.
+// judge counts the samples for [Run.Disturbed]. Workers wait by design if they outnumber the CPUs, if they yield
+// as those of the store do, or if they are unpinned and wake each other. Their waits show external load only
+// if the machine was busy.
 func (r *Run) judge(row *Row, samples []Slice) (contaminated, apart int) {
-	runnable, cpus := row.Threads, r.Env.CPUs()
-	if row.About().Kind == KindStore {
-		runnable++ // the vacuum
-	}
+	cpus, yield := r.Env.CPUs(), row.About().Kind == KindStore
 	for _, s := range samples {
-		if s.CPUs == 0 && runnable > cpus {
+		if s.CPUs == 0 && row.Threads > cpus {
 			s.CPUs = cpus // it stays 0 if the machine is unknown
 		}
-		if s.CPUs == 0 && s.Apart() {
+		takeTurns := s.CPUs > 0 || yield
+		if !takeTurns && s.Apart() {
 			apart++
 		}
-		if !r.Busy && (s.CPUs > 0 || r.Unpinned && !row.Pinned) {
+		if !r.Busy && (takeTurns || r.Unpinned && !row.Pinned) {
 			s.Contamination.RunDelay = pin.Unknown
 		}
 		if s.Contaminated() != "" {

@@ -162,7 +162,9 @@ func (r *Recorder) Run() *Run {
 	defer r.mu.Unlock()
 	run := r.run
 	run.Rows = append([]Row(nil), run.Rows...)
-	run.Store, run.Lengths = slices.Clone(run.Store), slices.Clone(run.Lengths)
+	for _, list := range run.lists() {
+		*list = slices.Clone(*list)
+	}
 	return &run
 }
 

@@ -37,6 +37,40 @@ type Stages struct {
 	Facts *RunFacts `json:"facts,omitempty"`
 }
 
+// A Stage takes samples on the store. Its cases are in fields of [Stages].
+type Stage struct {
+	Name      string // in a CSV table
+	Title     string
+	Responses bool // it is for response times, not for throughputs
+	Lists     func(*Stages) []*[]Row
+}
+
+// StoreStages returns the stages on the store, in the order of a run.
+func StoreStages() []Stage {
+	return []Stage{
+		{"store", "store", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Store, &s.Lengths} }},
+		{"clients", "response times", true, func(s *Stages) []*[]Row { return []*[]Row{&s.Clients} }},
+		{"final", "final", false, func(s *Stages) []*[]Row { return []*[]Row{&s.Final} }},
+	}
+}
+
+// Of returns the cases that r has in this stage, as a run of their own.
+func (s Stage) Of(r *Run) *Run {
+	part := r.StoreRun()
+	part.Rows = nil
+	for _, list := range s.Lists(&r.Stages) {
+		part.Rows = append(part.Rows, *list...)
+	}
+	return part
+}
+
+func (s *Stages) lists() (lists []*[]Row) {
+	for _, stage := range StoreStages() {
+		lists = append(lists, stage.Lists(s)...)
+	}
+	return lists
+}
+
 // A Check is the result of the short correctness check that precedes the measurements.
 type Check struct {
 	Variant     string `json:"variant"`
@@ -99,11 +133,9 @@ func (r *Run) Without(variants []string) *Run {
 	}
 	rest := *r
 	omitted := func(row Row) bool { return slices.Contains(variants, row.Variant) }
-	rest.Rows = slices.DeleteFunc(slices.Clone(r.Rows), omitted)
-	rest.Store = slices.DeleteFunc(slices.Clone(r.Store), omitted)
-	rest.Lengths = slices.DeleteFunc(slices.Clone(r.Lengths), omitted)
-	rest.Final = slices.DeleteFunc(slices.Clone(r.Final), omitted)
-	rest.Clients = slices.DeleteFunc(slices.Clone(r.Clients), omitted)
+	for _, list := range append(rest.lists(), &rest.Rows) {
+		*list = slices.DeleteFunc(slices.Clone(*list), omitted)
+	}
 	rest.Skipped = slices.DeleteFunc(slices.Clone(r.Skipped), func(s Skip) bool { return slices.Contains(variants, s.Variant) })
 	rest.Endurance = slices.DeleteFunc(slices.Clone(r.Endurance), func(e Endurance) bool { return slices.Contains(variants, e.Variant) })
 	if r.Concluded {
@@ -121,17 +153,12 @@ func (r *Recorder) Update(change func(*Stages)) {
 }
 
 func (s *Stages) check() error {
-	if err := checkRows(s.Store); err != nil {
-		return fmt.Errorf("store: %w", err)
-	}
-	if err := checkRows(s.Lengths); err != nil {
-		return fmt.Errorf("lengths: %w", err)
-	}
-	if err := checkRows(s.Final); err != nil {
-		return fmt.Errorf("final: %w", err)
-	}
-	if err := checkRows(s.Clients); err != nil {
-		return fmt.Errorf("clients: %w", err)
+	for _, stage := range StoreStages() {
+		for _, list := range stage.Lists(s) {
+			if err := checkRows(*list); err != nil {
+				return fmt.Errorf("%s: %w", stage.Name, err)
+			}
+		}
 	}
 	for i, c := range s.Checks {
 		if c.Variant == "" || c.Operations < 0 {

@@ -47,7 +47,7 @@ func (s *Summary) text(shown int, recommendation []string) string {
 	for _, sentence := range recommendation {
 		text += format.Paragraph("", 2, format.Line(sentence))
 	}
-	return text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(s.Caveats(), " ")))
+	return text + format.Paragraph("Limits: ", 2, format.Line(strings.Join(format.Unsaid(s.Caveats(), recommendation), " ")))
 }
 
 // table lists at most shown workloads of each panel.

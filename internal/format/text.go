@@ -94,6 +94,12 @@ func quoted(arg string) string {
 	return "'" + strings.ReplaceAll(arg, "'", `'\''`) + "'"
 }
 
+// Unsaid returns the sentences that are in none of the paragraphs.
+func Unsaid(sentences, paragraphs []string) []string {
+	said := strings.Join(paragraphs, " ")
+	return slices.DeleteFunc(sentences, func(s string) bool { return strings.Contains(said, s) })
+}
+
 // Shorten replaces lines in the middle by one that counts them, so that most remain. It keeps more of the end.
 func Shorten(lines []string, most int, indent string) []string {
 	if len(lines) <= most {

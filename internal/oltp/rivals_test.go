@@ -1,8 +1,10 @@
 package oltp
 
 import (
+	"errors"
 	"flag"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -19,8 +21,9 @@ var rivals = flag.String("rivals", "epoch,hekaton,epoch@9177428",
 
 // BenchmarkRivals reports throughput ratios in the scorecard's six cases of the store. An iteration takes one
 // sample of each rival in each case, in random order. Each commit has its own process; see docs/store.md.
+// Two processes of one program differ by a few per cent for as long as they live, so each iteration has new ones.
 func BenchmarkRivals(b *testing.B) {
-	names, samplers := strings.Split(*rivals, ","), map[string]sampler{}
+	names, binaries := strings.Split(*rivals, ","), map[string]string{}
 	var cases []string
 	for _, workers := range []int{runtime.GOMAXPROCS(0), 256} {
 		for _, family := range Families() {
@@ -30,17 +33,24 @@ func BenchmarkRivals(b *testing.B) {
 	rates := make([][]rank.Series, len(names))
 	for i, name := range names {
 		rates[i] = make([]rank.Series, len(cases))
-		if _, commit, _ := strings.Cut(name, "@"); samplers[commit] == nil {
-			samplers[commit] = startSampler(b, commit)
+		if _, commit, _ := strings.Cut(name, "@"); binaries[commit] == "" {
+			binaries[commit] = buildSampler(b, commit)
 		}
 	}
 	rng := rand.New(rand.NewPCG(1, 0))
 	for round := 0; b.Loop(); round++ {
+		samplers := map[string]*sampler{}
+		for commit, binary := range binaries {
+			samplers[commit] = startSampler(b, binary)
+		}
 		for k, c := range cases {
 			for _, i := range rng.Perm(len(names)) {
 				variant, commit, _ := strings.Cut(names[i], "@")
-				rates[i][k] = append(rates[i][k], samplers[commit](fmt.Sprint(variant, " ", c, " ", round)))
+				rates[i][k] = append(rates[i][k], samplers[commit].ask(b, fmt.Sprint(variant, " ", c, " ", round)))
 			}
+		}
+		for _, s := range samplers {
+			must(b, errors.Join(s.in.Close(), s.cmd.Wait()))
 		}
 	}
 	b.ReportMetric(0, "ns/op")
@@ -55,42 +65,54 @@ func BenchmarkRivals(b *testing.B) {
 	}
 }
 
-// A sampler sends one line to the command testdata/sampler, and returns its answer.
-type sampler func(request string) float64
+func must(b *testing.B, err error) {
+	if b.Helper(); err != nil {
+		b.Fatal(err)
+	}
+}
 
-// startSampler builds the sampler in a commit, or in the working tree if that is "".
-func startSampler(b *testing.B, commit string) sampler {
-	must := func(err error) {
-		if b.Helper(); err != nil {
-			b.Fatal(err)
-		}
-	}
-	command := func(name string, args ...string) *exec.Cmd {
-		cmd := exec.Command(name, args...)
-		cmd.Stderr = os.Stderr
-		return cmd
-	}
+func command(b *testing.B, name string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(b.Context(), name, args...)
+	cmd.Stderr = os.Stderr
+	return cmd
+}
+
+// buildSampler builds testdata/sampler in a commit, or in the working tree if that is "".
+func buildSampler(b *testing.B, commit string) (binary string) {
 	source, binary := "testdata/sampler", filepath.Join(b.TempDir(), "sampler.exe")
 	if commit != "" {
 		clone := b.TempDir()
-		must(command("git", "clone", "--quiet", "--shared", "--no-checkout", "../..", clone).Run())
-		must(command("git", "-C", clone, "reset", "--quiet", "--hard", commit).Run())
-		must(os.CopyFS(filepath.Join(clone, "sampler"), os.DirFS(source)))
+		must(b, command(b, "git", "clone", "--quiet", "--shared", "--no-checkout", "../..", clone).Run())
+		must(b, command(b, "git", "-C", clone, "reset", "--quiet", "--hard", commit).Run())
+		must(b, os.CopyFS(filepath.Join(clone, "sampler"), os.DirFS(source)))
 		source = filepath.Join(clone, "sampler")
 	}
-	must(command("go", "build", "-C", source, "-trimpath", "-o", binary).Run())
-	cmd := command(binary)
-	in, err := cmd.StdinPipe()
-	must(err)
-	out, err := cmd.StdoutPipe()
-	must(err)
-	must(cmd.Start())
-	b.Cleanup(func() { must(in.Close()); must(cmd.Wait()) })
-	return func(request string) (rate float64) {
-		_, err := fmt.Fprintln(in, request)
-		must(err)
-		_, err = fmt.Fscanln(out, &rate)
-		must(err)
-		return rate
-	}
+	must(b, command(b, "go", "build", "-C", source, "-trimpath", "-o", binary).Run())
+	return binary
+}
+
+// A sampler is a process of that program.
+type sampler struct {
+	cmd *exec.Cmd
+	in  io.WriteCloser
+	out io.Reader
+}
+
+func startSampler(b *testing.B, binary string) *sampler {
+	cmd := command(b, binary)
+	in, inErr := cmd.StdinPipe()
+	out, outErr := cmd.StdoutPipe()
+	must(b, errors.Join(inErr, outErr, cmd.Start()))
+	s := &sampler{cmd, in, out}
+	s.ask(b, "rwmutex tpc-b 2 0") // the first sample maps the heap
+	return s
+}
+
+// ask sends one line, and returns the answer.
+func (s *sampler) ask(b *testing.B, request string) (rate float64) {
+	_, err := fmt.Fprintln(s.in, request)
+	must(b, err)
+	_, err = fmt.Fscanln(s.out, &rate)
+	must(b, err)
+	return rate
 }

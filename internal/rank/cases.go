@@ -83,6 +83,15 @@ func (m *Matrix) Ends() (ends []int) {
 	return slices.Compact(ends)
 }
 
+// Highest returns each workload at its highest thread count, in the order of the run.
+func (m *Matrix) Highest() []Case {
+	return slices.DeleteFunc(slices.Clone(m.cases), func(c Case) bool {
+		return slices.ContainsFunc(m.cases, func(other Case) bool {
+			return other.Row.Threads > c.Row.Threads && other.Row.FullName() == c.Row.FullName()
+		})
+	})
+}
+
 // Cases returns the cases of these thread counts, each in the order of the run.
 func (m *Matrix) Cases(threads ...int) (cases []Case) {
 	for _, n := range threads {

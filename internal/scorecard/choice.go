@@ -14,6 +14,7 @@ import (
 type choice struct {
 	outcome outcome
 	basis   []Setting // the ranking is by the geometric mean of these
+	quoted  []Setting // the recommendation's ratio is that in the mean of these
 	ranked  []*Line   // the candidates, the fastest first
 	tied    []*Line   // those that have not lost to the fastest
 	chosen  []*Line   // those of tied that are recommended
@@ -42,17 +43,16 @@ func (ch choice) leader() *Line {
 	return ch.chosen[0]
 }
 
-// setting returns the one of the basis that is closest to a database.
-func (ch choice) setting() Setting { return slices.Max(ch.basis) }
-
 // rival returns the fastest candidate of another design than the leader's, or else the fastest other candidate.
-func (ch choice) rival() *Line {
-	leader, s := ch.leader(), ch.setting()
+func (c *Card) rival() *Line {
+	ch := c.choice
+	leader := ch.leader()
 	others := only(ch.ranked, func(l *Line) bool { return !l.sameDesign(leader) })
 	if len(others) == 0 {
 		others = only(ch.ranked, func(l *Line) bool { return l != leader })
 	}
-	return slices.MaxFunc(others, func(a, b *Line) int { return cmp.Compare(a.Speedups[s].Median, b.Speedups[s].Median) })
+	lead := func(l *Line) float64 { return c.lead(leader, l, ch.quoted).Median }
+	return slices.MinFunc(others, func(a, b *Line) int { return cmp.Compare(lead(a), lead(b)) })
 }
 
 // Objection says why the variant is not recommended, such as "grows by 16 bytes per
@@ -78,11 +78,17 @@ func (l *Line) hasFigure() bool {
 
 func (c *Card) hasPlainCalls(l *Line) bool { return !c.run.Designs.SessionsOnly(l.Variant) }
 
+func (l *Line) hasAllFeatures() bool { return l.Lacks == "" }
+
 // candidates returns the lines that may be recommended, and the settings by which they can be ranked.
 func (c *Card) candidates(lines []*Line) (candidates []*Line, basis []Setting) {
 	candidates = only(lines, func(l *Line) bool { return l.Objection() == "" })
 	if measured := only(candidates, (*Line).hasFigure); len(measured) > 1 {
 		candidates = measured
+	}
+	inStore := !slices.ContainsFunc(candidates, func(l *Line) bool { return l.rates[Store] == nil })
+	if whole := only(candidates, c.ranNamed); len(whole) > 1 && !inStore {
+		candidates = whole // the user's workloads count, even if another variant cannot run them
 	}
 	for s := range Settings {
 		if !slices.ContainsFunc(candidates, func(l *Line) bool { return l.rates[s] == nil }) {
@@ -93,6 +99,20 @@ func (c *Card) candidates(lines []*Line) (candidates []*Line, basis []Setting) {
 		basis = []Setting{Store}
 	}
 	return candidates, basis
+}
+
+// ranNamed reports whether l has a figure in each setting in which the user has named a workload.
+func (c *Card) ranNamed(l *Line) bool {
+	return !slices.ContainsFunc(c.named, func(b rank.Case) bool {
+		s := settingOf[b.Row.About().Kind]
+		return len(c.cases[s]) > 0 && l.rates[s] == nil
+	})
+}
+
+// byMargin reports whether a candidate loses only if the whole interval lies beyond the margin, and whether features
+// break a tie. Stored runs of 0.5.0 have that rule only in the store, and older ones do not have it.
+func (c *Card) byMargin(basis []Setting) bool {
+	return c.byStore(basis) || c.facts.OneRule && len(basis) > 0
 }
 
 func (c *Card) byStore(basis []Setting) bool {
@@ -119,16 +139,16 @@ func (c *Card) choose(lines []*Line) choice {
 	case len(basis) == 0:
 		return choice{outcome: nothingShared}
 	}
-	all, beats := len(candidates), rank.Series.Beats
+	all, beats, quoted := len(candidates), rank.Series.Outruns, basis
+	if !c.byMargin(basis) {
+		beats, quoted = rank.Series.Beats, basis[len(basis)-1:] // the setting that is closest to a database
+	}
 	rates := func(l *Line) rank.Series { return l.mean(basis) }
-	if c.byStore(basis) {
-		beats = rank.Series.Outruns
-		if finalists := only(candidates, func(l *Line) bool { return l.final != nil }); len(finalists) > 1 {
-			candidates, rates = finalists, func(l *Line) rank.Series { return l.final }
-		}
+	if finalists := only(candidates, (*Line).InFinal); len(finalists) > 1 && c.byStore(basis) {
+		candidates, rates = finalists, func(l *Line) rank.Series { return l.final }
 	}
 	confidence := Confidence(len(candidates))
-	ch := choice{basis: basis, ranked: c.fastestFirst(candidates, basis), rounds: math.MaxInt}
+	ch := choice{basis: basis, quoted: quoted, ranked: c.fastestFirst(candidates, basis), rounds: math.MaxInt}
 	for _, l := range candidates {
 		ch.rounds = min(ch.rounds, len(rates(l)))
 	}
@@ -137,8 +157,8 @@ func (c *Card) choose(lines []*Line) choice {
 	case ch.rounds < ch.needed:
 		ch.outcome = fewSamples
 		return ch
-	case c.byStore(basis):
-		ch.chosen = c.preferred(ch.tied)
+	case c.byMargin(basis):
+		ch.chosen = c.preferred(ch.tied, basis)
 	}
 	if len(ch.chosen) == all {
 		ch.outcome = allTie
@@ -149,7 +169,7 @@ func (c *Card) choose(lines []*Line) choice {
 func (l *Line) mean(basis []Setting) rank.Series {
 	var parts []rank.Series
 	for _, s := range basis {
-		parts = append(parts, l.rates[s])
+		parts = append(parts, slices.Repeat([]rank.Series{l.rates[s]}, l.weights[s])...)
 	}
 	return rank.Mean(parts)
 }
@@ -159,13 +179,13 @@ func (c *Card) fastestFirst(lines []*Line, basis []Setting) []*Line {
 		score := map[*Line]float64{}
 		for _, l := range lines {
 			for _, s := range basis {
-				score[l] += math.Log(l.paired(reference, s).Median)
+				score[l] += float64(l.weights[s]) * math.Log(l.paired(reference, s).Median)
 			}
 		}
 		faster := func(a, b *Line) int { return cmp.Compare(score[b], score[a]) }
 		return slices.SortedStableFunc(slices.Values(lines), faster)
 	}
-	if c.byStore(basis) {
+	if c.byMargin(basis) {
 		return sorted(sorted(lines[0])[0]) // a slow reference would add its own noise
 	}
 	return sorted(lines[0])
@@ -173,11 +193,13 @@ func (c *Card) fastestFirst(lines []*Line, basis []Setting) []*Line {
 
 // preferred breaks a tie in speed. A variant with plain calls can do more than one with only sessions, and
 // a design's default variant stands for its others. In an imprecise run a much slower variant can tie, and
-// that one displaces no other.
-func (c *Card) preferred(tied []*Line) []*Line {
-	near := only(tied, func(l *Line) bool { return tied[0].paired(l, Store).Median <= closeLead })
+// that one displaces no other. What a user's engine can do beyond its adapter is unknown, so features never displace it.
+func (c *Card) preferred(tied []*Line, basis []Setting) []*Line {
+	near := only(tied, func(l *Line) bool { return tied[0].paired(l, basis...).Median <= closeLead })
 	capable := slices.ContainsFunc(near, c.hasPlainCalls)
-	return only(tied, func(l *Line) bool { return (!capable || c.hasPlainCalls(l)) && l.defaultAmong(near) == nil })
+	return only(tied, func(l *Line) bool {
+		return (!capable || c.hasPlainCalls(l) || l.Adapted) && l.defaultAmong(near) == nil
+	})
 }
 
 // defaultAmong returns the default variant of l's design, if that is another one of the lines.

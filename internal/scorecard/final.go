@@ -28,8 +28,8 @@ func Finalists(r *result.Run) []string {
 	return names(only(c.Lines, func(l *Line) bool { return l.Variant == c.Baseline || slices.Contains(contenders, l) }))
 }
 
-// contenders returns the two fastest candidates, and those that may be the fastest with or without the variants
-// that have only sessions. A variant must beat its design's default to be among them.
+// contenders returns the two fastest candidates, and those that may be the fastest of all, of the variants with
+// plain calls, or of those with all features. A variant must beat its design's default to be among them.
 func (c *Card) contenders() []*Line {
 	all, basis := c.candidates(c.Lines)
 	if len(all) < 2 || !c.byStore(basis) {
@@ -45,7 +45,11 @@ func (c *Card) contenders() []*Line {
 	if i := slices.IndexFunc(ranked, func(l *Line) bool { return !l.sameDesign(ranked[0]) }); i >= 0 {
 		contenders = append(contenders, ranked[i]) // the recommendation quotes the best other design
 	}
-	for _, field := range [][]*Line{ranked, only(ranked, c.hasPlainCalls)} {
+	fields := [][]*Line{ranked, only(ranked, c.hasPlainCalls)}
+	if c.facts.OneRule {
+		fields = append(fields, only(ranked, (*Line).hasAllFeatures))
+	}
+	for _, field := range fields {
 		contenders = append(contenders, only(field, func(l *Line) bool {
 			lead := field[0].rates[Store].Over(l.rates[Store]).Median
 			return lead <= closeLead || lead <= clearLead && !beats(field[0], l)
@@ -68,16 +72,16 @@ func storeRun(r *result.Run, rows []result.Row) *result.Run {
 	return store
 }
 
-// ClientCases returns the cases with response times as a run of their own.
-func ClientCases(r *result.Run) *result.Run { return storeRun(r, r.Clients) }
-
-// FinalCases does the same for the final.
+// FinalCases returns the cases of the final as a run of their own.
 func FinalCases(r *result.Run) *result.Run { return storeRun(r, r.Final) }
+
+// InFinal reports whether the variant's figure in the store is from the final.
+func (l *Line) InFinal() bool { return l.final != nil }
 
 // readFinal ignores a final that lacks a contender, as it may once a finalist has been excluded.
 func (c *Card) readFinal() {
 	m := rank.New(FinalCases(c.run))
-	if m == nil {
+	if m == nil || c.ownMix {
 		return
 	}
 	cases := measured(m.Cases(m.Ends()...))
@@ -98,11 +102,11 @@ func (c *Card) readFinal() {
 // each cell becomes the variant's ratio to the leader, times the leader's ratio to the baseline.
 func (c *Card) anchor() {
 	leader, base := c.choice.leader(), c.Line(c.Baseline)
-	if !c.byStore(c.choice.basis) {
+	if !c.byStore(c.choice.basis) || !c.run.Scorecard { // the matrix of speed-ups has the plain ratios
 		return
 	}
 	for _, l := range c.Lines {
-		if l.anchored = l.Speedups[Store].N > 0; l.anchored {
+		if l.Speedups[Store].N > 0 {
 			median := leader.paired(base, Store).Median / leader.paired(l, Store).Median
 			l.Speedups[Store].Summary = recentred(l.paired(base, Store), median)
 		}

@@ -114,7 +114,7 @@ func TestNoisyContests(t *testing.T) {
 	chosen, covered, overtaken := 0, 0, 0
 	for seed := range uint64(runs) {
 		c := New(contest(nil, noise, seed), nil)
-		leader, rival := c.choice.leader(), c.choice.rival()
+		leader, rival := c.choice.leader(), c.rival()
 		ratio := summary.Factor(leader.paired(rival, Store).Median) + "× the throughput of " + rival.Variant
 		if !strings.Contains(c.headline(), ratio) {
 			t.Fatalf("seed %d: the table does not give %s:\n%s", seed, ratio, c.Text(true))

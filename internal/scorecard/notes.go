@@ -6,42 +6,71 @@ import (
 	"strconv"
 	"strings"
 
+	"xidlab/harness/result"
 	"xidlab/internal/format"
+	"xidlab/internal/rank"
 )
 
 // Method says what the measured settings contain.
 func (c *Card) Method() string {
 	var parts []string
 	for s, cases := range c.cases {
-		var families, workers []string
-		for _, b := range cases {
-			families, workers = addOnce(families, b.Row.Workload), addOnce(workers, strconv.Itoa(b.Row.Threads))
-		}
 		if len(cases) == 0 {
 			continue
 		}
+		var families []string
+		for _, b := range cases {
+			families = addOnce(families, c.storeName(b))
+		}
 		what, row := format.First(families, 3), cases[0].Row
-		if len(families) > 3 {
+		if len(families) > 3 && !(c.ownMix && Setting(s) == Store) {
 			what = fmt.Sprintf("geometric mean of %d workload families", len(families))
 		}
-		conditions := format.Plural(c.Threads, "thread")
+		conditions := threadsOf(cases, "thread") + ", " + row.Mode()
 		switch rows, sized := row.Param("rows"); Setting(s) {
 		case Alone:
-			what, conditions = "only the manager, "+what, conditions+", "+row.Mode()
+			what = "only the manager, " + what
 		case Trace, Sessions:
 			if len(c.cases[Alone]) > 0 {
 				conditions = "" // those of Alone
-			} else {
-				conditions += ", " + row.Mode()
 			}
 		case Store:
-			if conditions = format.List(workers, "and") + " workers"; sized {
+			if conditions = threadsOf(cases, "worker"); c.ownMix {
+				conditions += ", " + row.Mode()
+			} else if sized {
 				conditions = format.Group(rows, ",") + " rows, " + conditions
 			}
 		}
 		parts = append(parts, fmt.Sprintf("%v: %s.", Setting(s), strings.Join(present(what, conditions), "; ")))
 	}
 	return strings.Join(parts, " ")
+}
+
+// storeName names the family of a case. A mix of the user's in the store keeps its parameters.
+func (c *Card) storeName(b rank.Case) string {
+	if c.ownMix && b.Row.About().Kind == result.KindStore {
+		return b.Row.FullName()
+	}
+	return b.Row.Workload
+}
+
+func caseNames(cases []rank.Case) (names []string) {
+	for _, b := range cases {
+		names = addOnce(names, b.Row.FullName())
+	}
+	return names
+}
+
+// threadsOf counts the threads of some cases, as in "2 and 256 workers".
+func threadsOf(cases []rank.Case, noun string) string {
+	var counts []string
+	for _, b := range cases {
+		counts = addOnce(counts, strconv.Itoa(b.Row.Threads))
+	}
+	if len(counts) == 1 {
+		return format.Plural(cases[0].Row.Threads, noun)
+	}
+	return format.List(counts, "and") + " " + noun + "s"
 }
 
 func addOnce(list []string, s string) []string {
@@ -74,7 +103,9 @@ func (c *Card) Caveats() (caveats []string) {
 	add(len(c.run.Endurance) == 0, "This run did not look for growth or stalls.")
 	add(undecided, "For undecided, try a longer -endure, such as 1m.")
 	add(len(incomplete) > 0, strings.Join(incomplete, "; ")+": that work is skipped, and alone has only what every variant ran.")
-	add(len(c.cases[Alone]) > 0 && c.cases[Alone][0].Row.GC == "off", "gc off favours variants that allocate.")
+	add(slices.ContainsFunc(slices.Concat(c.cases[Alone], c.named), func(b rank.Case) bool { return b.Row.GC == "off" }),
+		"gc off favours variants that allocate.")
+	add(slices.ContainsFunc(c.named, func(b rank.Case) bool { return rank.Unequal(c.run, b.Row) }), rank.UnequalWork)
 	add(unreliable, "? marks threads that often waited for a CPU.")
 	caveats = append(caveats, c.run.Caveats...)
 	add(c.objections() != "", c.worstCase())

@@ -13,11 +13,11 @@ import (
 )
 
 // Recommendation returns up to three paragraphs. The first opens with the choice, in a sentence that can be quoted
-// alone. The second is about the variants with only sessions. The last names the variants that are ruled out, or
+// alone. The second is about missing features. The last names the variants that are ruled out, or
 // else the choice's worst case.
 func (c *Card) Recommendation() []string {
-	first := strings.Join(present(c.headline(), c.precision(), c.reliability()), " ")
-	return present(first, c.withPlainCalls(), cmp.Or(c.objections(), c.worstCase()))
+	first := strings.Join(present(c.headline(), c.precision(), c.leftOut(), c.reliability()), " ")
+	return present(first, c.features(), cmp.Or(c.objections(), c.worstCase()))
 }
 
 func present(sentences ...string) []string {
@@ -38,15 +38,14 @@ func (c *Card) headline() string {
 	case nothingShared:
 		return "No recommendation: no workload ran in full on every variant; -details shows what ran."
 	}
-	leader, rival, s, by := ch.leader(), ch.rival(), ch.setting(), c.phrase(ch.basis)
-	factor := leader.Over(rival, s).Median
-	if leader.Speedups[s].N > 0 {
-		factor = leader.Speedups[s].Median / rival.Speedups[s].Median // as a reader of the table finds it
+	leader, rival, by, where := ch.leader(), c.rival(), c.phrase(ch.basis), ch.quoted[0].Phrase()
+	if c.byMargin(ch.basis) {
+		where = by
 	}
-	ratio := summary.Factor(factor) + "× the throughput of " + rival.Variant
-	tie := fmt.Sprintf("tie within this run's precision, and %s has %s %s.", leader.Variant, ratio, s.Phrase())
-	if len(ch.basis) > 1 {
-		ratio += " " + s.Phrase()
+	ratio := summary.Factor(c.lead(leader, rival, ch.quoted).Median) + "× the throughput of " + rival.Variant
+	tie := fmt.Sprintf("tie within this run's precision, and %s has %s %s.", leader.Variant, ratio, where)
+	if len(ch.basis) > len(ch.quoted) {
+		ratio += " " + where
 	}
 	switch {
 	case ch.outcome == fewSamples:
@@ -67,7 +66,13 @@ func (ch choice) alternatives() string { return format.List(names(ch.chosen), "o
 
 // phrase completes "it is the fastest".
 func (c *Card) phrase(basis []Setting) string {
-	switch {
+	switch cases := c.casesOf(basis); {
+	case c.ownMix && c.byStore(basis), c.facts.Named && !c.run.Scorecard:
+		what := "on " + format.List(caseNames(cases), "and")
+		if n := len(caseNames(cases)); n > 2 {
+			what = "in the mean of " + format.Plural(n, "workload")
+		}
+		return what + " at " + threadsOf(cases, "thread")
 	case slices.Equal(basis, []Setting{Store}):
 		return Store.Phrase()
 	case len(basis) == len(c.Columns()):
@@ -80,24 +85,46 @@ func (c *Card) phrase(basis []Setting) string {
 	return "when measured " + format.List(phrases, "and")
 }
 
+func (c *Card) casesOf(settings []Setting) (cases []rank.Case) {
+	for _, s := range settings {
+		cases = append(cases, c.cases[s]...)
+	}
+	return cases
+}
+
+// leftOut names the workloads that the user has asked for, and that do not count.
+func (c *Card) leftOut() string {
+	counted := caseNames(c.casesOf(c.choice.basis))
+	left := slices.DeleteFunc(caseNames(c.named), func(name string) bool { return slices.Contains(counted, name) })
+	if c.ownMix && len(c.run.Store) > 0 {
+		left = append(left, "the store's default workloads")
+	}
+	if len(left) == 0 || len(counted) == 0 {
+		return ""
+	}
+	return "The ranking leaves out " + format.First(left, 3) + "."
+}
+
 // precision says how far the headline's ratio can be trusted.
 func (c *Card) precision() string {
 	ch := c.choice
-	if ch.outcome == fewSamples {
-		return fmt.Sprintf("A ranking needs %d samples, not %d: leave out -quick, or give -slices %[1]d.",
-			ch.needed, ch.rounds)
+	if remedy := "leave out -quick"; ch.outcome == fewSamples {
+		if c.facts.Named { // such a run takes as many samples as fit, also with -quick
+			remedy = "allow a longer -duration"
+		}
+		return fmt.Sprintf("A ranking needs %d samples, not %d: %s, or give -slices %[1]d.", ch.needed, ch.rounds, remedy)
 	}
-	if !c.byStore(ch.basis) {
+	if !c.byMargin(ch.basis) {
 		if len(ch.tied) > 1 && len(ch.basis) > 1 {
 			return "That tie holds " + c.phrase(ch.basis) + "."
 		}
 		return ""
 	}
-	r := ch.leader().Over(ch.rival(), Store)
+	r := c.lead(ch.leader(), c.rival(), ch.basis)
 	text := fmt.Sprintf("The 95 %% interval is %s to %s.", summary.Factor(r.Lo), summary.Factor(r.Hi))
 	tied := format.List(names(only(c.Lines, func(l *Line) bool { return slices.Contains(ch.tied, l) })), "and")
 	vague := func(l *Line) bool {
-		lead := ch.ranked[0].paired(l, Store)
+		lead := ch.ranked[0].paired(l, ch.basis...)
 		return max(lead.Hi, 1/lead.Lo) > 1+3*rank.Margin
 	}
 	switch {
@@ -124,18 +151,16 @@ func (c *Card) reliability() string {
 	return strings.Join(doubts, " ")
 }
 
-// withPlainCalls says what the variants with only sessions cannot do, and ranks the others without them.
-func (c *Card) withPlainCalls() string {
-	limited := only(c.Lines, func(l *Line) bool { return !c.hasPlainCalls(l) })
-	if len(limited) == 0 {
-		return ""
-	}
-	text, ch := rank.MissingFeatures(c.run, names(limited)), c.choose(only(c.Lines, c.hasPlainCalls))
+// features says what some variants cannot do, and ranks those that can do everything.
+func (c *Card) features() string {
+	text := rank.MissingFeatures(c.run, names(c.Lines))
+	ch, leader := c.choose(only(c.Lines, (*Line).hasAllFeatures)), c.choice.leader()
 	switch {
-	case ch.leader() == nil, slices.Equal(ch.chosen, c.choice.chosen),
+	case text == "", ch.leader() == nil, leader != nil && leader.Adapted, slices.Equal(ch.chosen, c.choice.chosen),
 		ch.outcome == allTie && c.choice.outcome == allTie:
 		return text
-	case c.byStore(c.choice.basis) && c.hasPlainCalls(c.choice.leader()):
+	case !slices.ContainsFunc(c.Lines, func(l *Line) bool { return !l.hasAllFeatures() && !l.Adapted }),
+		c.byMargin(c.choice.basis) && leader.hasAllFeatures():
 		return text
 	case ch.outcome == fewSamples:
 		return text + " Among the others, " + ch.leader().Variant + " leads."
@@ -162,18 +187,18 @@ func (c *Card) objections() string {
 func (c *Card) worstCase() (sentence string) {
 	leader, cases := c.choice.leader(), slices.Concat(c.cases[:]...)
 	switch {
-	case leader == nil:
+	case leader == nil, len(c.named) == 1 && len(cases) == 1:
 		return ""
 	case leader.final != nil:
 		cases = c.final
 	case c.byStore(c.choice.basis):
 		cases = c.cases[Store]
 	}
-	lowest := math.Inf(1)
+	lowest, opening := math.Inf(1), "The worst case"
 	for _, b := range cases {
 		name := b.Row.FullName()
 		if c.byStore(c.choice.basis) {
-			name = b.Row.Workload + " on " + format.Plural(b.Row.Threads, "worker")
+			name, opening = c.storeName(b)+" on "+format.Plural(b.Row.Threads, "worker"), "In the store, the worst case"
 		}
 		for _, l := range c.Lines {
 			if l.sameDesign(leader) {
@@ -185,10 +210,20 @@ func (c *Card) worstCase() (sentence string) {
 			}
 			if r.N > 0 && r.Median < lowest {
 				lowest = r.Median
-				sentence = fmt.Sprintf("The worst case of %s is %s, with %s× the throughput of %s.",
-					leader.Variant, name, summary.Factor(lowest), l.Variant)
+				sentence = fmt.Sprintf("%s of %s is %s, with %s× the throughput of %s.",
+					opening, leader.Variant, name, summary.Factor(lowest), l.Variant)
 			}
 		}
 	}
-	return sentence
+	if sentence == "" || !c.byStore(c.choice.basis) {
+		return sentence
+	}
+	worse := "" // the table must show no lower ratio than the words
+	for s := range Store {
+		if rival := c.BestRival(leader, s); rival != nil && leader.Over(rival, s).Median < lowest {
+			lowest = leader.Over(rival, s).Median
+			worse = fmt.Sprintf(" It has %s× the throughput of %s %s.", summary.Factor(lowest), rival.Variant, s.Phrase())
+		}
+	}
+	return sentence + worse
 }

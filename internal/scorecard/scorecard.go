@@ -22,6 +22,11 @@ const (
 	Settings // their number
 )
 
+var settingOf = map[result.Kind]Setting{
+	result.KindCalls: Alone, result.KindTrace: Trace, result.KindStore: Store,
+	result.KindSessions: Sessions, result.KindHorizon: Sessions,
+}
+
 func (s Setting) String() string { return [...]string{"alone", "trace", "sessions", "store"}[s] }
 
 // Phrase completes "the throughput of a manager".
@@ -32,10 +37,12 @@ func (s Setting) Phrase() string {
 // A Card summarizes one run.
 type Card struct {
 	Baseline string // "" if no variant has samples
-	Threads  int    // of Alone, Trace and Sessions
 	Lines    []*Line
 
 	run    *result.Run // without the variants that failed
+	facts  result.RunFacts
+	named  []rank.Case // the workloads that the user has named
+	ownMix bool        // the cases of Store are among those, and not from the store stage
 	cases  [Settings][]rank.Case
 	final  []rank.Case // see final.go
 	choice choice      // among all variants
@@ -52,9 +59,9 @@ type Line struct {
 	Speedups  [Settings]Speedup
 
 	rates     [Settings]rank.Series
-	final     rank.Series // in the store; nil unless the variant was in the final
-	anchored  bool        // see Card.anchor
-	disturbed bool        // some sample of Response was
+	weights   [Settings]int // in a mean of settings
+	final     rank.Series   // in the store; nil unless the variant was in the final
+	disturbed bool          // some sample of Response was
 }
 
 // A Speedup is a ratio of throughputs. N is 0 if it was not measured.
@@ -69,11 +76,20 @@ func New(r *result.Run, failed []string) *Card {
 	if !r.Scorecard {
 		return nil
 	}
+	return Ranking(r, failed)
+}
+
+// Ranking is like [New], but also serves a run that shows no scorecard. It returns nil if an older release has
+// ranked such a run by the rule of package summary, or if r ranks nothing.
+func Ranking(r *result.Run, failed []string) *Card {
+	if !r.Scorecard && !r.RanksByStore {
+		return nil
+	}
 	failed = slices.Clone(failed)
 	for _, v := range Violations(r) {
 		failed = append(failed, v.Variant)
 	}
-	c := &Card{run: r.Without(failed)}
+	c := &Card{run: r.Without(failed), facts: r.About()}
 	line := func(variant string) *Line {
 		if c.Line(variant) == nil {
 			c.Lines = append(c.Lines, &Line{Variant: variant, DesignFacts: r.AboutVariant(variant),
@@ -123,18 +139,15 @@ func (c *Card) Line(variant string) *Line {
 // Alone and Sessions have only the cases that all of their variants ran. A variant that ran none is not among these.
 func (c *Card) collect() {
 	if m := rank.New(c.run); m != nil {
-		c.Baseline, c.Threads = m.Baseline, slices.Max(m.Threads)
-		for _, b := range measured(rank.WithoutFullTraces(m.Cases(c.Threads))) {
-			if kind := b.Row.About().Kind; kind == result.KindTrace {
-				c.cases[Trace] = append(c.cases[Trace], b)
-			} else if kind == result.KindStore {
-				c.cases[Store] = append(c.cases[Store], b) // selected with -workload
-			} else if c.run.RanksByStore && rank.Unequal(c.run, b.Row) {
-				continue
-			} else if kind != result.KindCalls {
-				c.cases[Sessions] = append(c.cases[Sessions], b)
-			} else {
-				c.cases[Alone] = append(c.cases[Alone], b)
+		c.Baseline = m.Baseline
+		cases := measured(rank.WithoutFullTraces(m.Highest()))
+		if c.facts.Named {
+			c.named = cases
+		}
+		for _, b := range cases {
+			if c.facts.Named || !c.run.RanksByStore || !rank.Unequal(c.run, b.Row) {
+				s := settingOf[b.Row.About().Kind]
+				c.cases[s] = append(c.cases[s], b)
 			}
 		}
 		for _, s := range []Setting{Alone, Sessions} {
@@ -142,7 +155,8 @@ func (c *Card) collect() {
 			c.cases[s] = slices.DeleteFunc(c.cases[s], func(b rank.Case) bool { return len(b.Entries) < len(ran) })
 		}
 	}
-	if m := rank.New(c.run.StoreRun()); m != nil {
+	c.ownMix = len(c.cases[Store]) > 0 && c.run.RanksByStore
+	if m := rank.New(c.run.StoreRun()); m != nil && !c.ownMix {
 		c.cases[Store] = measured(m.Cases(m.Ends()...))
 	}
 }
@@ -163,7 +177,14 @@ func measured(cases []rank.Case) []rank.Case {
 // relate sets the speed-ups in one setting.
 func (c *Card) relate(s Setting) {
 	base := rank.Overall(c.cases[s], c.Baseline, math.MaxInt)
+	var families []string
+	for _, b := range c.cases[s] {
+		families = addOnce(families, b.Row.Workload)
+	}
 	for _, l := range c.Lines {
+		if l.weights[s] = 1; c.facts.Named { // each workload that the user has named counts the same
+			l.weights[s] = max(len(families), 1)
+		}
 		mean := rank.Overall(c.cases[s], l.Variant, math.MaxInt)
 		if l.rates[s] = mean.Rates; mean.Rates != nil && base.Rates != nil {
 			l.Speedups[s] = Speedup{mean.Rates.Over(base.Rates), mean.Unreliable}
@@ -172,20 +193,34 @@ func (c *Card) relate(s Setting) {
 }
 
 // Over returns the throughput of l over that of other. N is 0 if either lacks the setting.
+// Medians of ratios are not transitive, so the estimate is the one that a reader gets from the table.
 func (l *Line) Over(other *Line, s Setting) stats.Summary {
-	ratio := l.paired(other, s)
-	if s == Store && l.anchored && other.anchored {
-		return recentred(ratio, l.Speedups[s].Median/other.Speedups[s].Median)
+	return tabled(l.paired(other, s), l.Speedups[s].Summary, other.Speedups[s].Summary)
+}
+
+// lead is like [Line.Over], for the mean of some settings.
+func (c *Card) lead(l, other *Line, settings []Setting) stats.Summary {
+	if len(settings) == 1 {
+		return l.Over(other, settings[0])
 	}
-	return ratio
+	base := c.Line(c.Baseline)
+	return tabled(l.paired(other, settings...), l.paired(base, settings...), other.paired(base, settings...))
+}
+
+// tabled gives a ratio the quotient of two speed-ups as its estimate, if both exist.
+func tabled(ratio, speedup, other stats.Summary) stats.Summary {
+	if speedup.N == 0 || other.N == 0 {
+		return ratio
+	}
+	return recentred(ratio, speedup.Median/other.Median)
 }
 
 // paired is the median of the ratios within a round. It prefers the rounds of the final.
-func (l *Line) paired(other *Line, s Setting) stats.Summary {
-	if s == Store && l.final != nil && other.final != nil {
+func (l *Line) paired(other *Line, settings ...Setting) stats.Summary {
+	if slices.Equal(settings, []Setting{Store}) && l.final != nil && other.final != nil {
 		return l.final.Over(other.final)
 	}
-	return l.rates[s].Over(other.rates[s])
+	return l.mean(settings).Over(other.mean(settings))
 }
 
 // BestRival returns the fastest variant of another design in a setting, recommended or not, or nil.

@@ -2,6 +2,7 @@ package build
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,6 +10,8 @@ import (
 	"runtime/debug"
 	"strings"
 	"sync"
+
+	"github.com/cespare/xxhash/v2"
 )
 
 // Devel is the version of a build whose sources are unknown.
@@ -50,6 +53,18 @@ var Version = sync.OnceValue(func() string {
 		return cmp.Or(commitOf(dir), Devel)
 	}
 	return Devel
+})
+
+// ID identifies the code of this program. It is the [Version], with a hash of the executable if the sources
+// are unknown or had uncommitted changes.
+var ID = sync.OnceValue(func() string {
+	v := Version()
+	if v != Devel && !strings.Contains(v, "+") {
+		return v
+	}
+	exe, _ := os.Executable()
+	code, _ := os.ReadFile(exe) // without it, the version alone must do
+	return fmt.Sprintf("%s %016x", v, xxhash.Sum64(code))
 })
 
 // recordedVersion returns what the build information says about xidlab, or "".

@@ -18,6 +18,7 @@ import (
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness"
 	"xidlab/harness/plot"
 	"xidlab/harness/result"
@@ -280,7 +281,7 @@ func TestList(t *testing.T) {
 	for _, l := range slices.Concat(workload.All(), workload.Operations(), workload.Stored()) {
 		contains(t, out, l.Name(), l.Summary())
 	}
-	contains(t, out, base.BuiltinTrace)
+	contains(t, out, workloads.BuiltinTrace)
 }
 
 func TestEnvAndVersion(t *testing.T) {

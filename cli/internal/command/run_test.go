@@ -11,6 +11,7 @@ import (
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/result"
 	"xidlab/internal/test/testfile"
 )
@@ -19,7 +20,7 @@ import (
 func TestRunEndsInAnAnswer(t *testing.T) {
 	dir := t.TempDir()
 	out, log := succeed(t, brief(dir, "-threads", "1,2", "-slices", "1", "-variant", "rwmutex,epoch")...)
-	contains(t, out, "SPEED-UP over rwmutex", "geometric mean of 11", base.BuiltinTrace, "Limits:")
+	contains(t, out, "SPEED-UP over rwmutex", "geometric mean of 11", workloads.BuiltinTrace, "Limits:")
 	if n := strings.Count(log+out, "\n"); n > 60-len([]string{"plots", "report"}) || !strings.HasPrefix(log, "Expected duration: ") {
 		t.Errorf("%d lines:\n%s%s", n, log, out)
 	}

@@ -37,7 +37,8 @@ func TestRunWithSessionsOnly(t *testing.T) {
 		t.Errorf("want dashes for the check and alone, and no note for each workload:\n%s", out)
 	}
 	expect(run+"-workload session-txn", exit.OK, "hekaton cannot do Status")
-	expect(run+"-workload txn,session-txn", exit.OK, "Skipped for hekaton: every workload with plain calls", "No comparison: only rwmutex ran every workload")
+	expect(run+"-workload txn,session-txn", exit.OK, "Skipped for hekaton: every workload with plain calls",
+		" on session-txn at 1 thread", "The ranking leaves out txn.")
 	expect(oneSample+"-variant osic -workload txn", exit.Usage, "osic offers only sessions, but every chosen workload makes plain calls")
 }
 

@@ -38,9 +38,15 @@ func (c *record) noteIf(applies bool, note string) {
 
 // records returns those of all stages, in the order of a run.
 func records(r *result.Run) []record {
-	list := slices.Concat(checks(r), endurance(r), throughputs("workloads", r), responses("responses", r),
-		throughputs("store", scorecard.StoreCases(r)), responses("clients", scorecard.ClientCases(r)),
-		throughputs("final", scorecard.FinalCases(r)), unmeasured(r))
+	list := slices.Concat(checks(r), endurance(r), throughputs("workloads", r), responses("responses", r))
+	for _, stage := range result.StoreStages() {
+		if stage.Responses {
+			list = append(list, responses(stage.Name, stage.Of(r))...)
+		} else {
+			list = append(list, throughputs(stage.Name, stage.Of(r))...)
+		}
+	}
+	list = append(list, unmeasured(r)...)
 	violations := scorecard.Violations(r)
 	for i := range list {
 		c := &list[i]

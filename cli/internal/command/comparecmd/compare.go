@@ -39,6 +39,7 @@ of one run. Files are unpaired, so a difference counts only if it exceeds the
 machine's drift between the runs.
 
 A default run has few samples outside its headline mode; use run -slices for more.
+The cases of its store stage follow in a table of their own.
 
 A and B may also be two outputs of go test -bench (plain, -v or -json), best with
 -count 10. Such runs are unpaired: a benchmark case is slower or faster only if its whole
@@ -55,7 +56,8 @@ EXAMPLES
   xbench compare old.txt new.txt
 
 EXIT CODES
-  0    all benchmark cases are decided, and B is slower in none
+  0    all benchmark cases are decided, and B is slower in none; undecided cases of the
+       store stage count only if -row selects no others
   1    B is slower in some case
   2    invalid arguments or input file, or two machines without -across
   3    inconclusive: B is slower in no case, but some are undecided or only on one side,
@@ -87,64 +89,70 @@ EXIT CODES
 		if *asJSON {
 			err = inv.JsonEncoder().Encode(found)
 		} else {
-			err = compare.Write(inv.Out, found)
+			err = found.write(inv.Out)
 		}
 		if err != nil {
 			return exit.EnvironmentError(err)
 		}
-		return verdict(found)
+		if s := found.Store; s != nil && s.Count(compare.Slower) > 0 && found.Count(compare.Slower) == 0 {
+			return fmt.Errorf("in the store, %w", verdict(s))
+		} else if s != nil && !s.Complete() {
+			inv.Note("the store has cases without a verdict, which count for the exit code only with -row 'Ycsb|Tpc'")
+		}
+		return verdict(found.Comparison)
 	}
 	return c
 }
 
 // compared compares two variants, or two files.
-func compared(a, b, in string, o compare.Options) (*compare.Comparison, error) {
+func compared(a, b, in string, o compare.Options) (none finding, err error) {
 	if isFile(a) != isFile(b) {
 		if isFile(a) {
 			a, b = b, a
 		}
-		return nil, fmt.Errorf("%s is not a file, but %s is: name two variants, or two existing result files", a, b)
+		return none, fmt.Errorf("%s is not a file, but %s is: name two variants, or two existing result files", a, b)
 	}
 	if isFile(a) {
 		if in != "" {
-			return nil, errors.New("-in applies only when comparing two variants: leave it out")
+			return none, errors.New("-in applies only when comparing two variants: leave it out")
 		}
 		return compareFiles(a, b, o)
 	}
 	c, err := compareVariants(a, b, in, o)
 	if err != nil && in == "" && !base.Tuned(a) && strings.ContainsAny(a, "./") {
-		return nil, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
+		return none, fmt.Errorf("%s and %s are not files, and cannot be compared as variants: %w", a, b, err)
 	}
 	return c, err
 }
 
-func compareVariants(a, b, in string, o compare.Options) (*compare.Comparison, error) {
+func compareVariants(a, b, in string, o compare.Options) (none finding, err error) {
 	if in == "" {
 		newest, err := result.Newest(base.ResultsDir)
 		if err != nil {
-			return nil, err
+			return none, err
 		}
 		in = newest
 	}
 	r, err := result.Load(in)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	if o.Across {
-		return nil, errors.New("-across applies only when comparing two result files: leave it out")
+		return none, errors.New("-across applies only when comparing two result files: leave it out")
 	}
 	a, errA := base.StoredName(a, r.Variants())
 	b, errB := base.StoredName(b, r.Variants())
 	if err := cmp.Or(errA, errB); err != nil {
-		return nil, err
+		return none, err
 	}
-	c, err := compare.Variants(r, a, b, o)
+	c, err := withStore(r, r, func(r *result.Run) []result.Row { return pairedRows(r, a, b) },
+		func(r, _ *result.Run) (*compare.Comparison, error) { return compare.Variants(r, a, b, o) })
 	if err != nil && !(slices.Contains(r.Variants(), a) && slices.Contains(r.Variants(), b)) {
-		return nil, fmt.Errorf("%s (-in selects another run): %w", in, err)
+		return none, fmt.Errorf("%s (-in selects another run): %w", in, err)
 	} else if err != nil {
-		return nil, err
+		return none, err
 	}
-	c.A.File, c.B.File = in, in
+	c.setFiles(in, in)
 	return c, nil
 }
 

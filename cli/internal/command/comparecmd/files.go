@@ -12,35 +12,39 @@ import (
 )
 
 // compareFiles compares two results of xbench run, or two outputs of go test.
-func compareFiles(a, b string, o compare.Options) (*compare.Comparison, error) {
+func compareFiles(a, b string, o compare.Options) (none finding, err error) {
 	runA, outA, err := readMeasurements(a)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
 	runB, outB, err := readMeasurements(b)
 	if err != nil {
-		return nil, err
+		return none, err
 	}
-	var c *compare.Comparison
+	var c finding
 	remedy := "measure both on one machine"
 	switch {
 	case runA != nil && runB != nil:
-		c, err = compare.Runs(runA, runB, o)
+		rows := latestRows
+		if o.Across { // ratios need paired rows
+			rows = func(r *result.Run) []result.Row { return r.Store }
+		}
+		c, err = withStore(runA, runB, rows, func(a, b *result.Run) (*compare.Comparison, error) { return compare.Runs(a, b, o) })
 		remedy = "-across compares ratios to " + result.Baseline + " only"
 	case runA != nil || runB != nil:
 		err = fmt.Errorf("%s and %s: one is from xbench run, the other from go test; name two files of one kind", a, b)
 	case o.Across || o.Disturbed:
 		err = errors.New("-across and -disturbed do not apply to the output of go test: leave them out")
 	default:
-		c, err = compare.Outputs(outA, outB, o)
+		c.Comparison, err = compare.Outputs(outA, outB, o)
 	}
 	switch {
 	case errors.Is(err, compare.ErrMachines):
-		return nil, fmt.Errorf("%w; %s", err, remedy)
+		return none, fmt.Errorf("%w; %s", err, remedy)
 	case err != nil:
-		return nil, err
+		return none, err
 	}
-	c.A.File, c.B.File = a, b
+	c.setFiles(a, b)
 	return c, nil
 }
 

@@ -14,6 +14,7 @@ import (
 	"xidlab/cli/internal/command/commandtest"
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/cli/internal/predict"
+	"xidlab/cli/internal/workloads"
 	"xidlab/harness/evidence"
 	"xidlab/internal/machine"
 	"xidlab/internal/machine/job"
@@ -130,9 +131,9 @@ func TestSimulator(t *testing.T) {
 		}
 	})
 	t.Run("repeats after other simulations", func(t *testing.T) {
-		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+base.BuiltinTrace, 3, 16)
+		first := sweep("faulty,sharded,epoch", "txn,read-mostly,"+workloads.BuiltinTrace, 3, 16)
 		f.Processes = 1
-		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+base.BuiltinTrace, 3, 16)
+		again := sweep("faulty,sharded,epoch", "txn,read-mostly,"+workloads.BuiltinTrace, 3, 16)
 		if !reflect.DeepEqual(first, again) || len(first.Curves) != 7 {
 			a, _ := json.Marshal(first)
 			b, _ := json.Marshal(again)

@@ -150,8 +150,9 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		return cfg, err
 	}
 	plan.caveats = caveats
-	if len(begun.Store) > 0 && !begun.RanksByStore {
-		plan.caveats = append(plan.caveats, "An older release took some samples on its slower store; start a new run.")
+	if plan.facts = runFacts(f, cfg, begun); len(plan.facts.Builds) > 1 {
+		mixed := "An older release or another build of xbench took some samples; start a new run."
+		plan.caveats, notes = slices.Insert(plan.caveats, 0, mixed), append(notes, mixed)
 	}
 	for _, v := range chosen {
 		if !base.BuiltIn(v) && base.OneWriter(v) {
@@ -244,7 +245,7 @@ func planStages(f *runFlags, cfg *harness.Config, chosen []variants.Variant, cpu
 	}
 	store := f.store && (full || flagset.IsSet(f.set, "store"))
 	p.scorecard = full || store || p.endurance.Length > 0
-	p.ranksByStore = p.scorecard && (begun.RanksByStore || len(begun.Rows) == 0) // an older run keeps its rules
+	p.ranksByStore = !f.costs && !cfg.Paced && (begun.RanksByStore || len(begun.Rows) == 0) // an older run keeps its rules
 	switch {
 	case goroutines < 1 || goroutines > mostGoroutines:
 		return nil, fmt.Errorf("-goroutines %d: give a number from 1 to %d", goroutines, mostGoroutines)

@@ -98,11 +98,11 @@ func TestDefaultRunOnTopologies(t *testing.T) {
 			top := machineOf(c.cpus, c.siblings)
 			f, _ := newRunFlags(io.Discard)
 			plan := planOn(t, top, f)
-			cfg, final := *plan.workloads, *plan.final
+			cfg, final := *plan.workloads, *plan.onStore[finalStage]
 			final.Budget = 1 // it gets what the others leave, but at least its fewest samples
 			final.Variants = cfg.Variants[:4]
 			samples := scheduled(t, final)
-			for _, stage := range []harness.Config{cfg, *plan.store, *plan.clients} {
+			for _, stage := range []harness.Config{cfg, *plan.onStore[storeStage], *plan.onStore[clientsStage]} {
 				stage.Variants = cfg.Variants
 				samples += max(scheduled(t, stage), stage.Budget)
 			}
@@ -216,7 +216,7 @@ func TestStagesByFlags(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := (stages{p.check > 0, p.store != nil, p.scorecard, p.endurance.Length}); got != want {
+		if got := (stages{p.check > 0, p.onStore[storeStage] != nil, p.scorecard, p.endurance.Length}); got != want {
 			t.Errorf("%q: %+v, want %+v", args, got, want)
 		}
 	}
@@ -226,10 +226,10 @@ func TestOlderRunKeepsItsStages(t *testing.T) {
 	f, _ := newRunFlags(io.Discard)
 	rows := []result.Row{{Threads: 2}}
 	p := planAfter(t, machineOf(2, 1), f, &result.Run{Rows: rows, Stages: result.Stages{Store: rows}})
-	if p.ranksByStore || p.final != nil || p.clients != nil {
+	if p.ranksByStore || len(p.onStore) != 1 {
 		t.Errorf("the plan has new stages: %+v", p)
 	}
-	commandtest.Contains(t, strings.Join(p.caveats, " "), "slower store")
+	commandtest.Contains(t, strings.Join(p.caveats, " "), "older release")
 }
 
 func TestWithholdsCSNs(t *testing.T) {

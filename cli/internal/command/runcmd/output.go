@@ -6,6 +6,7 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"xidlab/cli/internal/command/base"
 	"xidlab/cli/internal/command/exit"
@@ -126,8 +127,10 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 	default:
 		err = render.Responses(inv.Out, r)
 	}
-	if err == nil && (out.details || plan.workloads.Rates != nil) {
-		err = render.Responses(inv.Out, scorecard.ClientCases(r))
+	for _, stage := range result.StoreStages() {
+		if err == nil && stage.Responses && (out.details || plan.workloads.Rates != nil) {
+			err = render.Responses(inv.Out, stage.Of(r))
+		}
 	}
 	if err == nil && out.explain {
 		err = render.Explanation(inv.Out, r)
@@ -141,13 +144,13 @@ func printRun(inv *base.Invocation, plan *runPlan, r *result.Run, answer, exclud
 // conclusion is the scorecard, or the matrix of speed-ups if the run has none.
 func conclusion(out runOutput, r *result.Run, answer, excluded []string) (text string) {
 	if card := scorecard.New(r, excluded); card != nil {
-		for _, part := range []*result.Run{r, scorecard.StoreCases(r)} {
-			if s := summary.New(part); s != nil && out.details {
-				text += "\n" + s.Text(nil)
-			}
+		if s := summary.New(r); s != nil && out.details {
+			text += "\n" + s.Text(nil)
 		}
-		if s := summary.New(scorecard.FinalCases(r)); s != nil && out.details {
-			text += "\nTHE FINAL\n" + s.Text(nil)
+		for _, stage := range result.StoreStages() {
+			if s := summary.New(stage.Of(r)); s != nil && out.details && !stage.Responses {
+				text += "\nTHE " + strings.ToUpper(stage.Title) + "\n" + s.Text(nil)
+			}
 		}
 		responds := func(row result.Row) bool { return row.Responses != nil }
 		if out.details || out.explain || slices.ContainsFunc(r.Rows, responds) {

@@ -21,13 +21,12 @@ type runPlan struct {
 	recording func() (*stress.Config, error) // calibrates the clocks for the check
 	endurance endure.Config                  // a Length of 0 skips the stage
 	workloads *harness.Config
-	store     *harness.Config // or nil, as the next two
-	clients   *harness.Config
-	final     *harness.Config
+	onStore   map[string]*harness.Config // by the names of result.StoreStages; a skipped stage has no entry
 	scorecard bool
 	output    runOutput
 
 	ranksByStore bool // see result.Stages
+	facts        result.RunFacts
 }
 
 // A runOutput says where the results of a run go, and how they are shown.
@@ -61,12 +60,10 @@ func (p *runPlan) toEndure(r *result.Run) []variants.Variant {
 
 // sampling adds up the budgets of the stages that take samples.
 func (p *runPlan) sampling() (d time.Duration) {
-	for _, cfg := range []*harness.Config{p.workloads, p.store, p.clients, p.final} {
-		if cfg != nil {
-			d += cfg.Budget
-		}
+	for _, cfg := range p.onStore {
+		d += cfg.Budget
 	}
-	return d
+	return d + p.workloads.Budget
 }
 
 // expected adds up the budgets of the stages.

@@ -29,9 +29,9 @@ func Command(inv *base.Invocation) *ffcli.Command {
 	f, fs := newRunFlags(&inv.Help)
 	return &ffcli.Command{
 		Name: "run", ShortUsage: "xbench run [flags]", ShortHelp: "Check and measure the variants, print a scorecard and write a report.",
-		LongHelp: `Has four stages: a short correctness check, an endurance run of many goroutines on one
-manager, interleaved samples of every workload, and YCSB and TPC-B on an MVCC store.
-The store decides the ranking, and its fastest variants get further samples.
+		LongHelp: `Has six stages: a short correctness check, an endurance run of many goroutines on one
+manager, interleaved samples of every workload, YCSB and TPC-B on an MVCC store,
+response times, and a final of the store's fastest variants. The store decides the ranking.
 A variant that violates the contract, grows or stalls its horizon is not recommended.
 With -workload, -trace, -pace or -costs, only the check and those workloads run.
 ^C keeps what was measured; -resume continues.
@@ -100,13 +100,9 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 		fmt.Fprintf(inv.Log, "note: a cgroup limits this process to %v CPUs: with %d threads it will be throttled\n", quota, most)
 	}
 	if rec == nil {
-		designs := base.DesignsOf(inv.Known())
-		for i, d := range designs {
-			designs[i].SessionsOnly = slices.ContainsFunc(plan.variants, func(v variants.Variant) bool { return v.Name == d.Variant && base.SessionsOnly(v) })
-		}
 		rec, err = result.Create(out.dir, result.Run{
 			Xbench: build.Version(), Command: append([]string{"xbench"}, inv.Args...), Seed: cfg.Seed,
-			Started: started, Env: env, Designs: designs,
+			Started: started, Env: env, Designs: designsOf(inv, plan.variants),
 		})
 		if err != nil {
 			return exit.EnvironmentError(err)
@@ -118,7 +114,7 @@ func run(ctx context.Context, inv *base.Invocation, plan *runPlan, top pin.Topol
 		if rec.Run().Designs.Changed(base.DesignsOf(inv.Known()), v.Name) {
 			return exit.UsageError(fmt.Errorf("resume: the code of %s has changed since %s was started: restore it, or start a new run", v.Name, rec.JSONPath()))
 		}
-		if plan.store != nil && lifecycle.Ask(v.New, withholdsCSNs) {
+		if plan.onStore != nil && lifecycle.Ask(v.New, withholdsCSNs) {
 			inv.Note(format.Line(v.Name) + " gets no CSN hints in the store, because its Sequences reports false: " +
 				"see go doc xidlab/core.Sequencer")
 		}

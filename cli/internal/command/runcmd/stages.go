@@ -38,6 +38,7 @@ type stagedRun struct {
 func (s *stagedRun) all(ctx context.Context) error {
 	s.rec.Update(func(st *result.Stages) {
 		st.Scorecard, st.RanksByStore, st.Concluded = s.plan.scorecard, s.plan.ranksByStore, false
+		st.Facts = &s.plan.facts
 	})
 	for _, sentence := range s.plan.caveats {
 		s.rec.Caveat(sentence)
@@ -119,18 +120,28 @@ func (s *stagedRun) endureAll(ctx context.Context) error {
 	return nil
 }
 
-func (s *stagedRun) sampleAll(ctx context.Context) error {
+func (s *stagedRun) sampleAll(ctx context.Context) (err error) {
 	p, began := s.plan, s.Now()
-	names := []string{"workloads", "store", "response times"}
-	for i, cfg := range []*harness.Config{p.workloads, p.store, p.clients} {
-		if cfg == nil || len(s.rec.Run().Final) > 0 { // further samples could select other finalists
+	selecting := len(s.rec.Run().Final) == 0 // later, further samples could select other finalists
+	if selecting {
+		err = s.sample(ctx, "workloads", p.workloads, p.variants)
+	}
+	for _, stage := range result.StoreStages() {
+		if err != nil || p.onStore[stage.Name] == nil {
 			continue
 		}
-		if err := s.sample(ctx, names[i], cfg, p.variants); err != nil {
-			return err
+		cfg, of := *p.onStore[stage.Name], p.variants
+		if stage.Name != storeStage { // the harness divides that one among its two lists
+			cfg.Into = func(st *result.Stages) *[]result.Row { return stage.Lists(st)[0] }
 		}
+		if stage.Name == finalStage {
+			of = s.planFinal(&cfg, p.sampling()-s.Now().Sub(began))
+		} else if !selecting {
+			continue
+		}
+		err = s.sample(ctx, stage.Title, &cfg, of)
 	}
-	return s.final(ctx, p.sampling()-s.Now().Sub(began))
+	return err
 }
 
 // sample measures benchmark cases. Their violations are in the run's failures, and do not end it.

@@ -1,7 +1,6 @@
 package runcmd
 
 import (
-	"context"
 	"slices"
 	"time"
 
@@ -9,7 +8,6 @@ import (
 	"xidlab/cli/internal/command/flagset"
 	"xidlab/core"
 	"xidlab/harness"
-	"xidlab/harness/result"
 	"xidlab/harness/stats"
 	"xidlab/harness/workload"
 	"xidlab/internal/lifecycle"
@@ -21,26 +19,31 @@ import (
 // The load of the response times. It is the same on every machine, and every built-in variant keeps up with it.
 const clients, clientRate = 64, 100_000
 
+// The names of result.StoreStages.
+const storeStage, clientsStage, finalStage = "store", "clients", "final"
+
 // planStore adds the stages on the store, and takes their time from the workloads.
 func (p *runPlan) planStore(f *runFlags) {
 	main, total := p.workloads, p.workloads.Budget
-	p.store = storeConfig(f, main, p.variants)
+	store := storeConfig(f, main, p.variants)
+	p.onStore = map[string]*harness.Config{storeStage: store}
 	if p.ranksByStore {
-		p.clients = clientsConfig(*p.store, main.Rates, total/25)
+		p.onStore[clientsStage] = clientsConfig(*store, main.Rates, total/25)
 	}
 	if p.ranksByStore && !f.quick && main.Slices == 0 && p.storeDecides() {
-		p.store.Budget, p.store.Weight, p.store.MinRounds = max(total/4, 1), nil, 0
-		p.final = new(*p.store)
-		p.final.Loads, p.final.Budget = p.store.Loads[:len(oltp.Families())], max(total/3, 1)
-		p.final.Into = func(s *result.Stages) *[]result.Row { return &s.Final }
+		store.Budget, store.Weight, store.MinRounds = max(total/4, 1), nil, 0
+		final := *store
+		final.Loads, final.Budget = store.Loads[:len(oltp.Families())], max(total/3, 1)
+		p.onStore[finalStage] = &final
 	}
 	main.Budget = max(total-(p.sampling()-main.Budget), 1)
 }
 
-// storeDecides reports whether there are several variants, and all can run on the store.
+// storeDecides reports whether the store stage decides the ranking. There must be several variants, all able to run
+// it, and the user must have named no workload of the store.
 func (p *runPlan) storeDecides() bool {
-	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.store.Threads)) != nil }
-	return len(p.variants) > 1 &&
+	lacks := func(m core.Manager) bool { return oltp.Supports(m, slices.Max(p.onStore[storeStage].Threads)) != nil }
+	return len(p.variants) > 1 && !slices.ContainsFunc(p.workloads.Loads, onStore) &&
 		!slices.ContainsFunc(p.variants, func(v variants.Variant) bool { return lifecycle.Ask(v.New, lacks) })
 }
 
@@ -59,21 +62,16 @@ func clientsConfig(cfg harness.Config, rates []float64, budget time.Duration) *h
 	if cfg.Rates = rates; rates == nil {
 		cfg.Rates = []float64{clientRate}
 	}
-	cfg.Into = func(s *result.Stages) *[]result.Row { return &s.Clients }
 	return &cfg
 }
 
-// final measures the finalists again, in the time that the other samples have left.
-func (s *stagedRun) final(ctx context.Context, left time.Duration) error {
+// planFinal gives cfg the time that the other samples have left, and returns the finalists.
+func (s *stagedRun) planFinal(cfg *harness.Config, left time.Duration) []variants.Variant {
 	finalists := scorecard.Finalists(s.rec.Run())
-	if s.plan.final == nil || finalists == nil {
-		return nil
-	}
-	cfg := *s.plan.final
 	cfg.Budget = min(max(left, 1), cfg.Budget*3/2)
 	cfg.MinRounds = stats.Need(scorecard.Confidence(len(finalists)))
 	out := func(v variants.Variant) bool { return !slices.Contains(finalists, v.Name) }
-	return s.sample(ctx, "final", &cfg, slices.DeleteFunc(slices.Clone(s.plan.variants), out))
+	return slices.DeleteFunc(slices.Clone(s.plan.variants), out)
 }
 
 // storeConfig takes two fifths of the budget. The workers are unpinned goroutines, as in a server.

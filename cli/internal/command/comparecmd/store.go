@@ -1,0 +1,73 @@
+package comparecmd
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"xidlab/harness/compare"
+	"xidlab/harness/result"
+	"xidlab/internal/scorecard"
+)
+
+// A finding compares the workloads stage, and beside it the store stage. Each has its own joint confidence, so the
+// store changes no interval or verdict of the workloads. If only the store has selected cases, it takes the first place.
+type finding struct {
+	*compare.Comparison
+	Store *compare.Comparison `json:"store,omitempty"`
+}
+
+// withStore compares two runs, and then the cases that ofStore selects from each.
+func withStore(a, b *result.Run, ofStore func(*result.Run) []result.Row,
+	judge func(a, b *result.Run) (*compare.Comparison, error)) (finding, error) {
+	part := func(r *result.Run) *result.Run {
+		store := r.StoreRun()
+		references := slices.DeleteFunc(slices.Clone(r.Rows), func(row result.Row) bool { return row.Variant != result.Reference })
+		store.Rows = slices.Concat(ofStore(r), references) // they tell the machine's drift
+		return store
+	}
+	main, err := judge(a, b)
+	store, _ := judge(part(a), part(b)) // most runs have no store stage
+	if errors.Is(err, compare.ErrNothing) && store != nil {
+		return finding{Comparison: store}, nil
+	}
+	return finding{main, store}, err
+}
+
+// pairedRows returns the final if it has both variants, and else the first samples. Only the rows of one stage are paired.
+func pairedRows(r *result.Run, a, b string) []result.Row {
+	if finalists := scorecard.FinalCases(r).Variants(); slices.Contains(finalists, a) && slices.Contains(finalists, b) {
+		return r.Final
+	}
+	return r.Store
+}
+
+// latestRows returns the rows of the store, with those of the final for the finalists.
+func latestRows(r *result.Run) []result.Row {
+	rows := slices.Clone(r.Store)
+	for i := range rows {
+		if k := slices.IndexFunc(r.Final, func(row result.Row) bool { return row.Name() == rows[i].Name() }); k >= 0 {
+			rows[i] = r.Final[k]
+		}
+	}
+	return rows
+}
+
+func (f finding) setFiles(a, b string) {
+	for _, c := range []*compare.Comparison{f.Comparison, f.Store} {
+		if c != nil {
+			c.A.File, c.B.File = a, b
+		}
+	}
+}
+
+func (f finding) write(w io.Writer) error {
+	if err := compare.Write(w, f.Comparison); err != nil || f.Store == nil {
+		return err
+	}
+	if _, err := fmt.Fprint(w, "\nTHE STORE\n"); err != nil {
+		return err
+	}
+	return compare.Write(w, f.Store)
+}

@@ -1,0 +1,65 @@
+package runcmd
+
+import (
+	"cmp"
+	"runtime"
+	"slices"
+	"strings"
+
+	"xidlab/cli/internal/build"
+	"xidlab/cli/internal/command/base"
+	"xidlab/core"
+	"xidlab/harness"
+	"xidlab/harness/result"
+	"xidlab/harness/workload"
+	"xidlab/internal/format"
+	"xidlab/internal/lifecycle"
+	"xidlab/internal/parameter"
+	"xidlab/variants"
+)
+
+// runFacts adds this build to the facts of a run that has begun. A run without samples gets new ones.
+func runFacts(f *runFlags, cfg *harness.Config, begun *result.Run) result.RunFacts {
+	facts := begun.About()
+	if len(begun.Rows) == 0 {
+		named := f.workload != "" || f.trace != ""
+		facts = result.RunFacts{Named: named, Paced: cfg.Paced, Costs: f.costs, OneRule: true, Reduces: true}
+	}
+	if !slices.Contains(facts.Builds, build.ID()) {
+		facts.Builds = append(slices.Clip(facts.Builds), build.ID())
+	}
+	return facts
+}
+
+// designsOf describes all known variants, and asks the managers of the chosen ones what they offer.
+func designsOf(inv *base.Invocation, chosen []variants.Variant) result.Designs {
+	designs := base.DesignsOf(inv.Known())
+	for _, v := range chosen {
+		d := &designs[slices.IndexFunc(designs, func(d result.Design) bool { return d.Variant == v.Name })]
+		d.SessionsOnly = base.SessionsOnly(v)
+		d.Facts = result.DesignFacts{Family: cmp.Or(v.Family, v.Name), Lacks: lifecycle.Ask(v.New, missingFeatures)}
+		if base.BuiltIn(v) || v.Fallback != "" {
+			d.Facts.Defaults = parameter.Defaults(parameter.OfVariant(parameter.Base(v.Name), runtime.GOMAXPROCS(0)))
+		} else {
+			d.Facts.Adapted = d.SessionsOnly
+		}
+	}
+	return designs
+}
+
+func missingFeatures(m core.Manager) string {
+	offered := map[string]bool{
+		format.PlainCalls: workload.NeedPlainCalls(m) == nil, "core.GroupCommitter": is[core.GroupCommitter](m),
+		"core.KeyReserver": is[core.KeyReserver](m), "core.Retainer": is[core.Retainer](m), "core.Pinner": is[core.Pinner](m),
+		"core.Recoverer": is[core.Recoverer](m), "core.Serializer": is[core.Serializer](m),
+	}
+	var lacks []string
+	for _, f := range format.Features {
+		if !offered[f.Interface] {
+			lacks = append(lacks, f.Interface)
+		}
+	}
+	return strings.Join(lacks, ",")
+}
+
+func is[Interface comparable](m core.Manager) bool { _, ok := m.(Interface); return ok }
