@@ -60,6 +60,7 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 		{7, true, true, "ranked unpinned, because pinning slows waits (7"},
 		{7, false, false, "Pinning slows waits (7"},
 		{2, true, false, "Pinning slows waits (2"},
+		{1, true, false, ""},
 	} {
 		cfg := small(t, []Variant{good(), waits}, "txn")
 		cfg.Modes, cfg.CPUs, cfg.Threads, cfg.Slices = []Mode{{Pinned: true, GC: GCOff}}, []int{0}, []int{1}, 1
@@ -78,6 +79,9 @@ func TestWaitingVariantIsRankedUnpinned(t *testing.T) {
 		r := m.rec.Run()
 		if text := strings.Join(r.Caveats, " "); !strings.Contains(text, c.want) {
 			t.Errorf("caveats: %s", text)
+		}
+		if err := m.checkPinning(t.Context(), nil); err != nil || !r.About().PinningChecked { // it takes no sample again
+			t.Errorf("%+v, %v", r.Facts, err)
 		}
 		pinned := slices.DeleteFunc(r.Measured(), func(row *result.Row) bool { return !row.Pinned })
 		if rows := r.Headline(); len(rows) != 4 || rows[0].Pinned == c.unpins || len(pinned) != 4 {
@@ -104,5 +108,20 @@ func TestTrialLeavesNoSample(t *testing.T) {
 	c := m.groups[len(m.groups)-1][0]
 	if rate, err := m.trial(t.Context(), c, false); rate <= 0 || err != nil || len(c.row.Slices) != 1 {
 		t.Errorf("rate %v, %v, %d samples", rate, err, len(c.row.Slices))
+	}
+}
+
+func TestPinningAdviceKeepsTheGC(t *testing.T) {
+	for gc, want := range map[GC]string{GCOff: "-pinned=false.", GCBallast: "-pinned=false -gc=ballast."} {
+		cfg := small(t, []Variant{good()}, "txn")
+		cfg.Modes, cfg.CPUs, cfg.Threads = []Mode{{Pinned: true, GC: gc}}, []int{0}, []int{1}
+		m := afterFirstRound(t, &cfg)
+		m.gc = gc
+		err := m.checkPinning(t.Context(), func(_ context.Context, _ *cell, pinned bool) (float64, error) {
+			return map[bool]float64{true: 1, false: 2}[pinned], nil
+		})
+		if caveats := m.rec.Run().Caveats; err != nil || len(caveats) != 1 || !strings.HasSuffix(caveats[0], want) {
+			t.Errorf("gc %s: %q, %v", gc, caveats, err)
+		}
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"slices"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/parameter"
 	"xidlab/internal/scorecard"
@@ -158,7 +157,7 @@ func (d *drawing) lineLooks(sweeps []scorecard.Sweep) map[string]look {
 	return of
 }
 
-func onStore(w scorecard.Sweep) bool { return w.Row.About().Kind == result.KindStore }
+func onStore(w scorecard.Sweep) bool { return w.Row.About().Kind.OnStore() }
 
 // sweepTitle has each parameter that any of the sweeps names, so that a default appears beside the other values.
 func sweepTitle(w scorecard.Sweep, all []scorecard.Sweep) string {

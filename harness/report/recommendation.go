@@ -36,7 +36,7 @@ func (m *model) recommend(r *Report, only []string) {
 		sentences = append(sentences, "No recommendation: no variant is left.")
 	} else {
 		answer := s.Recommendation()
-		if card := scorecard.Ranking(m.runs[0], failed); card != nil && len(s.Variants) > 1 {
+		if card := scorecard.Ranking(m.runs[0], failed); card != nil && len(s.Variants) > 1 && !s.Run.Partial {
 			answer = card.Recommendation()
 		}
 		sentences = append(sentences, answer...)

@@ -19,7 +19,11 @@ const (
 	KindHorizon  Kind = "horizon"  // likewise, but it asks for the horizon although there is no guard
 	KindTrace    Kind = "trace"    // the replay of a trace
 	KindStore    Kind = "store"    // transactions on the store, beside a vacuum
+	KindLevels   Kind = "levels"   // transactions on the store at an isolation level, with plain calls and no pauses
 )
+
+// OnStore reports whether the workloads of this kind run on the store.
+func (k Kind) OnStore() bool { return k == KindStore || k == KindLevels }
 
 // RowFacts describe the workload of a row. Read them with [Row.About].
 type RowFacts struct {
@@ -69,8 +73,10 @@ func (r *Row) About() RowFacts {
 		return RowFacts{Kind: KindTrace, Reduces: full}
 	case has("horizon-samples"):
 		return RowFacts{Kind: KindTrace}
-	case mix != "" || has("write-conflicts-percent"):
+	case mix != "" || has("vacuumed-versions/op"):
 		return RowFacts{Kind: KindStore, Defaults: mix + "/rows=100000/aborts=0/readers=0/flush=0"}
+	case has("write-conflicts-percent"):
+		return RowFacts{Kind: KindLevels}
 	case r.Workload == "session-horizon":
 		return RowFacts{Kind: KindHorizon}
 	case strings.HasPrefix(r.Workload, "session-"):

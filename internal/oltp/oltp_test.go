@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"xidlab/core"
+	"xidlab/harness/mvcc"
 	"xidlab/harness/workload"
 	"xidlab/variants"
+	"xidlab/variants/epoch"
 	"xidlab/variants/rwmutex"
 )
 
@@ -116,5 +118,53 @@ func TestFind(t *testing.T) {
 	}
 	if l, err := Find("txn"); l != nil || err != nil {
 		t.Errorf("txn: %v, %v", l, err)
+	}
+}
+
+// A second connection holds every row, so each transaction that writes meets a conflict.
+func TestOnlyCommitsCount(t *testing.T) {
+	for name, want := range map[string]struct {
+		held               bool
+		commits, conflicts int64
+	}{
+		"ycsb-a/reads=0": {true, 0, 8}, "tpc-b": {true, 0, 8}, "ycsb-a/reads=100": {true, 8, 0}, "tpc-b/aborts=25": {false, 6, 0},
+	} {
+		l, _ := Find(name + "/rows=1000")
+		started, err := l.Start(rwmutex.New(), 1, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r := started.(*run)
+		other, err := r.store.Begin(mvcc.Snapshot)
+		for id := 0; want.held && id < l.rows && err == nil; id++ {
+			_, err = other.Put(key(accounts, id), 1)
+		}
+		w := r.workers[0]
+		commits := w.Step(nil)
+		if err = errors.Join(err, other.Rollback()); err != nil {
+			t.Fatal(err)
+		}
+		metrics, err := r.Finish()
+		if err != nil || int64(commits) != want.commits || w.commits != want.commits ||
+			metrics[0].Value != float64(100*want.conflicts/stepTransactions) {
+			t.Errorf("%s: %d commits, %v, %v; want %+v", name, commits, metrics, err, want)
+		}
+	}
+}
+
+// hinting counts the store's requests for a CSN hint.
+type hinting struct {
+	*epoch.Manager
+	asked int
+}
+
+func (m *hinting) Sequences(of core.Sequencer) bool { return of == m }
+
+func (m *hinting) OldestCSN() uint64 { m.asked++; return m.Manager.OldestCSN() }
+
+func TestTheStoreUsesHints(t *testing.T) {
+	m := &hinting{Manager: epoch.New()}
+	if _, err := drive(All(MinRows)[0], m, 1); err != nil || m.asked == 0 {
+		t.Errorf("%d requests, %v", m.asked, err)
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"xidlab/harness/result"
 	"xidlab/internal/format"
 	"xidlab/internal/rank"
 )
@@ -48,7 +47,7 @@ func (c *Card) Method() string {
 
 // storeName names the family of a case. A mix of the user's in the store keeps its parameters.
 func (c *Card) storeName(b rank.Case) string {
-	if c.ownMix && b.Row.About().Kind == result.KindStore {
+	if c.ownMix && b.Row.About().Kind.OnStore() {
 		return b.Row.FullName()
 	}
 	return b.Row.Workload

@@ -23,7 +23,7 @@ const (
 )
 
 var settingOf = map[result.Kind]Setting{
-	result.KindCalls: Alone, result.KindTrace: Trace, result.KindStore: Store,
+	result.KindCalls: Alone, result.KindTrace: Trace, result.KindStore: Store, result.KindLevels: Store,
 	result.KindSessions: Sessions, result.KindHorizon: Sessions,
 }
 

@@ -51,3 +51,18 @@ func TestSweeps(t *testing.T) {
 		t.Error("one length makes a sweep")
 	}
 }
+
+func TestSweepsUseTheRecordedDefaults(t *testing.T) {
+	r := namedRun("ycsb-a 2 epoch=1 epoch/block=8=2; ycsb-a/reads=80 2 epoch=1 epoch/block=8=2")
+	r.Designs = result.Designs{{Variant: "epoch", Facts: result.DesignFacts{Family: "epoch", Defaults: "/block=16"}}}
+	for i := range r.Rows {
+		r.Rows[i].Facts = result.RowFacts{Kind: result.KindStore, Defaults: "/reads=60"}
+	}
+	values := map[string][]string{}
+	for _, w := range Sweeps(r) {
+		values[w.Key] = w.Values()
+	}
+	if got := fmt.Sprint(values); got != "map[block:[16 8] reads:[60 80]]" {
+		t.Error(got)
+	}
+}

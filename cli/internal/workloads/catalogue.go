@@ -3,6 +3,7 @@ package workloads
 
 import (
 	"cmp"
+	"slices"
 
 	"xidlab/harness/result"
 	"xidlab/harness/stress"
@@ -106,6 +107,9 @@ func Facts(l workload.Load) result.RowFacts {
 		return result.RowFacts{Kind: result.KindStore, Defaults: parameter.Defaults(l.Parameters())}
 	case *replay.Load:
 		return result.RowFacts{Kind: result.KindTrace}
+	}
+	if slices.ContainsFunc(workload.Stored(), func(mix *workload.Mix) bool { return mix.Name() == l.Name() }) {
+		return result.RowFacts{Kind: result.KindLevels}
 	}
 	return result.RowFacts{Kind: cmp.Or(scorecard[l.Name()], result.KindCalls)}
 }

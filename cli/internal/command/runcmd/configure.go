@@ -118,7 +118,7 @@ func configure(inv *base.Invocation, f *runFlags, top pin.Topology, begun *resul
 		}
 		notes = append(notes, note)
 	}
-	if f.pinned == flagset.PinnedAuto && pinned != flagset.PinnedFalse && slices.ContainsFunc(cfg.Loads, onStore) {
+	if f.pinned == flagset.PinnedAuto && pinned != flagset.PinnedFalse && slices.ContainsFunc(cfg.Loads, yields) {
 		pinned = flagset.PinnedFalse
 		notes = append(notes, "the store's workers yield, which is slow on pinned threads; everything is measured unpinned unless you give -pinned=true")
 	}

@@ -327,3 +327,15 @@ func TestParseRates(t *testing.T) {
 		}
 	}
 }
+
+func TestOwnMixHasNoFinal(t *testing.T) {
+	for name, want := range map[string]bool{"txn": true, "ycsb-a/reads=99": false, "ssi": false} {
+		f, fs := newRunFlags(io.Discard)
+		if err := fs.Parse([]string{"-store", "-workload", name}); err != nil {
+			t.Fatal(err)
+		}
+		if got := planOn(t, machineOf(2, 1), f).onStore[finalStage] != nil; got != want {
+			t.Errorf("%s: a final is planned: %v", name, got)
+		}
+	}
+}

@@ -31,9 +31,14 @@ func fewThreads(threads []int, begun []result.Row, quick bool) []int {
 	return slices.DeleteFunc(threads, func(n int) bool { return !slices.Contains(keep, n) })
 }
 
-func needsOnlySessions(l workload.Load) bool { return workloads.Facts(l).Kind != result.KindCalls }
+func needsOnlySessions(l workload.Load) bool {
+	kind := workloads.Facts(l).Kind
+	return kind != result.KindCalls && kind != result.KindLevels
+}
 
-func onStore(l workload.Load) bool { return workloads.Facts(l).Kind == result.KindStore }
+func onStore(l workload.Load) bool { return workloads.Facts(l).Kind.OnStore() }
+
+func yields(l workload.Load) bool { return workloads.Facts(l).Kind == result.KindStore }
 
 // addReducedTraces adds the reduced form of each trace that a chosen variant cannot replay for lack of plain calls.
 // One writer is too few for the sessions of a trace, so nothing is reduced for such a variant alone.

@@ -1,0 +1,99 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/command/exit"
+	"xidlab/cli/internal/workloads"
+	"xidlab/harness/compare"
+	"xidlab/harness/result"
+	"xidlab/harness/stress"
+)
+
+// usable checks that a command refuses each workload that it cannot use with the reason, and returns the others.
+func usable(t *testing.T, by workloads.Command, flags ...string) (names []string) {
+	t.Helper()
+	for _, e := range workloads.All() {
+		if why := e.Refusal(by); why == "" {
+			names = append(names, e.Name)
+		} else {
+			refuses(t, exit.Usage, why, slices.Concat([]string{string(by), "-workload", e.Name}, flags)...)
+		}
+	}
+	return names
+}
+
+// small lets a workload on the store fill it quickly.
+func small(names []string) []string {
+	return strings.Split(strings.ReplaceAll(strings.Join(names, ","), "rows=100000", "rows=1000"), ",")
+}
+
+//ci:skip sim -- It runs the workloads, and explores nothing.
+func TestCatalogueInRunAndCompare(t *testing.T) {
+	dir := t.TempDir()
+	names := small(usable(t, workloads.Run, "-o", dir))
+	succeed(t, brief(dir, "-slices", "1", "-variant", "rwmutex,epoch", "-workload", strings.Join(names, ","))...)
+	r := loadRun(t, resultFile(t, dir))
+	_, out, _ := command(t, "compare", "rwmutex", "epoch", "-json", "-in", resultFile(t, dir))
+	var c compare.Comparison
+	if err := json.Unmarshal([]byte(out), &c); err != nil || len(c.Lines) != len(names) {
+		t.Fatalf("%d lines for %d workloads, %v", len(c.Lines), len(names), err)
+	}
+	for i, row := range r.Measured() {
+		old := *row
+		old.Facts = result.RowFacts{}
+		if name := names[i/2]; row.FullName() != name || c.Lines[i/2].Workload != name || row.Facts.Kind != old.About().Kind {
+			t.Errorf("%s: the row is %s with the facts %+v, and an older one has %+v", name, row.Name(), row.Facts, old.About())
+		}
+	}
+}
+
+//ci:skip sim -- It runs the workloads, and explores nothing.
+func TestCatalogueInCheck(t *testing.T) {
+	t.Chdir(t.TempDir())
+	names, inv := usable(t, workloads.Check), testInvocation(nil, nil)
+	var checked []string
+	whole := inv.Stress
+	inv.Stress = func(ctx context.Context, cfg stress.Config) (*stress.Report, error) {
+		for _, l := range cfg.Loads {
+			checked = append(checked, l.Name())
+		}
+		cfg.Loads, cfg.Modes = cfg.Loads[:1], cfg.Modes[:1]
+		return whole(ctx, cfg)
+	}
+	inv.capture(t.Context(), "check", "-variant", "epoch", "-duration", "1s", "-workload", strings.Join(names, ","))
+	if !slices.Equal(slices.Sorted(slices.Values(checked)), slices.Sorted(slices.Values(names))) {
+		t.Errorf("check has taken %v, want %v", checked, names)
+	}
+}
+
+// The package gatecmd tests the benchmarks that the gate selects.
+func TestCatalogueInListPredictAndGate(t *testing.T) {
+	usable(t, workloads.Gate, "-base", "HEAD")
+	t.Chdir(t.TempDir())
+	listed, _ := succeed(t, "list")
+	for _, e := range workloads.All() {
+		contains(t, strings.Join(strings.Fields(listed), " "), e.Name+" "+e.Summary)
+	}
+	names := slices.DeleteFunc(usable(t, workloads.Predict), func(name string) bool {
+		return name == workloads.BuiltinTrace // on the test system, no unit of the trace ends
+	})
+	predicted, _ := succeed(t, "predict", "-variant", "epoch", "-cores", "1", "-save=", "-workload", strings.Join(names, ","))
+	contains(t, predicted, names...)
+}
+
+func TestWorkloadsThatNoCommandHas(t *testing.T) {
+	for line, want := range map[string]string{
+		"gate -base HEAD -workload txn-snapshot/active=7": "choose txn-snapshot/active=0, ",
+		"gate -base HEAD -workload ycsb-a/reads=80":       "use xbench compare",
+		"run -workload ycbs-a":                            `did you mean "ycsb-a"`,
+		"run -workload txn/reads=3":                       "choose txn; only ycsb-a",
+		"check -workload stress/guard":                    `did you mean "stress/guards"`,
+	} {
+		refuses(t, exit.Usage, want, strings.Fields(line)...)
+	}
+}

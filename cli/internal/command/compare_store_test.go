@@ -1,0 +1,68 @@
+package command
+
+import (
+	"encoding/json"
+	"slices"
+	"testing"
+	"time"
+
+	"xidlab/cli/internal/command/exit"
+	"xidlab/harness/compare"
+	"xidlab/harness/result"
+	"xidlab/internal/test/scorecardtest"
+)
+
+// withFinal stores a default run from an idle machine. The workers of the store have waited for each other.
+// epoch is faster than rwmutex everywhere, except perhaps in the final.
+func withFinal(t *testing.T, speedInFinal float64, rounds int) string {
+	t.Helper()
+	r := scorecardtest.Run(scorecardtest.Three()...)
+	r.Rows = append(r.Rows, scorecardtest.Row(result.Reference, result.FetchAdd, 2, 9, 1))
+	for _, row := range r.Store {
+		if speed := map[string]float64{"rwmutex": 1, "epoch": speedInFinal}[row.Variant]; speed > 0 {
+			r.Final = append(r.Final, scorecardtest.Row(row.Variant, row.Workload, row.Threads, rounds, speed, row.Params...))
+		}
+	}
+	for _, row := range slices.Concat(r.Store, r.Final) {
+		for i := range row.Slices {
+			row.Slices[i].Contamination = result.Contamination{CoRun: 0.8, RunDelay: time.Millisecond}
+		}
+	}
+	rec, err := result.Create(t.TempDir(), *r)
+	if err == nil {
+		err = rec.Finish(time.Now())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return rec.JSONPath()
+}
+
+func TestCompareReachesTheStore(t *testing.T) {
+	fast, slow, short := withFinal(t, 2, 30), withFinal(t, 0.1, 30), withFinal(t, 2, 3)
+	for _, c := range []struct {
+		args                 []string
+		code, lines, inStore int
+		samples              int // of the store's last case
+	}{
+		{[]string{"rwmutex", "epoch", "-in", fast}, exit.OK, 2, 2, 30},
+		{[]string{"rwmutex", "epoch", "-in", slow}, exit.Failed, 2, 2, 30},
+		{[]string{"rwmutex", "epoch", "-in", slow, "-row", "Txn"}, exit.OK, 1, 0, 0},
+		{[]string{"sharded", "epoch", "-in", slow}, exit.OK, 2, 2, 9}, // sharded is no finalist
+		{[]string{"rwmutex", "epoch", "-in", short}, exit.OK, 2, 2, 3},
+		{[]string{"rwmutex", "epoch", "-in", short, "-row", "Ycsb|Tpc"}, exit.Inconclusive, 2, 0, 0},
+		{[]string{fast, slow}, exit.Failed, 6, 6, 30},
+	} {
+		code, out, log := command(t, append([]string{"compare", "-json"}, c.args...)...)
+		var got struct {
+			Lines []compare.Line
+			Store compare.Comparison
+		}
+		if err := json.Unmarshal([]byte(out), &got); err != nil || code != c.code || len(got.Lines) != c.lines ||
+			len(got.Store.Lines) != c.inStore || c.inStore > 0 && got.Store.Lines[c.inStore-1].N != c.samples {
+			t.Errorf("%q: exit code %d, %v\n%s%s", c.args, code, err, out, log)
+		}
+	}
+	out, log := succeed(t, "compare", "rwmutex", "epoch", "-in", short)
+	contains(t, out+log, "THE STORE", "tpc-b/rows=100000", "the store has cases without a verdict")
+}

@@ -1,0 +1,81 @@
+package command
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"xidlab/cli/internal/build"
+	"xidlab/core"
+	"xidlab/harness/result"
+	"xidlab/internal/test/enginetest"
+	"xidlab/internal/test/testfile"
+	"xidlab/variants"
+	"xidlab/variants/rwmutex"
+)
+
+type guardsOnly interface {
+	core.Manager
+	core.Retainer
+}
+
+func TestRunRecordsFacts(t *testing.T) {
+	dir := t.TempDir()
+	expect := withRivals(t, variants.Variant{Name: "engine", New: enginetest.Options{}.New},
+		variants.Variant{Name: "epoch-mine", New: func() core.Manager { return struct{ guardsOnly }{rwmutex.New()} }})
+	expect(oneSample+"-plots=false -o "+dir+" -workload ycsb-b/rows=1000,pgbench-mixed "+
+		"-variant sharded/shards=4,epoch-tsc,osic,engine,epoch-mine", 0,
+		"epoch-mine cannot do savepoints, unique keys, pins, recovery or serializable transactions.",
+		"engine ran only through sessions", "osic cannot do Status, savepoints, unique keys, shared snapshots, pins")
+	r := loadRun(t, resultFile(t, dir))
+	for variant, want := range map[string]result.DesignFacts{
+		"sharded/shards=4": {Family: "sharded", Defaults: "/shards=2"},
+		"epoch-tsc":        {Family: "epoch", Defaults: "/padding=true"},
+		"osic":             {Family: "osic", Lacks: r.AboutVariant("engine").Lacks},
+		"epoch-mine":       {Family: "epoch-mine", Lacks: "core.GroupCommitter,core.KeyReserver,core.Pinner,core.Recoverer,core.Serializer"},
+	} {
+		if got := r.Designs.Of(variant).Facts; got != want {
+			t.Errorf("%s: %+v, want %+v", variant, got, want)
+		}
+	}
+	rows := r.Measured()
+	if store, trace := rows[0].Facts, rows[len(rows)-1].Facts; !strings.Contains(store.Defaults, "/reads=95/") ||
+		trace.Reduces != "pgbench-mixed" || !r.Facts.Named || !r.Facts.OneRule || !r.RanksByStore || r.Scorecard {
+		t.Errorf("the store has %+v, the trace %+v, and the run %+v", store, trace, r.Facts)
+	}
+}
+
+func TestOwnMixDecides(t *testing.T) {
+	dir := t.TempDir()
+	out, _ := succeed(t, brief(dir, strings.Fields(
+		"-slices 1 -workload ycsb-a/rows=1000/reads=99 -store -rows 1000 -variant rwmutex,epoch -rate 2k")...)...)
+	contains(t, strings.Join(strings.Fields(out), " "), "on ycsb-a/rows=1000/reads=99 at 1 thread")
+	if facts := loadRun(t, resultFile(t, dir)).Store[0].Facts; facts.Kind != result.KindStore {
+		t.Errorf("the store stage has the facts %+v", facts)
+	}
+}
+
+func TestResumeByAnotherBuild(t *testing.T) {
+	for name, c := range map[string]struct {
+		edit   func(*result.Run)
+		builds int
+	}{
+		"the same build":   {func(*result.Run) {}, 1},
+		"another build":    {func(r *result.Run) { r.Facts.Builds[0] += "0" }, 2},
+		"an older release": {func(r *result.Run) { r.Facts, r.Xbench = nil, "v0.4.0" }, 2},
+	} {
+		dir := t.TempDir()
+		interrupted(t, brief(dir, "-slices", "4", "-workload", "tpc-b/rows=1000", "-variant", "rwmutex,epoch")...)
+		file := resultFile(t, dir)
+		r := loadRun(t, file)
+		c.edit(r)
+		text, _ := json.Marshal(r)
+		testfile.Write(t, file, string(text))
+		_, log := succeed(t, "run", "-resume", file)
+		r = loadRun(t, file)
+		if b, mixed := r.Facts.Builds, c.builds > 1; len(b) != c.builds || b[len(b)-1] != build.ID() ||
+			strings.Contains(log, "another build") != mixed || (len(r.Caveats) > 0) != mixed {
+			t.Errorf("%s: the builds are %q, the caveats %q, and the log is\n%s", name, b, r.Caveats, log)
+		}
+	}
+}

@@ -1,0 +1,41 @@
+package plot
+
+import (
+	"math"
+	"strings"
+	"testing"
+
+	"xidlab/harness/result"
+	"xidlab/internal/test/scorecardtest"
+)
+
+// storeRows returns two workloads. In each, epoch has the speed-up 2 in two of three rounds, and else 1/4. So the median
+// of the rounds' means lies below both medians.
+func storeRows(factor float64) (rows []result.Row) {
+	for k, workload := range []string{"ycsb-a", "tpc-b"} {
+		epoch := scorecardtest.Row("epoch", workload, 2, 9, 2*factor)
+		for i := k; i < len(epoch.Slices); i += 3 {
+			epoch.Slices[i].Seconds *= 8
+		}
+		rows = append(rows, scorecardtest.Row("rwmutex", workload, 2, 9, 1), epoch)
+	}
+	return rows
+}
+
+func TestStorePlotShowsTheFinal(t *testing.T) {
+	r := scorecardtest.Run(scorecardtest.Three()[0], scorecardtest.Three()[2])
+	r.RanksByStore, r.Store = true, storeRows(1)
+	for want, final := range map[float64][]result.Row{2: nil, 3: storeRows(1.5), 2 + 1e-12: storeRows(5)[:2]} {
+		r.Final = final // the last one lacks a case, so the scorecard ignores it
+		c := newDrawing(r).store()[0]
+		points := c.panels[0].lines[0].points
+		for _, pt := range points {
+			if math.Abs(pt.y-want) > 1e-9 || pt.lo > pt.y || pt.hi < pt.y || len(points) != 3 {
+				t.Errorf("want two cases and their mean at %v, got %+v", want, points)
+			}
+		}
+		if caption := strings.Join(c.caption, " "); strings.Contains(caption, "epoch are from the final") != (want == 3) {
+			t.Errorf("the caption at %v is %q", want, caption)
+		}
+	}
+}

@@ -1,0 +1,228 @@
+package scorecard
+
+import (
+	"flag"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"xidlab/harness/report/sample"
+	"xidlab/harness/result"
+	"xidlab/internal/test/mutationtest"
+	"xidlab/internal/test/scorecardtest"
+)
+
+var runMutants = flag.Bool("mutants", false, "run the tests against each mutant of the ranking")
+
+// TestMutants checks that every edit applies. With -mutants, the tests must kill each.
+func TestMutants(t *testing.T) {
+	for dir, edits := range map[string]string{".": "scorecard.mutants", "../rank": "rank.mutants"} {
+		if p := mutationtest.Mutate(t, dir, edits); len(p.Mutants) == 0 {
+			t.Errorf("%s has no mutants", edits)
+		} else if *runMutants {
+			p.Kill(t, "Test([^MN].*)") // neither this test nor the slow TestNoisyContests
+		}
+	}
+}
+
+var designs = result.Designs{
+	{Variant: "epoch-tsc", Facts: result.DesignFacts{Family: "epoch"}},
+	{Variant: "epoch-mine", Facts: result.DesignFacts{Family: "epoch-mine"}},
+	{Variant: "basic", Facts: result.DesignFacts{Family: "basic", Lacks: "core.Pinner,core.Recoverer"}},
+	{Variant: "hekaton", SessionsOnly: true},
+	{Variant: "engine", SessionsOnly: true, Facts: result.DesignFacts{Family: "engine", Lacks: "core.Recoverer", Adapted: true}},
+}
+
+var kinds = map[string]result.Kind{
+	"mix": result.KindStore, "log": result.KindTrace, "short": result.KindSessions, "idle": result.KindHorizon,
+}
+
+// rows reads lines such as "mix/reads=99 2 rwmutex=1 epoch=2,2.2": a workload, its threads, and the speeds of
+// each variant. A variant takes its speeds in turn, in 24 rounds. The kinds do not follow from the released names.
+func rows(text string) (list []result.Row) {
+	for line := range strings.SplitSeq(text, ";") {
+		fields := strings.Fields(line)
+		name := strings.Split(fields[0], "/")
+		threads, _ := strconv.Atoi(fields[1])
+		for _, entry := range fields[2:] {
+			at := strings.LastIndex(entry, "=")
+			variant, speeds := entry[:at], entry[at+1:]
+			row := scorecardtest.Row(variant, name[0], threads, 24, 1)
+			if row.Facts.Kind = kinds[name[0]]; row.Facts.Kind == "" {
+				row.Facts.Kind = result.KindCalls
+			}
+			for _, p := range name[1:] {
+				key, value, _ := strings.Cut(p, "=")
+				row.Params = append(row.Params, result.Param{Key: key, Value: value})
+			}
+			turn := strings.Split(speeds, ",")
+			for i := range row.Slices {
+				speed, _ := strconv.ParseFloat(turn[i%len(turn)], 64)
+				row.Slices[i].Seconds /= speed
+			}
+			list = append(list, row)
+		}
+	}
+	return list
+}
+
+// namedRun returns a new run of the workloads that a user has named.
+func namedRun(text string) *result.Run {
+	r := sample.Run()
+	r.Rows, r.Designs = rows(text), designs
+	r.Stages = result.Stages{RanksByStore: true, Concluded: true, Facts: &result.RunFacts{Named: true, OneRule: true}}
+	return r
+}
+
+func answer(r *result.Run) string { return strings.Join(Ranking(r, nil).Recommendation(), " ") }
+
+// says checks the parts of a text that are separated by "|". A part that starts with "!" must be absent.
+func says(t *testing.T, text, parts string) {
+	t.Helper()
+	for part := range strings.SplitSeq(parts, "|") {
+		if want, absent := strings.CutPrefix(part, "!"); strings.Contains(text, want) == absent {
+			t.Errorf("want %q in\n%s", part, text)
+		}
+	}
+}
+
+// Each clause holds in the store and in a microbenchmark, with and without a scorecard.
+func TestClauses(t *testing.T) {
+	for clause, c := range map[string]struct{ speeds, want string }{
+		"a clear lead wins":                 {"epoch=2 hekaton=2.12", "Choose hekaton: it is the fastest|1.06× the throughput of epoch"},
+		"a lead of 4 % is a tie":            {"epoch=2 sharded=2.08", "Choose sharded or epoch: they tie|no lead is clearly above 5 %"},
+		"the whole interval must lead":      {"epoch=2 hekaton=2.06,2.12,2.22", "Choose epoch: it has 0.94×|and more features"},
+		"all may tie":                       {"epoch=1.01", "No winner: all variants tie"},
+		"features need a close speed":       {"epoch=2 hekaton=2,2.24,2.24", "Choose hekaton or epoch|If you need one of these, choose epoch."},
+		"a wide interval is imprecise":      {"epoch=2 sharded=2,2,2.4", "too imprecise"},
+		"a narrow interval is precise":      {"epoch=2 sharded=2,2,2.28", "!too imprecise|interval is"},
+		"a family's default stands for it":  {"epoch=2 epoch-tsc=2.08", "Choose epoch: it has 2.00× the throughput of rwmutex|!more features"},
+		"a faster relative wins":            {"epoch=2 epoch-tsc=2.2", "Choose epoch-tsc: |2.20× the throughput of rwmutex"},
+		"a distant default displaces none":  {"epoch=2 epoch-tsc=2,2.24,2.24", "Choose epoch-tsc or epoch"},
+		"a name makes no family":            {"epoch=2 epoch-mine=2.08", "Choose epoch-mine or epoch|1.04× the throughput of epoch"},
+		"the rival is the best other":       {"sharded=1.5 epoch=3 readview=1.2", "2.00× the throughput of sharded"},
+		"features come from the facts":      {"basic=2 hekaton=3", "basic cannot do pins or recovery.|If you need one of these, choose rwmutex."},
+		"a winner's missing features":       {"basic=3 epoch=2", "Choose basic: |If you need one of these, choose epoch."},
+		"a full choice needs no other":      {"epoch=3 hekaton=2", "hekaton cannot do Status, savepoints|!If you need"},
+		"an engine may have any feature":    {"epoch=2 engine=2", "Choose epoch or engine|engine ran only through sessions|!cannot do|!more features"},
+		"an engine is sent to no other":     {"epoch=2 engine=3 hekaton=2", "Choose engine: |!If you need|!engine cannot"},
+		"an engine alone is no lack":        {"epoch=2 engine=3", "Choose engine: |!If you need"},
+		"many candidates need more support": {"a=1 b=1 c=1 d=1 e=1 f=1 epoch=2 sharded=2,2.2,2.2,2.2", "Choose sharded or epoch"},
+		"few candidates need less":          {"epoch=2 sharded=2,2.2,2.2,2.2", "Choose sharded: "},
+	} {
+		t.Run(clause, func(t *testing.T) {
+			for _, workload := range []string{"mix", "short"} {
+				r := namedRun(workload + " 2 rwmutex=1 " + c.speeds)
+				for _, r.Scorecard = range []bool{false, true} {
+					says(t, answer(r), c.want)
+				}
+			}
+		})
+	}
+}
+
+func TestTheUsersWorkloadsDecide(t *testing.T) {
+	for name, c := range map[string]struct{ rows, want string }{
+		"the highest thread count": {"a 1 rwmutex=9 epoch=1; a 2 rwmutex=1 epoch=2",
+			"Choose epoch: it is the fastest on a at 2 threads, with 2.00×|!worst case|!leaves out"},
+		"each number of workers": {"mix/workers=8 8 rwmutex=1 epoch=1; mix/reads=9 2 rwmutex=1 epoch=4",
+			"on mix/workers=8 and mix/reads=9 at 8 and 2 threads, with 2.00×|the worst case of epoch is mix/workers=8 on 8 workers"},
+		"equal weights": {"a 2 rwmutex=1 epoch=4; b 2 rwmutex=1 epoch=4; log 2 rwmutex=8 epoch=1",
+			"Choose epoch: it is the fastest in the mean of 3 workloads at 2 threads, with 1.26×|The worst case of epoch is log, with 0.12×"},
+		"a family counts once": {"a/n=1 2 rwmutex=1 epoch=2; a/n=2 2 rwmutex=1 epoch=2; b 2 rwmutex=3 epoch=1", "Choose rwmutex"},
+		"the store comes first": {"a 2 rwmutex=9 epoch=1; mix 2 rwmutex=1 epoch=2 hekaton=3",
+			"Choose hekaton|The ranking leaves out a."},
+		"a variant does not remove one": {"a 2 rwmutex=1 epoch=4; short 2 rwmutex=1 epoch=1 hekaton=9",
+			"Choose epoch|2.00× the throughput of rwmutex|!leaves out"},
+		"unless only one is left": {"a 2 rwmutex=1; short 2 rwmutex=1 hekaton=9", "Choose hekaton|The ranking leaves out a."},
+		"a case that one skips":   {"a 2 rwmutex=1 epoch=2; b 2 rwmutex=9", "Choose epoch|The ranking leaves out b."},
+		"unequal work, if named":  {"idle 2 rwmutex=1 hekaton=2", "Choose hekaton"},
+	} {
+		t.Run(name, func(t *testing.T) { says(t, answer(namedRun(c.rows)), c.want) })
+	}
+}
+
+func TestTheUsersMixReplacesTheStoreStage(t *testing.T) {
+	r := namedRun("mix/reads=99 2 rwmutex=1 epoch=2 sharded=3")
+	r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 epoch=5 sharded=1")
+	r.Final = r.Store
+	says(t, flatText(r), "Choose sharded|store: mix/reads=99; 2 workers|leaves out the store's default workloads|!5.00")
+}
+
+func TestTheWorstCaseCoversTheTable(t *testing.T) {
+	for trace, want := range map[string]string{
+		"1": "In the store, the worst case of epoch is mix on 256 workers, with 0.98× the throughput of sharded. " +
+			"It has 0.50× the throughput of sharded on the trace.",
+		"2": "with 0.98× the throughput of sharded.|!on the trace",
+	} {
+		r := namedRun("log 2 rwmutex=1 sharded=2 epoch=" + trace)
+		r.Scorecard, r.Facts.Named = true, false
+		r.Store = rows("mix 2 rwmutex=1 sharded=1 epoch=4; mix 256 rwmutex=1 sharded=2 epoch=1.96")
+		says(t, answer(r), want)
+	}
+}
+
+// The medians over the baseline are 4 and 2, but the median of the ratios between the two variants is 1.
+func TestRatiosFollowTheTable(t *testing.T) {
+	const speeds = " 2 rwmutex=1 epoch=2,4,8 sharded=2,4,1"
+	for _, text := range []string{"a" + speeds, "mix" + speeds, "a" + speeds + "; log" + speeds} {
+		says(t, answer(namedRun(text)), "2.00× the throughput of sharded")
+	}
+	r := namedRun("mix" + speeds)
+	r.Scorecard = true
+	says(t, flatText(r), "1.00× the throughput of|!2.00×")
+}
+
+func TestStoredRunsKeepTheirRules(t *testing.T) {
+	r := namedRun("short 2 rwmutex=1 epoch=2 hekaton=2.06,2.12,2.22")
+	r.Scorecard, r.Facts = true, nil
+	says(t, answer(r), "Choose hekaton")
+	if r.Scorecard, r.RanksByStore = false, false; Ranking(r, nil) != nil {
+		t.Error("package summary no longer ranks a stored run without a scorecard")
+	}
+}
+
+func TestTooFewSamplesRankNothing(t *testing.T) {
+	for rounds, want := range map[int]string{5: "epoch leads|needs 6 samples, not 5|!-quick", 6: "Choose epoch"} {
+		r := namedRun("a 2 rwmutex=1 epoch=2")
+		for i := range r.Rows {
+			r.Rows[i].Slices = r.Rows[i].Slices[:rounds]
+		}
+		says(t, answer(r), want)
+	}
+}
+
+func TestFinalistsClauses(t *testing.T) {
+	for speeds, want := range map[string]string{
+		"a=1 b=1 c=3":                            "a b c", // a small field
+		"a=1.1 b=1.2 c=2 d=3":                    "c d",
+		"a=1 b=2.8 c=2.9 d=3":                    "b c d", // close
+		"a=1 b=2.6 c=2.9 d=3":                    "c d",
+		"a=1 b=2.6,2.6,3.1 c=2.9 d=3":            "b c d", // not significantly slower
+		"a=1 b=2,2,3.1 c=2.9 d=3":                "c d",
+		"a=1 b=2 epoch=3 epoch-tsc=3.1":          "b epoch",
+		"a=1 b=2 epoch=3 epoch-tsc=4":            "b epoch epoch-tsc",
+		"a=1.5 basic=2 engine=3 hekaton=4 b=1.1": "a basic engine hekaton", // the best with plain calls, and with all features
+	} {
+		r := namedRun("x 2 rwmutex=1 " + speeds)
+		r.Scorecard, r.Store = true, rows("mix 2 rwmutex=1 "+speeds)
+		if got := Finalists(r); !slices.Equal(got, strings.Fields("rwmutex "+want)) {
+			t.Errorf("%s: the finalists are %v, want rwmutex %s", speeds, got, want)
+		}
+	}
+}
+
+func TestATraceCountsInItsReducedForm(t *testing.T) {
+	r := namedRun("log 2 rwmutex=1 epoch=9; small 2 rwmutex=1 epoch=2")
+	for i := range r.Rows[2:] {
+		r.Rows[2+i].Facts = result.RowFacts{Kind: result.KindTrace, Reduces: "log"}
+	}
+	says(t, answer(r), "on small at 2 threads, with 2.00×|!leaves out")
+}
+
+func TestAVariantWithoutFiguresIsNoCandidate(t *testing.T) {
+	r := namedRun("a 2 rwmutex=1 epoch=2")
+	r.Scorecard, r.Facts.Named, r.Checks = true, false, []result.Check{{Variant: "hekaton"}}
+	says(t, answer(r), "Choose epoch")
+}
